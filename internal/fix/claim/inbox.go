@@ -65,6 +65,8 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 	hasOtherKey := func(other []string) bool { return slices.Contains(other, in.ID) && !isKey(other) }
 	var obstacle string
 	switch {
+	case in.IsForeign:
+		obstacle = "is not known to be in the database of these writes"
 	case in.ID == "":
 		obstacle = "needs more than the ID of a message"
 	case !heuristic.MessageIDColumn.Matches(in.ID) && !heuristic.PrimaryKeyColumn.Matches(in.ID) && in.Consumer == "":

@@ -30,6 +30,8 @@ type Inbox struct {
 	// ID is the column for the message. It is "" unless a row needs nothing but that, the time and
 	// the column Consumer, which may be "".
 	ID, Consumer string
+	// IsForeign reports whether it is kept by a handler whose data may be in another database.
+	IsForeign bool
 	// TakesText reports whether the insert is given its ID as a string.
 	TakesText bool
 	// Claim is a function that makes the insert and reports whether the message is new, or nil.
@@ -48,13 +50,32 @@ func OwnInboxes(p *edit.Package) []*Inbox {
 		case home == p.Types.Path(), slices.ContainsFunc(p.Types.Imports(), func(i *types.Package) bool { return i.Path() == home }):
 			near = addInbox(near, describeInbox(p, insert))
 		case paths.SameService(home, p.Types.Path()) && mayShareProgram(p, home):
-			far = addInbox(far, describeInbox(p, insert))
+			in := describeInbox(p, insert)
+			in.IsForeign = in.Consumer == "" && keepsOtherData(p, insert)
+			far = addInbox(far, in)
 		}
 	}
 	if near != nil {
 		return near
 	}
+	// If several unrelated packages keep a table each, none of those is the inbox of the service.
+	if related := slices.DeleteFunc(slices.Clone(far), func(in *Inbox) bool { return in.IsForeign }); len(far)-len(related) > 1 {
+		return related
+	}
 	return far
+}
+
+// keepsOtherData reports whether the function of an insert also does the work, on no table that p writes.
+func keepsOtherData(p *edit.Package, insert ir.Call) bool {
+	q := Of(p)
+	work := slices.DeleteFunc(insert.Func.CallSites(), func(c ir.Call) bool { return c == insert })
+	isShared := func(e *ir.Effect) bool {
+		return slices.ContainsFunc(q.Writes(e.Table), func(w Write) bool {
+			home := p.Module.PackageOf(w.Pos.Filename)
+			return home != nil && home.Types.Path() == p.Types.Path()
+		})
+	}
+	return q.reachable(work).Any(WritesStore) && !slices.ContainsFunc(q.withCallsBelow(work), func(c ir.Call) bool { return c.Node.HasEffect(isShared) })
 }
 
 // bareRecords returns the inserts in p that store nothing but the ID of their message, in a table

@@ -22,8 +22,8 @@ func (q *Program) checkLocks(s *edit.Site, write, later action) error {
 	var obstacle string
 	switch table := q.Table(first); {
 	case later.kind != writesRows && !later.effect.Lock:
-	case isMySQL && first == second && kindOfWrite(write.effect) == Claims && !later.onlyInserts():
-		obstacle = "an ignored insert into " + first + " takes a shared lock that a later statement must raise"
+	case isMySQL && first == second && write.onlyInserts() && !later.onlyInserts():
+		obstacle = "a later statement may wait for the lock of another delivery's insert into " + first
 	case later.onlyInserts() && first == second && kindOfWrite(write.effect) == Claims: // each waits for the other's row
 		obstacle = "one transaction would create several rows of " + first + " that other messages create too"
 	case write.onlyInserts():
