@@ -104,6 +104,10 @@ func DecodesOffline(s *edit.Site) bool {
 	if !fillsOperand && slicex.Count(s.Call.Args, isInput) > 1 {
 		return false // the other may be a key or a schema
 	}
+	isRewritten := func(v *types.Var) bool { return v.Kind() == types.LocalVar && len(Assignments(s.Module, v)) > 1 }
+	if i := slices.IndexFunc(s.Call.Args, isInput); i >= 0 && slices.ContainsFunc(Ingredients(s.Package, s.Call.Args[i]), isRewritten) {
+		return false // the input is more than the message
+	}
 	code, operands := Below(s.File, s.Call), newMemory()
 	for _, fn := range code {
 		for _, v := range fn.VarsIn(fn.Node) {

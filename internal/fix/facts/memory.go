@@ -271,13 +271,22 @@ func MayBeNil(s *edit.Site, tx *types.Var) bool {
 // SetsAny reports whether root, or code that it runs, assigns to one of the variables.
 func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {
-		isTarget := func(x ast.Expr) bool {
-			if through, ok := x.(*ast.StarExpr); ok {
-				return slices.ContainsFunc(edit.FieldsOf(fn.Info.TypeOf(x)), func(v *types.Var) bool { return vars[v] }) || vars[fn.VarOf(through.X)]
+		isAlias := func(x ast.Expr) bool {
+			v := VariableOf(fn.Package, x)
+			refers := func(o Origin) bool {
+				if address, ok := o.Expr.(*ast.UnaryExpr); ok {
+					o.Expr = address.X
+				}
+				return vars[VariableOf(o.Pkg, o.Expr)]
 			}
-			if v := VariableOf(fn.Package, x); v != nil && edit.Is[*ast.IndexExpr](x) {
-				isAlias := func(o Origin) bool { return o.Expr != nil && vars[VariableOf(o.Pkg, o.Expr)] }
-				return vars[v] || slices.ContainsFunc(slices.Concat(Assignments(f.Module, v), Arguments(f.Module, v)), isAlias)
+			return v != nil && (vars[v] || slices.ContainsFunc(slices.Concat(Assignments(f.Module, v), Arguments(f.Module, v)), refers))
+		}
+		isTarget := func(x ast.Expr) bool {
+			switch x := x.(type) {
+			case *ast.StarExpr:
+				return isAlias(x.X) || slices.ContainsFunc(edit.FieldsOf(fn.Info.TypeOf(x)), func(v *types.Var) bool { return vars[v] })
+			case *ast.IndexExpr:
+				return isAlias(x.X)
 			}
 			return vars[fn.VarOf(x)]
 		}

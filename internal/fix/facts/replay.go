@@ -42,7 +42,15 @@ func MayReplay(s *edit.Site, isAdapted bool) error {
 		return nil
 	}
 	code, shared := publisherCode(s), map[*types.Var]bool{}
-	for _, arg := range s.Call.Args {
+	for i, arg := range s.Call.Args {
+		_, hasElements := s.Info.TypeOf(arg).Underlying().(interface{ Elem() types.Type })
+		if v := s.Var(arg); v != nil && hasElements && s.UsedBehind(s.Body(), v, s.Call.End()) {
+			for _, fn := range Callees(s.Package, s.Call) {
+				if params := fn.Enclosing(fn.Node).Signature().Params(); i < params.Len() {
+					shared[params.At(i)] = true
+				}
+			}
+		}
 		if pointer, ok := s.Info.TypeOf(arg).(*types.Pointer); ok {
 			for _, field := range edit.FieldsOf(pointer) {
 				shared[field] = true
@@ -98,6 +106,8 @@ func callObstacle(s *edit.Site) string {
 		return "reads a value of its context, which a relay would not have"
 	case mayReadContext(s, fn):
 		return "may read a value of its context in " + s.CalleeName(s.Call) + ", which a relay would not have"
+	case fn != nil && fn.FullName() == "os.Getenv" && Uses(s.Module, s.Lookup("os", "Setenv")) > 0:
+		return "reads the environment, which the program changes"
 	case actsBesides(s, fn):
 		return "also calls " + s.CalleeName(s.Call) + ", which a relay would do later and at each attempt"
 	case ssax.IsNondeterministic(fn) && !measuresTime(s, fn):
@@ -110,7 +120,7 @@ func callObstacle(s *edit.Site) string {
 func actsBesides(s *edit.Site, fn *types.Func) bool {
 	stmt := &ast.ExprStmt{X: s.Call}
 	switch {
-	case len(s.Call.Args) == 0, s.Tells(stmt), EffectsOf(s.Package, s.Call).Any(Publishes), isQuietCall(s.File, s.Call):
+	case len(s.Call.Args) == 0 && (fn != nil || s.ResultsOf(s.Call).Len() == 0), s.Tells(stmt), EffectsOf(s.Package, s.Call).Any(Publishes), isQuietCall(s.File, s.Call):
 		return false
 	case fn == nil, s.Module.Declares(fn): // a func value or an interface
 		isAfterSend := EffectsOf(s.Package, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}).Any(Publishes)
