@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // SurvivesJSON reports whether encoding/json restores the values of t, as far as a publisher can tell.
@@ -104,9 +105,12 @@ func DecodesOffline(s *edit.Site) bool {
 	if !fillsOperand && slicex.Count(s.Call.Args, isInput) > 1 {
 		return false // the other may be a key or a schema
 	}
-	isRewritten := func(v *types.Var) bool { return v.Kind() == types.LocalVar && len(Assignments(s.Module, v)) > 1 }
-	if i := slices.IndexFunc(s.Call.Args, isInput); i >= 0 && slices.ContainsFunc(Ingredients(s.Package, s.Call.Args[i]), isRewritten) {
-		return false // the input is more than the message
+	input := edit.ReceiverOf(s.Call) // a decoder holds it
+	if i := slices.IndexFunc(s.Call.Args, isInput); i >= 0 {
+		input = s.Call.Args[i]
+	}
+	if !isAsReceived(s, input) {
+		return false
 	}
 	code, operands := Below(s.File, s.Call), newMemory()
 	for _, fn := range code {
@@ -142,4 +146,24 @@ func DecodesOffline(s *edit.Site) bool {
 // fillsReceiver reports whether a method has the signature of UnmarshalJSON.
 func fillsReceiver(sig *types.Signature) bool {
 	return sig.Params().Len() == 1 && sig.Results().Len() == 1
+}
+
+// isAsReceived reports whether x is a part of one value that the function of s was given or has received,
+// at most converted or wrapped in a reader.
+func isAsReceived(s *edit.Site, x ast.Expr) bool {
+	switch x := x.(type) {
+	case *ast.SelectorExpr:
+		return isAsReceived(s, x.X)
+	case *ast.CallExpr:
+		if len(x.Args) == 0 {
+			return StaticCallee(s.Package, x) == nil && isAsReceived(s, x.Fun)
+		}
+		return len(x.Args) == 1 && StaticCallee(s.Package, x) == nil && isQuietCall(s.File, x) && isAsReceived(s, x.Args[0])
+	}
+	v := s.Var(x)
+	if v == nil || v.Kind() == types.PackageVar {
+		return false
+	}
+	values := Assignments(s.Module, v)
+	return Of(s.Package).Class(v.Type()) == catalog.Message || len(values) == 0 || len(values) == 1 && isAsReceived(s, values[0].Expr)
 }

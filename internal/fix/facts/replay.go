@@ -44,7 +44,8 @@ func MayReplay(s *edit.Site, isAdapted bool) error {
 	code, shared := publisherCode(s), map[*types.Var]bool{}
 	for i, arg := range s.Call.Args {
 		_, hasElements := s.Info.TypeOf(arg).Underlying().(interface{ Elem() types.Type })
-		if v := s.Var(arg); v != nil && hasElements && s.UsedBehind(s.Body(), v, s.Call.End()) {
+		isSeenLater := func(v *types.Var) bool { return v.Kind() != types.LocalVar || s.UsedBehind(s.Body(), v, s.Call.End()) }
+		if hasElements && !edit.Is[*ast.CallExpr](arg) && s.UsesVar(arg, isSeenLater) {
 			for _, fn := range Callees(s.Package, s.Call) {
 				if params := fn.Enclosing(fn.Node).Signature().Params(); i < params.Len() {
 					shared[params.At(i)] = true
