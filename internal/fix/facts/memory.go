@@ -300,19 +300,23 @@ func placesSetBy(f *edit.File, n ast.Node) (places []ast.Expr) {
 	if !ok {
 		return edit.Targets(n)
 	}
+	isBuffer := func(x ast.Expr) bool { return ssax.HasMember(f.Info.TypeOf(x), "Grow") }
 	switch method, sel := f.Method(call); {
 	case atomicOperand(f, call) != nil && strings.HasPrefix(heuristic.Unqualified(f.CalleeName(call)), "Load") && len(call.Args) < 2:
 		return nil
 	case atomicOperand(f, call) != nil:
 		return []ast.Expr{atomicOperand(f, call)}
 	case method == nil, onlyFormats(f, call, method):
-	case ssax.IsMap(f.Info.TypeOf(sel.X)) && f.ResultsOf(call).Len() == 0, ssax.HasMember(f.Info.TypeOf(sel.X), "Grow"): // headers, or a buffer
+	case ssax.IsMap(f.Info.TypeOf(sel.X)) && f.ResultsOf(call).Len() == 0, isBuffer(sel.X):
 		places = append(places, sel.X)
 	}
-	for _, x := range modifiableOperands(f, call) {
-		if address, ok := x.(*ast.UnaryExpr); ok && slices.Contains(call.Args, x) {
+	if f.Info.Types[call.Fun].IsBuiltin() {
+		return modifiableOperands(f, call)
+	}
+	for _, x := range call.Args {
+		if address, ok := x.(*ast.UnaryExpr); ok && address.Op == token.AND {
 			places = append(places, address.X)
-		} else if f.Info.Types[call.Fun].IsBuiltin() {
+		} else if edit.Plain(x) && isBuffer(x) {
 			places = append(places, x)
 		}
 	}

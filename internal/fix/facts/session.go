@@ -89,7 +89,8 @@ func unreadIn(s *edit.Site, pos token.Pos) *ast.CallExpr {
 		case receiver != nil && Of(s.Package).Class(s.Info.TypeOf(receiver)) == catalog.Pool:
 		case selected != nil && selected.Sel.Name == "Err":
 			return call
-		case edit.Is[*ast.ExprStmt](at.Around[1]), assign != nil && !isRead(VariableOf(s.Package, assign.Lhs[0])):
+		case selected != nil, edit.Is[*ast.CallExpr](at.Around[1]), edit.Is[*ast.ReturnStmt](at.Around[1]): // it is read at once, or passed on
+		case assign == nil, len(assign.Rhs) > 1, !isRead(VariableOf(s.Package, assign.Lhs[0])):
 			return call
 		}
 	}

@@ -18,6 +18,7 @@ func TestTakesStatement(t *testing.T) {
 		`row := tx.QueryRow("SELECT id FROM orders"); row.Scan(); here()`: true,
 		`db.Query("SELECT id FROM orders"); here()`:                       true,
 		`tx.QueryRow("SELECT id FROM orders"); here()`:                    false,
+		`var _ = tx.QueryRow("SELECT id FROM orders"); here()`:            false,
 		`leak(tx); here()`:                                                false,
 
 		`tx.Exec("SHOW search_path"); here()`:                            true,
