@@ -170,11 +170,8 @@ func skipsTx(s *edit.Site) bool {
 
 // HelperWrites reports whether the transaction helper that run calls may itself modify some of the memory.
 func HelperWrites(run *edit.Site, memory Memory) bool {
-	writes := newMemory()
-	for _, fn := range helperCode(run) {
-		for n := range ast.Preorder(fn.Node) {
-			writes.addWrites(fn, n)
-		}
-	}
-	return sharesKey(writes.Vars, memory.Vars)
+	return slices.ContainsFunc(helperCode(run), func(fn *edit.Func) bool {
+		isRead := func(x ast.Expr) bool { return memory.Vars[VariableOf(fn.Package, x)] }
+		return edit.Contains(fn.Node, func(n ast.Node) bool { return slices.ContainsFunc(placesSetBy(fn.File, n), isRead) })
+	})
 }
