@@ -70,7 +70,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case len(fix.Offered(results)) > 1:
 		return fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)
-	case len(rows) > 0 && len(generated) > 0 && len(fix.Offered(results)) == 0: // the rows are those of other routes
+	case len(generated) > 0 && len(fix.Offered(results)) == 0 && len(p.Module.Lookup("outboxRoute")) > 0: // the rows are those of other routes
 		return generated
 	case len(results) > 0:
 		return byEvidence(f, results)
