@@ -99,6 +99,7 @@ func (m *marker) requireKey() error {
 		})
 	}
 	hasRules := m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0
+	isMySQL := slices.Contains(facts.Databases(m.Call.Module), "mysql")
 	isOptional := !facts.AfterFailure(m.Call).IsReported()
 	switch {
 	case hasQuery(m.Written.Statement):
@@ -113,7 +114,9 @@ func (m *marker) requireKey() error {
 		return errors.New("a foreign key or trigger of " + name + " may refuse a record unnoticed, which would now undo the work")
 	case isOptional && m.MayBeRefused():
 		return edit.Decline("the handler succeeds if "+name+" refuses the data of its record, which would now undo the work", "return that error, and "+joinByHand)
-	case m.counts && m.KeyWidth() < roomyKey && slices.Contains(facts.Databases(m.Call.Module), "mysql"):
+	case isMySQL && facts.MayBeInTx(m.Check) && (m.Read.Lock || edit.Mentions(m.Check.Body(), "LevelSerializable")):
+		return edit.Decline("the check locks a gap of "+name+", so two transactions that insert their records there could deadlock", "replace the check by the insert of the record")
+	case m.counts && m.KeyWidth() < roomyKey && isMySQL:
 		return edit.Decline("MySQL may cut a long key to fit "+name+", and a new message would then look like a duplicate", "use a plain INSERT")
 	case m.Table != nil && len(m.Table.Predicates) > 0:
 		return errors.New(name + " has a partial index, which may admit a duplicate")

@@ -17,25 +17,19 @@ import (
 
 // checkLocks fails unless a statement can take its locks while those of an earlier write are held.
 func (q *Program) checkLocks(s *edit.Site, write, later action) error {
-	first, second, isMySQL := write.effect.Table, later.effect.Table, slices.Contains(Databases(s.Module), "mysql")
-	refers := func(key sqltext.ForeignKey) bool { return key.Table == second }
+	first, second := write.effect.Table, later.effect.Table
 	var obstacle string
-	switch table := q.Table(first); {
+	switch {
 	case later.kind != writesRows && !later.effect.Lock:
-	case isMySQL && first == second && write.onlyInserts() && !later.onlyInserts():
-		obstacle = "a later statement may wait for the lock of another delivery's insert into " + first
-	case later.onlyInserts() && first == second && kindOfWrite(write.effect) == Claims: // each waits for the other's row
-		obstacle = "one transaction would create several rows of " + first + " that other messages create too"
-	case write.onlyInserts():
-		// In PostgreSQL, the lock of a reference does not block a plain update.
-		isBlocked := later.effect.Lock || later.effect.Op == catalog.Delete || isMySQL && !later.onlyInserts()
-		if isBlocked && table != nil && slices.ContainsFunc(table.ForeignKeys, refers) {
-			obstacle = "the foreign key of " + first + " takes a shared lock that a later statement must raise"
-		}
+	case slices.Contains(Databases(s.Module), "mysql") && !q.suitsInnoDB(write, later):
+		obstacle = later.place() + " may need rows or gaps that MySQL has locked for the write to " + first
 	case later.onlyInserts():
-		if isMySQL && q.mayReferToOtherRow(later, write) {
-			obstacle = "the foreign key of " + second + " may lock a second row of " + first
+		if first == second && kindOfWrite(write.effect) == Claims { // each waits for the other's row
+			obstacle = "one transaction would create several rows of " + first + " that other messages create too"
 		}
+	case first != second && slices.Contains(q.lockedTables(write), second) && !q.keepsKeys(later.effect):
+		obstacle = "the write to " + first + " may take a shared lock on " + second + " that a later statement must raise"
+	case write.onlyInserts():
 	case first == second:
 		if !locksSameRows(write, later) {
 			obstacle = "one transaction would lock several rows of " + first
@@ -47,6 +41,44 @@ func (q *Program) checkLocks(s *edit.Site, write, later action) error {
 		return nil
 	}
 	return edit.Decline(obstacle+", so two transactions could deadlock", "begin a transaction that locks the rows in a fixed order")
+}
+
+// keepsKeys reports whether e is an update of no unique key. In PostgreSQL, only that passes the lock of a reference.
+func (q *Program) keepsKeys(e *ir.Effect) bool {
+	columns, _ := e.Columns()
+	table := q.Table(e.Table)
+	isKey := func(column string) bool { return table != nil && slices.Contains(slices.Concat(table.Keys...), column) }
+	return e.Op == catalog.Update && !slices.ContainsFunc(columns, isKey)
+}
+
+// suitsInnoDB reports whether two statements can hold their locks together in MySQL, where a write also
+// locks gaps, the rows that it reads, and those that it refers to.
+func (q *Program) suitsInnoDB(write, later action) bool {
+	addsOnlyItsRow := func(a action) bool {
+		return a.kind == writesRows && a.onlyInserts() && (a.effect.Statement == nil || len(a.effect.Statement.Tables) == 1)
+	}
+	needs := func(a, of action) bool { return slices.Contains(q.lockedTables(a), of.effect.Table) }
+	switch {
+	case !needs(write, later) && !needs(later, write), addsOnlyItsRow(write) && addsOnlyItsRow(later):
+		return true
+	case write.effect.Table == later.effect.Table:
+		return !write.onlyInserts() && locksSameRows(write, later)
+	}
+	return addsOnlyItsRow(later) && !needs(write, later) && !q.mayReferToOtherRow(later, write) // a child of the locked row
+}
+
+// lockedTables returns the tables that a statement names, and those to which its own refers.
+func (q *Program) lockedTables(a action) []string {
+	tables := []string{a.effect.Table}
+	if s := a.effect.Statement; s != nil {
+		tables = append(tables, s.Tables...)
+	}
+	if table := q.Table(a.effect.Table); table != nil {
+		for _, key := range table.ForeignKeys {
+			tables = append(tables, key.Table)
+		}
+	}
+	return tables
 }
 
 // mayReferToOtherRow reports whether an insert has a foreign key to the table of a write, with a value by which that does not select.
