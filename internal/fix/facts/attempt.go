@@ -244,8 +244,9 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 		case isInert && when != inCall && w.inert[phasedFunc{f, when}]:
 			continue
 		}
+		// The first visits of functions without effects are bounded by the size of the program.
+		w.entered += ir.Btoi(!isInert || w.inert[phasedFunc{f, when}])
 		w.inert[phasedFunc{f, when}] = isInert
-		w.entered++
 		for n := range f.All() {
 			w.visit(append(slices.Clip(path), ir.Call{Func: f, Node: n}), when)
 		}

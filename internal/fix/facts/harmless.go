@@ -327,7 +327,7 @@ func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
 	return nil
 }
 
-// readsOtherRows reports whether a statement may read more of a table than an earlier write has locked, as a sum does.
+// readsOtherRows reports whether a statement may read a set of rows that an earlier write has not locked, as a sum does.
 func (q *Program) readsOtherRows(write, later action) bool {
 	name, s := write.effect.Table, later.effect.Statement
 	mayShowTable := func(other string) bool {
@@ -338,7 +338,7 @@ func (q *Program) readsOtherRows(write, later action) bool {
 	case later.effect.Table != name:
 		return s != nil && slices.ContainsFunc(s.Tables, mayShowTable)
 	case later.kind == readsRows:
-		return write.onlyInserts() || !locksSameRows(write, later)
+		return !q.selectsByKey(later.effect) && (write.onlyInserts() || !locksSameRows(write, later))
 	}
 	return s != nil && s.Rereads
 }

@@ -42,18 +42,23 @@ func (r retry) mayHitNewRows(e *ir.Effect) bool {
 	if !paths.IsWrite(e) || e.Op != catalog.Update && e.Op != catalog.Delete || isByEntity {
 		return false
 	}
+	adds := func(other *ir.Effect) bool {
+		return other.Table == e.Table && (other.Op == catalog.Insert || other.Op == catalog.Upsert)
+	}
+	return !r.selectsByKey(e) && r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(adds) }) != nil
+}
+
+// selectsByKey reports whether the condition of e fixes each column of a unique key.
+func (q *Program) selectsByKey(e *ir.Effect) bool {
+	comparisons := store.FilterOf(e).Comparisons
 	keys := [][]string{{"id"}}
-	if table := r.Table(e.Table); table != nil && len(table.Keys) > 0 {
+	if table := q.Table(e.Table); table != nil && len(table.Keys) > 0 {
 		keys = table.Keys
 	}
 	isOpen := func(column string) bool {
 		return !slices.ContainsFunc(comparisons, func(c store.Comparison) bool { return c.Op == "=" && store.SameColumn(c.Name, column) })
 	}
-	adds := func(other *ir.Effect) bool {
-		return other.Table == e.Table && (other.Op == catalog.Insert || other.Op == catalog.Upsert)
-	}
-	isByKey := slices.ContainsFunc(keys, func(key []string) bool { return !slices.ContainsFunc(key, isOpen) })
-	return !isByKey && r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(adds) }) != nil
+	return slices.ContainsFunc(keys, func(key []string) bool { return !slices.ContainsFunc(key, isOpen) })
 }
 
 // holdsForRetry reports whether a verdict of assignstate on x is safe for a message that was handed back.

@@ -270,7 +270,7 @@ func (g *Callback) check(r Work, message *types.Var) error {
 			return err
 		}
 	}
-	return facts.MayJoin(r.Write, g)
+	return nil
 }
 
 // sharedValue returns a variable that the function computes, n uses, and later effects may

@@ -1,6 +1,7 @@
 package txregion
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
 	"go/types"
@@ -49,7 +50,7 @@ func CheckHelper(r Region, helper *edit.Func, holder *types.Var) (assumptions []
 	if !change.IsEmpty() {
 		return nil, errors.New("the context does not reach every statement")
 	}
-	return w.assumptions, w.result()
+	return w.assumptions, cmp.Or(w.result(), facts.MayJoin(r.Write, w.region))
 }
 
 // findsHelpersTx reports whether the handle x is a lookup of the helper's transaction, or a

@@ -1,6 +1,7 @@
 package txregion
 
 import (
+	"cmp"
 	"go/ast"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -44,7 +45,7 @@ func Join(c *edit.Change, r Region) (Joined, error) {
 		return Joined{}, errNoRuntime
 	}
 	f := w.walkJoined(r)
-	if err := w.result(); err != nil {
+	if err := cmp.Or(w.result(), facts.MayJoin(r.Write, w.region)); err != nil {
 		return Joined{}, err
 	}
 	joined := Joined{Assumptions: w.assumptions, Pool: f.poolName(r.Nodes)}
