@@ -116,3 +116,27 @@ func poll() {
 		enginetest.NearMiss(t, name, due+src, listed)
 	}
 }
+
+func TestUnsentKind(t *testing.T) {
+	for values, want := range map[string]string{
+		"('wash')":          "dry",
+		"('wash'), ('dry')": "",
+		"('wash') ON CONFLICT (id) DO UPDATE SET kind = 'dry'": "",
+	} {
+		p := enginetest.Build(t, `
+type Job struct{ ID, Kind string }
+func Add() { db.Exec("INSERT INTO chores (kind) VALUES `+values+`") }
+func next() (j Job) {
+	db.QueryRow("UPDATE chores SET state = 'running' WHERE id = (SELECT id FROM chores WHERE state = 'new' FOR UPDATE SKIP LOCKED) RETURNING id, kind").Scan(&j.ID, &j.Kind)
+	return j
+}
+func run(j Job) (err error) {
+	if j.Kind == "dry" { _, err = db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", j.ID) }
+	return err
+}
+func Work() { for { if j := next(); run(j) == nil { db.Exec("DELETE FROM chores WHERE id = $1", j.ID) } } }`)
+		if got := p.Handlers.UnsentKind(p.Func("p.run").CallSites()[:1]); got != want {
+			t.Errorf("VALUES %s: the unsent kind is %q, want %q", values, got, want)
+		}
+	}
+}
