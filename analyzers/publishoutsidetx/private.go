@@ -35,7 +35,6 @@ func (r rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits 
 //	if s, err := load(user); err == nil { return s }; return insertDefaults(user)
 func (c *checker) createsDefault(f *ir.Func) bool {
 	const widestKey = 2 // as in tenant and ID
-	isData := func(p ir.Param) bool { return p.Type != "Context" && p.Class == "" }
 	isEntity := func(p ir.Param) bool { return f.PayloadNamed(p.Type) != nil }
 	switch params := f.Params[min(ir.Btoi(f.Method), len(f.Params)):]; {
 	case f.Parent != "", len(f.Results) == 0, f.ErrResult == 0: // it is no getter
@@ -45,7 +44,32 @@ func (c *checker) createsDefault(f *ir.Func) bool {
 	case slicex.Count(params, isData) > widestKey, slices.ContainsFunc(params, isEntity): // it stores more than a default
 		return false
 	}
-	return c.prog.Summary.Reach(f.Symbol).Has(ir.Reads|ir.Writes) && guard.WritesOnlyOnMiss(c.prog.Program, f)
+	return c.prog.Summary.Reach(f.Symbol).Has(ir.Reads|ir.Writes) && guard.WritesOnlyOnMiss(c.prog.Program, f) && c.takesOnlyKey(f)
+}
+
+func isData(p ir.Param) bool { return p.Type != "Context" && p.Class == "" }
+
+// takesOnlyKey reports whether f may look its row up by all that it is given. Any other parameter is
+// content for the new row, as the owner is in CreateRoom(name, owner).
+func (c *checker) takesOnlyKey(f *ir.Func) bool {
+	isKey := map[int]bool{0: f.Method}
+	for n := range f.Calls() {
+		// A query builder gets the key before it reads.
+		feedsRead := f.Any(func(read *ir.Node) bool {
+			return read.IsCall() && (read == n || cfg.GraphOf(f).Precedes(n, read)) && summary.CallReaches(c.prog.Summary, read, ir.Reads)
+		})
+		for _, o := range n.Origins {
+			if feedsRead && o.Kind == ir.OriginParam {
+				isKey[o.Index] = true
+			}
+		}
+	}
+	for i, p := range f.Params {
+		if isData(p) && !isKey[i] {
+			return false
+		}
+	}
+	return true
 }
 
 // isDispatcher reports whether f passes a parameter to each element of a list of

@@ -197,3 +197,21 @@ func (l *Letters) Burn(ctx context.Context, id string) error {
 	}
 	return l.say(ctx, "letters.burned", id) // want dual-write "follows db.ExecContext"
 }
+
+// Choose stores more than the key that it looks up.
+func (l *Languages) Choose(ctx context.Context, reader, code string) (Language, error) {
+	lang := Language{Reader: reader}
+	if err := l.db.QueryRowContext(ctx, "SELECT code FROM languages WHERE reader = ?", reader).Scan(&lang.Code); err == nil {
+		return lang, nil
+	}
+	_, err := l.db.ExecContext(ctx, "INSERT INTO languages (reader, code) VALUES (?, ?)", reader, code)
+	return lang, err
+}
+
+// Enroll announces the row.
+func (l *Letters) Enroll(ctx context.Context, reader, code string) error {
+	if _, err := l.languages.Choose(ctx, reader, code); err != nil {
+		return err
+	}
+	return l.say(ctx, "letters.enrolled", reader) // want dual-write "Choose"
+}
