@@ -111,7 +111,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"jobfailure", riverBroker, unsafe, acks},
 
 		{"inboxtwo", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
-		{"inboxack", rabbitMQ, unsafe, append(duplicates, longID)},
+		{"inboxack", rabbitMQ, unsafe, duplicates},
 		{"inboxoffset", kafkaBroker, unsafe, []scenario{distinct}},
 		{"inboxshared", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1), expect("duplicate", accounts, "a=4/0", "a=2/0", a1, a1)}},
 		{"inboxentity", jetStream, unsafe, []scenario{distinct}},
@@ -122,7 +122,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxresubscribe", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
 		{"inboxlines", jetStream, declined, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1)}},
 		{"inboxrepository", jetStream, unsafe, append(duplicates, longID)},
-		{"inboxrollback", jetStream, unsafe, duplicates},
+		{"inboxrollback", jetStream, unsafe, append(duplicates, longID)},
 		{"inboxundo", jetStream, declined, []scenario{unchanged("transient", accounts, "a=0/1 flaky=1/0", credit("1", "flaky"))}},
 		{"inboxfatal", jetStream, declined, []scenario{unchanged("duplicate", accounts, "a=2/0", a1, a1)}},
 		{"inboxpublish", jetStream, unsafe, []scenario{unchanged("failed publish", accounts, "b=1/0", fmt.Sprintf(`{"EventID": "1", "Text": %q}`, b3))}},

@@ -90,7 +90,7 @@ var ordinarySteps = []string{
 	record,
 	recordLines,
 	readAccount,
-	`switch err := ROW("SELECT n FROM accounts WHERE id = ?", e.ID).Scan(new(int)); {
+	`switch err := ROW("SELECT n FROM accounts WHERE id = ? AND n < 0", e.Flow).Scan(new(int)); {
 	case errors.Is(err, NOROWS):
 		` + checked(`"INSERT INTO entries (id) VALUES (?)", e.ID + "missing"`) + `case err != nil:
 		return err

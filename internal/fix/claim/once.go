@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -35,6 +36,13 @@ func inOpenTx(r Request, in inbox, tx *facts.Tx, id *messageID) (*onceClaim, err
 	rest := transactionBody(s, tx)
 	if rest == nil {
 		return nil, edit.Decline("the transaction begins elsewhere, so the function cannot abandon it by returning", "pass the ID of the message to the function that begins it")
+	}
+	setsSavepoint := func(call *ast.CallExpr) bool {
+		text, _ := facts.FirstText(s.Package, call)
+		return call.Pos() < rest[0].Pos() && (strings.HasPrefix(strings.ToUpper(text), "SAVEPOINT") || s.Is(call, "gorm.io/gorm", "DB", "SavePoint"))
+	}
+	if edit.Contains(s.Body(), setsSavepoint) {
+		return nil, edit.Decline("a rollback to the savepoint would also undo the claim", "claim the message before that")
 	}
 	rollback, err := rewrite.RollbackOf(tx)
 	if err != nil {

@@ -4,15 +4,18 @@ import (
 	"errors"
 	"go/ast"
 	"go/types"
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -327,7 +330,7 @@ func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
 	return nil
 }
 
-// readsOtherRows reports whether a statement may read a set of rows that an earlier write has not locked, as a sum does.
+// readsOtherRows reports whether a statement may read rows that an earlier write has not locked, as a sum does.
 func (q *Program) readsOtherRows(write, later action) bool {
 	name, s := write.effect.Table, later.effect.Statement
 	mayShowTable := func(other string) bool {
@@ -338,9 +341,32 @@ func (q *Program) readsOtherRows(write, later action) bool {
 	case later.effect.Table != name:
 		return s != nil && slices.ContainsFunc(s.Tables, mayShowTable)
 	case later.kind == readsRows:
-		return !q.selectsByKey(later.effect) && (write.onlyInserts() || !locksSameRows(write, later))
+		return !q.readsBack(write, later) && (write.onlyInserts() || !locksSameRows(write, later))
 	}
 	return s != nil && s.Rereads
+}
+
+// readsBack reports whether a query selects one row, by fields that an earlier write has selected it by or stored.
+func (q *Program) readsBack(write, query action) bool {
+	keys := write.effect.Data.Values()
+	if !write.onlyInserts() {
+		keys = slicex.Map(store.FilterOf(write.effect).Comparisons, func(c store.Comparison) *ir.Lineage { return c.Value })
+	}
+	fieldOf := func(value *ir.Lineage) string {
+		if value == nil || len(value.Refs) != 1 {
+			return ""
+		}
+		return value.Refs[0].Field
+	}
+	isOther := func(c store.Comparison) bool {
+		return !slices.ContainsFunc(keys, func(key *ir.Lineage) bool {
+			if write.Func == query.Func {
+				return key != nil && reflect.DeepEqual(key, c.Value)
+			}
+			return fieldOf(key) != "" && fieldOf(key) == fieldOf(c.Value)
+		})
+	}
+	return q.fixesKey(query.effect.Table, slices.DeleteFunc(store.FilterOf(query.effect).Comparisons, isOther))
 }
 
 // needsLaterTime reports whether a statement may rely on a later now() than an earlier write to its table.

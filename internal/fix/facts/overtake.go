@@ -45,14 +45,13 @@ func (r retry) mayHitNewRows(e *ir.Effect) bool {
 	adds := func(other *ir.Effect) bool {
 		return other.Table == e.Table && (other.Op == catalog.Insert || other.Op == catalog.Upsert)
 	}
-	return !r.selectsByKey(e) && r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(adds) }) != nil
+	return !r.fixesKey(e.Table, comparisons) && r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(adds) }) != nil
 }
 
-// selectsByKey reports whether the condition of e fixes each column of a unique key.
-func (q *Program) selectsByKey(e *ir.Effect) bool {
-	comparisons := store.FilterOf(e).Comparisons
+// fixesKey reports whether comparisons fix each column of a unique key of the named table.
+func (q *Program) fixesKey(name string, comparisons []store.Comparison) bool {
 	keys := [][]string{{"id"}}
-	if table := q.Table(e.Table); table != nil && len(table.Keys) > 0 {
+	if table := q.Table(name); table != nil && len(table.Keys) > 0 {
 		keys = table.Keys
 	}
 	isOpen := func(column string) bool {

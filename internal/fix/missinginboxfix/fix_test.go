@@ -51,6 +51,7 @@ func (b *Book) Handle(e Event) error {
 		{"engine without transactions", table, work, `const accounts = "CREATE TABLE accounts (id char(9), book char(9), n int) ENGINE=MyISAM"`, "no: has no transactions"},
 		{"replaced rows", table, work + with(line, "INSERT INTO lines (id) VALUES ($1)", "DELETE FROM lines WHERE id = $1") + line, "", "no: replaces rows of lines"},
 		{"trigger", table, work + line, `const lines = "CREATE TABLE lines (id text); CREATE TRIGGER t AFTER INSERT ON lines FOR EACH ROW UPDATE totals SET n = n + 1"`, "no: what a trigger would lock"},
+		{"savepoint", table, `tx, _ := db.Begin(); defer tx.Rollback(); tx.Exec("SAVEPOINT s");` + with(work, "db.", "tx.") + "tx.Commit()\n", "", "no: savepoint"},
 		{"narrow column", with(table, "message_id text", "message_id varchar(20)"), work, "", "no: not known to hold"},
 		{"dropped panic", table, "defer func() { _ = recover() }()\n" + add, each, "no: recovers from a panic"},
 		{"dropped error", table, with(add, "return err", "println(err)"), with(each, work, work+line), "no: drops the error"},
