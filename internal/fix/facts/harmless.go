@@ -121,6 +121,8 @@ func (s split) suitsDuplicate(a action) bool {
 		return a.runsFirst() || !s.meetsSkipped(a)
 	case s.handlesFailure(a):
 		return a.kind != writesRows || !s.meetsSkipped(a)
+	case a.Node.Kind == ir.NodeSend && !a.runsFirst(): // it reports the end of each delivery
+		return s.hasSameOperands(a)
 	case a.kind == unknownAction:
 		return false
 	case a.recordsArrival() && !s.meetsSkipped(a):
@@ -143,10 +145,13 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 		// A refusal deep in a later call is about that call, unless it may depend on what is stored.
 		reads := slices.ContainsFunc(parts.kept, func(a action) bool { return a.kind == readsRows })
 		for _, x := range parts.refusals {
+			if x.Node.Pos.Line == 0 && x.Func == funcOf(s) {
+				continue // it assigns an error, and the caller checks where the function returns that
+			}
 			at := s.At(x.Node.Pos.Start())
 			isOwn := sharedCalls(x.path, parts.chain.Path) == len(x.path)-1 && !parts.handlesFailure(action{step: x})
 			if isSkipped := at != nil && edit.Encloses(code, at.Around[0]); (isOwn || reads) && !isSkipped {
-				return edit.Decline("the handler may ask for a redelivery after the commit ("+placeOfCall(x.Call)+"), which would skip the work", oneTransaction)
+				return edit.Decline("the handler may ask for a redelivery after the commit, in "+ir.DeclaredName(x.Func.Name)+", which would skip the work", oneTransaction)
 			}
 		}
 		if i := slices.IndexFunc(parts.skipped, func(a action) bool { return a.Node.Kind == ir.NodeSend }); i >= 0 {
