@@ -57,7 +57,7 @@ func FlowOf(p *edit.Package, f *finding.Finding) *Flow {
 		fork := min(sharedCalls(x.path, chain.Path), len(x.path)-1)
 		if op := fl.operation(x); op != nil && !q.reentersCallback(x.path, fork) {
 			op.IsCited = cited.cover(x.path[fork:])
-			fl.Operations = append(fl.Operations, op)
+			fl.add(op)
 		}
 	}
 	fl.nameOperations()
@@ -65,6 +65,19 @@ func FlowOf(p *edit.Package, f *finding.Finding) *Flow {
 		return slices.CompareFunc(x.path, y.path, func(a, b ir.Call) int { return a.Node.Pos.Line - b.Node.Pos.Line })
 	})
 	return fl
+}
+
+// add lists op once, even if a helper below its statement has several ways to run it. It prefers the cited way.
+func (fl *Flow) add(op *Operation) {
+	isSame := func(other *Operation) bool {
+		return other.Kind == op.Kind && other.Table == op.Table && other.Statement == op.Statement &&
+			sharedCalls(op.path, other.path) > slices.Index(op.path, op.Statement.call)
+	}
+	if i := slices.IndexFunc(fl.Operations, isSame); i < 0 {
+		fl.Operations = append(fl.Operations, op)
+	} else if op.IsCited {
+		fl.Operations[i] = op
+	}
 }
 
 // reentersCallback reports whether path, from an index on, enters a function that an earlier call
@@ -95,7 +108,7 @@ func (fl *Flow) nameOperations() {
 		}
 		op.At = op.Statement
 		for i := slices.Index(op.path, op.Statement.call) - 1; i >= top && op.path[i].Node.Dynamic == nil; i-- {
-			if c := op.path[i]; c.Node.Pos.Line > 0 && op.path[i+1].Func.Parent == "" {
+			if c := op.path[i]; fl.shows(c) && op.path[i+1].Func.Parent == "" {
 				op.At = frameAt(fl.pkg, c)
 			}
 		}
@@ -216,10 +229,15 @@ func frameAt(p *edit.Package, c ir.Call) Frame {
 	return Frame{c.Node.Pos.Start(), check.CallName(c.Node), ir.DeclaredName(c.Func.Name), c, p}
 }
 
-// frames omits the calls of path that are in synthetic wrappers.
+// shows reports whether a plan may point to c: it is neither in a synthetic wrapper nor in a dependency.
+func (fl *Flow) shows(c ir.Call) bool {
+	return c.Node.Pos.Line > 0 && (Of(fl.pkg).prog.IR.Own[c.Func.Package] || c.Func.Package == fl.pkg.Types.Path())
+}
+
+// frames returns the calls of path that a plan may point to.
 func (fl *Flow) frames(path []ir.Call) (list []Frame) {
 	for _, c := range path {
-		if c.Node.Pos.Line > 0 {
+		if fl.shows(c) {
 			list = append(list, frameAt(fl.pkg, c))
 		}
 	}
@@ -245,6 +263,12 @@ func (f Frame) IsGenerated() bool { return Of(f.pkg).prog.IR.Generated[f.Pos.Fil
 
 // IsGo reports whether the call starts a goroutine.
 func (f Frame) IsGo() bool { return f.call.Node.Kind == ir.NodeGo }
+
+// IsRetried reports whether a loop repeats the call until it succeeds.
+func (f Frame) IsRetried() bool {
+	s := f.Site()
+	return s != nil && isRetried(s)
+}
 
 // HandlesError reports whether the call runs only after an error in its function.
 func (f Frame) HandlesError() bool { return cfg.OnErrorPath([]ir.Call{f.call}) }

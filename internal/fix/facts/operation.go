@@ -26,7 +26,7 @@ type Operation struct {
 	step
 	Kind OperationKind
 	// At is the call by which a reader knows the operation, such as that of a repository's method.
-	// Statement is the call that has its SQL text, or else the library call.
+	// Statement is the call that has its SQL text, or else the last one in the user's code.
 	At, Statement Frame
 	// Table is a table, a collection or the type of their rows. Library is a name of the catalog. Each may be "".
 	Table, Library string
@@ -82,6 +82,9 @@ func (fl *Flow) operation(x step) *Operation {
 	case op.Kind == 0:
 		return nil
 	}
+	for level > 0 && !fl.shows(x.path[level]) {
+		level--
+	}
 	op.Statement = frameAt(fl.pkg, x.path[level])
 	op.Table = cmp.Or(op.effect.Table, classify.EntityName(op.effect.Hints))
 	if entry := cmp.Or(x.Node.Entry, q.prog.Calls.Resolve(x.Node).Entry); entry != nil {
@@ -124,7 +127,7 @@ func (list Operations) Owner() Frame {
 	path := list[0].path
 	level := slices.Index(path, list[0].At.call)
 	if len(list) > 1 {
-		level = len(path) - 1
+		level = slices.Index(path, list[0].Statement.call)
 	}
 	for _, op := range list[1:] {
 		level = min(level, sharedCalls(path, op.path))
@@ -144,6 +147,9 @@ func (op *Operation) FramesFrom(f Frame) []Frame {
 	}
 	return nil
 }
+
+// IsWrapped reports whether the statement of op reaches its library through a helper or another dependency.
+func (op *Operation) IsWrapped() bool { return op.Statement.call != op.Call }
 
 // IsBelow reports whether the call at pos leads to op.
 func (op *Operation) IsBelow(pos token.Position) bool {
@@ -332,7 +338,7 @@ type Writer struct {
 func (op *Operation) OtherWriters(c SetColumn) (list []Writer) {
 	for _, x := range op.program().guards().CompetingWrites(op.Statement.call.Func.Package, op.effect.Table, &c.set) {
 		switch i := slices.IndexFunc(list, func(w Writer) bool { return w.call == x.Site() }); {
-		case slices.Contains(op.path, x.Site()), x.Set.Unchanged, x.Site().Node.Pos.Line == 0:
+		case slices.Contains(op.path, x.Site()), x.Set.Unchanged, !op.flow.shows(x.Site()):
 		case i >= 0:
 			list[i].Values = slices.Concat(list[i].Values, x.Set.Consts)
 		default:

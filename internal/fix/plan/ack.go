@@ -25,6 +25,10 @@ const retryCaution = " Before that, make the work safe to repeat. Limit the atte
 const keepBatches = "If that is too slow, pass each message's acknowledgement along with it, and settle every message only after its own work or batch, in order where offsets are committed. " +
 	"Flush a batch on a timer too, and retry a failed one message by message."
 
+const onePerPartition = "Give each partition to one worker, such as workers[partition % n], which handles and commits one message at a time."
+
+const newReader = " After a stop, close the reader or session and open a new one: the old one would skip the uncommitted message."
+
 const deadLetters = "First give every queue that this code consumes a dead-letter exchange, with a queue bound to it. Declare a new queue with x-dead-letter-exchange. " +
 	"An existing one refuses other arguments and needs a policy, which the check cannot see: name it in an ignore comment."
 
@@ -38,7 +42,7 @@ func (p *planner) ackAfterWork() {
 	case p.f.Category == category.BeforeEffect && p.call().Pos != p.f.Pos: // at a buffer or a channel, whose reader is not in the flow
 		return
 	case p.f.Category == category.OutOfOrder:
-		p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. Give each partition to one worker, such as workers[partition % n], which handles and commits one message at a time. Work that was in progress at a crash then runs again, and must be safe to repeat:", quote(p.call()))
+		p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. "+onePerPartition+" Work that was in progress at a crash then runs again, and must be safe to repeat:", quote(p.call()))
 		return
 	case p.f.Category == category.OnFailure && p.f.Remedy == "" && p.retryAlone():
 		return
@@ -72,6 +76,9 @@ func (p *planner) ackAfterWork() {
 	case p.f.Category == category.BeforeEffect:
 		p.stepAt(p.f.Pos, "Acknowledge the message only after "+p.cite(work[top])+" and the rest of its work, in the same goroutine."+
 			cmp.Or(when(how == facts.ByOffset, " Handle the messages of a partition one at a time, since a commit covers all earlier ones. Work that waits for a later time would hold up the partition: store it as a job instead, and then commit."), " The broker's deadline must be longer than that work."), "")
+	}
+	if i := slices.IndexFunc(work[:top], facts.Frame.IsGo); i >= 0 && how == facts.ByOffset && p.f.Category != category.BeforeEffect {
+		p.stepAt(work[i].Pos, "Remove this goroutine, or the commit of a later message would cover an unfinished one. "+onePerPartition+" The receive loop itself can be the only worker.", "")
 	}
 	lost := p.lostErrors(work[top:])
 	if p.f.Category != category.OnFailure {
@@ -161,7 +168,8 @@ func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
 	text, code := "Turn automatic acknowledgement off, and acknowledge each message after "+p.cite(work)+" and the rest of its work. Also settle the messages that the code skips, such as undecodable ones.", quote(p.call())
 	at := p.call()
 	if receive := p.ops.Of(facts.Receive).First(); receive != nil {
-		at = receive.Statement
+		at, code = receive.Statement, quote(receive.Statement)
+		text += when(receive.IsWrapped(), " This call wraps "+cmp.Or(receive.Library, "the client")+", so use the wrapper's way to fetch without acknowledging.")
 	}
 	const autoAck = 2 // the index of that parameter
 	switch s := at.Site(); {
@@ -212,11 +220,11 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 		text = when(work.IsGo(), "Wait for this call. ") + "Answer a failure with status 500, before any other response, but after what is logged or recorded for it today. Check that the sender retries on that, and for a limited time." + hopeless + "keeps today's answer."
 		code = strings.Replace(onError(refusal(work)), "if err != nil {", "if err != nil && !<no retry can cure err> {", 1)
 	case how == facts.ByOffset && p.f.Category == category.OnFailure && p.call().HandlesError():
-		text = p.call().Callee + " is the last chance to keep a failed message, and any later commit would cover its offset. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert."
+		text = p.call().Callee + " is the last chance to keep a failed message, and any later commit would cover its offset. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert." + newReader
 		code = onError("<return from the receive loop>")
 	case how == facts.ByOffset, how == facts.ByReturn:
 		text = cmp.Or(when(how == facts.ByOffset, "A commit covers all earlier offsets"), "The library acknowledges even after a failure") +
-			", so never go on past a message that is neither handled nor kept. Retry in place a few times, if the work is safe to repeat and has no retries yet, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
+			", so never go on past a message that is neither handled nor kept. Retry in place a few times, if the work is safe to repeat and has no retries yet, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once." + when(how == facts.ByOffset, newReader)
 		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
 			"if err != nil {\n\t<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>\n}", attempt)
 	case p.f.Category == category.OnFailure && work != p.call() && work.RefusesOnError(): // other handlers may rely on that branch

@@ -347,17 +347,23 @@ func (p *planner) messageID(op *facts.Operation) (blank, advice string) {
 	var place string
 	var fields []string
 	frames := upTo(op.Frames(), op.At)
+	handler := op.Frames()[0].Site()
+	// What the handler captures, such as the configuration, is the same for all messages.
+	isCaptured := func(id facts.ID) bool {
+		v := id.Message
+		return handler != nil && v.Pos() < handler.Function().Pos() && v.Parent() != nil && v.Parent().Contains(handler.Call.Pos())
+	}
 	for _, frame := range frames {
 		s := frame.Site()
 		if s == nil {
 			continue
 		}
-		if id, _ := facts.MessageID(s); id != nil && id.Evidence > best.Evidence {
+		if id, _ := facts.MessageID(s); id != nil && id.Evidence > best.Evidence && !isCaptured(*id) {
 			if _, isUnset := facts.Of(s.Package).ProducerWithoutID(id.MessageType); !isUnset || id.Name == "" {
 				best, place = *id, frame.Func+" ("+p.place(frame.Pos)+")"
 			}
 		}
-		fields = append(fields, slicex.Map(facts.IDCandidates(s), facts.ID.String)...)
+		fields = append(fields, slicex.Map(slices.DeleteFunc(facts.IDCandidates(s), isCaptured), facts.ID.String)...)
 		for _, v := range s.Vars(s.Call.Pos()) { // the handler may pass on a header in a struct
 			for _, field := range edit.FieldsOf(v.Type()) {
 				fields = append(fields, when(v.Kind() == types.ParamVar && s.Module.Declares(field) && heuristic.UniqueMessageField.Matches(field.Name()), v.Name()+"."+field.Name()))

@@ -156,7 +156,9 @@ func (p *planner) guardByVersion(write *facts.Operation, c facts.SetColumn, hasO
 	} else {
 		text += "No version or time was found in the message: decode one, have the producer add one, or fetch the current state from the sender instead. The time of arrival will not do."
 	}
-	text += when(hasOtherWriters, " Those of the writers above that handle messages of the same sender must store and compare it too.")
+	text += " Any message passes while the row has none, so each insert into " + tableName(write) + " must set it too."
+	text += when(hasOtherWriters, " Those of the writers above that handle messages of the same sender must store and compare it too. "+
+		"The others must set it without comparing, or a redelivery undoes their change: a time to the present, in the sender's unit, and a counter to one above the sender's last.")
 	column, sqlType := "last_event", "BIGINT"
 	if v.Text != "" && edit.IsTime(v.Type) {
 		sqlType = cmp.Or(when(p.isMySQL(write), "DATETIME(6)"), "TIMESTAMPTZ")

@@ -83,10 +83,14 @@ var outsideTx = map[facts.OperationKind]string{
 	facts.Request:  "store it as a job in the transaction; if its answer is needed, first give it an idempotency key, and do not join the writes without one",
 }
 
-// swallowed returns a line for each of the calls whose error is lost.
+// swallowed returns a line for each of the calls whose error may be lost.
 func (p *planner) swallowed(frames []facts.Frame) (lines []string) {
 	for _, f := range frames {
-		if f.SwallowsError() {
+		switch {
+		case !f.SwallowsError():
+		case f.IsRetried(): // the analysis does not count attempts, so it may take a way out that the last one cannot
+			lines = append(lines, fmt.Sprintf("%s: %s retries %s; check that it returns the last error", p.place(f.Pos), f.Func, f.Callee))
+		default:
 			lines = append(lines, fmt.Sprintf("%s: %s does not pass on the error of %s", p.place(f.Pos), f.Func, f.Callee))
 		}
 	}

@@ -143,8 +143,9 @@ func (p *planner) announcedWrites(change, send *facts.Operation) facts.Operation
 		switch isAround := func(c *facts.Operation) bool { return c != send && (c.Precedes(w) || c.IsBelow(top.Pos)) }; {
 		case !w.Precedes(send), top.SwallowsError(): // the message does not depend on it
 			return false
-		case w.Precedes(change): // the message is also about the row that the change completes
-			return w.Inserts() && w.HasTableOf(change)
+		case w.Precedes(change): // the message is also about a row that the change completes or needs
+			isNeeded := w.AlwaysPrecedes(change) && stopsOnError([]facts.Frame{facts.Operations{w, change}.Owner()})
+			return w.Inserts() && (w.HasTableOf(change) || isNeeded)
 		default:
 			return !slices.ContainsFunc(calls, isAround)
 		}
@@ -255,7 +256,7 @@ func (p *planner) newOutbox(change, send *facts.Operation) {
 // mendRelay plans the repair of a relay that does not run, or marks a row before its work is done.
 func (p *planner) mendRelay() {
 	mark := p.ops.Of(facts.TableWrite | facts.OutboxWrite).Where(func(w *facts.Operation) bool {
-		return slices.ContainsFunc(p.f.Flow, func(s finding.Step) bool { return w.Frames()[len(w.Frames())-1].Pos == s.Pos })
+		return slices.ContainsFunc(p.f.Flow, func(s finding.Step) bool { return s.Pos != p.f.Pos && w.IsBelow(s.Pos) })
 	}).First()
 	const retry = " Take a failed row again after a growing pause. After <limit> attempts, set it aside and alert."
 	switch {

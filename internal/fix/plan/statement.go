@@ -199,7 +199,7 @@ func onNoRow(op *facts.Operation) string {
 
 // methodCall returns the library call of op. Its selector is nil if it is not a method's.
 func methodCall(op *facts.Operation) (s *edit.Site, method *ast.SelectorExpr) {
-	if s = op.Statement.Site(); s != nil {
+	if s = op.Statement.Site(); s != nil && !op.IsWrapped() {
 		_, method = s.Method(s.Call)
 	}
 	return s, method
