@@ -216,6 +216,14 @@ func (op *Operation) InLoop() bool {
 	})
 }
 
+// EntityTable returns the table of the migrations that holds the rows of op, or "".
+func (op *Operation) EntityTable() string {
+	if t, _ := op.program().prog.Store.Schema().Of(op.Table); t != nil {
+		return t.Name
+	}
+	return ""
+}
+
 // HasTableOf reports whether both operations are known to use one table.
 func (op *Operation) HasTableOf(other *Operation) bool {
 	return op.Table != "" && heuristic.EntityName(op.Table) == heuristic.EntityName(other.Table)

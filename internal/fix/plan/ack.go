@@ -145,7 +145,7 @@ func (p *planner) prepareForRetries(how facts.Settling) {
 	p.stepOver("Before you allow redeliveries, keep them from repeating these writes. Give each a unique key from the message, or record the message's ID in its transaction, and skip only that for a duplicate. Each call and each item of a loop needs a key of its own:", writes)
 	p.stepOver("A redelivery repeats these calls. Unless that is harmless, first give each an idempotency key, or an ID that its consumers deduplicate:", calls)
 	p.stepOver("These marks stay after a failure, so a redelivery may be skipped as a duplicate. Write them in the transaction of the work, or let the check skip only a message whose work has succeeded:", marks)
-	p.stepOver("A redelivery may come after a newer message. If that can store another value, first make these writes compare the stored state or the event's time:", late)
+	p.stepOver("A redelivery may come after a newer message. If another message sets a different value there, first make these writes compare the stored state or the event's time:", late)
 }
 
 // mayHideRetry reports whether op leaves a mark that the handler looks for, and later work can fail without undoing it.
@@ -193,7 +193,7 @@ func (p *planner) lostErrors(calls []facts.Frame) (lines []string) {
 			lines = append(lines, p.place(f.Pos)+": wait for this goroutine and return its error, or store its work as a job")
 		case lacksResult, f.SwallowsError(), !f.HasError() && i < len(calls)-1:
 			others := p.otherCallers(calls[i-1 : i+1])
-			lines = append(lines, p.place(f.Pos)+": return the error of "+f.Callee+when(lacksResult, ", in a new result of its function"+when(others != "", "; where they handle a message, these callers need the same steps: "+others)))
+			lines = append(lines, p.place(f.Pos)+": return the error of "+f.Callee+when(lacksResult, ", and give its function an error result"+when(others != "", "; where they handle a message, these callers need the same steps: "+others)))
 		}
 	}
 	return lines
@@ -218,7 +218,7 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 		text, code = "This sender does not retry. Store the request before you answer, and let a worker make this call, with a limited number of attempts:", attempt
 	case how == facts.ByResponse:
 		text = when(work.IsGo(), "Wait for this call. ") + "Answer a failure with status 500, before any other response, but after what is logged or recorded for it today. Check that the sender retries on that, and for a limited time." + hopeless + "keeps today's answer."
-		code = strings.Replace(onError(refusal(work)), "if err != nil {", "if err != nil && !<no retry can cure err> {", 1)
+		code = strings.Replace(onError(refusal(work)), "if err != nil {", "if err != nil && <err is retryable> {", 1)
 	case how == facts.ByOffset && p.f.Category == category.OnFailure && p.call().HandlesError():
 		text = p.call().Callee + " is the last chance to keep a failed message, and any later commit would cover its offset. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert." + newReader
 		code = onError("<return from the receive loop>")

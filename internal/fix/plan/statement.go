@@ -69,7 +69,7 @@ func (p *planner) isMySQL(op *facts.Operation) bool {
 // tableName returns the table of op for a statement. An ORM's operation may only know the type of its rows.
 func tableName(op *facts.Operation) string {
 	if op.Table == "" || token.IsExported(op.Table) {
-		return "<table of " + cmp.Or(op.Table, op.At.Callee) + ">"
+		return cmp.Or(op.EntityTable(), "<table of "+cmp.Or(op.Table, op.At.Callee)+">")
 	}
 	return op.Table
 }
