@@ -167,8 +167,8 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 			return err
 		}
 	}
-	if facts.MaySetSearchPath(s, rest[0].Pos()) {
-		return edit.Decline("the transaction sets its search_path, where the inbox may not be found", "claim the message before that")
+	if facts.MayHideTables(s, rest[0].Pos()) {
+		return edit.Decline("the transaction sets its search_path or role, and may not reach the inbox", "claim the message before that")
 	}
 	c.at = rest[0]
 	skip, err := rewrite.ReturnEarly(s, slices.DeleteFunc(slices.Clone(rest), r.excludes), nil)

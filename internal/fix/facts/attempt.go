@@ -64,20 +64,26 @@ func (r retry) changedVariable(m *edit.Module) string {
 		}
 		seen[x.Func] = true
 		level := slices.IndexFunc(a.Path, func(c ir.Call) bool { return c.Func == x.Func })
+		// The variables around a receive loop outlive each of its messages.
+		perMessage, isReceiveLoop := fn.Node, level == 0 && a.Handler.Loop != nil
+		if at := fn.CallAt(a.Path[0].Node.Pos.Start()); isReceiveLoop && at != nil {
+			perMessage = at.Innermost()
+		}
 		for stmt := range edit.Own[ast.Stmt](fn.Enclosing(fn.Node).Body()) {
 			if level == last && fn.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
 				break
 			}
 			assigned := edit.Targets(stmt)
 			var containers []ast.Expr
-			if isReceiveLoop := level == 0 && a.Handler.Loop != nil; edit.IsSimpleStmt(stmt) && !isReceiveLoop {
-				containers = changedContainers(fn.File, stmt)
+			if edit.IsSimpleStmt(stmt) {
+				containers = changedContainers(fn.File, stmt, isReceiveLoop)
 			}
 			for i, target := range slices.Concat(assigned, containers) {
 				isIndirect := i >= len(assigned) || !edit.Is[*ast.Ident](target)
 				outlives := func(v *types.Var) bool {
 					isOuter := !v.IsField() && !edit.Declares(fn.Node, v) && !a.declares(m, v)
-					return isOuter || isIndirect && mayReferOutside(fn, v)
+					isAroundLoop := edit.Encloses(perMessage, stmt) && edit.Declares(fn.Node, v) && !edit.Declares(perMessage, v) && !v.IsField() && !edit.IsError(v.Type())
+					return isOuter || isAroundLoop || isIndirect && mayReferOutside(fn, v)
 				}
 				isGetter := func(*ast.CallExpr) bool { return true }
 				if fn.UsesVar(target, outlives) || edit.Contains(target, isGetter) {
@@ -106,11 +112,11 @@ func mayReferOutside(fn *edit.Func, v *types.Var) bool {
 }
 
 // changedContainers returns the channels that stmt receives from, and the maps, buffers and lists that its calls may change.
-func changedContainers(f *edit.File, stmt ast.Stmt) (list []ast.Expr) {
+func changedContainers(f *edit.File, stmt ast.Stmt, isReceiveLoop bool) (list []ast.Expr) {
 	for x := range edit.All[ast.Expr](stmt) {
 		switch x := x.(type) {
 		case *ast.UnaryExpr:
-			if x.Op == token.ARROW {
+			if x.Op == token.ARROW && !isReceiveLoop { // which gets its messages that way
 				list = append(list, x.X)
 			}
 		case *ast.CallExpr:

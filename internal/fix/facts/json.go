@@ -43,7 +43,7 @@ func survivesJSON(publish *edit.Site, t types.Type, outer []types.Type) bool {
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		if u.Info()&types.IsFloat != 0 { // JSON refuses NaN and infinity, which another encoding may send
-			return sendsJSON(publish) || len(publisherCode(publish)) == 0
+			return sendsJSON(publish) || len(publisherCode(publish))+len(libraryPublishes(publish)) == 0
 		}
 		return u.Info()&(types.IsBoolean|types.IsInteger|types.IsString) != 0
 	case *types.Map:

@@ -31,8 +31,9 @@ func migrate() { db.Exec(schema) }
 func Handle(e Event) error { %s; return nil }
 func work(e Event) error { %s }`
 
+var rules = facts.Rules{MissingInbox: missinginbox.Run, CheckThenAct: checkthenact.Run, AssignState: assignstate.Run, EffectUnkeyed: effectunkeyed.Run}
+
 func TestMayRepeat(t *testing.T) {
-	rules := facts.Rules{MissingInbox: missinginbox.Run, CheckThenAct: checkthenact.Run, AssignState: assignstate.Run, EffectUnkeyed: effectunkeyed.Run}
 	move := func(from, to string) string {
 		return fmt.Sprintf(`_, err := db.Exec("UPDATE orders SET status = '%s' WHERE id = $1 AND status = '%s'", e.ID); return err`, to, from)
 	}
@@ -84,6 +85,20 @@ func TestMayRepeat(t *testing.T) {
 				t.Errorf("got %v, want %q", err, c.obstacle)
 			}
 		})
+	}
+}
+
+func TestMayRepeatInLoop(t *testing.T) {
+	for stmt, want := range map[string]bool{`n := total; n++`: true, `err = nil`: true, `total++`: false} {
+		f := fixtest.Build(t, `func Run() (total int, err error) {
+	in, err := ch.Consume("q", "", false, false, false, false, nil)
+	total = 1
+	for d := range in { `+stmt+`; db.Exec("DELETE FROM holds WHERE id = $1", d.Body); d.Ack(false) }
+	return
+}`)
+		if err := facts.MayRepeat(fixtest.Call(t, f, "db.Exec"), rules); (err == nil) != want {
+			t.Errorf("%s: got %v", stmt, err)
+		}
 	}
 }
 

@@ -38,6 +38,8 @@ func MayReplay(s *edit.Site, isAdapted bool) error {
 		return errors.New(name + " does more than publish, which a relay would do later")
 	case s.Module.Imports("github.com/aws/aws-lambda-go/lambda"):
 		return errors.New("the module has a Lambda function, whose relay would be frozen between invocations")
+	case slices.ContainsFunc(libraryPublishes(s), mayLoseRoute):
+		return errors.New("the module removes AMQP bindings or exchanges, so a message that is sent later may reach no queue")
 	case isAdapted:
 		return nil
 	}
@@ -67,6 +69,9 @@ func MayReplay(s *edit.Site, isAdapted bool) error {
 		if edit.Contains(fn.Node, func(send *ast.SendStmt) bool { return fn.UsesVar(send.Value, isParam) }) {
 			obstacle = cmp.Or(obstacle, "also sends on a channel, which a relay would do later and at each attempt")
 		}
+		if edit.Contains(fn.Node, func(n ast.Node) bool { return receivesData(fn, n) }) {
+			obstacle = cmp.Or(obstacle, "takes data from a channel, which a relay would not find at another attempt or after a restart")
+		}
 		for call := range edit.All[*ast.CallExpr](fn.Node) {
 			at := fn.Enclosing(call)
 			obstacle = cmp.Or(obstacle, callObstacle(at), clientObstacle(at, code), fanOutObstacle(at, s))
@@ -95,6 +100,44 @@ func publisherCode(s *edit.Site) (code []*edit.Func) {
 	return slices.DeleteFunc(code, func(fn *edit.Func) bool {
 		return heuristic.OutputCall.Matches(fn.Types.Name()) && EffectsOf(fn.Package, fn.Node) == 0
 	})
+}
+
+// libraryPublishes returns the calls of a client's methods with which s or its publisher sends.
+func libraryPublishes(s *edit.Site) (list []*edit.Site) {
+	for _, fn := range Below(s.File, s.Call) {
+		for call := range edit.All[*ast.CallExpr](fn.Node) {
+			if method, _ := fn.Method(call); method != nil && !s.Module.Declares(method) && EffectsOf(fn.Package, call).Any(Publishes) {
+				list = append(list, fn.Enclosing(call))
+			}
+		}
+	}
+	return list
+}
+
+// mayLoseRoute reports whether s publishes on an AMQP channel, and the module removes ways to a queue.
+func mayLoseRoute(s *edit.Site) bool {
+	return slices.ContainsFunc([]string{"QueueUnbind", "ExchangeUnbind", "ExchangeDelete"}, func(name string) bool {
+		method, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(edit.ReceiverOf(s.Call)), true, nil, name)
+		return method != nil && Uses(s.Module, method) > 0
+	})
+}
+
+// receivesData reports whether n, in the function fn of a publisher, takes from a channel what it may then send.
+func receivesData(fn *edit.Func, n ast.Node) bool {
+	var isData bool
+	switch n := n.(type) {
+	case *ast.RangeStmt:
+		_, isChannel := fn.Info.TypeOf(n.X).Underlying().(*types.Chan)
+		isData = isChannel && n.Key != nil
+	case *ast.UnaryExpr:
+		if n.Op == token.ARROW && !edit.Is[*ast.ExprStmt](fn.Enclosing(n).Around[1]) {
+			t := edit.FirstType(fn.Info.TypeOf(n))
+			isMessage := ssax.HasMember(t, "Headers") || ssax.HasMember(t, "Data") // a client has types for those too
+			isData = isMessage || !edit.IsError(t) && !isConnection(fn, n)
+		}
+	}
+	// After the send, it is the broker's answer.
+	return isData && !slices.ContainsFunc(OuterCalls(fn.File, fn.Node, Publishes), func(send *edit.Site) bool { return send.Call.End() < n.Pos() })
 }
 
 // callObstacle says why a call within a publisher would act differently in a relay, or returns "".
@@ -376,6 +419,12 @@ func TopicsOf(s *edit.Site) (topics []string) {
 // StateOfPublisher returns the fields and globals through which the publisher of s reads its settings.
 func StateOfPublisher(s *edit.Site) map[*types.Var]bool {
 	state := map[*types.Var]bool{}
+	for _, send := range libraryPublishes(s) { // as for the Topic of a kafka.Writer
+		method, _ := send.Method(send.Call)
+		for _, field := range edit.FieldsOf(method.Signature().Recv().Type()) {
+			state[field] = true
+		}
+	}
 	for _, fn := range publisherCode(s) {
 		for x := range edit.All[ast.Expr](fn.Node) {
 			if !isSetting(s, fn, x) {

@@ -18,11 +18,14 @@ import (
 
 var (
 	setsSearchPath = regexp.MustCompile(`(?is)\bset(\s+\w+)?\s+search_path\b|\bset_config\s*\(\s*'search_path'`)
+	setsRole       = regexp.MustCompile(`(?i)(^|;)\s*set(\s+\w+)?\s+(role|session\s+authorization)\b|\bset_config\s*\(\s*'role'`)
+	rollsBackTo    = regexp.MustCompile(`(?i)\brollback(\s+\w+)?\s+to\b`)
 	endsWithTx     = regexp.MustCompile(`(?i)\bset\s+local\b|,\s*true\s*\)`)
 )
 
-// MaySetSearchPath reports whether PostgreSQL may not look for tables in the schema public at pos.
-func MaySetSearchPath(s *edit.Site, pos token.Pos) bool {
+// MayHideTables reports whether PostgreSQL may not look for tables in the schema public at pos, or
+// acts there in a role to which a new table is not granted.
+func MayHideTables(s *edit.Site, pos token.Pos) bool {
 	hides := func(code []*edit.Func, isLater bool) bool {
 		return slices.ContainsFunc(code, func(fn *edit.Func) bool {
 			return edit.Contains(fn.Node, func(x ast.Expr) bool {
@@ -32,7 +35,8 @@ func MaySetSearchPath(s *edit.Site, pos token.Pos) bool {
 				}
 				// A later setting for the session is still there in the next transaction.
 				text := constant.StringVal(value)
-				return setsSearchPath.MatchString(text) && !strings.Contains(text, "public") && !(isLater && endsWithTx.MatchString(text))
+				leavesPublic := setsSearchPath.MatchString(text) && !strings.Contains(text, "public")
+				return (leavesPublic || setsRole.MatchString(text)) && !(isLater && endsWithTx.MatchString(text))
 			})
 		})
 	}
@@ -40,6 +44,14 @@ func MaySetSearchPath(s *edit.Site, pos token.Pos) bool {
 		return true
 	}
 	return slices.ContainsFunc(s.Body().List, func(stmt ast.Stmt) bool { return hides(Below(s.File, stmt), stmt.Pos() >= pos) })
+}
+
+// RollsBackInPart reports whether root itself returns to a savepoint.
+func RollsBackInPart(f *edit.File, root ast.Node) bool {
+	return edit.Contains(root, func(call *ast.CallExpr) bool {
+		text, _ := FirstText(f.Package, call)
+		return f.Is(call, "gorm.io/gorm", "DB", "RollbackTo") || rollsBackTo.MatchString(text)
+	})
 }
 
 // UnreadQuery returns a query whose results may still occupy the transaction's connection at pos, or nil.

@@ -21,6 +21,8 @@ func TestTakesStatement(t *testing.T) {
 		`var _ = tx.QueryRow("SELECT id FROM orders"); here()`:            false,
 		`leak(tx); here()`:                                                false,
 
+		`tx.Exec("SET LOCAL ROLE tenant"); here()`:                       false,
+		`tx.Exec("UPDATE users SET role = 1"); here()`:                   true,
 		`tx.Exec("SHOW search_path"); here()`:                            true,
 		`tx.Exec("SET LOCAL search_path TO a, public"); here()`:          true,
 		`here(); tx.Exec("SET LOCAL search_path TO a")`:                  true,
@@ -31,7 +33,7 @@ func TestTakesStatement(t *testing.T) {
 func here() {}
 func leak(tx *sql.Tx) error { _, err := tx.Query("SELECT id FROM orders"); return err }
 func Work() { tx, _ := db.Begin(); `+body+`; tx.Commit() }`), "here")
-		if got := facts.UnreadQuery(s, s.Call.Pos()) == nil && !facts.MaySetSearchPath(s, s.Call.Pos()); got != want {
+		if got := facts.UnreadQuery(s, s.Call.Pos()) == nil && !facts.MayHideTables(s, s.Call.Pos()); got != want {
 			t.Errorf("%s: got %t", body, got)
 		}
 	}

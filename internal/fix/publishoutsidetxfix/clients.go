@@ -43,6 +43,9 @@ func (rt *route) checkChannel() error {
 	if rt.client != amqpChannel {
 		return nil
 	}
+	if edit.Mentions(rt.Body(), "ReplyTo") {
+		return errors.New("the message has a ReplyTo, which may be valid only on the channel of its sender")
+	}
 	for _, name := range []string{"NotifyPublish", "NotifyConfirm", "NotifyReturn", "Tx"} {
 		if method, _, _ := types.LookupFieldOrMethod(rt.Info.TypeOf(rt.publisher), true, nil, name); facts.Uses(rt.Module, method) > 0 {
 			return errors.New("the module calls " + name + " on an AMQP channel, which would not cover the channel of a relay")

@@ -33,10 +33,11 @@ func checkOrder(job *edit.Site, isOwnOutbox bool) error {
 	topics := facts.TopicsOf(job)
 	for _, other := range otherPublishes(job) {
 		theirs := facts.TopicsOf(other)
-		if len(topics) > 0 && len(theirs) > 0 && !slices.Equal(topics, theirs) {
+		follows := edit.IndexOf(job.Behind(), other.Call) >= 0
+		mayShareQueue := follows && clientOf(job) == amqpChannel // one queue can have several routing keys
+		if !mayShareQueue && len(topics) > 0 && len(theirs) > 0 && !slices.Equal(topics, theirs) {
 			continue
 		}
-		follows := edit.IndexOf(job.Behind(), other.Call) >= 0
 		sharesTopic := other.Types == job.Types && slices.ContainsFunc(other.Call.Args, func(x ast.Expr) bool {
 			value := other.Info.Types[x].Value
 			return value != nil && value.Kind() == constant.String && slices.Contains(topics, constant.StringVal(value))

@@ -117,6 +117,30 @@ func (v *review) staysInTx(s *edit.Site) {
 			v.assume("the transaction is committed on the branch that contains this call")
 		}
 	}
+	isLearnedLater := func(v *types.Var) bool {
+		return edit.Declares(s.Body(), v) && v.Pos() > s.Call.Pos()
+	}
+	for _, stmt := range s.Behind() {
+		if facts.RollsBackInPart(s.File, stmt) {
+			v.decline("a later rollback to a savepoint could take the event with it", storeByHand)
+		}
+		if test, ok := stmt.(*ast.IfStmt); ok && !s.MentionsError(test.Cond) && !s.UsesVar(test.Cond, isLearnedLater) {
+			if ret := edit.FinalReturn(test.Body.List); ret != nil && facts.ReturnsFailure(s.File, ret) {
+				v.decline("the event may report the refusal that follows it, whose rollback would take the event with it", storeByHand)
+			}
+		}
+	}
+}
+
+// followsSuccess checks that the event does not report a failure of the change, whose rollback would discard it.
+func (v *review) followsSuccess(r *row, change *edit.Site) {
+	h := facts.HandlingOf(change)
+	isOnlyLogged := h != nil && h.OnError != nil && r.OnlyTells(h.OnError) && change.IsOverwritten(r.Var(edit.Root(h.Err)), h.If.End())
+	isIgnored := isOnlyLogged || h != nil && h.Discards()
+	publishes := func(step facts.Step) bool { return r.Call.Pos() <= step.Pos && step.Pos < r.Call.End() }
+	if !isIgnored && slices.ContainsFunc(facts.AfterFailure(change).Steps, publishes) {
+		v.decline("the event is also sent if "+r.CalleeName(change.Call)+" fails, and would then be rolled back", storeByHand)
+	}
 }
 
 // takesStatement checks that the transaction can run one more statement at pos.
@@ -125,8 +149,8 @@ func (v *review) takesStatement(f *edit.File, pos token.Pos) {
 	if query := facts.UnreadQuery(s, pos); query != nil {
 		v.decline("the results of "+s.CalleeName(query)+" may still be open, which keeps the connection busy", "read and close them first")
 	}
-	if facts.MaySetSearchPath(s, pos) {
-		v.decline("the transaction sets its search_path, where the outbox may not be found", storeByHand)
+	if facts.MayHideTables(s, pos) {
+		v.decline("the transaction sets its search_path or role, and may not reach the outbox", storeByHand)
 	}
 }
 

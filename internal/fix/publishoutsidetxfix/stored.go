@@ -74,7 +74,17 @@ func storeCall(job *edit.Site) (*storedCall, error) {
 	if len(c.encoded()) > 0 && edit.Contains(c.Body(), fromBytes) {
 		return nil, errors.New("the message may hold binary data in a string, which JSON cannot store")
 	}
+	if slices.ContainsFunc(c.encoded(), c.isCutText) {
+		return nil, errors.New("a string of the message may be cut within a character, which JSON cannot store")
+	}
 	return c, nil
+}
+
+// isCutText reports whether v is a string that is made by slicing.
+func (c *storedCall) isCutText(v *value) bool {
+	isCut := func(o facts.Origin) bool { return edit.Is[*ast.SliceExpr](o.Expr) }
+	isCutEarlier := c.Var(v.expr) != nil && slices.ContainsFunc(facts.Assignments(c.Module, c.Var(v.expr)), isCut)
+	return ssax.IsString(v.typ) && (isCut(facts.Origin{Expr: v.expr}) || isCutEarlier)
 }
 
 // split returns the frame of x, and adds its values to c. name and want describe what x is passed as.
@@ -243,7 +253,8 @@ func (c *storedCall) assignFields() {
 
 // paramName returns name as that of a parameter which hides nothing.
 func (c *storedCall) paramName(name string, taken map[string]bool) string {
-	if !token.IsIdentifier(name) || name == "_" {
+	// The name is also that of a field, which JSON restores only if it can be exported.
+	if !token.IsIdentifier(name) || !token.IsExported(exported(name)) {
 		name = "value"
 	}
 	if name == strings.ToUpper(name) {

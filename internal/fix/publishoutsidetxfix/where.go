@@ -37,6 +37,11 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 		}
 	}
 	at.review.staysInTx(r.Site)
+	for _, write := range facts.OuterCalls(r.File, r.Body(), facts.WritesStore) {
+		if write.Call.End() < r.Call.Pos() && facts.MayBeInTx(write) {
+			at.review.followsSuccess(r, write)
+		}
+	}
 	r.adapt(e, r.Body(), text, exits{Exit: exit, edits: e})
 	if r.absorbed != nil {
 		e.Remove(r.absorbed)
@@ -83,6 +88,7 @@ func (r *row) aboveCommit(commit *edit.Site) []finding.Fix {
 	case err != nil:
 		return declineMove(err)
 	case h.End() == nil:
+		at.review.followsSuccess(r, commit)
 		at.review.assume("the event is not wanted if the commit fails")
 	}
 	e := r.Edits()

@@ -147,6 +147,10 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 		return errors.New(name + " does more than run a statement")
 	case results.Len() > 0 && (ssax.HasMember(results.At(0).Type(), "Close") || ssax.HasMember(results.At(0).Type(), "Scan")) && !facts.IsGormResult(c):
 		return errors.New("the results of " + name + " may keep the transaction's connection busy")
+	case t.IsGorm() && facts.HookMayUsePool(c):
+		return errors.New(name + " may run a hook or a callback whose statements would not be part of the transaction")
+	case facts.IsGormResult(c) && isReused(c):
+		return errors.New("the result of " + name + " may run another statement after the transaction has ended")
 	case slices.ContainsFunc(t.Writes, func(h *facts.Handling) bool { return edit.Encloses(h.OnError, c.Call) }):
 		return errors.New(name + " runs after a write has failed, which aborts the transaction")
 	}
@@ -176,6 +180,20 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 		t.Writes = append(t.Writes, h)
 	}
 	return nil
+}
+
+// isReused reports whether the result of c is kept in a variable, of which more than the fields are used.
+func isReused(c *edit.Site) bool {
+	assign, ok := c.Around[1].(*ast.AssignStmt)
+	return ok && edit.Contains(c.Body(), func(id *ast.Ident) bool {
+		if id.Pos() < assign.End() || c.Var(id) == nil || c.Var(id) != facts.VariableOf(c.Package, assign.Lhs[0]) {
+			return false
+		}
+		outer := c.Enclosing(id).Around[1]
+		sel, isSelected := outer.(*ast.SelectorExpr)
+		isField := isSelected && c.VarOf(sel) != nil
+		return !isField && !slices.Contains(edit.Targets(outer), ast.Expr(id))
+	})
 }
 
 // checkControl fails if stmt can leave after a write without a failed statement, or lets other
