@@ -32,6 +32,8 @@ func survivesJSON(publish *edit.Site, t types.Type, outer []types.Type) bool {
 			return false
 		case edit.IsTime(ssax.ElementType(t)):
 			return !seesZone(publish)
+		case form == "JSON" && types.AssignableTo(t, types.NewSlice(types.Typ[types.Byte])) && !sendsJSON(publish): // a json.RawMessage is reformatted
+			return false
 		default: // the module's own method may hide or round something
 			return !publish.Module.Declares(marshal.Obj())
 		}

@@ -114,6 +114,8 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 	case init != nil && c.operandsOf(init) != nil:
 		return c.split(init, name, want)
 	case facts.SurvivesJSON(c.Site, v.typ), c.isTextMap(x):
+	case isBytes(v.typ) && isBytes(want): // plain bytes have no encoding of their own
+		v.typ = v.typ.Underlying()
 	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && facts.OnlyMarshals(c.Site):
 		v.typ, v.isRaw = want, true
 	default:
