@@ -358,6 +358,9 @@ func (c *checker) unresolvedCaller(f *ir.Func) verdict.Reason {
 // unfollowedBus returns a reason if a bus in memory may lead to the publish at the end of path. The
 // code that raises the event, and what that has written, is then not among the callers.
 func (c *checker) unfollowedBus(path []ir.Call) verdict.Reason {
+	if c.prog.IsWiredOutbox(path[0].Func.Package) {
+		return verdict.Reason{} // only its relay calls the senders in its registry
+	}
 	calls := c.prog.Calls
 	callers := func(at ir.Call) []ir.Call {
 		if !c.isWrapper(at.Func) {
