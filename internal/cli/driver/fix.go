@@ -90,7 +90,7 @@ func whyUnchanged(out *deliverylint.Report) string {
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }):
 		return "the fixes for these findings need -unsafe-fixes"
 	}
-	return "no finding has an automatic fix"
+	return "no finding has an automatic fix; -plan says what each one needs"
 }
 
 // printRemainingSteps lists what the user has to do after the fixes.

@@ -229,7 +229,7 @@ func (p *Plan) usage() []string {
 	}
 	s := p.spec
 	if s.Kind == "inbox" {
-		return []string{"Call Once first in each handler's transaction: " + command, "Run PruneEvery with a window longer than the broker's retention."}
+		return []string{"Make each handler claim its message, with Once or Do: " + command, "Start PruneEvery in main, with a window longer than the broker's retention."}
 	}
 	steps := []string{"Call Enqueue in the transaction of each change.", "Run a Relay and monitor its Stats."}
 	steps = append(steps, "Do not share the table with another service: a Relay sends every row from Enqueue.")

@@ -125,7 +125,7 @@ func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error)
 			}
 		}
 		if len(fingerprints) == known {
-			return nil, fmt.Errorf("-require-repaired %s: %s has no such finding; compare with a commit that has it", name, r.title())
+			return nil, fmt.Errorf("-require-repaired %s: %s has no such finding; give its path from the working directory, and a commit that has it", name, r.title())
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(fingerprints))), nil
