@@ -67,7 +67,7 @@ func (q *Program) onlyComputes(pass *check.Pass, x step) bool {
 	n := x.Node
 	callee, err := catalog.ParseSymbol(calleeSymbol(n))
 	switch {
-	case x.usesSystem(), cmp.Or(pass.Unresolved(x.Call), pass.UnreadLibrary(n), pass.UnreadService(n)).IsValid():
+	case q.usesSystem(x), cmp.Or(pass.Unresolved(x.Call), pass.UnreadLibrary(n), pass.UnreadService(n)).IsValid():
 		return false
 	case len(q.calleesAt(x.path)) > 0: // their steps follow
 		return true

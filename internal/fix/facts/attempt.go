@@ -79,6 +79,9 @@ func (r retry) changedVariable(m *edit.Module) string {
 				containers = changedContainers(fn.File, stmt, isReceiveLoop)
 			}
 			for i, target := range slices.Concat(assigned, containers) {
+				if field, ok := target.(*ast.SelectorExpr); ok && edit.TypeName(fn.Info.TypeOf(field.X)) == "net/http.Request" {
+					continue // each attempt has its own, whose body it may limit or replace
+				}
 				isIndirect := i >= len(assigned) || !edit.Is[*ast.Ident](target)
 				outlives := func(v *types.Var) bool {
 					isOuter := !v.IsField() && !edit.Declares(fn.Node, v) && !a.declares(m, v)

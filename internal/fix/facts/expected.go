@@ -130,7 +130,7 @@ func (x *expectation) addErrors(errs []outcome.Error, known bool, cause string, 
 
 func (x *expectation) indistinct(cause string) error {
 	return edit.Decline("the error of "+x.name+" for "+cause+" cannot be told from an outage, and no retry would help",
-		"make that case succeed or return an error variable, and run -fix again")
+		"make that case succeed or return an error variable, and run the fix again")
 }
 
 // mayConflict reports whether st is an insert that a duplicate of the message makes fail.

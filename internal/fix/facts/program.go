@@ -33,6 +33,7 @@ type Program struct {
 	// Relays returns a relay of each outbox table.
 	Relays func() []Relay
 
+	module   *edit.Module
 	catalog  *catalog.Catalog
 	classes  *ssax.Classifier
 	wiring   func() recovery.Wiring
@@ -65,7 +66,7 @@ type Program struct {
 func Attach(m *edit.Module, p *engine.Result) {
 	q := edit.Shared[Program](m)
 	q.prog, q.from, q.outcomes = p, valueflow.NewTracer(p.Values), p.Outcomes.WithOutput()
-	q.catalog, q.classes = p.IR.Catalog, ssax.NewClassifier(p.IR.Catalog)
+	q.module, q.catalog, q.classes = m, p.IR.Catalog, ssax.NewClassifier(p.IR.Catalog)
 	m.HasEffects = func(p *edit.Package, n ast.Node) bool { return EffectsOf(p, n) != 0 }
 	q.wholeRows = sync.OnceValue(q.findWholeRows)
 	q.wiring = sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(p.IR, p.Calls) })

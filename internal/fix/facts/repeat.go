@@ -140,7 +140,7 @@ func (r retry) checkTwice(x step) error {
 		}
 	case effects.Any(Publishes):
 		return edit.Decline("a retry may send the message of "+x.describe()+" twice", "")
-	case x.usesSystem():
+	case r.usesSystem(x):
 		return edit.Decline("a retry may repeat the effect of "+x.describe(), "")
 	case x.Node.Kind == ir.NodeSend, x.Node.Kind == ir.NodeBuffer:
 		return edit.Decline("a retry would repeat what "+x.Func.Name+" adds to a channel or a list", "")
@@ -152,7 +152,7 @@ func (r retry) checkTwice(x step) error {
 
 // checkSkipped requires that no work follows the failure. If that lasts, such work would no longer be done.
 func (r retry) checkSkipped(x step) error {
-	isWork := r.writes(x) || r.ownEffects(x.Call).Any(Durable) || x.usesSystem() || x.Node.Kind == ir.NodeSend
+	isWork := r.writes(x) || r.ownEffects(x.Call).Any(Durable) || r.usesSystem(x) || x.Node.Kind == ir.NodeSend
 	if x.phase == afterCall && isWork && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(x.path) != outcome.Never {
 		return edit.Decline(x.describe()+" may run although "+r.name+" has failed, and the fix would skip it", "")
 	}
@@ -214,10 +214,12 @@ func (r retry) checkRead(x step) error {
 }
 
 // usesSystem reports whether x may change a file or start a process, on which no rule has a verdict.
-func (x step) usesSystem() bool {
+func (q *Program) usesSystem(x step) bool {
 	n, symbol := x.Node, strings.TrimLeft(calleeSymbol(x.Node), "(*")
 	switch name := heuristic.Unqualified(symbol); {
 	case !n.ErrResult, n.WritesBody():
+		return false
+	case strings.HasPrefix(symbol, "fmt.Fprint") && q.printsToConsole(x.Call):
 		return false
 	case strings.HasPrefix(symbol, "os."), strings.HasPrefix(symbol, "os/exec."):
 		return !strings.HasPrefix(name, "Read")
@@ -227,6 +229,16 @@ func (x step) usesSystem() bool {
 		return !isOwn && !strings.HasPrefix(symbol, "bytes.") && !strings.HasPrefix(symbol, "strings.")
 	}
 	return false
+}
+
+// printsToConsole reports whether the first argument of c is standard output or error, which the IR does not record.
+func (q *Program) printsToConsole(c ir.Call) bool {
+	s := q.module.Site(c.Node.Pos.Start())
+	if s == nil || len(s.Call.Args) == 0 {
+		return false
+	}
+	writer := s.VarOf(s.Call.Args[0])
+	return writer != nil && writer.Pkg().Path() == "os"
 }
 
 // table returns the table that x reads or writes, or "".

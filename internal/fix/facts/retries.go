@@ -84,7 +84,7 @@ func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	case policy.DeadLetter.Detail == "x-dead-letter-exchange": // in place of its name, which is empty or not constant
 		return 0, edit.Decline("the dead-letter exchange may route a failed message straight back to its queue", "")
 	case policy.Broker == "nats" && policy.MaxDeliveries == 1:
-		return 0, edit.Decline("MaxDeliver permits no second delivery", "raise it, and run -fix again")
+		return 0, edit.Decline("MaxDeliver permits no second delivery", "raise it, and run the fix again")
 	case isLimited && isKept:
 		return ByBroker, nil
 	case isLimited && policy.Broker == "nats": // the message stays in its stream, and an advisory names it
@@ -92,9 +92,9 @@ func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	case isKept && policy.Broker == "amqp":
 		return OnlyDeadLetter, nil
 	case policy.Broker == "nats":
-		return 0, edit.Decline("the code shows no limit for the deliveries of a message that always fails", "set MaxDeliver where the consumer is created, and run -fix again")
+		return 0, edit.Decline("the code shows no limit for the deliveries of a message that always fails", "set MaxDeliver where the consumer is created, and run the fix again")
 	case policy.Broker == "amqp":
-		return 0, edit.Decline("the code shows no place for a message that always fails", "declare the queue with x-dead-letter-exchange, and run -fix again")
+		return 0, edit.Decline("the code shows no place for a message that always fails", "declare the queue with x-dead-letter-exchange, and run the fix again")
 	}
 	return 0, edit.Decline("the code does not show both a limit for retries and a place for a message that always fails", "")
 }

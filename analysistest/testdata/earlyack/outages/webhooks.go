@@ -1,8 +1,10 @@
 package outages
 
 import (
+	"fmt"
 	"log"
 	"net/http"
+	"os"
 	"strings"
 	"time"
 )
@@ -161,6 +163,17 @@ func (h *Hotel) ChargeWebhook(w http.ResponseWriter, r *http.Request) {
 	ctx, id := r.Context(), r.FormValue("id")
 	if err := h.charge(ctx, id); err != nil { // want on-failure
 		log.Print(err)
+	}
+	w.WriteHeader(http.StatusOK)
+}
+
+// LimitedWebhook replaces the body of its request, and logs to standard error.
+func (h *Hotel) LimitedWebhook(w http.ResponseWriter, r *http.Request) {
+	r.Body = http.MaxBytesReader(w, r.Body, 1<<16)
+	ctx, id := r.Context(), r.FormValue("id")
+	fmt.Fprintln(os.Stderr, "booking", id)
+	if err := h.book(ctx, id); err != nil { // want on-failure
+		fmt.Fprintln(os.Stderr, err)
 	}
 	w.WriteHeader(http.StatusOK)
 }
