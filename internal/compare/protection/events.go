@@ -20,9 +20,10 @@ func (s *Step) isEvent() bool { return s.Role == publish || s.Role == outbox }
 // It returns "" if no difference is known.
 func EventDifference(old, now []Flow, was, is token.Position) string {
 	var names, filters []string
-	hasTopic := false
+	hasTopic, hasBody := false, false
 	for _, s := range eventsAt(old, was) {
 		names, filters = append(names, s.Names...), append(filters, s.Filters...)
+		hasBody = hasBody || s.Role == publish && !s.HasFixedBody
 		hasTopic = hasTopic || s.Role == publish && s.Target != "" && !isRelayedTo(now, s.Target)
 	}
 	isOldName := func(name string) bool { // a relay may add a prefix
@@ -33,7 +34,9 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 		case s.Role != outbox:
 		case slices.ContainsFunc(s.Filters, func(filter string) bool { return !slices.Contains(filters, filter) }):
 			return "the event is stored only under a new condition"
-		case hasTopic && hasFixedTopic(now, s.Target):
+		case hasBody && allRelays(now, s.Target, func(send *Step) bool { return send.HasFixedBody }):
+			return "the relay does not send the body of the event"
+		case hasTopic && allRelays(now, s.Target, func(send *Step) bool { return send.Target != "" }):
 			return "the relay sends the event to another topic"
 		case hasTopic && len(s.Names) > 0 && !slices.ContainsFunc(s.Names, isOldName):
 			return "the stored event has another name than the published one had"
@@ -63,11 +66,11 @@ func isRelayedTo(flows []Flow, topic string) bool {
 	})
 }
 
-// hasFixedTopic reports whether the relays of a table send all its rows to constant topics.
-func hasFixedTopic(flows []Flow, table string) bool {
+// allRelays reports whether a table has relays, and all their publishes satisfy match.
+func allRelays(flows []Flow, table string, match func(*Step) bool) bool {
 	marksTable := func(q Sequel) bool { return q.Role == mark && strings.HasSuffix(q.Name, " "+table) }
 	sends := find(flows, func(s *Step) bool { return s.Role == publish && slices.ContainsFunc(s.Sequels, marksTable) })
-	return len(sends) > 0 && !slices.ContainsFunc(sends, func(l located) bool { return l.step.Target == "" })
+	return len(sends) > 0 && !slices.ContainsFunc(sends, func(l located) bool { return !match(l.step) })
 }
 
 // namesOf returns the constants that may name the event of o, in lower case and without punctuation.

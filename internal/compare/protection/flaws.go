@@ -1,6 +1,7 @@
 package protection
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
@@ -8,10 +9,12 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -20,16 +23,19 @@ import (
 // rejects every second payment does stop duplicates.
 type Flaws struct {
 	// InKey describes a mistake in the key of a write, and InSettlement one in what the broker
-	// is told if the step fails. Either may be "".
+	// is told after the step. Either may be "".
 	InKey, InSettlement string
+	// HasFixedBody reports whether a publish has an empty or constant body.
+	HasFixedBody bool
 	// Stored and Required are the states that the step stores, and compares rows with.
 	Stored, Required []string
 }
 
 func (b *builder) setFlaws(o *occurrence) {
 	if o.Handled && !o.Auxiliary && o.Role.isEffect() {
-		o.InSettlement = b.flawInSettlement(o)
+		o.InSettlement = cmp.Or(b.flawInSettlement(o), b.flawInCommit(o))
 	}
+	o.HasFixedBody = o.Role == publish && b.hasFixedBody(o.path)
 	if o.effect == nil {
 		return
 	}
@@ -138,6 +144,40 @@ func (b *builder) flawInSettlement(o *occurrence) string {
 		return fmt.Sprintf("the delivery is neither rejected nor acknowledged when %s fails", o)
 	}
 	return ""
+}
+
+// flawInCommit checks that the commits of offsets after o are given a message.
+func (b *builder) flawInCommit(o *occurrence) string {
+	for _, end := range b.ends {
+		if end.Role != ack || len(end.path) == 0 {
+			continue
+		}
+		if n := last(end.path).Node; commitsNothing(n) && precedes(o, end) {
+			return n.Text + " is given no message, so it commits no offset"
+		}
+	}
+	return ""
+}
+
+// commitsNothing reports whether the ack n takes a context and a list of messages, and that list is empty.
+func commitsNothing(n *ir.Node) bool {
+	takesList := n.Entry != nil && catalog.OffsetBrokers.Has(n.Entry.Broker) && n.Arg(1) != nil && n.Arg(2) == nil
+	return takesList && n.Arg(0) != nil && n.Arg(0).Type == "Context" && n.Arg(1).Kind == ir.ValueNil
+}
+
+// hasFixedBody reports whether the publish at the end of path is known to send no data in its body.
+func (b *builder) hasFixedBody(path []ir.Call) bool {
+	n := last(path).Node
+	if n.Entry == nil || n.Entry.Payload < 0 || n.Entry.Payload+ir.Btoi(n.Recv) >= len(n.ArgLineage) {
+		return false
+	}
+	message := n.ArgLineage[n.Entry.Payload+ir.Btoi(n.Recv)]
+	fields, rest := b.values.FieldsAt(path, message)
+	isBody := func(field valueflow.Assignment) bool { return catalog.BodyFields.Has(field.Name) }
+	if i := slices.IndexFunc(fields, isBody); i >= 0 {
+		return fields[i].From|rest == ir.FromConst
+	}
+	return b.values.At(path, message) == ir.FromConst
 }
 
 // goesOnAfterFailure reports whether the first function of path turns to the next delivery if its last call fails.

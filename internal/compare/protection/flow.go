@@ -117,6 +117,9 @@ type Outcomes struct {
 	// IsRetried reports whether its failure always leads to a response or nack that asks for another
 	// delivery, or moves the message to a dead-letter queue.
 	IsRetried bool
+	// IsKept reports whether its failure leaves the message with its sender in another way: the step is
+	// repeated until it succeeds, the consumer stops, or an endpoint refuses the request that it was to publish.
+	IsKept bool
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool

@@ -123,15 +123,17 @@ func WritesTogether(flows []Flow, pos token.Position, tables []string) bool {
 }
 
 // RetriesFailure reports whether the steps of the old call at pos all remain, and their failure, which
-// could be acknowledged, now leads to a rejection instead.
+// could be acknowledged, now leaves the message with its sender.
 // A step whose error is dropped again further down, at one of others, is left to that finding.
 func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position) (found bool) {
+	isHandled := slices.ContainsFunc(stepsAt(old, pos), func(l located) bool { return l.step.Handled })
 	for i, j := range matchFlows(old, now).forward {
 		steps := stepsAt(old[i:i+1], pos)
 		onlyReads := !slices.ContainsFunc(steps, func(l located) bool { return l.step.Role != read })
 		steps = slices.DeleteFunc(steps, func(l located) bool {
 			mayBeAcked := l.step.ackOnFailure() >= mayRun || onlyReads && !l.step.IsRetried
-			return !l.step.Handled || l.step.Auxiliary || !mayBeAcked || l.passesBelow(pos, others)
+			mayBeLost := l.step.Handled && mayBeAcked || l.step.mayForwardRequest() && !l.step.IsKept && !isHandled
+			return !mayBeLost || l.step.Auxiliary || l.passesBelow(pos, others)
 		})
 		if len(steps) == 0 {
 			continue
@@ -142,6 +144,7 @@ func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position
 		for was, is := range matchSteps(&old[i], &now[j]).forward {
 			switch {
 			case !slices.Contains(steps, located{&old[i], &old[i].Steps[was]}):
+			case is >= 0 && now[j].Steps[is].IsKept:
 			case is < 0, !now[j].Steps[is].IsRetried, !onlyReads && now[j].Steps[is].ackOnFailure() != skipped:
 				return false
 			}
@@ -172,8 +175,15 @@ func (s *Step) ackOnFailure() fate {
 	return unrelated
 }
 
+func (s *Step) isAckedFirst() bool {
+	return slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role == ack && q.Earlier })
+}
+
+// mayForwardRequest reports whether s may turn the request of an ordinary endpoint into a message.
+func (s *Step) mayForwardRequest() bool { return s.Role == publish && !s.Handled }
+
 // RetriesAllWork reports whether, in the flows through a function, each failure of an effect
-// leads to a rejection. Logs and caches do not count.
+// leaves the message with its sender. Logs and caches do not count.
 func RetriesAllWork(flows []Flow, function string) (found bool) {
 	for _, f := range flows {
 		if !slices.ContainsFunc(f.Calls, func(c Call) bool { return c.Package+"."+c.Function == function }) {
@@ -183,8 +193,7 @@ func RetriesAllWork(flows []Flow, function string) (found bool) {
 			if !s.Handled || s.Auxiliary || !s.Role.isEffect() {
 				continue
 			}
-			isAckedFirst := slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role == ack && q.Earlier })
-			if found = s.IsRetried && s.ackOnFailure() == skipped && !isAckedFirst; !found {
+			if found = s.IsKept || s.IsRetried && s.ackOnFailure() == skipped && !s.isAckedFirst(); !found {
 				return false
 			}
 		}

@@ -2,6 +2,7 @@ package callgraph
 
 import (
 	"go/ast"
+	"go/constant"
 	"go/token"
 	"go/types"
 	"maps"
@@ -30,7 +31,7 @@ func (p *Graph) IsNeverCalled(f *ir.Func) bool { return p.isBelow(called, f, fal
 type usage uint8
 
 const (
-	implementing usage = iota + 1 // only through a method that implements an interface, but is not known to be called
+	implementing usage = iota + 1 // only through code that never runs, or an uncalled method that implements an interface
 	called
 )
 
@@ -85,6 +86,8 @@ type liveness struct {
 	live   map[string]usage
 	// usage is given to the objects that are marked next.
 	usage usage
+	// idle holds the results of idlePart, which wait until all that is called has been marked.
+	idle []declaration
 	// reflects reports whether reachable code may call any exported method by
 	// reflection.
 	reflects bool
@@ -150,6 +153,9 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]usage {
 	}
 	l.propagate()
 	l.usage = implementing
+	for _, d := range l.idle {
+		l.markUses(d)
+	}
 	for _, methods := range l.dormant {
 		for _, m := range methods {
 			l.markLive(m)
@@ -294,11 +300,45 @@ func (l *liveness) markUses(d declaration) {
 	if d.node == nil {
 		return
 	}
-	for n := range ast.Preorder(d.node) {
+	idle := map[ast.Node]bool{}
+	ast.Inspect(d.node, func(n ast.Node) bool {
+		if idle[n] {
+			return false
+		}
 		if id, ok := n.(*ast.Ident); ok {
 			l.markLive(d.info.Uses[id])
+		} else if part := idlePart(d.info, n); part != nil && l.usage == called {
+			idle[part], l.idle = true, append(l.idle, declaration{part, d.info})
+		}
+		return true
+	})
+}
+
+// idlePart returns the part of n that refers to functions without ever running them, or nil:
+//
+//	_ = relay
+//	if false { go relay() }
+func idlePart(info *types.Info, n ast.Node) ast.Node {
+	switch n := n.(type) {
+	case *ast.IfStmt:
+		if value := info.Types[n.Cond].Value; value != nil && value.Kind() == constant.Bool {
+			if constant.BoolVal(value) {
+				return n.Else
+			}
+			return n.Body
+		}
+	case *ast.AssignStmt:
+		if target, ok := n.Lhs[0].(*ast.Ident); !ok || target.Name != "_" {
+			return nil
+		}
+		switch value := n.Rhs[0].(type) {
+		case *ast.Ident:
+			return value
+		case *ast.SelectorExpr:
+			return value.Sel
 		}
 	}
+	return nil
 }
 
 func (l *liveness) markLive(o types.Object) {

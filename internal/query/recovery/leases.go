@@ -18,6 +18,15 @@ func (s *Steps) comesBack(claim Statement) bool {
 	return t == Leased || t == StillSelected || t == Removed && len(s.reclaimers(claim, true)) > 0
 }
 
+// leasesToConsumer reports whether the relay only leases its rows, and so sends them until a handler completes them.
+func (s *Steps) leasesToConsumer() bool {
+	isNoLease := func(m Statement) bool { return s.Transition(s.Reads[0], m) != Leased }
+	isCompletion := func(m Statement) bool {
+		return m.Changes() && m.ComparesKey() && s.index.prog.Handlers.Reaches(m.Leaf().Func.Symbol) && s.completes(m)
+	}
+	return len(s.Claims) > 0 && !slices.ContainsFunc(s.Marks(), isNoLease) && len(s.index.StatementsOn(s.Table, isCompletion)) > 0
+}
+
 // mayNotExpire reports whether m takes rows before they are sent, and the query may not find them again
 // although it compares a time.
 func (s *Steps) mayNotExpire(m Statement) bool {

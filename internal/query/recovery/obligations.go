@@ -75,7 +75,7 @@ func (s *Steps) Marking(send Query) Marking {
 	switch c := s.index.Confirmation(send.Library); {
 	case doubt.IsValid():
 		return Marking{Reason: doubt}
-	case len(s.completions(send)) == 0 && !slices.ContainsFunc(s.Claims, s.completes):
+	case len(s.completions(send)) == 0 && !slices.ContainsFunc(s.Claims, s.completes) && !s.leasesToConsumer():
 		return unresolvedMarking("no update completes the row")
 	case slices.ContainsFunc(s.completions(send), s.mayMarkOthers), s.mayMarkOtherItem(send):
 		return unresolvedMarking("the mark may cover other rows")
@@ -227,12 +227,21 @@ func (p *Index) BrokenRelay(path []ir.Call) verdict.Reason {
 	var why verdict.Reason
 	for _, use := range uses {
 		if m := &p.Mailboxes()[use.box]; use.relay < 0 {
-			why = cmp.Or(why, p.brokenBoxes.Get(m, p.brokenMailbox))
+			why = cmp.Or(why, p.brokenBoxes.Get(m, p.brokenMailbox), p.overlookedRow(*m, path))
 		} else {
 			why = cmp.Or(why, p.lossyRelay(m.Relays[use.relay]))
 		}
 	}
 	return why
+}
+
+// overlookedRow returns a reason if no relay of m selects the row that path inserts, whatever they do with other rows.
+func (p *Index) overlookedRow(m Mailbox, path []ir.Call) verdict.Reason {
+	m.Inserts = slices.DeleteFunc(slices.Clone(m.Inserts), func(s Statement) bool { return !slices.Contains(path, s.Leaf()) })
+	if own := (mailbox{p, m}); len(m.Relays) == 0 || declaredRole(own).IsSafe() || slices.ContainsFunc(m.Relays, own.maySelect) {
+		return verdict.Reason{}
+	}
+	return verdict.RelayUnresolved.With("no relay selects the row as it is inserted").At(m.Relays[0].Func.Pos.Start())
 }
 
 // A mailboxUse holds the index of a mailbox, and that of one of its relays or -1 for an insert.
