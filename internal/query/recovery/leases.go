@@ -20,7 +20,14 @@ func (s *Steps) comesBack(claim Statement) bool {
 
 // leasesToConsumer reports whether the relay only leases its rows, and so sends them until a handler completes them.
 func (s *Steps) leasesToConsumer() bool {
-	isNoLease := func(m Statement) bool { return s.Transition(s.Reads[0], m) != Leased }
+	columns, _ := store.Conditions(s.Reads[0].Effect)
+	isNoLease := func(m Statement) bool {
+		// WHERE state = 'new' OR state = 'sending' AND claimed_at < $1
+		isExpiry := func(c sqltext.Column) bool {
+			return IsUpperBound(c) && c.Bypass != sqltext.NoBypass && assigns(s.assignments(m), c.Name)
+		}
+		return s.Transition(s.Reads[0], m) != Leased || s.completes(m) || !slices.ContainsFunc(columns, isExpiry)
+	}
 	isCompletion := func(m Statement) bool {
 		return m.Changes() && m.ComparesKey() && s.index.prog.Handlers.Reaches(m.Leaf().Func.Symbol) && s.completes(m)
 	}

@@ -85,7 +85,7 @@ func (s *Steps) Marking(send Query) Marking {
 		return unresolvedMarking(setAside)
 	case len(s.Sends()) == 0:
 		return unresolvedMarking("no publish was found")
-	case c.IsFault(), c == producer.Deferred, c == producer.Unsupported:
+	case (c.IsFault() || c == producer.Deferred || c == producer.Unsupported) && !s.leasesToConsumer():
 		return unresolvedMarking(c.String())
 	case s.mayMarkUnsent(send):
 		return unresolvedMarking("a row may be marked without a publish")
