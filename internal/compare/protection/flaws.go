@@ -172,13 +172,10 @@ func (b *builder) hasFixedBody(path []ir.Call) bool {
 		return false
 	}
 	message := n.ArgLineage[n.Entry.Payload+ir.Btoi(n.Recv)]
-	if message != nil && len(message.Fields) == 1 && message.Fields[0].Name == "0" { // the only one of a variadic call
-		message = message.Fields[0].Of
-	}
-	fields, rest := b.values.FieldsAt(path, message)
-	isBody := func(field valueflow.Assignment) bool { return catalog.BodyFields.Has(field.Name) }
-	if i := slices.IndexFunc(fields, isBody); i >= 0 {
-		return fields[i].From|rest == ir.FromConst
+	fields, _ := b.values.FieldsAt(path, message)
+	bodies := slices.DeleteFunc(fields, func(field valueflow.Assignment) bool { return !catalog.BodyFields.Has(field.Name) })
+	if len(bodies) > 0 {
+		return !slices.ContainsFunc(bodies, func(body valueflow.Assignment) bool { return body.From != ir.FromConst })
 	}
 	return b.values.At(path, message) == ir.FromConst
 }

@@ -56,6 +56,8 @@ func (x *extractor) fateOf(o *occurrence, given outcome.Outcome, next *occurrenc
 		return unrelated
 	case next.Role == mark && level < next.unit: // another round of the relay reads its own rows
 		return unrelated
+	case next.Role == ack && o.Handled && level < next.unit: // another consumer has its own messages
+		return unrelated
 	}
 	after := x.Outcomes.After(o.path[level:], given)
 	answer := after.Runs(next.path[level:])
