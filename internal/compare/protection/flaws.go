@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -35,7 +34,7 @@ func (b *builder) setFlaws(o *occurrence) {
 	if o.Handled && !o.Auxiliary && o.Role.isEffect() {
 		o.InSettlement = cmp.Or(b.flawInSettlement(o), b.flawInCommit(o))
 	}
-	o.HasFixedBody = o.Role == publish && b.hasFixedBody(o.path)
+	o.HasFixedBody = o.Role == publish && hasFixedBody(o.path)
 	if o.effect == nil {
 		return
 	}
@@ -166,18 +165,35 @@ func commitsNothing(n *ir.Node) bool {
 }
 
 // hasFixedBody reports whether the publish at the end of path is known to send no data in its body.
-func (b *builder) hasFixedBody(path []ir.Call) bool {
+func hasFixedBody(path []ir.Call) bool {
 	n := last(path).Node
 	if n.Entry == nil || n.Entry.Payload < 0 || n.Entry.Payload+ir.Btoi(n.Recv) >= len(n.ArgLineage) {
 		return false
 	}
 	message := n.ArgLineage[n.Entry.Payload+ir.Btoi(n.Recv)]
-	fields, _ := b.values.FieldsAt(path, message)
-	bodies := slices.DeleteFunc(fields, func(field valueflow.Assignment) bool { return !catalog.BodyFields.Has(field.Name) })
-	if len(bodies) > 0 {
-		return !slices.ContainsFunc(bodies, func(body valueflow.Assignment) bool { return body.From != ir.FromConst })
+	if message == nil || len(message.Fields) == 0 {
+		return isLiteral(path, message)
 	}
-	return b.values.At(path, message) == ir.FromConst
+	isBody := func(f ir.FieldLineage) bool { return catalog.BodyFields.Has(f.Name) }
+	hasData := func(f ir.FieldLineage) bool { return isBody(f) && !isLiteral(path, f.Of) }
+	return slices.ContainsFunc(message.Fields, isBody) && !slices.ContainsFunc(message.Fields, hasData)
+}
+
+// isLiteral reports whether v is a constant that the calls of path only pass on. It is stricter than the
+// tracer, which may see only the zero value of a field that a row is scanned into.
+func isLiteral(path []ir.Call, v *ir.Lineage) bool {
+	switch callers := path[:len(path)-1]; {
+	case v == nil, v.Sources&^ir.FromConst != 0, len(v.Fields) > 0, len(v.Refs) > 1:
+		return false
+	case len(v.Refs) == 0:
+		return v.Sources == ir.FromConst
+	case v.Refs[0].Kind != ir.RefParam, v.Refs[0].Field != "", len(callers) == 0:
+		return false
+	default:
+		call := last(callers).Node
+		isDirect := call.Static == last(path).Func.Symbol || call.Iface != ""
+		return isDirect && isLiteral(callers, call.ArgumentLineage(v.Refs[0]))
+	}
 }
 
 // goesOnAfterFailure reports whether the first function of path turns to the next delivery if its last call fails.
