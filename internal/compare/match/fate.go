@@ -138,6 +138,8 @@ func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
 		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
 	case remains && old.isUntouched(): // a sibling does the same work, but this call is there too
 		return Fate{Status: NotProven, Evidence: old.Callee + " remains, but is no longer checked"}
+	case old.Kind == verdict.Publish && writer != "" && !p.inv.gainWork(): // nothing is meant to replace it
+		return Fate{Status: Removed, Evidence: old.Callee + " is gone, so the write has no event any more"}
 	case old.Kind == verdict.Publish && writer != "":
 		return Fate{Status: NotProven, Evidence: old.Callee + " is gone and the write remains, but nothing shows that its event is sent", Function: cmp.Or(newWriter, writer)}
 	case old.Kind == verdict.Write && moved >= 0:

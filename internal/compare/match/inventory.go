@@ -110,6 +110,16 @@ func (inv Inventories) newWriterOf(s *site) string {
 	return ""
 }
 
+// gainWork reports whether any function has begun to publish, to call a service or to write a table.
+func (inv Inventories) gainWork() bool {
+	for function, work := range inv.Now {
+		if !inv.Old.does(function, work) {
+			return true
+		}
+	}
+	return false
+}
+
 // writesLike reports whether a function writes one of the tables of s. Unknown tables count as one.
 func (inv Inventory) writesLike(function string, s *site) bool {
 	return slices.ContainsFunc(s.Footprint.Work, func(w verdict.Operation) bool {
