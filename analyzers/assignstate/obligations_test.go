@@ -43,6 +43,7 @@ func TestObligations(t *testing.T) {
 	}{
 		{`db.Exec("UPDATE t SET status = $2, version = $3 WHERE id = $1 AND (version IS NULL OR version < $3)", id, x, v)`, "conditional-write", []edit{
 			{"version < $3", "$3 >= version", "conditional-write"}, {"<", ">", reversed}, {"version < $3", "NOT version < $3", reversed},
+			{"NULL OR", "NULL AND", "guard-name"},
 			{"x, v", "x, time.Now()", arrival}, {", version = $3", "", "does not store"}, {"version IS NULL OR version <", "version <>", unguarded},
 		}},
 		{`db.Exec("INSERT INTO jobs (id, c, seq) VALUES ($1, $2, $3) ON CONFLICT (id) DO UPDATE SET c = $2, seq = EXCLUDED.seq WHERE EXCLUDED.seq > jobs.seq", id, x, v)`, "conditional-write", []edit{
@@ -88,6 +89,13 @@ func TestObligations(t *testing.T) {
 		}
 	}
 	checkReasons(t, settings, src)
+}
+
+func TestExcludedStateIsStored(t *testing.T) {
+	for state, want := range map[string]string{"closed": "conditional-write", "completed": "nothing is seen to store completed"} {
+		checkReasons(t, "", fmt.Sprintf(consumer, 0, `db.Exec("UPDATE t SET status = 'closed' WHERE id = $1", id)`)+
+			fmt.Sprintf(consumer, 1, `db.Exec("UPDATE t SET status = 'held' WHERE id = $1 AND status <> '`+state+`'", id) // want `+want))
+	}
 }
 
 // checkReasons compares the reason of each site with the want comment on its line.

@@ -65,9 +65,10 @@ func TestUnlistedCode(t *testing.T) {
 
 func TestModelWithoutMigrations(t *testing.T) {
 	for tags, want := range map[[2]string]verdict.Code{
-		{"primaryKey", ""}:       verdict.Finding,
-		{"primaryKey", "unique"}: verdict.UniqueKey,
-		{"", ""}:                 verdict.SchemaUnresolved,
+		{"primaryKey", ""}:             verdict.Finding,
+		{"primaryKey", "unique_index"}: verdict.ValueUnresolved,
+		{"primaryKey", "unique"}:       verdict.UniqueKey,
+		{"", ""}:                       verdict.SchemaUnresolved,
 	} {
 		src := fmt.Sprintf("type Order struct{ ID int `gorm:%q`; Ref string `gorm:%q` }\n", tags[0], tags[1]) +
 			"func apply(id string, n int) error { return new(gorm.DB).Create(&Order{Ref: id}).Error }" + receiver
@@ -75,6 +76,26 @@ func TestModelWithoutMigrations(t *testing.T) {
 		missinginbox.Run(pass)
 		if got := pass.Results()[0].Reasons[0]; got.Code != want {
 			t.Errorf("tags %q: got %q, want %q", tags, got.Code, want)
+		}
+	}
+}
+
+func TestNameBasedKey(t *testing.T) {
+	const src = `package p
+import ("database/sql"; "github.com/google/uuid")
+var db *sql.DB
+var fixed, drawn = uuid.MustParse("6ba7b812-9dad-11d1-80b4-00c04fd430c8"), uuid.New()
+
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Apply(id []byte) error {
+	_, err := db.Exec("INSERT INTO orders (id) VALUES ($1) ON CONFLICT (id) DO NOTHING", uuid.NewSHA1(%s, id))
+	return err
+}`
+	for space, wantSafe := range map[string]bool{"uuid.NameSpaceOID": true, "fixed": true, "drawn": false, "uuid.New()": false} {
+		pass := check.NewPass(missinginbox.Name, enginetest.BuildModule(t, "", map[string]string{"p": fmt.Sprintf(src, space)}))
+		missinginbox.Run(pass)
+		if got := pass.Results(); len(got) != 1 || (got[0].Verdict == verdict.Safe) != wantSafe {
+			t.Errorf("%s: got %v", space, got)
 		}
 	}
 }

@@ -131,6 +131,12 @@ func (x *extractor) fateOfDuplicate(o, next *occurrence) fate {
 	if !o.appliesOnce() || next.Role == ack || next.Role == success {
 		return unrelated
 	}
+	// The function that starts a consumer may start others, whose work is not about this message.
+	level, forks := ir.CommonPrefix(o.path, next.path)
+	startsConsumer := func(c ir.Call) bool { return c.Node.Kind == ir.NodeGo || c.Node.InLoop }
+	if unit := x.unitOf(o.path); forks && o.Handled && level < unit && slices.ContainsFunc(o.path[level:unit+1], startsConsumer) {
+		return unrelated
+	}
 	given, certain := duplicateOutcome(o)
 	if result := x.fateOf(o, given, next); certain || result != runs {
 		return result

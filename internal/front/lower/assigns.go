@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // constLineage returns the lineage of c. It retains the value of integers, booleans
@@ -151,7 +152,7 @@ func isNamedVariable(a *ssa.Alloc) bool {
 }
 
 // globalLineage returns the lineage of g. A global that is initialized to a
-// constant, or a list of them, is treated as that.
+// constant, or a list of them or a fixed UUID, is treated as that.
 func (d *lineageBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
 	if vs := d.inits[g]; len(vs) == 1 {
 		if c, ok := vs[0].(*ssa.Const); ok && len(constLineage(c).Consts) > 0 {
@@ -160,6 +161,14 @@ func (d *lineageBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
 		if list := constantList(vs[0]); list != nil {
 			return list
 		}
+		if call, ok := vs[0].(*ssa.Call); ok && len(call.Call.Args) == 1 && catalog.ParsesUUID(calleeSymbol(&call.Call)) {
+			if c, ok := call.Call.Args[0].(*ssa.Const); ok {
+				return constLineage(c)
+			}
+		}
+	}
+	if catalog.IsUUIDNamespace(g.Pkg.Pkg.Name(), g.Name()) {
+		return &ir.Lineage{Sources: ir.FromConst}
 	}
 	return &ir.Lineage{Sources: ir.FromUnknown}
 }

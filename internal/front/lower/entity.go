@@ -88,7 +88,7 @@ func (q *queryReader) describeEntity(x ssa.Value, e *catalog.Entry, op catalog.O
 	if t == nil {
 		return nil
 	}
-	r := entityReader{tag: tagIn(t, e), out: &ir.Entity{}, named: map[string][]string{}}
+	r := entityReader{tag: tagIn(t, e), isGorm1: e.ReadsGorm1Tags(), out: &ir.Entity{}, named: map[string][]string{}}
 	r.read(t)
 	r.out.Declared = r.primary != nil
 	table := cmp.Or(r.table, q.tableNameOf(ssax.ElementType(ssax.Unbox(x).Type())))
@@ -178,6 +178,7 @@ func entityType(v ssa.Value) *types.Struct {
 
 type entityReader struct {
 	tag     string
+	isGorm1 bool
 	out     *ir.Entity
 	table   string
 	primary []string
@@ -243,6 +244,9 @@ func (r *entityReader) parseGormTag(field, tag string) {
 			r.primary = append(r.primary, field)
 		case k == "unique":
 			r.out.Keys = append(r.out.Keys, []string{field})
+		case k == "unique_index" && !r.isGorm1: // the index exists only if the table is older than the move to GORM 2
+			r.addUnique(name, field)
+			r.out.Unreliable = append(r.out.Unreliable, field)
 		case k == "uniqueindex" || k == "unique_index" || k == "index" && strings.Contains(strings.ToLower(options), "unique"):
 			r.addUnique(name, field)
 			// An index that tests for null only leaves out deleted rows, or those without a key.

@@ -126,6 +126,9 @@ func (r *jobReader) definition(def defs.Value) {
 // withJobID returns the lineage o of v, marked if v is the ID of a job.
 func withJobID(v ssa.Value, o *ir.Lineage) *ir.Lineage {
 	if isJobID(v) {
+		if _, isFromContext := v.(*ssa.Extract); isFromContext { // nothing else in the context has a part in it
+			o = new(ir.Lineage)
+		}
 		o = o.Clone()
 		o.Sources |= ir.FromMessage | ir.FromJobID
 	}

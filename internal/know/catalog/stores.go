@@ -135,3 +135,6 @@ func (e *Entry) RunsHook(method string) bool {
 	}
 	return e.Op != Delete
 }
+
+// ReadsGorm1Tags reports whether the library knows tags such as unique_index, which GORM 2 ignores.
+func (e *Entry) ReadsGorm1Tags() bool { return e.Symbol.Package == "github.com/jinzhu/gorm" }

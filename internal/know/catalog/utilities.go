@@ -93,3 +93,13 @@ func ReadsSettings(importPath string) bool { return settingsLibrary.MatchString(
 // IsGaugeFunc reports whether a function of a metrics library creates or sets a value that
 // can fall.
 func IsGaugeFunc(symbol string) bool { return gaugeFunc.MatchString(symbol) }
+
+// IsUUIDNamespace reports whether a variable of the named package is a standard namespace for name-based UUIDs.
+func IsUUIDNamespace(pkgName, name string) bool {
+	return pkgName == "uuid" && oneOf(strings.ToLower(name), "namespacedns", "namespaceurl", "namespaceoid", "namespacex500")
+}
+
+// ParsesUUID reports whether a function returns the UUID that its argument spells.
+func ParsesUUID(fn Symbol) bool {
+	return strings.Contains(fn.Package, "uuid") && oneOf(fn.Name, "MustParse", "FromStringOrNil")
+}

@@ -82,6 +82,7 @@ func (d *disjunction) appendOperand(out, operand []Column) []Column {
 		switch {
 		case c.From == FromNull: // it is c that widens the others on its column
 			changes -= same.changes
+			c.OrNull = true
 		case c.Op == "<>": // no value equals both
 			changes += same.unequal
 		}

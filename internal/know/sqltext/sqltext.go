@@ -106,6 +106,8 @@ type Column struct {
 	InCall bool
 	// Bypass says whether an OR makes the comparison optional.
 	Bypass Bypass
+	// OrNull reports whether a test for null is within an OR, as in v < $1 OR v IS NULL.
+	OrNull bool
 }
 
 // Conflict is what an insert does when the row is already there.

@@ -112,6 +112,33 @@ func TestStrength(t *testing.T) {
 	}
 }
 
+func TestLookupUnderLock(t *testing.T) {
+	const src = `pool := db; _ = pool;` + begin + `db.Exec("SELECT pg_advisory_xact_lock(hashtext($1))", id)
+		err := db.QueryRow("SELECT n FROM orders WHERE ref = $1", id).Scan(new(int))
+		if err != nil && err != sql.ErrNoRows { return err }
+		if err == nil { db.Exec("UPDATE orders SET n = 1 WHERE ref = $1", id); return nil }`
+	answered := func(t *testing.T, src string) []string {
+		c := parse(t, src, `INSERT INTO orders (ref, note) VALUES ($1, $2)`)
+		return []string{c.finder.ProvenGuard(c.chain).Case}
+	}
+	for right, wrong := range map[string]string{
+		`db.Exec`:        `pool.Exec`,
+		`xact_lock`:      `xact_lock_shared`,
+		`pg_advisory`:    `pg_try_advisory`,
+		`))", id`:        `))", time.Now()`,
+		`id).Scan`:       `value).Scan`,
+		`ref = $1`:       `ref = $1 AND n = 2`,
+		`{ return err }`: `{ println() }`,
+		`!= sql.Err`:     `== sql.Err`,
+		`err == nil`:     `err != nil`,
+		`; return nil`:   ``,
+	} {
+		t.Run(right, func(t *testing.T) {
+			enginetest.NearMiss(t, "guard.lookupUnderLock", strings.Replace(src, right, "<<"+right+"~"+wrong+">>", 1), answered)
+		})
+	}
+}
+
 // TestHelperAnswers checks that a helper's claim counts only if the caller tests it the right way round.
 func TestHelperAnswers(t *testing.T) {
 	const insert = `res, _ := db.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id); n, _ := res.RowsAffected();`
@@ -148,6 +175,7 @@ func TestOrderingCases(t *testing.T) {
 		"validatedTransition": `if err := allow(id); err != nil { return err } --- ---
 			type refused struct{}; func (refused) Error() string { return "" }
 			func allow(id string) error { ` + load + ` if <<v~id>> != "paid" { return refused{} }; return nil }`,
+		"forbiddenMove":     load + `if v == "paid" && value <<!= "refunded"~== "paid">> { return nil }`,
 		"mergeWithOldValue": load + `<<value = max(v, value)~if value == "" { value = v }>>`,
 		"checkedWatermark":  `res, _ := db.Exec("UPDATE marks SET n = $2 WHERE id = $1 AND n <<< ~<> >>$2", id, value)` + counted,
 	} {

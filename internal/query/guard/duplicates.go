@@ -50,6 +50,9 @@ func (q *duplicateQuery) guards() iter.Seq[Evidence] {
 				return
 			}
 		}
+		if !offer(yield, q, (*duplicateQuery).lookupUnderLock) {
+			return
+		}
 		for _, found := range q.guardsInMiddleware() {
 			if !yield(found) {
 				return

@@ -160,6 +160,18 @@ func (fd *lockFinder) locksOver(query step, chain *paths.Chain) []step {
 	})
 }
 
+// makesOthersWait reports whether lock is known to keep a second delivery from query until write has committed.
+func (fd *lockFinder) makesOthersWait(lock, query, write step) bool {
+	mayDiffer := func(key operand) bool { return !(fd.sourcesOf(key) | ir.FromMessage).IsOnlyMessage() }
+	switch s := lock.effect().Statement; {
+	case s == nil, s.SkipLocked, s.Lock != sqltext.LockUpdate && s.LockFunc != "PG_ADVISORY_XACT_LOCK":
+		return false
+	case !lock.alwaysPrecedes(query), slices.ContainsFunc(lock.lockKeys(), mayDiffer), fd.locksOtherKey(lock, query):
+		return false
+	}
+	return paths.TransactionsOf(fd.prog).Share(lock, write) == paths.Together
+}
+
 // admitsOthers reports whether a second delivery can go on although the first holds the lock s.
 func (s step) admitsOthers() bool {
 	text := s.effect().Statement

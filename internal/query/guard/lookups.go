@@ -4,10 +4,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -55,6 +59,61 @@ func (fd *Finder) LockedLookup(chain *paths.Chain, e *ir.Effect) (look *ir.Node)
 		}
 	}
 	return look
+}
+
+// lookupUnderLock recognizes an insert that runs only if a lookup under a lock has not found its row,
+// whatever the code does with a row that it finds:
+//
+//	tx.Exec("SELECT pg_advisory_xact_lock(hashtext($1))", id)
+//	if row, err := find(tx, id); err == nil { return renew(tx, row) }
+//
+// It is sound if the second delivery waits for the commit of the first, and then finds its row.
+func (q *duplicateQuery) lookupUnderLock() (found Evidence) {
+	fd, write := q.fd, step(q.chain.Path)
+	if !isPlainInsert(write.effect()) || !q.locked() {
+		return found
+	}
+	readsTable := func(x Access) bool { return isLookup(x) && x.hasTableOf(write.effect()) }
+	for _, query := range fd.stepsWith(q.chain, fd.accessing(readsTable)) {
+		if !query.alwaysPrecedes(write) {
+			continue
+		}
+		// A row that the first delivery inserts is not there to be locked.
+		locks := slices.DeleteFunc(fd.locksOver(query, q.chain), func(lock step) bool { return lock.effect().Lock && lock.hasTableOf(write) })
+		level := ir.Fork(query, write)
+		skipsAfter := func(o outcome.Outcome) bool {
+			return fd.prog.Outcomes.After(query[level:], o).Runs(write[level:]) == outcome.Never
+		}
+		if len(locks) == 0 || !fd.findsInsertedRow(query, write) || !skipsAfter(outcome.OneRow) {
+			continue
+		}
+		excludesOthers := func(lock step) bool { return fd.makesOthersWait(lock, query, write) }
+		admitsFirst := !skipsAfter(outcome.NoRow) || query.effect().Statement == nil && !skipsAfter(outcome.NotFound)
+		if slices.ContainsFunc(locks, excludesOthers) && skipsAfter(outcome.Fails) && admitsFirst {
+			return proven(atCall(verdict.StoredStateCheck, query[level].Node))
+		}
+		found = suspected(atCall(verdict.PossibleGuard, query[level].Node))
+	}
+	return found
+}
+
+// findsInsertedRow reports whether query selects, by a key from the message, the row that insert adds.
+func (fd *code) findsInsertedRow(query, insert step) bool {
+	var from ir.Sources
+	for _, c := range query.row() {
+		from |= fd.sourcesOf(c.operand)
+	}
+	row := insert.insertedRow()
+	if e := insert.effect(); e.Entity != nil { // a caller may have built it
+		for _, c := range e.Entity.Columns {
+			row = append(row, rowColumn{sqltext.Column{Name: c.Column}, operand{insert, e.Data.Whole.Field(c.Field)}})
+		}
+	}
+	isOmitted := func(c ir.Clause) bool { // as the optional conditions of First(&row) are
+		return c.Kind == "where" && c.Text == "" && len(c.Keys)+len(c.Params) == 0 && (c.Filter == nil || isUnset(c.Filter))
+	}
+	isRead := store.FilterOf(query.effect()).Unread == slicex.Count(query.effect().Data.Clauses, isOmitted)
+	return isRead && from.IsOnlyMessage() && fd.comparedKey(query, row) != nil
 }
 
 // OwnGuard returns a call that may keep the write w from running again once it has run, or nil. That is a

@@ -30,7 +30,7 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 			continue
 		case found.IsSafe() && c.Shifted: // it admits some older versions, or rejects some newer ones
 			found = unreadComparison(c.Name)
-		case found.IsSafe() && c.Optional:
+		case found.IsSafe() && (c.Optional || q.contradictsNull(c)):
 			found = unreadComparison(c.Name)
 		case found.IsSafe() && c.Bypass == sqltext.NoBypass && !q.o.Upsert && BypassesKey(q.o.Compared):
 			found = unreadComparison(c.Name)
@@ -43,6 +43,15 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 		out = append(out, found)
 	}
 	return out
+}
+
+// contradictsNull reports whether c is an inequality on a column that must also be null:
+//
+//	WHERE version IS NULL AND version < $2
+func (q *orderingQuery) contradictsNull(c store.Condition) bool {
+	return strings.ContainsAny(c.Op, "<>") && slices.ContainsFunc(q.o.Compared, func(x sqltext.Column) bool {
+		return x.Name == c.Name && x.Op == "is" && x.From == sqltext.FromNull && !x.OrNull
+	})
 }
 
 // BypassesKey reports whether an OR makes the only test of an ID optional, as it does if parentheses are missing:
@@ -262,7 +271,7 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 		}
 		found := checkUndeclaredStates(set, tests)
 		if found.IsSafe() {
-			found.Reason = cmp.Or(q.doubtStates(set, tests), q.doubtCycle(set, tests), found.Reason)
+			found.Reason = cmp.Or(q.doubtStates(set, tests), q.doubtCycle(set, tests), q.doubtUnstored(set, tests), found.Reason)
 		}
 		return found
 	}

@@ -96,6 +96,7 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 		(*orderingQuery).branchAroundAssignments,
 		(*orderingQuery).mergeWithOldValue,
 		(*orderingQuery).checkedWatermark,
+		(*orderingQuery).forbiddenMove,
 	)}
 }
 
@@ -197,6 +198,35 @@ func (q *orderingQuery) transitionTable() verdict.Reason {
 			for _, t := range q.finder.TestsOf(c.Func, d) {
 				if t.LookupKey != nil && slices.ContainsFunc(q.chain.Tracer.ReadsAt(t.PathFrom(c.upper.Path), t.LookupKey), isWrittenState) {
 					return verdict.PossibleGuard.With("in " + t.Func.Name).At(t.Pos.Start())
+				}
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// forbiddenMove recognizes a test of the new state that is made for one stored state only:
+//
+//	if order.Status == "paid" && e.Status != "refunded" { return nil }
+//
+// It is only likely, because every other stored state may still be replaced.
+func (q *orderingQuery) forbiddenMove() verdict.Reason {
+	namesState := func(d cfg.Decision) bool { return d.DataTest() != nil && len(d.If.Consts) == 1 && !isBound(d.If) }
+	for _, c := range q.orderedCalls() {
+		for _, d := range c.graph.Decisions(c.Node) {
+			if !namesState(d) {
+				continue
+			}
+			getsTestedValue := func(r valueflow.Read) bool {
+				isWritten := q.mayReadTable(r) && q.isState(r.Field) && q.assignmentTo(r.Field) != nil
+				return isWritten && q.finder.carries(q.newValue(r.Field), operand{c.upper.Path, d.If.From})
+			}
+			for _, first := range c.graph.DecisionsAt(d.Index) {
+				switch {
+				case !namesState(first), c.graph.RequiredSide(first.Index, c.graph.BlockOf(c.Node)) >= 0: // see checkBranches
+				case slices.Equal(first.If.Consts, d.If.Consts) && first.If.Op == d.If.Op: // it only filters duplicates
+				case slices.ContainsFunc(q.asColumns(c.upper.Reads(first.If.From)), getsTestedValue):
+					return verdict.PossibleGuard.With("in " + c.Func.Name).At(first.If.Pos.Start())
 				}
 			}
 		}

@@ -242,6 +242,25 @@ func (q *orderingQuery) doubtCycle(set *valueflow.Assignment, tests stateTests) 
 	return verdict.Reason{}
 }
 
+// doubtUnstored returns a reason if the program moves a column between known states, and the guard excludes
+// none of them, as with status <> 'completed' where the code stores 'paid'.
+func (q *orderingQuery) doubtUnstored(set *valueflow.Assignment, tests stateTests) verdict.Reason {
+	if len(tests.admitted) > 0 || len(tests.excluded) == 0 || tests.unread || set.From != ir.FromConst {
+		return verdict.Reason{}
+	}
+	stored := slices.Clone(set.Consts)
+	for _, w := range q.rivals(set) {
+		if w.Set.From&^(ir.FromConst|ir.FromStored) != 0 { // it may store any state
+			return verdict.Reason{}
+		}
+		stored = append(stored, w.Set.Consts...)
+	}
+	if stored = slices.Compact(stored); len(stored) < 2 || slicex.Count(stored, tests.admits) < len(stored) {
+		return verdict.Reason{}
+	}
+	return verdict.PossibleGuard.With("nothing is seen to store " + strings.Join(tests.excluded, ", "))
+}
+
 // requiredStates returns what the statement of x requires of the column that it sets.
 func (x *ColumnWrite) requiredStates() stateTests {
 	return x.write.states.Get(x.Set.Name, func(column string) stateTests {

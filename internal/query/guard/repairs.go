@@ -187,12 +187,20 @@ func (s step) insertedRow() []rowColumn {
 
 // sharedKey returns the columns of the condition of s. It returns nil unless each must equal its
 // value in row, or the value that was loaded from the same column.
-func (fd *code) sharedKey(s step, row []rowColumn) (key []string) {
+func (fd *code) sharedKey(s step, row []rowColumn) []string {
+	if store.FilterOf(s.effect()).Unread > 0 {
+		return nil
+	}
+	return fd.comparedKey(s, row)
+}
+
+// comparedKey is like sharedKey, but disregards the clauses that were not understood.
+func (fd *code) comparedKey(s step, row []rowColumn) (key []string) {
 	e, filter := s.effect(), store.FilterOf(s.effect())
 	if statement := store.StatementOf(e); statement != nil && (statement.Partial || len(statement.Tables) > 1) {
 		return nil
 	}
-	if filter.Unread > 0 || len(s.row()) != len(filter.Comparisons) {
+	if len(s.row()) != len(filter.Comparisons) {
 		return nil
 	}
 	for _, c := range s.row() {
