@@ -121,6 +121,8 @@ func TestLookupUnderLock(t *testing.T) {
 		c := parse(t, src, `INSERT INTO orders (ref, note) VALUES ($1, $2)`)
 		return []string{c.finder.ProvenGuard(c.chain).Case}
 	}
+	twoKeys := strings.Replace(src, `ref = $1", id)`, `ref = $1 AND note = $2", <<id, value~value, id>>)`, 1)
+	enginetest.NearMiss(t, "guard.lookupUnderLock", `<<~id, value = id[:1], id[1:];>>`+twoKeys, answered)
 	for right, wrong := range map[string]string{
 		`db.Exec`:        `pool.Exec`,
 		`xact_lock`:      `xact_lock_shared`,

@@ -89,7 +89,7 @@ func (q *duplicateQuery) lookupUnderLock() (found Evidence) {
 		}
 		excludesOthers := func(lock step) bool { return fd.makesOthersWait(lock, query, write) }
 		admitsFirst := !skipsAfter(outcome.NoRow) || query.effect().Statement == nil && !skipsAfter(outcome.NotFound)
-		if slices.ContainsFunc(locks, excludesOthers) && skipsAfter(outcome.Fails) && admitsFirst {
+		if slices.ContainsFunc(locks, excludesOthers) && skipsAfter(outcome.Fails) && admitsFirst && !fd.mayConfuseKeys(query, write) {
 			return proven(atCall(verdict.StoredStateCheck, query[level].Node))
 		}
 		found = suspected(atCall(verdict.PossibleGuard, query[level].Node))
@@ -103,17 +103,39 @@ func (fd *code) findsInsertedRow(query, insert step) bool {
 	for _, c := range query.row() {
 		from |= fd.sourcesOf(c.operand)
 	}
-	row := insert.insertedRow()
-	if e := insert.effect(); e.Entity != nil { // a caller may have built it
-		for _, c := range e.Entity.Columns {
-			row = append(row, rowColumn{sqltext.Column{Name: c.Column}, operand{insert, e.Data.Whole.Field(c.Field)}})
-		}
-	}
 	isOmitted := func(c ir.Clause) bool { // as the optional conditions of First(&row) are
 		return c.Kind == "where" && c.Text == "" && len(c.Keys)+len(c.Params) == 0 && (c.Filter == nil || isUnset(c.Filter))
 	}
 	isRead := store.FilterOf(query.effect()).Unread == slicex.Count(query.effect().Data.Clauses, isOmitted)
-	return isRead && from.IsOnlyMessage() && fd.comparedKey(query, row) != nil
+	return isRead && from.IsOnlyMessage() && fd.comparedKey(query, insert.wholeRow()) != nil
+}
+
+// wholeRow is like insertedRow, but also has the columns of an entity that a caller has built.
+func (s step) wholeRow() []rowColumn {
+	row := s.insertedRow()
+	if e := s.effect(); e.Entity != nil {
+		for _, c := range e.Entity.Columns {
+			row = append(row, rowColumn{sqltext.Column{Name: c.Column}, operand{s, e.Data.Whole.Field(c.Field)}})
+		}
+	}
+	return row
+}
+
+// mayConfuseKeys reports whether query and insert may have different values for a column, although these have
+// the same inputs, as two entries of one map do. The function that leads to both must tell the values apart.
+func (fd *code) mayConfuseKeys(query, insert step) bool {
+	level := ir.Fork(query, insert)
+	return slices.ContainsFunc(query.row(), func(key rowColumn) bool {
+		hasValue := func(c rowColumn) bool {
+			if key.value == nil || c.value == nil {
+				return false
+			}
+			x, y := fd.localsOf(key.operand, level), fd.localsOf(c.operand, level)
+			return includes(x, y) && includes(y, x)
+		}
+		storesKey := func(c rowColumn) bool { return catalog.SameName(c.Name, key.Name) && hasValue(c) }
+		return len(fd.constsOf(key)) != 1 && (slicex.Count(query.row(), hasValue) != 1 || !slices.ContainsFunc(insert.wholeRow(), storesKey))
+	})
 }
 
 // OwnGuard returns a call that may keep the write w from running again once it has run, or nil. That is a
