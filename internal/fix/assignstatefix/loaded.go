@@ -305,7 +305,7 @@ func (w *write) returnIf(e *edit.Edits, row *loadedRow, test string, isFailure b
 
 // isLocked reports whether the enclosing function declaration locks the rows that it reads.
 func (r *loadedRow) isLocked() bool {
-	decl, ok := r.Around[len(r.Around)-2].(*ast.FuncDecl)
+	decl, ok := r.TopLevel().(*ast.FuncDecl)
 	return ok && facts.Of(r.Package).Locks(r.Info.Defs[decl.Name].(*types.Func))
 }
 

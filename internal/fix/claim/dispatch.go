@@ -70,7 +70,7 @@ func chainTo(s *edit.Site) []*edit.Site {
 // to which the module gives several values. It returns nil if there is none.
 func varyingField(s *edit.Site) *types.Var {
 	var fields []*types.Var
-	if decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl); ok && decl.Recv != nil {
+	if decl, ok := s.TopLevel().(*ast.FuncDecl); ok && decl.Recv != nil {
 		fields = edit.FieldsOf(s.Info.TypeOf(decl.Recv.List[0].Type))
 	}
 	for _, v := range s.VarsIn(s.Body()) {
@@ -88,7 +88,7 @@ func sharedSubscriber(s *edit.Site) *types.Func {
 	if callers, exclusive := facts.HandlerCalls(s); !exclusive || len(callers) > 0 {
 		return nil
 	}
-	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
+	decl, ok := s.TopLevel().(*ast.FuncDecl)
 	if !ok {
 		return nil
 	}

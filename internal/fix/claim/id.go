@@ -34,7 +34,7 @@ const metadataVar = "meta"
 func spell(s *edit.Site, found *facts.ID) (*messageID, error) {
 	entry := found.MessageType
 	if producer, ok := facts.Of(s.Package).ProducerWithoutID(entry); ok && entry.Name != "" {
-		at := fmt.Sprintf("%s:%d", filepath.Base(producer.Filename), producer.Line)
+		at := edit.Place(producer)
 		return nil, edit.Decline("the producer ("+at+") never sets "+entry.ID[0]+", so an inbox would recognize no duplicate",
 			"set "+entry.ID[0]+" at "+at+" to a value that is unique to each message")
 	}

@@ -74,7 +74,7 @@ func rememberedBeside(s *edit.Site, path []ir.Call) *types.Var {
 // rememberedIn is like rememberedBeside for some code in the function of s, and the methods through which it writes.
 func rememberedIn(s *edit.Site, code ast.Node) *types.Var {
 	var fields []*types.Var
-	for _, fn := range Below(s.File, s.Around[len(s.Around)-2]) {
+	for _, fn := range Below(s.File, s.TopLevel()) {
 		if decl, ok := fn.Node.(*ast.FuncDecl); ok && decl.Recv != nil && EffectsOf(fn.Package, decl).Any(WritesStore) {
 			fields = append(fields, edit.FieldsOf(fn.Info.TypeOf(decl.Recv.List[0].Type))...)
 		}

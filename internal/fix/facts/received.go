@@ -76,7 +76,7 @@ func isDecoded(s *edit.Site, v *types.Var) bool {
 		}
 	}
 	// A pointer is passed as it is.
-	return edit.Contains(s.Around[len(s.Around)-2], func(call *ast.CallExpr) bool {
+	return edit.Contains(s.TopLevel(), func(call *ast.CallExpr) bool {
 		return slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return s.Var(arg) == v }) && namesDecoder(call.Fun) && decodes(call)
 	})
 }
@@ -95,7 +95,7 @@ func isLoaded(s *edit.Site, v *types.Var) bool { return sourcesOf(s, v).Has(ir.F
 // sourcesOf returns where the analysis finds that v comes from, wherever a call is given it or a part of it.
 func sourcesOf(s *edit.Site, v *types.Var) (from ir.Sources) {
 	q := Of(s.Package)
-	for call := range edit.All[*ast.CallExpr](s.Around[len(s.Around)-2]) {
+	for call := range edit.All[*ast.CallExpr](s.TopLevel()) {
 		for i, arg := range call.Args {
 			isOther := func(w *types.Var) bool { return w != v && !w.IsField() }
 			if !s.UsedBehind(arg, v, arg.Pos()) || s.UsesVar(arg, isOther) {

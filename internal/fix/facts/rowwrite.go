@@ -3,11 +3,9 @@ package facts
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -166,7 +164,7 @@ func (x tableWrite) columnsBeside(column string) []string {
 func (x tableWrite) place() string { return placeOfCall(x.data.Path[len(x.data.Path)-1]) }
 
 func placeOfCall(c ir.Call) string {
-	return fmt.Sprintf("%s:%d", filepath.Base(c.Node.Pos.File), c.Node.Pos.Line)
+	return edit.Place(c.Node.Pos.Start())
 }
 
 // Changes reports whether w stores a new value in a column.

@@ -61,7 +61,7 @@ func helperFor(write *edit.Site) *types.Func {
 		return nil
 	}
 	s := carriers[0]
-	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
+	decl, ok := s.TopLevel().(*ast.FuncDecl)
 	if !ok || !facts.EffectsOf(s.Package, decl).Any(facts.Transacts) || facts.MayBeInTx(write) || !facts.JoinsCarriedTx(write) {
 		return nil
 	}

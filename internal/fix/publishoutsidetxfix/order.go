@@ -102,7 +102,7 @@ func canStore(job *edit.Site, store func(job, half *edit.Site, kind string) []fi
 		writes := facts.OuterCalls(job.File, job.Body(), facts.WritesStore)
 		return len(writes) > 0 && len(fix.Offered(store(job, writes[0], category.InsideTx))) > 0
 	}
-	decl := job.Around[len(job.Around)-2]
+	decl := job.TopLevel()
 	for _, half := range slices.Backward(facts.OuterCalls(job.File, decl, facts.WritesStore|facts.Transacts)) {
 		switch {
 		case half.Call.End() > job.Call.Pos(), facts.Describe(job.Package, half.Call).Kind == catalog.Rollback:

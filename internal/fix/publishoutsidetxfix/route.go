@@ -61,7 +61,7 @@ func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
 		rt.isGlobal = isImported || root.Parent() == job.Types.Scope()
 		if field, ok := sel.X.(*ast.SelectorExpr); ok && edit.NameOf(job.Info.TypeOf(field.X)) != nil {
 			owner = edit.NameOf(job.Info.TypeOf(field.X)).Name() + "." + owner
-		} else if decl, ok := job.Around[len(job.Around)-2].(*ast.FuncDecl); ok && !rt.isGlobal {
+		} else if decl, ok := job.TopLevel().(*ast.FuncDecl); ok && !rt.isGlobal {
 			owner = decl.Name.Name + "." + owner
 		}
 	}

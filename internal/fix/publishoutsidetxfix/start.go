@@ -234,7 +234,7 @@ func (m meeting) outlastsService() bool {
 // isStartup reports whether the code at s runs once, when the program starts. That is taken to hold
 // unless it, or a static caller, is in a loop or serves a request or a message.
 func isStartup(s *edit.Site, seen map[ast.Node]bool) bool {
-	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
+	decl, ok := s.TopLevel().(*ast.FuncDecl)
 	servesRequest := slices.ContainsFunc(s.Vars(s.Around[0].Pos()), func(v *types.Var) bool { return v.Kind() == types.ParamVar && ssax.IsResponder(v.Type()) })
 	switch body := s.Body(); {
 	case s.Innermost() != s.Function(), servesRequest, facts.Of(s.Package).RunsInHandler(s.Fset.Position(body.Pos()), s.Fset.Position(body.End())):

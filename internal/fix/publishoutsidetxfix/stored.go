@@ -198,7 +198,7 @@ func (c *storedCall) absorbedBy(v *value) ast.Stmt {
 
 // isGlobal reports whether x mentions no name of the function.
 func (c *storedCall) isGlobal(x ast.Expr) bool {
-	return !edit.Contains(x, func(id *ast.Ident) bool { return edit.Declares(c.Around[len(c.Around)-2], c.Info.Uses[id]) })
+	return !edit.Contains(x, func(id *ast.Ident) bool { return edit.Declares(c.TopLevel(), c.Info.Uses[id]) })
 }
 
 // qualified returns x for another file of the package, with parts in place of some operands.

@@ -166,7 +166,7 @@ func announces(publish *edit.Site, earlier, later ast.Stmt) bool {
 // pairedCall returns the write or commit that f pairs with its publish, or nil if that is
 // not a call in the same declaration.
 func pairedCall(publish *edit.Site, f *finding.Finding) *edit.Site {
-	decl := publish.Around[len(publish.Around)-2]
+	decl := publish.TopLevel()
 	for _, step := range f.Flow {
 		if s := publish.Package.At(step.Pos); s != nil && !samePlace(step.Pos, f.Pos) && edit.Encloses(decl, s.Around[0]) {
 			return s
