@@ -66,7 +66,7 @@ func (x *Exit) Fail(e *edit.Edits, message, what string) string {
 
 // isModel reports whether the error branch of h can be copied to at.
 func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
-	if h.Narrowed || h.If == nil || s.Enclosing(h.If).Function() != s.Function() || !facts.ReportsFailure(s, h) {
+	if h.Narrowed || h.If == nil || s.Enclosing(h.If).Function() != s.Function() || !isCopyable(s, h) {
 		return false
 	}
 	isHidden := func(v *types.Var) bool {
@@ -74,6 +74,18 @@ func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
 		return isLocal && v != s.Var(edit.Root(h.Err)) && s.Object(v.Name(), at) != v
 	}
 	return !s.UsesVar(h.OnError, isHidden)
+}
+
+// isCopyable reports whether the error branch of h runs straight to a return, and has nothing that lasts or signals a success.
+func isCopyable(s *edit.Site, h *facts.Handling) bool {
+	ret, _ := h.End().(*ast.ReturnStmt)
+	if ret == nil || facts.EffectsOf(s.Package, h.OnError).Any(facts.Durable) || facts.AnswersSuccess(s.File, h.OnError) {
+		return false
+	}
+	if edit.EndsInError(s.Results()) && (len(ret.Results) == 0 || s.Info.Types[edit.Final(ret.Results)].IsNil()) {
+		return false // the caller would see a success, or the value of another variable
+	}
+	return !slices.ContainsFunc(h.OnError.List, func(stmt ast.Stmt) bool { return stmt != ret && !edit.IsSimpleStmt(stmt) })
 }
 
 // Text returns the statements that report the error err. what names the step, as in "store event";

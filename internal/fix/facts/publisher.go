@@ -1,0 +1,159 @@
+package facts
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file describes what a publisher sends, where to, and on which settings that depends.
+
+// OnlyMarshals reports whether the publisher of s turns what it is given into JSON, and does not otherwise look at it.
+func OnlyMarshals(s *edit.Site) bool {
+	for _, fn := range publisherCode(s) {
+		isRaw := func(x ast.Expr) bool { return fn.Var(x) != nil && isAny(fn.Var(x).Type()) }
+		inspects := func(call *ast.CallExpr) bool {
+			callee, _ := typeutil.Callee(fn.Info, call).(*types.Func)
+			switch {
+			case !slices.ContainsFunc(call.Args, isRaw), encodesJSON(callee), callee != nil && fn.Module.Declares(callee):
+				return false
+			case callee != nil && Encodes(callee) && edit.IsError(fn.Info.TypeOf(call)) && callee.Signature().Recv() == nil: // it makes an error
+				return false
+			}
+			list, i := fn.Enclosing(call).Block()
+			return list == nil || !fn.Tells(list[i])
+		}
+		if edit.Contains(fn.Node, inspects) || edit.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) {
+			return false
+		}
+	}
+	return sendsJSON(s)
+}
+
+// sendsJSON reports whether the publisher of s calls an encoder of JSON.
+func sendsJSON(s *edit.Site) bool {
+	return slices.ContainsFunc(publisherCode(s), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return encodesJSON(typeutil.StaticCallee(fn.Info, call)) })
+	})
+}
+
+func encodesJSON(fn *types.Func) bool { return fn != nil && Encodes(fn) && fn.Pkg().Name() == "json" }
+
+// SendsMail reports whether the callee of s, its topic or the type of its message is named for a mail.
+func SendsMail(s *edit.Site) bool {
+	names := append(TopicsOf(s), types.ExprString(s.Call.Fun))
+	for _, arg := range s.Call.Args {
+		if name := edit.NameOf(s.Info.TypeOf(arg)); name != nil {
+			names = append(names, name.Name())
+		}
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		return heuristic.MailName.Matches(name) && !heuristic.EntityChange.Matches(name)
+	})
+}
+
+// TopicsOf returns the constants that may choose the destination of the publish of s.
+func TopicsOf(s *edit.Site) (topics []string) {
+	calls := []*edit.Site{s}
+	for _, fn := range publisherCode(s) {
+		calls = append(calls, OuterCalls(fn.File, fn.Node, Publishes)...)
+	}
+	for _, at := range calls {
+		if p := publishAt(at); p != nil {
+			for _, part := range slices.Concat(p.Node.Topics()...) {
+				if !part.Unknown {
+					topics = append(topics, part.Value)
+				}
+			}
+		}
+	}
+	if len(topics) > 0 {
+		return topics
+	}
+	for _, at := range calls { // a caller passes it down
+		for _, arg := range at.Call.Args {
+			if value := at.Info.Types[arg].Value; value != nil && value.Kind() == constant.String {
+				topics = append(topics, constant.StringVal(value))
+			}
+		}
+	}
+	return topics
+}
+
+// StateOfPublisher returns the fields and globals through which the publisher of s reads its settings.
+func StateOfPublisher(s *edit.Site) map[*types.Var]bool {
+	state := map[*types.Var]bool{}
+	for _, send := range libraryPublishes(s) { // as for the Topic of a kafka.Writer
+		method, _ := send.Method(send.Call)
+		for _, field := range edit.FieldsOf(method.Signature().Recv().Type()) {
+			state[field] = true
+		}
+	}
+	for _, fn := range publisherCode(s) {
+		for x := range edit.All[ast.Expr](fn.Node) {
+			if !isSetting(s, fn, x) {
+				continue
+			}
+			for _, v := range fn.VarsIn(x) {
+				state[v] = v.IsField() || v.Kind() == types.PackageVar
+			}
+			if !edit.Is[*ast.SelectorExpr](fn.Enclosing(x).Around[1]) { // it is passed on as a whole
+				Memory{state, map[string]bool{}}.addContents(fn.Info.TypeOf(x))
+			}
+		}
+	}
+	return state
+}
+
+// isSetting reports whether x, in the function fn of the publisher of s, reads data that is not part of the message.
+func isSetting(s *edit.Site, fn *edit.Func, x ast.Expr) bool {
+	place := x
+	if call, ok := x.(*ast.CallExpr); ok && !edit.Is[*ast.ExprStmt](fn.Enclosing(call).Around[1]) {
+		place = atomicOperand(fn.File, call)
+	}
+	isOperand := func(call *ast.CallExpr) bool {
+		return call != x && atomicOperand(fn.File, call) != nil && edit.Encloses(call, x)
+	}
+	v, root := fn.VarOf(place), fn.Var(edit.Root(place))
+	switch {
+	case v == nil, v.Kind() == types.RecvVar, edit.IsError(v.Type()), edit.Contains(fn.Node, isOperand):
+		return false
+	case v.Kind() == types.PackageVar, root != nil && root.Kind() == types.PackageVar:
+	case root == nil && edit.Root(place) != nil: // it starts with a package
+	case root == nil, root.Kind() != types.RecvVar, isPartOfMessage(s, root.Type()):
+		return false
+	}
+	// A flag that only makes it fail or reconnect, such as closed, does not change what it sends.
+	guards := func(test *ast.IfStmt) bool {
+		return edit.Encloses(test.Cond, x) && (returnsOwnError(fn, test.Body) || SetsAny(fn.File, test.Body, map[*types.Var]bool{v: true}))
+	}
+	return !isConnection(fn, x) && !(ssax.IsBool(fn.Info.TypeOf(x)) && edit.Contains(fn.Node, guards))
+}
+
+// isConnection reports whether x is something that a publisher replaces when it reconnects: a library's
+// client, a channel of notifications, or whatever it publishes through.
+func isConnection(fn *edit.Func, x ast.Expr) bool {
+	t := edit.FirstType(fn.Info.TypeOf(x))
+	_, isChannel := t.Underlying().(*types.Chan)
+	name := edit.NameOf(ssax.ElementType(t))
+	isClient := name != nil && name.Pkg() != nil && Of(fn.Package).Catalog().HasPackage(name.Pkg().Path()) && !fn.Module.Declares(name)
+	return isChannel || isClient && !ssax.IsMap(name.Type()) || edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+		return edit.Encloses(call.Fun, x) && edit.Plain(call.Fun) && EffectsOf(fn.Package, call).Any(Publishes)
+	})
+}
+
+// isPartOfMessage reports whether the arguments of s may hold a value of type t.
+func isPartOfMessage(s *edit.Site, t types.Type) bool {
+	message := newMemory()
+	for _, arg := range s.Call.Args {
+		message.addContents(s.Info.TypeOf(arg))
+	}
+	return slices.ContainsFunc(edit.FieldsOf(t), func(field *types.Var) bool { return message.Vars[field.Origin()] })
+}
