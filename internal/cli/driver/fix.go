@@ -88,7 +88,7 @@ func whyUnchanged(out *deliverylint.Report) string {
 	case len(out.Patch.Dropped) > 0:
 		return "the fixes were left out"
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }):
-		return "the fixes for these findings need -unsafe-fixes"
+		return "the available fixes need -unsafe-fixes"
 	}
 	return "no finding has an automatic fix; -plan says what each one needs"
 }

@@ -8,7 +8,7 @@ func (p *planner) offerRoute() {
 	if route == nil {
 		return
 	}
-	lead := "In place of the steps above, -fix can make an edit. For that, "
+	lead := "In place of the steps above, -fix may make an edit. For that, "
 	var supposed []string
 	for _, need := range route.Needs {
 		if need.Scaffold != "" {
