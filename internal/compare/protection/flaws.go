@@ -26,8 +26,9 @@ type Flaws struct {
 	InKey, InSettlement string
 	// HasFixedBody reports whether a publish has an empty or constant body.
 	HasFixedBody bool
-	// Stored and Required are the states that the step stores, and compares rows with.
-	Stored, Required []string
+	// Stored and Required are the states that the step stores, and compares rows with. Admitted are
+	// those of which a row must have one. In Stored and Admitted, "" stands for an unknown state.
+	Stored, Required, Admitted []string
 }
 
 func (b *builder) setFlaws(o *occurrence) {
@@ -47,6 +48,9 @@ func (b *builder) setFlaws(o *occurrence) {
 	for _, c := range store.FilterOf(o.effect).Comparisons {
 		if heuristic.StateColumn.Matches(c.Name) {
 			o.Required = append(append(o.Required, c.Literal), b.values.ConstsAt(o.data, c.Value)...)
+			if c.Op == "=" || c.Op == "in" {
+				o.Admitted = append(o.Admitted, c.Literal)
+			}
 		}
 	}
 	if o.Role.writes() {
@@ -68,7 +72,9 @@ func (b *builder) storedStates(o *occurrence) (states []string) {
 	}
 	for _, set := range store.AssignedColumns(o.effect, &paths.Chain{Path: o.data, Tracer: b.values}) {
 		if heuristic.StateColumn.Matches(set.Name) {
-			states = append(states, set.Consts...)
+			if states = append(states, set.Consts...); set.From != ir.FromConst || len(set.Consts) == 0 {
+				states = append(states, "")
+			}
 		}
 	}
 	return states
@@ -266,6 +272,27 @@ func MisspelledState(old, now []Flow, pos token.Position) string {
 			if i >= 0 && !slices.Contains(stored, state) && !slices.Contains(before, state) {
 				return fmt.Sprintf("a condition on %s names the state %q, but the program stores %q", table, state, stored[i])
 			}
+		}
+	}
+	return ""
+}
+
+// UnreachedState describes a condition of the write at pos that no row meets, because the program
+// creates and changes the rows of that table only with other states. It returns "" if there is none.
+func UnreachedState(flows []Flow, pos token.Position) string {
+	for _, l := range stepsAt(flows, pos) {
+		table, admitted := l.step.Target, l.step.Admitted
+		if table == "" || len(admitted) == 0 {
+			continue
+		}
+		stored, _ := statesOf(flows, table)
+		inserts := find(flows, func(s *Step) bool { return s.Verb == verbInsert && sameTable(s.Target, table) })
+		switch {
+		case len(inserts) == 0: // another program creates the rows
+		case slices.ContainsFunc(inserts, func(l located) bool { return len(l.step.Stored) == 0 }): // the default is not known
+		case slices.Contains(stored, ""), slices.Contains(admitted, ""):
+		case !slices.ContainsFunc(admitted, func(state string) bool { return slices.Contains(stored, state) }):
+			return fmt.Sprintf("a condition on %s requires the state %q, which the program never stores", table, admitted[0])
 		}
 	}
 	return ""

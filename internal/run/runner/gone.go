@@ -84,11 +84,12 @@ func isAboutOtherStep(fate match.Fate) bool {
 func (out *Result) doubtRepair(base *revision, old *verdict.Result, fate match.Fate) string {
 	flows := out.facts.Flows
 	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(old)) }
-	switch misspelled := protection.MisspelledState(base.facts.Flows, flows, fate.Pos); {
+	wrongState := cmp.Or(protection.MisspelledState(base.facts.Flows, flows, fate.Pos), protection.UnreachedState(flows, fate.Pos))
+	switch {
 	case old.Rule == rulename.EarlyAck:
 		return protection.SettlementFlaw(flows, fate.Places)
-	case misspelled != "":
-		return misspelled
+	case wrongState != "":
+		return wrongState
 	case old.Kind == verdict.Publish:
 		return out.whyOtherEvent(base, old, fate.Pos)
 	case old.Category == category.MarkBeforeEffect && fate.KeepsCheck && !slices.ContainsFunc(fate.Places, joinsWork):
