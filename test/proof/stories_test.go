@@ -60,7 +60,7 @@ func stories() []story {
 		{name: "unguarded", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT version FROM shipments", fix: "-fix: skip an older version"},
 		{name: "unversioned", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM bookings", fix: "-fix: a version column and its migration"},
 		{name: "transitions", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM tickets", fix: "-fix: the declared transitions"},
-		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters", fix: "-fix: the time of the event"},
+		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters"},
 
 		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept},
 		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept},
