@@ -20,8 +20,8 @@ var sameHarm = map[string]string{
 	"requirements/not-idempotent":  "missinginbox/no-dedupe",
 }
 
-// TestEveryCategory checks that each documented category has a story. Except in earlyack,
-// the story of a default category must include its fix.
+// TestEveryCategory checks that each documented category has a story. Except for earlyack and
+// arrival-time, whose edits can do harm, the story of a default category must include its fix.
 func TestEveryCategory(t *testing.T) {
 	pages, err := filepath.Glob("../../docs/rules/*.md")
 	if err != nil || len(pages) == 0 {
@@ -49,7 +49,7 @@ func TestEveryCategory(t *testing.T) {
 				t.Errorf("%s has no story", rule)
 			}
 			summary, _, _ := strings.Cut(strings.TrimSpace(sections[i]), "\n")
-			needsFix := prefix != "earlyack/" && !strings.Contains(summary, "off by default")
+			needsFix := prefix != "earlyack/" && rule != "assignstate/arrival-time" && !strings.Contains(summary, "off by default")
 			if needsFix && !slices.ContainsFunc(stories(), func(s story) bool { return s.rule == rule && s.fix != "" }) {
 				t.Errorf("%s has no story with a fix", rule)
 			}
