@@ -37,6 +37,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v5", func(t *testing.T) { runScripts(t, "testdata/v5", "testdata/v5", vars) })
 	t.Run("v6", func(t *testing.T) { runScripts(t, "testdata/v6", "testdata/v6", vars) })
 	t.Run("v7", func(t *testing.T) { runScripts(t, "testdata/v7", "testdata/v7", vars) })
+	t.Run("v8", func(t *testing.T) { runScripts(t, "testdata/v8", "testdata/v8", vars) })
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
 
@@ -88,6 +89,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v5/action.yml": "action.yml", "v5/hooks.yml": ".pre-commit-hooks.yaml",
 		"v6/action.yml": "action.yml", "v6/hooks.yml": ".pre-commit-hooks.yaml",
 		"v7/action.yml": "action.yml", "v7/hooks.yml": ".pre-commit-hooks.yaml",
+		"v8/action.yml": "action.yml", "v8/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

@@ -51,6 +51,9 @@
 // of v6, regenerated. testdata/v7/called is a service after -fix -unsafe-fixes, which generated
 // its outbox and orders/relay.go. The types of its rows start with "outbox-call:".
 //
+// The fixtures in testdata/v8 belong to commit 6d3d7c75. Its called and claimed services are those
+// of v7, after that commit's -fix -unsafe-fixes. The types of the rows start with "outbox-call://".
+//
 // testdata/answers/shop is examples/shop of commit a7e1b8de, after its declare -w. Beside it
 // is the file that each release wrote when all its questions were answered with fine.
 //

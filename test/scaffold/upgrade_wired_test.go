@@ -236,6 +236,31 @@ func TestUpgradeFromV7(t *testing.T) {
 	expectValue(t, db, "SELECT count(published_at) FROM outbox", "2")
 }
 
+// TestUpgradeFromV8 regenerates the outbox that -fix of commit 6d3d7c75 has written.
+// It must deliver the rows which that commit failed to send, in their order.
+func TestUpgradeFromV8(t *testing.T) {
+	t.Parallel()
+	const fixture = "../compat/testdata/v8/called"
+	socket := redis(t)
+	if socket == "" {
+		t.Skip("Redis is not installed")
+	}
+	dir := copyFixture(t, fixture)
+	write(t, filepath.Join(dir, "driver.go"), "package main\n"+importDriver)
+	run(t, dir, nil, build(t), "scaffold", "outbox", "-force")
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, fixture+"/outbox/outbox.up.sql") + read(t, fixture+"/rows.sql") + "UPDATE outbox SET retry_at = '2000-01-01'")
+	must(t, err)
+	run(t, dir, []string{"DSN=" + dsn, "REDIS_SOCKET=" + socket}, "go", "run", ".")
+	expectValue(t, db, "SELECT count(published_at) FROM outbox", "2")
+	sent := run(t, dir, nil, "redis-cli", "-s", socket, "XRANGE", "booked", "-", "+")
+	first, second := strings.Index(sent, "b1 2027-03-15T09:00:00+01:00 [4 5]"), strings.Index(sent, "b2 2027-03-15T09:00:00+01:00 [4 5]")
+	if first < 0 || second < first {
+		t.Errorf("the stream should have b1 and then b2:\n%s", sent)
+	}
+}
+
 // TestUpgradedServicesShareTable regenerates two services with the same routes. Neither may send a new
 // row of the other, but the earlier release must send it after a rollback.
 func TestUpgradedServicesShareTable(t *testing.T) {
