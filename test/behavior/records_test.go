@@ -26,6 +26,7 @@ func TestRecordFixes(t *testing.T) {
 	original, migrated := migrationsIn(t, filepath.Join("testdata", "records")), migrationsIn(t, s.dir)
 
 	a1, a2, b1, b3 := credit("1", "a"), credit("2", "a"), credit("1", "b"), credit("3", "b")
+	uuid1, uuid2 := credit("6ba7b812-9dad-11d1-80b4-00c04fd430c1", "a"), credit("6ba7b812-9dad-11d1-80b4-00c04fd430c2", "a")
 	noFault := unchanged("no fault", accounts, "a=2/0 b=1/0", a1, a1, a2, b3)
 	race := expect("at once", accounts, "a=2/0", "a=1/0", a1, a1)
 	for _, c := range []struct {
@@ -41,6 +42,11 @@ func TestRecordFixes(t *testing.T) {
 		{"quiet", unsafe, []scenario{race, noFault}},
 		{"status", unsafe, []scenario{expect("at once", accounts, "a=2/0", "a=1/0", a1, a2), unchanged("no fault", accounts, "a=1/0 b=1/0", a1, a2, b3)}},
 		{"shared", unsafe, []scenario{expect("duplicate", accounts, "a=1/2", "a=1/1", a1, a1)}},
+		{"narrow", unsafe, []scenario{
+			unchanged("no fault", accounts, "a=2/2", uuid1, uuid2),
+			expect("duplicate", accounts, "a=1/2", "a=1/1", uuid1, uuid1),
+			expect("digest", "SELECT count(*) FROM processed_messages WHERE length(event_id) = 32", "0", "1", uuid1),
+		}},
 	} {
 		s.checkFix(t, c.service, c.fix)
 		for _, sc := range c.scenarios {

@@ -15,6 +15,7 @@ import (
 	"example.com/services/event"
 	"example.com/services/foreign"
 	"example.com/services/keyless"
+	"example.com/services/narrow"
 	"example.com/services/plain"
 	"example.com/services/quiet"
 	"example.com/services/shared"
@@ -27,6 +28,7 @@ func main() {
 		"bonus":   {bonus.Handle},
 		"foreign": {foreign.Handle},
 		"keyless": {keyless.Handle},
+		"narrow":  {narrow.Handle, narrow.Credit},
 		"plain":   {plain.Handle},
 		"quiet":   {quiet.Handle},
 		"shared":  {shared.Handle, shared.Credit},

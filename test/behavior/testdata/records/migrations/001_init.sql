@@ -8,3 +8,4 @@ CREATE TABLE processed_events (event_id varchar(36) PRIMARY KEY);
 CREATE TABLE purchases (id text PRIMARY KEY, status text NOT NULL);
 INSERT INTO accounts (id) VALUES ('a'), ('b');
 INSERT INTO purchases VALUES ('a', 'pending'), ('b', 'pending');
+CREATE TABLE processed_messages (event_id varchar(36) PRIMARY KEY);
