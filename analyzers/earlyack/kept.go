@@ -11,10 +11,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// KeepsMessage returns a test of whether a failure of the last call of a path is shown to leave the
-// message, or the request that was to become one, with its sender. The verdict of an acknowledgement
-// covers all the steps before it, so it cannot show that one of them was repaired.
-// The test is not safe for concurrent use.
+// KeepsMessage returns a function that reports whether the sender still has its message, or its request,
+// after the last call of a path has failed. The function is not safe for concurrent use.
+//
+// A comparison needs this answer for a single step, whereas the verdict of an acknowledgement
+// covers all the steps before it.
 func KeepsMessage(prog *engine.Result) func(path []ir.Call) bool {
 	c := &checker{rule: newRule(check.NewPass(Name, prog)), steps: map[ir.Call]int{}}
 	return func(path []ir.Call) bool {

@@ -396,7 +396,7 @@ func (c *checker) isUnknownListener(f *ir.Func) bool {
 			return c.prog.Summary.Reach(g.Symbol).Has(ir.CallsParam) && !g.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeGo })
 		})
 	}
-	takesData := slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Type != "Context" && p.Class == "" })
+	takesData := slices.ContainsFunc(f.Params, isData)
 	uses := calls.Edges().Callers[f]
 	return takesData && len(uses) > 0 && !slices.ContainsFunc(uses, runsIt)
 }

@@ -97,7 +97,8 @@ func Suggest(p *Package, by Fixer, f *finding.Finding) (err error) {
 	for i := range offered {
 		offered[i].Preview = p.Preview(offered[i])
 	}
-	if f.Fixes = offered; len(f.Fixes) > 0 {
+	f.Fixes = offered // only now, so that a panic above leaves no fix
+	if len(f.Fixes) > 0 {
 		return nil
 	}
 	f.NoFix = &finding.NoFix{Reason: NoForm}

@@ -18,7 +18,7 @@ const (
 	LimitReached
 	CategoryOff
 	Unreachable
-	SeedName // no rule gives it, but stored reports and answers may
+	SeedName // unused by the rules; stored reports and answers may contain it
 	NotVisited
 	EffectByName
 	HandlerByName
@@ -58,7 +58,7 @@ const (
 	CallerUnresolved
 	OutboxName
 	UnrelatedWrite
-	QueryName // no rule gives it, but stored reports and answers may
+	QueryName // unused by the rules; stored reports and answers may contain it
 	NotificationName
 	BestEffort
 

@@ -18,8 +18,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// Flaws are the mistakes that leave a site safe by its rule, but make the change no repair. A key that
-// rejects every second payment does stop duplicates.
+// Flaws are mistakes that keep a change from being a repair, although its rule finds the site safe.
+// For example, a unique key on the user stops duplicates, but also rejects that user's next payment.
 type Flaws struct {
 	// InKey describes a mistake in the key of a write, and InSettlement one in what the broker
 	// is told after the step. Either may be "".
@@ -72,7 +72,8 @@ func (b *builder) storedStates(o *occurrence) (states []string) {
 	}
 	for _, set := range store.AssignedColumns(o.effect, &paths.Chain{Path: o.data, Tracer: b.values}) {
 		if heuristic.StateColumn.Matches(set.Name) {
-			if states = append(states, set.Consts...); set.From != ir.FromConst || len(set.Consts) == 0 {
+			states = append(states, set.Consts...)
+			if set.From != ir.FromConst || len(set.Consts) == 0 {
 				states = append(states, "")
 			}
 		}
@@ -126,13 +127,13 @@ func (b *builder) failsForDuplicate(o *occurrence) bool {
 func (b *builder) flawInSettlement(o *occurrence) string {
 	isAMQP := func(e *ir.Effect) bool { return e.Broker == "amqp" }
 	i := slices.IndexFunc(b.ends, func(end *occurrence) bool {
-		return end.Role == ack && len(end.path) > 0 && last(end.path).Node.HasEffect(isAMQP) && b.followsSuccess(o, end)
+		return end.isAckCall() && last(end.path).Node.HasEffect(isAMQP) && b.followsSuccess(o, end)
 	})
 	if i < 0 {
 		return ""
 	}
 	isDeferredAck := func(end *occurrence) bool {
-		return end.Role == ack && len(end.path) > 0 && last(end.path).Node.Kind == ir.NodeDefer && isDeferredPast(end, o)
+		return end.isAckCall() && last(end.path).Node.Kind == ir.NodeDefer && isDeferredPast(end, o)
 	}
 	mayDrop := func(step int) bool {
 		n := last(b.steps[step].path).Node
@@ -154,7 +155,7 @@ func (b *builder) flawInSettlement(o *occurrence) string {
 // flawInCommit checks that the commits of offsets after o are given a message.
 func (b *builder) flawInCommit(o *occurrence) string {
 	for _, end := range b.ends {
-		if end.Role != ack || len(end.path) == 0 {
+		if !end.isAckCall() {
 			continue
 		}
 		if n := last(end.path).Node; commitsNothing(n) && precedes(o, end) {

@@ -143,9 +143,13 @@ func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position
 		}
 		for was, is := range matchSteps(&old[i], &now[j]).forward {
 			switch {
-			case !slices.Contains(steps, located{&old[i], &old[i].Steps[was]}):
-			case is >= 0 && now[j].Steps[is].IsKept:
-			case is < 0, !now[j].Steps[is].IsRetried, !onlyReads && now[j].Steps[is].ackOnFailure() != skipped:
+			case !slices.Contains(steps, located{&old[i], &old[i].Steps[was]}): // the finding is not about this step
+			case is < 0: // the work was removed
+				return false
+			case now[j].Steps[is].IsKept: // earlyack shows that the sender keeps the message
+			case !now[j].Steps[is].IsRetried:
+				return false
+			case !onlyReads && now[j].Steps[is].ackOnFailure() != skipped: // some failures are still acknowledged
 				return false
 			}
 		}

@@ -227,7 +227,7 @@ func (o *occurrence) asksAgain() bool {
 func (b *builder) alwaysRejects(o *occurrence, given outcome.Outcome) bool {
 	rejects := func(next *occurrence) bool { return next.asksAgain() && b.fateOf(o, given, next) == runs }
 	acks := func(end *occurrence) bool {
-		return end.Role == ack && len(end.path) > 0 && b.fateOf(o, given, end) >= mayRun
+		return end.isAckCall() && b.fateOf(o, given, end) >= mayRun
 	}
 	return slices.ContainsFunc(b.steps, rejects) && !slices.ContainsFunc(b.ends, acks)
 }
@@ -269,3 +269,6 @@ func (x *extractor) setCountUse(o *occurrence) {
 		}
 	}
 }
+
+// isAckCall reports whether o acknowledges the message by a call, rather than by returning.
+func (o *occurrence) isAckCall() bool { return o.Role == ack && len(o.path) > 0 }

@@ -245,13 +245,13 @@ func isOneOf(e *edit.Edits, x facts.Operand, states []string) (string, error) {
 	}
 	var tests []string
 	for _, state := range states {
-		_, notNumber := strconv.Atoi(state)
+		_, parseErr := strconv.Atoi(state)
 		switch c := constantsOf(x.Type)[state]; {
 		case c != nil:
 			tests = append(tests, x.Text+" == "+e.Qualified(c))
 		case ssax.IsString(x.Type):
 			tests = append(tests, x.Text+" == "+strconv.Quote(state))
-		case facts.IsOrdered(x.Type) && notNumber == nil:
+		case facts.IsOrdered(x.Type) && parseErr == nil:
 			tests = append(tests, x.Text+" == "+state)
 		case x.Type.Underlying() == types.Typ[types.Bool] && state == "true":
 			tests = append(tests, x.Text)

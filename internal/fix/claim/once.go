@@ -67,13 +67,13 @@ func inNewTx(r Request, in inbox, id *messageID) (*onceClaim, error) {
 	}
 	work := rewrite.ThroughHandling(s.File, list, first, last)
 	tx, err := rewrite.WrapInTx(s, work)
-	// If the only write finds no row and the message comes again, the claim must be gone by then.
-	if tested := rewrite.ThroughOutcome(s, list[first:], len(work)); err == nil && len(tx.Writes) == 1 && failsByRowCount(s, tested[len(work):]) {
-		work = tested
-		tx.Extend(work)
-	}
 	if err != nil {
 		return nil, err
+	}
+	// If the only write finds no row and the message comes again, the claim must be gone by then.
+	if tested := rewrite.ThroughOutcome(s, list[first:], len(work)); len(tx.Writes) == 1 && failsByRowCount(s, tested[len(work):]) {
+		work = tested
+		tx.Extend(work)
 	}
 	later := s.Enclosing(edit.Final(work)).Behind()
 	if err := r.checkLater(later); err != nil {

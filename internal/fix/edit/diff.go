@@ -50,7 +50,7 @@ func (p *Package) Preview(fix finding.Fix) finding.Preview {
 	out.NeedsMigration = fix.Column != nil || fix.Key != nil || len(fix.Packages) > 0
 	for line := range strings.Lines(out.Diff) {
 		switch {
-		case strings.HasPrefix(line, "+++ "): // the second line of a file's header; the first is no removal
+		case strings.HasPrefix(line, "+++ "): // a file's header, whose "---" line was counted as a removal
 			out.Files++
 			out.Removed--
 		case line[0] == '+':

@@ -74,12 +74,8 @@ func (s *Site) Signature() *types.Signature {
 func (s *Site) Behind() []ast.Stmt {
 	var out []ast.Stmt
 	for up := 1; up < len(s.Around) && s.Around[up] != s.Innermost(); up++ {
-		list := Statements(s.Around[up])
-		for i, stmt := range list {
-			if stmt == s.Around[up-1] && !isClause(stmt) {
-				out = append(out, list[i+1:]...)
-			}
-		}
+		_, after := s.siblings(up)
+		out = append(out, after...)
 	}
 	return out
 }
@@ -88,14 +84,22 @@ func (s *Site) Behind() []ast.Stmt {
 func (s *Site) Ahead() []ast.Stmt {
 	var out []ast.Stmt
 	for up := 1; up < len(s.Around) && s.Around[up] != s.Function(); up++ {
-		list := Statements(s.Around[up])
-		for i, stmt := range list {
-			if stmt == s.Around[up-1] && !isClause(stmt) {
-				out = append(slices.Clone(list[:i]), out...)
-			}
-		}
+		before, _ := s.siblings(up)
+		out = slices.Concat(before, out)
 	}
 	return out
+}
+
+// siblings returns the statements of s.Around[up] before and after the one that contains the call.
+// The other clauses of a switch or select are alternatives, and do not count.
+func (s *Site) siblings(up int) (before, after []ast.Stmt) {
+	list := Statements(s.Around[up])
+	for i, stmt := range list {
+		if stmt == s.Around[up-1] && !isClause(stmt) {
+			return list[:i], list[i+1:]
+		}
+	}
+	return nil, nil
 }
 
 // IsOverwritten reports whether the first use of obj at or after a position in the function of s,

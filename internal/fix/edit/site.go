@@ -247,7 +247,7 @@ func UnusedName(base string, isUsed func(string) bool) string {
 	return name
 }
 
-// TopLevel returns the declaration of the file that contains s.
+// TopLevel returns the top-level declaration that contains s.
 func (s *Site) TopLevel() ast.Node { return s.Around[len(s.Around)-2] }
 
 // Vars returns the local variables and parameters in scope at a position, innermost scope

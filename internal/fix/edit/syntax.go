@@ -1,7 +1,6 @@
 package edit
 
 import (
-	"cmp"
 	"go/ast"
 	"go/types"
 	"iter"
@@ -110,7 +109,11 @@ func AllBlank(list ...ast.Expr) bool {
 
 // ResultsOf returns the results of a call. A nil tuple is empty.
 func (p *Package) ResultsOf(call *ast.CallExpr) *types.Tuple {
-	if sig, ok := cmp.Or[types.Type](p.Info.TypeOf(call.Fun), types.Typ[types.Invalid]).Underlying().(*types.Signature); ok {
+	t := p.Info.TypeOf(call.Fun)
+	if t == nil {
+		return nil
+	}
+	if sig, ok := t.Underlying().(*types.Signature); ok {
 		return sig.Results()
 	}
 	return nil

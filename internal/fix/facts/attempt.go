@@ -85,8 +85,10 @@ func (r retry) changedVariable(m *edit.Module) string {
 				isIndirect := i >= len(assigned) || !edit.Is[*ast.Ident](target)
 				outlives := func(v *types.Var) bool {
 					isOuter := !v.IsField() && !edit.Declares(fn.Node, v) && !a.declares(m, v)
-					isAroundLoop := edit.Encloses(perMessage, stmt) && edit.Declares(fn.Node, v) && !edit.Declares(perMessage, v) && !v.IsField() && !edit.IsError(v.Type())
-					return isOuter || isAroundLoop || isIndirect && mayReferOutside(fn, v)
+					isLocal := !v.IsField() && edit.Declares(fn.Node, v)
+					isOutsideLoop := edit.Encloses(perMessage, stmt) && !edit.Declares(perMessage, v)
+					reachesNextMessage := isLocal && isOutsideLoop && !edit.IsError(v.Type())
+					return isOuter || reachesNextMessage || isIndirect && mayReferOutside(fn, v)
 				}
 				isGetter := func(*ast.CallExpr) bool { return true }
 				if fn.UsesVar(target, outlives) || edit.Contains(target, isGetter) {

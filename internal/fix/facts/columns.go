@@ -168,8 +168,8 @@ func (x tableWrite) setsLocally(column string) bool {
 		return from != ir.FromConst && (!x.inHandler || from&^ir.FromConst != ir.FromMessage)
 	}
 	isAhead := func(constant string) bool {
-		_, notNumber := strconv.Atoi(constant)
-		return !isEarliest(constant, notNumber != nil)
+		_, parseErr := strconv.Atoi(constant)
+		return !isEarliest(constant, parseErr != nil)
 	}
 	s := x.effect.Statement
 	if s == nil {

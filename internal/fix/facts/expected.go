@@ -33,7 +33,7 @@ func ExpectedErrors(s *edit.Site) ([]Sentinel, error) {
 		return nil, err
 	}
 	x := expectation{Program: q, name: s.CalleeName(s.Call)}
-	x.operands = q.callsIn(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+	x.operands = callsOfNode(s, s.Call)
 	for _, a := range attempts {
 		if err := x.addAttempt(a); err != nil {
 			return nil, err

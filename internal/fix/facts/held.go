@@ -22,10 +22,12 @@ func checkSharedState(s *edit.Site, code ast.Node, path []ir.Call) error {
 	var changed []*types.Var
 	isAddress := func(x ast.Expr) bool { return edit.Is[*ast.UnaryExpr](x) }
 	for call := range edit.All[*ast.CallExpr](s.Body()) {
+		if !edit.Encloses(code, call) {
+			continue
+		}
 		switch callees := Callees(s.Package, call); {
-		case !edit.Encloses(code, call):
 		case StaticCallee(s.Package, call) == nil && len(callees) > 0 && !slices.ContainsFunc(call.Args, isAddress):
-			// Unlike the call of an interface, its implementations show whether Save changes its entity.
+			// For a dynamic call such as repo.Save(order), the possible callees show what it changes.
 			for _, fn := range callees {
 				changed = append(changed, stateChangedBy(fn.File, fn.Node)...)
 			}

@@ -92,8 +92,10 @@ func bareRecords(p *edit.Package) (list []ir.Call) {
 			continue
 		}
 		usesTable := func(e *ir.Effect) bool { return e.Statement != nil && slices.Contains(e.Statement.Tables, in.Table) }
-		hasOtherUse := q.prog.IR.Select(func(other *ir.Node) bool { return other != n && other.HasEffect(usesTable) }) != nil
-		if id, _ := MessageID(s); heuristic.InboxTable.Matches(in.Table) || id != nil && id.String() == s.Source(stored) && !hasOtherUse {
+		usesTableToo := func(other *ir.Node) bool { return other != n && other.HasEffect(usesTable) }
+		id, _ := MessageID(s)
+		storesID := id != nil && id.String() == s.Source(stored)
+		if heuristic.InboxTable.Matches(in.Table) || storesID && q.prog.IR.Select(usesTableToo) == nil {
 			list = append(list, ir.Call{Func: f, Node: n})
 		}
 	}

@@ -301,11 +301,12 @@ func placesSetBy(f *edit.File, n ast.Node) (places []ast.Expr) {
 		return edit.Targets(n)
 	}
 	isBuffer := func(x ast.Expr) bool { return ssax.HasMember(f.Info.TypeOf(x), "Grow") }
+	atomic := atomicOperand(f, call)
 	switch method, sel := f.Method(call); {
-	case atomicOperand(f, call) != nil && strings.HasPrefix(heuristic.Unqualified(f.CalleeName(call)), "Load") && len(call.Args) < 2:
+	case atomic != nil && strings.HasPrefix(heuristic.Unqualified(f.CalleeName(call)), "Load") && len(call.Args) < 2:
 		return nil
-	case atomicOperand(f, call) != nil:
-		return []ast.Expr{atomicOperand(f, call)}
+	case atomic != nil:
+		return []ast.Expr{atomic}
 	case method == nil, onlyFormats(f, call, method):
 	case ssax.IsMap(f.Info.TypeOf(sel.X)) && f.ResultsOf(call).Len() == 0, isBuffer(sel.X):
 		places = append(places, sel.X)

@@ -164,7 +164,11 @@ func callObstacle(s *edit.Site) string {
 func actsBesides(s *edit.Site, fn *types.Func) bool {
 	stmt := &ast.ExprStmt{X: s.Call}
 	switch {
-	case len(s.Call.Args) == 0 && (fn != nil || s.ResultsOf(s.Call).Len() == 0), s.Tells(stmt), EffectsOf(s.Package, s.Call).Any(Publishes), isQuietCall(s.File, s.Call):
+	case len(s.Call.Args) == 0 && (fn != nil || s.ResultsOf(s.Call).Len() == 0): // it is given no data, as with cancel()
+		return false
+	case s.Tells(stmt), isQuietCall(s.File, s.Call): // repeating it does no harm
+		return false
+	case EffectsOf(s.Package, s.Call).Any(Publishes): // it is the send itself
 		return false
 	case fn == nil, s.Module.Declares(fn): // a func value or an interface
 		isAfterSend := EffectsOf(s.Package, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}).Any(Publishes)
@@ -176,19 +180,15 @@ func actsBesides(s *edit.Site, fn *types.Func) bool {
 
 // fanOutObstacle is like callObstacle for a call that sends one of several messages for the same publish.
 func fanOutObstacle(s, publish *edit.Site) string {
-	q, sig := Of(s.Package), s.Signature()
+	q := Of(s.Package)
 	publishes := func(c ir.Call) bool { return q.reachable([]ir.Call{c}).Any(Publishes) }
-	loop, _ := s.Innermost().(*ast.RangeStmt)
-	isOverArguments := loop != nil && sig.Variadic() && s.Var(loop.X) == sig.Params().At(sig.Params().Len()-1)
-	isCallee := slices.ContainsFunc(Callees(publish.Package, publish.Call), func(fn *edit.Func) bool { return fn.Node == s.Function() })
-	hasOneItem := isOverArguments && isCallee && len(publish.Call.Args) == sig.Params().Len()
 	for _, first := range q.instancesOf(s) {
 		if !publishes(first) {
 			continue
 		}
 		after := q.prog.Outcomes.After([]ir.Call{first}, outcome.Succeeds)
 		follows := func(c ir.Call) bool { return c != first && publishes(c) && after.Runs([]ir.Call{c}) != outcome.Never }
-		if after.Repeats() && !hasOneItem || slices.ContainsFunc(first.Func.CallSites(), follows) {
+		if after.Repeats() && !rangesOverOneArgument(s, publish) || slices.ContainsFunc(first.Func.CallSites(), follows) {
 			return "sends several messages, and a relay would repeat the first for as long as a later one fails"
 		}
 		if cfg.OnErrorPath([]ir.Call{first}) && first.Func.ErrResult >= 0 && after.Succeeds() == outcome.Never {
@@ -196,6 +196,15 @@ func fanOutObstacle(s, publish *edit.Site) string {
 		}
 	}
 	return ""
+}
+
+// rangesOverOneArgument reports whether s is in a loop over a variadic parameter for which publish passes one argument.
+func rangesOverOneArgument(s, publish *edit.Site) bool {
+	sig := s.Signature()
+	loop, _ := s.Innermost().(*ast.RangeStmt)
+	isOverArguments := loop != nil && sig.Variadic() && s.Var(loop.X) == sig.Params().At(sig.Params().Len()-1)
+	isCallee := slices.ContainsFunc(Callees(publish.Package, publish.Call), func(fn *edit.Func) bool { return fn.Node == s.Function() })
+	return isOverArguments && isCallee && len(publish.Call.Args) == sig.Params().Len()
 }
 
 // mayReadContext reports whether the call of fn at s makes data of a context, in code that is not read:

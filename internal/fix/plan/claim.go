@@ -366,7 +366,9 @@ func (p *planner) messageID(op *facts.Operation) (blank, advice string) {
 		fields = append(fields, slicex.Map(slices.DeleteFunc(facts.IDCandidates(s), isCaptured), facts.ID.String)...)
 		for _, v := range s.Vars(s.Call.Pos()) { // the handler may pass on a header in a struct
 			for _, field := range edit.FieldsOf(v.Type()) {
-				fields = append(fields, when(v.Kind() == types.ParamVar && s.Module.Declares(field) && heuristic.UniqueMessageField.Matches(field.Name()), v.Name()+"."+field.Name()))
+				if v.Kind() == types.ParamVar && s.Module.Declares(field) && heuristic.UniqueMessageField.Matches(field.Name()) {
+					fields = append(fields, v.Name()+"."+field.Name())
+				}
 			}
 		}
 	}

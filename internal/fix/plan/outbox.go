@@ -140,14 +140,15 @@ func (p *planner) announcedWrites(change, send *facts.Operation) facts.Operation
 			return true
 		}
 		top := w.FramesFrom(owner)[0]
-		switch isAround := func(c *facts.Operation) bool { return c != send && (c.Precedes(w) || c.IsBelow(top.Pos)) }; {
+		switch {
 		case !w.Precedes(send), top.SwallowsError(): // the message does not depend on it
 			return false
 		case w.Precedes(change): // the message is also about a row that the change completes or needs
 			isNeeded := w.AlwaysPrecedes(change) && stopsOnError([]facts.Frame{facts.Operations{w, change}.Owner()})
 			return w.Inserts() && (w.HasTableOf(change) || isNeeded)
-		default:
-			return !slices.ContainsFunc(calls, isAround)
+		default: // the transaction must not span a call to another system
+			intervenes := func(c *facts.Operation) bool { return c != send && (c.Precedes(w) || c.IsBelow(top.Pos)) }
+			return !slices.ContainsFunc(calls, intervenes)
 		}
 	})
 }

@@ -170,7 +170,13 @@ func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 // it fails, since IGNORE would hide other errors too.
 func (p *planner) ignoresConflict(op *facts.Operation) bool {
 	_, method := methodCall(op)
-	return op.Claims() || op.SQL() != "" && !p.isMySQL(op) || op.SQL() == "" && op.Library == gorm && method != nil && strings.HasPrefix(method.Sel.Name, "Create")
+	switch {
+	case op.Claims(): // it does so already
+		return true
+	case op.SQL() != "": // MySQL has no ON CONFLICT
+		return !p.isMySQL(op)
+	}
+	return op.Library == gorm && method != nil && strings.HasPrefix(method.Sel.Name, "Create")
 }
 
 // onDuplicate completes "If", for a duplicate in the result of withConflictClause.

@@ -17,9 +17,9 @@ func formOf(s *edit.Site) *facts.Handling {
 		return &facts.Handling{Call: s.Call, Stmt: spawn}
 	}
 	switch h := facts.HandlingOf(s); {
-	case h == nil, h.Distant, edit.Is[*ast.SelectorExpr](s.Around[1]):
-	case h.If != nil && facts.CheckOrTell(s) == nil:
-	case h.Stmt == h.Return && !edit.IsError(s.Info.TypeOf(s.Call)):
+	case h == nil, h.Distant, edit.Is[*ast.SelectorExpr](s.Around[1]): // the error is not handled directly at the call
+	case h.If != nil && facts.CheckOrTell(s) == nil: // the check is not a plain one
+	case h.Stmt == h.Return && !edit.IsError(s.Info.TypeOf(s.Call)): // more than an error is returned
 	case h.Made == nil, edit.AllBlank(h.Made.Lhs[:len(h.Made.Lhs)-1]...):
 		return h
 	}

@@ -25,7 +25,7 @@ type Obstacles []Obstacle
 
 const lacksRelay = "has no relay: no program starts the outbox and registers this client"
 
-// shownObstacles is the length at which a hopeless list ends. Nobody would remove more to get an edit.
+// shownObstacles is the number of obstacles after which a walk stops, if they rule out an edit.
 const shownObstacles = 4
 
 func (list Obstacles) isHopeless() bool {

@@ -50,11 +50,9 @@ func (p *Lowerer) doesWork(fn *ssa.Function) bool {
 	}
 	for call := range ssax.Instrs[ssa.CallInstruction](fn) {
 		c := call.Common()
-		results := c.Signature().Results()
-		canFail := results.Len() > 0 && ssax.IsError(results.At(results.Len()-1).Type())
 		switch {
 		case c.IsInvoke() && p.abstract.isOwn(c.Value.Type()): // its entry would depend on which types are doubles
-			if canFail {
+			if ssax.CanFail(c.Signature()) {
 				return true
 			}
 		case p.entries.callsRedis(c), leavesProcess(p.entries.ofCallee(c)):

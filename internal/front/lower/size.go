@@ -42,8 +42,7 @@ func (p *Lowerer) isTooLarge(fn *ssa.Function) bool {
 // mayDoWork reports whether c counts toward [limit.FunctionCalls]. Constructors, routes and logs
 // do not, so that the long function which sets up a large program is still read.
 func (p *Lowerer) mayDoWork(c *ssa.CallCommon) bool {
-	results := c.Signature().Results()
-	if results.Len() > 0 && ssax.IsError(results.At(results.Len()-1).Type()) {
+	if ssax.CanFail(c.Signature()) {
 		return true
 	}
 	if e := p.entries.ofCallee(c); e != nil {
@@ -51,7 +50,7 @@ func (p *Lowerer) mayDoWork(c *ssa.CallCommon) bool {
 	}
 	// A function without results is called for its effects.
 	callee := c.StaticCallee()
-	return results.Len() == 0 && callee != nil && len(callee.Blocks) > 0
+	return c.Signature().Results().Len() == 0 && callee != nil && len(callee.Blocks) > 0
 }
 
 // buildSkipped builds a body that only returns unknown values.

@@ -91,7 +91,9 @@ func (q *orderingQuery) listedMoves(c store.Condition) moves {
 func (c *orderedCall) checkDelegated(d cfg.Decision, r valueflow.Read, set *valueflow.Assignment) (Ordering, bool) {
 	tests := c.finder.TestsOf(c.Func, d)
 	call := c.Func.CallOf(d.If.Key)
-	isHelper := call != nil && !catalog.MembershipTests.Has(call.Static) && c.finder.prog.IR.Funcs[call.Static] != nil && len(c.finder.checks.callAccesses(c.Func, call)) == 0
+	isMembership := call != nil && catalog.MembershipTests.Has(call.Static)
+	// A helper can be evaluated only if it has a body and does not access a store.
+	isHelper := call != nil && !isMembership && c.finder.prog.IR.Funcs[call.Static] != nil && len(c.finder.checks.callAccesses(c.Func, call)) == 0
 	needsYes := d.If.OnTrue == (d.Side == 0)
 	if d.If.TestsError() {
 		needsYes = !d.RequiresError()
@@ -102,7 +104,7 @@ func (c *orderedCall) checkDelegated(d cfg.Decision, r valueflow.Read, set *valu
 	if i := slices.IndexFunc(tests, func(t Test) bool { return t.LookupKey != nil }); i >= 0 {
 		return c.checkEntries(set, c.finder.prog.Outcomes.Entries(tests[i].Func), needsYes), true
 	}
-	if !isHelper && call != nil && catalog.MembershipTests.Has(call.Static) {
+	if isMembership {
 		var listed []string
 		for _, arg := range call.ArgLineage {
 			if c.upper.Sources(arg) == ir.FromConst {
@@ -200,9 +202,10 @@ func (c *orderedCall) checkHelper(call *ir.Node, r valueflow.Read, set *valueflo
 		}
 		return c.checkMoves(set, m)
 	}
-	// The helper names either the states that pass or those that do not. One that it cannot name shows which.
+	// The helper names either the states that pass or those that do not. Its answer for any other state shows which.
+	const otherState = "-1" // valid as a string and as an integer
 	to := strings.Join(set.Consts, "")
-	othersPass := mayPass("-1", to)
+	othersPass := mayPass(otherState, to)
 	named := slices.DeleteFunc(states, func(from string) bool { return mayPass(from, to) == othersPass })
 	return c.checkListed(set, named, !othersPass)
 }

@@ -9,9 +9,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
-// This file finds the mistakes with which a program starts a loop that then does not run beside its server.
+// This file finds background loops that a program starts, but that do not keep running while it serves requests.
 
-// isCutShort reports whether each way to start the loop around c has such a mistake.
+// isCutShort reports whether every caller of the timer loop around c starts it too late, cancels it
+// early, or waits for it and so never starts the server.
 func (p *Index) isCutShort(c ir.Call) bool {
 	type launch struct {
 		f *ir.Func

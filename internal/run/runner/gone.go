@@ -83,11 +83,12 @@ func isAboutOtherStep(fate match.Fate) bool {
 // doubtRepair returns the reason for which the safe sites of fate may not repair the finding at old, or "".
 func (out *Result) doubtRepair(base *revision, old *verdict.Result, fate match.Fate) string {
 	flows := out.facts.Flows
+	if old.Rule == rulename.EarlyAck {
+		return protection.SettlementFlaw(flows, fate.Places)
+	}
 	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(old)) }
 	wrongState := cmp.Or(protection.MisspelledState(base.facts.Flows, flows, fate.Pos), protection.UnreachedState(flows, fate.Pos))
 	switch {
-	case old.Rule == rulename.EarlyAck:
-		return protection.SettlementFlaw(flows, fate.Places)
 	case wrongState != "":
 		return wrongState
 	case old.Kind == verdict.Publish:
