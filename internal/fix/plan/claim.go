@@ -21,6 +21,10 @@ import (
 // This file plans the claim that lets only one delivery of a message do the work. It prefers
 // what the work has already: a key of the inserted row, or a status. An inbox comes last.
 
+// passOnDuplicate is for MongoDB, where a duplicate key aborts the transaction. If the callback hides
+// that error, the driver runs it again until a timeout.
+const passOnDuplicate = " Return any error from the callback, and test it only after WithTransaction."
+
 // addClaim plans the repair of a write that has no duplicate check.
 func (p *planner) addClaim() {
 	switch write := p.ops.Cited().Of(facts.TableWrite | facts.KeyWrite).Last(); {
@@ -200,7 +204,7 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 	}
 	writes := p.writesWith(mark, effect)
 	p.join(writes, "")
-	p.stepAt(mark.Statement.Pos, "Make "+p.cite(mark.At)+" the claim: run it before the other writes. If "+p.onDuplicate(mark)+
+	p.stepAt(mark.Statement.Pos, "Make "+p.cite(mark.At)+" the claim: run it before the other writes."+when(mark.Library == mongo, passOnDuplicate)+" If "+p.onDuplicate(mark)+
 		", another delivery has done the work: roll back, and answer as for a duplicate today."+p.whereToEdit(mark), p.withConflictClause(mark, key))
 	p.stepOver("The same record covers these writes of other branches, so they need that transaction too:", p.describeAll(p.beside(mark).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
 		return w.FramesFrom(writes.Owner()) != nil && !w.Accompanies(effect)
@@ -296,7 +300,8 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 		inUnit := when(p.wiredOutbox() != "", " If the write is in a unit of the wired outbox, call inbox.Do around its Begin instead, and pass on the callback's context.")
 		return "Record the message first, in the service's inbox. If it is there already, " + skip + inUnit, signature(p.pkg.Inbox[0])
 	case write.Library == mongo:
-		return "Record the message first. If mongo.IsDuplicateKeyError(err), " + skip, fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumer, id)
+		return "Record the message first." + passOnDuplicate + " If mongo.IsDuplicateKeyError(err), answer as for the first delivery.",
+			fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumer, id)
 	case !usesSQL(write):
 		return "Record the message first, in an item that may not exist yet. If it does, " + skip, ""
 	}
