@@ -69,7 +69,8 @@
 //
 //	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND revision <= $3
 //
-// Of two messages with the same version or time, the later delivery wins.
+// Of two messages with the same version or time, the later delivery wins. So does a message without
+// a time, for which the condition ends in OR $3 < DATE '0002-01-01'.
 // If the table lacks the column, the fix adds a migration. If the handler loads an entity,
 // changes it and saves it, the fix adds an early return, and stores the version:
 //

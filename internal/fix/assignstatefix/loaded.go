@@ -182,7 +182,7 @@ func (w *write) returnIfOlder(column string, added *facts.Version) []finding.Fix
 	}
 	test := value.Text + " < " + stored
 	if edit.IsTime(value.Type) {
-		test = value.Text + ".Before(" + stored + ")"
+		test = "!" + value.Text + ".IsZero() && " + value.Text + ".Before(" + stored + ")"
 	}
 	return w.returnIf(e, row, test, false, versionMessage, assumptions)
 }

@@ -3,6 +3,7 @@ package assignstatefix
 import (
 	"cmp"
 	"errors"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -19,7 +20,8 @@ import (
 //
 //	UPDATE products SET price = $2, version = $3 WHERE id = $1 AND version <= $3
 //
-// An equal value is written, because two events may have the same time.
+// An equal value is written, because two events may have the same time. So is the zero time of a
+// message that has none, which would otherwise be skipped for good.
 
 const versionMessage = "skip the write if the message is older than the row"
 
@@ -159,7 +161,7 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 		return fix.Declined(err)
 	}
 	migration, err := w.provideColumn(u, column, added)
-	if err = cmp.Or(err, w.skipNewer(u, column)); err != nil {
+	if err = cmp.Or(err, w.skipNewer(u, column, value.Type)); err != nil {
 		return fix.Declined(err)
 	}
 	if migration != nil {
@@ -233,9 +235,17 @@ func (w *write) provideColumn(u rewrite.Update, column string, added *facts.Vers
 	return migration, nil
 }
 
-func (w *write) skipNewer(u rewrite.Update, column string) error {
+// skipNewer adds the guard for a value of type t.
+func (w *write) skipNewer(u rewrite.Update, column string, t types.Type) error {
 	value, err := u.NewValue(column)
-	return cmp.Or(err, u.AndWhere(column, func(stored string) string { return w.condition(column, stored, stored+" <= "+value) }))
+	var orMissing []string
+	if err == nil && edit.IsTime(t) {
+		value, err = u.NewValue(column) // each "?" needs an argument of its own
+		orMissing = []string{value + " < DATE '0002-01-01'"}
+	}
+	return cmp.Or(err, u.AndWhere(column, func(stored string) string {
+		return w.condition(column, stored, slices.Insert(orMissing, 0, stored+" <= "+value)...)
+	}))
 }
 
 // keepGreater makes a statement keep a stored value that is greater than the new one.

@@ -117,7 +117,7 @@ func (u *Gorm) NewValue(column string) (string, error) {
 	if u.values[column].Text == "" {
 		return "", errors.New("the new value of " + column + " is not in a variable or field")
 	}
-	u.where = []string{u.values[column].Text}
+	u.where = append(u.where, u.values[column].Text)
 	return "?", nil
 }
 

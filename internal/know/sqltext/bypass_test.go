@@ -13,3 +13,15 @@ func TestTieIsNoBypass(t *testing.T) {
 		}
 	}
 }
+
+func TestZeroTimeIsNoBypass(t *testing.T) {
+	for where, want := range map[string]Bypass{
+		"at <= $1 OR $1 < DATE '0002-01-01'": NoBypass,
+		"at <= $1 OR $1 < DATE '2002-01-01'": SomeRows,
+		"at <= $1 OR $1 > DATE '0002-01-01'": SomeRows,
+	} {
+		if got := ParseText("UPDATE t SET at = $1 WHERE " + where)[0].Compared[0].Bypass; got != want {
+			t.Errorf("%s: got %v, want %v", where, got, want)
+		}
+	}
+}

@@ -82,6 +82,10 @@ func (c *conditions) terms(s span, not bool, depth int) {
 	}
 	operands := [][]Column{nil}
 	add := func(term span) {
+		if last := len(operands) - 1; last > 0 && operands[last] == nil && term.hi == s.hi && !not && c.admitsZeroTime(term) {
+			operands = operands[:last]
+			return
+		}
 		inner := conditions{reader: c.reader}
 		inner.term(term, not, depth)
 		last := len(operands) - 1
@@ -110,6 +114,12 @@ func (c *conditions) terms(s span, not bool, depth int) {
 	}
 	add(span{lo, s.hi})
 	c.out = append(c.out, Or(operands)...)
+}
+
+// admitsZeroTime reports whether a term is true only for Go's zero time, as $3 < DATE '0002-01-01' is. As
+// the last operand of an OR, it lets no message that has a time pass a guard.
+func (c *conditions) admitsZeroTime(s span) bool {
+	return s.hi-s.lo > 3 && c.at(s.hi-3).up == "<" && c.at(s.hi-2).up == "DATE" && c.at(s.hi-1).text == "0002-01-01"
 }
 
 // term reads one comparison, or several in parentheses.
