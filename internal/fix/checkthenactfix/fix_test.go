@@ -22,6 +22,7 @@ const (
 	c = "CREATE TABLE processed_orders (event_id text PRIMARY KEY REFERENCES orders (id))"
 	d = "CREATE TABLE processed_short (event_id varchar(8) PRIMARY KEY)"
 	e = "CREATE TABLE processed_topics (event_id text PRIMARY KEY, topic text NOT NULL)"
+	f = "CREATE TABLE processed_checked (event_id text PRIMARY KEY CHECK (event_id <> ''))"
 )
 var hook func() error
 type Event struct{ EventID, Order, Kind string }
@@ -69,6 +70,7 @@ func Handle(e Event) error {
 		{"other key", check + work + exec("db", insert, "e.EventID[:8]"), "no: another key"},
 		{"optional record with data", check + work + `db.Exec("INSERT INTO processed (event_id, kind) VALUES ($1, $2)", e.EventID, e.Kind)` + "\n", "no: refuses the data"},
 		{"optional record with a short key", with(check+work+`db.Exec("`+insert+`", e.EventID)`+"\n", "processed", "processed_short"), "no: refuses the data"},
+		{"optional record with a CHECK", with(check+work+`db.Exec("`+insert+`", e.EventID)`+"\n", "processed", "processed_checked"), "no: refuses the data"},
 		{"claim and an unknown call", claim + "_ = hook()\n" + work, "no: would not undo hook"},
 		{"optional record that lacks a column", with(check+work+`db.Exec("`+insert+`", e.EventID)`+"\n", "processed", "processed_topics"), "no: refuses the data"},
 		{"ignored claim with INSERT IGNORE", begin + exec("tx", "INSERT IGNORE INTO processed_short (event_id) VALUES (?)", "e.EventID") + txWork + commit, "no: ignore its case"},

@@ -90,6 +90,9 @@ func (x *expectation) addAttempt(a attempt) error {
 		if a.Handler.Ack == ir.AckResponse && x.mayLackParent(a, st) {
 			err = cmp.Or(err, x.add(path, outcome.Fails, "a foreign key that finds no row", ""))
 		}
+		if table := x.Table(st.table()); a.Handler.Ack == ir.AckResponse && effects.Any(WritesStore) && table != nil && table.Checked {
+			err = cmp.Or(err, x.add(path, outcome.Fails, "a row that a CHECK of "+table.Name+" refuses", ""))
+		}
 		if err != nil {
 			return err
 		}

@@ -138,7 +138,8 @@ func (m *Mark) MayBeRefused() bool {
 		return def.NotNull && def.Default == "" && !def.Generated && !isSet
 	}
 	lacksColumn := m.Table != nil && m.Written.Statement != nil && slices.ContainsFunc(m.Table.Columns, isMissing)
-	return m.StoresData || m.KeyWidth() < math.MaxInt || lacksColumn
+	isChecked := m.Table != nil && m.Table.Checked
+	return m.StoresData || m.KeyWidth() < math.MaxInt || lacksColumn || isChecked
 }
 
 // UniqueKeys returns the known keys on which the insert m may conflict, without those that it generates.

@@ -54,7 +54,7 @@ type column struct {
 	computed bool // it is generated from other columns
 }
 
-// A valueConstraint is a foreign key, or a CHECK that lists the values of a column.
+// A valueConstraint is a foreign key or a CHECK. The latter has a column only if it lists its values.
 type valueConstraint struct {
 	columns []*column
 	parent  *tableDef // nil for a CHECK
@@ -196,7 +196,7 @@ func (r *ddlReader) references(t *tableDef, name string, columns []string) {
 	t.addConstraint(key, t.name+"_"+strings.Join(columns, "_")+"_fkey", t.name+"_ibfk_"+strconv.Itoa(t.unnamedForeignKeys))
 }
 
-// check applies what follows CHECK if it is (c IN ('a', 'b')), or the form that pg_dump prints:
+// check applies what follows CHECK. It reads the values of (c IN ('a', 'b')), and of the form that pg_dump prints:
 // ((c)::text = ANY (ARRAY['a'::text, 'b'::text])).
 func (r *ddlReader) check(t *tableDef, name string) {
 	if !r.accept("(") {
@@ -205,6 +205,8 @@ func (r *ddlReader) check(t *tableDef, name string) {
 	condition := r.list()[0]
 	condition.skip("(")
 	subject, isList := condition.word(), false
+	constraint := new(valueConstraint)
+	t.addConstraint(constraint, cmp.Or(name, t.name+"_"+subject+"_check"))
 	var values []string
 	for len(condition.toks) > 0 {
 		switch tok := condition.next(); {
@@ -220,7 +222,7 @@ func (r *ddlReader) check(t *tableDef, name string) {
 		}
 	}
 	if isList && subject != "" {
-		t.addConstraint(&valueConstraint{columns: []*column{t.column(subject)}, values: values}, cmp.Or(name, t.name+"_"+subject+"_check"))
+		constraint.columns, constraint.values = []*column{t.column(subject)}, values
 	}
 }
 
@@ -344,8 +346,10 @@ func (t *Table) mergeConstraints(def, all *tableDef) {
 		case k.parent != nil:
 			t.ForeignKeys = append(t.ForeignKeys, ForeignKey{names, k.parent.name})
 		default:
-			c := all.column(names[0])
-			c.Values = append(c.Values, k.values...)
+			t.Checked = true
+			for _, name := range names {
+				all.column(name).Values = append(all.column(name).Values, k.values...)
+			}
 		}
 	}
 }

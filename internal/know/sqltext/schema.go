@@ -29,6 +29,8 @@ type Table struct {
 	Partitioned bool
 	// NoRollback reports whether it was created with a storage engine of MySQL that has no transactions.
 	NoRollback bool
+	// Checked reports whether it has a CHECK constraint.
+	Checked bool
 	// Columns are the known columns.
 	Columns []string
 	// Fixed are the columns with a constant default.

@@ -16,7 +16,7 @@ func TestSchema(t *testing.T) {
 		{"columns", `CREATE TABLE IF NOT EXISTS public."Orders" (
 			id uuid PRIMARY KEY DEFAULT gen_random_uuid(), -- the key
 			ref VARCHAR(20) NOT NULL UNIQUE, kind text DEFAULT 'x', price numeric(10, 2) CHECK (price > 0));`,
-			[]Table{{Name: "orders", Created: true, Keys: [][]string{{"id"}, {"ref"}}, Columns: []string{"id", "ref", "kind", "price"}, Fixed: []string{"kind"},
+			[]Table{{Name: "orders", Created: true, Checked: true, Keys: [][]string{{"id"}, {"ref"}}, Columns: []string{"id", "ref", "kind", "price"}, Fixed: []string{"kind"},
 				Filled: []string{"id", "ref", "kind"}}}},
 		{"constraints", `create table a (x int, y int, n serial, constraint pk primary key (x, y), constraint u unique (n), foreign key (x) references b (id))`,
 			[]Table{{Name: "a", Created: true, Keys: [][]string{{"x", "y"}, {"n"}}, Columns: []string{"x", "y", "n"},
