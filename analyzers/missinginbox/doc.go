@@ -99,8 +99,10 @@
 // statements to tests that expect exact SQL.
 //
 // With a wrong ID, an inbox drops different messages as duplicates. The fix therefore takes only
-// one that is declared, that the module's producers generate for each message, or the event's own
-// ID if no write stores it or selects by it. The plan proposes any other field. If the payload seems
+// one that is declared, that the sender documents, that the module's producers generate for each
+// message, that the handler's own check looks for, or that of an envelope: a type named Event, Message
+// or Envelope, if no write stores its ID or selects by it. A name such as EventID is not enough, since
+// the event may be a concert. The plan proposes any other field. If the payload seems
 // to have no ID, the fix uses the header outbox-id of a generated relay, or else the broker's ID,
 // which misses an event that was published twice. Declare a field, a getter or a list of fields:
 //

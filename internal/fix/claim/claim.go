@@ -212,7 +212,6 @@ func (p *planner) chooseID(r Request) (*messageID, error) {
 	p.candidates = append(p.candidates, facts.IDCandidates(s)...)
 	p.hasPayloadID = p.hasPayloadID || slices.ContainsFunc(p.candidates, func(c facts.ID) bool { return c.Evidence >= facts.ByNameOnly })
 	found, err := facts.MessageID(s)
-	const tooWeak = " an ID, and that of the broker would not stop an event that is published twice"
 	switch {
 	case found == nil:
 		return nil, err
@@ -221,10 +220,10 @@ func (p *planner) chooseID(r Request) (*messageID, error) {
 	case facts.Of(s.Package).Class(found.Message.Type()) != catalog.Message: // a sender such as Stripe gives each event one
 	case len(r.Include) > 0: // the code's own check stops the second event
 	case p.hasPayloadID:
-		return nil, errors.New("the payload seems to have" + tooWeak)
+		return nil, errors.New("a field is named like the ID of the message, but nothing shows that it is unique to each")
 	default:
 		if header := likelyIDHeader(s.Package, found.Message.Type()); header != "" {
-			return nil, edit.Decline("the header "+header+" seems to hold"+tooWeak,
+			return nil, edit.Decline("the header "+header+" seems to hold an ID, and that of the broker would not stop an event that is published twice",
 				"copy that header to a field of the decoded message, and declare the field as its id under `messages`")
 		}
 	}

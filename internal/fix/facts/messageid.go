@@ -22,7 +22,7 @@ import (
 )
 
 // This file finds the ID of a message. With a wrong one, an inbox silently drops different messages
-// as duplicates, so a field without evidence is only a candidate for the settings.
+// as duplicates, so a field without evidence is only a candidate for the settings. Its name is no evidence.
 
 // An ID identifies the message that a variable holds.
 type ID struct {
@@ -43,8 +43,8 @@ const (
 	ByNameOnly
 	// ByProvider is an ID that a broker or another sender documents.
 	ByProvider
-	// OfEvent is the event's or envelope's own ID, which no business write stores or selects by.
-	OfEvent
+	// OfEnvelope is the ID of a type that wraps any event, if no business write stores it or selects by it.
+	OfEnvelope
 	// ByProducer is a field that each producer in the module generates for the message.
 	ByProducer
 	// ByOwnCheck is the key of the handler's duplicate check.
@@ -194,7 +194,6 @@ func evidenceFor(s *edit.Site, owner, field *types.Var, isStored bool) IDEvidenc
 	})
 	isEvent := hasVerb || slices.ContainsFunc(words, heuristic.EventWord.Matches)
 	isEnvelope := isEvent && !hasVerb && len(nouns) == 0
-	namesSubject := func(v *types.Var) bool { return len(nouns) > 0 && subjectOf(v) == nouns[len(nouns)-1] && mayBeID(s, v) }
 
 	subject := subjectOf(field)
 	generated, copied := producersOf(s.Module, owner, field)
@@ -212,13 +211,9 @@ func evidenceFor(s *edit.Site, owner, field *types.Var, isStored bool) IDEvidenc
 	case isStored, ZeroID(field.Type()) == "0": // a number may count within a chat or a shop
 		return ByNameOnly
 	case isEnvelope && (subject == "" || heuristic.EventWord.Matches(subject)):
-		return OfEvent
-	case subject == "event" && !(hasVerb && words[0] == subject): // EventCancelled is about a concert
-		return OfEvent
-	case subject == "" && isEvent && slices.ContainsFunc(edit.FieldsOf(owner.Type()), namesSubject):
-		return OfEvent // the ID of an OrderPlaced that also has an OrderID
+		return OfEnvelope
 	}
-	return ByNameOnly
+	return ByNameOnly // the EventID of a BetSettled may be that of the match
 }
 
 // subjectOf returns "order" for the field OrderID, and "" for ID.

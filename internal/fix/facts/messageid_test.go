@@ -23,13 +23,13 @@ func TestMessageID(t *testing.T) {
 		// want is the ID, or else a question mark and the candidates.
 		want string
 	}{
-		{"own ID", ticket, credit, "", "e.EventID"},
-		{"logged", ticket, "println(e.EventID); " + credit, "", "e.EventID"},
 		{"envelope", "Envelope struct{ ID, UserID string }", credit, "", "e.ID"},
 		{"embedded", "Paid struct{ Event; UserID string }", credit, "type Event struct{ ID string }", "e.Event.ID"},
-		{"beside that of its subject", "OrderPlaced struct{ ID, OrderID, UserID string }", credit, "", "e.ID"},
+		{"logged", "Envelope struct{ ID, UserID string }", "println(e.ID); " + credit, "", "e.ID"},
 		{"generated", ticket, store, produce + "func sell() { send(TicketPurchased{EventID: uuid.NewString()}) }", "e.EventID"},
 
+		{"only named so", ticket, credit, "", "? e.EventID"},
+		{"beside that of its subject", "OrderPlaced struct{ ID, OrderID, UserID string }", credit, "", "? e.ID e.OrderID"},
 		{"stored", ticket, store, "", "? e.EventID e.UserID"},
 		{"stored from a copy", ticket, credit + `; id := e.EventID; db.Exec("INSERT INTO tickets (a, seat) VALUES ($1, 1)", id)`, "", "? e.EventID"},
 		{"stored by a callee", ticket, credit + "; keep(e)", "func keep(e TicketPurchased) { " + store + " }", "? e.EventID"},

@@ -24,7 +24,7 @@ import (
 )
 
 func main() {
-	services := map[string][]func(context.Context, *sql.DB, event.Credited) error{
+	services := map[string][]func(context.Context, *sql.DB, event.Envelope) error{
 		"bonus":   {bonus.Handle},
 		"foreign": {foreign.Handle},
 		"keyless": {keyless.Handle},
@@ -36,7 +36,7 @@ func main() {
 		"ticket":  {ticket.Handle},
 	}
 	db, err := sql.Open("pgx", os.Args[2])
-	var e event.Credited
+	var e event.Envelope
 	if err != nil || json.Unmarshal([]byte(os.Args[3]), &e) != nil {
 		log.Fatal("bad arguments")
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 //deliverylint:handler ack=return on-error=redeliver message=2
-func Handle(ctx context.Context, db *sql.DB, e event.Credited) error {
+func Handle(ctx context.Context, db *sql.DB, e event.Envelope) error {
 	var seen bool
 	if err := db.QueryRowContext(ctx, "SELECT EXISTS (SELECT 1 FROM deposits WHERE event_id = $1)", e.EventID).Scan(&seen); err != nil || seen {
 		return err

@@ -1,7 +1,7 @@
 package event
 
-// Credited has no declared ID.
-type Credited struct {
+// Envelope has no declared ID.
+type Envelope struct {
 	EventID, ID string
 	Amount      int
 }

@@ -9,13 +9,13 @@ import (
 )
 
 //deliverylint:handler ack=return on-error=redeliver message=2
-func Handle(ctx context.Context, db *sql.DB, e event.Credited) error {
+func Handle(ctx context.Context, db *sql.DB, e event.Envelope) error {
 	_, err := db.ExecContext(ctx, "UPDATE accounts SET points = points + $2 WHERE id = $1", e.ID, e.Amount)
 	return err
 }
 
 //deliverylint:handler ack=return on-error=redeliver message=2
-func Credit(ctx context.Context, db *sql.DB, e event.Credited) error {
+func Credit(ctx context.Context, db *sql.DB, e event.Envelope) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 )
 
 //deliverylint:handler ack=return on-error=redeliver message=2
-func Handle(ctx context.Context, db *sql.DB, e event.Credited) error {
+func Handle(ctx context.Context, db *sql.DB, e event.Envelope) error {
 	var status string
 	if err := db.QueryRowContext(ctx, "SELECT status FROM purchases WHERE id = $1", e.ID).Scan(&status); err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 )
 
 //deliverylint:handler ack=return on-error=redeliver message=2
-func Handle(ctx context.Context, db *sql.DB, e event.Credited) error {
+func Handle(ctx context.Context, db *sql.DB, e event.Envelope) error {
 	if _, err := db.ExecContext(ctx, "INSERT INTO tickets (event_id, account) VALUES ($1, $2)", e.EventID, e.ID); err != nil {
 		return err
 	}
