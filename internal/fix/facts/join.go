@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
 	"go/types"
@@ -17,7 +18,24 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file answers whether statements that commit separately may share a transaction.
+// This file answers whether statements that commit separately may share a transaction. Every fix that
+// begins or extends one asks [MayShareTx].
+//
+// Joining changes one thing: a write that others could see at once now stays hidden, and keeps its
+// locks, until the commit. What precedes the first write is therefore free. After a write, only these
+// forms are accepted, because none of them can tell whether that write is committed:
+//
+//   - A message that the fix stores in the same transaction. It leaves after the commit, as before.
+//   - An insert of given values. It reads no row, so it stores the same one. A second row of one
+//     table must have no time, since now() is constant in a transaction.
+//   - A read, update or delete of the row that the write has locked or inserted. Nobody else can
+//     change that row meanwhile.
+//   - A statement on another table, unless other code works the other way round. If each side writes
+//     its table and then looks at the other's, one of them used to see both rows, and now neither would.
+//
+// No table involved may have a trigger that writes, and no two transactions may wait for each other
+// (locks.go). The rows and messages are then the same. So are the errors, provided that each one that
+// now rolls back an earlier write reaches the sender of the message; see [MayJoin].
 
 // actionsIn returns the actions of some code in the function of s, with paths that start there.
 func actionsIn(s *edit.Site, code ast.Node) ([]action, error) {
@@ -36,65 +54,189 @@ func OnlyReads(s *edit.Site, code ast.Node) bool {
 	return err == nil && !slices.ContainsFunc(actions, func(a action) bool { return a.kind != readsRows })
 }
 
-// MayJoin returns an error unless the actions of some code around s have the same results in one
-// new transaction. The caller makes the statements use it, and follows their errors within the code.
-func MayJoin(s *edit.Site, code ast.Node) error {
+// A delay is a write, and an action that would now run before that write is committed.
+type delay struct{ write, later action }
+
+// delaysIn returns the writes of some code in the function of s, and the delays that one transaction around it would cause.
+func delaysIn(s *edit.Site, code ast.Node) (writes []action, delays []delay, err error) {
 	q := Of(s.Package)
-	if IsPanicDropped(s) {
-		return edit.Decline("the code recovers from a panic, which would hide the rollback of the earlier writes", "return the panic as an error")
-	}
-	if v := rememberedIn(s, code); v != nil {
-		return errors.New("a rollback would not undo the change to " + v.Name() + ", which a redelivery would find")
-	}
+	txs := paths.TransactionsOf(q.prog.Program)
 	actions, err := actionsIn(s, code)
 	for _, write := range actions {
 		if write.kind != writesRows || slices.Contains(q.inboxInserts(), write.Call) {
 			continue
 		}
-		if table := q.Table(write.effect.Table); table != nil && table.NoRollback {
-			return errors.New(table.Name + " was created with a storage engine that has no transactions")
-		}
-		if st := write.effect.Statement; st != nil && st.Rereads && write.onlyInserts() { // as for the next number
-			return errors.New(write.place() + " reads its own table, and would miss the rows that other deliveries have not committed yet")
-		}
+		writes = append(writes, write)
 		// A loop around the code begins a transaction for each iteration.
 		isRepeated := slices.ContainsFunc(write.path[1:], func(c ir.Call) bool { return c.Node.InLoop })
 		if at := s.CallAt(write.path[0].Node.Pos.Start()); at != nil && edit.Encloses(code, at.Innermost()) {
 			isRepeated = true
 		}
 		for _, later := range actions {
-			if write.precedes(later.step) || isRepeated && later.Call == write.Call {
-				if err := q.checkUncommitted(s, write, later); err != nil {
-					return err
-				}
+			if !write.precedes(later.step) && !(isRepeated && later.Call == write.Call) {
+				continue
+			}
+			if isJoined := txs.Place(write.path) == paths.Inside && txs.Share(write.path, later.path) == paths.Together; !isJoined {
+				delays = append(delays, delay{write, later})
 			}
 		}
 	}
-	return err
+	return writes, delays, err
 }
 
-// checkUncommitted fails unless an action may run while an earlier write, which used to be committed by then, is not.
-func (q *Program) checkUncommitted(s *edit.Site, write, later action) error {
-	name := write.effect.Table
-	switch txs := paths.TransactionsOf(q.prog.Program); {
-	case txs.Place(write.path) == paths.Inside && txs.Share(write.path, later.path) == paths.Together: // nothing changes
-	case later.kind == unknownAction, later.kind == requests, later.kind == writesKey:
-		return errors.New(later.place() + " would run before the writes are committed")
-	case IsFailureDropped(s):
+// MayJoin is [MayShareTx] for a transaction that any error rolls back, and in which all of the code stays.
+// The caller makes the statements use it, and follows their errors within the code.
+func MayJoin(s *edit.Site, code ast.Node) error {
+	if IsPanicDropped(s) {
+		return edit.Decline("the code recovers from a panic, which would hide the rollback of the earlier writes", "return the panic as an error")
+	}
+	if v := rememberedIn(s, code); v != nil {
+		return errors.New("a rollback would not undo the change to " + v.Name() + ", which a redelivery would find")
+	}
+	_, delays, _ := delaysIn(s, code)
+	for _, d := range delays {
+		if d.later.kind == unknownAction || d.later.kind == requests {
+			return errTooEarly(d.later.place())
+		}
+	}
+	if delays != nil && IsFailureDropped(s) {
 		return edit.Decline("a caller drops the error, which would hide the rollback of the earlier writes", "have a failed message delivered again")
-	case name == "", later.kind == publishes:
+	}
+	return MayShareTx(s, code, nil)
+}
+
+func errTooEarly(subject string) error {
+	return errors.New(subject + " would run before the writes are committed")
+}
+
+// MayShareTx returns an error unless the statements of some code around s have one of the accepted forms,
+// and no cache changes between them. The caller moves the nodes in postponed below the commit, and
+// judges the calls that leave the process.
+func MayShareTx(s *edit.Site, code ast.Node, postponed []ast.Node) error {
+	q := Of(s.Package)
+	writes, delays, err := delaysIn(s, code)
+	for _, write := range writes {
+		if table := q.Table(write.effect.Table); table != nil && table.NoRollback {
+			return errors.New(table.Name + " was created with a storage engine that has no transactions")
+		}
+		if st := write.effect.Statement; st != nil && st.Rereads && write.onlyInserts() { // as for the next number
+			return errMisses(write, "its own table")
+		}
+	}
+	var moved []ir.Call
+	for _, n := range postponed {
+		moved = append(moved, callsOfNode(s, n)...)
+	}
+	for _, d := range delays {
+		if passesThrough(d.later.path, moved) {
+			continue
+		}
+		if err := q.checkDelay(s, d, writes); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(err, checkMemoryAfter(s, code, writes))
+}
+
+// checkMemoryAfter fails if a statement of code that follows a write changes a field or a global, as
+// s.cached = nil does. Another goroutine would fill it again from the old row.
+func checkMemoryAfter(s *edit.Site, code ast.Node, writes []action) error {
+	for stmt := range edit.Own[ast.Stmt](s.Body()) {
+		precedes := func(write action) bool { return write.path[0].Node.Pos.Line < s.Fset.Position(stmt.Pos()).Line }
+		if !edit.IsSimpleStmt(stmt) || !edit.Encloses(code, stmt) || EffectsOf(s.Package, stmt) != 0 || !slices.ContainsFunc(writes, precedes) {
+			continue
+		}
+		if v := rememberedIn(s, stmt); v != nil {
+			return errTooEarly("the change to " + v.Name())
+		}
+	}
+	return nil
+}
+
+func errMisses(statement action, table string) error {
+	return errors.New(statement.place() + " reads " + table + ", and would miss the rows that others have not committed yet")
+}
+
+// checkDelay fails unless the later action has one of the accepted forms. writes holds all writes of the transaction.
+func (q *Program) checkDelay(s *edit.Site, d delay, writes []action) error {
+	write, later, name := d.write, d.later, d.write.effect.Table
+	switch {
+	case later.kind == writesKey: // a reader would fill the cache again from the old row
+		return errTooEarly(later.place())
+	case later.kind != readsRows && later.kind != writesRows:
+		return nil
+	case name == "" && later.kind == readsRows:
+		return errMisses(later, "what may be the table of "+write.place())
+	case name == "":
+		return nil
 	case firesWrites(q.Table(name)) && !later.recordsArrival(), later.kind == writesRows && firesWrites(q.Table(later.effect.Table)):
 		return errors.New("it is not known what a trigger would lock or see with " + later.place() + " and the write to " + name + " in one transaction")
 	case later.effect.Table == name && later.kind == writesRows && !write.onlyInserts() && later.onlyInserts():
-		return errors.New("the code replaces rows of " + name + ", and would miss the rows that other deliveries have not committed yet")
+		return errors.New("the code replaces rows of " + name + ", and would miss the rows that others have not committed yet")
 	case q.needsLaterTime(write, later):
 		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
 	case q.readsOtherRows(write, later):
-		return errors.New(later.place() + " reads " + name + ", and would miss the rows that other deliveries have not committed yet")
-	default:
-		return q.checkLocks(s, write, later)
+		return errMisses(later, name)
+	}
+	if err := q.checkLocks(s, write, later); err != nil {
+		return err
+	}
+	if table := q.contestedTable(d, writes); table != "" {
+		return errMisses(later, table)
 	}
 	return nil
+}
+
+// contestedTable returns another table that the later statement looks at, and that other code may
+// write before it looks for the earlier write. It returns "" if there is none.
+//
+//	INSERT INTO payments ...             INSERT INTO reservations ...
+//	SELECT ... FROM reservations         SELECT ... FROM payments
+func (q *Program) contestedTable(d delay, writes []action) string {
+	first, later := d.write.effect.Table, d.later
+	looksForFirst := func(e *ir.Effect) bool {
+		return slices.Contains(tablesReadBy(e), first) || e.Table == first && !(action{effect: e}).onlyInserts()
+	}
+	isMirroredBy := func(writes func(*ir.Effect) bool) bool {
+		return runInOrder(q.callsWith(writes), q.callsWith(looksForFirst), func(ir.Call) bool { return true })
+	}
+	for _, name := range tablesReadBy(later.effect) {
+		holdsRow := func(w action) bool {
+			return w.effect.Table == name && w.precedes(later.step) && !q.readsOtherRows(w, later)
+		}
+		if name == first || slices.ContainsFunc(writes, holdsRow) {
+			continue
+		}
+		// A handler may look for the first table in a later message, so its write is enough.
+		changes := func(e *ir.Effect) bool { return paths.IsWrite(e) && e.Table == name }
+		isInOtherHandler := func(c ir.Call) bool {
+			isOwn := slices.ContainsFunc(writes, func(w action) bool { return slices.Contains(w.path, c) })
+			return !isOwn && c.Node.HasEffect(changes) && !slices.Contains(q.inboxInserts(), c) && q.prog.Handlers.Reaches(c.Func.Symbol)
+		}
+		if slices.ContainsFunc(q.callsWith(changes), isInOtherHandler) || isMirroredBy(changes) {
+			return name
+		}
+	}
+	// An update or delete waits for a row that is being changed, but misses one that is being inserted.
+	target := later.effect.Table
+	inserts := func(e *ir.Effect) bool {
+		return e.Table == target && (e.Op == catalog.Insert || e.Op == catalog.Upsert)
+	}
+	selectsRows := later.kind == writesRows && later.effect.Op != catalog.Upsert && !later.onlyInserts()
+	hasOwnRow := func(w action) bool { return w.effect.Table == target && w.precedes(later.step) }
+	if selectsRows && !later.recordsArrival() && !slices.ContainsFunc(writes, hasOwnRow) && isMirroredBy(inserts) {
+		return target
+	}
+	return ""
+}
+
+// tablesReadBy returns the tables of a query, or those that a write reads besides its target.
+func tablesReadBy(e *ir.Effect) []string {
+	tables := []string{e.Table}
+	if e.Statement != nil {
+		tables = slices.Clone(e.Statement.Tables)
+	}
+	return slices.DeleteFunc(tables, func(name string) bool { return name == "" || name == e.Table && e.Kind != catalog.Read })
 }
 
 // readsOtherRows reports whether a statement may read rows that an earlier write has not locked, as a sum does.

@@ -107,21 +107,31 @@ func locksSameRows(a, b action) bool {
 
 // mayLockInOrder reports whether a transaction, or a handler that a fix may give one, locks rows of two tables in that order.
 func (q *Program) mayLockInOrder(first, second string) bool {
-	earlier := q.callsThatLock(first)
-	return slices.ContainsFunc(q.callsThatLock(second), func(b ir.Call) bool {
-		precedes := func(a ir.Call) bool {
-			return a.Func == b.Func && a != b && cfg.GraphOf(a.Func).Precedes(a.Node, b.Node)
-		}
-		return slices.ContainsFunc(earlier, precedes) &&
-			(q.prog.Handlers.Reaches(b.Func.Symbol) || paths.TransactionsOf(q.prog.Program).MayBeOpen([]ir.Call{b}))
+	callsThatLock := func(table string) []ir.Call {
+		return q.callsWith(func(e *ir.Effect) bool {
+			return e.Table == table && slices.ContainsFunc(q.statementsWith([]ir.Effect{*e}), func(s Statement) bool { return s.Locks })
+		})
+	}
+	return runInOrder(callsThatLock(first), callsThatLock(second), func(c ir.Call) bool {
+		return q.prog.Handlers.Reaches(c.Func.Symbol) || paths.TransactionsOf(q.prog.Program).MayBeOpen([]ir.Call{c})
 	})
 }
 
-// callsThatLock returns the statements that lock existing rows of a table, and the calls of their
-// functions. It stops at a callback, whose helper also runs those of other code.
-func (q *Program) callsThatLock(table string) (calls []ir.Call) {
+// runInOrder reports whether a function makes one of the earlier calls, and then a later one that counts.
+func runInOrder(earlier, later []ir.Call, counts func(ir.Call) bool) bool {
+	return slices.ContainsFunc(later, func(b ir.Call) bool {
+		precedes := func(a ir.Call) bool {
+			return a.Func == b.Func && a != b && cfg.GraphOf(a.Func).Precedes(a.Node, b.Node)
+		}
+		return slices.ContainsFunc(earlier, precedes) && counts(b)
+	})
+}
+
+// callsWith returns the statements that have a matching effect, and the calls of their functions.
+// It stops at a callback, whose helper also runs those of other code.
+func (q *Program) callsWith(matches func(*ir.Effect) bool) (calls []ir.Call) {
 	for f, n := range q.prog.IR.Calls() {
-		if slices.ContainsFunc(q.statementsWith(n.Effects), func(s Statement) bool { return s.Locks && s.Table == table }) {
+		if n.HasEffect(matches) {
 			calls = append(calls, ir.Call{Func: f, Node: n})
 		}
 	}

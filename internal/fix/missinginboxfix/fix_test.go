@@ -48,6 +48,9 @@ func (b *Book) Handle(e Event) error {
 			if n, _ := res.RowsAffected(); n > 1 { return errors.New("odd") }
 			`, "", "no: runs after the commit"},
 		{"sum of uncommitted rows", table, work + line + with(line, "INSERT INTO lines (id) VALUES ($1)", "UPDATE totals SET n = (SELECT count(*) FROM lines) WHERE id = $1"), "", "no: would miss the rows"},
+		{"rows of another handler", table, work + with(line, "VALUES ($1)", "SELECT id FROM holds WHERE id = $1"), "//deliverylint:handler ack=return on-error=redeliver message=0\nfunc Hold(id string) error {\n" + `_, err := db.Exec("INSERT INTO holds (id) VALUES ($1) ON CONFLICT DO NOTHING", id); return err }`, "no: reads holds, and would miss"},
+		{"rows that nothing writes", table, work + with(line, "VALUES ($1)", "SELECT id FROM holds WHERE id = $1"), "", "b.seen.First"},
+		{"update of a row that is inserted the other way round", table, work + with(work, "accounts", "holds"), `func Hold(id string) { db.Exec("INSERT INTO holds (id) VALUES ($1)", id); db.QueryRow("SELECT n FROM accounts").Scan(new(int)) }`, "no: reads holds, and would miss"},
 		{"engine without transactions", table, work, `const accounts = "CREATE TABLE accounts (id char(9), book char(9), n int) ENGINE=MyISAM"`, "no: has no transactions"},
 		{"replaced rows", table, work + with(line, "INSERT INTO lines (id) VALUES ($1)", "DELETE FROM lines WHERE id = $1") + line, "", "no: replaces rows of lines"},
 		{"trigger", table, work + line, `const lines = "CREATE TABLE lines (id text); CREATE TRIGGER t AFTER INSERT ON lines FOR EACH ROW UPDATE totals SET n = n + 1"`, "no: what a trigger would lock"},

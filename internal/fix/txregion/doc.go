@@ -28,6 +28,7 @@
 // goroutine, a released mutex, a cache update, a request to another service, or an unresolved
 // call. A goroutine that only publishes runs in the unit instead, and a statement whose outcome
 // the code ignores runs after the commit (postpone.go). The error of a walk is [Obstacles].
+// Whether the statements themselves may share a transaction is the question of [facts.MayShareTx].
 //
 // The same walk, without edits, checks a region for the module's own transaction helper (helpers.go).
 //

@@ -143,6 +143,7 @@ func (f *frame) alreadyPostponed(call *ast.CallExpr) {
 }
 
 func (f *frame) notePostponed(n ast.Node) {
+	f.postponed = append(f.postponed, n)
 	f.cacheLags = f.cacheLags || facts.EffectsOf(f.Package, n).Any(facts.WritesStore)
 	f.assume("the code at " + f.place(n) + ", which now runs after the commit, is not needed after a rollback, and the message may be delivered before it")
 }

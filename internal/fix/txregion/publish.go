@@ -54,7 +54,7 @@ func Enclose(c *edit.Change, file *edit.File, stmts []ast.Stmt, outbox *types.Pa
 	f.checkSurroundings()
 	f.closure.walkRegion()
 	f.checkCallers()
-	if err := f.result(); err != nil {
+	if err := f.unitResult(); err != nil {
 		return Unit{}, err
 	}
 	f.closure.edit(f.doAndOptions())
@@ -72,13 +72,21 @@ func EncloseCall(c *edit.Change, call *edit.Site, outbox *types.Package) (Unit, 
 	f.checkSurroundings()
 	f.walk(call.Call)
 	f.checkCallers()
-	if err := f.result(); err != nil {
+	if err := f.unitResult(); err != nil {
 		return Unit{}, err
 	}
 	e := f.edits(call.Call)
 	do, options := f.doAndOptions()
 	f.wrap(e, f.opening(e, do, "error", options)+"return ", "\n})")
 	return f.unit()
+}
+
+// unitResult returns the error of the finished walk of a new unit.
+func (f *frame) unitResult() error {
+	if err := f.result(); err != nil {
+		return err
+	}
+	return facts.MayShareTx(&edit.Site{File: f.File, Around: f.PathTo(f.extent.Pos())}, f.extent, f.postponed)
 }
 
 // unitFrame returns the frame for the walk of a new unit.

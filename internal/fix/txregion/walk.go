@@ -114,10 +114,12 @@ type walker struct {
 	// ownsContext is set in and below code that may cancel a context before the commit, and cacheLags
 	// once the update of a cache has been postponed.
 	ownsContext, cacheLags bool
-	tolerance              tolerance
-	late                   lateErrors
-	assumptions            []string
-	obstacles              Obstacles
+	// postponed holds the code that runs after the commit.
+	postponed   []ast.Node
+	tolerance   tolerance
+	late        lateErrors
+	assumptions []string
+	obstacles   Obstacles
 }
 
 // result returns the error of a finished walk.
