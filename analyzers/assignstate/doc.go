@@ -135,7 +135,7 @@
 //   - The order does not matter, as for an insert or an increment, or the table or event
 //     is named like a log, a cache or a one-time event.
 //   - Only one subscription sets the column, and its topic is declared as ordered or
-//     published to Kafka with hashed keys.
+//     published to Kafka with hashed keys, or it is the stream of a DynamoDB table.
 //   - The handler stores an outcome such as "succeeded" that no other code contradicts.
 //   - The write is likely to be the last change of its row: it stores a state such as "refunded",
 //     or its event is a deletion and the row is selected by the ID of what was deleted.

@@ -1,6 +1,7 @@
 package earlyack
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
@@ -66,7 +67,7 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 
 func (c *checker) assessCandidates(candidates []paths.Candidate) {
 	calls := c.compensatedCalls(candidates)
-	var violations, foreign []paths.Candidate
+	var violations, accepted, foreign []paths.Candidate
 	for _, s := range candidates {
 		if s.Category == compensated {
 			continue // it only contributes to calls
@@ -78,9 +79,13 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 		for _, at := range s.Site().Path {
 			c.judged[at.Node] = c.judged[at.Node] || !provisional
 		}
-		switch declared := verdict.FirstCase(s.Func, c.declaredLoss); {
+		switch declared := cmp.Or(verdict.FirstCase(s.Func, c.declaredLoss), c.acceptedCandidate(&s)); {
 		case declared.IsValid():
 			c.pass.Add(check.CandidateSite(verdict.Ack, &s), declared)
+			if !why.IsValid() {
+				accepted = append(accepted, s)
+				c.noteLoss(&s)
+			}
 		case !why.IsValid() && c.p.IR.Own[s.ReportedFrame().Func.Package]:
 			violations = append(violations, s)
 		case !why.IsValid():
@@ -98,11 +103,19 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 			c.hasCandidate[at.Func] = true
 		}
 	}
-	for _, s := range paths.Innermost(violations, violations) {
+	for _, s := range paths.Innermost(violations, accepted, violations) {
 		c.pass.Report(check.CandidateSite(verdict.Ack, &s), c.newFinding(&s))
-		c.reported[s.ReportedFrame().Func] = true
+		c.noteLoss(&s)
 	}
 	c.reportForeign(foreign)
+}
+
+// noteLoss records that s is reported, or would be if the user had not accepted it.
+func (c *checker) noteLoss(s *paths.Candidate) {
+	c.reported[s.ReportedFrame().Func] = true
+	if isFailureLoss(s) {
+		c.lostFailures = append(c.lostFailures, s.First.Path[:s.Depth()+1]...)
+	}
 }
 
 type checker struct {
@@ -112,6 +125,8 @@ type checker struct {
 	hasCandidate map[*ir.Func]bool
 	// reported holds the functions that have a finding.
 	reported map[*ir.Func]bool
+	// lostFailures holds the calls that lead to a dropped failure with a finding.
+	lostFailures []ir.Call
 	// judged holds the calls of the candidates whose verdict is not provisional.
 	judged             map[*ir.Node]bool
 	unchecked, hidden  *check.Search

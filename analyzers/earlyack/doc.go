@@ -143,6 +143,11 @@
 //	functions:
 //	  (example.com/fleet/live.Board).Show: {kind: notify}
 //
+// A notify or periodic comment accepts the losses in and below a handler, a job or a helper:
+//
+//	//deliverylint:notify each van sends its position again within a minute
+//	func onPosition(m *nats.Msg) { ... }
+//
 // To accept one finding:
 //
 //	//deliverylint:ignore earlyack the next position replaces a lost one

@@ -3,11 +3,11 @@ package earlyack
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -60,27 +60,14 @@ func (r rule) rank(c *paths.Candidate) int {
 	switch why, _ := exemption(s); {
 	case why.IsValid():
 		return 0
+	case r.declaredOn(c.First.Path, c.Second.Path).IsValid(): // another handler may get to the same call
+		return 1
 	case s.Category == onFailure && !acks && s.Second.Node().Kind != ir.NodeReturn:
-		return 1
+		return 2
 	case s.Second.Node().Kind == ir.NodeReturn && r.ackedByDispatcher(s.Second.Path[0].Func):
-		return 1
+		return 2
 	}
-	return 2
-}
-
-// declaredLoss applies if the settings allow all messages that f handles to be lost:
-//
-//	topics: {positions: {delivery: best-effort, reason: sent every second}}
-//
-// It also applies if f is declared periodic, so that its next run does the work. The user vouches for both.
-func (c *checker) declaredLoss(f *ir.Func) verdict.Reason {
-	if summary.Annotation(c.p.IR.Outermost(f), directive.Periodic) != nil {
-		return verdict.DeclaredDelivery.With(f.Name + " is periodic")
-	}
-	if intent := c.p.HandlerIntent(f.Symbol); intent.ToleratesLoss() {
-		return verdict.DeclaredDelivery.With(intent.Reason)
-	}
-	return verdict.Reason{}
+	return 3
 }
 
 // autoAckOption applies if an option selects the early ack:
@@ -114,8 +101,11 @@ func triggerOnly(s candidate) verdict.Reason {
 }
 
 // isTrigger reports whether the handler f takes nothing from its message, or a scheduler repeats it.
-// A job may still log its message.
+// A job may still log its message. One without arguments may even add to a count, since each run does.
 func (r rule) isTrigger(f *ir.Func) bool {
+	if r.p.Recovery.RepeatsJobs(slicex.Map(r.p.HandlerTopics(f.Symbol), ir.Text.String)) {
+		return true
+	}
 	if r.guards.HandlerIgnoresPayload(f) || r.p.Recovery.IsScheduled(f) && !r.increments.Within(f) {
 		return true
 	}

@@ -23,17 +23,20 @@ type lostRetry struct {
 	cause, remedy string
 }
 
-// reportLostRetries reports one call in each function that relies on such a request.
+// reportLostRetries reports the calls that rely on such a request.
 func (c *checker) reportLostRetries() {
 	abandonsPending := c.abandonsPending()
-	reported := map[*ir.Func]bool{}
 	report := func(handler, f *ir.Func, retry lostRetry) {
-		for n := range f.Calls() {
-			at, owner := ir.Call{Func: f, Node: n}, c.p.IR.Outermost(f)
-			isCheckedWork := n.ErrResult && !n.ErrIgnored && c.doesWork(at)
-			if isCheckedWork && !reported[owner] && !onErrorPath(at) && retry.asks(at) {
-				reported[owner], c.hasCandidate[handler] = true, true
-				c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, retry.finding(at))
+		for _, at := range f.CallSites() {
+			isCheckedWork := at.Node.ErrResult && !at.Node.ErrIgnored && c.doesWork(at)
+			if !isCheckedWork || onErrorPath(at) || !retry.asks(at) {
+				continue
+			}
+			c.hasCandidate[handler] = true
+			if site, why := (check.Site{Kind: verdict.Ack, At: at}), c.acceptedCall(at); why.IsValid() {
+				c.pass.Add(site, why)
+			} else {
+				c.pass.Report(site, retry.finding(at))
 			}
 		}
 	}

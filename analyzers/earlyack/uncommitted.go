@@ -24,6 +24,7 @@ func (c *checker) reportUncommittedSteps(subjects []paths.Witness) {
 		case seen[s.Node], c.judged[s.Node]: // it is assessed already
 		case c.reported[s.Func]: // one finding is enough for a function
 		case !c.p.IR.Own[s.Func.Package]: // the user cannot edit it
+		case c.acceptedLoss(path, s.Call, []ir.Call{s.Call}).IsValid():
 		case s.isUncommitted():
 			s.reportUncommitted()
 		}

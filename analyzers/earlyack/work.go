@@ -52,7 +52,7 @@ func (r rule) hasCheckedWork(at ir.Call, related func(g *cfg.Graph, other, at *i
 		return false
 	}
 	for n := range at.Func.Calls() {
-		if n == at.Node || n.Kind != ir.NodeCall || n.ErrIgnored {
+		if n == at.Node || n.Kind != ir.NodeCall || n.ErrIgnored || r.dropped[n] {
 			continue
 		}
 		other := ir.Call{Func: at.Func, Node: n}

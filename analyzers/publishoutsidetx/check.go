@@ -34,18 +34,26 @@ func Run(pass *check.Pass) {
 
 // exemption returns the reason why s is not reported, if there is one.
 func exemption(s candidate) verdict.Reason {
+	if why := verdict.FirstCase(s, declaredLoss); why.IsValid() {
+		return why
+	}
+	return undeclaredExemption(s)
+}
+
+// undeclaredExemption is like exemption, as if the user had not accepted the loss of the message.
+func undeclaredExemption(s candidate) verdict.Reason {
 	if isObligation(s.Candidate) { // whoever wrote an outbox wants it to work, so no guess excuses it
-		return verdict.FirstCase(s, declaredLoss, forwarderPair, undrainedTable, untracedHandle, startupWrite, repeatedJob)
+		return verdict.FirstCase(s, forwarderPair, undrainedTable, untracedHandle, startupWrite, repeatedJob)
 	}
 	return verdict.FirstCase(s,
 		// The settings, or the shape of a relay, settle it.
-		declaredLoss, forwarderPair, capturedChange,
+		forwarderPair, capturedChange,
 		// The message does not describe this write.
 		unrelatedLaterWrite, logWrite, nonEvent, reply, awaitedRequest, startupWrite,
 		// The transaction is not where the walk assumes.
 		calleeTransaction, jobInCallerTransaction,
 		// The event is durable in another way.
-		outboxInLoop, firstAttempt, periodicResend,
+		outboxInLoop, firstAttempt, periodicResend, scheduledJob,
 		// The code appears to accept the loss.
 		optionalMessage,
 		// Other code makes up for it.
@@ -123,9 +131,12 @@ func newChecker(pass *check.Pass) *checker {
 }
 
 func (c *checker) reportCandidates() {
-	var violations []paths.Candidate
+	var violations, accepted []paths.Candidate
 	for i, s := range c.candidates {
 		why := c.exemptions[i]
+		if why.Code == verdict.DeclaredDelivery && !undeclaredExemption(candidate{&s, c}).IsValid() {
+			accepted = append(accepted, s)
+		}
 		if why.IsSafe() && why.Code != verdict.DeclaredDelivery {
 			why = cmp.Or(c.pass.LimitBefore(s.Site().Path), why)
 		}
@@ -142,7 +153,7 @@ func (c *checker) reportCandidates() {
 			}
 		}
 	}
-	c.report(paths.Innermost(violations, c.candidates))
+	c.report(paths.Innermost(violations, accepted, c.candidates))
 }
 
 // report turns violations into findings.
@@ -156,7 +167,8 @@ func (c *checker) report(violations []paths.Candidate) {
 			if s.Category == category {
 				f := newFinding(&s)
 				f.Publisher, f.Topic = c.destination(&s)
-				f.Store = c.storeLibrary(&s)
+				f.Store, f.Topics = c.storeLibrary(&s), c.settingNames(&s)
+				markDatabaseJob(&f, &s)
 				f.Flow = append(f.Flow, c.otherSteps(&s)...)
 				at := s.Site().Path[s.Site().GoroutineDepth()]
 				if inHelper[at.Node] == nil {

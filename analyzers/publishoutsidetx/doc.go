@@ -105,7 +105,8 @@
 // A job queue in the same database can serve as the outbox, if the job is inserted in the
 // transaction of the change. Examples are River's InsertTx, gue's EnqueueTx, watermill-sql,
 // and your own job table read with SKIP LOCKED. If the function also publishes directly,
-// that publish is still reported.
+// that publish is still reported. A job that is inserted outside the transaction needs no
+// outbox in front of its queue: pass the transaction to the insert.
 //
 // Moving the publish before the commit is no repair, because the commit can then fail after
 // the event was sent. Neither is marking the row as failed when the publish fails, because
@@ -141,8 +142,8 @@
 //
 // # Settings
 //
-// Declare messages that may be lost, tables that need no event, and an outbox whose
-// relay runs elsewhere:
+// Declare the topics or kinds of job that may be lost, tables that need no event, and an
+// outbox whose relay runs elsewhere:
 //
 //	topics:
 //	  presence.*: {delivery: best-effort, reason: clients poll every minute}
@@ -172,6 +173,7 @@
 // # Not reported
 //
 //   - Other code sends the message again: a relay, a polling loop or the next run of a job.
+//   - The message is a job without arguments that River or asynq also runs on a schedule.
 //   - Names suggest that the write is a log or a cache, or that the message is optional, such
 //     as telemetry. Declare the topic with "delivery: required" if it is not.
 //   - The message does not describe the write, as with a reply.

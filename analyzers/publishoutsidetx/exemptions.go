@@ -5,12 +5,12 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -37,9 +37,22 @@ func mayLoseMessage(s *paths.Candidate) bool {
 //
 // The user vouches for it.
 func declaredLoss(s candidate) verdict.Reason {
-	budget := limit.TraceSteps.Max()
-	if why := s.declaredDelivery(s.Site().Path); why.IsValid() && s.allDeclared(s.Site().Path[:s.Depth()+1], &budget) {
-		return why
+	if s.allSendsOf(s.Candidate, s.isDeclared) {
+		return s.declaredDelivery(s.Site().Path)
+	}
+	return verdict.Reason{}
+}
+
+// scheduledJob applies if the message is a job without arguments that a scheduler also enqueues:
+//
+//	river.NewPeriodicJob(every, func() (river.JobArgs, *river.InsertOpts) { return SyncArgs{}, nil }, nil)
+//	save(feed); client.Insert(ctx, SyncArgs{}, nil)
+//
+// The call only asks for an early run, and the next one does the same work. That is sound as long as the scheduler runs.
+func scheduledJob(s candidate) verdict.Reason {
+	isRepeated := func(path []ir.Call) bool { return s.prog.Recovery.RepeatsJobs(model.JobKinds(s.tracer, path)) }
+	if mayLoseMessage(s.Candidate) && s.allSendsOf(s.Candidate, isRepeated) {
+		return verdict.Resent.With("a scheduler enqueues the same job")
 	}
 	return verdict.Reason{}
 }

@@ -3,7 +3,6 @@ package publishoutsidetx
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -35,8 +34,8 @@ func (c *checker) otherPublishes(s *paths.Candidate, depth int) []ir.Call {
 			outboxed := at.Func.Any(func(w *ir.Node) bool {
 				return w.Kind == ir.NodeCall && summary.CallReaches(c.prog.Summary, w, ir.WritesOutbox) && (w == n || graph.Before(w, n))
 			})
-			other, budget := append(slices.Clip(path[:i]), ir.Call{Func: at.Func, Node: n}), limit.TraceSteps.Max()
-			if !outboxed && !c.allDeclared(other, &budget) {
+			other := append(slices.Clip(path[:i]), ir.Call{Func: at.Func, Node: n})
+			if !outboxed && !(c.prog.IR.Catalog.HasIntents() && c.allSends(other, ir.Publishes, c.isDeclared)) {
 				out = append(out, other[i])
 			}
 		}

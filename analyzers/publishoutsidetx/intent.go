@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -23,38 +25,73 @@ func (c *checker) intent(path []ir.Call) catalog.Intent {
 	return c.prog.PublishIntent(c.tracer, path)
 }
 
-// declaredDelivery returns a reason if the settings accept the loss of the publish at
-// the end of path.
+// declaredDelivery returns a reason if the settings accept the loss of the publish at the end of
+// path, or a function on the way is declared as notify. On a handler, that is about the message that it gets.
 func (c *checker) declaredDelivery(path []ir.Call) verdict.Reason {
 	if intent := c.intent(path); intent.ToleratesLoss() {
 		return verdict.DeclaredDelivery.With(intent.Reason)
 	}
+	for _, at := range path {
+		if f := c.prog.IR.Outermost(at.Func); f.Expendable != "" && !c.prog.IsHandler(f) && !c.prog.IsHandler(at.Func) {
+			return verdict.DeclaredDelivery.With(f.Expendable)
+		}
+	}
 	return verdict.Reason{}
 }
 
-// allDeclared reports whether the settings accept the loss of every message that the
-// last call of path may publish. A candidate represents only one of them. The
-// answer is false if there are more calls to follow than *budget.
-func (c *checker) allDeclared(path []ir.Call, budget *int) bool {
-	if !c.prog.IR.Catalog.HasIntents() {
-		return false
-	}
-	call := path[len(path)-1].Node
-	if call.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Publish }) {
-		return c.intent(path).ToleratesLoss()
-	}
-	*budget--
-	for _, f := range c.pass.Callees(call) {
-		if paths.OnPath(path, f) || !c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) {
-			continue
+// allSends reports whether all messages that the last call of path may send satisfy holds. A
+// candidate represents only one of them. The answer is false if there are too many calls to follow.
+// kinds selects the effects that count; see sendKinds.
+func (c *checker) allSends(path []ir.Call, kinds ir.Kinds, holds func(send []ir.Call) bool) bool {
+	budget := limit.TraceSteps.Max()
+	var visit func(path []ir.Call) bool
+	visit = func(path []ir.Call) bool {
+		call := path[len(path)-1].Node
+		if call.HasEffect(func(e *ir.Effect) bool { return model.Sends(e) && ir.KindOf(e)&kinds != 0 }) {
+			return holds(path)
 		}
-		for n := range f.All() {
-			if *budget < 0 || !c.allDeclared(append(slices.Clip(path), ir.Call{Func: f, Node: n}), budget) {
-				return false
+		budget--
+		for _, f := range c.pass.Callees(call) {
+			if paths.OnPath(path, f) || c.prog.Summary.Reach(f.Symbol)&kinds == 0 {
+				continue
+			}
+			for n := range f.All() {
+				if budget < 0 || !visit(append(slices.Clip(path), ir.Call{Func: f, Node: n})) {
+					return false
+				}
 			}
 		}
+		return true
 	}
-	return true
+	return visit(path)
+}
+
+// sendKinds returns the kinds of effect that are messages like that of s. A job that is inserted
+// in a transaction cannot be lost, so it counts only where s is about such an insert.
+func sendKinds(s *paths.Candidate) ir.Kinds {
+	if e := s.Site().Effect; e != nil && e.Kind == catalog.OutboxWrite {
+		return ir.Publishes | ir.WritesOutbox
+	}
+	return ir.Publishes
+}
+
+// allSendsOf is like allSends for the reported call of s, and includes the message of s itself.
+func (c *checker) allSendsOf(s *paths.Candidate, holds func(send []ir.Call) bool) bool {
+	return holds(s.Site().Path) && c.allSends(s.Site().Path[:s.Depth()+1], sendKinds(s), holds)
+}
+
+func (c *checker) isDeclared(send []ir.Call) bool { return c.declaredDelivery(send).IsValid() }
+
+// settingNames returns the value of [finding.Finding.Topics] for s.
+func (c *checker) settingNames(s *paths.Candidate) (names []string) {
+	isNamed := func(send []ir.Call) bool {
+		names = append(names, slicex.Map(model.PublishTopics(c.tracer, send), ir.Text.Pattern)...)
+		return !slices.Contains(names, "")
+	}
+	if !c.allSendsOf(s, isNamed) {
+		return nil
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
 // destination returns the publisher and topic of s as the settings name them. With a
@@ -68,7 +105,7 @@ func (c *checker) destination(s *paths.Candidate) (publisher, topic string) {
 	identifies := func(p ir.TextPart) bool {
 		return p.Location != "" || !p.Unknown && strings.ContainsFunc(p.Value, unicode.IsLetter)
 	}
-	if topics := c.topics(site.Path); len(topics) == 1 && slices.ContainsFunc(topics[0], identifies) {
+	if topics := model.PublishTopics(c.tracer, site.Path); len(topics) == 1 && slices.ContainsFunc(topics[0], identifies) {
 		topic = topics[0].String()
 		if e := site.Leaf().Entry; e != nil {
 			publisher = e.Symbol.String()

@@ -7,7 +7,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -165,4 +167,18 @@ func (c *checker) storeLibrary(s *paths.Candidate) string {
 		return entry.Library
 	}
 	return ""
+}
+
+// markDatabaseJob marks f if its message is a job in the service's own database, which needs no
+// outbox. A job table is one already, so its row has the category of an outbox row.
+func markDatabaseJob(f *finding.Finding, s *paths.Candidate) {
+	e := s.Site().Effect
+	if e == nil || s.Category == uncommitted || s.Category == errorIgnored { // the job is in the transaction
+		return
+	}
+	isRow := e.Kind == catalog.OutboxWrite && e.Broker == summary.JobTableBroker
+	f.IsDatabaseJob = isRow || catalog.DatabaseQueues.Has(e.Broker)
+	if isRow && f.Category != outsideTx {
+		f.FormerCategory, f.Category = f.Category, outsideTx
+	}
 }

@@ -25,10 +25,15 @@ type Details struct {
 	// parameter of the function.
 	Variants []Variant
 	// ArgTexts holds the possible values of each string in Args, if the callee may be
-	// analyzed code.
+	// analyzed code. For a job it holds the kinds, and for a list of strings beside a handler the elements.
 	ArgTexts [][]Text
 	// Topics holds the possible topics, subjects or queues of a library call.
 	Topics []Text
+	// JobKinds holds the kinds of the jobs that the call enqueues, or passes to analyzed code. For a
+	// call that sets up a schedule, it holds only those that have no arguments.
+	JobKinds []Text
+	// HandlerTypes holds the qualified names of the types whose objects the call may register with a library.
+	HandlerTypes []string
 	// Streams holds the possible Redis streams of a receive or an ack.
 	Streams []Text
 	// ArgTypes holds the concrete type of each argument that is converted to an
@@ -158,6 +163,8 @@ func (n *Node) Annotations() []directive.Directive { return n.details().Annotati
 func (n *Node) Variants() []Variant                { return n.details().Variants }
 func (n *Node) ArgTexts() [][]Text                 { return n.details().ArgTexts }
 func (n *Node) Topics() []Text                     { return n.details().Topics }
+func (n *Node) JobKinds() []Text                   { return n.details().JobKinds }
+func (n *Node) HandlerTypes() []string             { return n.details().HandlerTypes }
 func (n *Node) ArgTypes() []string                 { return n.details().ArgTypes }
 func (n *Node) FailureBody() bool                  { return n.details().FailureBody }
 func (n *Node) WritesBody() bool                   { return n.details().WritesBody }

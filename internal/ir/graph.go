@@ -47,6 +47,8 @@ type Func struct {
 	// Annotations holds the //deliverylint: comments that describe how the function is
 	// invoked.
 	Annotations []directive.Directive
+	// Expendable is the reason why its effects may be lost, if a comment or a setting declares it as notify.
+	Expendable string
 	// ErrResult and BoolResult are the indices of the last error and bool results, or
 	// -1.
 	ErrResult, BoolResult int
@@ -104,6 +106,8 @@ type Func struct {
 	MessageBroker string
 	// JobKind is the kind of job that the type of that parameter implies, or "".
 	JobKind string
+	// TableEntries lists the functions and objects that it stores in a map under a constant string.
+	TableEntries []TableEntry
 	// Route is the route that a struct tag of the function's input declares, or nil.
 	Route *Route
 	// Code holds all instructions, for the evaluator of outcomes. Its blocks are numbered like Blocks.
@@ -112,6 +116,10 @@ type Func struct {
 	// Control is where package cfg keeps what it derives from Blocks. It is not part of a fact.
 	Control atomic.Value
 }
+
+// A TableEntry is a possible handler in a dispatch table. Func is the symbol of a function, or else
+// Type is the qualified name of an object's type.
+type TableEntry struct{ Key, Func, Type string }
 
 // A Reassignment stores Value in the location with the given key; see [Value.LocationKey].
 type Reassignment struct {

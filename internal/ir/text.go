@@ -86,6 +86,16 @@ func (t Text) String() string {
 	return b.String()
 }
 
+// Pattern returns the name by which the topics setting refers to t. It has * for each gap
+// without a location, and is "" if no part of t is known.
+func (t Text) Pattern() string {
+	name := strings.ReplaceAll(t.String(), UnknownText().String(), "*")
+	if strings.Trim(name, "*./:-_") == "" {
+		return ""
+	}
+	return name
+}
+
 // SQL returns t as input for the SQL parser, which interprets format verbs itself.
 func (t Text) SQL() []sqltext.Part {
 	var out []sqltext.Part

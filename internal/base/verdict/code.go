@@ -366,7 +366,26 @@ func (r Reason) Advice(rule string) string {
 	if r.Code == AckModeUnresolved && r.Symbol != "" { // one entry covers all handlers of the client
 		advice = subscriberAdvice
 	}
+	if r.Code == OrderAssumed {
+		advice = orderAdvice(r.Symbol)
+	}
 	return strings.NewReplacer("RULE", rule, "SYMBOL", r.Symbol).Replace(advice)
+}
+
+// TopicSeparator joins the topics in the Symbol of an [OrderAssumed] reason. Kafka allows it in no name.
+const TopicSeparator = ", "
+
+// orderAdvice returns the advice for a handler of the given topics, which are "" if one is unknown.
+func orderAdvice(topics string) string {
+	if topics == "" {
+		return "add `//deliverylint:ignore RULE REASON` if the key identifies the row; no setting can name this topic"
+	}
+	const entry = `"SYMBOL": {ordered: true, reason: ...}`
+	var entries []string
+	for topic := range strings.SplitSeq(topics, TopicSeparator) {
+		entries = append(entries, strings.Replace(entry, "SYMBOL", topic, 1))
+	}
+	return strings.Replace(OrderAssumed.Remedy(), entry, strings.Join(entries, ", "), 1)
 }
 
 const subscriberAdvice = "if an error repeats a message, add to the settings " +

@@ -56,7 +56,9 @@ func Consumers(p *engine.Result) []finding.Consumer {
 				chosen[target.Pos.Start()] = true
 				c.Stores = c.Stores || p.Summary.Reach(target.Symbol).Has(ir.Writes)
 			}
-			c.Broker, c.Topics = h.Broker, topics
+			if c.Broker, c.Topics = h.Broker, topics; isUnresolved(topics) {
+				c.Topics = texts(p.HandlerTopics(symbol))
+			}
 			if _, dispatched := p.Handlers.Dispatched(symbol); dispatched && len(c.Topics) > 1 {
 				narrow(&c, registered()[symbol])
 			}

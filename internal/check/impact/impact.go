@@ -60,12 +60,16 @@ func (s subject) route() *finding.Route {
 		return nil
 	}
 	route := &finding.Route{Broker: effects[i].Broker}
-	if s.Topic != "" {
-		route.Topics = []string{s.Topic}
-		return route
+	tracer := valueflow.NewTracer(s.prog.Values)
+	if route.Topics = texts(model.Topics(tracer, s.Calls)); isUnresolved(route.Topics) {
+		route.Topics = texts(model.PublishTopics(tracer, s.Calls))
 	}
-	route.Topics = texts(model.Topics(valueflow.NewTracer(s.prog.Values), s.Calls))
 	return route
+}
+
+// isUnresolved reports whether nothing is known of the topics, as for a queue that has only kinds of job.
+func isUnresolved(topics []string) bool {
+	return len(topics) == 1 && topics[0] == ir.UnknownText().String()
 }
 
 func texts(list []ir.Text) []string {
@@ -83,6 +87,8 @@ func (s subject) redelivery() string {
 		case !ok, s.Retried:
 		case s.Rule == rulename.EarlyAck && paths.Redelivered(&h):
 			return "only until it is acked"
+		case s.prog.Handlers.RetriesFailedJob(at.Func.Symbol):
+			return "after a failure, which puts the job back, or a crash"
 		default:
 			return Redelivery(&h)
 		}
@@ -97,6 +103,8 @@ func Redelivery(h *handlers.Handler) string {
 		return "at times that are not known for this client library"
 	case !guard.MayBeRedelivered(h):
 		return "never"
+	case h.Queue != "":
+		return "after a crash, and after a failure unless the worker gives the job up"
 	case h.Ack == ir.AckResponse, !paths.Redelivered(h): // a webhook, or a worker that it hands its requests to
 		return "whenever the sender gets no 2xx response in time"
 	case h.Cumulative && h.OnError == ir.Redeliver:

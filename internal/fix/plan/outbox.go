@@ -37,6 +37,8 @@ func (p *planner) storeMessage() {
 	case change == nil:
 	case p.f.Category == category.OutboxUncommitted, p.f.Category == category.OutboxErrorIgnored:
 		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Both of these must be stored, or neither:", listing(p.describeAll(facts.Operations{change, send})))
+	case p.f.IsDatabaseJob:
+		p.insertJob(change, send)
 	case p.f.Category == category.OutboxOutsideTx:
 		writes := p.writesWith(change, send)
 		p.join(writes, "")
@@ -47,6 +49,17 @@ func (p *planner) storeMessage() {
 	default:
 		p.replacePublish(change, send)
 	}
+}
+
+// insertJob plans how a job, whose queue is in the same database, commits with its change.
+func (p *planner) insertJob(change, send *facts.Operation) {
+	p.join(p.announcedWrites(change, send).Where(func(w *facts.Operation) bool { return w != send }), "the insert of the job")
+	how := "Give that transaction to the statement that inserts the job"
+	if name := heuristic.Unqualified(send.Statement.Callee); send.Kind == facts.Publish && slices.Contains([]string{"river", "gue"}, send.Library) {
+		how = "Enqueue the job with " + name + "Tx and that transaction, in place of " + name
+	}
+	shared := when(send.Statement.Pos != p.f.Pos, " Add a variant of "+p.call().Callee+" that takes the transaction, so that its other callers stay as they are.")
+	p.stepAt(p.f.Pos, how+", before the commit. If that fails, roll back."+shared, quote(p.call()))
 }
 
 // resumeJob plans the repair of a job that is handed to a goroutine, and not to a broker.

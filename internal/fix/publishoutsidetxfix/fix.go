@@ -35,6 +35,9 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	case category.OutboxErrorIgnored:
 		return fix.Decline("the callers may not expect a failure", "return the error, so that the transaction is rolled back")
 	}
+	if f.IsDatabaseJob {
+		return fixJob(p, f)
+	}
 	job, half := p.Site(f.Pos), otherHalf(p, f)
 	var rows []*row
 	var generated []finding.Fix

@@ -215,7 +215,7 @@ func StartsFrom(f finding.Finding) bool {
 	case category.OutboxUncommitted, category.OutboxErrorIgnored: // the event already has its row
 		return false
 	}
-	return f.Rule == rulename.PublishOutsideTx
+	return f.Rule == rulename.PublishOutsideTx && !f.IsDatabaseJob
 }
 
 // A NothingWiredError reports that no publish of a module can be wired.

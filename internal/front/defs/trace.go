@@ -107,6 +107,14 @@ func (t *Tracer) TraceTo(v Value, fn *ssa.Function) Result { return t.run(v, nil
 // Contents returns the definitions of the struct, map or slice v and their members.
 func (t *Tracer) Contents(v Value) Result { return t.run(v, everyMember, nil) }
 
+// Boxes is like Trace for an interface value, but treats each conversion to an interface as a
+// definition. Its operand has the dynamic type.
+func (t *Tracer) Boxes(v Value) Result {
+	w := walk{Tracer: t, steps: new(0), calleeSteps: new(0), findsTypes: true}
+	w.start(v, nil)
+	return w.Result
+}
+
 func (t *Tracer) run(v Value, p *path, stop *ssa.Function) Result {
 	w := walk{Tracer: t, stop: stop, steps: new(0), calleeSteps: new(0), findsMembers: p == everyMember}
 	w.start(v, p)

@@ -24,6 +24,10 @@ type Annotations struct {
 
 	// byFunc holds the annotations on how a function is invoked, by the position of its name.
 	byFunc map[token.Pos][]directive.Directive
+	// expendable holds the reasons of the functions that are declared as notify, likewise.
+	expendable map[token.Pos]string
+	// notifyEntries holds the keys of those that have such an entry in the settings.
+	notifyEntries map[string]bool
 	// byInterface holds those on interface methods, which apply to the implementations.
 	byInterface []interfaceAnnotations
 	// settings holds the declarations of the settings, by key.
@@ -45,6 +49,11 @@ func newAnnotations(syntax *syntaxIndex, cat *catalog.Catalog) *Annotations {
 		byFunc:   map[token.Pos][]directive.Directive{},
 		settings: map[string][]directive.Directive{},
 		syntax:   syntax,
+
+		expendable: map[token.Pos]string{}, notifyEntries: map[string]bool{},
+	}
+	for _, e := range cat.OwnEntries() {
+		a.notifyEntries[e.Symbol.String()] = e.Kind == catalog.Notify
 	}
 	for _, d := range cat.Declarations() {
 		key := d.Symbol.String()
@@ -92,6 +101,14 @@ func (a *Annotations) readFunc(u *Unit, d *ast.FuncDecl) {
 	if obj, ok := u.Info.Defs[d.Name].(*types.Func); ok {
 		if list := a.annotate(ssax.FuncKey(obj), obj, directive.ParseGroup(d.Doc)); len(list) > 0 {
 			a.byFunc[d.Name.Pos()] = list
+		}
+		if a.notifyEntries[ssax.FuncKey(obj)] {
+			a.expendable[d.Name.Pos()] = "declared in the settings"
+		}
+		for _, comment := range a.Callees[ssax.FuncKey(obj)] {
+			if comment.Verb == directive.Notify {
+				a.expendable[d.Name.Pos()] = cmp.Or(comment.Reason, "declared in a comment")
+			}
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -61,6 +62,9 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.Edit().Topics, n.Edit().Job = b.topics(n.Entry, c), b.enqueuedJob(n.Entry, c)
 		n.Edit().Streams = b.streams(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
+		if h := argAt(c, n.Entry.Func); n.Entry.Kind == catalog.Handler && h != nil && types.IsInterface(h.Type()) {
+			n.Edit().HandlerTypes = b.dynamicTypes(defs.InAnyCall(h))
+		}
 	} else {
 		if len(n.Annotations()) == 0 {
 			b.markUnread(n, c)
@@ -68,10 +72,12 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		b.recordTextArgs(n, c)
 		n.Edit().ArgTypes = argTypes(n, c)
 		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
+		b.recordNamingArgs(n, c)
 		b.recordBuilderArg(n, c)
 		b.recordSubscription(n, b.ids[i], c)
 		b.recordRoute(n, i)
 	}
+	b.recordJobKinds(n, c)
 	if b.entries.callsRedis(c) {
 		n.Effects = b.redisEffects(n, i)
 		n.Edit().TakesFromSortedSet = b.takesFromSortedSet(i)

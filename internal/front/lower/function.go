@@ -85,6 +85,7 @@ func (b *funcBuilder) recordStores() {
 			b.recordStore(ssax.LocationKey(s.Addr), s.Val)
 		case *ssa.MapUpdate:
 			b.recordStore(ssax.LoadedLocation(s.Map), s.Value)
+			b.recordTableEntry(s)
 		}
 	}
 }
@@ -103,7 +104,7 @@ func (b *funcBuilder) header() *ir.Func {
 	}
 	out.ORMHook, out.Route = isGormHook(fn), taggedRoute(fn)
 	out.Sibling = b.p.siblings[out.Package]
-	out.Annotations = b.annotations.ofFunc(fn)
+	out.Annotations, out.Expendable = b.annotations.ofFunc(fn), b.annotations.expendable[fn.Pos()]
 	for i, v := range fn.Params {
 		out.Params = append(out.Params, b.param(v.Name(), v.Type()))
 		out.Params[i].Controller = ssax.IsController(v.Type())

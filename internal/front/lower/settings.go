@@ -174,15 +174,33 @@ func areOptionCalls(definitions []defs.Value) bool {
 }
 
 // topics returns the topics that a call publishes or subscribes to: its topic
-// argument, or else a field of a message, a configuration or the client. An AMQP
-// publish has the topic exchange/key.
+// argument, or else a field of a message, a configuration or the client. A consumer may also
+// get them from an option or a method of its client. An AMQP publish has the topic exchange/key.
 func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	if e.Kind != catalog.Publish && !classify.TakesConsumerSettings(e) {
 		return nil
 	}
 	var out []ir.Text
-	seen := map[defs.Value]bool{}
+	seen, named := map[defs.Value]bool{}, map[*ssa.Call]bool{}
 	var add func(v defs.Value, isTopic bool)
+	addNamed := func(calls []defs.Value, namers catalog.List) {
+		for _, def := range calls {
+			call, ok := def.SSA.(*ssa.Call)
+			if !ok || e.Kind == catalog.Publish || !namers.Has(ssax.CalleeName(&call.Call)) || named[call] {
+				continue
+			}
+			named[call] = true
+			for _, arg := range call.Call.Args {
+				if !ssax.IsString(ssax.ItemType(arg.Type())) {
+					continue
+				}
+				before := len(out)
+				if add(defs.InAnyCall(arg), true); len(out) == before { // a list that is computed
+					out = ir.AddText(out, ir.UnknownText())
+				}
+			}
+		}
+	}
 	add = func(v defs.Value, isTopic bool) {
 		if t := v.SSA.Type(); isTopic && ssax.IsString(typeutil.Dereference(t)) {
 			for _, text := range ix.texts(v) {
@@ -196,10 +214,12 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 			}
 			before := len(out)
 			for _, m := range contents.Members {
-				if named := catalog.TopicOptions.Has(m.Field); named || m.Field == "" || catalog.TopicOptions.Has(m.Field+".Topic") {
-					add(m.Value, named || isTopic)
+				if isOption := catalog.TopicOptions.Has(m.Field); isOption || m.Field == "" || catalog.TopicOptions.Has(m.Field+".Topic") {
+					add(m.Value, isOption || isTopic)
 				}
 			}
+			addNamed(contents.Defs, catalog.ConsumedTopics)
+			addNamed(contents.Methods, catalog.TopicAdders)
 			if contents.Incomplete && len(out) > before {
 				out = ir.AddText(out, ir.UnknownText())
 			}

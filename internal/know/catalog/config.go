@@ -53,9 +53,9 @@ type userFile struct {
 func sections(rules []string) []field[userFile] {
 	return []field[userFile]{
 		{"functions", "The effects of functions and methods, by full name.",
-			functionsSchema(), func(p *problems, c *userFile, v pair) { p.readFunctions(&c.entries, v, ParseSymbol) }},
+			functionsSchema(), func(p *problems, c *userFile, v pair) { p.readFunctions(&c.entries, v, parseFuncName) }},
 		{"types", "The types that represent database handles, messages and producers.",
-			typesSchema(), func(p *problems, c *userFile, v pair) { p.readTypes(&c.entries, v, parseQualifiedType) }},
+			typesSchema(), func(p *problems, c *userFile, v pair) { p.readTypes(&c.entries, v, parseTypeName) }},
 		{"handlers", "The methods that a library or framework calls with deliveries.",
 			handlersSchema(), func(p *problems, c *userFile, v pair) { p.readHandlers(&c.entries, v) }},
 		{"rules", "The tier of each rule or category, or off.",
@@ -67,7 +67,7 @@ func sections(rules []string) []field[userFile] {
 		{"inbox", "The inbox, which stores the IDs of handled messages.",
 			objectOf(nameFields), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Inbox, nameFields) }},
 		{"messages", "How messages are identified, by the full name of their Go type.",
-			messagesSchema(), func(p *problems, c *userFile, v pair) { p.readMessages(&c.entries, v, parseQualifiedType) }},
+			messagesSchema(), func(p *problems, c *userFile, v pair) { p.readMessages(&c.entries, v, parseTypeName) }},
 		{"tables", "How rows may change, by the name of the table, collection or entity; * stands for all others.",
 			tablesSchema(), func(p *problems, c *userFile, v pair) { p.readTables(&c.entries, v) }},
 		{"topics", "The guarantees that messages need or have, by topic, subject or queue; * matches any text.",
@@ -119,7 +119,7 @@ func (p *problems) named(v pair) []Named {
 func (p *problems) symbols(v pair) []NamedSymbol {
 	var list []NamedSymbol
 	for _, item := range p.items(v) {
-		sym, err := ParseSymbol(p.text(item))
+		sym, err := parseFuncName(p.text(item))
 		if err != nil {
 			p.add(item.line, "%v", err)
 			continue

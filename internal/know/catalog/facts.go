@@ -3,6 +3,8 @@ package catalog
 import (
 	"regexp"
 	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // A Fact is an entry of the settings that states something about the code.
@@ -14,6 +16,8 @@ type Fact struct {
 	Function Symbol
 	Table    string
 	Topic    *regexp.Regexp
+	// Intent is what it says of a topic.
+	Intent Intent
 
 	remove func(*Catalog)
 }
@@ -52,7 +56,7 @@ func (c *Catalog) Facts() (all []Fact) {
 		table("inbox.tables", t, func(c *Catalog) { drop(&c.inboxes, i) })
 	}
 	for i, t := range c.own.topics {
-		all = append(all, Fact{Named: t.Named, Key: "topics", Topic: t.pattern, remove: func(c *Catalog) { drop(&c.own.topics, i) }})
+		all = append(all, Fact{Named: t.Named, Key: "topics", Topic: t.pattern, Intent: t.Intent, remove: func(c *Catalog) { drop(&c.own.topics, i) }})
 	}
 	for _, t := range c.OwnTypes() {
 		other("types", t.Package+"."+t.Name, t.Source, func(c *Catalog) { delete(c.own.types, typeName{t.Package, t.Name}) })
@@ -75,4 +79,34 @@ func (c *Catalog) Without(f Fact) *Catalog {
 	out.own = c.own.over(newBook())
 	f.remove(&out)
 	return &out
+}
+
+// Renamed returns c with other names for the functions and types of the settings. A type is the
+// Name of a symbol. It is an error if two entries then have the same name.
+func (c *Catalog) Renamed(rename func(sym Symbol, isType bool) Symbol) (*Catalog, error) {
+	function := func(f NamedSymbol) NamedSymbol { return NamedSymbol{rename(f.Symbol, false), f.Source} }
+	typ := func(pkg, name string) string { return rename(Symbol{Package: pkg, Name: name}, true).Package }
+	lib := &library{functions: c.OwnEntries(), types: c.OwnTypes()}
+	lib.extend(c.own.unindexed)
+	for i, e := range lib.functions {
+		lib.functions[i].Symbol = rename(e.Symbol, false)
+		if builtin, ok := c.lookup(lib.functions[i].Symbol); ok && !builtin.Declared && builtin.Kind == e.Kind {
+			lib.functions[i].inherit(builtin)
+		}
+	}
+	for i, t := range lib.types {
+		lib.types[i].Package = typ(t.Package, t.Name)
+	}
+	for i, m := range lib.messages {
+		lib.messages[i].Package = typ(m.Package, m.Name)
+	}
+	for i, d := range lib.declarations {
+		lib.declarations[i].NamedSymbol = function(d.NamedSymbol)
+	}
+	for i, p := range lib.publishers {
+		lib.publishers[i].NamedSymbol = function(p.NamedSymbol)
+	}
+	out := *c
+	out.own, out.outbox.Functions = newBook(), slicex.Map(c.outbox.Functions, function)
+	return &out, out.own.add(lib)
 }

@@ -49,6 +49,8 @@ const (
 	SchedulerStarts List = "scheduler-starts"  // are the methods before which a scheduler runs nothing
 	GroupHandlers   List = "group-handlers"    // register one of several handlers that share a subscription
 	BatchResponses  List = "batch-responses"   // are the results in which a Lambda handler lists the failures of a batch
+	ChangeStreams   List = "change-streams"    // are the messages that hold the changes of a table, in order for each item
+	IndirectTopics  List = "indirect-topics"   // are the libraries and options whose topics the setting "{?}" also stands for
 )
 
 // Job queues that give each job a new ID.
@@ -59,6 +61,8 @@ const (
 	UniqueJobOptions List = "unique-job-options" // make a queue reject a duplicate
 	JobConstructors  List = "job-constructors"   // take the kind of a job first and its options last
 	TypedJobs        List = "typed-jobs"         // are generic types whose type argument is the kind of the job
+	JobHolders       List = "job-holders"        // are the types that hold a job that is to be enqueued
+	DatabaseQueues   List = "database-queues"    // are the brokers that keep their jobs in the service's own database
 )
 
 // Stores. A library is named as in its catalog file.

@@ -23,13 +23,14 @@ source-fields: [Topic, TopicPartition, Subject, Exchange]
 option-lists: [Subscriptions]
 stream-options: [BindStream, "Bind#0"]
 ack-policies: [AckExplicit, AckAll, AckNone]
-topic-options: [Topic, TopicPartition.Topic, GroupTopics, Subject, FilterSubject, QueueUrl, TopicArn, Stream]
+topic-options: [Topic, TopicPartition.Topic, GroupTopics, Subject, FilterSubject, FilterSubjects, QueueUrl, TopicArn, Stream]
 topic-holders: [Topic, Topics, GroupTopic, GroupTopics, TopicPartition, TopicArn, Subject, Subjects, FilterSubject,
   FilterSubjects, QueueUrl, QueueName, Stream, Streams, StreamName, DetailType, Entries]
 topic-first-funcs: [Topic, Subscription, Subscriber, OpenTopic, OpenSubscription, OpenQueue, DefaultProduceTopic,
   QueueDeclare, QueueDeclarePassive]
 topic-adders: [Subscribe, SubscribeTopics, AddConsumeTopics]
 consumed-topics: [ConsumeTopics]
+indirect-topics: [franz-go, confluent-kafka-go, FilterSubjects]
 produced-topics: [DefaultProduceTopic]
 queue-namers: [QueueDeclare]
 route-declarers: ["....QueueBind", "....ExchangeDeclare"]
@@ -37,6 +38,7 @@ task-schedulers: ["(*github.com/hibiken/asynq.Scheduler).Register"]
 periodic-jobs: [github.com/riverqueue/river.NewPeriodicJob]
 scheduler-starts: [Start, Run]
 group-handlers: ["...cqrs.NewGroupEventHandler"]
+change-streams: [DynamoDBEvent, DynamoDBEventRecord]
 batch-responses: [SQSEventResponse, KinesisEventResponse, DynamoDBEventResponse]
 
 # Job queues that give each job a new ID.
@@ -49,6 +51,8 @@ job-queues: [github.com/riverqueue/river, github.com/hibiken/asynq]
 job-enqueuers: [github.com/gocraft/work.Enqueuer.Enqueue, github.com/gocraft/work.Enqueuer.EnqueueIn]
 unique-job-options: [UniqueOpts, Unique, TaskID]
 job-constructors: [github.com/hibiken/asynq.NewTask, github.com/hibiken/asynq.NewTaskWithHeaders]
+job-holders: [github.com/hibiken/asynq.Task, github.com/riverqueue/river.InsertManyParams]
+database-queues: [river, gue, que, goqite]
 typed-jobs: [github.com/riverqueue/river.Job]
 
 # Stores. A library is named as in its catalog file.

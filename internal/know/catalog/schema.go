@@ -12,8 +12,8 @@ type schema = map[string]any
 
 // How full names look to a schema; the reader is more exact.
 const (
-	symbolPattern = `^(\(\*?[^ ()*]+\.[^ ()*./]+\)|[^ ()*]+)\.[^ ()*./]+$`
-	typePattern   = `^\(?\*?[^ ()*]+\.[^ ()*./]+\)?$`
+	symbolPattern = `^((([^ ()*]+\.)?\(\*?[^ ()*]+\)|[^ ()*]+)\.)?[^ ()*./]+$`
+	typePattern   = `^\(?\*?([^ ()*]+\.)?[^ ()*./]+\)?$`
 )
 
 // Schema is the JSON Schema of a user's file for editors, made from the tables that

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/token"
 	"path"
+	"regexp"
 	"strings"
 	"unicode"
 )
@@ -89,4 +90,31 @@ func parseQualifiedType(s string) (Symbol, error) {
 		}
 	}
 	return Symbol{}, fmt.Errorf("%q is no import/path.Type", s)
+}
+
+// Unqualified stands for the package of a name that the settings give without one.
+const Unqualified = "_"
+
+// receiverSyntax matches the (*T) of a method, as in bus.(*Bus).Send.
+var receiverSyntax = regexp.MustCompile(`(^|\.)\(\*?([^ ()*./]+)\)\.`)
+
+// parseFuncName is like [ParseSymbol], but also reads the short names that reports print, such as
+// Emit and (*Bus).Emit. Only the loaded packages show what those stand for; see [Catalog.Renamed].
+func parseFuncName(s string) (Symbol, error) {
+	if token.IsIdentifier(s) {
+		return Symbol{Package: Unqualified, Name: s}, nil
+	}
+	sym, err := ParseSymbol(receiverSyntax.ReplaceAllString(s, "$1$2."))
+	if err != nil {
+		return Symbol{}, badSymbol(s)
+	}
+	return sym, nil
+}
+
+// parseTypeName is like parseFuncName for a type.
+func parseTypeName(s string) (Symbol, error) {
+	if token.IsIdentifier(s) {
+		return Symbol{Package: Unqualified, Name: s}, nil
+	}
+	return parseQualifiedType(s)
 }

@@ -1,7 +1,8 @@
 package catalog
 
 import (
-	"iter"
+	"cmp"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -46,35 +47,32 @@ type topic struct {
 	Intent
 }
 
-// Topic returns the settings of the most specific pattern that matches name, or the
-// zero Intent.
-func (c *Catalog) Topic(name string) Intent {
-	best := topic{literals: -1}
-	for _, t := range c.own.topics {
-		if t.literals > best.literals && t.pattern.MatchString(name) {
-			best = t
+// Topic returns the settings of a message that has the given names, or the zero Intent. The names
+// go from narrow to wide, as the kind of a job and its queue do. The first name that has an entry of
+// its own decides, or else the most specific pattern. What it leaves open, the next name may settle.
+func (c *Catalog) Topic(names ...string) Intent {
+	var matched []topic
+	for _, name := range names {
+		best := topic{literals: -1}
+		for _, t := range c.own.topics {
+			if t.literals > best.literals && t.pattern.MatchString(name) {
+				best = t
+			}
 		}
-	}
-	return best.Intent
-}
-
-// UnmatchedTopics returns the entries of the topics section that match none of the
-// names. It reads no more names than necessary.
-func (c *Catalog) UnmatchedTopics(names iter.Seq[string]) []Named {
-	if len(c.own.topics) == 0 {
-		return nil
-	}
-	left := slices.Clone(c.own.topics)
-	for name := range names {
-		if left = slices.DeleteFunc(left, func(t topic) bool { return t.pattern.MatchString(name) }); len(left) == 0 {
-			break
+		if best.Name == name {
+			best.literals = math.MaxInt
 		}
+		matched = append(matched, best)
 	}
-	var out []Named
-	for _, t := range left {
-		out = append(out, t.Named)
+	slices.SortStableFunc(matched, func(a, b topic) int { return cmp.Compare(b.literals, a.literals) })
+	var intent Intent
+	for _, t := range matched {
+		if !intent.Ordered && !intent.Unordered {
+			intent.Ordered, intent.Unordered = t.Ordered, t.Unordered
+		}
+		intent.Delivery, intent.Reason = cmp.Or(intent.Delivery, t.Delivery), cmp.Or(intent.Reason, t.Reason)
 	}
-	return out
+	return intent
 }
 
 // Publishers returns the entries of the publishers section.
@@ -128,7 +126,7 @@ func (p *problems) readTopics(lib *library, section pair) {
 
 func (p *problems) readPublishers(lib *library, section pair) {
 	for _, key := range p.mapping(section.value, section.key) {
-		switch sym, err := ParseSymbol(key.key); {
+		switch sym, err := parseFuncName(key.key); {
 		case err != nil:
 			p.add(key.line, "%v", err)
 		case slices.ContainsFunc(lib.publishers, func(x Publisher) bool { return x.Symbol == sym }):

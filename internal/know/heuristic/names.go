@@ -149,3 +149,6 @@ func TableStem(name string) string {
 	}
 	return strings.TrimRight(name, "iesy")
 }
+
+// NamesJobs reports whether an identifier or a qualified name mentions jobs, tasks or a queue.
+func NamesJobs(name string) bool { return JobTable.Matches(strings.Join(Words(name), "_")) }

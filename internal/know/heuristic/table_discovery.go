@@ -168,6 +168,13 @@ var JobType = define("job-type", Rule{
 	examples: "Job ConsumerMessage", counterexamples: "Context Tx JobConfig",
 })
 
+// JobKind recognizes the method, parameter or column that holds the kind of a job.
+var JobKind = define("job-kind", Rule{
+	fold:     Normalize,
+	match:    patterns{exact("kind type typ name typename"), suffix("jobkind jobtype jobname taskkind tasktype taskname")},
+	examples: "Kind job_type TaskName", counterexamples: "ContentType user_name",
+})
+
 // JobAttempts recognizes a column that counts the attempts of a job, and not those of a user.
 var JobAttempts = define("job-attempts", Rule{
 	match:    patterns{word("attempt retry retries tries")},

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -97,7 +98,7 @@ func tableOf(e *ir.Effect) string {
 }
 
 func (q *jobQueue) addStatement(f *ir.Func, e *ir.Effect) {
-	q.isNamed = q.isNamed || heuristic.JobTable.Matches(strings.Join(heuristic.Words(e.Table), "_"))
+	q.isNamed = q.isNamed || heuristic.NamesJobs(e.Table)
 	var conditions []sqltext.Column
 	if e.Statement != nil {
 		conditions = e.Statement.Compared
@@ -332,6 +333,31 @@ func (q *jobQueue) addJobHandler(fn string, rows []int, repeated bool) {
 		h.Ack = ir.AckReturn
 	}
 	q.addHandler(fn, h)
+}
+
+// RetriesFailedJob reports whether fn is the handler of a job table, and its worker answers a failure
+// by putting the job back: it restores a waiting state, or counts the attempt.
+func (p *Set) RetriesFailedJob(fn string) bool {
+	queue := p.roots[fn].Queue
+	putsBack := func(e *ir.Effect) bool {
+		if e.Kind != catalog.Write || tableOf(e) != queue {
+			return false
+		}
+		isWaiting := func(c sqltext.Column) bool { return heuristic.WaitingState.Matches(c.Literal) }
+		columns, _ := e.Columns()
+		return e.Statement != nil && slices.ContainsFunc(e.Statement.Set, isWaiting) || slices.ContainsFunc(columns, heuristic.AttemptCounter.Matches)
+	}
+	retries := func(c ir.Call) bool {
+		return p.outcomes.After([]ir.Call{c}, outcome.Fails).Reacts(func(at ir.Call) bool { return at.Node.HasEffect(putsBack) })
+	}
+	// A method may be called through a wrapper.
+	callers := func(c ir.Call) []ir.Call {
+		if !c.Func.Synthetic {
+			return nil
+		}
+		return p.calls.Edges().Callers[c.Func]
+	}
+	return queue != "" && cfg.Reaches(retries, callers, p.calls.Edges().Callers[p.prog.Funcs[fn]]...)
 }
 
 // doesJobs reports whether f calls another service or writes business data. One that

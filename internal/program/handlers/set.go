@@ -46,7 +46,7 @@ type Set struct {
 	contexts     map[string]Context
 	valueCallers func() map[string][]string // see indirectCallers
 	channelEnds  func() []channelEnd
-	topics       func() map[string][]ir.Text
+	sources      func() map[string][]Source
 	unsent       func() map[string]UnsentJob // see findUnsent
 	takers       func() *takerIndex
 	// providers holds the consumer constructors whose results are returned, by library.
@@ -81,7 +81,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, outc
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
 	p.workers = worker.Find(prog, calls, effects, p.values.Resolver)
-	p.topics, p.presumed = sync.OnceValue(p.findTopics), sync.OnceValue(p.findPresumed)
+	p.sources, p.presumed = sync.OnceValue(p.findSources), sync.OnceValue(p.findPresumed)
 	p.valueCallers, p.channelEnds = sync.OnceValue(p.indirectCallers), sync.OnceValue(p.findChannelEnds)
 	p.unsent, p.takers = sync.OnceValue(p.findUnsent), sync.OnceValue(p.indexTakers)
 	p.markHandlers(types)

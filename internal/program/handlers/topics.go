@@ -9,40 +9,59 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// Topics returns the topics, subjects or queues whose messages may reach the
-// function fn. The result is never empty; an unresolved topic is a gap.
-func (p *Set) Topics(fn string) []ir.Text {
-	if topics := p.topics()[fn]; len(topics) > 0 {
-		return topics
-	}
-	return []ir.Text{ir.UnknownText()}
+// A Source says which messages reach a function.
+type Source struct {
+	// Topic is their topic, subject or queue. It is a gap if that is unresolved.
+	Topic ir.Text
+	// Kind is their kind of job, or "" if the function gets all messages of the topic.
+	Kind string
+	// IsIndirect reports whether the topic comes from a handler object, an option or a method of the
+	// client. Released settings call such a topic {?}.
+	IsIndirect bool
 }
 
-// findTopics resolves the topics of each subscription and propagates them to the
-// functions that its handlers call.
-func (p *Set) findTopics() map[string][]ir.Text {
-	out := map[string][]ir.Text{}
-	tracer := valueflow.NewTracer(p.values)
-	callees := func(symbol string) (list []string) {
-		if f := p.prog.Funcs[symbol]; f != nil {
-			for n := range f.Calls() {
-				list = append(list, p.calls.PossibleCallees(f, n)...)
-			}
-		}
-		return list
+// Name returns the narrowest name of the messages.
+func (s Source) Name() ir.Text {
+	if s.Kind != "" {
+		return ir.ConstText(s.Kind)
 	}
-	add := func(config []ir.Call, funcs ...string) {
-		var topics []ir.Text
+	return s.Topic
+}
+
+// Sources returns the messages that may reach the function fn. The result is never empty.
+func (p *Set) Sources(fn string) []Source {
+	if sources := p.sources()[fn]; len(sources) > 0 {
+		return sources
+	}
+	return []Source{{Topic: ir.UnknownText()}}
+}
+
+// Topics returns the topics, subjects or queues whose messages may reach the
+// function fn. The result is never empty; an unresolved topic is a gap.
+func (p *Set) Topics(fn string) (topics []ir.Text) {
+	for _, s := range p.Sources(fn) {
+		topics = ir.AddText(topics, s.Topic)
+	}
+	return topics
+}
+
+// findSources resolves the topics of each subscription and propagates them to the
+// functions that its handlers call.
+func (p *Set) findSources() map[string][]Source {
+	r := p.newRouter()
+	tracer := valueflow.NewTracer(p.values)
+	add := func(config []ir.Call, isObject bool, funcs ...string) {
+		var sources []Source
 		for _, c := range config {
-			topics = append(topics, tracer.TextsAt([]ir.Call{c}, c.Node.Topics())...)
-		}
-		if len(topics) == 0 {
-			topics = []ir.Text{ir.UnknownText()}
-		}
-		for fn := range cfg.Reachable(callees, funcs...) {
-			for _, t := range topics {
-				out[fn] = ir.AddText(out[fn], t)
+			for _, t := range tracer.TextsAt([]ir.Call{c}, c.Node.Topics()) {
+				sources = append(sources, Source{Topic: t, IsIndirect: isObject || namesTopicIndirectly(c.Node)})
 			}
+		}
+		if len(sources) == 0 {
+			sources = []Source{{Topic: ir.UnknownText()}}
+		}
+		for _, s := range sources {
+			r.deliver(s, funcs)
 		}
 	}
 	loops := map[*ir.Node][]string{} // by receive
@@ -54,23 +73,31 @@ func (p *Set) findTopics() map[string][]ir.Text {
 	for f, n := range p.prog.Nodes() {
 		switch {
 		case n.Entry != nil && n.Entry.Kind == catalog.Handler:
-			add(p.consumerConfigCalls(f, n), slices.Concat(p.funcsRegisteredBy(f, n), p.jobMethodsRegisteredBy(f, n))...)
+			config, funcs := p.consumerConfigCalls(f, n), slices.Concat(p.funcsRegisteredBy(f, n), p.jobMethodsRegisteredBy(f, n))
+			add(config, false, funcs...)
+			add(config, true, slices.DeleteFunc(p.handlerMethodsOf(n.HandlerTypes()), func(fn string) bool { return slices.Contains(funcs, fn) })...)
 		case len(loops[n]) > 0:
 			config := p.consumerConfigCalls(f, n)
 			for _, c := range config { // a channel may come from a subscription that has the topic
 				config = append(config, p.consumerConfigCalls(c.Func, c.Node)...)
 			}
 			if slices.ContainsFunc(config, func(c ir.Call) bool { return len(c.Node.Topics()) > 0 }) {
-				add(config, loops[n]...)
+				add(config, false, loops[n]...)
 			}
 		}
 	}
 	for fn := range p.AllRoots() {
-		if len(out[fn]) == 0 {
-			add(nil, fn)
+		if len(r.sources[fn]) == 0 {
+			add(nil, false, fn)
 		}
 	}
-	return out
+	return r.sources
+}
+
+// namesTopicIndirectly reports whether the library call n takes its topics from an option or a method of the client.
+func namesTopicIndirectly(n *ir.Node) bool {
+	return catalog.IndirectTopics.Has(n.Entry.Library) ||
+		slices.ContainsFunc(n.Settings(), func(s ir.Setting) bool { return catalog.IndirectTopics.Has(s.Name) })
 }
 
 // funcsRegisteredBy returns the functions that n registers with a library.
@@ -81,11 +108,18 @@ func (p *Set) funcsRegisteredBy(f *ir.Func, n *ir.Node) []string {
 // jobMethodsRegisteredBy returns the handlers of the objects that n registers for a kind of job:
 //
 //	mux.Handle("mail:send", logged(NewMailer(db)))
-func (p *Set) jobMethodsRegisteredBy(f *ir.Func, n *ir.Node) (methods []string) {
+func (p *Set) jobMethodsRegisteredBy(f *ir.Func, n *ir.Node) []string {
 	if !catalog.JobRunners.Has(n.Static) || len(n.Topics()) != 1 {
 		return nil
 	}
-	types := p.constructedFor(ir.Call{Func: f, Node: n})
+	return p.handlerMethodsOf(p.constructedFor(ir.Call{Func: f, Node: n}))
+}
+
+// handlerMethodsOf returns the methods of the named types that a library calls with deliveries.
+func (p *Set) handlerMethodsOf(types []string) (methods []string) {
+	if len(types) == 0 {
+		return nil
+	}
 	for symbol, h := range sorted(p.roots) {
 		if g := p.prog.Funcs[symbol]; g != nil && h.Discovery == ByInterface && slices.Contains(types, g.Package+"."+g.Receiver()) {
 			methods = append(methods, symbol)

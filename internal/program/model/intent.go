@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -28,15 +30,24 @@ func Topics(tracer *valueflow.Tracer, path []ir.Call) []ir.Text {
 	return topics
 }
 
-// PublishIntent returns the settings that give the delivery of the publish at the end
-// of path. Those of its topics take precedence over those of a publisher on the path.
+// PublishTopics returns the narrowest names by which the settings can refer to the messages of the
+// publish at the end of path: the kinds of its jobs if they are known, and otherwise its topics.
+func PublishTopics(tracer *valueflow.Tracer, path []ir.Call) []ir.Text {
+	if kinds := JobKinds(tracer, path); len(kinds) > 0 {
+		return slicex.Map(kinds, ir.ConstText)
+	}
+	return Topics(tracer, path)
+}
+
+// PublishIntent returns the settings that give the delivery of the publish at the end of path.
+// Those of a job's kind take precedence over those of its topic, and both over those of a publisher on the path.
 func (p *Program) PublishIntent(tracer *valueflow.Tracer, path []ir.Call) catalog.Intent {
 	if !p.IR.Catalog.HasIntents() {
 		return catalog.Intent{}
 	}
 	var intent catalog.Intent
-	for _, t := range Topics(tracer, path) {
-		if intent = p.IR.Catalog.Topic(t.String()); intent.Delivery == "" {
+	for _, s := range PublishSources(tracer, path) {
+		if intent = p.IR.Catalog.Topic(Names(s)...); intent.Delivery == "" {
 			intent = p.publisherIntent(path)
 		}
 		if !intent.ToleratesLoss() {
@@ -44,6 +55,29 @@ func (p *Program) PublishIntent(tracer *valueflow.Tracer, path []ir.Call) catalo
 		}
 	}
 	return intent
+}
+
+// PublishSources returns the messages that the publish at the end of path may send.
+func PublishSources(tracer *valueflow.Tracer, path []ir.Call) (sources []handlers.Source) {
+	kinds := JobKinds(tracer, path)
+	if len(kinds) == 0 {
+		kinds = []string{""}
+	}
+	for _, topic := range Topics(tracer, path) {
+		for _, kind := range kinds {
+			sources = append(sources, handlers.Source{Topic: topic, Kind: kind})
+		}
+	}
+	return sources
+}
+
+// Names returns all names under which the topics setting may describe the messages s, from narrow to wide.
+func Names(s handlers.Source) []string {
+	names := []string{s.Name().String(), s.Topic.String()}
+	if s.IsIndirect {
+		names = append(names, ir.UnknownText().String())
+	}
+	return slices.Compact(names)
 }
 
 // OrderIntent returns the settings that say whether the publish at the end of path, which
@@ -69,15 +103,35 @@ func (p *Program) OrderIntent(path []ir.Call, topics []ir.Text) catalog.Intent {
 // publisherIntent returns the settings of the outermost declared publisher on path.
 func (p *Program) publisherIntent(path []ir.Call) catalog.Intent {
 	for _, c := range path {
-		for _, name := range []string{p.IR.Outermost(c.Func).Symbol, c.Node.Static, "(" + c.Node.Iface + ")." + c.Node.Method} {
+		for _, name := range p.PublisherNames(c) {
 			for _, publisher := range p.IR.Catalog.Publishers() {
-				if sym, err := catalog.ParseSymbol(ir.WithoutTypeArgs(name)); err == nil && sym == publisher.Symbol {
+				if name == publisher.Symbol {
 					return publisher.Intent
 				}
 			}
 		}
 	}
 	return catalog.Intent{}
+}
+
+// PublisherNames returns the names under which the publishers setting may describe a call on the
+// way to a publish: that of the calling function, and that of the callee.
+func (p *Program) PublisherNames(c ir.Call) (names []catalog.Symbol) {
+	for _, name := range []string{p.IR.Outermost(c.Func).Symbol, c.Node.Static, "(" + c.Node.Iface + ")." + c.Node.Method} {
+		if sym, err := catalog.ParseSymbol(ir.WithoutTypeArgs(name)); err == nil {
+			names = append(names, sym)
+		}
+	}
+	return names
+}
+
+// HandlerTopics returns the narrowest names by which the settings can refer to the messages that reach
+// the function fn. A setting holds for fn only if it covers all of them.
+func (p *Program) HandlerTopics(fn string) (topics []ir.Text) {
+	for _, s := range p.Handlers.Sources(fn) {
+		topics = ir.AddText(topics, s.Name())
+	}
+	return topics
 }
 
 // HandlerIntent returns the settings that hold for all topics whose messages reach
@@ -87,9 +141,9 @@ func (p *Program) HandlerIntent(fn string) catalog.Intent {
 		return catalog.Intent{}
 	}
 	var all catalog.Intent
-	for i, t := range p.Handlers.Topics(fn) {
-		intent := p.IR.Catalog.Topic(t.String())
-		if reason, ok := p.orderedTopics()[t.String()]; ok && intent.Reason == "" {
+	for i, s := range p.Handlers.Sources(fn) {
+		intent := p.IR.Catalog.Topic(Names(s)...)
+		if reason, ok := p.orderedTopics()[s.Topic.String()]; ok && intent.Reason == "" {
 			intent = catalog.Intent{Ordered: true, Reason: reason}
 		}
 		if i == 0 {

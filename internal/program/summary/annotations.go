@@ -67,6 +67,8 @@ func (p *Table) preferBody(n *ir.Node) {
 		isRedundant = p.showWrites(callees)
 	case catalog.RunInTx:
 		isRedundant = slices.ContainsFunc(callees, p.passesTransaction)
+	case catalog.Notify:
+		isRedundant = n.Static != "" && slices.ContainsFunc(callees, p.appliesMessage)
 	}
 	if isRedundant {
 		n.Entry, n.Effects = nil, nil
@@ -87,8 +89,24 @@ func outlinedKind(n *ir.Node) catalog.Kind {
 		return catalog.Write
 	case list[0].Verb == directive.Tx:
 		return catalog.RunInTx
+	case list[0].Verb == directive.Notify:
+		return catalog.Notify
 	}
 	return ""
+}
+
+// appliesMessage reports whether a function that is declared as notify takes a delivery and writes.
+// The rules read that declaration from the function. Its message may be lost, but must still not be applied twice.
+func (p *Table) appliesMessage(symbol string) bool {
+	if f := p.prog.Funcs[symbol]; f == nil || f.Expendable == "" || f.Message < 0 {
+		return false
+	}
+	for c := range p.callsBelow([]string{symbol}) {
+		if c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write }) {
+			return true
+		}
+	}
+	return false
 }
 
 // passesTransaction reports whether a function begins a transaction and gives its callback more

@@ -3,8 +3,10 @@ package guard
 import (
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -31,13 +33,16 @@ type partitionFinder struct {
 func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	handler := chain.Path[0].Func
 	intent := fd.prog.HandlerIntent(handler.Symbol)
+	isChangeStream := slices.ContainsFunc(handler.Params, func(p ir.Param) bool { return p.Class == catalog.Message && catalog.ChangeStreams.Has(p.Type) })
 	switch {
-	case !intent.Ordered && !fd.usesPartitionedLog(chain): // the broker keeps no order
+	case !intent.Ordered && !isChangeStream && !fd.usesPartitionedLog(chain): // the broker keeps no order
 		return verdict.Reason{}
 	case crossesGoroutine(chain), !chain.Handler.Awaited && fd.runsConcurrently(handler): // the consumer loses it
 		return verdict.Reason{}
 	case intent.Ordered:
 		return verdict.DeclaredOrder.With(intent.Reason)
+	case isChangeStream: // the store itself gives each change the key of its item
+		return verdict.OrderedDelivery.Reason()
 	}
 	return fd.orders.Get(handler, fd.publicationOrder)
 }
@@ -194,7 +199,9 @@ func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
 		return verdict.OrderedDelivery.Reason()
 	}
 	why := verdict.OrderAssumed.Reason()
-	why.Symbol = consumed[0].String()
+	if patterns := slicex.Map(consumed, ir.Text.Pattern); !slices.Contains(patterns, "") {
+		why.Symbol = strings.Join(patterns, verdict.TopicSeparator)
+	}
 	return why
 }
 

@@ -105,16 +105,17 @@ func (cs *candidateSet) sorted() []Candidate {
 }
 
 // Innermost drops candidates whose call path contains another candidate for the
-// same library call, since fixing the inner one fixes both. It also drops a publish
+// same library call, since fixing the inner one fixes both. An inner one that the user has
+// accepted counts too, or accepting it would raise the next. It also drops a publish
 // followed by a write if all has a candidate in which a caller wrote the same
 // entity before that publish.
-func Innermost(candidates, all []Candidate) []Candidate {
+func Innermost(candidates, accepted, all []Candidate) []Candidate {
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(s Candidate) bool {
 		return s.AtFirst && slices.ContainsFunc(all, s.recordsOutcomeOf)
 	})
 	reported := sitesByLeaf{}
-	for i := range candidates {
-		reported.add(&candidates[i])
+	for _, s := range slices.Concat(candidates, accepted) {
+		reported.add(&s)
 	}
 	return slices.DeleteFunc(candidates, func(s Candidate) bool {
 		return slices.ContainsFunc(s.Site().Path[s.Depth()+1:], func(l ir.Call) bool { return reported[s.leaf()][l.Node] })

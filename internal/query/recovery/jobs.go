@@ -27,6 +27,9 @@ func (p *Index) JobClaims() (claims []JobClaim) {
 		if !read.Effect.SkipLocked || !p.IsStarted(w.Func) || !p.SuppliesRows(read.Path[1:]) || slices.ContainsFunc(p.Relays(), isRelayed) {
 			continue
 		}
+		if p.runsJobOf(read.Path[0], w.Table) { // the call that takes a job also runs it, so this function only starts the worker
+			continue
+		}
 		for _, c := range w.Func.CallSites() {
 			work := Query{Path: []ir.Call{c}, Effect: &ir.Effect{Kind: catalog.SideEffect}, Library: c.Node}
 			if !p.runsJobOf(c, w.Table) || !Precedes(read.Query, work) {

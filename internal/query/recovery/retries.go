@@ -207,3 +207,33 @@ func (p *Index) findScheduled() map[string]bool {
 	}
 	return kinds
 }
+
+// RepeatsJobs reports whether there are kinds, and a scheduler enqueues each of them. Such jobs have
+// no arguments, so every run does the work of an earlier one that was lost.
+func (p *Index) RepeatsJobs(kinds []string) bool {
+	return len(kinds) > 0 && !slices.ContainsFunc(kinds, func(kind string) bool { return !p.repeatedJobs()[kind] })
+}
+
+// findRepeatedJobs returns the kinds of job that are scheduled, and never have arguments.
+func (p *Index) findRepeatedJobs() map[string]bool {
+	kinds := map[string]bool{}
+	var payloads []ir.Call
+	for f, n := range p.prog.IR.Calls() {
+		switch {
+		case len(n.JobKinds()) > 0 && (catalog.PeriodicJobs.Has(n.Static) || catalog.TaskSchedulers.Has(n.Static)):
+			for _, kind := range n.JobKinds() {
+				if name, ok := kind.Const(); ok && p.IsStarted(f) && !p.isIdleScheduler(n) {
+					kinds[name] = true
+				}
+			}
+		case len(n.ArgLineage) > 1 && catalog.JobConstructors.Has(n.Static) && n.Args[1].Kind != ir.ValueNil:
+			payloads = append(payloads, ir.Call{Func: f, Node: n})
+		}
+	}
+	for _, c := range payloads {
+		for _, kind := range p.tracer.ConstsAt([]ir.Call{c}, c.Node.ArgLineage[0]) {
+			delete(kinds, kind)
+		}
+	}
+	return kinds
+}

@@ -87,6 +87,9 @@ func (f *Finding) Advice() string {
 	if f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
 		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
 	}
+	if f.IsDatabaseJob {
+		return "insert the job in the transaction of the change"
+	}
 	if f.claimsByStatus() {
 		return cmp.Or(f.Remedy, claimByStatus)
 	}

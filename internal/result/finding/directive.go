@@ -38,7 +38,7 @@ func (d *directive) silences(f *Finding) string {
 	for _, name := range d.names {
 		// An unknown site has no category, so any category of its rule accepts it.
 		byAnyCategory := f.Category == "" && strings.HasPrefix(name, f.Rule+"/")
-		if name == DirectiveRule || name == f.Rule || name == f.Name() || byAnyCategory {
+		if name == DirectiveRule || name == f.Rule || name == f.Name() || name == f.FormerName() || byAnyCategory {
 			return name
 		}
 	}

@@ -3,6 +3,7 @@
 package finding
 
 import (
+	"cmp"
 	"go/token"
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -114,6 +115,9 @@ type Helper struct{ Package, Function string }
 type Finding struct {
 	// Rule is the analyzer's name, Category its story (after-commit).
 	Rule, Category string
+	// FormerCategory is the category that released versions give the finding, if that is another. Its
+	// fingerprint, and the comments and settings that name that category, still hold.
+	FormerCategory string
 	Tier           Tier
 	Evidence       Evidence
 	// Presumed says which handler or store is known only by its shape, or is "". A fix assumes it.
@@ -155,6 +159,11 @@ type Finding struct {
 	// Publisher is the function that sends the message and Topic its destination, as
 	// the settings name them. Each is empty if it is unknown or does not apply.
 	Publisher, Topic string
+	// Topics lists what the topics setting must cover to accept a publish: the topics or kinds of job of
+	// all messages that the call may send. It is nil if one of them has no name.
+	Topics []string
+	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.
+	IsDatabaseJob bool
 	// Store is the catalog library that writes the change, if known.
 	Store string
 	// OnRequest reports whether the finding is shown only if the user has turned on its category
@@ -189,6 +198,9 @@ type Finding struct {
 
 // Name is rule and category as users write it: publishoutsidetx/after-commit.
 func (f *Finding) Name() string { return f.Rule + "/" + f.Category }
+
+// FormerName is like Name, with the former category if there is one.
+func (f *Finding) FormerName() string { return f.Rule + "/" + cmp.Or(f.FormerCategory, f.Category) }
 
 // DirectiveRule and DirectiveCategory name the findings about ignore comments
 // themselves.

@@ -18,7 +18,7 @@ type Identity struct {
 
 // Identity returns the identity of f.
 func (f *Finding) Identity() Identity {
-	return Identity{f.Rule, f.Category, f.Package, f.Function, f.Callee}
+	return Identity{f.Rule, cmp.Or(f.FormerCategory, f.Category), f.Package, f.Function, f.Callee}
 }
 
 // Fingerprint fills in the Fingerprint of each finding. Findings that are equal

@@ -58,7 +58,7 @@ func (d decision) forGroup(g finding.Group, s *subject) decision {
 	case finding.ByPublisher: // the undecided sites of a publisher or topic join its findings
 		return decision{concern: d.concern, about: ScopePublisher, subject: g.Subject}
 	case finding.ByTopic:
-		return decision{concern: d.concern, about: ScopeTopic, subject: topicName(ir.ConstText(g.Subject))}
+		return decision{concern: d.concern, about: ScopeTopic, subject: ir.ConstText(g.Subject).Pattern()}
 	case finding.ByColumn:
 		d.about, d.subject = ScopeTable, s.finding.Overwrite.Table
 	case finding.ByHandler:

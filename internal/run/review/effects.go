@@ -107,8 +107,8 @@ func (c *code) operationsOf(p path, e *ir.Effect) []operation {
 	switch e.Kind {
 	case catalog.Publish:
 		var out []operation
-		for _, topic := range model.Topics(c.tracer, p) {
-			out = append(out, operation{verb: verbPublish, object: topicName(topic), path: p})
+		for _, topic := range model.PublishTopics(c.tracer, p) {
+			out = append(out, operation{verb: verbPublish, object: topic.Pattern(), path: p})
 		}
 		return out
 	case catalog.OutboxWrite:
@@ -127,16 +127,6 @@ func (c *code) operationsOf(p path, e *ir.Effect) []operation {
 		return nil
 	}
 	return []operation{o}
-}
-
-// topicName returns the name of a topic as a pattern of the settings, or "" if no part
-// of it is known.
-func topicName(t ir.Text) string {
-	name := strings.ReplaceAll(t.String(), "{?}", "*")
-	if strings.Trim(name, "*./:-_") == "" {
-		return ""
-	}
-	return name
 }
 
 func describeWrite(o *operation, e *ir.Effect) {

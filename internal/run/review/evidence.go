@@ -102,7 +102,7 @@ func (r *Run) addHandlers(q *Question, s *subject) {
 			continue
 		}
 		out := Handler{Name: explain.Title(r.Program.Program, f), Broker: h.Broker, Pos: f.Pos.Start(), Delivery: delivery(&h)}
-		out.Topics = names(slicex.Map(r.Program.Handlers.Topics(symbol), topicName))
+		out.Topics = names(slicex.Map(r.Program.Handlers.Topics(symbol), ir.Text.Pattern))
 		if !slices.ContainsFunc(q.Handlers, func(x Handler) bool { return x.Pos == out.Pos }) {
 			q.Handlers = append(q.Handlers, out)
 		}

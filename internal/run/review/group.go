@@ -119,7 +119,7 @@ func (r *Run) listed(s *subject) Site {
 	}
 	if site.route != nil {
 		for _, topic := range site.route.Topics {
-			site.Topics = append(site.Topics, topicName(ir.ConstText(topic)))
+			site.Topics = append(site.Topics, ir.ConstText(topic).Pattern())
 		}
 	}
 	return site

@@ -28,8 +28,8 @@ type scope struct {
 	Roots map[string]bool
 	// Unmatched are the requirements that match nothing in these modules.
 	Unmatched []catalog.Requirement
-	// UnusedNames describes the tables and topics in SettingsFile that these modules do not have.
-	UnusedNames  []string
+	// Idle lists the entries in SettingsFile that have no effect in these modules.
+	Idle         []idleEntry
 	SettingsFile string
 }
 

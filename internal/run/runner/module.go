@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"go/types"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -54,6 +55,16 @@ func (j job) load(ctx context.Context, cfg Config, graph load.Graph) (*load.Resu
 		j.dropOtherModules(res)
 	}
 	return res, err
+}
+
+// ownPackages returns the packages of the main modules, without their tests.
+func ownPackages(res *load.Result) (own []*types.Package) {
+	for _, p := range res.Packages {
+		if p.Main && p.ForTest == "" && p.Types != nil {
+			own = append(own, p.Types)
+		}
+	}
+	return own
 }
 
 // targets counts the target packages. Test variants are not counted separately.
@@ -144,7 +155,7 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := set.Resolve(res.Types); err != nil {
+	if err := set.Resolve(ownPackages(res), res.Types); err != nil {
 		return nil, nil, err
 	}
 	cfg.progress("building the call graph")

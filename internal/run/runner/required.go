@@ -23,7 +23,7 @@ func unmatchedIn(set *settings.Settings, res *load.Result, program *engine.Resul
 	switch {
 	case !slices.ContainsFunc(set.Rules(), func(r analyzers.Rule) bool { return r.Name == requirements.Name }):
 		return nil
-	case len(res.Errors) > 0, len(program.IR.Broken) > 0, len(program.IR.Failures) > 0, program.IR.Targets["command-line-arguments"]:
+	case !isFullyRead(res, program):
 		return nil
 	}
 	for _, u := range requirements.Uses(program) {
@@ -32,6 +32,11 @@ func unmatchedIn(set *settings.Settings, res *load.Result, program *engine.Resul
 		}
 	}
 	return list
+}
+
+// isFullyRead reports whether all code of a module was analyzed, so that what was not found does not exist.
+func isFullyRead(res *load.Result, program *engine.Result) bool {
+	return len(res.Errors)+len(program.IR.Broken)+len(program.IR.Failures) == 0 && !program.IR.Targets["command-line-arguments"]
 }
 
 // addRequirements adds what the requirements match in m.

@@ -28,18 +28,16 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	}
 	excluded := func(file string) bool { return files[file] != nil && s.Excludes(file, files[file].ModuleDir) }
 	a.Sites = slices.DeleteFunc(a.Sites, func(r verdict.Result) bool { return excluded(r.Site.Filename) })
-	inHelper := map[token.Position]*finding.Finding{}
-	onRequest := map[token.Position]string{} // the rule
+	type place struct {
+		pos  token.Position
+		rule string
+	}
+	reported := map[place]finding.Finding{}
 	for _, f := range a.Findings {
-		if f.OnRequest {
-			onRequest[f.Pos] = f.Rule
-		}
-		if f.InHelper != nil {
-			inHelper[f.Pos] = f.InHelper
-		}
+		reported[place{f.Pos, f.Rule}] = f
 	}
 	for i, site := range a.Sites {
-		suppressSite(s, ignores, &a.Sites[i], inHelper[site.Site], onRequest[site.Site] == site.Rule)
+		suppressSite(s, ignores, &a.Sites[i], reported[place{site.Site, site.Rule}])
 	}
 	found := ignores.Filter(a.Findings)
 	broken := brokenPackages(slices.Concat(res.Errors, failed))
@@ -56,7 +54,7 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 		case s.Reports(&f):
 			s.Retier(&f)
 			kept = append(kept, f)
-		case s.Selects(f.Name()):
+		case s.Selects(f.Name()) && s.Selects(f.FormerName()):
 			a.optional = append(a.optional, f)
 		}
 	}
@@ -72,21 +70,19 @@ func brokenPackages(list []load.Error) map[string]bool {
 }
 
 // suppressSite marks r if a comment or setting hides it. A comment on an unknown site
-// counts as used, because that is how a reviewed site is accepted.
-func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result, inHelper *finding.Finding, onRequest bool) {
+// counts as used, because that is how a reviewed site is accepted. reported is the finding of r, or zero.
+func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result, reported finding.Finding) {
 	if r.Verdict == verdict.Safe || r.Suppressed {
 		return
 	}
-	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End, OnRequest: onRequest}
-	if inHelper != nil && inHelper.Rule == r.Rule {
-		f.InHelper = inHelper
-	}
+	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
+	f.FormerCategory, f.OnRequest, f.InHelper = reported.FormerCategory, reported.OnRequest, reported.InHelper
 	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
 	if r.Verdict != verdict.Unsafe || s.Reports(&f) {
 		return
 	}
 	// An optional category is too imprecise to call a site unsafe unless it is enabled.
-	if onRequest || slices.ContainsFunc(s.Rules(), func(rule analyzers.Rule) bool {
+	if f.OnRequest || slices.ContainsFunc(s.Rules(), func(rule analyzers.Rule) bool {
 		return rule.Name == r.Rule && slices.Contains(rule.Optional, r.Category)
 	}) {
 		r.Verdict, r.Category = verdict.Unknown, ""

@@ -1,61 +1,57 @@
 package runner
 
 import (
-	"go/constant"
 	"go/token"
-	"iter"
+	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// topicNames yields the names that an entry under topics could refer to. It errs on the
-// side of too many, so it includes all string constants of the main modules.
-func topicNames(res *load.Result, program *engine.Result) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		for _, p := range res.Packages {
-			if !p.Main || p.Info == nil {
-				continue
-			}
-			for _, t := range p.Info.Types {
-				if t.Value != nil && t.Value.Kind() == constant.String && !yield(constant.StringVal(t.Value)) {
-					return
-				}
-			}
-		}
-		for _, t := range tracedTopics(program) {
-			if !yield(t.String()) {
-				return
-			}
-		}
-	}
+// A topicUse is a kind of message with the handler or publish that has it.
+type topicUse struct {
+	handlers.Source
+	// handler is a function that gets such messages, or else path leads to the call that sends them.
+	handler *ir.Func
+	path    []ir.Call
 }
 
-// A topicUse is a topic with the handler or call that has it.
-type topicUse struct {
-	ir.Text
-	pos token.Position
+func (u topicUse) pos() token.Position {
+	if u.handler != nil {
+		return u.handler.Pos.Start()
+	}
+	return u.path[len(u.path)-1].Node.Pos.Start()
+}
+
+// matches reports whether an entry under topics is about the messages of u.
+func (u topicUse) matches(entry catalog.Fact) bool {
+	return slices.ContainsFunc(model.Names(u.Source), entry.Topic.MatchString)
 }
 
 // tracedTopics returns the topics of all handlers, and those of each publish as each of its
 // callers determines them.
 func tracedTopics(program *engine.Result) (topics []topicUse) {
-	add := func(pos ir.Position, names []ir.Text) {
-		for _, name := range names {
-			topics = append(topics, topicUse{name, pos.Start()})
+	viewers := maps.Collect(program.Handlers.AllViewers())
+	for f := range program.IR.All() {
+		_, isViewer := viewers[f.Symbol]
+		isHandler := isViewer || program.IsHandler(f) || program.Handlers.IsDelegate(f.Symbol)
+		for _, s := range program.Handlers.Sources(f.Symbol) {
+			if !f.Synthetic && (isHandler || s.Kind != "" && startsKind(program, f, s.Kind)) {
+				topics = append(topics, topicUse{Source: s, handler: f})
+			}
 		}
-	}
-	for _, h := range Handlers(program) {
-		add(h.Func.Pos, program.Handlers.Topics(h.Func.Symbol))
 	}
 	tracer := valueflow.NewTracer(program.Values)
 	var climb func(path []ir.Call, seen map[*ir.Node]bool)
 	climb = func(path []ir.Call, seen map[*ir.Node]bool) {
-		add(path[len(path)-1].Node.Pos, model.Topics(tracer, path))
+		for _, s := range model.PublishSources(tracer, path) {
+			topics = append(topics, topicUse{Source: s, path: path})
+		}
 		for _, c := range slices.Concat(tracer.Callers(path[0].Func), tracer.NonHandlerCallers(path[0].Func)) {
 			if !seen[c.Node] {
 				seen[c.Node] = true
@@ -64,9 +60,17 @@ func tracedTopics(program *engine.Result) (topics []topicUse) {
 		}
 	}
 	for f, n := range program.IR.Calls() {
-		if n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e).Has(ir.Publishes) }) {
+		if n.HasEffect(model.Sends) {
 			climb([]ir.Call{{Func: f, Node: n}}, map[*ir.Node]bool{})
 		}
 	}
 	return topics
+}
+
+// startsKind reports whether a dispatcher selects f for a kind of job: some caller also gets other messages.
+func startsKind(program *engine.Result, f *ir.Func, kind string) bool {
+	hasKind := func(s handlers.Source) bool { return s.Kind == kind }
+	return slices.ContainsFunc(program.Calls.Edges().Callers[f], func(c ir.Call) bool {
+		return program.Handlers.Reaches(c.Func.Symbol) && !slices.ContainsFunc(program.Handlers.Sources(c.Func.Symbol), hasKind)
+	})
 }

@@ -36,6 +36,7 @@ func (cfg Config) show(file string) string {
 // inputWarnings describes the settings, files and migrations that had no effect on a job.
 func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, program *engine.Result) []string {
 	warnings, _ := unresolvedEntries(s, res, program.IR.Files)
+	warnings = append(warnings, idleComments(cfg, j, s, res, program)...)
 	for _, file := range j.unloadedFiles(res) {
 		warnings = append(warnings, cfg.show(file)+": not read: build constraints exclude it")
 	}
@@ -45,29 +46,20 @@ func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, pr
 	return warnings
 }
 
-// unusedNames describes the tables and topics of the settings that a job's code does not have.
-func unusedNames(s *settings.Settings, res *load.Result, program *engine.Result) (warnings []string) {
-	for _, table := range program.Store.UnknownTables() {
-		warnings = append(warnings, fmt.Sprintf("%s: no query, entity or migration has the table %q", table.Source, table.Name))
-	}
-	for _, topic := range s.Catalog.UnmatchedTopics(topicNames(res, program)) {
-		warnings = append(warnings, fmt.Sprintf("%s: no publish or handler has the topic %q", topic.Source, topic.Name))
-	}
-	return warnings
-}
-
-// warnOfUnusedNames warns of the names that are unused in all modules that share their settings.
-func (out *Result) warnOfUnusedNames(cfg Config) {
+// warnOfIdleEntries warns of the entries that have no effect in any of the modules that share their settings.
+func (out *Result) warnOfIdleEntries(cfg Config) {
 	for _, c := range out.covered {
-		if len(c.UnusedNames) == 0 || c.SettingsFile != "" && hasUnreadModule(cfg, c.SettingsFile, out.covered) {
+		if len(c.Idle) == 0 || c.SettingsFile != "" && hasUnreadModule(cfg, c.SettingsFile, out.covered) {
 			continue
 		}
-		for _, warning := range c.UnusedNames {
-			usesName := func(other coverage) bool {
-				return other.SettingsFile == c.SettingsFile && !slices.Contains(other.UnusedNames, warning)
+		for _, entry := range c.Idle {
+			// The module that has the entry's subject knows more about it than the others.
+			isOverruled := func(other coverage) bool {
+				i := slices.IndexFunc(other.Idle, func(e idleEntry) bool { return e.Source == entry.Source && e.Name == entry.Name })
+				return other.SettingsFile == c.SettingsFile && (i < 0 || entry.IsAbsent && !other.Idle[i].IsAbsent)
 			}
-			if !slices.ContainsFunc(out.covered, usesName) {
-				out.warn(warning)
+			if !slices.ContainsFunc(out.covered, isOverruled) {
+				out.warn(entry.Source + ": " + entry.Why)
 			}
 		}
 	}

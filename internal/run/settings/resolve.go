@@ -12,12 +12,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// Resolve checks that the functions and types of the user's file exist in what
-// was loaded, so that a misspelt name doesn't silently mean nothing. Packages
+// Resolve expands the short names in the user's file, and checks that its functions and types
+// exist in what was loaded, so that a misspelt name doesn't silently mean nothing. Packages
 // that the run didn't reach are left unchecked.
-func (s *Settings) Resolve(loaded map[string]*types.Package) error {
+func (s *Settings) Resolve(own []*types.Package, loaded map[string]*types.Package) error {
 	if s.Config == nil {
 		return nil
+	}
+	if err := s.qualify(own, loaded); err != nil {
+		return err
 	}
 	var missing []catalog.NamedSymbol
 	for _, n := range s.named() {

@@ -91,6 +91,9 @@ func (s *Settings) TurnedOffSince(old *Settings) (names []string) {
 // Reports is like Runs, for one finding.
 func (s *Settings) Reports(f *finding.Finding) bool {
 	isNamed := func(name string) bool { return s.only[name] || s.tier[name] != "" }
+	if former := f.FormerName(); former != f.Name() && (s.off[former] || s.only[former]) {
+		return s.Runs(former)
+	}
 	return s.Runs(f.Name()) && (!f.OnRequest || isNamed(f.Name()) || isNamed(f.Rule))
 }
 
@@ -198,5 +201,5 @@ func (s *Settings) mayBeOff(name string, r analyzers.Rule, category string) bool
 
 // Retier gives a finding the tier that the user's file wants.
 func (s *Settings) Retier(f *finding.Finding) {
-	f.Tier = cmp.Or(s.tier[f.Name()], s.tier[f.Rule], f.Tier)
+	f.Tier = cmp.Or(s.tier[f.Name()], s.tier[f.FormerName()], s.tier[f.Rule], f.Tier)
 }

@@ -228,7 +228,7 @@ messages:
 	sig := types.NewSignatureType(types.NewVar(0, pkg, "t", types.NewPointer(named)), nil, nil, nil, nil, false)
 	named.AddMethod(types.NewFunc(0, pkg, "M", sig))
 	pkg.Scope().Insert(typ)
-	err := s.Resolve(map[string]*types.Package{"example.com/p": pkg})
+	err := s.Resolve(nil, map[string]*types.Package{"example.com/p": pkg})
 	want := strings.Join([]string{
 		".deliverylint.yml:2: there is no example.com/p.Missing (example.com/p has T)",
 		".deliverylint.yml:4: there is no example.com/p.T.Gone (T has M)",
