@@ -39,6 +39,7 @@ func newFinding(f finding.Finding) Finding {
 		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(plan.Completed(&f)),
 		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},
 		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons},
+		Accept:    convert(f.Accept, func(a finding.Acceptance) Acceptance { return Acceptance{a.Condition, a.Line, a.Places, a.Findings} }),
 		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(), Suggestion: f.Suggest(),
 	}
 }
@@ -65,7 +66,8 @@ func newPlan(p *finding.Plan) *Plan {
 	if p == nil {
 		return nil
 	}
-	return &Plan{Steps: convert(p.Steps, func(s finding.PlanStep) PlanStep { return PlanStep(s) }), Command: p.Command, Expect: p.Expect}
+	step := func(s finding.PlanStep) PlanStep { return PlanStep(s) }
+	return &Plan{Steps: convert(p.Steps, step), Automatic: convert(p.Automatic, step), Command: p.Command, Expect: p.Expect}
 }
 
 func newFix(f finding.Fix) Fix {

@@ -91,6 +91,10 @@ type Finding struct {
 	// Group and Rank say which findings share a cause, and which to read first. See [Report.Groups].
 	Group Group
 	Rank  Rank
+	// Accept is the same for all findings of a group. Its first line removes these findings and no
+	// others. A second, if there is one, removes further groups as well. In a comparison, the only line
+	// is the comment for this finding. A finding about a comment or the baseline has none.
+	Accept []Acceptance
 	// Consumers are the handlers in the analyzed modules that receive the message of a producer's
 	// finding. The list is empty if none was found, and nil for other findings.
 	Consumers []Consumer
@@ -187,7 +191,10 @@ type NoFix struct {
 
 // A Plan says how to repair a finding without a fix.
 type Plan struct {
+	// Steps repair the finding by hand. The last one has the repair checked.
 	Steps []PlanStep
+	// Automatic holds the steps after which a fix is possible, as an alternative. It may be empty.
+	Automatic []PlanStep
 	// Command checks the result when run in the module's directory, and Expect describes
 	// its output after a correct repair. One of the steps has the command too.
 	Command, Expect string
@@ -386,7 +393,22 @@ const (
 	GroupColumn    GroupKind = "column"    // the column that they overwrite
 	GroupRepair    GroupKind = "repair"    // a change elsewhere, as in a library or a subscription
 	GroupFunction  GroupKind = "function"  // the function that contains them
+	GroupTable     GroupKind = "table"     // the table into which they insert
 )
+
+// An Acceptance is a setting or comment that removes findings by stating a fact about the service.
+// It is no recommendation: only the user can tell whether the fact holds.
+type Acceptance struct {
+	// Condition is a clause that says the fact in words.
+	Condition string
+	// Text is the line to paste. The word REASON in it is for the user to replace.
+	Text string
+	// Places are the lines above which a comment goes. A setting has one place without
+	// a line: the settings file, which need not exist yet.
+	Places []token.Position
+	// Findings counts the findings of the report that it removes.
+	Findings int
+}
 
 // A Priority estimates whether a finding is worth acting on. One of low priority may still be a serious bug.
 type Priority string

@@ -160,11 +160,7 @@ func steps(s *candidate) []finding.Step {
 		}
 		add(at.Node.Pos.Start(), check.CallName(at.Node)+" leads to the write below")
 	}
-	stores := last.Node.Text + " overwrites " + target(s)
-	if s.lacksGuard() {
-		stores += " without checking whether the stored value is newer"
-	}
-	add(last.Node.Pos.Start(), stores)
+	add(last.Node.Pos.Start(), target(s)+" is overwritten here")
 	out[len(out)-1].Crash = true
 	return out
 }

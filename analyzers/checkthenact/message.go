@@ -171,33 +171,61 @@ func message(g *guard.Check, s violation, at, effect ir.Call) string {
 	return fmt.Sprintf("%s checks a cache outside the database of %s: a crash before the cache is set applies the message twice", name, act)
 }
 
+// steps returns the check, the work and the record of a violation in execution order. The work is the call act.
 func steps(g *guard.Check, s violation, act *ir.Node) []finding.Step {
-	gate := check.Step(g.Node, "checks whether the message was already handled")
+	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: "the message is looked up" + inTable(checkEffect(g)) + " here"}
+	var work *ir.Effect
+	if w := effectOf(s.Candidate); w.ReportedFrame().Node == act {
+		work = w.Effect
+	}
 	switch {
 	case s.category == checkOutside:
-		return []finding.Step{gate, raceStep(act)}
+		return []finding.Step{gate, raceStep(act, work)}
 	case s.Category == recordOutside:
-		record := s.Second.ReportedFrame().Node
-		last := check.Crash(record.Pos, check.CallName(record)+" records the message as handled: after a crash before this call, a redelivery repeats the work")
-		return []finding.Step{gate, check.Step(act, "does the work"), last}
+		record := check.Crash(s.Second.ReportedFrame().Node.Pos, "the message is recorded"+inTable(s.Second.Effect)+" only afterwards")
+		return []finding.Step{gate, {Pos: act.Pos.Start(), Message: check.Work(work) + " here"}, record}
 	}
 	mark := s.First.ReportedFrame().Node
 	if mark == g.Node {
-		return lossSteps(mark, act)
+		return lossSteps(mark, act, s.First.Effect, work)
 	}
-	return append([]finding.Step{gate}, lossSteps(mark, act)...)
+	return append([]finding.Step{gate}, lossSteps(mark, act, s.First.Effect, work)...)
 }
 
-// raceStep describes an effect that two deliveries both reach.
-func raceStep(act *ir.Node) finding.Step {
-	return check.Crash(act.Pos, check.CallName(act)+" does the work, and so may a concurrent delivery of the same message")
+// checkEffect returns the first lookup or claim of g, or nil.
+func checkEffect(g *guard.Check) *ir.Effect {
+	if accesses := slices.Concat(g.Lookups, g.Claims); len(accesses) > 0 {
+		return accesses[0].Effect
+	}
+	return nil
 }
 
-// lossSteps describes a mark that precedes its effect.
-func lossSteps(mark, act *ir.Node) []finding.Step {
+// lastEffect returns the effect of the library call at the end of chain, or nil.
+func lastEffect(chain *paths.Chain) *ir.Effect {
+	if effects := chain.Path[len(chain.Path)-1].Node.Effects; len(effects) > 0 {
+		return &effects[0]
+	}
+	return nil
+}
+
+// inTable returns a phrase such as " in inbox", or "" if e is nil or its table is unknown.
+func inTable(e *ir.Effect) string {
+	if e == nil || e.Table == "" {
+		return ""
+	}
+	return " in " + e.Table
+}
+
+// raceStep describes a call that two deliveries both reach. Its effect may be nil.
+func raceStep(act *ir.Node, work *ir.Effect) finding.Step {
+	return check.Crash(act.Pos, check.Work(work)+" here, by each delivery that has passed the check")
+}
+
+// lossSteps describes a mark that precedes its work. The effects of the two calls may be nil.
+func lossSteps(mark, act *ir.Node, record, work *ir.Effect) []finding.Step {
 	return []finding.Step{
-		check.Step(mark, "marks the message as handled"),
-		check.Crash(act.Pos, check.CallName(act)+" does the work: after a failure or crash here, a redelivery finds the mark and skips the work"),
+		{Pos: mark.Pos.Start(), Message: "the message is marked as handled" + inTable(record) + " here"},
+		check.Crash(act.Pos, check.Work(work)+" only afterwards"),
 	}
 }
 

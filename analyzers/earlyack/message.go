@@ -124,8 +124,8 @@ func callAndLine(s *paths.Candidate, w paths.Witness) string {
 
 // steps returns the two calls of s in execution order.
 func steps(s *paths.Candidate) []finding.Step {
-	first := check.Step(s.ReportedFrame().Node, "fails")
-	last := check.Crash(s.Second.Node().Pos, "the message is not delivered again, so its work is never done")
+	first := failureStep(s.ReportedFrame().Node, s.First.Effect)
+	last := check.Crash(s.Second.Node().Pos, "the message counts as handled here")
 	switch s.Category {
 	case beforeEffect, autoAck:
 		first.Message, last.Message = earlyAckSteps(s)
@@ -134,7 +134,7 @@ func steps(s *paths.Candidate) []finding.Step {
 		}
 	case outOfOrder:
 		first = finding.Step{Pos: s.First.Node().Pos.Start(), Message: "a goroutine handles each message"}
-		last = check.Crash(s.ReportedFrame().Node.Pos, "this also acks earlier messages: a crash loses those that are unfinished")
+		last = check.Crash(s.ReportedFrame().Node.Pos, "this also acks the earlier messages")
 	}
 	if last.Pos.Line == 0 { // the return of the wrapper behind a method value
 		last.Pos = first.Pos
@@ -142,23 +142,33 @@ func steps(s *paths.Candidate) []finding.Step {
 	return []finding.Step{first, last}
 }
 
-const ackedUnfinished = "the message is acked although its work may be unfinished: a crash loses it"
+// failureStep describes the call n, whose effect e fails. e may be nil.
+func failureStep(n *ir.Node, e *ir.Effect) finding.Step {
+	switch {
+	case e == nil || e.Table == "":
+		return check.Step(n, "fails")
+	case e.Kind == catalog.Read:
+		return check.Step(n, "fails to read "+e.Table)
+	}
+	return check.Step(n, "fails to write to "+e.Table)
+}
+
+const ackedUnfinished = "the message is acked here, without waiting for its work"
 
 // earlyAckSteps returns the two step messages for an ack that precedes the work.
 func earlyAckSteps(s *paths.Candidate) (first, last string) {
 	name, kind := check.CallName(s.ReportedFrame().Node), s.ReportedFrame().Node.Kind
 	switch {
 	case s.Category == autoAck && !s.AtFirst:
-		return check.CallName(s.First.Node()) + " acks the message", "the message waits in memory: a crash loses it"
+		return check.CallName(s.First.Node()) + " acks the message", "the message then waits in memory"
 	case !s.AtFirst:
-		return check.CallName(s.First.Node()) + " hands the message off", name + " acks the message: a crash before its work is done loses it"
+		return check.CallName(s.First.Node()) + " hands the message off", ackedUnfinished
 	case kind == ir.NodeSend && s.Second.Node().Kind == ir.NodeReturn:
 		return "the " + name + " leaves the message in memory", ackedUnfinished
 	case kind == ir.NodeBuffer || kind == ir.NodeGo || s.Second.Node().Kind == ir.NodeReturn:
 		return name + " keeps the message in memory", ackedUnfinished
 	}
-	return name + " acks the message, so it is not delivered again",
-		check.CallName(s.Second.Node()) + " does the work: a crash before it finishes loses the message"
+	return "the message is acked here", check.Work(s.Second.Effect) + " only afterwards"
 }
 
 // describe returns the message for a step whose dropped error causes the given loss.

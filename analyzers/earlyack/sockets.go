@@ -32,7 +32,7 @@ func (c *checker) reportSocketForwarders() {
 				f := check.NewFinding(ack, Name, beforeEffect, text)
 				f.Flow = []finding.Step{
 					{Pos: f.Pos, Message: ack.Node.Text + " acks"},
-					check.Crash(write.Pos, write.Text+" forwards the message: a crash before this call loses it"),
+					check.Crash(write.Pos, write.Text+" forwards the message only afterwards"),
 				}
 				f.Remedy = "ack each message after it is written"
 				c.pass.Report(check.Site{Kind: verdict.Ack, At: ack, Calls: o.Path}, f)

@@ -67,7 +67,7 @@ func (s step) reportUncommitted() {
 	f := check.NewFinding(s.Call, Name, beforeEffect, text,
 		check.Step(begin, "begins a transaction"),
 		check.Step(s.Node, "writes in that transaction"),
-		check.Crash(s.handler().Pos, "the handler ends without a commit: the message is acked, and the write is discarded"))
+		check.Crash(s.handler().Pos, "the handler ends without a commit"))
 	s.pass.Report(s.site(), f)
 	s.hasCandidate[s.handler()], s.reported[s.Func] = true, true
 }

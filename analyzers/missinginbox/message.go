@@ -101,9 +101,9 @@ func steps(s *candidate) []finding.Step {
 		add(n, "the outcome of "+n.Text+" does not stop a duplicate")
 	}
 	add(s.site().Node, check.CallName(s.site().Node)+" leads to the write below")
-	repeated := s.effect().Node.Text + " " + describeRepeat(s.repeat) + ", and does so again if the message is redelivered"
+	repeated := "each delivery " + describeRepeat(s.repeat) + " here"
 	if s.jobWrite != nil {
-		repeated = s.effect().Node.Text + " enqueues a job: a redelivery enqueues another"
+		repeated = "each delivery enqueues a job here"
 	}
 	add(s.effect().Node, repeated)
 	out[len(out)-1].Message, out[len(out)-1].Crash = repeated, true

@@ -165,9 +165,7 @@ func (c *checker) report(violations []paths.Candidate) {
 		sites := map[token.Position]check.Site{}
 		for _, s := range violations {
 			if s.Category == category {
-				f := newFinding(&s)
-				f.Publisher, f.Topic = c.destination(&s)
-				f.Store, f.Topics = c.storeLibrary(&s), c.settingNames(&s)
+				f := c.newFinding(&s)
 				markDatabaseJob(&f, &s)
 				f.Flow = append(f.Flow, c.otherSteps(&s)...)
 				at := s.Site().Path[s.Site().GoroutineDepth()]
@@ -178,7 +176,12 @@ func (c *checker) report(violations []paths.Candidate) {
 				if at != s.ReportedFrame() {
 					f.InHelper = inHelper[at.Node]
 				}
-				found, sites[f.Pos] = append(found, f), publishSite(&s)
+				site := publishSite(&s)
+				site.HasMoreSends = !c.allSendsOf(&s, func(send []ir.Call) bool {
+					site.Sends = append(site.Sends, send)
+					return true
+				})
+				found, sites[f.Pos] = append(found, f), site
 			}
 		}
 		for _, f := range finding.Dedup(found) {

@@ -6,7 +6,6 @@ import (
 	"unicode"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -25,16 +24,10 @@ func (c *checker) intent(path []ir.Call) catalog.Intent {
 	return c.prog.PublishIntent(c.tracer, path)
 }
 
-// declaredDelivery returns a reason if the settings accept the loss of the publish at the end of
-// path, or a function on the way is declared as notify. On a handler, that is about the message that it gets.
+// declaredDelivery returns a reason if the user accepts the loss of the publish at the end of path.
 func (c *checker) declaredDelivery(path []ir.Call) verdict.Reason {
 	if intent := c.intent(path); intent.ToleratesLoss() {
 		return verdict.DeclaredDelivery.With(intent.Reason)
-	}
-	for _, at := range path {
-		if f := c.prog.IR.Outermost(at.Func); f.Expendable != "" && !c.prog.IsHandler(f) && !c.prog.IsHandler(at.Func) {
-			return verdict.DeclaredDelivery.With(f.Expendable)
-		}
 	}
 	return verdict.Reason{}
 }
@@ -81,18 +74,6 @@ func (c *checker) allSendsOf(s *paths.Candidate, holds func(send []ir.Call) bool
 }
 
 func (c *checker) isDeclared(send []ir.Call) bool { return c.declaredDelivery(send).IsValid() }
-
-// settingNames returns the value of [finding.Finding.Topics] for s.
-func (c *checker) settingNames(s *paths.Candidate) (names []string) {
-	isNamed := func(send []ir.Call) bool {
-		names = append(names, slicex.Map(model.PublishTopics(c.tracer, send), ir.Text.Pattern)...)
-		return !slices.Contains(names, "")
-	}
-	if !c.allSendsOf(s, isNamed) {
-		return nil
-	}
-	return slices.Compact(slices.Sorted(slices.Values(names)))
-}
 
 // destination returns the publisher and topic of s as the settings name them. With a
 // topic, the publisher is the innermost wrapper or else the library function. Without

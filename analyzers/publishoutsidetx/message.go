@@ -3,10 +3,10 @@ package publishoutsidetx
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -86,74 +86,88 @@ func via(most int, w paths.Witness, depth int) string {
 	return " (via " + strings.Join(names, " -> ") + ")"
 }
 
-func newFinding(s *paths.Candidate) finding.Finding {
-	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s), steps(s)...)
+func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
+	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s))
 	if byName(s) {
 		f.Evidence = finding.ByName
 	}
+	f.Publisher, f.Topic = c.destination(s)
+	f.Store = c.storeLibrary(s)
+	f.Flow = steps(s, eventStep(s, f.Topic), changeStep(s.Category, candidate{s, c}.changedTable()))
 	return f
 }
 
-// steps returns the calls of s in execution order.
-func steps(s *paths.Candidate) []finding.Step {
-	var out []finding.Step
-	for i, w := range []paths.Witness{s.First, s.Second} {
-		out = append(out, finding.Step{Pos: w.ReportedFrame().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
+// steps returns the calls of s in execution order, given what its two halves do.
+func steps(s *paths.Candidate, event, change string) []finding.Step {
+	first, second := change, event
+	if s.AtFirst {
+		first, second = event, change
 	}
-	if at := s.Second.Path[s.Second.GoroutineDepth()]; mayLoseMessage(s) && at != s.ReportedFrame() {
+	step := func(w paths.Witness, depth int, text string) finding.Step {
+		return finding.Step{Pos: w.Path[depth].Node.Pos.Start(), Message: text + via(maxVia, w, depth)}
+	}
+	out := []finding.Step{step(s.First, s.First.Depth(), first), step(s.Second, s.Second.Depth(), second)}
+	if depth := s.Second.GoroutineDepth(); mayLoseMessage(s) && s.Second.Path[depth] != s.ReportedFrame() {
 		out[1].Message = check.CallName(s.ReportedFrame().Node) + " starts a goroutine"
-		out = append(out, finding.Step{Pos: at.Node.Pos.Start(), Message: describe(s, s.Second, s.Second.GoroutineDepth(), false)})
+		out = append(out, step(s.Second, depth, second))
 	}
-	last := len(out) - 1
-	out[last].Crash = true
+	out[len(out)-1].Crash = true
 	return out
 }
 
-// describe says what one half of s does, at the given depth of its path.
-func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string {
-	name := check.CallName(w.Path[depth].Node) + via(maxVia, w, depth)
-	if isEvent := first == s.AtFirst; isEvent {
-		return name + " " + eventStep(s.Category)
+// eventStep says what the publish or the outbox write of s does. The topic may be "".
+func eventStep(s *paths.Candidate, topic string) string {
+	event := "the event"
+	if topic != "" && !strings.Contains(topic, "{") { // it has no unknown part
+		event = strconv.Quote(topic)
 	}
-	return name + " " + changeStep(s.Category, w.Effect)
-}
-
-// eventStep says what the publish or the outbox write does in a finding of the category.
-func eventStep(category string) string {
-	switch category {
-	case afterCommit, dualWrite:
-		return "publishes the event: a crash before this call loses it"
+	switch s.Category {
+	case afterCommit, dualWrite, beforeWrite:
+		return event + " is published here"
 	case insideTx:
-		return "publishes the event at once, and a rollback does not take it back"
-	case beforeWrite:
-		return "publishes the event"
+		return event + " is published here, before the commit"
 	case uncommitted:
-		return "stores the event in the transaction"
+		return event + " is stored in the transaction"
 	case errorIgnored:
-		return "fails to store the event"
+		return "storing " + event + " fails"
 	}
-	return "stores the event separately: after a crash, only one of the two may be stored"
+	return event + " is stored separately"
 }
 
-// changeStep says what the other half does, whose effect e may be nil.
-func changeStep(category string, e *ir.Effect) string {
-	writes := "writes to the database"
-	if e != nil && e.Table != "" {
-		writes = "writes to " + e.Table
-	}
+// changeStep says what the other half does to a table, which may be "".
+func changeStep(category, table string) string {
+	table = cmp.Or(table, "the change")
 	switch category {
 	case afterCommit:
-		return "commits the transaction"
+		return table + " is committed here"
 	case insideTx:
-		return writes + " in a transaction that is not committed yet"
+		return table + " is written here, in a transaction"
 	case beforeWrite:
-		return writes + ": if that fails, the event has already been sent"
+		return table + " is written only afterwards"
 	case uncommitted:
-		return "ends the transaction without a commit"
+		return "the transaction ends without a commit"
 	case errorIgnored:
-		return "still commits the change"
+		return "the change is still committed"
 	}
-	return writes
+	return table + " is written here"
+}
+
+// changedTable returns the table of the change of s, or "" if it is unknown or one of several.
+func (s candidate) changedTable() string {
+	if e := s.Other().Effect; e != nil && e.Kind != catalog.Commit && e.Table != "" {
+		return e.Table
+	}
+	if s.Category != afterCommit {
+		return ""
+	}
+	table := ""
+	for _, write := range s.earlierWrites() {
+		if write.Effect.Table == "" || table != "" && write.Effect.Table != table {
+			return ""
+		}
+		table = write.Effect.Table
+	}
+	return table
 }
 
 func byName(s *paths.Candidate) bool {

@@ -19,7 +19,8 @@ func (p *Pass) Findings() []finding.Finding {
 	for _, r := range p.reports {
 		f, s := *r.finding, r.site
 		f.Chains = p.Chains(s)
-		impact.Assess(p.Prog, &f, impact.Site{At: s.At, Calls: s.Calls, Related: s.Related})
+		impact.Assess(p.Prog, &f, s.code())
+		f.Statements, f.Touched = impact.Statements(p.Prog, p.violations[f.Pos]...)
 		calls := s.frames()
 		switch {
 		case f.Evidence == finding.ByName:

@@ -105,6 +105,7 @@ func (p *Pass) ReportSetting(s producer.Setting, category, message string, affec
 // ReportShared reports a violation that several call paths share. If its site is out of
 // scope, each path is recorded as unknown instead.
 func (p *Pass) ReportShared(s Site, f finding.Finding, affected [][]ir.Call) {
+	s.Sends = affected
 	p.Report(s, f)
 	for _, path := range affected {
 		s.Calls = path

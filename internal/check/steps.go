@@ -6,12 +6,33 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Step returns the step of a finding in which the call n does what predicate says.
 func Step(n *ir.Node, predicate string) finding.Step {
 	return finding.Step{Pos: n.Pos.Start(), Message: CallName(n) + " " + predicate}
+}
+
+// Work says what the effect e does, for a step. The step stands under the call in the source, so it
+// names the table rather than the call. e may be nil.
+func Work(e *ir.Effect) string {
+	switch {
+	case e == nil:
+		return "the work is done"
+	case e.Kind == catalog.Publish:
+		return "a message is published"
+	case e.Kind == catalog.Commit:
+		return "the work is committed"
+	case e.Kind == catalog.SideEffect:
+		return "another service is called"
+	case e.Kind == catalog.Read && e.Table != "":
+		return e.Table + " is read"
+	case e.Kind != catalog.Read && e.Table != "":
+		return e.Table + " is written"
+	}
+	return "the work is done"
 }
 
 // Crash returns the step of a finding at which the harm is done.

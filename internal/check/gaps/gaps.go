@@ -154,7 +154,7 @@ func Sort(list []Gap) {
 	})
 }
 
-// A message words a gap from the names that it cites and from a phrase such as "2 sites".
+// A message words a gap from the names that it cites and from a phrase such as "2 places".
 type message func(names, sites string) string
 
 // A cause is a gap whose sites are being collected. The advice of its settings replaces its own.
@@ -198,9 +198,9 @@ func (c *cause) gap() Gap {
 	if len(c.names) > 3 {
 		names = fmt.Sprintf("%s and %d more", strings.Join(c.names[:2], ", "), len(c.names)-2)
 	}
-	sites := fmt.Sprintf("%d sites", len(c.Sites))
+	sites := fmt.Sprintf("%d places", len(c.Sites))
 	if len(c.Sites) == 1 {
-		sites = "1 site"
+		sites = "1 place"
 	}
 	c.Message = c.message(names, sites)
 	var advice []string

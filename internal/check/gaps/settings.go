@@ -42,7 +42,7 @@ func annotateAdvice(functions string) string {
 
 // readAdvice says how to close a gap whose sites, which belong to the rules, have no question.
 func readAdvice(rules []string) string {
-	return "read the sites, which `-unknown` lists, and put `//deliverylint:ignore " + strings.Join(rules, ",") + " REASON` above each that is fine"
+	return "read the places, which `-unknown` lists, and put `//deliverylint:ignore " + strings.Join(rules, ",") + " REASON` above each that is fine"
 }
 
 // symbolOf parses the symbol of a function. The result is zero for a closure.

@@ -168,7 +168,7 @@ func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 		g.Advice, g.Command = "no setting describes them", reviewCommand
 	}
 	c := f.cause(g, func(names, sites string) string {
-		return "a repeated insert is undecided at " + sites + ", because " + problem + ": " + names
+		return "a repeated insert is not checked at " + sites + ", because " + problem + ": " + names
 	})
 	c.cite(cmp.Or(why.Detail, "the collection of "+s.Callee))
 	return c
@@ -184,7 +184,7 @@ func (f *finder) reachedLimit(s *verdict.Result, why verdict.Reason) *cause {
 	if f.inLibrary[why.Pos.Filename] {
 		return nil // the user cannot simplify it
 	}
-	return f.undecidedWrite(s, Gap{Kind: Limit, Advice: "simplify the functions that `-unknown` names, or check these sites by reading them"}, func(names, sites string) string {
+	return f.undecidedWrite(s, Gap{Kind: Limit, Advice: "simplify the functions that `-unknown` names, or check these places by reading them"}, func(names, sites string) string {
 		return "the analysis stopped at a limit on the way to " + names + " at " + sites
 	})
 }
@@ -276,7 +276,7 @@ func (f *finder) unknownMode(s *verdict.Result, why verdict.Reason) *cause {
 		}
 	}
 	m := func(names, sites string) string {
-		return "it is not known whether the messages of " + names + " are redelivered, which leaves " + sites + " undecided"
+		return "it is not known whether the messages of " + names + " are redelivered, which leaves " + sites + " unchecked"
 	}
 	symbol, err := catalog.ParseSymbol(why.Symbol)
 	if err != nil { // the program calls the handler itself
@@ -347,7 +347,7 @@ func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
 	iface := ir.WithoutTypeArgs(call.Node.Iface)
 	g.Subject = iface
 	c := f.cause(g, func(names, sites string) string {
-		return "no implementation of " + iface + " was found (mocks, fakes and stubs are skipped), which leaves " + sites + " undecided: " + names
+		return "no implementation of " + iface + " was found (mocks, fakes and stubs are skipped), which leaves " + sites + " unchecked: " + names
 	})
 	c.cite(call.Node.Method)
 	c.suggest(changeSetting(calleeOf(call.Node), recordArgument(call.Node)), g.Pos)
@@ -366,7 +366,7 @@ func (f *finder) unknownCaller(s *verdict.Result) *cause {
 	}
 	g := Gap{Kind: Callee, Subject: CallerSubject, Pos: s.Site, Advice: "put `//deliverylint:publish` above the method or field through which it is called"}
 	c := f.cause(g, func(names, sites string) string {
-		return "the callers of " + names + " were not found, so the writes before its publish are unknown at " + sites
+		return "the callers of " + names + " were not found, so the writes before its publish are not known at " + sites
 	})
 	c.cite(explain.Title(f.prog, calls[0].Func))
 	c.hidesPublish = true

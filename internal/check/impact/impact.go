@@ -27,6 +27,9 @@ type Site struct {
 	At ir.Call
 	// Calls lead to At and from there to the library. Related lead to the other effect.
 	Calls, Related []ir.Call
+	// Sends lead to all messages that At may send. HasMoreSends reports whether they are too many to list.
+	Sends        [][]ir.Call
+	HasMoreSends bool
 }
 
 // A subject is a finding with its code.

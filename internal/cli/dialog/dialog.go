@@ -167,7 +167,7 @@ func (d *dialog) chooseSites(q *review.Question, open []int) ([]int, error) {
 
 func (d *dialog) chooseScope(q *review.Question) (review.Scope, error) {
 	for i, scope := range q.Scopes {
-		d.say(fmt.Sprintf("  %d %s: %s", i+1, scope, scope.Meaning()))
+		d.say(fmt.Sprintf("  %d %s: %s", i+1, scope, q.Meaning(scope)))
 	}
 	for {
 		text, err := d.read("How far does that hold? [1]: ")

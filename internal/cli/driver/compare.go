@@ -42,7 +42,7 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 	case len(out.Unrepaired) > 0 && len(out.Remaining) > 0:
 		return "complete the repair; `deliverylint -plan` shows how"
 	case len(out.Gaps) > 0 && !opts.unknown:
-		return "add -unknown to see the new code that was not read"
+		return "add -unknown to see the new code that was not checked"
 	}
 	return ""
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/cli/docgen"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/fix/plan"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
@@ -22,7 +23,7 @@ const explainUsage = `Usage: deliverylint explain [-full] [RULE | RULE/CATEGORY 
 
 Explain shows a bug, why it matters, and the corrected code. Give it the name
 that a finding has in parentheses, such as missinginbox/no-dedupe.
-Without a name, it lists all rules and categories with their default tiers.
+Without a name, it lists all rules and categories with their default severities.
 
 Given a reason code that -sites or -unknown prints, such as schema-unresolved,
 it shows the verdict, what the code means, and how to settle an unknown site.
@@ -56,6 +57,16 @@ Entries are checked only for the packages and rules of a run without errors.
 Renaming a function makes its entries stale and its findings new.
 `
 
+// notComparedPage explains the name under which CI reports list what a comparison has left out.
+const notComparedPage = `deliverylint/not-compared
+
+Names a changed file that -compare could not check, and gives the reason: for
+example, it is behind a build tag, in an excluded path, or cannot be read.
+A bug that the change adds there is not reported, so review the file yourself.
+
+It is not a finding, and fails the run only with -strict.
+`
+
 func runExplain(_ context.Context, env Env, args []string) (int, error) {
 	set := flag.NewFlagSet("deliverylint explain", flag.ContinueOnError)
 	full := set.Bool("full", false, "")
@@ -66,7 +77,7 @@ func runExplain(_ context.Context, env Env, args []string) (int, error) {
 	case len(names) > 1:
 		return exitFailed, errors.New("explain takes one rule")
 	case len(names) == 0:
-		fmt.Fprintln(env.Stdout, "Rules, categories and default tiers (see deliverylint explain RULE/CATEGORY):")
+		fmt.Fprintln(env.Stdout, "Rules, categories and default severities (see deliverylint explain RULE/CATEGORY):")
 		printRules(env.Stdout)
 		return exitClean, nil
 	}
@@ -80,6 +91,9 @@ func runExplain(_ context.Context, env Env, args []string) (int, error) {
 
 // explanation returns the text for a rule, a rule/category pair or a reason code.
 func explanation(name string, full bool) (string, error) {
+	if name == report.NotComparedName {
+		return notComparedPage, nil
+	}
 	rules := analyzers.All()
 	if err := settings.CheckName(rules, name); err != nil {
 		if code, ok := verdict.Lookup(name); ok {
@@ -90,7 +104,7 @@ func explanation(name string, full bool) (string, error) {
 	ruleName, category, _ := strings.Cut(name, "/")
 	switch {
 	case finding.IsRemovedName(name):
-		return removedPage, nil
+		return removedPage(name), nil
 	case name == finding.BaselineName:
 		return baselinePage, nil
 	case ruleName == finding.DirectiveRule:

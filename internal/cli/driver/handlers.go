@@ -139,7 +139,7 @@ func complain(env Env, opts options, problems []runner.Problem) int {
 		if p.File != "" {
 			text = fmt.Sprintf("%s: %s", token.Position{Filename: paths.Show(p.File), Line: p.Line}, text)
 		}
-		fmt.Fprintf(env.Stderr, "%s (not analyzed)\n", report.Printable(text))
+		fmt.Fprintf(env.Stderr, "%s (not checked)\n", report.Printable(text))
 	}
 	if len(problems) > 0 {
 		return exitFailed

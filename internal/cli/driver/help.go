@@ -19,7 +19,8 @@ Usage:
   deliverylint -compare merge-base     report only what this git branch breaks
   deliverylint -fix ./...              apply the safe fixes
 
-To accept a finding, put this comment above the line that its heading names:
+Each entry of the report shows a bug, its repair, and the line that accepts it.
+To accept one place, put this comment above it:
   //deliverylint:ignore RULE why it does no harm
 
 More help:
@@ -77,7 +78,7 @@ Rules (deliverylint explain lists them):
   -config file      settings file (default: the nearest .deliverylint.yml)
 
 Coverage (a site is a place that a rule checks):
-  -unknown          list the unread code and undecided sites, and what to do
+  -unknown          list the code that was not checked, and what to do
   -sites            list every site with its verdict: safe, unsafe or unknown
   -strict           exit with 1 if a site is unknown, a repair is not proven,
                     or a changed file is not compared
@@ -90,7 +91,7 @@ Output:
   -f format         report format (default text), one of:
       %s
   -o format=file    write a report to file, or - for standard output; repeatable
-  -full             print every finding in full, not one for each common cause
+  -full             print every finding in full, not one for each entry
   -c n              lines of source context; -1 prints one line per finding
   -q                print no summary or warnings on standard error
   -stats            print counts, timings and the limits reached

@@ -134,9 +134,12 @@ func summary(out *deliverylint.Report) string {
 	case len(out.Errors) == 0:
 		text += " in " + count(out.Packages, "package")
 	case broken > 0:
-		text = fmt.Sprintf("incomplete: %d of %s analyzed in full; %s", max(out.Packages-broken, 0), count(out.Packages, "package"), text)
+		text = fmt.Sprintf("incomplete: %d of %s checked in full; %s", max(out.Packages-broken, 0), count(out.Packages, "package"), text)
 	default: // the problem concerns a rule, a module or the settings
 		text = "incomplete: " + text + " so far"
+	}
+	if len(out.Findings) > 1 {
+		text += ", " + count(len(out.Groups()), "decision")
 	}
 	if out.Baselined > 0 {
 		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
@@ -145,7 +148,7 @@ func summary(out *deliverylint.Report) string {
 		text += fmt.Sprintf("; %d where nothing changed", out.Unchanged)
 	}
 	if n := len(out.Errors); n > 0 {
-		text += fmt.Sprintf("; %s that kept code from being analyzed", count(n, "problem"))
+		text += fmt.Sprintf("; %s that kept code from being checked", count(n, "problem"))
 	}
 	return text
 }

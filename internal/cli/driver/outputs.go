@@ -114,6 +114,7 @@ func reportOptions(env Env, opts options, o output) report.Options {
 		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(), Compared: opts.Compare != "",
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
+		Command: opts.rerun(),
 	}
 	if o.file == standard {
 		options.Width = env.width()

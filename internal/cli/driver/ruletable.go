@@ -11,16 +11,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-const removedPage = `With -compare, the category removed reports a protection that the previous revision
+// removedPage explains the category removed of a rule, given as rule/removed.
+func removedPage(name string) string {
+	return `With -compare, the category removed reports a protection that the previous revision
 had: a shared transaction, an outbox row, a claim, a condition, a lock, a unique key,
 a test of an error or row count, or the order of a publish and its mark.
 
 Restore or replace it. If the removal is deliberate, put a comment above the statement:
 
-    //deliverylint:ignore checkthenact/removed only one worker runs
+    //deliverylint:ignore ` + name + ` only one worker runs
 
 In a migration, begin it with -- instead. Later runs do not report it as unused.
 `
+}
 
 // ruleTable is what reports say of each category: its part of the rule's page.
 func ruleTable() []report.Rule {
@@ -41,7 +44,7 @@ func ruleTable() []report.Rule {
 	for _, name := range finding.RemovedNames() {
 		table = append(table, report.Rule{
 			Name: name, Tier: deliverylint.TierWarning, Summary: "The change removes a protection that the previous revision had.",
-			Text: removedPage, Markdown: removedPage,
+			Text: removedPage(name), Markdown: removedPage(name),
 		})
 	}
 	return append(table, report.Rule{

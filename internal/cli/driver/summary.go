@@ -2,6 +2,7 @@ package driver
 
 import (
 	"fmt"
+	"go/token"
 	"io"
 	"path/filepath"
 	"slices"
@@ -38,31 +39,57 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 
 // coverage returns the end of the summary, which keeps code that was not checked from passing for clean.
 func coverage(opts options, out *deliverylint.Report) string {
-	text := ""
-	undecided := countUnknown(out, deliverylint.TriageQuestion) + countUnknown(out, deliverylint.TriageUnread)
-	if undecided > 0 {
-		text += "; " + count(undecided, "place") + " undecided"
+	var text string
+	switch places, hasGap := countUnchecked(out), slices.ContainsFunc(out.Gaps, func(g deliverylint.Gap) bool { return hidesCode(out, g) }); {
+	case places > 0 && hasGap:
+		text = count(places, "place") + " and some other code"
+	case places > 0:
+		text = count(places, "place")
+	case hasGap:
+		text = "some code"
+	default:
+		return ""
 	}
-	text += describeGaps(out)
-	if text != "" && !opts.unknown {
-		text += " (see -unknown)"
+	if opts.unknown {
+		return "; " + text + " not checked"
 	}
-	return text
+	return "; " + text + " not checked (see -unknown)"
 }
 
-// describeGaps returns what the gaps add to the count of undecided places.
-func describeGaps(out *deliverylint.Report) (text string) {
-	for _, g := range out.Gaps {
-		switch kind := gaps.Kind(g.Kind); {
-		case kind == gaps.Schema, kind == gaps.AckMode, kind == gaps.Value: // the code was read, but does not tell
-		case kind == gaps.Callee && out.Packages == 1 && g.Subject != gaps.CallerSubject: // there is no other code to read
-		case kind == gaps.Memory, kind == gaps.NoHandlers, kind == gaps.DeadHandlers:
-			text = "; some code not checked"
-		default:
-			return "; some code not read"
+// countUnchecked counts the places that could hold a further bug. It leaves out those that are
+// assumed harmless, and those that a finding shows already.
+func countUnchecked(out *deliverylint.Report) int {
+	shown := map[token.Position]bool{}
+	for _, f := range out.Findings {
+		for _, step := range f.Flow {
+			shown[step.Pos] = true
 		}
 	}
-	return text
+	for _, s := range out.Sites {
+		if s.Verdict == deliverylint.VerdictUnsafe && !s.Suppressed && s.Kind == deliverylint.SiteDuplicateCheck {
+			for _, pos := range s.Calls { // the work that a faulty check guards may lie in a helper
+				shown[pos] = true
+			}
+		}
+	}
+	places := map[token.Position]bool{}
+	for _, s := range out.Sites {
+		if isUnresolved(s) && !isOptional(s) && s.Triage != deliverylint.TriageAssumed && !shown[s.Pos] {
+			places[s.Pos] = true
+		}
+	}
+	return len(places)
+}
+
+// hidesCode reports whether g stands for code that the unchecked places do not account for.
+func hidesCode(out *deliverylint.Report, g deliverylint.Gap) bool {
+	switch kind := gaps.Kind(g.Kind); {
+	case kind == gaps.Schema, kind == gaps.AckMode, kind == gaps.Value: // the code was read, but does not tell
+		return false
+	case kind == gaps.Callee && out.Packages == 1 && g.Subject != gaps.CallerSubject: // there is no other code to read
+		return false
+	}
+	return true
 }
 
 // countUnknown counts the unknown sites of one kind in the categories that are on.
@@ -115,10 +142,23 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	case len(out.Findings) > 0:
 		fmt.Fprintln(w, "next: follow the advice under each finding")
 	}
+	isWide := func(f deliverylint.Finding) bool {
+		return len(f.Accept) > 0 && f.Accept[0].Findings > len(f.Accept[0].Places)
+	}
+	if opts.context >= 0 && !opts.plan && slices.ContainsFunc(out.Findings, isWide) {
+		fmt.Fprintln(w, "to accept only one finding of an entry, put this above it: //deliverylint:ignore RULE "+finding.Placeholder)
+	}
 }
 
 // printTotals prints the number of sites with each verdict, and what the unknown ones need.
+// If only -strict asks for that, it says why the run fails.
 func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
+	if !opts.unknown && !opts.sites && !opts.stats {
+		if n := unresolved(out.Sites); n > 0 {
+			fmt.Fprintf(w, "-strict fails on %s not checked (see -unknown)\n", count(n, "place"))
+		}
+		return
+	}
 	publishes := fmt.Sprintf("%d publishes", out.Publishes)
 	if out.Publishes == 1 {
 		publishes = "1 publish"
@@ -157,4 +197,21 @@ func (o *options) command(word string) string {
 		}
 	}
 	return report.Printable(strings.Join(words, " "))
+}
+
+// rerun returns the command with the flags on which the findings depend.
+func (o *options) rerun() string {
+	words := []string{"deliverylint"}
+	add := func(flag, value string) {
+		if value != "" {
+			words = append(words, flag, relpath.Argument(value))
+		}
+	}
+	if o.Dir != o.startDir {
+		add("-C", relpath.Paths{Dir: o.startDir}.Show(o.Dir))
+	}
+	add("-tags", o.Tags)
+	add("-config", o.SettingsFile)
+	add("-enable", strings.Join(o.Enable, ","))
+	return strings.Join(words, " ")
 }

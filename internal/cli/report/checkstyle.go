@@ -50,7 +50,7 @@ func (c checkstyleWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		add(p.File, checkstyleError{p.Line, p.Column, "error", p.Message, notAnalysed})
 	}
 	for _, m := range omissions(r) {
-		add(m.pos.Filename, checkstyleError{max(m.pos.Line, 1), 0, "info", m.sentence(), notComparedName})
+		add(m.pos.Filename, checkstyleError{max(m.pos.Line, 1), 0, "info", m.sentence(), NotComparedName})
 	}
 	return writeXML(w, doc)
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file writes what a comparison has covered, and its summary.
@@ -54,8 +53,8 @@ func ComparisonSummary(r *deliverylint.Report) string {
 	files := slicex.Group(omitted, func(o deliverylint.Omission) string { return o.File })
 	add(len(files), "file not compared", "files not compared")
 	add(len(r.Notes), "note", "notes")
-	add(len(r.Gaps), "new gap in the analysis", "new gaps in the analysis")
-	add(len(r.Errors), "error kept code from being analyzed", "errors kept code from being analyzed")
+	add(len(r.Gaps), "new kind of code not checked", "new kinds of code not checked")
+	add(len(r.Errors), "error kept code from being checked", "errors kept code from being checked")
 	return text
 }
 
@@ -84,8 +83,8 @@ func omissions(r *deliverylint.Report) []remark {
 	})
 }
 
-// notComparedName names an omission in the formats that know of nothing but findings.
-const notComparedName = "deliverylint/not-compared"
+// NotComparedName names an omission in the formats that know of nothing but findings.
+const NotComparedName = "deliverylint/not-compared"
 
 // sentence returns m as the message of such a format.
 func (m remark) sentence() string { return m.label + ": " + m.message }
@@ -96,19 +95,6 @@ func WriteOmissions(w io.Writer, r *deliverylint.Report, opts Options) {
 		places := slicex.Map(group, func(m remark) string { return textWriter{opts}.line(m.pos) })
 		fmt.Fprintf(w, "%s: %s (%s)\n", notCompared, strings.Join(places, ", "), Printable(group[0].message))
 	}
-}
-
-// acceptance returns the line that tells how to accept f, if a comment can.
-func acceptance(f *deliverylint.Finding) []string {
-	if f.Rule == finding.DirectiveRule {
-		return nil
-	}
-	opener := "//"
-	if !strings.HasSuffix(f.Pos.Filename, ".go") {
-		opener = "-- "
-	}
-	comment := opener + "deliverylint:ignore " + f.Name() + " REASON"
-	return []string{fmt.Sprintf("to accept it, add above line %d: %s", f.Pos.Line, comment)}
 }
 
 type jsonComparison struct {

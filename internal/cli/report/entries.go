@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"go/token"
 	"io"
 	"regexp"
 	"slices"
@@ -10,170 +11,160 @@ import (
 	"unicode"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// This file lays out the findings of the text report: one entry for each group.
+// This file lays out the findings of the text report as a list of decisions. An entry shows the
+// first finding of a group, the places of the others, the repair, and the line that accepts them.
 
 const (
-	// lineBudget is the length up to which a report is printed in full. In a longer one, the later
-	// entries and those of low priority get one line each.
+	// lineBudget is the length after which further entries are printed without their source.
 	lineBudget = 160
-	// minFull is the number of entries that are printed in full whatever the length.
-	minFull = 3
 	// maxPlaceLines and maxConsumers bound the lists in an entry.
 	maxPlaceLines = 3
 	maxConsumers  = 2
+	// indent is that of the lines which continue a paragraph such as "  accept: ...".
+	indent = "          "
 )
 
 // writeEntries prints the groups, most harmful first.
 func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
 	src := newSource(t.opts.ReadFile)
 	if t.opts.Full || t.opts.Plans || t.opts.Compared {
-		for _, f := range slices.Concat(groups...) {
-			fmt.Fprintln(w, t.entry(src, []deliverylint.Finding{f}))
+		for _, group := range groups {
+			for i := range group {
+				e := t.newEntry(&group[i])
+				e.addStory(src)
+				e.addRepair()
+				if i == 0 && !t.opts.Plans || t.opts.Compared {
+					e.addAcceptance(true)
+				}
+				fmt.Fprintln(w, e.String())
+			}
 		}
 		return
 	}
-	var entries []string
 	length := 0
-	for _, g := range groups {
-		if length > lineBudget && len(entries) >= minFull {
-			break
-		}
-		entries = append(entries, t.entry(src, g))
-		length += strings.Count(entries[len(entries)-1], "\n") + 1
-	}
-	if length > lineBudget {
-		entries = entries[:inFull(entries, groups)]
-	}
-	for _, text := range entries {
-		fmt.Fprintln(w, text)
-	}
-	t.writeBrief(w, groups[len(entries):])
-}
-
-// inFull returns how many of the first entries a long report prints in full.
-func inFull(entries []string, groups [][]deliverylint.Finding) int {
-	used := 0
-	for i, text := range entries {
-		used += strings.Count(text, "\n") + 1
-		if i > 0 && isLow(&groups[i][0]) || i >= minFull && used+len(groups)-i > lineBudget {
-			return i
+	for _, family := range families(groups) {
+		for i, group := range family {
+			e := t.newEntry(&group[0])
+			// The rest of a family are the same bug with other topics or functions.
+			isShort := i > 0 || length > lineBudget
+			if !isShort {
+				e.addStory(src)
+			}
+			e.addOthers(group)
+			if i == 0 || repair(e.f) != repair(&family[i-1][0]) {
+				e.isShort = isShort
+				e.addRepair()
+			}
+			e.addAcceptance(i == 0)
+			fmt.Fprintln(w, e.String())
+			length += len(e.lines) + 1
 		}
 	}
-	return len(entries)
 }
 
-func isLow(f *deliverylint.Finding) bool {
-	return f.Rank.Priority == deliverylint.PriorityLow && f.Tier != deliverylint.TierError
-}
-
-// writeBrief prints one line for each group, below a title for each level.
-func (t textWriter) writeBrief(w io.Writer, groups [][]deliverylint.Finding) {
-	for i, g := range groups {
-		switch low := isLow(&g[0]); {
-		case i > 0 && low == isLow(&groups[i-1][0]):
-		case low:
-			fmt.Fprintln(w, t.paint().bold("Less likely to do harm")+" (-full prints these in full):")
-		default:
-			fmt.Fprintln(w, t.paint().bold("Further findings")+" (-full prints these in full):")
+// families puts the groups that one wider line accepts together, at the place of the first.
+func families(groups [][]deliverylint.Finding) [][][]deliverylint.Finding {
+	type key struct {
+		text  string
+		place token.Position
+	}
+	n := 0
+	return slicex.Group(groups, func(g []deliverylint.Finding) key {
+		if accept := g[0].Accept; len(accept) > 1 {
+			return key{accept[1].Text, accept[1].Places[0]}
 		}
-		fmt.Fprintln(w, t.brief(g))
-	}
-	if len(groups) > 0 {
-		fmt.Fprintln(w)
-	}
+		n++
+		return key{place: token.Position{Line: n}}
+	})
 }
 
-// brief returns the line for a group.
-func (t textWriter) brief(group []deliverylint.Finding) string {
-	if len(group) == 1 {
-		return t.oneLine(&group[0])
-	}
-	return t.oneLine(&group[0]) + "; " + others(group)
+// An entry collects the lines that are printed for the finding f.
+type entry struct {
+	textWriter
+	f *deliverylint.Finding
+	// isShort leaves out the diff of a fix.
+	isShort bool
+	lines   []string
 }
 
-// entry returns the first finding of a group in full, and the places of the others.
-func (t textWriter) entry(src *source, group []deliverylint.Finding) string {
+// newEntry starts an entry with its heading, whose form editors parse.
+func (t textWriter) newEntry(f *deliverylint.Finding) *entry {
+	paint := t.paint()
+	heading := fmt.Sprintf("%s: %s (%s)", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), paint.tier(f.Tier, string(f.Tier)), f.Name())
+	message := slicex.Map(Wrap(Printable(f.Message), "  ", "  ", t.opts.width()), paint.bold)
+	return &entry{textWriter: t, f: f, lines: append([]string{heading}, message...)}
+}
+
+func (e *entry) String() string { return strings.Join(e.lines, "\n") + "\n" }
+
+// add appends a paragraph with a label, such as "repair".
+func (e *entry) add(label, text string) {
+	e.lines = append(e.lines, Wrap(Printable(text), "  "+label+": ", indent, e.opts.width())...)
+}
+
+// addStory shows the steps of the finding in its source, and what is at stake.
+func (e *entry) addStory(src *source) {
 	var b strings.Builder
-	f, paint := &group[0], t.paint()
-	fmt.Fprintf(&b, "%s: %s (%s)\n", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), paint.tier(f.Tier, string(f.Tier)), f.Name())
-	for _, line := range Wrap(Printable(f.Message), "  ", "  ", t.opts.width()) {
-		fmt.Fprintln(&b, paint.bold(line))
+	s := story{opts: e.opts, src: src}
+	s.layOut(e.f.Pos.Filename, steps(e.f))
+	s.print(&b, e.paint())
+	e.lines = append(e.lines, strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")...)
+
+	notes := e.receivers(e.f)
+	if e.opts.Full {
+		notes = append(notes, redelivery(e.f)...)
 	}
-	s := story{opts: t.opts, src: src}
-	s.layOut(f.Pos.Filename, steps(f))
-	s.print(&b, paint)
-	notes := t.stakes(f)
-	if t.opts.Full && !t.opts.omitsRank && len(f.Rank.Reasons) > 0 {
-		notes = append(notes, fmt.Sprintf("%s priority: %s", f.Rank.Priority, strings.Join(f.Rank.Reasons, "; ")))
+	if rank := e.f.Rank; e.opts.Full && !e.opts.omitsRank && len(rank.Reasons) > 0 {
+		notes = append(notes, fmt.Sprintf("%s priority: %s", rank.Priority, strings.Join(rank.Reasons, "; ")))
 	}
-	if !t.opts.Plans {
-		notes = append(notes, action(f))
-	}
-	var lines []string
 	for _, note := range notes {
-		lines = append(lines, Wrap(Printable(note), "    ", "      ", t.opts.width())...)
+		e.add("note", note)
 	}
-	if !t.opts.Plans {
-		lines = append(lines, t.preview(f)...)
-	}
-	for _, line := range append(lines, t.otherPlaces(group)...) {
-		fmt.Fprintln(&b, line)
-	}
-	if t.opts.Compared {
-		writeNotes(&b, acceptance(f)) // not wrapped, so that it can be copied
-	}
-	if t.opts.Plans {
-		writeNotes(&b, append(notesAbovePlan(f), t.planLines(f)...))
-		for _, line := range t.preview(f) {
-			fmt.Fprintln(&b, line)
-		}
-	}
-	return b.String()
 }
 
-// stakes returns the notes that say who misses the message of f, or when it is delivered again.
-func (t textWriter) stakes(f *deliverylint.Finding) []string {
+// redelivery says when the message of a finding about duplicates comes again.
+func redelivery(f *deliverylint.Finding) []string {
 	switch {
-	case f.Rule == rulename.EarlyAck: // the finding says that the message is not delivered again
+	case f.Rule != rulename.MissingInbox && f.Rule != rulename.CheckThenAct, f.Redelivery == "":
 		return nil
 	case f.Redelivery == "never":
 		return []string{"this handler's messages are never redelivered"}
-	case f.Redelivery != "":
+	default:
 		return []string{"a message is redelivered " + f.Redelivery}
-	case f.Consumers == nil:
+	}
+}
+
+// receivers returns the notes that say who misses a lost event.
+func (t textWriter) receivers(f *deliverylint.Finding) []string {
+	if len(f.Consumers) == 0 || f.Consumers[0].Possible { // a guess would mislead
 		return nil
 	}
-	event := "the event"
+	lead := "the event goes to "
 	if topic := finding.ShortTopic(f.Topic); hasConstantText(topic) {
-		event = fmt.Sprintf("the event on %q", topic)
+		lead = fmt.Sprintf("the event on %q goes to ", topic)
 	}
-	if len(f.Consumers) == 0 {
-		return []string{"no consumer of " + event + " was found in the analyzed code"}
-	}
-	if f.Consumers[0].Possible { // a guess would mislead
-		return nil
-	}
-	var notes []string
-	lead := event + " goes to "
+	var parts []string
 	for i, c := range f.Consumers {
 		if i > 0 && len(c.Effects) == 0 && !t.opts.Full { // these come last, and are usually wrappers of a client
 			break
 		}
 		if i == maxConsumers && !t.opts.Full {
-			return append(notes, "and to "+plural(len(f.Consumers)-i, "more handler"))
+			parts = append(parts, plural(len(f.Consumers)-i, "more handler"))
+			break
 		}
-		note := fmt.Sprintf("%s%s (%s)", lead, closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
+		part := fmt.Sprintf("%s (%s)", closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
 		if len(c.Effects) > 0 {
-			note += ", which " + strings.Replace(strings.Join(c.Effects, ", and "), "writes ", "writes to ", 1)
+			part += ", which " + strings.Replace(strings.Join(c.Effects, ", and "), "writes ", "writes to ", 1)
 		}
-		notes, lead = append(notes, note), "and to "
+		parts = append(parts, part)
 	}
-	return notes
+	return []string{lead + strings.Join(parts, "; and to ")}
 }
 
 var (
@@ -193,64 +184,121 @@ func plural(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// action returns the note that says what to do about f.
-func action(f *deliverylint.Finding) string {
-	if safe := f.FixesOf(deliverylint.ApplicabilitySafe); len(safe) > 0 {
-		return "fix: " + safe[0].Message
-	}
-	if len(f.Fixes) > 0 {
-		return "unsafe fix: " + f.Fixes[0].Message
-	}
-	return "to do: " + cmp.Or(f.Advice, "see deliverylint explain "+f.Rule)
-}
-
-// otherPlaces returns the lines that list the findings of a group after the first.
-func (t textWriter) otherPlaces(group []deliverylint.Finding) []string {
-	if len(group) == 1 {
-		return nil
-	}
-	var places []string
-	for _, list := range byFile(group[1:]) {
-		slices.SortFunc(list, func(a, b deliverylint.Finding) int { return a.Pos.Line - b.Pos.Line })
-		places = append(places, t.line(list[0].Pos))
-		for _, f := range list[1:] {
-			places = append(places, fmt.Sprintf(":%d", f.Pos.Line))
+// addOthers lists the further findings of a group. Those of another rule are another bug,
+// which the same statement accepts, so the first of them gets its message and repair.
+func (e *entry) addOthers(group []deliverylint.Finding) {
+	for i, list := range slicex.Group(group, func(f deliverylint.Finding) string { return f.Rule }) {
+		if f := &list[0]; i > 0 {
+			e.add("also", fmt.Sprintf("%s: %s (%s); to repair it, %s", e.line(f.Pos), f.Message, f.Name(), repair(f)))
 		}
-	}
-	label := others(group) + ": "
-	// Each place takes a column at least, which bounds the attempts for a large group.
-	for shown := min(len(places), maxPlaceLines*t.opts.width()); ; shown-- {
-		text := label + strings.Join(places[:shown], ", ")
-		if shown < len(places) {
-			text += ", …"
-		}
-		if out := Wrap(text, "    ", "      ", t.opts.width()); len(out) <= maxPlaceLines || shown == 1 {
-			return out
+		if len(list) > 1 {
+			places := e.placeList(slicex.Map(list[1:], func(f deliverylint.Finding) token.Position { return f.Pos }))
+			e.add("also at", abbreviate(places, maxPlaceLines*(e.opts.width()-len(indent))))
 		}
 	}
 }
 
-func byFile(list []deliverylint.Finding) [][]deliverylint.Finding {
-	return slicex.Group(list, func(f deliverylint.Finding) string { return f.Pos.Filename })
-}
-
-// others counts the findings of a group after the first, and says what they have in common with it.
-func others(group []deliverylint.Finding) string {
-	return plural(len(group)-1, "more finding") + " " + Printable(shared(group[0].Group))
-}
-
-func shared(g deliverylint.Group) string {
-	switch g.Kind {
-	case deliverylint.GroupPublisher:
-		return "with the publisher " + finding.ShortSymbol(g.Subject)
-	case deliverylint.GroupTopic:
-		return fmt.Sprintf("with the topic %q", finding.ShortTopic(g.Subject))
-	case deliverylint.GroupHandler:
-		return "in the handler " + finding.ShortSymbol(g.Subject)
-	case deliverylint.GroupColumn:
-		return "about " + g.Subject
-	case deliverylint.GroupRepair:
-		return "with the same repair"
+// placeList names each file once, as in a.go:10, :25, b.go:7.
+func (t textWriter) placeList(list []token.Position) (places []string) {
+	for _, inFile := range slicex.Group(list, func(pos token.Position) string { return pos.Filename }) {
+		slices.SortFunc(inFile, func(a, b token.Position) int { return a.Line - b.Line })
+		places = append(places, t.line(inFile[0]))
+		for _, pos := range inFile[1:] {
+			places = append(places, fmt.Sprintf(":%d", pos.Line))
+		}
 	}
-	return "in " + strings.TrimSuffix(finding.ShortSymbol(g.Subject), ".")
+	return places
+}
+
+// abbreviate joins as many places as fit into a length, and counts the rest.
+func abbreviate(places []string, length int) string {
+	const roomForCount = 40
+	text := places[0]
+	for i, place := range places[1:] {
+		if rest := len(places) - 1 - i; columns(text+place) > length-roomForCount && rest > 1 {
+			return fmt.Sprintf("%s and %d more", text, rest)
+		}
+		text += ", " + place
+	}
+	return text
+}
+
+// preferredFix returns the fix that -fix would choose, or nil.
+func preferredFix(f *deliverylint.Finding) *deliverylint.Fix {
+	if fixes := append(f.FixesOf(deliverylint.ApplicabilitySafe), f.Fixes...); len(fixes) > 0 {
+		return &fixes[0]
+	}
+	return nil
+}
+
+// repair says in a few words what to do about f.
+func repair(f *deliverylint.Finding) string {
+	if fix := preferredFix(f); fix != nil {
+		return fix.Message
+	}
+	return cmp.Or(f.Advice, "see deliverylint explain "+f.Rule)
+}
+
+// addRepair says how to repair the finding, and which command makes the edit or lists the steps.
+func (e *entry) addRepair() {
+	f, command := e.f, cmp.Or(e.opts.Command, "deliverylint")
+	switch fix := preferredFix(f); {
+	case e.opts.Plans:
+		e.lines = append(e.lines, e.planNotes(f)...)
+	case fix != nil && fix.Applicability == deliverylint.ApplicabilitySafe:
+		e.addRepairWith("(edit: " + command + " -fix)")
+	case fix != nil:
+		e.addRepairWith("(edit: " + command + " -fix -unsafe-fixes)")
+	case f.Rule == finding.DirectiveRule, f.Category == finding.RemovedCategory: // these have no plan
+		e.add("repair", repair(f))
+	default:
+		e.addRepairWith("(steps: " + command + " -plan " + relpath.Argument(e.opts.Paths.Show(f.Pos.Filename)) + ")")
+	}
+	if !e.isShort {
+		e.lines = append(e.lines, e.preview(f)...)
+	}
+}
+
+// addRepairWith adds the repair and a command, which stays on one line so that it can be copied.
+func (e *entry) addRepairWith(command string) {
+	e.add("repair", repair(e.f))
+	if last := &e.lines[len(e.lines)-1]; columns(*last+" "+command) <= e.opts.width() {
+		*last += " " + Printable(command)
+	} else {
+		e.lines = append(e.lines, indent+Printable(command))
+	}
+}
+
+// addAcceptance shows the line that accepts the group of the finding, and if asked, a wider one.
+func (e *entry) addAcceptance(withWider bool) {
+	for i, a := range e.f.Accept {
+		label := "accept"
+		if i > 0 {
+			if label = "or"; !withWider {
+				break
+			}
+		}
+		e.add(label, e.instruction(a))
+		e.lines = append(e.lines, indent+Printable(a.Text)) // not wrapped, so that it can be copied
+	}
+}
+
+// instruction says on what condition to paste the line of a, and where.
+func (t textWriter) instruction(a deliverylint.Acceptance) string {
+	count := ""
+	if a.Findings > 1 {
+		count = " (" + plural(a.Findings, "finding") + ")"
+	}
+	return fmt.Sprintf("if %s%s, %s:", a.Condition, count, t.whereToPaste(a.Places))
+}
+
+// whereToPaste names all the places, however many: the line is of no use without them.
+func (t textWriter) whereToPaste(places []token.Position) string {
+	switch first := places[0]; {
+	case first.Line == 0:
+		return "add this to " + t.line(first)
+	case len(places) == 1:
+		return "put this above " + t.line(first)
+	}
+	return "put this above each of " + strings.Join(t.placeList(places), ", ")
 }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"go/token"
 	"strings"
 	"testing"
 
@@ -19,6 +20,7 @@ func ranked(line, group int, priority deliverylint.Priority) deliverylint.Findin
 		Rank:    deliverylint.Rank{Priority: priority},
 		Topic:   "{example.com/svc/internal/bus.Client.prefix}.users", Consumers: []deliverylint.Consumer{},
 		NoFix: &deliverylint.NoFix{Reason: "an obstacle", Next: "run `deliverylint scaffold inbox`"}, Advice: "use an outbox",
+		Accept: []deliverylint.Acceptance{{Condition: "it may be lost", Text: "//deliverylint:notify REASON", Places: []token.Position{at("/repo/svc/bus.go", group, 0)}, Findings: 2}},
 	}
 }
 
@@ -44,11 +46,12 @@ func TestEntries(t *testing.T) {
 		order, absent []string
 	}{
 		"default": {Options{}, []string{
-			"pay.go:4:2: warning", `no consumer of the event on "{bus.Client.prefix}.users"`, "to do: use an outbox",
-			"pay.go:3:2: warning", "1 more finding with the publisher bus.Client.Send: svc/order/pay.go:2\n", "pay.go:1:2: warning",
-		}, []string{"an obstacle", "example.com", "pay.go:5:2", "Less likely"}},
+			"pay.go:4:2: warning", "repair: use an outbox (steps: deliverylint -plan svc/order/pay.go)",
+			"accept: if it may be lost (2 findings), put this above svc/bus.go:3:\n          //deliverylint:notify REASON\n",
+			"pay.go:3:2: warning", "also at: svc/order/pay.go:2\n", "pay.go:1:2: warning",
+		}, []string{"an obstacle", "example.com", "pay.go:5:2", "no consumer"}},
 		"full":  {Options{Full: true}, []string{":4:2: warning", ":3:2: warning", ":2:2: warning", ":1:2: warning", ":5:2: warning"}, []string{"an obstacle"}},
-		"plans": {Options{Plans: true}, []string{":4:2: warning", "no fix: an obstacle", ":5:2: warning"}, []string{"to do"}},
+		"plans": {Options{Plans: true}, []string{":4:2: warning", "no fix: an obstacle", ":5:2: warning"}, []string{"repair:"}},
 		"lines": {Options{Context: -1}, []string{":1:2: s.", ":2:2: s.", ":3:2: s.", ":4:2: s.", ":5:2: s."}, []string{"\n ", "…"}},
 	} {
 		out := render(t, "text", test.opts, list...)
@@ -66,33 +69,45 @@ func TestEntries(t *testing.T) {
 	}
 }
 
-func TestHundredFindingsFit(t *testing.T) {
-	for _, groups := range []int{1, 10, 40, 100} {
-		var list []deliverylint.Finding
-		for i := range 100 {
-			list = append(list, ranked(i+1, i%groups, deliverylint.PriorityMedium))
-		}
-		lines := strings.Split(render(t, "text", Options{Width: 80}, list...), "\n")
-		if len(lines) > 190 { // the summary takes up to ten more
-			t.Errorf("%d groups take %d lines", groups, len(lines))
-		}
-		for _, line := range lines {
-			if isBrief := strings.Contains(line, ":2: s.events"); columns(line) > 80 && !isBrief {
-				t.Fatalf("too long: %s", line)
-			}
+// However long a report is, each entry has its accept line. Only the first ones show their source.
+func TestLongReport(t *testing.T) {
+	var list []deliverylint.Finding
+	for i := range 100 {
+		list = append(list, ranked(i+1, i%40+1, deliverylint.PriorityMedium))
+	}
+	out := render(t, "text", Options{Width: 80}, list...)
+	if lines, sources := strings.Count(out, "//deliverylint:notify"), strings.Count(out, "s.save writes"); lines != 40 || sources == 0 || sources > 15 {
+		t.Errorf("%d accept lines and %d excerpts in:\n%s", lines, sources, out)
+	}
+	for line := range strings.SplitSeq(out, "\n") {
+		if columns(line) > 80 {
+			t.Fatalf("too long: %s", line)
 		}
 	}
 }
 
-func TestLongReportShortensLowPriority(t *testing.T) {
-	list := []deliverylint.Finding{ranked(1, 1, deliverylint.PriorityMedium)}
-	for line := 2; line <= 41; line++ {
-		list = append(list, ranked(line, line/2*2, deliverylint.PriorityLow))
+// The entries that one wider line accepts stand together, and show the bug and that line once.
+func TestFamily(t *testing.T) {
+	list := []deliverylint.Finding{ranked(1, 1, ""), ranked(2, 2, ""), ranked(3, 3, "")}
+	wider := deliverylint.Acceptance{Condition: "all may be lost", Text: "publishers: {}", Places: []token.Position{{Filename: "/repo/.deliverylint.yml"}}, Findings: 2}
+	list[0].Accept, list[2].Accept = append(list[0].Accept, wider), append(list[2].Accept, wider)
+	out := render(t, "text", Options{}, list...)
+	family, _, _ := strings.Cut(out, "pay.go:2:2: warning")
+	for part, want := range map[string]int{
+		": warning": 2, "  accept: ": 2, "s.save writes": 1, "  repair: ": 1,
+		"  or: if all may be lost (2 findings), add this to .deliverylint.yml:\n": 1,
+	} {
+		if got := strings.Count(family, part); got != want {
+			t.Errorf("%q stands %d times, want %d, in:\n%s", part, got, want, out)
+		}
 	}
-	first, rest, _ := strings.Cut(render(t, "text", Options{}, list...), "Less likely to do harm")
-	const line = "stored without its event (publishoutsidetx/dual-write); 1 more finding with the publisher bus.Client.Send\n"
-	if strings.Count(first, ": warning") != 1 || strings.Count(rest, line) != 20 {
-		t.Error(first, rest)
+}
+
+func TestProse(t *testing.T) {
+	const text = "db.Exec (line 3) loses <b>it</b> for @me, see #1: run `x -fix`."
+	const want = "` db.Exec ` (line 3) loses ` <b>it</b> ` for ` @me `, see ` #1 `: run ` x -fix `."
+	if got := prose(text); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 
@@ -101,7 +116,7 @@ func TestManyErrorsAreCut(t *testing.T) {
 	if err := (textWriter{}).Write(&out, &deliverylint.Report{Errors: make([]deliverylint.Error, 58)}); err != nil {
 		t.Fatal(err)
 	}
-	if strings.Count(out.String(), "not analyzed") != 10 || !strings.Contains(out.String(), "and 48 more errors") {
+	if strings.Count(out.String(), "not checked") != 10 || !strings.Contains(out.String(), "and 48 more errors") {
 		t.Error(&out)
 	}
 }

@@ -75,7 +75,7 @@ func (a importError) hasModuleOf(e deliverylint.Error) bool {
 
 func (t textWriter) problem(p deliverylint.Error) string {
 	if p.File == "" {
-		return p.Message + " (not analyzed)"
+		return p.Message + " (not checked)"
 	}
-	return fmt.Sprintf("%s: %s (not analyzed)", t.place(p.File, p.Line, p.Column), p.Message)
+	return fmt.Sprintf("%s: %s (not checked)", t.place(p.File, p.Line, p.Column), p.Message)
 }

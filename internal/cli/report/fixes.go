@@ -19,14 +19,13 @@ const maxPreview = 14
 
 // preview returns the lines that show the fix of f if it is small, and otherwise its size.
 func (t textWriter) preview(f *deliverylint.Finding) []string {
-	const indent = "      "
-	fixes := append(f.FixesOf(deliverylint.ApplicabilitySafe), f.Fixes...)
-	if len(fixes) == 0 || fixes[0].Preview.Files == 0 {
+	fix := preferredFix(f)
+	if fix == nil || fix.Preview.Files == 0 {
 		return nil
 	}
-	p := fixes[0].Preview
-	if p.Added+p.Removed > maxPreview || len(fixes[0].Creates) > 0 {
-		size := fmt.Sprintf("it adds %s and removes %d in %s", plural(p.Added, "line"), p.Removed, plural(p.Files, "file"))
+	p := fix.Preview
+	if p.Added+p.Removed > maxPreview || len(fix.Creates) > 0 {
+		size := fmt.Sprintf("the edit adds %s and removes %d in %s", plural(p.Added, "line"), p.Removed, plural(p.Files, "file"))
 		if p.NeedsMigration {
 			size += ", and adds a migration"
 		}
@@ -37,7 +36,7 @@ func (t textWriter) preview(f *deliverylint.Finding) []string {
 		lines = append(lines, indent+t.paint().change(strings.TrimRight(Printable(line), " ")))
 	}
 	if p.NeedsMigration {
-		lines = append(lines, indent+"it also adds a migration")
+		lines = append(lines, indent+"the edit also adds a migration")
 	}
 	return lines
 }

@@ -26,7 +26,7 @@ func WriteGaps(w io.Writer, list []deliverylint.Gap, opts Options) {
 }
 
 func gapHeading(g deliverylint.Gap, opts Options) string {
-	return fmt.Sprintf("not read: %s (%s)", g.Message, textWriter{opts}.line(g.Pos))
+	return fmt.Sprintf("not checked: %s (%s)", g.Message, textWriter{opts}.line(g.Pos))
 }
 
 func briefAdvice(g deliverylint.Gap) string {

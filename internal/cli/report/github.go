@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // annotated is how many annotations of a level GitHub keeps of one step. It drops
@@ -48,7 +49,7 @@ func (g githubWriter) log(w io.Writer, r *deliverylint.Report) {
 	t := textWriter(g)
 	t.opts.Paths, t.opts.Color, t.opts.Full = g.opts.Repo, false, true
 	t.opts.omitsRank = true
-	for _, list := range byFile(r.Findings) {
+	for _, list := range slicex.Group(r.Findings, func(f deliverylint.Finding) string { return f.Pos.Filename }) {
 		file, text := t.opts.Paths.Show(list[0].Pos.Filename), t.render(&deliverylint.Report{Findings: list})
 		fmt.Fprintf(w, "::group::%s (%d)\n%s::endgroup::\n", escapeData(file), len(list), harmless(text))
 	}
@@ -105,7 +106,7 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 	for _, p := range r.Errors {
 		list = append(list, annotation{
 			level: deliverylint.TierError, file: g.opts.Repo.Show(p.File), line: p.Line, column: p.Column,
-			title: "not analyzed", message: p.Message,
+			title: "not checked", message: p.Message,
 		})
 	}
 	for _, group := range slicex.Group(omissions(r), func(m remark) string { return m.message }) {
@@ -132,9 +133,10 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 }
 
 func (g githubWriter) annotate(f *deliverylint.Finding) annotation {
-	stakes := textWriter{Options{Paths: g.opts.Repo}}.stakes(f)
-	if g.opts.Compared {
-		stakes = append(stakes, acceptance(f)...)
+	t := textWriter{Options{Paths: g.opts.Repo}}
+	stakes := slices.Concat(t.receivers(f), redelivery(f))
+	if g.opts.Compared && len(f.Accept) > 0 {
+		stakes = append(stakes, "accept: "+t.instruction(f.Accept[0])+" "+f.Accept[0].Text)
 	}
 	return annotation{
 		level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
@@ -178,4 +180,25 @@ func escapeData(s string) string {
 
 func escapeProperty(s string) string {
 	return Printable(strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C").Replace(s))
+}
+
+// others counts the findings of a group after the first, and says what they have in common with it.
+func others(group []deliverylint.Finding) string {
+	return plural(len(group)-1, "more finding") + " " + Printable(shared(group[0].Group))
+}
+
+func shared(g deliverylint.Group) string {
+	switch g.Kind {
+	case deliverylint.GroupPublisher:
+		return "with the publisher " + finding.ShortSymbol(g.Subject)
+	case deliverylint.GroupTopic:
+		return fmt.Sprintf("with the topic %q", finding.ShortTopic(g.Subject))
+	case deliverylint.GroupHandler:
+		return "in the handler " + finding.ShortSymbol(g.Subject)
+	case deliverylint.GroupColumn, deliverylint.GroupTable:
+		return "about " + g.Subject
+	case deliverylint.GroupRepair:
+		return "with the same repair"
+	}
+	return "in " + strings.TrimSuffix(finding.ShortSymbol(g.Subject), ".")
 }

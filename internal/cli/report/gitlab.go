@@ -57,7 +57,7 @@ func (g gitlabWriter) problem(p deliverylint.Error) gitlabIssue {
 }
 
 func (g gitlabWriter) omission(m remark) gitlabIssue {
-	return g.unchecked(m.pos, m.sentence(), notComparedName, "info")
+	return g.unchecked(m.pos, m.sentence(), NotComparedName, "info")
 }
 
 // unchecked returns the issue for code that was not checked.

@@ -63,6 +63,15 @@ type jsonGroup struct {
 	Subject      string                 `json:"subject"`
 	Priority     deliverylint.Priority  `json:"priority"`
 	Fingerprints []string               `json:"fingerprints"`
+	Accept       *jsonAcceptance        `json:"accept,omitempty"`
+	AcceptWider  *jsonAcceptance        `json:"acceptWider,omitempty"`
+}
+
+type jsonAcceptance struct {
+	Condition string     `json:"condition"`
+	Text      string     `json:"text"`
+	Places    []jsonLine `json:"places"`
+	Findings  int        `json:"findings"`
 }
 
 type jsonConsumer struct {
@@ -118,7 +127,16 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 
 func (j jsonWriter) group(list []deliverylint.Finding) jsonGroup {
 	g, fingerprints := list[0].Group, slicex.Map(list, func(f deliverylint.Finding) string { return f.Fingerprint })
-	return jsonGroup{g.ID, g.Kind, g.Subject, list[0].Rank.Priority, fingerprints}
+	out := jsonGroup{ID: g.ID, Kind: g.Kind, Subject: g.Subject, Priority: list[0].Rank.Priority, Fingerprints: fingerprints}
+	for i, a := range list[0].Accept {
+		accept := &jsonAcceptance{a.Condition, a.Text, slicex.Map(a.Places, j.line), a.Findings}
+		if i == 0 {
+			out.Accept = accept
+		} else {
+			out.AcceptWider = accept
+		}
+	}
+	return out
 }
 
 func (j jsonWriter) problem(p deliverylint.Error) jsonMessage {

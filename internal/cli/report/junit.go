@@ -63,7 +63,7 @@ func (j junitWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		file := j.opts.Paths.Show(m.pos.Filename)
 		suite.Skipped++
 		suite.Cases = append(suite.Cases, junitCase{
-			Name: notComparedName + " at " + textWriter(j).line(m.pos), ClassName: "deliverylint", File: file, Line: m.pos.Line,
+			Name: NotComparedName + " at " + textWriter(j).line(m.pos), ClassName: "deliverylint", File: file, Line: m.pos.Line,
 			Skipped: &junitSkip{m.sentence()},
 		})
 	}

@@ -5,14 +5,15 @@ import (
 	"fmt"
 	"go/token"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
 )
 
-// markdownWriter writes a short summary for a pull request. All text from the user's code
-// stands in code spans.
+// markdownWriter writes a short summary for a pull request. Text from the user's code
+// is escaped or stands in code spans.
 type markdownWriter struct{ opts Options }
 
 // maxItems bounds the list of the summary.
@@ -24,7 +25,7 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		items = append(items, remark{pos: f.Pos, label: string(f.Tier), message: withSuggestion(&f), rule: f.Name()})
 	}
 	for _, p := range r.Errors {
-		items = append(items, remark{pos: token.Position{Filename: p.File, Line: p.Line}, label: "not analyzed", message: p.Message})
+		items = append(items, remark{pos: token.Position{Filename: p.File, Line: p.Line}, label: "not checked", message: p.Message})
 	}
 	items = slices.Concat(items, omissions(r), remarks(r))
 	summary := "Result: " + plural(len(r.Findings), "finding")
@@ -34,7 +35,7 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	if r.Comparison != nil {
 		summary = "Result: " + ComparisonSummary(r)
 		for _, g := range r.Gaps {
-			items = append(items, remark{pos: g.Pos, label: "not read", message: g.Message})
+			items = append(items, remark{pos: g.Pos, label: "not checked", message: g.Message})
 		}
 	}
 
@@ -43,16 +44,40 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	text := textWriter{Options{Paths: m.opts.Repo}}
 	for _, item := range items[:min(len(items), maxItems)] {
 		place := text.line(item.pos)
-		fmt.Fprintf(buf, "- **%s** %s: %s\n", item.label, CodeSpan(strings.TrimSpace(place+" "+item.rule)), CodeSpan(item.message))
+		fmt.Fprintf(buf, "- **%s** %s: %s\n", item.label, CodeSpan(strings.TrimSpace(place+" "+item.rule)), prose(item.message))
 	}
 	if more := len(items) - maxItems; more > 0 {
 		fmt.Fprintf(buf, "- and %d more\n", more)
 	}
 	for _, warning := range r.Warnings {
-		fmt.Fprintf(buf, "- **incomplete**: %s\n", CodeSpan(warning))
+		fmt.Fprintf(buf, "- **incomplete**: %s\n", prose(warning))
 	}
 	fmt.Fprintln(buf)
 	return buf.Flush()
+}
+
+var (
+	// wordOrCommand matches a command in backticks, or else anything between spaces.
+	wordOrCommand = regexp.MustCompile("`[^`]+`|\\S+")
+	// plainWord matches a word, with the punctuation around it, that no renderer makes anything of.
+	plainWord = regexp.MustCompile(`^\(?["']?-?[\pL\pN]+(?:['-][\pL\pN]+)*["']?\)?[.,:;]?$`)
+	// punctuated splits off the punctuation that a sentence puts around a word.
+	punctuated = regexp.MustCompile(`^(\(?)(.+?)(\)?[.,:;]?)$`)
+)
+
+// prose returns a sentence as Markdown. Any word that is not plain becomes a code span, since
+// escaping would not keep a code host from making a link, a mention or an emoji of it.
+func prose(text string) string {
+	return wordOrCommand.ReplaceAllStringFunc(Printable(text), func(word string) string {
+		switch isQuoted := len(word) > 2 && word[0] == '`' && word[len(word)-1] == '`'; {
+		case isQuoted:
+			return CodeSpan(word[1 : len(word)-1])
+		case plainWord.MatchString(word), strings.Trim(word, ".,:;)") == "":
+			return word
+		}
+		parts := punctuated.FindStringSubmatch(word)
+		return parts[1] + CodeSpan(parts[2]) + parts[3]
+	})
 }
 
 // CodeSpan returns a Markdown code span that text cannot end.

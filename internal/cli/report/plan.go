@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
@@ -28,32 +29,50 @@ func notesAbovePlan(f *deliverylint.Finding) []string {
 	return lines
 }
 
+// planNotes returns what an entry says about the repair of f if plans were asked for.
+func (t textWriter) planNotes(f *deliverylint.Finding) (lines []string) {
+	const margin = "    "
+	for _, note := range notesAbovePlan(f) {
+		lines = append(lines, margin+note)
+	}
+	for _, line := range t.planLines(f) {
+		lines = append(lines, margin+Printable(line))
+	}
+	return lines
+}
+
 // planLines returns the repair plan of f as text, if the options ask for plans.
 func (t textWriter) planLines(f *deliverylint.Finding) []string {
 	if !t.opts.Plans || f.Plan == nil || len(f.Fixes) > 0 {
 		return nil
 	}
-	lines := []string{"plan:"}
-	add := func(n int, text, code string) {
-		lines = append(lines, fmt.Sprintf("%3d. %s", n, text))
-		for line := range strings.Lines(code) {
-			lines = append(lines, strings.TrimRight("         "+strings.ReplaceAll(line, "\t", "    "), " \n"))
-		}
+	if len(f.Plan.Automatic) == 0 {
+		return t.stepLines("plan:", f.Plan.Steps)
 	}
-	for i, step := range f.Plan.Steps {
+	return append(t.stepLines("to get an edit:", f.Plan.Automatic), t.stepLines("or, by hand, follow this plan:", f.Plan.Steps)...)
+}
+
+// stepLines returns a numbered list. Its code is not wrapped, so that it can be copied.
+func (t textWriter) stepLines(title string, steps []deliverylint.PlanStep) []string {
+	lines := []string{title}
+	for i, step := range steps {
 		text := step.Text
 		if step.Pos.IsValid() {
 			text = t.line(step.Pos) + ": " + text
 		}
-		add(i+1, text, step.Code)
+		lines = append(lines, Wrap(text, fmt.Sprintf("%3d. ", i+1), "     ", t.opts.width()-len("    "))...)
+		for line := range strings.Lines(step.Code) {
+			lines = append(lines, strings.TrimRight("         "+strings.ReplaceAll(line, "\t", "    "), " \n"))
+		}
 	}
 	return lines
 }
 
 type jsonPlan struct {
-	Steps   []jsonPlanStep `json:"steps"`
-	Command string         `json:"command"`
-	Expect  string         `json:"expect"`
+	Steps     []jsonPlanStep `json:"steps"`
+	Automatic []jsonPlanStep `json:"automatic,omitempty"`
+	Command   string         `json:"command"`
+	Expect    string         `json:"expect"`
 }
 
 type jsonPlanStep struct {
@@ -66,13 +85,13 @@ func (j jsonWriter) plan(p *deliverylint.Plan) *jsonPlan {
 	if p == nil {
 		return nil
 	}
-	out := &jsonPlan{Steps: []jsonPlanStep{}, Command: p.Command, Expect: p.Expect}
-	for _, s := range p.Steps {
-		step := jsonPlanStep{Text: s.Text, Code: s.Code}
-		if s.Pos.IsValid() {
-			step.jsonLine = j.line(s.Pos)
-		}
-		out.Steps = append(out.Steps, step)
+	return &jsonPlan{slicex.Map(p.Steps, j.planStep), slicex.Map(p.Automatic, j.planStep), p.Command, p.Expect}
+}
+
+func (j jsonWriter) planStep(s deliverylint.PlanStep) jsonPlanStep {
+	step := jsonPlanStep{Text: s.Text, Code: s.Code}
+	if s.Pos.IsValid() {
+		step.jsonLine = j.line(s.Pos)
 	}
-	return out
+	return step
 }

@@ -77,7 +77,7 @@ func (d rdjsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	for _, m := range omissions(r) {
 		m.pos.Line = max(m.pos.Line, 1) // a review comment needs a line
 		out.Diagnostics = append(out.Diagnostics, rdDiagnostic{
-			Message: m.sentence(), Location: d.location(m.pos, token.Position{}), Severity: "INFO", Code: rdCode{notComparedName},
+			Message: m.sentence(), Location: d.location(m.pos, token.Position{}), Severity: "INFO", Code: rdCode{NotComparedName},
 		})
 	}
 	return WriteJSON(w, out)

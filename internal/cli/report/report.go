@@ -41,6 +41,9 @@ type Options struct {
 	Plans bool
 	// Full prints every finding of the text format in full, instead of one entry for each group.
 	Full bool
+	// Command starts the command lines that the text format suggests. It has the flags without which
+	// another run would not have the same findings. The default is "deliverylint".
+	Command string
 	// Width is the number of columns of the text format, or 0 for [DefaultWidth].
 	Width int
 	// ReadFile reads a source file.

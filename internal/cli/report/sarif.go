@@ -115,7 +115,7 @@ func (s sarifWriter) result(f deliverylint.Finding) sarifResult {
 func (s sarifWriter) omission(m remark) sarifResult {
 	m.pos.Line, m.pos.Column = max(m.pos.Line, 1), 1 // code hosts need a region
 	return sarifResult{
-		RuleID: notComparedName, Level: "note", Message: sarifMessage{Text: m.sentence()},
+		RuleID: NotComparedName, Level: "note", Message: sarifMessage{Text: m.sentence()},
 		Locations: []sarifLocation{{Physical: s.physical(m.pos, token.Position{})}},
 	}
 }

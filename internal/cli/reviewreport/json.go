@@ -135,7 +135,7 @@ func (p Printer) jsonQuestion(q review.Question) jsonQuestion {
 	out := jsonQuestion{
 		ID: q.ID, Concern: q.Concern, About: q.About, Subject: q.Subject, Failure: q.Failure, Question: q.Text,
 		Gaps:   append([]string{}, q.Gaps...),
-		Scopes: slicex.Map(q.Scopes, func(s review.Scope) jsonScope { return jsonScope{s, s.Meaning()} }),
+		Scopes: slicex.Map(q.Scopes, func(s review.Scope) jsonScope { return jsonScope{s, q.Meaning(s)} }),
 		Sites:  slicex.Map(q.Sites, p.jsonSite),
 		Handlers: slicex.Map(q.Handlers, func(h review.Handler) jsonHandler {
 			return jsonHandler{h.Name, p.at(h.Pos), h.Broker, append([]string{}, h.Topics...), h.Delivery}

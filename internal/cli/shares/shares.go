@@ -104,7 +104,7 @@ func notice(cfg runner.Config, problems []runner.Problem) string {
 	if len(problems) == 0 {
 		return ""
 	}
-	return "some code was not analyzed, so findings may be missing: " + summarize(cfg, problems)
+	return "some code was not checked, so findings may be missing: " + summarize(cfg, problems)
 }
 
 func summarize(cfg runner.Config, problems []runner.Problem) string {

@@ -79,13 +79,20 @@ func sections(rules []string) []field[userFile] {
 	}
 }
 
+// theFile names the top level of a user's file in errors.
+const theFile = "the file"
+
+// repeatableSections may stand several times in a file, so that the lines which a report offers
+// can be appended as they are.
+var repeatableSections = []string{"topics", "publishers", "tables"}
+
 // readConfig reads a user's file: entries with fully qualified names, and the
 // settings.
 func readConfig(file string, data []byte) (*library, *Config, error) {
 	p := &problems{file: file}
 	cfg := &userFile{Config: Config{File: file}}
 	table := sections(nil)
-	for _, v := range p.mapping(p.parseDocument(data), "the file") {
+	for _, v := range p.mapping(p.parseDocument(data), theFile) {
 		readField(p, "", v, cfg, table)
 	}
 	return &cfg.entries, &cfg.Config, p.err()

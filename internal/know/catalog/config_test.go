@@ -142,3 +142,31 @@ func TestParseSymbol(t *testing.T) {
 		}
 	}
 }
+
+// The lines that a report offers are appended to the file as they are.
+func TestRepeatedSections(t *testing.T) {
+	builtin, err := Builtin()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const first = "topics:\n  a: {ordered: true, reason: keyed}\ntables: {visits: {role: log, reason: r}}\n"
+	cat, _, err := builtin.With("u.yml", []byte(first+
+		"topics: {b: {delivery: repaired, reason: r}}\ntopics: {a: {delivery: best-effort, reason: polled}}\ntables: {hits: {role: log, reason: r}}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := cat.Topic("a"), (Intent{Delivery: BestEffort, Ordered: true, Reason: "keyed; polled"}); got != want {
+		t.Errorf("topic a: got %+v, want %+v", got, want)
+	}
+	if cat.Topic("b").Delivery != Repaired || cat.Table("visits").Role != RoleLog || cat.Table("hits").Role != RoleLog {
+		t.Error("an entry of a repeated section is lost")
+	}
+	for more, want := range map[string]string{
+		"topics: {a: {ordered: false, reason: r}}\n": "u.yml:4: topics: a contradicts its entry at u.yml:2",
+		"rules: {}\nrules: {}\n":                     "u.yml:5: the file: rules stands twice, first in line 4",
+	} {
+		if _, _, err := builtin.With("u.yml", []byte(first+more)); err == nil || err.Error() != want {
+			t.Errorf("%q: got %v, want %s", more, err, want)
+		}
+	}
+}

@@ -84,7 +84,8 @@ func (p *problems) pairs(values []*ast.MappingValueNode, what string) []pair {
 			continue
 		}
 		key, line := p.scalar(pair{value: v.Key}), lineOf(v.Key)
-		if first, dup := seen[key]; dup {
+		isRepeatable := what == theFile && slices.Contains(repeatableSections, key)
+		if first, dup := seen[key]; dup && !isRepeatable {
 			p.add(line, "%s: %s stands twice, first in line %d", what, key, first)
 			continue
 		}

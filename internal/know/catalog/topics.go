@@ -108,11 +108,29 @@ func (p *problems) requireReason(key pair, reason string) {
 	}
 }
 
+func topicPattern(key string) (*regexp.Regexp, error) {
+	return regexp.Compile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(key), `\*`, ".*") + "$")
+}
+
+// MatchesTopic reports whether an entry of the topics section with the given key applies to name.
+func MatchesTopic(key, name string) bool {
+	prefix, _, hasWildcard := strings.Cut(key, "*")
+	if !hasWildcard || !strings.HasPrefix(name, prefix) {
+		return key == name
+	}
+	pattern, err := topicPattern(key)
+	return err == nil && pattern.MatchString(name)
+}
+
 func (p *problems) readTopics(lib *library, section pair) {
 	for _, key := range p.mapping(section.value, section.key) {
-		pattern, err := regexp.Compile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(key.key), `\*`, ".*") + "$")
+		pattern, err := topicPattern(key.key)
 		if err != nil {
 			p.add(key.line, "topics: %q is not a valid name", key.key)
+			continue
+		}
+		if i := slices.IndexFunc(lib.topics, func(t topic) bool { return t.Name == key.key }); i >= 0 {
+			p.addToTopic(&lib.topics[i], key)
 			continue
 		}
 		t := topic{Named{Name: key.key, Source: p.source(key.line)}, pattern, len(strings.ReplaceAll(key.key, "*", "")), p.readIntent(key)}
@@ -121,6 +139,21 @@ func (p *problems) readTopics(lib *library, section pair) {
 		} else { // "orders" wins over "orders*"
 			lib.topics = slices.Insert(lib.topics, 0, t)
 		}
+	}
+}
+
+// addToTopic reads a further entry for t. One line of a report may be about the delivery of
+// a topic and another about its order, so the entries are joined unless they disagree.
+func (p *problems) addToTopic(t *topic, key pair) {
+	more := p.readIntent(key)
+	differsInDelivery := t.Delivery != "" && more.Delivery != "" && t.Delivery != more.Delivery
+	if differsInDelivery || t.Ordered && more.Unordered || t.Unordered && more.Ordered {
+		p.add(key.line, "topics: %s contradicts its entry at %s", key.key, t.Source)
+		return
+	}
+	t.Delivery, t.Ordered, t.Unordered = cmp.Or(t.Delivery, more.Delivery), t.Ordered || more.Ordered, t.Unordered || more.Unordered
+	if more.Reason != t.Reason {
+		t.Reason += "; " + more.Reason
 	}
 }
 

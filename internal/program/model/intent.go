@@ -41,7 +41,18 @@ func PublishTopics(tracer *valueflow.Tracer, path []ir.Call) []ir.Text {
 
 // PublishIntent returns the settings that give the delivery of the publish at the end of path.
 // Those of a job's kind take precedence over those of its topic, and both over those of a publisher on the path.
+// A function on the path that is declared as notify overrides them all.
 func (p *Program) PublishIntent(tracer *valueflow.Tracer, path []ir.Call) catalog.Intent {
+	isHandler := func(f *ir.Func) bool {
+		_, ok := p.Handlers.HandlerFor(f.Symbol)
+		return ok
+	}
+	for _, at := range path {
+		// On a handler, the comment is about the message that it gets.
+		if f := p.IR.Outermost(at.Func); f.Expendable != "" && !isHandler(f) && !isHandler(at.Func) {
+			return catalog.Intent{Delivery: catalog.BestEffort, Reason: f.Expendable}
+		}
+	}
 	if !p.IR.Catalog.HasIntents() {
 		return catalog.Intent{}
 	}

@@ -37,7 +37,7 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	switch {
 	case !intent.Ordered && !isChangeStream && !fd.usesPartitionedLog(chain): // the broker keeps no order
 		return verdict.Reason{}
-	case crossesGoroutine(chain), !chain.Handler.Awaited && fd.runsConcurrently(handler): // the consumer loses it
+	case fd.losesOrder(chain):
 		return verdict.Reason{}
 	case intent.Ordered:
 		return verdict.DeclaredOrder.With(intent.Reason)
@@ -45,6 +45,11 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 		return verdict.OrderedDelivery.Reason()
 	}
 	return fd.orders.Get(handler, fd.publicationOrder)
+}
+
+// losesOrder reports whether the consumer of the chain handles messages concurrently.
+func (fd *partitionFinder) losesOrder(chain *paths.Chain) bool {
+	return crossesGoroutine(chain) || !chain.Handler.Awaited && fd.runsConcurrently(chain.Path[0].Func)
 }
 
 // usesPartitionedLog reports whether the chain's broker is a partitioned log. For

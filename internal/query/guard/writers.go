@@ -249,15 +249,26 @@ func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home, table string, s
 		}
 		return verdict.Reason{}
 	}
-	constant := set.From == ir.FromConst && len(set.Consts) > 0
 	order := fd.partitions.DeliveryOrder(chain)
-	if !order.IsValid() || slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
-		isUnordered := x.Chain == nil || !SameTopic(x.Chain, chain)
-		return isUnordered && (!constant || x.Differs(set)) // the same constant may be stored in any order
-	}) {
+	if !order.IsValid() || fd.hasUnorderedWriter(chain, home, table, set) {
 		return verdict.Reason{}
 	}
 	return order
+}
+
+// HeedsOrder reports whether OrderedByBroker would excuse set if the topics of the chain were declared ordered.
+func (fd *writeFinder) HeedsOrder(chain *paths.Chain, home, table string, set *valueflow.Assignment) bool {
+	_, isDeclared := fd.prog.Handlers.Declared(chain.Handler.Symbol)
+	return !isDeclared && !fd.partitions.losesOrder(chain) && !fd.hasUnorderedWriter(chain, home, table, set)
+}
+
+// hasUnorderedWriter reports whether code that the order of the chain's topic does not bind writes the column of set.
+func (fd *writeFinder) hasUnorderedWriter(chain *paths.Chain, home, table string, set *valueflow.Assignment) bool {
+	constant := set.From == ir.FromConst && len(set.Consts) > 0
+	return slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
+		isUnordered := x.Chain == nil || !SameTopic(x.Chain, chain)
+		return isUnordered && (!constant || x.Differs(set)) // the same constant may be stored in any order
+	})
 }
 
 // AllWritesOrdered reports whether f overwrites state for a delivery and every such

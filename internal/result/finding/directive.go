@@ -193,6 +193,17 @@ func extend(fset *token.FileSet, file *ast.File, list []*directive) {
 	})
 }
 
+// CommentEnds returns, for each line of a file on which code begins, the last line that an
+// ignore comment above it would cover.
+func CommentEnds(fset *token.FileSet, file *ast.File) map[int]int {
+	ends := map[int]int{}
+	code(file, func(n ast.Node) {
+		line := fset.Position(n.Pos()).Line
+		ends[line] = max(ends[line], fset.Position(n.End()).Line)
+	})
+	return ends
+}
+
 // code visits the nodes of a file that are no comments.
 func code(file *ast.File, visit func(ast.Node)) {
 	ast.Inspect(file, func(n ast.Node) bool {

@@ -159,9 +159,6 @@ type Finding struct {
 	// Publisher is the function that sends the message and Topic its destination, as
 	// the settings name them. Each is empty if it is unknown or does not apply.
 	Publisher, Topic string
-	// Topics lists what the topics setting must cover to accept a publish: the topics or kinds of job of
-	// all messages that the call may send. It is nil if one of them has no name.
-	Topics []string
 	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.
 	IsDatabaseJob bool
 	// Store is the catalog library that writes the change, if known.
@@ -185,8 +182,20 @@ type Finding struct {
 	Repeats string
 	// AddsAmount reports whether that delivery certainly adds an amount again, rather than a count or a row.
 	AddsAmount bool
+	// HeedsOrder reports whether the write would be safe if its topics were declared ordered.
+	HeedsOrder bool
 	Group      Group
 	Rank       Rank
+	// Statements are those that each remove the finding, narrowest first. Touched are
+	// others that may change it.
+	Statements, Touched []Statement
+	// CommentEnd is the last line that an ignore comment above Pos covers, or 0 if it is unknown.
+	CommentEnd int
+	// Folded holds the other findings with the same Cause, if the report shows this one for all.
+	Folded []Finding
+	// Accept holds the line that accepts the findings of the group, and may add one that
+	// accepts other groups too. [Decide] sets it.
+	Accept []Acceptance
 	// Route is where the message of a producer's finding goes, or nil. Consumers receive it there.
 	Route     *Route
 	Consumers []Consumer

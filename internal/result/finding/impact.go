@@ -37,6 +37,7 @@ const (
 	ByColumn    GroupKind = "column"
 	ByRepair    GroupKind = "repair" // the subject is the Remedy
 	ByFunction  GroupKind = "function"
+	ByTable     GroupKind = "table"
 )
 
 // A Priority estimates whether a finding is worth acting on. It only orders a report.

@@ -5,6 +5,8 @@ import "go/token"
 // A Plan tells a developer how to repair a finding that has no fix.
 type Plan struct {
 	Steps []PlanStep
+	// Automatic holds the steps after which -fix makes an edit, in place of Steps. It may be empty.
+	Automatic []PlanStep
 	// Command checks the result, and Expect describes its output after a correct repair. They are
 	// set once the finding has its fingerprint.
 	Command, Expect string

@@ -9,7 +9,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -88,7 +87,7 @@ func (r *Run) newQuestion(d decision, list []*subject, opts Options) Question {
 	}
 	// The order of the sites counts, since answers refer to them by number.
 	q.ID = digest(fmt.Sprintf("%q %q", d, opts.Files.Module), 3) + "-" + digest(strings.Join(contents, "\n"), 2)
-	q.Scopes = r.scopes(&q)
+	q.Scopes = q.offeredScopes()
 	r.addEvidence(&q, list, opts.Source)
 	r.addContext(&q, list)
 	return q
@@ -104,13 +103,10 @@ func (r *Run) listed(s *subject) Site {
 	site := Site{
 		Entry: s.entry, Pos: s.Site, End: s.End, Failure: s.failure(),
 		Reported: s.Verdict == verdict.Unsafe, Stored: s.stored, Outdated: s.outdated,
-		finding: s.finding,
+		finding: s.finding, statements: r.settingsToOffer(s),
 	}
-	switch o := s.mainOperation(); {
-	case concernOf(s.Rule) == LostPublish:
-		site.publisher, site.route = r.publisherOf(s), routeOf(s)
-	case o != nil && (s.Rule == rulename.MissingInbox || s.Rule == rulename.AssignState):
-		site.table = o.object
+	if concernOf(s.Rule) == LostPublish {
+		site.route = routeOf(s)
 	}
 	if s.finding == nil && !isAdded(&s.Result) {
 		for _, why := range s.Reasons {
@@ -124,33 +120,6 @@ func (r *Run) listed(s *subject) Site {
 	}
 	return site
 }
-
-// scopes returns the scopes at which q can be answered. A topic, publisher or table that
-// already has settings is left to the user to edit.
-func (r *Run) scopes(q *Question) []Scope {
-	cat, scopes := r.Program.IR.Catalog, []Scope{ScopeSites}
-	lacksNewTopics := func(s Site) bool {
-		return len(s.Topics) == 0 || slices.ContainsFunc(s.Topics, func(t string) bool { return t == "" || cat.Topic(t) != catalog.Intent{} })
-	}
-	if q.Concern == LostPublish && !slices.ContainsFunc(q.Sites, lacksNewTopics) {
-		scopes = append(scopes, ScopeTopic)
-	}
-	first := &q.Sites[0]
-	isDeclared := func(p catalog.Publisher) bool { return p.Symbol.String() == first.publisher }
-	onePublisher := first.publisher != "" && !slices.ContainsFunc(q.Sites, func(s Site) bool { return s.publisher != first.publisher })
-	if onePublisher && !slices.ContainsFunc(cat.Publishers(), isDeclared) {
-		scopes = append(scopes, ScopePublisher)
-	}
-	oneTable := first.table != "" && !slices.ContainsFunc(q.Sites, func(s Site) bool { return s.table != first.table })
-	// A table with a sum, or with a check before its writes, is no log.
-	mayBeLog := q.About == ScopeTable || first.Reported && slices.ContainsFunc(first.Entry.Effects, isInsert)
-	if oneTable && mayBeLog && cat.Table(first.table).Name == "" {
-		scopes = append(scopes, ScopeTable)
-	}
-	return scopes
-}
-
-func isInsert(effect string) bool { return strings.HasPrefix(effect, string(verbInsert)) }
 
 // The weights of a site. Increments, webhooks and unproved guards were the best
 // predictors of a bug in model-labelled services.

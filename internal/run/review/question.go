@@ -57,19 +57,6 @@ const (
 	ScopeTable     Scope = "table"
 )
 
-// Meaning says what the answer "fine" declares at the scope.
-func (s Scope) Meaning() string {
-	switch s {
-	case ScopeTopic:
-		return "every message to these topics may be lost, now and in future"
-	case ScopePublisher:
-		return "every message that this publisher sends may be lost, now and in future"
-	case ScopeTable:
-		return "the table is a log, whose rows may be lost or repeated"
-	}
-	return "these sites are fine as long as their effects stay the same"
-}
-
 // A Site is one place that a question covers.
 type Site struct {
 	// Entry describes the site as an answer would store it.
@@ -84,9 +71,10 @@ type Site struct {
 	Stored   *answers.Entry
 	Outdated bool
 
-	// Topics, publisher and table are as the settings name them. An unknown one is "".
-	Topics           []string
-	publisher, table string
+	// Topics are those of a publish, as the settings name them. An unknown one is "".
+	Topics []string
+	// statements are the settings that would accept the site, narrowest first.
+	statements []finding.Statement
 	// setting is set if the site is a function that was not read.
 	setting *gaps.Setting
 	finding *finding.Finding

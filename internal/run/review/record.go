@@ -156,10 +156,10 @@ func (e *Edits) add(r Reply) error {
 		}
 		if r.Answer == answers.Bug {
 			for _, scope := range q.Scopes {
-				e.bugs = append(e.bugs, settingsFor(site, scope, "")...)
+				e.bugs = append(e.bugs, settingsFor(q.statementFor(site, scope), "")...)
 			}
 		}
-		for _, s := range settingsFor(site, r.Scope, reason) {
+		for _, s := range settingsFor(q.statementFor(site, r.Scope), reason) {
 			e.addSetting(q.Files, s)
 			e.waived = append(e.waived, s)
 		}

@@ -8,8 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file stores wide answers in the settings. It inserts text, so that the rest of
@@ -22,22 +24,13 @@ func (s setting) sameEntry(other setting) bool {
 	return s.section == other.section && s.key == other.key
 }
 
-// settingsFor returns the entries that declare a site harmless at the scope.
-func settingsFor(site *Site, scope Scope, reason string) []setting {
-	value := func(property string) string { return fmt.Sprintf("{%s, reason: %q}", property, reason) }
-	bestEffort := value("delivery: " + string(catalog.BestEffort))
-	var out []setting
-	switch scope {
-	case ScopeTopic:
-		for _, topic := range site.Topics {
-			out = append(out, setting{"topics", topic, bestEffort})
-		}
-	case ScopePublisher:
-		out = append(out, setting{"publishers", site.publisher, bestEffort})
-	case ScopeTable:
-		out = append(out, setting{"tables", site.table, value("role: " + string(catalog.RoleLog))})
+// settingsFor returns the entries that make the statement, which may be nil.
+func settingsFor(s *finding.Statement, reason string) []setting {
+	if s == nil {
+		return nil
 	}
-	return out
+	section, value := s.Setting(strconv.Quote(reason))
+	return slicex.Map(s.Subjects, func(subject string) setting { return setting{section, subject, value} })
 }
 
 // addSettings returns the settings file with the entries added.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 func TestAddSettings(t *testing.T) {
@@ -12,7 +13,7 @@ func TestAddSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	const entry, other = `"a.*": {delivery: best-effort, reason: "x: \"y\""}`, "b: {ordered: true, reason: z}"
-	added := settingsFor(&Site{Topics: []string{"a.*"}}, ScopeTopic, `x: "y"`)
+	added := settingsFor(&finding.Statement{Kind: finding.LossyTopic, Subjects: []string{"a.*"}}, `x: "y"`)
 	for before, want := range map[string]string{
 		"":                               "topics:\n  " + entry + "\n",
 		"# c":                            "# c\ntopics:\n  " + entry + "\n",

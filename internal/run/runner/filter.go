@@ -100,6 +100,7 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		filtered.foldConsequences(cfg) // last, so that no filter drops the one that stands for the others
 		filtered.Findings = FoldHelpers(filtered.Findings)
 	}
+	filtered.decide(cfg, out.Findings)
 	return &filtered, nil
 }
 

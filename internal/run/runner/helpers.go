@@ -28,7 +28,7 @@ func FoldHelpers(list []finding.Finding) []finding.Finding {
 		for _, j := range group {
 			if j != i {
 				step := finding.Step{Pos: list[j].Pos, Message: f.Cause.Function + " causes the same loss here"}
-				f.Flow = append(slices.Clip(f.Flow), step)
+				f.Flow, f.Folded = append(slices.Clip(f.Flow), step), append(f.Folded, list[j])
 			}
 		}
 		kept = append(kept, f)

@@ -1,9 +1,15 @@
 package runner
 
 import (
+	"go/ast"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
+
+// This file completes what the rules say about the groups of findings, and about the lines that accept them.
 
 // completeGroups limits each group to its module, and gives one to the findings about comments.
 func completeGroups(res *load.Result, list []finding.Finding) {
@@ -18,4 +24,54 @@ func completeGroups(res *load.Result, list []finding.Finding) {
 		}
 		f.Group.Module = modules[f.Package]
 	}
+}
+
+// placeStatements gives each statement of the findings its place: the settings file, or the lines that
+// an ignore comment would cover.
+func placeStatements(res *load.Result, settingsFile string, list []finding.Finding) {
+	files := map[string]*ast.File{}
+	for _, p := range res.Packages {
+		for _, f := range p.Files {
+			files[res.Fset.Position(f.Package).Filename] = f
+		}
+	}
+	var ends memo.Map[string, map[int]int]
+	readEnds := func(name string) map[int]int {
+		if files[name] == nil {
+			return nil
+		}
+		return finding.CommentEnds(res.Fset, files[name])
+	}
+	place := func(statements []finding.Statement) {
+		for i := range statements {
+			switch s := &statements[i]; {
+			case s.IsSetting():
+				s.Pos.Filename = settingsFile
+			case s.Kind == finding.Ignore:
+				s.Last = ends.Get(s.Pos.Filename, readEnds)[s.Pos.Line]
+			}
+		}
+	}
+	for i := range list {
+		f := &list[i]
+		f.CommentEnd = ends.Get(f.Pos.Filename, readEnds)[f.Pos.Line]
+		place(f.Statements)
+		place(f.Touched)
+	}
+}
+
+// decide divides the findings that the filters have left into decisions. all holds those of the whole run.
+func (out *Result) decide(cfg Config, all []finding.Finding) {
+	if cfg.Compare != "" {
+		finding.OfferComments(out.Findings)
+		return
+	}
+	shown := map[string]bool{}
+	for _, f := range out.Findings {
+		shown[f.Fingerprint] = true
+		for _, other := range f.Folded {
+			shown[other.Fingerprint] = true
+		}
+	}
+	finding.Decide(out.Findings, slices.DeleteFunc(slices.Clone(all), func(f finding.Finding) bool { return shown[f.Fingerprint] }))
 }

@@ -158,13 +158,18 @@ func (m *Module) answerFiles(cfg Config) (*review.Files, error) {
 	dir := m.job.configDir()
 	files := &review.Files{
 		Module: cfg.RepoPaths().Show(ModuleRoot(dir)), Answers: m.Settings.Answers, AnswersPath: settings.AnswersPath(dir),
-		SettingsPath: cmp.Or(cfg.SettingsPath(dir), filepath.Join(ModuleRoot(dir), settings.FileName)),
+		SettingsPath: cfg.settingsToEdit(dir),
 	}
 	var err error
 	if files.Settings, err = textfile.Read(files.SettingsPath, yamlfile.MaxSize); errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
 	return files, err
+}
+
+// settingsToEdit returns the file for new settings of the module in dir. It need not exist.
+func (cfg Config) settingsToEdit(dir string) string {
+	return cmp.Or(cfg.SettingsPath(dir), filepath.Join(ModuleRoot(dir), settings.FileName))
 }
 
 // asFinding returns a finding whose steps are the calls and the evidence of a site.

@@ -19,8 +19,15 @@ import (
 // dropTwins returns reported without the findings that repeat one of all, and suppresses their
 // sites. all includes the findings that comments hide, so one comment accepts the mistake.
 func (a *Analysis) dropTwins(s *settings.Settings, reported, all []finding.Finding) []finding.Finding {
+	for i := range reported {
+		f := &reported[i]
+		standsFor := func(mark finding.Finding) bool { return isEarlyMark(&mark) && losesEventAfter(f, &mark) }
+		if f.Route != nil && slices.ContainsFunc(reported, standsFor) { // a declaration would only uncover the mark
+			f.Statements, f.Touched = nil, slices.Concat(f.Statements, f.Touched)
+		}
+	}
 	return slices.DeleteFunc(reported, func(mark finding.Finding) bool {
-		if mark.Category != category.MarkBeforeEffect || mark.Check == nil {
+		if !isEarlyMark(&mark) {
 			return false
 		}
 		isTwin := slices.ContainsFunc(all, func(f finding.Finding) bool {
@@ -35,6 +42,10 @@ func (a *Analysis) dropTwins(s *settings.Settings, reported, all []finding.Findi
 		}
 		return isTwin
 	})
+}
+
+func isEarlyMark(f *finding.Finding) bool {
+	return f.Category == category.MarkBeforeEffect && f.Check != nil
 }
 
 // losesEventAfter reports whether f is about the same write and publish as mark.
