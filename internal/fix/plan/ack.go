@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -20,36 +21,37 @@ import (
 // This file plans the repair of a message that is acknowledged although its work is not done. Each
 // such repair causes redeliveries, so the plan starts with the work that cannot bear them yet.
 
-const retryCaution = " Before that, make the work safe to repeat. Limit the attempts, and keep a message that still fails."
-
-const keepBatches = "If that is too slow, pass each message's acknowledgement along with it, and settle every message only after its own work or batch, in order where offsets are committed. " +
-	"Flush a batch on a timer too, and retry a failed one message by message."
-
-const onePerPartition = "Give each partition to one worker, such as workers[partition % n], which handles and commits one message at a time."
-
-const newReader = " After a stop, close the reader or session and open a new one: the old one would skip the uncommitted message."
-
-const deadLetters = "First give every queue that this code consumes a dead-letter exchange, with a queue bound to it. Declare a new queue with x-dead-letter-exchange. " +
-	"An existing one refuses other arguments and needs a policy, which the check cannot see: name it in an ignore comment."
+// The sentences that several plans share.
+const (
+	safeToRepeat    = "First make the work safe to repeat, since a message can now come twice."
+	limitAttempts   = "Limit the attempts, and keep a message that still fails."
+	keepBatches     = "If that is too slow, pass each message's acknowledgement along with it, and acknowledge only after its own work or batch, in order where offsets are committed. Flush a batch on a timer too."
+	onePerPartition = "Give each partition to one worker, such as workers[partition % n], which handles and commits one message at a time."
+	newReader       = "After a stop, close the consumer and open a new one: the old one would skip the message."
+	deadLetters     = "Declare the queue with x-dead-letter-exchange, and bind a queue to that exchange. An existing queue refuses new arguments, and needs a policy instead."
+)
 
 func (p *planner) ackAfterWork() {
 	broker, how := p.flow.Receiver()
 	switch {
 	case p.f.Category == category.GivenUp && p.f.Remedy == "":
-		p.stepAt(p.f.Pos, "Keep the message that is given up when this call fails. "+cmp.Or(when(broker == "amqp", deadLetters+" The code can then stay, if it rejects the message."),
-			"Store it in a dead-letter queue or table first, and leave it unsettled if that fails.")+" Replay it only once its work is safe to repeat.", quote(p.call()))
+		p.step(cmp.Or(when(broker == "amqp", deadLetters), "Create a dead-letter queue or table."), "")
+		p.stepAt(p.f.Pos, "If this call fails, "+cmp.Or(when(broker == "amqp", "reject the message, which then goes there."), "store the message there first, and leave it unacknowledged if that fails.")+
+			" Replay it only once its work is safe to repeat.", quote(p.call()))
 		return
 	case p.f.Category == category.BeforeEffect && p.call().Pos != p.f.Pos: // at a buffer or a channel, whose reader is not in the flow
 		return
 	case p.f.Category == category.OutOfOrder:
-		p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. "+onePerPartition+" Work that was in progress at a crash then runs again, and must be safe to repeat:", quote(p.call()))
+		p.step(safeToRepeat, "")
+		p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. "+onePerPartition, quote(p.call()))
 		return
 	case p.f.Category == category.OnFailure && p.f.Remedy == "" && p.retryAlone():
 		return
 	}
 	p.prepareForRetries(how)
 	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
-		p.stepAt(pos, "If this list collects several messages, an error would hand back only the last of them. So first flush it for each message, before the acknowledgement. "+keepBatches, "")
+		p.caution("If this list collects several messages, an error would hand back only the last. Flush it before each acknowledgement, or acknowledge all its messages after the flush:",
+			"flush it before its messages are acknowledged", []string{p.place(pos) + ": a list in memory"})
 	}
 	work := p.flow.Frames
 	if p.f.Category != category.OnFailure { // the finding is at the ack or the receive
@@ -66,33 +68,36 @@ func (p *planner) ackAfterWork() {
 	}
 	switch {
 	case p.f.Remedy != "":
-		p.stepAt(p.f.Pos, sentence(p.f.Remedy)+retryCaution, quote(p.call()))
+		p.stepAt(p.f.Pos, sentence(p.f.Remedy), quote(p.call()))
+		p.step(limitAttempts, "")
 		return
 	case p.f.Category == category.AutoAck:
 		p.turnOffAutoAck(broker, work[top])
 	case p.f.Category == category.BeforeEffect && how == facts.ByResponse:
 		p.stepAt(p.f.Pos, "Finish "+p.cite(work[top])+" before the response, without a goroutine. If it can outlast the sender's timeout, store the request in a table before you answer, "+
-			"and let a worker handle the rows, with a limited number of attempts.", "")
+			"and let a worker with limited attempts handle it.", "")
 	case p.f.Category == category.BeforeEffect:
 		p.stepAt(p.f.Pos, "Acknowledge the message only after "+p.cite(work[top])+" and the rest of its work, in the same goroutine."+
-			cmp.Or(when(how == facts.ByOffset, " Handle the messages of a partition one at a time, since a commit covers all earlier ones. Work that waits for a later time would hold up the partition: store it as a job instead, and then commit."), " The broker's deadline must be longer than that work."), "")
+			cmp.Or(when(how == facts.ByOffset, " Handle a partition's messages one at a time; store work that must wait as a job."), " The broker's deadline must be longer than that work."), "")
 	}
 	if i := slices.IndexFunc(work[:top], facts.Frame.IsGo); i >= 0 && how == facts.ByOffset && p.f.Category != category.BeforeEffect {
-		p.stepAt(work[i].Pos, "Remove this goroutine, or the commit of a later message would cover an unfinished one. "+onePerPartition+" The receive loop itself can be the only worker.", "")
+		p.caution("Remove this goroutine, or the commit of a later message would cover an unfinished one. "+onePerPartition,
+			"remove it, and handle a partition's messages one at a time", []string{p.place(work[i].Pos) + ": a goroutine handles each message"})
 	}
 	lost := p.lostErrors(work[top:])
 	if p.f.Category != category.OnFailure {
 		for _, op := range p.ops.Of(facts.TableRead | facts.Work&^facts.KeyWrite) {
 			if frames := op.FramesFrom(work[top]); frames != nil && !op.IsAuxiliary() && !followsError(op) {
 				lost = append(lost, p.lostErrors(frames)...)
-				lost = append(lost, when(frames[0] != work[top], p.place(frames[0].Pos)+": treat a failure of "+frames[0].Callee+" as in the next step"))
+				lost = append(lost, when(frames[0] != work[top], p.place(frames[0].Pos)+": treat a failure of "+frames[0].Callee+" as that of the main work"))
 			}
 		}
 	}
 	p.stepOver("Let a failure reach "+work[top].Func+when(p.f.Category != category.OnFailure, ", unless that work is optional or has a fallback")+":", distinct(lost))
 	p.settleFailure(work[top], broker, how)
 	if p.f.Category == category.OnFailure {
-		p.stepOver("If this later work runs in spite of the failure today, and must still do so, make it safe to repeat too, and report the error after it:",
+		p.caution("This later work runs in spite of the failure today. If it must still do so, make it safe to repeat, and report the error after it:",
+			"it runs despite the failure today, so keep that if it is needed",
 			p.describeAll(p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool { return !op.IsAuxiliary() && op.RunsDespiteFailure() })))
 	}
 }
@@ -120,8 +125,8 @@ func (p *planner) retryAlone() bool {
 		return false
 	}
 	p.stepOver("Do not fail the whole message. A redelivery may repeat this work, or stop because it is done:", p.describeAll(done))
-	p.stepAt(p.f.Pos, "Store this call as a job or an outbox row instead, in the transaction of the work if there is one. Let a worker make it, with a limited number of attempts "+
-		"and an idempotency key unless a repeat is harmless, and keep a job that still fails:", quote(p.call()))
+	p.stepAt(p.f.Pos, "Store this call as a job or an outbox row instead, in the transaction of that work if there is one:", quote(p.call()))
+	p.step("Let a worker make the call, with an idempotency key unless a repeat is harmless. "+limitAttempts, "")
 	return true
 }
 
@@ -142,10 +147,14 @@ func (p *planner) prepareForRetries(how facts.Settling) {
 			late = append(late, line)
 		}
 	}
-	p.stepOver("Before you allow redeliveries, keep them from repeating these writes. Give each a unique key from the message, or record the message's ID in its transaction, and skip only that for a duplicate. Each call and each item of a loop needs a key of its own:", writes)
-	p.stepOver("A redelivery repeats these calls. Unless that is harmless, first give each an idempotency key, or an ID that its consumers deduplicate:", calls)
-	p.stepOver("These marks stay after a failure, so a redelivery may be skipped as a duplicate. Write them in the transaction of the work, or let the check skip only a message whose work has succeeded:", marks)
-	p.stepOver("A redelivery may come after a newer message. If another message sets a different value there, first make these writes compare the stored state or the event's time:", late)
+	p.caution("First keep a redelivery from repeating these writes. Give each a unique key from the message, or record the message's ID in its transaction. Each item of a loop needs a key of its own:",
+		"first give it a unique key from the message, or an inbox record", writes)
+	p.caution("These marks stay after a failure, so a redelivery may be skipped as a duplicate. Write them in the transaction of the work, or let the check skip only a message whose work has succeeded:",
+		"this mark must not make a retry skip the failed work", marks)
+	p.caution("A redelivery repeats these calls. Unless that is harmless, first give each an idempotency key, or an ID that its consumers deduplicate:",
+		"a retry repeats it, so first give it an idempotency key", calls)
+	p.caution("A redelivery may come after a newer message. If another message sets a different value there, first make these writes compare the stored state or the event's time:",
+		"a retry may come late, so first make it compare the state or time", late)
 }
 
 // mayHideRetry reports whether op leaves a mark that the handler looks for, and later work can fail without undoing it.
@@ -165,24 +174,25 @@ func (p *planner) mayHideRetry(op *facts.Operation) bool {
 }
 
 func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
-	text, code := "Turn automatic acknowledgement off, and acknowledge each message after "+p.cite(work)+" and the rest of its work. Also settle the messages that the code skips, such as undecodable ones.", quote(p.call())
-	at := p.call()
+	text := "Turn automatic acknowledgement off, and acknowledge each message after " + p.cite(work) + " and the rest of its work. Also acknowledge the messages that the code skips, such as undecodable ones."
+	at, code := p.call(), quote(p.call())
+	var notes []string
 	if receive := p.ops.Of(facts.Receive).First(); receive != nil {
 		at, code = receive.Statement, quote(receive.Statement)
-		text += when(receive.IsWrapped(), " This call wraps "+cmp.Or(receive.Library, "the client")+", so use the wrapper's way to fetch without acknowledging.")
+		notes = append(notes, when(receive.IsWrapped(), "This wraps "+cmp.Or(receive.Library, "the client")+", so use the wrapper's way to fetch without acknowledging."))
 	}
 	const autoAck = 2 // the index of that parameter
 	switch s := at.Site(); {
 	case s == nil:
 	case s.Is(s.Call, "github.com/segmentio/kafka-go", "Reader", "ReadMessage"):
 		_, method := s.Method(s.Call)
-		text += when(at.Func != work.Func, " "+at.Func+" must return the kafka.Message for that.")
+		notes = append(notes, when(at.Func != work.Func, at.Func+" must return the kafka.Message for that."))
 		code = fmt.Sprintf("msg, err := %s.FetchMessage(%s) // ReadMessage commits\n...\nerr = %[1]s.CommitMessages(%[2]s, msg) // after the work", s.Source(method.X), s.Source(s.Call.Args[0]))
 	case broker == "amqp" && heuristic.Unqualified(at.Callee) == "Consume" && len(s.Call.Args) > autoAck && s.Source(s.Call.Args[autoAck]) == "true":
-		text += " Bound the unacknowledged ones with Qos."
+		notes = append(notes, "Bound the unacknowledged messages with Qos.")
 		code = rewritten(s, func(e *edit.Edits) { e.Replace(s.Call.Args[autoAck], "false") })
 	}
-	p.stepAt(at.Pos, text, code)
+	p.stepAt(at.Pos, text, annotate(code, notes...))
 }
 
 // lostErrors lists what keeps the error of the last of the calls from reaching the first.
@@ -201,51 +211,72 @@ func (p *planner) lostErrors(calls []facts.Frame) (lines []string) {
 
 // settleFailure shows the error branch of the call that does the work.
 func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settling) {
-	const hopeless = " An error that no retry can cure, such as an invalid message or a row that will never exist, "
-	attempt, message := assignError(work), "<message>"
-	if ack := p.ops.Of(facts.Ack).First(); ack != nil {
-		if s, method := methodCall(ack); method != nil {
-			message = s.Source(method.X)
-		}
-	}
+	const hopeless = " An error that no retry can cure, such as an invalid message, "
+	const leave = "<go on to the next message, without an ack>"
+	attempt := assignError(work)
 	onError := func(body string) string {
 		return attempt + "\nif err != nil {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
 	}
-	const leave = "<go on to the next message, without an ack>"
 	var text, code string
 	switch {
 	case how == facts.ByResponse && catalog.RedeliveryOf(broker).OnRequest:
 		text, code = "This sender does not retry. Store the request before you answer, and let a worker make this call, with a limited number of attempts:", attempt
 	case how == facts.ByResponse:
-		text = when(work.IsGo(), "Wait for this call. ") + "Answer a failure with status 500, before any other response, but after what is logged or recorded for it today. Check that the sender retries on that, and for a limited time." + hopeless + "keeps today's answer."
-		code = strings.Replace(onError(refusal(work)), "if err != nil {", "if err != nil && <err is retryable> {", 1)
+		text = when(work.IsGo(), "Wait for this call. ") + "Answer a failure with status 500, before any other response, and check that the sender retries on that." + hopeless + "keeps today's answer."
+		code = strings.Replace(onError("<log or record the failure, as today>\n"+refusal(work)), "if err != nil {", "if err != nil && <err is retryable> {", 1)
 	case how == facts.ByOffset && p.f.Category == category.OnFailure && p.call().HandlesError():
-		text = p.call().Callee + " is the last chance to keep a failed message, and any later commit would cover its offset. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert." + newReader
-		code = onError("<return from the receive loop>")
+		text = p.call().Callee + " is the last chance to keep a failed message. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert."
+		code = annotate(onError("<return from the receive loop>"), newReader)
 	case how == facts.ByOffset, how == facts.ByReturn:
-		text = cmp.Or(when(how == facts.ByOffset, "A commit covers all earlier offsets"), "The library acknowledges even after a failure") +
-			", so never go on past a message that is neither handled nor kept. Retry in place a few times, if the work is safe to repeat and has no retries yet, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once." + when(how == facts.ByOffset, newReader)
+		text = cmp.Or(when(how == facts.ByOffset, "A later commit would skip a failed message"), "The library acknowledges even after a failure") +
+			", so retry in place, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
 		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
 			"if err != nil {\n\t<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>\n}", attempt)
+		code = annotate(code, when(how == facts.ByOffset, newReader))
 	case p.f.Category == category.OnFailure && work != p.call() && work.RefusesOnError(): // other handlers may rely on that branch
-		text = work.Func + " hands a failed message back already, so keep that branch." + hopeless + "must not be returned to it. Make sure that retries have a limit, and that a message which still fails is kept." +
-			when(broker == "amqp", " "+deadLetters+" Only a quorum queue limits the deliveries, and it counts Reject(true), but not always Nack.")
+		text = work.Func + " hands a failed message back already, so keep that branch." + hopeless + "must not reach it. " + limitAttempts
 	case how == facts.ByResult:
 		text, code = "Return the error to the library. Make sure that it retries with a delay and a limit, and keeps a message that still fails."+hopeless+"should skip the retries.", onError("return err")
 	case broker == "amqp":
-		text = deadLetters + " Then reject a failed message, and replay it from there. On a quorum queue with a delivery limit, Reject(true) retries it first. Keep the branches that retry today."
-		code = onError(message + ".Reject(false)\n" + leave)
+		text = deadLetters + " Then reject a failed message, and replay it from there. Keep today's retries."
+		code = onError(p.onMessage(work, "Reject", "false", "<reject the message, without requeueing it>") + "\n" + leave)
 	case broker == "nats":
-		text = "Use a durable JetStream consumer with explicit acks and a MaxDeliver, and watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "gets Term."
-		code = onError(message + ".NakWithDelay(<delay>)\n" + leave)
+		text = "Use a durable JetStream consumer with explicit acks and a MaxDeliver, and watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "ends its deliveries."
+		code = onError(p.onMessage(work, "NakWithDelay", "<delay>", "<hand the message back, with a delay>") + "\n" + leave)
 	case broker == catalog.RedisBroker:
-		text = "Leave a failed entry pending. Redis does not deliver it again by itself: run XAutoClaim periodically, and move an entry to a dead-letter stream once XPendingExt counts <limit> deliveries."
+		text = "Leave a failed entry pending. Redis does not deliver it again by itself: run XAUTOCLAIM periodically, and move an entry to a dead-letter stream once XPENDING counts <limit> deliveries."
 		code = onError(leave)
 	default:
 		text = "Give the subscription a limit for deliveries and a dead-letter queue. Then hand a failed message back." + hopeless + "goes to that queue at once."
 		code = onError("<reject the message, or leave it unacknowledged>\n" + leave)
 	}
 	p.stepAt(work.Pos, text, code)
+}
+
+// onMessage returns the call of a method on the handler's message, if that has the method. One broker
+// has several clients, and a service may hide its client behind a type of its own.
+func (p *planner) onMessage(work facts.Frame, method, args, otherwise string) string {
+	// An AMQP channel has such a method too, but that also takes the tag of the message.
+	hasMethod := func(t types.Type) bool {
+		member, _, _ := types.LookupFieldOrMethod(t, true, nil, method)
+		fn, ok := member.(*types.Func)
+		return ok && (fn.Signature().Params().Len() == 1 || fn.Signature().Variadic()) && ssax.HasMember(t, "Ack")
+	}
+	if ack := p.ops.Of(facts.Ack).First(); ack != nil {
+		if s, call := methodCall(ack); call != nil && hasMethod(s.Info.TypeOf(call.X)) {
+			return s.Source(call.X) + "." + method + "(" + args + ")"
+		}
+	}
+	for _, frame := range append([]facts.Frame{work}, p.flow.Frames...) { // a consumer that acknowledges automatically has no ack
+		if s := frame.Site(); s != nil {
+			for _, v := range s.Vars(s.Call.Pos()) {
+				if hasMethod(v.Type()) {
+					return v.Name() + "." + method + "(" + args + ")"
+				}
+			}
+		}
+	}
+	return otherwise
 }
 
 // assignError returns a statement that makes a call and keeps its error.

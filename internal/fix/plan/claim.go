@@ -23,7 +23,7 @@ import (
 
 // passOnDuplicate is for MongoDB, where a duplicate key aborts the transaction. If the callback hides
 // that error, the driver runs it again until a timeout.
-const passOnDuplicate = " Return any error from the callback, and test it only after WithTransaction."
+const passOnDuplicate = "Return any error from the callback, and test it only after WithTransaction."
 
 // addClaim plans the repair of a write that has no duplicate check.
 func (p *planner) addClaim() {
@@ -39,8 +39,8 @@ func (p *planner) addClaim() {
 
 func (p *planner) applyOnce(write *facts.Operation) {
 	if write.Kind == facts.KeyWrite {
-		_, advice := p.messageID(write)
-		p.stepAt(write.Statement.Pos, "Make this write in a script that first sets a key for the message with NX, and stops if the key exists. Let the key outlive all redeliveries. "+advice, quote(write.Statement))
+		_, notes := p.messageID(write)
+		p.changeStatement(write, "Make this write in a script that first sets a key for the message with NX, and stops if it exists. Let it outlive all redeliveries.", quote(write.Statement), notes...)
 		return
 	}
 	writes := p.writesWith(write)
@@ -115,8 +115,9 @@ func (p *planner) mendCheck() {
 	mark := p.markOf(lookup, effect)
 	switch {
 	case check.UnseenEffect && !isEffect(effect):
-		p.stepAt(check.Effect, "The work is in the handlers behind this call, so only they can record the message atomically. Pass them the key of today's check. "+
-			"Each inserts it under a unique key in the transaction of its writes, and skips them for a duplicate. Keep today's check as a shortcut, but set its mark only after a success.", "")
+		p.stepAt(check.Effect, "The work is in the handlers behind this call, so only they can record the message atomically. Pass them the key of today's check.", "")
+		p.step("In each of them, insert that key under a unique constraint, in the transaction of its writes, and skip those writes for a duplicate.", "")
+		p.stepAt(p.f.Pos, "Keep today's check as a shortcut, but set its mark only after a success.", "")
 	case effect.Kind&facts.Outside != 0:
 		p.leaseOutsideWork(mark, effect)
 	case check.Record == finding.CacheEntry:
@@ -151,10 +152,10 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 	isForNewRow := func(op *facts.Operation) bool {
 		return op != insert && isRepeated(op) && (lookup == nil || lookup.Stops(op))
 	}
-	p.stepAt(insert.Statement.Pos, "Let the key decide. If "+p.onDuplicate(insert)+", the row exists, which is no error: load it by that key, and "+
-		cmp.Or(when(lookup != nil, "do as today for a row that is found."), "go on with its ID and values, or stop if it shows that the work is finished.")+p.whereToEdit(insert), p.withConflictClause(insert, key))
-	p.stepOver("The key does not stop a duplicate from repeating this work. If it is due once for the row, do it only for a new row: a write in the transaction of the insert, and a call from an outbox row in it.",
-		p.describeAll(p.beside(insert).Where(isForNewRow)))
+	p.changeStatement(insert, "If "+p.onDuplicate(insert)+", the row exists: load it by that key, and "+
+		cmp.Or(when(lookup != nil, "do as for a row that is found."), "go on without an error."), p.withConflictClause(insert, key))
+	p.caution("The key does not stop a duplicate from repeating this work. If it is due once, do it only for a new row: a write in the transaction of the insert, a call from an outbox row in it:",
+		"do it only for a new row, or from an outbox row", p.describeAll(p.beside(insert).Where(isForNewRow)))
 }
 
 // isRepeated reports whether a second delivery has the effect of op again.
@@ -165,6 +166,7 @@ func isRepeated(op *facts.Operation) bool {
 // addKey adds the step that creates a unique key for an insert, unless the table has it, and returns its columns.
 func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 	var text, partial string
+	var notes []string
 	if lookup != nil && lookup.HasTableOf(insert) && len(lookup.Filter()) > 0 {
 		columns := distinct(slicex.Map(lookup.Filter(), columnName))
 		if i := slices.IndexFunc(columns, heuristic.StateColumn.Matches); i >= 0 && len(columns) > 1 { // finished rows may share a key
@@ -175,7 +177,7 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		if t := facts.Of(p.pkg).Table(insert.Table); t != nil && slices.ContainsFunc(t.Keys, func(k []string) bool { return slices.Equal(k, columns) }) {
 			return key
 		}
-		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key. If that looks only at some rows, such as open or undeleted ones, the index and its ON CONFLICT need the same condition."
+		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key. If that looks only at some rows, such as undeleted ones, the key needs the same condition."
 	} else {
 		ids := slicex.Map(insert.Columns(), func(c facts.SetColumn) string { return columnName(c.Name) })
 		if insert.SQL() != "" { // it also has the columns that are copied from another row
@@ -183,16 +185,17 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		}
 		ids = slices.DeleteFunc(ids, func(name string) bool { return name == "id" || !heuristic.ReferenceColumn.Matches(name) })
 		key = keyBlank
-		_, advice := p.messageID(insert)
-		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts. It must be the same in each delivery, and differ between rows that may rightly coexist, such as a failed attempt and a later one, or those are dropped. " +
-			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"; a key may need several, and the kind of row. ") + "If no columns are like that, add a nullable one: for the payment or other thing that the row stands for, since several messages may announce it, or else for the message's ID. " + advice +
-			when(insert.InLoop(), " One message inserts several rows here, so the key must tell them apart, by the item or its position.")
+		_, notes = p.messageID(insert)
+		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts: the same in each delivery, and different for rows that may coexist. If no columns are like that, add a nullable one for the message's ID."
+		notes = slices.Insert(notes, 0,
+			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"."),
+			when(insert.InLoop(), "One message inserts several rows, so include the item or its position."))
 	}
 	index := when(usesSQL(insert), "CREATE UNIQUE INDEX <name> ON "+tableName(insert)+" ("+key+")"+partial+";")
 	if insert.Library == mongo {
 		index = "mongo.IndexModel{Keys: bson.D{<" + strings.Trim(key, "<>") + ">}, Options: options.Index().SetUnique(true).SetSparse(true)}"
 	}
-	p.step(text+" Existing rows and other writers must satisfy the key.", index)
+	p.step(text, annotate(index, append(notes, "Existing rows and other writers must satisfy the key.")...))
 	return key
 }
 
@@ -204,9 +207,9 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 	}
 	writes := p.writesWith(mark, effect)
 	p.join(writes, "")
-	p.stepAt(mark.Statement.Pos, "Make "+p.cite(mark.At)+" the claim: run it before the other writes."+when(mark.Library == mongo, passOnDuplicate)+" If "+p.onDuplicate(mark)+
-		", another delivery has done the work: roll back, and answer as for a duplicate today."+p.whereToEdit(mark), p.withConflictClause(mark, key))
-	p.stepOver("The same record covers these writes of other branches, so they need that transaction too:", p.describeAll(p.beside(mark).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
+	p.changeStatement(mark, "Run this first in that transaction. If "+p.onDuplicate(mark)+", roll back, and answer as for a duplicate today.",
+		p.withConflictClause(mark, key), when(mark.Library == mongo, passOnDuplicate))
+	p.caution("The same record covers these writes of other branches, so they need that transaction too:", "put it into that transaction too", p.describeAll(p.beside(mark).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
 		return w.FramesFrom(writes.Owner()) != nil && !w.Accompanies(effect)
 	})))
 	p.finishClaim(writes)
@@ -219,18 +222,17 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	writes := p.writesWith(mark, effect)
 	p.join(writes, "")
 
-	text := "Make the change of " + qualified(mark, state) + " the claim, before the other writes."
-	if test, pos := statusTest(mark, state); test != "" {
-		text += " List the states that today's test lets through (`" + test + "`, " + p.place(pos) + "), but not the one that is being set."
-	} else {
-		text += " This is right only if the work is due once for each such row; for a renewal or a part payment, insert the message's ID under a unique key instead. Do not list the state that is being set, or a later one."
-	}
-	text += when(len(distinct(state.Values)) != 1, " If it can set several states, do so only where the new state leads to "+effect.At.Callee+"; other changes must still pass, but not reopen a finished row.")
-	text += when(len(states) > 1, " The code has "+literals(states)+".") + p.whereToEdit(mark)
 	const blank = "<states in which the work is still to do>"
-	p.stepAt(mark.Statement.Pos, text, p.withCondition(mark, condition{column: columnName(state.Name), sql: "%[1]s IN (" + blank + ")", document: `bson.M{"$in": bson.A{` + blank + "}}"}))
-	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back, skip the other writes, and acknowledge the message. Treat a missing row as today.", "")
-	p.stepOver("None of these other writers may reopen a finished row. If one finishes it while the work is still due, claim with a new column instead:", writers)
+	guard := condition{column: columnName(state.Name), sql: "%[1]s IN (" + blank + ")", document: `bson.M{"$in": bson.A{` + blank + "}}"}
+	test, pos := statusTest(mark, state)
+	p.changeStatement(mark, "Change "+qualified(mark, state)+" first, and only from a state in which the work is due. Never list the new state, or a later one.", p.withCondition(mark, guard),
+		when(test != "", "List the states that pass today's test: "+test+" ("+p.place(pos)+")."),
+		when(len(states) > 1, "The code has "+literals(states)+"."),
+		when(len(distinct(state.Values)) != 1, "Add this condition only where the new state leads to "+effect.At.Callee+"."))
+	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back and acknowledge. Treat a missing row as today."+
+		when(test == "", " Work that recurs for one row, such as a renewal, needs the message's ID instead."), "")
+	p.caution("None of these other writers may reopen a finished row. If one finishes it while the work is still due, use a new column for the condition instead:",
+		"it must not reopen a finished row", writers)
 	p.finishClaim(writes)
 }
 
@@ -266,20 +268,20 @@ func (p *planner) claimByLock(lookup, mark, effect *facts.Operation) {
 	} else if s, method := methodCall(lookup); method != nil && lookup.Library == gorm {
 		code = rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, `Clauses(clause.Locking{Strength: "UPDATE"}).`) })
 	}
-	p.stepAt(lookup.Statement.Pos, "Read the row under a lock at the start of that transaction, and then make today's test. A second delivery waits, and sees what "+p.cite(mark.At)+
-		" has stored. A row that may not exist yet needs a unique key instead."+p.whereToEdit(lookup), code)
+	p.changeStatement(lookup, "Read the row under a lock at the start of that transaction, and then make today's test. A second delivery then waits for the first.", code,
+		"A row that may not exist yet needs a unique key instead.")
 	p.finishClaim(writes)
 }
 
 // claimByInbox records the message in a table of its own.
 func (p *planner) claimByInbox(write *facts.Operation, writes facts.Operations) {
-	id, advice := p.messageID(write)
+	id, notes := p.messageID(write)
 	if p.f.Check != nil && p.f.Check.Record == finding.CacheEntry {
-		id, advice = "<the key of today's check>", "Use the key of today's check as the ID."
+		id, notes = "<the key of today's check>", []string{"Use the key of today's check as the ID."}
 	}
-	p.join(writes, "a record of the message")
+	p.join(writes, "the message's record")
 	text, code := p.recordMessage(write, id)
-	p.step(text+" "+advice+when(write.InLoop(), " This write runs in a loop: put the whole loop into the transaction, or add the item to the ID."), code)
+	p.step(text, annotate(code, append(notes, when(write.InLoop(), "The write is in a loop: put all of it into the transaction, or add the item to the ID."))...))
 	p.finishClaim(writes)
 }
 
@@ -289,18 +291,18 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 	consumer := heuristic.Unqualified(p.writesWith(write).Owner().Func)
 	if own := facts.OwnInboxes(p.pkg); len(own) > 0 {
 		in := own[0]
-		text = "Record the message first, in the service's inbox " + in.Table + " (" + p.place(in.Pos) + "), under a key that no other handler of this message uses. If it is there already, " + skip
+		text = "Record the message first, in the inbox " + in.Table + " (" + p.place(in.Pos) + "), under a key of this handler's own. If it is there already, " + skip
 		if in.Claim != nil {
 			return text, signature(in.Claim)
 		}
-		return text + " The insert must decide that, not a lookup before it.", ""
+		return text + " The insert must decide that.", ""
 	}
 	switch {
 	case len(p.pkg.Inbox) > 0:
-		inUnit := when(p.wiredOutbox() != "", " If the write is in a unit of the wired outbox, call inbox.Do around its Begin instead, and pass on the callback's context.")
+		inUnit := when(p.wiredOutbox() != "", " Around the outbox's Begin, call inbox.Do instead, and pass on the callback's context.")
 		return "Record the message first, in the service's inbox. If it is there already, " + skip + inUnit, signature(p.pkg.Inbox[0])
 	case write.Library == mongo:
-		return "Record the message first." + passOnDuplicate + " If mongo.IsDuplicateKeyError(err), answer as for the first delivery.",
+		return "Record the message first. " + passOnDuplicate + " If mongo.IsDuplicateKeyError(err), answer as for the first delivery.",
 			fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumer, id)
 	case !usesSQL(write):
 		return "Record the message first, in an item that may not exist yet. If it does, " + skip, ""
@@ -316,38 +318,43 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 
 // finishClaim adds what must hold around the transaction of a claim.
 func (p *planner) finishClaim(writes facts.Operations) {
-	p.stepOver("These totals are computed from an earlier read. Add in the statement instead, or lock the row for that read, since different messages race too:",
-		p.describeAll(writes.Where((*facts.Operation).StoresSum)))
+	p.caution("These totals are computed from an earlier read. Add in the statement instead, or lock the row for that read, since different messages race too:",
+		"add in the statement, or lock the row for its read", p.describeAll(writes.Where((*facts.Operation).StoresSum)))
 	earlier := p.ops.Of(facts.Publish | facts.Request).Where(func(op *facts.Operation) bool {
 		return op.Precedes(writes.Last()) && !writes[0].Precedes(op) && !followsError(op)
 	})
-	p.stepOver("These calls come before the claim, so a duplicate or a retry after a rollback repeats them. Keep them out of the transaction. Unless a repeat is harmless, give them an idempotency key before you make any of these changes:", p.describeAll(earlier))
+	p.caution("These calls come first, so a duplicate or a retry repeats them. Keep them out of the transaction. Unless a repeat is harmless, give them an idempotency key before you make these changes:",
+		"a retry repeats it, so give it an idempotency key", p.describeAll(earlier))
 	p.failTogether(writes)
 	later := p.beside(writes.Last()).Where(func(op *facts.Operation) bool { return writes.Last().Precedes(op) && isRepeated(op) })
-	p.stepOver("A retry would now skip this later work, even if it has failed. Keep it out of the transaction, but store a job or an outbox row for it there, unless it may be lost:", p.describeAll(later))
+	p.caution("A retry would now skip this later work, even if it has failed. Keep it out of the transaction, but store a job or an outbox row for it there, unless it may be lost:",
+		"a retry now skips it, so store it as a job in the transaction", p.describeAll(later))
 }
 
 // leaseOutsideWork plans the check around an effect that no transaction covers. mark may be nil.
 func (p *planner) leaseOutsideWork(mark, effect *facts.Operation) {
-	p.stepAt(effect.At.Pos, "No transaction covers "+effect.At.Callee+", so first make it safe to repeat: send the key of today's check with it, as an idempotency key or a message ID that its receiver deduplicates. "+
-		"If the receiver cannot, and a repeat is worse than a loss, stop here.", quote(effect.At))
-	if mark != nil && mark.Kind == facts.TableWrite {
-		text := "Store the call as an outbox row, in one transaction with " + mark.At.Callee + ", and only if that write finds the message new. " +
-			"Let a worker make the call, with a limited number of attempts. If the handler needs the answer, leave the row unfinished until it has one, and let a redelivery resume such a row after <the longest time that the work takes>:"
-		if state, _ := stateOf(mark); len(state.Values) == 1 && heuristic.StageOf(state.Values[0]) == heuristic.StageRunning {
-			text = "Make " + literals(state.Values) + " a lease: store when it ends, after <the longest time that the work takes>, and count the attempt. In place of today's check, let this statement take only a row that waits or whose lease has ended. " +
-				"Start a periodic job that sends the message again for an ended lease, and fails the row after <limit> attempts." + p.whereToEdit(mark)
-		}
-		p.stepAt(mark.Statement.Pos, text, statement(mark))
+	const longest = "<the longest time that the work takes>"
+	p.stepAt(effect.At.Pos, "No transaction covers "+effect.At.Callee+", so first make it safe to repeat: send the key of today's check as its idempotency key. "+
+		"If the receiver ignores that, and a repeat is worse than a loss, stop here.", quote(effect.At))
+	if mark == nil || mark.Kind != facts.TableWrite {
+		p.stepAt(p.f.Pos, "Give the mark of this check two states. Before the work, set it to \"running\" if it is absent, to expire after "+longest+".", quote(p.call()))
+		p.stepAt(effect.At.Pos, "After this call has succeeded, set the mark to \"done\", with today's lifetime. After a failure, delete it.", "")
+		p.step("Only \"done\", or a value from before this change, marks a duplicate. A delivery that finds \"running\" fails, and is retried a limited number of times.", "")
 		return
 	}
-	p.stepAt(p.f.Pos, "Give the mark of this check two states, beside what it holds today. Before the work, set it to \"running\" if it is absent, to expire after <the longest time that the work takes>. After "+p.cite(effect.At)+
-		" has succeeded, set it to \"done\" with today's lifetime; after a failure, delete it. Only \"done\", or a value from before this change, marks a duplicate. "+
-		"A delivery that finds \"running\" fails, and is retried a limited number of times.", quote(p.call()))
+	if state, _ := stateOf(mark); len(state.Values) == 1 && heuristic.StageOf(state.Values[0]) == heuristic.StageRunning {
+		p.changeStatement(mark, "Make this state a lease: store its end, and count the attempt. In place of today's check, take only a row that waits or whose lease has ended.",
+			statement(mark), "The lease ends after "+longest+".")
+		p.step("Start a periodic job that sends the message again for a row whose lease has ended, and fails the row after <limit> attempts. Rows from before this change have no lease, and stay as they are.", "")
+		return
+	}
+	p.stepAt(mark.Statement.Pos, "Store the call as an outbox row, in one transaction with "+mark.At.Callee+", and only if that write finds the message new. "+
+		"Let a worker make the call, with a limited number of attempts.", statement(mark))
+	p.step("If the handler needs the answer, leave the row unfinished until it has one, and let a redelivery resume such a row after "+longest+".", "")
 }
 
-// messageID returns a blank for the ID with the strongest evidence in the functions that lead to op, and advice on what fills it.
-func (p *planner) messageID(op *facts.Operation) (blank, advice string) {
+// messageID returns a blank for the ID with the strongest evidence in the functions that lead to op, and notes on what fills it.
+func (p *planner) messageID(op *facts.Operation) (blank string, notes []string) {
 	var best facts.ID
 	var place string
 	var fields []string
@@ -377,14 +384,14 @@ func (p *planner) messageID(op *facts.Operation) (blank, advice string) {
 			}
 		}
 	}
-	blank, advice = "<message ID>", "As the ID, take a value that each delivery repeats and no other message has, such as that of a payment for which this work is due once. Never take that of a user or another row that gets many messages."
+	blank, notes = "<message ID>", []string{"The ID must be the same in each delivery and differ between messages, as that of a user does not."}
 	if place != "" {
-		blank, advice = "<"+best.String()+">", "The message is identified by "+best.String()+" in "+place+", if its sender sets that."+when(len(best.ID) > 1, " Join its parts as text, with a separator.")
+		blank, notes = "<"+best.String()+">", []string{"The ID is " + best.String() + " in " + place + ", if the sender sets it" + when(len(best.ID) > 1, "; join its parts with a separator") + "."}
 	}
 	// A broker's ID does not cover an event that is published twice.
 	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
-		advice += " The message has " + strings.Join(fields, ", ") + "; prefer such a field, but only if this work is due once for each of its values."
+		notes = append(notes, "Prefer "+strings.Join(fields, " or ")+", but only if the work is due once for each of its values.")
 	}
 	others := p.otherCallers(frames)
-	return blank, advice + when(others != "", " The calls at "+others+" lead here too: give each its own prefix, or no ID if it handles no message.") + " Apply a message whose ID is empty as today."
+	return blank, append(notes, when(others != "", "The calls at "+others+" lead here too: give each its own prefix, or no ID."), "Apply a message without an ID as today.")
 }

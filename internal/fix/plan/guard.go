@@ -24,8 +24,8 @@ func (p *planner) guardWrite() {
 	version, _ := write.Version()
 	if write.IsIndex() || write.Kind == facts.KeyWrite {
 		p.stepAt(write.At.Pos, write.At.Callee+" keeps a copy outside the database. Take only the entity's ID from the message, load its current state from its owner, and store that. "+
-			"Handle the messages of one entity one at a time. If the owner is out of reach, store "+versionBlank(version)+
-			" with the copy, and compare it in the same operation, as an external version or a script does. The write is:", quote(write.Statement))
+			"Handle the messages of one entity one at a time.", quote(write.Statement))
+		p.step("If the owner is out of reach, store "+versionBlank(version)+" with the copy instead, and compare it in the same operation, as an external version or a script does.", "")
 		return
 	}
 	column := p.overwritten(write)
@@ -36,22 +36,25 @@ func (p *planner) guardWrite() {
 		column = other // it may guard the whole write, and its writers share a version
 		states, writers = p.statesOf(write, column)
 	}
-	p.stepOver(qualified(write, column)+" is also set here:", writers)
-	if showsOrder(column, states) && !prefersVersion && p.f.Category == category.Unguarded {
+	byState := showsOrder(column, states) && !prefersVersion && p.f.Category == category.Unguarded
+	stamp := "" // the column of the version
+	if byState {
 		p.guardByState(write, column, states)
 	} else {
-		p.guardByVersion(write, column, len(writers) > 0)
+		stamp = p.guardByVersion(write)
 	}
+	p.stepAt(write.At.Pos, "If "+onNoRow(write)+" although the row exists, the message is late: log and acknowledge it. Treat a missing row as today."+
+		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so read the row to tell."), "")
 
-	text := "If " + onNoRow(write) + " although the row exists, the message is late: log and acknowledge it. Treat a missing row as today." +
-		when(finishesRow(write), " If it reports a payment for a row that was given up, record it for a refund.") +
-		when(p.isMySQL(write), " MySQL also counts 0 for a row that has these values already, so read the row to tell.")
 	others := p.beside(write).Of(facts.Work).Where(func(op *facts.Operation) bool { return op != write && !op.IsAuxiliary() && !op.Claims() })
-	if len(others) > 0 {
-		text += " Of this other work, skip what follows from the rejected change, and keep what must be recorded in any case, such as a payment." +
-			when(others[0].Precedes(write), " What is to be skipped but runs first today must move behind the guard, in one transaction with it.")
+	p.caution("For a late message, skip the work here that follows from the rejected change, and keep what must be recorded anyway, such as a payment. Work that is to be skipped must come after the guard:",
+		"if it follows from the change, run it after the guard, and not for a late message", p.describeAll(others))
+	if byState {
+		p.caution("These places set "+qualified(write, column)+" too. Guard each that must not replace this state in the same way:", "guard it too, if it can come late", writers)
+	} else {
+		p.caution("These writers must set "+stamp+" too, or a redelivery undoes their change. One that handles the same sender's messages also compares it. Any other sets the present time, or the sender's last number plus one:",
+			"set "+stamp+" there too: from its message, or else to a later value", writers)
 	}
-	p.stepAt(write.At.Pos, text, listing(p.describeAll(others)))
 }
 
 // showsOrder reports whether the stored value of a column may show that a message is late. It does not
@@ -126,48 +129,58 @@ func (p *planner) statesOf(op *facts.Operation, c facts.SetColumn) (states, writ
 // guardByState excludes the later states, rather than listing the earlier ones. A state that the user
 // forgets, and a retry of the same message, then behave as before.
 func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn, states []string) {
-	value, text := literals(c.Values), ""
+	value, text := "the new state", "For each new state, pass the states that it must never replace; omit the condition if there are none."
 	if len(distinct(c.Values)) == 1 {
 		states = slices.DeleteFunc(states, func(s string) bool { return s == c.Values[0] })
-		text = "Make the write keep the states that " + value + " must never replace." + when(len(states) > 0, " Choose them from "+literals(states)+".") +
-			" If there are none, guard the other writers in this way instead."
-	} else {
-		value = "the new state"
-		text = "For each state that this write can set, list the states that it must never replace, and pass that list to the statement. Omit the condition for an empty list. States that alternate need a stored version or event time instead." +
-			when(len(states) > 0, " The code has "+literals(states)+".")
+		value, text = literals(c.Values), "Make the write keep the states that it must never replace."
 	}
-	text += " Leave out " + value + " itself, so that a retry passes, and any state that may rightly precede it, such as a failure before a second attempt."
 	blank := "<states that come after " + value + ">"
 	test := "%[1]s NOT IN (" + strings.ReplaceAll(blank, "%", "%%") + ")"
-	if def, ok := p.definition(write, c.Name); ok && !def.NotNull && def.Default == "" {
+	if def, ok := p.definition(write, c.Name); !ok || !def.NotNull && def.Default == "" {
 		test = "(%[1]s IS NULL OR " + test + ")"
-	} else if !ok && usesSQL(write) {
-		text += " If the column can be NULL, let that pass too."
 	}
 	guard := condition{column: columnName(c.Name), sql: test, document: `bson.M{"$nin": bson.A{` + blank + "}}"}
-	p.stepAt(write.Statement.Pos, text+p.whereToEdit(write), p.withCondition(write, guard))
+	p.changeStatement(write, text, p.withCondition(write, guard),
+		when(len(states) > 0, "The code has "+literals(states)+"."),
+		"Do not list "+value+" itself, or a state that may rightly precede it, such as a failed first attempt.")
 }
 
-func (p *planner) guardByVersion(write *facts.Operation, c facts.SetColumn, hasOtherWriters bool) {
+// guardByVersion returns the column that holds the version.
+func (p *planner) guardByVersion(write *facts.Operation) (column string) {
 	v, at := write.Version()
-	text := "The value of " + qualified(write, c) + " does not show which message is newer, so store that in the row. "
-	if v.Text != "" {
-		text += "Pass " + v.Text + " from " + at.Func + " (" + p.place(at.Pos) + ") to the write, provided that it grows with each change of this row" + when(v.Doubt != "", "; "+v.Doubt) + ". Apply a message without one as today. If two changes can have the same value, fetch the current state from the sender on a tie."
-	} else {
-		text += "No version or time was found in the message: decode one, have the producer add one, or fetch the current state from the sender instead. The time of arrival will not do."
+	if column = p.storedVersion(v); column == "" {
+		column = "last_event"
+		text := "The row must show which message is newest, but the message shows no version or event time. Decode one, or have the producer add one; the time of arrival will not do."
+		if v.Text != "" {
+			text = "The row must show which message is newest. Pass " + v.Text + " from " + at.Func + " (" + p.place(at.Pos) + ") to the write, provided that it grows with each change of this row."
+		}
+		sqlType := "BIGINT"
+		if v.Text != "" && edit.IsTime(v.Type) {
+			sqlType = cmp.Or(when(p.isMySQL(write), "DATETIME(6)"), "TIMESTAMPTZ")
+		}
+		add := when(usesSQL(write), finding.NewColumn{Table: tableName(write), Name: column, Type: sqlType}.Add()+";")
+		p.step(text, annotate(add, "Each insert into "+tableName(write)+" must set "+column+" too.", sentence(v.Doubt)))
 	}
-	text += " Any message passes while the row has none, so each insert into " + tableName(write) + " must set it too."
-	text += when(hasOtherWriters, " Those of the writers above that handle messages of the same sender must store and compare it too. "+
-		"The others must set it without comparing, or a redelivery undoes their change: a time to the present, in the sender's unit, and a counter to one above the sender's last.")
-	column, sqlType := "last_event", "BIGINT"
-	if v.Text != "" && edit.IsTime(v.Type) {
-		sqlType = cmp.Or(when(p.isMySQL(write), "DATETIME(6)"), "TIMESTAMPTZ")
-	}
-	p.step(text, when(usesSQL(write), finding.NewColumn{Table: tableName(write), Name: column, Type: sqlType}.Add()+";"))
-
 	guard := condition{column, "(%[1]s IS NULL OR %[1]s <= " + versionBlank(v) + ")", `bson.M{"$not": bson.M{"$gt": ` + versionBlank(v) + "}}", versionBlank(v)}
-	p.stepAt(write.Statement.Pos, "Store and compare it in one statement, as an argument."+p.whereToEdit(write)+
-		" A column that only this message fills needs a write without the guard. If messages about different objects share the row, as an old and a new subscription may, compare the object's ID too.", p.withCondition(write, guard))
+	if column != "last_event" { // the statement sets it already
+		guard.value = ""
+	}
+	p.changeStatement(write, "Store and compare "+column+" in one statement. Apply a message that has none as today.", p.withCondition(write, guard))
+	return column
+}
+
+// storedVersion returns the column in which the write stores v today, or "".
+func (p *planner) storedVersion(v facts.Version) string {
+	if p.f.Overwrite == nil || v.Text == "" || p.f.Category != category.Unguarded {
+		return ""
+	}
+	for _, column := range p.f.Overwrite.Copied {
+		hasSameName := heuristic.NormalizeColumn(column) == heuristic.NormalizeColumn(heuristic.Unqualified(v.Text))
+		if hasSameName || !edit.IsTime(v.Type) && heuristic.VersionColumn.Matches(column) {
+			return columnName(column)
+		}
+	}
+	return ""
 }
 
 func versionBlank(v facts.Version) string { return "<" + cmp.Or(v.Text, "the message's version") + ">" }

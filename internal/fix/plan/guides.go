@@ -9,7 +9,7 @@ import (
 
 // A guide holds what the analysis cannot check about the repair of a rule's findings.
 type guide struct {
-	// harmless completes "If", and says when a finding needs no repair.
+	// harmless completes "No repair is needed if".
 	harmless string
 	// keep lists the behavior that such a repair tends to break.
 	keep []string
@@ -39,6 +39,7 @@ var guides = map[string]guide{
 			"a fallback for a failed publish still covers an outage, and does not run as well as the stored message",
 			"messages whose order matters all go through the outbox, since a direct publish overtakes a stored one",
 			"consumers tolerate a message that comes late or twice",
+			"a message that holds a secret is stored encrypted",
 		},
 		test: "Make the change while the broker is down: the message must arrive once it is back.",
 	},
@@ -70,6 +71,9 @@ var guides = map[string]guide{
 			"every legal change still passes: a retry, a reopening, a message that arrives early, and a write by code that handles no message",
 			"a late message is acknowledged, and does not announce the state that was rejected; a missing row is handled as today",
 			"a late message still makes its increments, and sets the columns that no newer one sets",
+			"a late payment for a row that was given up is recorded, so that it can be refunded",
+			"if two changes can have the same version or time, the current state is fetched from the sender on a tie",
+			"if messages about different objects share the row, as an old and a new subscription may, the guard compares the object's ID too",
 		},
 		test: "Deliver two messages in reverse order: the row must keep the newer one.",
 	},
@@ -79,7 +83,7 @@ func guideFor(rule string) guide {
 	if g, ok := guides[rule]; ok {
 		return g
 	}
-	return guide{harmless: "the failure that the finding describes does no damage here", test: "Run your tests."}
+	return guide{test: "Run your tests."}
 }
 
 // Checklist returns the advice for any repair of a rule's findings by hand.
@@ -87,5 +91,6 @@ func Checklist(rule string) string {
 	list := func(title string, clauses []string) string {
 		return when(len(clauses) > 0, title+"\n  - "+strings.Join(clauses, "\n  - ")+"\n\n")
 	}
-	return list("After a repair, all of this must hold:", obligation.Of(rule)) + list("Keep what works today:", guideFor(rule).keep)
+	harmless := when(guideFor(rule).harmless != "", "No repair is needed if "+guideFor(rule).harmless+".\n\n")
+	return harmless + list("After a repair, all of this must hold:", obligation.Of(rule)) + list("Keep what works today:", guideFor(rule).keep)
 }

@@ -50,37 +50,35 @@ func (p *planner) join(writes facts.Operations, with string) {
 	first, owner := writes[0], writes.Owner()
 	apart := writes[1:].Where(func(w *facts.Operation) bool { return !w.CommitsWith(first) })
 	if first.InTx() && len(apart) == 0 {
-		p.stepAt(first.Statement.Pos, first.Statement.Func+" writes to "+cmp.Or(first.Table, "the database")+" in a transaction already. Put "+cmp.Or(with, "the claim")+" on the same handle, before the commit."+
-			when(with != "" && first.Statement.Func != p.call().Func, " Pass that function what it needs for this, so that any other callers stay as they are."), "")
+		p.stepAt(first.Statement.Pos, first.Statement.Func+" writes to "+cmp.Or(first.Table, "the database")+" in a transaction already. Put "+cmp.Or(with, "the statement of the next step")+" on the same handle, before the commit."+
+			when(with != "" && first.Statement.Func != p.call().Func, " Pass that function what it needs; its other callers stay as they are."), "")
 		return
 	}
 	lines := slicex.Map(writes, func(w *facts.Operation) string {
 		return p.describe(w) + when(w.Statement.Pos != w.At.Pos, " at "+p.place(w.Statement.Pos)) + when(w.InTx(), ", in a transaction today")
 	})
-	text := "In " + owner.Func + ", run " + when(with != "", with+" and ") + cmp.Or(when(len(writes) == 1, "this write"), "these writes") + " in one transaction."
+	means := libraries[first.Library].begin
 	if slices.ContainsFunc(writes, (*facts.Operation).InTx) {
-		text += " Widen the one that exists."
+		means = "the one that exists"
 	} else if helper, ok := p.flow.TxHelper(); ok {
-		text += " The service has " + helper.Func + " (" + p.place(helper.Pos) + ") for that."
-	} else if begin := libraries[first.Library].begin; begin != "" {
-		text += " Start it with " + begin + "."
+		means = helper.Func + " (" + p.place(helper.Pos) + ")"
 	}
-	text += " Pass it down to each statement, and to the reads between them" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), " (with sqlc's WithTx)") +
-		"; none may stay on the pool or commit by itself:"
+	text := "In " + owner.Func + ", run " + when(with != "", with+" and ") + cmp.Or(when(len(writes) == 1, "this write"), "these writes") + " in one transaction" + when(means != "", ", using "+means) +
+		". Pass it to each statement and read" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), " with WithTx") + "; other callers keep the pool:"
 	p.stepAt(owner.Pos, text, listing(lines))
 
 	between := p.beside(first).Of(facts.Outside).Where(func(op *facts.Operation) bool {
 		return first.Precedes(op) && op.Precedes(writes.Last()) && (op.Kind != facts.KeyWrite || !op.IsCited && op.Library != "")
 	})
-	p.stepOver("These calls are between those writes, and a rollback does not undo them:", slicex.Map(between, func(op *facts.Operation) string {
-		return p.describe(op) + ": " + outsideTx[op.Kind]
+	p.caution("These calls are between those writes, and a rollback does not undo them:", "", slicex.Map(between, func(op *facts.Operation) string {
+		return p.describe(op) + "; " + outsideTx[op.Kind]
 	}))
 }
 
 var outsideTx = map[facts.OperationKind]string{
 	facts.KeyWrite: "update it after the commit",
 	facts.Publish:  "store it in an outbox in the transaction",
-	facts.Request:  "store it as a job in the transaction; if its answer is needed, first give it an idempotency key, and do not join the writes without one",
+	facts.Request:  "store it as a job in the transaction, or else give it an idempotency key first",
 }
 
 // swallowed returns a line for each of the calls whose error may be lost.
@@ -104,5 +102,5 @@ func (p *planner) failTogether(writes facts.Operations) {
 	if _, how := p.flow.Receiver(); how == facts.ByResponse {
 		outcome = "be answered with status 500"
 	}
-	p.stepOver("A failed write must roll the transaction back, and "+outcome+". One that may fail without harm goes after the commit. Today:", lines)
+	p.caution("A failed write must roll the transaction back, and "+outcome+". One that may fail without harm goes after the commit. Today:", "it must, so that the message comes again", lines)
 }

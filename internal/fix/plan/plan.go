@@ -4,13 +4,13 @@
 // guard or claim added, the writes that must commit together, and the errors that are swallowed.
 // What only the user knows, such as the order of two states, is a blank in angle brackets.
 //
-// No plan retries without a limit, takes a field of a stored row for the ID of a message, or
-// sends a message after the commit of the change that it describes.
+// No plan retries without a limit, takes a field of a stored row for the ID of a message, changes a
+// statement that other code runs too, or sends a message after the commit of the change that it
+// describes. Warnings that hold for every repair of a rule are in [Checklist], and not in its plans.
 package plan
 
 import (
 	"fmt"
-	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -29,49 +29,48 @@ func Add(pkg *edit.Package, f *finding.Finding) (err error) {
 		}
 	}()
 	p := &planner{pkg: pkg, f: f}
+	var automatic []finding.PlanStep
 	switch {
 	case len(f.Fixes) > 0:
 		p.applyFix()
 	case f.NoFix != nil && f.NoFix.LacksStartup:
 		p.step("Add the lines that scaffold printed to the program's startup. It must call outbox.Start with its pool, defer outbox.Stop, "+
-			"and pass its client to the outbox's Use function, such as UseAMQP, with the route that the wrapped call names.", "")
+			"and pass its client and the route of the wrapped call to the outbox's Use function for that client.", "")
 		p.applyFix()
 	default:
 		p.repairByHand()
-		p.offerRoute()
+		automatic = routeSteps(f)
 	}
-	f.Plan = &finding.Plan{Steps: p.steps}
+	f.Plan = &finding.Plan{Steps: p.steps(), Automatic: automatic}
 	return nil
 }
 
 // idLength is the number of characters by which -require-repaired knows a fingerprint.
 const idLength = 8
 
-// Completed returns the plan of f, which may be nil, with its last two steps. They need the
+// Completed returns the plan of f, which may be nil, with its last step. That needs the
 // fingerprint, which is known only when all findings are.
 func Completed(f *finding.Finding) *finding.Plan {
 	if f.Plan == nil {
 		return nil
 	}
 	g, check := guideFor(f.Rule), f.Command(fmt.Sprintf("-compare HEAD -require-repaired %.*s", idLength, f.Fingerprint))
-	steps := append(slices.Clip(f.Plan.Steps),
-		finding.PlanStep{Text: g.test + " Before you commit, have the repair checked:", Code: check},
-		finding.PlanStep{Pos: f.Pos, Text: "No repair is needed if " + g.harmless + ". Then add above this line:", Code: "//deliverylint:ignore " + f.Rule + " <reason>"})
+	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: g.test + " Before you commit, have the repair checked:", Code: check})
 	enable := f.Rule
 	if f.Optional || f.OnRequest {
 		enable = f.Name()
 	}
 	// Unlike the check, this command needs no git revision. Scripts rely on that.
 	sites := "go build ./... && deliverylint -sites -enable " + enable + " ./..."
-	return &finding.Plan{Steps: steps, Command: sites, Expect: "If the repair is not proven, this command gives the reason for each site."}
+	return &finding.Plan{Steps: steps, Automatic: f.Plan.Automatic, Command: sites, Expect: "If the repair is not proven, this command gives the reason for each site."}
 }
 
 type planner struct {
-	pkg   *edit.Package
-	f     *finding.Finding
-	flow  *facts.Flow
-	ops   facts.Operations // of flow
-	steps []finding.PlanStep
+	pkg    *edit.Package
+	f      *finding.Finding
+	flow   *facts.Flow
+	ops    facts.Operations // of flow
+	drafts []draft
 }
 
 // planners holds the plan of each default rule. One that does not find its operations adds no step.
@@ -92,31 +91,32 @@ func (p *planner) repairByHand() {
 		}
 	}
 	switch o := p.f.Option; {
-	case len(p.steps) > 0:
+	case len(p.drafts) > 0:
 		p.noteGaps()
 	case p.f.Category == category.BeforeEffect:
-		p.stepAt(p.f.Pos, "The message is only in memory from here on. Do its work here instead, by calling the code that takes it today, and acknowledge it only if that returns no error. "+keepBatches+retryCaution, "")
+		p.step(safeToRepeat, "")
+		p.stepAt(p.f.Pos, "The message is only in memory from here on. Do its work here instead, by calling the code that takes it today, and acknowledge it only if that returns no error.", "")
+		p.step(keepBatches, "")
+		p.step(limitAttempts, "")
 	case o != nil:
 		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Set this option, in which pkg is "+o.Package+":", o.Name+" = "+o.Value)
 	default:
-		p.stepAt(p.f.Pos, sentence(p.f.Advice())+when(p.f.Rule == rulename.EarlyAck, retryCaution)+" The rule's page has examples:", "deliverylint explain -full "+p.f.Rule)
+		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" The rule's page has examples:", "deliverylint explain -full "+p.f.Rule)
+		if p.f.Rule == rulename.EarlyAck {
+			p.step(safeToRepeat+" "+limitAttempts, "")
+		}
 	}
 }
 
 // noteGaps names the code that the steps so far do not cover.
 func (p *planner) noteGaps() {
 	shown := p.ops.Of(facts.TableWrite | facts.OutboxWrite).Where(func(op *facts.Operation) bool {
-		return slices.ContainsFunc(p.steps, func(s finding.PlanStep) bool { return s.Pos == op.Statement.Pos || s.Pos == op.At.Pos })
+		return slices.ContainsFunc(p.drafts, func(s draft) bool { return s.Pos == op.Statement.Pos || s.Pos == op.At.Pos })
 	})
 	others := p.ops.Where(func(op *facts.Operation) bool { return slices.ContainsFunc(shown, op.IsAlternativeTo) })
-	p.stepOver("The store has other implementations. Repair each that is in use in the same way:", p.describeAll(others))
+	p.caution("The store has other implementations. Repair each that is in use in the same way:", "repair this other implementation too", p.describeAll(others))
 	if p.flow.IsPartial {
-		p.step("This flow is too large to list in full. Before you change it, look for further writes and calls that the steps above concern.", "")
+		p.caution("Not all that happens for this message could be listed. Look for further writes and calls that these steps concern, from here on:",
+			"look for writes and calls below it that are not listed", []string{p.cite(p.flow.Frames[0])})
 	}
-}
-
-func (p *planner) step(text, code string) { p.stepAt(token.Position{}, text, code) }
-
-func (p *planner) stepAt(pos token.Position, text, code string) {
-	p.steps = append(p.steps, finding.PlanStep{Pos: pos, Text: text, Code: code})
 }

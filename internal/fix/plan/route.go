@@ -1,26 +1,38 @@
 package plan
 
-import "strings"
+import (
+	"strings"
 
-// offerRoute adds the alternative for a finding whose fix lacks only scaffolds and settings.
-func (p *planner) offerRoute() {
-	route := p.f.FixRoute
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// routeSteps returns the steps after which -fix makes the edit, if the fix of f lacks only scaffolds and settings.
+func routeSteps(f *finding.Finding) (steps []finding.PlanStep) {
+	route := f.FixRoute
 	if route == nil {
-		return
+		return nil
 	}
-	lead := "In place of the steps above, -fix may make an edit. For that, "
 	var supposed []string
 	for _, need := range route.Needs {
 		if need.Scaffold != "" {
-			p.step(lead+"generate the "+string(need.Scaffold)+", which is far more code, and do what the command prints.", need.Command+"\ngo mod tidy")
-		} else {
-			p.step(lead+"declare "+need.Fact.What+" in .deliverylint.yml. "+need.Fact.Hint(), need.Fact.Section+":\n  "+need.Fact.Entry())
-			supposed = append(supposed, "`"+need.Settings+"`")
+			steps = append(steps, finding.PlanStep{
+				Text: "Generate the " + string(need.Scaffold) + ", which is far more code than a repair by hand, and do what the command prints.",
+				Code: need.Command + "\ngo mod tidy",
+			})
+			continue
 		}
-		lead = "Also "
+		code := need.Fact.Section + ":\n  " + need.Fact.Entry()
+		for note := range strings.SplitAfterSeq(need.Fact.Hint(), ". ") {
+			code += when(note != "", "\n# "+strings.TrimSpace(note))
+		}
+		steps = append(steps, finding.PlanStep{Text: "Declare " + need.Fact.What + " in .deliverylint.yml.", Code: code})
+		supposed = append(supposed, "`"+need.Settings+"`")
 	}
 	example := when(len(supposed) > 0, " with "+strings.Join(supposed, " and ")+", which is only an example")
-	p.step("Then run `"+p.f.Command("-fix -unsafe-fixes")+"`, and check what it assumes."+when(route.Diff != "", " It makes this change"+example+":"), route.Diff)
+	return append(steps, finding.PlanStep{
+		Text: "Run `" + f.Command("-fix -unsafe-fixes") + "`, and check what it assumes." + when(route.Diff != "", " It makes this change"+example+":"),
+		Code: route.Diff,
+	})
 }
 
 func (p *planner) applyFix() {

@@ -42,13 +42,13 @@ var dynamo = library{begin: "TransactWriteItems", noRow: "the error is a Conditi
 var libraries = map[string]library{
 	"database/sql": {driver: "sql", begin: "BeginTx", noRow: "RowsAffected() is 0"},
 	"sqlx":         {driver: "sqlx", begin: "BeginTxx", noRow: "RowsAffected() is 0"},
-	"pgx":          {driver: "pgx", begin: "Begin on the pool", noRow: "RowsAffected() is 0"},
+	"pgx":          {driver: "pgx", begin: "the pool's Begin", noRow: "RowsAffected() is 0"},
 	gorm:           {driver: "gorm", begin: "db.Transaction", noRow: "RowsAffected is 0"},
 	"gorm-gen":     {driver: "gorm", begin: "Transaction", noRow: "RowsAffected is 0"},
 	bun:            {driver: "bun", begin: "RunInTx", noRow: "RowsAffected() is 0"},
-	mongo:          {begin: "a session's WithTransaction, which needs a replica set", noRow: "MatchedCount is 0", recipe: "MongoDB"},
+	mongo:          {begin: "WithTransaction on a replica set", noRow: "MatchedCount is 0", recipe: "MongoDB"},
 	"dynamodb":     dynamo, "guregu-dynamo": dynamo, "ddb": dynamo,
-	"amqp091":  {confirm: "; call Confirm on the channel, publish with PublishWithDeferredConfirm, and test its Wait"},
+	"amqp091":  {confirm: "; call Confirm on the channel, and wait for the confirmation of each message"},
 	"kafka-go": {confirm: "; give the Writer RequiredAcks: kafka.RequireAll, and no Async"},
 	"sarama":   {confirm: "; use SendMessage of a SyncProducer, with WaitForAll"},
 	"nats.go":  {confirm: "; publish through JetStream, to a stream that holds the subject"},
@@ -211,15 +211,40 @@ func methodCall(op *facts.Operation) (s *edit.Site, method *ast.SelectorExpr) {
 	return s, method
 }
 
-// whereToEdit returns the sentences that say where the changed statement of op goes, or "".
-func (p *planner) whereToEdit(op *facts.Operation) (text string) {
+// changeStatement adds the step that replaces the statement of op by code. If other code runs that
+// statement too, the step is at its caller, and adds a method: a condition that is right for this
+// message would break the other callers, and in a generic repository every other table.
+func (p *planner) changeStatement(op *facts.Operation, text, code string, notes ...string) {
 	if header := sqlcHeader.FindStringSubmatch(op.SQL()); header != nil {
-		text = " Edit the query " + header[1] + " in sqlc's source" + when(header[2] == ":exec", ", make it :execrows") + ", and run `sqlc generate`."
+		notes = append(notes, "This is sqlc's query "+header[1]+": edit its .sql file"+when(header[2] == ":exec", ", make it :execrows")+", and run sqlc generate.")
 	} else if op.Statement.IsGenerated() {
-		text = " This file is generated, so edit its source."
+		notes = append(notes, "The file is generated, so edit its source.")
 	}
-	if others := p.otherCallers(upTo(op.FramesFrom(op.At), op.Statement)); others != "" {
-		text += " It also runs for " + others + ", so change a copy, and call that at " + p.place(op.At.Pos) + "."
+	caller, others, isShared := p.sharedBy(op)
+	if !isShared {
+		p.stepAt(op.Statement.Pos, text, annotate(code, notes...))
+		return
 	}
-	return text
+	notes = append(notes, when(others != "", "Keep the old method for "+others+"."))
+	p.stepAt(caller.Pos, "Call a new method here, and leave the shared "+p.cite(op.Statement)+" unchanged. "+text, annotate(code, notes...))
+}
+
+// sharedBy reports whether other code may run the statement of op. It returns the last call on the way
+// that only this flow makes, and the places of the other callers, which may be unknown.
+func (p *planner) sharedBy(op *facts.Operation) (caller facts.Frame, others string, isShared bool) {
+	frames := upTo(op.Frames(), op.Statement)
+	// The function of the statement counts even if the finding is in it.
+	from := max(min(slices.Index(frames, op.At), len(frames)-2), 0)
+	for i := from; i+1 < len(frames); i++ {
+		if len(frames[i+1].OtherCallers(frames[i])) > 0 || isGeneric(frames[i+1]) {
+			return frames[i], p.otherCallers(frames[i:]), true
+		}
+	}
+	return op.Statement, "", false
+}
+
+// isGeneric reports whether the function of a call has type parameters. Each instance has callers of its own.
+func isGeneric(f facts.Frame) bool {
+	s := f.Site()
+	return s != nil && s.Signature().TypeParams().Len()+s.Signature().RecvTypeParams().Len() > 0
 }

@@ -22,13 +22,6 @@ import (
 // maxListed bounds the lines of a list in a step.
 const maxListed = 10
 
-// stepOver adds a step about the lines, if there are any.
-func (p *planner) stepOver(text string, lines []string) {
-	if len(lines) > 0 {
-		p.step(text, listing(lines))
-	}
-}
-
 func listing(lines []string) string {
 	if lines = distinct(lines); len(lines) > maxListed+1 {
 		lines = append(lines[:maxListed], fmt.Sprintf("and %d more", len(lines)-maxListed))
