@@ -103,7 +103,7 @@ func isDown(path string, files map[string]string) bool {
 	return files[base+separator+"up"+ext] != "" || files[base+ext] != ""
 }
 
-// upSections returns a script without its down sections.
+// upSections returns a script with empty lines in place of its down sections.
 func upSections(script string) string {
 	var b strings.Builder
 	up := true
@@ -113,6 +113,8 @@ func upSections(script string) string {
 		}
 		if up {
 			b.WriteString(line)
+		} else {
+			b.WriteByte('\n')
 		}
 	}
 	return b.String()

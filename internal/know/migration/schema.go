@@ -12,6 +12,7 @@
 package migration
 
 import (
+	"go/token"
 	"maps"
 	"slices"
 	"strings"
@@ -40,6 +41,7 @@ type Schema struct {
 	mu      sync.Mutex
 	tables  map[string]*sqltext.Table // nil before the first lookup
 	skipped []textfile.Skipped
+	cutOff  []token.Position
 	// byStem holds the sorted names of the tables under their stems.
 	byStem map[string][]string
 	// deferring holds the stems of the names in the statements that defer a constraint.
@@ -61,6 +63,11 @@ func (s *Schema) load() {
 	files := map[string]string{}
 	for _, root := range s.roots {
 		s.skipped = append(s.skipped, s.files.Walk(root, sqlFiles, func(path, text string) { files[path] = text })...)
+	}
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		if line := sqltext.UnclosedLine(upSections(files[path])); line > 0 && !isDown(path, files) {
+			s.cutOff = append(s.cutOff, token.Position{Filename: path, Line: line})
+		}
 	}
 	all := histories(files)
 	for _, script := range s.inline {
@@ -90,7 +97,7 @@ func (s *Schema) Defers(name string) bool {
 // IsEmpty reports whether the repository is known to define no table.
 func (s *Schema) IsEmpty() bool {
 	s.load()
-	return len(s.tables) == 0 && len(s.skipped) == 0
+	return len(s.tables)+len(s.skipped)+len(s.cutOff) == 0
 }
 
 // Skipped returns the files that could not be read. It is empty before the first
@@ -99,6 +106,14 @@ func (s *Schema) Skipped() []textfile.Skipped {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.skipped
+}
+
+// CutOff is like Skipped for the files that could not be read to their end. It returns the lines
+// of their unclosed quotes or comments. The keys of the tables that such a file names are unknown.
+func (s *Schema) CutOff() []token.Position {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.cutOff
 }
 
 // Table returns the named table if all its keys are known, and nil otherwise.

@@ -42,8 +42,9 @@ func sameToken(a, b token) bool { return a.kind == b.kind && a.text == b.text }
 func routineDefinitions(scripts []string, overloaded map[string]bool) map[string][]token {
 	definitions := map[string][]token{}
 	for _, script := range scripts {
-		for _, batch := range batches(clean(script)) {
-			for _, toks := range splitStatements(lex(batch)) {
+		read := readScript(clean(script))
+		for _, batch := range read.batches {
+			for _, toks := range splitStatements(read.lex(batch)) {
 				r := &ddlReader{db: new(database), toks: toks}
 				drops := r.accept("DROP")
 				if !drops && !r.accept("CREATE") {

@@ -146,6 +146,8 @@ func (r *ddlReader) setDefault(c *column) {
 	switch c.Literal = ""; {
 	case !c.filled:
 		c.Default = ""
+	case r.at("TRUE", "FALSE"): // spelled as in a condition
+		c.Default, c.Literal = FromLiteral, strings.ToLower(first.text)
 	case c.fixed:
 		c.Default, c.Literal = FromLiteral, first.text
 	case isClockFunc(first.up), r.at("(") && isClockFunc(r.peek(1).up):

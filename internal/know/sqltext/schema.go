@@ -3,6 +3,7 @@ package sqltext
 import (
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
@@ -23,7 +24,7 @@ type Table struct {
 	// covers all rows has no entry.
 	Predicates map[string][][]Column
 	// Open reports whether there may be more keys (LIKE, AS SELECT, EXCLUDE), or fewer
-	// (a DROP of a computed name).
+	// (a DROP of a computed name), or either (a script that names the table was not read to its end).
 	Open bool
 	// Partitioned reports whether the table has a partition key, which each unique key must include.
 	Partitioned bool
@@ -50,12 +51,14 @@ type Table struct {
 // and returns the resulting tables by name. Tables of the same name are merged.
 func Schema(histories ...[]string) map[string]*Table {
 	var all []*database
-	namesakes := map[string][]*tableDef{}
+	namesakes, doubted := map[string][]*tableDef{}, map[string]bool{}
 	for _, scripts := range histories {
 		db := newDatabase()
 		for _, script := range scripts {
 			db.schema = ""
-			db.runScript(clean(script), 0)
+			if !db.runScript(clean(script), 0) {
+				addWords(doubted, script)
+			}
 		}
 		db.all = slices.DeleteFunc(db.all, func(t *tableDef) bool { return t.dropped })
 		for _, def := range db.all {
@@ -69,6 +72,7 @@ func Schema(histories ...[]string) map[string]*Table {
 		t := &Table{Name: name, Types: map[string]string{}, Defs: map[string]ColumnDef{}}
 		for _, def := range defs {
 			t.merge(def)
+			t.Open = t.Open || def.isNamedIn(doubted)
 		}
 		t.mergeColumns(defs, enums)
 		merged[name] = t
@@ -76,6 +80,19 @@ func Schema(histories ...[]string) map[string]*Table {
 	markDisputed(merged, all)
 	attachTriggers(merged, all)
 	return merged
+}
+
+// addWords adds all that may be a name in a script, in lower case.
+func addWords(words map[string]bool, script string) {
+	isSeparator := func(c rune) bool { return c < utf8.RuneSelf && !nameByte(byte(c)) }
+	for word := range strings.FieldsFuncSeq(strings.ToLower(script), isSeparator) {
+		words[word] = true
+	}
+}
+
+// isNamedIn reports whether words has the name of t, or of one of its keys.
+func (t *tableDef) isNamedIn(words map[string]bool) bool {
+	return words[t.name] || slices.ContainsFunc(t.keys, func(k uniqueKey) bool { return words[k.names[0]] })
 }
 
 // markDisputed computes Table.Disputed.

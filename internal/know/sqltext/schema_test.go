@@ -104,6 +104,8 @@ func TestSchemaAppliesChangesInOrder(t *testing.T) {
 		{"CREATE TABLE t (a int, b int, UNIQUE (a, b)) ENGINE=InnoDB; ALTER TABLE t DROP b", "[[a]]"},
 		{"CREATE TABLE t (key varchar(64) PRIMARY KEY, period text UNIQUE)", "[[key] [period]]"},
 		{"-- the `t` table\nCREATE TABLE \"t\" (\"a\" int UNIQUE)", "[[a]]"},
+		{plain + "CREATE UNIQUE INDEX u ON :schema.t (a)", "[[a]]"},
+		{index + `DROP INDEX :"schema".u`, "[]"},
 		{"CREATE TABLE ${schema}.t (a int UNIQUE)", "[[a]]"},
 		{"CREATE TABLE [t] ([a] int)\nGO\nALTER TABLE [t] ADD b int\n" + add, "[[a]]"},
 		{plain + "CREATE UNIQUE INDEX ON t (a text_pattern_ops, (b::text) COLLATE nocase)", "[[a b]]"},

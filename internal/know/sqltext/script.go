@@ -13,72 +13,44 @@ import (
 var (
 	// substitution matches template actions, Flyway placeholders and the verbs of format().
 	substitution = regexp.MustCompile(`\{\{[^{}\n]*\}\}|\$\{[\w:.-]+\}|%(?:\d\$)?[IL]`)
-	copyStdin    = regexp.MustCompile(`(?i)^COPY\s.*\sFROM\s+stdin\b`)
+	// leadingAction matches a template action at the start of a text.
+	leadingAction = regexp.MustCompile(`^\{\{[^{}\n]*\}\}`)
 )
 
-func (db *database) runScript(script string, depth int) {
-	script = strings.ReplaceAll(script, "/*!50003 TRIGGER", "CREATE TRIGGER") // mysqldump wraps triggers in comments
-	for _, batch := range batches(script) {
-		for _, statement := range splitStatements(lexScript(batch)) {
+// runScript applies the statements of a script, and reports whether it was read to its end.
+func (db *database) runScript(script string, depth int) (isWhole bool) {
+	r := readScript(strings.ReplaceAll(script, "/*!50003 TRIGGER", "CREATE TRIGGER")) // mysqldump wraps triggers in comments
+	for _, batch := range r.batches {
+		for _, statement := range splitStatements(r.lexScript(batch)) {
 			db.run(statement, depth)
 		}
 	}
+	return r.unclosed == ""
 }
 
-// batches interprets the lines that are meant for a command-line client. It splits
-// at GO and at custom delimiters, and removes psql commands and COPY data.
-func batches(script string) []string {
-	var (
-		all       []string
-		batch     strings.Builder
-		delimiter = ";"
-		inCopy    bool
-	)
-	flush := func() {
-		all = append(all, batch.String())
-		batch.Reset()
+// UnclosedLine returns the line on which a script opens a quote or comment that has no end, or 0.
+func UnclosedLine(script string) int {
+	script = clean(script)
+	if rest := readScript(script).unclosed; rest != "" {
+		return 1 + strings.Count(script[:len(script)-len(rest)], "\n")
 	}
-	for line := range strings.Lines(script) {
-		text := strings.TrimSpace(line)
-		first, rest, _ := strings.Cut(text, " ")
-		rest = strings.TrimSpace(rest)
-		switch {
-		case inCopy:
-			inCopy = text != `\.`
-		case copyStdin.MatchString(text):
-			inCopy = true
-		case first == `\c` || first == `\connect`:
-			batch.WriteString(";USE " + rest + ";\n")
-		case len(first) > 1 && first[0] == '\\' && nameLen(first[1:]) == len(first)-1:
-		case strings.EqualFold(text, "GO"):
-			flush()
-		case strings.EqualFold(first, "DELIMITER") && rest != "" && !nameByte(rest[0]) && rest[0] != '\'':
-			delimiter = rest
-		case delimiter != ";" && strings.HasSuffix(text, delimiter):
-			batch.WriteString(strings.TrimSuffix(text, delimiter))
-			flush()
-		default:
-			batch.WriteString(line)
-		}
-	}
-	flush()
-	return all
+	return 0
 }
 
 // lexScript is like lex, but discards the rows of INSERT statements, which make
 // up most of a large script.
-func lexScript(src string) []token {
+func (d dialect) lexScript(src string) []token {
 	if strings.ContainsAny(src, "{%") {
 		src = replaceVerbs(substitution.ReplaceAllString(src, string(openGap)))
 	}
-	l := &lexer{src: src, dialect: detectDialect(src)}
+	l := &lexer{src: src, dialect: d}
 	var toks []token
 	inRows := false
 	for l.pos < len(src) {
 		l.out = l.out[:0]
 		l.step()
 		for _, t := range l.out {
-			// One backtick in a comment selects MySQL's quoting, in which this is a string.
+			// The backticks of SQLite select MySQL's quoting too, and DDL rarely has a string in double quotes.
 			if t.kind == isString && src[t.off] == '"' {
 				t.kind = isQuoted
 			}
@@ -164,7 +136,7 @@ func (r *ddlReader) appendedText() string {
 }
 
 func startsWithDDL(text string) bool {
-	toks := lexScript(text)
+	toks := detectDialect(text).lexScript(text)
 	return len(toks) > 0 && slices.Contains([]string{"CREATE", "ALTER", "DROP", "RENAME"}, toks[0].up)
 }
 
@@ -174,7 +146,8 @@ func DeferringNames(script string) (names []string) {
 	if !strings.Contains(strings.ToUpper(script), "DEFERRED") {
 		return nil
 	}
-	for _, statement := range splitStatements(lexScript(script)) {
+	r := readScript(script)
+	for _, statement := range splitStatements(r.lexScript(strings.Join(r.batches, ";\n"))) {
 		defers := false
 		for i, t := range statement {
 			defers = defers || i > 0 && statement[i-1].up == "INITIALLY" && t.up == "DEFERRED"

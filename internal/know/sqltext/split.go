@@ -15,6 +15,9 @@ func (l *lexer) word(v string) {
 			l.names(rest[:n])
 			continue
 		}
+		if l.enclosure() { // as in a."b" and a/* b */
+			continue
+		}
 		if !l.inWord(rest, l.pos == start) {
 			return // from here the text is read again
 		}
@@ -24,16 +27,9 @@ func (l *lexer) word(v string) {
 // inWord reads a part of such a token that is not a name. It declines a part that may
 // continue after the token, unless it is the first.
 func (l *lexer) inWord(rest string, first bool) bool {
-	switch rest[0] {
-	case '.':
+	if rest[0] == '.' {
 		l.add(isPunct, ".", 1)
 		return true
-	case '"':
-		body, _, closed := strings.Cut(rest[1:], `"`)
-		if closed {
-			l.quoted(rest[:len(body)+2])
-		}
-		return closed
 	}
 	n := nameLen(rest[1:])
 	switch {
@@ -66,14 +62,13 @@ func (l *lexer) names(v string) {
 	l.add(isWord, v, len(v))
 }
 
-// operators splits a run of operator signs. It stops where the run swallowed
-// the beginning of a comment.
+// operators splits a run of operator signs, which may have swallowed the beginning of a comment.
 func (l *lexer) operators(v string) {
 	end := l.pos + len(v)
 	for l.pos < end {
 		rest := l.src[l.pos:end]
-		if l.pos > end-len(v) && (strings.HasPrefix(rest, "--") || strings.HasPrefix(rest, "/*")) {
-			return
+		if l.enclosure() {
+			continue
 		}
 		if l.placeholder(rest) {
 			if strings.HasPrefix(l.src[l.pos:], "||") {

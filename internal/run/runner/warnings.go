@@ -43,6 +43,10 @@ func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, pr
 	for _, file := range program.Store.Schema().Skipped() {
 		warnings = append(warnings, fmt.Sprintf("%s: not read, so the unique keys of all tables are unknown: %s", cfg.show(file.Path), file.Reason))
 	}
+	for _, pos := range program.Store.Schema().CutOff() {
+		const problem = "a quote or comment is not closed, so the unique keys of the tables that this file names are unknown"
+		warnings = append(warnings, fmt.Sprintf("%s:%d: %s", cfg.show(pos.Filename), pos.Line, problem))
+	}
 	return warnings
 }
 
