@@ -66,6 +66,40 @@ func TestBuildTags(t *testing.T) {
 	}
 }
 
+// Each configuration sets the name of its directory as a build tag.
+func TestFindsConfiguration(t *testing.T) {
+	root := t.TempDir()
+	for _, dir := range []string{"home", "repo", "repo/billing"} {
+		file := filepath.Join(root, dir, ".golangci.yml")
+		if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte("run: {build-tags: ["+filepath.Base(dir)+"]}"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("HOME", filepath.Join(root, "home"))
+	t.Setenv("USERPROFILE", filepath.Join(root, "home"))
+	for _, test := range []struct{ dir, args, want string }{
+		{"repo/cmd", "run", "repo"},
+		{"repo", "run ./billing/...", "repo"},
+		{"repo/cmd", "run ../billing/...", "billing"},
+		{"repo/cmd", "run ../billing/pay.go ./...", "billing"},
+		{"repo/cmd", "run --timeout 1m --fix -j4 ../billing", "billing"},
+		{"repo/cmd", "run --path-prefix ../billing", "repo"},
+		{"repo/cmd", "run ../../other/...", "home"},
+		{"other", "run", "home"},
+		{"repo", "run --no-config", ""},
+		{"repo", "run --config=~/.golangci.yml", "home"},
+		{"repo", "run -c billing/.golangci.yml", "billing"},
+	} {
+		tags := readRun(filepath.Join(root, test.dir), strings.Fields(test.args)).buildTags()
+		if got := strings.Join(tags, ","); got != test.want {
+			t.Errorf("%s in %s: got the configuration %q, want %q", test.args, test.dir, got, test.want)
+		}
+	}
+}
+
 func TestFallsBackToPackages(t *testing.T) {
 	t.Chdir(t.TempDir()) // no module
 	p, err := New(nil)

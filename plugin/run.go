@@ -80,10 +80,7 @@ func (r lintRun) namesPackages(dir string) bool {
 		if strings.HasSuffix(arg, ".go") || strings.Contains(arg, "...") {
 			return arg != "./..."
 		}
-		if !filepath.IsAbs(arg) {
-			arg = filepath.Join(dir, arg)
-		}
-		info, err := os.Stat(arg)
+		info, err := os.Stat(inDir(dir, arg))
 		return err == nil && info.IsDir()
 	})
 }
@@ -131,18 +128,73 @@ func (r lintRun) names(flag string) []string {
 
 // readConfig returns the text of golangci-lint's configuration, or nil.
 func readConfig(dir string, args []string) []byte {
+	for _, file := range configFiles(dir, args) {
+		if data, err := textfile.Read(file, yamlfile.MaxSize); err == nil {
+			return data
+		}
+	}
+	return nil
+}
+
+// configFiles returns the files that golangci-lint tries, in its order: in the working directory,
+// from its first argument up to the root, and in the home directory.
+func configFiles(dir string, args []string) (files []string) {
+	if slices.Contains(args, "--no-config") || slices.Contains(args, "--no-config=true") {
+		return nil
+	}
+	home, errHome := os.UserHomeDir()
 	if named := slices.Concat(shares.FlagValues(args, "c"), shares.FlagValues(args, "config")); len(named) > 0 {
-		data, _ := textfile.Read(named[len(named)-1], yamlfile.MaxSize)
-		return data
-	}
-	for ; ; dir = filepath.Dir(dir) {
-		for _, name := range []string{".golangci.json", ".golangci.toml", ".golangci.yaml", ".golangci.yml"} {
-			if data, err := textfile.Read(filepath.Join(dir, name), yamlfile.MaxSize); err == nil {
-				return data
-			}
+		file := named[len(named)-1]
+		if below, ok := strings.CutPrefix(filepath.ToSlash(file), "~/"); ok && errHome == nil {
+			file = filepath.Join(home, below)
 		}
-		if dir == filepath.Dir(dir) {
-			return nil
+		return []string{inDir(dir, file)}
+	}
+	// If the argument is a file or ends in ..., the search just finds nothing below it.
+	dirs := []string{dir}
+	for up := inDir(dir, firstArgument(args)); ; up = filepath.Dir(up) {
+		if dirs = append(dirs, up); up == filepath.Dir(up) {
+			break
 		}
 	}
+	if errHome == nil {
+		dirs = append(dirs, home)
+	}
+	for _, dir := range dirs {
+		for _, ext := range []string{".json", ".toml", ".yaml", ".yml"} {
+			files = append(files, filepath.Join(dir, ".golangci"+ext))
+		}
+	}
+	return files
+}
+
+// switches are the flags of golangci-lint run that take no value.
+var switches = []string{
+	"-n", "-v", "--new", "--verbose", "--no-config", "--fast-only", "--fix", "--tests", "--whole-files", "--uniq-by-line",
+	"--show-stats", "--print-resources-usage", "--allow-parallel-runners", "--allow-serial-runners",
+	"--output.text.colors", "--output.text.print-issued-lines", "--output.text.print-linter-name",
+	"--output.tab.colors", "--output.tab.print-linter-name", "--output.junit-xml.extended",
+}
+
+// firstArgument returns the first pattern or file after the command run, or "".
+func firstArgument(args []string) string {
+	for i := slices.Index(args, "run") + 1; i < len(args); i++ {
+		switch arg := args[i]; {
+		case !strings.HasPrefix(arg, "-"):
+			return arg
+		case arg == "--", slices.Contains(switches, arg):
+		case strings.Contains(arg, "="), len(arg) > 2 && arg[1] != '-': // it includes its value, as -j4 does
+		default:
+			i++
+		}
+	}
+	return ""
+}
+
+// inDir returns the absolute name of a path that may be relative to dir.
+func inDir(dir, path string) string {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path)
+	}
+	return filepath.Join(dir, path)
 }
