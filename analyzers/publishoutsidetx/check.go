@@ -97,6 +97,7 @@ type checker struct {
 	commits                                                *check.Probe
 	// rows finds the outbox writes, and otherEffects what else a function does.
 	rows, otherEffects *check.Probe
+	schemaChanges      *check.Probe
 }
 
 // newChecker walks the program and assesses the candidates.
@@ -112,6 +113,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
 	c.commits = pass.NewProbe(check.HasEffect(catalog.Commit))
 	c.rows, c.otherEffects = pass.NewProbe(check.HasEffect(catalog.OutboxWrite)), pass.NewProbe(hasOtherEffect)
+	c.schemaChanges = pass.NewProbe(changesSchema)
 	c.txEnds = pass.NewCommits()
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.skippedCommits, c.inboxInserts = map[*ir.Func]verdict.Reason{}, sync.OnceValue(c.findInboxInserts)

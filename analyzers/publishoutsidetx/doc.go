@@ -176,7 +176,7 @@
 //   - The message is a job without arguments that River or asynq also runs on a schedule.
 //   - Names suggest that the write is a log or a cache, or that the message is optional, such
 //     as telemetry. Declare the topic with "delivery: required" if it is not.
-//   - The message does not describe the write, as with a reply.
+//   - The message does not describe the write, as with a reply, or a schema migration at start-up.
 //
 // # Limits
 //

@@ -103,6 +103,10 @@ func (s candidate) describedWrite() (last paths.Witness) {
 // withDescribedWrite returns s with the write that its message describes, if the walk has named another.
 func (s candidate) withDescribedWrite() paths.Candidate {
 	out, named := *s.Candidate, recovery.Query{Path: s.First.Path, Effect: s.First.Effect}
+	if s.Category == afterCommit && s.followsOnlyMigration() {
+		out.Category, out.First = dualWrite, s.describedWrite()
+		return out
+	}
 	if s.Category != dualWrite || named.Effect == nil || s.mayDescribe(named) {
 		return out
 	}
@@ -132,7 +136,7 @@ func (s candidate) mayDescribe(write recovery.Query) bool {
 	isWritten := func(r valueflow.Read) bool { return mayBeTableOf(write, r.Table) }
 	loadsRow := func(arg *ir.Lineage) bool { return slices.ContainsFunc(s.tracer.ReadsOf(s.Func, arg), isWritten) }
 	switch {
-	case s.isSeparatePass(write):
+	case s.isSeparatePass(write), s.isMigration(write):
 		return false
 	case s.mayShareValue(publish, call):
 		return true

@@ -126,6 +126,46 @@ func TestNamedWrite(t *testing.T) {
 	}
 }
 
+// migration returns a program whose main calls boot, which has the given body.
+func migration(body string) string {
+	return "package main;" + factDeclarations + `
+var name string
+func main() { boot(name) }
+func boot(id string) error { ` + body + ` }
+func apply(script, id string) error {
+	tx, err := db.Begin()
+	if err != nil { return err }
+	defer tx.Rollback()
+	if _, err := tx.Exec(script + name); err != nil { return err }
+	if _, err := tx.Exec("INSERT INTO versions (name) VALUES ($1)", id); err != nil { return err }
+	return tx.Commit()
+}
+func migrate(id string) error { db.Exec("CREATE TABLE IF NOT EXISTS versions (name text)"); return apply(name, id) }
+func migrateAccount(id string) error { return save(id) }
+func prepare(id string) error { _, err := db.Exec("CREATE TABLE IF NOT EXISTS plans (id text); INSERT INTO plans (id) VALUES ($1)", id); return err }
+`
+}
+
+func TestMigration(t *testing.T) {
+	const orFail = "; err != nil { return err };"
+	for name, body := range map[string]string{
+		"name without a schema":  "if err := <<migrateAccount~migrate>>(id)" + orFail + "return send(id)",
+		"schema without a name":  `if err := prepare(<<id~"free">>)` + orFail + "return send(id)",
+		"a tenant for each item": "<<for range 3~>> { if err := migrate(id)" + orFail + "send(id) }; return nil",
+	} {
+		enginetest.Fact(t, name, factSettings, migration(body), Name, Run)
+	}
+	for _, body := range []string{
+		"if err := migrate(id)" + orFail + "if err := save(id)" + orFail,
+		"if err := save(id)" + orFail + "if err := migrate(id)" + orFail,
+	} {
+		found := check.Findings(Name, Run, enginetest.BuildWith(t, factSettings, migration(body+"return send(id)")).Result, nil)
+		if len(found) != 1 || !strings.Contains(found[0].Message, "follows save ") {
+			t.Errorf("%s: got %v, want one finding that names save", body, found)
+		}
+	}
+}
+
 // A redelivery finds the value unchanged, so it repeats only a publish that does not depend on that.
 func TestUnchangedValue(t *testing.T) {
 	const helper = `var shop interface{ Price(id string) (string, error) }
