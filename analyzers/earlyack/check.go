@@ -72,6 +72,9 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 		if s.Category == compensated {
 			continue // it only contributes to calls
 		}
+		if isFailureLoss(&s) && c.reportsError(s.First) {
+			continue // the work is the call that failed before, which is assessed on its own
+		}
 		why, provisional := exemption(candidate{&s, c.rule, calls})
 		if kept := verdict.FirstCase(&s, c.keptMessage); kept.IsSafe() || kept.IsValid() && !why.IsValid() {
 			why, provisional = kept, true

@@ -166,6 +166,7 @@
 //   - The message is a duplicate, or a dead letter, a retry or a failure status was stored.
 //   - The code classifies the error, or rejects the message explicitly.
 //   - The failed step is secondary, as a notification is, or is named like a log or a cache.
+//   - The failed step only reports another failure, as to a chat. That other failure is still assessed.
 //   - The work leaves its row waiting, and a timer passes such rows to the same work again.
 //   - Only unreachable code creates the Asynq task, or the module enqueues other tasks for its
 //     requests but never this one.

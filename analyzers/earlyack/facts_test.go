@@ -75,6 +75,27 @@ func TestFacts(t *testing.T) {
 	}
 }
 
+// A helper that posts an error to a chat neither keeps the message nor is its work. A fallback may keep it.
+func TestErrorReporter(t *testing.T) {
+	const post = "  p.Post: {kind: side-effect}\n"
+	for call, want := range map[string]string{
+		`alert(id, err)`:       "save",
+		`Errorf(id)`:           "save",
+		`forward(err.Error())`: "save",
+		`forward(id)`:          "Post",
+	} {
+		src := factDeclarations + `func Post(text string) error
+			func alert(id string, err error) { if Post(id + err.Error()) != nil { println() } }
+			func Errorf(text string) { if Post(text) != nil { println() } }
+			func forward(id string) { if Post(id) != nil { println() } }
+			func Setup() { Subscribe(func(id string) error { if err := save(id); err != nil { ` + call + ` }; return nil }) }`
+		found := check.Findings(Name, Run, enginetest.BuildWith(t, factSettings+post, src).Result, nil)
+		if len(found) != 1 || !strings.HasPrefix(found[0].Message, want+" ") {
+			t.Errorf("%s: got %v, want one finding that names %s", call, found, want)
+		}
+	}
+}
+
 func TestCaughtUp(t *testing.T) {
 	const (
 		topics = `  p.Listen: {kind: handler, topic: 0, func: 1, broker: jobs, ack: return, on-error: redeliver}

@@ -182,17 +182,38 @@ func (r rule) loggingName(w paths.Witness) heuristic.Match {
 	return cmp.Or(guard.AuditLogName(w.Path), guard.TelemetryName(w))
 }
 
-// onlyLogs reports whether the last call of w writes a log or an audit record. That tells of a failure,
-// but nothing does the work again from it, as from a dead letter.
+// onlyLogs reports whether the last call of w writes a log or an audit record, or reports an error. That
+// tells of a failure, but nothing does the work again from it, as from a dead letter.
 func (r rule) onlyLogs(w paths.Witness) bool {
 	isLogTable := func(e *ir.Effect) bool { return e.Op == catalog.Insert && classify.IsExpendable(e) }
 	switch leaf := w.Leaf(); {
 	case isDeadLetter(w), leaf.HasEffect(func(e *ir.Effect) bool { return e.Republishes }):
 		return false
-	case leaf.HasEffect(isLogTable):
+	case leaf.HasEffect(isLogTable), r.reportsError(w):
 		return true
 	}
 	return !r.soleWork[w.Leaf()] && guard.AuditLogName(w.Path).OK()
+}
+
+// reportsError reports whether w is a call of another service, such as a chat, in a helper that is
+// told of a failure and has no result:
+//
+//	if err := save(o); err != nil { alerts.Errorf("saving: %v", err); return }
+//
+// A write, or a publish to a known broker, may keep the message and does not count.
+func (r rule) reportsError(w paths.Witness) bool {
+	callsService := func(e *ir.Effect) bool { return e.Kind == catalog.SideEffect || e.Kind == catalog.Publish && e.ByName }
+	isToldOfFailure := func(at ir.Call) bool {
+		switch n := at.Node; {
+		case n.ErrResult, n.BoolResult, n.DataResult, !onErrorPath(at):
+			return false
+		case slices.ContainsFunc(r.pass.Callees(n), takesError), heuristic.LogLevel.Matches(heuristic.Unqualified(n.Text)):
+			return true
+		default: // a helper that is given the message and not the error may be a fallback
+			return !r.passesMessage(at.Func, n)
+		}
+	}
+	return w.Leaf().HasEffect(callsService) && slices.ContainsFunc(w.Path, isToldOfFailure) && !isDeadLetter(w)
 }
 
 // onlyMarksProcessed reports whether the handler's call does nothing but record
