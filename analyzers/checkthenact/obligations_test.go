@@ -200,7 +200,8 @@ func TestObligations(t *testing.T) {
 }
 
 // TestUnprovenTransitions checks that a conditional update proves nothing if the state may stay the
-// same, or if the delivery that loses it still stores an event.
+// same, or if the delivery that loses it still stores an event. Nor does a key of MongoDB, if the
+// transaction that a duplicate has aborted is committed.
 func TestUnprovenTransitions(t *testing.T) {
 	const (
 		stays = sqlTx + `res, err := tx.Exec("UPDATE orders_# SET status = <<doubt:'paid'~CASE WHEN due = 0 THEN 'paid' ELSE 'open' END>> WHERE id = $1 AND status = 'open'", id)` +
@@ -209,15 +210,31 @@ func TestUnprovenTransitions(t *testing.T) {
 err = tx.QueryRow("SELECT status FROM orders_# WHERE id = $1", id).Scan(&s)` + orFail + `if s == "paid" { return nil }
 res, err := tx.Exec(` + paySQL + `)` + orFail + `if n, _ := res.RowsAffected(); n == 0 { <<doubt:return nil~println()>> }
 _, err = tx.Exec("INSERT INTO outbox (body) VALUES ($1)", id)` + orFail + `return tx.Commit() }`
+		session = `var db *mongo.Database
+func work(ctx context.Context, id string) error {
+	_, err := db.Collection("processed_#").InsertOne(ctx, bson.M{"_id": id})
+	if mongo.IsDuplicateKeyError(err) { return <<doubt:err~nil>> }` + orFail + `
+	_, err = db.Collection("cards_#").UpdateByID(ctx, id, bson.M{"$inc": bson.M{"cents": 5}}); return err }
+func apply(ctx context.Context, id string) error { session, err := db.Client().StartSession()` + orFail + "defer session.EndSession(ctx)\n"
+		orDuplicate = "; if mongo.IsDuplicateKeyError(err) { return nil }; return err }\n"
+		callback    = session + `_, err = session.WithTransaction(ctx, func(tx context.Context) (any, error) { return nil, work(tx, id) })` + orDuplicate
+		wrapper     = session + `err = inTx(ctx, session, func(tx context.Context) error { return work(tx, id) })` + orDuplicate + `
+func inTx(ctx context.Context, s *mongo.Session, do func(context.Context) error) error {
+	_, err := s.WithTransaction(ctx, func(tx context.Context) (any, error) { return nil, do(tx) }); return err }`
+		explicit = session + `err = mongo.WithSession(ctx, session, func(tx context.Context) error {
+	err := session.StartTransaction()` + orFail + `err = work(tx, id)` + orFail + `return session.CommitTransaction(tx) })` + orDuplicate
 	)
 	sources := map[string]string{}
-	for name, src := range map[string]string{"stays": stays, "event": event} {
+	for name, src := range map[string]string{"stays": stays, "event": event, "callback": callback, "wrapper": wrapper, "explicit": explicit} {
 		for _, broken := range []string{"", "doubt"} {
 			sources[name+broken] = strings.ReplaceAll(withBreak(src, broken), "#", fmt.Sprint(len(sources)))
 		}
 	}
 	results := analyzeConsumers(t, sources)
-	for name, proof := range map[string]verdict.Code{"stays": verdict.Claimed, "event": verdict.AtomicCheck} {
+	for name, proof := range map[string]verdict.Code{
+		"stays": verdict.Claimed, "event": verdict.AtomicCheck,
+		"callback": verdict.UniqueKey, "wrapper": verdict.UniqueKey, "explicit": verdict.UniqueKey,
+	} {
 		isProven := func(r verdict.Result) bool { return r.Verdict == verdict.Safe && r.Reasons[0].Code == proof }
 		if !slices.ContainsFunc(results[name], isProven) || slices.ContainsFunc(results[name+"doubt"], isProven) {
 			t.Errorf("%s: want %s only for the first of\n%v\n%v", name, proof, results[name], results[name+"doubt"])

@@ -190,6 +190,9 @@ func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 		if why.Code == verdict.Idempotent {
 			all.Add(verdict.FirstCase(w, readModifyWrite))
 		}
+		if why.Code == verdict.UniqueKey {
+			all.Add(guard.HiddenAbort(c.pass.Prog.Program, w.chain.Path, w.e))
+		}
 		if why.Code == verdict.ConditionalWrite {
 			all.Add(verdict.FirstCase(w, c.passableCondition))
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/token"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
@@ -56,6 +57,18 @@ func (b *builder) setFlaws(o *occurrence) {
 	if o.Role.writes() {
 		o.Stored = b.storedStates(o)
 	}
+	spellFlags(o.Stored, o.Required, o.Admitted)
+}
+
+// spellFlags gives one spelling to the values of a flag, which SQL accepts as TRUE, 't' or 1.
+func spellFlags(lists ...[]string) {
+	for _, states := range lists {
+		for i, state := range states {
+			if flag, err := strconv.ParseBool(state); err == nil {
+				states[i] = strconv.FormatBool(flag)
+			}
+		}
+	}
 }
 
 // storedStates returns the constants that o, or the schema on its behalf, may store as a state.
@@ -91,7 +104,7 @@ func (b *builder) flawInKey(o *occurrence) string {
 	if b.failsForDuplicate(o) {
 		return fmt.Sprintf("a duplicate makes the handler fail at %s, so it is delivered again and again", o)
 	}
-	return ""
+	return guard.HiddenAbort(b.Program, o.path, o.effect).Detail
 }
 
 // missesKey reports whether the insert o names a conflict target that matches no key on which it may conflict.

@@ -820,6 +820,11 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		claim.Code = verdict.PossibleGuard
 		return suspected(claim.Reason)
 	}
+	if isAtomic && inTable {
+		if why := HiddenAbort(c.fd.prog, p.Chain.Path, p.Effect); why.IsValid() {
+			return suspected(why)
+		}
+	}
 	found := c.claimedBy(c.n, isAtomic, claim.Reason)
 	found.CommitsFirst = found.CommitsFirst && claim.by&byItself == 0
 	return found
