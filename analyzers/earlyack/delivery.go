@@ -36,6 +36,8 @@ const (
 	listed
 	// checkpointed means that it has caused a commit that appears to cover only earlier messages.
 	checkpointed
+	// failedForGood means that a function has returned an error after which the library does not retry.
+	failedForGood
 )
 
 // A delivery interprets the events after a failure for the function root.
@@ -241,6 +243,8 @@ func returned(n *ir.Node, marks outcome.Marks) outcome.Marks {
 		return marks&^forgotten | refused
 	case n.FinalError() == catalog.Ack:
 		return marks | forgotten
+	case n.FinalError() == catalog.Nack:
+		return marks | failedForGood
 	}
 	return marks
 }

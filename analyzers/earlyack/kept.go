@@ -11,26 +11,54 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// KeepsMessage returns a function that reports whether the sender still has its message, or its request,
-// after the last call of a path has failed. The function is not safe for concurrent use.
+// A Fate is what becomes of a message after a failure.
+type Fate uint8
+
+// The fates.
+const (
+	// Undecided covers an acknowledgement, and all that is not shown to be one of the others.
+	Undecided Fate = iota
+	// Kept means that the sender still has its message, or its request.
+	Kept
+	// Discarded means that the broker is told to give up the message, and nothing appears to keep a copy.
+	Discarded
+)
+
+// AfterFailure returns a function that gives the fate of the message if the last call of a path
+// fails. The function is not safe for concurrent use.
 //
 // A comparison needs this answer for a single step, whereas the verdict of an acknowledgement
 // covers all the steps before it.
-func KeepsMessage(prog *engine.Result) func(path []ir.Call) bool {
+func AfterFailure(prog *engine.Result) func(path []ir.Call) Fate {
 	c := &checker{rule: newRule(check.NewPass(Name, prog)), steps: map[ir.Call]int{}}
-	return func(path []ir.Call) bool {
+	return func(path []ir.Call) Fate {
 		level := slices.IndexFunc(path, func(at ir.Call) bool { return prog.IsHandler(at.Func) || at.Func.Any(acceptsRequest) })
 		if level < 0 || slices.ContainsFunc(path[level:], func(at ir.Call) bool { return at.Node.Kind != ir.NodeCall }) {
-			return false
+			return Undecided
 		}
 		clear(c.steps) // the answer must not depend on earlier questions
-		return c.keepsMessage(path[level:])
+		switch {
+		case c.discardsMessage(path[level:]):
+			return Discarded
+		case c.keepsMessage(path[level:]):
+			return Kept
+		}
+		return Undecided
 	}
+}
+
+// discardsMessage is the test for [Discarded]. Only AMQP sends a rejected message to a dead-letter queue.
+func (c *checker) discardsMessage(path []ir.Call) bool {
+	if !c.settlementOf(paths.Witness{Path: path}).alwaysGivesUp {
+		return false
+	}
+	policy := c.p.Recovery.RetryPolicy(path[0].Func)
+	return policy.Broker != "amqp" || !policy.DeadLetter.IsValid()
 }
 
 func acceptsRequest(n *ir.Node) bool { return n.Response == ir.ResponseAccepted }
 
-// keepsMessage is the test of [KeepsMessage] for a path that starts in a handler or endpoint.
+// keepsMessage is the test for [Kept], given a path that starts in a handler or endpoint.
 func (c *checker) keepsMessage(path []ir.Call) bool {
 	f := path[0].Func
 	h, isHandler := c.p.Handlers.HandlerFor(f.Symbol)

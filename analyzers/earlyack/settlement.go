@@ -24,6 +24,8 @@ type settlement struct {
 	at []ir.Call
 	// rejected reports whether some path rejects it for good, and requeued whether some path asks for it again.
 	rejected, requeued bool
+	// alwaysGivesUp reports whether every path rejects it for good, by a call or a final error, without diverting it.
+	alwaysGivesUp bool
 	// kept reports whether the failure causes a redelivery on some path, and answered whether it
 	// may cause other work. unanswered reports whether some path acknowledges without being diverted.
 	kept, answered, unanswered bool
@@ -212,6 +214,7 @@ func (c *checker) settle(path []ir.Call, aborts bool) (s settlement) {
 	s.mayDependOnError = !result.IsComplete() || result.IsExamined()
 	s.rejected = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&givenBack != 0 })
 	s.requeued = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&refused != 0 })
+	s.alwaysGivesUp = result.IsComplete() && len(result.Endings()) > 0 && !slices.ContainsFunc(result.Endings(), mayRetry)
 	var loss outcome.Ending
 	if s.lost, loss = acked(copied); loss.How == outcome.Stops {
 		s.at = loss.At.Path()
@@ -235,6 +238,12 @@ func (c *checker) settle(path []ir.Call, aborts bool) (s settlement) {
 	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
 	s.kept = stalls || slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return d.keepsMessage(result, e, isCertain) })
 	return s
+}
+
+// mayRetry reports whether the message may get another attempt after the path that ends in e.
+func mayRetry(e outcome.Ending) bool {
+	givesUp := e.Marks&givenBack != 0 || e.Marks&failedForGood != 0 && e.Err != ir.No
+	return !givesUp || e.Marks&(refused|diverted) != 0
 }
 
 // keepsMessage reports whether the failure causes a redelivery on the path that ends in e. isCertain

@@ -14,6 +14,8 @@ type Loss struct {
 	Rule string
 	// Before and After are clauses that describe the revisions, and Harm one for the consequence.
 	Before, After, Harm string
+	// Remedy says how to restore the protection, if the message does not make that plain.
+	Remedy string
 	// Subject names the step that has lost the protection, and Path leads to it.
 	Subject string
 	Path    []Call
@@ -120,6 +122,7 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareGuards(was, is)
 	c.compareVersions(was, is)
 	c.compareSequels(was, is)
+	c.compareRetries(was, is)
 	c.compareFeed(was, is)
 }
 

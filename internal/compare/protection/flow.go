@@ -22,8 +22,17 @@ type Flow struct {
 	Unread int
 	// Isolated reports whether a transaction may run above read committed.
 	Isolated bool
+	// OneDelivery is set if the broker appears to deliver each message of a handler only once.
+	OneDelivery *DeliveryLimit
 	// Abandoned holds the lines of an entry point that has too many steps to relate. The flow then lists none.
 	Abandoned ir.Position
+}
+
+// A DeliveryLimit is an option that limits how often a broker delivers a message.
+type DeliveryLimit struct {
+	At Call
+	// Discards reports whether the option is known to apply, and nothing appears to keep a message that fails.
+	Discards bool
 }
 
 // A Call is a place in a declared function.
@@ -78,6 +87,8 @@ type Step struct {
 	Handled, Auxiliary bool
 	// Dead reports whether no program of the module reaches the step.
 	Dead bool
+	// Requeues reports whether the step is a call that asks for another delivery.
+	Requeues bool
 
 	// Place and Tx identify the transaction. Partners are the steps that may run in it with this one.
 	Place    paths.Place
@@ -120,6 +131,8 @@ type Outcomes struct {
 	// IsKept reports whether its failure leaves the message with its sender in another way: the step is
 	// repeated until it succeeds, the consumer stops, or an endpoint refuses the request that it was to publish.
 	IsKept bool
+	// IsDiscarded reports whether its failure always makes the handler tell the broker to give up the message.
+	IsDiscarded bool
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool

@@ -234,6 +234,7 @@ func (c *comparison) compareKeys(was, is *Step) {
 			Rule:   rulename.MissingInbox,
 			Before: fmt.Sprintf("%s relied on the unique key (%s)", is, strings.Join(key, ", ")), After: "the table lacks it",
 			Harm: "a duplicate is not detected", Table: is.Target,
+			Remedy: fmt.Sprintf("restore the unique key on %s (%s)", is.Target, strings.Join(key, ", ")),
 			IsNote: !was.Handled && (keepsKey || !was.appliesOnce() && is.Conflict == sqltext.ConflictNone),
 		})
 	}

@@ -45,7 +45,8 @@ func (b *builder) addEffect(path []ir.Call, e *ir.Effect) {
 	case catalog.Ack:
 		b.add(path, ack, "acknowledgement")
 	case catalog.Nack, catalog.Requeue:
-		b.add(path, reject, "rejection")
+		o := b.add(path, reject, "rejection")
+		o.Requeues = e.Kind == catalog.Requeue || o.asksAgain()
 	case catalog.SideEffect:
 		b.add(path, work, "external call")
 	case catalog.Publish:

@@ -204,12 +204,6 @@ func (b *builder) setRemedies(o *occurrence) {
 	}
 }
 
-// isKept computes [Outcomes.IsKept], once the sequels and flaws of o are set.
-func (b *builder) isKept(o *occurrence) bool {
-	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst() && o.InSettlement == ""
-	return (withholdsAck || o.mayForwardRequest()) && b.keepsMessage(o.path)
-}
-
 // asksAgain reports whether o is a rejection that is known to ask for another delivery.
 func (o *occurrence) asksAgain() bool {
 	switch n := last(o.path).Node; {

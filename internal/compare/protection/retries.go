@@ -1,0 +1,78 @@
+package protection
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/analyzers/earlyack"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file finds the failures that no longer lead to another delivery, although they are not acknowledged.
+// earlyack takes such code to be deliberate, but here the previous revision retried.
+
+// setFateOfMessage sets IsKept and IsDiscarded, once the sequels and flaws of o are set.
+func (b *builder) setFateOfMessage(o *occurrence) {
+	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
+	if withholdsAck || o.mayForwardRequest() {
+		after := b.afterFailure(o.path)
+		o.IsKept, o.IsDiscarded = after == earlyack.Kept && o.InSettlement == "", after == earlyack.Discarded
+	}
+}
+
+func (x *extractor) findLimitsOfOne() {
+	for f := range x.IR.All() {
+		for _, o := range f.RetryOptions {
+			// The limit of a quorum queue does not count the first delivery.
+			if o.Purpose == catalog.DeliveryLimit && o.Const == "1" && o.Broker != "amqp" {
+				x.limitsOfOne = append(x.limitsOfOne, x.place(f, o.Pos))
+			}
+		}
+	}
+}
+
+// oneDelivery computes [Flow.OneDelivery].
+func (x *extractor) oneDelivery(entry *ir.Func) *DeliveryLimit {
+	if len(x.limitsOfOne) == 0 || !x.IsHandler(entry) { // a policy may take a search of the repository
+		return nil
+	}
+	policy := x.Recovery.RetryPolicy(entry)
+	i := slices.IndexFunc(x.limitsOfOne, func(option Call) bool { return option.IsOnLine(policy.Limit.Pos) })
+	if i < 0 {
+		return nil
+	}
+	return &DeliveryLimit{x.limitsOfOne[i], policy.MaxDeliveries == 1 && !policy.DeadLetter.IsValid()}
+}
+
+// retries reports whether some failure of s leaves the message with the broker.
+func (f *Flow) retries(s *Step) bool {
+	requeues := func(i int) bool { return f.Steps[i].Requeues }
+	return s.Handled && !s.IsDiscarded && (s.IsRetried || s.IsKept || slices.ContainsFunc(s.Rejections, requeues))
+}
+
+// compareRetries reports a step whose failure was retried, and now ends the message:
+//
+//	if err := save(m); err != nil { m.Term(); return } // was m.Nak()
+//	jetstream.ConsumerConfig{MaxDeliver: 1}            // was 20
+func (c *comparison) compareRetries(was, is *Step) {
+	if !c.old.retries(was) || c.old.OneDelivery != nil || is.Auxiliary {
+		return
+	}
+	l := Loss{Rule: rulename.EarlyAck, Before: fmt.Sprintf("a failure of %s kept the message", is), Harm: "its work is never done"}
+	switch limit := c.now.OneDelivery; {
+	case is.IsDiscarded:
+		l.After = "it is discarded"
+		for _, i := range is.Rejections {
+			l.Related = append(l.Related, c.now.callsOf(&c.now.Steps[i])...)
+		}
+		// While other failures are still retried, the author may know that this one is permanent.
+		l.IsNote = slices.ContainsFunc(c.now.Steps, func(s Step) bool { return s.Requeues || !s.Auxiliary && c.now.retries(&s) })
+	case limit != nil:
+		l.After, l.Related, l.IsNote = "it is delivered only once", []Call{limit.At}, !limit.Discards
+	default:
+		return
+	}
+	c.report(is, l)
+}
