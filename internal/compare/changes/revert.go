@@ -71,7 +71,7 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (*Rev
 		return nil, err
 	}
 	r := &Revision{Commit: g.resolve(ctx, tree), Files: textfile.Overlay{}, git: g}
-	pathspecs := []string{"*.go", ":(icase)*.sql", ":(icase)*.pgsql", ":(icase)*.psql", ":(glob)**/go.mod"}
+	pathspecs := []string{"*.go", ":(icase)*.sql", ":(icase)*.pgsql", ":(icase)*.psql", ":(glob)**/go.mod", ":(glob)**/.deliverylint*.y*ml"}
 	var names, objects []string
 	// An entry is ":OLDMODE NEWMODE OLDOBJECT NEWOBJECT STATUS", followed by the name.
 	for entries := strings.Split(string(raw), "\x00"); len(entries) >= 2; entries = entries[2:] {

@@ -210,6 +210,8 @@ func (a accountant) whyNotCompared(file string) string {
 		return "code that compiles in neither revision may use it"
 	case slices.Contains(a.now.facts.UnreadLocal, file):
 		return "a module imports it through a replace directive, without reading its functions; use both in a go.work file"
+	case len(a.unreadSQL()) > 0 && a.mayDropKey(file):
+		return a.whyKeysUnknown()
 	case state == fullyRead && slices.ContainsFunc(a.jobs, func(j job) bool { return j.reportsOn(file) }):
 		return ""
 	case module == "":
@@ -233,8 +235,10 @@ func (a accountant) whySQLNotCompared(file string) string {
 	switch {
 	case slices.ContainsFunc(a.cfg.dirsOf(file), isHidden):
 		return "hidden directories are not searched for migrations"
-	case a.now.facts.Files[file] == partlyRead, a.base.facts.Files[file] == partlyRead:
+	case slices.Contains(a.unreadSQL(), file):
 		return "it could not be read"
+	case len(a.unreadSQL()) > 0:
+		return a.whyKeysUnknown()
 	case len(a.ignored) > 0:
 		return "git ignores Go code that may be generated from it"
 	case a.isPartial(module):
@@ -259,6 +263,21 @@ func (a accountant) whySQLNotCompared(file string) string {
 		}
 	}
 	return ""
+}
+
+func (a accountant) unreadSQL() []string {
+	return slices.Concat(a.now.facts.UnreadSQL, a.base.facts.UnreadSQL)
+}
+
+func (a accountant) whyKeysUnknown() string {
+	return a.cfg.show(a.unreadSQL()[0]) + " could not be read, so the loss of a unique key may be missed"
+}
+
+// mayDropKey reports whether a Go file has come to declare fewer keys in its DDL, or to drop more.
+func (a accountant) mayDropKey(file string) bool {
+	balance := func(text []byte) int { return len(declaresKey.FindAll(text, -1)) - len(dropsKey.FindAll(text, -1)) }
+	now, _ := textfile.Read(file, 16*textfile.MiB) // the change may have deleted it
+	return balance(now) < balance(a.base.Files[a.base.Lines.Origin(file)])
 }
 
 // mayUseSQL reports whether a Go file names a SQL file, or writes a table that its lower-case text mentions.

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -21,6 +22,8 @@ import (
 type removal struct {
 	protection.Loss
 	at protection.Call
+	// isAccepted reports whether a comment accepts it.
+	isAccepted bool
 }
 
 // addRemovals reports the protections of the base revision that out lacks. out must hold only the new findings.
@@ -39,9 +42,11 @@ func (out *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing) {
 	var settled, failing, notes []removal
 	for _, l := range losses {
 		mayHide := func(p Problem) bool { return p.mayAffect(cfg, l.Path[0].Pos.File) || !isGoFile(p.File) }
-		switch r := (removal{l, diff.locate(l)}); {
+		r := removal{Loss: l, at: diff.locate(l)}
+		r.isAccepted = diff.accepts(r)
+		switch {
 		case slices.ContainsFunc(c.addedProblems, mayHide): // the protection may be in the broken code
-		case diff.accepts(r), slices.ContainsFunc(hidden, r.isToldBy):
+		case r.isAccepted, slices.ContainsFunc(hidden, r.isToldBy):
 			settled = append(settled, r)
 		case r.isInSQL() && !r.IsNote: // the findings in the Go code do not name the migration
 			failing = append(failing, r)
@@ -65,18 +70,21 @@ func (out *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing) {
 	}
 	out.Findings = append(out.Findings, report(failing)...)
 	out.removals = slices.Clone(settled)
+	for _, r := range failing {
+		if r.isInSQL() { // one finding stands for all the inserts that relied on a key
+			out.removals = append(out.removals, r)
+		}
+	}
 	out.Notes = slices.Concat(out.Notes, report(notes))
 }
 
 // foldConsequences keeps one of the findings that a single edit has caused by removing a
 // protection, such as a claim that several handlers share. The others become notes.
+// For an edit of a migration it keeps the finding there, or none if a comment there accepts the edit.
 func (out *Result) foldConsequences(cfg Config) {
 	for _, edit := range slicex.Group(out.removals, func(r removal) ir.Position { return r.at.Pos }) {
 		links := make([]link, len(out.Findings))
 		for i, f := range out.Findings {
-			if edit[0].isInSQL() && f.Category == finding.RemovedCategory {
-				continue // it shows the edit, and one other finding shows the harm
-			}
 			for _, r := range edit {
 				links[i] = max(links[i], r.linkTo(f))
 			}
@@ -85,14 +93,20 @@ func (out *Result) foldConsequences(cfg Config) {
 			return
 		}
 		closest := representative(out.Findings, links)
+		cause := out.Findings[closest].Pos
+		if r := edit[0]; r.isInSQL() {
+			atEdit := slices.IndexFunc(out.Findings, func(f finding.Finding) bool { return r.at.IsOnLine(f.Pos) })
+			if atEdit >= 0 || r.isAccepted {
+				closest, cause = atEdit, r.at.Pos.Start()
+			}
+		}
 		var kept []finding.Finding
 		for i, f := range out.Findings {
 			if i == closest || links[i] == unlinked {
 				kept = append(kept, f)
 				continue
 			}
-			pos := out.Findings[closest].Pos
-			f.Message += fmt.Sprintf(" (same cause as %s:%d)", cfg.show(pos.Filename), pos.Line)
+			f.Message += fmt.Sprintf(" (same cause as %s:%d)", cfg.show(cause.Filename), cause.Line)
 			out.Notes = append(slices.Clip(out.Notes), f)
 		}
 		out.Findings = kept
@@ -249,7 +263,7 @@ func (r removal) finding() finding.Finding {
 	if filepath.Ext(f.Pos.Filename) != ".go" {
 		opener = "-- "
 	}
-	f.Remedy = "restore the protection"
+	f.Remedy = cmp.Or(r.Remedy, "restore the protection")
 	next := fmt.Sprintf("%s, or accept its removal with %sdeliverylint:ignore %s REASON", f.Remedy, opener, f.Name())
 	f.NoFix = &finding.NoFix{Reason: "-fix does not undo a change", Next: next}
 	f.Group = finding.Group{Kind: finding.ByFunction, Subject: f.Package + "." + f.Function, Problem: f.Name()}

@@ -42,6 +42,7 @@ func readRevision(ctx context.Context, cfg Config, name string) (*revision, erro
 	for _, file := range r.Lines.Untracked {
 		switch {
 		case isVendored(file):
+		case cfg.SettingsFile != "" && file == cfg.Abs(cfg.SettingsFile): // -config names it for both revisions
 		case changes.InCommitHook(cfg.Env): // the file is no part of the commit
 			rev.sharedUntracked = append(rev.sharedUntracked, file)
 		default:
