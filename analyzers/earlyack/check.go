@@ -3,11 +3,13 @@ package earlyack
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -24,7 +26,10 @@ func Run(pass *check.Pass) {
 	// The losses that the walk does not see.
 	c.assessSteps()
 	c.reportLostRetries()
+	c.reportLostOutputs()
 	c.reportForwarders()
+	c.reportBatchHandoffs()
+	c.assessPollCommits()
 	c.reportFanOuts()
 	c.reportSocketForwarders()
 
@@ -44,7 +49,7 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 	case autoAck:
 		why = verdict.FirstCase(s, caughtUpAfterCrash)
 	case beforeEffect:
-		why = verdict.FirstCase(s, ackedByFlush, readOnlyGoroutine, backgroundHelper, handoffBesideWork, inProcessAlternative, caughtUpAfterCrash)
+		why = verdict.FirstCase(s, queuedAck, ackedByFlush, readOnlyGoroutine, backgroundHelper, handoffBesideWork, inProcessAlternative, caughtUpAfterCrash)
 	case outOfOrder:
 		why = verdict.FirstCase(s, sequentialAck)
 	case onFailure, givenUp:
@@ -131,14 +136,18 @@ type checker struct {
 	// lostFailures holds the calls that lead to a dropped failure with a finding.
 	lostFailures []ir.Call
 	// judged holds the calls of the candidates whose verdict is not provisional.
-	judged             map[*ir.Node]bool
-	unchecked, hidden  *check.Search
-	keyWrites, scripts *check.Probe
-	givenHandlers      *check.Probe
-	commits            *check.Commits
-	subjects           memo.Map[*ir.Func, []paths.Witness]
-	settlements        memo.Map[string, settlement] // by path
-	returnedErrors     memo.Map[ir.Call, bool]
+	judged                  map[*ir.Node]bool
+	unchecked, hidden       *check.Search
+	keyWrites, scripts      *check.Probe
+	givenHandlers           *check.Probe
+	receives, brokerCommits *check.Probe
+	waiting                 memo.Search[*ir.Func, bool]
+	workedChannels          func() map[ir.Position]bool
+	outputs                 memo.Map[string, output] // by path
+	commits                 *check.Commits
+	subjects                memo.Map[*ir.Func, []paths.Witness]
+	settlements             memo.Map[string, settlement] // by path
+	returnedErrors          memo.Map[ir.Call, bool]
 	// steps counts the work of the evaluator below each call of a handler.
 	steps map[ir.Call]int
 }
@@ -157,6 +166,8 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	c.keyWrites = pass.NewProbe(writesKey)
 	c.scripts = pass.NewProbe(runsScript)
 	c.givenHandlers = pass.NewProbe(r.callsGivenHandler)
+	c.receives, c.brokerCommits = pass.NewProbe(check.HasEffect(catalog.Receive)), pass.NewProbe(commitsTransaction)
+	c.workedChannels = sync.OnceValue(c.channelsWithWork)
 	c.commits = pass.NewCommits()
 	return c, candidates
 }

@@ -110,7 +110,11 @@ func (d delivery) callerReadsOn() bool {
 	receives := func(at ir.Call) bool { return at.Func.Any(receivesMessage) }
 	_, isDispatched := d.p.Handlers.Dispatched(f.Symbol)
 	switch {
-	case h.Ack != ir.AckOffset, h.Loop != nil, slices.ContainsFunc(d.path, receives):
+	case h.Loop != nil, slices.ContainsFunc(d.path, receives):
+		return false
+	case acksEarlierDeliveries(h):
+		return len(f.Results) == 0
+	case h.Ack != ir.AckOffset:
 		return false
 	case len(f.Results) > ir.Btoi(f.ErrResult >= 0): // another result may stop the consumer
 		return false
@@ -194,6 +198,11 @@ func (d delivery) readsOn(n *ir.Node, marks outcome.Marks) outcome.Marks {
 	return marks | forgotten
 }
 
+// acksEarlierDeliveries reports whether h is a callback whose acknowledgement also covers the messages of its earlier calls.
+func acksEarlierDeliveries(h handlers.Handler) bool {
+	return h.Cumulative && h.Ack == ir.AckExplicit && h.Discovery == handlers.ByRegistration
+}
+
 // isCumulative reports whether h acknowledges all earlier messages with each one.
 func isCumulative(h handlers.Handler, broker string) bool {
 	commitsOffsets := catalog.OffsetBrokers.Has(broker) && h.Ack != ir.AckNone
@@ -201,7 +210,12 @@ func isCumulative(h handlers.Handler, broker string) bool {
 }
 
 func (d delivery) ack(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
-	switch {
+	switch commits := e.IsSet(len(e.Node.Args) - 1 - ir.Btoi(e.Node.Recv)); {
+	case e.Node.Mode().MayAbort && commits == ir.No:
+		return marks | refused, true
+	case e.Node.Mode().MayAbort && commits == ir.Unknown:
+		return marks | mayBeForgotten, true
+	case commitsPoll(e.Node): // the code cannot pick what it acknowledges
 	case e.Node.Mode().Covers == catalog.CoversMarked: // it commits what other calls have marked
 		return marks, false
 	case e.Node.AcksPrefix() && !e.ForOtherItem: // it covers only the messages before this one
@@ -279,9 +293,13 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 			return copied
 		}
 		return repaired
+	case e.Does(catalog.Flush): // it only learns of the failure
+		return 0
 	case e.Told && n.Entry != nil && n.Entry.Broker != "": // a reply that reports the failure
 		return repaired
 	case n.Kind == ir.NodeSend && len(n.Sent()) == 0 && len(n.Received()) > 0: // a select that only waits
+		return 0
+	case clientChannel(e.Call) == d.path[len(d.path)-1].Node: // it is the publish itself
 		return 0
 	case n.Kind == ir.NodeSend, n.Kind == ir.NodeGo, n.Kind == ir.NodeBuffer:
 		return repaired

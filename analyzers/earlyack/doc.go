@@ -21,7 +21,9 @@
 //
 // before-effect: a message is acknowledged before its write or publish, so a crash in
 // between loses it. This includes work that is never committed, or is only passed to a
-// goroutine, a channel or an asynchronous kafka-go writer.
+// goroutine or a channel. It also includes a message that is forwarded by an asynchronous or
+// batch publish whose result is not awaited and tested, and a commit of a whole poll inside the
+// loop over its records.
 //
 //	if err := d.Ack(false); err != nil {
 //		return err
@@ -70,11 +72,13 @@
 //	session.MarkMessage(msg, "")
 //
 // Returning nil to a framework that acknowledges for you counts as an acknowledgement, and so
-// does answering a webhook with a 2xx status. An ignored failure of a secondary write is
+// does answering a webhook with a 2xx status. With JetStream's AckAll, the next acknowledgement
+// covers a failed message, and Watermill's Deduplicator drops its redelivery. An ignored failure of a secondary write is
 // reported only if its topic is declared with "delivery: required".
 //
 // given-up: a failed AMQP message is rejected without requeueing, and its queue has no
-// dead-letter exchange. The broker then discards the message.
+// dead-letter exchange. The broker then discards the message. Watermill's NoRequeueOnNack
+// does this for every error.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		return d.Reject(false)
@@ -175,6 +179,8 @@
 //
 //   - The acknowledgement mode is known only if the consumer's options can be traced to
 //     constants; "deliverylint handlers" shows it.
+//   - The verdict is unknown if the handler calls a method of a broker's client that may settle a
+//     message, and that neither the catalog nor the settings describe.
 //   - The verdict is unknown if a handler waits for a shared pool of workers, recovers from a
 //     panic, or leaves the acknowledgement of a batch to another loop.
 //   - A row inserted before the acknowledgement is assumed to hold the message for later.

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -120,6 +121,54 @@ func (r rule) isTrigger(f *ir.Func) bool {
 	}
 	testsMessage := func(b ir.Block) bool { return b.DataTest() != nil && r.tracer.Of(f, b.If.From).Has(ir.FromMessage) }
 	return !f.Any(usesMessage) && !slices.ContainsFunc(f.Blocks, testsMessage)
+}
+
+// queuedAck applies if the acknowledgement stays in memory until a call that follows the work, and
+// that no failure of the work leads to:
+//
+//	pipe.XAck(ctx, stream, group, m.ID); if err := save(m); err != nil { return err }; pipe.Exec(ctx)
+func queuedAck(s candidate) verdict.Reason {
+	isSender := s.senderOf(s.First.Path[len(s.First.Path)-1])
+	if !s.AtFirst || isSender == nil {
+		return verdict.Reason{}
+	}
+	sends := func(n *ir.Node) bool {
+		return cfg.Reaches(isSender, func(n *ir.Node) (calls []*ir.Node) {
+			for _, f := range s.pass.Callees(n) {
+				calls = slices.AppendSeq(calls, f.Calls())
+			}
+			return calls
+		}, n)
+	}
+	g, ack, work := cfg.GraphOf(s.Func), s.First.Node(), s.Second.Node()
+	sendsEarly := func(n *ir.Node) bool {
+		return (n == ack || n == work || g.Precedes(ack, n) && g.Precedes(n, work)) && sends(n)
+	}
+	sendsLater := func(n *ir.Node) bool { return g.Precedes(work, n) && sends(n) }
+	if s.Func.Any(sendsEarly) || !s.Func.Any(sendsLater) {
+		return verdict.Reason{}
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, isSender(e.Node) }
+	after := s.p.Outcomes.Ask(outcome.Question{Path: s.Second.Path, Outcome: outcome.Fails, Watch: watch})
+	if sent, _ := after.Ends(func(e outcome.Ending) bool { return e.How == outcome.Stops }); sent != outcome.Never {
+		return verdict.Reason{}
+	}
+	return verdict.AckAfterEffects.With("a later call sends the acknowledgement")
+}
+
+// senderOf returns a test for the calls that send ack to the broker, or nil if it needs none.
+func (r rule) senderOf(ack ir.Call) func(*ir.Node) bool {
+	switch n := ack.Node; {
+	case !n.HasEffect(acks):
+	case catalog.Pipelines.Has(n.Iface):
+		return func(n *ir.Node) bool { return catalog.PipelineRunners.Has(n.Iface + "." + n.Method) }
+	case n.Entry.IsIn(catalog.OffsetMarks):
+		consumers := r.callsBeside(ack, catalog.Consumer)
+		if len(consumers) > 0 && !slices.ContainsFunc(consumers, func(c ir.Call) bool { return !c.Node.Mode().AwaitsCommit }) {
+			return func(n *ir.Node) bool { return n.Entry.IsIn(catalog.OffsetSenders) }
+		}
+	}
+	return nil
 }
 
 // ackedByFlush applies if the code that empties a buffer acknowledges its messages:

@@ -47,12 +47,11 @@ func (c *checker) reportFanOuts() {
 //
 //	client.Consume(topic, func(body []byte) error { requests <- decode(body); return nil })
 func (c *checker) reportForwarders() {
-	worked, acked := c.channelsWithWork(), c.ackedFuncs()
-	feedsWork := func(use ir.ChannelUse) bool { return use.Sends && worked[use.Made] }
+	acked := c.ackedFuncs()
 	for at := range c.pass.Nodes() {
 		f, n := at.Func, at.Node
 		switch {
-		case !slices.ContainsFunc(n.Channels(), feedsWork): // no reader does work
+		case !c.feedsWork(n): // no reader does work
 		case c.hasCandidate[f]: // the handler is already assessed
 		case c.worksOnDelivery(at): // it does work of its own
 		case slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return summary.ChannelKey(v) != "" }) && c.p.Summary.HasDurableReader(n):
@@ -85,6 +84,11 @@ func (c *checker) worksOnDelivery(at ir.Call) bool {
 // receivesMessage reports whether n takes a message from a library's channel or call.
 func receivesMessage(n *ir.Node) bool {
 	return n.Delivery || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive })
+}
+
+// feedsWork reports whether n sends on one of the channels of channelsWithWork.
+func (c *checker) feedsWork(n *ir.Node) bool {
+	return slices.ContainsFunc(n.Channels(), func(use ir.ChannelUse) bool { return use.Sends && c.workedChannels()[use.Made] })
 }
 
 // channelsWithWork returns the channels that a function with a durable effect reads in a loop.

@@ -1,6 +1,7 @@
 package earlyack
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -8,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -21,6 +23,9 @@ type lostRetry struct {
 	// asks reports whether the function of a call answers its failure with the request.
 	asks          func(ir.Call) bool
 	cause, remedy string
+	// category is on-failure if it is "", and option the call that takes the effect away, if known.
+	category string
+	option   *ir.Node
 }
 
 // reportLostRetries reports the calls that rely on such a request.
@@ -51,15 +56,37 @@ func (c *checker) reportLostRetries() {
 				return c.p.Outcomes.FailureOf(call.Func, call.Node).LeadsTo(isIgnoredBy(h.NoRetry))
 			}
 			for _, g := range c.resultFuncs(f) {
-				report(f, g, lostRetry{asks, h.NoRetry.Cause, h.NoRetry.Remedy})
+				report(f, g, lostRetry{asks: asks, cause: h.NoRetry.Cause, remedy: h.NoRetry.Remedy})
 			}
+		case c.losesFailed(f, h):
+			retry := lostRetry{asks: c.failsDelivery, cause: h.NoRetry.Cause, remedy: h.NoRetry.Remedy, option: h.NoRetryCall.Node}
+			if h.NoRetry.Failed == catalog.FateRejected {
+				retry.category = givenUp
+			}
+			report(f, f, retry)
 		case !c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
 		case consumer != nil:
-			report(f, f, lostRetry{c.asksForRequeue, consumer.Cause + ", even after a Nak", consumer.Remedy})
+			report(f, f, lostRetry{asks: c.asksForRequeue, cause: consumer.Cause + ", even after a Nak", remedy: consumer.Remedy})
 		case abandonsPending:
-			report(f, f, lostRetry{c.leavesPending, "nothing reads the stream's pending entries again", `claim idle entries with XAutoClaim, or read with the ID "0" before ">"`})
+			report(f, f, lostRetry{asks: c.leavesPending, cause: "nothing reads the stream's pending entries again", remedy: `claim idle entries with XAutoClaim, or read with the ID "0" before ">"`})
 		}
 	}
+}
+
+// losesFailed reports whether the consumer of f never handles a failed message again, and nothing may keep it.
+func (c *checker) losesFailed(f *ir.Func, h handlers.Handler) bool {
+	switch {
+	case h.NoRetry == nil, h.NoRetry.Failed == "", f.Synthetic:
+		return false
+	case c.p.Recovery.RetryPolicy(f).DeadLetter.IsValid(): // such as a poison queue
+		return false
+	}
+	return h.NoRetry.Failed != catalog.FateRejected || !c.p.Store.NamesDeadLetterExchange()
+}
+
+// failsDelivery reports whether the handler answers a failure of the call with an error or a negative acknowledgement.
+func (c *checker) failsDelivery(call ir.Call) bool {
+	return c.p.Outcomes.PropagatesOutage(call.Func, call.Node) || c.p.Outcomes.FailureOf(call.Func, call.Node).Causes(rejects)
 }
 
 // withoutAcks describes the NATS subscription of the handler f if it has no acknowledgements.
@@ -137,8 +164,11 @@ func (c *checker) leavesPending(call ir.Call) bool {
 }
 
 func (r lostRetry) finding(at ir.Call) finding.Finding {
-	f := check.NewFinding(at, Name, onFailure, at.Node.Text+" may fail, and "+r.cause+": the message is lost",
+	f := check.NewFinding(at, Name, cmp.Or(r.category, onFailure), at.Node.Text+" may fail, and "+r.cause+": the message is lost",
 		check.Step(at.Node, "fails"), check.Crash(at.Node.Pos, "the message is not delivered again"))
+	if r.option != nil {
+		f.Flow = slices.Insert(f.Flow, 0, check.Step(r.option, "keeps a failed message from being handled again"))
+	}
 	f.Remedy = r.remedy
 	return f
 }

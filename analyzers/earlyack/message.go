@@ -194,6 +194,9 @@ func (s step) describeWrite() string {
 	if ack := s.ackInLaterLoop(); ack != nil {
 		return fmt.Sprintf("%s may fail, and a later loop still acks that message (line %d): this write is lost", s.Node.Text, ack.Pos.Line)
 	}
+	if h, _ := s.p.Handlers.Root(s.handler().Symbol); acksEarlierDeliveries(h) && len(s.settlementOf(s.failure).at) == 0 {
+		return s.Node.Text + " may fail, and the ack of the next message covers this one too: this write is lost"
+	}
 	return s.describe("this write is lost")
 }
 

@@ -32,6 +32,8 @@ type settlement struct {
 	// isOutOfReach reports whether the evaluation ran out of steps or did not get to the call, and
 	// mayDependOnError whether another error may have another result.
 	isOutOfReach, mayDependOnError bool
+	// isHeard reports whether the code receives the broker's refusal of an asynchronous publish.
+	isHeard bool
 }
 
 // isLoss reports whether the message is certainly acknowledged with nothing done about the failure.
@@ -41,11 +43,13 @@ func (s settlement) isLoss() bool {
 
 // settlementOf returns what becomes of the message if the last call of w fails.
 func (c *checker) settlementOf(w paths.Witness) settlement {
-	key := make([]byte, 0, 1024) // on the stack
-	for _, at := range w.Path {
-		key = strconv.AppendInt(append(append(key, at.Func.Symbol...), ' '), int64(at.Node.ID), 10)
-	}
-	return c.settlements.Get(string(key), func(string) settlement {
+	return c.settlements.Get(pathKey(w.Path), func(string) settlement {
+		if i := slices.IndexFunc(w.Path, runsStep); i >= 0 && i+1 < len(w.Path) {
+			// The library fails the job with the error of its step, whatever the handler returns.
+			if c.p.Outcomes.After(w.Path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
+				return settlement{acked: outcome.Never, lost: outcome.Never, requeued: true}
+			}
+		}
 		if i := slices.IndexFunc(w.Path, c.callsInbox); i >= 0 && i+1 < len(w.Path) {
 			// The generated inbox returns the error of its callback, unless the message is a duplicate.
 			if c.p.Outcomes.After(w.Path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
@@ -58,13 +62,23 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 				return s
 			}
 		}
-		s := c.settle(c.fromSettler(w.Path), false)
+		s := c.settle(c.fromSettler(w.Path), outcome.Fails, false)
 		if s.acked != outcome.Never && c.abortsOpenTx(w) { // that test is the costly one
-			return c.settle(c.fromSettler(w.Path), true)
+			return c.settle(c.fromSettler(w.Path), outcome.Fails, true)
 		}
 		return s
 	})
 }
+
+func pathKey(path []ir.Call) string {
+	key := make([]byte, 0, 1024) // on the stack
+	for _, at := range path {
+		key = strconv.AppendInt(append(append(key, at.Func.Symbol...), ' '), int64(at.Node.ID), 10)
+	}
+	return string(key)
+}
+
+func runsStep(at ir.Call) bool { return catalog.StepRunners.Has(at.Node.Static) }
 
 func (c *checker) callsInbox(at ir.Call) bool {
 	return guard.IsInboxDo(c.p.IR.Funcs[at.Node.Static])
@@ -193,8 +207,8 @@ func (c *checker) innermostHandler(path []ir.Call) ir.Call {
 	return path[0]
 }
 
-// settle evaluates a failure of the last call of path, which aborts the open transaction if aborts is set.
-func (c *checker) settle(path []ir.Call, aborts bool) (s settlement) {
+// settle evaluates the failure o of the last call of path, which aborts the open transaction if aborts is set.
+func (c *checker) settle(path []ir.Call, o outcome.Outcome, aborts bool) (s settlement) {
 	outOfReach := settlement{acked: outcome.Unknown, lost: outcome.Unknown, isOutOfReach: true}
 	handler := c.innermostHandler(path)
 	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
@@ -202,7 +216,7 @@ func (c *checker) settle(path []ir.Call, aborts bool) (s settlement) {
 	}
 	d := delivery{rule: c.rule, root: path[0].Func, path: path, attempts: c.endlessAttempts(path)}
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
-	result := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Aborts: aborts, Watch: d.watch})
+	result := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Aborts: aborts, Watch: d.watch})
 	acked := func(unless outcome.Marks) (outcome.Answer, outcome.Ending) {
 		certain, end := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Yes })
 		possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Unknown })
@@ -211,6 +225,7 @@ func (c *checker) settle(path []ir.Call, aborts bool) (s settlement) {
 	if c.steps[handler] += result.Steps(); result.IsOutOfReach() {
 		return outOfReach
 	}
+	s.isHeard = result.HearsRejection()
 	s.mayDependOnError = !result.IsComplete() || result.IsExamined()
 	s.rejected = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&givenBack != 0 })
 	s.requeued = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&refused != 0 })

@@ -159,7 +159,7 @@ func passesClosure(at ir.Call) bool { return slices.ContainsFunc(at.Node.Args, (
 // effectThatMayFail returns an effect of the call that changes or reads durable state, or nil.
 func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 	n := at.Node
-	if !n.ErrResult && !n.DataResult && !n.BoolResult {
+	if cannotFail(n) && !n.HasEffect(func(e *ir.Effect) bool { return e.Confirm == "async" }) { // the broker may still refuse that
 		return nil
 	}
 	effects := c.p.Recovery.EffectsOf(at)
@@ -176,6 +176,14 @@ func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 		}
 	}
 	return nil
+}
+
+// cannotFail reports whether the call n has no result that could tell of a failure.
+func cannotFail(n *ir.Node) bool { return !n.ErrResult && !n.DataResult && !n.BoolResult }
+
+// isOnlyQueued reports whether w is a publish that only its broker can make fail; see outputs.go.
+func isOnlyQueued(w paths.Witness) bool {
+	return w.Effect != nil && (w.Effect.Kind == catalog.PublishChannel || cannotFail(w.Leaf()))
 }
 
 // isQueued reports whether n only adds a statement to a batch, which reports its failure later.
@@ -206,6 +214,12 @@ func isSetup(at ir.Call) bool {
 // keep the message from being acknowledged.
 func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 	for _, w := range c.subjectsOf(f) {
+		if why := c.outputOf(w).doubt; why.IsValid() {
+			return why
+		}
+		if isOnlyQueued(w) {
+			continue
+		}
 		s := c.settlementOf(w)
 		onlyPrepares := hasKind(w, catalog.Read) || hasKind(w, catalog.Bind) || testsShutdown(w.Path[len(w.Path)-1])
 		if s.lost == outcome.Never && !c.mayDiscard(f, s) || onlyPrepares && !c.skipsWrite(w) {

@@ -28,7 +28,7 @@ func (c *checker) uncheckedEffect(at ir.Call) verdict.Reason {
 	if guard.IsInboxDo(at.Func) { // it discards only the errors of a duplicate
 		return verdict.Reason{}
 	}
-	return verdict.FirstCase(call{c, at}, recoveredPanic, skippedCommit, ungatedEffect)
+	return cmp.Or(c.pass.UnlistedMethod(at.Node), verdict.FirstCase(call{c, at}, recoveredPanic, skippedCommit, ungatedEffect))
 }
 
 // awaitedWorker returns a reason if f waits for the answer of a goroutine that it has not started.

@@ -26,6 +26,23 @@ func (p *Pass) UnreadService(n *ir.Node) verdict.Reason {
 	return verdict.ActionUnresolved.With(n.Text).At(n.Pos.Start())
 }
 
+// UnlistedMethod returns a reason if n calls a broker's client, and nothing says whether that sends or settles a message.
+func (p *Pass) UnlistedMethod(n *ir.Node) verdict.Reason {
+	if n.UnlistedMethod() == "" {
+		return verdict.Reason{}
+	}
+	why := verdict.MethodUnlisted.With(n.Text).At(n.Pos.Start())
+	why.Symbol = n.UnlistedMethod()
+	return why
+}
+
+// UnlistedMethodAlong is like UnlistedMethod for any call that the functions of path make.
+func (p *Pass) UnlistedMethodAlong(path []ir.Call) verdict.Reason {
+	return first(path, func(at ir.Call) verdict.Reason {
+		return first(at.Func.CallSites(), func(other ir.Call) verdict.Reason { return p.UnlistedMethod(other.Node) })
+	})
+}
+
 // isOpaque reports whether neither a description nor a body says what n does.
 func (p *Pass) isOpaque(n *ir.Node) bool {
 	callees := p.Prog.Calls.Resolve(n)

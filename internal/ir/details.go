@@ -68,7 +68,7 @@ type Details struct {
 	Answer Answer
 	// RetryResult names the library constant with which a NodeReturn asks for a redelivery, or is "".
 	RetryResult string
-	// AcksPrefix reports whether an ack covers only the messages of a batch before the current one.
+	// AcksPrefix reports whether an ack covers only the messages before the current one.
 	AcksPrefix bool
 	// Job describes the job that the call enqueues.
 	Job Job
@@ -78,6 +78,9 @@ type Details struct {
 	// CallsService reports whether the callee is in an unlisted client of another service, and may
 	// change something there.
 	CallsService bool
+	// UnlistedMethod is the qualified name of the callee if that belongs to the client of a broker, may
+	// send or settle a message, and is not described by the catalog.
+	UnlistedMethod string
 	// TakesFromSortedSet reports whether the call reads a sorted set of Redis as a queue.
 	TakesFromSortedSet bool
 	// Savepoint reports whether the call sets a savepoint, or returns to one.
@@ -186,6 +189,7 @@ func (n *Node) Route() *Route                      { return n.details().Route }
 func (n *Node) Subscription() *Subscription        { return n.details().Subscription }
 func (n *Node) CallsService() bool                 { return n.details().CallsService }
 func (n *Node) Unread() string                     { return n.details().Unread }
+func (n *Node) UnlistedMethod() string             { return n.details().UnlistedMethod }
 func (n *Node) Streams() []Text                    { return n.details().Streams }
 func (n *Node) TakesFromSortedSet() bool           { return n.details().TakesFromSortedSet }
 func (n *Node) Savepoint() bool                    { return n.details().Savepoint }

@@ -158,6 +158,8 @@ const (
 	// Requirements.
 	RequirementMet
 
+	MethodUnlisted
+
 	numCodes
 )
 
@@ -193,6 +195,7 @@ var codes = [numCodes]struct {
 	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the statement could not be determined", "pass constant SQL text, or " + review},
 	LibraryUnresolved: {"library-unresolved", Unknown, Source, "a call into a library that may write to a store was not understood", "add `functions: {\"SYMBOL\": {sql: STATEMENT}}` to the settings, with the SQL that it amounts to, or `kind: side-effect`, or `kind: ignore` if it changes nothing"},
 	DeclaredPartly:    {"declared-partly", Unknown, Annotation, "the declaration of the write does not give its table and columns", "declare the function by its statement, as in `{sql: \"UPDATE t SET n = n + $1 WHERE id = $0\"}`"},
+	MethodUnlisted:    {"method-unlisted", Unknown, Catalog, "the catalog does not say whether a method of a broker's client sends or settles a message", "add `functions: {\"SYMBOL\": {kind: ignore}}` to the settings if it does neither, or else give its kind, such as `ack` or `publish`"},
 	EffectInferred:    {"effect-inferred", Unknown, Name, "the write appears harmless, but its operation was inferred from the API of a library", "describe the library's function under `functions` in the settings, or " + review},
 	NoHandler:         {"no-handler", Unknown, Source, "no handler was found for the messages", "add `//deliverylint:handler` to the function that processes them"},
 	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "add `//deliverylint:handler ack=return on-error=redeliver` to the function that the client calls if an error repeats a message, and `ack=auto on-error=drop` if none comes twice"},

@@ -86,6 +86,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.Edit().Savepoint = true
 	}
 	b.markClientFailures(n, c)
+	b.markUnlistedMethod(n, c)
 	b.setClientCall(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		asFuncCall(n)

@@ -61,6 +61,7 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 		r.add(ssax.FieldName(x.X.Type(), x.Field), "?", x)
 	case *ssa.Call:
 		r.arguments(defs.InAnyCall(x))
+		r.assignedFields(x)
 	}
 	b.later(func() { b.p.out.Clients = append(b.p.out.Clients, c) })
 }
@@ -160,6 +161,22 @@ func (ix *funcIndex) mayBypass(block, use *ssa.BasicBlock) bool {
 	})
 }
 
+// assignedFields reads the fields that are set in the result of a constructor, as Type.Field. They
+// may mean something else than the options of the same names:
+//
+//	w := kafka.NewWriter(config); w.RequiredAcks = kafka.RequireNone
+func (r clientReader) assignedFields(call *ssa.Call) {
+	t := pointeeName(call)
+	if t == nil {
+		return
+	}
+	for _, m := range r.tracer.Contents(defs.InAnyCall(call)).Members {
+		if m.Field != "" {
+			r.add(t.Name()+"."+m.Field, r.value(m.Value), storeOf(m))
+		}
+	}
+}
+
 // arguments reads the configuration that is passed to a constructor, which is the last
 // argument whose type belongs to the library.
 func (r clientReader) arguments(call defs.Value) {
@@ -202,7 +219,7 @@ func (r clientReader) configuration(v defs.Value) {
 }
 
 func (r clientReader) members(contents defs.Result) {
-	for _, m := range contents.Members {
+	for _, m := range r.withNested(contents.Members) {
 		switch at := storeOf(m); {
 		case m.Field != "":
 			r.add(m.Field, r.value(m.Value), at)

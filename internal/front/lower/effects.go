@@ -41,6 +41,9 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if e.IsIn(catalog.BatchQueuers) && isUnsent(c.Args[0]) {
 		base.Autocommit = true // no transaction includes it
 	}
+	if e.IsIn(catalog.BatchQueuers) || e.Kind == catalog.Write && e.Op == "" {
+		b.joinBatchTx(&base, c)
+	}
 	base.Data = b.queries.operands(links)
 	base.Hints = b.queries.hints(links)
 	base.Auxiliary = auxiliaryLabel(e, base.Hints)
@@ -126,6 +129,17 @@ func isUnsent(batch ssa.Value) bool {
 		call, ok := use.(*ssa.Call)
 		return !ok || call.Call.IsInvoke() || call.Call.Signature().Recv() == nil || call.Call.Args[0] != batch
 	})
+}
+
+// joinBatchTx puts e into the transaction that a batch among the operands of c begins, if any:
+//
+//	batch.BeginTx(opts); batch.Queue(...); tx := pool.SendBatch(ctx, batch).Tx()
+func (b *funcBuilder) joinBatchTx(e *ir.Effect, c *ssa.CallCommon) {
+	for _, batch := range c.Args {
+		if allocOf(batch) != nil && ssax.HasUse(batch, func(use *ssa.Call) bool { return b.entries.of(&use.Call).IsIn(catalog.BatchBeginners) }) {
+			e.Handle, e.Class = &ir.Value{Kind: ir.ValueUnknown, Class: catalog.Tx}, catalog.Tx
+		}
+	}
 }
 
 // nestsWrite reports whether l puts a write into a WITH clause.

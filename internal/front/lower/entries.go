@@ -26,6 +26,8 @@ type entryResolver struct {
 	invoked memo.Map[ssax.IfaceMethod, *catalog.Entry]
 	// clients caches the producers of each package.
 	clients memo.Map[string, []*catalog.Client]
+	// brokerTypes caches [libraries.BrokerLibrary].
+	brokerTypes memo.Map[catalog.Symbol, string]
 	// static caches the entries of static callees.
 	static memo.Map[staticCallee, *catalog.Entry]
 	// unknownReceive is [Lowerer.unknownReceive].

@@ -211,7 +211,7 @@ func (ix *abstractIndex) findImportedKinds() map[catalog.Kind]bool {
 			}
 			seen[imported] = true
 			for _, e := range ix.p.entries.cat.EntriesOf(imported.Path()) {
-				kinds[e.Kind] = true
+				kinds[e.Kind] = kinds[e.Kind] || !catalog.StoreBrokers.Has(e.Broker)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -27,6 +28,25 @@ func (b *funcBuilder) markUnread(n *ir.Node, c *ssa.CallCommon) {
 		n.Edit().Unread = callee.Origin().FullName()
 	default:
 		n.Edit().CallsService = true
+	}
+}
+
+// markUnlistedMethod sets Details.UnlistedMethod.
+func (b *funcBuilder) markUnlistedMethod(n *ir.Node, c *ssa.CallCommon) {
+	method := ssax.CalledFunc(c)
+	if !n.Recv || method == nil || method.Pkg() == nil || b.entries.analyzed[method.Pkg()] {
+		return
+	}
+	var isUnlisted bool
+	if e := n.Entry; e != nil {
+		isUnlisted = e.Kind == catalog.Ignore && !e.Declared && n.Mode().Doubt != ""
+	} else if len(n.Effects) == 0 && len(n.Annotations()) == 0 {
+		recv, _ := ssax.ReceiverAndArgs(c)
+		library := b.entries.brokerTypes.Get(ssax.TypeSymbol(recv.Type()), func(t catalog.Symbol) string { return libraries.BrokerLibrary(b.entries.cat, t) })
+		isUnlisted = library != "" && libraries.NeedsEntry(library, method)
+	}
+	if isUnlisted {
+		n.Edit().UnlistedMethod = method.Origin().FullName()
 	}
 }
 

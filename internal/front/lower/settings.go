@@ -18,7 +18,8 @@ import (
 )
 
 // settings returns the options of a call of e, sorted by name. The options of a
-// publish are those of its receiver, if the catalog knows how that is created.
+// publish are those of its receiver, if the catalog knows how that is created, and so are
+// those of an acknowledgement without arguments.
 func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.Setting {
 	if !classify.TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
 		return nil
@@ -27,6 +28,9 @@ func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.S
 	recv, args := ssax.ReceiverAndArgs(call.Common())
 	if e.Kind == catalog.Publish && recv != nil && e.Client != nil && len(e.Client.Create) > 0 {
 		args = []ssa.Value{recv}
+	}
+	if e.Kind == catalog.Ack && recv != nil && len(args) == 0 {
+		r.readConsumer(recv)
 	}
 	for i, a := range args {
 		t := ssax.Unbox(a).Type()
@@ -64,6 +68,19 @@ type settingReader struct {
 	*funcIndex
 	use    *ssa.BasicBlock // the block of the call
 	values map[string]string
+}
+
+// readConsumer records the options with which the consumer v was created.
+func (r settingReader) readConsumer(v ssa.Value) {
+	traced := r.tracer.Trace(defs.InAnyCall(v))
+	if len(traced.Defs) == 1 && !traced.Incomplete {
+		if call, ok := traced.Defs[0].SSA.(*ssa.Call); ok && len(call.Call.Args) == 1 && r.entries.has(call) {
+			r.use = call.Block()
+			r.read(traced.Defs[0].With(call.Call.Args[0]))
+			return
+		}
+	}
+	r.values[ir.UnknownSettings] = "?"
 }
 
 // set records an option. One that has several possible values is unknown.
@@ -110,7 +127,14 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 			} else {
 				complete = false
 			}
+		case *ssa.MakeClosure: // a method value is an option by the name Type.Method
+			if method, _ := x.Fn.(*ssa.Function).Object().(*types.Func); method != nil && r.types.cat.HasPackage(method.Pkg().Path()) {
+				r.values[ssax.TypeName(x.Bindings[0].Type())+"."+method.Name()] = ""
+			} else {
+				complete = false
+			}
 		case *ssa.Call:
+			r.readResumeOptions(def)
 			if fn := x.Call.StaticCallee(); fn == nil || !r.types.cat.HasPackage(ssax.PackageOf(fn)) {
 				complete = false
 			} else if len(x.Call.Args) == 1 {
@@ -132,7 +156,7 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 			complete = false
 		}
 	}
-	for _, m := range contents.Members {
+	for _, m := range r.withNested(contents.Members) {
 		switch optional := r.mayBypass(m.Block, r.use); {
 		case optional && m.Field != "":
 			r.values[m.Field] = "?"
@@ -152,6 +176,7 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 		}
 	}
 	for _, m := range contents.Methods {
+		r.readResumeOptions(m)
 		if c := m.SSA.(*ssa.Call).Common(); ssax.CalleeName(c) == "SetKey" && len(c.Args) == 3 {
 			r.setKey(m.With(c.Args[1]), m.With(c.Args[2]))
 		} else if ssax.CalleeName(c) == "Set" {
@@ -162,6 +187,37 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 		r.values[ir.UnknownSettings] = "?"
 	}
 	return elements
+}
+
+// withNested adds to members the fields of those that are literals of a library's struct:
+//
+//	Config{JetStream: JetStreamConfig{Disabled: true}} // JetStream.Disabled
+func (ix *funcIndex) withNested(members []defs.Member) []defs.Member {
+	all := slices.Clip(members)
+	for _, m := range members {
+		t := m.Value.SSA.Type()
+		if _, isStruct := t.Underlying().(*types.Struct); m.Field == "" || !isStruct || !ix.types.isLibraryType(t) {
+			continue
+		}
+		if contents := ix.tracer.Contents(m.Value); len(contents.Defs) == 1 && !contents.Incomplete {
+			for _, inner := range contents.Members {
+				inner.Field = m.Field + "." + inner.Field
+				all = append(all, inner)
+			}
+		}
+	}
+	return all
+}
+
+// readResumeOptions records the resume options in the chain of setters that ends in the call v.
+func (r settingReader) readResumeOptions(v defs.Value) {
+	for call, _ := v.SSA.(*ssa.Call); call != nil; {
+		if name := ssax.CalleeName(&call.Call); catalog.ResumeOptions.Has(name) {
+			r.values[name] = ""
+		}
+		recv, _ := ssax.ReceiverAndArgs(&call.Call)
+		call, _ = recv.(*ssa.Call)
+	}
 }
 
 // areOptionCalls reports whether each definition is a call that returns a functional option.

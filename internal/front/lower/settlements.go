@@ -76,7 +76,10 @@ func successorOf(v ssa.Value) ssa.Value {
 // marksOwnOffset reports whether c gives the offset of a message to an ack that expects the next one to read.
 func marksOwnOffset(e *catalog.Entry, c *ssa.CallCommon) bool {
 	return e.IsIn(catalog.NextOffsetAcks) && slices.ContainsFunc(c.Args, func(v ssa.Value) bool {
+		if list, _ := sliceLiteral(v); len(list) == 1 {
+			v = list[0]
+		}
 		name, message := ssax.LoadedField(v)
-		return name == "Offset" && ssax.TypeSymbol(message.Type()).Package == e.Symbol.Package
+		return (name == "Offset" || name == "TopicPartition") && ssax.TypeSymbol(message.Type()).Package == e.Symbol.Package
 	})
 }

@@ -302,6 +302,17 @@ func CanRespond(f *ir.Func) bool {
 // search document is also a copy, but it is not rebuilt on demand.
 func IsExpendable(e *ir.Effect) bool { return e.IsAuxiliary() && e.Op != catalog.Index }
 
+// IteratesRecords reports whether the call n of f runs its function argument for each part of a poll:
+//
+//	fetches.EachRecord(func(r *kgo.Record) { ... })
+//	for r := range fetches.RecordsAll() { ... }
+func IteratesRecords(f *ir.Func, n *ir.Node) bool {
+	if iterator := n.Dynamic; n.Static == "" && iterator != nil && iterator.Kind == ir.ValueCall {
+		return catalog.RecordIterators.Has(f.Node(iterator.Index).Static)
+	}
+	return n.Static != "" && !n.ReturnsFunc && catalog.RecordIterators.Has(n.Static)
+}
+
 // TakesConsumerSettings reports whether the arguments of e may configure how
 // messages are acknowledged.
 func TakesConsumerSettings(e *catalog.Entry) bool {

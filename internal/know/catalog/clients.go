@@ -68,6 +68,7 @@ const (
 	IgnoresKey        Trait = "ignores-key"        // the partition does not depend on the key
 	OmitsKey          Trait = "omits-key"          // messages are sent without a key
 	CustomPartitioner Trait = "custom-partitioner" // the program chooses the partition
+	Volatile          Trait = "volatile"           // the broker neither stores nor confirms a message
 )
 
 // A TraitRule gives a client a trait if all of its conditions hold.
@@ -123,7 +124,7 @@ var clientFields = []field[Client]{
 func traitFields() []field[TraitRule] {
 	traits := []string{
 		string(NoAcks), string(NoConfirms), string(DiscardsResults), string(Asynchronous),
-		string(IgnoresKey), string(OmitsKey), string(CustomPartitioner),
+		string(IgnoresKey), string(OmitsKey), string(CustomPartitioner), string(Volatile),
 	}
 	return []field[TraitRule]{
 		wordField("trait", "", traits, func(r *TraitRule) *Trait { return &r.Trait }),

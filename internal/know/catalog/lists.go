@@ -24,6 +24,7 @@ const (
 	SubscriptionBrokers List = "subscription-brokers" // have consumers that name a subscription instead of its topic
 	topicFeeds          List = "topic-feeds"          // holds "a>b" if a topic of broker a can feed the queues of b
 	PortableBrokers     List = "portable-brokers"     // run on top of any broker
+	StoreBrokers        List = "store-brokers"        // are a part of a database, so their package is no sign of a broker
 )
 
 // The names that the APIs of broker clients share.
@@ -51,6 +52,13 @@ const (
 	BatchResponses  List = "batch-responses"   // are the results in which a Lambda handler lists the failures of a batch
 	ChangeStreams   List = "change-streams"    // are the messages that hold the changes of a table, in order for each item
 	IndirectTopics  List = "indirect-topics"   // are the libraries and options whose topics the setting "{?}" also stands for
+	RecordIterators List = "record-iterators"  // run their callback, or the body of a loop, for each part of a poll
+	OffsetMarks     List = "offset-marks"      // acknowledge in memory; as library.Method
+	OffsetSenders   List = "offset-senders"    // send those marks to the broker
+	ResumeOptions   List = "resume-options"    // make a stream start at a stored position
+	StepRunners     List = "step-runners"      // run a callback, and fail the job if that returns an error
+	InertMethods    List = "inert-methods"     // neither send nor settle a message; as Method or library.Method
+	QueueCommands   List = "queue-commands"    // are the methods of Redis clients that may do so without an entry
 )
 
 // Job queues that give each job a new ID.
@@ -109,6 +117,7 @@ const (
 	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction
 	RowScanners           List = "row-scanners"           // are the methods that fail if their statement returns no row
 	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent
+	BatchBeginners        List = "batch-beginners"        // make a batch begin a transaction that outlasts it
 	PanickingWrites       List = "panicking-writes"       // panic if they fail
 	SessionScopes         List = "session-scopes"         // run a callback in a new session
 	TableSetters          List = "table-setters"          // replace the table of the model

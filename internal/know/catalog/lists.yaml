@@ -1,7 +1,7 @@
 # The lists that lists.go declares and explains. "..." at either end of a name matches any text.
 
 # Brokers.
-partitioned-logs: [kafka, kinesis, eventhubs]
+partitioned-logs: [mongodb, kafka, kinesis, eventhubs]
 offset-brokers: [kafka]
 job-runners: [river, gue, que, neoq, goqite, faktory, machinery, taskq, cloudtasks, "...hibiken/asynq...",
   "...gocraft/work..."]
@@ -13,8 +13,36 @@ exchange-brokers: [amqp]
 subscription-brokers: [pubsub, servicebus]
 topic-feeds: ["sns>sqs"]
 portable-brokers: [watermill, gocloud, go-micro, dapr, cloudevents, outbox]
+store-brokers: [mongodb]
 
 # The names that the APIs of broker clients share.
+record-iterators: ["...kgo.Fetches).EachRecord", "...kgo.Fetches).EachPartition", "...kgo.Fetches).EachTopic", "...kgo.Fetches).RecordsAll",
+  "...kgo.FetchTopic).Each...", "...kgo.FetchPartition).EachRecord", "...kgo.FetchTopicPartition).EachRecord"]
+offset-marks: [sarama.MarkMessage, sarama.MarkOffset, confluent-kafka-go.Store...]
+offset-senders: [sarama.Commit, confluent-kafka-go.Commit]
+resume-options: [SetResumeAfter, SetStartAfter, SetStartAtOperationTime]
+step-runners: [github.com/riverqueue/river.ResumableStep...]
+# A method without parameters and without an error is a getter, and need not be listed.
+inert-methods: [
+  # The life of a client. What a close does to unsettled messages follows from their not being settled.
+  Close..., AsyncClose, Start, StartConsuming, StartCron, StartHTTPServer, Run, RunHandlers, Stop..., GracefulStop, Shutdown, Drain,
+  Init, Connect..., AwaitConnection, Authenticate, "...Disconnect...", "...Reconnect", Ping, CheckHealth, CleanupPublisher,
+  # What it subscribes to, and how fast it reads.
+  "...Subscribe", SubscribeTopics, SubscribeConfig, SubscribeInitialize..., "...Unsubscribe...", amqp091.Cancel, "...Assign", "...Unassign",
+  Unassign, AddConsume..., RemoveConsumePartitions, LeaveGroup..., "...Rebalance", Pause..., Resume..., Suspend, Qos, Flow, ChangeMaxInFlight,
+  IssueCredit, DrainCredit, Renew..., Checkin, RecordActivityHeartbeat...,
+  # Queries.
+  Get..., List..., Describe..., Count..., Query..., Peek..., Check..., Exists, "...Info", Metadata, Stats..., Config, OptValue..., Len, RTT,
+  Err, "...Error", Buffered, "...Pending", PendingLimits, Delivered, Dropped, QueuedMsgs, StatusChanged, Assignment, Subscription, Committed, Position,
+  OffsetsForTimes, CurrentOffset, ReadLag, ReadPartitions, ReadFirstOffset, ReadLastOffset, ReadOffset..., Brokers, Controller, ApiVersions,
+  PartitionLeader, JobGet..., JobList..., XInfo..., XRange..., XRevRange...,
+  # Options, hooks and topology.
+  Set..., With..., New..., Create..., Update..., Register..., Tag..., Use, Middleware, Notify..., Confirm, AddHook, AddPlugin, "...Decorators",
+  AddHandlersToRouter, AddBroker, AddPermission, AddStream, Exchange..., QueueBind, QueueUnbind, QueueDeclare..., QueueInspect, QueueGet..., QueueList...,
+  JetStream, KeyValue, ObjectStore, Stream, StreamName..., ConsumerNames, ReadBatch..., XGroupCreate..., ForceMetadataRefresh,
+  # The contents of a message.
+  "...Marshal...", Unmarshal..., Struct, Equal..., Copy..., As, ErrorAs, Arg..., AppendFormat, WriteTo, EachRecord, goka.Join, goka.Lookup]
+queue-commands: [X..., "...LMove...", AsyncAutoPipeline...]
 body-fields: [Body, Data, Payload, Value]
 key-fields: [Key, OrderingKey]
 header-fields: [Header, Headers, Attributes, MessageAttributes]
@@ -130,6 +158,7 @@ writing-builders: [InsertQuery, UpdateQuery, MergeQuery, RawQuery]
 savepoint-setters: [gorm.SavePoint, gorm.CreateInBatches]
 row-scanners: [QueryRow..., Get, GetContext, Scan, ScanContext]
 batch-queuers: [pgx.Queue, pgx.SendQuery...]
+batch-beginners: [pgx.BeginTx]
 panicking-writes: [sqlx.Must..., ent-builders.ExecX, ent-builders.SaveX]
 session-scopes: [mongo-driver.UseSession...]
 table-setters: [gorm.Table, bun.ModelTableExpr]
@@ -151,6 +180,11 @@ error-constructors:
   - github.com/pkg/errors.Errorf
   - google.golang.org/grpc/status.Error
   - google.golang.org/grpc/status.Errorf
+  # These run a job again later.
+  - github.com/riverqueue/river.JobSnooze
+  - "...gue/v4.ErrRescheduleJob..."
+  - "...gue/v5.ErrRescheduleJob..."
+  - "...gue/v6.ErrRescheduleJob..."
 error-joiners: [errors.Join, go.uber.org/multierr.Append, go.uber.org/multierr.Combine, github.com/hashicorp/go-multierror.Append]
 conflict-errors: ["...duplicat...", "...unique...", "...conflict...", "...constraint...", "...exists...", "...conditionalcheck...",
   "...transactioncanceled...", "...dup_entry...", "...23505...", "...1062...", "...11000...", "23", "19", "1555", "2067", "2601", "2627"]
@@ -172,7 +206,7 @@ single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", ".
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
 late-failers: ["...).Query", "...).Queryx", "...).QueryContext", "...).QueryxContext", "...gorm.DB).Rows",
   "...mongo.Collection).Find", "...mongo.Collection).Aggregate", "(*net/http.Client)....", net/http.Post...]
-next-offset-acks: [sarama.MarkOffset]
+next-offset-acks: [sarama.MarkOffset, confluent-kafka-go.CommitOffsets, confluent-kafka-go.StoreOffsets]
 row-counters: ["...gorm.DB).Count"]
 partial-rollbacks: ["...gorm.DB).RollbackTo"]
 pipelines: ["....Pipeliner"]

@@ -26,7 +26,8 @@ type Mode struct {
 	CommitsFirst bool
 	// ReportHere places the finding for Early at this call instead of the receive.
 	ReportHere bool
-	// Covers is the set of messages that one acknowledgement settles.
+	// Covers is the set of messages that one acknowledgement settles. For a receive, CoversMessage
+	// means that its batch has at most one.
 	Covers Coverage
 	// Lease reports whether a requeue only changes a deadline, so that the handler
 	// may go on processing the message.
@@ -36,12 +37,21 @@ type Mode struct {
 	SkipsPending bool
 	// Buffers reports whether a publish returns while the message is only in memory.
 	Buffers bool
+	// Commits reports whether the call commits a transaction of the broker. The messages that were
+	// sent in it reach no reader before.
+	Commits bool
+	// MayAbort reports whether the last argument of an acknowledgement turns it into a requeue if it is false.
+	MayAbort bool
+	// AwaitsCommit reports whether the [OffsetMarks] of a consumer stay in memory until one of the
+	// [OffsetSenders] is called.
+	AwaitsCommit bool
 	// ErrorInRows reports whether the rows that a query returns report its error too.
 	ErrorInRows bool
 	// JobTx reports whether the call returns a transaction that the library commits when the
 	// job ends, with or without an error.
 	JobTx bool
-	// Doubt is the reason why even a correct handler may lose messages, if any.
+	// Doubt is the reason why even a correct handler may lose messages, if any. For an ignored
+	// function, it means that the call may acknowledge or send a message after all.
 	Doubt Doubt
 	// NoRetry describes the requests for a redelivery that have no effect.
 	NoRetry NoRetry
@@ -61,9 +71,20 @@ const (
 type NoRetry struct {
 	// Ignores lists the result constants without an effect.
 	Ignores []string
+	// Failed is what becomes of a message whose handler fails, if it is never handled again.
+	Failed Fate
 	// Cause and Remedy are clauses for a finding. Cause is "" in the zero value.
 	Cause, Remedy string
 }
+
+// A Fate is the way in which a consumer loses a failed message.
+type Fate string
+
+// The fates.
+const (
+	FateRejected Fate = "rejected" // the broker discards it, unless it has a dead-letter exchange
+	FateFiltered Fate = "filtered" // it comes again, and is taken for a duplicate
+)
 
 // Undetermined in Mode.Ack or Mode.OnError discards the default of the entry.
 const Undetermined = "unknown"
@@ -77,6 +98,7 @@ const (
 	CoversMessage Coverage = "message" // only the given message
 	CoversEarlier Coverage = "earlier" // the message and all before it
 	CoversMarked  Coverage = "marked"  // everything up to the last marked message
+	CoversPolled  Coverage = "polled"  // everything that the consumer has received, handled or not
 )
 
 // A Condition is a test of one option of a call.
@@ -128,14 +150,18 @@ var modeFields = []field[Mode]{
 	truthField("early", "", func(m *Mode) *bool { return &m.Early }),
 	truthField("commits-first", "", func(m *Mode) *bool { return &m.CommitsFirst }),
 	truthField("report-here", "", func(m *Mode) *bool { return &m.ReportHere }),
-	wordField("covers", "", []string{string(CoversMessage), string(CoversEarlier), string(CoversMarked)}, func(m *Mode) *Coverage { return &m.Covers }),
+	wordField("covers", "", []string{string(CoversMessage), string(CoversEarlier), string(CoversMarked), string(CoversPolled)}, func(m *Mode) *Coverage { return &m.Covers }),
 	truthField("lease", "", func(m *Mode) *bool { return &m.Lease }),
 	truthField("skips-pending", "", func(m *Mode) *bool { return &m.SkipsPending }),
 	truthField("buffers", "", func(m *Mode) *bool { return &m.Buffers }),
+	truthField("commits", "", func(m *Mode) *bool { return &m.Commits }),
+	truthField("may-abort", "", func(m *Mode) *bool { return &m.MayAbort }),
+	truthField("awaits-commit", "", func(m *Mode) *bool { return &m.AwaitsCommit }),
 	truthField("error-in-rows", "", func(m *Mode) *bool { return &m.ErrorInRows }),
 	truthField("job-tx", "", func(m *Mode) *bool { return &m.JobTx }),
 	wordField("doubt", "", []string{string(DoubtUnresolved), string(DoubtUntraced), string(DoubtVolatile)}, func(m *Mode) *Doubt { return &m.Doubt }),
 	{"ignores", "", listOf(textShape), func(p *problems, m *Mode, v pair) { m.NoRetry.Ignores = p.texts(v) }},
+	wordField("failed", "", []string{string(FateRejected), string(FateFiltered)}, func(m *Mode) *Fate { return &m.NoRetry.Failed }),
 	textField("cause", "", func(m *Mode) *string { return &m.NoRetry.Cause }),
 	textField("remedy", "", func(m *Mode) *string { return &m.NoRetry.Remedy }),
 }

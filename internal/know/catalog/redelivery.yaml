@@ -53,9 +53,15 @@ pulsar:
   keywords: [DLQPolicy]
 pubsub:
   after-nack: immediate
-  declare: [cloud.google.com/go/pubsub.Client.CreateSubscription#1]
-  limit: [cloud.google.com/go/pubsub.DeadLetterPolicy.MaxDeliveryAttempts]
-  dead-letter: [cloud.google.com/go/pubsub.DeadLetterPolicy.DeadLetterTopic]
+  declare:
+    - cloud.google.com/go/pubsub.Client.CreateSubscription#1
+    - cloud.google.com/go/pubsub/v2/apiv1.SubscriptionAdminClient.CreateSubscription
+  limit:
+    - cloud.google.com/go/pubsub.DeadLetterPolicy.MaxDeliveryAttempts
+    - cloud.google.com/go/pubsub/v2/apiv1/pubsubpb.DeadLetterPolicy.MaxDeliveryAttempts
+  dead-letter:
+    - cloud.google.com/go/pubsub.DeadLetterPolicy.DeadLetterTopic
+    - cloud.google.com/go/pubsub/v2/apiv1/pubsubpb.DeadLetterPolicy.DeadLetterTopic
   expiry: [cloud.google.com/go/pubsub.SubscriptionConfig.RetentionDuration*1ns]
   attempts: [cloud.google.com/go/internal/pubsub.Message.DeliveryAttempt]
 sqs:

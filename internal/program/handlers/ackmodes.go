@@ -61,7 +61,7 @@ func (h *Handler) configureAckMode(calls []ir.Call) {
 			h.Doubt = m.Doubt
 		}
 		if m.NoRetry.Cause != "" {
-			h.NoRetry = &m.NoRetry
+			h.NoRetry, h.NoRetryCall = &m.NoRetry, c
 		}
 		if m.Fallback && h.Ack != "" {
 			continue
@@ -81,7 +81,7 @@ func (h *Handler) configureAckMode(calls []ir.Call) {
 func (p *Set) findModeSetters() []ir.Call {
 	return p.prog.Select(func(n *ir.Node) bool {
 		isConsumerMethod := n.Entry != nil && n.Entry.Kind == catalog.Consumer && n.Recv
-		return isConsumerMethod && !n.DataResult && n.Mode().Ack != ""
+		return isConsumerMethod && !n.DataResult && (n.Mode().Ack != "" || n.Mode().Doubt != "")
 	})
 }
 

@@ -103,5 +103,20 @@ func (p *Set) consumerConfigCalls(f *ir.Func, n *ir.Node) []ir.Call {
 	for _, c := range n.Received() {
 		out = append(out, p.constructorCalls(f, c, lib)...)
 	}
+	for _, c := range slices.Clone(out) {
+		switch e := c.Node.Entry; {
+		case e.Kind == catalog.Receive && c.Node != n && c.Node.Recv: // it has made the channel, as in range batch.Messages()
+			out = append(out, p.consumerConstructors(c.Func, c.Node.Args[0], e.Symbol.Package)...)
+		case e.Kind == catalog.Handler && catalog.PortableBrokers.Has(e.Broker): // a router is given its subscriber
+			for _, arg := range c.Node.Args[1:] {
+				out = append(out, p.consumerConstructors(c.Func, arg, "")...)
+			}
+		}
+	}
 	return out
+}
+
+// consumerConstructors is like constructorCalls, but returns only the consumers, and no receives.
+func (p *Set) consumerConstructors(f *ir.Func, v *ir.Value, lib string) []ir.Call {
+	return slices.DeleteFunc(p.constructorCalls(f, v, lib), func(c ir.Call) bool { return c.Node.Entry.Kind != catalog.Consumer })
 }

@@ -61,6 +61,8 @@ type Handler struct {
 	Doubt catalog.Doubt
 	// NoRetry describes the requests for a redelivery that the consumer disregards, or is nil.
 	NoRetry *catalog.NoRetry
+	// NoRetryCall is the call that configures this.
+	NoRetryCall ir.Call
 	// AcksFailures reports whether OnError is [ir.Drop] only because the handler or its
 	// middleware acknowledges after an error. A crash before the acknowledgement still redelivers.
 	AcksFailures bool

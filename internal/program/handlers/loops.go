@@ -148,7 +148,7 @@ func (p *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
 			if from.Ack == ir.AckAuto {
 				h.Ack, h.OnError, h.MayRepeat = from.Ack, from.OnError, from.MayRepeat
 			}
-			h.Receive, h.Doubt, h.NoRetry = from.Receive, from.Doubt, from.NoRetry
+			h.Receive, h.Doubt, h.NoRetry, h.NoRetryCall = from.Receive, from.Doubt, from.NoRetry, from.NoRetryCall
 			p.roots[s], found = h, &h
 		}
 	}

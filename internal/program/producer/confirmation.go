@@ -61,12 +61,15 @@ func LossTraits() []catalog.Trait {
 func (p *Publish) Confirmation() Confirmation {
 	faults, complete := p.Settings(LossTraits()...)
 	async, knownMode := p.Settings(catalog.Asynchronous)
+	volatile, knownStorage := p.Settings(catalog.Volatile)
 	switch c := p.callConfirmation(); {
+	case len(volatile) > 0:
+		return Unsupported
 	case len(faults) > 0:
 		return Misconfigured
 	case len(async) > 0:
 		return Deferred
-	case c == Confirmed && !(complete && knownMode):
+	case c == Confirmed && !(complete && knownMode && knownStorage):
 		return Unresolved
 	default:
 		return c
@@ -78,6 +81,21 @@ func (p *Publish) IsAnsweredLater() bool {
 	// An AMQP channel in confirm mode answers even a plain publish, on a Go channel.
 	isInConfirmMode := p.Spec != nil && len(p.Spec.Enable) > 0 && p.Confirmation() == Confirmed
 	return p.Effect.Confirm == "async" || p.Has(catalog.Asynchronous) || isInConfirmMode
+}
+
+// DiscardsAnswer reports whether the caller of the asynchronous publish p cannot learn its outcome.
+// A client that asks for no confirmations is left to publishunconfirmed.
+func (p *Publish) DiscardsAnswer() bool {
+	switch p.Confirmation() {
+	case Unawaited, ResultsUnread, Detached:
+		return true
+	case Misconfigured:
+		return p.Has(catalog.DiscardsResults)
+	case Unresolved: // an error handler that other code has set runs too late
+		isFuture := p.Spec != nil && p.Spec.Future && len(p.Spec.Enable) == 0
+		return isFuture && p.Node.Client != nil && p.Node.Client.Result == ir.ResultUnused
+	}
+	return false
 }
 
 // callConfirmation is like Confirmation but assumes that the client's options are right.

@@ -231,6 +231,9 @@ func (ix *Index) evaluate(c *ir.Client, cond catalog.Condition) (holds, known bo
 		value, known = o.Value, true
 	}
 	known = known && !ix.reassigned[[2]string{c.Name, cond.Option}]
+	if _, field, isOfResult := strings.Cut(cond.Option, "."); isOfResult && value == "" { // it may be assigned out of sight
+		known = known && !ix.reassigned[[2]string{c.Name, field}]
+	}
 	if cond.Test == catalog.OptionEquals {
 		return cond.Allows(value), known && (value != "?" || cond.Allows("?"))
 	}

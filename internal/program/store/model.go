@@ -16,6 +16,7 @@ type Model struct {
 	moduleDirs         func() []string
 	schema             func() *migration.Schema
 	queues             func() queueConfig
+	libraryQueues      func() queueConfig
 	repository         func() Repository
 	indexedCollections func() []string
 	// makesTables reports whether an ORM creates tables from struct tags.
@@ -28,7 +29,8 @@ func NewModel(prog *ir.Program) *Model {
 	p.moduleDirs = sync.OnceValue(p.findModuleDirs)
 	p.schema = sync.OnceValue(p.readSchema)
 	p.repository = sync.OnceValue(p.readRepository)
-	p.queues = sync.OnceValue(p.readQueues)
+	p.queues = sync.OnceValue(func() queueConfig { return p.readQueues(false) })
+	p.libraryQueues = sync.OnceValue(func() queueConfig { return p.readQueues(true) })
 	p.indexedCollections = sync.OnceValue(p.findIndexedCollections)
 	p.makesTables = sync.OnceValue(func() bool { return p.hasCallNamed(catalog.MigrateFromTags) })
 	return p

@@ -21,8 +21,12 @@ func (p *Model) LosesRejected() bool {
 	return q.declared && !q.deadLetters
 }
 
-func (p *Model) readQueues() queueConfig {
-	var q queueConfig
+// NamesDeadLetterExchange reports whether a source or configuration file may name a dead letter exchange.
+func (p *Model) NamesDeadLetterExchange() bool { return p.libraryQueues().deadLetters }
+
+// readQueues reads the source tree. declared reports whether a queue is known to be declared.
+func (p *Model) readQueues(declared bool) queueConfig {
+	q := queueConfig{declared: declared}
 	read := func(text string) {
 		q.declared = q.declared || strings.Contains(text, ".QueueDeclare(")
 		q.deadLetters = q.deadLetters || strings.Contains(strings.ToLower(text), "dead-letter-exchange")

@@ -109,6 +109,9 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 	targets := w.targets(act, s, n)
 	if len(targets) == 0 {
 		w.noteEscape(act, s, n)
+		if n.Dynamic != nil && classify.IteratesRecords(act.f, n) {
+			return w.runCallback(act, s, n)
+		}
 		if w.opts.Handoffs && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, act.f, n) {
 			return w.callback(act, s, n)
 		}

@@ -18,7 +18,7 @@ func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 		return Marking{}
 	}
 	switch c := p.Confirmation(); {
-	case discardsAnswer(p) && s.completes(mark):
+	case p.DiscardsAnswer() && s.completes(mark):
 		return Marking{Fault: MarksUnconfirmed, Mark: mark}
 	case c != producer.Confirmed:
 		return unresolvedMarking(c.String())
@@ -32,19 +32,66 @@ func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 	return unresolvedMarking("the broker's answer may not prevent the mark")
 }
 
-// discardsAnswer reports whether the caller of the asynchronous publish p cannot learn its outcome.
-// A client that asks for no confirmations is left to publishunconfirmed.
-func discardsAnswer(p *producer.Publish) bool {
-	switch p.Confirmation() {
-	case producer.Unawaited, producer.ResultsUnread, producer.Detached:
-		return true
-	case producer.Misconfigured:
-		return p.Has(catalog.DiscardsResults)
-	case producer.Unresolved: // an error handler that other code has set runs too late
-		isFuture := p.Spec != nil && p.Spec.Future && len(p.Spec.Enable) == 0
-		return isFuture && p.Node.Client != nil && p.Node.Client.Result == ir.ResultUnused
+// checkBrokerCommit checks that mark depends on the commit of the broker's transaction, if send is in one:
+//
+//	producer.BeginTxn(); producer.SendMessage(m); producer.CommitTxn(); markSent(row)
+//
+// It returns the zero Marking if that is in order.
+func (s *Steps) checkBrokerCommit(send Query, mark Statement) Marking {
+	commit, ok := s.brokerCommitAfter(send)
+	if !ok {
+		return Marking{}
 	}
-	return false
+	switch runs := s.after(commit, outcome.Fails).Runs(mark.Path); {
+	case Precedes(commit, mark.Query) && runs == outcome.Never:
+		return Marking{}
+	case !s.completes(mark):
+	case Precedes(commit, mark.Query):
+		if s.marksAfter(commit, outcome.Fails, mark) == outcome.Always {
+			return Marking{Fault: MarksUncommitted, Mark: mark}
+		}
+	case s.commitState(mark, commit) == committed:
+		return Marking{Fault: MarksUncommitted, Mark: mark}
+	case s.commitState(mark, commit) == uncommitted && s.commitAfterFailure(commit) == outcome.Never:
+		return Marking{}
+	}
+	return unresolvedMarking("the mark may not depend on the commit of the broker's transaction")
+}
+
+// brokerCommitAfter returns the call that commits the broker's transaction after a successful send.
+func (s *Steps) brokerCommitAfter(send Query) (commit Query, ok bool) {
+	for level, at := range slices.Backward(send.Path) {
+		g := cfg.GraphOf(at.Func)
+		for n := range at.Func.Calls() {
+			if n == at.Node || n.Kind == ir.NodeGo || n.Kind != ir.NodeDefer && !g.Precedes(at.Node, n) {
+				continue
+			}
+			if below := s.pathToBrokerCommit(ir.Call{Func: at.Func, Node: n}, map[*ir.Func]bool{}); below != nil {
+				leaf := below[len(below)-1].Node
+				return Query{Path: slices.Concat(send.Path[:level], below), Effect: &leaf.Effects[0], Library: leaf}, true
+			}
+		}
+	}
+	return Query{}, false
+}
+
+// pathToBrokerCommit returns the calls from at to such a commit, or nil.
+func (s *Steps) pathToBrokerCommit(at ir.Call, seen map[*ir.Func]bool) []ir.Call {
+	if at.Node.Mode().Commits && len(at.Node.Effects) > 0 {
+		return []ir.Call{at}
+	}
+	for _, f := range s.index.prog.Calls.Edges().Callees[at.Node] {
+		if seen[f] || s.index.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) { // it has a transaction of its own
+			continue
+		}
+		seen[f] = true
+		for _, call := range f.CallSites() {
+			if below := s.pathToBrokerCommit(call, seen); below != nil {
+				return slices.Concat([]ir.Call{at}, below)
+			}
+		}
+	}
+	return nil
 }
 
 // mayOnlyBuffer reports whether send is a publish of core NATS that no flush follows. It succeeds while

@@ -29,6 +29,7 @@ const (
 	MarksUnconfirmed        // the mark does not wait for the answer to an asynchronous publish
 	MarksWhileSending       // the mark does not wait for the goroutine that publishes
 	MarksAfterFailure       // the mark follows a failed publish
+	MarksUncommitted        // the mark does not depend on the commit of the broker's transaction
 )
 
 // A Marking is the result of checking the marks of one send.
@@ -54,7 +55,7 @@ func (s *Steps) Marking(send Query) Marking {
 		results = append(results, s.checkClaim(send, claim))
 	}
 	for _, mark := range s.completions(send) {
-		results = append(results, s.checkMark(send, mark), s.checkConfirmation(send, mark))
+		results = append(results, s.checkMark(send, mark), s.checkConfirmation(send, mark), s.checkBrokerCommit(send, mark))
 	}
 	for _, update := range s.Updates {
 		switch {

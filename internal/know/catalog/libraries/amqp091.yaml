@@ -33,9 +33,11 @@ functions:
   Acknowledger.Reject: {kind: nack, requeue: 1}
   # AMQP's transactions hold publishes and acks, never database writes.
   Channel.Tx: {kind: ignore}
-  Channel.TxCommit: {kind: ignore}
+  Channel.TxCommit: {kind: flush}
   Channel.TxRollback: {kind: ignore}
 modes:
+  TxCommit:
+    - {commits: true}
   # The argument is autoAck.
   Consume:
     - {when: ["#2=true"], ack: auto, on-error: drop, early: true}

@@ -36,16 +36,23 @@ functions:
   Producer.InitTransactions: {kind: ignore}
   Producer.BeginTransaction: {kind: ignore}
   Producer.SendOffsetsToTransaction: {kind: ignore}
-  Producer.CommitTransaction: {kind: ignore}
+  Producer.CommitTransaction: {kind: flush}
   Producer.AbortTransaction: {kind: ignore}
 modes:
   Poll ReadMessage Events:
-    - {ack: unknown}
+    - {ack: unknown, doubt: untraced}
   NewConsumer:
-    - {when: [enable.auto.commit=false], ack: offset}
+    - {when: [enable.auto.commit=false], ack: offset, awaits-commit: true}
     - {when: [enable.auto.offset.store=false], ack: offset}
     - {when: [enable.auto.commit=true], ack: auto, on-error: skip, early: true}
     - {when: ["!enable.auto.commit"], ack: auto, on-error: skip, early: true}
+    - {doubt: unresolved}
+  # Commit sends the stored offsets. By default, each is stored as its message is read.
+  Consumer.Commit:
+    - {when: [enable.auto.offset.store=false], covers: marked}
+    - {when: ["enable.auto.offset.store=|true"], covers: polled}
+  CommitTransaction:
+    - {commits: true}
 clients:
   # Close does not flush. A transaction fails to commit if one of its messages failed.
   - publishes: [Produce]

@@ -11,10 +11,14 @@ messages:
   Record: {id: [Topic, Partition, Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
 functions:
   NewClient: {kind: consumer}
+  NewGroupTransactSession: {kind: consumer}
+  GroupTransactSession.Client: {kind: ignore}
   Client.ProduceSync: {kind: publish, confirm: sync, payload: 1}
   Client.Produce: {kind: publish, confirm: async, payload: 1}
   Client.TryProduce: {kind: publish, confirm: async, payload: 1}
   Client.Flush: {kind: flush}
+  # The promise of each record is told that it has failed.
+  Client.AbortBufferedRecords: {kind: ignore}
   GroupTransactSession.ProduceSync: {kind: publish, confirm: sync, payload: 1}
   GroupTransactSession.Produce: {kind: publish, confirm: async, payload: 1}
   GroupTransactSession.TryProduce: {kind: publish, confirm: async, payload: 1}
@@ -34,16 +38,22 @@ functions:
   # In a share group, a status that is not constant may release the record.
   Client.MarkAcks: {kind: requeue}
   Record.Ack: {kind: requeue}
+  Client.FlushAcks: {kind: ignore}
   Client.SetOffsets: {kind: requeue}
   # Kafka's own transactions hold publishes and offsets, never database writes.
   Client.BeginTransaction: {kind: ignore}
-  Client.EndTransaction: {kind: ignore}
-  Client.EndAndBeginTransaction: {kind: ignore}
+  Client.EndTransaction: {kind: flush}
+  Client.EndAndBeginTransaction: {kind: flush}
   GroupTransactSession.Begin: {kind: ignore}
-  GroupTransactSession.End: {kind: ignore}
+  GroupTransactSession.End: {kind: ack}
 modes:
+  PollRecords:
+    - {when: ["#1=1"], ack: unknown, doubt: untraced, covers: message}
   PollFetches PollRecords:
-    - {ack: unknown}
+    - {ack: unknown, doubt: untraced}
+  # A session never commits on its own.
+  NewGroupTransactSession:
+    - {ack: offset}
   NewClient:
     - {when: [DisableAutoCommit], ack: offset}
     - {when: [AutoCommitMarks], ack: offset}
@@ -52,6 +62,20 @@ modes:
     - {when: [ShareGroup], ack: offset}
     - {when: [ConsumerGroup, "!DisableAutoCommit"], ack: auto, on-error: skip}
     - {when: ["!ConsumerGroup"], ack: none, on-error: skip}
+    - {doubt: unresolved}
+  CommitUncommittedOffsets:
+    - {covers: polled}
+  # TryAbort is false. It drops the records, and rewinds a session to its last commit.
+  EndTransaction:
+    - {when: ["#1=false"], kind: ignore}
+    - {commits: true}
+  EndAndBeginTransaction:
+    - {when: ["#2=false"], kind: ignore}
+    - {commits: true}
+  End:
+    - {when: ["#1=false"], kind: requeue}
+    - {when: ["#1=true"], covers: polled, commits: true}
+    - {covers: polled, commits: true, may-abort: true}
   CommitMarkedOffsets:
     - {covers: marked}
   # AckAccept is 1, AckRelease 2, AckReject 3 and AckRenew 4.

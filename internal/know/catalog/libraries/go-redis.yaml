@@ -10,6 +10,7 @@ types:
   Tx: {class: producer}
   Pipeline: {class: producer}
   Pipeliner: {class: producer}
+  AutoPipeliner: {class: producer, only: [github.com/redis/go-redis/v9]}
   Cmdable: {class: producer}
   UniversalClient: {class: producer}
   Message: {class: message}
@@ -24,6 +25,9 @@ functions:
   ClusterClient.PSubscribe: {kind: consumer, topic: 1}
   UniversalClient.Subscribe: {kind: consumer, topic: 1}
   UniversalClient.PSubscribe: {kind: consumer, topic: 1}
+  Client.SSubscribe: {kind: consumer, topic: 1, only: [github.com/redis/go-redis/v9]}
+  ClusterClient.SSubscribe: {kind: consumer, topic: 1, only: [github.com/redis/go-redis/v9]}
+  UniversalClient.SSubscribe: {kind: consumer, topic: 1, only: [github.com/redis/go-redis/v9]}
   PubSub.Channel: {kind: receive, ack: auto, on-error: drop}
   PubSub.ChannelSize: {kind: receive, ack: auto, on-error: drop}
   PubSub.ChannelWithSubscriptions: {kind: receive, ack: auto, on-error: drop}
@@ -84,6 +88,9 @@ functions:
   cmdable.XAckDel: {kind: ack, only: [github.com/redis/go-redis/v9]}
   Cmdable.XAckDel: {kind: ack, only: [github.com/redis/go-redis/v9]}
   StreamCmdable.XAckDel: {kind: ack, only: [github.com/redis/go-redis/v9]}
+  cmdable.XNack: {kind: requeue, only: [github.com/redis/go-redis/v9]}
+  Cmdable.XNack: {kind: requeue, only: [github.com/redis/go-redis/v9]}
+  StreamCmdable.XNack: {kind: requeue, only: [github.com/redis/go-redis/v9]}
   # A pop takes the element off: a crash after it loses it.
   cmdable.BLPop: {kind: receive, ack: auto, on-error: drop}
   Cmdable.BLPop: {kind: receive, ack: auto, on-error: drop}
@@ -116,6 +123,12 @@ functions:
   cmdable.LMove: {kind: receive, ack: explicit, on-error: redeliver}
   Cmdable.LMove: {kind: receive, ack: explicit, on-error: redeliver}
   ListCmdable.LMove: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
+  cmdable.LMoveM: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
+  Cmdable.LMoveM: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
+  ListCmdable.LMoveM: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
+  cmdable.BLMoveM: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
+  Cmdable.BLMoveM: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
+  ListCmdable.BLMoveM: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
   cmdable.BRPopLPush: {kind: receive, ack: explicit, on-error: redeliver}
   Cmdable.BRPopLPush: {kind: receive, ack: explicit, on-error: redeliver}
   ListCmdable.BRPopLPush: {kind: receive, ack: explicit, on-error: redeliver, only: [github.com/redis/go-redis/v9]}
@@ -324,7 +337,7 @@ modes:
   LPushX RPushX:
     - {confirm: unknown}
   # Only the user's own code can move a failed message back.
-  BLMove LMove BRPopLPush RPopLPush:
+  BLMove LMove BLMoveM LMoveM BRPopLPush RPopLPush:
     - {doubt: unresolved}
   # A pop removes the message.
   BLPop BRPop LPop RPop LPopCount RPopCount BLMPop LMPop:

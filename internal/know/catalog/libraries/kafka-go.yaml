@@ -24,6 +24,10 @@ functions:
   Reader.ReadMessage: {kind: receive, ack: auto, on-error: skip}
   Reader.FetchMessage: {kind: receive, ack: offset, on-error: skip}
   Reader.CommitMessages: {kind: ack}
+  # These fail in a group, so they are no requeue.
+  Reader.SetOffset: {kind: ignore}
+  Reader.SetOffsetAt: {kind: ignore}
+  Conn.SetRequiredAcks: {kind: ignore}
   Conn.ReadMessage: {kind: receive, ack: offset, on-error: skip}
   Batch.ReadMessage: {kind: receive, ack: offset, on-error: skip}
   Client.Fetch: {kind: receive, ack: offset, on-error: skip}
@@ -37,6 +41,9 @@ functions:
 modes:
   Reader.ReadMessage:
     - {ack: unknown, on-error: unknown}
+  SetRequiredAcks:
+    - {when: ["#0=-1|1"]}
+    - {doubt: unresolved}
   NewReader:
     - {when: [GroupID=], ack: none, on-error: skip}
     - {when: [GroupID, "!CommitInterval"], fallback: true, ack: auto, on-error: skip, early: true, commits-first: true}
@@ -61,6 +68,7 @@ clients:
     traits:
       # A literal defaults to RequireNone, whereas NewWriter turns 0 into RequireAll.
       - {trait: no-acks, in: Writer, when: ["RequiredAcks=|0"], fix: pkg.RequireAll}
+      - {trait: no-acks, in: NewWriter, when: [Writer.RequiredAcks=0]}
       - {trait: discards-results, when: [Async=true, "!Completion"]}
       - {trait: async, when: [Async=true]}
       # The default is RoundRobin.

@@ -47,8 +47,18 @@ functions:
   Collection.CountDocuments: {kind: read, handle: 0, clause: where, text: 1}
   Collection.EstimatedDocumentCount: {kind: read, handle: 0}
   Collection.Distinct: {kind: read, handle: 0}
-  Collection.Watch: {kind: ignore}
   Collection.Indexes: {kind: bind}
   Collection.Drop: {kind: ignore}
   Database.RunCommand: {kind: ignore}
   Database.Aggregate: {kind: read, handle: 0}
+  Collection.Watch: {kind: consumer, broker: mongodb}
+  Database.Watch: {kind: consumer, broker: mongodb}
+  Client.Watch: {kind: consumer, broker: mongodb}
+  ChangeStream.Decode: {kind: receive, broker: mongodb, payload: 0}
+modes:
+  # A stream that resumes from a stored position repeats the later changes. Any other starts at the present.
+  Watch:
+    - {when: [SetResumeAfter], ack: offset, on-error: skip}
+    - {when: [SetStartAfter], ack: offset, on-error: skip}
+    - {when: [SetStartAtOperationTime], ack: offset, on-error: skip}
+    - {when: ["!SetResumeAfter"], ack: auto, on-error: drop}

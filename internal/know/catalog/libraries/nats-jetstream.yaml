@@ -39,6 +39,11 @@ functions:
   Consumer.Consume: {kind: handler, func: 0, ack: explicit, on-error: redeliver}
   PushConsumer.Consume: {kind: handler, func: 0, ack: explicit, on-error: redeliver}
   Consumer.Next: {kind: receive, result: 0, ack: explicit, on-error: redeliver}
+  # The results of these read the same consumer, with its options.
+  Consumer.Fetch: {kind: ignore}
+  Consumer.FetchBytes: {kind: ignore}
+  Consumer.FetchNoWait: {kind: ignore}
+  Consumer.Messages: {kind: ignore}
   MessagesContext.Next: {kind: receive, result: 0, ack: explicit, on-error: redeliver}
   MessageBatch.Messages: {kind: receive, result: 0, ack: explicit, on-error: redeliver}
   Msg.Ack: {kind: ack}
@@ -48,6 +53,10 @@ functions:
   Msg.Nak: {kind: requeue}
   Msg.NakWithDelay: {kind: requeue}
   Msg.InProgress: {kind: ignore}
+  Stream.DeleteMsg: {kind: ignore}
+  Stream.SecureDeleteMsg: {kind: ignore}
+  KeyValue.Get: {kind: read, handle: none, key: 1}
+  KeyValue.GetRevision: {kind: read, handle: none, key: 1}
   KeyValue.Put: {kind: write, handle: none, op: upsert, autocommit: true}
   KeyValue.PutString: {kind: write, handle: none, op: upsert, autocommit: true}
   KeyValue.Update: {kind: write, handle: none, op: conditional, autocommit: true}
@@ -55,6 +64,11 @@ functions:
   KeyValue.Purge: {kind: write, handle: none, op: delete, autocommit: true}
   KeyValue.Create: {kind: dedupe, key: 1}
 modes:
+  Consume Next MessageBatch.Messages:
+    - {doubt: untraced}
+  # The message may be the one that is being handled.
+  DeleteMsg SecureDeleteMsg:
+    - {doubt: unresolved}
   # AckAllPolicy is 1 and AckNonePolicy is 2.
   CreateOrUpdateConsumer CreateConsumer UpdateConsumer CreateOrUpdatePushConsumer CreatePushConsumer UpdatePushConsumer:
     - {when: ["AckPolicy=|0"]}

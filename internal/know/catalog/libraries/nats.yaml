@@ -79,6 +79,8 @@ functions:
   # asks again.
   Msg.Respond: {kind: ignore}
   Msg.RespondMsg: {kind: ignore}
+  KeyValue.Get: {kind: read, handle: none, key: 0}
+  KeyValue.GetRevision: {kind: read, handle: none, key: 0}
   KeyValue.Put: {kind: write, handle: none, op: upsert, autocommit: true}
   KeyValue.PutString: {kind: write, handle: none, op: upsert, autocommit: true}
   KeyValue.Update: {kind: write, handle: none, op: conditional, autocommit: true}
@@ -86,6 +88,11 @@ functions:
   KeyValue.Purge: {kind: write, handle: none, op: delete, autocommit: true}
   KeyValue.Create: {kind: dedupe, key: 0}
 modes:
+  NextMsg NextMsgWithContext Fetch FetchBatch Msgs MsgsTimeout:
+    - {doubt: untraced}
+  # JetStream takes an empty reply for an acknowledgement.
+  Respond:
+    - {when: ["#0"], doubt: unresolved}
   Conn.SubscribeSync Conn.QueueSubscribeSync:
     - {ack: auto, on-error: drop}
   JetStream.Subscribe JetStream.QueueSubscribe:

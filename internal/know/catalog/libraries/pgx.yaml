@@ -38,6 +38,9 @@ functions:
   Tx.Prepare: {kind: ignore}
   # A batch does nothing until it is sent; who sends it is another value.
   Batch.Queue: {kind: sql, handle: none, sql: 0}
+  # The first statement of the batch begins a transaction, which Tx returns.
+  Batch.BeginTx: {kind: begin, handle: none, result: none, only: [github.com/jackc/pgx/v5]}
+  BatchResults.Tx: {kind: ignore, only: [github.com/jackc/pgx/v5]}
 modes:
   Query:
     - {error-in-rows: true}

@@ -26,9 +26,11 @@ functions:
   Consumer.ReconsumeLater: {kind: requeue, on-error: redeliver}
   Consumer.ReconsumeLaterWithCustomProperties: {kind: requeue, on-error: redeliver}
   # Pulsar's transactions hold publishes and acks, never database writes.
-  Transaction.Commit: {kind: ignore}
+  Transaction.Commit: {kind: flush}
   Transaction.Abort: {kind: ignore}
 modes:
+  Transaction.Commit:
+    - {commits: true}
   AckCumulative AckIDCumulative:
     - {covers: earlier}
 clients:

@@ -17,6 +17,16 @@ functions:
   Client.InsertManyFastTx: {kind: outbox-write, broker: river, handle: 1, payload: 2}
   # Completes the job in the transaction of its effect.
   JobCompleteTx: {kind: ack, handle: 1}
+  # Does the same for the running step, which a retry then skips. A cursor only says where it resumes.
+  ResumableSetStepTx: {kind: ack, handle: 1}
+  ResumableSetStepCursorTx: {kind: ignore}
+  # These change a job that is given by its ID.
+  Client.JobRetry: {kind: side-effect}
+  Client.JobRetryTx: {kind: side-effect}
+  Client.JobCancel: {kind: side-effect, action: idempotent}
+  Client.JobCancelTx: {kind: side-effect, action: idempotent}
+  Client.JobUpdate: {kind: side-effect, action: idempotent}
+  Client.JobUpdateTx: {kind: side-effect, action: idempotent}
   WorkFunc: {kind: handler, func: 0, ack: return, on-error: redeliver}
   AddWorker: {kind: handler, func: 1, ack: return, on-error: redeliver}
   AddWorkerSafely: {kind: handler, func: 1, ack: return, on-error: redeliver}

@@ -33,15 +33,24 @@ functions:
   OffsetManager.Commit: {kind: ignore}
   # Kafka's own transactions hold publishes and offsets, never database writes.
   SyncProducer.BeginTxn: {kind: ignore}
-  SyncProducer.CommitTxn: {kind: ignore}
+  SyncProducer.CommitTxn: {kind: flush}
   SyncProducer.AbortTxn: {kind: ignore}
   SyncProducer.AddMessageToTxn: {kind: ignore}
   SyncProducer.AddOffsetsToTxn: {kind: ignore}
+  SyncProducer.AddMessageToTxnWithGroupMetadata: {kind: ignore, only: [github.com/IBM/sarama]}
+  SyncProducer.AddOffsetsToTxnWithGroupMetadata: {kind: ignore, only: [github.com/IBM/sarama]}
   AsyncProducer.BeginTxn: {kind: ignore}
-  AsyncProducer.CommitTxn: {kind: ignore}
+  AsyncProducer.CommitTxn: {kind: flush}
   AsyncProducer.AbortTxn: {kind: ignore}
   AsyncProducer.AddMessageToTxn: {kind: ignore}
   AsyncProducer.AddOffsetsToTxn: {kind: ignore}
+  AsyncProducer.AddMessageToTxnWithGroupMetadata: {kind: ignore, only: [github.com/IBM/sarama]}
+  AsyncProducer.AddOffsetsToTxnWithGroupMetadata: {kind: ignore, only: [github.com/IBM/sarama]}
+modes:
+  NewConsumerGroup:
+    - {when: [Consumer.Offsets.AutoCommit.Enable=false], awaits-commit: true}
+  CommitTxn:
+    - {commits: true}
 handlers:
   # Returning an error ends the session; the next one reads again from the last
   # mark. Reading on instead passes the message with the next mark.

@@ -19,11 +19,13 @@ functions:
   # STOMP's transactions hold publishes and acks, never database writes.
   Conn.Begin: {kind: ignore}
   Conn.BeginWithError: {kind: ignore}
-  Transaction.Commit: {kind: ignore}
-  Transaction.CommitWithReceipt: {kind: ignore}
+  Transaction.Commit: {kind: flush}
+  Transaction.CommitWithReceipt: {kind: flush}
   Transaction.Abort: {kind: ignore}
   Transaction.AbortWithReceipt: {kind: ignore}
 modes:
+  Commit CommitWithReceipt:
+    - {commits: true}
   Read:
     - {doubt: untraced}
   # AckAuto is 0, AckClient is 1 and AckClientIndividual is 2.

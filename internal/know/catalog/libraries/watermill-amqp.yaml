@@ -14,6 +14,17 @@ functions:
   # Confirmed only with Publish.ConfirmDelivery in the configuration.
   Publisher.Publish: {kind: publish, confirm: none, topic: 0, payload: 1}
   Subscriber.Subscribe: {kind: receive, topic: 1, ack: explicit, on-error: redeliver}
+  NewSubscriber: {kind: consumer}
+  NewSubscriberWithConnection: {kind: consumer}
+modes:
+  NewSubscriber NewSubscriberWithConnection:
+    - when: [Consume.NoRequeueOnNack=true]
+      failed: rejected
+      doubt: unresolved
+      cause: NoRequeueOnNack discards it without a dead letter exchange
+      remedy: give the queue an x-dead-letter-exchange, or turn NoRequeueOnNack off
+    - {when: [Consume.NoRequeueOnNack=false]}
+    - {when: [Consume.NoRequeueOnNack], doubt: unresolved}
 clients:
   - name: watermill
     publishes: [Publish]

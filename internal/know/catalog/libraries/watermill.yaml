@@ -18,6 +18,7 @@ functions:
   Router.AddNoPublisherHandler: {kind: handler, func: 3, topic: 1, ack: return, on-error: redeliver}
   Router.AddConsumerHandler: {kind: handler, func: 3, topic: 1, ack: return, on-error: redeliver}
   NewRouter: {kind: consumer}
+  NewDefaultRouter: {kind: consumer}
   Router.AddMiddleware: {kind: consumer}
   Handler.AddMiddleware: {kind: consumer}
   Message.Ack: {kind: ack}
@@ -26,5 +27,12 @@ functions:
 modes:
   AddMiddleware:
     - {when: [InstantAck], ack: auto, on-error: drop, early: true, report-here: true}
+    # It records the key before the handler runs, and keeps it after a failure.
+    - when: [Deduplicator.Middleware]
+      failed: filtered
+      doubt: unresolved
+      cause: the Deduplicator middleware drops its redelivery
+      remedy: remove the middleware, and record the message in the transaction of its work
+    - {when: [IgnoreErrors.Middleware], doubt: unresolved}
 clients:
   - {publishes: [Publish], abstract: true}
