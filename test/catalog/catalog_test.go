@@ -61,6 +61,7 @@ func TestLibraries(t *testing.T) {
 	s.checkFinalErrors(c)
 	s.checkRetryOptions(options)
 	s.checkClients(c)
+	s.checkMethods(c)
 	s.checkLists(c)
 }
 

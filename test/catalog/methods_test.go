@@ -1,0 +1,65 @@
+package catalog
+
+import (
+	"flag"
+	"fmt"
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/libraries"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+var update = flag.Bool("update", false, "rewrite "+unlistedFile)
+
+const unlistedFile = "testdata/unlisted.txt"
+
+// checkMethods compares the exported methods of producers, consumers and messages that have no entry with
+// a list. A call of one of them is never safe, so a new release of a client shows here what it has added.
+func (s *suite) checkMethods(c *catalog.Catalog) {
+	var got []string
+	for _, path := range slices.Sorted(maps.Keys(s.pkgs)) {
+		scope := s.pkgs[path].Scope()
+		for _, name := range scope.Names() {
+			obj, ok := scope.Lookup(name).(*types.TypeName)
+			if !ok || !obj.Exported() || obj.IsAlias() {
+				continue
+			}
+			if names := unlistedMethods(c, obj); len(names) > 0 {
+				got = append(got, fmt.Sprintf("%s.%s: %s", path, name, strings.Join(names, " ")))
+			}
+		}
+	}
+	if *update {
+		writeFile(s.T, unlistedFile, strings.Join(got, "\n")+"\n")
+	}
+	want := strings.Split(strings.TrimSpace(readFile(s.T, unlistedFile)), "\n")
+	if !slices.Equal(got, want) {
+		s.Errorf("the methods without an entry differ from %s; add entries, or run with -update\ngot:\n%s\nwant:\n%s",
+			unlistedFile, strings.Join(minus(got, want), "\n"), strings.Join(minus(want, got), "\n"))
+	}
+}
+
+func unlistedMethods(c *catalog.Catalog, obj *types.TypeName) (names []string) {
+	library, t := libraries.BrokerLibrary(c, ssax.ObjectSymbol(obj)), obj.Type()
+	if library == "" {
+		return nil
+	}
+	if !types.IsInterface(t) {
+		t = types.NewPointer(t)
+	}
+	hasEntry := func(symbol catalog.Symbol) bool {
+		_, ok := c.Function(symbol)
+		return ok
+	}
+	for selection := range types.NewMethodSet(t).Methods() {
+		m := selection.Obj().(*types.Func)
+		if m.Exported() && m.Pkg() != nil && !slices.ContainsFunc(ssax.CatalogSymbols(m, t), hasEntry) && libraries.NeedsEntry(library, m) {
+			names = append(names, m.Name())
+		}
+	}
+	return names
+}
