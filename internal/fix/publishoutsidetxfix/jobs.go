@@ -31,13 +31,11 @@ func fixJob(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if len(fix.Offered(results)) == 0 && kind == category.OutboxOutsideTx && len(f.Flow) == 2 {
 		results = slices.Concat(results, throughTx(job), throughTx(half))
 	}
-	switch offered := fix.Offered(results); {
-	case len(offered) == 1:
-		return byEvidence(f, results)
-	case len(offered) > 1:
+	switch {
+	case len(fix.Offered(results)) > 1:
 		return fix.Decline("several rewrites fit, and the code does not show which is intended", byHand)
 	case len(results) > 0:
-		return fix.Decline(results[0].Declined.Reason, byHand)
+		return byEvidence(f, results)
 	}
 	return fix.Decline("no call that takes the transaction of the change can replace this one", byHand)
 }

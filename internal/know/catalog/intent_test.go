@@ -51,7 +51,7 @@ func TestInvalidMessagesAndTables(t *testing.T) {
 		"tables: {'*': {role: log, reason: r}}":                 "name of a table",
 		"topics: {t: {ordered: true, reason: <why>}}":           "reason is missing",
 		"topics: {t: {delivery: maybe, reason: r}}":             "best-effort",
-		"publishers: {Send: {reason: r}}":                       "import/path",
+		"publishers: {a/Send: {reason: r}}":                     "import/path",
 		"tables: {t: {}, T: {}}":                                "same table",
 		"tables: {t: {columns: {a_b: {}, AB: {}}}}":             "same column",
 		"tables: {t: {columns: {s: {final: [<state>]}}}}":       "expected a stored value",

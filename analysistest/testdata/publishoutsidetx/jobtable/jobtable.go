@@ -74,7 +74,7 @@ func (w *Walls) Plan(ctx context.Context, x Wall) error {
 	if err := w.db.WithContext(ctx).Create(&x).Error; err != nil {
 		return err
 	}
-	_, err := w.jobs.Add(ctx, "build", x) // want dual-write "follows"
+	_, err := w.jobs.Add(ctx, "build", x) // want outbox-outside-tx "follows"
 	return err
 }
 
@@ -86,7 +86,7 @@ func (w *Walls) Raise(ctx context.Context, id string, by int) error {
 	if err != nil {
 		return err
 	}
-	_, err = w.jobs.Add(ctx, "raise", id) // want after-commit "runs after"
+	_, err = w.jobs.Add(ctx, "raise", id) // want outbox-outside-tx "runs after"
 	return err
 }
 
@@ -106,7 +106,7 @@ func (w *Walls) TearEarly(ctx context.Context, id string) error {
 		if _, err := tx.Exec(ctx, "DELETE FROM walls WHERE id = $1", id); err != nil {
 			return err
 		}
-		_, err := w.jobs.Add(ctx, "tear", id) // want inside-tx "transaction"
+		_, err := w.jobs.Add(ctx, "tear", id) // want outbox-outside-tx "transaction"
 		return err
 	})
 }
@@ -140,5 +140,5 @@ func (p *Paths) Lay(ctx context.Context, id string) error {
 	if err := p.client.Exec(ctx, "INSERT INTO paths (id) VALUES ($1)", id); err != nil {
 		return err
 	}
-	return p.follow(ctx, id) // want dual-write "follows"
+	return p.follow(ctx, id) // want outbox-outside-tx "follows"
 }

@@ -79,7 +79,7 @@ func Apart(ctx context.Context, db *sql.DB, id string) error {
 	if err := q.closeBatch(ctx, id); err != nil {
 		return err
 	}
-	return q.addJob(ctx, id) // want dual-write
+	return q.addJob(ctx, id) // want outbox-outside-tx
 }
 
 // Scan makes two ordinary writes.
