@@ -49,6 +49,14 @@ func TestSimulation(t *testing.T) {
 		install(t, pkg, "simulation/called_test.go")
 		simulate(t, pkg, "Random", *schedules)
 	})
+	t.Run("in order", func(t *testing.T) {
+		pkg := filepath.Join(dir, "core", "outbox")
+		files, err := generator.Render(generator.Spec{Kind: "outbox", Package: "outbox", DB: "postgres", Driver: "sql", Broker: "custom", Core: true})
+		must(t, err)
+		write(t, filepath.Join(pkg, files[0].Name), string(files[0].Data))
+		install(t, pkg, "simulation/inorder_test.go")
+		simulate(t, pkg, "Random|InOrder", *schedules)
+	})
 	// The simulation must find the faults of the released relays, which lack some of today's declarations.
 	released := func(t *testing.T, version string, edits ...string) string {
 		for _, name := range []string{"outbox", "dbtx"} {

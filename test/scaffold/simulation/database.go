@@ -25,6 +25,8 @@ func (p *process) isCutOff() bool { return p.crashed || p.databaseDown.contains(
 type conn struct {
 	*process
 	updates []func()
+	// pending holds the rows that RunInOrder has updated, as its own transaction sees them.
+	pending map[*row]row
 }
 
 func (c *conn) Prepare(string) (driver.Stmt, error) { return nil, errors.ErrUnsupported }
@@ -52,18 +54,35 @@ func (c *conn) Commit() error {
 func (c *conn) Rollback() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.updates = nil; c.lock == c {
+	if c.updates, c.pending = nil, nil; c.lock == c {
 		c.lock = nil
 	}
 	return nil
 }
 
-func (c *conn) ExecContext(_ context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+// takeLock reports whether a statement that waits for the relay's lock can end.
+func (c *conn) takeLock() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.lock == nil && !c.isCutOff() {
+		c.lock = c
+	}
+	return c.lock == c || c.isCutOff()
+}
+
+func (c *conn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	for strings.Contains(query, "ON CONFLICT (name) DO UPDATE") && !c.takeLock() {
+		if time.Sleep(50 * c.latency); ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch has := func(text string) bool { return strings.Contains(query, text) }; {
 	case c.isCutOff():
 		return nil, errConnection
+	case c.relay.InOrder && has("UPDATE outbox SET"):
+		c.recordInOrder(args)
 	case has("SET published_at"):
 		for _, r := range c.listed(args[0]) {
 			c.updates = append(c.updates, func() {
@@ -103,6 +122,8 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 	switch has := func(text string) bool { return strings.Contains(query, text) }; {
 	case c.isCutOff():
 		return nil, errConnection
+	case c.relay.InOrder:
+		out = c.selectInOrder(args, has)
 	case has("max(position)"):
 		out = c.page(number(args[len(args)-2]), number(args[len(args)-1]), has)
 	case has("earlier_bytes"):

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -34,7 +35,7 @@ func (w *world) report(v Violation, r *row) {
 func (w *world) hasKeys() bool { return w.client.hasKeys || w.relay.Called }
 
 // mayStepAside reports whether a failing message may leave its sequence.
-func (w *world) mayStepAside() bool { return !w.hasKeys() && !w.relay.StrictOrder }
+func (w *world) mayStepAside() bool { return w.relay.InOrder || !w.hasKeys() && !w.relay.StrictOrder }
 
 // noteFailure records whether the result of an attempt allows the relay to try later messages.
 func (w *world) noteFailure(r *row, err error) {
@@ -57,11 +58,29 @@ func (w *world) checkOrder(r *row, v Violation) {
 			w.report(v, r)
 		case e.parked: // checkColumns has judged that
 		case e.nature == oversized && e.turnedDown:
+		case w.relay.InOrder:
+			if !w.mayPass(r, e) {
+				w.report(v, r)
+			}
 		case w.mayStepAside() && w.doubted[r.sequence] && e.calls > 0 && (v == Probed || !w.keepsOrder):
 		case e.nature == good, !w.mayPark(e):
 			w.report(v, r)
 		}
 	}
+}
+
+// mayPass reports whether RunInOrder may send r before the earlier message e.
+func (w *world) mayPass(r, e *row) bool {
+	waited := w.now() - e.committed
+	isAside := func(o *row) bool { return o.topic == e.topic && o.refusals > 0 && !o.published }
+	hasFailedTwice := func(o *row) bool { return o.calls > 1 && !o.published && !o.parked }
+	switch {
+	case r.topic == e.topic:
+		return waited >= w.relay.ParkAfter
+	case slices.ContainsFunc(w.rows, isAside):
+		return true
+	}
+	return waited >= 5*time.Second && slices.ContainsFunc(w.rows, hasFailedTwice)
 }
 
 // mayPark reports whether the relay may give up on r.
@@ -133,7 +152,9 @@ func (w *world) inspect() (over bool) {
 		if r.nature == good && blocker != nil && blocker.nature != good && now > deadline && !needsTraffic {
 			w.report(Blocked, r)
 		}
-		if blocker == nil && r.calls == 0 && r.committed <= now {
+		if w.relay.InOrder && r.nature == good && now > deadline {
+			w.report(Starved, r)
+		} else if !w.relay.InOrder && blocker == nil && r.calls == 0 && r.committed <= now {
 			untried = r
 		}
 		if r.within > 0 && !r.arrived && now > r.committed+r.within {
