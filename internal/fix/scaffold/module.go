@@ -166,7 +166,7 @@ func (m *module) addSelected(source []byte, t Target) {
 }
 
 // selection matches a use of package dbtx, or of a function that is generated on demand.
-var selection = regexp.MustCompile(`\bdbtx\.([A-Z]\w*)|\.(Wrap[A-Z]\w*|AfterCommit|AfterSend|CommitOrLog|UseSavepoints|OnBegin|SendWaiting|RunInOrder)\b`)
+var selection = regexp.MustCompile(`\bdbtx\.([A-Z]\w*)|\.(Wrap[A-Z]\w*|AfterCommit|AfterSend|CommitOrLog|UseSavepoints|OnBegin|SendWaiting|RunInOrder|DSN)\b`)
 
 // selections returns the generated names that source uses.
 func selections(source string) (names []string) {

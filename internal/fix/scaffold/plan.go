@@ -54,8 +54,9 @@ type Plan struct {
 	previous string
 	// guessedDB is set if neither a flag nor the module determined the database.
 	guessedDB bool
-	// wired is set if the package wraps the module's clients.
-	wired bool
+	// wired is set if the package wraps clients of the module, and clients lists them.
+	wired   bool
+	clients []Client
 	// tests is set if the package has tests, and complete if no declaration is left out.
 	tests, complete bool
 	// uses holds the names that the module may take from the generated packages.
@@ -74,7 +75,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{spec: o.Spec, wired: len(o.Clients) > 0, complete: o.Complete}
+	p := &Plan{spec: o.Spec, wired: len(o.Clients) > 0, clients: o.Clients, complete: o.Complete}
 	if p.target, err = Locate(o.Dir); err != nil {
 		return nil, err
 	}
@@ -180,6 +181,9 @@ func (p *Plan) NextSteps() string {
 		steps = append(steps, p.migrationStep())
 		steps = append(steps, p.usage()...)
 	}
+	if s.Kind == "outbox" && s.DB == "sqlite" && !slices.Contains(p.uses, "DSN") {
+		steps = append(steps, openWithDSN(s.Package))
+	}
 	test := "go test " + p.target.ImportPath
 	if s.DB != "sqlite" {
 		test = s.TestEnv() + "=... " + test
@@ -191,6 +195,10 @@ func (p *Plan) NextSteps() string {
 		steps = append(steps, "Run its tests: "+test)
 	}
 	return fmt.Sprintf("\nWrote package %s. Next steps:\n  - %s\n", p.target.ImportPath, strings.Join(steps, "\n  - "))
+}
+
+func openWithDSN(pkg string) string {
+	return "Open the database with " + pkg + ".DSN(name), or your writes can fail with SQLITE_BUSY while the relay writes."
 }
 
 // migrationStep returns the step that creates the table.
@@ -218,14 +226,11 @@ func (p *Plan) usage() []string {
 		command = "follow the steps of deliverylint -plan ./..."
 	}
 	if p.wired {
-		return []string{
+		return slices.Concat([]string{
 			"Move the publishes into their transactions: " + command,
 			"Alert on the Age and Parked of BacklogByRoute, because callers no longer see the broker's errors.",
-			"Check your rates: messages that keep their order, such as all of a NATS route, go one at a time, so at most 200 a second to a broker 5 ms away.",
-			"Stay 200 bytes below the broker's size limit: the relay adds an ID, and parks a message that is then too large.",
 			"Keep the table private: it holds each message, with any password or token, for a day; see keep in settings.go.",
-			"Give the relay CPU time between requests. Without it, as on Cloud Run by default, messages wait for the next request.",
-		}
+		}, p.clientSteps())
 	}
 	s := p.spec
 	if s.Kind == "inbox" {
@@ -235,6 +240,23 @@ func (p *Plan) usage() []string {
 	steps = append(steps, "Do not share the table with another service: a Relay sends every row from Enqueue.")
 	if s.Broker == "custom" || s.Broker == "watermill" {
 		steps = append(steps, "Make sure that your publisher waits for the broker's confirmation: see publisher_"+s.Broker+".go.")
+	}
+	return steps
+}
+
+// clientSteps returns the steps that apply to the wrapped clients.
+func (p *Plan) clientSteps() (steps []string) {
+	var lines []string
+	addsID := false
+	for _, c := range p.clients {
+		if line := c.Name.orderedMessages(); !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+		addsID = addsID || c.Name != Own && c.Name != Asynq && c.Name != Watermill
+	}
+	steps = []string{"Check your rates: " + strings.Join(lines, " and ") + " go one at a time, so at most 200 a second to a broker 5 ms away."}
+	if addsID {
+		steps = append(steps, "Stay 200 bytes below the broker's size limit: the relay adds an ID, and parks a message that is then too large.")
 	}
 	return steps
 }

@@ -91,6 +91,9 @@ func (b *batch) addPackage(o Options, sources []string) error {
 	if p.guessedDB {
 		b.steps = append(b.steps, "Check that the database is "+p.spec.DB+". If not, run deliverylint scaffold "+o.Kind+" -force with -db and -dir.")
 	}
+	if o.Kind == "outbox" && p.spec.DB == "sqlite" && !slices.Contains(p.uses, "DSN") {
+		b.steps = append(b.steps, openWithDSN(p.spec.Package))
+	}
 	if o.Kind == "outbox" {
 		b.steps = append(b.steps, "Alert on the Age and Parked of the outbox's Relay.Stats, because callers no longer see the broker's errors.")
 	}

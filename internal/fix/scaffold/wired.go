@@ -31,6 +31,29 @@ const (
 	Own       ClientName = "own" // any [Method]
 )
 
+// orderedMessages describes the messages of the client that a relay keeps in order.
+func (name ClientName) orderedMessages() string {
+	switch name {
+	case Sarama, KafkaGo, Franz, Confluent:
+		return "the records with one key (or one topic and no key)"
+	case AMQP:
+		return "the messages of an exchange"
+	case JetStream, NATS, CoreNATS:
+		return "all messages of a NATS connection"
+	case Redis:
+		return "the entries of a stream"
+	case SQS, SNS:
+		return "the messages of a FIFO group"
+	case PubSub:
+		return "the messages with one ordering key"
+	case Watermill:
+		return "the messages of a topic"
+	case Asynq:
+		return "all tasks of a client"
+	}
+	return "the messages of your publisher"
+}
+
 // A Client is a broker client of the module.
 type Client struct {
 	Name ClientName

@@ -67,7 +67,7 @@ func names(pattern string) *regexp.Regexp { return regexp.MustCompile("^(" + pat
 
 const (
 	keyOrder = "consumers rely only on the order of records with one topic and key: others may change places, even within a partition or a transaction"
-	noOrder  = "consumers do not rely on the order of messages without a group or ordering key, even if they usually arrive in order today: the relay sends them concurrently"
+	noOrder  = "consumers do not rely on the order of messages without a FIFO group or ordering key, even if they usually arrive in order today: the relay sends them concurrently"
 	fifoID   = noOrder + "; and equal bodies for a FIFO destination have distinct deduplication IDs: after an outage the relay sends them within the same five minutes"
 	coreNATS = "a subscriber is connected when the relay sends: core NATS stores nothing, and confirms only that the server has received a message"
 	natsID   = "no service copies the relay's headers Nats-Msg-Id and outbox-id into a new message: a stream or inbox would drop it as a duplicate"

@@ -26,6 +26,8 @@ type editor struct {
 	followed map[ast.Expr]ast.Stmt
 	// rewritten holds the new text of the calls whose arguments have changed.
 	rewritten map[ast.Expr]string
+	// hoisted holds the expressions that hoist has moved.
+	hoisted []ast.Expr
 }
 
 // An inFile is a name in one file.
@@ -205,6 +207,7 @@ func (e *editor) hoist(x ast.Expr, base string, statement func(variable string) 
 	}
 	e.insert(x, host.Pos(), results+" := "+cmp.Or(e.rewritten[x], e.m.file(x).Source(x))+strings.ReplaceAll("\n"+text+"\n", "\n", e.newline(host)))
 	e.replace(x, results)
+	e.hoisted = append(e.hoisted, x)
 }
 
 func ifNil(err, statement string) string {

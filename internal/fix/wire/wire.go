@@ -157,6 +157,7 @@ func Survey(in Input) (*Plan, error) {
 	if len(p.wrapped) > 0 {
 		p.startRelays(around, p.wrapped)
 	}
+	p.waitForSQLite(in.Packages)
 	p.stopBeforeExits()
 	p.sendBeforeCloses()
 	p.plan.Parts = scaffold.Parts{
