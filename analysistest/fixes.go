@@ -90,6 +90,7 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*edit.Package {
 	}
 	beside, module := edit.ByFile(pkgs), &edit.Module{Packages: pkgs, Complete: true}
 	facts.Attach(module, c.program)
+	edit.SetFindings(module, list)
 	for _, p := range pkgs {
 		p.Beside, p.Module = beside, module
 	}

@@ -144,6 +144,7 @@ func testCallSiteHazards(t *testing.T, tool string) {
 
 func shopModule(t *testing.T, store string, replacements ...string) string {
 	dir := module(t)
+	write(t, filepath.Join(dir, ".deliverylint.yml"), read(t, filepath.Join(dir, ".deliverylint.yml"))+unordered)
 	for file, pkg := range map[string]string{"main.go": ".", "bus.go": "bus", "shop.go": "shop", "async.go": "shop", "shop_test.go": "shop", store: "store"} {
 		install(t, filepath.Join(dir, pkg), "callsites/"+file, replacements...)
 	}

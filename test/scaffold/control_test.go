@@ -107,7 +107,7 @@ func controlModule(t *testing.T, d dialect, flows []flow) string {
 	if *keepControl != "" {
 		t.Cleanup(func() { must(t, os.CopyFS(filepath.Join(*keepControl, t.Name()), os.DirFS(dir))) })
 	}
-	write(t, filepath.Join(dir, ".deliverylint.yml"), "messages: {example.com/written.Event: {id: ID}}\n")
+	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered+"messages: {example.com/written.Event: {id: ID}}\n")
 	install(t, dir, "differential/control.go")
 	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")
 	install(t, filepath.Join(dir, "bus"), "differential/subjects.go")

@@ -1,6 +1,7 @@
 package scaffold_test
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -34,18 +35,18 @@ func randomName() (string, error) { return strings.ToLower(rand.Text()), nil }`)
 // TestCoreRelay runs the relay of a fix, and again after scaffold has added the rest of the package.
 func TestCoreRelay(t *testing.T) {
 	t.Parallel()
-	env := []string{"TEST_DATABASE_URL=" + servers.Postgres(t), "TEST_MYSQL_DSN=" + servers.MariaDB(t)}
+	env := []string{"TEST_DATABASE_URL=" + servers.Postgres(t, "default_transaction_isolation=serializable"), "TEST_MYSQL_DSN=" + servers.MariaDB(t)}
 	for _, name := range []string{"postgres-pgx", "postgres-bun", "mysql-gorm", "sqlite-sql"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			db, driver, _ := strings.Cut(name, "-")
-			dir, longAgo := module(t), "'2001-01-01'"
+			dir, longAgo, minute := module(t), "'2001-01-01'", "INTERVAL '1' MINUTE"
 			if db == "sqlite" {
-				longAgo = "1"
+				longAgo, minute = "1", "60000"
 			}
 			pkg := filepath.Join(dir, "outbox")
 			generateCore(t, pkg, db, driver)
-			install(t, pkg, "core/order_test.go", "LONG_AGO", longAgo)
+			install(t, pkg, "core/order_test.go", "LONG_AGO", longAgo, "A_MINUTE", minute)
 			run(t, pkg, env, "go", "test", "-vet=off")
 			run(t, dir, nil, build(t), "./...")
 			if driver != "bun" {
@@ -107,6 +108,28 @@ func TestFixedCommands(t *testing.T) {
 	replaceIn(t, filepath.Join(dir, "orders", "relay.go"), "relay.RunInOrder(", "relay.Run(")
 	run(t, dir, env, "go", "run", "./live")
 	s.expect(t, first+" events.backfill=4 events.live=1")
+}
+
+// TestFixedSQLite checks that the writes of a service, whose DSN has no options, do not fail beside its relay.
+func TestFixedSQLite(t *testing.T) {
+	t.Parallel()
+	for name, prepare := range map[string][]string{"fix": nil, "wired": {"scaffold", "outbox", "-wire"}} {
+		t.Run(name, func(t *testing.T) {
+			dir, s := module(t), newEventStream(t)
+			install(t, dir, "core/sqlite.go")
+			if prepare != nil {
+				run(t, dir, nil, build(t), prepare...)
+			}
+			run(t, dir, nil, build(t), "-fix", "-unsafe-fixes", "./...")
+			env := []string{"DB=" + filepath.Join(dir, "shop.db"), "NATS_URL=" + s.url, "NOTE=\xe9"} // JSON would change it
+			run(t, dir, env, "go", "run", ".", read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+			var want []string
+			for i := range 300 {
+				want = append(want, fmt.Sprintf("events.placed=%d\xe9", i))
+			}
+			s.expect(t, strings.Join(want, " "))
+		})
+	}
 }
 
 // TestLargestFix counts the lines that the longest combination adds: SQLite, gorm, AMQP with stored

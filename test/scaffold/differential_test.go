@@ -114,7 +114,7 @@ func declined(t *testing.T, tool, dir string) map[string]string {
 // flowModule writes a program with one file for each flow.
 func flowModule(t *testing.T, d dialect, flows []flow) string {
 	dir := module(t)
-	write(t, filepath.Join(dir, ".deliverylint.yml"), "messages: {example.com/written.Event: {id: ID}}\n")
+	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered+"messages: {example.com/written.Event: {id: ID}}\n")
 	install(t, dir, "differential/main.go")
 	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")
 	files := map[string]string{"service.go": serviceFile(d, flows)}

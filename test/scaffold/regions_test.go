@@ -47,6 +47,7 @@ func TestSqlcStore(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
 	dir := regionModule(t, tool, "sqlc", "pgx")
+	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered)
 	out := lint(tool, dir, "-plan", "-fix", "-unsafe-fixes", "./...")
 	if strings.Count(out, "no fix: ") != 2 || strings.Count(out, "uses SendBatch, which would bypass the transaction") != 2 {
 		t.Errorf("want only the two batches declined:\n%s", out)
@@ -63,6 +64,7 @@ func TestCallbackInTests(t *testing.T) {
 	t.Parallel()
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/sqlc")))
+	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered)
 	write(t, filepath.Join(dir, "db", "store_test.go"), "package db\n\nvar _ = CreateOrderTxParams{}.AfterCreate\n")
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
 	if wantAll(t, out, "would break the tests that use it", "uses SendBatch"); countWireAdvice(out) != 1 {

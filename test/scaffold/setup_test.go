@@ -58,6 +58,9 @@ func enableOptional(t *testing.T, dir string) {
 `)
 }
 
+// unordered lets the fixes store some publishes of a client although others are declined.
+const unordered = "topics: {\"*\": {ordered: false, reason: the flows are independent}}\n"
+
 func write(t *testing.T, name, text string) {
 	t.Helper()
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {

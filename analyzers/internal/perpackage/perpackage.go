@@ -51,6 +51,7 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 				sources := edit.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: pass.ReadFile, Inbox: edit.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
 				sources.Module = &edit.Module{Packages: []*edit.Package{&sources}}
 				facts.Attach(sources.Module, p)
+				edit.SetFindings(sources.Module, found)
 				for i := range found {
 					if err := fix.Suggest(&sources, fixes, &found[i]); err != nil {
 						// Returning the error would discard the package's findings.

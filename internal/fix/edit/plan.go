@@ -47,7 +47,7 @@ type Unproven struct {
 }
 
 // NewPlan takes the first fix of each finding, in order. It drops a fix that overlaps an
-// earlier one or does not build with the earlier ones. A fix may edit several files.
+// earlier one, does not build with the earlier ones, or [Needs] one that is missing. A fix may edit several files.
 func NewPlan(pkgs []*Package, list []finding.Finding) *Plan {
 	p := &Plan{
 		Old: map[string][]byte{}, New: map[string][]byte{},
@@ -56,6 +56,14 @@ func NewPlan(pkgs []*Package, list []finding.Finding) *Plan {
 	p.add(slices.DeleteFunc(shareFixes(list), func(f finding.Finding) bool {
 		return len(f.Fixes) == 0 || len(f.Fixes[0].Edits) == 0
 	}))
+	incomplete := p.incomplete()
+	if len(incomplete) == 0 {
+		return p
+	}
+	p = NewPlan(pkgs, slices.DeleteFunc(slices.Clone(list), func(f finding.Finding) bool {
+		return slices.ContainsFunc(incomplete, func(d Dropped) bool { return d.Finding.Rule == f.Rule && d.Finding.Pos == f.Pos })
+	}))
+	p.Dropped = append(p.Dropped, incomplete...)
 	return p
 }
 

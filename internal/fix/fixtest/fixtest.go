@@ -51,6 +51,7 @@ func Expect(t testing.TB, f *edit.File, findings []finding.Finding, by fix.Fixer
 	if len(findings) == 0 {
 		t.Fatal("there is no finding")
 	}
+	edit.SetFindings(f.Module, findings)
 	first := &findings[0]
 	if err := fix.Suggest(f.Package, by, first); err != nil {
 		t.Fatal(err)

@@ -2,8 +2,14 @@ package publishoutsidetxfix
 
 import (
 	"errors"
+	"go/ast"
+	"go/constant"
 	"go/types"
+	"slices"
 	"strings"
+	"time"
+
+	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -36,6 +42,121 @@ func clientOf(job *edit.Site) client {
 		return natsConn
 	}
 	return otherClient
+}
+
+// checkSend fails unless a relay can rely on s, the call of a client that the route does not adapt.
+// name is that of the publish.
+func checkSend(s *edit.Site, name string) error {
+	const kafkaGo = "github.com/segmentio/kafka-go"
+	switch why := facts.Unconfirmed(s); {
+	case why != "":
+		return errors.New(name + " can return nil for a message that is lost (" + why + "), and a relay would mark it as sent")
+	case s.Is(s.Call, kafkaGo, "Writer", "WriteMessages") && waitsForBatch(s.Module, s.Lookup(kafkaGo, "Writer")):
+		return errors.New(name + " waits up to a second for its kafka.Writer to fill a batch, which a relay would do for each message unless BatchSize is 1")
+	}
+	return nil
+}
+
+// mayLoseRoute reports whether s publishes on an AMQP channel, and the module removes ways to a queue.
+func mayLoseRoute(s *edit.Site) bool {
+	return slices.ContainsFunc([]string{"QueueUnbind", "ExchangeUnbind", "ExchangeDelete"}, func(name string) bool {
+		method, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(edit.ReceiverOf(s.Call)), true, nil, name)
+		return method != nil && facts.Uses(s.Module, method) > 0
+	})
+}
+
+// waitsForBatch reports whether a writer of kafka-go may delay a single message by more than 10 ms.
+func waitsForBatch(m *edit.Module, writer types.Object) bool {
+	limits := map[string]int64{"BatchSize": 1, "BatchTimeout": int64(10 * time.Millisecond)}
+	found := false
+	for _, p := range m.Packages {
+		isPrompt := func(option *ast.KeyValueExpr) bool {
+			field, value := p.Var(option.Key), p.Info.Types[option.Value].Value
+			if field == nil || value == nil {
+				return false
+			}
+			n, _ := constant.Int64Val(constant.ToInt(value))
+			return 0 < n && n <= limits[field.Name()]
+		}
+		if writer == nil || !slices.Contains(p.Types.Imports(), writer.Pkg()) {
+			continue
+		}
+		for x, tv := range p.Info.Types {
+			if edit.Is[*ast.CompositeLit](x) && strings.TrimSuffix(edit.TypeName(tv.Type), "Config") == edit.TypeName(writer.Type()) {
+				if found = true; !edit.Contains(x, isPrompt) {
+					return true
+				}
+			}
+		}
+	}
+	return !found
+}
+
+// plainOptions are the options of JetStream and asynq that mean the same whenever the message is
+// sent. Others, such as WithExpectLastSequence and Unique, let the broker refuse it for its state.
+var plainOptions = []string{
+	"WithMsgID", "WithExpectStream", "WithRetryWait", "WithRetryAttempts", "MsgId", "ExpectStream", "RetryWait", "RetryAttempts", "AckWait", "Context",
+	"Queue", "Group", "MaxRetry", "Timeout", "Deadline", "ProcessAt", "ProcessIn", "Retention",
+}
+
+func isPlainOption(f *edit.File, x ast.Expr) bool {
+	call, _ := x.(*ast.CallExpr)
+	if call == nil {
+		return false
+	}
+	callee := typeutil.Callee(f.Info, call)
+	if sel, ok := call.Fun.(*ast.SelectorExpr); ok && callee == nil { // a conversion, as nats.AckWait(d)
+		callee = f.Info.Uses[sel.Sel]
+	}
+	return isOfClient(f, callee) && slices.Contains(plainOptions, callee.Name())
+}
+
+// isOfClient reports whether obj, which may be nil, belongs to a library of the catalog.
+func isOfClient(f *edit.File, obj types.Object) bool {
+	return obj != nil && obj.Pkg() != nil && !f.Module.Declares(obj) && facts.Of(f.Package).Catalog().HasPackage(obj.Pkg().Path())
+}
+
+// checkOptions fails if a call of a client in root has an option that is not plain.
+func checkOptions(f *edit.File, root ast.Node) error {
+	for call := range edit.All[*ast.CallExpr](root) {
+		sig, _ := f.Info.TypeOf(call.Fun).(*types.Signature)
+		if sig == nil || !sig.Variadic() || len(call.Args) < sig.Params().Len() {
+			continue
+		}
+		last := sig.Params().Len() - 1
+		option := sig.Params().At(last).Type().(*types.Slice).Elem()
+		_, isFunc := option.Underlying().(*types.Signature)
+		isClients := isOfClient(f, typeutil.Callee(f.Info, call))
+		isOption := isFunc && isClients || edit.NameOf(option) != nil && isOfClient(f, edit.NameOf(option)) && (isFunc || types.IsInterface(option))
+		for _, x := range call.Args[last:] {
+			if isOption && !isPlainOption(f, x) {
+				return conditional("the option " + edit.ShortName(x))
+			}
+		}
+	}
+	return nil
+}
+
+// checkFields fails if root gives a message a condition: a header of NATS, or a field of a Redis entry.
+func checkFields(f *edit.File, root ast.Node) error {
+	for x := range edit.All[ast.Expr](root) {
+		if value := f.Info.Types[x].Value; value != nil && value.Kind() == constant.String && strings.HasPrefix(constant.StringVal(value), "Nats-Expected-Last") {
+			return conditional("the header " + constant.StringVal(value))
+		}
+	}
+	for id, v := range f.VarsIn(root) {
+		if !v.IsField() || v.Name() != "ID" && v.Name() != "NoMkStream" || v.Pkg().Name() != "redis" {
+			continue
+		}
+		if pair, ok := f.Enclosing(id).Around[1].(*ast.KeyValueExpr); !ok || f.Source(pair.Value) != `"*"` {
+			return conditional("the field " + v.Name())
+		}
+	}
+	return nil
+}
+
+func conditional(what string) error {
+	return errors.New(what + " may make the broker refuse the message, which the caller would no longer learn")
 }
 
 // checkChannel fails if the module expects the answer to an AMQP publish on its own channel.

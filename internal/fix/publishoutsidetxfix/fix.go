@@ -20,7 +20,19 @@ const (
 	passTx      = "pass one transaction to both the write and the outbox"
 )
 
-// Fix stores the event or job in the transaction of the change.
+// Fix stores the event or job in the transaction of the change, if the other messages of its client
+// are stored too (see checkOrder).
+func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
+	results, st := fixAlone(p, f)
+	if len(fix.Offered(results)) > 0 && st.outbox != noOutbox {
+		if err := checkOrder(p.Site(f.Pos), f, st); err != nil {
+			return fix.Declined(err)
+		}
+	}
+	return results
+}
+
+// fixAlone is like Fix, without regard to other publishes.
 //
 // With an outbox that intercepts the client, see fixWired. Otherwise it first finds the calls
 // that can replace the publish (see row): those of the module's own outbox or job queue, or
@@ -28,12 +40,12 @@ const (
 // call: where the publish stands, above the commit, at the end of the transaction's
 // function literal, or in a new transaction. Both steps add what they cannot prove to a
 // review, which decides whether the fix is safe, unsafe or declined.
-func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
+func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	switch f.Category {
 	case category.OutboxUncommitted:
-		return fix.Decline("the code does not show where the work is complete", "commit the transaction by hand")
+		return fix.Decline("the code does not show where the work is complete", "commit the transaction by hand"), storage{}
 	case category.OutboxErrorIgnored:
-		return fix.Decline("the callers may not expect a failure", "return the error, so that the transaction is rolled back")
+		return fix.Decline("the callers may not expect a failure", "return the error, so that the transaction is rolled back"), storage{}
 	}
 	if f.IsDatabaseJob {
 		return fixJob(p, f)
@@ -41,6 +53,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	job, half := p.Site(f.Pos), otherHalf(p, f)
 	var rows []*row
 	var generated []finding.Fix
+	var own storage
 	switch {
 	case job == nil:
 	case f.Category == category.OutboxOutsideTx:
@@ -48,14 +61,17 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	default:
 		rows = rowsOf(job)
 		if recipe := recipeFor(f.Store); recipe != nil && len(rows) == 0 {
-			return recipe
+			return recipe, storage{}
 		}
 		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
-			if results := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {
-				return byEvidence(f, results)
+			if results, code := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {
+				return byEvidence(f, results), storage{wiredOutbox, code}
 			}
 		} else if generated = fixGenerated(job, half, f); len(fix.Offered(generated)) > 0 {
-			return byEvidence(f, generated)
+			return byEvidence(f, generated), storage{generatedOutbox, []ast.Node{job.Call}}
+		}
+		if twinRow(job) == nil {
+			own = storage{ownOutbox, []ast.Node{job.Call}}
 		}
 	}
 	var results []finding.Fix
@@ -65,28 +81,23 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if len(fix.Offered(results)) == 0 && f.Category == category.OutboxOutsideTx && len(f.Flow) == 2 {
 		results = slices.Concat(results, throughTx(job), throughTx(half))
 	}
-	if len(fix.Offered(results)) > 0 && f.Category != category.OutboxOutsideTx && twinRow(job) == nil {
-		if err := checkOrder(job, true); err != nil {
-			return fix.Decline(err.Error(), storeByHand)
-		}
-	}
 	switch {
 	case len(fix.Offered(results)) > 1:
-		return fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)
+		results = fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)
 	case len(generated) > 0 && len(fix.Offered(results)) == 0 && len(p.Module.Lookup("outboxRoute")) > 0: // the rows are those of other routes
-		return generated
+		results = generated
 	case len(results) > 0:
-		return byEvidence(f, results)
+		results = byEvidence(f, results)
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
-		return fix.Decline("no transaction that can store the event is available here", passTx)
+		results = fix.Decline("no transaction that can store the event is available here", passTx)
 	case len(generated) > 0 && generated[0].Declined.Reason == onlyMail: // wiring would add even more
-		return generated
+		results = generated
+	default:
+		if results = declineUnstored(p, job); len(generated) > 0 { // its obstacle is nearer to the code
+			results[0].Declined.Reason = generated[0].Declined.Reason
+		}
 	}
-	results = declineUnstored(p, job)
-	if len(generated) > 0 { // its obstacle is nearer to the code
-		results[0].Declined.Reason = generated[0].Declined.Reason
-	}
-	return results
+	return results, own
 }
 
 // declineUnstored declines a publish that no outbox function can replace. Package plan keeps

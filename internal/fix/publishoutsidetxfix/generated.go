@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -33,17 +34,6 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if half == nil || f.Category == category.BeforeWrite || twinRow(job) != nil {
 		return nil
 	}
-	results := storeGenerated(job, half, f.Category)
-	if len(fix.Offered(results)) > 0 {
-		if err := checkOrder(job, false); err != nil {
-			return fix.Decline(err.Error(), storeByHand)
-		}
-	}
-	return results
-}
-
-// storeGenerated is like fixGenerated, without regard to other publishes. kind is the finding's category.
-func storeGenerated(job, half *edit.Site, kind string) []finding.Fix {
 	driver, carriers := driverOf(job, half)
 	if driver == nil {
 		return nil
@@ -62,7 +52,7 @@ func storeGenerated(job, half *edit.Site, kind string) []finding.Fix {
 	if err != nil {
 		return fix.Decline(err.Error(), storeByHand)
 	}
-	return r.offer(kind, half)
+	return r.offer(f.Category, half)
 }
 
 // driverOf returns the driver of the transaction or pool that the change half uses, or nil. If a
@@ -162,7 +152,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	if job.Call.Ellipsis.IsValid() || spreadsTuple(job) {
 		return nil, errors.New("the arguments of " + job.CalleeName(job.Call) + " are not listed one by one")
 	}
-	if err := facts.MayReplay(job, clientOf(job) != otherClient); err != nil {
+	if err := checkRepeatable(job); err != nil {
 		return nil, err
 	}
 	rt, err := routeOf(job, out)
@@ -177,7 +167,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	if carriers != nil {
 		r.way, r.tx = facts.ByContext, nil
 	}
-	name := rt.nameFor(stored, r.way)
+	name, isNew := rt.nameFor(stored, r.way)
 	r.call = func(e *edit.Edits, at *place) string {
 		args := []string{at.anyContext(e)}
 		if r.way == facts.ByParam {
@@ -202,7 +192,10 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 			}
 			at.db = databaseOf(s.Package, s.Call.Args[2])
 		}
-		err := rt.add(change, name, stored, r.way)
+		var err error
+		if isNew {
+			err = rt.add(change, name, stored, r.way)
+		}
 		if !out.runsInOrder() {
 			err = cmp.Or(err, out.addOrdered(change, job))
 			change.Leaves("Deploy this only after any relay from before deliverylint 0.6 has stopped. It would send the stored arguments as a message.")
@@ -216,11 +209,14 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		}
 		assumptions := []string{
 			"the message may arrive later or twice, and a failure to store it should fail the change",
-			"one message at a time is fast enough, and those that are sent another way may overtake it",
+			"one message at a time is fast enough, and those of other publishers may overtake it",
 			"all processes of the program configure the publisher alike",
 		}
-		if len(stored.encoded()) > 0 {
-			assumptions = append(assumptions, "the strings of the message are valid UTF-8, since it is stored as JSON")
+		if slices.ContainsFunc(stored.encoded(), (*value).holdsText) {
+			assumptions = append(assumptions, "the strings in the message's fields are valid UTF-8, since it is stored as JSON")
+		}
+		if out.waitForSQLite(change, job) {
+			assumptions = append(assumptions, "each transaction of SQLite may take the write lock when it begins")
 		}
 		if rt.client == otherClient {
 			assumptions = append(assumptions, job.CalleeName(job.Call)+" is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message")
@@ -228,6 +224,29 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		return change.Unsafe("store the event in an outbox, in the transaction of the change", slices.Concat(assumptions, started, v.assumptions)...)
 	}
 	return r, nil
+}
+
+// waitForSQLite has the programs of job open their database with the options that a relay needs.
+// It reports whether that takes an edit.
+func (o *calledOutbox) waitForSQLite(change *edit.Change, job *edit.Site) (isEdited bool) {
+	if o.Scope().Lookup("DSN") == nil {
+		return false
+	}
+	programs := programsOf(job)
+	for _, p := range job.Module.Packages {
+		if p != job.Package && !slices.ContainsFunc(programs, func(main *edit.Package) bool { return p.IsPartOf(main.Types) }) {
+			continue
+		}
+		for _, name := range wire.SQLiteNames(job.Module, p) {
+			if file := p.File(p.Fset.Position(name.Pos()).Filename); file != nil {
+				e := change.In(file)
+				e.Before(name, e.Import(o.Path())+".DSN(")
+				e.Behind(name, ")")
+				isEdited = true
+			}
+		}
+	}
+	return isEdited
 }
 
 // addOrdered adds RunInOrder to the existing package o.

@@ -69,6 +69,10 @@ func (m meeting) earlyEnds(needed []types.Type) (ends []ast.Stmt, err error) {
 			continue
 		case m.CalleeName(call) == "os.Exit": // its argument may do the work
 			canStop = canStop && !edit.Contains(call.Args[0], func(*ast.CallExpr) bool { return true })
+		case m.isFatal(call):
+			if !canStop || !m.followsPublish(at) {
+				continue
+			}
 		case facts.MayExitNormally(m.File, call):
 			canStop = false
 		case edit.Is[*ast.DeferStmt](at.Around[1]):
@@ -88,6 +92,24 @@ func (m meeting) earlyEnds(needed []types.Type) (ends []ast.Stmt, err error) {
 		ends = append(ends, list[i])
 	}
 	return ends, nil
+}
+
+// isFatal reports whether call ends the process without deferred calls, and does no work in its arguments:
+//
+//	log.Fatal(err)
+func (m meeting) isFatal(call *ast.CallExpr) bool {
+	return facts.NeverReturns(m.Package, call) && !m.Info.Types[call.Fun].IsBuiltin() && facts.IsQuiet(m.File, call, call)
+}
+
+// followsPublish reports whether the code from m on may have published by the time that it gets to s.
+func (m meeting) followsPublish(s *edit.Site) bool {
+	before := edit.Span{From: m.stmt.Pos(), To: s.Call.Pos()}
+	for _, n := range s.Around {
+		if edit.LoopBody(n) != nil {
+			before.To = n.End()
+		}
+	}
+	return facts.EffectsOf(m.Package, before).Any(facts.Publishes)
 }
 
 // onlyShutsDown reports whether the function of m only closes and logs after list[i].

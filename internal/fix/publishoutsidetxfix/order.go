@@ -3,7 +3,7 @@ package publishoutsidetxfix
 import (
 	"fmt"
 	"go/ast"
-	"go/constant"
+	"go/token"
 	"go/types"
 	"path/filepath"
 	"slices"
@@ -11,81 +11,153 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// checkOrder fails if another call of the publisher of job, which may have the same topic, cannot go
-// through its route. That message would overtake the stored ones although nothing fails.
-//
-// A service with its own outbox sends in both ways already. There, only the calls in the package count that
-// follow job or name its topic.
-func checkOrder(job *edit.Site, isOwnOutbox bool) error {
-	store := storeGenerated
-	if isOwnOutbox {
-		store = storeOwn
+// This file stores all publishes of one client, or none. A stored message waits for its relay, so
+// one that is still sent at once would overtake it although nothing fails.
+
+// A storage says where the fix of one finding puts the messages of some code.
+type storage struct {
+	outbox outboxKind
+	// code holds the publishes.
+	code []ast.Node
+}
+
+type outboxKind uint8
+
+const (
+	// noOutbox is for a fix that keeps the way of its messages: they are rows or jobs already.
+	noOutbox outboxKind = iota
+	ownOutbox
+	generatedOutbox
+	wiredOutbox
+)
+
+// checkOrder fails if a message could overtake those that the fix of f stores. Otherwise it ties
+// that fix to those which store the client's other messages.
+func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
+	o := &orderCheck{job: job, f: f, own: own}
+	senders := facts.SendersBeside(job, o.isStored)
+	if own.outbox == ownOutbox {
+		senders = o.nearby(senders)
 	}
-	topics := facts.TopicsOf(job)
-	for _, other := range otherPublishes(job) {
-		theirs := facts.TopicsOf(other)
-		follows := edit.IndexOf(job.Behind(), other.Call) >= 0
-		mayShareQueue := follows && clientOf(job) == amqpChannel // one queue can have several routing keys
-		if !mayShareQueue && len(topics) > 0 && len(theirs) > 0 && !slices.Equal(topics, theirs) {
+	var direct []facts.Sender
+	for _, sender := range senders {
+		if !sender.IsStored {
+			direct = append(direct, sender)
+		} else if other := o.storingFinding(o.siteAt(sender.Pos)); other != nil {
+			edit.Needs(job.Module, f, other)
+		}
+	}
+	if len(direct) == 0 {
+		return nil
+	}
+	// The innermost call outside the publisher tells the most.
+	slices.Reverse(direct)
+	code := facts.PublisherCode(job)
+	i := slices.IndexFunc(direct, func(sender facts.Sender) bool {
+		s := o.siteAt(sender.Pos)
+		return s != nil && !slices.ContainsFunc(code, func(fn *edit.Func) bool { return edit.Encloses(fn.Node, s.Around[0]) })
+	})
+	named := direct[max(i, 0)]
+	if s := o.siteAt(named.Pos); s != nil && s.Call != nil {
+		named.Callee = s.CalleeName(s.Call)
+	}
+	return edit.Decline(fmt.Sprintf("%s (%s) cannot be stored in the same outbox, and would overtake the stored messages", named.Callee, edit.Place(named.Pos)),
+		"store both by hand, or declare `ordered: false` for its topic if the order does not matter")
+}
+
+type orderCheck struct {
+	job *edit.Site
+	f   *finding.Finding
+	own storage
+}
+
+// siteAt returns the code at a position, or nil if it cannot be edited.
+func (o *orderCheck) siteAt(pos token.Position) *edit.Site {
+	pos.Filename = filepath.FromSlash(pos.Filename)
+	if p := o.job.Module.PackageOf(pos.Filename); p != nil {
+		return p.At(pos)
+	}
+	return nil
+}
+
+// isStored reports whether the messages of the call at pos come from an outbox or go into one, once all fixes are applied.
+func (o *orderCheck) isStored(pos token.Position) bool {
+	if p := o.job.Module.PackageOf(filepath.FromSlash(pos.Filename)); p != nil && (isCalledOutbox(p.Types) || ssax.IsWiredOutbox(p.Types)) {
+		return true
+	}
+	s := o.siteAt(pos)
+	return s != nil && s.Function() != nil && (o.own.holds(s) || isRelayed(s) || isInUnit(s) || o.storingFinding(s) != nil)
+}
+
+func (st storage) holds(s *edit.Site) bool {
+	return slices.ContainsFunc(st.code, func(n ast.Node) bool { return edit.Encloses(n, s.Around[0]) || edit.Encloses(s.Around[0], n) })
+}
+
+// storingFinding returns another finding whose fix stores the messages of s for the same relay, or nil.
+func (o *orderCheck) storingFinding(s *edit.Site) *finding.Finding {
+	if s == nil || o.own.holds(s) {
+		return nil
+	}
+	all := edit.Findings(s.Module)
+	for i := range all {
+		other := &all[i]
+		if other.Rule != o.f.Rule || other.PlanOnly || other.Pos.Filename != s.Name {
 			continue
 		}
-		sharesTopic := other.Types == job.Types && slices.ContainsFunc(other.Call.Args, func(x ast.Expr) bool {
-			value := other.Info.Types[x].Value
-			return value != nil && value.Kind() == constant.String && slices.Contains(topics, constant.StringVal(value))
+		job := s.Package.Site(other.Pos)
+		if job == nil || job.TopLevel() != s.TopLevel() {
+			continue
+		}
+		st := edit.Shared[memo.Map[*finding.Finding, storage]](s.Module).Get(other, func(*finding.Finding) storage {
+			if results, st := fixAlone(s.Package, other); len(fix.Offered(results)) > 0 {
+				return st
+			}
+			return storage{}
 		})
-		if isOwnOutbox && !follows && !sharesTopic {
-			continue
-		}
-		isStorable := edit.Shared[memo.Map[storableCall, bool]](job.Module)
-		if other.Types != job.Types || !isStorable.Get(storableCall{other.Call, isOwnOutbox}, func(storableCall) bool { return canStore(other, store) }) {
-			return fmt.Errorf("%s (%s:%d) cannot use the same relay, and would overtake the stored messages",
-				other.CalleeName(other.Call), filepath.Base(other.Name), other.Fset.Position(other.Call.Pos()).Line)
+		if st.outbox == o.own.outbox && st.holds(s) && (st.outbox != generatedOutbox || sharesRoute(o.job, job)) {
+			return other
 		}
 	}
 	return nil
 }
 
-type storableCall struct {
-	*ast.CallExpr
-	isOwnOutbox bool
-}
-
-// storeOwn is like storeGenerated for the module's own outbox.
-func storeOwn(job, half *edit.Site, kind string) (results []finding.Fix) {
-	for _, r := range rowsOf(job) {
-		results = append(results, r.offer(kind, half)...)
-	}
-	return results
-}
-
-// otherPublishes returns the other calls that publish through the receiver or function of job.
-func otherPublishes(job *edit.Site) (others []*edit.Site) {
-	callees := []*types.Func{typeutil.StaticCallee(job.Info, job.Call)}
-	_, sel := job.Method(job.Call)
-	if sel != nil {
-		methods := typeutil.IntuitiveMethodSet(job.Info.TypeOf(sel.X), nil)
-		callees = slicex.Map(methods, func(m *types.Selection) *types.Func { return m.Obj().(*types.Func) })
-	}
-	for _, callee := range callees {
-		for _, call := range facts.CallsOf(job.Module, callee) {
-			switch s := job.Module.Site(call.Pkg.Fset.Position(call.Expr.Pos())); {
-			case s == nil, s.Call == job.Call, s.Function() == nil, !facts.EffectsOf(s.Package, s.Call).Any(facts.Publishes):
-			case isRelayed(s):
-			case sameReceiver(job, s), sel != nil && job.VarOf(sel.X) == s.VarOf(edit.ReceiverOf(s.Call)):
-				others = append(others, s)
-			}
+// nearby returns the senders that follow the publish in its function, or have its topic in its package.
+// A service with its own outbox sends in both ways already, so the others are left to its authors.
+func (o *orderCheck) nearby(senders []facts.Sender) []facts.Sender {
+	var topics []string
+	for _, sender := range senders {
+		if s := o.siteAt(sender.Pos); s != nil && o.own.holds(s) {
+			topics = append(topics, sender.Topics...)
 		}
 	}
-	return others
+	return slices.DeleteFunc(senders, func(sender facts.Sender) bool {
+		s := o.siteAt(sender.Pos)
+		if s == nil || s.Types != o.job.Types {
+			return true
+		}
+		sharesTopic := slices.ContainsFunc(sender.Topics, func(topic string) bool { return slices.Contains(topics, topic) })
+		return !sharesTopic && edit.IndexOf(o.job.Behind(), s.Around[0]) < 0
+	})
+}
+
+// sharesRoute reports whether two publishes get the same [route].
+func sharesRoute(a, b *edit.Site) bool {
+	_, first := a.Method(a.Call)
+	_, second := b.Method(b.Call)
+	switch {
+	case a.Types != b.Types, (first == nil) != (second == nil):
+		return false
+	case first == nil:
+		return typeutil.StaticCallee(a.Info, a.Call).Pkg() == typeutil.StaticCallee(b.Info, b.Call).Pkg()
+	}
+	return sameReceiver(a, b) || a.VarOf(first.X) == b.VarOf(second.X)
 }
 
 // isRelayed reports whether s is in a method of a publisher that a generated relay takes.
@@ -96,21 +168,23 @@ func isRelayed(s *edit.Site) bool {
 	})
 }
 
-// canStore reports whether a publish can be stored with the change that precedes it.
-func canStore(job *edit.Site, store func(job, half *edit.Site, kind string) []finding.Fix) bool {
-	if facts.MayBeInTx(job) {
-		writes := facts.OuterCalls(job.File, job.Body(), facts.WritesStore)
-		return len(writes) > 0 && len(fix.Offered(store(job, writes[0], category.InsideTx))) > 0
-	}
-	decl := job.TopLevel()
-	for _, half := range slices.Backward(facts.OuterCalls(job.File, decl, facts.WritesStore|facts.Transacts)) {
+// isInUnit reports whether a wired outbox stores the messages of s already:
+//
+//	outbox.Do(ctx, func(ctx context.Context) error { ... s ... })
+//	events.Publish(outbox.WithTx(ctx, tx), e)
+//	ctx = outbox.WithTx(ctx, tx); ... s
+func isInUnit(s *edit.Site) bool {
+	return edit.Contains(s.TopLevel(), func(call *ast.CallExpr) bool {
+		fn := typeutil.StaticCallee(s.Info, call)
 		switch {
-		case half.Call.End() > job.Call.Pos(), facts.Describe(job.Package, half.Call).Kind == catalog.Rollback:
-		case facts.EffectsOf(job.Package, half.Call).Any(facts.Transacts):
-			return len(fix.Offered(store(job, half, category.AfterCommit))) > 0
-		default:
-			return len(fix.Offered(store(job, half, category.DualWrite))) > 0
+		case fn == nil:
+			return false
+		case ssax.RunsUnit(fn):
+			return edit.Encloses(call, s.Around[0])
+		case !ssax.BeginsUnit(fn) && (fn.Name() != "WithTx" || !ssax.IsWiredOutbox(fn.Pkg())):
+			return false
 		}
-	}
-	return false
+		isKept := edit.Is[*ast.AssignStmt](s.Enclosing(call).Around[1]) && call.End() < s.Around[0].Pos()
+		return isKept || edit.Encloses(s.Around[0], call)
+	})
 }

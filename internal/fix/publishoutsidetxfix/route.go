@@ -75,7 +75,7 @@ func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
 	if !rt.exists {
 		rt.number = strings.TrimPrefix(job.NameFor("outboxRoute", rt.prefix), "outboxRoute")
 	}
-	if name := "OutboxProgram" + rt.number; !rt.exists && len(rt.programs()) > 1 || job.Types.Scope().Lookup(name) != nil {
+	if name := "OutboxProgram" + rt.number; !rt.exists && len(programsOf(job)) > 1 || job.Types.Scope().Lookup(name) != nil {
 		rt.program = name
 	}
 	return rt, cmp.Or(rt.checkChannel(), rt.checkState(job.File, job.Body().List))
@@ -119,15 +119,33 @@ func (rt *route) startFunc() string {
 // publishWords matches the parts of a method's name that do not describe its message.
 var publishWords = regexp.MustCompile(`^(?i:publish|enqueue|send|write|emit|produce)(Messages?|Msg)?([A-Z].*?)??(?:WithContext|Context)?$`)
 
-// nameFor returns the name of the function that stores a call. Calls of one form share it.
-func (rt *route) nameFor(c *storedCall, way facts.TxSource) string {
+// nameFor returns the name of the function that stores a call, and whether the route still lacks it.
+// Calls of one form share it.
+func (rt *route) nameFor(c *storedCall, way facts.TxSource) (name string, isNew bool) {
 	subject := cmp.Or(publishWords.ReplaceAllString(heuristic.Unqualified(rt.CalleeName(rt.Call)), "$2"), "Message")
 	if encoded := c.encoded(); len(encoded) == 1 && edit.NameOf(encoded[0].typ) != nil && ssax.StructOf(encoded[0].typ) != nil {
 		subject = edit.NameOf(encoded[0].typ).Name()
 	}
+	base := "enqueue" + strings.ToUpper(subject[:1]) + subject[1:]
+	for _, name := range rt.Types.Scope().Names() {
+		if strings.HasPrefix(name, base) && rt.has(name, c, way) {
+			return name, false
+		}
+	}
 	scratch := rt.Edits()
 	purpose := fmt.Sprint(rt.prefix, way, rt.storeFunc(scratch, "", c, way), rt.sendCase(scratch, "", c))
-	return rt.NameFor("enqueue"+strings.ToUpper(subject[:1])+subject[1:], purpose)
+	return rt.NameFor(base, purpose), true
+}
+
+// has reports whether the file of the route has the very code that add would write, apart from its layout.
+func (rt *route) has(name string, c *storedCall, way facts.TxSource) bool {
+	if rt.file == nil || !rt.exists {
+		return false
+	}
+	squeeze := func(code string) string { return strings.Join(strings.Fields(code), "") }
+	text, scratch := squeeze(string(rt.file.Text)), rt.file.Edits()
+	_, store, _ := strings.Cut(rt.storeFunc(scratch, name, c, way), "\n") // without its comment
+	return strings.Contains(text, squeeze(store)) && strings.Contains(text, squeeze(rt.sendCase(scratch, name, c)))
 }
 
 // add adds to the route the function name, which stores c, and the case that sends it.
@@ -253,7 +271,9 @@ func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.
 	if encoded := c.encoded(); len(encoded) > 0 {
 		operand := encoded[0].name
 		if len(encoded) > 1 {
-			pairs := slicex.Map(encoded, func(v *value) string { return strconv.Quote(exported(v.name)) + ": " + v.name })
+			pairs := slicex.Map(encoded, func(v *value) string {
+				return strconv.Quote(exported(v.name)) + ": " + convert(e, v.name, v.typ, v.jsonType())
+			})
 			operand = "map[string]interface{}{" + strings.Join(pairs, ", ") + "}"
 		}
 		encode = "encoded, err := " + e.Import("encoding/json") + ".Marshal(" + operand + ")\nif err != nil " + edit.Braced("return err")
@@ -272,7 +292,7 @@ func (rt *route) sendCase(e *edit.Edits, name string, c *storedCall) string {
 		case v.field != "":
 			v.restored = convert(e, "m."+v.field, fieldType(v.field), v.typ)
 		case len(encoded) > 1:
-			v.restored = "args." + exported(v.name)
+			v.restored = convert(e, "args."+exported(v.name), v.jsonType(), v.typ)
 		case v.isRaw:
 			v.restored = e.Import("encoding/json") + ".RawMessage(m.Payload)"
 		default:
@@ -313,7 +333,7 @@ func argsType(e *edit.Edits, values []*value) string {
 	var order []string
 	names := map[string][]string{} // by type
 	for _, v := range values {
-		typ := e.Type(v.typ)
+		typ := e.Type(v.jsonType())
 		if v.isRaw {
 			typ = e.Import("encoding/json") + ".RawMessage"
 		}
@@ -323,6 +343,14 @@ func argsType(e *edit.Edits, values []*value) string {
 		names[typ] = append(names[typ], exported(v.name))
 	}
 	return "struct " + edit.Braced(slicex.Map(order, func(typ string) string { return strings.Join(names[typ], ", ") + " " + typ })...)
+}
+
+// jsonType returns the type as which v is encoded among other values. JSON would change a string that is not valid UTF-8.
+func (v *value) jsonType() types.Type {
+	if ssax.IsString(v.typ) {
+		return fieldType("Payload")
+	}
+	return v.typ
 }
 
 func exported(name string) string { return strings.ToUpper(name[:1]) + name[1:] }

@@ -39,7 +39,7 @@ type meeting struct {
 // start adds the statements that start rt, and returns what they assume. db is the pool of the
 // transaction that stores the message.
 func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []string, err error) {
-	programs := rt.programs()
+	programs := programsOf(rt.Site)
 	switch {
 	case rt.exists:
 		return nil, nil
@@ -133,10 +133,10 @@ func (rt *route) nameProgram(change *edit.Change, p *edit.Package) error {
 	return nil
 }
 
-// programs returns the main packages that contain the package of rt.
-func (rt *route) programs() []*edit.Package {
-	return slices.DeleteFunc(slices.Clone(rt.Module.Packages), func(p *edit.Package) bool {
-		return p.Types.Name() != "main" || p.Types.Scope().Lookup("main") == nil || !rt.IsPartOf(p.Types)
+// programsOf returns the main packages that contain the package of s.
+func programsOf(s *edit.Site) []*edit.Package {
+	return slices.DeleteFunc(slices.Clone(s.Module.Packages), func(p *edit.Package) bool {
+		return p.Types.Name() != "main" || p.Types.Scope().Lookup("main") == nil || !s.IsPartOf(p.Types)
 	})
 }
 

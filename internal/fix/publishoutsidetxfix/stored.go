@@ -2,7 +2,6 @@ package publishoutsidetxfix
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -68,23 +67,7 @@ func storeCall(job *edit.Site) (*storedCall, error) {
 		c.frame = append(c.frame, p)
 	}
 	c.assignFields()
-	fromBytes := func(call *ast.CallExpr) bool {
-		return c.Info.Types[call.Fun].IsType() && ssax.IsString(c.Info.TypeOf(call)) && isBytes(c.Info.TypeOf(call.Args[0]))
-	}
-	if len(c.encoded()) > 0 && edit.Contains(c.Body(), fromBytes) {
-		return nil, errors.New("the message may hold binary data in a string, which JSON cannot store")
-	}
-	if slices.ContainsFunc(c.encoded(), c.isCutText) {
-		return nil, errors.New("a string of the message may be cut within a character, which JSON cannot store")
-	}
-	return c, nil
-}
-
-// isCutText reports whether v is a string that is made by slicing.
-func (c *storedCall) isCutText(v *value) bool {
-	isCut := func(o facts.Origin) bool { return edit.Is[*ast.SliceExpr](o.Expr) }
-	isCutEarlier := c.Var(v.expr) != nil && slices.ContainsFunc(facts.Assignments(c.Module, c.Var(v.expr)), isCut)
-	return ssax.IsString(v.typ) && (isCut(facts.Origin{Expr: v.expr}) || isCutEarlier)
+	return c, checkOptions(job.File, cmp.Or[ast.Node](c.absorbed, job.Call))
 }
 
 // split returns the frame of x, and adds its values to c. name and want describe what x is passed as.
@@ -110,16 +93,20 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 		return c.qualified(x, parts), nil
 	}
 	v := &value{expr: x, name: name, typ: types.Default(tv.Type)}
+	loss := facts.LossInJSON(c.Site, edit.ShortName(x), v.typ)
 	switch init := c.initializerOf(x); {
 	case init != nil && c.operandsOf(init) != nil:
 		return c.split(init, name, want)
-	case facts.SurvivesJSON(c.Site, v.typ), c.isTextMap(x):
+	case ssax.IsString(v.typ): // it is stored as bytes
+	case c.holdsFloat(x) && !facts.AfterError(c.Site).IsReported():
+		return nil, fmt.Errorf("%s may hold a NaN, which cannot be stored: that would fail the change, where today only the event is lost", edit.ShortName(x))
+	case loss == "", c.isTextMap(x) && facts.SuitsJSON(c.Site):
 	case isBytes(v.typ) && isBytes(want): // plain bytes have no encoding of their own
 		v.typ = v.typ.Underlying()
 	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && facts.OnlyMarshals(c.Site):
 		v.typ, v.isRaw = want, true
 	default:
-		return nil, fmt.Errorf("%s cannot be stored and restored: its type has a float, an interface, a function, its own encoding or a field that JSON leaves out", types.ExprString(x))
+		return nil, fmt.Errorf("%s cannot be stored and restored: %s", edit.ShortName(x), loss)
 	}
 	c.absorbed = c.absorbedBy(v)
 	c.values = append(c.values, v)
@@ -160,7 +147,7 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		isConversion := c.Info.Types[x.Fun].IsType() && edit.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(edit.NameOf(c.Info.TypeOf(x)))
 		_, isPointer := c.Info.TypeOf(x).(*types.Pointer)
 		isLibraryFunc := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil && len(x.Args) > 0 && !ssax.IsNondeterministic(fn)
-		isWrapper := isLibraryFunc && (isPointer || !facts.SurvivesJSON(c.Site, c.Info.TypeOf(x)))
+		isWrapper := isLibraryFunc && (isPointer || !isPlainData(c.Info.TypeOf(x)) && facts.LossInJSON(c.Site, "", c.Info.TypeOf(x)) != "")
 		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || facts.EffectsOf(c.Package, x) != 0 {
 			return nil
 		}
@@ -230,6 +217,44 @@ func (c *storedCall) isTextMap(x ast.Expr) bool {
 		t := types.Default(c.Info.TypeOf(element.(*ast.KeyValueExpr).Value))
 		return t != types.Typ[types.String] && t != types.Typ[types.Bool]
 	})
+}
+
+// holdsFloat reports whether x, or an operand of it, has a float in its type.
+func (c *storedCall) holdsFloat(x ast.Expr) bool {
+	holds := func(y ast.Expr) bool {
+		tv := c.Info.Types[y]
+		return tv.IsValue() && tv.Value == nil && hasBasic(tv.Type, types.IsFloat, nil)
+	}
+	return holds(x) || edit.Is[*ast.CompositeLit](x) && edit.Contains(x, func(pair *ast.KeyValueExpr) bool { return holds(pair.Value) })
+}
+
+// holdsText reports whether JSON encodes a string within v.
+func (v *value) holdsText() bool {
+	return !ssax.IsString(v.typ) && (v.isRaw || hasBasic(v.typ, types.IsString, nil))
+}
+
+// hasBasic reports whether JSON encodes a basic value of some kind for t. outer holds the types that contain t.
+func hasBasic(t types.Type, kind types.BasicInfo, outer []types.Type) bool {
+	if slices.Contains(outer, t) {
+		return false
+	}
+	outer = append(slices.Clip(outer), t)
+	switch u := t.Underlying().(type) {
+	case *types.Basic:
+		return u.Info()&kind != 0
+	case interface{ Elem() types.Type }:
+		return hasBasic(u.Elem(), kind, outer)
+	}
+	return slices.ContainsFunc(edit.FieldsOf(t), func(field *types.Var) bool { return field.Exported() && hasBasic(field.Type(), kind, outer) })
+}
+
+// isPlainData reports whether t is a basic type or a slice of one.
+func isPlainData(t types.Type) bool {
+	if slice, ok := t.Underlying().(*types.Slice); ok {
+		t = slice.Elem()
+	}
+	_, isBasic := t.Underlying().(*types.Basic)
+	return isBasic
 }
 
 // assignFields names the values, and chooses those that the message holds as they are.

@@ -51,33 +51,33 @@ func declineRegion(err error) []finding.Fix {
 }
 
 // fixWired leaves the publish where it is and gives it a context that carries the
-// transaction of the change, so that the outbox stores the message.
-func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) []finding.Fix {
+// transaction of the change, so that the outbox stores the message. It also returns the code
+// whose messages are then stored.
+func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) (results []finding.Fix, stored []ast.Node) {
 	write := pairedCall(publish, f)
 	publish = spawningCall(publish, write)
 	switch {
 	case f.Category == category.BeforeWrite:
-		return declineAfter("the publish comes before the write", "move the publish below the write")
+		return declineAfter("the publish comes before the write", "move the publish below the write"), nil
 	case write == nil || write.Body() != publish.Body():
-		return declineAfter("the change and the event are in different functions", "move the publish into the function that writes")
+		return declineAfter("the change and the event are in different functions", "move the publish into the function that writes"), nil
 	case f.Category == category.InsideTx:
 		switch tx := facts.OpenTx(publish); {
 		case tx != nil && types.AssignableTo(tx.Var.Type(), withTx.Signature().Params().At(1).Type()):
 			return storeInOpenTx(publish, withTx, tx.Var)
 		case tx == nil && facts.TxRunner(publish) == nil && facts.OpenTx(write) != nil:
-			return fix.Decline(mayHaveEnded, fix.FollowPlan)
+			return fix.Decline(mayHaveEnded, fix.FollowPlan), nil
 		}
 	}
 	candidates, given := regions(write, publish), []string(nil)
 	if helper := facts.TxRunner(publish); helper != nil && f.Category == category.InsideTx {
 		// A unit that began in the callback would run no statement, so it goes around the helper.
 		if isPlainCall(helper) {
-			return aroundHelper(helper, withTx.Pkg())
+			return aroundHelper(helper, withTx.Pkg()), []ast.Node{helper.Call}
 		}
 		publish, candidates, given = helper, checkedStatement(helper), []string{unwantedOnRollback}
 	}
 	reason := errors.New("the write and the publish are not in one sequence of statements")
-	var withSavepoints []finding.Fix // a shorter unit without them is preferred
 	for i, stmts := range candidates {
 		change := publish.Change()
 		unit, err := txregion.Enclose(change, publish.File, stmts, withTx.Pkg())
@@ -93,18 +93,17 @@ func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) []find
 			line := strconv.Itoa(publish.Fset.Position(later[0].Pos()).Line)
 			assumptions = append(assumptions, "the event does not announce the write on line "+line+", which still commits after it")
 		}
-		results := change.Unsafe(commitTogether, assumptions...)
-		if !unit.Savepoints {
-			return results
+		if results == nil || !unit.Savepoints {
+			results, stored = change.Unsafe(commitTogether, assumptions...), []ast.Node{edit.SpanOf(stmts)}
 		}
-		if withSavepoints == nil {
-			withSavepoints = results
+		if !unit.Savepoints { // otherwise a shorter unit without them is preferred
+			break
 		}
 	}
-	if withSavepoints != nil {
-		return withSavepoints
+	if results == nil {
+		return declineRegion(reason), nil
 	}
-	return declineRegion(reason)
+	return results, stored
 }
 
 const (
@@ -188,18 +187,19 @@ func spawningCall(publish, write *edit.Site) *edit.Site {
 
 const mayHaveEnded = "the transaction may have ended before the publish"
 
-func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) []finding.Fix {
+func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) ([]finding.Fix, []ast.Node) {
 	if slices.ContainsFunc(publish.Around, edit.Is[*ast.DeferStmt]) {
-		return fix.Decline(mayHaveEnded, fix.FollowPlan)
+		return fix.Decline(mayHaveEnded, fix.FollowPlan), nil
 	}
 	if facts.MayBeNil(publish, tx) {
-		return fix.Decline(tx.Name()+" is nil if the transaction could not begin, and the code goes on without one", "")
+		return fix.Decline(tx.Name()+" is nil if the transaction could not begin, and the code goes on without one", ""), nil
 	}
 	change := publish.Change()
 	assumptions, err := txregion.StoreIn(change, publish, withTx, tx.Name())
 	if err != nil {
-		return declineRegion(err)
+		return declineRegion(err), nil
 	}
+	stored := []ast.Node{publish.Call}
 	for _, other := range alternatives(publish) {
 		if open := facts.OpenTx(other); open == nil || open.Var != tx {
 			continue
@@ -207,10 +207,10 @@ func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) []find
 		// A failed attempt leaves edits behind, so try it on a scratch change first.
 		if _, err := txregion.StoreIn(other.Change(), other, withTx, tx.Name()); err == nil {
 			more, _ := txregion.StoreIn(change, other, withTx, tx.Name())
-			assumptions = append(assumptions, more...)
+			assumptions, stored = append(assumptions, more...), append(stored, other.Call)
 		}
 	}
-	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, unwantedOnRollback)...)
+	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, unwantedOnRollback)...), stored
 }
 
 // alternatives returns the publishes in the other cases of the switch around publish. If the

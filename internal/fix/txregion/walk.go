@@ -497,7 +497,7 @@ func (f *frame) publish(call *ast.CallExpr, info facts.Call) {
 			f.assume("every program that runs this code starts the outbox; others keep publishing directly")
 		}
 		f.assume("the outbox migration is applied to the database of the change before this code is deployed")
-		f.assume("messages that are still published directly may overtake this one")
+		f.assume("the messages of other publishers may overtake this one")
 		if fn := typeutil.StaticCallee(f.Info, wrapper); fn != nil && wire.Caveat(fn.Name()) != "" {
 			f.assume(wire.Caveat(fn.Name()))
 		}

@@ -1,0 +1,143 @@
+package facts
+
+import (
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// This file finds the other ways in which a program sends through the client of a publish.
+
+// A Sender is a call that leads to such a client.
+type Sender struct {
+	Pos token.Position
+	// Callee is the call as written.
+	Callee string
+	// Topics are the constant topics of its messages.
+	Topics []string
+	// IsStored reports whether the call stores its messages.
+	IsStored bool
+}
+
+// SendersBeside returns the calls that lead to a client of the publish s, outermost first. It walks up
+// from each call of the client, and stops at a call that isStored accepts. The other calls in the
+// result are on a way that has no such call, so they send at once. Messages whose order does not
+// matter, according to the settings, are left out.
+func SendersBeside(s *edit.Site, isStored func(token.Position) bool) (senders []Sender) {
+	q := Of(s.Package)
+	own := slices.DeleteFunc(q.withCallsBelow(q.instancesOf(s)), func(c ir.Call) bool { return !isSend(c) })
+	relays := q.prog.Recovery.OutboxRelays()
+	for f := range q.prog.IR.All() {
+		for _, send := range f.CallSites() {
+			if isSend(send) && slices.ContainsFunc(own, func(c ir.Call) bool { return q.keepsOrderWith(c, send) }) {
+				w := &senderWalk{Program: q, isStored: isStored, relays: relays, isDirect: map[*ir.Func]bool{}}
+				w.visit([]ir.Call{send})
+				senders = append(senders, w.found...)
+			}
+		}
+	}
+	return senders
+}
+
+func isSend(c ir.Call) bool {
+	isPublish := func(kind catalog.Kind) bool { return kind == catalog.Publish || kind == catalog.PublishChannel }
+	return c.Node.Intercept != nil || c.Node.HasEffect(func(e *ir.Effect) bool { return isPublish(e.Kind) })
+}
+
+// keepsOrderWith reports whether consumers may get the messages of two sends in the order of the calls.
+func (q *Program) keepsOrderWith(a, b ir.Call) bool {
+	broker := func(c ir.Call) string {
+		if c.Node.Entry == nil {
+			return ""
+		}
+		return c.Node.Entry.Broker
+	}
+	index, topics := producer.Find(q.prog.Program), q.constantTopics([]ir.Call{a})
+	x, y := index.At(a.Node), index.At(b.Node)
+	switch {
+	case a.Node == b.Node:
+		return true
+	case broker(a) != broker(b):
+		return false
+	case !q.prog.Calls.BinariesOf(a.Func.Package).Intersects(q.prog.Calls.BinariesOf(b.Func.Package)):
+		return false
+	case slices.ContainsFunc(q.constantTopics([]ir.Call{b}), func(topic string) bool { return slices.Contains(topics, topic) }):
+		return true
+	case x == nil, y == nil, len(x.Clients) == 0, len(y.Clients) == 0: // the clients cannot be told apart
+		return true
+	}
+	return slices.ContainsFunc(x.Clients, func(c *ir.Client) bool { return slices.Contains(y.Clients, c) })
+}
+
+func (q *Program) constantTopics(path []ir.Call) (topics []string) {
+	for _, text := range model.Topics(q.from, path) {
+		if topic, ok := text.Const(); ok && topic != "" {
+			topics = append(topics, topic)
+		}
+	}
+	return topics
+}
+
+// A senderWalk visits the callers of one send.
+type senderWalk struct {
+	*Program
+	isStored func(token.Position) bool
+	relays   []*recovery.Relay
+	// isDirect holds the visited functions, and whether they may run without a call that stores their messages.
+	isDirect map[*ir.Func]bool
+	found    []Sender
+}
+
+// visit reports whether the first call of a path, which ends in the send, may send at once.
+func (w *senderWalk) visit(path []ir.Call) bool {
+	c := path[0]
+	switch {
+	case strings.HasSuffix(c.Node.Pos.File, "_test.go"):
+		return false
+	case slices.ContainsFunc(w.relays, func(r *recovery.Relay) bool { return r.Func == c.Func }): // it sends stored messages
+		return false
+	case w.prog.OrderIntent(path, model.Topics(w.from, path)).Unordered:
+		return false
+	}
+	sender := Sender{Pos: c.Node.Pos.Start(), Callee: c.Node.Text, Topics: w.constantTopics(path)}
+	sender.IsStored = !c.Func.Synthetic && w.isStored(sender.Pos)
+	isDirect := !sender.IsStored && w.mayRunDirectly(path)
+	if !c.Func.Synthetic && (isDirect || sender.IsStored) {
+		w.found = append(w.found, sender)
+	}
+	return isDirect
+}
+
+// mayRunDirectly is like visit for the function of the first call.
+func (w *senderWalk) mayRunDirectly(path []ir.Call) bool {
+	f := path[0].Func
+	if known, ok := w.isDirect[f]; ok {
+		return known
+	}
+	w.isDirect[f] = false
+	callers := w.from.Callers(f)
+	for _, c := range w.from.NonHandlerCallers(f) {
+		if !slices.Contains(callers, c) {
+			callers = append(callers, c)
+		}
+	}
+	_, isEntry := w.prog.Handlers.Root(f.Symbol)
+	switch {
+	case f.Synthetic: // a library may call the value of a method
+		isEntry = len(callers) == 0 && strings.HasSuffix(f.Symbol, "$bound")
+	case !slices.ContainsFunc(callers, func(c ir.Call) bool { return !c.Func.Synthetic || len(w.from.Callers(c.Func)) > 0 }):
+		isEntry = !w.prog.Calls.IsUnreachable(f, false)
+	}
+	for _, c := range callers {
+		isEntry = w.visit(append([]ir.Call{c}, path...)) || isEntry
+	}
+	w.isDirect[f] = isEntry
+	return isEntry
+}
