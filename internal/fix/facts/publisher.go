@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -16,50 +14,6 @@ import (
 )
 
 // This file describes what a publisher sends, where to, and on which settings that depends.
-
-// OnlyMarshals reports whether the publisher of s turns what it is given into JSON, and does not otherwise look at it.
-func OnlyMarshals(s *edit.Site) bool {
-	for _, fn := range PublisherCode(s) {
-		isRaw := func(x ast.Expr) bool { return fn.Var(x) != nil && isAny(fn.Var(x).Type()) }
-		inspects := func(call *ast.CallExpr) bool {
-			callee, _ := typeutil.Callee(fn.Info, call).(*types.Func)
-			switch {
-			case !slices.ContainsFunc(call.Args, isRaw), encodesJSON(callee), callee != nil && fn.Module.Declares(callee):
-				return false
-			case callee != nil && Encodes(callee) && edit.IsError(fn.Info.TypeOf(call)) && callee.Signature().Recv() == nil: // it makes an error
-				return false
-			}
-			list, i := fn.Enclosing(call).Block()
-			return list == nil || !fn.Tells(list[i])
-		}
-		if edit.Contains(fn.Node, inspects) || edit.Contains(fn.Node, func(*ast.TypeAssertExpr) bool { return true }) {
-			return false
-		}
-	}
-	return sendsJSON(s)
-}
-
-// sendsJSON reports whether the publisher of s calls an encoder of JSON.
-func sendsJSON(s *edit.Site) bool {
-	return slices.ContainsFunc(PublisherCode(s), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return encodesJSON(typeutil.StaticCallee(fn.Info, call)) })
-	})
-}
-
-func encodesJSON(fn *types.Func) bool { return fn != nil && Encodes(fn) && fn.Pkg().Name() == "json" }
-
-// SendsMail reports whether the callee of s, its topic or the type of its message is named for a mail.
-func SendsMail(s *edit.Site) bool {
-	names := append(TopicsOf(s), types.ExprString(s.Call.Fun))
-	for _, arg := range s.Call.Args {
-		if name := edit.NameOf(s.Info.TypeOf(arg)); name != nil {
-			names = append(names, name.Name())
-		}
-	}
-	return slices.ContainsFunc(names, func(name string) bool {
-		return heuristic.MailName.Matches(name) && !heuristic.EntityChange.Matches(name)
-	})
-}
 
 // TopicsOf returns the constants that may choose the destination of the publish of s.
 func TopicsOf(s *edit.Site) (topics []string) {

@@ -1,6 +1,10 @@
 package facts
 
 import (
+	"go/ast"
+	"go/constant"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -80,4 +84,14 @@ func formOf(e *ir.Effect) StatementForm {
 		return AdvisoryLock
 	}
 	return OrdinaryStatement
+}
+
+// FirstText returns the first constant string argument of a call and those after it.
+func FirstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
+	for i, arg := range call.Args {
+		if v := p.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
+			return constant.StringVal(v), call.Args[i+1:]
+		}
+	}
+	return "", nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -42,7 +43,7 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if out == nil && err == nil {
 		return nil
 	}
-	if out != nil && out.generated != nil && facts.SendsMail(job) {
+	if out != nil && out.generated != nil && sendsMail(job) {
 		return fix.Decline(onlyMail, "record in the row whether its mail was sent, and send the pending ones again")
 	}
 	var r *row
@@ -53,6 +54,19 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 		return fix.Decline(err.Error(), storeByHand)
 	}
 	return r.offer(f.Category, half)
+}
+
+// sendsMail reports whether the callee of s, its topic or the type of its message is named for a mail.
+func sendsMail(s *edit.Site) bool {
+	names := append(facts.TopicsOf(s), types.ExprString(s.Call.Fun))
+	for _, arg := range s.Call.Args {
+		if name := edit.NameOf(s.Info.TypeOf(arg)); name != nil {
+			names = append(names, name.Name())
+		}
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		return heuristic.MailName.Matches(name) && !heuristic.EntityChange.Matches(name)
+	})
 }
 
 // driverOf returns the driver of the transaction or pool that the change half uses, or nil. If a

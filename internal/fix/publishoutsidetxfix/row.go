@@ -140,7 +140,7 @@ func writerRow(job *edit.Site, w facts.OutboxWriter, fn *types.Func) *row {
 	want, have := besides(sig, skip), besides(from, -1)
 	args := func(_ *edit.Edits, param int) string { return r.given(from, have[slices.Index(want, param)]) }
 	params := map[int]int{}
-	r.review = replacement{facts.Replacement{Publish: job, Writer: w, Func: fn, Params: params}}.review
+	r.review = replacement{Publish: job, Writer: w, Func: fn, Params: params}.review
 	if alike(sig, from, want, have) {
 		for i := range have {
 			params[have[i]] = want[i]

@@ -93,17 +93,17 @@ func (c *storedCall) split(x ast.Expr, name string, want types.Type) (part, erro
 		return c.qualified(x, parts), nil
 	}
 	v := &value{expr: x, name: name, typ: types.Default(tv.Type)}
-	loss := facts.LossInJSON(c.Site, edit.ShortName(x), v.typ)
+	loss := lossInJSON(c.Site, edit.ShortName(x), v.typ)
 	switch init := c.initializerOf(x); {
 	case init != nil && c.operandsOf(init) != nil:
 		return c.split(init, name, want)
 	case ssax.IsString(v.typ): // it is stored as bytes
 	case c.holdsFloat(x) && !facts.AfterError(c.Site).IsReported():
 		return nil, fmt.Errorf("%s may hold a NaN, which cannot be stored: that would fail the change, where today only the event is lost", edit.ShortName(x))
-	case loss == "", c.isTextMap(x) && facts.SuitsJSON(c.Site):
+	case loss == "", c.isTextMap(x) && suitsJSON(c.Site):
 	case isBytes(v.typ) && isBytes(want): // plain bytes have no encoding of their own
 		v.typ = v.typ.Underlying()
-	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && facts.OnlyMarshals(c.Site):
+	case types.IsInterface(want) && want.Underlying().(*types.Interface).Empty() && onlyMarshals(c.Site):
 		v.typ, v.isRaw = want, true
 	default:
 		return nil, fmt.Errorf("%s cannot be stored and restored: %s", edit.ShortName(x), loss)
@@ -147,7 +147,7 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		isConversion := c.Info.Types[x.Fun].IsType() && edit.NameOf(c.Info.TypeOf(x)) != nil && ofLibrary(edit.NameOf(c.Info.TypeOf(x)))
 		_, isPointer := c.Info.TypeOf(x).(*types.Pointer)
 		isLibraryFunc := fn != nil && ofLibrary(fn) && fn.Signature().Recv() == nil && len(x.Args) > 0 && !ssax.IsNondeterministic(fn)
-		isWrapper := isLibraryFunc && (isPointer || !isPlainData(c.Info.TypeOf(x)) && facts.LossInJSON(c.Site, "", c.Info.TypeOf(x)) != "")
+		isWrapper := isLibraryFunc && (isPointer || !isPlainData(c.Info.TypeOf(x)) && lossInJSON(c.Site, "", c.Info.TypeOf(x)) != "")
 		if !isConversion && !isWrapper || x.Ellipsis.IsValid() || facts.EffectsOf(c.Package, x) != 0 {
 			return nil
 		}

@@ -1,4 +1,4 @@
-package facts
+package publishoutsidetxfix
 
 import (
 	"go/ast"
@@ -8,14 +8,14 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
-// A Replacement is a publish that a fix replaces with a call of an outbox writer.
-type Replacement struct {
+// A replacement is a publish that a fix replaces with a call of an outbox writer.
+type replacement struct {
 	Publish *edit.Site
-	Writer  outboxes.Writer
+	Writer  facts.OutboxWriter
 	Func    *types.Func
 	// Params maps the index of each argument of the publish to the parameter of Func that
 	// receives it unchanged.
@@ -25,7 +25,7 @@ type Replacement struct {
 // RoundTrips reports whether each argument of the publish reaches the relay's call
 // unchanged: the writer inserts it into a column, and the relay scans that column into
 // the argument at the same position.
-func (r Replacement) RoundTrips(send *edit.Site) bool {
+func (r replacement) RoundTrips(send *edit.Site) bool {
 	table, columns := r.StoredColumns()
 	if len(send.Call.Args) != len(r.Publish.Call.Args) {
 		return false
@@ -35,7 +35,7 @@ func (r Replacement) RoundTrips(send *edit.Site) bool {
 			continue
 		}
 		j, ok := r.Params[i]
-		query, column := scannedColumn(send.Module, OriginOf(send.Module, send.Package, arg))
+		query, column := scannedColumn(send.Module, facts.OriginOf(send.Module, send.Package, arg))
 		if !ok || column == "" || query.Table != table {
 			return false
 		}
@@ -49,12 +49,12 @@ func (r Replacement) RoundTrips(send *edit.Site) bool {
 }
 
 // IsAlteredBy reports whether the relay's call has another constant than the publish, or joins or encodes values.
-func (r Replacement) IsAlteredBy(send *edit.Site) bool {
+func (r replacement) IsAlteredBy(send *edit.Site) bool {
 	for i, arg := range send.Call.Args[:min(len(send.Call.Args), len(r.Publish.Call.Args))] {
 		theirs, ours := send.Info.Types[arg].Value, r.Publish.Info.Types[r.Publish.Call.Args[i]].Value
 		isOtherConstant := theirs != nil && (ours == nil || theirs.ExactString() != ours.ExactString())
-		_, maker := OriginOf(send.Module, send.Package, arg).Call()
-		if isOtherConstant || maker != nil && Encodes(maker) || edit.Is[*ast.BinaryExpr](arg) {
+		_, maker := facts.OriginOf(send.Module, send.Package, arg).Call()
+		if isOtherConstant || maker != nil && facts.Encodes(maker) || edit.Is[*ast.BinaryExpr](arg) {
 			return true
 		}
 	}
@@ -62,27 +62,27 @@ func (r Replacement) IsAlteredBy(send *edit.Site) bool {
 }
 
 // MayMerge reports whether the writer's INSERT drops or replaces a row on a conflict.
-func (r Replacement) MayMerge() bool {
+func (r replacement) MayMerge() bool {
 	insert := r.Publish.Module.Site(r.Writer.Insert)
 	if insert == nil {
 		return false
 	}
-	text, _ := FirstText(insert.Package, insert.Call)
+	text, _ := facts.FirstText(insert.Package, insert.Call)
 	return slices.ContainsFunc(sqltext.ParseText(text), func(s sqltext.Statement) bool { return s.Conflict != "" })
 }
 
 // IsFilteredBy reports whether a relay's query has a condition on a part of the message.
-func (r Replacement) IsFilteredBy(read *edit.Site) bool {
+func (r replacement) IsFilteredBy(read *edit.Site) bool {
 	_, columns := r.StoredColumns()
 	isStored := func(c sqltext.Column) bool { return columns[c.Name] != nil }
 	return edit.Contains(read.Call, func(call *ast.CallExpr) bool {
-		text, _ := FirstText(read.Package, call)
+		text, _ := facts.FirstText(read.Package, call)
 		return slices.ContainsFunc(sqltext.ParseText(text), func(s sqltext.Statement) bool { return slices.ContainsFunc(s.Compared, isStored) })
 	})
 }
 
 // argument returns what the publish gives to a parameter of the writer, or nil.
-func (r Replacement) argument(param *types.Var) ast.Expr {
+func (r replacement) argument(param *types.Var) ast.Expr {
 	for i, j := range r.Params {
 		if r.Func.Signature().Params().At(j) == param && i < len(r.Publish.Call.Args) {
 			return r.Publish.Call.Args[i]
@@ -92,13 +92,13 @@ func (r Replacement) argument(param *types.Var) ast.Expr {
 }
 
 // MayBeOtherThanJSON reports whether the publish gives a parameter of the writer a value that no JSON encoder has made.
-func (r Replacement) MayBeOtherThanJSON(param *types.Var) bool {
-	_, fn := OriginOf(r.Publish.Module, r.Publish.Package, r.argument(param)).Call()
+func (r replacement) MayBeOtherThanJSON(param *types.Var) bool {
+	_, fn := facts.OriginOf(r.Publish.Module, r.Publish.Package, r.argument(param)).Call()
 	return r.argument(param) != nil && !encodesJSON(fn)
 }
 
 // Violates reports whether the publish gives a parameter of the writer a nil or a constant that its column refuses.
-func (r Replacement) Violates(param *types.Var, column sqltext.ColumnDef) bool {
+func (r replacement) Violates(param *types.Var, column sqltext.ColumnDef) bool {
 	s, arg := r.Publish, r.argument(param)
 	if value := s.Info.Types[arg].Value; value != nil && value.Kind() == constant.String {
 		text := constant.StringVal(value)
@@ -106,14 +106,14 @@ func (r Replacement) Violates(param *types.Var, column sqltext.ColumnDef) bool {
 	}
 	_, isSlice := param.Type().Underlying().(*types.Slice)
 	startsNil := func(spec *ast.ValueSpec) bool {
-		return spec.Values == nil && edit.Declares(spec, ObjectOf(s.Package, arg))
+		return spec.Values == nil && edit.Declares(spec, facts.ObjectOf(s.Package, arg))
 	}
 	return column.NotNull && isSlice && (s.Info.Types[arg].IsNil() || edit.Contains(s.Body(), startsNil))
 }
 
 // StoredColumns returns the table of the writer's INSERT and the variables that it stores
 // unchanged, by column. The INSERT must run unconditionally, as the first statement.
-func (r Replacement) StoredColumns() (table string, columns map[string]*types.Var) {
+func (r replacement) StoredColumns() (table string, columns map[string]*types.Var) {
 	insert := r.Publish.Module.Site(r.Writer.Insert)
 	if insert == nil {
 		return "", nil
@@ -135,12 +135,12 @@ func (r Replacement) StoredColumns() (table string, columns map[string]*types.Va
 }
 
 // scannedColumn returns the query and the column that a value is scanned from, or "".
-func scannedColumn(m *edit.Module, value Origin) (sqltext.Statement, string) {
+func scannedColumn(m *edit.Module, value facts.Origin) (sqltext.Statement, string) {
 	scan, fn := value.Call()
 	if fn == nil || !value.Out || fn.Name() != "Scan" {
 		return sqltext.Statement{}, ""
 	}
-	rows := OriginOf(m, value.Pkg, edit.ReceiverOf(scan))
+	rows := facts.OriginOf(m, value.Pkg, edit.ReceiverOf(scan))
 	query, _ := rows.Call()
 	if query == nil {
 		return sqltext.Statement{}, ""
@@ -158,19 +158,9 @@ var computes = regexp.MustCompile(`(?i)\bas\b|::|\|\||(?s:\bvalues\s*\(.*\(\s*[$
 // plainStatement returns the constant SQL statement that a call runs and the arguments after
 // it. The statement is empty if there is none or if it may convert values.
 func plainStatement(p *edit.Package, call *ast.CallExpr) (sqltext.Statement, []ast.Expr) {
-	text, args := FirstText(p, call)
+	text, args := facts.FirstText(p, call)
 	if list := sqltext.ParseText(text); len(list) == 1 && !computes.MatchString(text) && !call.Ellipsis.IsValid() {
 		return list[0], args
 	}
 	return sqltext.Statement{}, nil
-}
-
-// FirstText returns the first constant string argument of a call and those after it.
-func FirstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
-	for i, arg := range call.Args {
-		if v := p.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
-			return constant.StringVal(v), call.Args[i+1:]
-		}
-	}
-	return "", nil
 }
