@@ -48,7 +48,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 		return fix.Decline("the callers may not expect a failure", "return the error, so that the transaction is rolled back"), storage{}
 	}
 	if f.IsDatabaseJob {
-		return fixJob(p, f)
+		return fixJob(p, f), storage{}
 	}
 	job, half := p.Site(f.Pos), otherHalf(p, f)
 	var rows []*row
