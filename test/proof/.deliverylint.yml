@@ -19,3 +19,5 @@ tables:
   bookings: {version: version}
   tickets: {columns: {status: {transitions: {s0: [s1], s1: [s2], s2: [s3]}}}}
   shipments: {version: version}
+topics:
+  orders.paid: {ordered: false, reason: each story has its own orders}
