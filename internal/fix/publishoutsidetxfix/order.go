@@ -41,7 +41,7 @@ const (
 // checkOrder fails if a message could overtake those that the fix of f stores. Otherwise it ties
 // that fix to those which store the client's other messages.
 func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
-	o := &orderCheck{job: job, f: f, own: own}
+	o := &orderCheck{job: job, f: f, own: own, code: facts.PublisherCode(job)}
 	senders := facts.SendersBeside(job, o.isStored)
 	if own.outbox == ownOutbox {
 		senders = o.nearby(senders)
@@ -59,10 +59,9 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 	}
 	// The innermost call outside the publisher tells the most.
 	slices.Reverse(direct)
-	code := facts.PublisherCode(job)
 	i := slices.IndexFunc(direct, func(sender facts.Sender) bool {
 		s := o.siteAt(sender.Pos)
-		return s != nil && !slices.ContainsFunc(code, func(fn *edit.Func) bool { return edit.Encloses(fn.Node, s.Around[0]) })
+		return s != nil && !o.isInPublisher(s)
 	})
 	named := direct[max(i, 0)]
 	if s := o.siteAt(named.Pos); s != nil && s.Call != nil {
@@ -76,6 +75,12 @@ type orderCheck struct {
 	job *edit.Site
 	f   *finding.Finding
 	own storage
+	// code holds the functions that job runs.
+	code []*edit.Func
+}
+
+func (o *orderCheck) isInPublisher(s *edit.Site) bool {
+	return slices.ContainsFunc(o.code, func(fn *edit.Func) bool { return edit.Encloses(fn.Node, s.Around[0]) })
 }
 
 // siteAt returns the code at a position, or nil if it cannot be edited.
@@ -139,7 +144,7 @@ func (o *orderCheck) nearby(senders []facts.Sender) []facts.Sender {
 	}
 	return slices.DeleteFunc(senders, func(sender facts.Sender) bool {
 		s := o.siteAt(sender.Pos)
-		if s == nil || s.Types != o.job.Types {
+		if s == nil || s.Types != o.job.Types || o.isInPublisher(s) {
 			return true
 		}
 		sharesTopic := slices.ContainsFunc(sender.Topics, func(topic string) bool { return slices.Contains(topics, topic) })
