@@ -20,6 +20,8 @@ type candidate struct {
 	chain paths.Chain
 	set   valueflow.Assignment
 	table string
+	// effect is the statement on this chain, or nil if its text is not known.
+	effect *ir.Effect
 	// overwrite is the statement that set is part of.
 	overwrite *store.Overwrite
 	// level is the index in the chain of the function that provides the statement.
@@ -61,6 +63,9 @@ func (s *candidate) call() ir.Call {
 	}
 	return s.chain.Site(s.level)
 }
+
+// shownTable returns the name of the table in a report, or "".
+func (s *candidate) shownTable() string { return s.effect.Shown(s.table) }
 
 // home returns the package of the statement.
 func (s *candidate) home() string { return s.chain.Path[s.level].Func.Package }

@@ -84,7 +84,7 @@ func target(s *candidate) string {
 	if s.write != nil && s.write.e.Op == catalog.Index {
 		return "a search document"
 	}
-	owner, name := s.table, s.set.Name
+	owner, name := s.shownTable(), s.set.Name
 	if s.field {
 		owner, name = s.set.At.Owner, s.set.At.Field
 	}

@@ -24,12 +24,12 @@ func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 	if s.replaces || s.write == nil {
 		return nil
 	}
-	out := &finding.Overwrite{Table: s.table, Column: s.set.Name, Optimistic: s.optimistic}
+	out := &finding.Overwrite{Table: s.shownTable(), Column: s.set.Name, Optimistic: s.optimistic}
 	at := s.chain.TextLevel(s.write.e)
 	owner, home, chains := s.table, s.chain.Path[at].Func.Package, s.write.chains
 	if s.atField() {
 		owner, home, chains = s.set.At.Owner, s.set.Func.Package, []paths.Chain{s.chain}
-		out.Table, out.Column = cmp.Or(s.table, owner), s.set.At.Field
+		out.Table, out.Column = cmp.Or(s.shownTable(), owner), s.set.At.Field
 	} else {
 		for _, l := range s.chain.Path[at:] {
 			out.Calls = append(out.Calls, l.Node.Pos.Start())

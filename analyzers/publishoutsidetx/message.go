@@ -154,18 +154,18 @@ func changeStep(category, table string) string {
 
 // changedTable returns the table of the change of s, or "" if it is unknown or one of several.
 func (s candidate) changedTable() string {
-	if e := s.Other().Effect; e != nil && e.Kind != catalog.Commit && e.Table != "" {
-		return e.Table
+	if e := s.Other().Effect; e != nil && e.Kind != catalog.Commit && e.Shown(e.Table) != "" {
+		return e.Shown(e.Table)
 	}
 	if s.Category != afterCommit {
 		return ""
 	}
 	table := ""
 	for _, write := range s.earlierWrites() {
-		if write.Effect.Table == "" || table != "" && write.Effect.Table != table {
+		if write.Effect.Shown(write.Effect.Table) == "" || table != "" && write.Effect.Shown(write.Effect.Table) != table {
 			return ""
 		}
-		table = write.Effect.Table
+		table = write.Effect.Shown(write.Effect.Table)
 	}
 	return table
 }

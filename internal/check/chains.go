@@ -34,7 +34,7 @@ func (p *Pass) describeCall(at ir.Call) finding.Call {
 	if len(n.Effects) == 0 {
 		return c
 	}
-	c.Table = n.Effects[0].Table
+	c.Table = n.Effects[0].Shown(n.Effects[0].Table)
 	if entry := cmp.Or(n.Entry, p.Prog.Calls.Resolve(n).Entry); entry != nil && n.Effects[0].Kind == catalog.Write {
 		c.Store = entry.Library
 	}

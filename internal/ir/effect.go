@@ -1,6 +1,7 @@
 package ir
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -17,6 +18,9 @@ type Effect struct {
 	// Hints lists names that may identify the table, such as argument types and string
 	// constants.
 	Hints []string
+	// Guesses lists the hints that name something else than a table, such as the type of a filter or
+	// map. They still tell one statement from another, but are never shown; see [Effect.Shown].
+	Guesses []string
 	// Handle is the connection, transaction or client that performs the effect. Class
 	// is the class of its type.
 	Handle *Value
@@ -142,6 +146,20 @@ func (e *Effect) TableNames() []string {
 		}
 	}
 	return out
+}
+
+// Shown returns what a report may call the table of e, which the analysis calls name. In place of
+// a guess it returns a better hint, or "". e may be nil.
+func (e *Effect) Shown(name string) string {
+	if e == nil || e.Statement != nil || !slices.Contains(e.Guesses, name) {
+		return name
+	}
+	for _, hint := range e.Hints {
+		if !slices.Contains(e.Guesses, hint) && !strings.ContainsAny(hint, " ?=") {
+			return hint
+		}
+	}
+	return ""
 }
 
 // KeyOp is an operation on a key-value store.

@@ -133,7 +133,7 @@ func effectsOf(p *engine.Result, f *ir.Func) (phrases, tables []string, targets 
 		for n := range g.Calls() {
 			for _, e := range p.Recovery.EffectsOf(ir.Call{Func: g, Node: n}) {
 				if e.Kind == catalog.Write {
-					tables = append(tables, e.Table)
+					tables = append(tables, e.Shown(e.Table))
 				} else if phrase := describe(g, n, &e); phrase != "" && !slices.Contains(phrases, phrase) {
 					phrases = append(phrases, phrase)
 				}

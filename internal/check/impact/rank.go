@@ -179,7 +179,7 @@ func (s subject) dataNames() []string {
 	var names []string
 	for _, at := range slices.Concat(s.Calls, s.Related) {
 		for _, e := range at.Node.Effects {
-			names = append(names, e.Table)
+			names = append(names, e.Shown(e.Table))
 		}
 	}
 	return names

@@ -78,6 +78,8 @@ type Step struct {
 	// Verb is the operation, such as "update". Table is empty unless the code spells it out;
 	// Target then holds the entity or topic, if that is known.
 	Verb, Table, Target string
+	// Guessed reports whether Target is only the type of a filter or map, which no message may show.
+	Guessed bool
 	// Sets and Consts tell similar steps apart. They list the assigned columns, and the
 	// constant arguments on the path.
 	Sets, Consts []string
@@ -140,7 +142,7 @@ type Outcomes struct {
 
 // String returns a noun phrase such as "the update of orders".
 func (s *Step) String() string {
-	if s.Target == "" {
+	if s.Target == "" || s.Guessed {
 		return "the " + s.Verb
 	}
 	switch s.Verb {

@@ -3,6 +3,7 @@ package protection
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -94,6 +95,7 @@ func (b *builder) identifyStatement(o *occurrence) {
 		o.Target = e.Broker
 	} else if names := e.TableNames(); len(names) > 0 {
 		o.Target = names[0]
+		o.Guessed = e.Statement == nil && slices.ContainsFunc(e.Guesses, func(name string) bool { return strings.EqualFold(name, o.Target) })
 	}
 	if s := store.StatementOf(e); s != nil {
 		for _, c := range s.Set {

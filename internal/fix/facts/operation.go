@@ -86,7 +86,7 @@ func (fl *Flow) operation(x step) *Operation {
 		level--
 	}
 	op.Statement = frameAt(fl.pkg, x.path[level])
-	op.Table = cmp.Or(op.effect.Table, classify.EntityName(op.effect.Hints))
+	op.Table = op.effect.Shown(cmp.Or(op.effect.Table, classify.EntityName(op.effect.Hints)))
 	if entry := cmp.Or(x.Node.Entry, q.prog.Calls.Resolve(x.Node).Entry); entry != nil {
 		op.Library = entry.Library
 	}

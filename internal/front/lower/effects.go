@@ -45,7 +45,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		b.joinBatchTx(&base, c)
 	}
 	base.Data = b.queries.operands(links)
-	base.Hints = b.queries.hints(links)
+	base.Hints, base.Guesses = b.queries.hints(links)
 	base.Auxiliary = auxiliaryLabel(e, base.Hints)
 	base.Lock = e.Kind == catalog.Read && slices.ContainsFunc(inCatalog(links), locksRows)
 	base.SkipLocked = base.Lock && slices.ContainsFunc(inCatalog(links), b.queries.skipsLocked)

@@ -15,14 +15,18 @@ import (
 )
 
 // hints returns the names that may identify the table of a query: the argument types and
-// string constants along its query chain.
-func (q *queryReader) hints(links []link) []string {
-	var out []string
-	add := func(s string) {
+// string constants along its query chain. guesses holds those that only a filter, map or update supplies.
+func (q *queryReader) hints(links []link) (out, guesses []string) {
+	var certain []string
+	addAs := func(s string, isGuess bool) {
+		if !isGuess {
+			certain = append(certain, s)
+		}
 		if len(s) > 1 && len(s) <= limit.NameLength.Max() && !heuristic.QueryRequestType.Matches(s) && !q.limits.Exceeds(limit.TableHints, len(out)+1, q.symbol) { // one-letter names are types such as bson.M
 			out = append(out, s)
 		}
 	}
+	add := func(s string) { addAs(s, false) }
 	for i, l := range inCatalog(links) {
 		recv, args := ssax.ReceiverAndArgs(l.call)
 		local := i == 0 || l.at.In(q.fn)
@@ -40,10 +44,12 @@ func (q *queryReader) hints(links []link) []string {
 				if l.entry.Op == catalog.Insert && argHint(row) == "" {
 					row = q.concrete(l.at.With(row))
 				}
-				add(argHint(row))
+				isUpdateDocument := l.entry.UsesDocuments() && l.entry.Op == catalog.Update
+				addAs(argHint(row), isUpdateDocument || isNamedMap(row))
 			case l.entry.Symbol.Name == "Returning", q.isBuilderPart(l.entry, a):
 			case local:
-				add(argHint(a))
+				selectsRows := l.entry.Clause == "where" || l.entry.UsesDocuments() && l.entry.Kind == catalog.Write
+				addAs(argHint(a), selectsRows || isNamedMap(a))
 			}
 		}
 		if fn := l.call.StaticCallee(); fn != nil && recv == nil && l.entry.Kind == catalog.Bind && len(fn.TypeArgs()) == 1 {
@@ -56,7 +62,21 @@ func (q *queryReader) hints(links []link) []string {
 	if !heuristic.OutboxTable.Find(out...).OK() {
 		add(q.outboxHint(links))
 	}
-	return out
+	for _, hint := range out {
+		if !slices.Contains(certain, hint) {
+			guesses = append(guesses, hint)
+		}
+	}
+	return out, guesses
+}
+
+// isNamedMap reports whether v, which may be nil, is a map of a named type, or a pointer to one or a list of them.
+func isNamedMap(v ssa.Value) bool {
+	if v = ssax.Unbox(v); v == nil {
+		return false
+	}
+	t := ssax.NamedOf(v.Type())
+	return t != nil && ssax.IsMap(t)
 }
 
 // ordersRows reports whether l adds an ORDER BY clause.

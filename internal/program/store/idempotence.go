@@ -43,7 +43,7 @@ const (
 // again.
 type Repeat struct {
 	Kind RepeatKind
-	// Table is the table or entity. Column is the incremented column or the key.
+	// Table is the table or entity, as a report may name it. Column is the incremented column or the key.
 	Table, Column string
 	// Counts reports whether the statement adds a constant, as in n = n + 1, rather than an amount.
 	Counts bool
@@ -132,7 +132,7 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if e.Auxiliary.Kind == ir.LabelAnnotated && out.Kind == RepeatInsert {
 		return nil, AuxiliaryReason(e)
 	}
-	out.Table = e.Table
+	out.Table = e.Shown(e.Table)
 	if out.Despite != NoPrecaution { // its author wants no duplicates, whatever the table is called
 		return out, verdict.Reason{}
 	}

@@ -24,6 +24,8 @@ type operation struct {
 	verb verb
 	// object is the table or topic, or "" if it is unknown.
 	object string
+	// guess is what the answers file has in place of object, or "". See [ir.Effect.Guesses].
+	guess string
 	// sets, adds and where list the columns that are overwritten, incremented and compared.
 	sets, adds, where []string
 	// delta is the verb for what happens to the columns in adds.
@@ -53,6 +55,9 @@ func (v verb) on(object string) verdict.Operation {
 	return verdict.Operation{Verb: string(v), Object: object}
 }
 
+// stored returns the verb and object by which o is recognized in the answers file and in other revisions.
+func (o *operation) stored() verdict.Operation { return o.verb.on(cmp.Or(o.guess, o.object)) }
+
 func (o *operation) isWrite() bool {
 	return slices.Contains([]verb{verbInsert, verbUpsert, verbUpdate, verbDelete, verbWrite}, o.verb)
 }
@@ -68,7 +73,7 @@ func (o *operation) String() string {
 	add("add", o.adds)
 	add("set", o.sets)
 	add("where", o.where)
-	text := o.verb.on(o.object).String()
+	text := o.stored().String()
 	if len(details) > 0 {
 		text += " (" + strings.Join(details, "; ") + ")"
 	}
@@ -103,7 +108,10 @@ func (c *code) resolve(p path, e *ir.Effect) []ir.Effect {
 }
 
 func (c *code) operationsOf(p path, e *ir.Effect) []operation {
-	o := operation{object: e.Table, path: p}
+	o := operation{object: e.Shown(e.Table), path: p}
+	if o.object != e.Table {
+		o.guess = e.Table
+	}
 	switch e.Kind {
 	case catalog.Publish:
 		var out []operation

@@ -167,11 +167,11 @@ func (r *Run) otherWriters(o *operation) []Writer {
 		for n := range f.Calls() {
 			for i := range n.Effects {
 				e := &n.Effects[i]
-				if e.Kind != catalog.Write || !catalog.SameName(e.Table, o.object) || seen[n.Pos.Start()] || !overwrites(e, o.sets) {
+				if e.Kind != catalog.Write || !catalog.SameName(e.Shown(e.Table), o.object) || seen[n.Pos.Start()] || !overwrites(e, o.sets) {
 					continue
 				}
 				seen[n.Pos.Start()] = true
-				other := operation{object: e.Table}
+				other := operation{object: e.Shown(e.Table)}
 				describeWrite(&other, e)
 				if out = append(out, Writer{n.Pos.Start(), ir.DeclaredName(f.Name), other.String()}); len(out) == maxWriters {
 					return out

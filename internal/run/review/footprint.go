@@ -32,7 +32,7 @@ func (r *Run) SetFootprints(sites []verdict.Result) {
 			for _, o := range c.operations([]path{p}) {
 				columns = slices.Concat(columns, o.sets, o.adds)
 				effects = append(effects, o.String())
-				operations = append(operations, o.verb.on(o.object))
+				operations = append(operations, o.stored())
 			}
 		}
 		s.Footprint = verdict.Footprint{

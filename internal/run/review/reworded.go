@@ -66,7 +66,7 @@ func (o operation) isDescribedBy(effect string) bool {
 	case effect == string(verbWrite): // the statement was not read
 		return o.isWrite()
 	case stored.Object == "": // the table or topic was not read
-		o.object = ""
+		o.object, o.guess = "", ""
 	}
 	if !strings.Contains(effect, "where ") { // the conditions were not read
 		o.where = nil
