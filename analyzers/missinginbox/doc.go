@@ -35,7 +35,7 @@
 //	return h.accounts.Save(ctx, account)
 //
 // So do extending a deadline, and inserting under a generated ID. The finding is an error if
-// the write changes money or stock and no condition may skip it.
+// the write adds a value from the message to money or stock, and no condition may skip it.
 //
 // unstable-key: a unique key gets a new value in each attempt. A duplicate therefore never
 // conflicts with the first row, and is inserted too.
@@ -139,6 +139,8 @@
 //   - The broker never redelivers: core NATS, Redis channels and AMQP with autoAck. Kafka
 //     redelivers in every commit mode, but if the offset is committed first, as by kafka-go's
 //     ReadMessage without a CommitInterval, only a write that adds an amount is reported.
+//   - The total is computed from other tables only, as from the lines of an order.
+//   - A shared method copies $inc from the document of its caller, and this caller has none.
 //   - Only unreachable code creates the Asynq task, or the module enqueues other tasks for its
 //     requests but never this one.
 //   - Names suggest a log, a metric, or a counter of attempts or views.

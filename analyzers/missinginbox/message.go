@@ -76,7 +76,8 @@ func newFinding(s *candidate) finding.Finding {
 		f.Message += ", unless an earlier test stops it"
 	}
 	// A repeated insert or count is often a harmless statistic, but a repeated amount is a wrong total.
-	f.AddsAmount = s.addsAmount() && !s.incidental.IsValid()
+	// Any other operand than the message's may be one that the first delivery has changed.
+	f.AddsAmount = s.addsAmount() && s.repeat.FromMessage && !s.incidental.IsValid()
 	return f
 }
 

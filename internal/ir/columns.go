@@ -42,6 +42,8 @@ type Operands struct {
 	// Operators lists the operators of a MongoDB update document, such as $set, and the
 	// fields that they apply to. Assigned holds the part below $set.
 	Operators, Assigned []string
+	// Additions lists the operators of that document which build on the old value.
+	Additions []Addition
 	// OnConflict reports whether the query specifies how to handle an existing row.
 	OnConflict bool
 	// ConflictColumns is the key that the conflict clause of an ORM names, if that is known.
@@ -66,6 +68,14 @@ type Operands struct {
 	Limited bool
 	// Unread names a part of the write that was not understood, or is "". Such a write is never safe.
 	Unread string
+}
+
+// An Addition is an entry of an update document such as {$inc: {n: 1}}.
+type Addition struct {
+	Operator string
+	Operand  *Lineage
+	// CopiedFrom is the map in which the operand is looked up under the same operator, or nil.
+	CopiedFrom *Lineage
 }
 
 // Values returns the data and the values of all placeholders.

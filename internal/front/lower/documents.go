@@ -276,13 +276,29 @@ func (q *queryReader) updateDocument(doc defs.Value, e *catalog.Entry, v *ir.Ope
 	}
 	v.Operators, v.Assigned, v.Whole = names, assigned, q.withSetFields(v.Whole, doc)
 	for _, m := range q.entriesOf(doc) {
-		if name, _ := q.constant(m.Key); !catalog.SettlingOperators.Has(name) {
+		name, _ := q.constant(m.Key)
+		if !catalog.SettlingOperators.Has(name) {
 			v.Unread = cmp.Or(name, "an operator of the update")
+		}
+		if catalog.AddingOperators.Has(name) || name == "$push" {
+			v.Additions = append(v.Additions, ir.Addition{Operator: name, Operand: q.lineage(m.Value), CopiedFrom: q.mapWithEntry(name, m.Value)})
 		}
 		if slices.ContainsFunc(q.entriesOf(m.Value), func(field defs.Member) bool { return q.hasNewID(field.Key) }) {
 			v.Unread = "the name of a field"
 		}
 	}
+}
+
+// mapWithEntry returns the lineage of the map m if v is m[key], and otherwise nil.
+func (q *queryReader) mapWithEntry(key string, v defs.Value) *ir.Lineage {
+	entry := ssax.Unbox(v.SSA)
+	if found, ok := entry.(*ssa.Extract); ok {
+		entry = found.Tuple
+	}
+	if lookup, ok := entry.(*ssa.Lookup); ok && q.knownText(v.With(lookup.Index)) == key {
+		return q.lineage(v.With(lookup.X))
+	}
+	return nil
 }
 
 func isOperator(key string) bool { return strings.HasPrefix(key, "$") }

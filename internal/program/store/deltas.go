@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -130,4 +131,101 @@ func IncrementedColumns(e *ir.Effect) []string {
 		}
 	}
 	return out
+}
+
+// givenOperators returns the names in the update document of e, without the operators that a shared
+// method would copy from its caller, if this caller is not seen to give them:
+//
+//	if v, ok := fields["$inc"]; ok { update["$inc"] = v }
+func givenOperators(e *ir.Effect, a Resolver) []string {
+	return slices.DeleteFunc(slices.Clone(e.Data.Operators), func(name string) bool {
+		isAbsent := false
+		for _, x := range e.Data.Additions {
+			if x.Operator != name {
+				continue
+			}
+			if x.CopiedFrom == nil || slices.Contains(a.Consts(x.CopiedFrom), name) {
+				return false
+			}
+			entries, _ := a.Parts(x.CopiedFrom)
+			if slices.ContainsFunc(entries, func(entry valueflow.Assignment) bool { return strings.Contains(entry.Name, name) }) {
+				return false
+			}
+			isAbsent = true
+		}
+		return isAbsent
+	})
+}
+
+// isRebuilt reports whether the sum that e stores in a column does not build on its old value, because
+// all that was read under that name is from other tables:
+//
+//	for _, line := range lines { total += line.Total }; order.Total = total
+func isRebuilt(e *ir.Effect, column string, a Resolver) (rebuilt bool) {
+	table := e.Shown(e.Table)
+	if column == "" || table == "" || len(IncrementedColumns(e)) > 0 {
+		return false
+	}
+	own := append(e.TableNames(), table)
+	if e.Entity != nil {
+		own = append(own, e.Entity.Table)
+	}
+	for _, value := range e.Data.Values() {
+		for _, r := range a.Reads(value) {
+			source := cmp.Or(r.Table, r.Entity)
+			isSource := func(name string) bool { return heuristic.EntityName(name) == heuristic.EntityName(source) }
+			_, inner, isNested := strings.Cut(r.Field, ".")
+			switch {
+			case r.Field != "" && !SameColumn(r.Field, column) && !SameColumn(inner, column): // another column
+			case source == "", slices.ContainsFunc(own, isSource), slices.Contains(e.Guesses, source):
+				return false
+			case isNested, r.Statement != nil && len(r.Statement.Tables) > 1: // an association or join may lead to the row
+				return false
+			case r.Field != "":
+				rebuilt = true
+			}
+		}
+	}
+	return rebuilt
+}
+
+// sourcesOfSum returns the sources of what e adds to a column, or of the sum that it stores there.
+// The column is "" for an update document.
+func sourcesOfSum(e *ir.Effect, column string, a Resolver) (from ir.Sources) {
+	var operands []*ir.Lineage
+	switch {
+	case e.Statement != nil:
+		// An upsert adds its inserted value as EXCLUDED.n.
+		for _, c := range slices.Concat(e.Statement.Set, e.Statement.ConflictSet) {
+			if c.Name == column && (c.Param > 0 || c.ParamName != "" || c.From == sqltext.FromParam) {
+				operands = append(operands, e.LineageOf(c))
+			}
+		}
+	case len(e.Data.Additions) > 0:
+		for _, x := range e.Data.Additions {
+			operands = append(operands, x.Operand)
+		}
+	case column == "", e.Data.InRequest: // a pipeline or expression, whose operands are not told apart
+		operands = e.Data.Values()
+	default:
+		operands = append(operands, fieldFor(e, column))
+		for _, c := range e.Data.Clauses {
+			assigned, _, _ := strings.Cut(c.Text, "=")
+			setsColumn := SameColumn(strings.TrimSpace(assigned), column) ||
+				slices.ContainsFunc(c.Assignments(), func(set sqltext.Column) bool { return SameColumn(set.Name, column) })
+			if c.Kind != "where" && setsColumn {
+				operands = append(operands, c.Params...)
+			}
+		}
+		fields, _ := a.Parts(e.Data.Whole)
+		for _, field := range fields {
+			if mayHold(field, column) {
+				from |= field.From
+			}
+		}
+	}
+	for _, operand := range operands {
+		from |= a.Sources(operand)
+	}
+	return from
 }

@@ -47,6 +47,8 @@ type Repeat struct {
 	Table, Column string
 	// Counts reports whether the statement adds a constant, as in n = n + 1, rather than an amount.
 	Counts bool
+	// FromMessage reports whether a value from the message is added.
+	FromMessage bool
 	// Subtracts reports whether it takes from the column instead.
 	Subtracts bool
 	// Despite is what an insert does about duplicates, in vain because it lacks a unique key.
@@ -125,6 +127,12 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 			why = verdict.ValueUnresolved.With("the row that a second run selects")
 		}
 		return nil, doubtInferred(e, why)
+	}
+	if out.Kind == RepeatAdd {
+		if isRebuilt(e, out.Column, a) {
+			return nil, verdict.ValueUnresolved.With(out.Column + " is computed from other tables")
+		}
+		out.FromMessage = sourcesOfSum(e, out.Column, a).Has(ir.FromMessage)
 	}
 	if e.Auxiliary.Kind == ir.LabelTransient && (out.Kind != RepeatAdd || out.Counts) {
 		return nil, AuxiliaryReason(e) // a rate limit or a cache; an amount makes it a total
@@ -535,7 +543,7 @@ func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 // documentRepeat classifies a document update. It is not idempotent if an operator or a
 // pipeline builds on the old value.
 func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
-	ops := e.Data.Operators
+	ops := givenOperators(e, a)
 	var kind RepeatKind
 	switch {
 	case slices.ContainsFunc(ops, catalog.AddingOperators.Has):

@@ -180,7 +180,7 @@ type Finding struct {
 	Cause Helper
 	// Repeats is the table.column that a second delivery changes again, or "".
 	Repeats string
-	// AddsAmount reports whether that delivery certainly adds an amount again, rather than a count or a row.
+	// AddsAmount reports whether that delivery certainly adds an amount from the message again, rather than a count or a row.
 	AddsAmount bool
 	// HeedsOrder reports whether the write would be safe if its topics were declared ordered.
 	HeedsOrder bool
