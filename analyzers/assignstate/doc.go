@@ -43,7 +43,8 @@
 //	_, err := h.db.ExecContext(ctx, `UPDATE meters SET measured_at = $2
 //		WHERE id = $1 AND measured_at < $2`, e.Meter, e.MeasuredAt)
 //
-// This is reported only if other code compares the column with another time.
+// This is reported only if other code compares the column with another time, and the broker
+// can repeat the message.
 //
 // # Correct code
 //
@@ -136,6 +137,8 @@
 //     is named like a log, a cache or a one-time event.
 //   - Only one subscription sets the column, and its topic is declared as ordered or
 //     published to Kafka with hashed keys, or it is the stream of a DynamoDB table.
+//   - The same delivery has inserted the row.
+//   - The handler answers a request that the broker never repeats, as over core NATS.
 //   - The handler stores an outcome such as "succeeded" that no other code contradicts.
 //   - The write is likely to be the last change of its row: it stores a state such as "refunded",
 //     or its event is a deletion and the row is selected by the ID of what was deleted.

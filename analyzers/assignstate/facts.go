@@ -5,9 +5,11 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -20,7 +22,7 @@ import (
 //  1. The message selects the row (selectsRow).
 //  2. The message decides the value: it is the message's data, or a constant that other code
 //     contradicts (carriesValue, isContradicted).
-//  3. Several messages can address the row, in any order (isOneOfSeveral).
+//  3. Several messages can address the row, in any order (isOneOfSeveral, answersRequest).
 //  4. A newer state can follow the one that it stores (endsRow).
 //
 // An event reports what has happened elsewhere, and its sender is seldom in the module, so the
@@ -41,6 +43,8 @@ func (r *rule) missingFact(s *candidate) verdict.Reason {
 		return verdict.ContestedValue.With("no other message is seen to change " + c.set.Name)
 	case !r.isOneOfSeveral(c):
 		return verdict.ContestedValue.With("the row may get only one job at a time")
+	case r.answersRequest(s):
+		return verdict.ContestedValue.With("the sender waits for the reply")
 	case r.endsRow(c):
 		return verdict.ContestedValue.With("this may be the last change of the row")
 	}
@@ -132,6 +136,28 @@ func (r *rule) isOneOfSeveral(c *column) bool {
 	return slices.ContainsFunc(r.rivals(c), func(w guard.ColumnWrite) bool { return r.competesWithJob(w, c) })
 }
 
+// answersRequest reports whether the message of s is a request that the broker never repeats, and that
+// is answered along with the write. Like the client of an API, its sender waits before it sends the next.
+func (r *rule) answersRequest(s *candidate) bool {
+	if h := &s.chain.Handler; h.Ack != ir.AckNone && !guard.IsForgotten(h) {
+		return false
+	}
+	return slices.ContainsFunc(s.chain.Path, func(at ir.Call) bool {
+		return slices.ContainsFunc(at.Func.CallSites(), func(other ir.Call) bool {
+			return other != at && cfg.GraphOf(at.Func).OnSamePath(other.Node, at.Node) && r.replies.At(other)
+		})
+	})
+}
+
+// sendsReply reports whether a call answers a request, or sends something to its reply address.
+func (r *rule) sendsReply(at ir.Call) bool {
+	isAddress := func(arg *ir.Lineage) bool {
+		return arg != nil && arg.Sources.Has(ir.FromMessage) && heuristic.ReplyAddressField.Matches(arg.MessageField)
+	}
+	sends := at.Node.Entry != nil && at.Node.Entry.Kind == catalog.Publish || summary.CallReaches(r.p.Summary, at.Node, ir.Publishes)
+	return catalog.Repliers.Has(at.Node.Static) || sends && slices.ContainsFunc(at.Node.ArgLineage, isAddress)
+}
+
 func isDated(p *ir.Payload) bool { return p.Time != "" }
 
 func isMessageTime(set valueflow.Assignment) bool {
@@ -167,6 +193,7 @@ func isQueued(chain *paths.Chain) bool {
 //
 //  1. A query or branch compares the column, so a wrong time changes a result.
 //  2. The time stands for that of an event, rather than of the handler's own work.
+//  3. A message can arrive much later than its event, as a redelivery does.
 func (r *rule) missingArrivalFact(s *candidate) verdict.Reason {
 	doesWork := r.p.Summary.Reach(s.chain.Path[0].Func.Symbol)&(ir.Reads|ir.CallsExternal) != 0
 	switch {
@@ -174,6 +201,8 @@ func (r *rule) missingArrivalFact(s *candidate) verdict.Reason {
 		return verdict.ContestedValue.With("no query compares " + s.set.Name)
 	case isQueued(&s.chain) && doesWork:
 		return verdict.ContestedValue.With(s.set.Name + " may be the time of the job's own work")
+	case guard.IsForgotten(&s.chain.Handler), r.answersRequest(s):
+		return verdict.ContestedValue.With("the broker never repeats the message")
 	}
 	return verdict.Reason{}
 }

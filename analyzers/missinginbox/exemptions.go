@@ -23,7 +23,7 @@ import (
 // with autoAck. It is sound, because the broker has forgotten the message.
 func neverRedelivered(s *candidate) verdict.Reason {
 	h := &s.chain.Handler
-	if paths.Redelivered(h) || h.OnError != ir.Drop || h.Cumulative || h.Detached || h.MayRepeat {
+	if !guard.IsForgotten(h) {
 		return verdict.Reason{}
 	}
 	return verdict.NotRedelivered.With(h.Broker)

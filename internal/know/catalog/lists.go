@@ -177,6 +177,7 @@ const (
 	PureFuncs        List = "pure-funcs"         // do not change their arguments
 	RequeuingClosers List = "requeuing-closers"  // return the unacknowledged messages to their queue
 	ConsumerResets   List = "consumer-resets"    // make a consumer read a message again
+	Repliers         List = "repliers"           // answer the sender of a request
 )
 
 // The standard library.

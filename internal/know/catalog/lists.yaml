@@ -222,6 +222,7 @@ callback-runners: ["(*sync.Once).Do", "...singleflight.Group).Do", "github.com/c
 pure-funcs: [strings...., bytes...., time...., "(time....", errors...., math...., encoding/json.Marshal..., slices.Contains..., slices.Index..., "...pq.Array"]
 requeuing-closers: ["...amqp091-go.Channel).Close", "...amqp091-go.Connection).Close", "...amqp.Channel).Close", "...amqp.Connection).Close"]
 consumer-resets: ["....Close", "....Seek...", "....SetOffset...", "....Pause...", "....Assign"]
+repliers: ["...nats.go.Msg).Respond", "...nats.go.Msg).RespondMsg"]
 cron-funcs:
   - (*github.com/robfig/cron.Cron).AddFunc
   - (*github.com/robfig/cron/v3.Cron).AddFunc

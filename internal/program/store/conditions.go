@@ -173,6 +173,20 @@ func (o *Overwrite) Key() (key []*ir.Lineage) {
 	return key
 }
 
+// PrimaryKey returns the ID by which the write selects its row, or nil if it has none.
+func (o *Overwrite) PrimaryKey() *ir.Lineage {
+	e := o.effect
+	for _, c := range FilterOf(e).Comparisons {
+		if selectsByID(c.Column) && c.Bypass == sqltext.NoBypass {
+			return c.Value
+		}
+	}
+	if e.Op == catalog.Save && e.Entity != nil && len(e.Entity.Primary) == 1 {
+		return e.Data.Whole.Field(e.Entity.Primary[0])
+	}
+	return nil
+}
+
 // HasConditionText reports whether the write has a condition apart from its statement or filter,
 // which Conditions may have read only in part.
 func (o *Overwrite) HasConditionText() bool {

@@ -54,3 +54,8 @@ func MayBeRedelivered(h *handlers.Handler) bool {
 	}
 	return h.Ack == "" && catalog.OffsetBrokers.Has(h.Broker) // a crash replays the uncommitted messages
 }
+
+// IsForgotten reports whether the broker forgets a message of h on delivery, as AMQP does with autoAck.
+func IsForgotten(h *handlers.Handler) bool {
+	return !paths.Redelivered(h) && h.OnError == ir.Drop && !h.Cumulative && !h.Detached && !h.MayRepeat
+}

@@ -154,8 +154,15 @@ func (q *orderingQuery) ownRow() verdict.Reason {
 		}
 		return generatesKey(chain, key) || (isUnset(key) && fd.followsInsert(chain))
 	}
-	created := slices.ContainsFunc(q.o.Compared, isNewKey) || fd.followsOwnInsert(chain, q.o, q.tableName) || fd.updatesCreatedEntity(chain, q.o)
-	if !created || slices.ContainsFunc(chain.Path, fd.publishesBefore) {
+	switch {
+	case slices.ContainsFunc(q.o.Compared, isNewKey):
+	case fd.followsOwnInsert(chain, q.o, q.tableName):
+	case fd.updatesCreatedEntity(chain, q.o):
+	case fd.takesKeyFromInsert(chain, q.o, q.tableName):
+	default:
+		return verdict.Reason{}
+	}
+	if slices.ContainsFunc(chain.Path, fd.publishesBefore) {
 		return verdict.Reason{}
 	}
 	return verdict.OwnRow.Reason()

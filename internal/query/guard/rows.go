@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -88,6 +89,40 @@ func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, 
 			return fd.requiresResult(update, insert, ir.TestsPresence, ir.TestsBool)
 		}
 		return false
+	})
+}
+
+// takesKeyFromInsert reports whether o selects its row by the primary key that an earlier insert of the
+// delivery has produced. Either statement may be in a helper:
+//
+//	run := &Run{}; runs.Create(run); ...; runs.Save(run)
+//	id, err := runs.Add(e); ...; runs.SetStatus(id, e.Status)
+func (fd *writeFinder) takesKeyFromInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
+	key := o.PrimaryKey()
+	if key == nil {
+		return false
+	}
+	return slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Insert), func(w rowWrite) bool {
+		level := fd.precedes(w.chain, chain)
+		if level < 0 || w.effect.Conditional || w.effect.Data.OnConflict {
+			return false
+		}
+		insert, update := w.chain.Path[level:], chain.Path[level:]
+		maySkip := func(at ir.Call) bool { return !cfg.MustCall(at.Func, at.Node) } // as a get-or-create does
+		if !cfg.GraphOf(insert[0].Func).AlwaysPrecedes(insert[0].Node, update[0].Node) || slices.ContainsFunc(insert[1:], maySkip) {
+			return false
+		}
+		leavesToLibrary := w.effect.Entity != nil && chain.Sources(key)&^ir.FromConst == 0 && len(chain.Consts(key)) == 0
+		if leavesToLibrary || generatesKey(chain, key) {
+			return true
+		}
+		// The helper may return an ID from the message, which is new only if a conflict stops the delivery.
+		local := fd.localsOf(operand{chain.Path, key}, level)
+		isOther := func(r ir.LineageRef) bool { return r.Kind != ir.RefCall || r.Index != insert[0].Node.ID }
+		if len(local.Refs) == 0 || local.Sources&^ir.FromConst != 0 || slices.ContainsFunc(local.Refs, isOther) {
+			return false
+		}
+		return fd.prog.Outcomes.After(insert, outcome.Conflicts).Runs(update) == outcome.Never
 	})
 }
 
