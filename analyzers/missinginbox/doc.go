@@ -75,6 +75,9 @@
 // first attempt. Make a job unique (UniqueOpts of River, TaskID of asynq), or enqueue it in
 // the transaction that completes the job that creates it.
 //
+// If a unique key rejects a duplicate, ignore the conflict or acknowledge the message. A handler
+// that requeues it after that error gets it again and again, so its verdict is unknown.
+//
 // # Fixes
 //
 // The fix needs -fix -unsafe-fixes. It records the message at the start of the handler's

@@ -11,7 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -192,6 +194,7 @@ func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 		}
 		if why.Code == verdict.UniqueKey {
 			all.Add(guard.HiddenAbort(c.pass.Prog.Program, w.chain.Path, w.e))
+			all.Add(verdict.FirstCase(w, c.requeuedConflict))
 		}
 		if why.Code == verdict.ConditionalWrite {
 			all.Add(verdict.FirstCase(w, c.passableCondition))
@@ -211,6 +214,44 @@ func outboxEvent(s statement) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.DuplicateEvent.With(s.e.Table)
+}
+
+// requeuedConflict recognizes an insert whose unique key makes a duplicate fail, in a handler that
+// takes that for an outage:
+//
+//	if err := insert(e); err != nil { m.Nak(); return }
+//
+// No second row is stored, but the message comes back until the broker gives up.
+func (c *checker) requeuedConflict(s statement) verdict.Reason {
+	if s.e.Op != catalog.Insert || s.e.Conditional || s.e.Data.OnConflict {
+		return verdict.Reason{}
+	}
+	path := c.guards.FromRoot(s.chain.Path)
+	if path == nil {
+		return verdict.Reason{}
+	}
+	root, _ := c.pass.Prog.Handlers.Root(path[0].Func.Symbol)
+	errorRequeues := root.Ack == ir.AckReturn && root.OnError == ir.Redeliver
+	if !errorRequeues && root.Ack != ir.AckExplicit {
+		return verdict.Reason{}
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		return 0, e.Node.Delivery || summary.CallReaches(c.pass.Prog.Summary, e.Node, ir.Receives)
+	}
+	asksAgain := func(end outcome.Ending) bool {
+		if end.How == outcome.Stops {
+			return end.At.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || e.Kind == catalog.Nack && !e.Drops })
+		}
+		return end.Err == ir.Yes && errorRequeues
+	}
+	after := c.pass.Prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Conflicts, Watch: watch})
+	if requeued, _ := after.Ends(asksAgain); requeued < outcome.Sometimes && !after.IsOutOfReach() {
+		return verdict.Reason{}
+	}
+	if c.guards.StrongestGuard(s.chain).Strength > guard.Incidental { // the next delivery does not get to the insert
+		return verdict.Reason{}
+	}
+	return verdict.ConflictRequeued.With(s.e.Table)
 }
 
 // passableCondition recognizes an increment whose condition need not stop a duplicate that comes

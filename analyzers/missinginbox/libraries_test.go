@@ -21,9 +21,9 @@ func TestUnlistedCode(t *testing.T) {
 		want verdict.Code
 	}{
 		"fork inserts":                  {`return new(gorm.DB).Create(&Order{Ref: id}).Error`, verdict.Finding},
-		"fork inserts a unique row":     {`return new(gorm.DB).Create(&Refund{Ref: id}).Error`, verdict.UniqueKey},
+		"fork inserts a unique row":     {`return new(gorm.DB).Create(&Refund{Ref: id}).Error`, verdict.ConflictRequeued},
 		"insert of a map":               {`return new(gorm.DB).Table("orders").Create(map[string]any{"ref": id}).Error`, verdict.Finding},
-		"unique insert of a map":        {`return new(gorm.DB).Table("refunds").Create(map[string]any{"ref": id}).Error`, verdict.UniqueKey},
+		"unique insert of a map":        {`return new(gorm.DB).Table("refunds").Create(map[string]any{"ref": id}).Error`, verdict.ConflictRequeued},
 		"document with a new key":       {`_, _, err := new(firestore.CollectionRef).Add(nil, map[string]any{"ref": id}); return err`, verdict.Finding},
 		"increment of a document":       {`_, err := new(firestore.DocumentRef).Update(nil, []firestore.Update{{Path: "total", Value: firestore.Increment(n)}}); return err`, verdict.Finding},
 		"union with a list":             {`_, err := new(firestore.DocumentRef).Update(nil, []firestore.Update{{Path: "ids", Value: firestore.ArrayUnion(id)}}); return err`, verdict.ValueUnresolved},
@@ -67,7 +67,7 @@ func TestModelWithoutMigrations(t *testing.T) {
 	for tags, want := range map[[2]string]verdict.Code{
 		{"primaryKey", ""}:             verdict.Finding,
 		{"primaryKey", "unique_index"}: verdict.ValueUnresolved,
-		{"primaryKey", "unique"}:       verdict.UniqueKey,
+		{"primaryKey", "unique"}:       verdict.ConflictRequeued,
 		{"", ""}:                       verdict.SchemaUnresolved,
 	} {
 		src := fmt.Sprintf("type Order struct{ ID int `gorm:%q`; Ref string `gorm:%q` }\n", tags[0], tags[1]) +
@@ -106,8 +106,8 @@ func TestMapWithModel(t *testing.T) {
 		want         verdict.Code
 	}{
 		{"", `"ID": time.Now(), "OrderRef": id`, verdict.Finding},
-		{"", `"id": id`, verdict.UniqueKey},
-		{"unique", `"ID": time.Now(), "order_ref": id`, verdict.UniqueKey},
+		{"", `"id": id`, verdict.ConflictRequeued},
+		{"unique", `"ID": time.Now(), "order_ref": id`, verdict.ConflictRequeued},
 		{"unique;column:code", `"ID": time.Now(), "code": id`, verdict.SchemaUnresolved},
 	} {
 		src := fmt.Sprintf("type Order struct{ ID string `gorm:%q`; OrderRef string `gorm:%q` }\n", "primaryKey", test.tag) +

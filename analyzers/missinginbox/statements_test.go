@@ -39,7 +39,7 @@ func TestStatementForms(t *testing.T) {
 		"procedure inserts": {`_, err := db.Exec("CALL place($1)", id); return err`, verdict.Finding},
 		"procedure after a lookup": {`if db.QueryRow("SELECT id FROM orders WHERE ref = $1", id).Scan(&n) == nil { return nil }
 			_, err := db.Exec("CALL place($1)", id); return err`, verdict.UnlockedGuard},
-		"procedure with a unique key":        {`_, err := db.Exec("CALL refund($1)", id); return err`, verdict.UniqueKey},
+		"procedure with a unique key":        {`_, err := db.Exec("CALL refund($1)", id); return err`, verdict.ConflictRequeued},
 		"procedure with a condition":         {`_, err := db.Exec("CALL place_once($1)", id); return err`, verdict.PossibleGuard},
 		"procedure calls another":            {`_, err := db.Exec("CALL nested($1)", id); return err`, verdict.SQLUnresolved},
 		"procedure in another language":      {`_, err := db.Exec("CALL script($1)", id); return err`, verdict.SQLUnresolved},
@@ -50,16 +50,16 @@ func TestStatementForms(t *testing.T) {
 		"WITH deletes":                       {`return db.QueryRow("WITH d AS (DELETE FROM orders WHERE ref = $1 RETURNING 1) SELECT count(*) FROM d", id).Scan(&n)`, verdict.Idempotent},
 		"WITH inserts":                       {`return db.QueryRow("WITH d AS (INSERT INTO orders (ref) VALUES ($1) RETURNING id) SELECT id FROM d", id).Scan(&n)`, verdict.Finding},
 		"CopyFrom":                           {`_, err := new(pgx.Conn).CopyFrom(nil, pgx.Identifier{"orders"}, []string{"ref"}, pgx.CopyFromRows([][]any{{id}})); return err`, verdict.Finding},
-		"CopyFrom with a unique key":         {`_, err := new(pgx.Conn).CopyFrom(nil, pgx.Identifier{"shop", "refunds"}, []string{"ref"}, pgx.CopyFromRows([][]any{{id}})); return err`, verdict.UniqueKey},
+		"CopyFrom with a unique key":         {`_, err := new(pgx.Conn).CopyFrom(nil, pgx.Identifier{"shop", "refunds"}, []string{"ref"}, pgx.CopyFromRows([][]any{{id}})); return err`, verdict.ConflictRequeued},
 		"CopyIn":                             {`s, _ := db.Prepare(pq.CopyIn("orders", "ref")); _, err := s.Exec(id); return err`, verdict.Finding},
 		"cached statement":                   {`_, err := cached("INSERT INTO orders (ref) VALUES ($1)").Exec(id); return err`, verdict.Finding},
-		"cached statement with a unique key": {`_, err := cached("INSERT INTO refunds (ref) VALUES ($1)").Exec(id); return err`, verdict.UniqueKey},
+		"cached statement with a unique key": {`_, err := cached("INSERT INTO refunds (ref) VALUES ($1)").Exec(id); return err`, verdict.ConflictRequeued},
 		"key from an array":                  {`return run("INSERT INTO refunds (ref) SELECT r FROM unnest($1) AS r ON CONFLICT DO NOTHING", []string{id})`, verdict.UniqueKey},
 		"key from a generating query":        {`return run("INSERT INTO refunds (ref) SELECT r FROM (SELECT gen_random_uuid() AS r, $1) q ON CONFLICT DO NOTHING", id)`, verdict.ValueUnresolved},
 		"expression of arguments":            {`return run("UPDATE orders SET place = point($1, $2) WHERE ref = $3", n, n, id)`, verdict.Idempotent},
 		"merged object":                      {`return run("UPDATE orders SET tags = COALESCE(tags, '{}'::jsonb) || $1 WHERE ref = $2", n, id)`, verdict.Idempotent},
 		"extended array":                     {`return run("UPDATE orders SET tags = COALESCE(tags, '[]'::jsonb) || $1 WHERE ref = $2", n, id)`, verdict.ValueUnresolved},
-		"model that names its table":         {`return new(gorm.DB).Create(&row{Ref: id}).Error`, verdict.UniqueKey},
+		"model that names its table":         {`return new(gorm.DB).Create(&row{Ref: id}).Error`, verdict.ConflictRequeued},
 	} {
 		t.Run(name, func(t *testing.T) {
 			src := routineSchema + statementHelpers + "func apply(id string, n int) error { " + test.body + " }" + receiver

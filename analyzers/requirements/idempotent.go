@@ -24,7 +24,7 @@ func (c *checker) checkHandlers() (places []place) {
 		switch {
 		case !why.IsValid():
 			return
-		case c.isDeclaredIdempotent(s):
+		case c.isDeclaredIdempotent(s), why.Code == verdict.ConflictRequeued: // a duplicate that fails changes nothing
 			why = met
 		case handler == nil && len(s.Calls) > 0 && s.Kind != verdict.Receive: // a retry loop repeats it, not a delivery
 			return

@@ -160,6 +160,9 @@ const (
 
 	MethodUnlisted
 
+	// Duplicates that fail.
+	ConflictRequeued
+
 	numCodes
 )
 
@@ -315,6 +318,8 @@ var codes = [numCodes]struct {
 	DeadLetterName:   {"dead-letter-name", Unknown, Name, "a name suggests that the message goes to a dead-letter queue", review},
 
 	RequirementMet: {"requirement-met", Safe, Source, "the write does what the settings require", ""},
+
+	ConflictRequeued: {"conflict-requeued", Unknown, Source, "a unique key rejects a duplicate, but the handler may take that for an outage and ask for the message again", "ignore the conflict, as with `ON CONFLICT DO NOTHING`, or acknowledge the message after that error"},
 }
 
 // Codes returns every code, in the order of declaration.

@@ -360,6 +360,21 @@ func (w *Chains) HandlerCallers(f *ir.Func) []ir.Call {
 	return slices.Clip(w.cache.callers.Get(f, w.handlerCallers))
 }
 
+// FromRoot extends path upwards to a function that a library calls with the delivery, or that receives
+// it. It follows the first of several callers, and returns nil if they lead to no such function.
+func (w *Chains) FromRoot(path []ir.Call) []ir.Call {
+	for {
+		if _, isRoot := w.Prog.Handlers.Root(path[0].Func.Symbol); isRoot {
+			return path
+		}
+		callers := w.HandlerCallers(path[0].Func)
+		if len(callers) == 0 || OnPath(path, callers[0].Func) {
+			return nil
+		}
+		path = slices.Concat(callers[:1], path)
+	}
+}
+
 func (w *Chains) handlerCallers(f *ir.Func) []ir.Call {
 	var out []ir.Call
 	helpers := map[string]bool{}
