@@ -177,6 +177,9 @@ func mayAnswerWithData(f *ir.Func) bool {
 		if n.Response == ir.NoResponse || n.Response == ir.ResponseError {
 			return false
 		}
+		if n.Response == ir.ResponseUnknown && cfg.GraphOf(f).OnErrorPath(n) { // refuse(w, err.Error())
+			return false
+		}
 		for i, o := range n.ArgLineage {
 			if i > 0 && n.Args[i].Type != "ResponseWriter" && isComputed(o) {
 				return true
