@@ -165,7 +165,7 @@ func (ix *abstractIndex) isUnimplemented(t types.Type) bool {
 		return false
 	}
 	for candidate := range ix.implementing(t) {
-		if !ix.isStubType(candidate) {
+		if !ix.isStubType(candidate) && !ix.printsMessages(candidate) {
 			return false
 		}
 	}

@@ -45,9 +45,27 @@ func namesAccess(name string) bool {
 
 // isStubType reports whether all methods of t are blank, and its name does not say that this is intended.
 func (ix *abstractIndex) isStubType(t types.Type) bool {
-	if !ix.p.out.Whole || !ix.isOwn(t) || isMeantToBeBlank(t) {
+	return ix.p.out.Whole && ix.isOwn(t) && !isMeantToBeBlank(t) && ix.isBlankType(t)
+}
+
+// printsMessages reports whether t is blank, and prints what it is given to publish. Whatever it is called,
+// it stands in for a broker if its interface has no better implementation.
+func (ix *abstractIndex) printsMessages(t types.Type) bool {
+	if !ix.p.out.Whole || !ix.isOwn(t) || !ix.isBlankType(t) {
 		return false
 	}
+	for method := range ssax.NamedOf(t).Methods() {
+		if heuristic.PublishMethod.Matches(method.Name()) {
+			for range ssax.Instrs[*ssa.Call](ix.p.SSA.FuncValue(method)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isBlankType reports whether t, a type of the module, has methods, all of which are blank and undeclared.
+func (ix *abstractIndex) isBlankType(t types.Type) bool {
 	for method := range ssax.NamedOf(t).Methods() { // this decides most types, and is much cheaper than their method set
 		if fn := ix.p.SSA.FuncValue(method); fn == nil || !isBlank(fn) {
 			return false
