@@ -12,6 +12,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -93,6 +95,24 @@ func marksWithoutPublish(p *paths.Path, tx *paths.Tx) bool {
 // sets constants after a read, or only columns that are named for it.
 func marksPublished(p *paths.Path, ev paths.Event) bool {
 	return (ev.Effect.SetsConstants && p.Has(read)) || setsOnlyDelivery(ev.Effect)
+}
+
+// changesRequestedRow reports whether a write changes the state of one row whose ID the code was given:
+//
+//	SELECT ... FROM invoices WHERE id = $1 FOR UPDATE; UPDATE invoices SET status = 'issued' WHERE id = $1
+//
+// A relay finds its rows by a scan, and so would send the message again if its mark were rolled back.
+func (r rule) changesRequestedRow(ev paths.Event) bool {
+	isID := func(c sqltext.Column) bool {
+		return c.Op == "=" && c.From == sqltext.FromParam && heuristic.PrimaryKeyColumn.Matches(c.Name)
+	}
+	mayScan := func(read valueflow.Read) bool {
+		return read.Statement == nil || !slices.ContainsFunc(read.Statement.Compared, isID)
+	}
+	isGiven := func(c store.Comparison) bool {
+		return isID(c.Column) && !slices.ContainsFunc(r.tracer.ReadsOf(ev.Func, c.Value), mayScan)
+	}
+	return !setsOnlyDelivery(ev.Effect) && slices.ContainsFunc(store.FilterOf(ev.Effect).Comparisons, isGiven)
 }
 
 // setsOnlyDelivery reports whether an update sets a column such as sent_at, and assigns parameters to

@@ -43,10 +43,10 @@ const (
 )
 
 // roleOf returns the role of ev on the path so far.
-func roleOf(p *paths.Path, ev paths.Event) role {
+func (r rule) roleOf(p *paths.Path, ev paths.Event) role {
 	switch ev.Kind {
 	case paths.Applied:
-		return roleOfEffect(p, ev)
+		return r.roleOfEffect(p, ev)
 	case paths.Committed:
 		return commit
 	case paths.Failed:
@@ -58,10 +58,10 @@ func roleOf(p *paths.Path, ev paths.Event) role {
 	return irrelevant
 }
 
-func roleOfEffect(p *paths.Path, ev paths.Event) role {
+func (r rule) roleOfEffect(p *paths.Path, ev paths.Event) role {
 	switch e := ev.Effect; e.Kind {
 	case catalog.Write:
-		return roleOfWrite(p, ev)
+		return r.roleOfWrite(p, ev)
 	case catalog.OutboxWrite:
 		if e.Broker == summary.JobTableBroker {
 			return jobInsert
@@ -85,7 +85,7 @@ func roleOfEffect(p *paths.Path, ev paths.Event) role {
 	return irrelevant
 }
 
-func roleOfWrite(p *paths.Path, ev paths.Event) role {
+func (r rule) roleOfWrite(p *paths.Path, ev paths.Event) role {
 	switch e := ev.Effect; {
 	case e.IsAuxiliary() && !opensWithState(p, ev):
 		return auxiliaryWrite
@@ -97,7 +97,7 @@ func roleOfWrite(p *paths.Path, ev paths.Event) role {
 		return callerWrite
 	case !marksPublished(p, ev):
 		return stateChange
-	case ev.Tx >= 0 && p.Txs[ev.Tx].Has(txLocked):
+	case ev.Tx >= 0 && p.Txs[ev.Tx].Has(txLocked) && !r.changesRequestedRow(ev):
 		return lockedRowMark
 	}
 	return possibleMark
