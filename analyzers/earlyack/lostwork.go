@@ -52,7 +52,7 @@ func (s step) isMainWork() bool {
 	}
 	takenForDuplicate := s.Node.ErrIgnored && slices.ContainsFunc(s.Func.Blocks, func(b ir.Block) bool { return guard.TestsResult(&b, s.Node) })
 	survives := func(g *cfg.Graph, work, _ *ir.Node) bool {
-		return readsOutcome(work) && g.Precedes(s.Node, work) && s.goesOnTo(work)
+		return readsOutcome(work) && g.Precedes(s.Node, work) && s.goesOnTo(work) && !s.dropsItemFrom(work)
 	}
 	return takenForDuplicate || !s.hasCheckedWork(s.Call, survives)
 }
@@ -64,6 +64,12 @@ func (s step) goesOnTo(n *ir.Node) bool {
 	}
 	after := s.p.Outcomes.After(s.failure.Path[len(s.callers()):], outcome.Fails)
 	return after.Runs([]ir.Call{{Func: s.Func, Node: n}}) != outcome.Never
+}
+
+// dropsItemFrom reports whether the call n gets a list, to which an item is added only if s succeeds for it.
+func (s step) dropsItemFrom(n *ir.Node) bool {
+	tests := slices.DeleteFunc(cfg.Selections(s.Func, s.Node, n), func(d cfg.Decision) bool { return !mayTestErrorOf(d.If, s.Call) })
+	return len(tests) > 0 && !slices.ContainsFunc(tests, cfg.Decision.RequiresError)
 }
 
 // isSideCall reports whether a function has other work, and succeeds whatever the outcome of the call.

@@ -111,6 +111,11 @@ func (c *checker) skipsRepeat(s *paths.Candidate) bool {
 		if len(decisions) > 0 && !slices.ContainsFunc(decisions, publishesOtherwise) {
 			return true
 		}
+		// A batch may instead collect the items whose row has changed, and publish those.
+		tests := slices.DeleteFunc(cfg.Selections(s.Func, call, s.Site().Node()), func(d cfg.Decision) bool { return !guard.TestsResult(d.Block, call) })
+		if len(tests) == 1 {
+			return true
+		}
 	}
 	return false
 }

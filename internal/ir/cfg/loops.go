@@ -41,6 +41,23 @@ func InnermostLoop(f *ir.Func, block int) int {
 	return loops[len(loops)-1]
 }
 
+// Selections returns the branches in the loop around the call each that decide whether an item is appended
+// to a list, which the call all is given after that loop:
+//
+//	for _, x := range items { if each(x) { list = append(list, x) } }; all(list)
+func Selections(f *ir.Func, each, all *ir.Node) (decisions []Decision) {
+	head := InnermostLoop(f, f.BlockOf(each))
+	if head < 0 || InLoop(f, f.BlockOf(all), head) {
+		return nil
+	}
+	for n := range f.Calls() {
+		if n.IsBuiltin() && n.Text == "append" && InLoop(f, f.BlockOf(n), head) && all.UsesResultOf(n) {
+			decisions = append(decisions, GraphOf(f).Decisions(n)...)
+		}
+	}
+	return decisions
+}
+
 // InLoop reports whether block belongs to the loop with the given head. An edge
 // from block to head is then a back edge.
 func InLoop(f *ir.Func, block, head int) bool { return slices.Contains(f.Blocks[block].Loops, head) }
