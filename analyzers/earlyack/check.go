@@ -25,6 +25,7 @@ func Run(pass *check.Pass) {
 
 	// The losses that the walk does not see.
 	c.assessSteps()
+	c.reportDroppingOptions()
 	c.reportLostRetries()
 	c.reportLostOutputs()
 	c.reportForwarders()

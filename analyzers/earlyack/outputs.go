@@ -71,7 +71,7 @@ func (c *checker) assessOutput(w paths.Witness, p *producer.Publish) output {
 		return output{}
 	}
 	path := c.fromSettler(w.Path)
-	after := c.settle(path, outcome.Rejected, false)
+	after := c.settle(nil, path, outcome.Rejected, false)
 	if after.lost == outcome.Never {
 		return output{}
 	}

@@ -62,9 +62,9 @@ func (c *checker) settlementOf(w paths.Witness) settlement {
 				return s
 			}
 		}
-		s := c.settle(c.fromSettler(w.Path), outcome.Fails, false)
+		s := c.settle(nil, c.fromSettler(w.Path), outcome.Fails, false)
 		if s.acked != outcome.Never && c.abortsOpenTx(w) { // that test is the costly one
-			return c.settle(c.fromSettler(w.Path), outcome.Fails, true)
+			return c.settle(nil, c.fromSettler(w.Path), outcome.Fails, true)
 		}
 		return s
 	})
@@ -208,7 +208,8 @@ func (c *checker) innermostHandler(path []ir.Call) ir.Call {
 }
 
 // settle evaluates the failure o of the last call of path, which aborts the open transaction if aborts is set.
-func (c *checker) settle(path []ir.Call, o outcome.Outcome, aborts bool) (s settlement) {
+// setup, if not empty, leads to the first function of path from one that gives the consumer its options.
+func (c *checker) settle(setup, path []ir.Call, o outcome.Outcome, aborts bool) (s settlement) {
 	outOfReach := settlement{acked: outcome.Unknown, lost: outcome.Unknown, isOutOfReach: true}
 	handler := c.innermostHandler(path)
 	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
@@ -216,7 +217,7 @@ func (c *checker) settle(path []ir.Call, o outcome.Outcome, aborts bool) (s sett
 	}
 	d := delivery{rule: c.rule, root: path[0].Func, path: path, attempts: c.endlessAttempts(path)}
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
-	result := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Aborts: aborts, Watch: d.watch})
+	result := c.p.Outcomes.Ask(outcome.Question{Path: slices.Concat(setup, path), Outcome: o, Aborts: aborts, Watch: d.watch})
 	acked := func(unless outcome.Marks) (outcome.Answer, outcome.Ending) {
 		certain, end := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Yes })
 		possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Unknown })
