@@ -157,6 +157,9 @@ func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {
 		if call, index := ssax.CallOf(v); call != nil {
 			return d.call(call, index)
 		}
+		if ch := selectedChannel(v); ch != nil {
+			return d.receivedFrom(ch)
+		}
 	case *ssa.Alloc:
 		return d.alloc(v)
 	case *ssa.Phi:
@@ -299,16 +302,40 @@ func (d *lineageBuilder) insertions(v ssa.Value) *ir.Lineage {
 func (d *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, s := range v.States {
-		if s.Dir == types.SendOnly {
-			continue
-		}
-		if d.carriesMessages(s.Chan) {
-			out.Sources |= ir.FromMessage
-		} else {
-			out.Add(d.of(s.Chan))
+		if s.Dir != types.SendOnly {
+			out.Add(d.receivedFrom(s.Chan))
 		}
 	}
 	return out
+}
+
+func (d *lineageBuilder) receivedFrom(ch ssa.Value) *ir.Lineage {
+	if d.carriesMessages(ch) {
+		return &ir.Lineage{Sources: ir.FromMessage}
+	}
+	return d.of(ch)
+}
+
+// selectedChannel returns the channel from which a case of a select statement receives v, or nil.
+func selectedChannel(v ssa.Value) ssa.Value {
+	part, ok := v.(*ssa.Extract)
+	if !ok {
+		return nil
+	}
+	choice, ok := part.Tuple.(*ssa.Select)
+	if !ok {
+		return nil
+	}
+	index := 2 // the values follow the number of the case and its ok flag
+	for _, s := range choice.States {
+		if s.Dir == types.RecvOnly {
+			if index == part.Index {
+				return s.Chan
+			}
+			index++
+		}
+	}
+	return nil
 }
 
 // alloc returns the lineage of the contents of a local variable.
