@@ -26,6 +26,8 @@ type evidence struct {
 	// version is the column or field that holds a version, and other the write behind the other kinds.
 	version string
 	other   ir.Call
+	// topics names those of severalTopics.
+	topics string
 }
 
 type evidenceKind uint8
@@ -36,6 +38,8 @@ const (
 	guardedElsewhere                     // another write of the column has a guard
 	rivalWebhook                         // another webhook event stores another value
 	rivalMessage                         // the same for any other handler
+	ignoredAge                           // a partitioned log brings a state, with a time or version that nothing compares
+	severalTopics                        // several topics of such a log set the state
 )
 
 // isConclusive reports whether e warrants a finding rather than a question.

@@ -202,10 +202,11 @@ func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why
 // weighEvidence is overrule for a write without a guard.
 func (r *rule) weighEvidence(found *overwrites, s *candidate, o *store.Overwrite, why verdict.Reason) verdict.Reason {
 	e := r.findEvidence(s, o)
+	if why.Code == verdict.OrderAssumed && (e == nil || e.kind != storedVersion) { // the other writes have the same consumer
+		e = r.findDisorder(s, o)
+	}
 	switch {
 	case e == nil:
-		return why
-	case why.Code == verdict.OrderAssumed && e.kind != storedVersion: // the other writes have the same topic
 		return why
 	case e.kind == rivalMessage && r.isExcusedByName(s, o, e.set, why): // the rival makes it a state
 	case !e.isConclusive():

@@ -46,6 +46,10 @@ func (e *evidence) describe() string {
 		return "the message's " + e.version + " is stored with it"
 	case carriedVersion:
 		return "the message has a " + e.version
+	case ignoredAge:
+		return "the message's " + e.version + " tells its age"
+	case severalTopics:
+		return "the topics " + e.topics + " share no order"
 	case guardedElsewhere:
 		return "the write at " + e.place() + " has one"
 	}
