@@ -4,11 +4,29 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
+
+// TestPublisherThatOnlyLogs checks that it stands in for a broker, unlike one that does nothing.
+func TestPublisherThatOnlyLogs(t *testing.T) {
+	for body, want := range map[string]int{"slog.Info(topic)": 1, "": 0} {
+		p := enginetest.Build(t, `type Bus interface{ Publish(topic string, event any) error }
+type logBus struct{}
+func (logBus) Publish(topic string, event any) error { `+body+`; return nil }
+func cancel(bus Bus, id string) error {
+	if _, err := db.Exec("DELETE FROM orders WHERE id = $1", id); err != nil { return err }
+	return bus.Publish("order.cancelled", id)
+}
+func Cancel(id string) error { return cancel(logBus{}, id) }`)
+		if got := publishoutsidetx.Check(p.Result, nil); len(got) != want {
+			t.Errorf("%q: got %v, want %d findings", body, got, want)
+		}
+	}
+}
 
 func TestShapesProveNothing(t *testing.T) {
 	p := enginetest.Build(t, `type Paid struct{ ID string }

@@ -15,6 +15,11 @@ func TestSlowPartitions(t *testing.T) {
 	enginetest.Twins(t, "testdata/partitions.txtar", Name, Run)
 }
 
+func TestSlowConsumers(t *testing.T) {
+	const settings = "topics: {keyed: {ordered: true, reason: by parcel}, loose: {ordered: false, reason: any order will do}}"
+	enginetest.Reasons(t, "testdata/consumers.txtar", settings, Name, Run)
+}
+
 // TestSlowBalancerOfOtherProgram checks that the producer's balancer decides, wherever in the module it is.
 func TestSlowBalancerOfOtherProgram(t *testing.T) {
 	const producer = `package main; import ("context"; "os"; "github.com/segmentio/kafka-go")

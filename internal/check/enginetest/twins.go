@@ -3,6 +3,7 @@ package enginetest
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,24 +20,7 @@ import (
 // keeps their tables apart. The correct program may be unknown if the file's name ends in "(unproven)".
 // The wrong one may be unknown unless the name starts with "reported:".
 func Twins(t *testing.T, file, rule string, run func(*check.Pass)) {
-	archive, err := txtar.ParseFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	programs := map[string]string{}
-	for i, f := range archive.Files {
-		var src strings.Builder
-		for line := range strings.Lines(string(archive.Comment)) {
-			head, _, _ := strings.Cut(line, "(")
-			if !strings.HasPrefix(head, "func ") || !strings.Contains(string(f.Data), head+"(") {
-				src.WriteString(line)
-			}
-		}
-		src.Write(f.Data)
-		for name, side := range map[string]string{fmt.Sprint("a", i): "$1", fmt.Sprint("b", i): "$2"} {
-			programs[name] = strings.ReplaceAll(alternatives.ReplaceAllString(src.String(), side), "NAME", name)
-		}
-	}
+	archive, programs := readTwins(t, file)
 	pass := check.NewPass(rule, BuildModule(t, "", programs))
 	pass.SkipOptional = true
 	run(pass)
@@ -64,4 +48,55 @@ func Twins(t *testing.T, file, rule string, run func(*check.Pass)) {
 			t.Errorf("%s: the wrong program is unknown: %q", f.Name, wrong(verdict.Unknown))
 		}
 	}
+}
+
+// Reasons tests the weakest reason that a rule gives in each program of an archive. The archive is
+// as for [Twins], but each name ends in what is expected of the two programs: a reason code, and
+// perhaps a part of its detail.
+//
+//	-- two topics: order-assumed ~ finding share no order --
+func Reasons(t *testing.T, file, settings, rule string, run func(*check.Pass)) {
+	archive, programs := readTwins(t, file)
+	pass := check.NewPass(rule, BuildModule(t, settings, programs))
+	run(pass)
+	weakest := map[string]verdict.Result{}
+	for _, r := range pass.Results() {
+		all := weakest[path.Base(r.Package)]
+		all.Add(r.Reasons[0])
+		weakest[path.Base(r.Package)] = all
+	}
+	for i, f := range archive.Files {
+		name, expected, _ := strings.Cut(f.Name, ": ")
+		first, second, _ := strings.Cut(expected, " ~ ")
+		for side, want := range map[string]string{"a": first, "b": second} {
+			code, detail, _ := strings.Cut(want, " ")
+			got := weakest[fmt.Sprint(side, i)].Reasons
+			if !slices.ContainsFunc(got, func(r verdict.Reason) bool { return r.Code.String() == code && strings.Contains(r.Detail, detail) }) {
+				t.Errorf("%s (%s): got %q, want %s", name, side, got, want)
+			}
+		}
+	}
+}
+
+// readTwins returns an archive and its programs. Those of the first file are a0 and b0.
+func readTwins(t *testing.T, file string) (*txtar.Archive, map[string]string) {
+	archive, err := txtar.ParseFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	programs := map[string]string{}
+	for i, f := range archive.Files {
+		var src strings.Builder
+		for line := range strings.Lines(string(archive.Comment)) {
+			head, _, _ := strings.Cut(line, "(")
+			if !strings.HasPrefix(head, "func ") || !strings.Contains(string(f.Data), head+"(") {
+				src.WriteString(line)
+			}
+		}
+		src.Write(f.Data)
+		for name, side := range map[string]string{fmt.Sprint("a", i): "$1", fmt.Sprint("b", i): "$2"} {
+			programs[name] = strings.ReplaceAll(alternatives.ReplaceAllString(src.String(), side), "NAME", name)
+		}
+	}
+	return archive, programs
 }

@@ -51,6 +51,14 @@ func start(r *webkit.Router) { r.Post("/event", awaited) }`,
 		"p.answered": `
 func answered(c webkit.Context) error { return credit(c.Body()) }
 func start(r *webkit.Router) { r.Post("/enroll/<<callback~events>>/:token", answered) }`,
+		"p.refusing": `
+func answer(c webkit.Context, text string) error { return c.JSON(500, text) }
+func describe(err error) string { return err.Error() }
+func refusing(c webkit.Context) error {
+	if err := credit(c.Body()); err <<!=~==>> nil { return answer(c, describe(err)) }
+	return nil
+}
+func start(r *webkit.Router) { r.Post("/kiosk/callback", refusing) }`,
 		"p.mounted": `
 func mounted(c webkit.Context) error { return credit(c.Body()) }
 func mount(r *webkit.Router) { r.Post("/bank", mounted) }
