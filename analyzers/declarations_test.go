@@ -159,7 +159,7 @@ func TestDeclaredFacts(t *testing.T) {
 	for name, test := range map[string]struct{ settings, src, rule, want string }{
 		"partial entry":   {"functions: {p.add: {kind: write, op: update, entity: 0}}", on("return add(m)") + "func add(m Msg) error { " + count + " }", "missinginbox", "no-dedupe"},
 		"partial comment": {"", on("return add(m)") + "//deliverylint:write op=update\nfunc add(m Msg) error { " + count + " }", "missinginbox", "no-dedupe"},
-		"second handle": {"functions: {p.inTx: {kind: run-in-tx, func: 1, tx-param: 0}}", `type Q struct{ h interface{ Exec(string, ...any) (sql.Result, error) } }
+		"second handle": {inbox + "\nfunctions: {p.inTx: {kind: run-in-tx, func: 1, tx-param: 0}}", `type Q struct{ h interface{ Exec(string, ...any) (sql.Result, error) } }
 			func inTx(db *sql.DB, f func(*sql.Tx, *Q) error) error { ` + beginTx + `if err := f(tx, &Q{tx}); err != nil { return err }; return tx.Commit() }` +
 			on(`return inTx(db, func(tx *sql.Tx, q *Q) error { if _, err := tx.Exec("INSERT INTO seen (id) VALUES ($1)", m.ID); err != nil { return err }; `+strings.Replace(count, "db.", "q.h.", 1)+` })`), "missinginbox", "safe"},
 		"ignored body":   {"functions: {p.add: {kind: ignore}}", on("return add(m)") + "func add(m Msg) error { " + count + " }", "missinginbox", "none"},

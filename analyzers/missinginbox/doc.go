@@ -76,7 +76,8 @@
 // the transaction that completes the job that creates it.
 //
 // If a unique key rejects a duplicate, ignore the conflict or acknowledge the message. A handler
-// that requeues it after that error gets it again and again, so its verdict is unknown.
+// that requeues it after that error gets it again and again, so its verdict is unknown. This is
+// not checked for the record of an inbox.
 //
 // # Fixes
 //

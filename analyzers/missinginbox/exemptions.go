@@ -226,6 +226,9 @@ func (c *checker) requeuedConflict(s statement) verdict.Reason {
 	if s.e.Op != catalog.Insert || s.e.Conditional || s.e.Data.OnConflict {
 		return verdict.Reason{}
 	}
+	if heuristic.InboxTable.Matches(s.e.Table) || c.pass.Prog.IR.Catalog.InboxTable(s.e.Table) {
+		return verdict.Reason{} // a claim need only keep a duplicate from the work, which checkthenact verifies
+	}
 	path := c.guards.FromRoot(s.chain.Path)
 	if path == nil {
 		return verdict.Reason{}
