@@ -210,10 +210,10 @@ func lastEffect(chain *paths.Chain) *ir.Effect {
 
 // inTable returns a phrase such as " in inbox", or "" if e is nil or its table is unknown.
 func inTable(e *ir.Effect) string {
-	if e == nil || e.Table == "" {
+	if e == nil || e.Shown(e.Table) == "" {
 		return ""
 	}
-	return " in " + e.Table
+	return " in " + e.Shown(e.Table)
 }
 
 // raceStep describes a call that two deliveries both reach. Its effect may be nil.

@@ -145,12 +145,12 @@ func steps(s *paths.Candidate) []finding.Step {
 // failureStep describes the call n, whose effect e fails. e may be nil.
 func failureStep(n *ir.Node, e *ir.Effect) finding.Step {
 	switch {
-	case e == nil || e.Table == "":
+	case e == nil || e.Shown(e.Table) == "":
 		return check.Step(n, "fails")
 	case e.Kind == catalog.Read:
-		return check.Step(n, "fails to read "+e.Table)
+		return check.Step(n, "fails to read "+e.Shown(e.Table))
 	}
-	return check.Step(n, "fails to write to "+e.Table)
+	return check.Step(n, "fails to write to "+e.Shown(e.Table))
 }
 
 const ackedUnfinished = "the message is acked here, without waiting for its work"

@@ -27,10 +27,10 @@ func Work(e *ir.Effect) string {
 		return "the work is committed"
 	case e.Kind == catalog.SideEffect:
 		return "another service is called"
-	case e.Kind == catalog.Read && e.Table != "":
-		return e.Table + " is read"
-	case e.Kind != catalog.Read && e.Table != "":
-		return e.Table + " is written"
+	case e.Kind == catalog.Read && e.Shown(e.Table) != "":
+		return e.Shown(e.Table) + " is read"
+	case e.Kind != catalog.Read && e.Shown(e.Table) != "":
+		return e.Shown(e.Table) + " is written"
 	}
 	return "the work is done"
 }
