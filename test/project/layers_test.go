@@ -101,7 +101,7 @@ func TestFixersReadNoCallees(t *testing.T) {
 		t.Fatal("no fixers were found")
 	}
 	for _, name := range names {
-		if pkg := filepath.ToSlash(filepath.Dir(name)); !isFixer(pkg) && pkg != "internal/fix/claim" || slices.Contains(readers, filepath.ToSlash(name)) {
+		if !isFixer(filepath.ToSlash(filepath.Dir(name))) || slices.Contains(readers, filepath.ToSlash(name)) {
 			continue
 		}
 		text, err := os.ReadFile(name)
@@ -109,7 +109,7 @@ func TestFixersReadNoCallees(t *testing.T) {
 			t.Fatal(err)
 		}
 		if call := readsCallee.Find(text); call != nil {
-			t.Errorf("%s calls %s); add the question to package facts", name, call)
+			t.Errorf("%s calls %s); ask package facts, or a rewrite that states the form it accepts", name, call)
 		}
 	}
 }

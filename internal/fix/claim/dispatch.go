@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
@@ -39,7 +40,7 @@ func checkUnshared(s *edit.Site, id *messageID) error {
 		}
 	}
 	err := facts.RunsOnce(s, id.message.Type())
-	if err != nil && id.evidence != facts.ByProvider && id.evidence != facts.ByOwnCheck && facts.IsRegisteredOnce(s) {
+	if err != nil && id.evidence != facts.ByProvider && id.evidence != facts.ByOwnCheck && isRegisteredOnce(s) {
 		return nil
 	}
 	return err
@@ -51,7 +52,7 @@ func dispatches(s *edit.Site, id *messageID) bool {
 		return false
 	}
 	isMessage := func(arg ast.Expr) bool { return edit.NameOf(s.Info.TypeOf(arg)) == edit.NameOf(id.message.Type()) }
-	return facts.WritingCallees(s) > 1 && (id.evidence == facts.ByProvider || slices.ContainsFunc(s.Call.Args, isMessage))
+	return writingCallees(s) > 1 && (id.evidence == facts.ByProvider || slices.ContainsFunc(s.Call.Args, isMessage))
 }
 
 // chainTo returns s and the calls that lead to it, innermost first, as far as there is only one.
@@ -75,7 +76,7 @@ func varyingField(s *edit.Site) *types.Var {
 	}
 	for _, v := range s.VarsIn(s.Body()) {
 		isCaptured := !v.IsField() && !edit.Declares(cmp.Or(facts.TxRunner(s), s).Function(), v)
-		if (isCaptured || slices.Contains(fields, v)) && !edit.IsContext(v.Type()) && !facts.IsHandle(s.Package, v.Type()) && facts.Varies(s.Module, v) {
+		if (isCaptured || slices.Contains(fields, v)) && !edit.IsContext(v.Type()) && !facts.IsHandle(s.Package, v.Type()) && variesByInstance(s.Module, v) {
 			return v
 		}
 	}
@@ -98,4 +99,32 @@ func sharedSubscriber(s *edit.Site) *types.Func {
 		return fn
 	}
 	return nil
+}
+
+// writingCallees returns how many of the functions that the call of s may run write to a store.
+func writingCallees(s *edit.Site) int {
+	return slicex.Count(facts.Callees(s.Package, s.Call), func(fn *edit.Func) bool { return facts.EffectsOf(fn.Package, fn.Node).Any(facts.WritesStore) })
+}
+
+// variesByInstance reports whether one package sets up several instances with different values of the field or
+// captured variable v, as in New("debit") and New("credit"), or in a loop.
+func variesByInstance(m *edit.Module, v *types.Var) bool { return varies(m, v, map[*types.Var]bool{}) }
+
+func varies(m *edit.Module, v *types.Var, seen map[*types.Var]bool) bool {
+	if v == nil || seen[v] {
+		return false
+	}
+	seen[v] = true
+	values := facts.Arguments(m, v)
+	if v.IsField() {
+		values = facts.Assignments(m, v)
+	} else if fn := m.FuncAt(m.Packages[0].Fset.Position(v.Pos())); fn != nil && v.Kind() == types.LocalVar {
+		loop, isRange := fn.PathTo(v.Pos())[1].(*ast.RangeStmt)
+		return isRange && !facts.Of(fn.Package).RunsInHandler(fn.Fset.Position(loop.Pos()), fn.Fset.Position(loop.End()))
+	}
+	values = slices.DeleteFunc(slices.Clone(values), func(o facts.Origin) bool { return o.Expr == nil || o.Out })
+	return slices.ContainsFunc(values, func(o facts.Origin) bool {
+		differs := o.Pkg == values[0].Pkg && types.ExprString(o.Expr) != types.ExprString(values[0].Expr)
+		return differs || varies(m, o.Pkg.Var(edit.Root(o.Expr)), seen)
+	})
 }

@@ -66,7 +66,7 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 	}
 	scope, id := c.inbox.Scope(), c.id.load(e, s, list[i])
 	assumptions := joined.Assumptions
-	if isOneStatement := c.Nodes[0] == ast.Node(s.Call) && facts.WritingCallees(s) == 0; !isOneStatement {
+	if isOneStatement := c.Nodes[0] == ast.Node(s.Call) && writingCallees(s) == 0; !isOneStatement {
 		assumptions = append(assumptions, "an error may roll back all writes in "+c.inbox.Name()+".Do")
 	}
 	outside := facts.EffectsOf(s.Package, edit.Span{From: s.Body().Pos(), To: c.Pos()}) | facts.EffectsOf(s.Package, edit.Span{From: c.End(), To: s.Body().End()})

@@ -2,6 +2,7 @@ package claim
 
 import (
 	"errors"
+	"go/ast"
 	"go/token"
 	"go/types"
 	"iter"
@@ -66,7 +67,7 @@ func helpersAt(s *edit.Site) (list []helper) {
 	for recv, field := range withFields(s, root) {
 		for _, selection := range typeutil.IntuitiveMethodSet(recv.Type, nil) {
 			method := selection.Obj().(*types.Func)
-			if body := facts.TxHelperBody(s.Module, method); body != nil {
+			if body := txHelperBody(s.Module, method); body != nil {
 				list = append(list, helper{recv.Text + "." + method.Name(), body, field})
 			}
 		}
@@ -84,4 +85,19 @@ func withFields(s *edit.Site, v *types.Var) iter.Seq2[facts.Operand, *types.Var]
 			}
 		}
 	}
+}
+
+// txHelperBody returns the only implementation of a method that the module calls to run a callback
+// in a transaction that may write, or nil.
+func txHelperBody(m *edit.Module, method *types.Func) *edit.Func {
+	for _, site := range facts.CallsOf(m, method) {
+		call, _ := site.Call()
+		if len(call.Args) != 2 || !edit.Is[*ast.FuncLit](call.Args[1]) || !facts.RunsTransaction(site.Pkg, call) {
+			continue
+		}
+		if callees := facts.Callees(site.Pkg, call); len(callees) == 1 && facts.EffectsOf(site.Pkg, call).Any(facts.WritesStore) {
+			return callees[0]
+		}
+	}
+	return nil
 }

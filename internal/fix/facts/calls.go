@@ -9,7 +9,6 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -192,11 +191,6 @@ func NeverReturns(p *edit.Package, call *ast.CallExpr) bool {
 		return ssax.NoReturn(callee) || callee.Signature().Results().Len() == 0 && heuristic.FatalFunc.Matches(callee.Name())
 	}
 	return false
-}
-
-// WritingCallees returns how many of the functions that the call of s may run write to a store.
-func WritingCallees(s *edit.Site) int {
-	return slicex.Count(Callees(s.Package, s.Call), func(fn *edit.Func) bool { return EffectsOf(fn.Package, fn.Node).Any(WritesStore) })
 }
 
 // LeadsTo reports whether the call of s may run the call of inner.

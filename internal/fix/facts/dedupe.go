@@ -100,26 +100,3 @@ func loopsOverHandlers(s *edit.Site) bool {
 	loop, ok := s.Innermost().(*ast.RangeStmt)
 	return ok && loop.Value != nil && s.Call != nil && s.Source(s.Call.Fun) == s.Source(loop.Value)
 }
-
-// Varies reports whether one package sets up several instances with different values of the field or
-// captured variable v, as in New("debit") and New("credit"), or in a loop.
-func Varies(m *edit.Module, v *types.Var) bool { return varies(m, v, map[*types.Var]bool{}) }
-
-func varies(m *edit.Module, v *types.Var, seen map[*types.Var]bool) bool {
-	if v == nil || seen[v] {
-		return false
-	}
-	seen[v] = true
-	values := Arguments(m, v)
-	if v.IsField() {
-		values = Assignments(m, v)
-	} else if fn := m.FuncAt(m.Packages[0].Fset.Position(v.Pos())); fn != nil && v.Kind() == types.LocalVar {
-		loop, isRange := fn.PathTo(v.Pos())[1].(*ast.RangeStmt)
-		return isRange && !Of(fn.Package).RunsInHandler(fn.Fset.Position(loop.Pos()), fn.Fset.Position(loop.End()))
-	}
-	values = slices.DeleteFunc(slices.Clone(values), func(o Origin) bool { return o.Expr == nil || o.Out })
-	return slices.ContainsFunc(values, func(o Origin) bool {
-		differs := o.Pkg == values[0].Pkg && types.ExprString(o.Expr) != types.ExprString(values[0].Expr)
-		return differs || varies(m, o.Pkg.Var(edit.Root(o.Expr)), seen)
-	})
-}

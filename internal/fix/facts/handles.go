@@ -5,12 +5,8 @@ import (
 	"go/types"
 	"slices"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/front/ssax"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // Nearest returns the variables that satisfy match, by their spelling in p. If none does, it looks at
@@ -66,27 +62,5 @@ func Opens(m *edit.Module, t types.Type) []Origin {
 		}
 		_, fn := o.Call()
 		return fn == nil || m.Declares(fn) || fn.Signature().Recv() != nil
-	})
-}
-
-// HookMayUsePool reports whether gorm, for the call of s, may run code of the module that uses the
-// database other than through the handle that it is given.
-func HookMayUsePool(s *edit.Site) bool {
-	callback, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(edit.ReceiverOf(s.Call)), true, nil, "Callback")
-	if callback != nil && Uses(s.Module, callback) > 0 {
-		return true
-	}
-	isGiven := func(v *types.Var) bool { return v.Kind() == types.ParamVar }
-	usesPool := func(c *edit.Site) bool { return !c.UsesVar(c.Call, isGiven) }
-	isSuchHook := func(method *types.Selection) bool {
-		if !catalog.GormHooks.Has(method.Obj().Name()) {
-			return false
-		}
-		hook := s.Module.FuncAt(s.Fset.Position(method.Obj().Pos()))
-		return hook != nil && slices.ContainsFunc(OuterCalls(hook.File, hook.Node, ReadsStore|Durable), usesPool)
-	}
-	return edit.Contains(s.Call, func(model ast.Expr) bool {
-		tv := s.Info.Types[model]
-		return tv.IsValue() && slices.ContainsFunc(typeutil.IntuitiveMethodSet(ssax.ItemType(tv.Type), nil), isSuchHook)
 	})
 }

@@ -3,7 +3,6 @@ package facts
 import (
 	"errors"
 	"go/ast"
-	"go/token"
 	"go/types"
 	"maps"
 	"slices"
@@ -132,29 +131,4 @@ func stateChangedBy(f *edit.File, code ast.Node) []*types.Var {
 			return !catalog.HasStdlibForm(t.Pkg().Path()) || t.Pkg().Path() == "expvar"
 		}
 	})
-}
-
-// CheckNothingHeld fails if the function of s goes on, after a position, to release something that it
-// holds there. A new return would skip that, and a new commit could come after it.
-func CheckNothingHeld(s *edit.Site, at token.Pos) error {
-	for call := range edit.Own[*ast.CallExpr](s.Body()) {
-		if call.Pos() < at || !s.Sees(call.Fun, at) || s.Tells(&ast.ExprStmt{X: call}) {
-			continue
-		}
-		isClosure := s.Var(call.Fun) != nil && len(call.Args) == 0 && s.Info.Types[call].IsVoid() // as in cancel() and unlock()
-		if isClosure || edit.IsCleanup(&ast.ExprStmt{X: call}) || onlyUnlocks(s.File, call) {
-			return edit.Decline("an early return would skip "+s.Source(call), "defer that call")
-		}
-	}
-	return nil
-}
-
-// onlyUnlocks reports whether a call releases a mutex that it does not acquire.
-func onlyUnlocks(f *edit.File, call *ast.CallExpr) bool {
-	calls := func(names ...string) bool {
-		return callsBelow(f, call, func(at *edit.Site) bool {
-			return at.Is(at.Call, "sync", "Mutex", names...) || at.Is(at.Call, "sync", "RWMutex", names...)
-		})
-	}
-	return calls("Unlock", "RUnlock") && !calls("Lock", "RLock")
 }

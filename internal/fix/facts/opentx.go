@@ -154,18 +154,3 @@ func BeginsOn(begin *edit.Site, pool ast.Expr) bool {
 	}
 	return isMentioned
 }
-
-// TxHelperBody returns the only implementation of a method that the module calls to run a callback
-// in a transaction that may write, or nil.
-func TxHelperBody(m *edit.Module, method *types.Func) *edit.Func {
-	for _, site := range CallsOf(m, method) {
-		call, _ := site.Call()
-		if len(call.Args) != 2 || !edit.Is[*ast.FuncLit](call.Args[1]) || !RunsTransaction(site.Pkg, call) {
-			continue
-		}
-		if callees := Callees(site.Pkg, call); len(callees) == 1 && EffectsOf(site.Pkg, call).Any(WritesStore) {
-			return callees[0]
-		}
-	}
-	return nil
-}

@@ -12,8 +12,12 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A Gorm is an update such as db.Model(&Order{}).Where("id = ?", id).Update("status", s). Its
@@ -157,4 +161,26 @@ func lineBreak(s *edit.Site, from, to token.Pos, n ast.Node) string {
 func appendElement(e *edit.Edits, s *edit.Site, lit *ast.CompositeLit, text string) {
 	last := edit.Final(lit.Elts)
 	e.Behind(last, ","+cmp.Or(lineBreak(s, last.End(), lit.Rbrace, last), " ")+text)
+}
+
+// hookMayUsePool reports whether gorm, for the call of s, may run code of the module that uses the
+// database other than through the handle that it is given.
+func hookMayUsePool(s *edit.Site) bool {
+	callback, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(edit.ReceiverOf(s.Call)), true, nil, "Callback")
+	if callback != nil && facts.Uses(s.Module, callback) > 0 {
+		return true
+	}
+	isGiven := func(v *types.Var) bool { return v.Kind() == types.ParamVar }
+	usesPool := func(c *edit.Site) bool { return !c.UsesVar(c.Call, isGiven) }
+	isSuchHook := func(method *types.Selection) bool {
+		if !catalog.GormHooks.Has(method.Obj().Name()) {
+			return false
+		}
+		hook := s.Module.FuncAt(s.Fset.Position(method.Obj().Pos()))
+		return hook != nil && slices.ContainsFunc(facts.OuterCalls(hook.File, hook.Node, facts.ReadsStore|facts.Durable), usesPool)
+	}
+	return edit.Contains(s.Call, func(model ast.Expr) bool {
+		tv := s.Info.Types[model]
+		return tv.IsValue() && slices.ContainsFunc(typeutil.IntuitiveMethodSet(ssax.ItemType(tv.Type), nil), isSuchHook)
+	})
 }

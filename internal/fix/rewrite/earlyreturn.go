@@ -62,7 +62,7 @@ func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn
 		lines = append(lines, w.out.text)
 	}
 	w.out.text = strings.Join(lines, "\n")
-	return &w.out, facts.CheckNothingHeld(s, rest[0].Pos())
+	return &w.out, checkNothingHeld(s, rest[0].Pos())
 }
 
 // A skipWalker inspects the code that an early return skips, in source order.

@@ -50,7 +50,7 @@ func ExitLike(s *edit.Site, at token.Pos, rollback string, models ...*facts.Hand
 		return nil, edit.Decline("the function does not show how it reports a failure", "move the work for one message into a function that returns an error")
 	}
 	x.Rollback = rollback
-	return x, facts.CheckNothingHeld(s, at)
+	return x, checkNothingHeld(s, at)
 }
 
 // Copies reports whether h is the model of x.
@@ -138,3 +138,32 @@ var (
 	leadIn       = regexp.MustCompile(`(?i)^(failed to|could not|cannot|unable to) `)
 	commitPhrase = regexp.MustCompile(`(?i)\bcommit(ting)?( the| db)?( transaction| tx)?\b`)
 )
+
+// checkNothingHeld fails if the function of s goes on, after a position, to release something that it
+// holds there. A new return would skip that, and a new commit could come after it.
+func checkNothingHeld(s *edit.Site, at token.Pos) error {
+	for call := range edit.Own[*ast.CallExpr](s.Body()) {
+		if call.Pos() < at || !s.Sees(call.Fun, at) || s.Tells(&ast.ExprStmt{X: call}) {
+			continue
+		}
+		isClosure := s.Var(call.Fun) != nil && len(call.Args) == 0 && s.Info.Types[call].IsVoid() // as in cancel() and unlock()
+		if isClosure || edit.IsCleanup(&ast.ExprStmt{X: call}) || onlyUnlocks(s.File, call) {
+			return edit.Decline("an early return would skip "+s.Source(call), "defer that call")
+		}
+	}
+	return nil
+}
+
+// onlyUnlocks reports whether a call releases a mutex that it does not acquire.
+func onlyUnlocks(f *edit.File, call *ast.CallExpr) bool {
+	return usesMutex(f, call, "Unlock", "RUnlock") && !usesMutex(f, call, "Lock", "RLock")
+}
+
+// usesMutex reports whether a call, or one below it, is of one of the named methods of a mutex.
+func usesMutex(f *edit.File, call *ast.CallExpr, methods ...string) bool {
+	return slices.ContainsFunc(facts.Below(f, call), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(inner *ast.CallExpr) bool {
+			return fn.Is(inner, "sync", "Mutex", methods...) || fn.Is(inner, "sync", "RWMutex", methods...)
+		})
+	})
+}

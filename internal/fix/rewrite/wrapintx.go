@@ -147,7 +147,7 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 		return errors.New(name + " does more than run a statement")
 	case results.Len() > 0 && (ssax.HasMember(results.At(0).Type(), "Close") || ssax.HasMember(results.At(0).Type(), "Scan")) && !facts.IsGormResult(c):
 		return errors.New("the results of " + name + " may keep the transaction's connection busy")
-	case t.IsGorm() && facts.HookMayUsePool(c):
+	case t.IsGorm() && hookMayUsePool(c):
 		return errors.New(name + " may run a hook or a callback whose statements would not be part of the transaction")
 	case facts.IsGormResult(c) && isReused(c):
 		return errors.New("the result of " + name + " may run another statement after the transaction has ended")

@@ -21,7 +21,7 @@ func (f *frame) threadField(call *ast.CallExpr, needy []*edit.Func) {
 	file, declared := f.fieldType(field)
 	literals := f.literalsIn(field)
 	isInTests := func(p *edit.Package) bool {
-		return p.Dir() != "" && isInUnloadedFile(f.module, p.Dir(), false, field.Name())
+		return p.Dir() != "" && f.module.IsInUnloadedFile(p.Dir(), false, field.Name())
 	}
 	switch {
 	case declared == nil:

@@ -103,7 +103,7 @@ func (c *closure) handlerOf(check *ast.IfStmt) *handler {
 		case h.moves(s):
 		case !isVisible(c.File, s, c.extent.Pos(), "") || hasCall(s):
 			return nil // it cannot be repeated below Do
-		case facts.KnownError(c.File, s, c.extent) != nil && (h.reported == nil || c.Source(s) == c.Source(h.reported[0])):
+		case knownError(c.File, s, c.extent) != nil && (h.reported == nil || c.Source(s) == c.Source(h.reported[0])):
 			h.reported = append(h.reported, s)
 		case c.skipsRest(s):
 			h.skips = append(h.skips, s)
@@ -142,7 +142,7 @@ func (c *closure) followsFailedChange(list []ast.Stmt) bool {
 	if !slices.Contains(c.exits, exit) {
 		return false
 	}
-	err, failed := facts.KnownError(c.File, exit, c.extent), false
+	err, failed := knownError(c.File, exit, c.extent), false
 	for s := range edit.Own[*ast.AssignStmt](c.block()) {
 		if err != nil && s.End() <= list[0].Pos() && types.ExprString(edit.Final(s.Lhs)) == edit.Root(err).Name {
 			failed = facts.EffectsOf(c.Package, s).Any(facts.WritesStore | facts.Publishes)
@@ -166,7 +166,7 @@ func (c *closure) handleError(e *edit.Edits) frameText {
 	if len(h.reported) > 0 {
 		flag := unusedName(c.site, "reported")
 		for _, s := range h.reported {
-			e.Replace(s, c.Indented(s, flag+" = true\nreturn "+c.Source(facts.KnownError(c.File, s, c.extent))))
+			e.Replace(s, c.Indented(s, flag+" = true\nreturn "+c.Source(knownError(c.File, s, c.extent))))
 		}
 		text.above = []string{"var " + flag + " bool"}
 		text.after = "; " + flag + " " + edit.Braced(c.Source(h.reported[0])) + " else if " + test

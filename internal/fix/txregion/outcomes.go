@@ -21,7 +21,7 @@ type lateErrors struct {
 }
 
 func (l lateErrors) contains(v *types.Var) bool {
-	return slices.Contains(l.sentinels, v) || l.noRows && facts.MeansNoRows(v)
+	return slices.Contains(l.sentinels, v) || l.noRows && meansNoRows(v)
 }
 
 // noteSentinel records v if it is an error that the code may return in place of keeping a write.

@@ -1,4 +1,4 @@
-package facts
+package claim
 
 import (
 	"go/ast"
@@ -6,22 +6,23 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
-// IsRegisteredOnce reports whether s runs once in each call of a handler method that a
+// isRegisteredOnce reports whether s runs once in each call of a handler method that a
 // dispatcher calls, and the module passes the only value of its type to one place.
 //
 // The call graph connects such a method to every subscription that uses the dispatcher.
 // But the method gets nothing except the message, so a second call with the same ID can
 // only repeat the first.
-func IsRegisteredOnce(s *edit.Site) bool {
+func isRegisteredOnce(s *edit.Site) bool {
 	handler := receiverType(s)
 	if handler == nil || !s.Module.Complete {
 		return false
 	}
 	for seen := map[ast.Node]bool{}; !seen[s.Function()]; {
 		seen[s.Function()] = true
-		callers, exclusive := HandlerCalls(s)
+		callers, exclusive := facts.HandlerCalls(s)
 		switch {
 		case receiverType(s) != handler || !takesOneValue(s.Signature()):
 			return false
@@ -84,7 +85,7 @@ func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
 	}
 	seen[s.Around[0]] = true
 	decl, ok := s.Function().(*ast.FuncDecl)
-	if !ok || Uses(s.Module, s.Info.Defs[decl.Name]) > 1 {
+	if !ok || facts.Uses(s.Module, s.Info.Defs[decl.Name]) > 1 {
 		return false
 	}
 	for _, n := range s.Around {
@@ -92,7 +93,7 @@ func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
 		case *ast.ExprStmt:
 			return true
 		case *ast.ReturnStmt:
-			calls := CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
+			calls := facts.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
 			return s.ReturnsError() || len(calls) == 1 && isUsedOnce(siteOf(calls[0].Pkg, calls[0].Expr), seen)
 		case *ast.AssignStmt:
 			name, _ := n.Lhs[0].(*ast.Ident)
@@ -108,7 +109,7 @@ func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
 // onlyUse returns the only use of v, or nil unless that is in the function of s.
 func onlyUse(s *edit.Site, v *types.Var) *edit.Site {
 	for id := range edit.All[*ast.Ident](s.Body()) {
-		if s.Info.Uses[id] == v && Uses(s.Module, v) == 1 {
+		if s.Info.Uses[id] == v && facts.Uses(s.Module, v) == 1 {
 			return s.Enclosing(id)
 		}
 	}

@@ -1,4 +1,4 @@
-package facts
+package txregion
 
 import (
 	"go/ast"
@@ -11,9 +11,9 @@ import (
 
 // This file reads which error the branches around a statement test.
 
-// KnownError returns an error that the branches around n prove to be non-nil there, or nil. It
+// knownError returns an error that the branches around n prove to be non-nil there, or nil. It
 // considers only the branches within outer, innermost first.
-func KnownError(f *edit.File, n, outer ast.Node) ast.Expr {
+func knownError(f *edit.File, n, outer ast.Node) ast.Expr {
 	around := f.Enclosing(n).Around
 	for i := 1; i < len(around) && edit.Encloses(outer, around[i]) && !edit.Is[*ast.FuncLit](around[i]); i++ {
 		var proved []ast.Expr
@@ -82,7 +82,7 @@ func conditionOf(clause *ast.CaseClause, choice ast.Node) ast.Expr {
 	return clause.List[0]
 }
 
-// MeansNoRows reports whether v is a library's error for a missing row.
-func MeansNoRows(v *types.Var) bool {
+// meansNoRows reports whether v is a library's error for a missing row.
+func meansNoRows(v *types.Var) bool {
 	return v.Name() == "ErrNoRows" || v.Name() == "ErrRecordNotFound"
 }
