@@ -83,6 +83,8 @@
 //		return nil
 //	}
 //
+// A query of sqlc is changed in its .sql file and in its generated constant, if it needs no new parameter.
+//
 // Only messages may set the column, and it must keep a time without loss. There is no fix if the
 // handler has other effects that a late message would still apply.
 //

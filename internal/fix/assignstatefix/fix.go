@@ -103,6 +103,13 @@ func (w *write) condition(column, stored string, tests ...string) string {
 
 // offerUpdate returns the changes to a statement as a fix.
 func (w *write) offerUpdate(u rewrite.Update, message string, assumptions ...string) []finding.Fix {
+	if query, ok := u.(*rewrite.SQL); ok && w.Site.IsBySqlc() {
+		change := w.Site.Change()
+		if err := query.ApplyToQuery(change); err != nil {
+			return fix.Declined(err)
+		}
+		return change.Unsafe(message, append(w.assumptions(assumptions), "sqlc generates the same parameters for the changed query")...)
+	}
 	e := w.Site.Edits()
 	u.Apply(e)
 	if rewrite.IsGormUpdate(w.Site) {
@@ -113,6 +120,11 @@ func (w *write) offerUpdate(u rewrite.Update, message string, assumptions ...str
 
 // offer returns a fix, which is safe only if the settings name the table and its schema was read.
 func (w *write) offer(e *edit.Edits, message string, assumptions ...string) []finding.Fix {
+	return edit.Assuming(e.Safe(message), w.assumptions(assumptions)...)
+}
+
+// assumptions appends those of each guard.
+func (w *write) assumptions(assumptions []string) []string {
 	if w.table.Name == catalog.AnyTable {
 		assumptions = append(assumptions, "the default table settings apply to this table")
 	}
@@ -122,5 +134,5 @@ func (w *write) offer(e *edit.Edits, message string, assumptions ...string) []fi
 	if !facts.Of(w.Site.Package).IsWhole() {
 		assumptions = append(assumptions, "other packages make this write only to handle messages")
 	}
-	return edit.Assuming(e.Safe(message), assumptions...)
+	return assumptions
 }

@@ -89,7 +89,7 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 		}
 		fact := finding.Fact{
 			What: what, Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: entry(shown),
-			Caveat: "Spell the states as they are stored. States that alternate need a version instead.",
+			Caveat: "List each state with all that may follow it, spelled as they are stored. States that alternate need a version instead.",
 			Cost:   "a real change that this rules out, such as a retry or a reversal, is skipped without an error",
 		}
 		if shown != tried {
@@ -99,9 +99,14 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 	}
 	const following = "the states that may follow each state"
 	if usual := usualTransitions(known); len(usual) > 0 {
-		pairs := slicex.Map(slices.Sorted(maps.Keys(usual)), func(from string) string { return from + ": [" + strings.Join(usual[from], ", ") + "]" })
-		guess := "transitions: {" + strings.Join(pairs, ", ") + "}"
-		propose(following, guess, guess)
+		// A guard protects only the states that the setting names, so those without a usual place are left to fill in.
+		complete := maps.Clone(usual)
+		for _, state := range known {
+			if usual[state] == nil && !slices.Contains(slices.Concat(slices.Collect(maps.Values(usual))...), state) {
+				complete[state] = []string{"<next state>"}
+			}
+		}
+		propose(following, transitionsSetting(complete), transitionsSetting(usual))
 	}
 	// The dry run needs two states. Numbers fill in, because both text and integer columns can hold them.
 	examples := slices.Concat(w.Values, known, []string{"1", "2"})
@@ -112,6 +117,11 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 	}
 	propose("the final states", "final: [<state>]", fmt.Sprintf("final: [%q]", later))
 	return results
+}
+
+func transitionsSetting(next map[string][]string) string {
+	pairs := slicex.Map(slices.Sorted(maps.Keys(next)), func(from string) string { return from + ": [" + strings.Join(next[from], ", ") + "]" })
+	return "transitions: {" + strings.Join(pairs, ", ") + "}"
 }
 
 // knownStates returns the values that the schema lists for the column, or else those that the code names.

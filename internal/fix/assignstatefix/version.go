@@ -3,6 +3,7 @@ package assignstatefix
 import (
 	"cmp"
 	"errors"
+	"go/ast"
 	"go/types"
 	"slices"
 	"strings"
@@ -95,8 +96,8 @@ func grows(v facts.Version) string {
 func (w *write) columnFor(v facts.Version) (column string, added *facts.Version, isProven bool) {
 	column, added = strings.Join(heuristic.Words(heuristic.Unqualified(v.Path)), "_"), &v
 	for _, name := range w.Copied {
-		// A function that gets the version as a parameter shows only the column's name.
-		if w.stored(name).Text == v.Text || !v.InScope && catalog.SameName(name, column) {
+		// A function that gets the version in a struct shows only the column's name.
+		if w.stored(name).Text == v.Text || !v.InScope && (catalog.SameName(name, column) || w.isPassed(v, name)) {
 			column, added = w.copied(name), nil
 		}
 	}
@@ -118,6 +119,27 @@ func (w *write) columnFor(v facts.Version) (column string, added *facts.Version,
 	}
 	_, foreign = w.WritersOf(column, v.Message)
 	return column, &v, foreign == 0 && w.ColumnOf(column).Name == ""
+}
+
+// isPassed reports whether w stores a parameter in a column, and each caller passes v for it, perhaps as a time.
+func (w *write) isPassed(v facts.Version, column string) bool {
+	if w.isField() {
+		return false
+	}
+	params := slices.Collect(w.Site.Signature().Params().Variables())
+	i := slices.IndexFunc(params, func(param *types.Var) bool { return param.Name() == w.stored(column).Text })
+	passesOther := func(caller *edit.Site) bool {
+		if i >= len(caller.Call.Args) {
+			return true
+		}
+		arg := caller.Call.Args[i]
+		if call, ok := arg.(*ast.CallExpr); ok && strings.HasPrefix(caller.CalleeName(call), "time.Unix") {
+			arg = call.Args[0]
+		}
+		return caller.Source(arg) != v.Text
+	}
+	callers, isExclusive := facts.HandlerCalls(w.Site)
+	return i >= 0 && isExclusive && len(callers) > 0 && !slices.ContainsFunc(callers, passesOther)
 }
 
 // copied returns the write's name for a column if it takes that from the message, or "".
@@ -156,6 +178,9 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 	value, assumptions, err := w.versionValue(column, added)
 	if w.CountsRows() {
 		err = both(err, errCounted)
+		if added == nil {
+			err = edit.Decline(err.Error(), "compare "+column+", which the statement stores already, in its WHERE clause; if no row changes, test whether the row exists")
+		}
 	}
 	if err != nil {
 		return fix.Declined(err)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -76,6 +77,8 @@ type Generated struct {
 	// Sources holds the package, after the generated ones that it imports.
 	Sources []Source
 	err     error
+	// sizes caches sizeFor, by the names that a fix uses.
+	sizes memo.Map[string, finding.Preview]
 }
 
 // GeneratedDir returns the root of the module of p, or "", and the directory for a generated package.

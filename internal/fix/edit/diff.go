@@ -2,13 +2,16 @@ package edit
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -22,11 +25,10 @@ func (p *Package) Diff(fix finding.Fix) string {
 	}
 	var out strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(byFile)) {
-		home := p.Module.PackageOf(name)
-		if home == nil || home.File(name) == nil {
+		file, err := cmp.Or(p.Module.PackageOf(name), p).target(name)
+		if err != nil {
 			return ""
 		}
-		file := home.File(name)
 		SortEdits(byFile[name])
 		changed, ok := Apply(file.disk, byFile[name])
 		if !ok {
@@ -68,12 +70,33 @@ func (p *Package) Preview(fix finding.Fix) finding.Preview {
 		}
 	}
 	for _, want := range fix.Packages {
-		if generated, err := p.Generate(want); err == nil { // the fixer has rendered it already
-			for _, source := range generated.Sources {
-				out.Files += len(source.Files)
-				out.Added += bytes.Count(slices.Concat(source.Files...), []byte("\n"))
-			}
+		if generated, err := p.Generate(want); err == nil {
+			size := generated.sizeFor(fix)
+			out.Files, out.Added = out.Files+size.Files, out.Added+size.Added
 		}
 	}
 	return out
+}
+
+// sizeFor returns the size of the Go files that -fix writes for g, which has only the parts that a fix calls.
+func (g *Generated) sizeFor(fix finding.Fix) finding.Preview {
+	var code string
+	for _, e := range fix.Edits {
+		code += e.NewText + "\n"
+	}
+	for _, file := range fix.Files {
+		code += file.Text
+	}
+	isUnused := func(name string) bool { return !strings.Contains(code, "."+name) }
+	return g.sizes.Get(strings.Join(slices.DeleteFunc(g.Types.Scope().Names(), isUnused), " "), func(string) (size finding.Preview) {
+		// The fixer has rendered the package already, so this does not fail.
+		files, _, _ := scaffold.Provide(scaffold.Needs{Packages: []scaffold.Options{scaffoldOptions(g.NewPackage)}, Sources: []string{code}}, time.Time{})
+		for _, file := range files {
+			if filepath.Ext(file.Name) == ".go" {
+				size.Files++
+				size.Added += bytes.Count(file.Data, []byte("\n"))
+			}
+		}
+		return size
+	})
 }

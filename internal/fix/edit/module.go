@@ -72,6 +72,7 @@ type Module struct {
 	runtimes  memo.Map[*types.Package, *Runtime]
 	funcs     memo.Map[token.Position, *Func]
 	readOnly  memo.Map[*ast.File, *File] // the files of funcs that may not be edited
+	queries   memo.Map[string, *File]    // see Package.queryFile
 	imports   memo.Map[string, bool]
 	generated map[string]*Generated     // by directory
 	supposed  map[string]*types.Package // the packages of generated, by import path

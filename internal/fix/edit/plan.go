@@ -152,7 +152,9 @@ func (p *Plan) addAll(list []finding.Finding) error {
 	}
 	var pkgs []*Package
 	for name := range texts {
-		pkgs = append(pkgs, p.packageOf(name))
+		if filepath.Ext(name) == ".go" {
+			pkgs = append(pkgs, p.packageOf(name))
+		}
 	}
 	if checkTogether(pkgs, texts) != nil {
 		return errBuild
@@ -182,6 +184,9 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(byFile)) {
 		pkg := p.packageOf(name)
+		if filepath.Ext(name) != ".go" { // the source of a query, whose generated file comes first
+			pkg = p.packageOf(fix.Edits[0].File)
+		}
 		if pkg == nil {
 			return errors.New("its file is not one that may be changed")
 		}
@@ -190,7 +195,7 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 				return err
 			}
 		}
-		file, err := pkg.Open(name)
+		file, err := pkg.target(name)
 		if err != nil {
 			return err
 		}
@@ -209,6 +214,9 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 // exclusive returns the edits that may not share their position with others. That leaves out the
 // insertions of imports and declarations, and those that have an order of their own.
 func (f *File) exclusive(edits []finding.Edit) []finding.Edit {
+	if f.Syntax == nil {
+		return edits
+	}
 	return slices.DeleteFunc(slices.Clone(edits), func(e finding.Edit) bool {
 		isImport, isDecl := f.encoding.textOffset(e.End) <= len(f.header()), e.Start == len(f.disk)
 		return e.Start == e.End && (isImport || isDecl || e.Order != 0)
@@ -217,6 +225,9 @@ func (f *File) exclusive(edits []finding.Edit) []finding.Edit {
 
 // reformat formats the new bytes of f, if f was formatted before.
 func (f *File) reformat(changed []byte) []byte {
+	if f.Syntax == nil {
+		return changed
+	}
 	text, _ := normalize(changed)
 	clean, err := format.Source(text)
 	if err != nil || bytes.Equal(clean, text) {

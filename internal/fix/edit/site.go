@@ -32,8 +32,10 @@ func (p *Package) Site(pos token.Position) *Site {
 }
 
 // At is like Site, but returns the outermost node at pos if no call starts there.
-func (p *Package) At(pos token.Position) *Site {
-	f := p.File(pos.Filename)
+func (p *Package) At(pos token.Position) *Site { return p.File(pos.Filename).at(pos) }
+
+// at is like [Package.At] for a position in f, which may be nil.
+func (f *File) at(pos token.Position) *Site {
 	if f == nil || pos.Line < 1 || pos.Line > f.tokens.LineCount() {
 		return nil
 	}
@@ -217,18 +219,20 @@ func (f *File) PathTo(pos token.Pos) []ast.Node {
 
 // CallAt returns the call at a position in any editable package, or nil. For a chain of
 // method calls it returns the last one.
-func (p *Package) CallAt(pos token.Position) *Site {
-	at := p.Anywhere(pos)
-	if at == nil || at.Call != nil {
-		return at
+func (p *Package) CallAt(pos token.Position) *Site { return p.Anywhere(pos).lastCall() }
+
+// lastCall returns the last call of the chain that starts at s, or nil. s may be nil.
+func (s *Site) lastCall() *Site {
+	if s == nil || s.Call != nil {
+		return s
 	}
 	var found *Site
-	for i := 1; i+1 < len(at.Around); i += 2 {
-		call, ok := at.Around[i+1].(*ast.CallExpr)
-		if !ok || call.Fun != at.Around[i] {
+	for i := 1; i+1 < len(s.Around); i += 2 {
+		call, ok := s.Around[i+1].(*ast.CallExpr)
+		if !ok || call.Fun != s.Around[i] {
 			break
 		}
-		found = &Site{File: at.File, Call: call, Around: at.Around[i+1:]}
+		found = &Site{File: s.File, Call: call, Around: s.Around[i+1:]}
 	}
 	return found
 }

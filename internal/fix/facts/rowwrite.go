@@ -47,7 +47,7 @@ type tableWrite struct {
 func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 	w := &RowWrite{Overwrite: new(*f.Overwrite), q: Of(p)}
 	if len(w.Calls) > 0 {
-		w.Site = p.CallAt(w.Calls[0])
+		w.Site = p.QueryAt(w.Calls[0])
 	} else if field := p.At(f.Pos); field != nil {
 		if list, i := field.Block(); list != nil {
 			w.Site = field.Enclosing(list[i])
@@ -229,7 +229,7 @@ func (w *RowWrite) StatesOfOtherCallers() (states []string, ok bool) {
 
 // CountsRows reports whether the code keeps a result of the statement other than its error.
 func (w *RowWrite) CountsRows() bool {
-	s := w.Site.CallAt(w.Calls[len(w.Calls)-1])
+	s := w.Site.QueryAt(w.Calls[len(w.Calls)-1])
 	if s == nil {
 		return true
 	}

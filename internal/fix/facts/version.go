@@ -81,6 +81,9 @@ func (w *RowWrite) versionsNamed(isCandidate func(message types.Type, name strin
 }
 
 func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(message types.Type, name string) bool) (versions []Version) {
+	if s.IsBySqlc() { // its parameters are not a message
+		return nil
+	}
 	add := func(v *types.Var, version Version) {
 		if x, ok := Select(s.Package, v, version.Path); ok && IsOrdered(x.Type) {
 			version.Operand, version.Message = x, edit.TypeName(v.Type())

@@ -299,6 +299,14 @@ func (q *SQL) Apply(e *edit.Edits) {
 	}
 }
 
+// ApplyToQuery is like [SQL.Apply] for a query of sqlc, whose source it changes too.
+func (q *SQL) ApplyToQuery(c *edit.Change) error {
+	if slices.ContainsFunc(q.args, func(arg argument) bool { return arg.expr == nil }) {
+		return edit.Decline("the guard needs one more parameter in a query that sqlc generates", "add the condition to that query, and run sqlc")
+	}
+	return c.ReplaceQuery(q.site.File, q.Literal, q.text)
+}
+
 // sqlLiteral returns text as a Go literal. It prefers a raw one if isRaw is set or there are several lines.
 func sqlLiteral(text string, isRaw bool) string {
 	if (isRaw || strings.Contains(text, "\n")) && !strings.ContainsAny(text, "`\r") {
