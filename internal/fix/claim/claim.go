@@ -1,10 +1,18 @@
 // Package claim builds the fixes that record a message in the inbox, in the same
 // transaction as its writes.
 //
-// A claim needs the message's ID, and must run once for each message and consumer,
-// because a second run looks like a duplicate. The search starts in the function of the
-// write and moves up to its callers until both hold. A function that several handlers
-// share thus gets one claim in each of them, under different consumer names.
+// An inbox changes one thing: a second delivery skips the writes. That keeps the rows, messages and errors
+// of a first delivery only in this form, and any other is declined:
+//
+//   - The ID is known to be unique to the message; see [facts.MessageID]. Otherwise a first delivery
+//     would look like a second. A message with an empty ID is handled as before.
+//   - The claim runs once for each message and consumer (dispatch.go), for the same reason. The search
+//     starts in the function of the write and moves up to its callers until that holds, so a function
+//     that several handlers share gets one claim in each, under different consumer names.
+//   - The claim and all writes commit together, so a message is recorded exactly if its work is done.
+//     Statements that used to commit separately must have a form that [facts.MayJoin] accepts.
+//   - What follows the commit cannot fail the message, since a redelivery would skip the work (once.go).
+//     What a duplicate still runs only reads, logs, or repeats the same values; see [facts.MaySkip].
 //
 // The claim is the first statement of the function's transaction, which the fix begins if the function
 // runs its statements itself. If other functions do, the writes move into a callback of the inbox's
@@ -152,7 +160,7 @@ func (p *planner) place(r Request) (covered bool) {
 	} else if c, err := p.placeHere(r, id); err == nil {
 		p.claims = append(p.claims, c)
 		return true
-	} else if p.obstacle == nil || !errors.Is(err, errOutOfReach) {
+	} else if p.obstacle == nil || !errors.As(err, new(outOfReach)) {
 		p.obstacle = err
 	}
 	callers, exclusive := facts.HandlerCalls(s)
@@ -169,7 +177,19 @@ func (p *planner) place(r Request) (covered bool) {
 	})
 }
 
-var errOutOfReach = errors.New("no transaction is in reach where the message is known")
+// An outOfReach is the error for a function that knows the ID of the message, but leaves its statements to a callee.
+type outOfReach struct {
+	write *edit.Site
+	id    *messageID
+}
+
+func (o outOfReach) Error() string {
+	callee := o.write.CalleeName(o.write.Call)
+	if facts.EffectsOf(o.write.Package, o.write.Call).Any(facts.Transacts) {
+		return callee + " has the transaction, but cannot record " + o.id.String() + " in it"
+	}
+	return callee + " takes no transaction in which " + o.id.String() + " could be recorded too"
+}
 
 // placeHere plans a claim in the function of r.Write.
 func (p *planner) placeHere(r Request, id *messageID) (placement, error) {
@@ -197,7 +217,7 @@ func (p *planner) placeHere(r Request, id *messageID) (placement, error) {
 	}
 	c, err := inNewTx(r, p.inbox, id)
 	if errors.Is(err, rewrite.ErrNoPool) {
-		err = errOutOfReach
+		err = outOfReach{s, id}
 	}
 	p.needsDo = p.needsDo || err != nil && obstacle == nil
 	return c, cmp.Or(obstacle, err)

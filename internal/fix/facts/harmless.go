@@ -41,8 +41,9 @@ func (q *Program) splitAt(chain paths.Chain, calls []ir.Call) (split, error) {
 	}
 	for _, x := range w.steps {
 		refuses := x.Node.CreatesError() || x.Node.Response == ir.ResponseError || x.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Nack })
+		isFinal := x.Node.FinalError() != "" // as asynq.SkipRetry, after which nothing is redelivered
 		fork := sharedCalls(x.path, chain.Path)
-		if refuses && x.phase == afterCall && !cfg.OnErrorPath(x.path[fork:]) && !passesThrough(x.path, calls) {
+		if refuses && !isFinal && x.phase == afterCall && !cfg.OnErrorPath(x.path[fork:]) && !passesThrough(x.path, calls) {
 			s.refusals = append(s.refusals, x)
 		}
 	}
