@@ -131,6 +131,27 @@
 // The fix adds a migration if no such key is known, and tests the row count of an INSERT that
 // ignores conflicts. A claim that precedes the work gets no fix if its table has a foreign key.
 //
+// If helpers run the statements, the fix begins the transaction in the handler, records first, and
+// passes the transaction down, or calls WithTx for sqlc:
+//
+//	tx, err := db.Begin(ctx)
+//	if err != nil {
+//		return err
+//	}
+//	defer tx.Rollback(ctx)
+//	if err := markHandled(ctx, tx, e.ID); err != nil {
+//		return err
+//	}
+//	if err := credit(ctx, tx, e); err != nil {
+//		return err
+//	}
+//	return tx.Commit(ctx)
+//
+// Other callers of a helper, including tests, do not change: it takes an interface that the pool
+// satisfies too, or keeps its signature and calls a variant whose name ends in Tx. The helpers must be
+// functions of the module that only run statements on one pool, and return their errors. There is no
+// such fix behind an interface, or if a helper can return an error of its own after a write.
+//
 // If the handler tests a status and then updates it, the test becomes the update's condition:
 //
 //	res, err := tx.ExecContext(ctx, `UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'pending'`, id)

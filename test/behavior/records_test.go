@@ -2,6 +2,7 @@ package behavior
 
 import (
 	"database/sql"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,7 +30,15 @@ func TestRecordFixes(t *testing.T) {
 	uuid1, uuid2 := credit("6ba7b812-9dad-11d1-80b4-00c04fd430c1", "a"), credit("6ba7b812-9dad-11d1-80b4-00c04fd430c2", "a")
 	noFault := unchanged("no fault", accounts, "a=2/0 b=1/0", a1, a1, a2, b3)
 	race := expect("at once", accounts, "a=2/0", "a=1/0", a1, a1)
+	const name, withJobs = "SELECT name FROM profiles", "SELECT (" + accounts + ") || ' ' || count(*) FROM jobs"
+	rename := func(name string, year int) string {
+		return fmt.Sprintf(`{"ProfileID": "a", "Name": %q, "OccurredAt": "%04d-01-01T00:00:00Z"}`, name, year)
+	}
+	if want := "WHERE id = @id AND (occurred_at <= sqlc.arg(occurred_at) OR"; !strings.Contains(readFile(t, filepath.Join(s.dir, "queries", "accounts.sql")), want) {
+		t.Errorf("the source of the query lacks %q", want)
+	}
 	for _, c := range []struct {
+		// service is a directory, or another entry point below one.
 		service   string
 		fix       applicability
 		scenarios []scenario
@@ -47,8 +56,21 @@ func TestRecordFixes(t *testing.T) {
 			expect("duplicate", accounts, "a=1/2", "a=1/1", uuid1, uuid1),
 			expect("digest", "SELECT count(*) FROM processed_messages WHERE length(event_id) = 32", "0", "1", uuid1),
 		}},
+		{"helpers", unsafe, []scenario{race, noFault, expect(failsOnce+"handled_events", accounts, "a=2/0", "a=1/0", a1), unchanged(failsOnce+"accounts", accounts, "a=1/0", a1)}},
+		{"helpers/grant", unsafe, []scenario{unchanged("other caller", accounts, "a=10/0", a1, a1)}},
+		{"layers", unsafe, []scenario{race, noFault, expect(failsOnce+"processed_credits", accounts, "a=2/0", "a=1/0", a1), unchanged(failsOnce+"accounts", accounts, "a=1/0", a1)}},
+		{"layers/ledger", unsafe, []scenario{unchanged("other caller", accounts, "a=10/0", a1, a1)}},
+		{"queries", unsafe, []scenario{noFault, expect(failsOnce+"accounts", accounts, "", "a=1/0", a1)}},
+		{"queries/db", unsafe, []scenario{
+			unchanged("no fault", name, "new", rename("old", 2020), rename("new", 2021)),
+			unchanged("no time", name, "new", rename("old", 2020), rename("new", 1)),
+			expect("late", name, "old", "new", rename("new", 2021), rename("old", 2020)),
+		}},
+		{"jobs", unsafe, []scenario{unchanged("no fault", withJobs, "a=1/0 1", a1), expect(failsOnce+"jobs", withJobs, "a=2/0 1", "a=1/0 1", a1)}},
+		{"jobs/reward", unsafe, []scenario{unchanged("no fault", withJobs, "a=0/1 1", a1), expect(failsOnce+"jobs", withJobs, "a=0/2 1", "a=0/1 1", a1)}},
 	} {
-		s.checkFix(t, c.service, c.fix)
+		dir, _, _ := strings.Cut(c.service, "/")
+		s.checkFix(t, dir, c.fix)
 		for _, sc := range c.scenarios {
 			t.Run(c.service+"/"+sc.name, func(t *testing.T) {
 				run := consumerRun{postgres: postgres, ddl: original, service: c.service, scenario: sc}
@@ -71,8 +93,16 @@ func migrationsIn(t *testing.T, dir string) (ddl string) {
 	return ddl
 }
 
+// failsOnce starts the name of a scenario in which the first write to a table fails. The table follows.
+const failsOnce = "first write fails in "
+
 // deliver runs a program for each message of the scenario, and checks the result.
 func (r consumerRun) deliver(t *testing.T, program, want string) {
+	if table, ok := strings.CutPrefix(r.name, failsOnce); ok {
+		r.ddl += `CREATE SEQUENCE writes;
+			CREATE FUNCTION fail_once() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF nextval('writes') = 1 THEN RAISE 'outage'; END IF; RETURN NEW; END $$;
+			CREATE TRIGGER fail_once BEFORE INSERT OR UPDATE ON ` + table + " FOR EACH ROW EXECUTE FUNCTION fail_once()"
+	}
 	db, url := newSchema(t, r.postgres, r.ddl)
 	client := uniqueName()
 	handle := func(message string) {

@@ -123,57 +123,88 @@ func checkReferences(claim *edit.Site) error {
 	return nil
 }
 
-// joinClaim puts a claim that commits by itself into the transaction of the work.
-func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
-	claim := p.CallAt(f.Pos)
-	if f.Category != category.MarkBeforeEffect || claim == nil || f.Flow[0].Pos != f.Pos || rewrite.PoolOf(claim.Call) == nil {
-		return nil, errNoForm
+const (
+	claimMessage = "claim the message in the transaction of its work"
+	handledAgain = "a message for which the transaction is not committed may be handled again"
+)
+
+// claimOf returns the claim of a finding that precedes its work, the statements that make and test it,
+// and the rest of their block. The claim is nil if there is none.
+func claimOf(p *fix.Package, f *finding.Finding) (claim *edit.Site, stmts, rest []ast.Stmt) {
+	claim = p.CallAt(f.Pos)
+	if f.Category != category.MarkBeforeEffect || claim == nil || f.Flow[0].Pos != f.Pos {
+		return nil, nil, nil
 	}
-	h, pool := facts.WideHandling(claim), rewrite.PoolOf(claim.Call)
-	if h == nil || !h.Returns() || rewrite.DriverOfPool(claim.Info.TypeOf(pool)) == nil {
-		return nil, errNoForm
+	h := facts.WideHandling(claim)
+	if h == nil || !h.Returns() {
+		return nil, nil, nil
 	}
 	// The branch for a duplicate has nothing to keep, since the claim has changed no row.
 	list, i := claim.Block()
 	if h.Between != nil || h.Widened && (h.If == h.Stmt || len(rewrite.ThroughOutcome(claim, list[i:], 1)) == 1) {
+		return nil, nil, nil
+	}
+	stmts = rewrite.ThroughOutcome(claim, list[i:], len(h.Stmts()))
+	if rest = list[i+len(stmts):]; len(rest) == 0 {
+		return nil, nil, nil
+	}
+	return claim, stmts, rest
+}
+
+// joinClaim puts a claim that commits by itself into the transaction of the work.
+func joinClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
+	claim, stmts, rest := claimOf(p, f)
+	if claim == nil {
 		return nil, errNoForm
 	}
-	stmts := rewrite.ThroughOutcome(claim, list[i:], len(h.Stmts()))
-	rest := list[i+len(stmts):]
-	if len(rest) == 0 {
+	pool := rewrite.PoolOf(claim.Call)
+	if pool == nil || rewrite.DriverOfPool(claim.Info.TypeOf(pool)) == nil {
 		return nil, errNoForm
 	}
-	const message = "claim the message in the transaction of its work"
 	change := p.Change()
 	e, open := change.In(claim.File), facts.OpenTx(claim)
 	write, given := callbackIn(claim.File, rest[0])
 	assumptions, err := checkRetries(claim)
 	switch {
 	case open != nil && open.Begin != nil:
-		err = cmp.Or(err, checkPool(open.Begin, pool), checkInside(claim, rest), checkReferences(claim))
+		err = cmp.Or(err, checkPool(open.Begin, pool), checkInside(claim, rest), checkReferences(claim), checkShared(claim, stmts, rest))
 		e.Replace(pool, open.Var.Name())
-		assumptions = append(assumptions, "a message for which the transaction is not committed may be handled again")
+		assumptions = append(assumptions, handledAgain)
 	case given != nil && edit.Is[*ast.ReturnStmt](rest[0]) && facts.EffectsOf(p, edit.SpanOf(stmts)) == facts.WritesStore|facts.Claims:
 		body := write.Body().List
-		err = cmp.Or(err, checkPool(facts.TxRunner(write), pool), checkInside(claim, body), checkReferences(claim), rewrite.DeclareErr(e, write, body[0], nil))
+		err = cmp.Or(err, checkPool(facts.TxRunner(write), pool), checkInside(claim, body), checkReferences(claim), checkShared(claim, stmts, rest[:1]), rewrite.DeclareErr(e, write, body[0], nil))
 		e.Replace(edit.Span{From: stmts[0].Pos(), To: rest[0].Pos()}, "")
 		moved := claim.Rewritten(edit.SpanOf(stmts), func(in *edit.Edits) { in.Replace(pool, given.Var.Name()) })
 		e.Before(body[0], moved+"\n")
 	default:
-		assumptions, err = wrapClaim(e, claim, stmts, nil)
+		_, assumptions, err = wrapClaim(e, rewrite.WrapClaimInTx, claim, stmts, nil)
 	}
 	if err != nil {
 		return nil, err
 	}
 	if len(assumptions) == 0 {
-		return e.Safe(message), nil
+		return e.Safe(claimMessage), nil
 	}
-	return change.Unsafe(message, assumptions...), nil
+	return change.Unsafe(claimMessage, assumptions...), nil
 }
+
+// checkShared fails unless the statements of a claim may share a transaction with the writes of the rest.
+func checkShared(claim *edit.Site, stmts, rest []ast.Stmt) error {
+	all := edit.SpanOf(stmts)
+	for _, stmt := range rest {
+		if facts.EffectsOf(claim.Package, stmt).Any(facts.WritesStore) {
+			all.To = stmt.End()
+		}
+	}
+	return facts.MayShareTx(claim, all, nil)
+}
+
+// A wrapper is [rewrite.WrapClaimInTx] or [rewrite.PassDown].
+type wrapper func(s *edit.Site, stmts, claim []ast.Stmt) (*rewrite.Tx, error)
 
 // wrapClaim begins a transaction at the statements of a claim, and commits it after the last write of
 // their block. The caller replaces those in rewritten.
-func wrapClaim(e *edit.Edits, claim *edit.Site, stmts, rewritten []ast.Stmt) (assumptions []string, err error) {
+func wrapClaim(e *edit.Edits, wrap wrapper, claim *edit.Site, stmts, rewritten []ast.Stmt) (tx *rewrite.Tx, assumptions []string, err error) {
 	list, first := claim.Block()
 	last := first
 	for i := first; i < len(list); i++ {
@@ -183,18 +214,17 @@ func wrapClaim(e *edit.Edits, claim *edit.Site, stmts, rewritten []ast.Stmt) (as
 	}
 	all := rewrite.ThroughHandling(claim.File, list, first, last)
 	if len(all) <= len(stmts) || facts.MayBeInTx(claim) {
-		return nil, errNoForm
+		return nil, nil, errNoForm
 	}
-	tx, err := rewrite.WrapClaimInTx(claim, all, stmts)
-	if err != nil {
-		return nil, err
+	if tx, err = wrap(claim, all, stmts); err != nil {
+		return nil, nil, err
 	}
 	assumptions, err = checkRetries(claim)
 	exit, noExit := rewrite.ExitLike(claim, all[0].Pos(), "", append(tx.Writes, facts.HandlingOf(claim))...)
 	if err = cmp.Or(err, noExit, checkReferences(claim)); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return append(assumptions, "no other code has to see the mark while the work runs"), tx.Surround(e, exit, "", rewritten...)
+	return tx, append(assumptions, "no other code has to see the mark while the work runs"), tx.Surround(e, exit, "", rewritten...)
 }
 
 // insertOf returns the INSERT that a call runs, or nil, and its arguments.

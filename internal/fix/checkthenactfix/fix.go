@@ -27,7 +27,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("the effect is outside the database, so no transaction can cover it", "give the effect an idempotency key that comes from the message")
 	}
 	var declined []finding.Fix
-	for _, repair := range []func(*fix.Package, *finding.Finding) ([]finding.Fix, error){heedClaim, joinMark, joinClaim, acrossLayers} {
+	for _, repair := range []func(*fix.Package, *finding.Finding) ([]finding.Fix, error){heedClaim, joinMark, joinClaim, passDown, acrossLayers} {
 		fixes, err := repair(p, f)
 		switch {
 		case errors.Is(err, errNoForm), errors.Is(err, rewrite.ErrNoPool):

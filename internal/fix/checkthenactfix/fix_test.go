@@ -13,6 +13,72 @@ func exec(handle, query, args string) string {
 	return "if _, err := " + handle + `.Exec("` + query + `", ` + args + "); err != nil {\nreturn err\n}\n"
 }
 
+func TestPassDown(t *testing.T) {
+	const (
+		program = `
+const schema = "CREATE TABLE processed (event_id text PRIMARY KEY); CREATE TABLE accounts (id text PRIMARY KEY, n int)"
+type Event struct{ EventID, Account string }
+type Store struct{ db, other *sql.DB }
+type Crediter interface{ add(string) error }
+var errLimit = errors.New("limit")
+func (s *Store) has(id string) (seen bool, err error) {
+	err = s.db.QueryRow("SELECT EXISTS (SELECT 1 FROM processed WHERE event_id = $1)", id).Scan(&seen)
+	return seen, err
+}
+func (s *Store) mark(id string) error {
+	_, err := s.db.Exec("INSERT INTO processed (event_id) VALUES ($1)", id)
+	return err
+}
+func (s *Store) credit(id string) error {
+	if _, err := s.db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", id); err != nil {
+		return err
+	}
+	return nil // done
+}
+//deliverylint:handler ack=return on-error=redeliver message=0
+func (s *Store) Handle(e Event) error {
+	if seen, err := s.has(e.EventID); err != nil || seen {
+		return err
+	}
+	if err := s.credit(e.Account); err != nil {
+		return err
+	}
+	return s.mark(e.EventID)
+}
+`
+		end, work, update = "return nil // done", "if err := s.credit(e.Account); err != nil {\n\t\treturn err\n\t}\n", `if _, err := s.db.Exec("UPDATE`
+	)
+	// Each test replaces parts of the program. want is as in TestFix. Since its folder cannot be
+	// searched for tests, each helper counts as having other callers.
+	for _, test := range []struct {
+		name, want string
+		changes    []string
+	}{
+		{"record first", "defer tx.Rollback()\n\tif err := s.markTx(tx, e.EventID)", nil},
+		{"record with a foreign key stays last", "s.markTx(tx, e.EventID); err != nil {\n\t\treturn err\n\t}\n\treturn tx.Commit()", []string{"event_id text PRIMARY KEY", "event_id text PRIMARY KEY REFERENCES accounts (id)"}},
+		{"helper of a helper", "return s.applyTx(s.db, id)", []string{"s.credit(e", "s.apply(e", end, end + "\n}\nfunc (s *Store) apply(id string) error {\nreturn s.credit(id)"}},
+		{"open transaction", "s.markTx(tx, e.EventID)", []string{work, "tx, err := s.db.Begin()\nif err != nil {\nreturn err\n}\ndefer tx.Rollback()\n" +
+			exec("tx", "UPDATE accounts SET n = n + 1 WHERE id = $1", "e.Account") + "if err := tx.Commit(); err != nil {\nreturn err\n}\n"}},
+
+		{"interface", "no: through an interface", []string{"s.credit(e", "c.add(e", ") credit(", ") add(", "var errLimit", "var c Crediter = new(Store)\nvar errLimit"}},
+		{"other pool", "no: the same connection pool", []string{update, strings.Replace(update, "s.db", "s.other", 1)}},
+		{"refusal after the write", "no: undo that write", []string{end, "if id == \"x\" {\nreturn errLimit\n}\nreturn nil"}},
+		{"read after the write", "no: undo that write", []string{end, `return s.db.QueryRow("SELECT n FROM accounts WHERE id = $1", id).Scan(new(int))`}},
+		{"second helper refuses", "no: an error of its own", []string{work, work + strings.Replace(work, "credit", "audit", 1), end, end +
+			"\n}\nfunc (s *Store) audit(id string) error {\nif id == \"\" {\nreturn errLimit\n}\n" + exec("s.db", "INSERT INTO entries (id) VALUES ($1)", "id") + "return nil"}},
+		{"record may be refused", "no: may refuse the record", []string{"mark(id string) error {", "mark(id string) error {\nif id == \"\" {\nreturn errLimit\n}"}},
+		{"dropped failure", "no: may go on after", []string{end, `s.db.Exec("INSERT INTO entries (id) VALUES ($1)", id)` + "\nreturn nil"}},
+		{"goroutine", "no: more than run statements", []string{end, "go println()\nreturn nil"}},
+		{"own transaction", "no: a transaction of its own", []string{update, "tx, _ := s.db.Begin()\n" + strings.Replace(update, "s.db", "tx", 1), end, "return tx.Commit()"}},
+		{"exit between the helpers", "no: would roll back", []string{work, work + "if e.Account == \"\" {\nreturn nil\n}\n"}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := strings.NewReplacer(test.changes...).Replace(program)
+			fixtest.Expect(t, fixtest.Build(t, src), checkthenact.Check(enginetest.Build(t, src).Result, nil), checkthenact.Fix, test.want)
+		})
+	}
+}
+
 func TestFix(t *testing.T) {
 	const (
 		prelude = `

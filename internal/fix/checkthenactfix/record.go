@@ -42,16 +42,24 @@ type marker struct {
 	counts bool
 }
 
+// markerOf returns a marker without edits for the mark of a finding. It returns nil if there is none.
+func markerOf(p *fix.Package, f *finding.Finding) *marker {
+	mark := facts.MarkOf(p, f)
+	if mark == nil || f.Check == nil {
+		return nil
+	}
+	return &marker{Mark: mark, change: p.Change(), counts: !mark.Inserts || mark.IgnoresDuplicates()}
+}
+
 // newMarker makes the mark of a finding admit only one of the deliveries that pass the check.
 func newMarker(p *fix.Package, f *finding.Finding) (*marker, error) {
-	m := &marker{Mark: facts.MarkOf(p, f), change: p.Change()}
+	m := markerOf(p, f)
 	switch {
-	case m.Mark == nil, f.Check == nil:
+	case m == nil:
 		return nil, errNoForm
-	case m.Call.Innermost() != m.Call.Function() && m.Call.Innermost() != m.Check.Innermost():
+	case m.isRepeated():
 		return nil, errors.New("the message is checked once, but marked in a loop")
-	}
-	if m.counts = !m.Inserts || m.IgnoresDuplicates(); m.counts && m.Statement == nil {
+	case m.counts && m.Statement == nil:
 		return nil, edit.Decline("the statement behind "+m.Call.CalleeName(m.Call.Call)+" also serves other calls, or is generated",
 			"give this handler a statement that changes a row only for the first delivery, and test its row count in the transaction of the work")
 	}
@@ -59,6 +67,11 @@ func newMarker(p *fix.Package, f *finding.Finding) (*marker, error) {
 		return m, cmp.Or(m.requireKey(), m.checkFailure())
 	}
 	return m, cmp.Or(m.requireStatus(), m.checkFailure())
+}
+
+// isRepeated reports whether the mark is in a loop that the check is not in.
+func (m *marker) isRepeated() bool {
+	return m.Call.Innermost() != m.Call.Function() && m.Call.Innermost() != m.Check.Innermost()
 }
 
 // checkFailure fails unless a failed mark may undo the work, and fail the message.
@@ -270,33 +283,40 @@ func (m *marker) outcome(e *edit.Edits, exit *rewrite.Exit, mayReturn bool) rewr
 	return o
 }
 
-// afterWork extends the transaction of the work to the mark, or begins one.
-func (m *marker) afterWork() error {
+// workBefore returns the statements from the start of the work up to the mark, if they may share a transaction with it.
+func (m *marker) workBefore() ([]ast.Stmt, error) {
 	s := m.Call
 	list, at := s.Block()
 	first := slices.IndexFunc(list, func(stmt ast.Stmt) bool {
 		return stmt.End() > m.Check.Call.Pos() && facts.EffectsOf(s.Package, stmt).Any(work)
 	})
 	if first < 0 || first >= at || facts.EffectsOf(s.Package, edit.Span{From: m.Check.Call.End(), To: list[first].Pos()}).Any(work) {
-		return edit.Decline("the message is recorded only on some of the paths that do the work", joinByHand)
+		return nil, edit.Decline("the message is recorded only on some of the paths that do the work", joinByHand)
 	}
-	if err := facts.MayJoin(s, edit.SpanOf(list[first:at+1])); err != nil {
+	return list[first:at], facts.MayJoin(s, edit.SpanOf(list[first:at+1]))
+}
+
+// afterWork extends the transaction of the work to the mark, or begins one.
+func (m *marker) afterWork() error {
+	s := m.Call
+	stmts, err := m.workBefore()
+	if err != nil {
 		return err
 	}
-	if write, tx := callbackIn(s.File, list[first]); tx != nil {
-		return m.intoCallback(write, tx, list[first+1:at])
+	if write, tx := callbackIn(s.File, stmts[0]); tx != nil {
+		return m.intoCallback(write, tx, stmts[1:])
 	}
-	writes := facts.OuterCalls(s.File, list[first], facts.WritesStore)
+	writes := facts.OuterCalls(s.File, stmts[0], facts.WritesStore)
 	if len(writes) == 0 {
 		return errNoForm
 	}
 	if tx := facts.OpenTx(writes[0]); tx != nil && tx.Begin != nil {
-		return m.beforeCommit(tx, list[first:at])
+		return m.beforeCommit(tx, stmts)
 	}
 	if facts.MayBeInTx(writes[0]) {
 		return errNoForm
 	}
-	return m.inNewTx(writes[0], list[first:at])
+	return m.inNewTx(writes[0], stmts)
 }
 
 // inNewTx begins a transaction before the statements of the work, and commits it after the mark.
@@ -443,7 +463,7 @@ func (m *marker) beforeWork() error {
 	if err != nil {
 		return err
 	}
-	more, err := wrapClaim(e, s, h.Stmts(), h.Stmts())
+	_, more, err := wrapClaim(e, rewrite.WrapClaimInTx, s, h.Stmts(), h.Stmts())
 	if err != nil {
 		return err
 	}

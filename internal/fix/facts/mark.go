@@ -142,6 +142,17 @@ func (m *Mark) MayBeRefused() bool {
 	return m.StoresData || m.KeyWidth() < math.MaxInt || lacksColumn || isChecked
 }
 
+// IsIndependentOf reports whether the insert m and some work in its function may run in either order. A
+// foreign key needs a row that the work may add, and its shared lock may deadlock with the work.
+func (m *Mark) IsIndependentOf(work ast.Node) bool {
+	if m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0 {
+		return false
+	}
+	actions, err := actionsIn(m.Call, work)
+	mayNotice := func(a action) bool { return Of(m.Call.Package).mayUseTableOf(a, action{effect: m.Written}) }
+	return err == nil && !slices.ContainsFunc(actions, mayNotice)
+}
+
 // UniqueKeys returns the known keys on which the insert m may conflict, without those that it generates.
 func (m *Mark) UniqueKeys() (keys [][]string) {
 	q := Of(m.Call.Package)

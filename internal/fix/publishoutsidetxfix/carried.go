@@ -69,7 +69,7 @@ func helperFor(write *edit.Site) *types.Func {
 		return nil
 	}
 	helper := s.Info.Defs[decl.Name].(*types.Func)
-	if sig := helper.Signature(); sig.Params().Len() != 2 || !contextFirst(sig) || !onlyError(sig.Results()) {
+	if sig := helper.Signature(); sig.Params().Len() != 2 || !rewrite.ContextFirst(sig) || !onlyError(sig.Results()) {
 		return nil
 	}
 	return helper

@@ -171,7 +171,7 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 		if r.way == facts.ByContext && helperFor(half) != nil {
 			return r.inHelper(half)
 		}
-		if rewrite.PoolOf(half.Call) != nil {
+		if rewrite.PoolOf(half.Call) != nil || r.passesDown {
 			return append(r.inPlace(half), r.together(half)...)
 		}
 		return r.inPlace(half)

@@ -2,8 +2,6 @@ package publishoutsidetxfix
 
 import (
 	"go/ast"
-	"go/token"
-	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -18,7 +16,7 @@ func helperRows(job *edit.Site) (rows []*row) {
 		return nil
 	}
 	for _, inner := range publishesIn(job, decl) {
-		if r := helperRow(job, decl, inner, contextFirst(sig)); r != nil {
+		if r := helperRow(job, decl, inner, rewrite.ContextFirst(sig)); r != nil {
 			rows = append(rows, r)
 		}
 	}
@@ -60,12 +58,12 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 		}
 		inner.adapt(e, decl, text, exits{Exit: rewrite.ExitAt(inner.Site, inner.Call.Pos()), edits: e})
 		if inner.way == facts.ByParam {
-			addElement(e, decl.Type.Params.Opening, decl.Type.Params.List, first, "tx "+e.Type(inner.tx))
+			rewrite.AddElement(e, decl.Type.Params.Opening, decl.Type.Params.List, first, "tx "+e.Type(inner.tx))
 		}
 	}
 	r.call = sameCallWith(job, func(e *edit.Edits, tx string) {
 		if r.way == facts.ByParam {
-			addElement(e, job.Call.Lparen, job.Call.Args, first, tx)
+			rewrite.AddElement(e, job.Call.Lparen, job.Call.Args, first, tx)
 		}
 	})
 	return r
@@ -84,20 +82,4 @@ func publishesIn(job *edit.Site, decl *ast.FuncDecl) (found []*row) {
 		}
 	}
 	return found
-}
-
-func contextFirst(sig *types.Signature) bool {
-	return sig.Params().Len() > 0 && edit.IsContext(sig.Params().At(0).Type())
-}
-
-// addElement adds text to the parameters or arguments that follow lparen: after the context, or else first.
-func addElement[N ast.Node](e *edit.Edits, lparen token.Pos, list []N, hasContext bool, text string) {
-	switch {
-	case hasContext:
-		e.Behind(list[0], ", "+text)
-	case len(list) > 0:
-		e.Before(list[0], text+", ")
-	default:
-		e.Between(lparen+1, lparen+1, text)
-	}
 }

@@ -31,6 +31,9 @@ func fixJob(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if len(fix.Offered(results)) == 0 && kind == category.OutboxOutsideTx && len(f.Flow) == 2 {
 		results = slices.Concat(results, throughTx(job), throughTx(half))
 	}
+	if len(fix.Offered(results)) == 0 && job != nil {
+		results = append(results, passJobDown(job, half, kind, rows)...)
+	}
 	switch {
 	case len(fix.Offered(results)) > 1:
 		return fix.Decline("several rewrites fit, and the code does not show which is intended", byHand)

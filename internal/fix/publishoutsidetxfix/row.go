@@ -34,6 +34,10 @@ type row struct {
 	// finish turns the edits into a fix that also changes other files. It may be nil.
 	finish func(e *edit.Edits, at *place, v review) []finding.Fix
 
+	// passesDown reports whether helpers may be given the transaction, and adapters holds their edits.
+	passesDown bool
+	adapters   []func(*edit.Change) error
+
 	// spawn is the go statement whose function literal makes the publish, or nil.
 	spawn *ast.GoStmt
 	// absorbed is the statement above the publish that builds its argument, if call replaces that too.

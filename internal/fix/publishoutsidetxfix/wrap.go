@@ -31,7 +31,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 			}
 		}
 	}
-	tx, err := rewrite.WrapInTx(write, list[first:last+1])
+	tx, err := r.wrap(write, list[first:last+1])
 	switch {
 	case errors.Is(err, rewrite.ErrNoPool):
 		return nil
@@ -40,10 +40,10 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	case rewrite.DriverOfTx(r.tx) != tx.Driver && !types.AssignableTo(tx.Operand().Type, r.tx):
 		return nil
 	}
-	at := &place{File: r.File, pos: list[last].End(), tx: tx.Name, db: databaseOf(r.Package, tx.Pool)}
+	at := &place{File: r.File, pos: list[last].End(), tx: tx.Name, db: poolBehind(r.Module, tx.Origin())}
 	at.ctx = cmp.Or(tx.Context, at.context(r, write))
 	if tx.IsGorm() {
-		at.review.assume(r.Source(tx.Pool) + " is not already a transaction")
+		at.review.assume(tx.Handle() + " is not already a transaction")
 	}
 	m, err := moveOf(r, list, last, at)
 	exit := rewrite.ExitAt(write, list[first].Pos(), tx.Writes...)

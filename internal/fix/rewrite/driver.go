@@ -1,6 +1,7 @@
 package rewrite
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -54,6 +55,20 @@ func findDriver(t types.Type, name func(Driver) string) *Driver {
 
 // IsGorm reports whether an error is a field of a call's result, and a transaction has the type of the pool.
 func (d *Driver) IsGorm() bool { return d.Name == "gorm" }
+
+// opening returns the call on a pool that begins a transaction. ctx may be "".
+func (d *Driver) opening(ctx string) string {
+	if ctx == "" {
+		return d.plain
+	}
+	return fmt.Sprintf(d.begin, ctx)
+}
+
+// txOf returns the type of the transactions of a pool.
+func (d *Driver) txOf(pool types.Type) types.Type {
+	method, _, _ := strings.Cut(d.begin, "(")
+	return resultsOf(pool, method).At(0).Type()
+}
 
 // Placeholder returns the placeholder for argument n of a statement for PostgreSQL or SQLite, counted from 1.
 func (d *Driver) Placeholder(n int) string {

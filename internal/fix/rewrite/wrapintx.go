@@ -27,12 +27,20 @@ type Tx struct {
 	*Driver
 	// Name is its variable, and Context that of its statements, or "".
 	Name, Context string
-	Pool          ast.Expr
+	// Pool is nil if only a helper names it.
+	Pool ast.Expr
 	// Writes says how the error of each write is handled.
 	Writes []*facts.Handling
 
 	site  *edit.Site
 	stmts []ast.Stmt
+	// opener is the call that begins it on a pool of poolType. needsBegin is set if that is a new method.
+	opener     string
+	poolType   types.Type
+	needsBegin bool
+	// first is the route of site if the transaction is passed down, and routes then replaces uses.
+	first  *Route
+	routes []*Route
 	// uses are the mentions of the pool that become the transaction.
 	uses []ast.Expr
 	// claim holds the first statements if they are a claim and its tests.
@@ -55,28 +63,36 @@ func WrapClaimInTx(s *edit.Site, stmts, claim []ast.Stmt) (*Tx, error) {
 	if t.Driver == nil {
 		return nil, ErrNoPool
 	}
-	first := s.Enclosing(stmts[0])
-	t.Context = ContextOf(s.File, s.Call, stmts[0].Pos())
-	switch {
-	case !s.Sees(t.Pool, stmts[0].Pos()), t.Context == "" && t.plain == "":
-		return nil, errors.New("the pool or its context is not available where the transaction would begin")
-	case first.Innermost() != first.Function():
-		return nil, errors.New("the statements are in a loop, where a deferred rollback would come too late")
-	case t.IsGorm() && t.mayBeTransaction():
-		return nil, errors.New(s.Source(t.Pool) + " may be a transaction already")
+	t.Context, t.poolType = ContextOf(s.File, s.Call, stmts[0].Pos()), s.Info.TypeOf(t.Pool)
+	if !s.Sees(t.Pool, stmts[0].Pos()) {
+		return nil, errors.New("the pool is not available where the transaction would begin")
 	}
+	t.opener = s.Source(t.Pool) + "." + t.opening(t.Context)
 	if claim != nil {
 		t.uses = append(t.uses, t.Pool)
 	}
-	for _, stmt := range stmts[len(claim):] {
+	return t, t.cover()
+}
+
+// cover records the statements of t, and fails unless they have the accepted form.
+func (t *Tx) cover() error {
+	switch first := t.site.Enclosing(t.stmts[0]); {
+	case t.Context == "" && t.plain == "":
+		return errors.New("no context is available where the transaction would begin")
+	case first.Innermost() != first.Function():
+		return errors.New("the statements are in a loop, where a deferred rollback would come too late")
+	case t.IsGorm() && t.mayBeTransaction():
+		return errors.New("the handle of " + t.site.CalleeName(t.site.Call) + " may be a transaction already")
+	}
+	for _, stmt := range t.stmts[len(t.claim):] {
 		if err := t.addCalls(stmt); err != nil {
-			return nil, err
+			return err
 		}
 		if err := t.checkControl(stmt); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return t, facts.MayJoin(s, edit.SpanOf(stmts))
+	return facts.MayJoin(t.site, edit.SpanOf(t.stmts))
 }
 
 // ErrNoPool is the error for a write that does not name its pool.
@@ -100,9 +116,12 @@ func (t *Tx) addCalls(stmt ast.Stmt) error {
 	s := t.site
 	for _, c := range facts.OuterCalls(s.File, stmt, ^facts.Effects(0)) {
 		pool, effects := PoolOf(c.Call), facts.EffectsOf(s.Package, c.Call)
-		isOwn := pool != nil && s.Source(pool) == s.Source(t.Pool)
 		switch {
-		case isOwn:
+		case t.first != nil && effects.Any(facts.ReadsStore|facts.WritesStore):
+			if err := t.addRoute(c); err != nil {
+				return err
+			}
+		case t.first == nil && pool != nil && s.Source(pool) == s.Source(t.Pool):
 			if err := t.addStatement(c, pool); err != nil {
 				return err
 			}
@@ -119,7 +138,8 @@ func (t *Tx) addCalls(stmt ast.Stmt) error {
 		}
 	}
 	for x := range edit.All[ast.Expr](stmt) {
-		if edit.Plain(x) && s.Info.Types[x].IsValue() && s.Source(x) == s.Source(t.Pool) && !slices.Contains(t.uses, x) {
+		isPool := t.Pool != nil && edit.Plain(x) && s.Info.Types[x].IsValue() && s.Source(x) == s.Source(t.Pool)
+		if isPool && !slices.Contains(t.uses, x) && !slices.ContainsFunc(t.routes, func(r *Route) bool { return edit.Encloses(r.site.Call, x) }) {
 			return errors.New(s.Source(x) + " is passed to other code, which would not use the transaction")
 		}
 	}
@@ -134,27 +154,66 @@ func leavesAfter(s *edit.Site) bool {
 
 // addStatement records a chain of calls on the pool.
 func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
-	name, effects := c.CalleeName(c.Call), facts.EffectsOf(c.Package, c.Call)
-	for call := range edit.All[*ast.CallExpr](c.Call) {
-		for _, statement := range facts.Describe(c.Package, call).Statements {
-			if statement.Form != facts.OrdinaryStatement {
-				return errors.New(name + " is not known to be an ordinary read or write")
+	if err := checkStatement(c, t.Driver, &edit.Func{File: c.File, Node: c.Call}); err != nil {
+		return err
+	}
+	t.uses = append(t.uses, pool)
+	readsRow := edit.Mentions(c.Call, "Scan") && facts.EffectsOf(c.Package, c.Call).Any(facts.Changes)
+	return t.checkHandling(c, readsRow, false)
+}
+
+// checkStatement fails unless the call of c, whose statements are in code, does the same in a transaction
+// as on a pool. The driver may be nil.
+func checkStatement(c *edit.Site, driver *Driver, code ...*edit.Func) error {
+	name := c.CalleeName(c.Call)
+	for _, fn := range code {
+		for call := range edit.All[*ast.CallExpr](fn.Node) {
+			for _, statement := range facts.Describe(fn.Package, call).Statements {
+				if statement.Form != facts.OrdinaryStatement {
+					return errors.New(name + " is not known to be an ordinary read or write")
+				}
 			}
 		}
 	}
 	switch results := c.ResultsOf(c.Call); {
-	case effects.Any(facts.Transacts | facts.Publishes | facts.CallsOut):
+	case facts.EffectsOf(c.Package, c.Call).Any(facts.Transacts | facts.Publishes | facts.CallsOut):
 		return errors.New(name + " does more than run a statement")
 	case results.Len() > 0 && (ssax.HasMember(results.At(0).Type(), "Close") || ssax.HasMember(results.At(0).Type(), "Scan")) && !facts.IsGormResult(c):
 		return errors.New("the results of " + name + " may keep the transaction's connection busy")
-	case t.IsGorm() && hookMayUsePool(c):
+	case driver != nil && driver.IsGorm() && hookMayUsePool(c):
 		return errors.New(name + " may run a hook or a callback whose statements would not be part of the transaction")
 	case facts.IsGormResult(c) && isReused(c):
 		return errors.New("the result of " + name + " may run another statement after the transaction has ended")
-	case slices.ContainsFunc(t.Writes, func(h *facts.Handling) bool { return edit.Encloses(h.OnError, c.Call) }):
+	}
+	return nil
+}
+
+// followsWrite reports whether a write of t other than its claim may have run before c.
+func (t *Tx) followsWrite(c *edit.Site) bool {
+	return c.Innermost() != c.Function() || slices.ContainsFunc(t.Writes, func(h *facts.Handling) bool { return mayPrecede(c, h.Stmt) })
+}
+
+// mayPrecede reports whether earlier stands before s, and not in another branch of the same if or switch.
+// It disregards loops.
+func mayPrecede(s *edit.Site, earlier ast.Node) bool {
+	fork := slices.IndexFunc(s.Around, func(n ast.Node) bool { return edit.Encloses(n, earlier) })
+	if earlier.Pos() >= s.Around[0].Pos() || fork < 1 {
+		return earlier.Pos() < s.Around[0].Pos()
+	}
+	if test, ok := s.Around[fork].(*ast.IfStmt); ok {
+		return !edit.Encloses(test.Body, earlier)
+	}
+	fallsThrough := func(jump *ast.BranchStmt) bool { return jump.Tok == token.FALLTHROUGH }
+	return !edit.Is[*ast.CaseClause](s.Around[fork-1]) || edit.Contains(s.Around[fork], fallsThrough)
+}
+
+// checkHandling records how the function handles the error of c, and fails unless that ends t. readsRow
+// says whether c fails if it finds no row, and writesTwice whether its own failure may follow a write.
+func (t *Tx) checkHandling(c *edit.Site, readsRow, writesTwice bool) error {
+	name, effects := c.CalleeName(c.Call), facts.EffectsOf(c.Package, c.Call)
+	if slices.ContainsFunc(t.Writes, func(h *facts.Handling) bool { return edit.Encloses(h.OnError, c.Call) }) {
 		return errors.New(name + " runs after a write has failed, which aborts the transaction")
 	}
-	t.uses = append(t.uses, pool)
 	h := facts.HandlingOf(c)
 	if leaves := h != nil && h.Returns(); !effects.Any(facts.WritesStore) && (leaves || facts.AfterFailure(c).IsReported()) {
 		return nil
@@ -164,8 +223,7 @@ func (t *Tx) addStatement(c *edit.Site, pool ast.Expr) error {
 		return errors.New("the code may go on after " + name + " has failed, which aborts the transaction")
 	}
 	// A later write may be expected to fail. Its failure must not undo what the code means to keep.
-	readsRow := edit.Mentions(c.Call, "Scan") && effects.Any(facts.Changes)
-	followsWrite := len(t.Writes)+len(t.claim) > 0 || c.Innermost() != c.Function()
+	followsWrite := t.claim != nil || writesTwice || t.followsWrite(c)
 	if followsWrite && (readsRow || !facts.AfterFailure(c).IsReported()) {
 		return errors.New("the code may accept a failure of " + name + ", which would roll back the earlier writes")
 	}
@@ -211,10 +269,10 @@ func (t *Tx) checkControl(stmt ast.Stmt) error {
 		case *ast.ReturnStmt:
 			at := s.Enclosing(n)
 			isFailure := func(h *facts.Handling) bool { return edit.Encloses(h.OnError, n) }
-			mayPrecede := func(h *facts.Handling) bool {
-				return h.Stmt.Pos() < n.Pos() || at.Innermost() != at.Function() && edit.Encloses(stmt, h.Stmt)
+			mayHaveRun := func(h *facts.Handling) bool {
+				return mayPrecede(at, h.Stmt) || at.Innermost() != at.Function() && edit.Encloses(stmt, h.Stmt)
 			}
-			keepsWrite := slices.ContainsFunc(t.Writes, mayPrecede) || t.claim != nil && !facts.ReturnsFailure(s.File, n)
+			keepsWrite := slices.ContainsFunc(t.Writes, mayHaveRun) || t.claim != nil && !facts.ReturnsFailure(s.File, n)
 			if keepsWrite && n != t.tail && !slices.ContainsFunc(t.Writes, isFailure) {
 				return fmt.Errorf("the return on line %d would roll back a write that it keeps today", s.Fset.Position(n.Pos()).Line)
 			}
@@ -238,13 +296,12 @@ func (t *Tx) Begin(e *edit.Edits, exit *Exit, removed ...ast.Stmt) (string, erro
 	for _, pool := range t.uses {
 		e.Replace(pool, t.Name)
 	}
-	call := s.Source(t.Pool) + "." + t.plain
-	if t.Context != "" {
-		call = s.Source(t.Pool) + "." + fmt.Sprintf(t.begin, t.Context)
+	for _, r := range t.routes {
+		r.Pass(e, t.Name)
 	}
-	text := t.Name + " := " + call + "\nif err := " + t.Name + ".Error; err != nil "
+	text := t.Name + " := " + t.opener + "\nif err := " + t.Name + ".Error; err != nil "
 	if !t.IsGorm() {
-		text = t.Name + ", err := " + call + "\nif err != nil "
+		text = t.Name + ", err := " + t.opener + "\nif err != nil "
 		if err := DeclareErr(e, s, t.stmts[0], removed); err != nil {
 			return "", err
 		}
@@ -308,9 +365,22 @@ func testsOutcome(s *edit.Site, earlier []ast.Stmt, stmt ast.Stmt) bool {
 func (t *Tx) Extend(stmts []ast.Stmt) { t.stmts = stmts }
 
 // Operand returns the variable of t.
-func (t *Tx) Operand() facts.Operand {
-	method, _, _ := strings.Cut(t.begin, "(")
-	return facts.Operand{Text: t.Name, Type: resultsOf(t.site.Info.TypeOf(t.Pool), method).At(0).Type()}
+func (t *Tx) Operand() facts.Operand { return facts.Operand{Text: t.Name, Type: t.txOf(t.poolType)} }
+
+// Handle names the pool of t.
+func (t *Tx) Handle() string {
+	if t.first != nil {
+		return t.first.pool.String()
+	}
+	return t.site.Source(t.Pool)
+}
+
+// Origin returns the origin of the pool of t.
+func (t *Tx) Origin() facts.Origin {
+	if t.first != nil {
+		return t.first.Origin()
+	}
+	return facts.OriginOf(t.site.Module, t.site.Package, t.Pool)
 }
 
 // CheckedCommit returns the statement that commits t, and leaves if that fails.
