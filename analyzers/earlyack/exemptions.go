@@ -1,7 +1,9 @@
 package earlyack
 
 import (
+	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -163,12 +165,46 @@ func (r rule) senderOf(ack ir.Call) func(*ir.Node) bool {
 	case catalog.Pipelines.Has(n.Iface):
 		return func(n *ir.Node) bool { return catalog.PipelineRunners.Has(n.Iface + "." + n.Method) }
 	case n.Entry.IsIn(catalog.OffsetMarks):
-		consumers := r.callsBeside(ack, catalog.Consumer)
-		if len(consumers) > 0 && !slices.ContainsFunc(consumers, func(c ir.Call) bool { return !c.Node.Mode().AwaitsCommit }) {
+		consumers := r.groupsOf(ack)
+		commitsOnItsOwn := func(c ir.Call) bool { return !c.Node.Mode().AwaitsCommit }
+		if n.Mode().AwaitsCommit || len(consumers) > 0 && !slices.ContainsFunc(consumers, commitsOnItsOwn) {
 			return func(n *ir.Node) bool { return n.Entry.IsIn(catalog.OffsetSenders) }
 		}
+	case n.Mode().AwaitsCommit:
+		return func(n *ir.Node) bool { return n.Mode().Commits }
+	case n.Entry != nil && catalog.ExchangeBrokers.Has(n.Entry.Broker): // a transaction includes the acks of its channel
+		return func(n *ir.Node) bool { return n.Mode().Commits && r.consumesFrom(ack, n.Arg(catalog.ReceiverArg)) }
 	}
 	return nil
+}
+
+// groupsOf returns the constructors of the consumers that may run the method in which ack is. Those that are
+// given a value of its type, as in group.Consume(ctx, topics, &handler{}), stand for all others.
+func (r rule) groupsOf(ack ir.Call) []ir.Call {
+	all := r.callsBeside(ack, catalog.Consumer)
+	runsMethod := func(at ir.Call) bool {
+		return slices.ContainsFunc(at.Node.ArgTypes(), func(t string) bool { return strings.TrimPrefix(t, "*") == ack.Func.Package+"."+ack.Func.Receiver() })
+	}
+	var own []ir.Call
+	for _, at := range slices.DeleteFunc(r.callsBeside(ack, catalog.Handler), func(at ir.Call) bool { return !runsMethod(at) }) {
+		group := at.Node.Arg(catalog.ReceiverArg).Unwrap()
+		if group == nil || group.Kind != ir.ValueCall {
+			return all
+		}
+		own = append(own, ir.Call{Func: at.Func, Node: at.Func.Node(group.Index)})
+	}
+	if len(own) > 0 {
+		return own
+	}
+	return all
+}
+
+// consumesFrom reports whether the message of ack comes from the channel, a field or a value of the same function.
+func (r rule) consumesFrom(ack ir.Call, channel *ir.Value) bool {
+	return slices.ContainsFunc(r.callsBeside(ack, catalog.Receive), func(receive ir.Call) bool {
+		from := receive.Node.Arg(catalog.ReceiverArg)
+		return channel.FieldKey() != "" && channel.FieldKey() == from.FieldKey() || receive.Func == ack.Func && reflect.DeepEqual(channel, from)
+	})
 }
 
 // ackedByFlush applies if the code that empties a buffer acknowledges its messages:

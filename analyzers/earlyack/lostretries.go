@@ -30,7 +30,6 @@ type lostRetry struct {
 
 // reportLostRetries reports the calls that rely on such a request.
 func (c *checker) reportLostRetries() {
-	abandonsPending := c.abandonsPending()
 	report := func(handler, f *ir.Func, retry lostRetry) {
 		for _, at := range f.CallSites() {
 			isCheckedWork := at.Node.ErrResult && !at.Node.ErrIgnored && c.doesWork(at)
@@ -67,7 +66,7 @@ func (c *checker) reportLostRetries() {
 		case !c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
 		case consumer != nil:
 			report(f, f, lostRetry{asks: c.asksForRequeue, cause: consumer.Cause + ", even after a Nak", remedy: consumer.Remedy})
-		case abandonsPending:
+		case c.abandonsPending(f):
 			report(f, f, lostRetry{asks: c.leavesPending, cause: "nothing reads the stream's pending entries again", remedy: `claim idle entries with XAutoClaim, or read with the ID "0" before ">"`})
 		}
 	}
@@ -132,13 +131,17 @@ func (c *checker) asksForRequeue(call ir.Call) bool {
 	})
 }
 
-// abandonsPending reports whether the module reads Redis streams in a group, and only ever asks
-// for new entries. Redis keeps an unacknowledged entry, but does not send it again.
-func (c *checker) abandonsPending() bool {
+// abandonsPending reports whether the module reads the Redis streams of f in a group, and only ever
+// asks for new entries. Redis keeps an unacknowledged entry, but does not send it again.
+func (c *checker) abandonsPending(f *ir.Func) bool {
+	var own []ir.Text
+	for n := range f.Calls() {
+		own = append(own, n.Streams()...)
+	}
 	found := false
-	for _, n := range c.p.IR.Calls() {
-		switch e := n.Entry; {
-		case e == nil, e.Kind != catalog.Receive, e.Broker != "redis", e.Ack != ir.AckExplicit, n.Mode().Early:
+	for _, at := range c.callsOf(catalog.Receive) {
+		switch n, e := at.Node, at.Node.Entry; {
+		case e.Broker != "redis", e.Ack != ir.AckExplicit, n.Mode().Early, areOtherStreams(own, n.Streams()):
 		case n.Mode().SkipsPending:
 			found = true
 		default:
@@ -146,6 +149,20 @@ func (c *checker) abandonsPending() bool {
 		}
 	}
 	return found && c.p.IR.Whole
+}
+
+// areOtherStreams reports whether a and b are known, and have no stream in common.
+func areOtherStreams(a, b []ir.Text) bool {
+	for _, x := range a {
+		for _, y := range b {
+			first, isFirstKnown := x.Const()
+			second, isSecondKnown := y.Const()
+			if !isFirstKnown || !isSecondKnown || first == second {
+				return false
+			}
+		}
+	}
+	return len(a) > 0 && len(b) > 0
 }
 
 // leavesPending reports whether a Redis acknowledgement follows the call only if it succeeds,

@@ -54,16 +54,53 @@ func (c *checker) reportLostOutputs() {
 	}
 }
 
-// outputOf returns the zero output unless the broker answers w after the call has succeeded.
+// outputOf returns the zero output unless w is a publish that may succeed without the broker's answer.
 func (c *checker) outputOf(w paths.Witness) output {
 	p := producer.Find(c.p.Program).At(w.Leaf())
 	switch {
-	case p == nil, !p.IsAnsweredLater() && p.Confirmation() != producer.FailuresUnread:
+	case p == nil, w.Leaf().Mode().Buffers: // the walk follows the latter
 		return output{}
-	case w.Leaf().Mode().Buffers: // the walk follows it
-		return output{}
+	case !p.IsAnsweredLater() && p.Confirmation() != producer.FailuresUnread:
+		return output{doubt: c.unansweredOutput(w, p)}
 	}
 	return c.outputs.Get(pathKey(w.Path), func(string) output { return c.assessOutput(w, p) })
+}
+
+// unansweredOutput returns a reason if w is the work of its message, and the broker may never answer it.
+// The client is at fault rather than the acknowledgement, so publishunconfirmed reports that.
+func (c *checker) unansweredOutput(w paths.Witness, p *producer.Publish) (why verdict.Reason) {
+	switch confirmation := p.Confirmation(); confirmation {
+	case producer.Misconfigured, producer.ConfirmsOff, producer.ConfirmsUnread, producer.Unsupported:
+		why = verdict.NoConfirmation.With(confirmation.String())
+	case producer.Unresolved:
+		if len(p.Clients) > 0 { // one of its options is unknown
+			why = verdict.ProducerUnresolved.With(p.Node.Text)
+		}
+	}
+	if !why.IsValid() || c.isSideOutput(w) || c.p.PublishIntent(c.tracer, w.Path).ToleratesLoss() {
+		return verdict.Reason{}
+	}
+	return why.At(p.Node.Pos.Start())
+}
+
+// unansweredResults applies if a router publishes the results of the handler, and a publisher of the
+// program asks for no confirmations:
+//
+//	router.AddHandler(name, from, subscriber, to, publisher, func(m *message.Message) ([]*message.Message, error) { ... })
+func unansweredResults(a implicitAck) verdict.Reason {
+	if !catalog.PortableBrokers.Has(a.handler.Broker) || a.f.ErrResult < 1 {
+		return verdict.Reason{}
+	}
+	producers := producer.Find(a.p.Program)
+	for _, client := range producers.Clients {
+		if client.Name != a.handler.Broker || !a.p.Calls.BinariesOf(a.p.IR.Funcs[client.Func].Package).Intersects(a.p.Calls.BinariesOf(a.f.Package)) {
+			continue
+		}
+		if settings, _ := producers.Settings(client, catalog.NoConfirms, catalog.Volatile); len(settings) > 0 {
+			return verdict.NoConfirmation.With(settings[0].String()).At(client.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
 }
 
 func (c *checker) assessOutput(w paths.Witness, p *producer.Publish) output {

@@ -34,7 +34,7 @@ func commitsPoll(n *ir.Node) bool {
 //	for _, r := range fetches.Records() { save(r); client.CommitUncommittedOffsets(ctx) }
 func (c *checker) assessPollCommits() {
 	for _, at := range c.p.IR.Select(commitsPoll) { // the body of a loop over an iterator is synthetic
-		if !c.pass.InScope(at.Func) || c.pass.Covers(at.Node) || c.pollsOneRecord(at) {
+		if !c.pass.InScope(at.Func) || c.pass.Covers(at.Node) {
 			continue
 		}
 		path, work := c.recordLoopAround([]ir.Call{at})
@@ -43,7 +43,11 @@ func (c *checker) assessPollCommits() {
 		}
 		commit := path[0]
 		site := check.Site{Kind: verdict.Ack, At: commit, Calls: path}
-		if slices.ContainsFunc(path, isConditional) { // as in i == len(records)-1
+		polls := c.pollsOf(at, commit.Func)
+		if len(polls) > 0 && !slices.ContainsFunc(polls, func(poll ir.Call) bool { return !takesOneRecord(poll) }) {
+			continue
+		}
+		if slices.ContainsFunc(path, isConditional) || slices.ContainsFunc(polls, takesOneRecord) { // as in i == len(records)-1
 			c.pass.Add(site, verdict.OptionalStep.With("the commit covers the whole poll, and may run before its last record"))
 			continue
 		}
@@ -57,20 +61,29 @@ func (c *checker) assessPollCommits() {
 	}
 }
 
-// pollsOneRecord reports whether a program that makes the commit limits a poll to one record.
-func (c *checker) pollsOneRecord(commit ir.Call) bool {
-	return slices.ContainsFunc(c.callsBeside(commit, catalog.Receive), func(poll ir.Call) bool {
-		return poll.Node.Mode().Covers == catalog.CoversMessage
+// pollsOf returns the receives that may feed the loop in f: those of that function, or else all of its programs.
+func (c *checker) pollsOf(commit ir.Call, f *ir.Func) []ir.Call {
+	all := c.callsBeside(commit, catalog.Receive)
+	own := slices.DeleteFunc(slices.Clone(all), func(poll ir.Call) bool { return c.p.IR.Outermost(poll.Func) != c.p.IR.Outermost(f) })
+	if len(own) > 0 {
+		return own
+	}
+	return all
+}
+
+func takesOneRecord(poll ir.Call) bool { return poll.Node.Mode().Covers == catalog.CoversMessage }
+
+// callsOf returns the library calls of the given kind. The caller must not modify them.
+func (r rule) callsOf(kind catalog.Kind) []ir.Call {
+	return r.callsOfKind.Get(kind, func(catalog.Kind) []ir.Call {
+		return r.p.IR.Select(func(n *ir.Node) bool { return n.Entry != nil && n.Entry.Kind == kind })
 	})
 }
 
 // callsBeside returns the calls of the given kind into the library of at, in the programs that contain at.
 func (r rule) callsBeside(at ir.Call, kind catalog.Kind) []ir.Call {
-	calls := r.callsOfKind.Get(kind, func(catalog.Kind) []ir.Call {
-		return r.p.IR.Select(func(n *ir.Node) bool { return n.Entry != nil && n.Entry.Kind == kind })
-	})
 	own := r.p.Calls.BinariesOf(at.Func.Package)
-	return slices.DeleteFunc(slices.Clone(calls), func(other ir.Call) bool {
+	return slices.DeleteFunc(slices.Clone(r.callsOf(kind)), func(other ir.Call) bool {
 		return other.Node.Entry.Symbol.Package != at.Node.Entry.Symbol.Package || !r.p.Calls.BinariesOf(other.Func.Package).Intersects(own)
 	})
 }

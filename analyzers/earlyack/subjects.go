@@ -222,6 +222,9 @@ func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 		}
 		s := c.settlementOf(w)
 		onlyPrepares := hasKind(w, catalog.Read) || hasKind(w, catalog.Bind) || testsShutdown(w.Path[len(w.Path)-1])
+		if s.alwaysGivesUp && !s.rejected && !onlyPrepares && !c.p.Recovery.KeepsRejected(f).IsSafe() { // as with river.JobCancel(err)
+			return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
+		}
 		if s.lost == outcome.Never && !c.mayDiscard(f, s) || onlyPrepares && !c.skipsWrite(w) {
 			continue
 		}

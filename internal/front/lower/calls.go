@@ -61,6 +61,9 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		}
 		n.Edit().Topics, n.Edit().Job = b.topics(n.Entry, c), b.enqueuedJob(n.Entry, c)
 		n.Edit().Streams = b.streams(n.Entry, c)
+		if n.Entry.Kind == catalog.Handler {
+			n.Edit().ArgTypes = argTypes(n, c)
+		}
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 		if h := argAt(c, n.Entry.Func); n.Entry.Kind == catalog.Handler && h != nil && types.IsInterface(h.Type()) {
 			n.Edit().HandlerTypes = b.dynamicTypes(defs.InAnyCall(h))

@@ -54,7 +54,7 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 			return // a placeholder, or configured elsewhere
 		}
 	case *ssa.FieldAddr:
-		if isLiteral(x.X) || len(ssax.StoredValues(x)) == 0 {
+		if isLiteral(x.X) || len(ssax.StoredValues(x)) == 0 || isConstructed(x.X, creator.Pkg()) {
 			return
 		}
 		c.Constructor.Name = ""
@@ -88,6 +88,12 @@ func pointeeName(v ssa.Value) types.Object {
 
 // isLiteral reports whether v is a variable that is only built field by field.
 func isLiteral(v ssa.Value) bool { return allocOf(v) != nil && len(ssax.StoredValues(v)) == 0 }
+
+// isConstructed reports whether v is the result of a function of library; see [clientReader.assignedFields].
+func isConstructed(v ssa.Value, library *types.Package) bool {
+	call, ok := v.(*ssa.Call)
+	return ok && call.Call.StaticCallee() != nil && ssax.PackageOf(call.Call.StaticCallee()) == library.Path()
+}
 
 // isKept reports whether v, or its first result, is used other than in calls and selectors.
 func isKept(v ssa.Value) bool {
@@ -173,6 +179,7 @@ func (r clientReader) assignedFields(call *ssa.Call) {
 	for _, m := range r.tracer.Contents(defs.InAnyCall(call)).Members {
 		if m.Field != "" {
 			r.add(t.Name()+"."+m.Field, r.value(m.Value), storeOf(m))
+			r.add(m.Field, "?", storeOf(m))
 		}
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 // settings returns the options of a call of e, sorted by name. The options of a
 // publish are those of its receiver, if the catalog knows how that is created, and so are
-// those of an acknowledgement without arguments.
+// those of an acknowledgement without arguments, or of a mark.
 func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.Setting {
 	if !classify.TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
 		return nil
@@ -29,7 +29,7 @@ func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.S
 	if e.Kind == catalog.Publish && recv != nil && e.Client != nil && len(e.Client.Create) > 0 {
 		args = []ssa.Value{recv}
 	}
-	if e.Kind == catalog.Ack && recv != nil && len(args) == 0 {
+	if e.Kind == catalog.Ack && recv != nil && (len(args) == 0 || e.IsIn(catalog.OffsetMarks)) {
 		r.readConsumer(recv)
 	}
 	for i, a := range args {

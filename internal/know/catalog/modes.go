@@ -43,7 +43,7 @@ type Mode struct {
 	// MayAbort reports whether the last argument of an acknowledgement turns it into a requeue if it is false.
 	MayAbort bool
 	// AwaitsCommit reports whether the [OffsetMarks] of a consumer stay in memory until one of the
-	// [OffsetSenders] is called.
+	// [OffsetSenders] is called. For an acknowledgement, it means that it is part of the broker's transaction.
 	AwaitsCommit bool
 	// ErrorInRows reports whether the rows that a query returns report its error too.
 	ErrorInRows bool

@@ -36,14 +36,14 @@ func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 //
 //	producer.BeginTxn(); producer.SendMessage(m); producer.CommitTxn(); markSent(row)
 //
-// It returns the zero Marking if that is in order.
+// The same holds for the Exec of a pipeline. It returns the zero Marking if that is in order.
 func (s *Steps) checkBrokerCommit(send Query, mark Statement) Marking {
 	commit, ok := s.brokerCommitAfter(send)
 	if !ok {
 		return Marking{}
 	}
 	switch runs := s.after(commit, outcome.Fails).Runs(mark.Path); {
-	case Precedes(commit, mark.Query) && runs == outcome.Never:
+	case Precedes(commit, mark.Query) && (runs == outcome.Never || isPipelined(send)): // a command has its own error then
 		return Marking{}
 	case !s.completes(mark):
 	case Precedes(commit, mark.Query):
@@ -55,7 +55,7 @@ func (s *Steps) checkBrokerCommit(send Query, mark Statement) Marking {
 	case s.commitState(mark, commit) == uncommitted && s.commitAfterFailure(commit) == outcome.Never:
 		return Marking{}
 	}
-	return unresolvedMarking("the mark may not depend on the commit of the broker's transaction")
+	return unresolvedMarking("the mark may not depend on the call that commits the send")
 }
 
 // brokerCommitAfter returns the call that commits the broker's transaction after a successful send.
@@ -66,18 +66,19 @@ func (s *Steps) brokerCommitAfter(send Query) (commit Query, ok bool) {
 			if n == at.Node || n.Kind == ir.NodeGo || n.Kind != ir.NodeDefer && !g.Precedes(at.Node, n) {
 				continue
 			}
-			if below := s.pathToBrokerCommit(ir.Call{Func: at.Func, Node: n}, map[*ir.Func]bool{}); below != nil {
-				leaf := below[len(below)-1].Node
-				return Query{Path: slices.Concat(send.Path[:level], below), Effect: &leaf.Effects[0], Library: leaf}, true
+			if below := s.pathToBrokerCommit(send, ir.Call{Func: at.Func, Node: n}, map[*ir.Func]bool{}); below != nil {
+				return Query{Path: slices.Concat(send.Path[:level], below), Library: below[len(below)-1].Node}, true
 			}
 		}
 	}
 	return Query{}, false
 }
 
+func isPipelined(send Query) bool { return catalog.Pipelines.Has(send.Library.Iface) }
+
 // pathToBrokerCommit returns the calls from at to such a commit, or nil.
-func (s *Steps) pathToBrokerCommit(at ir.Call, seen map[*ir.Func]bool) []ir.Call {
-	if at.Node.Mode().Commits && len(at.Node.Effects) > 0 {
+func (s *Steps) pathToBrokerCommit(send Query, at ir.Call, seen map[*ir.Func]bool) []ir.Call {
+	if n := at.Node; n.Mode().Commits || isPipelined(send) && catalog.PipelineRunners.Has(n.Iface+"."+n.Method) {
 		return []ir.Call{at}
 	}
 	for _, f := range s.index.prog.Calls.Edges().Callees[at.Node] {
@@ -86,7 +87,7 @@ func (s *Steps) pathToBrokerCommit(at ir.Call, seen map[*ir.Func]bool) []ir.Call
 		}
 		seen[f] = true
 		for _, call := range f.CallSites() {
-			if below := s.pathToBrokerCommit(call, seen); below != nil {
+			if below := s.pathToBrokerCommit(send, call, seen); below != nil {
 				return slices.Concat([]ir.Call{at}, below)
 			}
 		}

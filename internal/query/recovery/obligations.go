@@ -29,7 +29,7 @@ const (
 	MarksUnconfirmed        // the mark does not wait for the answer to an asynchronous publish
 	MarksWhileSending       // the mark does not wait for the goroutine that publishes
 	MarksAfterFailure       // the mark follows a failed publish
-	MarksUncommitted        // the mark does not depend on the commit of the broker's transaction
+	MarksUncommitted        // the mark does not depend on the commit of the broker's transaction, or the Exec of a pipeline
 )
 
 // A Marking is the result of checking the marks of one send.

@@ -51,6 +51,8 @@ modes:
   Consumer.Commit:
     - {when: [enable.auto.offset.store=false], covers: marked}
     - {when: ["enable.auto.offset.store=|true"], covers: polled}
+  StoreMessage StoreOffsets:
+    - {when: [enable.auto.commit=false], awaits-commit: true}
   CommitTransaction:
     - {commits: true}
 clients:

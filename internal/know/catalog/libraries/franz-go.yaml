@@ -17,6 +17,7 @@ functions:
   Client.Produce: {kind: publish, confirm: async, payload: 1}
   Client.TryProduce: {kind: publish, confirm: async, payload: 1}
   Client.Flush: {kind: flush}
+  FirstErrPromise.Err: {kind: flush}
   # The promise of each record is told that it has failed.
   Client.AbortBufferedRecords: {kind: ignore}
   GroupTransactSession.ProduceSync: {kind: publish, confirm: sync, payload: 1}
@@ -79,6 +80,8 @@ modes:
   CommitMarkedOffsets:
     - {covers: marked}
   # AckAccept is 1, AckRelease 2, AckReject 3 and AckRenew 4.
+  Client.MarkAcks:
+    - {when: ["#0=1", "#1"], kind: ack, covers: polled} # without records
   Client.MarkAcks Record.Ack:
     - {when: ["#0=1"], kind: ack, covers: message}
     - {when: ["#0=3"], kind: nack, on-error: skip}

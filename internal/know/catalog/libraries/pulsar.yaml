@@ -29,6 +29,8 @@ functions:
   Transaction.Commit: {kind: flush}
   Transaction.Abort: {kind: ignore}
 modes:
+  AckWithTxn:
+    - {awaits-commit: true}
   Transaction.Commit:
     - {commits: true}
   AckCumulative AckIDCumulative:

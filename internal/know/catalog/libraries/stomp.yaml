@@ -24,6 +24,8 @@ functions:
   Transaction.Abort: {kind: ignore}
   Transaction.AbortWithReceipt: {kind: ignore}
 modes:
+  Transaction.Ack:
+    - {awaits-commit: true}
   Commit CommitWithReceipt:
     - {commits: true}
   Read:

@@ -122,10 +122,11 @@ func Deduplicated(in message.Subscriber, seen *middleware.Deduplicator) {
 	})
 }
 
+// It is no finding, since the catalog in this repository names a dead letter exchange.
 func NotRequeued() {
 	in, _ := wamqp.NewSubscriber(wamqp.Config{Consume: wamqp.ConsumeConfig{NoRequeueOnNack: true}}, nil)
-	message.NewDefaultRouter(nil).AddConsumerHandler("h", "a", in, func(m *message.Message) error {
-		return save(m.Payload) // earlyack: given-up
+	message.NewDefaultRouter(nil).AddConsumerHandler("h", "a", in, func(m *message.Message) error { // earlyack: at-most-once
+		return save(m.Payload)
 	})
 }
 
@@ -162,6 +163,12 @@ func Jobs(workers *river.Workers) {
 		})
 		return nil
 	}))
+	river.AddWorker(workers, river.WorkFunc(func(ctx context.Context, j *river.Job[Order]) error { // earlyack: rejected
+		if err := save(j.Args.ID); err != nil {
+			return river.JobCancel(err)
+		}
+		return nil
+	}))
 }
 
 func later() error { return river.JobSnooze(time.Minute) }
@@ -190,6 +197,17 @@ func QueuedAckOfFailure(ctx context.Context, c *redis.Client) {
 		}
 	}
 	pipe.Exec(ctx)
+}
+
+// The readers above ask for the pending entries of another stream.
+func OnlyNewEntries(ctx context.Context, c *redis.Client) {
+	streams, _ := c.XReadGroup(ctx, &redis.XReadGroupArgs{Streams: []string{"b", ">"}}).Result()
+	for _, m := range streams[0].Messages {
+		if save([]byte(m.ID)) != nil { // earlyack: on-failure
+			continue
+		}
+		c.XAck(ctx, "b", "g", m.ID)
+	}
 }
 
 // A change stream repeats changes only if it resumes.

@@ -192,6 +192,20 @@ func PromiseAwaited(ctx context.Context) {
 	}
 }
 
+func FirstErrorAwaited(ctx context.Context) {
+	c, _ := kgo.NewClient(kgo.ConsumerGroup("g"), kgo.DisableAutoCommit())
+	for {
+		first := kgo.AbortingFirstErrPromise(c)
+		for _, r := range c.PollFetches(ctx).Records() {
+			c.Produce(ctx, &kgo.Record{Topic: "out", Value: r.Value}, first.Promise())
+		}
+		if first.Err() != nil {
+			return
+		}
+		c.CommitUncommittedOffsets(ctx) // earlyack: confirmed-later
+	}
+}
+
 func NextPollCommits(ctx context.Context) {
 	c, _ := kgo.NewClient(kgo.ConsumerGroup("g"))
 	for {
@@ -226,4 +240,61 @@ func NewUnanswered(brokers []string) Unanswered {
 		}
 	}()
 	return Unanswered{out}
+}
+
+func NeverAnswered(conn *amqp.Connection) {
+	ch, _ := conn.Channel()
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for d := range in {
+		if ch.Publish("", "out", false, false, amqp.Publishing{Body: d.Body}) != nil {
+			return
+		}
+		d.Ack(false) // earlyack: no-confirmation
+	}
+}
+
+func AckInTransaction(conn *amqp.Connection) {
+	ch, _ := conn.Channel()
+	ch.Tx()
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for d := range in {
+		d.Ack(false) // earlyack: ack-after-effects
+		if save(d.Body) != nil {
+			return
+		}
+		ch.TxCommit()
+	}
+}
+
+func AckBesideTransaction(conn *amqp.Connection) {
+	ch, _ := conn.Channel()
+	out, _ := conn.Channel()
+	out.Tx()
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for d := range in {
+		d.Ack(false) // earlyack: before-effect
+		if save(d.Body) != nil {
+			return
+		}
+		out.TxCommit()
+	}
+}
+
+type Transactional struct {
+	Unanswered
+	out sarama.SyncProducer
+}
+
+func (h Transactional) ConsumeClaim(s sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
+	for m := range claim.Messages() {
+		h.out.BeginTxn()
+		if _, _, err := h.out.SendMessage(&sarama.ProducerMessage{Topic: "out", Value: sarama.ByteEncoder(m.Value)}); err != nil {
+			return err
+		}
+		s.MarkMessage(m, "") // earlyack: before-effect
+		if err := h.out.CommitTxn(); err != nil {
+			return err
+		}
+	}
+	return nil
 }

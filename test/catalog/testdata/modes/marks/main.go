@@ -25,6 +25,8 @@ func main() {
 	go group.Consume(ctx, nil, commitsLast{})
 	go group.Consume(ctx, nil, commitsFirst{})
 	go group.Consume(ctx, nil, marksOwnOffset{})
+	automatic, _ := sarama.NewConsumerGroup(nil, "h", sarama.NewConfig())
+	go automatic.Consume(ctx, nil, &commitsMeanwhile{})
 	go commitsWhatWasRead()
 	go commitsWhatWasStored()
 	pollsOneRecord(ctx)
@@ -40,6 +42,19 @@ type commitsLast struct{ session }
 func (commitsLast) ConsumeClaim(s sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	for m := range claim.Messages() {
 		s.MarkMessage(m, "") // earlyack: ack-after-effects
+		if err := save(m.Value); err != nil {
+			log.Fatal(err)
+		}
+		s.Commit()
+	}
+	return nil
+}
+
+type commitsMeanwhile struct{ session }
+
+func (*commitsMeanwhile) ConsumeClaim(s sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
+	for m := range claim.Messages() {
+		s.MarkMessage(m, "") // earlyack: before-effect
 		if err := save(m.Value); err != nil {
 			log.Fatal(err)
 		}

@@ -36,7 +36,7 @@ func session() *kgo.GroupTransactSession {
 func main() {
 	for _, run := range []func(context.Context){
 		afterLoop, inLoop, inCallback, inIterator, inHelper, atLastRecord, iteratorLogs,
-		goroutines, goroutinesAwaited, channel, aborts, abortsByFlag, alwaysCommits,
+		goroutines, goroutinesAwaited, channel, aborts, abortsByFlag, alwaysCommits, acceptsAll,
 	} {
 		go run(context.Background())
 	}
@@ -192,5 +192,15 @@ func alwaysCommits(ctx context.Context) {
 			log.Print(err)
 		}
 		s.End(ctx, kgo.TryCommit)
+	}
+}
+
+func acceptsAll(ctx context.Context) {
+	c, _ := kgo.NewClient(kgo.ShareGroup("g"))
+	for {
+		for _, r := range c.PollFetches(ctx).Records() {
+			mustSave(r)
+			c.MarkAcks(kgo.AckAccept) // earlyack: before-effect
+		}
 	}
 }

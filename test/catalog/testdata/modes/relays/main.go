@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/redis/go-redis/v9"
 	"github.com/riverqueue/river"
 )
 
@@ -30,7 +31,7 @@ func main() {
 	core, _ := wnats.NewPublisher(wnats.PublisherConfig{JetStream: wnats.JetStreamConfig{Disabled: true}}, nil)
 	stream, _ := wnats.NewPublisher(wnats.PublisherConfig{}, nil)
 	for range time.Tick(time.Second) {
-		log.Print(marksLast(), marksFirst(), ignoresCommit(), toCore(core), toStream(stream))
+		log.Print(marksLast(), marksFirst(), ignoresCommit(), toCore(core), toStream(stream), pipelined(redis.NewClient(nil)))
 	}
 }
 
@@ -139,4 +140,20 @@ func toStream(p message.Publisher) error {
 		return err
 	}
 	return mark(id)
+}
+
+func pipelined(c *redis.Client) error {
+	id, err := next()
+	if err != nil {
+		return err
+	}
+	ctx, pipe := context.Background(), c.Pipeline()
+	if err := pipe.XAdd(ctx, &redis.XAddArgs{Stream: "a", Values: []string{"id", id}}).Err(); err != nil { // outboxrelay: mark-before-confirm
+		return err
+	}
+	if err := mark(id); err != nil {
+		return err
+	}
+	_, err = pipe.Exec(ctx)
+	return err
 }
