@@ -12,11 +12,11 @@ func TestOnlyThreeMajorGapsArePrinted(t *testing.T) {
 	list := []deliverylint.Gap{{Message: "minor"}, major, major, major, major}
 	var brief, full strings.Builder
 	WriteGaps(&brief, list, Options{})
-	if got := brief.String(); strings.Count(got, "not read:") != 3 || strings.Count(got, "\n") != 6 || strings.Contains(got, "minor") {
+	if got := brief.String(); strings.Count(got, "not checked:") != 3 || strings.Count(got, "\n") != 6 || strings.Contains(got, "minor") {
 		t.Errorf("got\n%swant three major gaps of two lines", got)
 	}
 	WriteGaps(&full, list, Options{Unknown: true})
-	if got := full.String(); strings.Count(got, "not read:") != len(list) {
+	if got := full.String(); strings.Count(got, "not checked:") != len(list) {
 		t.Errorf("got\n%swant every gap", got)
 	}
 }

@@ -83,7 +83,7 @@ func (p Printer) Question(q *review.Question, n, total int) string {
 	}
 	out.paragraph(bold, fmt.Sprintf("[%d/%d] %s%s: %s", n, total, q.ID, mark, title(q)))
 	for _, message := range q.Gaps {
-		out.paragraph(plain, "not read: "+message)
+		out.paragraph(plain, "not checked: "+message)
 	}
 	out.evidence(q)
 	out.line(plain, "")
@@ -101,7 +101,7 @@ func (p Printer) Question(q *review.Question, n, total int) string {
 func title(q *review.Question) string {
 	return map[review.Concern]string{
 		review.Duplicate: "applied twice", review.LostMessage: "lost message", review.Order: "out of order",
-		review.LostPublish: "lost publish", review.Unread: "not read", review.Optional: q.Sites[0].Entry.Rule,
+		review.LostPublish: "lost publish", review.Unread: "not checked", review.Optional: q.Sites[0].Entry.Rule,
 	}[q.Concern] + "? " + string(q.About) + " " + subject(q)
 }
 
@@ -211,7 +211,7 @@ func (p *page) site(q *review.Question, number int) {
 			continue
 		}
 		p.doubts = append(p.doubts, d.Code)
-		text := "    undecided because " + d.Message
+		text := "    not checked because " + d.Message
 		if d.Pos.IsValid() && d.Pos != s.Pos {
 			text += " (" + p.place(d.Pos) + ")"
 		}

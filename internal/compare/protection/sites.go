@@ -58,6 +58,9 @@ func Unproven(was, is *verdict.Result) (Loss, bool) {
 	case len(is.Handlers) > len(was.Handlers): // the doubt may be about a new caller
 		l.IsNote = true
 	}
+	if l.IsNote { // the message of a finding keeps its codes, which users may match
+		l.Before, l.After = is.Callee+" was safe", "it is not checked ("+doubt.Code.Description()+")"
+	}
 	for _, pos := range is.Calls {
 		l.Related = append(l.Related, at(pos))
 	}
