@@ -127,7 +127,8 @@ survey:
 	$(call tool,snapshot) -survey -new $(NEW) -repos $(REPOS) $(ARGS)
 
 # Rewrites test/corpus/witnesses.tsv: what each named case and name heuristic does in
-# the checkouts in REPOS. ARGS=-h lists the flags.
+# the checkouts in REPOS. It also lists the code since the last release that none of them runs.
+# ARGS=-h lists the flags.
 witnesses:
 	$(call tool,witnesses) -repos "$(REPOS)" $(ARGS)
 

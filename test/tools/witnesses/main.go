@@ -20,7 +20,13 @@
 // Gaps, fixes and the map do not run, so a heuristic that only they use answers nowhere.
 //
 // The result of each module is saved, so an interrupted run resumes. A module that fails
-// is named and left out. The go command may update go.mod and go.sum in the checkouts.
+// is named and left out.
+//
+// It then lints the modules with a build that counts what it runs, and prints the blocks of code that
+// were added since the last release and that no module runs. That run includes the fixes and the reports,
+// but not the other commands, -compare, or rules that are off by default.
+//
+// The go command may update go.mod and go.sum in the checkouts.
 package main
 
 import (
@@ -45,12 +51,13 @@ var (
 	save       = flag.String("save", "", "reuse and save the results in `folder`, whichever build made them (default below bin/builds, for this build)")
 	timeout    = flag.Duration("timeout", 20*time.Minute, "give up on a module after this `time`")
 	heuristics = flag.Bool("heuristics", false, "switch off each name heuristic too")
+	since      = flag.String("since", "", "list the blocks that were added since this `revision` (default the last release in CHANGELOG.md)")
 	child      = flag.Bool("child", false, "print the result for the module in the current folder")
 )
 
 func main() {
 	flag.Parse()
-	run := writeTable
+	run := measureAll
 	if *child {
 		run = printResult
 	}
@@ -74,11 +81,27 @@ func printResult() error {
 	return json.NewEncoder(os.Stdout).Encode(r)
 }
 
-func writeTable() error {
+func measureAll() error {
 	modules, err := selectModules(*repos, flag.Args())
 	if err != nil {
 		return err
 	}
+	if *since == "" {
+		changelog, err := os.ReadFile("CHANGELOG.md")
+		if err != nil {
+			return err
+		}
+		if *since, err = lastRelease(changelog); err != nil {
+			return err
+		}
+	}
+	if err := writeTable(modules); err != nil {
+		return err
+	}
+	return listUnrun(context.Background(), os.Stdout, *since, modules)
+}
+
+func writeTable(modules []build.Module) error {
 	names, err := declaredNames("./internal/query/...", "./analyzers/...")
 	if err != nil {
 		return err
