@@ -133,12 +133,12 @@ func (o *orderCheck) storingFinding(s *edit.Site) *finding.Finding {
 	return nil
 }
 
-// nearby returns the senders that follow the publish in its function, or have its topic in its package.
+// nearby returns the senders that follow the publish in its function, or have its one topic in its package.
 // A service with its own outbox sends in both ways already, so the others are left to its authors.
 func (o *orderCheck) nearby(senders []facts.Sender) []facts.Sender {
 	var topics []string
 	for _, sender := range senders {
-		if s := o.siteAt(sender.Pos); s != nil && o.own.holds(s) {
+		if s := o.siteAt(sender.Pos); s != nil && o.own.holds(s) && len(sender.Topics) == 1 {
 			topics = append(topics, sender.Topics...)
 		}
 	}
@@ -147,7 +147,7 @@ func (o *orderCheck) nearby(senders []facts.Sender) []facts.Sender {
 		if s == nil || s.Types != o.job.Types || o.isInPublisher(s) {
 			return true
 		}
-		sharesTopic := slices.ContainsFunc(sender.Topics, func(topic string) bool { return slices.Contains(topics, topic) })
+		sharesTopic := len(sender.Topics) == 1 && slices.Contains(topics, sender.Topics[0])
 		return !sharesTopic && edit.IndexOf(o.job.Behind(), s.Around[0]) < 0
 	})
 }
