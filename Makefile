@@ -21,7 +21,7 @@ export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-rest test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof docs site release clean
+.PHONY: all build test test-all test-rest test-modules services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
 
 all: build
 
@@ -172,6 +172,11 @@ recipes:
 SCHEDULES ?= 1000
 proof:
 	cd test/proof && $(GO) test -count=1 -timeout 120m -run TestProof -count-wrong -schedules $(SCHEDULES)
+
+# Runs each use of a client library in test/clients against its server, and compares what it
+# loses with the linter's verdict. make test-all executes a sample.
+clients:
+	cd test/clients && $(GO) test -count=1 -timeout 60m . -rows . $(ARGS)
 
 # Regenerates the rule pages, the library list, the reason codes, the JSON Schema
 # and the help in the command reference.

@@ -39,7 +39,7 @@ func pages(t *testing.T) map[string]string {
 		names = append(names, "docs/rules/"+r.Name+".md")
 	}
 	texts := map[string]string{}
-	for _, name := range append(names, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "test/proof/README.md") {
+	for _, name := range append(names, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "test/proof/README.md", "test/clients/README.md") {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
