@@ -9,6 +9,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
+// This file finds the candidates of the category arrival-time:
+//
+//	UPDATE devices SET last_seen_at = now() WHERE id = $1
+//
+// A late message stores a recent time for an old event, so a comparison with the column misleads.
+
 // arrivals finds the columns that are set to the current time although the event's
 // time may matter: some code orders by the column, or another chain stores the
 // message's time in it.

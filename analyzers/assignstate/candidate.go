@@ -14,6 +14,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file defines a candidate and the site at which it is reported. The call chains to one write
+// are grouped by site, so that a chain without a guard can be told from those with one.
+
 // candidate is a write on one call chain that a late message may apply over newer
 // state.
 type candidate struct {

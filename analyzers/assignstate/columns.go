@@ -14,7 +14,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
-// This file decides which column of a write a late message could regress.
+// This file decides which column of a write a late message could regress. pickColumn tries the cases
+// of columnExemption on each assignment, and then the order of the broker. Of the columns that remain
+// it prefers a state:
+//
+//	UPDATE orders SET updated_at = now(), note = $2, status = $3 WHERE id = $1 // status
 
 // A column is one assignment of an overwrite.
 type column struct {

@@ -16,6 +16,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
+// This file writes the message and the steps of a finding.
+
 const regresses = "a late message overwrites a newer state"
 
 // message describes s in one sentence.

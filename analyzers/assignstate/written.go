@@ -12,6 +12,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
+// This file describes a reported write for its fix. It decides no verdict.
+
 // written is an effect with the call chains from handlers to it.
 type written struct {
 	e      *ir.Effect

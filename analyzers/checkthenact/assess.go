@@ -18,6 +18,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file turns the candidates of one walk into violations. The method violations asks of each in
+// turn whether a doubt applies (doubts.go), whether an inbox transaction covers it (isClaimed), and
+// whether it lacks a fact (facts.go). Most of the remaining functions answer questions for those cases.
+
 // An assessment decides which candidates of one walk are violations.
 type assessment struct {
 	*rule

@@ -9,6 +9,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file reports the claims that fail within one function. Either the row count is not read, so
+// that a duplicate goes on to the work:
+//
+//	db.Exec("INSERT INTO inbox ... ON CONFLICT DO NOTHING"); credit(account)
+//
+// or the code tolerates the conflict of a plain insert, and goes on to use the transaction that the
+// conflict has aborted. No doubt excuses either.
+
 // The bits of claimRule.
 const (
 	// resultIgnored means that a claim succeeded and its row count is not read.

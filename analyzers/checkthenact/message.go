@@ -16,6 +16,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
+// This file chooses the call at which a violation is reported, and writes its message and steps.
+
 // report reports a violation of check g.
 func (c *checker) report(g *guard.Check, v violation) {
 	at := site(c.p, g, v.Candidate, v.category)

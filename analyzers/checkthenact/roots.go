@@ -10,6 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
+// This file chooses the functions from which the walk behind a check starts. The record or the
+// effect may be in a caller of the check, so these are its handlers where they are known.
+
 // rootGroups yields the roots of g that can share a walk. A helper that takes the effect
 // as a parameter has a finding for each caller, which one walk would merge.
 func (c *checker) rootGroups(g *guard.Check) iter.Seq[[]string] {

@@ -15,6 +15,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/category"
 )
 
+// This file holds the state machine that follows one duplicate check. The check, each effect behind
+// it and the record set bits on their path or transaction, and a later step that meets a bit yields
+// a candidate:
+//
+//	if !seen(id) { credit(); mark(id) }                        // recordOutside
+//	if !seen(id) { mark(id); credit() }                        // markBefore
+//	if !paid(id) { tx := begin(); addAndPay(tx); tx.Commit() } // checkOutside, unless tx is exclusive
+//
+// A transaction that commits both the record and the effect clears the bits (onCommit). assess.go
+// decides which candidates are reported.
+
 // The categories.
 const (
 	checkOutside  = category.CheckOutsideTx

@@ -13,6 +13,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file examines a record that is a state of the row rather than a row of its own:
+//
+//	if order.Status != "new" { return nil }
+//	setStatus(order, "shipping"); ship(order)
+//
+// It finds the constant that the write assigns to a tested column, and asks whether the check skips
+// a row in that state.
+
 // blocksRedelivery reports whether mark sets a state that makes the check skip a
 // redelivery, and no other code resumes such rows.
 func (a *assessment) blocksRedelivery(mark paths.Witness) bool {

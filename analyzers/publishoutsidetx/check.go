@@ -18,11 +18,71 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// Run gives a verdict to every publish and outbox write.
+// The rule looks for a change of state and a message about it that can fail separately:
 //
-// The state machine of rule.go yields candidates: a write and a publish that are not atomic.
-// A candidate is a finding if it has the facts of facts.go, and no exemption applies. Every other
-// publish is safe unless sites.go finds a doubt.
+//	db.Exec("UPDATE orders SET state = 'paid' ...")
+//	// A crash here loses the event.
+//	nc.Publish("order.paid", body)
+//
+// It runs in these steps:
+//
+//  1. Walk the paths of the program (newChecker). The state machine in rule.go gives each effect
+//     a role (roleOf in roles.go) and yields candidates: a write and a publish that no transaction
+//     covers (trackPairs in pairing.go), or an outbox row that may not commit with its change
+//     (trackOutbox in outbox.go, then refine in obligations.go). It also records each publish
+//     that it passes as an observation, with the reason that holds if no candidate covers it.
+//  2. Look for a reason not to report each candidate (exemption). The first case that applies
+//     decides, and undeclaredExemption lists them in order. A case may make the site safe or
+//     unknown. The last one asks for the facts that a finding needs (missingFact in facts.go).
+//  3. Report the candidates that have no such reason (reportCandidates). If one lies in a helper
+//     of another, only the inner one is reported.
+//  4. Report the functions that can roll back a change and still return no error
+//     (reportSkippedCommits in commits.go).
+//  5. Give each observation that no candidate covers its reason, unless the walk may have missed
+//     something (addObservedSites and confirm in sites.go). Most safe verdicts arise here.
+//  6. Mark as unknown the calls that may publish but that the walk did not reach or understand
+//     (addUnanalyzedSites in sites.go).
+//  7. Add the writes whose own row a relay publishes (addRelayedRows in relays.go).
+//
+// The categories of a finding are decided in these files:
+//
+//	dual-write            a publish follows a write outside any transaction: pairing.go
+//	after-commit          a publish follows a commit: pairing.go
+//	inside-tx             a publish precedes the commit: pairing.go, transactions.go
+//	before-write          a write follows a publish: pairing.go
+//	outbox-outside-tx     the row and the change commit apart: pairing.go, obligations.go
+//	outbox-error-ignored  a failure to store the row is dropped: obligations.go
+//	outbox-uncommitted    the transaction is not committed: obligations.go, commits.go
+//
+// So are the reason codes that -sites prints. Where several files give a code, its detail tells
+// them apart.
+//
+//	no-prior-write, outbox-in-tx          pairing.go, unless sites.go finds a doubt
+//	outbox-wake-up                        likewise, and exemptions.go
+//	relay                                 relays.go, pairing.go, exemptions.go
+//	relay-unresolved                      relays.go, recovered.go
+//	declared-delivery                     intent.go, for exemptions.go and sites.go
+//	declared-cdc, resent, telemetry-name  exemptions.go
+//	declared-cache, search-index          pairing.go
+//	auxiliary-name                        exemptions.go, pairing.go, sites.go
+//	notification-name                     optional.go
+//	best-effort                           optional.go, sites.go
+//	redelivered, swept, declared-polled   recovered.go
+//	polled, poller-unresolved             recovered.go, relays.go
+//	error-unfollowed                      recovered.go, obligations.go
+//	failure-unproven                      facts.go
+//	unrelated-write                       facts.go, laterwrites.go, exemptions.go, transactions.go,
+//	                                      sites.go, relays.go
+//	handle-unresolved                     obligations.go, commits.go, pairing.go, sites.go
+//	caller-transaction                    transactions.go, pairing.go, sites.go
+//	outbox-name                           sites.go, exemptions.go
+//	error-path, effect-by-name            sites.go
+//	caller-unresolved, callee-unresolved  sites.go
+//	sql-unresolved, unread-publish        sites.go
+//
+// The codes that all rules share, such as limit and not-visited, come from package check.
+
+// Run gives a verdict to every publish and outbox write.
 func Run(pass *check.Pass) {
 	c := newChecker(pass)
 	c.reportCandidates()
@@ -46,19 +106,19 @@ func undeclaredExemption(s candidate) verdict.Reason {
 		return verdict.FirstCase(s, forwarderPair, undrainedTable, untracedHandle, startupWrite, repeatedJob)
 	}
 	return verdict.FirstCase(s,
-		// The settings, or the shape of a relay, settle it.
+		// The settings, or the shape of a relay, settle it (exemptions.go).
 		forwarderPair, capturedChange,
-		// The message does not describe this write.
+		// The message does not describe this write (laterwrites.go for the first, then exemptions.go).
 		unrelatedLaterWrite, logWrite, nonEvent, reply, awaitedRequest, startupWrite,
-		// The transaction is not where the walk assumes.
+		// The transaction is not where the walk assumes (transactions.go).
 		calleeTransaction, jobInCallerTransaction,
-		// The event is durable in another way.
+		// The event is durable in another way (exemptions.go).
 		outboxInLoop, firstAttempt, periodicResend, scheduledJob,
-		// The code appears to accept the loss.
+		// The code appears to accept the loss (optional.go).
 		optionalMessage,
-		// Other code makes up for it.
+		// Other code makes up for it (recovered.go).
 		recovered,
-		// Nothing excuses it, but the failure is not shown either.
+		// Nothing excuses it, but the failure is not shown either (facts.go).
 		missingFact)
 }
 

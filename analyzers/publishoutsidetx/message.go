@@ -14,6 +14,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
+// This file writes the message and the steps of a finding.
+
 // A message has at most maxWords words and names at most maxVia helpers.
 const (
 	maxWords = 24

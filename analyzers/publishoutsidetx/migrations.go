@@ -14,6 +14,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
+// This file recognizes the writes of a schema migration, which are not the change that a later
+// message describes.
+
 // isMigration reports whether write is part of a schema migration at start-up, which no message announces:
 //
 //	func main() { cfg := load(); migrate(cfg); serve(cfg) } // migrate runs scripts, and records each in a table

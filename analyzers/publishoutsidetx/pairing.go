@@ -11,7 +11,14 @@ import (
 )
 
 // This file holds the part of the state machine that pairs a change of state with a
-// message that is not atomic with it.
+// message that is not atomic with it. Each effect sets a bit on its path or transaction, and a
+// later effect that meets the bit yields a candidate:
+//
+//	db.Exec(update); publish(e)              // wrote: dualWrite
+//	tx.Exec(update); tx.Commit(); publish(e) // committed: afterCommit
+//	tx.Exec(update); publish(e); tx.Commit() // txWrote: insideTx
+//	publish(e); db.Exec(update)              // published: beforeWrite
+//	db.Exec(update); outbox.Add(db, e)       // wroteViaPool: outsideTx
 
 // The bits of the pairing. Those with the prefix tx belong to an open transaction.
 const (

@@ -11,6 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
+// This file summarizes the candidates of a whole program for drivers that see one package at a time.
+// It takes no part in Run.
+
 // Apart holds the results that per-package drivers cannot compute themselves.
 type Apart struct {
 	// Mended maps each function whose lost messages are recovered to the tables that

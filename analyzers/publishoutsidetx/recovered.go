@@ -19,7 +19,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file holds the exemptions for code that makes up for a failure between the two effects.
+// This file holds the exemptions for code that makes up for a failure between the two effects: a
+// poller that publishes the written row, a timer that sweeps it up, or a redelivery that repeats
+// both effects. Package recovery finds the pollers and sweepers.
 
 // recovered prefers any other recovery to a poller that only may find the row.
 func recovered(s candidate) verdict.Reason {

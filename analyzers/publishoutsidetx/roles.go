@@ -11,6 +11,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file gives each event of the walk one role, on which the parts of the state machine switch.
+// The role can depend on the path so far. A publish is a directPublish after a plain write, but
+// only a wakeUp here:
+//
+//	outbox.Add(tx, e); tx.Commit(); publish(e)
+
 // A role is what an event means to the state machine.
 type role uint8
 

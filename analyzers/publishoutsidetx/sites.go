@@ -19,7 +19,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file gives verdicts to the publishes that are not part of a candidate.
+// This file gives verdicts to the publishes that are not part of a candidate. The walk has given
+// each a reason, such as no-prior-write or outbox-in-tx, but it has limits and disregards some
+// writes. So confirm searches for what would contradict that reason, and a doubt replaces it.
 
 // isSite reports whether a call that publishes is a site. It is not if its function
 // merely wraps the publisher, in which case each caller has its own site.
