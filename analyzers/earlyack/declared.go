@@ -18,7 +18,7 @@ import (
 //	topics: {positions: {delivery: best-effort, reason: sent every second}}
 //
 // It also applies if f is declared as notify, or as periodic, so that its next run does the work.
-// The user vouches for each.
+// The case implements these declarations, and the user vouches for each.
 func (r rule) declaredLoss(f *ir.Func) verdict.Reason {
 	switch declared := r.p.IR.Outermost(f); {
 	case declared.Expendable != "":

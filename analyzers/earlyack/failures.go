@@ -151,6 +151,7 @@ func failedLog(s candidate) verdict.Reason {
 //	if seen(id) { ... }; process(m); if err := markSeen(id); err != nil { log.Print(err) }
 //
 // The work is likely done, and a redelivery would repeat it.
+// This is the only source of the code record-failure.
 func failedRecord(s candidate) verdict.Reason {
 	if s.onlyMarksProcessed(s.First) {
 		return verdict.RecordFailure.Reason()
@@ -295,6 +296,7 @@ func rejectedToDeadLetter(s candidate) verdict.Reason {
 //
 // That is likely intended, unless it was a dead letter that failed. An AMQP reject
 // directly after the failure is the category given-up instead.
+// The clients document that such a call ends redelivery.
 func explicitReject(s candidate) verdict.Reason {
 	if !isNack(s.Second) || isDeadLetter(s.First) {
 		return verdict.Reason{}

@@ -82,6 +82,8 @@ func (c *checker) takersOf(f *ir.Func) []ir.Call {
 // whatever its caller does comes too late:
 //
 //	func take() Message { m := receive(); m.Ack(); return m }
+//
+// No effect follows the ack in that function, so the site would otherwise be called safe.
 func (c *checker) ackedForCaller(ack ir.Call) verdict.Reason {
 	if len(c.takersOf(ack.Func)) > 0 && !onErrorPath(ack) {
 		return verdict.AtMostOnce.With("the message is acknowledged before its function returns it")

@@ -35,7 +35,7 @@ func mayLoseMessage(s *paths.Candidate) bool {
 //
 //	topics: {presence.*: {delivery: best-effort, reason: clients poll}}
 //
-// The user vouches for it.
+// The case implements that setting, and the user vouches for it.
 func declaredLoss(s candidate) verdict.Reason {
 	if s.allSendsOf(s.Candidate, s.isDeclared) {
 		return s.declaredDelivery(s.Site().Path)
@@ -73,7 +73,7 @@ func forwarderPair(s candidate) verdict.Reason {
 //
 //	tables: {customers: {role: cdc, reason: Debezium}}
 //
-// The user vouches for it.
+// The case implements that setting, and the user vouches for it.
 func capturedChange(s candidate) verdict.Reason {
 	var why verdict.Reason
 	if !mayLoseMessage(s.Candidate) {

@@ -70,7 +70,7 @@ func leasedRow(s candidate) verdict.Reason {
 //
 //	//deliverylint:polled table=orders a cron job resends them
 //
-// The user vouches for it. No poller finds a deleted row.
+// The user vouches for it. No poller finds a deleted row. This is the only source of the code declared-polled.
 func declaredPoller(s candidate) verdict.Reason {
 	if e := s.Other().Effect; e.Op != catalog.Delete && s.prog.Summary.IsAnnotatedPolled(s.Func, e.TableNames()) {
 		return verdict.DeclaredPolled.With(e.Table)

@@ -111,6 +111,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 }
 
 // outboxOnlyByName applies to an insert into a table named outbox that no relay reads.
+// It keeps a name alone from making the site safe.
 func outboxOnlyByName(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.OutboxInTx {
 		return verdict.Reason{}
@@ -173,6 +174,8 @@ func wakeUpWithoutOutbox(o observation) verdict.Reason {
 // relay would not repeat:
 //
 //	outbox.Add(tx, OrderPlaced{id}); tx.Commit(); publish(StockReserved{id})
+//
+// Without this case, the loss of that event would be called safe.
 func secondMessage(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.OutboxWakeUp {
 		return verdict.Reason{}
