@@ -47,18 +47,20 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 	table := r.settings(s, set)
 	column := table.Column(set.Name)
 	switch {
-	case set.At != nil && set.At.Conditional:
+	case set.At != nil && set.At.Conditional: // the assignment depends on the old value
 		return false
-	case !fromMessage(set):
+	case !fromMessage(set): // only declared states show that a constant is superseded
 		return column.HasStates() && set.From == ir.FromConst && len(set.Consts) == 1
-	case column.HasStates(), column.Increasing, catalog.SameName(table.Version, set.Name):
+	case column.HasStates(), column.Increasing, catalog.SameName(table.Version, set.Name): // the settings say so
 		return true
 	case metadataName(set).OK():
 		return !heuristic.MetadataColumn.Matches(set.Name) && !set.From.Has(ir.FromNondeterministic) &&
 			r.ordered(s.home()).Increases(s.table, set.Name)
 	case s.chain.Handler.Declared:
 		return true
-	case table.Version != "", r.ordered(s.home()).Increases(s.table, set.Name):
+	case table.Version != "": // a row with a version has several
+		return true
+	case r.ordered(s.home()).Increases(s.table, set.Name): // other code expects the column to grow
 		return true
 	case (!o.Upsert || o.Loaded) && s.write.e.Op != catalog.Index:
 		// Messages often repeat a reference that never changes.

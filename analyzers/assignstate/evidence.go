@@ -93,11 +93,15 @@ func (r *rule) isDecidedByMessage(c *column) bool {
 	exempt := verdict.FirstCase(c,
 		r.metadataColumn, r.declaredFinalState, requiredOldValue, conditionalAssignment, referenceInFetchedRow)
 	switch {
-	case exempt.IsValid(), r.orderedByBroker(c).IsSafe():
+	case exempt.IsValid(): // no evidence overrules these cases
+		return false
+	case r.orderedByBroker(c).IsSafe(): // no message is late
 		return false
 	case c.copied:
 		return true
-	case c.set.From != ir.FromConst, len(c.set.Consts) == 0, slices.ContainsFunc(c.set.Consts, heuristic.IsProse):
+	case c.set.From != ir.FromConst, len(c.set.Consts) == 0: // it is no known constant either
+		return false
+	case slices.ContainsFunc(c.set.Consts, heuristic.IsProse): // a phrase is no state
 		return false
 	case len(c.set.Consts) > 1 && !r.selectedByMessage(c.candidate, c.set):
 		return false

@@ -184,11 +184,13 @@ func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why
 	}
 	ordering := r.guards.OrderingGuard(&s.chain, o, s.table)
 	switch {
-	case ordering.IsSafe() && !why.IsSafe():
+	case ordering.IsSafe() && !why.IsSafe(): // a sound guard ends the doubt
 		return ordering.Reason
 	case ordering == guard.Ordering{} && yieldsToEvidence(why):
 		return r.weighEvidence(found, s, o, why)
-	case ordering.Fault == nil, excuses(why, ordering.Fault):
+	case ordering.Fault == nil: // nothing speaks against the exemption
+		return why
+	case excuses(why, ordering.Fault): // the fault does no harm where the exemption holds
 		return why
 	}
 	isCompared := func(set valueflow.Assignment) bool { return store.SameColumn(set.Name, ordering.Fault.Column) }

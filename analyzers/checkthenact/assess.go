@@ -66,8 +66,13 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		v := violation{s, a.category(s), s.Category == stateBefore && a.isIntermediate(s.First)}
 		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
 			out = append(out, v)
-		} else if v.category == recordOutside || out[at].Category == soleGuard || a.isWorseAtSameSite(v, out[at]) {
-			out[at] = v
+		} else {
+			switch {
+			case v.category == recordOutside, // the last late record is the one to report
+				out[at].Category == soleGuard,   // any later candidate of the category replaces it
+				a.isWorseAtSameSite(v, out[at]): // the message cites the worst effect
+				out[at] = v
+			}
 		}
 	}
 	if a.store.External && a.unclassified.IsValid() { // no transaction covers the record and that write

@@ -56,22 +56,6 @@ func (c *checker) checkClaims(f *ir.Func) {
 	}
 }
 
-// onApplied handles an effect that succeeded.
-func (r claimRule) onApplied(p *paths.Path, ev paths.Event) {
-	if ev.Tx >= 0 && p.Txs[ev.Tx].Has(txAborted) {
-		p.Pair(claimIgnored+"/aborted", ev.Tx, txAborted, true)
-	}
-	e := ev.Effect
-	switch {
-	case r.claims[ev.Node]:
-		p.Set(resultIgnored)
-	case e.Kind == catalog.SideEffect, e.Kind == catalog.Write && !e.IsAuxiliary() && isNonIdempotent(e):
-		p.Pair(claimIgnored, -1, resultIgnored, true)
-	case e.Kind == catalog.Write && r.alwaysRepeats(ev): // such as a sum that Go code computes
-		p.Pair(claimIgnored, -1, resultIgnored, true)
-	}
-}
-
 // Options implements [paths.Rule].
 func (r claimRule) Options() paths.Options {
 	return paths.Options{Watch: r.f}
@@ -81,7 +65,18 @@ func (r claimRule) Options() paths.Options {
 func (r claimRule) Handle(p *paths.Path, ev paths.Event) {
 	switch ev.Kind {
 	case paths.Applied:
-		r.onApplied(p, ev)
+		if ev.Tx >= 0 && p.Txs[ev.Tx].Has(txAborted) {
+			p.Pair(claimIgnored+"/aborted", ev.Tx, txAborted, true)
+		}
+		e := ev.Effect
+		switch {
+		case r.claims[ev.Node]:
+			p.Set(resultIgnored)
+		case e.Kind == catalog.SideEffect, e.Kind == catalog.Write && !e.IsAuxiliary() && isNonIdempotent(e):
+			p.Pair(claimIgnored, -1, resultIgnored, true)
+		case e.Kind == catalog.Write && r.alwaysRepeats(ev): // such as a sum that Go code computes
+			p.Pair(claimIgnored, -1, resultIgnored, true)
+		}
 	case paths.Failed:
 		if s := ev.Effect.Statement; ev.Tx >= 0 && r.inserts[ev.Node] && s != nil && s.Verb == sqltext.VerbInsert {
 			p.SetTx(ev.Tx, txAborted) // the insert has conflicted

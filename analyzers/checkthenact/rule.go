@@ -127,7 +127,9 @@ func (r *rule) onEffect(p *paths.Path, ev paths.Event) {
 		return
 	}
 	switch {
-	case !p.Has(checked) || e.Op == classify.OutboxMark || r.alsoRecords(ev):
+	case !p.Has(checked): // the effect precedes the check
+	case e.Op == classify.OutboxMark: // the work of a relay
+	case r.alsoRecords(ev): // one statement is atomic with itself
 	case paths.IsWrite(e):
 		if ev.Tx >= 0 && r.guards.StopsDuplicate(ev.Func, ev.Node, e) {
 			p.SetTx(ev.Tx, exclusive)
@@ -307,7 +309,10 @@ func pairRace(p *paths.Path, repeats bool) {
 func (r *rule) onCommit(p *paths.Path, tx int) {
 	t := &p.Txs[tx]
 	records := t.Has(recorded | stateSet)
-	if !p.Has(checking|checked) || !p.Has(passed) && !t.Has(lookedUp|recorded) {
+	switch {
+	case !p.Has(checking | checked): // the commit precedes the check
+		return
+	case !p.Has(passed) && !t.Has(lookedUp|recorded): // the check is neither passed nor part of this transaction
 		return
 	}
 	if records && !t.Has(exclusive) && !p.Has(recorded|stateSet) {

@@ -97,7 +97,9 @@ func (c *checker) reportSkippedCommits() {
 func (h held) needsCommit() bool {
 	switch root := h.change.Path[0]; {
 	case root.Func.ErrResult < 0: // nothing tells a success from a failure
-	case h.change.Effect == nil, h.change.Effect.ByName, h.change.Effect.IsAuxiliary(), h.change.Async():
+	case h.change.Effect == nil, h.change.Effect.ByName: // it is not known to be a write
+	case h.change.Effect.IsAuxiliary(): // a log or counter is no state
+	case h.change.Async(): // the function does not wait for it
 	case h.inboxInserts()[h.change.Leaf()]: // without a change, a record of the message is of no use
 	case h.txEnds.Missing(root): // that is another finding
 	default:
@@ -112,11 +114,13 @@ func (h held) successWithoutCommit() (exit *ir.Node, isCertain bool) {
 	after := h.prog.Outcomes.Ask(outcome.Question{Path: h.change.Path, Outcome: outcome.OneRow, WatchesTx: true, Watch: h.watch})
 	for _, e := range after.Endings() {
 		switch {
-		case e.How != outcome.Stops, e.At.Node.Kind != ir.NodeReturn:
+		case e.How != outcome.Stops, e.At.Node.Kind != ir.NodeReturn: // watch has not ended the path at a return
 		case e.Marks&rolledBack == 0: // the transaction may be a caller's
 		case e.Marks&mayHaveLostClaim != 0: // a duplicate rightly undoes what came before its claim
-		case e.At.ReturnedError() != ir.No:
-		case !after.IsComplete(), e.IsDoubtful(), !h.inUnit && h.mayBeOnPurpose(e):
+		case e.At.ReturnedError() != ir.No: // the caller may learn of the loss
+		case !after.IsComplete(), e.IsDoubtful(): // the evaluator is not sure of the path
+			exit = e.At.Node
+		case !h.inUnit && h.mayBeOnPurpose(e): // the author may want the rollback
 			exit = e.At.Node
 		case paths.TransactionsOf(h.prog.Program).Place(h.change.Path) == paths.Inside:
 			return e.At.Node, true

@@ -264,7 +264,11 @@ func (c *checker) dropsError(at ir.Call) bool {
 		return false
 	case n.ErrIgnored:
 		return true
-	case n.ErrEscapes, len(cfg.RetryBlocks(f, n)) > 0, c.prog.Outcomes.PropagatesOutage(f, n):
+	case n.ErrEscapes: // other code gets the error
+		return false
+	case len(cfg.RetryBlocks(f, n)) > 0: // the call is tried again
+		return false
+	case c.prog.Outcomes.PropagatesOutage(f, n): // at most an expected error is tolerated
 		return false
 	default:
 		return cfg.ContinuesAfterError(f, n) || c.succeedsWithout(f, n)

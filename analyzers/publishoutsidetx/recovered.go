@@ -285,7 +285,7 @@ func (s candidate) redeliveryRepeats() bool {
 	case s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError:
 		return false // the function also runs where nothing redelivers
 	case s.Category == outsideTx && !s.enqueuesAfterWrite():
-		return false
+		return false // a redelivery makes up only for a job that follows its write
 	case s.Category == insideTx: // only the branch for a duplicate has nothing to roll back
 		return isDuplicateBranch(s.Candidate) && s.republishesDuplicates(s.Candidate)
 	case s.Category == beforeWrite:
@@ -294,8 +294,14 @@ func (s candidate) redeliveryRepeats() bool {
 		return false // the broker has already forgotten the message
 	case s.Bits&inserted != 0 && !s.republishesDuplicates(s.Candidate) && !s.passesInserts():
 		return false // the repeated insert fails before the publish
-	case site.Dropped, site.Async(), site.StopsRedelivery(s.prog.Program), s.keepsFailureToItself():
-		return false // the broker does not learn of the failure
+	case site.Dropped:
+		return false // the error of the publish is discarded
+	case site.Async():
+		return false // the handler does not wait for the publish
+	case site.StopsRedelivery(s.prog.Program):
+		return false // its failure gives up the message
+	case s.keepsFailureToItself():
+		return false // the callers succeed despite the failure
 	case s.skipsRepeat(s.Candidate), s.skipsUnchanged():
 		return false // the redelivery finds nothing to change
 	}

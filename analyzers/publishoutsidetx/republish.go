@@ -30,8 +30,12 @@ import (
 // sends the same message without repeating its inserts.
 func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
 	f, site := s.Func, s.Site().Node()
-	if !c.walker.MayReturnWithout(f.Symbol, sent, inserted) ||
-		c.walker.MaySucceedWith(f.Symbol, read, sent, true) || c.walker.MaySucceedWith(f.Symbol, triedInsert, sent, true) {
+	switch {
+	case !c.walker.MayReturnWithout(f.Symbol, sent, inserted): // no path publishes without the insert
+		return false
+	case c.walker.MaySucceedWith(f.Symbol, read, sent, true): // a lookup may skip the publish
+		return false
+	case c.walker.MaySucceedWith(f.Symbol, triedInsert, sent, true): // so may an insert that finds its row
 		return false
 	}
 	for n := range f.All() {
@@ -185,9 +189,9 @@ func (c *checker) detectsDuplicates(s *paths.Candidate) bool {
 		case e.Op != catalog.Insert && e.Op != catalog.Upsert:
 		case slices.ContainsFunc(lookups, rejectsRow):
 			return false
-		case testsInsert(q.Path[len(q.Path)-1].Node, e),
-			slices.ContainsFunc(lookups, findsRow),
-			slices.ContainsFunc(q.Path, c.survivesError):
+		case testsInsert(q.Path[len(q.Path)-1].Node, e), // its result is examined
+			slices.ContainsFunc(lookups, findsRow),       // its table is read first
+			slices.ContainsFunc(q.Path, c.survivesError): // its failure does not end the function
 			return true
 		}
 	}

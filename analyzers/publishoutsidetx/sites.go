@@ -39,7 +39,11 @@ func (c *checker) isObservedSite(at ir.Call) bool {
 		return false
 	case c.prog.IsWiredOutbox(f.Package): // the calls of its wrappers are sites of their own
 		return true
-	case !c.rows.Within(f), c.otherEffects.Within(f), c.prog.IsEntry(f), alwaysBegins(at):
+	case !c.rows.Within(f), c.otherEffects.Within(f): // it is no helper that only stores a row
+		return true
+	case c.prog.IsEntry(f): // no caller could take its place
+		return true
+	case alwaysBegins(at): // the transaction is its own
 		return true
 	}
 	return slices.ContainsFunc(c.prog.Calls.Edges().Callers[f], isGivenWork)
@@ -150,7 +154,8 @@ func changeAfterCommit(o observation) verdict.Reason {
 		reaches := func(kind ir.Kinds) bool { return summary.CallReaches(o.prog.Summary, n, kind) }
 		switch {
 		case !reaches(ir.Writes), reaches(ir.WritesOutbox), reaches(ir.Publishes): // no change, or one with its own event
-		case g.OnErrorPath(n), o.walker.IgnoresError(f, n):
+		case g.OnErrorPath(n): // it answers a failure
+		case o.walker.IgnoresError(f, n): // the function does not need it
 		case !n.ErrResult && !n.ErrField && !n.DataResult: // no result, not even a row to scan, can report a failure
 		case f.Any(func(commit *ir.Node) bool { return commit != n && commitsRow(commit) && g.Before(commit, n) }):
 			if o.writes.At(ir.Call{Func: f, Node: n}).Code == verdict.UnrelatedWrite {
