@@ -58,9 +58,9 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 			r.ordered(s.home()).Increases(s.table, set.Name)
 	case s.chain.Handler.Declared:
 		return true
-	case table.Version != "": // a row with a version has several
+	case table.Version != "": // the settings give the row a version, so it changes
 		return true
-	case r.ordered(s.home()).Increases(s.table, set.Name): // other code expects the column to grow
+	case r.ordered(s.home()).Increases(s.table, set.Name): // some write keeps the greater value, so it grows
 		return true
 	case (!o.Upsert || o.Loaded) && s.write.e.Op != catalog.Index:
 		// Messages often repeat a reference that never changes.

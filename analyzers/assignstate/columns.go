@@ -117,7 +117,7 @@ func (r *rule) columnExemption(c *column) verdict.Reason {
 }
 
 // declaredFinalState recognizes the one state that the settings declare to supersede all
-// others, as with final: [cancelled]. It implements that setting, and is as sound as the declaration.
+// others, as with final: [cancelled]. It implements that setting, for which the user vouches.
 func (r *rule) declaredFinalState(c *column) verdict.Reason {
 	if !r.setsOnlyFinalState(c.candidate, c.set) {
 		return verdict.Reason{}

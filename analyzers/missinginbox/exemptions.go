@@ -130,6 +130,7 @@ func keyedCallback(s *candidate) verdict.Reason {
 
 // partlyGuarded recognizes a write that one implementation of an interface guards and
 // another does not. The first is likely to be a decorator that is always installed.
+// Without this case, the guarded chain alone would make the site safe.
 func partlyGuarded(g *group) verdict.Reason {
 	if !g.unguarded || g.violation != nil {
 		return verdict.Reason{}

@@ -16,8 +16,7 @@ import (
 //	_, err := job.Tx().Exec(ctx, credit); return err
 //
 // The case follows the library, which commits that transaction when the job ends, even with an
-// error, after which the job runs again. A failed statement likely aborts the
-// transaction instead.
+// error, after which the job runs again. A failed statement likely aborts the transaction instead.
 func (c *checker) commitsWithJob(s *candidate) verdict.Reason {
 	write := s.chain.Path[len(s.chain.Path)-1]
 	inJobTx := func(e *ir.Effect) bool {

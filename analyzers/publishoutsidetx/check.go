@@ -32,8 +32,9 @@ import (
 //     (trackOutbox in outbox.go, then refine in obligations.go). It also records each publish
 //     that it passes as an observation, with the reason that holds if no candidate covers it.
 //  2. Look for a reason not to report each candidate (exemption). The first case that applies
-//     decides, and undeclaredExemption lists them in order. A case may make the site safe or
-//     unknown. The last one asks for the facts that a finding needs (missingFact in facts.go).
+//     decides: a loss that the user accepts, and then those that undeclaredExemption lists. A case
+//     may make the site safe or unknown. The last one asks for the facts that a finding needs
+//     (missingFact in facts.go). A broken outbox has a shorter list, without that case.
 //  3. Report the candidates that have no such reason (reportCandidates). If one lies in a helper
 //     of another, only the inner one is reported.
 //  4. Report the functions that can roll back a change and still return no error
@@ -54,8 +55,11 @@ import (
 //	outbox-error-ignored  a failure to store the row is dropped: obligations.go
 //	outbox-uncommitted    the transaction is not committed: obligations.go, commits.go
 //
-// So are the reason codes that -sites prints. Where several files give a code, its detail tells
-// them apart.
+// Two later steps can change the category: withDescribedWrite in facts.go if the commit is only that
+// of a migration, and markDatabaseJob in message.go for a row of a job table.
+//
+// The reason codes that -sites prints are decided in these files. Where several give a code, its
+// detail tells them apart.
 //
 //	no-prior-write, outbox-in-tx          pairing.go, unless sites.go finds a doubt
 //	outbox-wake-up                        likewise, and exemptions.go
