@@ -16,7 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
-// A Map is the result. Its JSON encoding is documented in docs/map.md.
+// A Map is the result. Its JSON encoding is documented in docs/advanced/map.md.
 type Map struct {
 	Version  int       `json:"version"`
 	Name     string    `json:"name"`

@@ -30,14 +30,11 @@ func pages(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	contributing, err := filepath.Glob("docs/contributing/*.md")
+	below, err := filepath.Glob("docs/*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	names = append(names, contributing...)
-	for _, r := range analyzers.All() {
-		names = append(names, "docs/rules/"+r.Name+".md")
-	}
+	names = append(names, below...)
 	texts := map[string]string{}
 	for _, name := range append(names, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "test/proof/README.md", "test/clients/README.md") {
 		data, err := os.ReadFile(name)
@@ -64,17 +61,20 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	}
 }
 
-// TestIndexListsEveryPage: its lists are the navigation of the site.
-func TestIndexListsEveryPage(t *testing.T) {
-	const index = "docs/index.md"
-	texts := pages(t)
-	for _, name := range slices.Sorted(maps.Keys(texts)) {
-		to, err := filepath.Rel("docs", name)
+// TestContentsListEveryPage checks the page whose lists are the navigation of the site.
+func TestContentsListEveryPage(t *testing.T) {
+	const contents = "test/site/contents.md"
+	list, err := os.ReadFile(contents)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(pages(t))) {
+		to, err := filepath.Rel(filepath.Dir(contents), name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if name != index && !strings.Contains(texts[index], "]("+filepath.ToSlash(to)+")") {
-			t.Errorf("%s doesn't list %s", index, name)
+		if !strings.Contains(string(list), "]("+filepath.ToSlash(to)+")") {
+			t.Errorf("%s doesn't list %s", contents, name)
 		}
 	}
 }
@@ -216,16 +216,16 @@ func TestDocumentedRules(t *testing.T) {
 
 // TestKindsAreDocumented holds the table of kinds to the catalog's own list.
 func TestKindsAreDocumented(t *testing.T) {
-	page := pages(t)["docs/adding-a-library.md"]
+	page := pages(t)["docs/advanced/adding-a-library.md"]
 	for _, kind := range constants(t, "internal/know/catalog/model.go", "Kind") {
 		row := regexp.MustCompile(`(?m)^\| ([a-z-]+, )*` + regexp.QuoteMeta(kind) + `(, [a-z-]+)* \|`)
 		if !row.MatchString(page) {
-			t.Errorf("docs/adding-a-library.md doesn't tell of kind %s", kind)
+			t.Errorf("docs/advanced/adding-a-library.md doesn't tell of kind %s", kind)
 		}
 	}
 	for _, class := range constants(t, "internal/know/catalog/model.go", "Class") {
 		if !strings.Contains(page, "`"+class+"`") {
-			t.Errorf("docs/adding-a-library.md doesn't tell of class %s", class)
+			t.Errorf("docs/advanced/adding-a-library.md doesn't tell of class %s", class)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func TestReadmeExamples(t *testing.T) {
 		t.Fatalf("got %d findings and %d Go samples, want wrong code and a repair for 3", len(findings), len(code))
 	}
 	out, _ := runCommand(t, "-C", dir, "-cache=off", "./...")
-	for _, want := range append(findings, samples(t, "docs/guide.md", "text")[0]) {
+	for _, want := range append(findings, samples(t, "docs/adopting.md", "text")[0]) {
 		if !strings.Contains(out, want) {
 			t.Errorf("the run does not print\n%s\nbut\n%s", want, out)
 		}
@@ -36,10 +36,10 @@ func TestReadmeExamples(t *testing.T) {
 // TestGuideChange applies the guide's diff to the example service, and checks the finding that it quotes.
 func TestGuideChange(t *testing.T) {
 	dir := commitCopy(t, "examples/shop")
-	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/guide.md", "diff")[0], "-\n"), "\n+")
+	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/adopting.md", "diff")[0], "-\n"), "\n+")
 	replaceIn(t, filepath.Join(dir, "internal/orders/orders.go"), from, to)
 	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD", "./...")
-	if want := samples(t, "docs/guide.md", "text")[1]; passed || !strings.Contains(out, want) {
+	if want := samples(t, "docs/adopting.md", "text")[1]; passed || !strings.Contains(out, want) {
 		t.Errorf("the run does not fail with\n%s\nbut prints\n%s", want, out)
 	}
 }

@@ -80,6 +80,11 @@ inbox: {tables: [seen], functions: [example.com/m.Seen]}
 	if err != nil {
 		t.Fatal(err)
 	}
+	advanced, err := filepath.Glob(filepath.Join(root, "docs", "advanced", "*.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	pages = append(pages, advanced...)
 	for _, page := range append(pages, filepath.Join(root, "README.md")) {
 		data, err := os.ReadFile(page)
 		if err != nil {

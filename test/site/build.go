@@ -13,7 +13,7 @@ import (
 var assets embed.FS
 
 // contents is the page whose headings and lists are the navigation of all others.
-const contents = "docs/index.md"
+const contents = "test/site/contents.md"
 
 // builder renders the pages that the navigation, or a link of another page, leads to.
 type builder struct {

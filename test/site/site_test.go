@@ -63,7 +63,7 @@ func TestLinks(t *testing.T) {
 func TestEveryPageIsThere(t *testing.T) {
 	files := built(t)
 	home := string(files["index.html"])
-	sources := glob(t, "docs/*.md", "docs/rules/*.md", "docs/contributing/*.md")
+	sources := glob(t, "docs/*.md", "docs/*/*.md")
 	for _, doc := range glob(t, "analyzers/*/doc.go") {
 		sources = append(sources, "docs/rules/"+path.Base(path.Dir(doc))+".md")
 	}
@@ -71,7 +71,7 @@ func TestEveryPageIsThere(t *testing.T) {
 		name := target(source)
 		if _, ok := files[name]; !ok {
 			t.Errorf("%s has no page: list it in %s", source, contents)
-		} else if source != contents && !strings.Contains(home, `href="`+name+`"`) {
+		} else if !strings.Contains(home, `href="`+name+`"`) {
 			t.Errorf("%s is not in the navigation: list it in %s", source, contents)
 		}
 	}
@@ -110,13 +110,13 @@ func TestPlain(t *testing.T) {
 	}
 }
 
-const toc = "# All\n\n## Start\n\n- [Home](../README.md): the start\n- [Tool](../tool/doc.go)\n"
+const toc = "# All\n\n## Start\n\n- [Home](../../README.md): the start\n- [Tool](../../tool/doc.go)\n"
 
 func small() fstest.MapFS {
 	fsys := fstest.MapFS{}
 	for name, text := range map[string]string{
-		"README.md":      "# demo\n\nSee [the list](docs/index.md#start), [a folder](eg), [source](eg/a.go), [tool](tool) and <b>no HTML</b>.\n",
-		"docs/index.md":  toc,
+		"README.md":      "# demo\n\nSee [the list](test/site/contents.md#start), [a folder](eg), [source](eg/a.go), [tool](tool) and <b>no HTML</b>.\n",
+		contents:         toc,
 		"tool/doc.go":    "// Tool does it.\n//\n// # How it goes\n//\n// So.\npackage main\n",
 		"eg/README.md":   "# Example\n\n[Home](../README.md), [out](https://example.com/a).\n",
 		"eg/a.go":        "package a // <&>\n",
@@ -133,12 +133,12 @@ func TestBuild(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := slices.Sorted(maps.Keys(files))
-	want := []string{"docs/index.html", "eg/README.html", "eg/a.go.html", "index.html", "style.css", "tool/doc.html", "tool/index.html"}
+	want := []string{"eg/README.html", "eg/a.go.html", "index.html", "style.css", "test/site/contents.html", "tool/doc.html", "tool/index.html"}
 	if !slices.Equal(got, want) {
 		t.Errorf("files %q, want %q", got, want)
 	}
 	for name, parts := range map[string][]string{
-		"index.html":      {`href="docs/index.html#start"`, `href="eg/README.html"`, `<a href="index.html" aria-current="page">Home</a>`, "<title>demo · deliverylint</title>"},
+		"index.html":      {`href="test/site/contents.html#start"`, `href="eg/README.html"`, `<a href="index.html" aria-current="page">Home</a>`, "<title>demo · deliverylint</title>"},
 		"eg/README.html":  {`href="../index.html"`, `href="https://example.com/a"`, `href="../style.css"`},
 		"eg/a.go.html":    {"package a // &lt;&amp;&gt;"},
 		"tool/index.html": {`<a href="../tool/doc.html">doc.go</a>`},

@@ -39,7 +39,7 @@ for them. A notify annotation with a reason overrides the analysis:
     //deliverylint:notify the page reloads anyway
 
 The verbs and properties are listed at
-https://github.com/deliverylint/deliverylint/blob/main/docs/requirements.md
+https://github.com/deliverylint/deliverylint/blob/main/docs/advanced/requirements.md
 `
 
 // declareOptions are the flags of declare.

@@ -14,7 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 )
 
-// JSON writes m in the format of docs/map.md.
+// JSON writes m in the format of docs/advanced/map.md.
 func JSON(w io.Writer, m *flowmap.Map) error {
 	out := json.NewEncoder(w)
 	out.SetEscapeHTML(false)
