@@ -8,16 +8,17 @@ import (
 	"testing"
 )
 
-// TestReadmeExamples lints the README's wrong code, and checks the findings that the README and the
-// guide quote. It then puts each repair in the place of its wrong code, and has -compare confirm it.
+// TestReadmeExamples lints the README's wrong code, and checks the entry and the three findings that
+// the README quotes. It then puts each repair in the place of its wrong code, and has -compare confirm it.
 func TestReadmeExamples(t *testing.T) {
 	dir := commitCopy(t, "test/project/testdata/readme")
-	findings, code := samples(t, "README.md", "text"), samples(t, "README.md", "go")
-	if len(findings) != 3 || len(code) != 6 {
-		t.Fatalf("got %d findings and %d Go samples, want wrong code and a repair for 3", len(findings), len(code))
+	const bugs = 3
+	quotes, code := samples(t, "README.md", "text"), samples(t, "README.md", "go")
+	if len(quotes) != 1+bugs || len(code) != 2*bugs {
+		t.Fatalf("got %d quotes and %d Go samples, want an entry, and a finding, wrong code and a repair for %d bugs", len(quotes), len(code), bugs)
 	}
 	out, _ := runCommand(t, "-C", dir, "-cache=off", "./...")
-	for _, want := range append(findings, samples(t, "docs/adopting.md", "text")[0]) {
+	for _, want := range quotes {
 		if !strings.Contains(out, want) {
 			t.Errorf("the run does not print\n%s\nbut\n%s", want, out)
 		}
@@ -28,18 +29,18 @@ func TestReadmeExamples(t *testing.T) {
 		replaceIn(t, filepath.Join(dir, file), indented(code[2*i]), indented(code[2*i+1]))
 	}
 	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD")
-	if !passed || strings.Count(out, "repaired: ") != len(findings) {
+	if !passed || strings.Count(out, "repaired: ") != bugs {
 		t.Errorf("the repairs are not confirmed:\n%s", out)
 	}
 }
 
-// TestGuideChange applies the guide's diff to the example service, and checks the finding that it quotes.
-func TestGuideChange(t *testing.T) {
+// TestAdoptingChange applies the diff in docs/adopting.md to the example service, and checks the finding that it quotes.
+func TestAdoptingChange(t *testing.T) {
 	dir := commitCopy(t, "examples/shop")
 	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/adopting.md", "diff")[0], "-\n"), "\n+")
 	replaceIn(t, filepath.Join(dir, "internal/orders/orders.go"), from, to)
 	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD", "./...")
-	if want := samples(t, "docs/adopting.md", "text")[1]; passed || !strings.Contains(out, want) {
+	if want := samples(t, "docs/adopting.md", "text")[0]; passed || !strings.Contains(out, want) {
 		t.Errorf("the run does not fail with\n%s\nbut prints\n%s", want, out)
 	}
 }
