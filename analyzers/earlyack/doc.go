@@ -132,7 +132,7 @@
 //
 // A call that has failed may still take effect, and a retry may come after a newer message. So
 // missinginbox, assignstate and effectunkeyed must call the handler's work safe; "deliverylint
-// -sites" shows their verdicts. Repair those sites first. There is no fix if the handler publishes,
+// -sites" shows their results. Repair that work first. There is no fix if the handler publishes,
 // or goes on to other work after the failure.
 //
 // Expected errors, such as a missing row or a duplicate key, are not retried. There is no fix
@@ -179,9 +179,9 @@
 //
 //   - The acknowledgement mode is known only if the consumer's options can be traced to
 //     constants; "deliverylint handlers" shows it.
-//   - The verdict is unknown if the handler calls a method of a broker's client that may settle a
+//   - Code is not checked if the handler calls a method of a broker's client that may settle a
 //     message, and that neither the catalog nor the settings describe.
-//   - The verdict is unknown if a handler waits for a shared pool of workers, recovers from a
+//   - Code is not checked if a handler waits for a shared pool of workers, recovers from a
 //     panic, or leaves the acknowledgement of a batch to another loop.
 //   - A row inserted before the acknowledgement is assumed to hold the message for later.
 package earlyack

@@ -76,8 +76,8 @@
 //
 // # Not reported
 //
-// GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. The verdict is
-// unknown for a PATCH, a POST that appears to be a query, and a request with a field such as
+// GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. These are not
+// checked: a PATCH, a POST that appears to be a query, and a request with a field such as
 // Reference, by which the service may detect a duplicate.
 //
 // # Limits

@@ -88,7 +88,7 @@
 //
 // # Not reported
 //
-// The verdict is unknown if a limit may be set outside the Go code, as with SQS and Pub/Sub,
+// A retry is not checked if a limit may be set outside the Go code, as with SQS and Pub/Sub,
 // or if only some kinds of error are retried.
 //
 // # Limits

@@ -180,7 +180,7 @@
 //
 // # Limits
 //
-//   - If a transaction is passed in an unusual way, such as in a map, the verdict is unknown.
+//   - If a transaction is passed in an unusual way, such as in a map, the code is not checked.
 //   - If an interface has no implementation in the module, its effect is inferred from its
 //     name. The finding then says "looks like".
 //   - Polling loops and relays are found only in the same module. Declare any others.

@@ -146,7 +146,7 @@
 //
 // # Not reported
 //
-// These publishes have the verdict unknown, and -unknown lists them:
+// These publishes are not checked, and -unknown lists them:
 //
 //   - Core NATS, Redis Pub/Sub, MQTT with QoS 0 and other sends that cannot be confirmed.
 //   - Messages whose names suggest logs or telemetry, or that a relay or a timer sends again.
@@ -154,7 +154,7 @@
 //
 // # Limits
 //
-// The verdict is unknown if the results go to a callback or a shared channel, or if the
+// A publish is not checked if the results go to a callback or a shared channel, or if the
 // client's options are not constants. The rule does not check the broker's own durability,
 // such as replica counts or persistent queues.
 package publishunconfirmed
