@@ -76,8 +76,8 @@
 // the transaction that completes the job that creates it.
 //
 // If a unique key rejects a duplicate, ignore the conflict or acknowledge the message. A handler
-// that requeues it after that error gets it again and again, so its verdict is unknown. This is
-// not checked for the record of an inbox.
+// that requeues it after that error gets it again and again, so it does not count as safe. This does
+// not apply to the record of an inbox.
 //
 // # Fixes
 //
@@ -104,8 +104,9 @@
 //
 // With a wrong ID, an inbox drops different messages as duplicates. The fix therefore takes only
 // one that is declared, that the sender documents, that the module's producers generate for each
-// message, that the handler's own check looks for, or that of an envelope: a type named Event, Message
-// or Envelope, if no write stores its ID or selects by it. A name such as EventID is not enough, since
+// message, or that the handler's own check looks for. It also takes the ID of a type named Event,
+// Message or Envelope, unless a write stores that ID or selects rows by it, since it then identifies
+// a row and not a message. A name such as EventID is not enough, since
 // the event may be a concert. The plan proposes any other field. If the payload seems
 // to have no ID, the fix uses the header outbox-id of a generated relay, or else the broker's ID,
 // which misses an event that was published twice. Declare a field, a getter or a list of fields:
