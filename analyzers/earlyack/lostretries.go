@@ -142,6 +142,7 @@ func (c *checker) abandonsPending(f *ir.Func) bool {
 	for _, at := range c.callsOf(catalog.Receive) {
 		switch n, e := at.Node, at.Node.Entry; {
 		case e.Broker != "redis", e.Ack != ir.AckExplicit, n.Mode().Early, areOtherStreams(own, n.Streams()):
+		case len(n.Streams()) == 0 && n.Mode().Doubt == catalog.DoubtUnresolved: // a move between lists, such as BLMove
 		case n.Mode().SkipsPending:
 			found = true
 		default:

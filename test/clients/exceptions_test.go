@@ -10,6 +10,4 @@ var notExecuted = map[string]string{
 
 // contradictions holds the rows on which the linter is known to be wrong, with the cause.
 // A row must leave the list when it is mended.
-var contradictions = map[string]string{
-	"redis.OnlyNew": "another row reads pending entries, and its key is not told apart from this stream",
-}
+var contradictions = map[string]string{}
