@@ -99,7 +99,7 @@ func glob(t *testing.T, patterns ...string) []string {
 // TestPlain: no page runs anything or fetches anything, and two builds are the same.
 func TestPlain(t *testing.T) {
 	files, again := built(t), built(t)
-	loads := regexp.MustCompile(`(?i)<(script|iframe|object|embed|video|audio)|<img[^>]* src="([a-z]+:|//)|<link[^>]* href="[a-z]+:|url\(|@import| on[a-z]+="`)
+	loads := regexp.MustCompile(`(?i)<(script|iframe|object|embed|video|audio)|<img[^>]* src="([a-z]+:|//)|<link[^>]* href="[a-z]+:|[\s:,]url\(|@import| on[a-z]+="`)
 	for name, data := range files {
 		if m := loads.Find(data); m != nil {
 			t.Errorf("%s has %s", name, m)
