@@ -17,7 +17,7 @@ import (
 //
 //	func exec(ctx context.Context, b sq.Sqlizer) error { text, args, _ := b.ToSql(); ... }
 //
-// The builder then stands for its SQL text, as in sqlparams.go.
+// The builder then stands for its SQL text, as in call_sqlparams.go.
 
 // builderParam returns the parameter from whose ToSql method the text v comes, or nil.
 func (ix *funcIndex) builderParam(v ssa.Value) *ir.Value {

@@ -22,7 +22,7 @@
 //	queryReader     which table, columns and conditions does this query have?
 //	branchBuilder   which data and calls does this condition test?
 //
-// A branch condition is first reduced to a normal form (predicate.go).
+// A branch condition is first reduced to a normal form (branch_predicate.go).
 //
 // Strings, options and query chains are read from their definitions, which package
 // defs finds anywhere in the program. If a part of a query is a parameter, the
@@ -35,9 +35,9 @@
 // # Adding a library
 //
 // Most libraries need only a catalog file. An ORM also needs code here if it
-// declares keys in struct tags (entity.go), or if catalog clauses cannot express
-// its queries (see squirrel.go and mongo.go). SQL that it takes as a value is read in
-// expressions.go.
+// declares keys in struct tags (query_entity.go), or if catalog clauses cannot express
+// its queries (see query_squirrel.go and query_mongo.go). SQL that it takes as a value
+// is read in query_expressions.go.
 //
 // # Soundness
 //

@@ -15,7 +15,7 @@ import (
 )
 
 // A shape is what a call without a callee appears to do, by its names and signature.
-// This file infers transactions and messaging, and shapedstores.go the accesses to data.
+// This file infers transactions and messaging, and shape_stores.go the accesses to data.
 type shape struct {
 	catalog.Entry
 	// tables names the store, best name first.

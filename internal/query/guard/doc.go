@@ -35,7 +35,7 @@
 // claim through helpers to the branch that acts on it (outcome.go).
 //
 // A case sees a branch as an ir.Predicate, whose lineage does not reliably name the field of
-// the message. To recognize one, add a property to Predicate and set it in lower/branches.go.
+// the message. To recognize one, add a property to Predicate and set it in lower/branch.go.
 //
 // [Finder.DuplicateGuards] yields all the [Evidence] that it finds, and the rule decides
 // which [Strength] is enough. A guard is proven only together with a transaction or
