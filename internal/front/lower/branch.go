@@ -13,6 +13,23 @@ import (
 )
 
 // A branchBuilder describes the data and the calls that branch conditions test.
+//
+// Its entry point, predicate, takes these steps:
+//
+//  1. Reduce the condition to a normal form (branch_predicate.go).
+//  2. Find the data that it depends on, and the side on which an item was found (branch).
+//  3. Find the error, bool or handle that it tests (outcomeBuilder.setSubject).
+//  4. Link a comparison with a constant to the other cases of the same value (setCase).
+//  5. Find the calls whose results it tests (branch_calls.go).
+//
+// For step 2, each of these has found an item on its true side:
+//
+//	if len(rows) > 0 { ... }
+//	if _, ok := seen[id]; ok { ... }
+//	if err := row.Scan(&x); err == nil { ... }
+//
+// Where the form does not show the side, as in a bool that a helper returns, it may be either.
+// A test for a kind of error shows it only by a name, such as ErrNotFound.
 type branchBuilder struct {
 	*funcIndex
 	deps     *lineageBuilder
@@ -34,13 +51,13 @@ func (b *branchBuilder) branch(p predicate) *ir.Predicate {
 		return b.errorBranch(p.x, side(p.onTrue))
 	case p.kind == ir.TestsErrorKind:
 		return b.existenceBranch(p)
-	case list != nil && p.k != nil:
+	case list != nil && p.k != nil: // len(rows) > 0
 		nonEmptyOnTrue := p.op != token.LSS && p.op != token.LEQ
 		if p.testsZero() {
 			nonEmptyOnTrue = p.onTrue
 		}
 		return b.newBranch(side(nonEmptyOnTrue), false, list)
-	case list != nil, lenOperand(p.y) != nil:
+	case list != nil, lenOperand(p.y) != nil: // i < len(rows)
 		return nil
 	case p.testsZero() && p.isEquality() && (!named || ssax.IsNil(p.y)): // the zero of an enumeration is a state
 		out := b.newBranch(side(p.onTrue), false, p.x)

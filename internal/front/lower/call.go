@@ -15,6 +15,14 @@ import (
 )
 
 // call lowers a call, go or defer instruction.
+//
+// It first describes what every call has: the callee, the value and lineage of each operand,
+// and what becomes of the results. The rest depends on whether the call has a catalog entry:
+//
+//	tx.Exec(query, id) // it has one, and gets its effects here; see call_effects.go
+//	s.exec(query, id)  // it has none, so its arguments are recorded for the later stages
+//
+// The order matters, because a step may read what the earlier ones have set in the node.
 func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	c := i.Common()
 	n := b.newNode(callPos(i))

@@ -14,15 +14,23 @@
 // second pass (funcBuilder) emits blocks and nodes. It describes their operands by
 // walking use-def edges backwards, with one component for each question:
 //
-//	entryResolver   which catalog entry describes this call?
-//	valueBuilder    which handle, function or channel is this?
-//	lineageBuilder  which data is this value computed from?
-//	outcomeBuilder  which call does this error or bool come from?
-//	keyReader       which key of which store does this call access?
-//	queryReader     which table, columns and conditions does this query have?
-//	branchBuilder   which data and calls does this condition test?
+//	entry.go    entryResolver   which catalog entry describes this call?
+//	value.go    valueBuilder    which handle, function or channel is this?
+//	lineage.go  lineageBuilder  which data is this value computed from?
+//	outcome.go  outcomeBuilder  which call does this error or bool come from?
+//	key.go      keyReader       which key of which store does this call access?
+//	query.go    queryReader     which table, columns and conditions does this query have?
+//	branch.go   branchBuilder   which data and calls does this condition test?
 //
-// A branch condition is first reduced to a normal form (branch_predicate.go).
+// Each of these files opens with the algorithm of its component. The component's other
+// files have its name as a prefix, as in query_gorm.go. The rest are named likewise:
+//
+//	lowerer.go   the worklist, and what is indexed or done once for the program
+//	index.go     the first pass
+//	function.go  the second pass
+//	call.go      the part of the second pass that lowers a call
+//	text.go      the constant parts of strings
+//	shape.go     guesses about the calls for which the code supplies no callee
 //
 // Strings, options and query chains are read from their definitions, which package
 // defs finds anywhere in the program. If a part of a query is a parameter, the

@@ -15,6 +15,19 @@ import (
 )
 
 // An entryResolver finds the catalog entry that describes a call.
+//
+// It needs no call graph. It first looks the callee up by the form of the call:
+//
+//	tx.Exec(query)       // a static call: by its symbol, or as a method that an ORM has generated
+//	q.db.Exec(query)     // an interface: by its symbol, or by the driver or client that it mirrors
+//	s.publish(topic, m)  // a function value: by its field, its package-level variable or its type
+//
+// An entry from the settings that replaces the callee's body is final. Otherwise the call
+// itself may say more than its callee does: it may pass SQL to a library that the catalog
+// does not list, or a Redis command as a value (entry_commands.go). The last resort is a
+// guess from names and the signature (shape.go).
+//
+// A call for which all of this fails has no entry; see funcBuilder.call.
 type entryResolver struct {
 	cat         *catalog.Catalog
 	annotations *Annotations
@@ -48,13 +61,13 @@ type staticCallee struct {
 // that mirrors a driver, such as DBTX, resolves to that driver.
 func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 	e := r.ofCallee(c)
-	if e.ReplacesBody() {
+	if e.ReplacesBody() { // the settings have the last word
 		return e
 	}
-	if slices.ContainsFunc(r.annotations.ofCallee(c), directive.Directive.IsSQL) {
+	if slices.ContainsFunc(r.annotations.ofCallee(c), directive.Directive.IsSQL) { // a comment describes the call instead
 		return nil
 	}
-	if e == nil || e.Kind == catalog.Ignore || e.Inferred {
+	if e == nil || e.Kind == catalog.Ignore || e.Inferred { // the arguments may say more than the callee
 		e = cmp.Or(r.byText[c], r.commandEntry(c), e)
 	}
 	if e == nil {

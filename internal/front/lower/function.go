@@ -15,6 +15,17 @@ import (
 // A funcBuilder assembles the effect graph of one SSA function from the answers
 // of its components. Each component owns its caches and budgets, and depends only
 // on those listed before it.
+//
+// It visits the blocks in order. An instruction that the first pass has numbered becomes a
+// node, and a condition becomes the predicate of its block:
+//
+//	_, err := tx.Exec(query, id) // a node; see call.go
+//	if err != nil { // a predicate; see branch.go
+//		return err // a node with the outcome of Exec; see outcome.go
+//	}
+//
+// Other instructions, such as arithmetic, appear only in the descriptions of operands. After
+// the last block it records what holds for the whole function, such as its results and stores.
 type funcBuilder struct {
 	*funcIndex
 	values   *valueBuilder

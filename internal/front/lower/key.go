@@ -17,6 +17,15 @@ import (
 )
 
 // A keyReader describes accesses to maps, caches and other key-value stores.
+//
+// An access consists of an operation, a store and the lineage of a key. It has three forms:
+//
+//	rdb.SetNX(ctx, id, 1, ttl) // a catalog call: the store is its library
+//	s.seen[id] = true          // a map in a global or field: the store is that location
+//	s.seen.LoadOrStore(id, 1)  // a sync.Map, likewise
+//
+// A map in a local variable is no store. All clients of a library have the same store name,
+// so two accesses with that name need not reach the same server.
 type keyReader struct {
 	*funcIndex
 	deps *lineageBuilder

@@ -19,8 +19,25 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
-// lineageBuilder computes the lineage of the values of one function. It treats
-// memory flow-insensitively and gives each query a budget.
+// A lineageBuilder computes the lineage of the values of one function: the data that each
+// is computed from.
+//
+// It walks from a value to its operands until it reaches a source, such as the message, a
+// store, the clock or a constant. A parameter, or the result of a function that has a body
+// and no catalog entry, stays a reference that package valueflow resolves:
+//
+//	func handle(m *nats.Msg) {
+//		key := string(m.Data)        // the message
+//		old := rdb.Get(ctx, key)     // stored data, read by this call
+//		key = strings.ToLower(key)   // a library function: its arguments
+//		total := price(key)          // result 0 of this call
+//	}
+//
+// It then adds what assignments, calls and closures store through the value
+// (lineage_mutations.go). Memory is treated flow-insensitively, so a lineage says what a
+// value may derive from, not what it must.
+//
+// Each query has a budget, [limit.LineageSteps]. What lies beyond it has an unknown source.
 type lineageBuilder struct {
 	*funcIndex
 

@@ -17,6 +17,20 @@ import (
 
 // An outcomeBuilder relates error and bool values to the calls that produced them,
 // so that a path can track which calls failed.
+//
+// It gives each such value a key, which names a call, parameter, variable or phi. A value
+// that only passes on the outcome of a call shares the key of that call, so that a test of
+// either is a test of both:
+//
+//	row := db.QueryRow(query, id)  // a catalog call has its own key
+//	err := row.Scan(&n)            // a method of its result shares it
+//	err = errors.Wrap(err, "load") // so does a wrapper, which is nil if its operand is
+//
+// A value that is returned or assigned may instead have a constant outcome: nil, true, false,
+// a sentinel or a newly made error.
+//
+// Any other value gets the zero key and is not tracked. Nor is a bool variable that is assigned
+// and also passed by address, since the callee may change it.
 type outcomeBuilder struct {
 	*funcIndex
 	values *valueBuilder
@@ -194,21 +208,21 @@ func (b *outcomeBuilder) boolResult(v ssa.Value) ir.OutcomeSource {
 func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 	out.Kind, out.OnTrue = p.kind, p.onTrue
 	switch list := lenOperand(p.x); {
-	case isErrorCollection(loopOperand(p)):
+	case isErrorCollection(loopOperand(p)): // for _, err := range errs
 		out.Kind, out.Key = ir.TestsNextError, b.key(loopOperand(p))
-	case isErrorCollection(list) && p.testsZero():
+	case isErrorCollection(list) && p.testsZero(): // len(errs) > 0
 		out.Key = b.key(list)
-	case p.kind == ir.TestsSuccess, p.kind == ir.TestsErrorKind:
+	case p.kind == ir.TestsSuccess, p.kind == ir.TestsErrorKind: // err != nil, errors.Is(err, target)
 		out.Key = b.key(p.x)
 	case p.kind == ir.TestsBool:
 		b.setBoolSubject(out, p.x)
 		b.setWired(out, p.x)
-	case !p.isEquality() || p.k == nil:
+	case !p.isEquality() || p.k == nil: // the remaining cases test equality with a constant
 	case p.k.Value != nil: // status.Code(err) == codes.NotFound
 		if out.Key = b.kindKey(p.x); out.Key.IsTracked() {
 			out.Kind, out.OnTrue = ir.TestsErrorCode, p.op == token.EQL
 		}
-	case b.types.MayHoldHandle(p.x.Type()):
+	case b.types.MayHoldHandle(p.x.Type()): // tx != nil
 		out.Handle = b.values.of(p.x)
 		if _, isPointer := p.x.Type().Underlying().(*types.Pointer); isPointer { // the call graph knows the interfaces
 			b.setWired(out, p.x)

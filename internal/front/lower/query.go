@@ -22,6 +22,22 @@ import (
 
 // A queryReader describes the table, clauses and operands of a database call, from
 // its SQL text or from the query-builder calls that precede it.
+//
+// It starts at the call that runs the query, and follows each receiver back to the call that
+// produced it. The result is a chain of links, last call first:
+//
+//	db.Model(&order).Where("status = ?", "open").Update("status", s)
+//	   link 2        link 1                      link 0
+//
+// The catalog entry of a link says which clause it adds and which argument is the entity.
+// operands collects the clauses as SQL fragments, each with the lineage of its parameters.
+// The names that may identify the table (query_hints.go) and the keys of the entity
+// (query_entity.go) are read from the same chain. What the catalog cannot express about a
+// library is in a file named after it, such as query_gorm.go.
+//
+// If a chain has several variants, one stands for all, and a clause that another variant
+// skips is marked as optional. Clauses are read up to the first call that is not in the
+// catalog, and a chain ends at [limit.QueryChain] links.
 type queryReader struct {
 	*funcIndex
 	deps *lineageBuilder

@@ -17,6 +17,22 @@ import (
 
 // A valueBuilder translates the definitions of handles, functions and channels, which
 // package defs finds, to symbolic values.
+//
+// It follows the copies of a value back to its definitions, and translates each of them. A
+// parameter, or the result of a call, stays a reference that the later stages resolve:
+//
+//	var q Querier = s.db // the field db of parameter 0
+//	if atomic {
+//		q, _ = s.db.Begin() // result 0 of this call
+//	}
+//	save(q) // a choice of the two
+//
+// Memory is treated flow-insensitively: a variable whose address is taken is a choice among
+// all values stored in it. A choice omits the alternatives that are nil or unknown and have
+// no class, so it does not prove that there are no others.
+//
+// The result is unknown for a definition that translate does not list, for the part of a
+// cycle that is in progress, and for a value that exceeds [limit.ValueSize].
 type valueBuilder struct {
 	*funcIndex
 	// enqueue is called for each function that is used as a value.
@@ -32,8 +48,7 @@ func newValueBuilder(ix *funcIndex, enqueue func(*ssa.Function)) *valueBuilder {
 	return &valueBuilder{funcIndex: ix, enqueue: enqueue, memo: map[ssa.Value]*ir.Value{}}
 }
 
-// of returns the symbolic value of v. Memory is treated flow-insensitively: a
-// variable is a choice among all values stored in it.
+// of returns the symbolic value of v.
 func (b *valueBuilder) of(v ssa.Value) *ir.Value {
 	if v == nil {
 		return &ir.Value{}

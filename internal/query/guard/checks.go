@@ -14,6 +14,21 @@ import (
 
 // Checks finds duplicate checks by their behavior: a function queries a store and,
 // on one outcome, returns without an effect.
+//
+//	if seen, _ := inbox.Has(msg.ID); seen {
+//		return nil
+//	}
+//
+// For each branch of a function, other than a loop condition, it takes these steps:
+//
+//  1. Summarize each call that the branch tests as a list of store accesses (storeTests).
+//  2. Find the side that skips the work (findSkip). If that side fails or has effects of its
+//     own, the check is only tentative.
+//  3. Tell from the accesses whether the call is a lookup or a claim, and so whether a
+//     duplicate takes that side (classify).
+//
+// A check does not prove that a write is protected. [Finder] decides whether it lies on the
+// path to the write, and whether it is atomic with it.
 type Checks struct {
 	prog       *model.Program
 	tracer     *valueflow.Tracer

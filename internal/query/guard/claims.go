@@ -19,8 +19,28 @@ import (
 )
 
 // This file recognizes claims: calls that record a delivery, so that they fail or change
-// nothing for a duplicate. The strength of a claim is that of the call alone. Whether it
-// is atomic with a write depends on where it is made; see otherCall.regrade.
+// nothing for a duplicate.
+//
+//	func firstTime(tx *sql.Tx, id string) bool {
+//		res, _ := tx.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id)
+//		n, _ := res.RowsAffected()
+//		return n == 1
+//	}
+//
+// The search takes these steps for a call such as firstTime(tx, e.ID):
+//
+//  1. Rule out a call that protects only itself or its callback (searchClaim).
+//  2. Try a declaration, the name of unread code, each effect of the call (claimFinder.claim)
+//     and any SQL that it passes. A match has a signal, by which it tells of a duplicate. That
+//     of the insert above is its row count.
+//  3. Otherwise search the callees (findClaimIn). A claim there counts only if the callee
+//     passes its signal on, here as a bool, since the caller could not act on it otherwise.
+//
+// A name is only ever suspected to be a claim, and so is a claim that a helper skips for some
+// kinds of message, unless it is declared. Calls of a function parameter are not followed.
+//
+// The strength of a claim is that of the call alone. Whether it is atomic with a write depends
+// on where it is made; see otherCall.regrade.
 
 // A claimFinder finds the claims in and below a call.
 type claimFinder struct {
@@ -186,6 +206,7 @@ func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 			if !found.IsValid() || isUnknownKey(found) && !cfg.MustCall(q.f, n) { // an optional insert is business data
 				continue
 			}
+			// A success of the helper may not mean that it has made the claim.
 			if found.IsSafe() && found.Code != verdict.DeclaredGuard && fd.isOptional(q.f, n) {
 				found.Strength, found.Code = Suspected, verdict.PossibleGuard
 			}

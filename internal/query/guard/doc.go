@@ -3,13 +3,8 @@
 //
 // # Algorithm
 //
-// [Checks] works within one function. It summarizes each call as a list of store
-// accesses, then looks for a branch on a lookup or claim with one side that
-// returns successfully without any effect:
-//
-//	if seen, _ := inbox.Has(msg.ID); seen {
-//		return nil
-//	}
+// [Checks] works within one function, and finds the branches that skip its work for a
+// duplicate (checks.go).
 //
 // [Finder] works on a call chain from a handler to a write. In each frame it
 // inspects the branches that can skip the next call and the other calls on the
@@ -25,9 +20,11 @@
 //     (comparisons.go), also in helpers (helpers.go). An optimistic lock is not one,
 //     nor is a comparison with the value about to be written.
 //   - A lock (locks.go) separates concurrent deliveries between a lookup and an
-//     insert.
+//     insert (serial.go).
 //   - A partitioned log (partitions.go) orders messages if the column has no
 //     competing writer (writers.go).
+//
+// Each search is explained at the top of the first file that is named for it above.
 //
 // Each kind of guard is a case: a small function that a search lists, and whose name
 // the effects command prints. A case says only what a guard looks like. Whether it stops the

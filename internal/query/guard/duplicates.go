@@ -21,10 +21,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file finds the guards that may keep a redelivery from repeating a write:
+//
+//	func handle(e Event) error {
+//		tx := begin()
+//		if !claim(tx, e.ID) { return nil } // a guard of the next call
+//		credit(tx, e.Amount)               // the chain continues here, and ends in the write
+//		return tx.Commit()
+//	}
+//
+// The search goes in this order:
+//
+//  1. A declaration or a generated inbox, which covers the whole chain.
+//  2. The write's own statement, which may hold a condition or a claim.
+//  3. Each function from the handler down (searchFrame): first the branches that can skip
+//     its call on the chain, then its other calls, which may be claims (claims.go).
+//  4. A lookup under a lock.
+//  5. The middleware above the handler (middleware.go).
+//
+// From step 2 on it uses the handler's footprint: what one delivery changes. A test of anything
+// else gives a duplicate the same answer. If the footprint is cut short by a limit, the search
+// ends with a suspected guard that names the limit.
+//
+// A guard is proven only if it is declared, or if just one delivery can pass it and commit the
+// write. That takes a claim in the write's transaction, or a test under a lock. Whatever falls
+// short is still yielded, with a lower [Strength].
+
 // DuplicateGuards yields the guards that may keep a redelivery from repeating the last
-// call of the chain. It looks at the call itself, then at each function from the handler
-// down, and then at the middleware above the handler. A guard in one implementation
-// of an interface counts.
+// call of the chain. A guard in one implementation of an interface counts.
 //
 // The search is lazy, so a rule can stop at the first guard that is strong enough.
 func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
@@ -306,12 +330,13 @@ func (c *guardedCall) declaredWrapper() Evidence {
 //
 // It is sound if a lock precedes it; without one, two deliveries can both pass.
 func (c *guardedCall) branchOnOwnChange() Evidence {
-	if c.floor >= Racy && !c.locked() {
+	if c.floor >= Racy && !c.locked() { // without a lock, the result is at best Racy
 		return Evidence{}
 	}
 	detects := func(branch *ir.Predicate) bool {
 		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch) && c.stopsEvery(branch)
 	}
+	// Under a lock, the test is proven unless a duplicate may pass it again or miss the record.
 	if branch := c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return c.readsUnderLock(b) && detects(b) }); branch != nil {
 		isSound := func(b *ir.Predicate) bool {
 			return detects(b) && !c.mayPassAgain(b) && c.seesRecord(b, c.upper.Reads(b.From))
@@ -321,6 +346,7 @@ func (c *guardedCall) branchOnOwnChange() Evidence {
 		}
 		return proven(c.atBranch(verdict.StoredStateCheck, branch))
 	}
+	// Any other test is racy. What remains is to choose the branch to show.
 	if branch := c.graph.SkippingBranch(c.block, detects); branch != nil {
 		repeatsUnderLock := func(b *ir.Predicate) bool {
 			n := c.testedCall(b)
@@ -475,13 +501,13 @@ func (c *guardedCall) branchOnStoredState() Evidence {
 	}
 	why := c.atBranch(verdict.PossibleGuard, branch)
 	switch {
-	case !c.stopsEvery(branch):
+	case !c.stopsEvery(branch): // some duplicates get past it
 		return c.tested(c.testedCall(branch), Incidental, why)
 	case c.testsKeyStore(branch):
 		return suspected(why)
 	case c.testsOwnChange(branch): // see branchOnOwnChange
 		return Evidence{}
-	case !c.readsUnderLock(branch):
+	case !c.readsUnderLock(branch): // nothing suggests that it is meant for duplicates
 		return c.tested(c.testedCall(branch), Incidental, why)
 	}
 	return suspected(why)
@@ -604,7 +630,7 @@ func (c *guardedCall) checkBefore(match func(*Check) bool) *Check {
 // isAtomicCheck reports whether only one delivery can pass check and commit the write.
 func (c *guardedCall) isAtomicCheck(check *Check) bool {
 	switch {
-	case c.bypasses(check.Node):
+	case c.bypasses(check.Node): // some path reaches the write unchecked
 		return false
 	case c.locked(): // the other delivery waits
 		return true
@@ -793,14 +819,14 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		r = max(r, mayStop)
 	}
 	switch {
-	case r == proceeds:
+	case r == proceeds: // a duplicate goes on to the write, whatever the claim says
 		return Evidence{}
-	case precedes && c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind):
+	case precedes && c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind): // some kinds of message skip the claim
 		return c.tested(c.n, Incidental, atCall(verdict.PossibleGuard, c.n))
-	case r == mayStop && claim.IsSafe():
+	case r == mayStop && claim.IsSafe(): // the claim is sound, but is not known to be heeded
 		claim.Code = verdict.PossibleGuard
 		return suspected(claim.Reason)
-	case claim.Strength < Unlocked:
+	case claim.Strength < Unlocked: // no transaction makes a doubtful claim certain
 		return claim
 	}
 	p, inTable := c.intactClaim(c.n)
@@ -808,6 +834,8 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		return claim
 	}
 	isAtomic := claim.Strength == Proven && !c.bypasses(c.n) && c.commitsWith(c.n)
+	// An atomic claim in a table is still in doubt if its unique key is not in the schema, its
+	// value is not traced, its row may be taken back, or its transaction may have been aborted.
 	if isAtomic && inTable && IsClaimingInsert(p.Effect) && p.key() == store.KeyUnlisted {
 		claim.Code = verdict.SchemaUnresolved
 		return suspected(claim.Reason)

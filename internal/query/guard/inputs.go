@@ -19,6 +19,11 @@ import (
 
 // This file finds the writes that a redelivery runs with other inputs, or not at all,
 // although no branch tests for a duplicate. Whether that makes them idempotent is unknown.
+//
+//	if update(draft) == 0 { insert(draft) } // a second run updates the row instead
+//
+// IndirectGuard tries its cases on each effect of the write, and returns the first that
+// matches. The cases show that a second run may differ, not that it does no harm.
 
 // IndirectGuard returns a reason if a redelivery may skip or alter the write at the end of
 // the chain. The reason is never safe.

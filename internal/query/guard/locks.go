@@ -16,6 +16,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file finds the locks that make one delivery wait for another:
+//
+//	tx.QueryRow("SELECT status FROM orders WHERE id = $1 FOR UPDATE", id)
+//	tx.Exec("SELECT pg_advisory_xact_lock($1)", id)
+//	rdb.SetNX(ctx, key, 1, ttl)
+//
+// A call takes a lock if it does so by itself (locksByItself) or through a callee (takesLock).
+// It keeps the lock unless that is a row lock outside a transaction, which ends with its
+// statement (keepsLock). A lock that is kept can help to prove a guard; see atomic.go. Unread
+// code that is named like a lock (mayLock) only raises a doubt; see serial.go.
+//
+// None of these three steps examines which row or key is locked.
+
 // A lockFinder answers which locks and transactions surround a call.
 type lockFinder struct {
 	*code

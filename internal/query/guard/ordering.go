@@ -17,6 +17,26 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file finds the guards that keep a late message from overwriting newer state. They
+// compare in the write, or in a branch before it:
+//
+//	UPDATE orders SET status = $2, version = $3 WHERE id = $1 AND version < $3
+//
+//	if e.Version <= order.Version { return nil }
+//
+// The search takes these steps:
+//
+//  1. Excuse a write to a row that this delivery has inserted, or in a handler that is
+//     declared to be guarded.
+//  2. Collect the comparisons that can be read, such as those in the write (orderconditions.go),
+//     in branches (orderbranches.go) and in an earlier update (ordersteps.go). Check each against
+//     the obligations of an [Ordering], and let decisive choose among the results.
+//  3. If there is no result, look for code that resembles a guard but whose comparison cannot
+//     be read, such as a subquery or a method of a state machine.
+//
+// All comparisons are collected before one is chosen, because a sound guard does not make up
+// for a reversed one: that still rejects the newer message.
+
 // An Ordering is what keeps a late message from overwriting newer state. A guard has these obligations:
 //
 //   - It compares the message's version or time, or the legal previous states, with this row.

@@ -17,6 +17,22 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file decides whether the messages about one entity arrive in the order of publication.
+// A partitioned log keeps the order of a key, even on replay, so both sides must do their part:
+//
+//	w.WriteMessages(ctx, kafka.Message{Key: orderID, Value: data}) // one key for an entity
+//
+//	for { m, _ := r.FetchMessage(ctx); handle(m) }                 // not: go handle(m)
+//
+// DeliveryOrder requires, in turn:
+//
+//  1. A partitioned log, a change stream, or a declaration of order.
+//  2. A consumer whose goroutines do not share a partition (losesOrder).
+//  3. For a log without a declaration, publishers that set a key (publicationOrder).
+//
+// If a topic has no publisher in the analyzed code, or a key is unknown, the order is at best
+// assumed. Order alone does not excuse a write: writers.go also looks for competing writers.
+
 // A partitionFinder answers whether a broker delivers messages in order.
 type partitionFinder struct {
 	*code
@@ -28,8 +44,7 @@ type partitionFinder struct {
 }
 
 // DeliveryOrder explains why messages about one entity reach the end of the chain in
-// publication order, or returns no reason if they may not. A partitioned log keeps
-// the order of a key, even on replay, unless goroutines share a partition.
+// publication order, or returns no reason if they may not.
 func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	handler := chain.Path[0].Func
 	intent := fd.prog.HandlerIntent(handler.Symbol)
@@ -37,7 +52,7 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	switch {
 	case !intent.Ordered && !isChangeStream && !fd.usesPartitionedLog(chain): // the broker keeps no order
 		return verdict.Reason{}
-	case fd.losesOrder(chain):
+	case fd.losesOrder(chain): // the consumer gives it up, whatever is declared
 		return verdict.Reason{}
 	case intent.Ordered:
 		return verdict.DeclaredOrder.With(intent.Reason)

@@ -12,7 +12,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file finds the branches and errors that depend on stored state.
+// This file finds the branches and errors that depend on stored state:
+//
+//	order := load(e.OrderID)
+//	if order.Status == "paid" { return nil }
+//	setStatus(e.OrderID, "paid")
+//
+// Such a branch may detect a duplicate if it consults a store, and if the first delivery may
+// change its answer (mayDetectRepeat). Where the handler's changes are unknown, any answer may
+// change. A match is thus only a candidate, which the cases in duplicates.go grade.
 
 // A stateFinder answers how stored state decides a branch or an error.
 type stateFinder struct {
