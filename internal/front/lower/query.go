@@ -78,8 +78,9 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		q.clauses(nested, &v)
 	}
 	replacesField := hasCall(links, "Value") // bun then stores the other fields too
-	storesModel := e.Op == catalog.Insert || replacesField ||
-		!slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" })
+	storesModel := e.Op == catalog.Insert || // a new row gets every field
+		replacesField ||
+		!slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) // nothing else supplies the values
 	if x, ok := model(links); ok && v.FromArgs && storesModel {
 		v.Whole, v.Many, v.FromArgs = q.lineage(x), isList(x.SSA), false
 		v.Clauses = append(v.Clauses, q.expressionsIn(x)...)

@@ -261,7 +261,8 @@ func (b *valueBuilder) choice(vs []ssa.Value) *ir.Value {
 			return b.typed(x, common...)
 		case x.Kind == ir.ValueChoice:
 			alternatives = append(alternatives, x.Of...)
-		case x.Class != "" || x.Kind != ir.ValueNil && x.Kind != ir.ValueUnknown:
+		case x.Class != "", // its class is of use even if its origin is unknown
+			x.Kind != ir.ValueNil && x.Kind != ir.ValueUnknown: // it says where the value comes from
 			alternatives = append(alternatives, x)
 		}
 	}

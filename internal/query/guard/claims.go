@@ -121,7 +121,12 @@ func declaredSignal(n *ir.Node) signal {
 // likely to be a claim.
 func (c claimCall) callNamedDedupe() Evidence {
 	why := heuristic.DedupeName.Find(c.fd.unreadName(c.f, c.n)).Reason(verdict.DedupeName)
-	if !why.IsValid() || classifiesError(c.n) || !c.mayHideClaim() {
+	switch {
+	case !why.IsValid():
+		return Evidence{}
+	case classifiesError(c.n): // isDuplicateKey(err) has such a name, but records nothing
+		return Evidence{}
+	case !c.mayHideClaim(): // what the call does is known, and outranks its name
 		return Evidence{}
 	}
 	return suspected(why.At(c.n.Pos.Start())).signalling(byAnyResult)
@@ -203,8 +208,11 @@ func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 				continue // it would include the closures of other callers
 			}
 			found := fd.searchClaim(q, n)
-			if !found.IsValid() || isUnknownKey(found) && !cfg.MustCall(q.f, n) { // an optional insert is business data
+			if !found.IsValid() {
 				continue
+			}
+			if isUnknownKey(found) && !cfg.MustCall(q.f, n) {
+				continue // an optional insert is business data
 			}
 			// A success of the helper may not mean that it has made the claim.
 			if found.IsSafe() && found.Code != verdict.DeclaredGuard && fd.isOptional(q.f, n) {
@@ -280,7 +288,11 @@ func (fd *claimFinder) stoppingClaim(at ir.Call, n *ir.Node, table string) Evide
 			found = sound
 		}
 	}
-	if !found.IsValid() || found.by&byAbort == 0 && fd.reactionTo(n, found.by, at, found.below()...) == proceeds {
+	switch {
+	case !found.IsValid():
+		return Evidence{}
+	case found.by&byAbort != 0: // it aborts the transaction, whatever the caller does
+	case fd.reactionTo(n, found.by, at, found.below()...) == proceeds: // the caller does not heed it
 		return Evidence{}
 	}
 	return found

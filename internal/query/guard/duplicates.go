@@ -274,7 +274,9 @@ func (q *duplicateQuery) claimInStatement() Evidence {
 		if e.Statement == nil || !e.Statement.Feeds {
 			return false
 		}
-		return IsClaimingInsert(&e) || e.Op == catalog.Delete || store.RejectsRepeat(&e)
+		return IsClaimingInsert(&e) || // a duplicate conflicts with the row
+			e.Op == catalog.Delete || // a duplicate finds no row
+			store.RejectsRepeat(&e) // a duplicate fails the condition
 	}
 	if !slices.ContainsFunc(q.statements, returnsClaim) {
 		return Evidence{}
@@ -430,7 +432,10 @@ func (c *guardedCall) stopsEvery(branch *ir.Predicate) bool {
 	selects := func(test *ir.Predicate) bool {
 		return selectsKind(test) || test.Kind == ir.TestsPresence && branch.Kind == ir.TestsState
 	}
-	if c.fd.checks.isCap(c.Func, branch) || c.testsBrokenClaim(branch) {
+	switch {
+	case c.fd.checks.isCap(c.Func, branch): // below the limit, a duplicate passes
+		return false
+	case c.testsBrokenClaim(branch): // the test is no better than its claim
 		return false
 	}
 	return !c.fd.isAvoidable(c.upper, c.graph.BlockOfBranch(branch), selects)
@@ -686,17 +691,21 @@ func (c *guardedCall) checkInHelper() Evidence {
 // It is only likely, because the loop may not run at all.
 func (c *guardedCall) claimInEarlierLoop() Evidence {
 	for n := range c.Func.Calls() {
-		if !n.InLoop || c.graph.OnSamePath(n, c.Node) || !c.graph.Precedes(n, c.Node) {
+		switch {
+		case !n.InLoop:
+			continue
+		case c.graph.OnSamePath(n, c.Node): // the cases of otherCall judge it
+			continue
+		case !c.graph.Precedes(n, c.Node):
 			continue
 		}
-		claim := c.fd.findClaim(claimQuery{c.Func, c.table, Unlocked}, n)
-		if !claim.IsValid() || claim.clearsTable || c.isBrokenClaim(n) {
-			continue
-		}
-		if c.fd.createsMissingRow(c.graph, n, c.Node) || c.fd.isReleasedLock(c.Func, n) {
-			continue
-		}
-		if c.fd.reactionTo(n, claim.by, c.Call, claim.below()...) == stops {
+		switch claim := c.fd.findClaim(claimQuery{c.Func, c.table, Unlocked}, n); {
+		case !claim.IsValid():
+		case claim.clearsTable: // see clearsInLoop
+		case c.isBrokenClaim(n):
+		case c.fd.createsMissingRow(c.graph, n, c.Node): // a redelivery finds the row and goes on
+		case c.fd.isReleasedLock(c.Func, n): // a redelivery gets the lock too
+		case c.fd.reactionTo(n, claim.by, c.Call, claim.below()...) == stops:
 			return suspected(atCall(verdict.PossibleGuard, n))
 		}
 	}
@@ -737,7 +746,13 @@ func (c *guardedCall) claimsIfIDIsSet(n *ir.Node) bool {
 
 // mayBeGuardedBy reports whether the call n of the same function is worth examining.
 func (c *guardedCall) mayBeGuardedBy(n *ir.Node) bool {
-	if n == c.Node || !c.graph.OnSamePath(n, c.Node) && !c.followsInTx(n) && !c.clearsInLoop(n) {
+	switch {
+	case n == c.Node:
+		return false
+	case c.graph.OnSamePath(n, c.Node): // a delivery makes both calls
+	case c.graph.Precedes(c.Node, n) && c.atomic(): // n may run after the write, or a loop around it, and roll it back
+	case c.clearsInLoop(n): // n may delete what the first delivery wrote
+	default:
 		return false
 	}
 	if field, _ := c.fd.prog.Calls.UnwiredBy(c.Func, n); field != "" {
@@ -746,9 +761,6 @@ func (c *guardedCall) mayBeGuardedBy(n *ir.Node) bool {
 	// A redelivery gets past both of these.
 	return !c.fd.createsMissingRow(c.graph, n, c.Node) && !c.fd.isReleasedLock(c.Func, n)
 }
-
-// followsInTx reports whether n may run after the write, or a loop around it, and roll it back.
-func (c *guardedCall) followsInTx(n *ir.Node) bool { return c.graph.Precedes(c.Node, n) && c.atomic() }
 
 // clearsInLoop reports whether n only deletes from the table of the write, in an earlier loop.
 func (c *guardedCall) clearsInLoop(n *ir.Node) bool {

@@ -89,8 +89,11 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 	}
 	var checked []Ordering
 	for _, check := range []func(*orderingQuery) []Ordering{
-		(*orderingQuery).checkConditions, (*orderingQuery).checkBranches, (*orderingQuery).checkAssignments, (*orderingQuery).checkClaims,
-		(*orderingQuery).checkOwner,
+		(*orderingQuery).checkConditions,  // in the write itself
+		(*orderingQuery).checkBranches,    // in a branch that skips the write
+		(*orderingQuery).checkAssignments, // in a branch that skips only an assignment
+		(*orderingQuery).checkClaims,      // in an earlier update whose row count decides on the write
+		(*orderingQuery).checkOwner,       // with the object that has begun the state
 	} {
 		for _, found := range check(q) {
 			if found.IsValid() {

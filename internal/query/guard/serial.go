@@ -53,9 +53,10 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 			encloses := cfg.GraphOf(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
 			switch {
 			case !encloses:
-			case fd.isNamedLock(at.Func, n), n == at.Node && fd.locksAroundClosure(chain.Path[i:]), n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n):
-				return atCall(verdict.PossibleGuard, n)
-			case n != at.Node && fd.stoppingClaim(at, n, "").IsSafe():
+			case fd.isNamedLock(at.Func, n), // unread code is named like a lock
+				n == at.Node && fd.locksAroundClosure(chain.Path[i:]), // the wrapper locks for its closure
+				n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n),  // an earlier call leaves a lock held
+				n != at.Node && fd.stoppingClaim(at, n, "").IsSafe():  // an earlier claim admits one delivery
 				return atCall(verdict.PossibleGuard, n)
 			}
 		}
