@@ -47,6 +47,8 @@ func (p *planner) ackAfterWork() {
 		return
 	case p.f.Category == category.OnFailure && p.f.Remedy == "" && p.retryAlone():
 		return
+	case p.f.Category == category.BeforeEffect && p.f.Remedy == "" && p.storeBackgroundWork():
+		return
 	}
 	p.prepareForRetries(how)
 	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
@@ -130,12 +132,46 @@ func (p *planner) retryAlone() bool {
 	return true
 }
 
+// storeBackgroundWork plans a job for a goroutine that the handler starts after it has done some work
+// itself, and reports whether there is one. Waiting for it would not do: a redelivery may find that work done, and stop.
+//
+//	if err := markPaid(order); err != nil { return err }; go notifyMerchant(order)
+func (p *planner) storeBackgroundWork() bool {
+	work := p.regularWork()
+	isBackground := func(op *facts.Operation) bool { return slices.ContainsFunc(op.Frames(), facts.Frame.IsGo) }
+	late := work.Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) }).Where(isBackground).First()
+	if late == nil {
+		return false
+	}
+	frames := late.Frames()
+	start := frames[slices.IndexFunc(frames, facts.Frame.IsGo)]
+	changes := work.Of(facts.TableWrite).Where(func(op *facts.Operation) bool {
+		return !isBackground(op) && !op.IsAuxiliary() && op.Precedes(late)
+	})
+	if len(changes) == 0 {
+		return false
+	}
+	// The function that starts the goroutine is the likeliest to have made the change that it is about.
+	isInStarter := func(f facts.Frame) bool { return f.Func == start.Func }
+	if near := changes.Where(func(op *facts.Operation) bool { return slices.ContainsFunc(op.Frames(), isInStarter) }); len(near) > 0 {
+		changes = near
+	}
+	p.stepAt(start.Pos, "Replace this goroutine by a job or an outbox row. Waiting for it is not enough if a redelivery finds the earlier work done, and stops.", "go "+quote(start))
+	p.stepOver("Insert that row in the transaction of the change that it is about, under the conditions on which the goroutine starts today. These writes precede it:", p.describeAll(changes))
+	p.step("Let a worker do what the goroutine does, with an idempotency key unless a repeat is harmless. "+limitAttempts, "")
+	return true
+}
+
 // prepareForRetries lists the work that a redelivery would repeat, skip or apply late.
 func (p *planner) prepareForRetries(how facts.Settling) {
-	var marks, writes, calls, late []string
+	var kept, marks, writes, calls, late []string
 	for _, op := range p.ops.Of(facts.Work) {
 		hasRun := p.f.Category != category.OnFailure || !op.FollowsFinding()
+		// A call that fails only after it has stored its failure would get a second kind of retry.
+		isInFailedCall := p.f.Category == category.OnFailure && op.IsBelow(p.f.Pos) && op.At != p.call() && !p.call().HandlesError()
 		switch line := p.describe(op); {
+		case isInFailedCall && followsError(op) && op.Inserts() && !op.IsAuxiliary():
+			kept = append(kept, line)
 		case op.Kind == facts.Publish && followsError(op): // a dead letter
 		case hasRun && p.mayHideRetry(op):
 			marks = append(marks, line)
@@ -147,6 +183,8 @@ func (p *planner) prepareForRetries(how facts.Settling) {
 			late = append(late, line)
 		}
 	}
+	p.caution("This code stores a failure already. If that row is replayed, first let the call succeed once the row is stored, so that only the other failures get a retry. Otherwise the work is done twice:",
+		"if this failure is replayed, do not retry it as well", kept)
 	p.caution("First keep a redelivery from repeating these writes. Give each a unique key from the message, or record the message's ID in its transaction. Each item of a loop needs a key of its own:",
 		"first give it a unique key from the message, or an inbox record", writes)
 	p.caution("These marks stay after a failure, so a redelivery may be skipped as a duplicate. Write them in the transaction of the work, or let the check skip only a message whose work has succeeded:",
@@ -232,7 +270,7 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 			", so retry in place, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
 		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
 			"if err != nil {\n\t<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>\n}", attempt)
-		code = annotate(code, when(how == facts.ByOffset, newReader))
+		code = annotate(code, "If the call has retries of its own, leave out the loop.", when(how == facts.ByOffset, newReader))
 	case p.f.Category == category.OnFailure && work != p.call() && work.RefusesOnError(): // other handlers may rely on that branch
 		text = work.Func + " hands a failed message back already, so keep that branch." + hopeless + "must not reach it. " + limitAttempts
 	case how == facts.ByResult:
@@ -249,6 +287,10 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 	default:
 		text = "Give the subscription a limit for deliveries and a dead-letter queue. Then hand a failed message back." + hopeless + "goes to that queue at once."
 		code = onError("<reject the message, or leave it unacknowledged>\n" + leave)
+	}
+	reads := p.ops.Of(facts.TableRead).Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) })
+	if onlyReads := len(reads) > 0 && len(p.atFinding()) == 0; onlyReads && p.f.Category == category.OnFailure && code != "" {
+		code = annotate(code, "A missing row is no such failure: handle it as today.")
 	}
 	p.stepAt(work.Pos, text, code)
 }
@@ -284,6 +326,11 @@ func assignError(f facts.Frame) string {
 	s := f.Site()
 	if s == nil {
 		return "err = " + quote(f)
+	}
+	if method, ok := s.Around[1].(*ast.SelectorExpr); ok && method.Sel.Name == "Scan" { // it returns the error of QueryRow
+		if scan, ok := s.Around[2].(*ast.CallExpr); ok {
+			return "err = " + quote(f) + ".Scan(" + strings.Join(slicex.Map(scan.Args, types.ExprString), ", ") + ")"
+		}
 	}
 	var results []string
 	if assign, ok := s.Around[1].(*ast.AssignStmt); ok && f.HasError() {

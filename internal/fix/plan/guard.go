@@ -28,6 +28,10 @@ func (p *planner) guardWrite() {
 		p.step("If the owner is out of reach, store "+versionBlank(version)+" with the copy instead, and compare it in the same operation, as an external version or a script does.", "")
 		return
 	}
+	if o := p.f.Overwrite; o != nil && o.Unlocked != "" {
+		p.guardByValueRead(write, o.Unlocked)
+		return
+	}
 	column := p.overwritten(write)
 	states, writers := p.statesOf(write, column)
 	// A message may bring states that the code does not name, so its version is the better evidence.
@@ -44,7 +48,8 @@ func (p *planner) guardWrite() {
 		stamp = p.guardByVersion(write)
 	}
 	p.stepAt(write.At.Pos, "If "+onNoRow(write)+" although the row exists, the message is late: log and acknowledge it. Treat a missing row as today."+
-		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so read the row to tell."), "")
+		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so read the row to tell."),
+		when(len(write.Columns()) != 1, otherChanges))
 
 	others := p.beside(write).Of(facts.Work).Where(func(op *facts.Operation) bool { return op != write && !op.IsAuxiliary() && !op.Claims() })
 	p.caution("For a late message, skip the work here that follows from the rejected change, and keep what must be recorded anyway, such as a payment. Work that is to be skipped must come after the guard:",
@@ -55,6 +60,22 @@ func (p *planner) guardWrite() {
 		p.caution("These writers must set "+stamp+" too, or a redelivery undoes their change. One that handles the same sender's messages also compares it. Any other sets the present time, or the sender's last number plus one:",
 			"set "+stamp+" there too: from its message, or else to a later value", writers)
 	}
+}
+
+// otherChanges is the note for a write that sets several columns, or saves a whole entity.
+const otherChanges = "The guard skips all changes of this write. Move those that even a late message must make, such as adding an amount or a period, to a statement without it."
+
+// guardByValueRead keeps the test that the code has, and makes the write fail if its outcome may have changed.
+func (p *planner) guardByValueRead(write *facts.Operation, tested string) {
+	column := columnName(tested)
+	blank := "<the " + column + " that was read>"
+	p.changeStatement(write, "Keep today's test, and write only if "+column+" has not changed since it was read.",
+		p.withCondition(write, condition{column: column, sql: "%[1]s = " + blank, document: blank}),
+		"Save that value before the code assigns a new one. If it can be NULL, compare that too.")
+	p.stepAt(write.At.Pos, "If "+onNoRow(write)+", other code has changed the row. Read it again, and repeat the test before any further work."+
+		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so go on if it holds the new values."), "")
+	others := p.beside(write).Of(facts.Work).Where(func(op *facts.Operation) bool { return op != write && !op.IsAuxiliary() && op.Precedes(write) })
+	p.caution("This work runs before the write. If it depends on the test, move it after the write:", "if it depends on the test, move it after the write", p.describeAll(others))
 }
 
 // showsOrder reports whether the stored value of a column may show that a message is late. It does not

@@ -55,6 +55,9 @@ func Completed(f *finding.Finding) *finding.Plan {
 		return nil
 	}
 	g, check := guideFor(f.Rule), f.Command(fmt.Sprintf("-compare HEAD -require-repaired %.*s", idLength, f.Fingerprint))
+	if f.IsDatabaseJob { // there is no broker to stop
+		g.test = "Make the job's insert fail: the change must not be stored either."
+	}
 	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: g.test + " Before you commit, have the repair checked:", Code: check})
 	enable := f.Rule
 	if f.Optional || f.OnRequest {

@@ -63,6 +63,8 @@ type Overwrite struct {
 	// Optimistic says of an entity that is loaded and stored that it is stored only if nobody
 	// has changed it in between.
 	Optimistic bool
+	// Unlocked is the column that a guard in Go code tests without locking the row, or "".
+	Unlocked string
 }
 
 // HoldsStates reports whether the column appears to hold the stages of a life cycle. A few
