@@ -359,8 +359,10 @@ func (s *stated) addTopics(kind finding.StatementKind, sources []handlers.Source
 	}
 	narrow, queues := about(handlers.Source.Name), about(func(source handlers.Source) ir.Text { return source.Topic })
 	cannotBeStated := func(name string) bool {
-		// A topic that has an entry already is left for the user to edit.
-		return name == "" || s.prog.IR.Catalog.Topic(name) != catalog.Intent{}
+		if !finding.SpellsTopic(name) { // a reader could not tell which messages are meant
+			return true
+		}
+		return s.prog.IR.Catalog.Topic(name) != catalog.Intent{} // its entry is left for the user to edit
 	}
 	if names := narrow.Subjects; predicate != "" && len(names) <= maxStatedTopics && !slices.ContainsFunc(names, cannotBeStated) {
 		quoted := strings.Join(slicex.Map(names, func(name string) string { return strconv.Quote(finding.ShortTopic(name)) }), " or ")

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // A Group identifies the findings that one decision or one repair settles.
@@ -123,6 +124,11 @@ var (
 // ShortSymbol returns a qualified name with the name of its package instead of the path.
 func ShortSymbol(name string) string {
 	return folders.ReplaceAllString(majorVersion.ReplaceAllString(name, "."), "")
+}
+
+// SpellsTopic reports whether the code spells out some part of a topic's name.
+func SpellsTopic(topic string) bool {
+	return strings.Trim(location.ReplaceAllString(topic, ""), "*./:-_") != ""
 }
 
 // ShortTopic returns a topic without the package paths in its unknown parts.
