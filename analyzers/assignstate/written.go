@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -28,9 +27,6 @@ func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 		return nil
 	}
 	out := &finding.Overwrite{Table: s.shownTable(), Column: s.set.Name, Optimistic: s.optimistic}
-	if s.fault != nil && s.fault.Kind == guard.ComparesUnlocked {
-		out.Unlocked = s.fault.Column
-	}
 	at := s.chain.TextLevel(s.write.e)
 	owner, home, chains := s.table, s.chain.Path[at].Func.Package, s.write.chains
 	if s.atField() {

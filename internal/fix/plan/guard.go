@@ -28,8 +28,8 @@ func (p *planner) guardWrite() {
 		p.step("If the owner is out of reach, store "+versionBlank(version)+" with the copy instead, and compare it in the same operation, as an external version or a script does.", "")
 		return
 	}
-	if o := p.f.Overwrite; o != nil && o.Unlocked != "" {
-		p.guardByValueRead(write, o.Unlocked)
+	if p.f.TestedUnlocked != "" {
+		p.guardByValueRead(write, p.f.TestedUnlocked)
 		return
 	}
 	column := p.overwritten(write)

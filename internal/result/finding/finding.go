@@ -63,8 +63,6 @@ type Overwrite struct {
 	// Optimistic says of an entity that is loaded and stored that it is stored only if nobody
 	// has changed it in between.
 	Optimistic bool
-	// Unlocked is the column that a guard in Go code tests without locking the row, or "".
-	Unlocked string
 }
 
 // HoldsStates reports whether the column appears to hold the stages of a life cycle. A few
@@ -186,6 +184,8 @@ type Finding struct {
 	AddsAmount bool
 	// HeedsOrder reports whether the write would be safe if its topics were declared ordered.
 	HeedsOrder bool
+	// TestedUnlocked is the column that a guard in Go code tests without locking the row, or "".
+	TestedUnlocked string
 	Group      Group
 	Rank       Rank
 	// Statements are those that each remove the finding, narrowest first. Touched are
