@@ -186,8 +186,8 @@ type Finding struct {
 	HeedsOrder bool
 	// TestedUnlocked is the column that a guard in Go code tests without locking the row, or "".
 	TestedUnlocked string
-	Group      Group
-	Rank       Rank
+	Group          Group
+	Rank           Rank
 	// Statements are those that each remove the finding, narrowest first. Touched are
 	// others that may change it.
 	Statements, Touched []Statement
