@@ -18,7 +18,8 @@ func TestRetryFixes(t *testing.T) {
 		t.Skip("PostgreSQL is not installed")
 	}
 	s := buildSuite(t, "retries")
-	ddl := readFile(t, filepath.Join(s.dir, "schema.sql"))
+	// This CHECK stands for an outage. The linter must not see it, or it would expect rows that no retry helps.
+	ddl := readFile(t, filepath.Join(s.dir, "schema.sql")) + "ALTER TABLE documents ADD CHECK (accepts(body))"
 	url, jetStream := servers.RabbitMQ(t), jetStreamBroker(t)
 	endless := amqpBroker(url, amqp.Table{})
 	limited := amqpBroker(url, amqp.Table{"x-dead-letter-exchange": "amq.fanout", "x-queue-type": "quorum", "x-delivery-limit": 1})

@@ -8,7 +8,7 @@ BEGIN
     RETURN true;
 END $$;
 
-CREATE TABLE documents (body text PRIMARY KEY CHECK (accepts(body)));
+CREATE TABLE documents (body text PRIMARY KEY);
 CREATE TABLE authors (name text PRIMARY KEY);
 INSERT INTO authors VALUES ('a'), ('flaky');
 CREATE TABLE orders (id text PRIMARY KEY, note text CHECK (accepts(note)), cents int DEFAULT 0);
