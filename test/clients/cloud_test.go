@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 
 	"cloud.google.com/go/pubsub/v2/apiv1/pubsubpb"
@@ -91,7 +92,7 @@ func (r *run) pubsubSource() source {
 		forget: func() {
 			request := &pubsubpb.ModifyAckDeadlineRequest{Subscription: subscription}
 			for _, m := range r.published(topic) {
-				request.AckIds = append(request.AckIds, m.ID)
+				request.AckIds = append(request.AckIds, fmt.Sprint(m.ID, ":", m.Deliveries)) // as pstest forms them
 			}
 			r.checked(server.GServer.ModifyAckDeadline(r.ctx, request))
 		},
