@@ -23,7 +23,7 @@ func TestMessages(t *testing.T) {
 					if err := finding.Check(message(s)); err != nil {
 						t.Errorf("%s, %d deep: %v", category, depth, err)
 					}
-					for _, step := range steps(s) {
+					for _, step := range steps(s, eventStep(s, "orders.placed"), changeStep(category, "orders")) {
 						if err := finding.Check(step.Message); err != nil {
 							t.Errorf("%s, %d deep, a step: %v", category, depth, err)
 						}

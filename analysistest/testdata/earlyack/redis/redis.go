@@ -46,14 +46,14 @@ func (c *Clicks) Swallowed(ctx context.Context) error {
 	return nil
 }
 
-// Stored acks what it has stored; what is not stays pending.
+// Stored acks what it has stored; what is not stays pending. Moved reads only a list.
 func (c *Clicks) Stored(ctx context.Context) error {
 	streams, err := c.rdb.XReadGroup(ctx, &redis.XReadGroupArgs{Group: "clicks", Streams: []string{"clicks", ">"}}).Result()
 	if err != nil {
 		return err
 	}
 	for _, m := range streams[0].Messages {
-		if err := c.keep(ctx, m.ID); err != nil {
+		if err := c.keep(ctx, m.ID); err != nil { // want on-failure "nothing reads the stream's pending entries again"
 			slog.Error("keep", "err", err)
 			continue
 		}
