@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -311,7 +312,7 @@ func (f Frame) OtherCallers(except Frame) (list []Frame) {
 	return list
 }
 
-// TxHelper returns a function of the flow's service that does nothing but run a callback in a transaction.
+// TxHelper returns a function that the finding's package can call, and that does nothing but run a callback in a transaction.
 func (fl *Flow) TxHelper() (Frame, bool) {
 	q := Of(fl.pkg)
 	for f := range q.prog.IR.All() {
@@ -324,7 +325,8 @@ func (fl *Flow) TxHelper() (Frame, bool) {
 		if begin < 0 || q.reachable(calls) != Transacts {
 			continue
 		}
-		if at := frameAt(fl.pkg, calls[begin]); takesCallback(at.Site()) {
+		isVisible := token.IsExported(heuristic.Unqualified(f.Name)) || f.Package == fl.pkg.Types.Path()
+		if at := frameAt(fl.pkg, calls[begin]); isVisible && takesCallback(at.Site()) {
 			return at, true
 		}
 	}

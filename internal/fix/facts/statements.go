@@ -3,10 +3,9 @@ package facts
 import (
 	"go/ast"
 	"go/constant"
-
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -94,4 +93,28 @@ func FirstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
 		}
 	}
 	return "", nil
+}
+
+// RefusingTable returns a table that may refuse a row which the call of s inserts, however often that is tried.
+// It has a CHECK, or a unique key that the database does not fill. The result is "" if there is none.
+func RefusingTable(s *edit.Site) string {
+	q := Of(s.Package)
+	for _, c := range q.withCallsBelow(q.instancesOf(s)) {
+		for _, e := range q.prog.Recovery.EffectsOf(c) {
+			table := q.Table(e.Table)
+			if table == nil || e.Kind != catalog.Write && e.Kind != catalog.OutboxWrite {
+				continue
+			}
+			isNew := func(column string) bool {
+				def := table.Defs[column]
+				return def.Generated || def.Default == sqltext.FromExpr
+			}
+			mayRepeat := func(key []string) bool { return !slices.ContainsFunc(key, isNew) }
+			mayConflict := !classify.IgnoresDuplicates(&e) && (e.Statement == nil || len(e.Statement.ConflictSet) == 0)
+			if table.Checked || mayConflict && slices.ContainsFunc(table.Keys, mayRepeat) {
+				return table.Name
+			}
+		}
+	}
+	return ""
 }

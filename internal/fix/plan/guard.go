@@ -57,8 +57,8 @@ func (p *planner) guardWrite() {
 	if byState {
 		p.caution("These places set "+qualified(write, column)+" too. Guard each that must not replace this state in the same way:", "guard it too, if it can come late", writers)
 	} else {
-		p.caution("These writers must set "+stamp+" too, or a redelivery undoes their change. One that handles the same sender's messages also compares it. Any other sets the present time, or the sender's last number plus one:",
-			"set "+stamp+" there too: from its message, or else to a later value", writers)
+		p.caution("A writer here that handles the same sender's messages must store and compare "+stamp+" too. Let any other advance it only if every earlier message is then obsolete; a delayed payment is not, after an expiry:",
+			"if it handles this sender's messages, store and compare "+stamp+" there too; otherwise advance that only if no delayed message may follow this change", writers)
 	}
 }
 

@@ -67,6 +67,12 @@ func (p *planner) join(writes facts.Operations, with string) {
 		". Pass it to each statement and read" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), " with WithTx") + "; other callers keep the pool:"
 	p.stepAt(owner.Pos, text, listing(lines))
 
+	fallbacks := p.ops.Of(facts.TableRead | facts.TableWrite).Where(func(op *facts.Operation) bool {
+		return followsError(op) && slices.ContainsFunc(writes, func(w *facts.Operation) bool { return w.Precedes(op) && op.IsBelow(w.At.Pos) })
+	})
+	p.caution("These statements follow a failed one, which in PostgreSQL aborts the transaction. Avoid that failure, as with ON CONFLICT DO NOTHING, or run them after the rollback:",
+		"it follows a failure, which aborts a PostgreSQL transaction", p.describeAll(fallbacks))
+
 	between := p.beside(first).Of(facts.Outside).Where(func(op *facts.Operation) bool {
 		return first.Precedes(op) && op.Precedes(writes.Last()) && (op.Kind != facts.KeyWrite || !op.IsCited && op.Library != "")
 	})

@@ -24,12 +24,34 @@ const (
 // are stored too (see checkOrder).
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	results, st := fixAlone(p, f)
-	if len(fix.Offered(results)) > 0 && st.outbox != noOutbox {
-		if err := checkOrder(p.Site(f.Pos), f, st); err != nil {
-			return fix.Declined(err)
-		}
+	if len(fix.Offered(results)) == 0 {
+		return results
+	}
+	job := p.Site(f.Pos)
+	err := checkToleratedFailure(job, f)
+	if err == nil && st.outbox != noOutbox {
+		err = checkOrder(job, f, st)
+	}
+	if err != nil {
+		return fix.Declined(err)
 	}
 	return results
+}
+
+// checkToleratedFailure fails if job inserts a row whose refusal the code may rely on. In the
+// transaction of the change, that would undo the change at each attempt:
+//
+//	if err := schedule(doc); err != nil { log.Print(err) } // a unique key admits one job for a document
+func checkToleratedFailure(job *edit.Site, f *finding.Finding) error {
+	if isInsert := f.IsDatabaseJob || f.Category == category.OutboxOutsideTx; job == nil || !isInsert {
+		return nil
+	}
+	table := facts.RefusingTable(job)
+	if table == "" || facts.AfterError(job).IsReported() {
+		return nil
+	}
+	return edit.Decline("the code keeps the change if a constraint of "+table+" refuses the row, and the fix would roll it back",
+		"let the insert skip an expected conflict, as with ON CONFLICT DO NOTHING, and return its other errors")
 }
 
 // fixAlone is like Fix, without regard to other publishes.
