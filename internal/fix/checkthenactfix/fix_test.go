@@ -70,6 +70,18 @@ func (s *Store) Handle(e Event) error {
 		{"dropped failure", "no: may go on after", []string{end, `s.db.Exec("INSERT INTO entries (id) VALUES ($1)", id)` + "\nreturn nil"}},
 		{"goroutine", "no: more than run statements", []string{end, "go println()\nreturn nil"}},
 		{"own transaction", "no: a transaction of its own", []string{update, "tx, _ := s.db.Begin()\n" + strings.Replace(update, "s.db", "tx", 1), end, "return tx.Commit()"}},
+		{"statement after a failure", "no: after a statement has failed", []string{"id); err != nil {\n\t\treturn err\n\t}\n\t" + end,
+			"id); err != nil {\n" + exec("s.db", "INSERT INTO entries (id) VALUES ($1)", "id") + "return err\n}\nreturn nil"}},
+		{"error that states a row count", "no: undo that write", []string{end, `res, err := s.db.Exec("INSERT INTO entries (id) VALUES ($1)", id)` +
+			"\nif err != nil {\nreturn err\n}\nif n, _ := res.RowsAffected(); n < 2 {\nreturn partial(n)\n}\nreturn nil\n}\ntype partial int64\nfunc (partial) Error() string {\nreturn \"\""}},
+		{"two stores that open their pools", "no: the same connection pool", []string{"s.credit(e", "ledger.credit(e", "s.has(e", "inbox.has(e", "s.mark(e", "inbox.mark(e", "var errLimit",
+			"func connect(dsn string) *sql.DB\nfunc open(dsn string) *Store { return &Store{db: connect(dsn)} }\nvar ledger, inbox = open(\"a\"), open(\"b\")\nvar errLimit"}},
+		{"deferred constraint", "no: deferred constraint", []string{"n int)", "n int UNIQUE DEFERRABLE INITIALLY DEFERRED)"}},
+		{"pause", "no: waits or signals", []string{end, "time.Sleep(1)\nreturn nil"}},
+		{"two contexts", "no: has the context", []string{"credit(id string)", "credit(ctx context.Context, id string)", "mark(id string)", "mark(ctx context.Context, id string)",
+			"s.credit(e", "s.credit(quick, e", "s.mark(e", "s.mark(slow, e", "var errLimit", "var quick, slow context.Context\nvar errLimit"}},
+		{"record that reads the clock stays last", "s.markTx(tx, e.EventID); err != nil {\n\t\treturn err\n\t}\n\treturn tx.Commit()", []string{"mark(id string) error {", "mark(id string) error {\ntook := time.Now().Unix()",
+			`(event_id) VALUES ($1)", id`, `(event_id, took) VALUES ($1, $2)", id, took`, "event_id text PRIMARY KEY", "event_id text PRIMARY KEY, took bigint"}},
 		{"exit between the helpers", "no: would roll back", []string{work, work + "if e.Account == \"\" {\nreturn nil\n}\n"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -174,7 +174,7 @@ func (m *marker) mayGoFirst(stmts []ast.Stmt) bool {
 		isShared := edit.IsContext(s.Info.TypeOf(arg)) || facts.IsHandle(s.Package, s.Info.TypeOf(arg))
 		return !s.Sees(arg, stmts[0].Pos()) || !s.Keeps(stmts, edit.Root(arg)) || !isShared && (s.UsesVar(arg, isChanged) || changed.Overlaps(reads))
 	}
-	return m.IsIndependentOf(edit.SpanOf(stmts)) && s.Sees(s.Call.Fun, stmts[0].Pos()) && !slices.ContainsFunc(s.Call.Args, mayDiffer)
+	return !facts.MayDifferEarlier(s) && m.IsIndependentOf(edit.SpanOf(stmts)) && s.Sees(s.Call.Fun, stmts[0].Pos()) && !slices.ContainsFunc(s.Call.Args, mayDiffer)
 }
 
 // passClaimDown puts a claim into the transaction that begins right after it, or else into a new one.

@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"errors"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"reflect"
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -103,6 +107,71 @@ func MayJoin(s *edit.Site, code ast.Node) error {
 		return edit.Decline("a caller drops the error, which would hide the rollback of the earlier writes", "have a failed message delivered again")
 	}
 	return MayShareTx(s, code, nil)
+}
+
+// MayPrecedeCommit returns an error unless the helper that s calls may return before its writes are
+// committed. It must not wait, and nothing but the database may learn of those writes.
+func MayPrecedeCommit(s *edit.Site) error {
+	for _, fn := range Below(s.File, s.Call) {
+		if edit.Contains(fn.Node, func(n ast.Node) bool { return waitsOrSignals(fn.File, n) }) {
+			return errors.New(s.CalleeName(s.Call) + " waits or signals to other goroutines, and would now do so before the commit")
+		}
+	}
+	if v := rememberedIn(s, s.Call); v != nil {
+		return errTooEarly("the change to " + v.Name())
+	}
+	actions, err := actionsIn(s, s.Call)
+	for _, later := range actions {
+		precedes := func(a action) bool {
+			return (a.kind == writesRows || a.kind == publishes) && a.Call != later.Call && a.precedes(later.step)
+		}
+		if (later.kind == unknownAction || later.kind == writesKey) && slices.ContainsFunc(actions, precedes) {
+			return errTooEarly(later.place())
+		}
+	}
+	return err
+}
+
+// waitsOrSignals reports whether n sleeps, starts a goroutine, or uses a channel or a package of sync.
+func waitsOrSignals(f *edit.File, n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.GoStmt, *ast.SendStmt, *ast.SelectStmt:
+		return true
+	case *ast.UnaryExpr:
+		return n.Op == token.ARROW
+	case *ast.CallExpr:
+		switch callee := typeutil.Callee(f.Info, n).(type) {
+		case *types.Builtin:
+			return callee.Name() == "close"
+		case *types.Func:
+			return callee.FullName() == "time.Sleep" || callee.Pkg() != nil && strings.HasPrefix(callee.Pkg().Path()+"/", "sync/")
+		}
+	}
+	return false
+}
+
+// MayDifferEarlier reports whether the call of s, or one below it, reads the clock or draws a random value.
+func MayDifferEarlier(s *edit.Site) bool {
+	return slices.ContainsFunc(Below(s.File, s.Call), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return ssax.IsNondeterministic(typeutil.StaticCallee(fn.Info, call)) })
+	})
+}
+
+// MayMeetDuplicate reports whether the call of s, or one below it, uses a table with a unique key that the
+// database does not generate.
+func MayMeetDuplicate(s *edit.Site) bool {
+	hasGivenKey := func(statement Statement) bool {
+		table := Of(s.Package).Table(statement.Table)
+		isFresh := func(column string) bool {
+			return table.Defs[column].Generated || table.Defs[column].Default == sqltext.FromExpr
+		}
+		return table != nil && slices.ContainsFunc(table.Keys, func(key []string) bool { return !slices.ContainsFunc(key, isFresh) })
+	}
+	return slices.ContainsFunc(Below(s.File, s.Call), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
+			return slices.ContainsFunc(Describe(fn.Package, call).Statements, hasGivenKey)
+		})
+	})
 }
 
 func errTooEarly(subject string) error {

@@ -99,3 +99,65 @@ func TestFix(t *testing.T) {
 	run("unique column", "no: unique key", "bytea", "bytea UNIQUE")
 	run("merged rows", "no: only one of two", "$2)", "$2) ON CONFLICT DO NOTHING")
 }
+
+// queue has a job table, and helpers that make a change and insert its job.
+const queue = `
+const schema = "CREATE TABLE jobs (id serial PRIMARY KEY, kind text, arg text, status text, until timestamptz)"
+type Store struct{ db *sql.DB }
+func NewStore(pool *sql.DB) *Store { return &Store{db: pool} }
+var (wake chan bool; queued = map[string]bool{}; other *Store)
+func notify() { wake <- true }
+func (s *Store) save(ctx context.Context, id string) error {
+	_, err := s.db.Exec("UPDATE shops SET name = $1 WHERE id = $1", id)
+	return err
+}
+func (s *Store) add(ctx context.Context, kind, arg string) error {
+	if _, err := s.db.Exec("INSERT INTO jobs (kind, arg, status) VALUES ($1, $2, 'pending')", kind, arg); err != nil {
+		return err
+	}
+	// added
+	return nil
+}
+func (s *Store) Rename(ctx context.Context, id string) error {
+	if err := s.save(ctx, id); err != nil {
+		return err
+	}
+	return s.add(ctx, "reindex", id)
+}
+type job struct{ ID, Kind, Arg string }
+func (s *Store) reindex(j job) error {
+	_, err := s.db.Exec("DELETE FROM pages WHERE id = $1", j.Arg)
+	return err
+}
+func (s *Store) Work() {
+	for {
+		var j job
+		if s.db.QueryRow("UPDATE jobs SET status = 'running', until = now() + interval '1 minute' WHERE id = (SELECT id FROM jobs WHERE status = 'pending' OR until < now() LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id, kind, arg").Scan(&j.ID, &j.Kind, &j.Arg) != nil {
+			continue
+		}
+		if err := s.reindex(j); err != nil {
+			s.db.Exec("UPDATE jobs SET status = 'pending' WHERE id = $1", j.ID)
+			continue
+		}
+		s.db.Exec("DELETE FROM jobs WHERE id = $1", j.ID)
+	}
+}
+`
+
+func TestPassJobDown(t *testing.T) {
+	// The arguments are as in TestFix.
+	run := func(name, want string, edits ...string) {
+		t.Run(name, func(t *testing.T) {
+			src := strings.NewReplacer(edits...).Replace(queue)
+			fixtest.Expect(t, fixtest.Build(t, src), publishoutsidetx.Check(enginetest.Build(t, src).Result, nil), publishoutsidetx.Fix, want)
+		})
+	}
+	const add = `s.add(ctx, "reindex", id)`
+	run("plain", "tx.Commit()")
+
+	run("worker is woken", "no: waits or signals", "// added", "notify()")
+	run("job is remembered", "no: before the writes are committed", "// added", "queued[arg] = true")
+	run("other store", "no: the same connection pool", "s.add(", "other.add(")
+	run("context with a value", "no: a context of its own", "s.add(ctx,", "s.add(context.WithValue(ctx, job{}, id),")
+	run("duplicate is tolerated", "no: a unique key refuses", "arg text", "arg text UNIQUE", "return "+add, "if err := "+add+"; err != nil {\n\t\tprintln(err)\n\t}\n\treturn nil")
+}

@@ -19,7 +19,7 @@ import (
 func passJobDown(job, half *edit.Site, kind string, rows []*row) []finding.Fix {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r *row) bool { return r.way != facts.ByParam })
 	if len(rows) != 1 {
-		r, err := passedRow(job)
+		r, err := passedRow(job, half)
 		if err != nil {
 			return fix.Declined(err)
 		}
@@ -41,9 +41,12 @@ func (r *row) wrap(write *edit.Site, stmts []ast.Stmt) (*rewrite.Tx, error) {
 	return tx, err
 }
 
-// passedRow returns the row that is job itself, once its helper takes a transaction.
-func passedRow(job *edit.Site) (*row, error) {
+// passedRow returns the row that is job itself, once its helper takes the transaction of the change half, which may be nil.
+func passedRow(job, half *edit.Site) (*row, error) {
 	route, err := rewrite.RouteOf(job)
+	if err == nil && half != nil {
+		err = route.CheckHolder(half)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -51,9 +54,19 @@ func passedRow(job *edit.Site) (*row, error) {
 	if route.TxType() == nil || facts.EffectsOf(job.Package, job.Call).Any(facts.ReadsStore|facts.Changes) {
 		return nil, errors.New(name + " is not a plain insert on a connection pool")
 	}
+	if !facts.AfterFailure(job).IsReported() && facts.MayMeetDuplicate(job) {
+		return nil, errors.New("the code keeps the change if a unique key refuses the job of " + name + ", and the fix would roll it back")
+	}
 	r := &row{
 		Site: job, message: "insert the job in the transaction of the change",
-		tx: route.TxType(), way: facts.ByParam, results: job.ResultsOf(job.Call).Len() - 1, call: sameCallWith(job, route.Pass),
+		tx: route.TxType(), way: facts.ByParam, results: job.ResultsOf(job.Call).Len() - 1,
+	}
+	r.call = func(e *edit.Edits, at *place) string {
+		isOtherContext := func(arg ast.Expr) bool { return edit.IsContext(job.Info.TypeOf(arg)) && job.Source(arg) != at.ctx }
+		if at.ctx != "" && slices.ContainsFunc(job.Call.Args, isOtherContext) {
+			at.review.decline(name+" has a context of its own, whose values the job may need", storeByHand)
+		}
+		return sameCallWith(job, route.Pass)(e, at)
 	}
 	r.review = func(db facts.Origin) (v review) {
 		v.sameDatabase("the job table", route.Origin(), db)

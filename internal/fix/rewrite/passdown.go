@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -91,6 +92,9 @@ func (t *Tx) Route(c *edit.Site) (*Route, error) {
 	r, err := RouteOf(c)
 	if err == nil && !r.isOn(t.first.pool) {
 		err = r.errOtherPool(t.site)
+	}
+	if ctx := ContextOf(c.File, c.Call, c.Call.Pos()); err == nil && ctx != "" && t.Context != "" && ctx != t.Context {
+		err = errors.New(c.CalleeName(c.Call) + " has the context " + ctx + ", and would now fail when " + t.Context + " ends")
 	}
 	return r, err
 }
@@ -187,6 +191,13 @@ func (h *helper) isShared() bool {
 	return facts.Uses(h.Module, h.obj) > 1 || h.mayImplement() || h.MayBeUsedUnseen(h.obj.Name())
 }
 
+// isNameTakenUnseen reports whether a file of the package of h that was not loaded, such as a test, has the identifier.
+func (h *helper) isNameTakenUnseen(name string) bool {
+	// IsInUnloadedFile is true even for no name if the folder cannot be searched.
+	dir := filepath.Dir(h.File.Name)
+	return h.Module.IsInUnloadedFile(dir, false, name) && !h.Module.IsInUnloadedFile(dir, false)
+}
+
 // mayImplement reports whether h is a method that an interface of the module may need.
 func (h *helper) mayImplement() bool {
 	return h.decl.Recv != nil && slices.ContainsFunc(h.Module.Packages, func(p *edit.Package) bool { return p.HasInterfaceMethod(h.obj.Name()) })
@@ -266,6 +277,9 @@ func (r *Route) adapt(c *edit.Change, tx types.Type, mayBePool bool) error {
 	}
 	if r.hasVariant() {
 		e, old := c.In(h.File), h.obj.Name()
+		if h.isNameTakenUnseen(old + variantSuffix) {
+			return h.errorf("needs a variant %s, and a test or a file for another platform uses that name", old+variantSuffix)
+		}
 		header := h.Source(edit.Span{From: h.decl.Pos(), To: h.decl.Body.Pos()})
 		e.Before(h.decl, fmt.Sprintf("%s%s\n\n// %s is like %s, but %s can be a transaction.\n", header, r.forwarding(), old+variantSuffix, old, name))
 		e.Behind(h.decl.Name, variantSuffix)
@@ -331,7 +345,7 @@ func (h *helper) querier(c *edit.Change, pool, tx types.Type) (string, error) {
 			return name, nil
 		}
 	}
-	e, name := c.In(home), edit.UnusedName("querier", func(name string) bool { return scope.Lookup(name) != nil })
+	e, name := c.In(home), edit.UnusedName("querier", func(name string) bool { return scope.Lookup(name) != nil || h.isNameTakenUnseen(name) })
 	var lines []string
 	for _, method := range methods {
 		lines = append(lines, method.Name()+strings.TrimPrefix(e.Type(method.Signature()), "func"))

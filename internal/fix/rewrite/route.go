@@ -23,7 +23,7 @@ import (
 //
 // A helper is a declared function of the module that is called by its name, so no mock can stand in for
 // it. It makes only such calls, all on one pool, and returns the error of each. Once it has written, it
-// fails only if a statement fails. It starts no goroutine and takes no lock.
+// fails only if a statement fails. It does not wait, take a lock, or signal to other goroutines.
 //
 // Such a helper runs the same statements in a transaction as on the pool, and returns the same errors.
 // Whether those statements may share one is the question of [facts.MayJoin].
@@ -131,7 +131,11 @@ func routeOf(s *edit.Site, reading []ast.Node) (*Route, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.routeFrom(s, receiver)
+	r, err := h.routeFrom(s, receiver)
+	if err != nil {
+		return nil, err
+	}
+	return r, facts.MayPrecedeCommit(s)
 }
 
 // isPool reports whether statements on a value of type t may commit by themselves.
@@ -158,6 +162,15 @@ func statementRoute(s *edit.Site, pool varPath, operand ast.Expr) (*Route, error
 			return nil, errors.New(s.CalleeName(s.Call) + " is not a query that sqlc has generated")
 		}
 		code = append(code, query)
+	}
+	for _, fn := range code {
+		for call := range edit.All[*ast.CallExpr](fn.Node) {
+			for _, statement := range facts.Describe(fn.Package, call).Statements {
+				if statement.Deferred {
+					return nil, errors.New(s.CalleeName(s.Call) + " writes to " + statement.Table + ", whose deferred constraint would now fail at a later commit")
+				}
+			}
+		}
 	}
 	r, effects := &Route{site: s, pool: pool, operand: operand}, facts.EffectsOf(s.Package, s.Call)
 	scansRow := slices.ContainsFunc(code, func(fn *edit.Func) bool { return edit.Mentions(fn.Node, "Scan") })
@@ -193,6 +206,8 @@ func readHelper(fn *edit.Func, reading []ast.Node) (*helper, error) {
 			return nil, h.errorf("uses both %s and %s", h.routes[0].pool, r.pool)
 		case !facts.AfterFailure(c).ReturnsError():
 			return nil, h.errorf("may go on after %s has failed, which aborts a transaction", c.CalleeName(c.Call))
+		case slices.ContainsFunc(h.routes, func(earlier *Route) bool { return followsFailure(c, earlier.site) }):
+			return nil, h.errorf("runs %s after a statement has failed, which aborts a transaction", c.CalleeName(c.Call))
 		}
 		if c.Innermost() != c.Function() {
 			r.writes *= 2
@@ -210,6 +225,13 @@ func readHelper(fn *edit.Func, reading []ast.Node) (*helper, error) {
 		return nil, h.errorf("uses %s for more than statements", h.routes[0].pool)
 	}
 	return h, nil
+}
+
+// followsFailure reports whether the call of s may run after a statement of an earlier call has failed.
+func followsFailure(s, earlier *edit.Site) bool {
+	return slices.ContainsFunc(facts.AfterFailure(earlier).Steps, func(step facts.Step) bool {
+		return s.Call.Pos() <= step.Pos && step.Pos < s.Call.End()
+	})
 }
 
 func (h *helper) errorf(format string, args ...any) error {
@@ -282,7 +304,7 @@ func (h *helper) checkErrors(r *Route) error {
 		}
 		switch {
 		case err != nil && h.Info.Types[err].IsNil(), slices.ContainsFunc(h.routes, reportsFailure):
-		case err != nil && h.isOfRowCount(err): // the count comes with the result, so this is nil
+		case err != nil && h.isErrorOfRowCount(err): // the count comes with the result, so this is nil
 		case !slices.ContainsFunc(h.routes, mayHaveWritten), r.writes == 1 && h.followsNoRow(at):
 			r.Rejects = true
 		default:
@@ -290,6 +312,12 @@ func (h *helper) checkErrors(r *Route) error {
 		}
 	}
 	return nil
+}
+
+// isErrorOfRowCount reports whether x is or wraps the error of RowsAffected. An error that only states the count does not.
+func (h *helper) isErrorOfRowCount(x ast.Expr) bool {
+	_, hasBothResults := h.Info.TypeOf(x).(*types.Tuple)
+	return (hasBothResults || edit.IsError(h.Info.TypeOf(x)) && !edit.Mentions(x, "RowsAffected")) && h.isOfRowCount(x)
 }
 
 // isOfRowCount reports whether x is a result of RowsAffected, or an error that wraps one.
@@ -334,9 +362,28 @@ func (r *Route) isOn(pool varPath) bool {
 	if slices.Equal(r.pool, pool) {
 		return true
 	}
-	// The same field of two values has one origin even if their constructor is given two pools.
-	o := r.Origin()
-	return pool != nil && o.Same(originOfPool(r.site.Package, pool)) && (o.Param == nil || r.pool.last() != pool.last())
+	// The same field of two values has one origin even if their constructor opens or is given two
+	// pools, so the values themselves must be the same.
+	own := r.pool
+	for len(own) > 1 && len(pool) > 1 && own.last() == pool.last() {
+		own, pool = own[:len(own)-1], pool[:len(pool)-1]
+	}
+	return pool != nil && own.last() != pool.last() && originOfPool(r.site.Package, own).Same(originOfPool(r.site.Package, pool))
+}
+
+// CheckHolder fails if r and a change find their pools in the same field of what may be two values. The
+// origins of those pools cannot tell them apart.
+func (r *Route) CheckHolder(change *edit.Site) error {
+	var pool varPath
+	if tx := facts.OpenTx(change); tx != nil && tx.Begin != nil {
+		pool = pathOf(change.File, PoolOf(tx.Begin.Call))
+	} else if other, err := RouteOf(change); err == nil {
+		pool = other.pool
+	}
+	if pool != nil && pool.last() == r.pool.last() && !r.isOn(pool) {
+		return r.errOtherPool(change)
+	}
+	return nil
 }
 
 // CheckJoins fails unless r is known to use the pool on which its function has begun tx.
