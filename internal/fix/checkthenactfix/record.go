@@ -323,6 +323,9 @@ func (m *marker) afterWork() error {
 func (m *marker) inNewTx(write *edit.Site, stmts []ast.Stmt) error {
 	s, e := m.Call, m.change.In(m.Call.File)
 	tx, err := rewrite.WrapInTx(write, stmts)
+	if err == nil {
+		err = tx.CheckContext(m.Call)
+	}
 	if err != nil {
 		return err
 	}

@@ -157,23 +157,6 @@ func MayDifferEarlier(s *edit.Site) bool {
 	})
 }
 
-// MayMeetDuplicate reports whether the call of s, or one below it, uses a table with a unique key that the
-// database does not generate.
-func MayMeetDuplicate(s *edit.Site) bool {
-	hasGivenKey := func(statement Statement) bool {
-		table := Of(s.Package).Table(statement.Table)
-		isFresh := func(column string) bool {
-			return table.Defs[column].Generated || table.Defs[column].Default == sqltext.FromExpr
-		}
-		return table != nil && slices.ContainsFunc(table.Keys, func(key []string) bool { return !slices.ContainsFunc(key, isFresh) })
-	}
-	return slices.ContainsFunc(Below(s.File, s.Call), func(fn *edit.Func) bool {
-		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool {
-			return slices.ContainsFunc(Describe(fn.Package, call).Statements, hasGivenKey)
-		})
-	})
-}
-
 func errTooEarly(subject string) error {
 	return errors.New(subject + " would run before the writes are committed")
 }

@@ -54,9 +54,6 @@ func passedRow(job, half *edit.Site) (*row, error) {
 	if route.TxType() == nil || facts.EffectsOf(job.Package, job.Call).Any(facts.ReadsStore|facts.Changes) {
 		return nil, errors.New(name + " is not a plain insert on a connection pool")
 	}
-	if !facts.AfterFailure(job).IsReported() && facts.MayMeetDuplicate(job) {
-		return nil, errors.New("the code keeps the change if a unique key refuses the job of " + name + ", and the fix would roll it back")
-	}
 	r := &row{
 		Site: job, message: "insert the job in the transaction of the change",
 		tx: route.TxType(), way: facts.ByParam, results: job.ResultsOf(job.Call).Len() - 1,

@@ -93,8 +93,8 @@ func (t *Tx) Route(c *edit.Site) (*Route, error) {
 	if err == nil && !r.isOn(t.first.pool) {
 		err = r.errOtherPool(t.site)
 	}
-	if ctx := ContextOf(c.File, c.Call, c.Call.Pos()); err == nil && ctx != "" && t.Context != "" && ctx != t.Context {
-		err = errors.New(c.CalleeName(c.Call) + " has the context " + ctx + ", and would now fail when " + t.Context + " ends")
+	if err == nil {
+		err = t.CheckContext(c)
 	}
 	return r, err
 }

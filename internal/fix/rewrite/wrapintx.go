@@ -1,6 +1,7 @@
 package rewrite
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -122,7 +123,7 @@ func (t *Tx) addCalls(stmt ast.Stmt) error {
 				return err
 			}
 		case t.first == nil && pool != nil && s.Source(pool) == s.Source(t.Pool):
-			if err := t.addStatement(c, pool); err != nil {
+			if err := cmp.Or(t.addStatement(c, pool), t.CheckContext(c)); err != nil {
 				return err
 			}
 		case effects&^(facts.Settles|facts.Requeues) != 0 || !leavesAfter(c):
@@ -142,6 +143,15 @@ func (t *Tx) addCalls(stmt ast.Stmt) error {
 		if isPool && !slices.Contains(t.uses, x) && !slices.ContainsFunc(t.routes, func(r *Route) bool { return edit.Encloses(r.site.Call, x) }) {
 			return errors.New(s.Source(x) + " is passed to other code, which would not use the transaction")
 		}
+	}
+	return nil
+}
+
+// CheckContext fails if the statement c has another context than t. The end of that one, as by the
+// timeout of a single statement, would now roll back all of them.
+func (t *Tx) CheckContext(c *edit.Site) error {
+	if ctx := ContextOf(c.File, c.Call, c.Call.Pos()); ctx != "" && t.Context != "" && ctx != t.Context {
+		return errors.New(c.CalleeName(c.Call) + " has the context " + ctx + ", and would now fail when " + t.Context + " ends")
 	}
 	return nil
 }
