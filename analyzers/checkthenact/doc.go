@@ -150,7 +150,8 @@
 // Other callers of a helper, including tests, do not change: it takes an interface that the pool
 // satisfies too, or keeps its signature and calls a variant whose name ends in Tx. The helpers must be
 // functions of the module that only run statements on one pool, and return their errors. There is no
-// such fix behind an interface, or if a helper can return an error of its own after a write.
+// such fix behind an interface, or if a helper waits, signals, has another context, or can return an
+// error of its own after a write.
 //
 // If the handler tests a status and then updates it, the test becomes the update's condition:
 //
