@@ -18,6 +18,7 @@ func TestReadmeExamples(t *testing.T) {
 		t.Fatalf("got %d quotes and %d Go samples, want an entry, and a finding, wrong code and a repair for %d bugs", len(quotes), len(code), bugs)
 	}
 	out, _ := runCommand(t, "-C", dir, "-cache=off", "./...")
+	out = strings.ReplaceAll(out, " -C "+dir, "") // the README runs the command in the module
 	for _, want := range quotes {
 		if !strings.Contains(out, want) {
 			t.Errorf("the run does not print\n%s\nbut\n%s", want, out)
