@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/model"
@@ -137,15 +138,17 @@ func (s *stated) touch(at ir.Call) {
 	if s.Rule == rulename.EarlyAck && s.prog.Handlers.Reaches(at.Func.Symbol) {
 		s.addTopics(finding.LossyTopic, s.prog.Handlers.Sources(at.Func.Symbol), "", false)
 	}
+	// A relay or a handler that does not wait for the broker is excused if its message may be lost.
+	restsOnPublish := s.Rule == rulename.OutboxRelay || s.Rule == rulename.EarlyAck && s.Category == category.BeforeEffect
 	for _, e := range at.Node.Effects {
 		if e.Kind == catalog.Write && e.Table != "" {
 			s.add(finding.Statement{Kind: finding.LogTable, Subjects: []string{e.Table}}, false)
 		}
-		if e.Kind == catalog.Publish && s.Rule == rulename.OutboxRelay {
+		if e.Kind == catalog.Publish && restsOnPublish {
 			s.addTopics(finding.LossyTopic, model.PublishSources(s.tracer, []ir.Call{at}), "", false)
 		}
 	}
-	if s.Rule == rulename.OutboxRelay {
+	if restsOnPublish {
 		for _, name := range s.publisherNames(at) {
 			s.add(finding.Statement{Kind: finding.LossyPublisher, Subjects: []string{name}}, false)
 		}
@@ -223,7 +226,11 @@ func (s *stated) addPublishers(path []ir.Call, sends [][]ir.Call, harm string) {
 	if len(path) > 1 {
 		callee := s.prog.IR.Outermost(path[1].Func)
 		names = slices.Insert(names, 0, settingsName(callee)) // it is narrower than the method of an interface
-		if s.sourceFunc(callee) != nil && names[0] != caller && !s.prog.IsHandler(callee) {
+		switch {
+		case s.sourceFunc(callee) == nil, names[0] == caller, s.prog.IsHandler(callee):
+		case s.mayPassForHandler(s.At.Func):
+			s.add(onFunction(finding.Notify, callee), false)
+		default:
 			// The comment hides all that a function does from all rules. So it does not suit one that
 			// also writes, or that is part of a handler's work. The setting below does.
 			onlyPublishes := s.prog.Summary.Reach(callee.Symbol)&work == ir.Publishes
@@ -233,6 +240,13 @@ func (s *stated) addPublishers(path []ir.Call, sends [][]ir.Call, harm string) {
 	for _, name := range names {
 		add(finding.Statement{Kind: finding.LossyPublisher, Subjects: []string{name}}, name != "" && name != caller)
 	}
+}
+
+// mayPassForHandler reports whether only its publish may keep f, which nothing calls, from being
+// taken for a handler. A comment that hides the publish could then raise findings for its writes.
+func (s *stated) mayPassForHandler(f *ir.Func) bool {
+	f = s.prog.IR.Outermost(f)
+	return heuristic.IsHandlerFuncName(heuristic.Unqualified(f.Name)) && !s.prog.IsHandler(f) && len(s.prog.Calls.Edges().Callers[f]) == 0
 }
 
 func (s *stated) publisherNames(at ir.Call) []string {
@@ -333,8 +347,18 @@ func (s *stated) addRepeatedInsert() {
 			return e.Kind == catalog.Write && e.Op != catalog.Delete && !onlyInserts(e) && cat.SameTable(e.Table, table)
 		})
 	}
+	// The setting would also apply under another name, as Event does to events, and the line could not count those findings.
+	usesOtherName := func(n *ir.Node) bool {
+		return n.HasEffect(func(e *ir.Effect) bool {
+			return e.Kind == catalog.Write && e.Table != table && cat.SameTable(e.Table, table)
+		})
+	}
 	log := finding.Statement{Kind: finding.LogTable, Subjects: []string{table}}
-	if hasEntry := cat.SameTable(cat.Table(table).Name, table); !hasEntry && s.prog.IR.Select(updates) == nil {
+	switch {
+	case cat.SameTable(cat.Table(table).Name, table): // its entry is left for the user to edit
+	case effects[0].Shown(table) != table: // the name is a guess
+	case s.prog.IR.Select(updates) != nil, s.prog.IR.Select(usesOtherName) != nil:
+	default:
 		log.Condition = "the table " + table + " is a log, whose rows may be lost or repeated"
 	}
 	s.add(log, true)
