@@ -36,7 +36,7 @@ func newFindings(t *testing.T, r *repo) {
 			r.git("checkout", "HEAD~", "--", "db/002_unique.sql")
 		}, true, "repaired: missinginbox/no-dedupe"},
 		{"publish", func() { r.write("services/pay/pay.go", wrong) }, false, "services/pay/pay.go:24"},
-		{"new migration", func() { r.write("db/003_drop.sql", "DROP INDEX one_receipt;\n") }, false, "missinginbox/no-dedupe"},
+		{"new migration", func() { r.write("db/003_drop.sql", "DROP INDEX one_receipt;\n") }, false, "db/003_drop.sql:1:1: warning (missinginbox/removed)"},
 		{"deleted migration", func() { r.git("rm", "-q", "db/002_unique.sql") }, false, "missinginbox/no-dedupe"},
 		{"settings", func() {
 			r.git("mv", "services/pay/.deliverylint.yml", "services/pay/.deliverylint.yaml")
@@ -55,7 +55,7 @@ const receipts = `package pay
 
 //deliverylint:handler ack=return on-error=redeliver
 func (s *Service) OnPaid(id string) error {
-	_, err := s.db.Exec("INSERT INTO receipts (payment) VALUES ($1)", id)
+	_, err := s.db.Exec("INSERT INTO receipts (payment) VALUES ($1) ON CONFLICT DO NOTHING", id)
 	return err
 }
 `
