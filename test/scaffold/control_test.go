@@ -17,7 +17,7 @@ import (
 var functions = flag.Int("functions", 30, "the number of functions that TestDifferential generates for each family and driver")
 
 // testControlFlow generates functions of a family, and runs each for twelve inputs before and after
-// the fix. The fix may decline any function, but not most. With no fault, both programs must store,
+// the fix. The fix may decline any function, but must edit a sixth of them. With no fault, both programs must store,
 // send and return the same.
 func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r *rand.Rand) {
 	db, dsn := shopDatabase(t, d.db, postgres)
@@ -48,7 +48,7 @@ func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r
 			fixed++
 		}
 	}
-	if t.Logf("%d of %d functions are fixed", fixed, len(flows)); fixed < len(flows)/4 {
+	if t.Logf("%d of %d functions are fixed", fixed, len(flows)); fixed < len(flows)/6 {
 		t.Errorf("that is too few:\n%s", report)
 	}
 

@@ -174,6 +174,7 @@ func TestFixedClients(t *testing.T) {
 	defer cluster.Close()
 	expect("3 1", "kafka", cluster.ListenAddrs()[0], "a=2", "a=oversized", "a=3")
 
+	// The routing keys differ, since a failing message holds back its own for minutes.
 	expect("5 1", "amqp", servers.RabbitMQ(t), "deleted=4", "amq.direct=5", "amq.direct=6")
 	expectValue(t, db, "SELECT count(*) FROM outbox WHERE last_error LIKE '%NOT_FOUND%'", "1")
 }

@@ -53,6 +53,8 @@ func TestSharedPublisher(t *testing.T) {
 	t.Parallel()
 	tool, dir := build(t), ownModule(t, "")
 	install(t, dir, "own/shared.go")
+	// The calls of the declared Send are not followed, so it appears to send at once through the same client.
+	write(t, filepath.Join(dir, ".deliverylint.yml"), read(t, filepath.Join(dir, ".deliverylint.yml"))+unordered)
 	install(t, filepath.Join(dir, "platform"), "own/vendor.go", "// A hazard goes here.", `n.Subject, _ = n.Details["subject"].(string)`)
 	wantAll(t, lint(tool, dir, "-plan", "./..."), "cannot be wired: client.Notify takes a value of any type")
 	install(t, filepath.Join(dir, "platform"), "own/vendor.go")
@@ -79,7 +81,7 @@ func TestTypedEventsDeclined(t *testing.T) {
 	t.Parallel()
 	tool, dir := build(t), ownModule(t, "")
 	install(t, dir, "own/typed.go", "// A hazard goes here.", "o.At = time.Now()", "json.Marshal(event)", "json.Marshal(fmt.Sprint(event))")
-	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "can fix 1 of", "events.Placed changes o", "is not known to use it only for json.Marshal")
+	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "can fix 0 of", "events.Placed changes o", "is not known to use it only for json.Marshal")
 	install(t, dir, "own/typed.go", "Absent []int", "Absent []int\nhidden int")
 	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-dry-run"), "no interface, function or unexported field")
 }

@@ -130,7 +130,7 @@ const ignoredConflict = `if EXEC("INSERT INTO orders (id) VALUES ('taken')"); er
 
 var hazards = []hazard{
 	{reason: "may fail without ending", savepoints: true, code: ignoredConflict},
-	{reason: "may fail without ending", savepoints: true, code: `_ = ROW("SELECT absent FROM orders").Scan(new(int))` + "\n"},
+	{reason: "may fail without ending", savepoints: true, code: `_ = ROW("SELECT absent").Scan(new(int))` + "\n"},
 	{reason: "may fail without ending", savepoints: true, code: "_ = s.recordAndConflict(ctx, e)\n"},
 	{reason: "may fail without ending", code: ignoredConflict + recordLines},
 	{reason: "may fail without ending", savepoints: true, code: `if EXEC("INSERT INTO orders (id) VALUES ('taken')"); err != nil {
