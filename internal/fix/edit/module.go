@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 )
 
@@ -67,6 +69,7 @@ type Module struct {
 
 	packageOf func(file string) *Package
 	paths     map[string]*Package
+	commands  map[string][]*Package // see CommandsWith
 	byMethod  map[string][]*types.TypeName
 	named     memo.Map[string, []types.Object]
 	runtimes  memo.Map[*types.Package, *Runtime]
@@ -106,6 +109,22 @@ func (m *Module) Imports(prefix string) bool {
 	return m.imports.Get(prefix, func(string) bool {
 		return slices.ContainsFunc(m.Packages, func(p *Package) bool { return slices.ContainsFunc(p.Types.Imports(), matches) })
 	})
+}
+
+// CommandsWith returns the main packages of m whose programs contain the package with an import path.
+func (m *Module) CommandsWith(path string) []*Package {
+	if m.commands == nil {
+		m.commands = map[string][]*Package{}
+		for _, main := range m.Packages {
+			if main.Types.Name() != "main" {
+				continue
+			}
+			for _, part := range typeutil.Dependencies(main.Types) {
+				m.commands[part.Path()] = append(m.commands[part.Path()], main)
+			}
+		}
+	}
+	return m.commands[path]
 }
 
 // byPath returns the package with an import path, or nil.

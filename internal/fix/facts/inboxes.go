@@ -7,8 +7,6 @@ import (
 	"go/types"
 	"slices"
 
-	"golang.org/x/tools/go/types/typeutil"
-
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -130,18 +128,8 @@ func idArgument(p *edit.Package, in *Inbox) (*edit.Site, ast.Expr) {
 // mayShareProgram reports whether a command that contains p also contains the package with a path,
 // or none contains p.
 func mayShareProgram(p *edit.Package, path string) bool {
-	isLibrary := true
-	for _, main := range p.Module.Packages {
-		if main.Types.Name() != "main" {
-			continue
-		}
-		if all := typeutil.Dependencies(main.Types); slices.Contains(all, p.Types) {
-			if isLibrary = false; slices.ContainsFunc(all, func(d *types.Package) bool { return d.Path() == path }) {
-				return true
-			}
-		}
-	}
-	return isLibrary
+	ours, theirs := p.Module.CommandsWith(p.Types.Path()), p.Module.CommandsWith(path)
+	return len(ours) == 0 || slices.ContainsFunc(ours, func(main *edit.Package) bool { return slices.Contains(theirs, main) })
 }
 
 // addInbox adds one insert to a list that has an element for each table.
