@@ -48,7 +48,7 @@ func (q *queryReader) hints(links []link) (out, guesses []string) {
 				addAs(argHint(row), isUpdateDocument || isNamedMap(row))
 			case l.entry.Symbol.Name == "Returning", q.isBuilderPart(l.entry, a):
 			case local:
-				selectsRows := l.entry.Clause == "where" || l.entry.UsesDocuments() && l.entry.Kind == catalog.Write
+				selectsRows := l.entry.Clause == "where" || l.entry.UsesDocuments() && (l.entry.Kind == catalog.Read || l.entry.Kind == catalog.Write)
 				addAs(argHint(a), selectsRows || isNamedMap(a))
 			}
 		}

@@ -177,7 +177,7 @@ func isRebuilt(e *ir.Effect, column string, a Resolver) (rebuilt bool) {
 			_, inner, isNested := strings.Cut(r.Field, ".")
 			switch {
 			case r.Field != "" && !SameColumn(r.Field, column) && !SameColumn(inner, column): // another column
-			case source == "", slices.ContainsFunc(own, isSource), slices.Contains(e.Guesses, source):
+			case source == "", r.IsGuess, slices.ContainsFunc(own, isSource), slices.Contains(e.Guesses, source):
 				return false
 			case isNested, r.Statement != nil && len(r.Statement.Tables) > 1: // an association or join may lead to the row
 				return false
