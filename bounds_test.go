@@ -85,7 +85,7 @@ func TestRegionCalleesAreBounded(t *testing.T) {
 		case !ok:
 			t.Errorf("%s has no finding", test.handler)
 		case !test.declined && len(f.Fixes) == 0:
-			t.Errorf("%s has no fix: %v", test.handler, f.NoFix)
+			t.Errorf("%s has no automatic fix: %v", test.handler, f.NoFix)
 		case test.declined && (f.NoFix == nil || !strings.Contains(f.NoFix.Reason, "too large to check")):
 			t.Errorf("%s has %d fixes and the reason %v, want it declined as too large", test.handler, len(f.Fixes), f.NoFix)
 		}

@@ -311,7 +311,7 @@ func (a *assessment) markMayBeLock(*paths.Candidate) verdict.Reason {
 func (a *assessment) passableState(s *paths.Candidate) verdict.Reason {
 	mark := s.First.Effect
 	isUpdate := mark != nil && mark.Op != catalog.Insert
-	return purposeIf(isUpdate && !a.mayBlockRedelivery(s.First), "the state that is set may not block a redelivery")
+	return purposeIf(isUpdate && !a.mayBlockRedelivery(s.First), "a duplicate may pass the check even after the state is set")
 }
 
 // resumableState is a wider passableState, for an effect that may be idempotent. The state
@@ -320,7 +320,7 @@ func (a *assessment) passableState(s *paths.Candidate) verdict.Reason {
 func (a *assessment) resumableState(s *paths.Candidate) verdict.Reason {
 	publishes := s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Publish
 	loses := !publishes && a.p.Handlers.Reaches(a.check.Func.Symbol) && a.blocksRedelivery(s.First)
-	return purposeIf(!loses, "the state that is set may not block a redelivery")
+	return purposeIf(!loses, "a duplicate may pass the check even after the state is set")
 }
 
 // intendedAtMostOnce recognizes a state that is set before an external call, such as

@@ -114,7 +114,7 @@ func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
 	g, at := a.check, callInCheckFunc(a.check, record)
 	isBesideCheck := at.Func == g.Func && at.Node != g.Node && at.Node.Kind == ir.NodeCall
 	inOtherCall := isBesideCheck && !cfg.GraphOf(g.Func).Precedes(g.Node, at.Node)
-	return purposeIf(inOtherCall || !a.recordsKey(record), "the record may have another key")
+	return purposeIf(inOtherCall || !a.recordsKey(record), "the key that is written may not be the one that is checked")
 }
 
 // unwrittenColumn recognizes a test of a column that the handler is not known to write. One of the same

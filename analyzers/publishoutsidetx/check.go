@@ -40,7 +40,8 @@ import (
 //  4. Report the functions that can roll back a change and still return no error
 //     (reportSkippedCommits in commits.go).
 //  5. Give each observation that no candidate covers its reason, unless the walk may have missed
-//     something (addObservedSites and confirm in sites.go). Most safe verdicts arise here.
+//     something (addObservedSites and confirm in sites.go). Most safe verdicts arise here. So does
+//     the unknown one for a publish after a write that the walk did not pair with it (missedWrite).
 //  6. Mark as unknown the calls that may publish but that the walk did not reach or understand
 //     (addUnanalyzedSites in sites.go).
 //  7. Add the writes whose own row a relay publishes (addRelayedRows in relays.go).
@@ -55,11 +56,16 @@ import (
 //	outbox-error-ignored  a failure to store the row is dropped: obligations.go
 //	outbox-uncommitted    the transaction is not committed: obligations.go, commits.go
 //
-// Two later steps can change the category: withDescribedWrite in facts.go if the commit is only that
-// of a migration, and markDatabaseJob in message.go for a row of a job table.
+// The catalog says whether a call is a publish or stores an outbox row. A library's job is a publish
+// if the call commits it by itself, as River's Insert does, and a row if it takes a transaction, as
+// InsertTx does.
+//
+// Two later steps can change the category. withDescribedWrite in facts.go makes it dual-write if the
+// commit is only that of a migration, and markDatabaseJob in message.go makes it outbox-outside-tx
+// for a row of the module's own job table.
 //
 // The reason codes that -sites prints are decided in these files. Where several give a code, its
-// detail tells them apart.
+// detail tells them apart. Package verdict says which of them are safe, and which unknown.
 //
 //	no-prior-write, outbox-in-tx          pairing.go, unless sites.go finds a doubt
 //	outbox-wake-up                        likewise, and exemptions.go

@@ -31,7 +31,7 @@ const (
 	auxiliaryWrite // a write to a log, counter or similar table
 	callerWrite    // a write whose transaction only a caller knows
 
-	outboxInsert // the insert of an event, or of a library's job
+	outboxInsert // the insert of an event, or of a library's job in a given transaction
 	jobInsert    // an insert into the module's own job table
 
 	directPublish  // a publish that no stored row stands behind

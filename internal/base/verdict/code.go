@@ -168,7 +168,7 @@ const (
 
 // Advice that several codes share.
 const (
-	review = "review the site and accept it with `//deliverylint:ignore RULE reason`"
+	review = "if the code is correct, accept it with `//deliverylint:ignore RULE reason`"
 	rename = "change the name if it is misleading, or " + review
 	notify = "if the message may be lost, add `//deliverylint:notify reason` to the function that publishes it; otherwise use an outbox"
 )
@@ -185,17 +185,17 @@ var codes = [numCodes]struct {
 	AnsweredBug:       {"answered-bug", Unsafe, Annotation, "an answer of the review says that the site is a bug", ""},
 	AnsweredFine:      {"answered-fine", Safe, Annotation, "an answer of the review says that the site is fine", ""},
 	LimitReached:      {"limit", Unknown, Limit, "the analysis stopped at a limit", "simplify the function, or summarize the call with `//deliverylint:publish` or `//deliverylint:write` on its callee"},
-	CategoryOff:       {"category-off", Unknown, Annotation, "an optional category that is turned off would report the site", "add `rules: {SYMBOL: warning}` to the settings"},
-	Unreachable:       {"unreachable", Unknown, Source, "the site would be reported, but no main package reaches the function", "call the function from a program of the module, or delete it"},
+	CategoryOff:       {"category-off", Unknown, Annotation, "a check that is turned off would report this", "add `rules: {SYMBOL: warning}` to the settings"},
+	Unreachable:       {"unreachable", Unknown, Source, "this would be reported, but no main package reaches the function", "call the function from a program of the module, or delete it"},
 	SeedName:          {"seed-name", Unknown, Name, "the package name suggests seed data or fixtures", "add the package to `paths.exclude` in the settings"},
 	NotVisited:        {"not-visited", Unknown, Source, "no analyzed path reaches the call", review},
 	EffectByName:      {"effect-by-name", Unknown, Name, "an interface method has no implementation, so its effect is inferred from its name", "add `//deliverylint:publish`, `//deliverylint:outbox` or `//deliverylint:write` to the method"},
-	HandlerByName:     {"handler-by-name", Unknown, Name, "the site appears harmless, but its function only looks like a handler", "add `//deliverylint:handler` to the function"},
+	HandlerByName:     {"handler-by-name", Unknown, Name, "the code appears harmless, but its function only looks like a handler", "add `//deliverylint:handler` to the function"},
 	UnreadPublish:     {"unread-publish", Unknown, Name, "a call into a library that was not read looks like a publish", "add `functions: {\"SYMBOL\": {kind: publish}}` to the settings, or `kind: ignore` if it does not publish"},
 	UnreadWrite:       {"unread-write", Unknown, Name, "a call into a library that was not read looks like a write", "add `functions: {\"SYMBOL\": {sql: STATEMENT}}` to the settings, with the SQL that it amounts to, or `kind: ignore` if it does not write"},
 	UnreadSubscribe:   {"unread-subscribe", Unknown, Name, "a call into a library that was not read looks like a subscription", "add `functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}` to the settings, where N is the index of the handler argument; use `ack: auto, on-error: drop` if no message comes twice, or `kind: ignore`"},
 	CalleeUnresolved:  {"callee-unresolved", Unknown, Source, "the target of a call was not found", "add `//deliverylint:publish` to the interface method or function field, or `write`, `read` or `notify` in place of `publish`"},
-	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the statement could not be determined", "pass constant SQL text, or " + review},
+	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the SQL text, or the stored procedure that it calls, could not be read", "pass constant SQL text, or declare what the function does under `functions` in the settings"},
 	LibraryUnresolved: {"library-unresolved", Unknown, Source, "a call into a library that may write to a store was not understood", "add `functions: {\"SYMBOL\": {sql: STATEMENT}}` to the settings, with the SQL that it amounts to, or `kind: side-effect`, or `kind: ignore` if it changes nothing"},
 	DeclaredPartly:    {"declared-partly", Unknown, Annotation, "the declaration of the write does not give its table and columns", "declare the function by its statement, as in `{sql: \"UPDATE t SET n = n + $1 WHERE id = $0\"}`"},
 	MethodUnlisted:    {"method-unlisted", Unknown, Catalog, "the catalog does not say whether a method of a broker's client sends or settles a message", "add `functions: {\"SYMBOL\": {kind: ignore}}` to the settings if it does neither, or else give its kind, such as `ack` or `publish`"},
@@ -207,8 +207,8 @@ var codes = [numCodes]struct {
 	SearchIndex:       {"search-index", Safe, Catalog, "the write is to a search index, which holds derived data", ""},
 	TelemetryName:     {"telemetry-name", Unknown, Name, "a name suggests logging, telemetry, cache invalidation or a dead letter", notify},
 	ErrorPath:         {"error-path", Unknown, Source, "the call runs only after another call has failed, and such paths are not checked", review},
-	TriggerOnly:       {"trigger-only", Unknown, Source, "no use of the message was found, so the handler is assumed to be a trigger", review},
-	FailureUnproven:   {"failure-unproven", Unknown, Source, "the code has no protection, but does not show one of the facts that make up the failure", review},
+	TriggerOnly:       {"trigger-only", Unknown, Source, "the handler does not use its message, which is assumed only to start work that the next one would also do", review},
+	FailureUnproven:   {"failure-unproven", Unknown, Source, "the code has no protection, but it is not clear that the bug can happen", review},
 
 	NoPriorWrite:      {"no-prior-write", Safe, Source, "no database write precedes the publish", ""},
 	OutboxInTx:        {"outbox-in-tx", Safe, Source, "the event or job is stored in the transaction of the change", ""},
@@ -235,7 +235,7 @@ var codes = [numCodes]struct {
 	ConfirmedLater:        {"confirmed-later", Unknown, Source, "the outcome of the publish goes to other code, so the caller may continue before it is known", review},
 	NoConfirmation:        {"no-confirmation", Unknown, Catalog, "the protocol does not confirm that the message is stored", "declare the topic's `delivery` in the settings"},
 	ProducerUnresolved:    {"producer-unresolved", Unknown, Source, "the producer or one of its options could not be determined", "create the producer with constant options, or " + review},
-	ErrorUnfollowed:       {"error-unfollowed", Unknown, Source, "the handling of an error could not be determined", "return every kind of error, or " + review},
+	ErrorUnfollowed:       {"error-unfollowed", Unknown, Source, "the handling of an error could not be determined", "return the error on every path, or " + review},
 	LoggedAfterWrite:      {"logged-after-write", Unknown, Source, "the error is only logged after a write, so publishoutsidetx decides whether the loss matters", notify},
 	StoredCopy:            {"stored-copy", Unknown, Source, "the publish error is not handled, but a stored row may make up for the message", review},
 	FaultElsewhere:        {"fault-elsewhere", Unknown, Source, "the publish has a fault in a package for which findings are not reported", "analyze that package too, or " + review},
@@ -269,11 +269,11 @@ var codes = [numCodes]struct {
 	ReadModifyWrite:  {"read-modify-write", Unknown, Source, "the new value derives from stored data, which the first delivery may have changed", "compute the value in SQL, or " + review},
 	NoCallChain:      {"no-call-chain", Unknown, Source, "a handler may reach the write, but no call chain was found", "add `//deliverylint:handler` to the function that is called with the message"},
 	DuplicateEvent:   {"duplicate-event", Unknown, Source, "a redelivery may add a second event to the outbox", review},
-	DedupeName:       {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that claims the message with `kind: dedupe` under `functions` in the settings"},
+	DedupeName:       {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that records the message as handled with `kind: dedupe` under `functions` in the settings"},
 	GuardName:        {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
 	PossibleGuard:    {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
-	UnlockedGuard:    {"unlocked-guard", Unknown, Source, "a check or claim precedes the write, but no transaction or lock was found that covers both", "make the write conditional, or lock or claim the row in its transaction"},
-	MessageIDUnset:   {"message-id-unset", Unknown, Source, "the handler claims a message ID that the producer in this module never sets", "set the ID in the producer, or declare another under `messages` in the settings"},
+	UnlockedGuard:    {"unlocked-guard", Unknown, Source, "a duplicate check precedes the write, but no transaction or lock was found that covers both", "make the write conditional, or lock the row in its transaction"},
+	MessageIDUnset:   {"message-id-unset", Unknown, Source, "the handler records a message ID that the producer in this module never sets", "set the ID in the producer, or declare another under `messages` in the settings"},
 	CheckPurpose:     {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
 	RateLimitName:    {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
 

@@ -175,7 +175,7 @@ func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 }
 
 func (f *finder) untracedValue(s *verdict.Result) *cause {
-	return f.undecidedWrite(s, Gap{Kind: Value, Advice: "no setting describes a value", Command: reviewCommand}, func(names, sites string) string {
+	return f.undecidedWrite(s, Gap{Kind: Value, Advice: "no setting helps here", Command: reviewCommand}, func(names, sites string) string {
 		return "the keys or values of " + names + " could not be traced to the message at " + sites
 	})
 }

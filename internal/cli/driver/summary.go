@@ -182,7 +182,7 @@ func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
 	add(countUnknown(out, deliverylint.TriageQuestion), "for you to decide")
 	add(countUnknown(out, deliverylint.TriageUnread), "in code that was not understood")
 	add(countUnknown(out, deliverylint.TriageAssumed), "assumed harmless")
-	add(slicex.Count(out.Sites, isOptional), "that an optional category would report")
+	add(slicex.Count(out.Sites, isOptional), "that a check which is turned off would report")
 	if len(parts) > 0 {
 		fmt.Fprintln(w, "unknown sites:", strings.Join(parts, ", "))
 	}

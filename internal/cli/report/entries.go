@@ -191,9 +191,13 @@ func (e *entry) addOthers(group []deliverylint.Finding) {
 		if f := &list[0]; i > 0 {
 			e.add("also", fmt.Sprintf("%s: %s (%s); to repair it, %s", e.line(f.Pos), f.Message, f.Name(), repair(f)))
 		}
-		if len(list) > 1 {
-			places := e.placeList(slicex.Map(list[1:], func(f deliverylint.Finding) token.Position { return f.Pos }))
-			e.add("also at", abbreviate(places, maxPlaceLines*(e.opts.width()-len(indent))))
+		for _, alike := range slicex.Group(list[1:], func(f deliverylint.Finding) string { return f.Category }) {
+			places := e.placeList(slicex.Map(alike, func(f deliverylint.Finding) token.Position { return f.Pos }))
+			text := abbreviate(places, maxPlaceLines*(e.opts.width()-len(indent)))
+			if alike[0].Category != list[0].Category { // the message above is not true of these
+				text += " (" + alike[0].Category + ")"
+			}
+			e.add("also at", text)
 		}
 	}
 }

@@ -86,7 +86,7 @@ func FixNotes(f *deliverylint.Finding) []string {
 		}
 	}
 	if f.NoFix != nil {
-		add("no fix: ", f.NoFix.Reason)
+		add("no automatic fix: ", f.NoFix.Reason)
 		add("next: ", f.NoFix.Next)
 	}
 	return lines

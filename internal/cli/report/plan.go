@@ -16,9 +16,9 @@ const maxReasonsInLine = 3
 func notesAbovePlan(f *deliverylint.Finding) []string {
 	var lines []string
 	for _, line := range FixNotes(f) {
-		switch reasons, isNoFix := strings.CutPrefix(line, "no fix: "); {
+		switch reasons, isNoFix := strings.CutPrefix(line, "no automatic fix: "); {
 		case isNoFix && strings.Count(reasons, "; ") >= maxReasonsInLine:
-			lines = append(lines, "no fix:")
+			lines = append(lines, "no automatic fix:")
 			for reason := range strings.SplitSeq(reasons, "; ") {
 				lines = append(lines, "  - "+reason)
 			}

@@ -176,6 +176,16 @@ func (op *Operation) Stops(later *Operation) bool {
 	return op.program().prog.Outcomes.After(op.path, outcome.OneRow).Runs(later.path) == outcome.Never
 }
 
+// GatesByRowCount reports whether op is an update that a second delivery does not match, and later runs only if it has matched:
+//
+//	UPDATE orders SET state = 'paid' WHERE id = $1 AND state <> 'paid'
+func (op *Operation) GatesByRowCount(later *Operation) bool {
+	if op.effect.Op != catalog.Update || !op.effect.Conditional {
+		return false
+	}
+	return op.program().prog.Outcomes.After(op.path, outcome.NoRow).Runs(later.path) == outcome.Never
+}
+
 // Precedes reports whether op may run before other.
 func (op *Operation) Precedes(other *Operation) bool { return op.precedes(other.step) }
 

@@ -145,7 +145,7 @@ func (r retry) checkTwice(x step) error {
 	case x.Node.Kind == ir.NodeSend, x.Node.Kind == ir.NodeBuffer:
 		return edit.Decline("a retry would repeat what "+x.Func.Name+" adds to a channel or a list", "")
 	case access != nil && access.Op != ir.KeyGet && access.Op != ir.KeyDelete:
-		return edit.Decline("a retry would find what "+x.Func.Name+" has put in a map or a cache, and may be skipped or counted twice", "")
+		return edit.Decline("a retry may find what "+x.Func.Name+" has put in a map or a cache, and may be skipped or counted twice", "")
 	}
 	return nil
 }

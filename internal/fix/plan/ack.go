@@ -47,7 +47,7 @@ func (p *planner) ackAfterWork() {
 		return
 	case p.f.Category == category.OnFailure && p.f.Remedy == "" && p.retryAlone():
 		return
-	case p.f.Category == category.BeforeEffect && p.f.Remedy == "" && p.storeBackgroundWork():
+	case p.f.Category == category.BeforeEffect && p.f.Remedy == "" && p.storeBackgroundWork(p.regularWork().Where(p.isAtFinding).Where(isBackground).First()):
 		return
 	}
 	p.prepareForRetries(how)
@@ -132,20 +132,22 @@ func (p *planner) retryAlone() bool {
 	return true
 }
 
-// storeBackgroundWork plans a job for a goroutine that the handler starts after it has done some work
-// itself, and reports whether there is one. Waiting for it would not do: a redelivery may find that work done, and stop.
+func isBackground(op *facts.Operation) bool {
+	return slices.ContainsFunc(op.Frames(), facts.Frame.IsGo)
+}
+
+// storeBackgroundWork plans a job if late, which may be nil, runs in a goroutine that the handler starts
+// after it has done some work itself. It reports whether that is so. Waiting for the goroutine would not
+// do: a redelivery may find that work done, and stop.
 //
 //	if err := markPaid(order); err != nil { return err }; go notifyMerchant(order)
-func (p *planner) storeBackgroundWork() bool {
-	work := p.regularWork()
-	isBackground := func(op *facts.Operation) bool { return slices.ContainsFunc(op.Frames(), facts.Frame.IsGo) }
-	late := work.Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) }).Where(isBackground).First()
-	if late == nil {
+func (p *planner) storeBackgroundWork(late *facts.Operation) bool {
+	if late == nil || !isBackground(late) {
 		return false
 	}
 	frames := late.Frames()
 	start := frames[slices.IndexFunc(frames, facts.Frame.IsGo)]
-	changes := work.Of(facts.TableWrite).Where(func(op *facts.Operation) bool {
+	changes := p.regularWork().Of(facts.TableWrite).Where(func(op *facts.Operation) bool {
 		return !isBackground(op) && !op.IsAuxiliary() && op.Precedes(late)
 	})
 	if len(changes) == 0 {
@@ -207,6 +209,8 @@ func (p *planner) mayHideRetry(op *facts.Operation) bool {
 		return false
 	case op.Inserts() && slices.ContainsFunc(reads.Where(op.Precedes), followsError): // it asks whether the insert has met a duplicate
 		return true
+	case op.GatesByRowCount(later):
+		return true
 	}
 	return op.Claims() && op.Stops(later) || lookup != nil && (isTestedState(op) || op.Inserts() && lookup.Stops(later))
 }
@@ -241,7 +245,7 @@ func (p *planner) lostErrors(calls []facts.Frame) (lines []string) {
 			lines = append(lines, p.place(f.Pos)+": wait for this goroutine and return its error, or store its work as a job")
 		case lacksResult, f.SwallowsError(), !f.HasError() && i < len(calls)-1:
 			others := p.otherCallers(calls[i-1 : i+1])
-			lines = append(lines, p.place(f.Pos)+": return the error of "+f.Callee+when(lacksResult, ", and give its function an error result"+when(others != "", "; where they handle a message, these callers need the same steps: "+others)))
+			lines = append(lines, p.place(f.Pos)+": return the error of "+f.Callee+when(lacksResult, ", and give its function an error result"+when(others != "", "; if these other callers handle a message, repair them too: "+others)))
 		}
 	}
 	return lines
@@ -288,7 +292,7 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 		text = "Give the subscription a limit for deliveries and a dead-letter queue. Then hand a failed message back." + hopeless + "goes to that queue at once."
 		code = onError("<reject the message, or leave it unacknowledged>\n" + leave)
 	}
-	reads := p.ops.Of(facts.TableRead).Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) })
+	reads := p.ops.Of(facts.TableRead).Where(p.isAtFinding)
 	if onlyReads := len(reads) > 0 && len(p.atFinding()) == 0; onlyReads && p.f.Category == category.OnFailure && code != "" {
 		code = annotate(code, "A missing row is no such failure: handle it as today.")
 	}

@@ -49,11 +49,21 @@ func (p *planner) applyOnce(write *facts.Operation) {
 	switch mark := cmp.Or(writes.Where(isTestedState).First(), p.beside(write).Where(finishesRow).First()); {
 	case write.Inserts() && (len(repeated) == 0 || callsOut || p.f.Category == category.UnstableKey):
 		p.claimByKey(write, nil)
-	case mark != nil && !mark.HasTableOf(write):
+	case mark != nil && !mark.HasTableOf(write) && !p.reopens(mark):
 		p.claimByStatus(mark, write)
 	default:
 		p.claimByInbox(write, writes)
 	}
+}
+
+// reopens reports whether each delivery gives the row of mark another state first, which a condition on
+// the state would then let pass:
+//
+//	setStatus(task, "running"); work(); setStatus(task, "completed")
+func (p *planner) reopens(mark *facts.Operation) bool {
+	return slices.ContainsFunc(p.beside(mark), func(op *facts.Operation) bool {
+		return op != mark && setsState(op) && op.HasTableOf(mark) && op.AlwaysPrecedes(mark)
+	})
 }
 
 // setsState reports whether op changes the state of an existing row.
@@ -118,6 +128,7 @@ func (p *planner) mendCheck() {
 		p.stepAt(check.Effect, "The work is in the handlers behind this call, so only they can record the message atomically. Pass them the key of today's check.", "")
 		p.step("In each of them, insert that key under a unique constraint, in the transaction of its writes, and skip those writes for a duplicate.", "")
 		p.stepAt(p.f.Pos, "Keep today's check as a shortcut, but set its mark only after a success.", "")
+	case p.f.Category == category.MarkBeforeEffect && p.storeBackgroundWork(effect): // no transaction spans a goroutine
 	case effect.Kind&facts.Outside != 0:
 		p.leaseOutsideWork(mark, effect)
 	case check.Record == finding.CacheEntry:
@@ -226,13 +237,13 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	guard := condition{column: columnName(state.Name), sql: "%[1]s IN (" + blank + ")", document: `bson.M{"$in": bson.A{` + blank + "}}"}
 	test, pos := statusTest(mark, state)
 	p.changeStatement(mark, "Change "+qualified(mark, state)+" first, and only from a state in which the work is due. Never list the new state, or a later one.", p.withCondition(mark, guard),
-		when(test != "", "List the states that pass today's test: "+test+" ("+p.place(pos)+")."),
+		when(test != "", "List the states for which today's test is false: "+test+" ("+p.place(pos)+")."),
 		when(len(states) > 1, "The code has "+literals(states)+"."),
 		when(len(distinct(state.Values)) != 1, "Add this condition only where the new state leads to "+effect.At.Callee+"."))
 	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back and acknowledge. Treat a missing row as today."+
 		when(test == "", " Work that recurs for one row, such as a renewal, needs the message's ID instead."), "")
-	p.caution("None of these other writers may reopen a finished row. If one finishes it while the work is still due, use a new column for the condition instead:",
-		"it must not reopen a finished row", writers)
+	p.caution("Leave these other writers as they are. If one can reopen a finished row, or finish it while the work is still due, use a new column for the condition instead:",
+		"leave it, but if it can reopen a finished row, use a new column for the condition instead", writers)
 	p.finishClaim(writes)
 }
 

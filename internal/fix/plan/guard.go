@@ -57,13 +57,13 @@ func (p *planner) guardWrite() {
 	if byState {
 		p.caution("These places set "+qualified(write, column)+" too. Guard each that must not replace this state in the same way:", "guard it too, if it can come late", writers)
 	} else {
-		p.caution("A writer here that handles the same sender's messages must store and compare "+stamp+" too. Let any other advance it only if every earlier message is then obsolete; a delayed payment is not, after an expiry:",
-			"if it handles this sender's messages, store and compare "+stamp+" there too; otherwise advance that only if no delayed message may follow this change", writers)
+		p.caution("A writer here that handles the same sender's messages must store and compare "+stamp+" too, but keep setting any column that only it sets. Let others advance it only if every earlier message is then obsolete:",
+			"if it handles this sender's messages, store and compare "+stamp+" there too, but keep setting any column that only it sets; otherwise advance that only if no delayed message may follow this change", writers)
 	}
 }
 
 // otherChanges is the note for a write that sets several columns, or saves a whole entity.
-const otherChanges = "The guard skips all changes of this write. Move those that even a late message must make, such as adding an amount or a period, to a statement without it."
+const otherChanges = "The guard skips all changes of this write. Move those that even a late message must make, such as adding an amount or setting a column that newer messages leave alone, to a statement without it."
 
 // guardByValueRead keeps the test that the code has, and makes the write fail if its outcome may have changed.
 func (p *planner) guardByValueRead(write *facts.Operation, tested string) {
@@ -163,7 +163,7 @@ func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn, states
 	guard := condition{column: columnName(c.Name), sql: test, document: `bson.M{"$nin": bson.A{` + blank + "}}"}
 	p.changeStatement(write, text, p.withCondition(write, guard),
 		when(len(states) > 0, "The code has "+literals(states)+"."),
-		"Do not list "+value+" itself, or a state that may rightly precede it, such as a failed first attempt.")
+		"Do not list "+value+" itself, or a state that may rightly precede it, as a failed attempt precedes a success.")
 }
 
 // guardByVersion returns the column that holds the version.
@@ -171,7 +171,7 @@ func (p *planner) guardByVersion(write *facts.Operation) (column string) {
 	v, at := write.Version()
 	if column = p.storedVersion(v); column == "" {
 		column = "last_event"
-		text := "The row must show which message is newest, but the message shows no version or event time. Decode one, or have the producer add one; the time of arrival will not do."
+		text := "The row must show which message is newest, but no version or event time was traced to this write. Pass one from the message, or have its producer add one; the time of arrival will not do."
 		if v.Text != "" {
 			text = "The row must show which message is newest. Pass " + v.Text + " from " + at.Func + " (" + p.place(at.Pos) + ") to the write, provided that it grows with each change of this row."
 		}

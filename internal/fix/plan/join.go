@@ -95,7 +95,7 @@ func (p *planner) swallowed(frames []facts.Frame) (lines []string) {
 		case f.IsRetried(): // the analysis does not count attempts, so it may take a way out that the last one cannot
 			lines = append(lines, fmt.Sprintf("%s: %s retries %s; check that it returns the last error", p.place(f.Pos), f.Func, f.Callee))
 		default:
-			lines = append(lines, fmt.Sprintf("%s: %s does not pass on the error of %s", p.place(f.Pos), f.Func, f.Callee))
+			lines = append(lines, fmt.Sprintf("%s: %s may drop the error of %s", p.place(f.Pos), f.Func, f.Callee))
 		}
 	}
 	return lines
@@ -108,5 +108,5 @@ func (p *planner) failTogether(writes facts.Operations) {
 	if _, how := p.flow.Receiver(); how == facts.ByResponse {
 		outcome = "be answered with status 500"
 	}
-	p.caution("A failed write must roll the transaction back, and "+outcome+". One that may fail without harm goes after the commit. Today:", "it must, so that the message comes again", lines)
+	p.caution("A failed write must roll the transaction back, and "+outcome+". One that may fail without harm goes after the commit. Today:", "let it fail the message", lines)
 }

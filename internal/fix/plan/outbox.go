@@ -52,13 +52,22 @@ func (p *planner) storeMessage() {
 
 // insertJob plans how a job, whose queue is in the same database, commits with its change.
 func (p *planner) insertJob(change, send *facts.Operation) {
-	p.join(p.announcedWrites(change, send).Where(func(w *facts.Operation) bool { return w != send }), "the job's insert")
-	how := "Give that transaction to the statement that inserts the job"
+	writes := p.announcedWrites(change, send).Where(func(w *facts.Operation) bool { return w != send })
+	p.join(writes, "the job's insert")
+	how, code := "Give that transaction to the statement that inserts the job", quote(p.call())
 	if name := heuristic.Unqualified(send.Statement.Callee); send.Kind == facts.Publish && slices.Contains([]string{"river", "gue"}, send.Library) {
-		how = "Enqueue the job with " + name + "Tx and that transaction, in place of " + name
+		how, code = "Enqueue the job with "+name+"Tx and that transaction, in place of "+name, annotate(code, "This is the call to change.")
 	}
 	shared := when(send.Statement.Pos != p.f.Pos, " Add a variant of "+p.call().Callee+" that takes the transaction, and keep the old one.")
-	p.stepAt(p.f.Pos, how+", before the commit. If that fails, roll back."+shared, quote(p.call()))
+	p.stepAt(p.f.Pos, how+", before the commit. If that fails, roll back."+shared, code)
+
+	owner := facts.Operations{change, send}.Owner()
+	var lost []string
+	for _, op := range append(writes, send) {
+		lost = append(lost, p.swallowed(op.FramesFrom(owner))...)
+	}
+	p.caution("After a rollback, return the error, or both the change and the job are lost unnoticed. If that causes a retry, first make the earlier work safe to repeat. Today:",
+		"return it after the rollback", lost)
 }
 
 // resumeJob plans the repair of a job that is handed to a goroutine, and not to a broker.
@@ -72,8 +81,10 @@ func (p *planner) resumeJob() {
 
 // atFinding returns the work that the call of the finding does.
 func (p *planner) atFinding() facts.Operations {
-	return p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) })
+	return p.ops.Of(facts.Work).Where(p.isAtFinding)
 }
+
+func (p *planner) isAtFinding(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) }
 
 // call returns the call of the finding.
 func (p *planner) call() facts.Frame { return p.flow.Frames[len(p.flow.Frames)-1] }

@@ -62,7 +62,7 @@ func (p *planner) steps() []finding.PlanStep {
 				excess--
 			}
 		}
-		shared := finding.PlanStep{Text: "Change these places too, or the repair may do harm:", Code: strings.Join(lines, "\n")}
+		shared := finding.PlanStep{Text: "Check these places too, or the repair may do harm:", Code: strings.Join(lines, "\n")}
 		if slices.ContainsFunc(drafts[:first], func(d draft) bool { return !d.isCaution() }) {
 			first = len(drafts) // it must not come between the steps of the repair
 		}

@@ -126,7 +126,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 // the advice to wire only if a fix follows.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
-		noTx    = "no transaction of the write is in reach of the publish"
+		noTx    = "the write has no transaction that the publish could join"
 		noMatch = "no outbox function takes the same arguments as this publish"
 		wire    = "`deliverylint scaffold outbox -wire`"
 	)
