@@ -32,6 +32,7 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 
 // stepAfterComparison returns the most urgent thing to do, or "".
 func stepAfterComparison(opts options, out *deliverylint.Report) string {
+	required := slices.IndexFunc(out.Remaining, func(f deliverylint.RemainingFinding) bool { return slices.Contains(out.Unrepaired, f.Fingerprint) })
 	switch unproven := slices.IndexFunc(out.Gone, isUnproven); {
 	case len(out.Findings) > 0:
 		return "repair each finding, or accept it with the comment shown under it"
@@ -39,8 +40,8 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 		return "correct the problems above, which may hide findings"
 	case unproven >= 0:
 		return "check what is not proven by hand; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
-	case len(out.Unrepaired) > 0 && len(out.Remaining) > 0:
-		return "complete the repair; `deliverylint -plan` shows how"
+	case required >= 0: // a line names all of its findings, so say which one is left
+		return "complete the repair of " + out.Remaining[required].Name() + "; `deliverylint -plan` shows how"
 	case len(out.Gaps) > 0 && !opts.unknown:
 		return "add -unknown to see the new code that was not checked"
 	}

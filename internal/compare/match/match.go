@@ -81,6 +81,8 @@ var rounds = []round{
 	{inFunction, []test{sameVerdict, sameWords, sameEffects}},
 	// The line is untouched.
 	{inFunction, []test{sameVerdict, sameCall, sameLine, sameOperations}},
+	// The call is untouched, and a setting accepts it now. A like call that is added must not take its place.
+	{inFunction, []test{isAccepted, sameWords, sameLine}},
 	// The function was edited, or a variable or callee renamed.
 	{inFunction, []test{sameVerdict, sameCall, sameEffects}},
 	{inFunction, []test{sameVerdict, sameEffects}},
@@ -201,6 +203,12 @@ func bothVacated(old, now *site) bool  { return old.vacated && now.vacated }
 func bothOrphaned(old, now *site) bool { return old.orphaned && now.orphaned }
 func wasSafe(old, _ *site) bool        { return old.Verdict == verdict.Safe }
 func hasObjects(old, _ *site) bool     { return len(old.objects) > 0 }
+
+// isAccepted reports whether a finding is gone because of a comment, setting or answer.
+func isAccepted(old, now *site) bool {
+	isDeclared := func(why verdict.Reason) bool { return why.IsSafe() && why.Code.Basis() == verdict.Annotation }
+	return old.isFinding() && (now.Suppressed || slices.ContainsFunc(now.Reasons, isDeclared))
+}
 
 func isRepair(old, now *site) bool { return old.isFinding() && now.Verdict == verdict.Safe }
 func sharesColumn(old, now *site) bool {

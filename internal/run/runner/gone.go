@@ -47,6 +47,7 @@ func (out *Result) addGone(old *revision, pairs match.Pairing) {
 			fate = match.SwitchedOff
 		case f.Rule == rulename.EarlyAck && out.retriesNow(old, &f, fate):
 			fate.Status, fate.Evidence = match.Repaired, "a failure of the work now leaves the message with its sender"
+			fate.Pos = sites[i].Site // and not the other step that left it unproven
 		}
 		out.Gone = append(out.Gone, Gone{f, fate})
 	}
