@@ -103,7 +103,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	}
 	doubt := verdict.FirstCase(observation{o, c},
 		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit,
-		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, missedWrite, writeAfterPublish, logAfterPublish)
+		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, missedWrite, writeAfterPublish, writeBesideGoroutine, logAfterPublish)
 	if doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
@@ -272,6 +272,26 @@ func writeAfterPublish(o observation) verdict.Reason {
 	for n := range at.Func.Calls() {
 		if g.Before(at.Node, n) && summary.CallReaches(o.prog.Summary, n, ir.Writes) {
 			if why := o.writes.At(ir.Call{Func: at.Func, Node: n}); why.IsValid() {
+				return why
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// writeBesideGoroutine applies if a goroutine publishes what the function that starts it goes on to store:
+//
+//	go func() { publish(deleted(id)) }(); return repo.Delete(id)
+//
+// The walk does not return from a goroutine to its parent, so it has not paired them.
+func writeBesideGoroutine(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.NoPriorWrite {
+		return verdict.Reason{}
+	}
+	starts := slices.DeleteFunc(slices.Concat(o.Path, o.prog.Calls.Edges().Callers[o.Path[0].Func]), func(at ir.Call) bool { return at.Node.Kind != ir.NodeGo })
+	for start, n := range o.siblingWrites(starts) {
+		if cfg.GraphOf(start.Func).Before(start.Node, n) && start.Node.SharesOrigin(n) {
+			if why := o.writes.At(ir.Call{Func: start.Func, Node: n}); why.IsValid() {
 				return why
 			}
 		}

@@ -43,7 +43,8 @@ func TestSiteCases(t *testing.T) {
 		}` + "\n" + do("place(id)") + place,
 		"writeAfterPublish": `func Do(<<r *http.Request~r http.Header>>, id string) {
 			db.QueryRow("SELECT id FROM orders LIMIT 1").Scan(&id); send(id); save(id) }`,
-		"missedWrite": `func Do(<<tx *sql.Tx, ~>>id string) error { return send(id) }`,
+		"writeBesideGoroutine": `func Do(id string) { go func() { send(id) }(); <<save(id)~>> }`,
+		"missedWrite":          `func Do(<<tx *sql.Tx, ~>>id string) error { return send(id) }`,
 	} {
 		enginetest.NearMiss(t, "publishoutsidetx."+name, src, answered)
 	}
