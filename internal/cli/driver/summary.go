@@ -128,7 +128,7 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	case len(out.Errors) > 0:
 		fmt.Fprintln(w, "next: correct the problems above, which may hide findings")
 	case opts.unknown && hasQuestions:
-		fmt.Fprintln(w, "next:", opts.command("review"))
+		fmt.Fprintln(w, "next: to answer questions about this code, run", opts.command("review"))
 	case opts.plan && manual > 0 && safe+unsafe == 0:
 		fmt.Fprintln(w, "next: follow the numbered steps under each finding")
 	case safe > 0 && opts.diff:
@@ -185,6 +185,7 @@ func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
 	add(slicex.Count(out.Sites, isOptional), "that a check which is turned off would report")
 	if len(parts) > 0 {
 		fmt.Fprintln(w, "unknown sites:", strings.Join(parts, ", "))
+		fmt.Fprintln(w, "(a site is one call under one rule; the places below leave out those that are assumed harmless, turned off or part of a finding)")
 	}
 }
 

@@ -195,7 +195,7 @@ func (e *entry) addOthers(group []deliverylint.Finding) {
 			places := e.placeList(slicex.Map(alike, func(f deliverylint.Finding) token.Position { return f.Pos }))
 			text := abbreviate(places, maxPlaceLines*(e.opts.width()-len(indent)))
 			if alike[0].Category != list[0].Category { // the message above is not true of these
-				text += " (" + alike[0].Category + ")"
+				text += " (as " + alike[0].Name() + ")"
 			}
 			e.add("also at", text)
 		}

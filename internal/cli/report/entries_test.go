@@ -69,6 +69,16 @@ func TestEntries(t *testing.T) {
 	}
 }
 
+// The message of an entry is not true of a place in another category, so that is named.
+func TestEntryOfTwoCategories(t *testing.T) {
+	list := []deliverylint.Finding{ranked(1, 1, deliverylint.PriorityLow), ranked(2, 1, deliverylint.PriorityLow), ranked(3, 1, deliverylint.PriorityLow)}
+	list[2].Category = "inside-tx"
+	const want = "  also at: svc/order/pay.go:2\n  also at: svc/order/pay.go:3 (as publishoutsidetx/inside-tx)\n"
+	if out := render(t, "text", Options{}, list...); !strings.Contains(out, want) {
+		t.Errorf("%q is not in:\n%s", want, out)
+	}
+}
+
 // However long a report is, each entry has its accept line. Only the first ones show their source.
 func TestLongReport(t *testing.T) {
 	var list []deliverylint.Finding

@@ -52,7 +52,7 @@ func (w *write) rules() (rules []rule, err error) {
 		rules = append(rules, rule{kept: w.column.Final})
 	}
 	if rules = slices.DeleteFunc(rules, func(r rule) bool { return len(r.kept) == 0 }); len(rules) == 0 {
-		return nil, edit.Decline("the declared states of "+w.Column+" allow this write in every state", "declare a version column, or more final states or transitions")
+		return nil, edit.Decline("no known order of the states of "+w.Column+" rules out this write", "declare a version column, final states or transitions under `tables` in .deliverylint.yml")
 	}
 	for _, state := range slices.Concat(w.column.States(), w.column.Final) {
 		if !plainState.MatchString(state) {

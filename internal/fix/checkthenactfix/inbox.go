@@ -67,7 +67,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
 		return nil, edit.Decline("no single statement is known to store exactly what the check looks for", joinByHand)
 	case !claim.HasDo(p):
-		return nil, edit.Decline("the work and the record are not plain calls, in one block, of statements or of helpers that use one pool", joinByHand)
+		return nil, edit.Decline("the work and then the record are not plain calls, in one block and in that order, of statements or of helpers that use one pool", joinByHand)
 	case r.Key == nil:
 		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
 	}

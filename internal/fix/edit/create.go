@@ -113,7 +113,7 @@ func (p *Package) Generate(want finding.NewPackage) (*Generated, error) {
 		}
 	}
 	if g.NewPackage != want {
-		return nil, errors.New("the generated " + string(want.Kind) + " is for the transactions of another driver")
+		return nil, errors.New("the fix of another finding generates an " + string(want.Kind) + " for another driver")
 	}
 	return g, g.err
 }

@@ -158,8 +158,13 @@ func (p *planner) storeBackgroundWork(late *facts.Operation) bool {
 	if near := changes.Where(func(op *facts.Operation) bool { return slices.ContainsFunc(op.Frames(), isInStarter) }); len(near) > 0 {
 		changes = near
 	}
-	p.stepAt(start.Pos, "Replace this goroutine by a job or an outbox row. Waiting for it is not enough if a redelivery finds the earlier work done, and stops.", "go "+quote(start))
-	p.stepOver("Insert that row in the transaction of the change that it is about, under the conditions on which the goroutine starts today. These writes precede it:", p.describeAll(changes))
+	note := ""
+	isStarted := func(op *facts.Operation) bool { return op.IsBelow(start.Pos) }
+	if row := p.ops.Of(facts.TableWrite).Where(isStarted).Where((*facts.Operation).Inserts).First(); row != nil {
+		note = "It inserts into " + tableName(row) + " (" + p.place(row.At.Pos) + "). If a worker retries those rows, use that insert and that worker."
+	}
+	p.stepAt(start.Pos, "Replace this goroutine by a job or an outbox row. Waiting for it is not enough if a redelivery finds the earlier work done, and stops.", annotate("go "+quote(start), note))
+	p.stepOver("Insert that row in one transaction with the change that it is about, under the conditions on which the goroutine starts today. These writes precede it:", p.describeAll(changes))
 	p.step("Let a worker do what the goroutine does, with an idempotency key unless a repeat is harmless. "+limitAttempts, "")
 	return true
 }
@@ -293,7 +298,9 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 		code = onError("<reject the message, or leave it unacknowledged>\n" + leave)
 	}
 	reads := p.ops.Of(facts.TableRead).Where(p.isAtFinding)
-	if onlyReads := len(reads) > 0 && len(p.atFinding()) == 0; onlyReads && p.f.Category == category.OnFailure && code != "" {
+	onlyReads := len(reads) > 0 && len(p.atFinding()) == 0
+	returnsRow := slices.ContainsFunc(p.atFinding(), func(op *facts.Operation) bool { return op.At == p.call() && returning.MatchString(op.SQL()) && !op.Inserts() })
+	if (onlyReads || returnsRow) && p.f.Category == category.OnFailure && code != "" {
 		code = annotate(code, "A missing row is no such failure: handle it as today.")
 	}
 	p.stepAt(work.Pos, text, code)

@@ -52,7 +52,7 @@ var guides = map[string]guide{
 			"work that goes on after this failure today, such as the rest of a batch, is still done",
 			"every path settles the message once, before its deadline; store longer work as a job",
 		},
-		test: "Interrupt the work once: it must be done in the end.",
+		test: "Make the work fail or crash once: a redelivery must complete it.",
 	},
 	rulename.MissingInbox: {
 		harmless: "every delivery is meant to count (as in a log of attempts), or a repeat does no damage",

@@ -157,7 +157,7 @@ func stopsOnError(calls []facts.Frame) bool {
 func (p *planner) announcedWrites(change, send *facts.Operation) facts.Operations {
 	all, owner := p.writesWith(change, send), facts.Operations{change, send}.Owner()
 	calls := p.beside(send).Of(facts.Publish | facts.Request).Where(change.Precedes)
-	return all.Where(func(w *facts.Operation) bool {
+	needed := all.Where(func(w *facts.Operation) bool {
 		if w == change || w.CommitsWith(change) {
 			return true
 		}
@@ -172,6 +172,12 @@ func (p *planner) announcedWrites(change, send *facts.Operation) facts.Operation
 			intervenes := func(c *facts.Operation) bool { return c != send && (c.Precedes(w) || c.IsBelow(top.Pos)) }
 			return !slices.ContainsFunc(calls, intervenes)
 		}
+	})
+	// On the pool, a write in between would wait for a lock of the transaction, which waits for it.
+	return p.ops.Where(func(w *facts.Operation) bool {
+		locksFirst := func(held *facts.Operation) bool { return held.HasTableOf(w) && held.Precedes(w) }
+		isBetween := w.Kind == facts.TableWrite && w != send && w.Precedes(send) && w.Accompanies(send) && !isBackground(w)
+		return slices.Contains(needed, w) || isBetween && w.FramesFrom(owner) != nil && slices.ContainsFunc(needed, locksFirst)
 	})
 }
 

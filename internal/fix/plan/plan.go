@@ -58,7 +58,7 @@ func Completed(f *finding.Finding) *finding.Plan {
 	if f.IsDatabaseJob { // there is no broker to stop
 		g.test = "Make the job's insert fail: the change must not be stored either."
 	}
-	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: g.test + " Before you commit, have the repair checked:", Code: check})
+	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: g.test + " Before you commit, check the repair by the finding's ID:", Code: check})
 	enable := f.Rule
 	if f.Optional || f.OnRequest {
 		enable = f.Name()

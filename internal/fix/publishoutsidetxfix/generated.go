@@ -222,7 +222,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 			return fix.Decline(err.Error(), "generate an outbox with `deliverylint scaffold outbox`, start its relay, and "+storeByHand)
 		}
 		assumptions := []string{
-			"the message may arrive later or twice, and a failure to store it should fail the change",
+			"the message may arrive later or twice, a failure to store it should fail the change, and a refusal by the broker should not",
 			"one message at a time is fast enough, and those of other publishers may overtake it",
 			"all processes of the program configure the publisher alike",
 		}

@@ -592,7 +592,7 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info facts.Call) {
 		f.apply(call, info)
 	case info.Effects.Any(storeEffects) && !info.KeyValue:
 		if f.pending || info.Effects.Any(facts.WritesStore|facts.Transacts) {
-			f.fail(call, "uses a store or driver that cannot join the transaction")
+			f.fail(call, "uses a store, driver or handle that the fix cannot put into the transaction")
 		}
 	case f.failing:
 	case f.goal&storeMessages == 0:
