@@ -16,6 +16,8 @@ func TestUndeclaredVersion(t *testing.T) {
 		{"read back", "PlanUpdated", "PlanID", "defer verify()", `func verify() { db.QueryRow("SELECT status FROM plans").Scan(new(string)) }`, "no: but not verify"},
 		{"unknown call", "PlanUpdated", "PlanID", "_ = hook(e.Status)", "var hook func(string) error", "no: but not hook"},
 		{"row created with a version", "PlanUpdated", "PlanID", "", `func Add(id string) { db.Exec("INSERT INTO plans (id, version) VALUES ($1, 1)", id) }`, "event_version <= $4"},
+		{"new column and a copy of whole rows", "PlanUpdated", "PlanID", "", `func Add(id string) { db.Exec("INSERT INTO plans (id, version) VALUES ($1, 1)", id) }
+const retire = "CREATE TABLE old (id text); CREATE FUNCTION retire() RETURNS void LANGUAGE sql AS $$ INSERT INTO old SELECT * FROM plans $$"`, "no: the function retire of the schema"},
 		{"copy in memory", "PlanUpdated", "PlanID", "last = e.Status", "var last string", "no: the change to last"},
 		{"row of a parent", "PlanUpdated", "ParentID", "", "", "no: other than this one row"},
 		{"shortened key", "PlanUpdated", "PlanID", "e.PlanID = e.PlanID[:4]", "", "no: other than this one row"},

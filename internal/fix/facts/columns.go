@@ -226,10 +226,13 @@ func ClockCall(p *edit.Package, x ast.Expr) *ast.CallExpr {
 	return nil
 }
 
-// CheckNewColumn returns an error if a statement depends on the number of the table's columns.
+// CheckNewColumn returns an error if a statement of the code or the schema depends on the number of the table's columns.
 func (w *RowWrite) CheckNewColumn() error {
 	if t := w.Schema(); firesWrites(t) {
 		return errors.New("a new column for the version could break a trigger that copies the rows of " + t.Name)
+	}
+	if name := w.q.prog.Store.Schema().WholeRowRoutine(cmp.Or(tableName(w.own[0].effect), w.Table)); name != "" {
+		return edit.Decline("a new column for the version could break the function "+name+" of the schema, which does not list its columns", "list them")
 	}
 	for _, table := range []string{catalog.BareName(w.Table), ""} {
 		if at := w.q.wholeRows()[table]; at != "" {

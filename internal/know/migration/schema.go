@@ -47,6 +47,7 @@ type Schema struct {
 	// deferring holds the stems of the names in the statements that defer a constraint.
 	deferring map[string]bool
 	routines  func() map[string]*sqltext.Routine
+	wholeRows func() map[string]string
 }
 
 // New returns the schema defined by the SQL files below roots and by the inline scripts.
@@ -80,6 +81,7 @@ func (s *Schema) load() {
 		s.byStem[stem] = append(s.byStem[stem], name)
 	}
 	s.routines = sync.OnceValue(func() map[string]*sqltext.Routine { return sqltext.Routines(all...) })
+	s.wholeRows = sync.OnceValue(func() map[string]string { return sqltext.WholeRowRoutines(all...) })
 	for _, script := range slices.Concat(all...) {
 		for _, name := range sqltext.DeferringNames(script) {
 			s.deferring[heuristic.TableStem(name)] = true
@@ -158,6 +160,12 @@ func (s *Schema) Routine(name string) *sqltext.Routine {
 		return nil
 	}
 	return s.routines()[strings.ToLower(name)]
+}
+
+// WholeRowRoutine returns a procedure or function that may depend on the number of a table's columns, or "".
+func (s *Schema) WholeRowRoutine(table string) string {
+	s.load()
+	return s.wholeRows()[strings.ToLower(table)]
 }
 
 // Of returns the table in which an ORM stores an entity: order_lines for OrderLine.

@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -182,4 +183,25 @@ func (r *Routine) bind(c Column, arguments []Column) Column {
 	}
 	value.Name, value.Op = c.Name, c.Op
 	return value
+}
+
+// WholeRowRoutines returns, for each table, a routine that may depend on the number of its columns: one
+// of its statements names the table and has a SELECT *, or inserts into it without a list of columns.
+func WholeRowRoutines(histories ...[]string) map[string]string {
+	routines := map[string]string{}
+	for _, scripts := range histories {
+		for name, definition := range routineDefinitions(scripts, map[string]bool{}) {
+			for _, toks := range splitStatements(bodyOf(definition)) {
+				t := &text{toks: toks}
+				hasStar := t.returnsStar()
+				for i, tok := range toks {
+					isPositional := oneOf(t.at(i-1).up, "INTO", ".") && oneOf(t.at(i+1).up, "VALUES", "SELECT")
+					if table := t.ident(i); tok.name() && (hasStar || isPositional) {
+						routines[table] = min(cmp.Or(routines[table], name), name)
+					}
+				}
+			}
+		}
+	}
+	return routines
 }

@@ -52,3 +52,17 @@ func TestPredicates(t *testing.T) {
 		}
 	}
 }
+
+func TestWholeRowRoutines(t *testing.T) {
+	for body, want := range map[string]string{
+		"INSERT INTO old SELECT * FROM items WHERE id = $1; DELETE FROM items": "retire",
+		"INSERT INTO public.items VALUES ($1, 0)":                              "retire",
+		"INSERT INTO items (id) VALUES ($1); PERFORM * FROM old":               "",
+		"INSERT INTO old SELECT id, count(*) FROM items GROUP BY id":           "",
+	} {
+		script := "CREATE FUNCTION retire(text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN " + body + "; END $$;"
+		if got := WholeRowRoutines([]string{script})["items"]; got != want {
+			t.Errorf("%s: got %q, want %q", body, got, want)
+		}
+	}
+}
