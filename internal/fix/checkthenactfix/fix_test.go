@@ -80,6 +80,8 @@ func (s *Store) Handle(e Event) error {
 		{"pause", "no: waits or signals", []string{end, "time.Sleep(1)\nreturn nil"}},
 		{"two contexts", "no: has the context", []string{"credit(id string)", "credit(ctx context.Context, id string)", "mark(id string)", "mark(ctx context.Context, id string)",
 			"s.credit(e", "s.credit(quick, e", "s.mark(e", "s.mark(slow, e", "var errLimit", "var quick, slow context.Context\nvar errLimit"}},
+		{"detached context", "no: a context that does not end", []string{"credit(id string) error {", "credit(ctx context.Context, id string) error {\nctx = context.Background()",
+			"s.credit(e", "s.credit(quick, e", "var errLimit", "var quick context.Context\nvar errLimit"}},
 		{"record that reads the clock stays last", "s.markTx(tx, e.EventID); err != nil {\n\t\treturn err\n\t}\n\treturn tx.Commit()", []string{"mark(id string) error {", "mark(id string) error {\ntook := time.Now().Unix()",
 			`(event_id) VALUES ($1)", id`, `(event_id, took) VALUES ($1, $2)", id, took`, "event_id text PRIMARY KEY", "event_id text PRIMARY KEY, took bigint"}},
 		{"exit between the helpers", "no: would roll back", []string{work, work + "if e.Account == \"\" {\nreturn nil\n}\n"}},

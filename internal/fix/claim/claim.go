@@ -11,8 +11,8 @@
 //     that several handlers share gets one claim in each, under different consumer names.
 //   - The claim and all writes commit together, so a message is recorded exactly if its work is done.
 //     Statements that used to commit separately must have a form that [facts.MayJoin] accepts.
-//   - What follows the commit cannot fail the message, since a redelivery would skip the work (once.go).
-//     What a duplicate still runs only reads, logs, or repeats the same values; see [facts.MaySkip].
+//   - What follows the commit cannot fail the message or skip its ack, since a redelivery would skip the work
+//     (once.go). What a duplicate still runs only reads, logs, or repeats the same values; see [facts.MaySkip].
 //
 // The claim is the first statement of the function's transaction, which the fix begins if the function
 // runs its statements itself. If other functions do, the writes move into a callback of the inbox's

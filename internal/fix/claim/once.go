@@ -133,7 +133,9 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		info := facts.Describe(s.Package, call)
 		return info.Kind == catalog.Ack || info.Responds && !info.Refuses
 	}
-	for _, stmt := range later {
+	settles := func(stmt ast.Stmt) bool { return facts.EffectsOf(s.Package, stmt).Any(facts.Settles) }
+	ack := slices.IndexFunc(later, settles)
+	for i, stmt := range later {
 		switch {
 		case r.excludes(stmt): // it only fills the cache
 		case edit.Contains(stmt, jumpsToWork):
@@ -141,6 +143,9 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		case !facts.OnlyReads(s, stmt), !edit.Contains(stmt, answers) && (edit.Contains(stmt, mayFail) || edit.Contains(stmt, fails)):
 			return edit.Decline(fmt.Sprintf("line %d runs after the commit and can fail, but a redelivery would skip it", s.Fset.Position(stmt.Pos()).Line),
 				"move it into the transaction or into the caller; store a publish in an outbox")
+		case i < ack && len(slices.Collect(edit.Own[*ast.ReturnStmt](stmt))) > 0: // the broker delivers it again
+			return edit.Decline(fmt.Sprintf("line %d leaves the message unacknowledged after the commit, but a redelivery would skip the work", s.Fset.Position(stmt.Pos()).Line),
+				"do all work for the message in one delivery, or send a new message for the rest")
 		}
 		if edit.Is[*ast.ReturnStmt](stmt) {
 			break

@@ -47,9 +47,11 @@ const (
 	ignores
 	logsAndGoesOn
 	logsAndLeaves
+	// discards is that of a path that rejects the message for good, so that no redelivery does its work.
+	discards
 	// acts is that of a path with a call that may report the failure, in a function without results.
 	acts
-	// answers is that of a path that refuses the request or rejects the message.
+	// answers is that of a path that refuses the request or has the message delivered again.
 	answers
 	returnsError
 	exits
@@ -61,7 +63,7 @@ const (
 func (f *Failure) ReturnsError() bool { return f.endsIn(returnsError, isHandled) }
 
 // IsReported is like ReturnsError, but a path may also refuse the request or reject the message.
-func (f *Failure) IsReported() bool { return f.endsIn(returnsError, isHandled, answers) }
+func (f *Failure) IsReported() bool { return f.endsIn(returnsError, isHandled, answers, discards) }
 
 // IsHandled reports whether each path gets to handled code.
 func (f *Failure) IsHandled() bool { return f.endsIn(isHandled) }
@@ -174,6 +176,7 @@ const (
 	hasActed                // it has made some other call because of the error
 	hasGoneOn               // it has done work that also follows a success
 	hasAnswered
+	hasDiscarded
 	hasAccepted  // it has acknowledged the message, or answered with a success
 	carriesError // its results were computed from the error
 	gotToHandler
@@ -244,6 +247,8 @@ func markOf(e outcome.Event, effects Effects) outcome.Marks {
 		return hasAnswered
 	case e.Does(catalog.Ack), response != ir.NoResponse && response != ir.ResponseUnknown:
 		return hasAccepted
+	case e.Node.HasEffect(func(e *ir.Effect) bool { return e.Drops }):
+		return hasDiscarded
 	case effects.Any(Settles):
 		return hasAnswered
 	case !e.Told && !e.IsNew():
@@ -269,6 +274,8 @@ func reactionOf(f *ir.Func, end outcome.Ending) reaction {
 		return isHandled
 	case returns && end.Err == ir.Yes:
 		return returnsError
+	case has(hasDiscarded):
+		return discards
 	case has(hasAnswered):
 		return answers
 	case end.How == outcome.Exits && !end.HasMovedOn:

@@ -87,6 +87,8 @@ func TestForgivenAt(t *testing.T) {
 		{"skipped item", "func F() error { for range ids { if err := place(); err == errExists { continue } else if err != nil { return err } }; return nil }", true},
 		{"endless loop", "func F() error { for { if err := place(); err != nil && err != errExists { return err } } }", true},
 		{"verdict", "func F() bool { err := place(); return err == nil || err == errExists }", true},
+		{"some discarded", "func F(d amqp.Delivery) { if err := place(); err == errExists { d.Nack(false, false) } else if err != nil { d.Nack(false, true) } }", true},
+		{"invalid ones discarded", "func F(d amqp.Delivery) { if err := place(); err == errNoID { d.Nack(false, false) } else if err != nil { d.Nack(false, true) } }", false},
 		{"acknowledged", "func F(in <-chan amqp.Delivery) { for d := range in { if err := place(); err != nil && err != errExists { d.Nack(false, true); continue }; d.Ack(false) } }", true},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -288,12 +288,12 @@ func (f Frame) Settles() bool {
 // it with an error status or a nack.
 func (f Frame) SwallowsError() bool {
 	q := Of(f.pkg)
-	return f.HasError() && !q.prog.Outcomes.PropagatesOutage(f.call.Func, f.call.Node) && !q.outages.Get(f.call, q.afterOutage).endsIn(returnsError, answers, exits)
+	return f.HasError() && !q.prog.Outcomes.PropagatesOutage(f.call.Func, f.call.Node) && !q.outages.Get(f.call, q.afterOutage).endsIn(returnsError, answers, discards, exits)
 }
 
 // RefusesOnError reports whether the function answers each outage at the call with an error status or a nack.
 func (f Frame) RefusesOnError() bool {
-	return f.HasError() && Of(f.pkg).outages.Get(f.call, Of(f.pkg).afterOutage).endsIn(answers)
+	return f.HasError() && Of(f.pkg).outages.Get(f.call, Of(f.pkg).afterOutage).endsIn(answers, discards)
 }
 
 func (q *Program) afterOutage(c ir.Call) *Failure {

@@ -16,7 +16,8 @@ import (
 // that statement into one transaction with earlier writes, their rollback would go unreported.
 //
 // A function forgives if it tests which error it has, and then treats it more lightly on one path than
-// on another. Logging all errors, or mapping each to a failure, does not forgive.
+// on another. Logging all errors, or mapping each to a failure, does not forgive. Discarding the message is
+// lighter than having it delivered again, since only a redelivery restores the earlier writes.
 
 // ForgivenAt returns the call, that of s or one in a caller, after which the failure of a statement at
 // or below s may be forgiven. A call whose consequences are not known counts as such.
@@ -72,6 +73,49 @@ func (q *Program) forgivenAt(path []ir.Call, seen map[[2]ir.Call]bool) *ir.Node 
 	return nil
 }
 
+// FallbackOf returns a write, publish or request that a caller makes only if the call of s fails with certain
+// errors. What a caller does for all errors alike is no fallback for that call.
+func FallbackOf(s *edit.Site) (call Forgiver, found bool) {
+	q := Of(s.Package)
+	for _, c := range operationOf(s) {
+		if at := q.fallbackAbove([]ir.Call{c}, map[ir.Call]bool{}); at != nil {
+			return Forgiver{at.Text, at.Pos.Start()}, true
+		}
+	}
+	return Forgiver{}, false
+}
+
+// fallbackAbove examines the calls that get the error of the last call of path from its first function.
+func (q *Program) fallbackAbove(path []ir.Call, seen map[ir.Call]bool) *ir.Node {
+	if ends := q.reactions.Get([2]ir.Call{path[0]}, q.reactionsTo).ends; !slices.Contains(ends, returnsError) && !slices.Contains(ends, unclear) {
+		return nil
+	}
+	for _, caller := range q.prog.Calls.Edges().Callers[path[0].Func] {
+		if n := caller.Node; seen[caller] || n.Kind != ir.NodeCall || !n.ErrResult || n.ErrIgnored || strings.HasSuffix(n.Pos.File, "_test.go") {
+			continue
+		}
+		seen[caller] = true
+		longer := slices.Concat([]ir.Call{caller}, path)
+		if q.reactions.Get([2]ir.Call{caller}, q.reactionsTo).isExamined {
+			failed := q.prog.Outcomes.Ask(outcome.Question{Path: longer, Outcome: outcome.Fails, Error: outcome.AnyError})
+			succeeded := q.prog.Outcomes.After(longer[:1], outcome.Succeeds)
+			for _, c := range caller.Func.CallSites() {
+				at := []ir.Call{c}
+				if c == caller || !q.reachable(at).Any(WritesStore|Publishes|CallsOut) || succeeded.Runs(at) != outcome.Never {
+					continue
+				}
+				if runs := failed.Runs(at); runs != outcome.Never && runs != outcome.Always {
+					return c.Node
+				}
+			}
+		}
+		if at := q.fallbackAbove(longer, seen); at != nil {
+			return at
+		}
+	}
+	return nil
+}
+
 // reactionsTo returns what follows any error of a path with one or two calls.
 func (q *Program) reactionsTo(calls [2]ir.Call) *Failure {
 	path, f := calls[:], &Failure{IsKnown: true}
@@ -87,7 +131,7 @@ func (q *Program) reactionsTo(calls [2]ir.Call) *Failure {
 func (q *Program) treatsLightly(path []ir.Call, general *Failure) bool {
 	worst := ignores
 	for _, r := range general.ends {
-		worst = max(worst, min(r, acts)) // all ways to report a failure are as good
+		worst = max(worst, min(r, acts)) // the other ways to report a failure are as good
 	}
 	isLighter := func(r reaction) bool { return r < worst }
 	if !slices.ContainsFunc(general.ends, isLighter) {

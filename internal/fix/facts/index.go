@@ -32,6 +32,7 @@ type caches struct {
 	index   *index
 	origins map[*types.Var]Origin
 	called  memo.Map[ast.Node, []*edit.Func] // see Below
+	places  []Place                          // see PlacesOf
 }
 
 func cachesOf(m *edit.Module) *caches { return edit.Shared[caches](m) }

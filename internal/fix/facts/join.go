@@ -37,9 +37,10 @@ import (
 //   - A statement on another table, unless other code works the other way round. If each side writes
 //     its table and then looks at the other's, one of them used to see both rows, and now neither would.
 //
-// No table involved may have a trigger that writes, and no two transactions may wait for each other
-// (locks.go). The rows and messages are then the same. So are the errors, provided that each one that
-// now rolls back an earlier write reaches the sender of the message; see [MayJoin].
+// No table involved may have a trigger that writes or a deferred constraint, and no two transactions may
+// wait for each other (locks.go). No new row may wait for a lock if a reader follows its table by a serial
+// key. The rows and messages are then the same. So are the errors, provided that each one that now rolls
+// back an earlier write reaches the sender of the message; see [MayJoin].
 
 // actionsIn returns the actions of some code in the function of s, with paths that start there.
 func actionsIn(s *edit.Site, code ast.Node) ([]action, error) {
@@ -132,6 +133,53 @@ func MayPrecedeCommit(s *edit.Site) error {
 	return err
 }
 
+// AwaitsMessage returns the first operation within a part of the function of s that is neither quiet nor
+// an access to the store, or nil. It could wait for the answer to the message that s sends.
+func AwaitsMessage(s *edit.Site, within edit.Span) (found ast.Node) {
+	ast.Inspect(s.Body(), func(n ast.Node) bool {
+		call, isCall := n.(*ast.CallExpr)
+		switch {
+		case found != nil, n == nil, n == ast.Node(s.Call), n.End() <= within.From, n.Pos() >= within.To:
+			return false
+		case edit.Is[*ast.BlockStmt](n) && isErrorExit(s.Enclosing(n)): // the transaction has failed by then
+			return false
+		case edit.Is[*ast.GoStmt](n), isCall && s.Tells(&ast.ExprStmt{X: call}): // the commit waits for neither
+			return false
+		case !edit.Encloses(within, n): // only its parts count
+		case waitsOrSignals(s.File, n), isCall && !staysInStore(s.File, call):
+			found = n
+		}
+		return true
+	})
+	return found
+}
+
+// isErrorExit reports whether s is the branch of a test of an error, and returns.
+func isErrorExit(s *edit.Site) bool {
+	test, ok := s.Around[1].(*ast.IfStmt)
+	return ok && s.Around[0] == ast.Node(test.Body) && s.MentionsError(test.Cond) && edit.FinalReturn(test.Body.List) != nil
+}
+
+// staysInStore reports whether call is quiet, or works only on the database.
+func staysInStore(f *edit.File, call *ast.CallExpr) bool {
+	waits := func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(n ast.Node) bool { return waitsOrSignals(fn.File, n) })
+	}
+	switch effects := EffectsOf(f.Package, call); {
+	case effects.Any(CallsOut):
+		return false
+	case effects.Any(Publishes): // it is stored too, or does not depend on the order
+		return true
+	case effects != 0:
+		return !slices.ContainsFunc(Below(f, call), waits)
+	}
+	// It reads the result of a statement, as rows.Next and res.RowsAffected do.
+	result := OriginOf(f.Module, f.Package, edit.ReceiverOf(call))
+	statement, _ := result.Call()
+	isOfResult := statement != nil && EffectsOf(result.Pkg, statement).Any(ReadsStore|WritesStore)
+	return isOfResult || isQuietCall(f, call) || edit.IsCleanup(&ast.ExprStmt{X: call})
+}
+
 // waitsOrSignals reports whether n sleeps, starts a goroutine, or uses a channel or a package of sync.
 func waitsOrSignals(f *edit.File, n ast.Node) bool {
 	switch n := n.(type) {
@@ -165,6 +213,9 @@ func errTooEarly(subject string) error {
 // and no cache changes between them. The caller moves the nodes in postponed below the commit, and
 // judges the calls that leave the process.
 func MayShareTx(s *edit.Site, code ast.Node, postponed []ast.Node) error {
+	if err := MayCommitLater(s, code); err != nil {
+		return err
+	}
 	q := Of(s.Package)
 	writes, delays, err := delaysIn(s, code)
 	for _, write := range writes {
@@ -188,6 +239,19 @@ func MayShareTx(s *edit.Site, code ast.Node, postponed []ast.Node) error {
 		}
 	}
 	return cmp.Or(err, checkMemoryAfter(s, code, writes))
+}
+
+// MayCommitLater returns an error if a write of some code around s commits by itself, and has a constraint
+// that is checked at the commit. Its error would move past the code that handles it.
+func MayCommitLater(s *edit.Site, code ast.Node) error {
+	q := Of(s.Package)
+	actions, err := actionsIn(s, code)
+	for _, a := range actions {
+		if q.defers(a.effect) && transactionsOf(s).Place(a.path) != paths.Inside {
+			return errors.New(a.place() + " writes to " + cmp.Or(a.effect.Table, "a table") + ", whose deferred constraint would now fail at a later commit")
+		}
+	}
+	return err
 }
 
 // checkMemoryAfter fails if a statement of code that follows a write changes a field or a global, as
@@ -229,6 +293,8 @@ func (q *Program) checkDelay(s *edit.Site, d delay, writes []action) error {
 		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
 	case q.readsOtherRows(write, later):
 		return errMisses(later, name)
+	case write.onlyInserts() && q.mayWait(later) && q.isTailed(name):
+		return errors.New("other code reads " + name + " from its last serial key on, and would pass a row that waits for " + later.place())
 	}
 	if err := q.checkLocks(s, write, later); err != nil {
 		return err
@@ -237,6 +303,20 @@ func (q *Program) checkDelay(s *edit.Site, d delay, writes []action) error {
 		return errMisses(later, table)
 	}
 	return nil
+}
+
+// isTailed reports whether a query selects the rows of a table that are above some generated key. If a row
+// is committed later than one with a higher key, such a reader never sees it.
+//
+//	SELECT ... FROM entries WHERE id > $1 ORDER BY id
+func (q *Program) isTailed(name string) bool {
+	table := q.Table(name)
+	resumes := func(c store.Comparison) bool {
+		return (c.Op == ">" || c.Op == ">=") && c.From != sqltext.FromLiteral && table.Defs[c.Name].Generated
+	}
+	return table != nil && len(q.callsWith(func(e *ir.Effect) bool {
+		return e.Kind == catalog.Read && e.Table == name && slices.ContainsFunc(store.FilterOf(e).Comparisons, resumes)
+	})) > 0
 }
 
 // contestedTable returns another table that the later statement looks at, and that other code may

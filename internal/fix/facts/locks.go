@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -23,6 +24,8 @@ func (q *Program) checkLocks(s *edit.Site, write, later action) error {
 	case later.kind != writesRows && !later.effect.Lock:
 	case slices.Contains(Databases(s.Module), "mysql") && !q.suitsInnoDB(write, later):
 		obstacle = later.place() + " may need rows or gaps that MySQL has locked for the write to " + first
+	case first != second && q.mayWait(write) && q.mayWait(later) && q.mayLockInOrder(second, first):
+		obstacle = "other code locks " + second + " before " + first
 	case later.onlyInserts():
 		if first == second && kindOfWrite(write.effect) == Claims { // each waits for the other's row
 			obstacle = "one transaction would create several rows of " + first + " that other messages create too"
@@ -34,13 +37,28 @@ func (q *Program) checkLocks(s *edit.Site, write, later action) error {
 		if !locksSameRows(write, later) {
 			obstacle = "one transaction would lock several rows of " + first
 		}
-	case q.mayLockInOrder(second, first):
-		obstacle = "other code locks " + second + " before " + first
 	}
 	if obstacle == "" {
 		return nil
 	}
 	return edit.Decline(obstacle+", so two transactions could deadlock", "begin a transaction that locks the rows in a fixed order")
+}
+
+// mayWait reports whether a statement waits for another transaction that has its row.
+func (q *Program) mayWait(a action) bool {
+	if a.kind != writesRows {
+		return a.effect.Lock
+	}
+	return !a.onlyInserts() || q.createsSharedRow(a.effect)
+}
+
+// createsSharedRow reports whether e is an insert that ignores duplicates, and so waits for another one like a
+// lock. The record of a message does not count, since no other message has that row.
+func (q *Program) createsSharedRow(e *ir.Effect) bool {
+	isRecord := func(c ir.Call) bool {
+		return c.Node.HasEffect(func(record *ir.Effect) bool { return record.Table == e.Table })
+	}
+	return classify.IgnoresDuplicates(e) && !(action{kind: writesRows, effect: e}).recordsArrival() && !slices.ContainsFunc(q.inboxInserts(), isRecord)
 }
 
 // keepsKeys reports whether e is an update of no unique key. In PostgreSQL, only that passes the lock of a reference.
@@ -109,7 +127,8 @@ func locksSameRows(a, b action) bool {
 func (q *Program) mayLockInOrder(first, second string) bool {
 	callsThatLock := func(table string) []ir.Call {
 		return q.callsWith(func(e *ir.Effect) bool {
-			return e.Table == table && slices.ContainsFunc(q.statementsWith([]ir.Effect{*e}), func(s Statement) bool { return s.Locks })
+			locks := func(s Statement) bool { return s.Locks || q.createsSharedRow(e) }
+			return e.Table == table && slices.ContainsFunc(q.statementsWith([]ir.Effect{*e}), locks)
 		})
 	}
 	return runInOrder(callsThatLock(first), callsThatLock(second), func(c ir.Call) bool {

@@ -271,27 +271,71 @@ func MayBeNil(s *edit.Site, tx *types.Var) bool {
 // SetsAny reports whether root, or code that it runs, assigns to one of the variables.
 func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {
-		isAlias := func(x ast.Expr) bool {
-			v := VariableOf(fn.Package, x)
-			refers := func(o Origin) bool {
-				if address, ok := o.Expr.(*ast.UnaryExpr); ok {
-					o.Expr = address.X
-				}
-				return vars[VariableOf(o.Pkg, o.Expr)]
-			}
-			return v != nil && (vars[v] || slices.ContainsFunc(slices.Concat(Assignments(f.Module, v), Arguments(f.Module, v)), refers))
-		}
-		isTarget := func(x ast.Expr) bool {
-			switch x := x.(type) {
-			case *ast.StarExpr:
-				return isAlias(x.X) || slices.ContainsFunc(edit.FieldsOf(fn.Info.TypeOf(x)), func(v *types.Var) bool { return vars[v] })
-			case *ast.IndexExpr:
-				return isAlias(x.X)
-			}
-			return vars[fn.VarOf(x)]
-		}
+		isTarget := func(x ast.Expr) bool { return isPlaceOf(fn, x, vars) }
 		return edit.Contains(fn.Node, func(n ast.Node) bool { return slices.ContainsFunc(placesSetBy(fn.File, n), isTarget) })
 	})
+}
+
+// A Place is an operand that a declared function changes.
+type Place struct {
+	*edit.Func
+	X ast.Expr
+}
+
+// PlacesOf returns where the functions of a module assign to one of the variables.
+func PlacesOf(m *edit.Module, vars map[*types.Var]bool) []Place {
+	c := cachesOf(m)
+	if c.places == nil {
+		c.places = findPlaces(m)
+	}
+	var places []Place
+	for _, p := range c.places {
+		if isPlaceOf(p.Func, p.X, vars) {
+			places = append(places, p)
+		}
+	}
+	return places
+}
+
+func findPlaces(m *edit.Module) []Place {
+	places := []Place{}
+	for _, p := range m.Packages {
+		for _, file := range p.Files {
+			for _, decl := range file.Decls {
+				fn := m.FuncAt(p.Fset.Position(decl.Pos()))
+				if fn == nil {
+					continue
+				}
+				for n := range ast.Preorder(fn.Node) {
+					for _, x := range placesSetBy(fn.File, n) {
+						places = append(places, Place{fn, x})
+					}
+				}
+			}
+		}
+	}
+	return places
+}
+
+// isPlaceOf reports whether setting x, in fn, may change one of the variables.
+func isPlaceOf(fn *edit.Func, x ast.Expr, vars map[*types.Var]bool) bool {
+	isAlias := func(x ast.Expr) bool {
+		v := VariableOf(fn.Package, x)
+		refers := func(o Origin) bool {
+			if address, ok := o.Expr.(*ast.UnaryExpr); ok {
+				o.Expr = address.X
+			}
+			return vars[VariableOf(o.Pkg, o.Expr)]
+		}
+		return v != nil && (vars[v] || slices.ContainsFunc(slices.Concat(Assignments(fn.Module, v), Arguments(fn.Module, v)), refers))
+	}
+	switch x := x.(type) {
+	case *ast.StarExpr:
+		return isAlias(x.X) || slices.ContainsFunc(edit.FieldsOf(fn.Info.TypeOf(x)), func(v *types.Var) bool { return vars[v] })
+	case *ast.IndexExpr:
+		return isAlias(x.X)
+	}
+	return vars[fn.VarOf(x)]
 }
 
 // placesSetBy returns what n itself changes. Unlike for [MemoryOf], a call of a client or a lock changes nothing.

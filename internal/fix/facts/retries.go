@@ -116,7 +116,7 @@ func HandsBack(s *edit.Site, how Retries) bool {
 		jump, _ := h.End().(*ast.BranchStmt)
 		leavesLoop = leavesLoop && h.End() != nil && (jump == nil || jump.Tok != token.CONTINUE)
 	}
-	return after.endsIn(answers) && !leavesLoop && !slices.ContainsFunc(after.Steps, mishandles)
+	return after.endsIn(answers, discards) && !leavesLoop && !slices.ContainsFunc(after.Steps, mishandles)
 }
 
 // startsRetries reports whether n hands a message over to the given retries.

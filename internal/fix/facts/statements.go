@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -65,10 +66,24 @@ func (q *Program) statementsWith(effects []ir.Effect) (list []Statement) {
 			Form:     formOf(e),
 			Table:    e.Table,
 			Locks:    writes && !inserts || e.Kind == catalog.Read && e.Lock,
-			Deferred: writes && q.prog.Store.Schema().Defers(e.Table),
+			Deferred: q.defers(e),
 		})
 	}
 	return list
+}
+
+// defers reports whether e writes to a table with a constraint that is checked at the commit.
+func (q *Program) defers(e *ir.Effect) bool {
+	return (e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite) && q.prog.Store.Schema().Defers(e.Table)
+}
+
+// StoresMessage reports whether the call of s adds a row to an outbox.
+func StoresMessage(s *edit.Site) bool {
+	actions, _ := actionsIn(s, s.Call)
+	return slices.ContainsFunc(actions, func(a action) bool {
+		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool { return r.Table == a.effect.Table })
+		return a.kind == publishes || a.kind == writesRows && a.onlyInserts() && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
+	})
 }
 
 func formOf(e *ir.Effect) StatementForm {

@@ -26,11 +26,13 @@ var slots chan int
 //deliverylint:handler ack=return on-error=redeliver message=0
 func (b *Book) Handle(e Event) error {
 `
-		table = "consumer text, message_id text, PRIMARY KEY (consumer, message_id)"
-		work  = "if _, err := db.Exec(\"UPDATE accounts SET n = n + 1 WHERE id = $1 AND book = $2\", e.Account, b.name); err != nil {\nreturn err\n}\n"
-		add   = "if err := b.add(e); err != nil {\nreturn err\n}\n"
-		line  = "if _, err := db.Exec(\"INSERT INTO lines (id) VALUES ($1)\", e.Account); err != nil {\nreturn err\n}\n"
-		each  = "func each(f func(int) error) error { f(1); return f(2) }\nfunc (b *Book) add(e Event) error {\n" + work + "return nil\n}"
+		table  = "consumer text, message_id text, PRIMARY KEY (consumer, message_id)"
+		work   = "if _, err := db.Exec(\"UPDATE accounts SET n = n + 1 WHERE id = $1 AND book = $2\", e.Account, b.name); err != nil {\nreturn err\n}\n"
+		add    = "if err := b.add(e); err != nil {\nreturn err\n}\n"
+		line   = "if _, err := db.Exec(\"INSERT INTO lines (id) VALUES ($1)\", e.Account); err != nil {\nreturn err\n}\n"
+		join   = "if _, err := db.Exec(\"INSERT INTO people (id) VALUES ($1) ON CONFLICT DO NOTHING\", e.Account); err != nil {\nreturn err\n}\n"
+		serial = "const lines = \"CREATE TABLE lines (n bigserial PRIMARY KEY, id text)\"\n"
+		each   = "func each(f func(int) error) error { f(1); return f(2) }\nfunc (b *Book) add(e Event) error {\n" + work + "return nil\n}"
 	)
 	with := strings.ReplaceAll
 	for _, test := range []struct{ name, table, body, more, want string }{
@@ -43,6 +45,13 @@ func (b *Book) Handle(e Event) error {
 		{"refusal by the caller", table, `var ready bool; db.QueryRow("SELECT open FROM days").Scan(&ready);` + add + `if !ready { return errors.New("later") };`, each, "no: after the commit"},
 		{"own error after the commit", table, "var err error\nif e.Account == \"\" {\nerr = errors.New(\"later\")\n}\n" + work + "if b != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
 		{"opposite lock order", table, work + with(work, "accounts", "totals"), `func Close() { tx, _ := db.Begin(); tx.Exec("UPDATE totals SET n = 0"); tx.Exec("UPDATE accounts SET n = 0"); tx.Commit() }`, "no: locks totals before accounts"},
+		{"opposite order of an insert that waits", table, work + join, `func Post(id string) { tx, _ := db.Begin(); tx.Exec("INSERT INTO people (id) VALUES ($1) ON CONFLICT DO NOTHING", id); tx.Exec("UPDATE accounts SET n = 0"); tx.Commit() }`, "no: locks people before accounts"},
+		{"insert that waits", table, work + join, "", "b.seen.First"},
+		{"reader that follows a serial key", table, line + work, serial + `func Tail(n int) { db.Query("SELECT id FROM lines WHERE n > $1 ORDER BY n", n) }`, "no: from its last serial key on"},
+		{"serial row after the wait", table, work + line, serial + `func Tail(n int) { db.Query("SELECT id FROM lines WHERE n > $1 ORDER BY n", n) }`, "b.seen.First"},
+		{"reader of one serial key", table, line + work, serial + `func Get(n int) { db.Query("SELECT id FROM lines WHERE n = $1", n) }`, "b.seen.First"},
+		{"deferred constraint", table, line, `const lines = "CREATE TABLE lines (id text REFERENCES carts (id) DEFERRABLE INITIALLY DEFERRED)"`, "no: deferred constraint"},
+		{"no ack after the commit", table, "var d amqp.Delivery\n" + work + "if e.Account == \"\" {\nreturn nil\n}\nd.Ack(false)\n", "", "no: leaves the message unacknowledged"},
 		{"other row count", table, `res, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
 			if err != nil { return err }
 			if n, _ := res.RowsAffected(); n > 1 { return errors.New("odd") }

@@ -1,6 +1,7 @@
 package publishoutsidetxfix
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
 	"slices"
@@ -47,7 +48,7 @@ func passedRow(job, half *edit.Site) (*row, error) {
 	if err == nil && half != nil {
 		err = route.CheckHolder(half)
 	}
-	if err != nil {
+	if err = cmp.Or(err, facts.MayCommitLater(job, job.Call)); err != nil {
 		return nil, err
 	}
 	name := job.CalleeName(job.Call)

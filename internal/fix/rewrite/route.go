@@ -23,7 +23,8 @@ import (
 //
 // A helper is a declared function of the module that is called by its name, so no mock can stand in for
 // it. It makes only such calls, all on one pool, and returns the error of each. Once it has written, it
-// fails only if a statement fails. It does not wait, take a lock, or signal to other goroutines.
+// fails only if a statement fails. It does not wait, take a lock, or signal to other goroutines, and it
+// does not detach its context from that of the transaction ([Tx.CheckContext]).
 //
 // Such a helper runs the same statements in a transaction as on the pool, and returns the same errors.
 // Whether those statements may share one is the question of [facts.MayJoin].
@@ -162,15 +163,6 @@ func statementRoute(s *edit.Site, pool varPath, operand ast.Expr) (*Route, error
 			return nil, errors.New(s.CalleeName(s.Call) + " is not a query that sqlc has generated")
 		}
 		code = append(code, query)
-	}
-	for _, fn := range code {
-		for call := range edit.All[*ast.CallExpr](fn.Node) {
-			for _, statement := range facts.Describe(fn.Package, call).Statements {
-				if statement.Deferred {
-					return nil, errors.New(s.CalleeName(s.Call) + " writes to " + statement.Table + ", whose deferred constraint would now fail at a later commit")
-				}
-			}
-		}
 	}
 	r, effects := &Route{site: s, pool: pool, operand: operand}, facts.EffectsOf(s.Package, s.Call)
 	scansRow := slices.ContainsFunc(code, func(fn *edit.Func) bool { return edit.Mentions(fn.Node, "Scan") })

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -85,6 +87,9 @@ func (t *Tx) cover() error {
 	case t.IsGorm() && t.mayBeTransaction():
 		return errors.New("the handle of " + t.site.CalleeName(t.site.Call) + " may be a transaction already")
 	}
+	if err := t.checkDetached(t.site); err != nil { // it may be the claim
+		return err
+	}
 	for _, stmt := range t.stmts[len(t.claim):] {
 		if err := t.addCalls(stmt); err != nil {
 			return err
@@ -153,7 +158,28 @@ func (t *Tx) CheckContext(c *edit.Site) error {
 	if ctx := ContextOf(c.File, c.Call, c.Call.Pos()); ctx != "" && t.Context != "" && ctx != t.Context {
 		return errors.New(c.CalleeName(c.Call) + " has the context " + ctx + ", and would now fail when " + t.Context + " ends")
 	}
+	return t.checkDetached(c)
+}
+
+// checkDetached fails if c, or a helper below it, makes a context that is meant to outlast that of t.
+func (t *Tx) checkDetached(c *edit.Site) error {
+	if t.Context == "" {
+		return nil
+	}
+	for _, fn := range facts.Below(c.File, c.Call) {
+		detaches := func(call *ast.CallExpr) bool {
+			return Detaches(typeutil.StaticCallee(fn.Info, call)) && fn.Source(call) != t.Context
+		}
+		if facts.EffectsOf(fn.Package, fn.Node) != 0 && edit.Contains(fn.Node, detaches) {
+			return errors.New(c.CalleeName(c.Call) + " uses a context that does not end, and would now fail when " + t.Context + " does")
+		}
+	}
 	return nil
+}
+
+// Detaches reports whether fn, which may be nil, returns a context that never ends.
+func Detaches(fn *types.Func) bool {
+	return fn != nil && slices.Contains([]string{"context.Background", "context.TODO", "context.WithoutCancel"}, fn.FullName())
 }
 
 // leavesAfter reports whether the block of s ends with a return.
@@ -239,7 +265,7 @@ func (t *Tx) checkHandling(c *edit.Site, readsRow, writesTwice bool) error {
 	}
 	if followsWrite {
 		if at, ok := facts.ForgivenAt(c); ok {
-			return fmt.Errorf("the caller of %s may take a failure of %s for a success, which would hide the rollback of the earlier writes", at, name)
+			return fmt.Errorf("the caller of %s may take a failure of %s as final or for a success, which would hide the rollback of the earlier writes", at, name)
 		}
 	}
 	if isTail {
