@@ -38,13 +38,15 @@ import (
 //   - compute, with the standard library, an encoder, and the constructors of its client;
 //   - change the variables and values that it has made itself;
 //   - log, count, lock a mutex and set a timeout;
-//   - return early, unless that depends on the message;
+//   - return early, unless that depends on the message, as the error of a parser does;
 //   - send once, outside any loop, with options that set no condition (clients.go).
 //
-// The messages stay the same, because nothing else goes into one: not the clock, a random number or a
-// value of the context. The arguments are stored exactly (stored.go), the settings do not change
-// (checkState), and no other message of the client overtakes them (order.go). The rows and errors stay
-// the same, because such a call has no other effect, and fails only if the broker or the encoder does.
+// The messages stay the same, because nothing else goes into one: not the clock, a random number, or a
+// value or the deadline of the context. The arguments are stored exactly (stored.go), only the program's
+// set-up changes the settings (checkSetters), and no other message of the client overtakes them (order.go).
+// The rows and errors stay the same, because such a call has no other effect, and fails only if the broker
+// or the encoder does. No caller may have a fallback for that failure (checkFallback), and nothing may wait
+// for an answer before the commit (awaitsNoAnswer).
 //
 // A wired outbox stores the finished message in the client's call, so the publisher runs as before.
 // Package wire says which calls it accepts.
@@ -280,6 +282,13 @@ func (b *plainBody) readsAnswer(s *edit.Site) bool {
 	return send != nil && edit.Encloses(b.Node, send) && facts.Describe(b.Package, send).Effects.Any(facts.Publishes) && edit.EndsInError(b.ResultsOf(s.Call))
 }
 
+// mayRejectMessage reports whether the function uses an error that s computes from the message, as url.Parse does.
+func (b *plainBody) mayRejectMessage(s *edit.Site) bool {
+	h := facts.HandlingOf(s)
+	isDiscarded := edit.Is[*ast.ExprStmt](s.Around[1]) || h != nil && h.Made != nil && edit.AllBlank(edit.Final(h.Made.Lhs))
+	return edit.EndsInError(b.ResultsOf(s.Call)) && !isDiscarded && b.usesMessage(s.Call)
+}
+
 // onlyComputes reports whether the call of fn at s, which is not the module's, has the same result each time
 // and changes only the function's own values.
 func (b *plainBody) onlyComputes(s *edit.Site, fn *types.Func) bool {
@@ -288,7 +297,7 @@ func (b *plainBody) onlyComputes(s *edit.Site, fn *types.Func) bool {
 	case fn.Pkg() == nil, recv != nil && len(s.Call.Args) == 0 && slices.Contains([]string{"String", "Bytes", "Hex"}, fn.Name()):
 		return true
 	case fn.Pkg().Path() == "context":
-		return fn.Name() != "Value"
+		return recv == nil || fn.Name() == "Err" || fn.Name() == "Done" // the relay's has other values and another deadline
 	case b.Is(s.Call, "sync", "Mutex", "Lock", "Unlock"), b.Is(s.Call, "sync", "RWMutex", "Lock", "Unlock", "RLock", "RUnlock"):
 		return true
 	case isPlainOption(b.File, s.Call):
@@ -299,6 +308,8 @@ func (b *plainBody) onlyComputes(s *edit.Site, fn *types.Func) bool {
 		return false
 	case facts.Encodes(fn) && (results.Len() > 1 || !edit.EndsInError(results) || recv == nil):
 		return true
+	case !facts.Encodes(fn) && b.mayRejectMessage(s):
+		return false
 	case catalog.IsInertStdlib(fn.Pkg().Path()):
 	case isOfClient(b.File, fn) && !edit.EndsInError(results): // it builds a message, or sets a header
 	case recv == nil && len(s.Call.Args) == 1 && types.Identical(b.Info.TypeOf(s.Call), types.NewPointer(fn.Signature().Params().At(0).Type())): // aws.String(s)

@@ -2,6 +2,7 @@
 package publishoutsidetxfix
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -30,7 +31,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	job := p.Site(f.Pos)
 	err := checkToleratedFailure(job, f)
 	if err == nil && st.outbox != noOutbox {
-		err = checkOrder(job, f, st)
+		err = cmp.Or(checkOrder(job, f, st), checkFallback(job))
 	}
 	if err != nil {
 		return fix.Declined(err)
@@ -52,6 +53,15 @@ func checkToleratedFailure(job *edit.Site, f *finding.Finding) error {
 	}
 	return edit.Decline("the code keeps the change if a constraint of "+table+" refuses the row, and the fix would roll it back",
 		"let the insert skip an expected conflict, as with ON CONFLICT DO NOTHING, and return its other errors")
+}
+
+// checkFallback fails if a caller makes up for certain failures of the publish job, which it would no longer
+// see. For the function of the publish, see errorBranch.
+func checkFallback(job *edit.Site) error {
+	if at, ok := facts.FallbackOf(job); ok {
+		return edit.Decline("a failure of "+job.CalleeName(job.Call)+" triggers a fallback, "+at.String()+", which a stored event would skip", storeByHand)
+	}
+	return nil
 }
 
 // fixAlone is like Fix, without regard to other publishes.
@@ -101,7 +111,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 		results = append(results, r.offer(f.Category, half)...)
 	}
 	if len(fix.Offered(results)) == 0 && f.Category == category.OutboxOutsideTx && len(f.Flow) == 2 {
-		results = slices.Concat(results, throughTx(job), throughTx(half))
+		results = slices.Concat(results, throughTx(job, half), throughTx(half, job))
 	}
 	switch {
 	case len(fix.Offered(results)) > 1:

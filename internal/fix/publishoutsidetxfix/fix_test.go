@@ -100,6 +100,35 @@ func TestFix(t *testing.T) {
 	run("merged rows", "no: only one of two", "$2)", "$2) ON CONFLICT DO NOTHING")
 }
 
+func TestThroughTx(t *testing.T) {
+	const (
+		change = `if _, err := db.Exec("UPDATE cards SET fees = fees + 1 WHERE id = $1", id); err != nil { return err };`
+		event  = `if _, err := tx.Exec("INSERT INTO outbox (topic) VALUES ($1)", id); err != nil { return err };`
+		debit  = `if _, err := tx.Exec("UPDATE wallets SET n = n - 1 WHERE id = $1", other); err != nil { return err };`
+	)
+	swap := strings.NewReplacer("db.", "tx.", "tx.", "db.").Replace
+	for _, test := range []struct{ name, body, schema, want string }{
+		{"change", change + event, "", "tx"},
+		{"event before another write", swap(change+event) + debit, "", "tx"},
+		{"change before another write", change + event + debit, "", "no: the fix would roll it back"},
+		{"two rows of a table", change + event + strings.Replace(debit, "wallets", "cards", 1), "", "no: could deadlock"},
+		{"deferred constraint", change + event, "CREATE TABLE cards (id text, fees int UNIQUE DEFERRABLE INITIALLY DEFERRED)", "no: deferred constraint"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := `const schema = "` + test.schema + `"
+func Pay(id, other string) error {
+	tx, err := db.Begin()
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	` + strings.ReplaceAll(test.body, "{ return err };", "{\n\t\treturn err\n\t}\n\t") + `return tx.Commit()
+}`
+			fixtest.Expect(t, fixtest.Build(t, src), publishoutsidetx.Check(enginetest.Build(t, src).Result, nil), publishoutsidetx.Fix, test.want)
+		})
+	}
+}
+
 // queue has a job table, and helpers that make a change and insert its job.
 const queue = `
 const schema = "CREATE TABLE jobs (id serial PRIMARY KEY, kind text, arg text, status text, until timestamptz)"

@@ -29,7 +29,7 @@ func fixJob(p *edit.Package, f *finding.Finding) []finding.Fix {
 		results = append(results, r.offer(kind, half)...)
 	}
 	if len(fix.Offered(results)) == 0 && kind == category.OutboxOutsideTx && len(f.Flow) == 2 {
-		results = slices.Concat(results, throughTx(job), throughTx(half))
+		results = slices.Concat(results, throughTx(job, half), throughTx(half, job))
 	}
 	if len(fix.Offered(results)) == 0 && job != nil {
 		results = append(results, passJobDown(job, half, kind, rows)...)

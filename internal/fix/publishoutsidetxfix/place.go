@@ -46,7 +46,9 @@ func (at *place) given(r *row, half *edit.Site, lit *ast.FuncLit) bool {
 			at.tx = v.Name()
 		}
 	}
-	at.ctx = cmp.Or(inner, at.context(r, half))
+	if at.ctx = at.context(r, half); inner != "" {
+		at.ctx, at.outlasts = inner, false
+	}
 	switch r.way {
 	case facts.ByParam:
 		return at.tx != ""
@@ -63,11 +65,16 @@ func visibleParams(f *edit.File, lit *ast.FuncLit, pos token.Pos) []*types.Var {
 }
 
 // context returns the context for storing r with the change half, or "". It prefers that of the
-// transaction, since another may have ended, and would then fail the change.
+// transaction or its writes, since another may have ended, and would then fail the change.
 func (at *place) context(r *row, half *edit.Site) string {
 	var ofTx string
 	calls := facts.OuterCalls(half.File, cmp.Or(facts.TxRunner(half), half).Body(), facts.Transacts)
-	for _, s := range append(calls, r.Site) {
+	for _, write := range facts.OuterCalls(half.File, half.Body(), facts.WritesStore) {
+		if write.Call != r.Call && facts.MayBeInTx(write) {
+			calls = append(calls, write)
+		}
+	}
+	for _, s := range append(calls, half) {
 		ofTx = cmp.Or(ofTx, rewrite.ContextOf(r.File, s.Call, at.pos))
 	}
 	// One that is derived from it may have values for the outbox.
@@ -76,13 +83,21 @@ func (at *place) context(r *row, half *edit.Site) string {
 	if derives != nil && edit.IsContext(r.Info.TypeOf(derives)) && edit.Mentions(derives, ofTx) {
 		return own
 	}
-	return cmp.Or(ofTx, rewrite.ContextOf(r.File, half.Call, at.pos))
+	mayEnd := func(x ast.Expr) bool {
+		_, maker := facts.OriginOf(r.Module, r.Package, x).Call()
+		return edit.IsContext(r.Info.TypeOf(x)) && !rewrite.Detaches(maker)
+	}
+	at.outlasts = ofTx == "" && slices.ContainsFunc(r.Call.Args, mayEnd)
+	return cmp.Or(ofTx, own)
 }
 
 // anyContext returns the context of the place, or an empty one.
 func (at *place) anyContext(e *edit.Edits) string {
-	if at.ctx == "" {
+	switch {
+	case at.ctx == "":
 		return e.Import("context") + ".Background()"
+	case at.outlasts:
+		return e.Import("context") + ".WithoutCancel(" + at.ctx + ")"
 	}
 	return at.ctx
 }

@@ -12,8 +12,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// throughTx makes a statement on a pool run in the transaction that is open where it stands.
-func throughTx(s *edit.Site) []finding.Fix {
+// throughTx makes a statement on a pool run in the transaction that is open where it stands. The
+// statement is the change or its event, and other, which may be nil, is the other of the two.
+func throughTx(s, other *edit.Site) []finding.Fix {
 	if s == nil {
 		return nil
 	}
@@ -28,6 +29,9 @@ func throughTx(s *edit.Site) []finding.Fix {
 	if open == nil || !edit.Declares(s.Function(), open.Var) || !sameCall(s, open.Var.Type(), sel) {
 		return nil
 	}
+	if err := facts.MayShareTx(s, extentOf(s, open), nil); err != nil {
+		return fix.Decline(err.Error(), storeByHand)
+	}
 	e := s.Edits()
 	e.Replace(sel.X, open.Var.Name())
 	var v review
@@ -41,7 +45,46 @@ func throughTx(s *edit.Site) []finding.Fix {
 		v.assume("the statement's results are read before the transaction is used again")
 	}
 	v.untilCommit(s, open)
+	if other != nil && !facts.StoresMessage(s) {
+		v.keepsChange(s, other, open)
+	}
 	return v.offer(e, "use the transaction that is open here")
+}
+
+// extentOf returns the code of the function of s in which tx, which may be nil, can be open.
+func extentOf(s *edit.Site, tx *facts.Tx) edit.Span {
+	extent := edit.Span{From: s.Body().Pos(), To: s.Body().End()}
+	if tx == nil {
+		return extent
+	}
+	if tx.Begin != nil && edit.Encloses(extent, tx.Begin.Call) {
+		extent.From = tx.Begin.Call.Pos()
+	}
+	if n := len(tx.Commits); n > 0 && tx.Commits[n-1].Call.Pos() > s.Call.Pos() { // otherwise it is deferred
+		extent.To = tx.Commits[n-1].Call.Pos()
+	}
+	return extent
+}
+
+// keepsChange checks that only a failure to store its event undoes the change s, which no rollback used to undo.
+func (v *review) keepsChange(s, event *edit.Site, tx *facts.Tx) {
+	rest := edit.Span{From: s.Call.End(), To: extentOf(s, tx).To}
+	for _, later := range facts.OuterCalls(s.File, s.Body(), facts.ReadsStore|facts.WritesStore) {
+		if edit.Encloses(rest, later.Call) && !edit.Encloses(later.Call, event.Call) {
+			v.decline("the code keeps the write of "+s.CalleeName(s.Call)+" if the statement at "+edit.Place(s.Fset.Position(later.Call.Pos()))+" fails, and the fix would roll it back", storeByHand)
+			return
+		}
+	}
+	for ret := range edit.Own[*ast.ReturnStmt](s.Body()) {
+		reports := func(at *edit.Site) bool {
+			h := facts.HandlingOf(at)
+			return h != nil && edit.Encloses(edit.Final(h.Stmts()), ret)
+		}
+		if edit.Encloses(rest, ret) && facts.ReturnsFailure(s.File, ret) && !reports(s) && !reports(event) {
+			v.assume("the write is not wanted if the function fails before its commit")
+			return
+		}
+	}
 }
 
 // untilCommit checks the code after a write that used to be visible and durable at once

@@ -132,6 +132,17 @@ func (v *review) staysInTx(s *edit.Site) {
 	}
 }
 
+// awaitsNoAnswer checks the code between a publish and the commit, before which the message no longer leaves.
+func (v *review) awaitsNoAnswer(r *row) {
+	rest := edit.Span{From: edit.Final(formOf(r.Site).Stmts()).End(), To: extentOf(r.Site, facts.OpenTx(r.Site)).To}
+	if loop := r.Innermost(); loop != r.Function() { // the next iteration follows too
+		rest.From = loop.Pos()
+	}
+	if n := facts.AwaitsMessage(r.Site, rest); n != nil {
+		v.decline(fmt.Sprintf("line %d may wait for an answer to the event, which would now be sent only after the commit", r.Fset.Position(n.Pos()).Line), storeByHand)
+	}
+}
+
 // followsSuccess checks that the event does not report a failure of the change, whose rollback would discard it.
 func (v *review) followsSuccess(r *row, change *edit.Site) {
 	h := facts.HandlingOf(change)

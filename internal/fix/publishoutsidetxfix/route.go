@@ -78,7 +78,7 @@ func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
 	if name := "OutboxProgram" + rt.number; !rt.exists && len(programsOf(job)) > 1 || job.Types.Scope().Lookup(name) != nil {
 		rt.program = name
 	}
-	return rt, cmp.Or(rt.checkChannel(), rt.checkState(job.File, job.Body().List))
+	return rt, cmp.Or(rt.checkChannel(), rt.checkState(job.File, job.Body().List), rt.checkSetters())
 }
 
 // A publisherID identifies a publisher within a package.
@@ -103,9 +103,55 @@ func (rt *route) firstOwner(owner string) string {
 func (rt *route) checkState(f *edit.File, stmts []ast.Stmt) error {
 	state := facts.StateOfPublisher(rt.Site)
 	if len(state) > 0 && slices.ContainsFunc(stmts, func(stmt ast.Stmt) bool { return facts.SetsAny(f, stmt, state) }) {
-		return errors.New("the program changes what " + rt.CalleeName(rt.Call) + " reads, and a relay would see another value")
+		return rt.errChangedState()
 	}
 	return nil
+}
+
+// checkSetters fails unless all code that changes what the publisher reads builds it, or is part of the set-up.
+func (rt *route) checkSetters() error {
+	for _, place := range facts.PlacesOf(rt.Module, facts.StateOfPublisher(rt.Site)) {
+		if !setsUp(place.Func, place.Enclosing(place.X), place.X, map[ast.Node]bool{}) {
+			return rt.errChangedState()
+		}
+	}
+	return nil
+}
+
+func (rt *route) errChangedState() error {
+	return errors.New("the program changes what " + rt.CalleeName(rt.Call) + " reads, and a relay would see another value")
+}
+
+// setsUp reports whether the code at s, in the declared function fn, changes x only before the publisher is
+// in use. x may be nil. What main does once the relay runs is left to checkState.
+func setsUp(fn *edit.Func, s *edit.Site, x ast.Expr, seen map[ast.Node]bool) bool {
+	decl, isDeclared := fn.Node.(*ast.FuncDecl)
+	lit, isLiteral := s.Function().(*ast.FuncLit)
+	switch {
+	case x != nil && (&plainBody{Func: fn}).isOwn(x): // a constructor
+		return true
+	case isLiteral: // it may run at any time, unless it is an option that a constructor applies to its parameter
+		v := s.Var(edit.Root(x))
+		return v != nil && edit.Declares(lit.Type, v)
+	case !isDeclared:
+		return false
+	case seen[decl], decl.Recv == nil && (decl.Name.Name == "main" || decl.Name.Name == "init"):
+		return true
+	}
+	seen[decl] = true
+	obj := fn.Info.Defs[decl.Name].(*types.Func)
+	calls := facts.CallsOf(fn.Module, obj)
+	if len(calls) == 0 || facts.Uses(fn.Module, obj) > len(calls) { // its callers are not in sight
+		return false
+	}
+	return !slices.ContainsFunc(calls, func(call facts.Origin) bool {
+		caller := fn.Module.FuncAt(call.Pkg.Fset.Position(call.Expr.Pos()))
+		if caller == nil {
+			return false // it initializes a global
+		}
+		at := caller.Enclosing(call.Expr)
+		return !setsUp(caller, at, edit.ReceiverOf(at.Call), seen)
+	})
 }
 
 // startFunc returns the name of the function that starts the route's relay.

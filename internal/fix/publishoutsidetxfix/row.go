@@ -71,6 +71,8 @@ type place struct {
 	*edit.File
 	pos     token.Pos
 	tx, ctx string
+	// outlasts is set if ctx is only that of the publish. The change has none, and must not fail when it ends.
+	outlasts bool
 	// params are those of the literal that runs in the transaction: what is made on it
 	// comes from there.
 	params []*types.Var
@@ -191,10 +193,10 @@ func selfRows(job *edit.Site) (rows []*row) {
 
 // sameCallWith returns the call of a row that is job itself, with the context of its place and the edits of passTx.
 func sameCallWith(job *edit.Site, passTx func(e *edit.Edits, tx string)) func(*edit.Edits, *place) string {
-	return func(_ *edit.Edits, at *place) string {
+	return func(outer *edit.Edits, at *place) string {
 		return job.Rewritten(job.Call, func(e *edit.Edits) {
 			if i := ssax.Param(job.Info.TypeOf(job.Call.Fun).(*types.Signature), edit.IsContext); i >= 0 && at.ctx != "" {
-				e.Replace(job.Call.Args[i], at.ctx)
+				e.Replace(job.Call.Args[i], at.anyContext(outer))
 			}
 			passTx(e, at.tx)
 		})

@@ -37,6 +37,7 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 		}
 	}
 	at.review.staysInTx(r.Site)
+	at.review.awaitsNoAnswer(r)
 	for _, write := range facts.OuterCalls(r.File, r.Body(), facts.WritesStore) {
 		if write.Call.End() < r.Call.Pos() && facts.MayBeInTx(write) {
 			at.review.followsSuccess(r, write)
