@@ -15,7 +15,8 @@ import (
 func TestGeneratedOutbox(t *testing.T) {
 	postgres, rabbitMQ := servers.Postgres(t), rabbitMQBroker(t)
 	s := buildSuite(t, "generated")
-	ddl := readMigrations(t, s.dir)
+	// A repeated order must fail at the commit. No fix begins a transaction if it sees such a constraint.
+	ddl := strings.Replace(readMigrations(t, s.dir), "orders (id text UNIQUE", "orders (id text UNIQUE DEFERRABLE INITIALLY DEFERRED", 1)
 	for _, service := range []string{"channel", "carried", "spawned", "request"} {
 		s.checkFix(t, service, unsafe)
 		for _, test := range []struct{ name, program, outage, want, statuses string }{

@@ -1,2 +1,1 @@
--- A repeated order fails at the commit.
-CREATE TABLE orders (id text UNIQUE DEFERRABLE INITIALLY DEFERRED);
+CREATE TABLE orders (id text UNIQUE);
