@@ -36,7 +36,8 @@ func (r *rule) findDisorder(s *candidate, o *store.Overwrite) *evidence {
 	return nil
 }
 
-// ageOfMessage returns a field by which the sender lets its consumers order the messages, or "":
+// ageOfMessage returns the field that holds the time of the event, or "". A version that is merely
+// ignored does not count, since a consumer of one partition gets the versions in order.
 //
 //	type StatusChanged struct { ID, Status string; OccurredAt time.Time }
 func (r *rule) ageOfMessage(c *column) string {
@@ -44,9 +45,6 @@ func (r *rule) ageOfMessage(c *column) string {
 		if isDated(p) {
 			return p.Time
 		}
-	}
-	if found := r.ignoredVersion(c); found != nil {
-		return found.version
 	}
 	return ""
 }
