@@ -37,7 +37,9 @@ func TestSlowRunFromAnotherModule(t *testing.T) {
 	t.Setenv("GOWORK", "")
 	must(t, exec.Command("go", "-C", dir, "mod", "init", "example.com/client").Run())
 	must(t, exec.Command("go", "-C", dir, "work", "init", ".", root).Run())
-	out, err := exec.Command("go", "-C", dir, "run", ".", filepath.Join(root, "testdata/pay")).CombinedOutput()
+	run := exec.Command("go", "-C", dir, "run", ".", filepath.Join(root, "testdata/pay"))
+	run.Stderr = t.Output() // the go command lists its downloads there
+	out, err := run.Output()
 	const want = "publishoutsidetx/dual-write true false\nbus.Put true true\nbus.Put true false\n[deliverylint earlyack] <nil>\n"
 	if err != nil || string(out) != want {
 		t.Errorf("%v\ngot:\n%swant:\n%s", err, out, want)
