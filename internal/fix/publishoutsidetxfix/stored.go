@@ -54,6 +54,9 @@ func storeCall(job *edit.Site) (*storedCall, error) {
 	for i, arg := range job.Call.Args {
 		param := sig.Params().At(min(i, sig.Params().Len()-1))
 		name := param.Name()
+		if name == "exchange" && !c.isFixed(arg) { // the routing key is the topic, which a failing message holds back
+			return nil, edit.Decline("the exchange can differ between messages, so one for a missing exchange would delay those for the others", storeByHand)
+		}
 		isLeading := len(c.values) == 0 && ssax.IsString(param.Type()) && job.Info.Types[arg].Value != nil
 		isRoutingKey := hasExchange && name == "key"
 		isConstantTopic := !hasExchange && isLeading && role(name) != "key"
@@ -186,6 +189,14 @@ func (c *storedCall) absorbedBy(v *value) ast.Stmt {
 // isGlobal reports whether x mentions no name of the function.
 func (c *storedCall) isGlobal(x ast.Expr) bool {
 	return !edit.Contains(x, func(id *ast.Ident) bool { return edit.Declares(c.TopLevel(), c.Info.Uses[id]) })
+}
+
+// isFixed reports whether x is the same in each call: a constant, a global or a field of the receiver.
+func (c *storedCall) isFixed(x ast.Expr) bool {
+	return !edit.Contains(x, func(id *ast.Ident) bool {
+		v, ok := c.Info.Uses[id].(*types.Var)
+		return ok && v.Kind() != types.RecvVar && edit.Declares(c.TopLevel(), v)
+	})
 }
 
 // qualified returns x for another file of the package, with parts in place of some operands.
