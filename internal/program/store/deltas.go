@@ -172,12 +172,12 @@ func isRebuilt(e *ir.Effect, column string, a Resolver) (rebuilt bool) {
 	}
 	for _, value := range e.Data.Values() {
 		for _, r := range a.Reads(value) {
-			source := cmp.Or(r.Table, r.Entity)
+			source := cmp.Or(r.Table, r.Shown, r.Entity)
 			isSource := func(name string) bool { return heuristic.EntityName(name) == heuristic.EntityName(source) }
 			_, inner, isNested := strings.Cut(r.Field, ".")
 			switch {
 			case r.Field != "" && !SameColumn(r.Field, column) && !SameColumn(inner, column): // another column
-			case source == "", r.IsGuess, slices.ContainsFunc(own, isSource), slices.Contains(e.Guesses, source):
+			case source == "", slices.ContainsFunc(own, isSource), slices.Contains(e.Guesses, source):
 				return false
 			case isNested, r.Statement != nil && len(r.Statement.Tables) > 1: // an association or join may lead to the row
 				return false

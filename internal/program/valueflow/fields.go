@@ -18,8 +18,8 @@ type Read struct {
 	Table, Field string
 	// Entity is the row type, which identifies the table if Table is empty.
 	Entity string
-	// IsGuess reports whether Entity may instead be the type of a filter or pipeline.
-	IsGuess bool
+	// Shown is a better name, such as that of a collection, if Entity is only the type of a filter or pipeline.
+	Shown string
 	// Statement is the query, or nil if unknown.
 	Statement *sqltext.Statement
 	// Keyed reports whether the value is from a key-value store, whose writes need not be known by field.
@@ -113,7 +113,7 @@ func readOf(n *ir.Node, field string) Read {
 	for i := range n.Effects {
 		if e := &n.Effects[i]; x.Table == "" {
 			x.Table, x.Statement, x.Entity = e.Table, e.Statement, classify.EntityName(e.Hints)
-			x.IsGuess = x.Table == "" && slices.Contains(e.Guesses, x.Entity)
+			x.Shown = e.Shown(x.Entity)
 			if e.Kind == catalog.Write && len(e.Data.Operators) > 0 {
 				x.Update = e.Data.Whole
 			}
