@@ -279,18 +279,20 @@ func writeAfterPublish(o observation) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// writeBesideGoroutine applies if a goroutine publishes what the function that starts it goes on to store:
+// writeBesideGoroutine applies if a goroutine publishes once, while the function that starts it goes on to write:
 //
 //	go func() { publish(deleted(id)) }(); return repo.Delete(id)
 //
-// The walk does not return from a goroutine to its parent, so it has not paired them.
+// The walk does not return from a goroutine to its parent, so it has not paired them. A goroutine
+// that publishes in a loop is a worker, whose messages are not about what follows its start.
 func writeBesideGoroutine(o observation) verdict.Reason {
-	if o.Reason.Code != verdict.NoPriorWrite {
+	isWorker := slices.ContainsFunc(o.Path, func(at ir.Call) bool { return at.Node.InLoop && at.Node.Kind != ir.NodeGo })
+	if o.Reason.Code != verdict.NoPriorWrite || isWorker {
 		return verdict.Reason{}
 	}
 	starts := slices.DeleteFunc(slices.Concat(o.Path, o.prog.Calls.Edges().Callers[o.Path[0].Func]), func(at ir.Call) bool { return at.Node.Kind != ir.NodeGo })
 	for start, n := range o.siblingWrites(starts) {
-		if cfg.GraphOf(start.Func).Before(start.Node, n) && start.Node.SharesOrigin(n) {
+		if cfg.GraphOf(start.Func).Before(start.Node, n) {
 			if why := o.writes.At(ir.Call{Func: start.Func, Node: n}); why.IsValid() {
 				return why
 			}

@@ -122,7 +122,7 @@ func (s *Scripts) rightMigration(file string) {
 
 func (s *Scripts) unknownQueryFromFile(file, id string) {
 	query, _ := os.ReadFile(file)
-	s.db.Exec(string(query), id) // want cannot-verify "outbox: the statement"
+	s.db.Exec(string(query), id) // want cannot-verify "outbox: the SQL text"
 }
 
 func rightUnknownHelperWithoutCaller(tx *sql.Tx, queries []string) { tx.Exec(queries[0]) }
