@@ -49,7 +49,7 @@ func TestSqlcStore(t *testing.T) {
 	dir := regionModule(t, tool, "sqlc", "pgx")
 	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered)
 	out := lint(tool, dir, "-plan", "-fix", "-unsafe-fixes", "./...")
-	if strings.Count(out, "no fix: ") != 2 || strings.Count(out, "uses SendBatch, which would bypass the transaction") != 2 {
+	if strings.Count(out, "no automatic fix: ") != 2 || strings.Count(out, "uses SendBatch, which would bypass the transaction") != 2 {
 		t.Errorf("want only the two batches declined:\n%s", out)
 	}
 	wantAll(t, read(t, filepath.Join(dir, "db", "store.go")), "New(dbtx.Route[DBTX](pool))", "AfterCreate func(ctx context.Context, id string) error")
@@ -163,7 +163,7 @@ func TestDeclinedUnits(t *testing.T) {
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
 	wantAll(t, out, "may fail without ending the transaction", "amqp.Dial", "connects inside the transaction")
-	if strings.Count(out, "no fix: ") != 3 || countWireAdvice(out) != 0 {
+	if strings.Count(out, "no automatic fix: ") != 3 || countWireAdvice(out) != 0 {
 		t.Errorf("want three findings that wiring would not repair:\n%s", out)
 	}
 }

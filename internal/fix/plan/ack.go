@@ -299,7 +299,9 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 	}
 	reads := p.ops.Of(facts.TableRead).Where(p.isAtFinding)
 	onlyReads := len(reads) > 0 && len(p.atFinding()) == 0
-	returnsRow := slices.ContainsFunc(p.atFinding(), func(op *facts.Operation) bool { return op.At == p.call() && returning.MatchString(op.SQL()) && !op.Inserts() })
+	returnsRow := slices.ContainsFunc(p.atFinding(), func(op *facts.Operation) bool {
+		return op.At == p.call() && returning.MatchString(op.SQL()) && !op.Inserts()
+	})
 	if (onlyReads || returnsRow) && p.f.Category == category.OnFailure && code != "" {
 		code = annotate(code, "A missing row is no such failure: handle it as today.")
 	}
