@@ -178,6 +178,8 @@ func (s step) describe(loss string) string {
 	case !s.Node.ErrIgnored && (s.Node.ErrEscapes || hasOtherResult):
 	case s.Func.Any(func(n *ir.Node) bool { return isLateRefusal(ir.Call{Func: s.Func, Node: n}) }):
 		treatment = "comes after the status was sent"
+	case s.Func.Any(func(n *ir.Node) bool { return n.Response != ir.NoResponse && handlesErrorOf(s.Call, n) }):
+		// The code answers the failure, though not with an error status.
 	case isTested(s.Call):
 		treatment = "is only logged"
 	default:

@@ -178,6 +178,7 @@ const (
 	hasAnswered
 	hasDiscarded
 	hasAccepted  // it has acknowledged the message, or answered with a success
+	hasRefused   // it has entered a helper that was given an error status
 	carriesError // its results were computed from the error
 	gotToHandler
 	wasAbsorbed // the callee has dealt with the failure, and returned no error
@@ -211,6 +212,10 @@ func (q *Program) follow(f *Failure, path []ir.Call, kind outcome.ErrorKind, v v
 		}
 		if isReturn && len(stack) == 1 && e.Told {
 			marks |= carriesError
+		}
+		// The evaluator enters a helper such as fail(w, 500), and may not see the library send that status.
+		if slices.ContainsFunc(stack[:len(stack)-1], func(c ir.Call) bool { return c.Node.Response == ir.ResponseError }) {
+			marks |= hasRefused
 		}
 		return marks | markOf(e, step.Effects), false
 	}
@@ -277,6 +282,8 @@ func reactionOf(f *ir.Func, end outcome.Ending) reaction {
 	case has(hasDiscarded):
 		return discards
 	case has(hasAnswered):
+		return answers
+	case has(hasRefused) && !has(hasAccepted): // some helpers put the status in the body of a 200
 		return answers
 	case end.How == outcome.Exits && !end.HasMovedOn:
 		return exits

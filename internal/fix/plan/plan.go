@@ -58,7 +58,7 @@ func Completed(f *finding.Finding) *finding.Plan {
 	if f.IsDatabaseJob { // there is no broker to stop
 		g.test = "Make the job's insert fail: the change must not be stored either."
 	}
-	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: g.test + " Before you commit, check the repair by the finding's ID:", Code: check})
+	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: "Test it. " + g.test + " Before you commit, check the repair by the finding's ID:", Code: check})
 	enable := f.Rule
 	if f.Optional || f.OnRequest {
 		enable = f.Name()

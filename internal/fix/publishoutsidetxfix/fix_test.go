@@ -100,6 +100,44 @@ func TestFix(t *testing.T) {
 	run("merged rows", "no: only one of two", "$2)", "$2) ON CONFLICT DO NOTHING")
 }
 
+// TestAnswerOfFailedPublish checks that a request gets one answer if its event cannot be stored.
+func TestAnswerOfFailedPublish(t *testing.T) {
+	const (
+		// The callback of the transaction only returns the error, since the check of the change answers it.
+		fixed    = "[]byte(id)); err != nil {\n\t\t\treturn err"
+		declined = "no: may not tell the sender"
+	)
+	for _, test := range []struct{ name, branch, want string }{
+		{"status", "w.WriteHeader(503)\n\t\treturn", fixed},
+		{"helper with a status", "fail(w, 503)\n\t\treturn", fixed},
+		{"success", "w.WriteHeader(202)\n\t\treturn", fixed},
+		{"status in the body", "failInBody(w, 503)\n\t\treturn", declined},
+		{"helper without a status", "render(w, err)\n\t\treturn", declined},
+		{"no return", "w.WriteHeader(503)", declined},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			declarations, _, _ := strings.Cut(strings.Replace(service, "func render(", "func renderID(", 1), "func main()")
+			src := declarations + `
+func render(w any, body any)
+func fail(w http.ResponseWriter, status int) { render(w, status) }
+func failInBody(w http.ResponseWriter, status int) { w.WriteHeader(200); render(w, status) }
+func main() { go Relay(); http.HandleFunc("/", place) }
+func place(w http.ResponseWriter, r *http.Request) {
+	ctx, id := context.Background(), r.FormValue("id")
+	if err := save(ctx, id); err != nil {
+		w.WriteHeader(500)
+		return
+	}
+	if err := publish("placed", []byte(id)); err != nil {
+		` + test.branch + `
+	}
+}
+`
+			fixtest.Expect(t, fixtest.Build(t, src), publishoutsidetx.Check(enginetest.Build(t, src).Result, nil), publishoutsidetx.Fix, test.want)
+		})
+	}
+}
+
 func TestThroughTx(t *testing.T) {
 	const (
 		change = `if _, err := db.Exec("UPDATE cards SET fees = fees + 1 WHERE id = $1", id); err != nil { return err };`

@@ -62,10 +62,11 @@ func (r *row) leave(e *edit.Edits, c *facts.Handling, fails exits) {
 			e.InsertBefore(ret, fails.Rollback)
 		}
 	default:
-		// A comment there explains why the code goes on, which it no longer does.
+		// A comment there explains why the code goes on, which it no longer does. The exit leads to the
+		// answer for a failed change, so an answer of this branch would be a second one.
 		var kept []string
 		for _, stmt := range c.If.Body.List {
-			if stmt != c.End() && !facts.AnswersSuccess(r.File, stmt) {
+			if stmt != c.End() && !facts.AnswersSuccess(r.File, stmt) && !facts.MayAnswer(r.File, stmt) {
 				kept = append(kept, r.Unindented(stmt))
 			}
 		}

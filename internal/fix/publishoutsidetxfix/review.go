@@ -170,9 +170,15 @@ func (v *review) errorBranch(r *row, c *facts.Handling) {
 	if c == nil || c.If == nil {
 		return
 	}
+	// The fix can keep an answer that reports the failure, and replace a plain 2xx. Of any other, it does not know the meaning.
+	isOtherAnswer := func(stmt ast.Stmt) bool {
+		return stmt != c.End() && !facts.AnswersSuccess(r.File, stmt) && facts.MayAnswer(r.File, stmt)
+	}
 	switch effects := facts.EffectsOf(r.Package, c.If.Body); {
 	case effects.Any(facts.WritesStore | facts.Publishes | facts.CallsOut):
 		v.decline("a failure of "+types.ExprString(c.Call.Fun)+" triggers a fallback, which a stored event would skip", storeByHand)
+	case slices.ContainsFunc(c.If.Body.List, isOtherAnswer) && !(c.Returns() && facts.AfterError(r.Enclosing(c.Call)).IsReported()):
+		v.decline("the answer to a failure of "+types.ExprString(c.Call.Fun)+" may not tell the sender that the change is now rolled back", storeByHand)
 	case r.finish == nil && !facts.IsQuiet(r.File, c.If.Body, nil):
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}

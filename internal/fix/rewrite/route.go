@@ -187,7 +187,7 @@ func readHelper(fn *edit.Func, reading []ast.Node) (*helper, error) {
 		return nil, h.errorf("has a transaction of its own")
 	}
 	if facts.EffectsOf(h.Package, decl).Any(facts.Publishes|facts.CallsOut|facts.Settles) || edit.Contains(decl.Body, h.isMoreThanStatements) {
-		return nil, h.errorf("does more than run statements")
+		return nil, h.errorf("does more than run SQL, and a rollback would not undo the rest")
 	}
 	for _, c := range facts.OuterCalls(h.File, decl.Body, ^facts.Effects(0)) {
 		r, err := routeOf(c, reading)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file divides the findings of a report into decisions. A decision is a group of findings
@@ -249,7 +250,12 @@ func (d *decider) isExact(o *offer) bool {
 }
 
 func (o *offer) acceptance() Acceptance {
-	return Acceptance{Condition: o.Condition, Line: o.Line(), Places: []token.Position{o.Pos}, Findings: len(o.findings)}
+	condition := o.Condition
+	// A handler may lose another message than its own, which the reader must not take for the one that is named.
+	if o.Kind == LossyTopic && slices.ContainsFunc(o.findings, func(f *Finding) bool { return f.Rule == rulename.EarlyAck }) {
+		condition += ", along with all that its handler does"
+	}
+	return Acceptance{Condition: condition, Line: o.Line(), Places: []token.Position{o.Pos}, Findings: len(o.findings)}
 }
 
 // settle makes a group of the findings of o.

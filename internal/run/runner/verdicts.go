@@ -108,7 +108,7 @@ func (out *Result) finishVerdicts() {
 	}
 	for _, l := range limit.All() {
 		if where := Abbreviate(shown.Reached(l)); where != "" && l.Impact() == limit.SkipsCode && !l.SkipsFunction() {
-			out.warn(fmt.Sprintf("analysis limit %s reached in %s; some paths were not checked", l, where))
+			out.warn(fmt.Sprintf("analysis limit %s reached in %s; some paths were not checked, to keep the run short (you need not act)", l, where))
 		}
 	}
 }
