@@ -162,7 +162,7 @@ func TestDeclinedUnits(t *testing.T) {
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
-	wantAll(t, out, "may fail without ending the transaction", "amqp.Dial", "connects inside the transaction")
+	wantAll(t, out, "may fail without ending the transaction", "amqp.Dial", "would connect inside the transaction")
 	if strings.Count(out, "no automatic fix: ") != 3 || countWireAdvice(out) != 0 {
 		t.Errorf("want three findings that wiring would not repair:\n%s", out)
 	}

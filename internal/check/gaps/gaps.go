@@ -100,7 +100,7 @@ func (g *Gap) YAML() string {
 
 const (
 	// ReviewMark tells the questions whose answers close a gap from the others.
-	ReviewMark = "closes a gap"
+	ReviewMark = "lets more code be checked"
 	// maxReviewFiles bounds the arguments of a command that is still easy to read.
 	maxReviewFiles = 8
 )

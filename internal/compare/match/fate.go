@@ -131,12 +131,18 @@ func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
 	moved := slices.IndexFunc(p.now, func(now *site) bool {
 		return now.Kind == verdict.Write && sharesObject(old, now) && old.mayLiveOnIn(now) && (now.other == nil || absorbs(old, now))
 	})
+	// The call of a function that is declared as notify is no site, but the publish inside it is.
+	accepted := slices.IndexFunc(p.now, func(now *site) bool {
+		return now.Rule == old.Rule && slices.ContainsFunc(old.Calls, now.isOnLine) && fateAt(now, true).Status == Suppressed
+	})
 	switch {
+	case old.Site.Line > 0 && accepted >= 0:
+		return fateAt(p.now[accepted], true)
 	case remains && old.other == nil && !p.hasSibling(old):
 		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked", Function: newWriter}
 	case old.Rule == rulename.CheckThenAct && p.keepsWrite(old): // a repair often deletes the check or its mark
 		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
-	case remains && old.isUntouched(): // a sibling does the same work, but this call is there too
+	case (remains || old.Kind == verdict.Publish) && old.isUntouched(): // a sibling does the same work, or a declaration hides this call
 		return Fate{Status: NotProven, Evidence: old.Callee + " remains, but is no longer checked"}
 	case old.Kind == verdict.Publish && writer != "" && !p.inv.gainWork(): // nothing is meant to replace it
 		return Fate{Status: Removed, Evidence: old.Callee + " is gone, so the write has no event any more"}

@@ -68,7 +68,7 @@ func (s *Store) Handle(e Event) error {
 			"\n}\nfunc (s *Store) audit(id string) error {\nif id == \"\" {\nreturn errLimit\n}\n" + exec("s.db", "INSERT INTO entries (id) VALUES ($1)", "id") + "return nil"}},
 		{"record may be refused", "no: may refuse the record", []string{"mark(id string) error {", "mark(id string) error {\nif id == \"\" {\nreturn errLimit\n}"}},
 		{"dropped failure", "no: may go on after", []string{end, `s.db.Exec("INSERT INTO entries (id) VALUES ($1)", id)` + "\nreturn nil"}},
-		{"goroutine", "no: more than run statements", []string{end, "go println()\nreturn nil"}},
+		{"goroutine", "no: more than run SQL", []string{end, "go println()\nreturn nil"}},
 		{"own transaction", "no: a transaction of its own", []string{update, "tx, _ := s.db.Begin()\n" + strings.Replace(update, "s.db", "tx", 1), end, "return tx.Commit()"}},
 		{"statement after a failure", "no: after a statement has failed", []string{"id); err != nil {\n\t\treturn err\n\t}\n\t" + end,
 			"id); err != nil {\n" + exec("s.db", "INSERT INTO entries (id) VALUES ($1)", "id") + "return err\n}\nreturn nil"}},

@@ -43,7 +43,7 @@ func (r *repair) returnError(s *edit.Site) (err error) {
 	case facts.CallersOf(s).Others:
 		return edit.Decline("code that handles no message calls the function too, and would get a new error", "")
 	case edit.EndsInError(s.Results()):
-		_, err = r.failWith(s, func(err string) string { return rewrite.ExitAt(s, s.Call.Pos()).Text(r.change.In(s.File), err, "") })
+		_, err = r.failWith(s, func(err string) string { return rewrite.Returning(s).Text(r.change.In(s.File), err, "") })
 	case canGainError(s):
 		err = r.addErrorResult(s)
 	default:

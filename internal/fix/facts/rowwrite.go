@@ -54,7 +54,7 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 		}
 	}
 	if w.Site == nil || w.Site.Body() == nil {
-		return nil, errors.New("the write is in generated code, or in a package that is not named on the command line")
+		return nil, errors.New("the write is in generated code, or in another package (to include that, pass ./...)")
 	}
 	if body := w.Site.Body(); len(w.Calls) == 0 {
 		w.Shared = w.q.Callers(p.Fset.Position(body.Pos()), p.Fset.Position(body.End())).Others

@@ -58,7 +58,7 @@ func (p *planner) guardWrite() {
 		p.caution("These places set "+qualified(write, column)+" too. Guard each that must not replace this state in the same way:", "guard it too, if it can come late", writers)
 	} else {
 		p.caution("A writer here that handles the same sender's messages must store and compare "+stamp+" too, but keep setting any column that only it sets. Let others advance it only if every earlier message is then obsolete:",
-			"if it handles this sender's messages, store and compare "+stamp+" there too, but keep setting any column that only it sets; otherwise advance that only if no delayed message may follow this change", writers)
+			"if it handles this sender's messages, store and compare "+stamp+" there too, but keep setting any column that only it sets; otherwise leave "+stamp+" unchanged there, unless this change makes every earlier message obsolete", writers)
 	}
 }
 
@@ -162,7 +162,7 @@ func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn, states
 	}
 	guard := condition{column: columnName(c.Name), sql: test, document: `bson.M{"$nin": bson.A{` + blank + "}}"}
 	p.changeStatement(write, text, p.withCondition(write, guard),
-		when(len(states) > 0, "The code has "+literals(states)+"."),
+		when(len(states) > 0, "The code also writes "+literals(states)+", and may have more states."),
 		"Do not list "+value+" itself, or a state that may rightly precede it, as a failed attempt precedes a success.")
 }
 

@@ -136,7 +136,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 // the advice to wire only if a fix follows.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
-		noTx    = "the write has no transaction that the publish could join"
+		noTx    = "no transaction of the write is open at the publish"
 		noMatch = "no outbox function takes the same arguments as this publish"
 		wire    = "`deliverylint scaffold outbox -wire`"
 	)

@@ -56,7 +56,7 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 			e.Spoil()
 			return
 		}
-		inner.adapt(e, decl, text, exits{Exit: rewrite.ExitAt(inner.Site, inner.Call.Pos()), edits: e})
+		inner.adapt(e, decl, text, exits{Exit: rewrite.Returning(inner.Site), edits: e})
 		if inner.way == facts.ByParam {
 			rewrite.AddElement(e, decl.Type.Params.Opening, decl.Type.Params.List, first, "tx "+e.Type(inner.tx))
 		}

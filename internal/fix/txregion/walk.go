@@ -473,7 +473,7 @@ func (f *frame) supposePublish(call *ast.CallExpr, refusal error) {
 		return
 	}
 	if f.messages++; refusal != nil {
-		f.fail(call, "cannot be wired: "+refusal.Error())
+		f.fail(call, "cannot be sent through a generated outbox: "+refusal.Error())
 		return
 	}
 	f.context(call)
@@ -605,7 +605,7 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info facts.Call) {
 			f.assume("the transaction may hold its connection during " + f.label(call))
 		}
 	case connects(f.Package, fn):
-		f.fail(call, "connects inside the transaction, so an outage of the broker would still fail the change")
+		f.fail(call, "would connect inside the transaction after a fix, so an outage of the broker would still fail the change")
 	case info.Responds || info.Effects.Any(facts.WritesStore|facts.CallsOut|facts.Settles):
 		f.fail(call, early)
 	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun) || isScan(fn):

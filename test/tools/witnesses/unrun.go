@@ -22,7 +22,11 @@ const modulePath = "github.com/deliverylint/deliverylint/"
 // listUnrun prints the blocks that were added since a revision, and that the command runs for none
 // of the modules. It builds the command with counters, and lints each module.
 func listUnrun(ctx context.Context, w io.Writer, since string, modules []build.Module) error {
-	added, err := changes.Since(ctx, ".", os.Environ(), since)
+	root, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	added, err := changes.Since(ctx, root, os.Environ(), since)
 	if err != nil {
 		return err
 	}
@@ -49,10 +53,6 @@ func listUnrun(ctx context.Context, w io.Writer, since string, modules []build.M
 		return err
 	}
 	profiles, err := cover.ParseProfiles(profile)
-	if err != nil {
-		return err
-	}
-	root, err := os.Getwd()
 	if err != nil {
 		return err
 	}
