@@ -37,7 +37,7 @@ func ExitAt(s *edit.Site, at token.Pos, models ...*facts.Handling) *Exit {
 			return &Exit{site: s, model: h}
 		}
 	}
-	if !edit.EndsInError(s.Results()) || watchedErrors(s) != nil {
+	if !edit.EndsInError(s.Results()) || facts.WatchedErrors(s) != nil {
 		return nil
 	}
 	return Returning(s)
@@ -46,61 +46,6 @@ func ExitAt(s *edit.Site, at token.Pos, models ...*facts.Handling) *Exit {
 // Returning returns the exit that only returns the error, for a function whose last result is one.
 func Returning(s *edit.Site) *Exit {
 	return &Exit{others: slices.Collect(s.Results().Variables())[:s.Results().Len()-1]}
-}
-
-// watchedErrors returns the error variables by which the function of s may choose its answer as it returns:
-//
-//	var err error
-//	defer func() { if err != nil { w.WriteHeader(500) } }()
-//
-// New code has an err of its own, so its failure would pass for a success. A result is no such variable,
-// since a return sets it.
-func watchedErrors(s *edit.Site) (watched []*types.Var) {
-	for lit := range edit.All[*ast.FuncLit](s.Body()) {
-		isDeferred := slices.ContainsFunc(s.Enclosing(lit).Around, edit.Is[*ast.DeferStmt])
-		mayBeDeferred := edit.Is[*ast.AssignStmt](s.Enclosing(lit).Around[1])
-		if (isDeferred || mayBeDeferred) && !onlyEndsTx(s, lit.Body) {
-			watched = append(watched, outerErrors(s, lit)...)
-		}
-	}
-	for stmt := range edit.Own[*ast.DeferStmt](s.Body()) {
-		for _, arg := range stmt.Call.Args {
-			if edit.Is[*ast.UnaryExpr](arg) && !onlyEndsTx(s, stmt.Call) { // as in defer answer(w, &err)
-				watched = append(watched, outerErrors(s, arg)...)
-			}
-		}
-	}
-	return watched
-}
-
-// outerErrors returns the local error variables that n uses and does not declare.
-func outerErrors(s *edit.Site, n ast.Node) (list []*types.Var) {
-	for _, v := range s.VarsIn(n) {
-		if v.Kind() == types.LocalVar && edit.IsError(v.Type()) && !edit.Declares(n, v) {
-			list = append(list, v)
-		}
-	}
-	return list
-}
-
-// onlyEndsTx reports whether n at most logs and ends a transaction, which [RollbackOf] allows for.
-func onlyEndsTx(s *edit.Site, n ast.Node) bool {
-	doesMore := func(call *ast.CallExpr) bool {
-		stmt := &ast.ExprStmt{X: call}
-		isHarmless := facts.EffectsOf(s.Package, call) == facts.Transacts || s.Tells(stmt) || facts.IsQuiet(s.File, call, nil)
-		return !isHarmless || facts.MayAnswer(s.File, stmt)
-	}
-	return !edit.Contains(n, doesMore) && !edit.Contains(n, edit.Is[*ast.SendStmt])
-}
-
-// outlivesBranch reports whether code after the function's return may learn of the failure of h from its variable.
-func outlivesBranch(s *edit.Site, h *facts.Handling) bool {
-	v := s.Var(edit.Root(h.Err))
-	if v == nil || slices.Contains(watchedErrors(s), v) {
-		return true
-	}
-	isOwn := edit.Declares(s.Body(), v) // and so neither a captured variable nor a field of a parameter
-	return !isOwn && !edit.EndsInError(s.Results())
 }
 
 // ExitLike is like [ExitAt] for a handler, which may have to settle its message. rollback may be "".
@@ -126,7 +71,7 @@ func (x *Exit) Fail(e *edit.Edits, message, what string) string {
 
 // isModel reports whether the error branch of h can be copied to at.
 func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
-	if h.Narrowed || h.If == nil || s.Enclosing(h.If).Function() != s.Function() || !isCopyable(s, h) || outlivesBranch(s, h) {
+	if h.Narrowed || h.If == nil || s.Enclosing(h.If).Function() != s.Function() || !isCopyable(s, h) || facts.OutlivesReturn(s, h.Err) {
 		return false
 	}
 	isHidden := func(v *types.Var) bool {
