@@ -133,6 +133,19 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		info := facts.Describe(s.Package, call)
 		return info.Kind == catalog.Ack || info.Responds && !info.Refuses
 	}
+	// A branch may refuse the message, as for a row that is still missing, or leave that to later code through a variable.
+	mayRefuse := func(stmt ast.Stmt) bool {
+		refuses := func(call *ast.CallExpr) bool {
+			info := facts.Describe(s.Package, call)
+			return !answers(call) && (info.Effects.Any(facts.Settles) || info.Refuses)
+		}
+		setsOuter := func(assign *ast.AssignStmt) bool { return assign.Tok != token.DEFINE && !edit.AllBlank(assign.Lhs...) }
+		test, isIf := stmt.(*ast.IfStmt)
+		if edit.IsSimpleStmt(stmt) || edit.Is[*ast.ReturnStmt](stmt) || isIf && test.Init != nil && edit.Contains(test.Init, answers) {
+			return false
+		}
+		return edit.Contains(stmt, refuses) || edit.Contains(stmt, setsOuter)
+	}
 	settles := func(stmt ast.Stmt) bool { return facts.EffectsOf(s.Package, stmt).Any(facts.Settles) }
 	ack := slices.IndexFunc(later, settles)
 	for i, stmt := range later {
@@ -143,6 +156,9 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		case !facts.OnlyReads(s, stmt), !edit.Contains(stmt, answers) && (edit.Contains(stmt, mayFail) || edit.Contains(stmt, fails)):
 			return edit.Decline(fmt.Sprintf("line %d runs after the commit and can fail, but a redelivery would skip it", s.Fset.Position(stmt.Pos()).Line),
 				"move it into the transaction or into the caller; store a publish in an outbox")
+		case mayRefuse(stmt):
+			return edit.Decline(fmt.Sprintf("line %d may refuse the message after the commit, but a redelivery would skip the work", s.Fset.Position(stmt.Pos()).Line),
+				"move the write and that test into a function that returns an error")
 		case i < ack && len(slices.Collect(edit.Own[*ast.ReturnStmt](stmt))) > 0: // the broker delivers it again
 			return edit.Decline(fmt.Sprintf("line %d leaves the message unacknowledged after the commit, but a redelivery would skip the work", s.Fset.Position(stmt.Pos()).Line),
 				"do all work for the message in one delivery, or send a new message for the rest")

@@ -24,7 +24,10 @@ func (r *repair) answerFailure(s *edit.Site) error {
 			return w.Name() + "." + method + "(" + r.change.In(s.File).Import("net/http") + ".StatusInternalServerError)\nreturn"
 		}
 	}
+	answersLater := func(stmt *ast.DeferStmt) bool { return facts.MayAnswer(s.File, stmt) && !edit.IsCleanup(&ast.ExprStmt{X: stmt.Call}) }
 	switch name := edit.TypeName(w.Type()); {
+	case edit.Contains(s.Body(), answersLater):
+		return edit.Decline("a deferred call may answer the request too", "pass the failure to that call")
 	case s.ReturnsError(): // echo and fiber answer an error with 500
 	case s.Results().Len() == 0 && name == "net/http.ResponseWriter":
 		exit = answerWith("WriteHeader")

@@ -31,6 +31,18 @@ func ForgivenAt(s *edit.Site) (call Forgiver, found bool) {
 	return Forgiver{}, false
 }
 
+// PublishForgivenAt is like [ForgivenAt] for an outage at the publish s. It examines only the
+// callers, since a fix changes what the function of s does then.
+func PublishForgivenAt(s *edit.Site) (call Forgiver, found bool) {
+	q := Of(s.Package)
+	for _, c := range operationOf(s) {
+		if at := q.forgivenAbove([]ir.Call{c}, map[[2]ir.Call]bool{}); at != nil && slices.Contains(q.reactions.Get([2]ir.Call{c}, q.reactionsTo).ends, returnsError) {
+			return Forgiver{at.Text, at.Pos.Start()}, true
+		}
+	}
+	return Forgiver{}, false
+}
+
 // A Forgiver is a call whose error may be taken for a success.
 type Forgiver struct {
 	Name string
@@ -60,6 +72,11 @@ func (q *Program) forgivenAt(path []ir.Call, seen map[[2]ir.Call]bool) *ir.Node 
 	if !slices.Contains(general.ends, returnsError) && !slices.Contains(general.ends, unclear) {
 		return nil
 	}
+	return q.forgivenAbove(path, seen)
+}
+
+// forgivenAbove examines the calls that get the error of the first function of path.
+func (q *Program) forgivenAbove(path []ir.Call, seen map[[2]ir.Call]bool) *ir.Node {
 	for _, caller := range q.prog.Calls.Edges().Callers[path[0].Func] {
 		switch n := caller.Node; {
 		case n.Kind != ir.NodeCall, !n.ErrResult, n.ErrIgnored: // all errors are dropped alike
@@ -126,8 +143,8 @@ func (q *Program) reactionsTo(calls [2]ir.Call) *Failure {
 	return f
 }
 
-// treatsLightly reports whether the first function of path may treat the failure of a statement at
-// its end less seriously than some other error. general holds the reactions to all errors.
+// treatsLightly reports whether the first function of path may treat the failure of a statement or
+// publish at its end less seriously than some other error. general holds the reactions to all errors.
 func (q *Program) treatsLightly(path []ir.Call, general *Failure) bool {
 	worst := ignores
 	for _, r := range general.ends {
@@ -139,6 +156,11 @@ func (q *Program) treatsLightly(path []ir.Call, general *Failure) bool {
 	}
 	// The lighter path may be for an error that no statement causes, such as that of a validation.
 	last := len(path) - 1
+	if effects := q.reachable(path[last:]); effects.Any(Publishes) && !effects.Any(WritesStore) {
+		outage := &Failure{IsKnown: true}
+		q.follow(outage, path, outcome.UsualError, view{})
+		return !outage.IsKnown || slices.ContainsFunc(outage.ends, isLighter)
+	}
 	statements := q.statements.Get(path[last], q.statementsBelow)
 	refused := &Failure{IsKnown: statements != nil}
 	for _, rest := range statements {

@@ -11,8 +11,11 @@ import (
 )
 
 // StatusOf returns the HTTP status among the constant arguments of a call, or 0.
-func StatusOf(f *edit.File, call *ast.CallExpr) int64 {
-	for _, arg := range call.Args {
+func StatusOf(f *edit.File, call *ast.CallExpr) int64 { return StatusIn(f, call.Args...) }
+
+// StatusIn returns the first of the values that is a constant HTTP status, or 0.
+func StatusIn(f *edit.File, values ...ast.Expr) int64 {
+	for _, arg := range values {
 		if value := f.Info.Types[arg].Value; value != nil && value.Kind() == constant.Int {
 			if status, _ := constant.Int64Val(value); 200 <= status && status < 600 {
 				return status

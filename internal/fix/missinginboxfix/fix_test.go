@@ -52,6 +52,11 @@ func (b *Book) Handle(e Event) error {
 		{"reader of one serial key", table, line + work, serial + `func Get(n int) { db.Query("SELECT id FROM lines WHERE n = $1", n) }`, "b.seen.First"},
 		{"deferred constraint", table, line, `const lines = "CREATE TABLE lines (id text REFERENCES carts (id) DEFERRABLE INITIALLY DEFERRED)"`, "no: deferred constraint"},
 		{"no ack after the commit", table, "var d amqp.Delivery\n" + work + "if e.Account == \"\" {\nreturn nil\n}\nd.Ack(false)\n", "", "no: leaves the message unacknowledged"},
+		{"refusal by the result of the write", table, `var w http.ResponseWriter
+			res, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
+			if err != nil { return err }
+			if res == nil { w.WriteHeader(404); return nil }
+			`, "", "no: may refuse the message"},
 		{"other row count", table, `res, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
 			if err != nil { return err }
 			if n, _ := res.RowsAffected(); n > 1 { return errors.New("odd") }

@@ -56,12 +56,32 @@ func checkToleratedFailure(job *edit.Site, f *finding.Finding) error {
 }
 
 // checkFallback fails if a caller makes up for certain failures of the publish job, which it would no longer
-// see. For the function of the publish, see errorBranch.
+// see, or may conclude from them that the change is stored. For the function of the publish, see errorBranch.
 func checkFallback(job *edit.Site) error {
 	if at, ok := facts.FallbackOf(job); ok {
 		return edit.Decline("a failure of "+job.CalleeName(job.Call)+" triggers a fallback, "+at.String()+", which a stored event would skip", storeByHand)
 	}
+	if at, ok := facts.PublishForgivenAt(job); ok {
+		return edit.Decline("the caller of "+at.String()+" may take a failure of "+job.CalleeName(job.Call)+" for a success, although the change would now be rolled back", storeByHand)
+	}
+	if h := facts.WideHandling(job); h != nil && h.Returns() && returnsValueWithError(job, h.End().(*ast.ReturnStmt)) {
+		return edit.Decline("the value that is returned after a failure of "+job.CalleeName(job.Call)+" may say that the change is stored, although it would now be rolled back", storeByHand)
+	}
 	return nil
+}
+
+// returnsValueWithError reports whether ret has an error, and another result that is neither zero nor an error status.
+func returnsValueWithError(s *edit.Site, ret *ast.ReturnStmt) bool {
+	if len(ret.Results) < 2 || !edit.EndsInError(s.Results()) || s.Info.Types[edit.Final(ret.Results)].IsNil() {
+		return false
+	}
+	for i, x := range ret.Results[:len(ret.Results)-1] {
+		isZero := s.Source(x) == s.File.Edits().Zero(s.Results().At(i).Type())
+		if !isZero && facts.StatusIn(s.File, x) < 400 {
+			return true
+		}
+	}
+	return false
 }
 
 // fixAlone is like Fix, without regard to other publishes.

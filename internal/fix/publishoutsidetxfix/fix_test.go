@@ -83,6 +83,15 @@ func TestFix(t *testing.T) {
 	run("redeclared variable", "no: a second id", "// between", `id, s := "a", "b"`, body, "[]byte(id + s)")
 	run("optional event", "no: keeps the change", "// between", "s, err := render(id)\n\tif err != nil {\n\t\treturn nil\n\t}", body, "[]byte(s)")
 	run("deferred change", "no: defers", "save(ctx, id);", "inTx(ctx, func(ctx context.Context) error {\n\t\tdefer o.SetStatus(id)\n\t\treturn save(ctx, id)\n\t});", body, "[]byte(o.state)")
+	const (
+		tail, caller = `return publish("placed", []byte(id))`, `place(context.Background(), text(nil), new(Order), nil, errors.New(""))`
+		branch       = "if err := publish(\"placed\", []byte(id)); err != nil {\n\t\treturn errUnsent\n\t}\n\treturn nil"
+		sentinels    = "var errUnsent, errInvalid = errors.New(\"\"), errors.New(\"\")\nvar wake chan"
+	)
+	run("failure that the caller accepts", "no: for a success", tail, branch, "var wake chan", sentinels, caller, "if err := "+caller+"; err != nil && err != errUnsent { panic(err) }")
+	run("other error that the caller accepts", "inTx(ctx", tail, branch, "var wake chan", sentinels, caller, "if err := "+caller+"; err != nil && err != errInvalid { panic(err) }")
+	run("value with the failure", "no: may say that the change is stored", "cause error) error {", "cause error) (*Order, error) {", "\t\treturn err\n", "\t\treturn nil, err\n",
+		tail, "if err := publish(\"placed\", []byte(id)); err != nil {\n\t\treturn o, err\n\t}\n\treturn o, nil")
 	run("second publish", "no: overtake", "// between", `publish("placed", nil)`)
 
 	const write, callback = "save(ctx, id);", "inTx(ctx, func(ctx context.Context) error {\n\t\treturn save(ctx, id)\n\t});"

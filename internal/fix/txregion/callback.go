@@ -197,6 +197,9 @@ func statementRegion(s *edit.Site, list []ast.Stmt, n int, message *types.Var) (
 	if results := s.Results(); results.Len() != 1 || !edit.IsError(results.At(0).Type()) {
 		return nil, edit.Decline("the function's results for a duplicate are unknown", NextExtract)
 	}
+	if facts.WatchedErrors(s) != nil {
+		return nil, edit.Decline("the function reports failures through a variable, which would miss a failed commit", NextExtract)
+	}
 	for n < len(list) && !isSeparable(s, list[:n]) {
 		n++
 	}

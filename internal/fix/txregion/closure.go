@@ -128,14 +128,39 @@ func (c *closure) walkRegion() {
 	for s := range edit.Own[*ast.DeferStmt](c.block()) {
 		c.checkDefer(s)
 	}
+	const inVariable = "is in a function that reports failures through a variable, which would miss a failed commit"
 	switch {
 	case c.handler != nil:
+		if facts.OutlivesReturn(c.site, testedError(c.File, c.handler.check.Cond)) {
+			c.fail(c.stmts[0], inVariable)
+		}
 	case !edit.EndsInError(c.site.Results()):
 		c.fail(c.stmts[0], "is in a function that has no way to report a failed commit")
+	case facts.WatchedErrors(c.site) != nil:
+		c.fail(c.stmts[0], inVariable)
 	default:
 		for _, s := range c.exits {
 			c.checkReturn(s)
 		}
+	}
+	for _, publish := range facts.OuterCalls(c.File, c.block(), facts.Publishes) {
+		c.checkFailedPublish(publish)
+	}
+}
+
+// checkFailedPublish fails if the branch for a failed publish could tell the sender that the change is
+// stored, which is no longer true then. It must report the failure, or leave that to the code after Do.
+func (c *closure) checkFailedPublish(publish *edit.Site) {
+	h := facts.WideHandling(publish)
+	if h == nil || h.OnError == nil || c.handler.moves(h.OnError) || facts.AfterError(publish).IsReported() {
+		return
+	}
+	doesMore := func(s ast.Stmt) bool { return !c.Tells(s) && (s != h.End() || hasCall(s)) }
+	skipsHandler := c.handler != nil && h.End() != nil && slices.ContainsFunc(c.handler.check.Body.List, func(s ast.Stmt) bool {
+		return !c.Tells(s) && c.Source(s) != c.Source(h.End())
+	})
+	if skipsHandler || slices.ContainsFunc(h.OnError.List, doesMore) {
+		c.fail(publish.Call, "may fail without an error for the sender, although the change would now be rolled back")
 	}
 }
 
@@ -172,6 +197,7 @@ func (c *closure) adoptedResult() *types.Var {
 }
 
 // checkReturn fails unless the exit s is a return whose error can be parted from its other results.
+// Those are zero after any error of Do, so they must not describe a failure, as a status would.
 func (c *closure) checkReturn(s ast.Stmt) {
 	ret, ok := s.(*ast.ReturnStmt)
 	mayAssign := func(n ast.Node) bool {
@@ -185,6 +211,26 @@ func (c *closure) checkReturn(s ast.Stmt) {
 	case len(ret.Results) < results.Len(), !c.returnsOnlyError(ret) && edit.Contains(edit.Final(ret.Results), mayAssign):
 		c.fail(ret, "computes its results together with its error, which alone can leave the transaction")
 	}
+	if ok && c.describesFailure(ret) {
+		c.fail(ret, "returns a value with its error, and it is not known which one suits a failed commit")
+	}
+}
+
+// describesFailure reports whether the results of ret before its error may say something about that error.
+func (c *closure) describesFailure(ret *ast.ReturnStmt) bool {
+	results := c.site.Results()
+	switch {
+	case results.Len() == 1, len(ret.Results) > 0 && len(ret.Results) < results.Len():
+		return false
+	case len(ret.Results) == 0: // as after status = 500
+		isConstant := func(o facts.Origin) bool { return o.Expr != nil && o.Pkg.Info.Types[o.Expr].Value != nil }
+		getsConstant := func(v *types.Var) bool { return slices.ContainsFunc(facts.Assignments(c.module, v), isConstant) }
+		return slices.ContainsFunc(slices.Collect(results.Variables()), getsConstant)
+	case c.returnsOnlyError(ret), c.Info.Types[edit.Final(ret.Results)].IsNil():
+		return false
+	}
+	// The values of a final return order, publish(order) are meant for a success.
+	return ret != edit.Final(c.stmts) || facts.ReturnsFailure(c.File, ret)
 }
 
 const leavesRegion = "leaves the transaction on a path that could not report a failed commit"
@@ -241,11 +287,11 @@ func (f *frame) wrap(e *edit.Edits, before, after string) {
 func (c *closure) returnError(e *edit.Edits) (text frameText) {
 	results := c.site.Results()
 	hasValues := slices.ContainsFunc(c.exits, func(s ast.Stmt) bool { return !c.returnsOnlyError(s.(*ast.ReturnStmt)) })
-	var values []string
+	var values, zeros []string
 	for i := range results.Len() - 1 {
 		t := results.At(i).Type()
-		if !hasValues {
-			values = append(values, e.Zero(t))
+		if zeros = append(zeros, e.Zero(t)); !hasValues {
+			values = zeros
 			continue
 		}
 		name := "result"
@@ -259,7 +305,8 @@ func (c *closure) returnError(e *edit.Edits) (text frameText) {
 		c.returnFromCallback(e, s.(*ast.ReturnStmt), values)
 	}
 	returning := func(err string) string { return "return " + strings.Join(append(slices.Clone(values), err), ", ") }
-	text.before, text.after = "if err := ", "; err != nil "+edit.Braced(returning("err"))
+	// The callback may have set the results of a success before the commit has failed.
+	text.before, text.after = "if err := ", "; err != nil "+edit.Braced("return "+strings.Join(append(slices.Clone(zeros), "err"), ", "))
 	switch {
 	case c.endsFunction() && !hasValues:
 		text.before, text.after = returning(""), ""
@@ -268,7 +315,11 @@ func (c *closure) returnError(e *edit.Edits) (text frameText) {
 	case c.mayReturnEarly(): // a nil error does not tell whether the function goes on
 		done := unusedName(c.site, "done")
 		text.above, text.last = append(text.above, "var "+done+" bool"), []string{done + " = true", "return nil"}
-		text.after = "; err != nil || !" + done + " " + edit.Braced(returning("err"))
+		if hasValues {
+			text.after += " else if !" + done + " " + edit.Braced(returning("nil"))
+		} else {
+			text.after = "; err != nil || !" + done + " " + edit.Braced(returning("err"))
+		}
 	default:
 		text.last = []string{"return nil"}
 	}
