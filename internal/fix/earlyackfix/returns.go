@@ -24,7 +24,9 @@ func (r *repair) answerFailure(s *edit.Site) error {
 			return w.Name() + "." + method + "(" + r.change.In(s.File).Import("net/http") + ".StatusInternalServerError)\nreturn"
 		}
 	}
-	answersLater := func(stmt *ast.DeferStmt) bool { return facts.MayAnswer(s.File, stmt) && !edit.IsCleanup(&ast.ExprStmt{X: stmt.Call}) }
+	answersLater := func(stmt *ast.DeferStmt) bool {
+		return facts.MayAnswer(s.File, stmt) && !edit.IsCleanup(&ast.ExprStmt{X: stmt.Call})
+	}
 	switch name := edit.TypeName(w.Type()); {
 	case edit.Contains(s.Body(), answersLater):
 		return edit.Decline("a deferred call may answer the request too", "pass the failure to that call")
