@@ -119,18 +119,22 @@ func AfterFailure(s *edit.Site, handled ...ast.Node) *Failure {
 
 // statementsBelow returns the call paths from c to the statements that it may run. It returns nil if
 // there are none, too many, or some that may not be in sight.
-func (q *Program) statementsBelow(c ir.Call) (found [][]ir.Call) {
-	const storeEffects = ReadsStore | WritesStore | Transacts
+func (q *Program) statementsBelow(c ir.Call) [][]ir.Call {
+	return q.pathsTo(c, ReadsStore|WritesStore|Transacts)
+}
+
+// pathsTo is like statementsBelow for the calls that have one of the effects themselves.
+func (q *Program) pathsTo(c ir.Call, effects Effects) (found [][]ir.Call) {
 	budget := limit.FixCallees.Max()
 	var visit func(path []ir.Call)
 	visit = func(path []ir.Call) {
 		last := path[len(path)-1:]
-		if budget < 0 || !q.reachable(last).Any(storeEffects) {
+		if budget < 0 || !q.reachable(last).Any(effects) {
 			return
 		}
 		budget--
 		own := q.directEffects(last)
-		if own.effects.Any(storeEffects) && last[0].Node.Kind == ir.NodeCall {
+		if own.effects.Any(effects) && last[0].Node.Kind == ir.NodeCall {
 			found = append(found, path)
 		}
 		for _, callee := range own.callees {

@@ -156,15 +156,13 @@ func (q *Program) treatsLightly(path []ir.Call, general *Failure) bool {
 	}
 	// The lighter path may be for an error that no statement causes, such as that of a validation.
 	last := len(path) - 1
+	statements, kind := q.statements.Get(path[last], q.statementsBelow), outcome.Refusal
 	if effects := q.reachable(path[last:]); effects.Any(Publishes) && !effects.Any(WritesStore) {
-		outage := &Failure{IsKnown: true}
-		q.follow(outage, path, outcome.UsualError, view{})
-		return !outage.IsKnown || slices.ContainsFunc(outage.ends, isLighter)
+		statements, kind = q.pathsTo(path[last], Publishes), outcome.UsualError
 	}
-	statements := q.statements.Get(path[last], q.statementsBelow)
 	refused := &Failure{IsKnown: statements != nil}
 	for _, rest := range statements {
-		q.follow(refused, slices.Concat(path[:last], rest), outcome.Refusal, view{})
+		q.follow(refused, slices.Concat(path[:last], rest), kind, view{})
 	}
 	return !refused.IsKnown || slices.ContainsFunc(refused.ends, isLighter)
 }
