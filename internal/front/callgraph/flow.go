@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A flowGraph records the function and interface values assigned to each
@@ -221,15 +222,35 @@ func (s *flowSearch) contents(v ssa.Value) {
 			s.contents(use)
 		case *ssa.MakeClosure:
 			s.contents(ssax.CapturedAs(use, v))
+		case *ssa.Call:
+			s.open = true
+			if source := copiedInto(v, &use.Call); source != nil {
+				s.values(source)
+			}
 		default:
 			s.open = true
 		}
 	}
 }
 
-// result visits the operands of append, or a result of the callees.
+// copiedInto returns the container whose elements c copies into dst, or nil. A registry
+// of handlers is often copied under its lock, so that they can run without it:
+//
+//	snapshot := make([]Handler, len(r.handlers)); copy(snapshot, r.handlers)
+func copiedInto(dst ssa.Value, c *ssa.CallCommon) ssa.Value {
+	if (ssax.BuiltinName(c) == "copy" || isListed(catalog.ContainerCopies, c)) && c.Args[0] == dst {
+		return c.Args[1]
+	}
+	return nil
+}
+
+func isListed(list catalog.List, c *ssa.CallCommon) bool {
+	return c.StaticCallee() != nil && list.Has(c.StaticCallee().String())
+}
+
+// result visits the operands of a call that returns their elements, or a result of the callees.
 func (s *flowSearch) result(call *ssa.Call, index int) {
-	if ssax.BuiltinName(&call.Call) == "append" {
+	if ssax.BuiltinName(&call.Call) == "append" || isListed(catalog.ContainerClones, &call.Call) {
 		s.values(call.Call.Args...)
 		return
 	}

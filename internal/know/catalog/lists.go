@@ -147,6 +147,8 @@ const (
 	RPCOptions         List = "rpc-options"         // are the variadic parameters that mark a remote call
 	OAuthFuncs         List = "oauth-funcs"         // are part of an OAuth login
 	InterfaceProviders List = "interface-providers" // make a container convert a constructor's results to an interface
+	ContainerClones    List = "container-clones"    // return a slice or map with the elements of their argument
+	ContainerCopies    List = "container-copies"    // add the elements of their second argument to the first
 	OnceCallers        List = "once-callers"        // run the function that they are given once, or until it succeeds; as package.Name
 	CallGenerators     List = "call-generators"     // generate calls of the functions that they are given
 	StateMachines      List = "state-machines"      // validate state transitions

@@ -245,6 +245,8 @@ request-wrappers: [Context, Ctx, Request, RequestContext, RequestEvent, Controll
 rpc-options: ["...googleapi.CallOption", "...google.golang.org/grpc.CallOption"]
 oauth-funcs: [golang.org/x/oauth2....]
 interface-providers: [go.uber.org/dig.As, go.uber.org/fx.As]
+container-clones: ["slices.Clone[...", "maps.Clone[..."]
+container-copies: ["maps.Copy[..."]
 once-callers:
   - sync.Do
   - sync.Go
