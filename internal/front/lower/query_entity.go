@@ -93,7 +93,7 @@ func (q *queryReader) describeEntity(x ssa.Value, e *catalog.Entry, op catalog.O
 	r.out.Declared = r.primary != nil
 	table := cmp.Or(r.table, q.tableNameOf(ssax.ElementType(ssax.Unbox(x).Type())))
 	r.out.Table = table[strings.LastIndexByte(table, '.')+1:]
-	if r.primary == nil && r.id != "" && (e.MapsByConvention() || e.TakesIDAsKey(r.id)) {
+	if r.primary == nil && r.id != "" && (e.MapsByConvention() || e.TakesIDAsKey(r.id, r.columnOf(r.id))) {
 		r.primary = []string{r.id}
 	}
 	if r.primary != nil {
@@ -231,6 +231,16 @@ func (r *entityReader) read(t *types.Struct) {
 			}
 		}
 	}
+}
+
+// columnOf returns the column that a tag gives to a field, or else the field's name.
+func (r *entityReader) columnOf(field string) (column string) {
+	for _, c := range r.out.Columns {
+		if c.Field == field {
+			column = c.Column
+		}
+	}
+	return column
 }
 
 // parseGormTag handles primaryKey, unique, uniqueIndex[:name], index:name,unique

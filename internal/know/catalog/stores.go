@@ -63,9 +63,15 @@ func (e *Entry) StructTags() []string {
 	return nil
 }
 
-// TakesIDAsKey reports whether the library of e makes a field the primary key by its name.
-func (e *Entry) TakesIDAsKey(field string) bool {
-	return oneOf(e.StructTag(), "gorm", "boil") && field == "ID" || e.Library == "go-pg" && strings.EqualFold(field, "ID")
+// TakesIDAsKey reports whether the library of e makes a field the primary key by its name, or that of its column.
+func (e *Entry) TakesIDAsKey(field, column string) bool {
+	switch {
+	case e.StructTag() == "gorm": // it looks for the column id, which a field Id also has, and then for the field ID
+		return strings.EqualFold(column, "id") || field == "ID"
+	case e.StructTag() == "boil":
+		return field == "ID"
+	}
+	return e.Library == "go-pg" && strings.EqualFold(field, "ID")
 }
 
 // GeneratesKey reports whether e stores each document under a new key.

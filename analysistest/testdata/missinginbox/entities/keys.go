@@ -52,6 +52,30 @@ func (k *Keys) GivenKey(ctx context.Context, t *asynq.Task) error {
 	return k.db.Create(&Payout{Reference: &c.Reference, Cents: c.Cents}).Error
 }
 
+// GORM takes the column id for the primary key, however its field is spelled.
+type (
+	Article struct {
+		Id    uint
+		Title string
+	}
+	Quote struct {
+		Id    uint `gorm:"column:article"`
+		Title string
+	}
+)
+
+func (k *Keys) Migrate() error { return k.db.AutoMigrate(&Article{}, &Quote{}) }
+
+func (k *Keys) KeyNamedId(ctx context.Context, t *asynq.Task) error {
+	c := decodeChange(t)
+	return k.db.Clauses(clause.OnConflict{UpdateAll: true}).Create(&Article{Id: c.Plan, Title: c.User}).Error
+}
+
+func (k *Keys) IdInOtherColumn(ctx context.Context, t *asynq.Task) error {
+	c := decodeChange(t)
+	return k.db.Clauses(clause.OnConflict{UpdateAll: true}).Create(&Quote{Id: c.Plan, Title: c.User}).Error // want no-dedupe "Quote"
+}
+
 // AfterUpsert gets past its first write again, although that has a key from the message.
 func (k *Keys) AfterUpsert(ctx context.Context, t *asynq.Task) error {
 	c := decodeChange(t)
