@@ -4,8 +4,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -90,10 +92,36 @@ func isDispatcher(f *ir.Func) bool {
 // fillsCache reports whether f writes only to remember a result that it returns anyway:
 //
 //	text := translate(key); _ = cache.Set(key, text); return text
+//	db.Find(&members); for _, m := range members { _ = rdb.HSet(key, m.ID, m) }; return members
 func (c *checker) fillsCache(f *ir.Func) bool {
 	writes := func(n *ir.Node) bool { return n.IsCall() && summary.CallReaches(c.prog.Summary, n, ir.Writes) }
-	isFill := func(n *ir.Node) bool { return storesResultByKey(f, n) && c.succeedsWithout(f, n) }
+	isFill := func(n *ir.Node) bool {
+		return (storesResultByKey(f, n) || c.copiesRowsToRedis(f, n)) && c.succeedsWithout(f, n)
+	}
 	return f.Any(writes) && !f.Any(func(n *ir.Node) bool { return writes(n) && !isFill(n) })
+}
+
+// copiesRowsToRedis reports whether write passes stored rows to Redis alone, and f returns stored rows.
+func (c *checker) copiesRowsToRedis(f *ir.Func, write *ir.Node) bool {
+	if c.writesOutsideRedis.At(ir.Call{Func: f, Node: write}) || !c.tracer.OfArgs(f, write).Has(ir.FromStored) {
+		return false
+	}
+	for i, result := range f.ResultLineage {
+		if i != f.ErrResult && c.tracer.Of(f, result).Has(ir.FromStored) {
+			return f.Any(func(n *ir.Node) bool {
+				return n.IsCall() && cfg.GraphOf(f).AlwaysPrecedes(n, write) && c.readsOutsideRedis.At(ir.Call{Func: f, Node: n})
+			})
+		}
+	}
+	return false
+}
+
+// outsideRedis returns a test for the calls that have an effect of the given kind on another store.
+func outsideRedis(kind catalog.Kind) func(ir.Call) bool {
+	return func(at ir.Call) bool {
+		isRedis := at.Node.Entry != nil && at.Node.Entry.Broker == catalog.RedisBroker
+		return !isRedis && check.HasEffect(kind)(at)
+	}
 }
 
 // succeedsWithout reports whether f discards the error of n, or only logs it.
