@@ -185,7 +185,11 @@ func (s step) describe(loss string) string {
 	default:
 		treatment = "is ignored"
 	}
-	return fmt.Sprintf("%s may fail, and its error %s: the message is acked and %s", check.CallName(s.Node), treatment, loss)
+	fate := "the message is acked"
+	if s.settlementOf(s.failure).byLaterMessage {
+		fate = "a later commit skips the message,"
+	}
+	return fmt.Sprintf("%s may fail, and its error %s: %s and %s", check.CallName(s.Node), treatment, fate, loss)
 }
 
 // describeWrite is like describe for the loss of s.write.

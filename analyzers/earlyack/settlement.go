@@ -22,6 +22,8 @@ type settlement struct {
 	acked, lost outcome.Answer
 	// at leads to the call that acknowledges it. It is empty for a return from the handler.
 	at []ir.Call
+	// byLaterMessage reports whether only the acknowledgement of a later message covers it.
+	byLaterMessage bool
 	// rejected reports whether some path rejects it for good, and requeued whether some path asks for it again.
 	rejected, requeued bool
 	// alwaysGivesUp reports whether every path rejects it for good, by a call or a final error, without diverting it.
@@ -234,6 +236,7 @@ func (c *checker) settle(setup, path []ir.Call, o outcome.Outcome, aborts bool) 
 	var loss outcome.Ending
 	if s.lost, loss = acked(copied); loss.How == outcome.Stops {
 		s.at = loss.At.Path()
+		s.byLaterMessage = receivesMessage(loss.At.Node) && !acksOnReceipt(d.handler)
 	}
 	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
 	if s.lost == outcome.Never && (d.mayBeResumed(result) || d.mayOmitFailures(result) || result.MayEndOtherwise(mayLose)) {
