@@ -30,6 +30,10 @@ func readField[T any](p *problems, prefix string, v pair, t *T, table []field[T]
 		f.put(p, t, v)
 		return
 	}
+	if strings.Contains(v.key, " ") { // no key has a space, so this is the rest of a value
+		p.add(v.line, "%sunknown key %s; put a value that has a comma in quotes", prefix, v.key)
+		return
+	}
 	keys := slicex.Map(table, func(f field[T]) string { return f.key })
 	p.add(v.line, "%sunknown key %s (known: %s)", prefix, v.key, strings.Join(keys, ", "))
 }

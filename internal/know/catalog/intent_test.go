@@ -45,6 +45,7 @@ func TestInvalidMessagesAndTables(t *testing.T) {
 		"tables: {t: {columns: {c: {transitions: {<s>: []}}}}}": "replace <s>",
 		"messages: {a.com/b.T: {}}":                             "id is missing",
 		"messages: {a.com/b.T: {id: <field>}}":                  "not a Go field",
+		"tables: {t: {role: log, reason: old, and unread}}":     "in quotes",
 		"tables: {t: {versions: v}}":                            "unknown key",
 		"tables: {t: {version: <column>}}":                      "not a column name",
 		"tables: {t: {role: log}}":                              "reason is missing",

@@ -136,7 +136,8 @@ func (f *Finding) places() []*Finding {
 
 // comment returns the comment above the line of f that ignores the named rule or category.
 func (f *Finding) comment(name string) *Statement {
-	return &Statement{Kind: Ignore, Subjects: []string{name}, Pos: f.Pos, Last: max(f.CommentEnd, f.Pos.Line)}
+	pos := token.Position{Filename: f.Pos.Filename, Line: cmp.Or(f.Comment.Above, f.Pos.Line)}
+	return &Statement{Kind: Ignore, Subjects: []string{name}, Pos: pos, Last: max(f.Comment.Last, f.Pos.Line)}
 }
 
 // removes reports whether s alone makes f go away.
@@ -319,7 +320,7 @@ func settleByComments(group []*Finding) {
 	accept := Acceptance{Condition: placeCondition, Line: first.comment(name).Line(), Findings: len(group)}
 	for _, f := range group {
 		for _, at := range f.places() {
-			accept.Places = append(accept.Places, token.Position{Filename: at.Pos.Filename, Line: at.Pos.Line})
+			accept.Places = append(accept.Places, at.comment(name).Pos)
 		}
 	}
 	slices.SortFunc(accept.Places, comparePos)

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -193,15 +194,36 @@ func extend(fset *token.FileSet, file *ast.File, list []*directive) {
 	})
 }
 
-// CommentEnds returns, for each line of a file on which code begins, the last line that an
-// ignore comment above it would cover.
-func CommentEnds(fset *token.FileSet, file *ast.File) map[int]int {
-	ends := map[int]int{}
+// A CommentPlace describes an ignore comment that is still to be written.
+type CommentPlace struct {
+	// Above is the line above which the comment goes, and Last the last line that it covers.
+	Above, Last int
+}
+
+// CommentPlaces returns the place of the comment for each line of a file that has code. That is
+// the line itself, unless it begins inside a string, of which the comment would become a part:
+//
+//	const q = `
+//		INSERT ...`
+func CommentPlaces(fset *token.FileSet, file *ast.File) map[int]CommentPlace {
+	ends, literalStarts := map[int]int{}, map[int]int{}
 	code(file, func(n ast.Node) {
-		line := fset.Position(n.Pos()).Line
-		ends[line] = max(ends[line], fset.Position(n.End()).Line)
+		first, last := fset.Position(n.Pos()).Line, fset.Position(n.End()).Line
+		ends[first] = max(ends[first], last)
+		if _, isLiteral := n.(*ast.BasicLit); isLiteral {
+			for line := first + 1; line <= last; line++ {
+				literalStarts[line] = cmp.Or(literalStarts[first], first) // it may begin where another ends
+			}
+		}
 	})
-	return ends
+	places := map[int]CommentPlace{}
+	for line, last := range ends {
+		places[line] = CommentPlace{line, last}
+	}
+	for line, start := range literalStarts {
+		places[line] = CommentPlace{start, ends[start]}
+	}
+	return places
 }
 
 // code visits the nodes of a file that are no comments.

@@ -180,6 +180,8 @@ type Finding struct {
 	Cause Helper
 	// Repeats is the table.column that a second delivery changes again, or "".
 	Repeats string
+	// AddsRow reports whether a second delivery inserts another row.
+	AddsRow bool
 	// AddsAmount reports whether that delivery certainly adds an amount from the message again, rather than a count or a row.
 	AddsAmount bool
 	// HeedsOrder reports whether the write would be safe if its topics were declared ordered.
@@ -191,8 +193,8 @@ type Finding struct {
 	// Statements are those that each remove the finding, narrowest first. Touched are
 	// others that may change it.
 	Statements, Touched []Statement
-	// CommentEnd is the last line that an ignore comment above Pos covers, or 0 if it is unknown.
-	CommentEnd int
+	// Comment is where an ignore comment for the finding goes. It is zero if that is unknown.
+	Comment CommentPlace
 	// Folded holds the other findings with the same Cause, if the report shows this one for all.
 	Folded []Finding
 	// Accept holds the line that accepts the findings of the group, and may add one that

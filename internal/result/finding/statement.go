@@ -83,7 +83,7 @@ func (s *Statement) Line() string {
 		}
 		return opener + prefix + "ignore " + s.Subjects[0] + " " + Placeholder
 	}
-	section, value := s.Setting(Placeholder)
+	section, value := s.Setting(strconv.Quote(Placeholder)) // a comma or a colon would end a plain value
 	entries := slicex.Map(s.Subjects, func(name string) string { return yamlKey(name) + ": " + value })
 	return section + ": {" + strings.Join(entries, ", ") + "}"
 }

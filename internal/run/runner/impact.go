@@ -35,12 +35,12 @@ func placeStatements(res *load.Result, settingsFile string, list []finding.Findi
 			files[res.Fset.Position(f.Package).Filename] = f
 		}
 	}
-	var ends memo.Map[string, map[int]int]
-	readEnds := func(name string) map[int]int {
+	var places memo.Map[string, map[int]finding.CommentPlace]
+	readPlaces := func(name string) map[int]finding.CommentPlace {
 		if files[name] == nil {
 			return nil
 		}
-		return finding.CommentEnds(res.Fset, files[name])
+		return finding.CommentPlaces(res.Fset, files[name])
 	}
 	place := func(statements []finding.Statement) {
 		for i := range statements {
@@ -48,13 +48,13 @@ func placeStatements(res *load.Result, settingsFile string, list []finding.Findi
 			case s.IsSetting():
 				s.Pos.Filename = settingsFile
 			case s.Kind == finding.Ignore:
-				s.Last = ends.Get(s.Pos.Filename, readEnds)[s.Pos.Line]
+				s.Last = places.Get(s.Pos.Filename, readPlaces)[s.Pos.Line].Last
 			}
 		}
 	}
 	for i := range list {
 		f := &list[i]
-		f.CommentEnd = ends.Get(f.Pos.Filename, readEnds)[f.Pos.Line]
+		f.Comment = places.Get(f.Pos.Filename, readPlaces)[f.Pos.Line]
 		place(f.Statements)
 		place(f.Touched)
 	}

@@ -24,6 +24,8 @@ type removal struct {
 	at protection.Call
 	// isAccepted reports whether a comment accepts it.
 	isAccepted bool
+	// comment is where such a comment would go.
+	comment finding.CommentPlace
 }
 
 // addRemovals reports the protections of the base revision that out lacks. out must hold only the new findings.
@@ -44,6 +46,7 @@ func (out *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing) {
 		mayHide := func(p Problem) bool { return p.mayAffect(cfg, l.Path[0].Pos.File) || !isGoFile(p.File) }
 		r := removal{Loss: l, at: diff.locate(l)}
 		r.isAccepted = diff.accepts(r)
+		r.comment = diff.places[r.at.Pos.File][r.at.Pos.Line]
 		switch {
 		case slices.ContainsFunc(c.addedProblems, mayHide): // the protection may be in the broken code
 		case r.isAccepted, slices.ContainsFunc(hidden, r.isToldBy):
@@ -253,7 +256,7 @@ func (r removal) finding() finding.Finding {
 	f := finding.Finding{
 		Rule: r.Rule, Category: finding.RemovedCategory, Tier: finding.Warning, Evidence: finding.Proven,
 		Pos: r.at.Pos.Start(), End: r.at.Pos.End(), Package: r.at.Package, Function: r.at.Function, Callee: r.Subject,
-		Message: r.Message(),
+		Message: r.Message(), Comment: r.comment,
 		Flow: []finding.Step{
 			{Pos: r.step().Pos.Start(), Message: "before: " + r.Before},
 			{Pos: r.at.Pos.Start(), Message: "after: " + r.After, Crash: true},

@@ -24,10 +24,12 @@ type diffReader struct {
 	*changes.Revision
 	texts   map[string][]string
 	ignores *finding.Ignores
+	// places holds, for each Go file that was read, where a comment for each line goes.
+	places map[string]map[int]finding.CommentPlace
 }
 
 func newDiffReader(r *changes.Revision) *diffReader {
-	return &diffReader{r, map[string][]string{}, finding.NewIgnores(nil)}
+	return &diffReader{r, map[string][]string{}, finding.NewIgnores(nil), map[string]map[int]finding.CommentPlace{}}
 }
 
 // read returns the lines of a file in the work tree, and takes in its comments.
@@ -43,6 +45,7 @@ func (d *diffReader) read(file string) []string {
 	fset := token.NewFileSet()
 	if syntax, err := parser.ParseFile(fset, file, data, parser.ParseComments|parser.SkipObjectResolution); err == nil {
 		d.ignores.Read(fset, "", []*ast.File{syntax})
+		d.places[file] = finding.CommentPlaces(fset, syntax)
 	}
 	return d.texts[file]
 }
