@@ -58,7 +58,7 @@ func MessageID(s *edit.Site) (*ID, error) {
 	ids := IDCandidates(s)
 	for _, v := range s.Vars(s.Call.Pos()) {
 		switch entry, _ := MessageType(s.Package, v.Type()); {
-		case len(entry.ID) == 0, mayBeOutgoing(s, v), isLoaded(s, v):
+		case len(entry.ID) == 0, mayBeOutgoing(s, v), isLoaded(s, v), mayBeLastOfBatch(s, v):
 		case entry.Library == "":
 			ids = append(ids, ID{v, entry, ByDeclaration})
 		default:
@@ -73,6 +73,26 @@ func MessageID(s *edit.Site) (*ID, error) {
 		return nil, errors.New("both " + ids[0].String() + " and " + ids[1].String() + " may identify the message")
 	}
 	return &ids[0], nil
+}
+
+// mayBeLastOfBatch reports whether v is assigned in a loop that has ended before the call of s:
+//
+//	for range size { m := <-in; last, batch = m, append(batch, m) }; save(batch)
+//
+// A redelivery may be batched differently, so the ID of that message does not identify the work.
+func mayBeLastOfBatch(s *edit.Site, v *types.Var) bool {
+	isV := func(x ast.Expr) bool {
+		id, ok := x.(*ast.Ident)
+		return ok && s.Info.Uses[id] == v
+	}
+	assignsV := func(a *ast.AssignStmt) bool { return slices.ContainsFunc(a.Lhs, isV) }
+	return edit.Contains(s.TopLevel(), func(loop ast.Stmt) bool {
+		switch loop.(type) {
+		case *ast.ForStmt, *ast.RangeStmt:
+			return loop.End() <= s.Call.Pos() && edit.Contains(loop, assignsV)
+		}
+		return false
+	})
 }
 
 // String names all parts of the ID. One alone, such as the topic of a Kafka message, is not unique.
@@ -109,7 +129,7 @@ func ProposeID(reason string, candidates []ID) []finding.Fix {
 // IDCandidates returns the fields that could be declared as the ID of a message in scope at s.
 func IDCandidates(s *edit.Site) (ids []ID) {
 	for _, v := range Messages(s) {
-		if entry, _ := MessageType(s.Package, v.Type()); len(entry.ID) > 0 {
+		if entry, _ := MessageType(s.Package, v.Type()); len(entry.ID) > 0 || mayBeLastOfBatch(s, v) {
 			continue
 		}
 		use := fieldUseOf(s, v, map[ast.Node]bool{})
