@@ -249,6 +249,14 @@ func (op *Operation) Claims() bool {
 	return classify.IgnoresDuplicates(op.effect) || op.Node.KeyAccess != nil && op.Node.KeyAccess.Op == ir.KeySetIfAbsent
 }
 
+// Upserts reports whether op is an insert that changes the row with which it conflicts.
+func (op *Operation) Upserts() bool {
+	if s := op.effect.Statement; s != nil {
+		return len(s.ConflictSet) > 0
+	}
+	return op.effect.Data.OnConflict && !op.Claims()
+}
+
 // Locks reports whether the read op locks its rows.
 func (op *Operation) Locks() bool { return op.effect.Lock }
 

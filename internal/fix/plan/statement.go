@@ -154,6 +154,8 @@ func (p *planner) withCondition(op *facts.Operation, c condition) string {
 func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 	body, tail := splitSQL(op)
 	switch s, method := methodCall(op); {
+	case op.Upserts(): // a second clause would be invalid, or take the place of its update
+		return annotate(statement(op), "Keep what it does on a conflict, and let it name this key.")
 	case op.Claims() && key == keyBlank: // today's clause may name another key
 		return conflictTarget.ReplaceAllString(statement(op), "ON CONFLICT")
 	case !p.ignoresConflict(op), op.Claims():
