@@ -42,7 +42,7 @@ func (r *rule) missingFact(s *candidate) verdict.Reason {
 	case !c.copied && !r.isContradicted(c):
 		return verdict.ContestedValue.With("no other message is seen to change " + c.set.Name)
 	case !r.isOneOfSeveral(c):
-		return verdict.ContestedValue.With("the row may get only one job at a time")
+		return verdict.ContestedValue.With("only one job at a time may be queued for the row")
 	case r.answersRequest(s):
 		return verdict.ContestedValue.With("the sender waits for the reply")
 	case r.endsRow(c):

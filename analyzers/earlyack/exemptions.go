@@ -261,7 +261,7 @@ func backgroundHelper(s candidate) verdict.Reason {
 	if getsMessage && (s.isResponsible(spawn, last) || s.addsInBackground(spawn)) {
 		return verdict.Reason{}
 	}
-	return verdict.OptionalStep.With("a helper runs it in the background")
+	return verdict.OptionalStep.With("a function that it calls starts a goroutine")
 }
 
 // addsInBackground reports whether the goroutine of spawn adds to a stored amount. No later
@@ -304,7 +304,7 @@ func handoffBesideWork(s candidate) verdict.Reason {
 	}
 	besideWork := func(at ir.Call) bool { return s.hasCheckedWork(at, (*cfg.Graph).OnSamePath) }
 	if slices.ContainsFunc(s.First.Path, besideWork) {
-		return verdict.OptionalStep.With("a helper runs it in the background")
+		return verdict.OptionalStep.With("a function that it calls starts a goroutine")
 	}
 	return verdict.Reason{}
 }

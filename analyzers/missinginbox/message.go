@@ -65,6 +65,7 @@ func newFinding(s *candidate) finding.Finding {
 	f := check.NewFinding(s.site(), Name, s.category(), message(s), steps(s)...)
 	f.Retried = s.retried
 	f.Repeats = s.repeat.Table + "." + s.repeat.Column
+	f.AddsRow = s.repeat.AddsRow()
 	if s.jobWrite != nil {
 		f.Remedy = "make the job unique by its arguments, or let its handler take the key from them"
 	}

@@ -154,7 +154,7 @@ func redelivered(s candidate) verdict.Reason {
 			return verdict.ErrorUnfollowed.With("the consumer may not redeliver a failed message").At(at.Func.Pos.Start())
 		}
 		if s.givesUpDelivery(at) {
-			return verdict.ErrorUnfollowed.With("no redelivery may follow " + at.Node.Text).At(at.Node.Pos.Start())
+			return verdict.ErrorUnfollowed.With("the message may not be delivered again after " + at.Node.Text).At(at.Node.Pos.Start())
 		}
 		if mayLoseMessage(s.Candidate) && s.testsOwnWrite(at) {
 			return verdict.ErrorUnfollowed.With("a redelivery may skip " + at.Node.Text).At(at.Node.Pos.Start())
@@ -164,7 +164,7 @@ func redelivered(s candidate) verdict.Reason {
 		// Only these functions can reject the delivery, or tell the library not to retry.
 		mayGiveUp := i == 0 || at.Func.Any(func(n *ir.Node) bool { return n.FinalError() != "" })
 		if mayGiveUp && !s.prog.Outcomes.FailureOf(at.Func, at.Node).IsComplete() {
-			return verdict.ErrorUnfollowed.With("no redelivery may follow " + at.Node.Text).At(at.Node.Pos.Start())
+			return verdict.ErrorUnfollowed.With("the message may not be delivered again after " + at.Node.Text).At(at.Node.Pos.Start())
 		}
 	}
 	return verdict.Redelivered.Reason()

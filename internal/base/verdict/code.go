@@ -219,7 +219,7 @@ var codes = [numCodes]struct {
 	Swept:             {"swept", Safe, Source, "a periodic job finds the written row and does the work that the message requests", ""},
 	Resent:            {"resent", Safe, Source, "the stored row is read and published again", ""},
 	DeclaredPolled:    {"declared-polled", Safe, Annotation, "a comment declares that a poller finds the written row", ""},
-	DeclaredDelivery:  {"declared-delivery", Safe, Annotation, "the settings declare that the message is best-effort or repaired elsewhere", ""},
+	DeclaredDelivery:  {"declared-delivery", Safe, Annotation, "a comment or setting declares that the message is best-effort or repaired elsewhere", ""},
 	DeclaredCDC:       {"declared-cdc", Safe, Annotation, "the settings declare that change data capture publishes the write", ""},
 	Redelivered:       {"redelivered", Safe, Source, "a failure causes a redelivery, which repeats the publish", ""},
 	HandleUnresolved:  {"handle-unresolved", Unknown, Source, "a transaction is open, but it is not known whether the statement runs in it", "pass the transaction as an argument or in the context"},
@@ -303,7 +303,7 @@ var codes = [numCodes]struct {
 
 	StableKey:        {"idempotency-key", Safe, Source, "the request has an idempotency key that is the same in every attempt", ""},
 	RepeatableCall:   {"repeatable-call", Safe, Catalog, "repeating the call has no further effect", ""},
-	ActionUnresolved: {"action-unresolved", Unknown, Source, "it is not known whether repeating the call has an effect", "declare the function with `kind: side-effect` and an `action` under `functions` in the settings"},
+	ActionUnresolved: {"action-unresolved", Unknown, Source, "it is not known whether repeating the call has an effect", "declare the function with `kind: side-effect` under `functions` in the settings, and an `action`: `payment`, `message`, `create` or `idempotent`"},
 	RepeatableName:   {"repeatable-name", Unknown, Name, "a name suggests that the request is harmless to repeat", rename},
 	KeyName:          {"key-name", Unknown, Name, "a name suggests that the receiver can recognize a repeated request", "declare the function with `kind: side-effect` and its `key` under `functions` in the settings"},
 

@@ -407,7 +407,7 @@ func (p Pairing) hasSibling(old *site) bool {
 func fateAt(now *site, remains bool) Fate {
 	switch {
 	case now.Suppressed:
-		return now.fate(Suppressed, "a comment, setting or answer hides the site")
+		return now.fate(Suppressed, "a comment, a setting or the answers file of deliverylint review hides it")
 	case now.Verdict == verdict.Unsafe:
 		return now.fate(NotProven, "the code is now reported as "+now.Rule+"/"+now.Category)
 	case now.Reasons[0].Code == verdict.Unreachable:

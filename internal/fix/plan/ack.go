@@ -275,7 +275,7 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 		text = p.call().Callee + " is the last chance to keep a failed message. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert."
 		code = annotate(onError("<return from the receive loop>"), newReader)
 	case how == facts.ByOffset, how == facts.ByReturn:
-		text = cmp.Or(when(how == facts.ByOffset, "A later commit would skip a failed message"), "The library acknowledges even after a failure") +
+		text = cmp.Or(when(how == facts.ByOffset, "Committing a later offset would skip a failed message"), "The library acknowledges even after a failure") +
 			", so retry in place, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
 		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
 			"if err != nil {\n\t<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>\n}", attempt)

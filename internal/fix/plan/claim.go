@@ -163,8 +163,12 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 	isForNewRow := func(op *facts.Operation) bool {
 		return op != insert && isRepeated(op) && (lookup == nil || lookup.Stops(op))
 	}
-	p.changeStatement(insert, "If "+p.onDuplicate(insert)+", the row exists: load it by that key, and "+
-		cmp.Or(when(lookup != nil, "do as for a row that is found."), "go on without an error."), p.withConflictClause(insert, key))
+	text := "If " + p.onDuplicate(insert) + ", the row exists: load it by that key, and " +
+		cmp.Or(when(lookup != nil, "do as for a row that is found."), "go on without an error.")
+	if insert.Upserts() {
+		text = "A duplicate then updates the row that exists."
+	}
+	p.changeStatement(insert, text, p.withConflictClause(insert, key))
 	p.caution("The key does not stop a duplicate from repeating this work. If it is due once, do it only for a new row: a write in the transaction of the insert, a call from an outbox row in it:",
 		"do it only for a new row, or from an outbox row", p.describeAll(p.beside(insert).Where(isForNewRow)))
 }
@@ -290,7 +294,7 @@ func (p *planner) claimByInbox(write *facts.Operation, writes facts.Operations) 
 	if p.f.Check != nil && p.f.Check.Record == finding.CacheEntry {
 		id, notes = "<the key of today's check>", []string{"Use the key of today's check as the ID."}
 	}
-	p.join(writes, "the message's record")
+	p.join(writes, "the insert of the next step")
 	text, code := p.recordMessage(write, id)
 	p.step(text, annotate(code, append(notes, when(write.InLoop(), "The write is in a loop: put all of it into the transaction, or add the item to the ID."))...))
 	p.finishClaim(writes)
@@ -395,14 +399,14 @@ func (p *planner) messageID(op *facts.Operation) (blank string, notes []string) 
 			}
 		}
 	}
-	blank, notes = "<message ID>", []string{"The ID must be the same in each delivery and differ between messages, as that of a user does not."}
+	blank, notes = "<message ID>", []string{"The ID must be the same in each delivery, and differ between messages. The ID of a user or an order is not enough."}
 	if place != "" {
-		blank, notes = "<"+best.String()+">", []string{"The ID is " + best.String() + " in " + place + ", if the sender sets it" + when(len(best.ID) > 1, "; join its parts with a separator") + "."}
+		blank, notes = "<"+best.String()+">", []string{"The ID is " + best.String() + " in " + place + cmp.Or(when(len(best.ID) > 1, "; join its parts with a separator"), ", if the sender sets it") + "."}
 	}
 	// A broker's ID does not cover an event that is published twice.
 	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
-		notes = append(notes, "Prefer "+strings.Join(fields, " or ")+", but only if the work is due once for each of its values.")
+		notes = append(notes, "Prefer "+strings.Join(fields, " or ")+", but only if two messages with the same value are always duplicates.")
 	}
 	others := p.otherCallers(frames)
-	return blank, append(notes, when(others != "", "The calls at "+others+" lead here too: give each its own prefix, or no ID."), "Apply a message without an ID as today.")
+	return blank, append(notes, when(others != "", "The calls at "+others+" may lead here too. Let each pass its own message's ID, with a prefix of its own, or an empty ID if it has no message."), "Apply a message without an ID as today.")
 }

@@ -64,7 +64,7 @@ func (p *planner) join(writes facts.Operations, with string) {
 		means = helper.Func + " (" + p.place(helper.Pos) + ")"
 	}
 	text := "In " + owner.Func + ", run " + when(with != "", with+" and ") + cmp.Or(when(len(writes) == 1, "this write"), "these writes") + " in one transaction" + when(means != "", ", using "+means) +
-		". Pass it to each statement and read" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), " with WithTx") + "; other callers keep the pool:"
+		". Pass that transaction to each query on the way" + when(first.Statement.IsGenerated() && sqlcHeader.MatchString(first.SQL()), ", with WithTx") + ", and leave other callers of those functions as they are:"
 	p.stepAt(owner.Pos, text, listing(lines))
 
 	fallbacks := p.ops.Of(facts.TableRead | facts.TableWrite).Where(func(op *facts.Operation) bool {

@@ -29,8 +29,8 @@ func (w *walker) tableSetOf(name string) tableSet {
 }
 
 const (
-	notOrdinary = "is not an ordinary read or write, and may depend on its session or transaction"
-	locksTwice  = "locks rows of a table that an earlier statement has locked, so with both in one transaction two requests could deadlock"
+	notOrdinary = "is not an ordinary read or write: like an advisory lock or SET, it may depend on its session or transaction"
+	locksTwice  = "locks rows of a table that an earlier statement may have locked, so with both in one transaction two requests could deadlock"
 )
 
 // checkStatements accepts the ordinary reads and writes that call runs.

@@ -101,7 +101,7 @@ func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 	}
 	switch attempts := heuristic.AttemptColumn.Find(t.Columns...); {
 	case mayInsertNothing(s):
-		return nil, verdict.PossibleGuard.With("the query of the insert")
+		return nil, verdict.PossibleGuard.With("the SELECT that supplies the rows of the insert")
 	case attempts.OK():
 		return nil, attempts.Reason(verdict.AuxiliaryName)
 	case !carriesMessage(e, s, a):

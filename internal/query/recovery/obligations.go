@@ -147,7 +147,7 @@ func (s *Steps) checkMark(send Query, mark Statement) Marking {
 	case runs == outcome.Always && s.completes(mark):
 		return Marking{Fault: MarksAfterFailure, Mark: mark}
 	}
-	return unresolvedMarking("a failed send may not prevent the mark")
+	return unresolvedMarking("the row may be marked as done although its send has failed")
 }
 
 // checkClaim checks a write that precedes send. It returns the zero Marking if that is in order.
@@ -286,7 +286,7 @@ func (p *Index) lossyRelay(r *Relay) verdict.Reason {
 	case p.losesRows(r):
 		return verdict.RelayUnresolved.With("the relay can mark a row that it has not published").At(r.Func.Pos.Start())
 	case p.StepsOf(r).hasUnfollowedFailure():
-		return verdict.RelayUnresolved.With("a failed send may not prevent the mark").At(r.Func.Pos.Start())
+		return verdict.RelayUnresolved.With("the row may be marked as done although its send has failed").At(r.Func.Pos.Start())
 	case len(r.Deliveries()) == 0, slices.ContainsFunc(r.Deliveries(), isUnproven):
 		if why := p.abandonments.Get(r, p.findAbandonment); why != "" {
 			return verdict.RelayUnresolved.With(why).At(r.Func.Pos.Start())

@@ -90,6 +90,9 @@ func (f *Finding) Advice() string {
 	if f.IsDatabaseJob {
 		return "insert the job in the transaction of the change"
 	}
+	if f.Category == category.NoDedupe && f.AddsRow {
+		return cmp.Or(f.Remedy, "give the row a unique key from the message, or "+claimInTx)
+	}
 	if f.claimsByStatus() {
 		return cmp.Or(f.Remedy, claimByStatus)
 	}

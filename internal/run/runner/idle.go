@@ -90,6 +90,8 @@ func (c *entryChecker) topic(entry catalog.Fact) (why string, isAbsent bool) {
 	switch intent := entry.Intent; {
 	case len(uses) == 0 && c.hasKeyedTopic(entry):
 		return "", false
+	case len(uses) == 0 && c.notificationOf(entry) != nil:
+		why = "the call at " + c.place(c.notificationOf(entry).Pos.Start()) + " is declared as a notification already"
 	case len(uses) == 0:
 		return fmt.Sprintf("no publish or handler has the topic %q", entry.Name) + c.unresolvedHint(entry), true
 	case intent.Delivery == "" && !intent.Ordered && !intent.Unordered:
@@ -105,6 +107,21 @@ func (c *entryChecker) topic(entry catalog.Fact) (why string, isAbsent bool) {
 		return "", false
 	}
 	return fmt.Sprintf("the entry for the topic %q has no effect: %s", entry.Name, why), false
+}
+
+// notificationOf returns a call that passes the topic of entry to a function declared as notify, or nil.
+// The analysis does not follow such a call to its publish.
+func (c *entryChecker) notificationOf(entry catalog.Fact) *ir.Node {
+	tracer := valueflow.NewTracer(c.prog.Values)
+	for f, n := range c.prog.IR.Calls() {
+		passesTopic := func(arg *ir.Lineage) bool {
+			return slices.ContainsFunc(tracer.ConstsAt([]ir.Call{{Func: f, Node: n}}, arg), entry.Topic.MatchString)
+		}
+		if n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Notify }) && slices.ContainsFunc(n.ArgLineage, passesTopic) {
+			return n
+		}
+	}
+	return nil
 }
 
 // hasKeyedTopic reports whether a message is built with the topic of entry, apart from its publish.
