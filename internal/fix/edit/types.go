@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"go/ast"
 	"go/types"
 	"go/version"
 	"slices"
@@ -69,6 +70,9 @@ func FirstType(t types.Type) types.Type {
 func (e *Edits) Type(t types.Type) string {
 	return types.TypeString(t, func(p *types.Package) string { return e.Import(p.Path()) })
 }
+
+// SpellsZero reports whether x is the zero value of t, as [Edits.Zero] spells it.
+func (f *File) SpellsZero(x ast.Expr, t types.Type) bool { return f.Source(x) == f.Edits().Zero(t) }
 
 // Zero spells the zero value of t in the file of e.
 func (e *Edits) Zero(t types.Type) string {

@@ -71,13 +71,13 @@ func checkFallback(job *edit.Site) error {
 }
 
 // returnsValueWithError reports whether ret has an error, and another result that is neither zero nor an error status.
+// Such a result may say that the change is stored, as in return order, err.
 func returnsValueWithError(s *edit.Site, ret *ast.ReturnStmt) bool {
 	if len(ret.Results) < 2 || !edit.EndsInError(s.Results()) || s.Info.Types[edit.Final(ret.Results)].IsNil() {
 		return false
 	}
 	for i, x := range ret.Results[:len(ret.Results)-1] {
-		isZero := s.Source(x) == s.File.Edits().Zero(s.Results().At(i).Type())
-		if !isZero && facts.StatusIn(s.File, x) < 400 {
+		if !s.SpellsZero(x, s.Results().At(i).Type()) && facts.StatusIn(s.File, x) < 400 {
 			return true
 		}
 	}

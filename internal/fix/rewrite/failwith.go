@@ -166,6 +166,8 @@ func Responder(s *edit.Site) *types.Var {
 	return nil
 }
 
+// usesResponder reports whether stmt uses the [Responder] of s, other than to log. A new exit may replace or
+// skip such a statement, so the other writers that [facts.MayAnswer] suspects must not count.
 func usesResponder(s *edit.Site, stmt ast.Stmt) bool {
 	w := Responder(s)
 	return w != nil && !s.Tells(stmt) && s.UsedBehind(stmt, w, stmt.Pos())

@@ -217,6 +217,7 @@ func (c *closure) checkReturn(s ast.Stmt) {
 }
 
 // describesFailure reports whether the results of ret before its error may say something about that error.
+// That includes an error status, as in return 500, err, which would become 0 after Do.
 func (c *closure) describesFailure(ret *ast.ReturnStmt) bool {
 	results := c.site.Results()
 	switch {
@@ -239,7 +240,7 @@ const leavesRegion = "leaves the transaction on a path that could not report a f
 func (c *closure) returnsOnlyError(ret *ast.ReturnStmt) bool {
 	results := c.site.Results()
 	for i := range results.Len() - 1 {
-		if len(ret.Results) == 0 || c.Source(ret.Results[i]) != c.File.Edits().Zero(results.At(i).Type()) {
+		if len(ret.Results) == 0 || !c.SpellsZero(ret.Results[i], results.At(i).Type()) {
 			return false
 		}
 	}

@@ -64,6 +64,7 @@ func (c *closure) isUsedLater(obj types.Object) bool {
 }
 
 // mayShadow reports whether nothing could tell if the callback had a variable of its own in place of v.
+// Any reader counts, even a deferred rollback, which [facts.WatchedErrors] leaves out.
 func (c *closure) mayShadow(v *types.Var) bool {
 	isResult := v.Kind() == types.ResultVar
 	switch {
