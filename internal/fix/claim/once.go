@@ -133,18 +133,25 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		info := facts.Describe(s.Package, call)
 		return info.Kind == catalog.Ack || info.Responds && !info.Refuses
 	}
-	// A branch may refuse the message, as for a row that is still missing, or leave that to later code through a variable.
 	mayRefuse := func(stmt ast.Stmt) bool {
 		refuses := func(call *ast.CallExpr) bool {
 			info := facts.Describe(s.Package, call)
 			return !answers(call) && (info.Effects.Any(facts.Settles) || info.Refuses)
 		}
 		setsOuter := func(assign *ast.AssignStmt) bool { return assign.Tok != token.DEFINE && !edit.AllBlank(assign.Lhs...) }
-		test, isIf := stmt.(*ast.IfStmt)
-		if edit.IsSimpleStmt(stmt) || edit.Is[*ast.ReturnStmt](stmt) || isIf && test.Init != nil && edit.Contains(test.Init, answers) {
+		switch test, isIf := stmt.(*ast.IfStmt); {
+		case edit.IsSimpleStmt(stmt): // it has no branch that could single out a message
 			return false
+		case edit.Is[*ast.ReturnStmt](stmt): // nor has a return, whose error is left to fails
+			return false
+		case isIf && test.Init != nil && edit.Contains(test.Init, answers): // the work is done, and only the answer has failed
+			return false
+		case edit.Contains(stmt, refuses): // as for a row that is still missing
+			return true
+		case edit.Contains(stmt, setsOuter): // later code may refuse by that variable, as after status = 404
+			return true
 		}
-		return edit.Contains(stmt, refuses) || edit.Contains(stmt, setsOuter)
+		return false
 	}
 	settles := func(stmt ast.Stmt) bool { return facts.EffectsOf(s.Package, stmt).Any(facts.Settles) }
 	ack := slices.IndexFunc(later, settles)

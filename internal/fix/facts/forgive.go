@@ -36,7 +36,10 @@ func ForgivenAt(s *edit.Site) (call Forgiver, found bool) {
 func PublishForgivenAt(s *edit.Site) (call Forgiver, found bool) {
 	q := Of(s.Package)
 	for _, c := range operationOf(s) {
-		if at := q.forgivenAbove([]ir.Call{c}, map[[2]ir.Call]bool{}); at != nil && slices.Contains(q.reactions.Get([2]ir.Call{c}, q.reactionsTo).ends, returnsError) {
+		if !slices.Contains(q.reactions.Get([2]ir.Call{c}, q.reactionsTo).ends, returnsError) {
+			continue // no caller is known to get the error
+		}
+		if at := q.forgivenAbove([]ir.Call{c}, map[[2]ir.Call]bool{}); at != nil {
 			return Forgiver{at.Text, at.Pos.Start()}, true
 		}
 	}

@@ -45,8 +45,9 @@ import (
 // value or the deadline of the context. The arguments are stored exactly (stored.go), only the program's
 // set-up changes the settings (checkSetters), and no other message of the client overtakes them (order.go).
 // The rows and errors stay the same, because such a call has no other effect, and fails only if the broker
-// or the encoder does. No caller may have a fallback for that failure (checkFallback) or answer it in an
-// unclear way (errorBranch), and nothing may wait for an answer before the commit (awaitsNoAnswer).
+// or the encoder does. No caller may have a fallback for that failure or take it for a success
+// (checkCallersOnFailure), none may answer it in an unclear way (errorBranch), and nothing may wait for an
+// answer before the commit (awaitsNoAnswer).
 //
 // A wired outbox stores the finished message in the client's call, so the publisher runs as before.
 // Package wire says which calls it accepts.

@@ -31,7 +31,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	job := p.Site(f.Pos)
 	err := checkToleratedFailure(job, f)
 	if err == nil && st.outbox != noOutbox {
-		err = cmp.Or(checkOrder(job, f, st), checkFallback(job))
+		err = cmp.Or(checkOrder(job, f, st), checkCallersOnFailure(job))
 	}
 	if err != nil {
 		return fix.Declined(err)
@@ -55,9 +55,9 @@ func checkToleratedFailure(job *edit.Site, f *finding.Finding) error {
 		"let the insert skip an expected conflict, as with ON CONFLICT DO NOTHING, and return its other errors")
 }
 
-// checkFallback fails if a caller makes up for certain failures of the publish job, which it would no longer
-// see, or may conclude from them that the change is stored. For the function of the publish, see errorBranch.
-func checkFallback(job *edit.Site) error {
+// checkCallersOnFailure fails if a caller makes up for certain failures of the publish job, which it would no
+// longer see, or may conclude from them that the change is stored. For the function of the publish, see errorBranch.
+func checkCallersOnFailure(job *edit.Site) error {
 	if at, ok := facts.FallbackOf(job); ok {
 		return edit.Decline("a failure of "+job.CalleeName(job.Call)+" triggers a fallback, "+at.String()+", which a stored event would skip", storeByHand)
 	}

@@ -71,9 +71,19 @@ func (x *Exit) Fail(e *edit.Edits, message, what string) string {
 
 // isModel reports whether the error branch of h can be copied to at.
 func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
-	if h.Narrowed || h.If == nil || s.Enclosing(h.If).Function() != s.Function() || !isCopyable(s, h) || facts.OutlivesReturn(s, h.Err) {
+	switch {
+	case h.If == nil: // there is no branch
+		return false
+	case h.Narrowed: // it suits only some errors
+		return false
+	case s.Enclosing(h.If).Function() != s.Function(): // its return leaves another function
+		return false
+	case !isCopyable(s, h): // a copy could go on, repeat an effect, or report a success
+		return false
+	case facts.OutlivesReturn(s, h.Err): // it reports through its variable, which the copy would not set
 		return false
 	}
+	// Each local variable of the branch, other than its error, must be in scope at the copy.
 	isHidden := func(v *types.Var) bool {
 		isLocal := edit.Declares(s.Function(), v) && !v.IsField() && !edit.Declares(h.OnError, v)
 		return isLocal && v != s.Var(edit.Root(h.Err)) && s.Object(v.Name(), at) != v

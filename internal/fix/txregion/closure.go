@@ -151,17 +151,29 @@ func (c *closure) walkRegion() {
 // checkFailedPublish fails if the branch for a failed publish could tell the sender that the change is
 // stored, which is no longer true then. It must report the failure, or leave that to the code after Do.
 func (c *closure) checkFailedPublish(publish *edit.Site) {
+	const unreported = "may fail without an error for the sender, although the change would now be rolled back"
 	h := facts.WideHandling(publish)
-	if h == nil || h.OnError == nil || c.handler.moves(h.OnError) || facts.AfterError(publish).IsReported() {
-		return
+	doesMore := func(s ast.Stmt) bool {
+		isPlainExit := s == h.End() && !hasCall(s)
+		return !c.Tells(s) && !isPlainExit
 	}
-	doesMore := func(s ast.Stmt) bool { return !c.Tells(s) && (s != h.End() || hasCall(s)) }
-	skipsHandler := c.handler != nil && h.End() != nil && slices.ContainsFunc(c.handler.check.Body.List, func(s ast.Stmt) bool {
-		return !c.Tells(s) && c.Source(s) != c.Source(h.End())
-	})
-	if skipsHandler || slices.ContainsFunc(h.OnError.List, doesMore) {
-		c.fail(publish.Call, "may fail without an error for the sender, although the change would now be rolled back")
+	switch {
+	case h == nil, h.OnError == nil: // there is no such branch
+	case c.handler.moves(h.OnError): // it is that of a failed write, and moves below Do
+	case facts.AfterError(publish).IsReported(): // the sender learns of the failure
+	case slices.ContainsFunc(h.OnError.List, doesMore): // it may answer "saved, but not sent", as with status = 202
+		c.fail(publish.Call, unreported)
+	case c.skipsHandler(h.End()): // it only logs and leaves, so nothing would answer with the failure
+		c.fail(publish.Call, unreported)
 	}
+}
+
+// skipsHandler reports whether exit, which may be nil, bypasses a handler that does more than log and take the same exit.
+func (c *closure) skipsHandler(exit ast.Stmt) bool {
+	if c.handler == nil || exit == nil {
+		return false
+	}
+	return slices.ContainsFunc(c.handler.check.Body.List, func(s ast.Stmt) bool { return !c.Tells(s) && c.Source(s) != c.Source(exit) })
 }
 
 // checkDefer fails unless the deferred call may run when the callback returns.
