@@ -60,7 +60,7 @@ func TestIRIsTheBoundary(t *testing.T) {
 
 // fixLayers lists the packages below internal/fix in order. Each may import only earlier ones, and
 // the fixers of the rules come after all of them. "." is package fix itself.
-var fixLayers = []string{"scaffold", "edit", ".", "facts", "fixtest", "rewrite", "wire", "txregion", "claim", "plan"}
+var fixLayers = []string{"scaffold", "edit", ".", "origin", "facts", "fixtest", "rewrite", "wire", "txregion", "claim", "plan"}
 
 func TestLayersOfFixes(t *testing.T) {
 	layerOf := func(pkg string) int {

@@ -16,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -100,7 +101,7 @@ func isLoaded(s *edit.Site, v *types.Var) bool {
 		return true
 	}
 	loads := 0
-	for i, value := range facts.Assignments(s.Module, v) {
+	for i, value := range origin.Assignments(s.Module, v) {
 		switch call, _ := value.Call(); {
 		case call != nil && value.Out && call.Pos() > s.Around[0].Pos(): // it saves the row
 		case call != nil && (value.Out || s.ResultsOf(call).Len() == 2):
@@ -311,7 +312,7 @@ func (r *loadedRow) isLocked() bool {
 
 // addGormLock makes a plain gorm query that loads the row in a transaction lock it, and reports whether it did.
 func (r *loadedRow) addGormLock(e *edit.Edits) bool {
-	for _, value := range facts.Assignments(r.Module, r.Var(r.root)) {
+	for _, value := range origin.Assignments(r.Module, r.Var(r.root)) {
 		call, _ := value.Call()
 		if call == nil || !r.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") {
 			continue

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -92,7 +93,7 @@ func messageOf(claim *edit.Site, keys []ast.Expr) (message *types.Var, hasID str
 	var conditions []string
 	for _, key := range keys {
 		v, zero := claim.Var(edit.Root(key)), facts.ZeroID(claim.Info.TypeOf(key))
-		if x := facts.OriginOf(claim.Module, claim.Package, key).Expr; x != nil && (edit.Is[*ast.BinaryExpr](x) || edit.Mentions(x, "Sprintf")) {
+		if x := origin.OriginOf(claim.Module, claim.Package, key).Expr; x != nil && (edit.Is[*ast.BinaryExpr](x) || edit.Mentions(x, "Sprintf")) {
 			return nil, ""
 		}
 		if v == nil || !edit.Plain(key) {

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -169,7 +170,7 @@ func (m *marker) recordsCheckedValues() bool {
 	recorded := operandsOf(m.Call)
 	isMissing := func(x ast.Expr) bool {
 		isSame := func(y ast.Expr) bool { return types.ExprString(x) == types.ExprString(y) }
-		isChanged := func(v *types.Var) bool { return !v.IsField() && len(facts.Assignments(m.Call.Module, v)) > 1 }
+		isChanged := func(v *types.Var) bool { return !v.IsField() && len(origin.Assignments(m.Call.Module, v)) > 1 }
 		return !slices.ContainsFunc(recorded, isSame) || m.Check.UsesVar(x, isChanged)
 	}
 	inHelper := m.Statement != nil && m.Statement.Call != m.Call.Call
@@ -202,7 +203,7 @@ func operandsOf(s *edit.Site) (operands []ast.Expr) {
 
 // isQuery reports whether x is a variable that holds a constant text.
 func isQuery(s *edit.Site, x ast.Expr) bool {
-	o := facts.OriginOf(s.Module, s.Package, x)
+	o := origin.OriginOf(s.Module, s.Package, x)
 	return o.Expr != nil && o.Pkg.Info.Types[o.Expr].Value != nil
 }
 
@@ -436,8 +437,8 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 
 // isAnswer reports whether the check assigns v, other than its error.
 func (m *marker) isAnswer(v *types.Var) bool {
-	isCheck := func(o facts.Origin) bool { return o.Expr == m.Check.Call }
-	return !edit.IsError(v.Type()) && slices.ContainsFunc(facts.Assignments(m.Call.Module, v), isCheck)
+	isCheck := func(o origin.Origin) bool { return o.Expr == m.Check.Call }
+	return !edit.IsError(v.Type()) && slices.ContainsFunc(origin.Assignments(m.Call.Module, v), isCheck)
 }
 
 // isOutcome reports whether a test only leaves because of an error or the answer of the check.

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 )
 
@@ -94,7 +95,7 @@ func sharedSubscriber(s *edit.Site) *types.Func {
 		return nil
 	}
 	fn := s.Info.Defs[decl.Name].(*types.Func)
-	calls := facts.CallsOf(s.Module, fn)
+	calls := origin.CallsOf(s.Module, fn)
 	if len(calls) > 1 && slices.ContainsFunc(calls, calls[0].Distinct) {
 		return fn
 	}
@@ -115,15 +116,15 @@ func varies(m *edit.Module, v *types.Var, seen map[*types.Var]bool) bool {
 		return false
 	}
 	seen[v] = true
-	values := facts.Arguments(m, v)
+	values := origin.Arguments(m, v)
 	if v.IsField() {
-		values = facts.Assignments(m, v)
+		values = origin.Assignments(m, v)
 	} else if fn := m.FuncAt(m.Packages[0].Fset.Position(v.Pos())); fn != nil && v.Kind() == types.LocalVar {
 		loop, isRange := fn.PathTo(v.Pos())[1].(*ast.RangeStmt)
 		return isRange && !facts.Of(fn.Package).RunsInHandler(fn.Fset.Position(loop.Pos()), fn.Fset.Position(loop.End()))
 	}
-	values = slices.DeleteFunc(slices.Clone(values), func(o facts.Origin) bool { return o.Expr == nil || o.Out })
-	return slices.ContainsFunc(values, func(o facts.Origin) bool {
+	values = slices.DeleteFunc(slices.Clone(values), func(o origin.Origin) bool { return o.Expr == nil || o.Out })
+	return slices.ContainsFunc(values, func(o origin.Origin) bool {
 		differs := o.Pkg == values[0].Pkg && types.ExprString(o.Expr) != types.ExprString(values[0].Expr)
 		return differs || varies(m, o.Pkg.Var(edit.Root(o.Expr)), seen)
 	})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 )
 
@@ -80,7 +81,7 @@ func withFields(s *edit.Site, v *types.Var) iter.Seq2[facts.Operand, *types.Var]
 	return func(yield func(facts.Operand, *types.Var) bool) {
 		more := yield(facts.Operand{Text: v.Name(), Type: v.Type()}, nil)
 		for _, field := range edit.FieldsOf(v.Type()) {
-			if x, ok := facts.Select(s.Package, v, field.Name()); more && ok && !field.Embedded() && !facts.IsNeverSet(s.Module, field) {
+			if x, ok := facts.Select(s.Package, v, field.Name()); more && ok && !field.Embedded() && !origin.IsNeverSet(s.Module, field) {
 				more = yield(x, field)
 			}
 		}
@@ -90,7 +91,7 @@ func withFields(s *edit.Site, v *types.Var) iter.Seq2[facts.Operand, *types.Var]
 // txHelperBody returns the only implementation of a method that the module calls to run a callback
 // in a transaction that may write, or nil.
 func txHelperBody(m *edit.Module, method *types.Func) *edit.Func {
-	for _, site := range facts.CallsOf(m, method) {
+	for _, site := range origin.CallsOf(m, method) {
 		call, _ := site.Call()
 		if len(call.Args) != 2 || !edit.Is[*ast.FuncLit](call.Args[1]) || !facts.RunsTransaction(site.Pkg, call) {
 			continue

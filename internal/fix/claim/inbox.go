@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -119,14 +120,14 @@ func (c *onceClaim) fitTo(in *facts.Inbox) error {
 
 // getsSameField reports whether other code records the same ID in an inbox.
 func getsSameField(s *edit.Site, id *messageID, in *facts.Inbox) bool {
-	isSameField := func(o facts.Origin) bool {
+	isSameField := func(o origin.Origin) bool {
 		return edit.Contains(o.Expr, func(x *ast.SelectorExpr) bool {
 			root := edit.Root(x)
 			return root != nil && edit.NameOf(o.Pkg.Info.TypeOf(root)) == edit.NameOf(id.message.Type()) &&
 				id.message.Name()+strings.TrimPrefix(types.ExprString(x), root.Name) == id.String()
 		})
 	}
-	return in.Claim != nil && slices.ContainsFunc(facts.CallsOf(s.Module, in.Claim), isSameField)
+	return in.Claim != nil && slices.ContainsFunc(origin.CallsOf(s.Module, in.Claim), isSameField)
 }
 
 // widthOf returns the length of the longest text that a column takes, or 0 if it takes no free text.

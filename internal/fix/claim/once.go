@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -179,7 +180,7 @@ func (r Request) checkLater(later []ast.Stmt) error {
 
 // holdsOnlyStoreErrors reports whether v, which may be nil, gets each of its values from a statement or a transaction.
 func holdsOnlyStoreErrors(s *edit.Site, v *types.Var) bool {
-	return v != nil && v.Kind() != types.PackageVar && !slices.ContainsFunc(facts.Assignments(s.Module, v), func(value facts.Origin) bool {
+	return v != nil && v.Kind() != types.PackageVar && !slices.ContainsFunc(origin.Assignments(s.Module, v), func(value origin.Origin) bool {
 		return value.Expr == nil || facts.EffectsOf(value.Pkg, value.Expr) == 0
 	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // isRegisteredOnce reports whether s runs once in each call of a handler method that a
@@ -85,7 +86,7 @@ func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
 	}
 	seen[s.Around[0]] = true
 	decl, ok := s.Function().(*ast.FuncDecl)
-	if !ok || facts.Uses(s.Module, s.Info.Defs[decl.Name]) > 1 {
+	if !ok || origin.Uses(s.Module, s.Info.Defs[decl.Name]) > 1 {
 		return false
 	}
 	for _, n := range s.Around {
@@ -93,7 +94,7 @@ func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
 		case *ast.ExprStmt:
 			return true
 		case *ast.ReturnStmt:
-			calls := facts.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
+			calls := origin.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
 			return s.ReturnsError() || len(calls) == 1 && isUsedOnce(siteOf(calls[0].Pkg, calls[0].Expr), seen)
 		case *ast.AssignStmt:
 			name, _ := n.Lhs[0].(*ast.Ident)
@@ -109,7 +110,7 @@ func isUsedOnce(s *edit.Site, seen map[ast.Node]bool) bool {
 // onlyUse returns the only use of v, or nil unless that is in the function of s.
 func onlyUse(s *edit.Site, v *types.Var) *edit.Site {
 	for id := range edit.All[*ast.Ident](s.Body()) {
-		if s.Info.Uses[id] == v && facts.Uses(s.Module, v) == 1 {
+		if s.Info.Uses[id] == v && origin.Uses(s.Module, v) == 1 {
 			return s.Enclosing(id)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 )
 
@@ -69,7 +70,7 @@ func canGainError(s *edit.Site) bool {
 	fn := s.Info.Defs[decl.Name].(*types.Func)
 	callers, _ := facts.HandlerCalls(s)
 	isIndirect := func(c *edit.Site) bool { return c.Call == nil || typeutil.StaticCallee(c.Info, c.Call) != fn }
-	return len(callers) > 0 && !slices.ContainsFunc(callers, isIndirect) && facts.Uses(s.Module, fn) == len(facts.CallsOf(s.Module, fn))
+	return len(callers) > 0 && !slices.ContainsFunc(callers, isIndirect) && origin.Uses(s.Module, fn) == len(origin.CallsOf(s.Module, fn))
 }
 
 // addErrorResult gives the function of s an error result. It returns the error of s, and those of

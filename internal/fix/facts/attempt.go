@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -105,7 +106,7 @@ func mayReferOutside(fn *edit.Func, v *types.Var) bool {
 	if _, isReference := v.Type().Underlying().(interface{ Elem() types.Type }); !isReference {
 		return false
 	}
-	isOld := func(value Origin) bool {
+	isOld := func(value origin.Origin) bool {
 		x := value.Expr
 		if address, ok := x.(*ast.UnaryExpr); ok {
 			x = address.X
@@ -113,7 +114,7 @@ func mayReferOutside(fn *edit.Func, v *types.Var) bool {
 		call, isCall := x.(*ast.CallExpr)
 		return !edit.Is[*ast.CompositeLit](x) && !(isCall && fn.Info.Types[call.Fun].IsBuiltin())
 	}
-	return v.Kind() != types.LocalVar || slices.ContainsFunc(Assignments(fn.Module, v), isOld)
+	return v.Kind() != types.LocalVar || slices.ContainsFunc(origin.Assignments(fn.Module, v), isOld)
 }
 
 // changedContainers returns the channels that stmt receives from, and the maps, buffers and lists that its calls may change.

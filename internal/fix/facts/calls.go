@@ -9,7 +9,9 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -98,14 +100,6 @@ func usesDatabase(f *edit.File, root ast.Node, effects Effects, seen map[ast.Nod
 	return false
 }
 
-// CallsOf returns the static calls of a function.
-func CallsOf(m *edit.Module, fn *types.Func) []Origin { return ownOrigins(m, indexOf(m).calls[fn]...) }
-
-// Assignments returns the values assigned to a variable. Unknown ones have no Expr.
-func Assignments(m *edit.Module, v *types.Var) []Origin {
-	return ownOrigins(m, indexOf(m).assigned[v.Origin()]...)
-}
-
 // Callees returns the functions of the module that a call may run.
 func Callees(p *edit.Package, call *ast.CallExpr) (list []*edit.Func) {
 	for _, pos := range Describe(p, call).Callees {
@@ -136,6 +130,14 @@ func RunsTransaction(p *edit.Package, call *ast.CallExpr) bool {
 	transacts := func(callee *edit.Func) bool { return EffectsOf(callee.Package, callee.Node).Any(Transacts) }
 	return Describe(p, call).Kind == catalog.RunInTx || slices.ContainsFunc(Callees(p, call), transacts)
 }
+
+// caches holds what this package has computed from the syntax of one module.
+type caches struct {
+	called memo.Map[ast.Node, []*edit.Func] // see Below
+	places []Place                          // see PlacesOf
+}
+
+func cachesOf(m *edit.Module) *caches { return edit.Shared[caches](m) }
 
 // Below returns root and the functions of the module that it may run. It does not follow a helper
 // into the callbacks of its other callers.
@@ -202,7 +204,7 @@ func LeadsTo(s, inner *edit.Site) bool {
 // use. A fix may then change its signature.
 func PrivateHelper(s *edit.Site) (*ast.FuncDecl, *types.Signature) {
 	decl := s.Decl(s.Call)
-	if decl == nil || decl.Name.IsExported() || !edit.Encloses(s.Syntax, decl) || Uses(s.Module, s.Info.Defs[decl.Name]) != 1 {
+	if decl == nil || decl.Name.IsExported() || !edit.Encloses(s.Syntax, decl) || origin.Uses(s.Module, s.Info.Defs[decl.Name]) != 1 {
 		return nil, nil
 	}
 	return decl, s.Info.Defs[decl.Name].Type().(*types.Signature)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
@@ -24,7 +25,7 @@ func JoinsCarriedTx(s *edit.Site) bool {
 	for _, fn := range code {
 		isParam := func(x ast.Expr) bool {
 			v := fn.Var(x)
-			return v != nil && edit.IsContext(v.Type()) && v.Kind() == types.ParamVar && len(Assignments(fn.Module, v)) == 0
+			return v != nil && edit.IsContext(v.Type()) && v.Kind() == types.ParamVar && len(origin.Assignments(fn.Module, v)) == 0
 		}
 		for i, at := range OuterCalls(fn.File, fn.Node, statements) {
 			if i > 0 || !isLastStep(at) {
@@ -92,11 +93,11 @@ func usesCarriedTx(s *edit.Site) bool {
 }
 
 // HandlesBelow returns the variables and fields with a library's handle that the call of s and its callees mention.
-func HandlesBelow(s *edit.Site) (handles []Origin) {
+func HandlesBelow(s *edit.Site) (handles []origin.Origin) {
 	for _, fn := range Below(s.File, s.Call) {
 		for x := range edit.All[ast.Expr](fn.Node) {
 			if tv := fn.Info.Types[x]; tv.IsValue() && edit.Plain(x) && Of(fn.Package).Class(tv.Type) != "" {
-				handles = append(handles, Origin{Pkg: fn.Package, Expr: x})
+				handles = append(handles, origin.Origin{Pkg: fn.Package, Expr: x})
 			}
 		}
 	}
@@ -128,7 +129,7 @@ func MayRunAgain(run *edit.Site) bool {
 		}
 		isReused := func(v *types.Var) bool {
 			_, isFunc := v.Type().Underlying().(*types.Signature)
-			return isFunc && v.Kind() == types.ParamVar && Uses(s.Module, v) > 1
+			return isFunc && v.Kind() == types.ParamVar && origin.Uses(s.Module, v) > 1
 		}
 		if s.UsesVar(s.Call, isReused) && !isCallback {
 			return true
@@ -163,15 +164,15 @@ func skipsTx(s *edit.Site) bool {
 		return false
 	}
 	ctx := s.Var(s.Call.Args[0])
-	isReplaced := func(o Origin) bool { return o.Expr != nil && o.Expr.Pos() < s.Call.Pos() }
+	isReplaced := func(o origin.Origin) bool { return o.Expr != nil && o.Expr.Pos() < s.Call.Pos() }
 	test, _ := s.Around[branch+1].(*ast.IfStmt)
-	return test != nil && !slices.ContainsFunc(Assignments(s.Module, ctx), isReplaced) && !slices.Contains(Ingredients(s.Package, test.Cond), ctx)
+	return test != nil && !slices.ContainsFunc(origin.Assignments(s.Module, ctx), isReplaced) && !slices.Contains(Ingredients(s.Package, test.Cond), ctx)
 }
 
 // HelperWrites reports whether the transaction helper that run calls may itself modify some of the memory.
 func HelperWrites(run *edit.Site, memory Memory) bool {
 	return slices.ContainsFunc(helperCode(run), func(fn *edit.Func) bool {
-		isRead := func(x ast.Expr) bool { return memory.Vars[VariableOf(fn.Package, x)] }
+		isRead := func(x ast.Expr) bool { return memory.Vars[origin.VariableOf(fn.Package, x)] }
 		return edit.Contains(fn.Node, func(n ast.Node) bool { return slices.ContainsFunc(placesSetBy(fn.File, n), isRead) })
 	})
 }

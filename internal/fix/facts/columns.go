@@ -14,6 +14,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -204,10 +205,10 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 	}
 	field, tag := fields[i], strings.ToLower(ssax.StructOf(row).Tag(i))
 	isStamped := w.own[0].effect.Statement == nil && (field.Name() == "UpdatedAt" || field.Name() == "CreatedAt")
-	isComputed := func(value Origin) bool {
+	isComputed := func(value origin.Origin) bool {
 		return value.Expr == nil || edit.Is[*ast.BinaryExpr](value.Expr) || !value.Out && ClockCall(value.Pkg, value.Expr) != nil
 	}
-	if generatingTag.MatchString(tag) || isStamped && !strings.Contains(tag, "time:false") || slices.ContainsFunc(Assignments(w.Site.Module, field), isComputed) {
+	if generatingTag.MatchString(tag) || isStamped && !strings.Contains(tag, "time:false") || slices.ContainsFunc(origin.Assignments(w.Site.Module, field), isComputed) {
 		return nil, edit.Decline("the ORM or other code sets "+field.Name()+" from the local clock or a counter, so new messages could look outdated", ownColumn)
 	}
 	return field, nil

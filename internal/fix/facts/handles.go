@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // Nearest returns the variables that satisfy match, by their spelling in p. If none does, it looks at
@@ -35,7 +36,7 @@ func Nearest(p *edit.Package, vars []*types.Var, match func(*types.Var) bool) ma
 
 // Ingredients returns vars and the variables in x, which may be nil, with those that their values are made from.
 func Ingredients(p *edit.Package, x ast.Expr, vars ...*types.Var) []*types.Var {
-	add := func(values ...Origin) {
+	add := func(values ...origin.Origin) {
 		for _, o := range values {
 			if o.Expr == nil {
 				continue
@@ -47,16 +48,16 @@ func Ingredients(p *edit.Package, x ast.Expr, vars ...*types.Var) []*types.Var {
 			}
 		}
 	}
-	add(Origin{Pkg: p, Expr: x})
+	add(origin.Origin{Pkg: p, Expr: x})
 	for i := 0; i < len(vars); i++ {
-		add(Assignments(p.Module, vars[i])...)
+		add(origin.Assignments(p.Module, vars[i])...)
 	}
 	return vars
 }
 
 // Opens returns the calls of library functions that make a value of type t, such as a pool.
-func Opens(m *edit.Module, t types.Type) []Origin {
-	return slices.DeleteFunc(slices.Clone(ownOrigins(m, indexOf(m).allCalls...)), func(o Origin) bool {
+func Opens(m *edit.Module, t types.Type) []origin.Origin {
+	return slices.DeleteFunc(slices.Clone(origin.AllCalls(m)), func(o origin.Origin) bool {
 		if !types.Identical(edit.FirstType(o.Pkg.Info.TypeOf(o.Expr)), t) {
 			return true
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -174,7 +175,7 @@ func staysInStore(f *edit.File, call *ast.CallExpr) bool {
 		return !slices.ContainsFunc(Below(f, call), waits)
 	}
 	// It reads the result of a statement, as rows.Next and res.RowsAffected do.
-	result := OriginOf(f.Module, f.Package, edit.ReceiverOf(call))
+	result := origin.OriginOf(f.Module, f.Package, edit.ReceiverOf(call))
 	statement, _ := result.Call()
 	isOfResult := statement != nil && EffectsOf(result.Pkg, statement).Any(ReadsStore|WritesStore)
 	return isOfResult || isQuietCall(f, call) || edit.IsCleanup(&ast.ExprStmt{X: call})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -81,6 +82,6 @@ func isAsReceived(s *edit.Site, x ast.Expr) bool {
 	if v == nil || v.Kind() == types.PackageVar {
 		return false
 	}
-	values := Assignments(s.Module, v)
+	values := origin.Assignments(s.Module, v)
 	return Of(s.Package).Class(v.Type()) == catalog.Message || len(values) == 0 || len(values) == 1 && isAsReceived(s, values[0].Expr)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -173,14 +174,14 @@ func (m *Mark) ColumnOf(x ast.Expr) (column string, isVerbatim bool) {
 	if root == nil || ssax.HasMember(s.Info.TypeOf(x), "Value") { // the constant is not what is stored
 		return "", false
 	}
-	values := Assignments(s.Module, root)
+	values := origin.Assignments(s.Module, root)
 	if field, ok := x.(*ast.SelectorExpr); ok {
 		// The update may be given the address of the row too.
-		values = slices.DeleteFunc(slices.Clone(values), func(o Origin) bool { return o.Out && edit.Encloses(m.Call.Call, o.Expr) })
-		sets := Assignments(s.Module, s.Var(field.Sel))
-		isLoaded := slices.ContainsFunc(slices.Concat(values, sets), func(o Origin) bool { return o.Expr == s.Call })
+		values = slices.DeleteFunc(slices.Clone(values), func(o origin.Origin) bool { return o.Out && edit.Encloses(m.Call.Call, o.Expr) })
+		sets := origin.Assignments(s.Module, s.Var(field.Sel))
+		isLoaded := slices.ContainsFunc(slices.Concat(values, sets), func(o origin.Origin) bool { return o.Expr == s.Call })
 		i := slices.IndexFunc(m.Table.Columns, func(c string) bool { return heuristic.Normalize(c) == heuristic.Normalize(field.Sel.Name) })
-		isChanged := func(o Origin) bool {
+		isChanged := func(o origin.Origin) bool {
 			return !o.Out && o.Expr != nil && s.Call.End() < o.Expr.Pos() && o.Expr.Pos() < x.Pos()
 		}
 		if !isLoaded || len(values) > 1 || i < 0 || slices.ContainsFunc(sets, isChanged) {
@@ -195,5 +196,5 @@ func (m *Mark) ColumnOf(x ast.Expr) (column string, isVerbatim bool) {
 		}
 	}
 	isSelected := m.Read.Statement == nil || slices.Contains(m.Read.Statement.Origins, column) && len(m.Read.Statement.Operands) == 0
-	return column, isSelected && !slices.ContainsFunc(values, func(o Origin) bool { return !o.Out }) && !ssax.HasMember(s.Info.TypeOf(x), "Scan")
+	return column, isSelected && !slices.ContainsFunc(values, func(o origin.Origin) bool { return !o.Out }) && !ssax.HasMember(s.Info.TypeOf(x), "Scan")
 }

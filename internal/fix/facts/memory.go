@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -136,7 +137,7 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 			code = append(code, Below(f, call)[1:]...)
 		}
 		// The analysis skips a closure that reaches no store or broker.
-		if lit, ok := OriginOf(f.Module, f.Package, call.Fun).Expr.(*ast.FuncLit); ok && edit.Encloses(f.Syntax, lit) {
+		if lit, ok := origin.OriginOf(f.Module, f.Package, call.Fun).Expr.(*ast.FuncLit); ok && edit.Encloses(f.Syntax, lit) {
 			code = append(code, Below(f, lit)...)
 		}
 	}
@@ -253,12 +254,12 @@ func hasPointerReceiver(method *types.Func) bool {
 
 // MayBeNil reports whether tx is the only result of a function of the module that may return nil.
 func MayBeNil(s *edit.Site, tx *types.Var) bool {
-	origin := OriginOfVar(s.Module, tx)
-	call, _ := origin.Call()
+	o := origin.OriginOfVar(s.Module, tx)
+	call, _ := o.Call()
 	if call == nil {
 		return false
 	}
-	for _, callee := range Callees(origin.Pkg, call) {
+	for _, callee := range Callees(o.Pkg, call) {
 		for ret := range edit.All[*ast.ReturnStmt](callee.Node) {
 			if len(ret.Results) == 1 && callee.Info.Types[ret.Results[0]].IsNil() && callee.Enclosing(ret).Function() == callee.Node {
 				return true
@@ -320,14 +321,14 @@ func findPlaces(m *edit.Module) []Place {
 // isPlaceOf reports whether setting x, in fn, may change one of the variables.
 func isPlaceOf(fn *edit.Func, x ast.Expr, vars map[*types.Var]bool) bool {
 	isAlias := func(x ast.Expr) bool {
-		v := VariableOf(fn.Package, x)
-		refers := func(o Origin) bool {
+		v := origin.VariableOf(fn.Package, x)
+		refers := func(o origin.Origin) bool {
 			if address, ok := o.Expr.(*ast.UnaryExpr); ok {
 				o.Expr = address.X
 			}
-			return vars[VariableOf(o.Pkg, o.Expr)]
+			return vars[origin.VariableOf(o.Pkg, o.Expr)]
 		}
-		return v != nil && (vars[v] || slices.ContainsFunc(slices.Concat(Assignments(fn.Module, v), Arguments(fn.Module, v)), refers))
+		return v != nil && (vars[v] || slices.ContainsFunc(slices.Concat(origin.Assignments(fn.Module, v), origin.Arguments(fn.Module, v)), refers))
 	}
 	switch x := x.(type) {
 	case *ast.StarExpr:

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -54,16 +55,16 @@ func mayBeMessage(s *edit.Site, v *types.Var) bool {
 	if name == nil || name.Pkg() == nil || v.Kind() == types.RecvVar || ssax.StructOf(v.Type()) == nil {
 		return false
 	}
-	isRead := func(o Origin) bool { return o.Expr != nil && EffectsOf(o.Pkg, o.Expr).Any(ReadsStore) }
+	isRead := func(o origin.Origin) bool { return o.Expr != nil && EffectsOf(o.Pkg, o.Expr).Any(ReadsStore) }
 	isOfLibrary := name.Pkg().Path() == "time" || Of(s.Package).Catalog().HasPackage(name.Pkg().Path())
-	values := Assignments(s.Module, v)
+	values := origin.Assignments(s.Module, v)
 	return !isOfLibrary && (v.Kind() == types.ParamVar || len(values) == 0 || !isRead(values[0]))
 }
 
 // isLeftOut reports whether a handler builds a value of the field's struct without the field. That
 // struct is a row or a command, and the field holds nothing from the message.
 func isLeftOut(s *edit.Site, field *types.Var) bool {
-	return slices.ContainsFunc(indexOf(s.Module).omittedIn[field], func(decl ast.Node) bool {
+	return slices.ContainsFunc(origin.OmittedIn(s.Module, field), func(decl ast.Node) bool {
 		return Of(s.Package).RunsInHandler(s.Fset.Position(decl.Pos()), s.Fset.Position(decl.End()))
 	})
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -202,7 +203,7 @@ func evidenceFor(s *edit.Site, owner, field *types.Var, isStored bool) IDEvidenc
 		return AnyReference // as in Customer.ID
 	case subject != "" && !heuristic.UniqueMessageField.Matches(field.Name()) && !heuristic.IdempotencyKeyName.Matches(field.Name()):
 		return AnyReference
-	case copied, len(indexOf(s.Module).omittedIn[field]) > 0:
+	case copied, len(origin.OmittedIn(s.Module, field)) > 0:
 		return ByNameOnly // a producer may give one value to several messages, or none at all
 	case len(Of(s.Package).Writes(cmp.Or(subject, strings.Join(words, "_"))+"s")) > 0:
 		return ByNameOnly // events are entities here, as in a service that sells tickets
@@ -224,7 +225,7 @@ func subjectOf(field *types.Var) string {
 // producersOf reports whether the module generates each value of a field for one message, and
 // whether it may use a value for several. Neither holds for a message that it only reads.
 func producersOf(m *edit.Module, owner, field *types.Var) (generated, copied bool) {
-	values := Assignments(m, field)
+	values := origin.Assignments(m, field)
 	generated = len(values) > 0
 	for _, o := range values {
 		switch {
@@ -238,7 +239,7 @@ func producersOf(m *edit.Module, owner, field *types.Var) (generated, copied boo
 }
 
 // generatesID reports whether the expression of o draws a value that does not repeat.
-func generatesID(o Origin) bool {
+func generatesID(o origin.Origin) bool {
 	return edit.Contains(o.Expr, func(call *ast.CallExpr) bool {
 		fn, _ := typeutil.Callee(o.Pkg.Info, call).(*types.Func)
 		return ssax.IsNondeterministic(fn) && !o.Pkg.Module.Declares(fn) && fn.Pkg().Path() != "time" && !strings.HasPrefix(fn.Pkg().Path(), "math/")
@@ -247,21 +248,21 @@ func generatesID(o Origin) bool {
 
 // isReused reports whether the message whose ID o generates may be changed and sent again: the module
 // assigns to one of its other fields.
-func isReused(m *edit.Module, o Origin, message types.Type) bool {
-	changes := func(other Origin) bool {
+func isReused(m *edit.Module, o origin.Origin, message types.Type) bool {
+	changes := func(other origin.Origin) bool {
 		if other.Expr == nil || other.Expr == o.Expr || other.Out {
 			return other.Expr == nil
 		}
 		fn := m.FuncAt(other.Pkg.Fset.Position(other.Expr.Pos()))
 		return fn != nil && edit.Is[*ast.AssignStmt](fn.Enclosing(other.Expr).Around[1])
 	}
-	return slices.ContainsFunc(edit.FieldsOf(message), func(v *types.Var) bool { return slices.ContainsFunc(Assignments(m, v), changes) })
+	return slices.ContainsFunc(edit.FieldsOf(message), func(v *types.Var) bool { return slices.ContainsFunc(origin.Assignments(m, v), changes) })
 }
 
 // mayBeOutgoing reports whether the function builds the message in v. Receiving and
 // decoding can fail, so a call with one result is taken to be a constructor.
 func mayBeOutgoing(s *edit.Site, v *types.Var) bool {
-	values := Assignments(s.Module, v)
+	values := origin.Assignments(s.Module, v)
 	if v.Kind() != types.LocalVar || len(values) == 0 || values[0].Out {
 		return false
 	}

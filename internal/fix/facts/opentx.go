@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -72,7 +73,7 @@ func holdsForAll(calls []ir.Call, holds func(ir.Call) bool) bool {
 
 // heldBy returns the transaction that the local variable or parameter v always holds, or nil.
 func heldBy(s *edit.Site, v *types.Var) *Tx {
-	class, values := Of(s.Package).Class(v.Type()), Assignments(s.Module, v)
+	class, values := Of(s.Package).Class(v.Type()), origin.Assignments(s.Module, v)
 	switch {
 	case class == catalog.Pool, class == catalog.Message, class == catalog.Producer:
 	case !IsHandle(s.Package, v.Type()) && !ssax.HasMember(v.Type(), "Commit"):
@@ -89,11 +90,11 @@ func heldBy(s *edit.Site, v *types.Var) *Tx {
 
 // isGivenTx reports whether the parameter v gets the result of a Begin, or is that of a transaction's callback.
 func isGivenTx(m *edit.Module, v *types.Var) bool {
-	origin := OriginOfVar(m, v)
-	return beginsTx(PassedTo(m, Origin{Param: v})) || beginsTx(origin) || beginsTx(PassedTo(m, origin))
+	o := origin.OriginOfVar(m, v)
+	return beginsTx(origin.PassedTo(m, origin.Origin{Param: v})) || beginsTx(o) || beginsTx(origin.PassedTo(m, o))
 }
 
-func beginsTx(o Origin) bool {
+func beginsTx(o origin.Origin) bool {
 	call, _ := o.Call()
 	return call != nil && EffectsOf(o.Pkg, call).Any(Transacts)
 }
@@ -143,7 +144,7 @@ func BeginsOn(begin *edit.Site, pool ast.Expr) bool {
 				continue
 			}
 			isSpelledAlike := (fn.Node == begin.Call || isOwnMethod) && fn.Source(x) == begin.Source(pool)
-			if !isSpelledAlike && !OriginOf(m, fn.Package, x).Same(OriginOf(m, begin.Package, pool)) {
+			if !isSpelledAlike && !origin.OriginOf(m, fn.Package, x).Same(origin.OriginOf(m, begin.Package, pool)) {
 				return false
 			}
 			isMentioned = true

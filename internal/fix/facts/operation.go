@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -294,14 +295,14 @@ func (op *Operation) SQL() string {
 	// The text may be in an earlier call, as with Raw(text).Scan(&row) or a prepared statement.
 	calls := []*ast.CallExpr{s.Call}
 	if _, method := s.Method(s.Call); method != nil {
-		if call, _ := OriginOf(s.Module, s.Package, method.X).Call(); call != nil {
+		if call, _ := origin.OriginOf(s.Module, s.Package, method.X).Call(); call != nil {
 			calls = append(calls, call)
 		}
 	}
 	for _, call := range calls {
 		for _, arg := range call.Args {
 			value := s.Info.Types[arg].Value
-			if o := OriginOf(s.Module, s.Package, arg); value == nil && o.Expr != nil {
+			if o := origin.OriginOf(s.Module, s.Package, arg); value == nil && o.Expr != nil {
 				value = o.Pkg.Info.Types[o.Expr].Value
 			}
 			if value != nil && value.Kind() == constant.String && sqltext.ParseText(constant.StringVal(value))[0].Verb == op.effect.Statement.Verb {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -70,7 +71,7 @@ func isDecoded(s *edit.Site, v *types.Var) bool {
 		return !EffectsOf(s.Package, call).Any(ReadsStore|WritesStore|CallsOut) &&
 			(namesDecoder(call.Fun) || slices.ContainsFunc(Below(s.File, call), func(fn *edit.Func) bool { return namesDecoder(fn.Node) }))
 	}
-	for _, value := range Assignments(s.Module, v) {
+	for _, value := range origin.Assignments(s.Module, v) {
 		if call, ok := value.Expr.(*ast.CallExpr); ok && decodes(call) || edit.Is[*ast.TypeAssertExpr](value.Expr) {
 			return true
 		}

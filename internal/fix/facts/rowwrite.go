@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -251,11 +252,11 @@ func (w *RowWrite) HoldsRow(v *types.Var) bool {
 	if v == nil || edit.NameOf(v.Type()) == nil || heuristic.EntityName(edit.NameOf(v.Type()).Name()) != heuristic.EntityName(w.Table) {
 		return false
 	}
-	isOther := func(value Origin) bool {
+	isOther := func(value origin.Origin) bool {
 		call, _ := value.Call()
 		return call == nil || EffectsOf(value.Pkg, call)&(ReadsStore|WritesStore) != ReadsStore
 	}
-	values := Assignments(w.Site.Module, v)
+	values := origin.Assignments(w.Site.Module, v)
 	return len(values) > 0 && !slices.ContainsFunc(values, isOther)
 }
 

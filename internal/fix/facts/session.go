@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -102,7 +103,7 @@ func unreadIn(s *edit.Site, pos token.Pos) *ast.CallExpr {
 		case selected != nil && selected.Sel.Name == "Err":
 			return call
 		case selected != nil, edit.Is[*ast.CallExpr](at.Around[1]), edit.Is[*ast.ReturnStmt](at.Around[1]): // it is read at once, or passed on
-		case assign == nil, len(assign.Rhs) > 1, !isRead(VariableOf(s.Package, assign.Lhs[0])):
+		case assign == nil, len(assign.Rhs) > 1, !isRead(origin.VariableOf(s.Package, assign.Lhs[0])):
 			return call
 		}
 	}

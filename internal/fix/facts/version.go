@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -142,9 +143,9 @@ func nestedFields(message types.Type) iter.Seq2[string, *types.Var] {
 // isConstantField reports whether a field is empty in every message, or names the message's format:
 // the module sets it only to constants, or tests it for one other than zero.
 func isConstantField(s *edit.Site, field *types.Var) bool {
-	values := Assignments(s.Module, field)
-	varies := func(o Origin) bool { return o.Expr == nil || o.Pkg.Info.Types[o.Expr].Value == nil }
-	if IsNeverSet(s.Module, field) || isLeftOut(s, field) || len(values) > 0 && !slices.ContainsFunc(values, varies) {
+	values := origin.Assignments(s.Module, field)
+	varies := func(o origin.Origin) bool { return o.Expr == nil || o.Pkg.Info.Types[o.Expr].Value == nil }
+	if origin.IsNeverSet(s.Module, field) || isLeftOut(s, field) || len(values) > 0 && !slices.ContainsFunc(values, varies) {
 		return true
 	}
 	isField := func(x ast.Expr) bool {
@@ -193,9 +194,9 @@ func (w *RowWrite) doubtAbout(s *edit.Site, message types.Type, field *types.Var
 		return "each sender may count for itself"
 	case types.SizesFor("gc", "amd64").Sizeof(field.Type()) < 4:
 		return "so small a counter may wrap around"
-	case len(indexOf(w.Site.Module).omittedIn[field]) > 0, strings.Contains(ssax.StructOf(message).Tag(i), ",omit"), isOptional(s, field):
+	case len(origin.OmittedIn(w.Site.Module, field)) > 0, strings.Contains(ssax.StructOf(message).Tag(i), ",omit"), isOptional(s, field):
 		return "some messages may lack it"
-	case slices.ContainsFunc(Assignments(s.Module, field), isOfProcess):
+	case slices.ContainsFunc(origin.Assignments(s.Module, field), isOfProcess):
 		return "a process may set it from its own counter or clock"
 	}
 	return ""
@@ -203,9 +204,9 @@ func (w *RowWrite) doubtAbout(s *edit.Site, message types.Type, field *types.Var
 
 // isOptional reports whether the package of s may have a default for a field, or tests it and goes on either way.
 func isOptional(s *edit.Site, field *types.Var) bool {
-	isCopy := func(o Origin) bool { return o.Expr != nil && VariableOf(o.Pkg, o.Expr) == field }
+	isCopy := func(o origin.Origin) bool { return o.Expr != nil && origin.VariableOf(o.Pkg, o.Expr) == field }
 	holds := func(v *types.Var) bool {
-		return v == field || !v.IsField() && slices.ContainsFunc(Assignments(s.Module, v), isCopy)
+		return v == field || !v.IsField() && slices.ContainsFunc(origin.Assignments(s.Module, v), isCopy)
 	}
 	goesOn := func(test *ast.IfStmt) bool {
 		return !edit.IsExit(edit.Final(test.Body.List)) && s.UsesVar(test.Cond, holds)
@@ -214,7 +215,7 @@ func isOptional(s *edit.Site, field *types.Var) bool {
 		return len(c.List) > 0 && !edit.IsExit(edit.Final(c.Body)) && s.UsesVar(c.List[0], holds)
 	}
 	defaults := func(call *ast.CallExpr) bool { // as cmp.Or does
-		isField := func(x ast.Expr) bool { return VariableOf(s.Package, x) == field }
+		isField := func(x ast.Expr) bool { return origin.VariableOf(s.Package, x) == field }
 		return types.Identical(s.Info.TypeOf(call), field.Type()) && slices.ContainsFunc(call.Args, isField)
 	}
 	return slices.ContainsFunc(s.Files, func(f *ast.File) bool {
@@ -223,7 +224,7 @@ func isOptional(s *edit.Site, field *types.Var) bool {
 }
 
 // isOfProcess reports whether a version may be a counter in memory, which a restart resets, or a handler's default.
-func isOfProcess(o Origin) bool {
+func isOfProcess(o origin.Origin) bool {
 	if o.Expr == nil || o.Out {
 		return false
 	}
@@ -256,7 +257,7 @@ func (w *RowWrite) isSubjectOf(s *edit.Site, message *types.Var) bool {
 	isRowID := func(v *types.Var) bool {
 		return heuristic.EntityName(subjectOf(v)) == table[len(table)-1] && subjectOf(v) != heuristic.Normalize(v.Name())
 	}
-	isRewritten := func(o Origin) bool {
+	isRewritten := func(o origin.Origin) bool {
 		return o.Expr != nil && !o.Out && o.Pkg.UsesVar(o.Expr, func(v *types.Var) bool { return edit.NameOf(v.Type()) == edit.NameOf(message.Type()) })
 	}
 	hasRowID, identifiers := slices.ContainsFunc(edit.FieldsOf(message.Type()), isRowID), 0
@@ -269,7 +270,7 @@ func (w *RowWrite) isSubjectOf(s *edit.Site, message *types.Var) bool {
 		}
 		switch {
 		case !heuristic.IdentifierColumn.Matches(strings.ToLower(field.Name())), isOrderingName(field.Name()):
-		case edit.Contains(operands, derivesKey), slices.ContainsFunc(Assignments(s.Module, field), isRewritten):
+		case edit.Contains(operands, derivesKey), slices.ContainsFunc(origin.Assignments(s.Module, field), isRewritten):
 			return false
 		case isUsed:
 			identifiers++

@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -227,10 +228,10 @@ func (b *plainBody) isOwn(x ast.Expr) bool {
 		return !b.Info.Types[x.Fun].IsType() && facts.StaticCallee(b.Package, x) == nil
 	}
 	v := b.Var(x)
-	isBorrowed := func(o facts.Origin) bool {
+	isBorrowed := func(o origin.Origin) bool {
 		return o.Expr != nil && !o.Out && (o.Expr.End() > x.Pos() && edit.Plain(o.Expr) || o.Expr.End() <= x.Pos() && !b.isOwn(o.Expr))
 	}
-	return v != nil && v.Kind() == types.LocalVar && edit.Declares(b.Node, v) && !slices.ContainsFunc(facts.Assignments(b.Module, v), isBorrowed)
+	return v != nil && v.Kind() == types.LocalVar && edit.Declares(b.Node, v) && !slices.ContainsFunc(origin.Assignments(b.Module, v), isBorrowed)
 }
 
 func isPlainValue(t types.Type) bool {
@@ -279,7 +280,7 @@ func (b *plainBody) isSend(s *edit.Site, fn *types.Func) bool {
 //	client.XAdd(ctx, entry).Err()
 //	topic.Publish(ctx, m).Get(ctx)
 func (b *plainBody) readsAnswer(s *edit.Site) bool {
-	send, _ := facts.OriginOf(b.Module, b.Package, edit.ReceiverOf(s.Call)).Call()
+	send, _ := origin.OriginOf(b.Module, b.Package, edit.ReceiverOf(s.Call)).Call()
 	return send != nil && edit.Encloses(b.Node, send) && facts.Describe(b.Package, send).Effects.Any(facts.Publishes) && edit.EndsInError(b.ResultsOf(s.Call))
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -21,13 +22,13 @@ func carriersIn(s *edit.Site) (driver *rewrite.Driver, carriers []*edit.Site) {
 	if withValue == nil {
 		return nil, nil
 	}
-	for _, origin := range facts.CallsOf(s.Module, withValue) {
-		call, _ := origin.Call()
-		d := rewrite.DriverOfTx(origin.Pkg.Info.TypeOf(call.Args[2]))
-		if d == nil || usesOutboxKey(origin.Pkg, call) {
+	for _, o := range origin.CallsOf(s.Module, withValue) {
+		call, _ := o.Call()
+		d := rewrite.DriverOfTx(o.Pkg.Info.TypeOf(call.Args[2]))
+		if d == nil || usesOutboxKey(o.Pkg, call) {
 			continue
 		}
-		at := s.Anywhere(origin.Pkg.Fset.Position(call.Pos()))
+		at := s.Anywhere(o.Pkg.Fset.Position(call.Pos()))
 		if at == nil || !edit.Plain(call.Args[2]) || driver != nil && d != driver {
 			return nil, nil
 		}
@@ -76,8 +77,8 @@ func helperFor(write *edit.Site) *types.Func {
 }
 
 // usesOtherPool reports whether write, without a transaction, is known to use another pool than db.
-func usesOtherPool(write *edit.Site, db facts.Origin) bool {
-	return slices.ContainsFunc(facts.HandlesBelow(write), func(o facts.Origin) bool {
+func usesOtherPool(write *edit.Site, db origin.Origin) bool {
+	return slices.ContainsFunc(facts.HandlesBelow(write), func(o origin.Origin) bool {
 		return rewrite.DriverOfPool(o.Pkg.Info.TypeOf(o.Expr)) != nil && databaseOf(o.Pkg, o.Expr).Distinct(db)
 	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // A client is a library whose publish a relay cannot simply repeat. The template of a route adapts it.
@@ -61,7 +62,7 @@ func checkSend(s *edit.Site, name string) error {
 func mayLoseRoute(s *edit.Site) bool {
 	return slices.ContainsFunc([]string{"QueueUnbind", "ExchangeUnbind", "ExchangeDelete"}, func(name string) bool {
 		method, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(edit.ReceiverOf(s.Call)), true, nil, name)
-		return method != nil && facts.Uses(s.Module, method) > 0
+		return method != nil && origin.Uses(s.Module, method) > 0
 	})
 }
 
@@ -168,7 +169,7 @@ func (rt *route) checkChannel() error {
 		return errors.New("the message has a ReplyTo, which may be valid only on the channel of its sender")
 	}
 	for _, name := range []string{"NotifyPublish", "NotifyConfirm", "NotifyReturn", "Tx"} {
-		if method, _, _ := types.LookupFieldOrMethod(rt.Info.TypeOf(rt.publisher), true, nil, name); facts.Uses(rt.Module, method) > 0 {
+		if method, _, _ := types.LookupFieldOrMethod(rt.Info.TypeOf(rt.publisher), true, nil, name); origin.Uses(rt.Module, method) > 0 {
 			return errors.New("the module calls " + name + " on an AMQP channel, which would not cover the channel of a relay")
 		}
 	}
@@ -178,15 +179,15 @@ func (rt *route) checkChannel() error {
 // dialer returns a function literal that opens a connection like that of the AMQP channel.
 func (rt *route) dialer(e *edit.Edits, m meeting) (string, error) {
 	unknown := errors.New("a relay needs its own AMQP connection, and the call of Dial cannot be repeated where it would start")
-	channel := facts.OriginOf(rt.Module, rt.Package, rt.publisher)
+	channel := origin.OriginOf(rt.Module, rt.Package, rt.publisher)
 	if m.publisher != nil {
-		channel = facts.OriginOf(rt.Module, m.Package, m.publisher)
+		channel = origin.OriginOf(rt.Module, m.Package, m.publisher)
 	}
 	open, _ := channel.Call()
 	if open == nil {
 		return "", unknown
 	}
-	dial, fn := facts.OriginOf(rt.Module, channel.Pkg, edit.ReceiverOf(open)).Call()
+	dial, fn := origin.OriginOf(rt.Module, channel.Pkg, edit.ReceiverOf(open)).Call()
 	if fn == nil || fn.Pkg().Path() != amqpPath || !strings.HasPrefix(fn.Name(), "Dial") || !edit.Encloses(m.Syntax, dial) {
 		return "", unknown
 	}

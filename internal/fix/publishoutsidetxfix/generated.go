@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
@@ -177,7 +178,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	if err != nil {
 		return nil, err
 	}
-	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(facts.Origin) review { return review{} }}
+	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(origin.Origin) review { return review{} }}
 	if carriers != nil {
 		r.way, r.tx = facts.ByContext, nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 )
 
@@ -41,7 +42,7 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 		return nil
 	}
 	r := &row{Site: job, message: inner.message, tx: inner.tx, way: inner.way}
-	r.review = func(db facts.Origin) review {
+	r.review = func(db origin.Origin) review {
 		v := inner.review(db)
 		v.errorBranch(inner, form)
 		if checkPublisher(job) != nil && !facts.AfterError(job).IsReported() {

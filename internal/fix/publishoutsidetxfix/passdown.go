@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -66,7 +67,7 @@ func passedRow(job, half *edit.Site) (*row, error) {
 		}
 		return sameCallWith(job, route.Pass)(e, at)
 	}
-	r.review = func(db facts.Origin) (v review) {
+	r.review = func(db origin.Origin) (v review) {
 		v.sameDatabase("the job table", route.Origin(), db)
 		switch {
 		case !route.Rejects:

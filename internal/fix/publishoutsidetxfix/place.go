@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 )
 
@@ -79,12 +80,12 @@ func (at *place) context(r *row, half *edit.Site) string {
 	}
 	// One that is derived from it may have values for the outbox.
 	own := rewrite.ContextOf(r.File, r.Call, at.pos)
-	derives, _ := facts.OriginOfVar(r.Module, at.Object(own, at.pos)).Call()
+	derives, _ := origin.OriginOfVar(r.Module, at.Object(own, at.pos)).Call()
 	if derives != nil && edit.IsContext(r.Info.TypeOf(derives)) && edit.Mentions(derives, ofTx) {
 		return own
 	}
 	mayEnd := func(x ast.Expr) bool {
-		_, maker := facts.OriginOf(r.Module, r.Package, x).Call()
+		_, maker := origin.OriginOf(r.Module, r.Package, x).Call()
 		return edit.IsContext(r.Info.TypeOf(x)) && !rewrite.Detaches(maker)
 	}
 	at.outlasts = ofTx == "" && slices.ContainsFunc(r.Call.Args, mayEnd)

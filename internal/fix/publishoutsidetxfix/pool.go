@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -35,7 +36,7 @@ func throughTx(s, other *edit.Site) []finding.Fix {
 	e := s.Edits()
 	e.Replace(sel.X, open.Var.Name())
 	var v review
-	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, facts.OriginOfVar(s.Module, open.Var)))
+	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, origin.OriginOfVar(s.Module, open.Var)))
 	v.staysInTx(s)
 	v.takesStatement(s.File, s.Call.Pos())
 	if !facts.AfterError(s).IsReported() {

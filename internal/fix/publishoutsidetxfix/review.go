@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -55,7 +56,7 @@ func (v review) offer(e *edit.Edits, message string) []finding.Fix {
 
 // sameDatabase checks that a store, which uses the pool own, can be written through a
 // transaction of the pool db.
-func (v *review) sameDatabase(store string, own, db facts.Origin) {
+func (v *review) sameDatabase(store string, own, db origin.Origin) {
 	switch {
 	case own.Distinct(db):
 		v.decline(store+" and the transaction use different connection pools", "use one pool if they share a database; otherwise add an outbox to the transaction's database")
@@ -65,20 +66,20 @@ func (v *review) sameDatabase(store string, own, db facts.Origin) {
 }
 
 // databaseOf returns the origin of the pool behind a pool, transaction or queue client.
-func databaseOf(p *edit.Package, x ast.Expr) facts.Origin {
-	return poolBehind(p.Module, facts.OriginOf(p.Module, p, x))
+func databaseOf(p *edit.Package, x ast.Expr) origin.Origin {
+	return poolBehind(p.Module, origin.OriginOf(p.Module, p, x))
 }
 
-func poolBehind(m *edit.Module, o facts.Origin) facts.Origin {
-	for seen := map[facts.Origin]bool{}; !seen[o]; {
+func poolBehind(m *edit.Module, o origin.Origin) origin.Origin {
+	for seen := map[origin.Origin]bool{}; !seen[o]; {
 		seen[o] = true
 		from := o
 		if o.Param != nil {
-			from = facts.PassedTo(m, o)
+			from = origin.PassedTo(m, o)
 		}
 		if call, fn := from.Call(); fn != nil && fn.Pkg() != nil && !from.Out {
 			if x := wrappedHandle(call, fn); x != nil {
-				o = facts.OriginOf(m, from.Pkg, x)
+				o = origin.OriginOf(m, from.Pkg, x)
 			}
 		}
 	}

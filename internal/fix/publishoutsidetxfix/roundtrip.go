@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -35,7 +36,7 @@ func (r replacement) RoundTrips(send *edit.Site) bool {
 			continue
 		}
 		j, ok := r.Params[i]
-		query, column := scannedColumn(send.Module, facts.OriginOf(send.Module, send.Package, arg))
+		query, column := scannedColumn(send.Module, origin.OriginOf(send.Module, send.Package, arg))
 		if !ok || column == "" || query.Table != table {
 			return false
 		}
@@ -53,7 +54,7 @@ func (r replacement) IsAlteredBy(send *edit.Site) bool {
 	for i, arg := range send.Call.Args[:min(len(send.Call.Args), len(r.Publish.Call.Args))] {
 		theirs, ours := send.Info.Types[arg].Value, r.Publish.Info.Types[r.Publish.Call.Args[i]].Value
 		isOtherConstant := theirs != nil && (ours == nil || theirs.ExactString() != ours.ExactString())
-		_, maker := facts.OriginOf(send.Module, send.Package, arg).Call()
+		_, maker := origin.OriginOf(send.Module, send.Package, arg).Call()
 		if isOtherConstant || maker != nil && facts.Encodes(maker) || edit.Is[*ast.BinaryExpr](arg) {
 			return true
 		}
@@ -93,7 +94,7 @@ func (r replacement) argument(param *types.Var) ast.Expr {
 
 // MayBeOtherThanJSON reports whether the publish gives a parameter of the writer a value that no JSON encoder has made.
 func (r replacement) MayBeOtherThanJSON(param *types.Var) bool {
-	_, fn := facts.OriginOf(r.Publish.Module, r.Publish.Package, r.argument(param)).Call()
+	_, fn := origin.OriginOf(r.Publish.Module, r.Publish.Package, r.argument(param)).Call()
 	return r.argument(param) != nil && !encodesJSON(fn)
 }
 
@@ -106,7 +107,7 @@ func (r replacement) Violates(param *types.Var, column sqltext.ColumnDef) bool {
 	}
 	_, isSlice := param.Type().Underlying().(*types.Slice)
 	startsNil := func(spec *ast.ValueSpec) bool {
-		return spec.Values == nil && edit.Declares(spec, facts.ObjectOf(s.Package, arg))
+		return spec.Values == nil && edit.Declares(spec, origin.ObjectOf(s.Package, arg))
 	}
 	return column.NotNull && isSlice && (s.Info.Types[arg].IsNil() || edit.Contains(s.Body(), startsNil))
 }
@@ -135,12 +136,12 @@ func (r replacement) StoredColumns() (table string, columns map[string]*types.Va
 }
 
 // scannedColumn returns the query and the column that a value is scanned from, or "".
-func scannedColumn(m *edit.Module, value facts.Origin) (sqltext.Statement, string) {
+func scannedColumn(m *edit.Module, value origin.Origin) (sqltext.Statement, string) {
 	scan, fn := value.Call()
 	if fn == nil || !value.Out || fn.Name() != "Scan" {
 		return sqltext.Statement{}, ""
 	}
-	rows := facts.OriginOf(m, value.Pkg, edit.ReceiverOf(scan))
+	rows := origin.OriginOf(m, value.Pkg, edit.ReceiverOf(scan))
 	query, _ := rows.Call()
 	if query == nil {
 		return sqltext.Statement{}, ""

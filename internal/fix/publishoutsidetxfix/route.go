@@ -22,6 +22,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -84,18 +85,18 @@ func routeOf(job *edit.Site, out *calledOutbox) (*route, error) {
 // A publisherID identifies a publisher within a package.
 type publisherID struct {
 	pkg, typ string
-	origin   facts.Origin
+	origin   origin.Origin
 	isGlobal bool
 }
 
 // firstOwner returns the owner under which the package's fixes first met the publisher. They share
 // one route, which keeps their messages in order.
 func (rt *route) firstOwner(owner string) string {
-	origin := facts.OriginOf(rt.Module, rt.Package, rt.publisher)
-	if origin == (facts.Origin{}) {
+	from := origin.OriginOf(rt.Module, rt.Package, rt.publisher)
+	if from == (origin.Origin{}) {
 		return owner
 	}
-	id := publisherID{rt.Types.Path(), rt.Info.TypeOf(rt.publisher).String(), origin, rt.isGlobal}
+	id := publisherID{rt.Types.Path(), rt.Info.TypeOf(rt.publisher).String(), from, rt.isGlobal}
 	return edit.Shared[memo.Map[publisherID, string]](rt.Module).Get(id, func(publisherID) string { return owner })
 }
 
@@ -140,11 +141,11 @@ func setsUp(fn *edit.Func, s *edit.Site, x ast.Expr, seen map[ast.Node]bool) boo
 	}
 	seen[decl] = true
 	obj := fn.Info.Defs[decl.Name].(*types.Func)
-	calls := facts.CallsOf(fn.Module, obj)
-	if len(calls) == 0 || facts.Uses(fn.Module, obj) > len(calls) { // its callers are not in sight
+	calls := origin.CallsOf(fn.Module, obj)
+	if len(calls) == 0 || origin.Uses(fn.Module, obj) > len(calls) { // its callers are not in sight
 		return false
 	}
-	return !slices.ContainsFunc(calls, func(call facts.Origin) bool {
+	return !slices.ContainsFunc(calls, func(call origin.Origin) bool {
 		caller := fn.Module.FuncAt(call.Pkg.Fset.Position(call.Expr.Pos()))
 		if caller == nil {
 			return false // it initializes a global

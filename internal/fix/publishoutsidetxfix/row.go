@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -30,7 +31,7 @@ type row struct {
 	// also is what else changes, nil for nothing.
 	also func(e *edit.Edits)
 	// review checks that the row is delivered if it is stored in the database db.
-	review func(db facts.Origin) review
+	review func(db origin.Origin) review
 	// finish turns the edits into a fix that also changes other files. It may be nil.
 	finish func(e *edit.Edits, at *place, v review) []finding.Fix
 
@@ -49,8 +50,8 @@ func (r *row) offered(e *edit.Edits, at *place) []finding.Fix {
 	if r.also != nil {
 		r.also(e)
 	}
-	if at.db == (facts.Origin{}) {
-		at.db = poolBehind(r.Module, facts.OriginOfVar(r.Module, at.Object(at.tx, at.pos)))
+	if at.db == (origin.Origin{}) {
+		at.db = poolBehind(r.Module, origin.OriginOfVar(r.Module, at.Object(at.tx, at.pos)))
 	}
 	v := r.review(at.db)
 	if r.way != facts.ByParam && r.finish == nil {
@@ -77,7 +78,7 @@ type place struct {
 	// comes from there.
 	params []*types.Var
 	// db is the pool of the transaction.
-	db facts.Origin
+	db origin.Origin
 	// review holds what was not proved about storing the row here.
 	review review
 }
@@ -205,8 +206,8 @@ func sameCallWith(job *edit.Site, passTx func(e *edit.Edits, tx string)) func(*e
 
 // storedThrough returns the review of a row that job already writes to a store, through
 // handle. A nil handle is unknown.
-func storedThrough(job *edit.Site, store string, handle ast.Expr) func(facts.Origin) review {
-	return func(db facts.Origin) (v review) {
+func storedThrough(job *edit.Site, store string, handle ast.Expr) func(origin.Origin) review {
+	return func(db origin.Origin) (v review) {
 		v.sameDatabase(store, databaseOf(job.Package, handle), db)
 		return v
 	}

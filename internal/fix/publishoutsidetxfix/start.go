@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -38,7 +39,7 @@ type meeting struct {
 
 // start adds the statements that start rt, and returns what they assume. db is the pool of the
 // transaction that stores the message.
-func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []string, err error) {
+func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []string, err error) {
 	programs := programsOf(rt.Site)
 	switch {
 	case rt.exists:
@@ -85,7 +86,7 @@ func (rt *route) start(change *edit.Change, db facts.Origin) (assumptions []stri
 
 // hasOnePool reports whether a program opens at most one pool, and does so once.
 func (rt *route) hasOnePool(program *edit.Package) bool {
-	opens := slices.DeleteFunc(facts.Opens(rt.Module, rt.outbox.poolType()), func(o facts.Origin) bool { return !o.Pkg.IsPartOf(program.Types) })
+	opens := slices.DeleteFunc(facts.Opens(rt.Module, rt.outbox.poolType()), func(o origin.Origin) bool { return !o.Pkg.IsPartOf(program.Types) })
 	if len(opens) != 1 {
 		return len(opens) == 0
 	}
@@ -141,7 +142,7 @@ func programsOf(s *edit.Site) []*edit.Package {
 }
 
 // trace returns the meetings for the publisher at s, or nil unless each way to it has one.
-func (rt *route) trace(s *edit.Site, db facts.Origin, seen map[ast.Node]bool) []meeting {
+func (rt *route) trace(s *edit.Site, db origin.Origin, seen map[ast.Node]bool) []meeting {
 	x, _ := s.Around[0].(ast.Expr)
 	if x == nil || seen[x] || s.Function() == nil {
 		return nil
@@ -154,11 +155,11 @@ func (rt *route) trace(s *edit.Site, db facts.Origin, seen map[ast.Node]bool) []
 			return []meeting{m}
 		}
 	}
-	var sources []facts.Origin
+	var sources []origin.Origin
 	if isParam {
-		sources = facts.Arguments(s.Module, v)
+		sources = origin.Arguments(s.Module, v)
 	} else if v != nil && v.IsField() {
-		sources = facts.Assignments(s.Module, v)
+		sources = origin.Assignments(s.Module, v)
 	}
 	var all []meeting
 	for _, source := range sources {
@@ -183,7 +184,7 @@ func (rt *route) trace(s *edit.Site, db facts.Origin, seen map[ast.Node]bool) []
 
 // meetingAround returns the meeting for the publisher x at s. If that is a variable, the relay starts
 // outside the branches, loops and closures that use it.
-func (rt *route) meetingAround(s *edit.Site, x ast.Expr, db facts.Origin) (meeting, bool) {
+func (rt *route) meetingAround(s *edit.Site, x ast.Expr, db origin.Origin) (meeting, bool) {
 	list, i := s.Block()
 	for up, n := range slices.Backward(s.Around[:len(s.Around)-1]) {
 		stmt, _ := n.(ast.Stmt)
@@ -208,8 +209,8 @@ func isAssignedAfter(s *edit.Site, v *types.Var, pos token.Pos) bool {
 	if v == nil {
 		return false
 	}
-	values := facts.Assignments(s.Module, v)
-	return slices.ContainsFunc(values, func(o facts.Origin) bool {
+	values := origin.Assignments(s.Module, v)
+	return slices.ContainsFunc(values, func(o origin.Origin) bool {
 		if o.Expr == nil {
 			return false
 		}
@@ -243,7 +244,7 @@ func isStartup(s *edit.Site, seen map[ast.Node]bool) bool {
 		return true
 	}
 	seen[decl] = true
-	calls := facts.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
+	calls := origin.CallsOf(s.Module, s.Info.Defs[decl.Name].(*types.Func))
 	callers := map[*edit.Package]bool{}
 	for _, call := range calls {
 		if callers[call.Pkg] {
@@ -252,23 +253,23 @@ func isStartup(s *edit.Site, seen map[ast.Node]bool) bool {
 		callers[call.Pkg] = true
 	}
 	isMain := decl.Name.Name == "main" || s.Types.Name() == "main"
-	return (isMain || len(calls) > 0) && !slices.ContainsFunc(calls, func(call facts.Origin) bool {
+	return (isMain || len(calls) > 0) && !slices.ContainsFunc(calls, func(call origin.Origin) bool {
 		caller := s.Module.Site(call.Pkg.Fset.Position(call.Expr.Pos()))
 		return caller == nil || caller.Function() != nil && !isStartup(caller, seen)
 	})
 }
 
 // meetingAt returns the meeting before the statement of s, if a pool is at hand there.
-func (rt *route) meetingAt(s *edit.Site, db facts.Origin) (meeting, bool) {
+func (rt *route) meetingAt(s *edit.Site, db origin.Origin) (meeting, bool) {
 	list, i := s.Block()
 	if list == nil {
 		return meeting{}, false
 	}
 	m := meeting{Site: s, stmt: list[i]}
-	want, pools := rt.outbox.poolType(), map[string]facts.Origin{}
+	want, pools := rt.outbox.poolType(), map[string]origin.Origin{}
 	isPool := func(v *types.Var) bool { return s.Module.Declares(v) && types.Identical(v.Type(), want) }
 	for text, v := range facts.Nearest(s.Package, s.Vars(m.stmt.Pos()), isPool) {
-		pools[text] = poolBehind(s.Module, facts.OriginOfVar(s.Module, v))
+		pools[text] = poolBehind(s.Module, origin.OriginOfVar(s.Module, v))
 	}
 	// The function may also name a global pool, or get one from a method.
 	for x := range edit.Own[ast.Expr](s.Body()) {
@@ -291,7 +292,7 @@ func (rt *route) meetingAt(s *edit.Site, db facts.Origin) (meeting, bool) {
 
 // afterSetup returns a meeting in each main function, after the last statement that sets a global
 // variable which the publish uses, or that has the type of the pool.
-func (rt *route) afterSetup(programs []*edit.Package, db facts.Origin) (meetings []meeting) {
+func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meetings []meeting) {
 	var pool *types.Var
 	used := map[*types.Var]bool{}
 	for _, v := range facts.GlobalsOf(rt.File, rt.Call) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -170,7 +171,7 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 // alone, or nil.
 func (c *storedCall) initializerOf(x ast.Expr) ast.Expr {
 	list, i := c.Block()
-	if v := c.Var(x); v != nil && i > 0 && facts.Uses(c.Module, v) == 1 {
+	if v := c.Var(x); v != nil && i > 0 && origin.Uses(c.Module, v) == 1 {
 		if assign, ok := list[i-1].(*ast.AssignStmt); ok && len(assign.Lhs) == 1 && edit.Declares(assign, v) {
 			return assign.Rhs[0]
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -301,7 +302,7 @@ func transactionSpan(write *edit.Site) (from, to token.Pos) {
 		if id.Pos() < at || v.Kind() != types.LocalVar || !facts.IsHandle(write.Package, v.Type()) {
 			continue
 		}
-		for _, value := range facts.Assignments(write.Module, v) {
+		for _, value := range origin.Assignments(write.Module, v) {
 			if call, _ := value.Call(); call != nil && call.Pos() < at && facts.EffectsOf(write.Package, call).Any(facts.Transacts) {
 				from, to = min(from, call.Pos()), id.Pos()
 			}

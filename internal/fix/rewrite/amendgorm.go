@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -87,7 +88,7 @@ func isFound(s *edit.Site, model ast.Expr) bool {
 	if runner := facts.TxRunner(s); runner != nil {
 		ahead = append(ahead, runner.Ahead()...)
 	}
-	return slices.ContainsFunc(facts.Assignments(s.Module, s.Var(address.X)), func(value facts.Origin) bool {
+	return slices.ContainsFunc(origin.Assignments(s.Module, s.Var(address.X)), func(value origin.Origin) bool {
 		call, _ := value.Call()
 		if call == nil || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || edit.Mentions(call, "Select") {
 			return false
@@ -167,7 +168,7 @@ func appendElement(e *edit.Edits, s *edit.Site, lit *ast.CompositeLit, text stri
 // database other than through the handle that it is given.
 func hookMayUsePool(s *edit.Site) bool {
 	callback, _, _ := types.LookupFieldOrMethod(s.Info.TypeOf(edit.ReceiverOf(s.Call)), true, nil, "Callback")
-	if callback != nil && facts.Uses(s.Module, callback) > 0 {
+	if callback != nil && origin.Uses(s.Module, callback) > 0 {
 		return true
 	}
 	isGiven := func(v *types.Var) bool { return v.Kind() == types.ParamVar }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -114,7 +115,7 @@ func literalOf(s *edit.Site, x ast.Expr) *ast.BasicLit {
 			return literalOf(s, x.Args[0])
 		}
 	case *ast.Ident:
-		if obj := s.Info.Uses[x]; obj != nil && ssax.IsString(obj.Type()) && !obj.Exported() && facts.Uses(s.Module, obj) == 1 {
+		if obj := s.Info.Uses[x]; obj != nil && ssax.IsString(obj.Type()) && !obj.Exported() && origin.Uses(s.Module, obj) == 1 {
 			return literalOf(s, initialValue(s, obj))
 		}
 	}

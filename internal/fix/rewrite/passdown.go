@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // This file passes a transaction down the routes of a function (route.go).
@@ -50,7 +51,7 @@ func (t *Tx) findOpener() error {
 	s, own, at := t.site, t.first.pool, t.stmts[0].Pos()
 	inReach := func(p varPath) bool {
 		isHidden := func(field *types.Var) bool { return !field.Exported() && field.Pkg() != s.Types }
-		isStable := p[0].Kind() == types.PackageVar || len(facts.Assignments(s.Module, p[0])) <= 1
+		isStable := p[0].Kind() == types.PackageVar || len(origin.Assignments(s.Module, p[0])) <= 1
 		return s.Object(p[0].Name(), at) == p[0] && isStable && !slices.ContainsFunc(p[1:], isHidden)
 	}
 	candidates := []varPath{own}
@@ -188,7 +189,7 @@ func (r *Route) hasVariant() bool {
 
 // isShared reports whether h may have more than one caller.
 func (h *helper) isShared() bool {
-	return facts.Uses(h.Module, h.obj) > 1 || h.mayImplement() || h.MayBeUsedUnseen(h.obj.Name())
+	return origin.Uses(h.Module, h.obj) > 1 || h.mayImplement() || h.MayBeUsedUnseen(h.obj.Name())
 }
 
 // isNameTakenUnseen reports whether a file of the package of h that was not loaded, such as a test, has the identifier.
@@ -267,7 +268,7 @@ func (r *Route) adapt(c *edit.Change, tx types.Type, mayBePool bool) error {
 	case !fitsAlready:
 		text, err := paramType()
 		param := h.PathTo(pool[0].Pos())[1].(*ast.Field)
-		if isValue := facts.Uses(h.Module, h.obj) > len(facts.CallsOf(h.Module, h.obj)); isValue || h.mayImplement() || len(param.Names) > 1 {
+		if isValue := origin.Uses(h.Module, h.obj) > len(origin.CallsOf(h.Module, h.obj)); isValue || h.mayImplement() || len(param.Names) > 1 {
 			err = h.errorf("has a signature that other code depends on")
 		}
 		if err != nil {

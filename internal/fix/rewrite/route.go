@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -253,7 +254,7 @@ func (h *helper) routeFrom(s *edit.Site, receiver varPath) (*Route, error) {
 	switch {
 	case inner[0].Kind() == types.PackageVar:
 		root = inner[:1]
-	case len(facts.Assignments(h.Module, inner[0])) > 0:
+	case len(origin.Assignments(h.Module, inner[0])) > 0:
 	case inner[0] == sig.Recv():
 		root = receiver
 	case 0 <= param && param < len(s.Call.Args):
@@ -316,7 +317,7 @@ func (h *helper) isErrorOfRowCount(x ast.Expr) bool {
 func (h *helper) isOfRowCount(x ast.Expr) bool {
 	return edit.Mentions(x, "RowsAffected") || h.UsesVar(x, func(v *types.Var) bool {
 		var latest ast.Expr
-		for _, value := range facts.Assignments(h.Module, v) {
+		for _, value := range origin.Assignments(h.Module, v) {
 			if edit.Declares(h.Node, v) && value.Expr != nil && value.Expr.End() <= x.Pos() {
 				latest = value.Expr
 			}
@@ -336,17 +337,17 @@ func (h *helper) followsNoRow(ret *edit.Site) bool {
 }
 
 // Origin returns the origin of the pool.
-func (r *Route) Origin() facts.Origin { return originOfPool(r.site.Package, r.pool) }
+func (r *Route) Origin() origin.Origin { return originOfPool(r.site.Package, r.pool) }
 
-func originOfPool(p *edit.Package, pool varPath) facts.Origin {
-	o := facts.OriginOfVar(p.Module, pool.last())
+func originOfPool(p *edit.Package, pool varPath) origin.Origin {
+	o := origin.OriginOfVar(p.Module, pool.last())
 	if !isQueries(p, pool.last().Type()) {
 		return o
 	}
 	if call, fn := o.Call(); fn != nil && fn.Name() == "New" && len(call.Args) == 1 {
-		return facts.OriginOf(p.Module, o.Pkg, call.Args[0])
+		return origin.OriginOf(p.Module, o.Pkg, call.Args[0])
 	}
-	return facts.Origin{}
+	return origin.Origin{}
 }
 
 // isOn reports whether r is known to use the pool at another path in its function.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -109,8 +110,8 @@ func (t *Tx) mayBeTransaction() bool {
 	s := t.site
 	v := s.Var(t.Pool)
 	if v != nil && v.Kind() == types.ParamVar {
-		origin := facts.OriginOfVar(s.Module, v)
-		if call, _ := facts.PassedTo(s.Module, origin).Call(); call != nil {
+		o := origin.OriginOfVar(s.Module, v)
+		if call, _ := origin.PassedTo(s.Module, o).Call(); call != nil {
 			return true
 		}
 	}
@@ -280,7 +281,7 @@ func (t *Tx) checkHandling(c *edit.Site, readsRow, writesTwice bool) error {
 func isReused(c *edit.Site) bool {
 	assign, ok := c.Around[1].(*ast.AssignStmt)
 	return ok && edit.Contains(c.Body(), func(id *ast.Ident) bool {
-		if id.Pos() < assign.End() || c.Var(id) == nil || c.Var(id) != facts.VariableOf(c.Package, assign.Lhs[0]) {
+		if id.Pos() < assign.End() || c.Var(id) == nil || c.Var(id) != origin.VariableOf(c.Package, assign.Lhs[0]) {
 			return false
 		}
 		outer := c.Enclosing(id).Around[1]
@@ -412,11 +413,11 @@ func (t *Tx) Handle() string {
 }
 
 // Origin returns the origin of the pool of t.
-func (t *Tx) Origin() facts.Origin {
+func (t *Tx) Origin() origin.Origin {
 	if t.first != nil {
 		return t.first.Origin()
 	}
-	return facts.OriginOf(t.site.Module, t.site.Package, t.Pool)
+	return origin.OriginOf(t.site.Module, t.site.Package, t.Pool)
 }
 
 // CheckedCommit returns the statement that commits t, and leaves if that fails.

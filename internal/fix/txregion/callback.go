@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // This file chooses the code of a handler that becomes the callback of a transaction, which an error rolls back.
@@ -286,7 +287,7 @@ func sharedValue(s *edit.Site, n ast.Node, end token.Pos, message *types.Var) *t
 		return nil
 	}
 	for _, v := range s.Vars(n.Pos()) {
-		values := facts.Assignments(s.Module, v)
+		values := origin.Assignments(s.Module, v)
 		switch {
 		case len(values) == 0, values[0].Out, values[0].Expr == nil, edit.Plain(values[0].Expr): // the function does not compute it
 		case v == message, edit.IsContext(v.Type()): // neither holds a generated key

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // A closure turns consecutive statements into the callback of outbox.Do:
@@ -236,8 +237,8 @@ func (c *closure) describesFailure(ret *ast.ReturnStmt) bool {
 	case results.Len() == 1, len(ret.Results) > 0 && len(ret.Results) < results.Len():
 		return false
 	case len(ret.Results) == 0: // as after status = 500
-		isConstant := func(o facts.Origin) bool { return o.Expr != nil && o.Pkg.Info.Types[o.Expr].Value != nil }
-		getsConstant := func(v *types.Var) bool { return slices.ContainsFunc(facts.Assignments(c.module, v), isConstant) }
+		isConstant := func(o origin.Origin) bool { return o.Expr != nil && o.Pkg.Info.Types[o.Expr].Value != nil }
+		getsConstant := func(v *types.Var) bool { return slices.ContainsFunc(origin.Assignments(c.module, v), isConstant) }
 		return slices.ContainsFunc(slices.Collect(results.Variables()), getsConstant)
 	case c.returnsOnlyError(ret), c.Info.Types[edit.Final(ret.Results)].IsNil():
 		return false

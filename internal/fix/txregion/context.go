@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // suffix ends the name of the variant of a function that takes a context.
@@ -86,7 +87,7 @@ func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
 	if v != f.carrier && (!f.covers(v) || v.Kind() == types.ParamVar && !f.isRelayedParam(v, assumed)) {
 		return false
 	}
-	return !slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool {
+	return !slices.ContainsFunc(origin.Assignments(f.module, v), func(o origin.Origin) bool {
 		return o.Expr == nil || edit.Encloses(f.extent, o.Expr) && !f.carries(o.Expr, append(assumed, v))
 	})
 }
@@ -94,7 +95,7 @@ func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
 // isRelayedParam reports whether v is the parameter of a callback whose runner receives
 // the frame's context.
 func (f *frame) isRelayedParam(v *types.Var, assumed []*types.Var) bool {
-	runner, _ := facts.PassedTo(f.module, facts.Origin{Param: v}).Call()
+	runner, _ := origin.PassedTo(f.module, origin.Origin{Param: v}).Call()
 	if runner == nil {
 		return false
 	}

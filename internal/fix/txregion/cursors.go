@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -23,8 +24,8 @@ func (f *frame) hasOpenCursor(n ast.Node) bool {
 
 // sharesConnection reports whether the cursor v may use the transaction's connection at n.
 func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
-	values := facts.Assignments(f.module, v)
-	return len(values) == 0 || slices.ContainsFunc(values, func(o facts.Origin) bool {
+	values := origin.Assignments(f.module, v)
+	return len(values) == 0 || slices.ContainsFunc(values, func(o origin.Origin) bool {
 		call, _ := o.Call()
 		switch {
 		case call == nil || edit.ReceiverOf(call) == nil:

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // threadField passes the context to a callback in a struct field, such as
@@ -27,7 +27,7 @@ func (f *frame) threadField(call *ast.CallExpr, needy []*edit.Func) {
 	case declared == nil:
 		f.fail(call, "is a callback without a context parameter, whose type other code may share")
 		return
-	case literals == nil || !f.module.Complete || facts.Uses(f.module, field) != len(literals)+1+f.nilTests(field):
+	case literals == nil || !f.module.Complete || origin.Uses(f.module, field) != len(literals)+1+f.nilTests(field):
 		f.fail(call, "is a callback without a context parameter, and its field is not only given function literals and called here")
 		return
 	case slices.ContainsFunc(f.module.Packages, isInTests):
@@ -80,7 +80,7 @@ func (f *frame) fieldType(field *types.Var) (*edit.File, *ast.FuncType) {
 
 // literalsIn returns the values of a field, or nil unless all are literals that can be edited.
 func (f *frame) literalsIn(field *types.Var) (list []*edit.Func) {
-	for _, value := range facts.Assignments(f.module, field) {
+	for _, value := range origin.Assignments(f.module, field) {
 		lit, ok := value.Expr.(*ast.FuncLit)
 		if !ok {
 			return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -56,8 +57,8 @@ func CheckHelper(r Region, helper *edit.Func, holder *types.Var) (assumptions []
 // findsHelpersTx reports whether the handle x is a lookup of the helper's transaction, or a
 // variable that holds nothing else.
 func (f *frame) findsHelpersTx(x ast.Expr) bool {
-	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) && len(facts.Assignments(f.module, v)) == 1 {
-		x = facts.Assignments(f.module, v)[0].Expr
+	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) && len(origin.Assignments(f.module, v)) == 1 {
+		x = origin.Assignments(f.module, v)[0].Expr
 	}
 	call, ok := x.(*ast.CallExpr)
 	if !ok || f.contextArg(call) == nil || facts.Of(f.Package).Class(f.Info.TypeOf(call)) == "" {
@@ -101,7 +102,7 @@ func slotOf(helper *edit.Func) *slot {
 func fillsSlot(helper *edit.Func, call *ast.CallExpr) bool {
 	ctx := call.Args[0]
 	if v := helper.Var(ctx); v != nil {
-		values := facts.Assignments(helper.Module, v)
+		values := origin.Assignments(helper.Module, v)
 		if len(values) != 1 || values[0].Expr == nil {
 			return false
 		}
@@ -129,7 +130,7 @@ func (s *slot) decides(fn *edit.Func, x ast.Expr) bool {
 		return s.decides(fn, x.X)
 	case *ast.Ident:
 		if v := fn.Var(x); v != nil && v.Kind() == types.LocalVar {
-			values := facts.Assignments(fn.Module, v)
+			values := origin.Assignments(fn.Module, v)
 			return len(values) == 1 && values[0].Expr != nil && len(s.readsIn(fn, values[0].Expr)) > 0
 		}
 		return fn.Info.Types[x].IsNil()

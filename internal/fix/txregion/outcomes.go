@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // The transaction of a claim rolls back on any error, so that the message can be delivered again.
@@ -99,7 +100,7 @@ func (f *frame) dependsOn(x ast.Expr, call *ast.CallExpr, seen map[*types.Var]bo
 		}
 		if v := f.Var(n); v != nil && v.Kind() == types.LocalVar && !seen[v] {
 			seen[v] = true
-			if slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool { return o.Expr != nil && f.dependsOn(o.Expr, call, seen) }) {
+			if slices.ContainsFunc(origin.Assignments(f.module, v), func(o origin.Origin) bool { return o.Expr != nil && f.dependsOn(o.Expr, call, seen) }) {
 				return true
 			}
 		}

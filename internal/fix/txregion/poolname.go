@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // This file finds the pool of a region, on which its caller must begin the transaction.
@@ -60,7 +61,7 @@ func (f *frame) isSetBefore(x ast.Expr, nodes []ast.Node) bool {
 // isJoined reports whether v holds a pool that the walk has joined.
 func (f *frame) isJoined(v types.Object) bool {
 	return slices.ContainsFunc(f.pools, func(use poolUse) bool {
-		return v == use.field || v == use.pkg.VarOf(use.expr) || use.origin.Same(facts.OriginOfVar(f.module, v))
+		return v == use.field || v == use.pkg.VarOf(use.expr) || use.origin.Same(origin.OriginOfVar(f.module, v))
 	})
 }
 
@@ -83,7 +84,7 @@ type Handover struct {
 func (f *frame) handovers() (list []Handover) {
 	sources := f.routed
 	if len(f.pools) > 0 {
-		sources = []facts.Origin{{Pkg: f.pools[0].pkg, Expr: f.pools[0].expr}}
+		sources = []origin.Origin{{Pkg: f.pools[0].pkg, Expr: f.pools[0].expr}}
 	}
 	seen := map[*types.Var]bool{}
 	for _, source := range sources {
@@ -93,7 +94,7 @@ func (f *frame) handovers() (list []Handover) {
 }
 
 // handoversOf returns the outermost places at which the value of an expression is passed on.
-func (f *frame) handoversOf(value facts.Origin, seen map[*types.Var]bool) (list []Handover) {
+func (f *frame) handoversOf(value origin.Origin, seen map[*types.Var]bool) (list []Handover) {
 	v := value.Pkg.VarOf(value.Expr)
 	if v == nil || seen[v] {
 		return nil
@@ -103,7 +104,7 @@ func (f *frame) handoversOf(value facts.Origin, seen map[*types.Var]bool) (list 
 	if atStartup && v.Kind() == types.LocalVar {
 		return []Handover{here}
 	}
-	for _, source := range slices.Concat(facts.Assignments(f.module, v), facts.Arguments(f.module, v)) {
+	for _, source := range slices.Concat(origin.Assignments(f.module, v), origin.Arguments(f.module, v)) {
 		switch {
 		case source.Expr == nil:
 		case edit.Plain(source.Expr):
@@ -120,7 +121,7 @@ func (f *frame) handoversOf(value facts.Origin, seen map[*types.Var]bool) (list 
 
 // afterAssignment returns the place after a statement such as s.db, err = open(), which
 // gives v the result of a call.
-func (f *frame) afterAssignment(call facts.Origin, v *types.Var) []Handover {
+func (f *frame) afterAssignment(call origin.Origin, v *types.Var) []Handover {
 	file := call.Pkg.File(f.Fset.Position(call.Expr.Pos()).Filename)
 	if file == nil {
 		return nil
@@ -143,7 +144,7 @@ func (f *frame) afterAssignment(call facts.Origin, v *types.Var) []Handover {
 
 // handoverAt returns the place before the statement of at, if pool is a pool there and the
 // statement may run at startup: outside handlers, callbacks, loops and transactions.
-func (f *frame) handoverAt(at facts.Origin, pool ast.Expr) (Handover, bool) {
+func (f *frame) handoverAt(at origin.Origin, pool ast.Expr) (Handover, bool) {
 	file := at.Pkg.File(f.Fset.Position(at.Expr.Pos()).Filename)
 	if file == nil {
 		return Handover{}, false
@@ -158,7 +159,7 @@ func (f *frame) handoverAt(at facts.Origin, pool ast.Expr) (Handover, bool) {
 	if wrapper == nil || wrapper.Name() == "Join" || list == nil || !isVisible(file, pool, list[i].Pos(), "") {
 		return Handover{}, false
 	}
-	for _, source := range facts.Assignments(f.module, at.Pkg.VarOf(pool)) {
+	for _, source := range origin.Assignments(f.module, at.Pkg.VarOf(pool)) {
 		if source.Expr != nil && facts.EffectsOf(source.Pkg, source.Expr) == facts.Transacts {
 			return Handover{}, false
 		}

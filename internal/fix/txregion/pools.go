@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -273,12 +274,12 @@ func (f *frame) holdsPool(t types.Type) bool {
 // isOpenedPool reports whether every value of v is the result of one call that opens a pool:
 // a function that begins no transaction, and is given nothing that could hold one.
 func (f *frame) isOpenedPool(v *types.Var) bool {
-	origin := facts.OriginOfVar(f.module, v)
-	call, fn := origin.Call()
-	if fn == nil || fn.Signature().Recv() != nil || facts.EffectsOf(origin.Pkg, call).Any(facts.Transacts) {
+	o := origin.OriginOfVar(f.module, v)
+	call, fn := o.Call()
+	if fn == nil || fn.Signature().Recv() != nil || facts.EffectsOf(o.Pkg, call).Any(facts.Transacts) {
 		return false
 	}
-	return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return f.isHandle(origin.Pkg.Info.TypeOf(arg)) })
+	return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return f.isHandle(o.Pkg.Info.TypeOf(arg)) })
 }
 
 // join makes the handle x use the unit. It reports false if x is no handle, or one that
@@ -333,7 +334,7 @@ func (f *frame) checkCallersTx(x ast.Expr) {
 
 // isSingleValued reports whether v gets only values that define can wrap.
 func (f *frame) isSingleValued(v *types.Var) bool {
-	return !slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool {
+	return !slices.ContainsFunc(origin.Assignments(f.module, v), func(o origin.Origin) bool {
 		return o.Expr == nil || !f.isEager(f.Info.TypeOf(o.Expr)) && !f.inTx
 	})
 }
@@ -342,7 +343,7 @@ func (f *frame) isSingleValued(v *types.Var) bool {
 // prepared statement is.
 func (f *frame) isDerived(x ast.Expr) bool {
 	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) {
-		return slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool {
+		return slices.ContainsFunc(origin.Assignments(f.module, v), func(o origin.Origin) bool {
 			return o.Index == 0 && !o.Out && f.derived[o.Expr] && facts.Of(f.Package).Class(v.Type()) != ""
 		})
 	}
@@ -392,7 +393,7 @@ func (f *frame) onlyReads(x ast.Expr) bool {
 type poolUse struct {
 	pkg    *edit.Package
 	expr   ast.Expr
-	origin facts.Origin
+	origin origin.Origin
 	// field is set if the pool is read from a field of owner.
 	field types.Object
 	owner types.Type
@@ -405,10 +406,10 @@ func (f *frame) notePool(x ast.Expr) {
 	if f.noteFallback(x) {
 		return
 	}
-	use := poolUse{pkg: f.Package, expr: x, origin: facts.OriginOf(f.module, f.Package, x), holder: f.holder}
+	use := poolUse{pkg: f.Package, expr: x, origin: origin.OriginOf(f.module, f.Package, x), holder: f.holder}
 	source := x
-	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && len(facts.Assignments(f.module, v)) == 1 {
-		source = facts.Assignments(f.module, v)[0].Expr
+	if v := f.Var(x); v != nil && v.Kind() == types.LocalVar && len(origin.Assignments(f.module, v)) == 1 {
+		source = origin.Assignments(f.module, v)[0].Expr
 	}
 	if sel, ok := source.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
 		use.field, use.owner = f.Info.Uses[sel.Sel], f.Info.TypeOf(sel.X)
@@ -448,22 +449,22 @@ func (f *frame) holdsDistinctPools(v *types.Var) bool {
 	if v == nil || !v.IsField() {
 		return false
 	}
-	var origins []facts.Origin
-	for _, value := range facts.Assignments(f.module, v) {
+	var origins []origin.Origin
+	for _, value := range origin.Assignments(f.module, v) {
 		if value.Expr == nil {
 			continue
 		}
-		sources := []facts.Origin{value}
+		sources := []origin.Origin{value}
 		if param := value.Pkg.Var(value.Expr); param != nil && param.Kind() == types.ParamVar { // of a constructor
-			sources = facts.Arguments(f.module, param)
+			sources = origin.Arguments(f.module, param)
 		}
 		for _, source := range sources {
 			if source.Expr != nil && f.isPoolType(source.Pkg.Info.TypeOf(source.Expr)) {
-				origins = append(origins, facts.OriginOf(f.module, source.Pkg, source.Expr))
+				origins = append(origins, origin.OriginOf(f.module, source.Pkg, source.Expr))
 			}
 		}
 	}
-	return slices.ContainsFunc(origins, func(o facts.Origin) bool { return slices.ContainsFunc(origins, o.Distinct) })
+	return slices.ContainsFunc(origins, func(o origin.Origin) bool { return slices.ContainsFunc(origins, o.Distinct) })
 }
 
 // generatedQuery handles a call into generated code that keeps its handle in a struct, as
@@ -514,8 +515,8 @@ func (f *frame) isMadeFromTx(x ast.Expr, queries types.Type) bool {
 
 // route wraps the pool in every call of constructor.
 func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
-	sites := facts.CallsOf(f.module, constructor)
-	if len(sites) == 0 || len(sites) != facts.Uses(f.module, constructor) {
+	sites := origin.CallsOf(f.module, constructor)
+	if len(sites) == 0 || len(sites) != origin.Uses(f.module, constructor) {
 		f.fail(query, "is generated code whose pool is set in an unknown place")
 	}
 	for _, site := range sites {
@@ -523,13 +524,13 @@ func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
 		pool := call.Args[0]
 		t := site.Pkg.Info.TypeOf(pool)
 		if inner, ok := pool.(*ast.CallExpr); ok && f.isRoute(site.Pkg, inner) {
-			f.routed = append(f.routed, facts.Origin{Pkg: site.Pkg, Expr: inner.Args[0]})
+			f.routed = append(f.routed, origin.Origin{Pkg: site.Pkg, Expr: inner.Args[0]})
 			continue
 		}
 		if facts.Of(f.Package).Class(t) == catalog.Tx {
 			continue
 		}
-		f.routed = append(f.routed, facts.Origin{Pkg: site.Pkg, Expr: pool})
+		f.routed = append(f.routed, origin.Origin{Pkg: site.Pkg, Expr: pool})
 		file := site.Pkg.File(f.Fset.Position(call.Pos()).Filename)
 		wrapper, field := f.wrapperFor(t)
 		if file == nil || wrapper == nil {

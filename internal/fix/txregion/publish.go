@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
@@ -246,5 +247,5 @@ func (f *frame) isHandleOfRegion(v *types.Var) bool {
 	if !f.isEager(v.Type()) && !slices.Contains([]string{"Stmt", "Rows", "Row"}, name.Name()) {
 		return false
 	}
-	return slices.ContainsFunc(facts.Assignments(f.module, v), func(o facts.Origin) bool { return o.Expr != nil && edit.Encloses(f.extent, o.Expr) })
+	return slices.ContainsFunc(origin.Assignments(f.module, v), func(o origin.Origin) bool { return o.Expr != nil && edit.Encloses(f.extent, o.Expr) })
 }

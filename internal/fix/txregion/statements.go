@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -156,8 +157,8 @@ func (f *frame) checkPlugins(handle types.Type) {
 		if method == nil {
 			continue
 		}
-		for _, site := range facts.CallsOf(f.module, method) {
-			if call, _ := site.Call(); len(call.Args) == 1 && isObserver(facts.OriginOf(f.module, site.Pkg, call.Args[0])) {
+		for _, site := range origin.CallsOf(f.module, method) {
+			if call, _ := site.Call(); len(call.Args) == 1 && isObserver(origin.OriginOf(f.module, site.Pkg, call.Args[0])) {
 				continue
 			}
 			f.regionFrame(&edit.File{Package: site.Pkg}, site.Expr, "").fail(site.Expr, "installs a gorm plugin, which may move statements out of the transaction")
@@ -165,7 +166,7 @@ func (f *frame) checkPlugins(handle types.Type) {
 	}
 }
 
-func isObserver(plugin facts.Origin) bool {
+func isObserver(plugin origin.Origin) bool {
 	_, constructor := plugin.Call()
 	return constructor != nil && constructor.Pkg() != nil && catalog.GormObservers.Has(constructor.Pkg().Path())
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -56,7 +56,7 @@ func MergeVariants(pkgs []*edit.Package) []finding.Fix {
 // isUnusedForwarder reports whether fn only calls its variant, and nothing can call fn.
 func isUnusedForwarder(fn *edit.Func) bool {
 	name := fn.Node.(*ast.FuncDecl).Name
-	return existingVariant(fn) != fn && facts.Uses(fn.Module, fn.Info.Defs[name]) == 0 && !hasHiddenUse(fn, name.Name, name.Name+suffix)
+	return existingVariant(fn) != fn && origin.Uses(fn.Module, fn.Info.Defs[name]) == 0 && !hasHiddenUse(fn, name.Name, name.Name+suffix)
 }
 
 // hasOneCaller reports whether a forwarding function in place of fn would be unused.
@@ -66,7 +66,7 @@ func hasOneCaller(fn *edit.Func) bool {
 	if !canForward || decl.Name.IsExported() || fn.ReadOnly != nil {
 		return false
 	}
-	return facts.Uses(fn.Module, fn.Info.Defs[decl.Name]) == 1 && !hasHiddenUse(fn, decl.Name.Name)
+	return origin.Uses(fn.Module, fn.Info.Defs[decl.Name]) == 1 && !hasHiddenUse(fn, decl.Name.Name)
 }
 
 // hasHiddenUse reports whether code may use fn under one of the names without a reference that

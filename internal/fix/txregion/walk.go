@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -89,7 +90,7 @@ type walker struct {
 	// needs holds the names in dbtx that the edits use.
 	needs []string
 	// routed holds the pools that generated queries are built from.
-	routed []facts.Origin
+	routed []origin.Origin
 	visits map[visit]*summary
 	// entered counts the visits below the current call of the region.
 	entered int
@@ -533,7 +534,7 @@ func (f *frame) checkPublisherSet(call *ast.CallExpr) {
 	if !ok || f.goal&storeMessages == 0 || !f.pending || !facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
 		return
 	}
-	if field := f.Var(holder.Sel); field != nil && types.IsInterface(field.Type()) && facts.IsNeverSet(f.module, field) {
+	if field := f.Var(holder.Sel); field != nil && types.IsInterface(field.Type()) && origin.IsNeverSet(f.module, field) {
 		f.fail(holder, "is never set, so the publish panics, which would now roll back the write")
 	}
 }
@@ -725,7 +726,7 @@ func (f *frame) runsOnce(fn *types.Func, info facts.Call, transacts bool) bool {
 // ignoresTx reports whether the only parameter of a callback is a transaction that it never uses.
 func (f *frame) ignoresTx(lit *ast.FuncLit) bool {
 	params := f.Info.TypeOf(lit).(*types.Signature).Params()
-	return params.Len() == 1 && facts.Of(f.Package).Class(params.At(0).Type()) == catalog.Tx && facts.Uses(f.module, params.At(0)) == 0
+	return params.Len() == 1 && facts.Of(f.Package).Class(params.At(0).Type()) == catalog.Tx && origin.Uses(f.module, params.At(0)) == 0
 }
 
 func (f *frame) literal(lit *ast.FuncLit) {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -50,7 +50,7 @@ type module struct {
 	// byEnd holds each call under the position of its end.
 	byEnd map[token.Pos]*ast.CallExpr
 	// assigned holds the values of each variable, field, parameter and result.
-	assigned map[*types.Var][]facts.Origin
+	assigned map[*types.Var][]origin.Origin
 	// providers are the functions that are used as values, as by dependency injection.
 	providers []*types.Func
 	// idents is the index of identsNamed.
@@ -112,7 +112,7 @@ func newModule(packages []*edit.Package, outbox scaffold.Target) *module {
 		}
 	}
 	m.indexCalls()
-	m.assigned = facts.Sources(&edit.Module{Packages: packages}, m.callees)
+	m.assigned = origin.Sources(&edit.Module{Packages: packages}, m.callees)
 	m.written = m.findWrittenCalls()
 	return m
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // indexCalls fills in m.callers and m.providers.
@@ -28,14 +28,14 @@ func (m *module) object(x ast.Expr) types.Object {
 	if x == nil {
 		return nil
 	}
-	return facts.ObjectOf(m.pkg(x), x)
+	return origin.ObjectOf(m.pkg(x), x)
 }
 
 func (m *module) variable(x ast.Expr) *types.Var {
 	if x == nil {
 		return nil
 	}
-	return facts.VariableOf(m.pkg(x), x)
+	return origin.VariableOf(m.pkg(x), x)
 }
 
 // A trace follows values backwards to the expressions that construct them.
@@ -49,11 +49,11 @@ type trace struct {
 	constructors map[ast.Expr]bool
 	// unknown holds the other expressions at which the trace ended.
 	unknown []ast.Expr
-	seen    map[facts.Origin]bool
+	seen    map[origin.Origin]bool
 }
 
 func (m *module) newTrace(isConstructor func(ast.Expr) bool, derivedFrom func(*ast.CallExpr) ast.Expr) *trace {
-	return &trace{module: m, isConstructor: isConstructor, derivedFrom: derivedFrom, constructors: map[ast.Expr]bool{}, seen: map[facts.Origin]bool{}}
+	return &trace{module: m, isConstructor: isConstructor, derivedFrom: derivedFrom, constructors: map[ast.Expr]bool{}, seen: map[origin.Origin]bool{}}
 }
 
 // underived is the derivedFrom of a trace that ends at every library call.
@@ -62,11 +62,11 @@ func underived(*ast.CallExpr) ast.Expr { return nil }
 // isComplete reports whether all values come from constructors.
 func (t *trace) isComplete() bool { return len(t.constructors) > 0 && len(t.unknown) == 0 }
 
-func (t *trace) expr(x ast.Expr) { t.value(facts.Origin{Pkg: t.pkg(x), Expr: x}) }
+func (t *trace) expr(x ast.Expr) { t.value(origin.Origin{Pkg: t.pkg(x), Expr: x}) }
 
-func (t *trace) hasSeen(x ast.Expr) bool { return t.seen[facts.Origin{Pkg: t.pkg(x), Expr: x}] }
+func (t *trace) hasSeen(x ast.Expr) bool { return t.seen[origin.Origin{Pkg: t.pkg(x), Expr: x}] }
 
-func (t *trace) value(v facts.Origin) {
+func (t *trace) value(v origin.Origin) {
 	if v.Expr = ast.Unparen(v.Expr); t.seen[v] || t.pkg(v.Expr).Info.Types[v.Expr].IsNil() {
 		return
 	}

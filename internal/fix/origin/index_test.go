@@ -1,4 +1,4 @@
-package facts_test
+package origin_test
 
 import (
 	"go/types"
@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 const indexed = `
@@ -33,7 +33,7 @@ func TestExtendedOrigins(t *testing.T) {
 	extended := p.Extended(nil)
 	open, shared := p.Types.Scope().Lookup("open").(*types.Func), p.Types.Scope().Lookup("shared").(*types.Var)
 	for _, m := range []*edit.Module{extended, p.Module, extended.Packages[0].Extended(nil)} {
-		origins := slices.Concat(facts.CallsOf(m, open), facts.Assignments(m, shared), facts.Arguments(m, open.Signature().Params().At(0)), []facts.Origin{facts.OriginOfVar(m, shared)})
+		origins := slices.Concat(origin.CallsOf(m, open), origin.Assignments(m, shared), origin.Arguments(m, open.Signature().Params().At(0)), []origin.Origin{origin.OriginOfVar(m, shared)})
 		if len(origins) != 4 {
 			t.Errorf("got %d origins, want 4", len(origins))
 		}

@@ -1,4 +1,4 @@
-package facts
+package origin
 
 import (
 	"go/ast"
@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 )
 
@@ -31,8 +30,6 @@ type index struct {
 type caches struct {
 	index   *index
 	origins map[*types.Var]Origin
-	called  memo.Map[ast.Node, []*edit.Func] // see Below
-	places  []Place                          // see PlacesOf
 }
 
 func cachesOf(m *edit.Module) *caches { return edit.Shared[caches](m) }
@@ -58,6 +55,20 @@ func ownOrigins(m *edit.Module, origins ...Origin) []Origin {
 	}
 	return origins
 }
+
+// CallsOf returns the static calls of a function.
+func CallsOf(m *edit.Module, fn *types.Func) []Origin { return ownOrigins(m, indexOf(m).calls[fn]...) }
+
+// Assignments returns the values assigned to a variable. Unknown ones have no Expr.
+func Assignments(m *edit.Module, v *types.Var) []Origin {
+	return ownOrigins(m, indexOf(m).assigned[v.Origin()]...)
+}
+
+// AllCalls returns the calls of m in source order. The caller must not change the list.
+func AllCalls(m *edit.Module) []Origin { return ownOrigins(m, indexOf(m).allCalls...) }
+
+// OmittedIn returns the declarations with a keyed struct literal that leaves out a field.
+func OmittedIn(m *edit.Module, field *types.Var) []ast.Node { return indexOf(m).omittedIn[field] }
 
 func newIndex(packages []*edit.Package) *index {
 	ix := &index{

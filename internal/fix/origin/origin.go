@@ -1,4 +1,4 @@
-package facts
+package origin
 
 import (
 	"go/ast"

@@ -1,12 +1,12 @@
-package facts_test
+package origin_test
 
 import (
 	"go/ast"
 	"go/types"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 func TestOrigin(t *testing.T) {
@@ -47,7 +47,7 @@ func compare(a, b *pool) {}
 					args = call.Args
 				}
 			}
-			a, b := facts.OriginOf(m, p, args[0]), facts.OriginOf(m, p, args[1])
+			a, b := origin.OriginOf(m, p, args[0]), origin.OriginOf(m, p, args[1])
 			if a.Same(b) != test.same || a.Distinct(b) != test.distinct {
 				t.Errorf("same %v, distinct %v", a.Same(b), a.Distinct(b))
 			}
