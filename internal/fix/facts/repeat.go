@@ -2,8 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"go/ast"
-	"go/types"
 	"slices"
 	"strings"
 
@@ -221,7 +219,7 @@ func (q *Program) usesSystem(x step) bool {
 	switch name := heuristic.Unqualified(symbol); {
 	case !n.ErrResult, n.WritesBody():
 		return false
-	case strings.HasPrefix(symbol, "fmt.Fprint") && q.printsToConsoleOrBuffer(x.Call):
+	case strings.HasPrefix(symbol, "fmt.Fprint") && q.printsToConsole(x.Call):
 		return false
 	case strings.HasPrefix(symbol, "os."), strings.HasPrefix(symbol, "os/exec."):
 		return !strings.HasPrefix(name, "Read")
@@ -233,16 +231,11 @@ func (q *Program) usesSystem(x step) bool {
 	return false
 }
 
-// printsToConsoleOrBuffer reports whether the first argument of c is standard output or error, or a
-// buffer in a local variable. The IR records neither.
-func (q *Program) printsToConsoleOrBuffer(c ir.Call) bool {
+// printsToConsole reports whether the first argument of c is standard output or error, which the IR does not record.
+func (q *Program) printsToConsole(c ir.Call) bool {
 	s := q.module.Site(c.Node.Pos.Start())
 	if s == nil || len(s.Call.Args) == 0 {
 		return false
-	}
-	if address, ok := s.Call.Args[0].(*ast.UnaryExpr); ok {
-		v := s.Var(address.X)
-		return v != nil && v.Kind() == types.LocalVar && slices.Contains([]string{"strings.Builder", "bytes.Buffer"}, edit.TypeName(v.Type()))
 	}
 	writer := s.VarOf(s.Call.Args[0])
 	return writer != nil && writer.Pkg().Path() == "os"
