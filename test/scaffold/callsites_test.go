@@ -24,12 +24,14 @@ import (
 )
 
 // shopOutcome lists the flows that failed, the rows, the messages and the calls to a peer of one run.
+// A flow that has a result adds it to failed, in quotes.
 type shopOutcome struct{ failed, rows, messages, calls string }
 
 // TestCallSiteFixes runs a service before and after it is wired and fixed. Both must have
 // the same outcome, and the fixed one must store no change whose message it cannot store.
 func TestCallSiteFixes(t *testing.T) {
 	t.Parallel()
+	const flows = "repository hidden legacy readback early loop twice scope closure inside canceled notified recorded spawned background"
 	normal := shopOutcome{
 		failed:   "recorded",
 		calls:    "notified=1",
@@ -61,7 +63,7 @@ func TestCallSiteFixes(t *testing.T) {
 			db, dsn := shopDatabase(t, c.db, postgres)
 			dir := shopModule(t, c.store, c.replace...)
 			run(t, dir, nil, "go", "build", "-o", "service", ".")
-			runShop(t, dir, db, dsn, normal)
+			runShop(t, dir, db, dsn, flows, normal)
 
 			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", c.db, "-driver", c.driver, "-dir", "outbox", "-tests")
 			run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
@@ -74,13 +76,28 @@ func TestCallSiteFixes(t *testing.T) {
 				run(t, dir, nil, tool, "scaffold", "inbox", "-tests")
 				run(t, dir, []string{"TEST_DATABASE_URL=" + postgres}, "go", "test", "-vet=off", "./outbox", "./inbox")
 			}
-			runShop(t, dir, db, dsn, withoutTable)
+			runShop(t, dir, db, dsn, flows, withoutTable)
 			_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
 			must(t, err)
-			runShop(t, dir, db, dsn, normal)
+			runShop(t, dir, db, dsn, flows, normal)
+			if c.driver == "sql" {
+				checkFailedCommit(t, dir, db, dsn)
+			}
 		})
 	}
 	t.Run("hazards", func(t *testing.T) { testCallSiteHazards(t, tool) })
+}
+
+// checkFailedCommit checks that a fixed function returns zero results if outbox.Do cannot commit,
+// although its callback has set those of a success. It leaves a table that accepts no order.
+func checkFailedCommit(t *testing.T, dir string, db *sql.DB, dsn string) {
+	const flows = "receipt quote"
+	wantAll(t, read(t, filepath.Join(dir, "shop", "shop.go")), `result = "receipt"`, `result = "quote"`)
+	runShop(t, dir, db, dsn, flows, shopOutcome{failed: `"receipt" "quote"`, rows: "quote receipt", messages: "receipt"})
+	_, err := db.Exec("CREATE TABLE permits (id varchar(20) PRIMARY KEY);" +
+		"ALTER TABLE orders ADD FOREIGN KEY (id) REFERENCES permits DEFERRABLE INITIALLY DEFERRED")
+	must(t, err)
+	runShop(t, dir, db, dsn, flows, shopOutcome{failed: `"" receipt "" quote`})
 }
 
 func testCallSiteHazards(t *testing.T, tool string) {
@@ -206,8 +223,8 @@ func shopPeer(t *testing.T, db *sql.DB) (url string, calls func() string) {
 	}
 }
 
-// runShop runs all flows of the service in dir, and then deletes their rows.
-func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome) {
+// runShop runs the named flows of the service in dir, and then deletes their rows.
+func runShop(t *testing.T, dir string, db *sql.DB, dsn, flows string, want shopOutcome) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -222,8 +239,7 @@ func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome)
 
 	peer, calls := shopPeer(t, db)
 	var log strings.Builder
-	flows := strings.Fields("repository hidden legacy readback early loop twice scope closure inside canceled notified recorded spawned background")
-	cmd := exec.CommandContext(ctx, filepath.Join(dir, "service"), flows...)
+	cmd := exec.CommandContext(ctx, filepath.Join(dir, "service"), strings.Fields(flows)...)
 	cmd.Env, cmd.Stderr = []string{"DSN=" + dsn, "NATS_URL=" + url, "PEER=" + peer}, &log
 	stdin, err := cmd.StdinPipe()
 	must(t, err)
