@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -133,18 +134,25 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		info := facts.Describe(s.Package, call)
 		return info.Kind == catalog.Ack || info.Responds && !info.Refuses
 	}
-	// A branch may refuse the message, as for a row that is still missing, or leave that to later code through a variable.
 	mayRefuse := func(stmt ast.Stmt) bool {
 		refuses := func(call *ast.CallExpr) bool {
 			info := facts.Describe(s.Package, call)
 			return !answers(call) && (info.Effects.Any(facts.Settles) || info.Refuses)
 		}
 		setsOuter := func(assign *ast.AssignStmt) bool { return assign.Tok != token.DEFINE && !edit.AllBlank(assign.Lhs...) }
-		test, isIf := stmt.(*ast.IfStmt)
-		if edit.IsSimpleStmt(stmt) || edit.Is[*ast.ReturnStmt](stmt) || isIf && test.Init != nil && edit.Contains(test.Init, answers) {
+		switch test, isIf := stmt.(*ast.IfStmt); {
+		case edit.IsSimpleStmt(stmt): // it has no branch that could single out a message
 			return false
+		case edit.Is[*ast.ReturnStmt](stmt): // nor has a return, whose error is left to fails
+			return false
+		case isIf && test.Init != nil && edit.Contains(test.Init, answers): // the work is done, and only the answer has failed
+			return false
+		case edit.Contains(stmt, refuses): // as for a row that is still missing
+			return true
+		case edit.Contains(stmt, setsOuter): // later code may refuse by that variable, as after status = 404
+			return true
 		}
-		return edit.Contains(stmt, refuses) || edit.Contains(stmt, setsOuter)
+		return false
 	}
 	settles := func(stmt ast.Stmt) bool { return facts.EffectsOf(s.Package, stmt).Any(facts.Settles) }
 	ack := slices.IndexFunc(later, settles)
@@ -172,7 +180,7 @@ func (r Request) checkLater(later []ast.Stmt) error {
 
 // holdsOnlyStoreErrors reports whether v, which may be nil, gets each of its values from a statement or a transaction.
 func holdsOnlyStoreErrors(s *edit.Site, v *types.Var) bool {
-	return v != nil && v.Kind() != types.PackageVar && !slices.ContainsFunc(facts.Assignments(s.Module, v), func(value facts.Origin) bool {
+	return v != nil && v.Kind() != types.PackageVar && !slices.ContainsFunc(origin.Assignments(s.Module, v), func(value origin.Origin) bool {
 		return value.Expr == nil || facts.EffectsOf(value.Pkg, value.Expr) == 0
 	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -45,8 +46,9 @@ import (
 // value or the deadline of the context. The arguments are stored exactly (stored.go), only the program's
 // set-up changes the settings (checkSetters), and no other message of the client overtakes them (order.go).
 // The rows and errors stay the same, because such a call has no other effect, and fails only if the broker
-// or the encoder does. No caller may have a fallback for that failure (checkFallback) or answer it in an
-// unclear way (errorBranch), and nothing may wait for an answer before the commit (awaitsNoAnswer).
+// or the encoder does. No caller may have a fallback for that failure or take it for a success
+// (checkCallersOnFailure), none may answer it in an unclear way (errorBranch), and nothing may wait for an
+// answer before the commit (awaitsNoAnswer).
 //
 // A wired outbox stores the finished message in the client's call, so the publisher runs as before.
 // Package wire says which calls it accepts.
@@ -226,10 +228,10 @@ func (b *plainBody) isOwn(x ast.Expr) bool {
 		return !b.Info.Types[x.Fun].IsType() && facts.StaticCallee(b.Package, x) == nil
 	}
 	v := b.Var(x)
-	isBorrowed := func(o facts.Origin) bool {
+	isBorrowed := func(o origin.Origin) bool {
 		return o.Expr != nil && !o.Out && (o.Expr.End() > x.Pos() && edit.Plain(o.Expr) || o.Expr.End() <= x.Pos() && !b.isOwn(o.Expr))
 	}
-	return v != nil && v.Kind() == types.LocalVar && edit.Declares(b.Node, v) && !slices.ContainsFunc(facts.Assignments(b.Module, v), isBorrowed)
+	return v != nil && v.Kind() == types.LocalVar && edit.Declares(b.Node, v) && !slices.ContainsFunc(origin.Assignments(b.Module, v), isBorrowed)
 }
 
 func isPlainValue(t types.Type) bool {
@@ -278,7 +280,7 @@ func (b *plainBody) isSend(s *edit.Site, fn *types.Func) bool {
 //	client.XAdd(ctx, entry).Err()
 //	topic.Publish(ctx, m).Get(ctx)
 func (b *plainBody) readsAnswer(s *edit.Site) bool {
-	send, _ := facts.OriginOf(b.Module, b.Package, edit.ReceiverOf(s.Call)).Call()
+	send, _ := origin.OriginOf(b.Module, b.Package, edit.ReceiverOf(s.Call)).Call()
 	return send != nil && edit.Encloses(b.Node, send) && facts.Describe(b.Package, send).Effects.Any(facts.Publishes) && edit.EndsInError(b.ResultsOf(s.Call))
 }
 

@@ -31,7 +31,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	job := p.Site(f.Pos)
 	err := checkToleratedFailure(job, f)
 	if err == nil && st.outbox != noOutbox {
-		err = cmp.Or(checkOrder(job, f, st), checkFallback(job))
+		err = cmp.Or(checkOrder(job, f, st), checkCallersOnFailure(job))
 	}
 	if err != nil {
 		return fix.Declined(err)
@@ -55,9 +55,9 @@ func checkToleratedFailure(job *edit.Site, f *finding.Finding) error {
 		"let the insert skip an expected conflict, as with ON CONFLICT DO NOTHING, and return its other errors")
 }
 
-// checkFallback fails if a caller makes up for certain failures of the publish job, which it would no longer
-// see, or may conclude from them that the change is stored. For the function of the publish, see errorBranch.
-func checkFallback(job *edit.Site) error {
+// checkCallersOnFailure fails if a caller makes up for certain failures of the publish job, which it would no
+// longer see, or may conclude from them that the change is stored. For the function of the publish, see errorBranch.
+func checkCallersOnFailure(job *edit.Site) error {
 	if at, ok := facts.FallbackOf(job); ok {
 		return edit.Decline("a failure of "+job.CalleeName(job.Call)+" triggers a fallback, "+at.String()+", which a stored event would skip", storeByHand)
 	}
@@ -71,13 +71,13 @@ func checkFallback(job *edit.Site) error {
 }
 
 // returnsValueWithError reports whether ret has an error, and another result that is neither zero nor an error status.
+// Such a result may say that the change is stored, as in return order, err.
 func returnsValueWithError(s *edit.Site, ret *ast.ReturnStmt) bool {
 	if len(ret.Results) < 2 || !edit.EndsInError(s.Results()) || s.Info.Types[edit.Final(ret.Results)].IsNil() {
 		return false
 	}
 	for i, x := range ret.Results[:len(ret.Results)-1] {
-		isZero := s.Source(x) == s.File.Edits().Zero(s.Results().At(i).Type())
-		if !isZero && facts.StatusIn(s.File, x) < 400 {
+		if !s.SpellsZero(x, s.Results().At(i).Type()) && facts.StatusIn(s.File, x) < 400 {
 			return true
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // A closure turns consecutive statements into the callback of outbox.Do:
@@ -151,17 +152,29 @@ func (c *closure) walkRegion() {
 // checkFailedPublish fails if the branch for a failed publish could tell the sender that the change is
 // stored, which is no longer true then. It must report the failure, or leave that to the code after Do.
 func (c *closure) checkFailedPublish(publish *edit.Site) {
+	const unreported = "may fail without an error for the sender, although the change would now be rolled back"
 	h := facts.WideHandling(publish)
-	if h == nil || h.OnError == nil || c.handler.moves(h.OnError) || facts.AfterError(publish).IsReported() {
-		return
+	doesMore := func(s ast.Stmt) bool {
+		isPlainExit := s == h.End() && !hasCall(s)
+		return !c.Tells(s) && !isPlainExit
 	}
-	doesMore := func(s ast.Stmt) bool { return !c.Tells(s) && (s != h.End() || hasCall(s)) }
-	skipsHandler := c.handler != nil && h.End() != nil && slices.ContainsFunc(c.handler.check.Body.List, func(s ast.Stmt) bool {
-		return !c.Tells(s) && c.Source(s) != c.Source(h.End())
-	})
-	if skipsHandler || slices.ContainsFunc(h.OnError.List, doesMore) {
-		c.fail(publish.Call, "may fail without an error for the sender, although the change would now be rolled back")
+	switch {
+	case h == nil, h.OnError == nil: // there is no such branch
+	case c.handler.moves(h.OnError): // it is that of a failed write, and moves below Do
+	case facts.AfterError(publish).IsReported(): // the sender learns of the failure
+	case slices.ContainsFunc(h.OnError.List, doesMore): // it may answer "saved, but not sent", as with status = 202
+		c.fail(publish.Call, unreported)
+	case c.skipsHandler(h.End()): // it only logs and leaves, so nothing would answer with the failure
+		c.fail(publish.Call, unreported)
 	}
+}
+
+// skipsHandler reports whether exit, which may be nil, bypasses a handler that does more than log and take the same exit.
+func (c *closure) skipsHandler(exit ast.Stmt) bool {
+	if c.handler == nil || exit == nil {
+		return false
+	}
+	return slices.ContainsFunc(c.handler.check.Body.List, func(s ast.Stmt) bool { return !c.Tells(s) && c.Source(s) != c.Source(exit) })
 }
 
 // checkDefer fails unless the deferred call may run when the callback returns.
@@ -217,14 +230,15 @@ func (c *closure) checkReturn(s ast.Stmt) {
 }
 
 // describesFailure reports whether the results of ret before its error may say something about that error.
+// That includes an error status, as in return 500, err, which would become 0 after Do.
 func (c *closure) describesFailure(ret *ast.ReturnStmt) bool {
 	results := c.site.Results()
 	switch {
 	case results.Len() == 1, len(ret.Results) > 0 && len(ret.Results) < results.Len():
 		return false
 	case len(ret.Results) == 0: // as after status = 500
-		isConstant := func(o facts.Origin) bool { return o.Expr != nil && o.Pkg.Info.Types[o.Expr].Value != nil }
-		getsConstant := func(v *types.Var) bool { return slices.ContainsFunc(facts.Assignments(c.module, v), isConstant) }
+		isConstant := func(o origin.Origin) bool { return o.Expr != nil && o.Pkg.Info.Types[o.Expr].Value != nil }
+		getsConstant := func(v *types.Var) bool { return slices.ContainsFunc(origin.Assignments(c.module, v), isConstant) }
 		return slices.ContainsFunc(slices.Collect(results.Variables()), getsConstant)
 	case c.returnsOnlyError(ret), c.Info.Types[edit.Final(ret.Results)].IsNil():
 		return false
@@ -239,7 +253,7 @@ const leavesRegion = "leaves the transaction on a path that could not report a f
 func (c *closure) returnsOnlyError(ret *ast.ReturnStmt) bool {
 	results := c.site.Results()
 	for i := range results.Len() - 1 {
-		if len(ret.Results) == 0 || c.Source(ret.Results[i]) != c.File.Edits().Zero(results.At(i).Type()) {
+		if len(ret.Results) == 0 || !c.SpellsZero(ret.Results[i], results.At(i).Type()) {
 			return false
 		}
 	}
