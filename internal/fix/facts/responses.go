@@ -45,9 +45,7 @@ func MayAnswer(f *edit.File, stmt ast.Stmt) bool {
 // since a return sets it.
 func WatchedErrors(s *edit.Site) (watched []*types.Var) {
 	for lit := range edit.All[*ast.FuncLit](s.Body()) {
-		isDeferred := slices.ContainsFunc(s.Enclosing(lit).Around, edit.Is[*ast.DeferStmt])
-		mayBeDeferred := edit.Is[*ast.AssignStmt](s.Enclosing(lit).Around[1])
-		if (isDeferred || mayBeDeferred) && !onlyEndsTx(s, lit.Body) {
+		if !runsInPlace(s, lit) && !onlyEndsTx(s, lit.Body) {
 			watched = append(watched, outerErrors(s, lit)...)
 		}
 	}
@@ -59,6 +57,23 @@ func WatchedErrors(s *edit.Site) (watched []*types.Var) {
 		}
 	}
 	return watched
+}
+
+// runsInPlace reports whether lit is taken to have run before the function of s returns.
+func runsInPlace(s *edit.Site, lit *ast.FuncLit) bool {
+	around := s.Enclosing(lit).Around
+	call, isInCall := around[1].(*ast.CallExpr)
+	switch {
+	case slices.ContainsFunc(around, edit.Is[*ast.DeferStmt]):
+		return false
+	case !isInCall: // it is kept in a variable, a field or a list, which a deferred call may run
+		return false
+	case call.Fun == lit:
+		return true
+	case s.Info.Types[call.Fun].IsBuiltin(): // append keeps it too
+		return false
+	}
+	return !MayAnswer(s.File, lit.Body) // a callee may keep it, which matters if it answers
 }
 
 // outerErrors returns the local error variables that n uses and does not declare.

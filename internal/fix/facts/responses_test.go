@@ -46,15 +46,27 @@ func TestWatchedErrorInRegion(t *testing.T) {
 	// The loop keeps the write from becoming a callback on its own.
 	const handler = `
 func Handle(ids []string, d amqp.Delivery) %s
-	defer func() { if err != nil { d.Nack(false, true) } else { d.Ack(false) } }()
 	for _, id := range ids {
 		if _, err = db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", id); err != nil { return err }
 	}
 	return nil
-}`
+}
+var hooks []func()
+func onExit(f func()) { hooks = append(hooks, f) }
+func runHooks() { for _, f := range hooks { f() } }`
+	const (
+		answer   = "func() { if err != nil { d.Nack(false, true) } else { d.Ack(false) } }"
+		local    = "error { var err error; "
+		declined = "through a variable"
+	)
 	for _, test := range []struct{ name, opening, want string }{
-		{"local variable", "error { var err error", "through a variable"},
-		{"named result", "(err error) {", "<nil>"},
+		{"local variable", local + "defer " + answer + "()", declined},
+		{"assigned closure", local + "finish := " + answer + "; defer finish()", declined},
+		{"declared closure", local + "var finish = " + answer + "; defer finish()", declined},
+		{"closure in a field", local + "exit := struct{ f func() }{" + answer + "}; defer exit.f()", declined},
+		{"appended closure", local + "hooks = append(hooks, " + answer + "); defer runHooks()", declined},
+		{"registered closure", local + "onExit(" + answer + "); defer runHooks()", declined},
+		{"named result", "(err error) { defer " + answer + "()", "<nil>"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s := fixtest.Call(t, fixtest.Build(t, fmt.Sprintf(handler, test.opening)), "db.Exec")
