@@ -107,9 +107,7 @@ func (gs *groups) of(s *candidate) *group {
 	return key
 }
 
-// unguardedEntry returns the call by which path joins the guarded chains. It returns
-// nil if that call has several possible callees, because one of them may be a guarding
-// decorator that is always installed.
+// unguardedEntry returns the call by which path joins the guarded chains, or nil.
 func (r *rule) unguardedEntry(path []ir.Call, guarded []paths.Chain) *ir.Call {
 	at := len(path) - 2
 	for _, g := range guarded {
@@ -122,7 +120,7 @@ func (r *rule) unguardedEntry(path []ir.Call, guarded []paths.Chain) *ir.Call {
 	for at >= 0 && path[at].Func.Synthetic {
 		at--
 	}
-	if at < 0 || !r.guards.IsCertain(&paths.Chain{Path: path[at : at+2]}) {
+	if at < 0 {
 		return nil
 	}
 	return &path[at]

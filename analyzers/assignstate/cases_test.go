@@ -50,14 +50,6 @@ func TestCases(t *testing.T) {
 			msgs, _ := ch.Consume("q", "", true, false, false, false, nil)
 			for m := range msgs { _ = m; reset(<<"a"~m.MessageId>>) } }
 			func reset(id string) error { _, err := db.Exec("UPDATE t SET status = 'a' WHERE id = $1", id); return err }`,
-		"partlyGuarded": `steps[len(v)].do(id, x) ===
-			type step interface{ do(id, x string) }
-			type inner struct{}
-			type outer struct{ next step }
-			var steps = []step{outer{inner{}}, inner{}}
-			func (inner) do(id, x string) { put(id, x) }
-			func (o outer) do(id, x string) { var s string; db.QueryRow("SELECT status FROM t").Scan(&s); if <<s~id>> != "a" { return }; o.next.do(id, x) }
-			func put(id, x string) { ` + set("status = $2") + ` }`,
 
 		"declaredFinalState":    set("c = '<<z~y>>'") + "=== === tables: {t: {columns: {c: {final: [z]}}}}",
 		"generatedValue":        `db.Exec("UPDATE t SET c = $2 WHERE id = $1", id, <<time.Now()~x>>)`,

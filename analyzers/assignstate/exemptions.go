@@ -166,15 +166,6 @@ func (r *rule) stepOfOneDelivery(c *column) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// partlyGuarded recognizes an unguarded chain that joins a guarded one at a call with
-// several possible callees. The guard is likely to be a decorator that is always installed.
-func (g *group) partlyGuarded(s *candidate) verdict.Reason {
-	if len(g.guarded) == 0 || s.entry != nil {
-		return verdict.Reason{}
-	}
-	return verdict.PossibleGuard.With("only some call chains are guarded")
-}
-
 // overrule weighs the exemption why against the guard of o, which may be nil. A guard shows that the
 // order matters, so it settles a doubt either way. If it is faulty, s is added to found.
 // Without a guard, other evidence decides.
