@@ -82,13 +82,6 @@ func (fd *Finder) OptimisticLock(chain *paths.Chain) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// CheckedWrite recognizes another write whose outcome is used and differs for the second
-// of two concurrent deliveries, such as an update that requires the previous state. The
-// handler is likely to stop if it changes no row.
-func (fd *Finder) CheckedWrite(chain *paths.Chain) verdict.Reason {
-	return fd.precondition(chain, fd.mayRollBack(chain), func(x Access) bool { return x.Op != ir.KeyGet && hasOtherOutcome(x) })
-}
-
 // RaceGuard returns a reason if something other than the Racy guard may stop the second of two
 // concurrent deliveries. A lock must precede the test, since it does not refresh what that has read.
 func (fd *Finder) RaceGuard(chain *paths.Chain, racy Evidence) verdict.Reason {
@@ -104,7 +97,7 @@ func (fd *Finder) RaceGuard(chain *paths.Chain, racy Evidence) verdict.Reason {
 	if fd.mayHaveReadVersion(&toTest) {
 		why = cmp.Or(why, verdict.FirstCase(chain, fd.OptimisticLock))
 	}
-	return cmp.Or(why, verdict.FirstCase(chain, fd.CheckedWrite))
+	return why
 }
 
 // isolatedRead recognizes a test that reads through an open transaction of a store such as Firestore,
