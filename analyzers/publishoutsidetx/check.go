@@ -168,8 +168,7 @@ type checker struct {
 	// rows finds the outbox writes, and otherEffects what else a function does.
 	rows, otherEffects *check.Probe
 	schemaChanges      *check.Probe
-	// These tell a cache in Redis from the database behind it.
-	readsOutsideRedis, writesOutsideRedis *check.Probe
+	cacheFills         *check.CacheFills
 }
 
 // newChecker walks the program and assesses the candidates.
@@ -186,7 +185,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.commits = pass.NewProbe(check.HasEffect(catalog.Commit))
 	c.rows, c.otherEffects = pass.NewProbe(check.HasEffect(catalog.OutboxWrite)), pass.NewProbe(hasOtherEffect)
 	c.schemaChanges = pass.NewProbe(changesSchema)
-	c.readsOutsideRedis, c.writesOutsideRedis = pass.NewProbe(outsideRedis(catalog.Read)), pass.NewProbe(outsideRedis(catalog.Write))
+	c.cacheFills = pass.NewCacheFills()
 	c.txEnds = pass.NewCommits()
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.skippedCommits, c.inboxInserts = map[*ir.Func]verdict.Reason{}, sync.OnceValue(c.findInboxInserts)

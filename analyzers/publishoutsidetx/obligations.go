@@ -271,6 +271,6 @@ func (c *checker) dropsError(at ir.Call) bool {
 	case c.prog.Outcomes.PropagatesOutage(f, n): // at most an expected error is tolerated
 		return false
 	default:
-		return cfg.ContinuesAfterError(f, n) || c.succeedsWithout(f, n)
+		return cfg.ContinuesAfterError(f, n) || c.pass.SucceedsWithout(f, n)
 	}
 }
