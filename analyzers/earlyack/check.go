@@ -146,6 +146,7 @@ type checker struct {
 	workedChannels          func() map[ir.Position]bool
 	outputs                 memo.Map[string, output] // by path
 	commits                 *check.Commits
+	cacheFills              *check.CacheFills
 	subjects                memo.Map[*ir.Func, []paths.Witness]
 	settlements             memo.Map[string, settlement] // by path
 	returnedErrors          memo.Map[ir.Call, bool]
@@ -169,6 +170,6 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	c.givenHandlers = pass.NewProbe(r.callsGivenHandler)
 	c.receives, c.brokerCommits = pass.NewProbe(check.HasEffect(catalog.Receive)), pass.NewProbe(commitsTransaction)
 	c.workedChannels = sync.OnceValue(c.channelsWithWork)
-	c.commits = pass.NewCommits()
+	c.commits, c.cacheFills = pass.NewCommits(), pass.NewCacheFills()
 	return c, candidates
 }

@@ -27,6 +27,7 @@ func sideStep(s step) verdict.Reason {
 		return verdict.Reason{}
 	case log.OK():
 		return log.Reason(verdict.TelemetryName)
+	case s.cacheFills.In(s.Func): // the next lookup reads the database again
 	case s.isMainWork():
 		return verdict.Reason{}
 	}
