@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 )
 
@@ -34,6 +35,8 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 func stepAfterComparison(opts options, out *deliverylint.Report) string {
 	required := slices.IndexFunc(out.Remaining, func(f deliverylint.RemainingFinding) bool { return slices.Contains(out.Unrepaired, f.Fingerprint) })
 	switch unproven := slices.IndexFunc(out.Gone, isUnproven); {
+	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Accept) == 0 }): // such as one about a comment
+		return "follow the advice under each finding"
 	case len(out.Findings) > 0:
 		return "repair each finding, or accept it with the comment shown under it"
 	case len(out.Errors) > 0:
@@ -42,7 +45,7 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 		return "check what is not proven by hand; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
 	case required >= 0: // a line names all of its findings, so say which one is left
 		return "complete the repair of " + out.Remaining[required].Name() + "; `deliverylint -plan` shows how"
-	case len(out.Gaps) > 0 && !opts.unknown:
+	case (len(out.Gaps) > 0 || unresolved(out.Sites) > slicex.Count(out.Sites, isOptional)) && !opts.unknown:
 		return "add -unknown to see the new code that was not checked"
 	}
 	return ""
