@@ -57,6 +57,9 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	successors := p.successors(old, remains)
 	for _, now := range successors {
 		fate := fateAt(now, remains || p.inv.writerOf(old) != "")
+		if old.Category == category.NoAcks && fate.Status == NotProven && isConfirmed(now) {
+			fate = now.fate(Repaired, "the publish waits for the broker, although its error is not returned")
+		}
 		switch ack, added := p.ackAfterFailure(old, now), p.tradedFor(old, now); {
 		case fate.Status != Repaired:
 		case ack != nil:
@@ -79,6 +82,15 @@ func (p Pairing) Fate(i int) (Fate, bool) {
 	fate.Places = slicex.Map(successors, func(s *site) token.Position { return s.Site })
 	fate.KeepsCheck = old.Rule == rulename.CheckThenAct && old.other != nil && old.other.Verdict == verdict.Unknown
 	return fate, true
+}
+
+// isConfirmed reports whether the only doubt about a publish is what its caller does with the error.
+// publishunconfirmed gets to that question only if the producer waits for the broker.
+func isConfirmed(publish *site) bool {
+	isOther := func(why verdict.Reason) bool {
+		return why.Code != verdict.LoggedAfterWrite && why.Code != verdict.StoredCopy
+	}
+	return publish.Kind == verdict.Publish && publish.Verdict == verdict.Unknown && !slices.ContainsFunc(publish.Reasons, isOther)
 }
 
 // ackAfterFailure returns a new site at which the message may be acknowledged although the code of now
@@ -135,9 +147,13 @@ func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
 	accepted := slices.IndexFunc(p.now, func(now *site) bool {
 		return now.Rule == old.Rule && slices.ContainsFunc(old.Calls, now.isOnLine) && fateAt(now, true).Status == Suppressed
 	})
+	// An acknowledgement that is part of a finding is no site of its own.
+	otherLosses := p.near(old, rulename.EarlyAck, func(_, now *site) bool { return now.isFinding() })
 	switch {
 	case old.Site.Line > 0 && accepted >= 0:
 		return fateAt(p.now[accepted], true)
+	case remains && old.Kind == verdict.Ack && len(otherLosses) > 0:
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding", Function: newWriter}
 	case remains && old.other == nil && !p.hasSibling(old):
 		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked", Function: newWriter}
 	case old.Rule == rulename.CheckThenAct && p.keepsWrite(old): // a repair often deletes the check or its mark
@@ -407,7 +423,7 @@ func (p Pairing) hasSibling(old *site) bool {
 func fateAt(now *site, remains bool) Fate {
 	switch {
 	case now.Suppressed:
-		return now.fate(Suppressed, "a comment, a setting or the answers file of deliverylint review hides it")
+		return now.fate(Suppressed, "it is accepted, not repaired")
 	case now.Verdict == verdict.Unsafe:
 		return now.fate(NotProven, "the code is now reported as "+now.Rule+"/"+now.Category)
 	case now.Reasons[0].Code == verdict.Unreachable:
