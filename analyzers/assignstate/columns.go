@@ -238,7 +238,7 @@ func creatingUpsert(c *column) verdict.Reason {
 	if !c.mayInsert() || !(initialValue || arrivesOnce) {
 		return verdict.Reason{}
 	}
-	return verdict.StableValueName.With("no name suggests that the upsert changes " + c.set.Name)
+	return verdict.StableValueName.With("the upsert may only create the row, with a first value for " + c.set.Name)
 }
 
 // uncontestedState recognizes a state that the handler chooses and that no other value
@@ -281,7 +281,7 @@ func (r *rule) orderedByBroker(c *column) verdict.Reason {
 
 // unresolved returns the reason for a value that the message may or may not determine.
 func unresolved(set *valueflow.Assignment) verdict.Reason {
-	return verdict.ValueUnresolved.With(fmt.Sprintf("%s (%s)", set.Name, set.From))
+	return verdict.ValueUnresolved.With(fmt.Sprintf("%s (possible sources: %s)", set.Name, set.From))
 }
 
 // metadataName finds a name that suggests a key, version, timestamp or diagnostic.

@@ -345,7 +345,7 @@ func repeatedMail(s *paths.Candidate) verdict.Reason {
 // mixedStore recognizes a later write to a table of business data that does not serve as
 // the record of the message, such as one that stores the result of the effect.
 func (a *assessment) mixedStore(s *paths.Candidate) verdict.Reason {
-	return purposeIf(!a.isInbox() && !a.entityIsRecord(s), "the store may hold more than processed messages")
+	return purposeIf(!a.isInbox() && !a.entityIsRecord(s), "the table or cache that is checked may hold other data than the IDs of processed messages")
 }
 
 // checkedEffect recognizes an effect with a duplicate check of its own, in another table.

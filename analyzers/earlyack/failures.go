@@ -38,7 +38,7 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 	case after.kept, after.lost == outcome.Unknown && c.keepsSomeErrors(s):
 		return verdict.OptionalStep.With("another path requeues the message")
 	case after.answered && !after.unanswered:
-		return verdict.OptionalStep.With("the code answers the failure with another write or message")
+		return verdict.OptionalStep.With("another write or message follows, and may make up for the failure")
 	case after.isOutOfReach && c.returnsFailure(s.ReportedFrame()):
 		return verdict.FailureUnproven.With(s.ReportedFrame().Func.Name + " returns the error")
 	}
@@ -75,7 +75,7 @@ func (c *checker) returnsFailure(at ir.Call) bool {
 // The other effect is likely a fallback, or the real work. Nothing shows that it keeps the message.
 func compensatedFailure(s candidate) verdict.Reason {
 	if isFailureLoss(s.Candidate) && s.compensated[s.ReportedFrame().Node] {
-		return verdict.OptionalStep.With("the code answers the failure with another write or message")
+		return verdict.OptionalStep.With("another write or message follows, and may make up for the failure")
 	}
 	return verdict.Reason{}
 }

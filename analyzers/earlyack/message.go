@@ -165,6 +165,8 @@ func earlyAckSteps(s *paths.Candidate) (first, last string) {
 		return check.CallName(s.First.Node()) + " hands the message off", ackedUnfinished
 	case kind == ir.NodeSend && s.Second.Node().Kind == ir.NodeReturn:
 		return "the " + name + " leaves the message in memory", ackedUnfinished
+	case kind != ir.NodeGo && s.First.Leaf().Kind == ir.NodeGo:
+		return name + " leaves work to the goroutine at " + check.Place(s.ReportedFrame().Func, s.First.Leaf().Pos), ackedUnfinished
 	case kind == ir.NodeBuffer || kind == ir.NodeGo || s.Second.Node().Kind == ir.NodeReturn:
 		return name + " keeps the message in memory", ackedUnfinished
 	}

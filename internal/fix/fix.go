@@ -102,10 +102,13 @@ func Suggest(p *Package, by Fixer, f *finding.Finding) (err error) {
 		return nil
 	}
 	f.NoFix = &finding.NoFix{Reason: NoForm}
-	if _, err := p.Open(f.Pos.Filename); err != nil {
+	switch file, err := p.Open(f.Pos.Filename); {
+	case err != nil:
 		f.NoFix.Reason = err.Error()
-	} else if len(results) > 0 {
+	case len(results) > 0:
 		*f.NoFix = *results[0].Declined
+	case !file.IsFormatted(): // an edit is dropped if it adds lines that gofmt would change
+		f.NoFix.Reason += ", perhaps because gofmt has not formatted its file"
 	}
 	f.NoFix.Next = cmp.Or(f.NoFix.Next, FollowPlan)
 	return nil

@@ -98,7 +98,7 @@ func (f *finder) addMemoryHandlers() {
 				Kind: Memory, Pos: fn.Pos.Start(),
 				Advice: "if that state stands in for a database, put `//deliverylint:write` above the function that changes it; a cache needs no action",
 			}, func(names, _ string) string {
-				return "state in memory is not checked for duplicates or order; it is changed by " + names
+				return "state in memory is not checked for duplicates or order; it may be changed by " + names
 			}).cite(explain.Title(f.prog, f.prog.IR.Outermost(fn)))
 		}
 	}

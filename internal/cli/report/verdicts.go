@@ -41,6 +41,9 @@ func unknownByCause(sites []deliverylint.Site) []cause {
 	return causes
 }
 
+// triageLabels marks the sites that the summary does not count as not checked.
+var triageLabels = map[deliverylint.Triage]string{deliverylint.TriageAssumed: "; assumed harmless"}
+
 // writeVerdicts prints the lists of sites that the options ask for.
 func (t textWriter) writeVerdicts(w io.Writer, sites []deliverylint.Site) {
 	if t.opts.Sites {
@@ -59,7 +62,7 @@ func (t textWriter) writeVerdicts(w io.Writer, sites []deliverylint.Site) {
 		fmt.Fprintf(w, "unknown [%s]: %s\n", c.id, c.description)
 		slices.SortStableFunc(c.sites, func(a, b deliverylint.Site) int { return cmp.Compare(advice(a), advice(b)) })
 		for i, s := range c.sites {
-			fmt.Fprintf(w, "  %s\n", t.site(&s, s.Reasons[0]))
+			fmt.Fprintf(w, "  %s%s\n", t.site(&s, s.Reasons[0]), triageLabels[s.Triage])
 			if i+1 == len(c.sites) || advice(c.sites[i+1]) != advice(s) {
 				fmt.Fprintf(w, "    to resolve: %s\n", Printable(advice(s)))
 			}

@@ -54,7 +54,7 @@ func (w *write) proposeOrder() (results []finding.Fix) {
 			results = append(results, w.proposeColumn(reason, name, "the message's "+name)...)
 		}
 	}
-	if results = append(results, w.proposeStates(reason+", and .deliverylint.yml gives no order of states")...); results == nil {
+	if results = append(results, w.proposeStates(reason+", and no setting says which states may follow which")...); results == nil {
 		return fix.Decline(reason, "have the producer add one, or declare it under messages")
 	}
 	return results

@@ -29,7 +29,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
 		return nil, edit.Decline("the code does not show which write makes the test fail for a duplicate", "replace the test by a conditional UPDATE, or an INSERT under a unique key, in the transaction of the work")
 	case d.Record == finding.Status:
-		return nil, edit.Decline("the record is a status that other code may read or change", "change the status with a conditional UPDATE, and let an intermediate status expire")
+		return nil, edit.Decline("the duplicate check uses a business row, which other code may read or change", "change the status with a conditional UPDATE, and let an intermediate status expire")
 	case d.Record == finding.CacheEntry && d.MarksFirst:
 		return nil, edit.Decline("the mark is outside the database, so a rollback would not remove it", "record the message in a table instead, in the transaction of the work")
 	}
@@ -39,7 +39,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case write == nil:
 		return nil, edit.Decline("the check, the work and the record are not called from one function", joinByHand)
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
-		return nil, edit.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
+		return nil, edit.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let a redelivery resume work whose status is old")
 	case d.Record == finding.CacheEntry:
 		r.Exclude = steps
 		return claim.Fix(r), nil

@@ -137,7 +137,7 @@ func (p *planner) decline() []finding.Fix {
 	return append(fix.Require(p.obstacle.Error(), "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), proposals...)
 }
 
-var errNoID = errors.New("no message with a known ID is in scope in the function of the write")
+var errNoID = errors.New("no message with a known ID is in scope")
 
 // place plans a claim in the function of r.Write or in each of its callers, and reports
 // whether it could.

@@ -170,9 +170,8 @@ func (f *File) formatted(edits []finding.Edit) (tidy []finding.Edit) {
 	if !ok {
 		return nil
 	}
-	before, _ := format.Source(f.Text)
 	after, err := format.Source(changed)
-	if err != nil || !bytes.Equal(before, f.Text) || bytes.Equal(after, changed) {
+	if err != nil || !f.IsFormatted() || bytes.Equal(after, changed) {
 		return nil
 	}
 	// The imports get edits of their own, so that fixes of different functions do not overlap.
@@ -184,6 +183,12 @@ func (f *File) formatted(edits []finding.Edit) (tidy []finding.Edit) {
 		return nil
 	}
 	return append(imports, f.difference(f.Text, slices.Concat(header, body)))
+}
+
+// IsFormatted reports whether gofmt would leave the file as it is.
+func (f *File) IsFormatted() bool {
+	formatted, err := format.Source(f.Text)
+	return err == nil && bytes.Equal(formatted, f.Text)
 }
 
 // staysFormatted reports whether gofmt would change no more lines in after than in before.

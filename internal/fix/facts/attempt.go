@@ -197,7 +197,7 @@ func (q *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
 		w := q.newStepWalker()
 		w.visitAround(chain)
 		if w.entered > limit.FixCallees.Max() {
-			return nil, edit.Decline("the handler is too large to show that it may run again", "")
+			return nil, edit.Decline("the handler is too large for the fix to verify that a retry is harmless", "")
 		}
 		list = append(list, attempt{chain, w.steps})
 	}

@@ -204,7 +204,7 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts: the same in each delivery, and different for rows that may coexist. If no columns are like that, add a nullable one for the message's ID."
 		notes = slices.Insert(notes, 0,
 			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"."),
-			when(insert.InLoop(), "One message inserts several rows, so include the item or its position."))
+			when(insert.InLoop(), "If one message inserts several rows, include the item or its position."))
 	}
 	index := when(usesSQL(insert), "CREATE UNIQUE INDEX <name> ON "+tableName(insert)+" ("+key+")"+partial+";")
 	if insert.Library == mongo {
@@ -405,7 +405,7 @@ func (p *planner) messageID(op *facts.Operation) (blank string, notes []string) 
 	}
 	// A broker's ID does not cover an event that is published twice.
 	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
-		notes = append(notes, "Prefer "+strings.Join(fields, " or ")+", but only if two messages with the same value are always duplicates.")
+		notes = append(notes, "Check whether two messages with the same "+strings.Join(fields, " or ")+" are always duplicates. Only then use that as the ID.")
 	}
 	others := p.otherCallers(frames)
 	return blank, append(notes, when(others != "", "The calls at "+others+" may lead here too. Let each pass its own message's ID, with a prefix of its own, or an empty ID if it has no message."), "Apply a message without an ID as today.")

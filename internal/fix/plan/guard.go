@@ -139,7 +139,7 @@ func (p *planner) statesOf(op *facts.Operation, c facts.SetColumn) (states, writ
 	states = slices.Concat([]string{def.Literal}, def.Values, c.Values)
 	for _, w := range op.OtherWriters(c) {
 		states = append(states, w.Values...)
-		writers = append(writers, fmt.Sprintf("%s: %s sets %s", p.place(w.Pos), w.Func, cmp.Or(literals(w.Values), "a computed value")))
+		writers = append(writers, fmt.Sprintf("%s: %s may set %s", p.place(w.Pos), w.Func, cmp.Or(literals(w.Values), "a computed value")))
 	}
 	if o := p.f.Overwrite; o != nil {
 		states = append(states, o.Known...)

@@ -108,5 +108,5 @@ func (p *planner) failTogether(writes facts.Operations) {
 	if _, how := p.flow.Receiver(); how == facts.ByResponse {
 		outcome = "be answered with status 500"
 	}
-	p.caution("A failed write must roll the transaction back, and "+outcome+". One that may fail without harm goes after the commit. Today:", "let it fail the message", lines)
+	p.caution("A failed write must roll the transaction back, and "+outcome+". One that may fail without harm goes after the commit. Today:", "make sure that this failure leads to a redelivery", lines)
 }

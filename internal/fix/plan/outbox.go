@@ -113,7 +113,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	own := p.ownOutbox(change, send)
 	if needed := requests.Where(writes.Last().Precedes); len(needed) > 0 && p.f.Category != category.InsideTx {
 		// The message is sent only if those calls succeed, and a transaction should not wait for them.
-		p.stepAt(change.Statement.Pos, "Mark the row as unfinished in this write. After the following calls, record their answer, clear the mark and insert the message, in one transaction. "+
+		p.stepAt(change.Statement.Pos, "Mark the row as unfinished in this write, with a new column or state if it has none for that. After the following calls, record their answer, clear the mark and insert the message, in one transaction. "+
 			"Let a periodic job report the rows that stay unfinished.", listing(p.describeAll(needed)))
 	} else {
 		p.join(writes, "the message's insert")

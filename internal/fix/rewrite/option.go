@@ -86,7 +86,7 @@ func addField(f *edit.File, edits *edit.Edits, literal *ast.CompositeLit, field 
 // comments around it.
 func replaceAligned(f *edit.File, edits *edit.Edits, from, to token.Pos, text string) {
 	changed, err := format.Source(slices.Concat(f.Text[:f.Offset(from)], []byte(text), f.Text[f.Offset(to):]))
-	if formatted, _ := format.Source(f.Text); err != nil || !bytes.Equal(formatted, f.Text) {
+	if err != nil || !f.IsFormatted() {
 		edits.Between(from, to, text)
 		return
 	}

@@ -225,7 +225,7 @@ func (c *closure) checkReturn(s ast.Stmt) {
 		c.fail(ret, "computes its results together with its error, which alone can leave the transaction")
 	}
 	if ok && c.describesFailure(ret) {
-		c.fail(ret, "returns a value with its error, and it is not known which one suits a failed commit")
+		c.fail(ret, "returns a value beside its error, and the fix cannot tell what to return if the commit fails")
 	}
 }
 

@@ -37,7 +37,7 @@ func (c Confirmation) String() string {
 		Deferred:       "the outcome is passed to other code",
 		Unsupported:    "the broker does not confirm that it has stored the message",
 		StatusUnread:   "the status in the result is not read",
-		Misconfigured:  "an option of the client turns confirmations off",
+		Misconfigured:  "the client's options do not ask for confirmations",
 		ConfirmsOff:    "publisher confirms are not enabled",
 		ConfirmsUnread: "publisher confirms are never read",
 		ResultsUnread:  "delivery results are never read",

@@ -430,7 +430,7 @@ func marksUnsentRow(x poll) verdict.Reason {
 	if !x.losesRows(x.Worker) && !slices.ContainsFunc(x.Deliveries(), mayLose) {
 		return verdict.Reason{}
 	}
-	return verdict.RelayUnresolved.With("the poller can mark a row that it has not published").At(x.Func.Pos.Start())
+	return verdict.RelayUnresolved.With("a loop over this table might send the message later, but can finish a row without sending one").At(x.Func.Pos.Start())
 }
 
 // unresolvedFilter applies if a filter does not rule out the row:

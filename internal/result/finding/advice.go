@@ -9,7 +9,7 @@ import (
 const (
 	useOutbox     = "store the event in an outbox table in the same transaction as the write, and publish it from there"
 	claimInTx     = "store the message's ID in an inbox table in the same transaction as the work, and skip duplicates"
-	claimByStatus = "change the status with a conditional update in the transaction of the work, and skip the work if no row changed"
+	claimByStatus = "let a conditional update or a unique key decide, in the transaction of the work, and skip the work if no row changed"
 	checkResult   = "wait for the broker's result, and fail or retry if it is an error"
 	keyByEntity   = "give all messages of one entity the same key, and partition by it"
 	stableKey     = "pass an idempotency key that comes from the message"
@@ -63,7 +63,7 @@ var repairs = map[string]string{
 	category.BeforeCommit:     "store the call in an outbox, and make it from there",
 
 	category.NotLocked:         "lock the rows with FOR UPDATE SKIP LOCKED until they are marked",
-	category.MarkBeforeConfirm: "mark a row only after the broker has confirmed its message",
+	category.MarkBeforeConfirm: "mark a row as done only after its message is confirmed, or its work has succeeded",
 	category.CursorGap:         "mark each row that was sent, instead of keeping a cursor",
 	category.NoRelay:           "start a relay that publishes the rows",
 	category.NoPrune:           "delete old rows in a periodic job",
