@@ -132,6 +132,18 @@ func consume() {
 	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
 	for d := range deliveries { credit(d.MessageId); <<seed()~>>; d.Ack(false) }
 }`,
+		"p.flush": `
+var size int
+func flush(ids []string) { credit(ids[0]) }
+func consume() {
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for {
+		var ids []string
+		<<~flush(ids)>>
+		for range size { d := <-deliveries; ids = append(ids, d.MessageId); d.Ack(false) }
+		<<flush(ids)~>>
+	}
+}`,
 		"p.work": `
 func work(ids chan string) { <<for id := range ids { credit(id) }~credit("house")>> }
 func consume() {

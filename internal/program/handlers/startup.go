@@ -22,20 +22,34 @@ func (p *Set) findStartup() {
 			continue
 		}
 		head := cfg.InnermostLoop(f, f.BlockOf(h.Loop))
+		later := blocksFrom(f, head)
 		next := func(block int) []int {
-			if block == head {
-				return nil
-			}
-			return f.Blocks[block].Succs
+			return slices.DeleteFunc(slices.Clone(f.Blocks[block].Succs), func(to int) bool { return later[to] })
 		}
 		for block := range cfg.Reachable(next, 0) {
 			for _, id := range f.Blocks[block].Nodes {
-				if n := f.Nodes[id]; block != head && n != nil && n.Kind < ir.NodeDefer && !p.mayTakeOverWork(f, n) {
+				if n := f.Nodes[id]; !later[block] && n != nil && n.Kind < ir.NodeDefer && !p.mayTakeOverWork(f, n) {
 					p.startup[n] = true
 				}
 			}
 		}
 	}
+}
+
+// blocksFrom returns the loop with the given head and the code below it, up to the next round of an
+// outer loop. That code may handle what the loop has collected, even if some path skips the loop, as
+// one does for a count of zero:
+//
+//	for range size { batch = append(batch, fetch()) }; save(batch)
+func blocksFrom(f *ir.Func, head int) map[int]bool {
+	onward := func(block int) []int {
+		return slices.DeleteFunc(slices.Clone(f.Blocks[block].Succs), func(to int) bool { return cfg.InLoop(f, block, to) })
+	}
+	blocks := map[int]bool{}
+	for block := range cfg.Reachable(onward, head) {
+		blocks[block] = true
+	}
+	return blocks
 }
 
 // mayTakeOverWork reports whether n starts code to which the loop can pass deliveries: a
