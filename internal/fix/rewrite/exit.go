@@ -30,14 +30,15 @@ type Exit struct {
 
 // ExitAt returns the exit for new code at a position in the function of s. It copies the first of
 // the models that fits there, any of which may be nil. It returns nil if none does and the
-// function has no error result, or also reports its failures through a variable.
+// function has no error result, or also reports its failures through a variable or a status.
 func ExitAt(s *edit.Site, at token.Pos, models ...*facts.Handling) *Exit {
 	for _, h := range models {
 		if h != nil && isModel(s, h, at) {
 			return &Exit{site: s, model: h}
 		}
 	}
-	if !edit.EndsInError(s.Results()) || facts.WatchedErrors(s) != nil {
+	hasOwnStatus := func(h *facts.Handling) bool { return h != nil && h.OnError != nil && blamesRequest(s, h.OnError) }
+	if !edit.EndsInError(s.Results()) || facts.WatchedErrors(s) != nil || slices.ContainsFunc(models, hasOwnStatus) {
 		return nil
 	}
 	return Returning(s)
@@ -80,6 +81,8 @@ func isModel(s *edit.Site, h *facts.Handling, at token.Pos) bool {
 		return false
 	case !isCopyable(s, h): // a copy could go on, repeat an effect, or report a success
 		return false
+	case blamesRequest(s, h.OnError), returnsSentinel(s, h): // it names a cause that the new call does not have
+		return false
 	case facts.OutlivesReturn(s, h.Err): // it reports through its variable, which the copy would not set
 		return false
 	}
@@ -101,6 +104,47 @@ func isCopyable(s *edit.Site, h *facts.Handling) bool {
 		return false // the caller would see a success, or the value of another variable
 	}
 	return !slices.ContainsFunc(h.OnError.List, func(stmt ast.Stmt) bool { return stmt != ret && !edit.IsSimpleStmt(stmt) })
+}
+
+// blamesRequest reports whether an error branch answers with something else than a server error.
+// A sender does not retry after that:
+//
+//	if err := row.Scan(&id); err != nil { http.NotFound(w, r); return }
+//
+// An answer is accepted if it has a 5xx status, or is given the error to choose one.
+func blamesRequest(s *edit.Site, branch *ast.BlockStmt) bool {
+	isBelow500 := func(values []ast.Expr) bool {
+		status := facts.StatusIn(s.File, values...)
+		return 0 < status && status < 500
+	}
+	isUnclear := func(stmt ast.Stmt) bool {
+		isError := func(v *types.Var) bool { return edit.IsError(v.Type()) && v.Kind() != types.PackageVar }
+		return usesResponder(s, stmt) && !s.UsesVar(stmt, isError)
+	}
+	switch {
+	case edit.Contains(branch, func(call *ast.CallExpr) bool { return isBelow500(call.Args) }):
+		return true
+	case edit.Contains(branch, func(ret *ast.ReturnStmt) bool { return isBelow500(ret.Results) }): // as in return 409, err
+		return true
+	}
+	return !answersServerError(s.File, branch) && slices.ContainsFunc(branch.List, isUnclear)
+}
+
+// answersServerError reports whether n, or a function of the module below it, passes a 5xx status to a call.
+func answersServerError(f *edit.File, n ast.Node) bool {
+	return slices.ContainsFunc(facts.Below(f, n), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return facts.StatusOf(fn.File, call) >= 500 })
+	})
+}
+
+// returnsSentinel reports whether the error branch of h returns a package's error variable, which a
+// caller may take for a final answer:
+//
+//	if _, err := db.Exec(insert); err != nil { return ErrExists }
+func returnsSentinel(s *edit.Site, h *facts.Handling) bool {
+	ret, _ := h.End().(*ast.ReturnStmt)
+	isSentinel := func(v *types.Var) bool { return v.Kind() == types.PackageVar && types.AssignableTo(v.Type(), types.Universe.Lookup("error").Type()) }
+	return ret != nil && s.UsesVar(ret, isSentinel)
 }
 
 // Text returns the statements that report the error err. what names the step, as in "store event";

@@ -21,6 +21,11 @@ func TestExitAt(t *testing.T) {
 		want                bool
 	}{
 		{"own answer", "", "var err error;" + strings.Replace(write, "return", "w.WriteHeader(500); return", 1), true},
+		{"client error", "", "var err error;" + strings.Replace(write, "return", "w.WriteHeader(404); return", 1), false},
+		{"client error in a helper", "", "var err error;" + strings.Replace(write, "return", "missing(w); return", 1), false},
+		{"server error in a helper", "", "var err error;" + strings.Replace(write, "return", "broken(w); return", 1), true},
+		{"answer by the error", "", "var err error;" + strings.Replace(write, "return", "answer(w, &err); return", 1), true},
+		{"client error as a result", "(int, error)", "var err error;" + strings.Replace(write, "return", "return 409, err", 1) + "; return 200, nil", false},
 		{"deferred answer", "", "var err error; defer " + refuse + "();" + write, false},
 		{"deferred closure", "", "var err error; end := " + refuse + "; defer end();" + write, false},
 		{"deferred helper", "", "var err error; defer answer(w, &err);" + write, false},
@@ -34,10 +39,23 @@ func TestExitAt(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s := fixtest.Call(t, fixtest.Build(t, "func F(w http.ResponseWriter, done chan error) "+test.results+" { "+test.body+` }
-func answer(w http.ResponseWriter, err *error) { if *err != nil { w.WriteHeader(500) } }`), "db.Exec")
+func answer(w http.ResponseWriter, err *error) { if *err != nil { w.WriteHeader(500) } }
+func missing(w http.ResponseWriter) { w.WriteHeader(404) }
+func broken(w http.ResponseWriter) { w.WriteHeader(503) }`), "db.Exec")
 			if got := rewrite.ExitAt(s, s.Call.Pos(), facts.HandlingOf(s)) != nil; got != test.want {
 				t.Errorf("has an exit: %t, want %t", got, test.want)
 			}
 		})
+	}
+}
+
+// TestExitWithoutSentinel checks that a new failure is not reported as the one that the code expects of its write.
+func TestExitWithoutSentinel(t *testing.T) {
+	for _, result := range []string{"ErrExists", `fmt.Errorf("%w: %v", ErrExists, err)`} {
+		s := fixtest.Call(t, fixtest.Build(t, `var ErrExists = errors.New("exists")
+func F() error { if _, err := db.Exec("INSERT INTO a (id) VALUES (1)"); err != nil { return `+result+` }; return nil }`), "db.Exec")
+		if got := rewrite.ExitAt(s, s.Call.Pos(), facts.HandlingOf(s)).Text(s.Edits(), "err", ""); got != "return err" {
+			t.Errorf("after return %s: got the exit %q, want the error itself", result, got)
+		}
 	}
 }
