@@ -24,6 +24,7 @@ import (
 	"cmp"
 	"errors"
 	"go/ast"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -32,6 +33,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -56,6 +58,9 @@ func HasDo(p *edit.Package) bool { return len(p.Inbox) == 1 && inbox{once: p.Inb
 func Fix(r Request) []finding.Fix {
 	if !facts.EffectsOf(r.Write.Package, r.Write.Call).Any(facts.WritesStore | facts.Transacts) {
 		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
+	}
+	if skipsMissingRow(r.Write) {
+		return fix.Decline("the code goes on if its write finds no row, and the inbox would then skip a replay of that message", "return an error if no row was changed")
 	}
 	in, err := chooseInbox(r)
 	if err != nil {
@@ -88,6 +93,26 @@ func Fix(r Request) []finding.Fix {
 		fixes[0].NewContexts, fixes[0].Repairs = mocked, repairs
 	}
 	return fixes
+}
+
+// skipsMissingRow reports whether the function of s, or one below it, tests a row count and then at most logs:
+//
+//	if tag.RowsAffected() == 0 { log.Print("unknown account; send the event again later") }
+func skipsMissingRow(s *edit.Site) bool {
+	return slices.ContainsFunc(facts.Below(s.File, s.Body()), func(fn *edit.Func) bool {
+		isCount := func(v *types.Var) bool {
+			return slices.ContainsFunc(origin.Assignments(s.Module, v), func(o origin.Origin) bool {
+				return o.Expr != nil && edit.Mentions(o.Expr, "RowsAffected")
+			})
+		}
+		isLocalCount := func(v *types.Var) bool { return v.Kind() == types.LocalVar && !edit.IsError(v.Type()) && isCount(v) }
+		fails := func(ret *ast.ReturnStmt) bool { return facts.ReturnsFailure(fn.File, ret) }
+		doesMore := func(stmt ast.Stmt) bool { return !fn.Tells(stmt) && !edit.Is[*ast.ReturnStmt](stmt) }
+		return edit.Contains(fn.Node, func(test *ast.IfStmt) bool {
+			testsCount := edit.Mentions(test.Cond, "RowsAffected") || fn.UsesVar(test.Cond, isLocalCount)
+			return testsCount && slices.ContainsFunc(test.Body.List, fn.Tells) && !slices.ContainsFunc(test.Body.List, doesMore) && !edit.Contains(test.Body, fails)
+		})
+	})
 }
 
 // A placement is a claim at one place in the code.

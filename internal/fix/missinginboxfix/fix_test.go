@@ -42,6 +42,10 @@ func (b *Book) Handle(e Event) error {
 			if n, _ := res.RowsAffected(); n == 0 { return errors.New("no account yet") }
 			`, "", "return tx.Commit()"},
 
+		{"missing row that is only logged", table, `res, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
+			if err != nil { return err }
+			if n, _ := res.RowsAffected(); n == 0 { logWarning("send it again later") }
+			`, "func logWarning(text string) { println(text) }", "no: skip a replay"},
 		{"refusal by the caller", table, `var ready bool; db.QueryRow("SELECT open FROM days").Scan(&ready);` + add + `if !ready { return errors.New("later") };`, each, "no: after the commit"},
 		{"own error after the commit", table, "var err error\nif e.Account == \"\" {\nerr = errors.New(\"later\")\n}\n" + work + "if b != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
 		{"opposite lock order", table, work + with(work, "accounts", "totals"), `func Close() { tx, _ := db.Begin(); tx.Exec("UPDATE totals SET n = 0"); tx.Exec("UPDATE accounts SET n = 0"); tx.Commit() }`, "no: locks totals before accounts"},
