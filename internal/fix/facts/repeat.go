@@ -131,7 +131,7 @@ func (r retry) checkTwice(x step) error {
 			return e.Statement != nil && e.Statement.Rereads && e.Statement.Verb != sqltext.VerbInsert
 		})
 		if rereads || !r.duplicates.show(x, verdict.NotRedelivered) {
-			return edit.Decline("a retry may apply "+x.describe()+" twice, or fail on its first result", "make it idempotent first; see `deliverylint explain missinginbox`")
+			return edit.Decline("a retry may apply "+x.describe()+" twice, or conflict with the first attempt", "make it idempotent first; see `deliverylint explain missinginbox`")
 		}
 	case effects.Any(CallsOut):
 		// A claim before the request would stop the second attempt even if the first has sent nothing.
