@@ -81,7 +81,7 @@ func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 		if isLimited && isKept || h.Broker == catalog.RedisBroker && h.RunsJobs() {
 			return ByJobQueue, nil
 		}
-	case policy.DeadLetter.Detail == "x-dead-letter-exchange": // in place of its name, which is empty or not constant
+	case policy.HasUnnamedExchange: // the default exchange routes by the name of the queue
 		return 0, edit.Decline("the dead-letter exchange may route a failed message straight back to its queue", "")
 	case policy.Broker == "nats" && policy.MaxDeliveries == 1:
 		return 0, edit.Decline("MaxDeliver permits no second delivery", "raise it, and run the fix again")

@@ -30,6 +30,8 @@ type RetryPolicy struct {
 	Counter verdict.Reason
 	// DeadLetter is the evidence that failed messages are kept, if any.
 	DeadLetter verdict.Reason
+	// HasUnnamedExchange reports whether that is RabbitMQ's dead-letter exchange, and its name is empty or not constant.
+	HasUnnamedExchange bool
 	// Declared reports whether the module appears to declare the queue of the messages.
 	Declared bool
 	// Window is how long the broker keeps a message, or 0 if it is not a known constant.
@@ -169,6 +171,7 @@ func (p *Index) RetryPolicy(f *ir.Func) RetryPolicy {
 		case catalog.DeadLetter:
 			if policy.DeadLetter = cmp.Or(policy.DeadLetter, possible); applies == ir.Yes {
 				policy.DeadLetter = verdict.DeadLettered.With(cmp.Or(o.Const, o.Name)).At(o.Pos.Start())
+				policy.HasUnnamedExchange = o.Name == "x-dead-letter-exchange" && o.Const == ""
 			}
 		case catalog.MessageExpiry:
 			if applies == ir.Yes && o.queue.Const != "" { // a requeued message still expires
