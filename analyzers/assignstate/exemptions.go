@@ -160,7 +160,7 @@ func (r *rule) recordedRemoteState(c *column) verdict.Reason {
 func (r *rule) stepOfOneDelivery(c *column) verdict.Reason {
 	for _, other := range r.guards.CompetingWrites(c.home(), c.table, c.set) {
 		if other.Chain != nil && other.Differs(c.set) && guard.SameDelivery(other.Chain, &c.chain) {
-			return verdict.OwnProgress.With("one delivery sets " + c.set.Name + " several times")
+			return verdict.OwnProgress.With("one delivery may set " + c.set.Name + " several times")
 		}
 	}
 	return verdict.Reason{}

@@ -103,6 +103,18 @@ func (d delivery) acks(e outcome.Ending) ir.Outcome {
 	return ir.Yes
 }
 
+// endsWithoutAck reports whether the path that ends in e goes on to the next message without an
+// acknowledgement. If it loses the message, a later one has covered it.
+func (d delivery) endsWithoutAck(e outcome.Ending) bool {
+	switch {
+	case acksOnReceipt(d.handler):
+		return false
+	case e.How == outcome.Stops:
+		return receivesMessage(e.At.Node)
+	}
+	return e.How == outcome.Returns && e.Marks&forgotten == 0 && !d.returnAcks(d.root) && d.callerReadsOn()
+}
+
 // callerReadsOn reports whether the handler is given one message after another, and commits their offsets
 // itself. If it returns no error, the commit of the next message covers this one.
 func (d delivery) callerReadsOn() bool {

@@ -236,8 +236,8 @@ func (c *checker) settle(setup, path []ir.Call, o outcome.Outcome, aborts bool) 
 	var loss outcome.Ending
 	if s.lost, loss = acked(copied); loss.How == outcome.Stops {
 		s.at = loss.At.Path()
-		s.byLaterMessage = receivesMessage(loss.At.Node) && !acksOnReceipt(d.handler)
 	}
+	s.byLaterMessage = d.endsWithoutAck(loss)
 	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
 	if s.lost == outcome.Never && (d.mayBeResumed(result) || d.mayOmitFailures(result) || result.MayEndOtherwise(mayLose)) {
 		s.lost = outcome.Unknown

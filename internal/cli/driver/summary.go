@@ -185,7 +185,7 @@ func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
 	add(slicex.Count(out.Sites, isOptional), "that a check which is turned off would report")
 	if len(parts) > 0 {
 		fmt.Fprintln(w, "unknown sites:", strings.Join(parts, ", "))
-		fmt.Fprintln(w, "(a site is a call, counted once for each rule; the next line counts each call once, and not if it is assumed harmless or part of a finding)")
+		fmt.Fprintln(w, "(a site is one rule's result for one call; the places below are fewer, since they are distinct calls that are neither assumed harmless nor part of a finding)")
 	}
 }
 

@@ -29,7 +29,7 @@ func remarks(r *deliverylint.Report) []remark {
 	}
 	for _, f := range r.Remaining {
 		list = append(list, remark{
-			pos: f.Pos, label: "still reported", message: f.Message + "; still needed: " + f.Obligation, rule: f.Name(),
+			pos: f.Pos, label: "still reported", message: f.Message + "; a repair must ensure that " + f.Obligation, rule: f.Name(),
 			urgent: slices.Contains(r.Unrepaired, f.Fingerprint),
 		})
 	}

@@ -55,7 +55,7 @@ func (w *write) proposeOrder() (results []finding.Fix) {
 		}
 	}
 	if results = append(results, w.proposeStates(reason+", and no setting says which states may follow which")...); results == nil {
-		return fix.Decline(reason, "have the producer add one, or declare it under messages")
+		return fix.Decline(reason, "have the producer add one, or name the field in the settings; see `deliverylint explain -full assignstate`")
 	}
 	return results
 }

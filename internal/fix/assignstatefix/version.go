@@ -39,7 +39,7 @@ func (w *write) guardVersion() []finding.Fix {
 	}
 	if len(versions) == 0 {
 		return fix.Decline("the write does not store "+column+" from the message, which has no field that is known to be a version or an event time",
-			"have the producer add one, or declare it under messages")
+			"have the producer add one, or name the field in the settings; see `deliverylint explain -full assignstate`")
 	}
 	v := versions[0]
 	if v.Doubt != "" {

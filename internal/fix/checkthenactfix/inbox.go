@@ -27,9 +27,9 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case d.Record == finding.BrokenClaim:
 		return nil, edit.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
-		return nil, edit.Decline("the code does not show which write makes the test fail for a duplicate", "replace the test by a conditional UPDATE, or an INSERT under a unique key, in the transaction of the work")
+		return nil, edit.Decline("the code does not show which write makes the test fail for a duplicate", "keep the test, and add a conditional UPDATE, or an INSERT under a unique key, to the transaction of the work")
 	case d.Record == finding.Status:
-		return nil, edit.Decline("the duplicate check uses a business row, which other code may read or change", "change the status with a conditional UPDATE, and let an intermediate status expire")
+		return nil, edit.Decline("the row of the duplicate check may mean more than that, and other code may read or change it", fix.FollowPlan)
 	case d.Record == finding.CacheEntry && d.MarksFirst:
 		return nil, edit.Decline("the mark is outside the database, so a rollback would not remove it", "record the message in a table instead, in the transaction of the work")
 	}

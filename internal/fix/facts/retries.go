@@ -92,7 +92,8 @@ func (q *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	case isKept && policy.Broker == "amqp":
 		return OnlyDeadLetter, nil
 	case policy.Broker == "nats":
-		return 0, edit.Decline("the code shows no limit for the deliveries of a message that always fails", "set MaxDeliver where the consumer is created, and run the fix again")
+		return 0, edit.Decline("no MaxDeliver could be traced to this handler, so a message that always fails might come back forever",
+			"if the consumer has none, set one where it is created, and run the fix again")
 	case policy.Broker == "amqp":
 		return 0, edit.Decline("the code shows no place for a message that always fails", "declare the queue with x-dead-letter-exchange, and run the fix again")
 	}

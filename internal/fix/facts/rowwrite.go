@@ -55,7 +55,7 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 		}
 	}
 	if w.Site == nil || w.Site.Body() == nil {
-		return nil, errors.New("the write is in generated code, or in another package (to include that, pass ./...)")
+		return nil, errors.New("the write is in generated code, or in a package that this run may not edit (with ./... it looks there)")
 	}
 	if body := w.Site.Body(); len(w.Calls) == 0 {
 		w.Shared = w.q.Callers(p.Fset.Position(body.Pos()), p.Fset.Position(body.End())).Others

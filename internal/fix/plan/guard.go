@@ -58,7 +58,7 @@ func (p *planner) guardWrite() {
 		p.caution("These places set "+qualified(write, column)+" too. Guard each that must not replace this state in the same way:", "guard it too, if it can come late", writers)
 	} else {
 		p.caution("A writer here that handles the same sender's messages must store and compare "+stamp+" too, but keep setting any column that only it sets. Let others advance it only if every earlier message is then obsolete:",
-			"if it handles this sender's messages, store and compare "+stamp+" there too, but keep setting any column that only it sets; otherwise leave "+stamp+" unchanged there, unless this change makes every earlier message obsolete", writers)
+			"if it handles messages of the same sender, guard it by "+stamp+" too, except for columns that only it sets. Otherwise it should not change "+stamp, writers)
 	}
 }
 

@@ -50,7 +50,7 @@ func (p *planner) join(writes facts.Operations, with string) {
 	first, owner := writes[0], writes.Owner()
 	apart := writes[1:].Where(func(w *facts.Operation) bool { return !w.CommitsWith(first) })
 	if first.InTx() && len(apart) == 0 {
-		p.stepAt(first.Statement.Pos, first.Statement.Func+" writes to "+cmp.Or(first.Table, "the database")+" in a transaction already. Put "+cmp.Or(with, "the statement of the next step")+" on the same handle, before the commit."+
+		p.stepAt(first.Statement.Pos, first.Statement.Func+" writes to "+cmp.Or(first.Table, "the database")+" in a transaction already. Run "+cmp.Or(with, "the statement of the next step")+" in that transaction, before the commit."+
 			when(with != "" && first.Statement.Func != p.call().Func, " Pass that function what it needs; its other callers stay as they are."), "")
 		return
 	}

@@ -70,6 +70,8 @@ func (p *planner) describe(op *facts.Operation) string {
 		action, table = "calls", "another service"
 	case op.Kind == facts.KeyWrite:
 		table = "a cache"
+	case op.Library == "go-redis":
+		table = "Redis"
 	case op.Inserts():
 		action = "inserts into"
 	}

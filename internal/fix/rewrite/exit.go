@@ -143,7 +143,9 @@ func answersServerError(f *edit.File, n ast.Node) bool {
 //	if _, err := db.Exec(insert); err != nil { return ErrExists }
 func returnsSentinel(s *edit.Site, h *facts.Handling) bool {
 	ret, _ := h.End().(*ast.ReturnStmt)
-	isSentinel := func(v *types.Var) bool { return v.Kind() == types.PackageVar && types.AssignableTo(v.Type(), types.Universe.Lookup("error").Type()) }
+	isSentinel := func(v *types.Var) bool {
+		return v.Kind() == types.PackageVar && types.AssignableTo(v.Type(), types.Universe.Lookup("error").Type())
+	}
 	return ret != nil && s.UsesVar(ret, isSentinel)
 }
 

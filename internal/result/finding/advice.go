@@ -9,7 +9,7 @@ import (
 const (
 	useOutbox     = "store the event in an outbox table in the same transaction as the write, and publish it from there"
 	claimInTx     = "store the message's ID in an inbox table in the same transaction as the work, and skip duplicates"
-	claimByStatus = "let a conditional update or a unique key decide, in the transaction of the work, and skip the work if no row changed"
+	claimByStatus = "detect a duplicate with a conditional update or a unique key, in the transaction of the work, and skip the work then"
 	checkResult   = "wait for the broker's result, and fail or retry if it is an error"
 	keyByEntity   = "give all messages of one entity the same key, and partition by it"
 	stableKey     = "pass an idempotency key that comes from the message"
@@ -28,7 +28,7 @@ var repairs = map[string]string{
 
 	category.BeforeEffect: "make the work safe to repeat, and acknowledge the message only after it",
 	category.AutoAck:      "make the work safe to repeat, turn automatic acknowledgement off, and acknowledge after the work",
-	category.OnFailure:    "make the work safe to repeat, retry a failed message a limited number of times, and keep one that still fails",
+	category.OnFailure:    "make the work safe to repeat, retry a failed message a limited number of times, and then store it as a dead letter",
 	category.GivenUp:      "keep the failed message in a dead-letter queue",
 	category.OutOfOrder:   "commit an offset only when all earlier messages are done",
 
