@@ -34,6 +34,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		case err != nil:
 			declined = append(declined, fix.Declined(err)...)
 		case len(fix.Offered(fixes)) > 0:
+			if err := checkRejections(p, f); err != nil {
+				return fix.Declined(err)
+			}
 			return fixes
 		case len(fixes) > 0 && fixes[0].Requires != nil:
 			return fixes
@@ -42,6 +45,24 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		}
 	}
 	return declined
+}
+
+// checkRejections fails if a transaction around the work and its record could be rolled back for good
+// where today the work stays or is retried:
+//
+//	if credit(e) != nil { m.Nak(); return }; if record(e.ID) != nil { m.Term(); return }
+func checkRejections(p *fix.Package, f *finding.Finding) error {
+	record, effect := p.CallAt(f.Pos), p.CallAt(f.Pos)
+	if f.Check != nil {
+		effect = p.CallAt(f.Check.Effect)
+	}
+	switch {
+	case effect == nil:
+		return nil
+	case record != nil && f.Check != nil && !f.Check.MarksFirst && facts.RejectsAfter(record) && !facts.RejectsAfter(effect):
+		return edit.Decline("the code gives the message up if "+record.CalleeName(record.Call)+" fails, and the fix would then roll its work back", "retry after that failure too")
+	}
+	return facts.MayAddErrors(effect)
 }
 
 // checkRetries examines the consumer of an early claim. That claim ends the retries of a

@@ -70,6 +70,9 @@ func Fix(r Request) []finding.Fix {
 	if !p.place(r) {
 		return p.decline()
 	}
+	if err := facts.MayAddErrors(r.Write); err != nil {
+		return fix.Declined(err)
+	}
 	change := r.Write.Change()
 	var assumptions []string
 	var mocked []finding.MethodCall

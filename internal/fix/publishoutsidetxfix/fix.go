@@ -30,6 +30,9 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	}
 	job := p.Site(f.Pos)
 	err := checkToleratedFailure(job, f)
+	if err == nil && job != nil {
+		err = facts.MayAddErrors(job)
+	}
 	if err == nil && st.outbox != noOutbox {
 		err = cmp.Or(checkOrder(job, f, st), checkCallersOnFailure(job))
 	}

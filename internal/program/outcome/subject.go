@@ -50,12 +50,14 @@ const (
 	AnyError
 	// Refusal is that of a server that does not execute a statement, perhaps because of a conflict.
 	Refusal
+	// Outage is the plain error of a driver, even if the subject is a function of the program.
+	Outage
 )
 
 // replyTo returns the reply of a subject that has the outcome o.
 func (r *run) replyTo(o Outcome) *value {
 	if o == Fails {
-		o = [...]Outcome{UsualError: Fails, AnyError: failsAnyhow, Refusal: isRefused}[r.Error]
+		o = [...]Outcome{UsualError: Fails, AnyError: failsAnyhow, Refusal: isRefused, Outage: Fails}[r.Error]
 	}
 	return replyOf(o)
 }

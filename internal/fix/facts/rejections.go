@@ -1,0 +1,90 @@
+package facts
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+)
+
+// This file finds the code that rejects a message or request for good after an error: it discards
+// the message, or answers with a 4xx status. The sender then does not try again.
+
+// MayAddErrors returns an error unless a fix may add calls beside s, whose errors reach the callers as they
+// come from the driver. That is harmful if a caller retries only the errors that the code has marked:
+//
+//	if errors.As(err, new(Retryable)) { m.Nak() } else if err != nil { m.Term() }
+//
+// A caller that rejects all errors alike treats the new ones as it treats those of s today.
+func MayAddErrors(s *edit.Site) error {
+	q := Of(s.Package)
+	for c := range q.receiversOfError(s) {
+		if q.alwaysRejects(c, outcome.Outage, anyRejection) && !q.alwaysRejects(c, outcome.AnyError, anyRejection) {
+			return edit.Decline("the code retries only certain errors of "+Forgiver{c.Node.Text, c.Node.Pos.Start()}.String()+", and would give up after a failure of the added statements",
+				"retry all errors except those that are known to be final")
+		}
+	}
+	return nil
+}
+
+// ClientErrorAfter returns a call, that of s or one in a caller, whose function answers an outage with a 4xx status.
+func ClientErrorAfter(s *edit.Site) (call Forgiver, found bool) {
+	q := Of(s.Package)
+	for c := range q.receiversOfError(s) {
+		if q.alwaysRejects(c, outcome.Outage, clientError) {
+			return Forgiver{c.Node.Text, c.Node.Pos.Start()}, true
+		}
+	}
+	return Forgiver{}, false
+}
+
+// RejectsAfter reports whether the function of s rejects its message for good if that call fails in an outage.
+func RejectsAfter(s *edit.Site) bool {
+	q := Of(s.Package)
+	return slices.ContainsFunc(operationOf(s), func(c ir.Call) bool { return q.alwaysRejects(c, outcome.Outage, anyRejection) })
+}
+
+// receiversOfError yields the call of s, and the calls above it that may get an error from its function.
+func (q *Program) receiversOfError(s *edit.Site) iter.Seq[ir.Call] {
+	callers := func(c ir.Call) []ir.Call {
+		if c.Func.ErrResult < 0 {
+			return nil
+		}
+		return slices.DeleteFunc(slices.Clone(q.prog.Calls.Edges().Callers[c.Func]), func(caller ir.Call) bool {
+			return caller.Node.Kind != ir.NodeCall || caller.Node.ErrIgnored || strings.HasSuffix(caller.Node.Pos.File, "_test.go")
+		})
+	}
+	return cfg.Reachable(callers, operationOf(s)...)
+}
+
+// The ways to reject a message.
+const (
+	discarded outcome.Marks = 1 << iota
+	clientError
+	anyRejection = discarded | clientError
+)
+
+// alwaysRejects reports whether each path from a failure of c has one of the given rejections.
+func (q *Program) alwaysRejects(c ir.Call, kind outcome.ErrorKind, rejections outcome.Marks) bool {
+	const timeout, tooMany = 408, 429 // these ask for another attempt
+	isFinal := func(status int) bool { return status/100 == 4 && status != timeout && status != tooMany }
+	watch := func(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
+		switch {
+		case e.Node.Delivery, e.Does(catalog.Receive): // the next message has nothing to do with it
+			return marks, true
+		case e.IsUsual(), !e.Node.IsCall(), e.ForOtherItem:
+		case e.Node.HasEffect(func(e *ir.Effect) bool { return e.Drops }):
+			return discarded, true
+		case e.Node.Response != ir.NoResponse && slices.ContainsFunc(e.Numbers(), isFinal):
+			return clientError, true
+		}
+		return marks, false
+	}
+	ends := q.outcomes.Ask(outcome.Question{Path: []ir.Call{c}, Outcome: outcome.Fails, Error: kind, Watch: watch}).Endings()
+	return len(ends) > 0 && !slices.ContainsFunc(ends, func(end outcome.Ending) bool { return end.Marks&rejections == 0 })
+}
