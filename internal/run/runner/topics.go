@@ -60,7 +60,8 @@ func tracedTopics(program *engine.Result) (topics []topicUse) {
 		}
 	}
 	for f, n := range program.IR.Calls() {
-		if n.HasEffect(model.Sends) {
+		// The call of a service's own interface has the effects of the library's method behind it.
+		if slices.ContainsFunc(program.Recovery.EffectsOf(ir.Call{Func: f, Node: n}), func(e ir.Effect) bool { return model.Sends(&e) }) {
 			climb([]ir.Call{{Func: f, Node: n}}, map[*ir.Node]bool{})
 		}
 	}
