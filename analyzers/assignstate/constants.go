@@ -88,7 +88,7 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 	case len(set.Consts) > 1 && r.selectedByMessage(s, set):
 		return verdict.Reason{}
 	case len(set.Consts) > 1:
-		return verdict.PossibleGuard.With("stored data selects the value of " + set.Name)
+		return verdict.PossibleGuard.With("the new value of " + set.Name + " depends on a test of stored data")
 	}
 	owner := s.table
 	if set.At != nil && set.At.Owner != "" {

@@ -137,7 +137,7 @@ func (r *rule) recordedOutcome(c *column) verdict.Reason {
 func (r *rule) selectedByStore(c *column) verdict.Reason {
 	for _, other := range r.guards.CompetingWrites(c.home(), c.table, c.set) {
 		if other.Chain != nil && other.Differs(c.set) && r.guards.StoredDataSeparates(&c.chain, other.Chain) {
-			return verdict.PossibleGuard.With("stored data selects the value of " + c.set.Name)
+			return verdict.PossibleGuard.With("the new value of " + c.set.Name + " depends on a test of stored data")
 		}
 	}
 	return verdict.Reason{}

@@ -145,7 +145,7 @@ func storeWithOtherUse(t storeTest) verdict.Reason {
 		switch {
 		case x.External, slices.ContainsFunc(x.Names, t.p.IR.Catalog.InboxTable):
 		case t.returnsStoredData(x), slices.ContainsFunc(t.accessesByStore()[x.Names[0]], isOutsideJobs):
-			return verdict.FailureUnproven.With(x.Names[0] + " may hold more than the processed jobs")
+			return verdict.FailureUnproven.With("the rows of " + x.Names[0] + " may be business data, and not records of finished jobs")
 		}
 	}
 	return verdict.Reason{}

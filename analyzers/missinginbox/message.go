@@ -70,9 +70,9 @@ func newFinding(s *candidate) finding.Finding {
 		f.Remedy = "make the job unique by its arguments, or let its handler take the key from them"
 	}
 	if s.incidental.InCallee {
-		f.Message += fmt.Sprintf(", unless a condition in %s happens to stop it", s.incidental.Test.Node.Text)
+		f.Message += fmt.Sprintf(", unless a condition in %s stops it", s.incidental.Test.Node.Text)
 	} else if pos := s.incidental.Pos; pos.IsValid() {
-		f.Message += fmt.Sprintf(", unless the condition at %s:%d happens to stop it", filepath.Base(pos.Filename), pos.Line)
+		f.Message += fmt.Sprintf(", unless the test at %s:%d stops it", filepath.Base(pos.Filename), pos.Line)
 	} else if s.incidental.IsValid() {
 		f.Message += ", unless an earlier test stops it"
 	}

@@ -206,7 +206,7 @@ var codes = [numCodes]struct {
 	DeclaredCache:     {"declared-cache", Safe, Annotation, "a comment or setting declares that the write is to a cache or log", ""},
 	SearchIndex:       {"search-index", Safe, Catalog, "the write is to a search index, which holds derived data", ""},
 	TelemetryName:     {"telemetry-name", Unknown, Name, "a name suggests logging, telemetry, cache invalidation or a dead letter", notify},
-	ErrorPath:         {"error-path", Unknown, Source, "the call runs only after another call has failed, and such paths are not checked", review},
+	ErrorPath:         {"error-path", Unknown, Source, "the call may run only after another call has failed, and such paths are not checked", review},
 	TriggerOnly:       {"trigger-only", Unknown, Source, "the handler does not use its message, which is assumed only to start work that the next one would also do", review},
 	FailureUnproven:   {"failure-unproven", Unknown, Source, "the code has no protection, but it is not clear that the bug can happen", review},
 

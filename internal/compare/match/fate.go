@@ -148,14 +148,14 @@ func (p Pairing) fateWithoutSuccessor(old *site, remains bool) Fate {
 		return now.Rule == old.Rule && slices.ContainsFunc(old.Calls, now.isOnLine) && fateAt(now, true).Status == Suppressed
 	})
 	// An acknowledgement that is part of a finding is no site of its own.
-	otherLosses := p.near(old, rulename.EarlyAck, func(_, now *site) bool { return now.isFinding() })
+	otherLosses := p.near(old, rulename.EarlyAck, func(_, now *site) bool { return now.Verdict == verdict.Unsafe })
 	switch {
 	case old.Site.Line > 0 && accepted >= 0:
 		return fateAt(p.now[accepted], true)
 	case remains && old.Kind == verdict.Ack && len(otherLosses) > 0:
-		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding", Function: newWriter}
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding, even an accepted one", Function: newWriter}
 	case remains && old.other == nil && !p.hasSibling(old):
-		return Fate{Status: NotProven, Evidence: "the work remains, but is no longer checked", Function: newWriter}
+		return Fate{Status: NotProven, Evidence: "the finding is gone and its work remains, but no rule shows that work to be safe", Function: newWriter}
 	case old.Rule == rulename.CheckThenAct && p.keepsWrite(old): // a repair often deletes the check or its mark
 		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
 	case (remains || old.Kind == verdict.Publish) && old.isUntouched(): // a sibling does the same work, or a declaration hides this call

@@ -27,7 +27,7 @@ func (r retry) checkLate(x step) error {
 	mayUndo := func(why verdict.Reason) bool { return !r.holdsForRetry(x, why) }
 	if r.writes(x) && (reasons == nil || slices.ContainsFunc(reasons, mayUndo) || r.isDeletedByOthers(x.table())) {
 		return edit.Decline("a retry may come after a newer message, which "+x.describe()+" may then undo",
-			"make that write conditional on a lower version or on the previous state, or list the state that nothing replaces under `final` in .deliverylint.yml; see `deliverylint explain assignstate`")
+			"make that write conditional on a lower version or on the previous state, or declare the states that a row never leaves as `final` in .deliverylint.yml; see `deliverylint explain assignstate`")
 	}
 	if x.Node.HasEffect(r.mayHitNewRows) {
 		return edit.Decline("on a retry, "+x.describe()+" may also change rows that are newer than the message", "select the rows by a unique key")

@@ -192,7 +192,7 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		if t := facts.Of(p.pkg).Table(insert.Table); t != nil && slices.ContainsFunc(t.Keys, func(k []string) bool { return slices.Equal(k, columns) }) {
 			return key
 		}
-		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key. If that looks only at some rows, such as undeleted ones, the key needs the same condition."
+		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key, unless they are one. Compare them as it does, as with lower(). If that looks only at some rows, such as undeleted ones, the key needs the same condition."
 	} else {
 		ids := slicex.Map(insert.Columns(), func(c facts.SetColumn) string { return columnName(c.Name) })
 		if insert.SQL() != "" { // it also has the columns that are copied from another row
@@ -241,7 +241,7 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	guard := condition{column: columnName(state.Name), sql: "%[1]s IN (" + blank + ")", document: `bson.M{"$in": bson.A{` + blank + "}}"}
 	test, pos := statusTest(mark, state)
 	p.changeStatement(mark, "Change "+qualified(mark, state)+" first, and only from a state in which the work is due. Never list the new state, or a later one.", p.withCondition(mark, guard),
-		when(test != "", "List the states for which today's test is false: "+test+" ("+p.place(pos)+")."),
+		when(test != "", "List only the states that get past all of today's tests, such as "+test+" ("+p.place(pos)+")."),
 		when(len(states) > 1, "The code has "+literals(states)+"."),
 		when(len(distinct(state.Values)) != 1, "Add this condition only where the new state leads to "+effect.At.Callee+"."))
 	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back and acknowledge. Treat a missing row as today."+
@@ -334,7 +334,7 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 // finishClaim adds what must hold around the transaction of a claim.
 func (p *planner) finishClaim(writes facts.Operations) {
 	p.caution("These totals are computed from an earlier read. Add in the statement instead, or lock the row for that read, since different messages race too:",
-		"add in the statement, or lock the row for its read", p.describeAll(writes.Where((*facts.Operation).StoresSum)))
+		"it stores a total that it has read, so write n = n + amount instead, or read the row under a lock", p.describeAll(writes.Where((*facts.Operation).StoresSum)))
 	earlier := p.ops.Of(facts.Publish | facts.Request).Where(func(op *facts.Operation) bool {
 		return op.Precedes(writes.Last()) && !writes[0].Precedes(op) && !followsError(op)
 	})

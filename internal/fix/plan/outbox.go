@@ -116,11 +116,11 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 		p.stepAt(change.Statement.Pos, "Mark the row as unfinished in this write, with a new column or state if it has none for that. After the following calls, record their answer, clear the mark and insert the message, in one transaction. "+
 			"Let a periodic job report the rows that stay unfinished.", listing(p.describeAll(needed)))
 	} else {
-		p.join(writes, "the message's insert")
+		p.join(writes, "the insert of the message into an outbox")
 	}
 	if !slices.Contains(writes, first) {
 		p.caution("This earlier write still commits by itself. If it must not stand without the message, have it mark its row as unfinished, clear the mark with the insert, and report the rows that keep it:",
-			"it still commits by itself, so mark its row as unfinished until the insert", []string{p.describe(first)})
+			"it commits before the new transaction, so a crash can leave it without the message; if that matters, flag its row until then", []string{p.describe(first)})
 	}
 	branches := p.ops.Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
 		return w.HasTableOf(change) && w.Precedes(send) && !w.Accompanies(change) && !w.IsAlternativeTo(change)
@@ -140,7 +140,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 			when(len(p.atFinding()) > 1, "Treat any other message of "+p.call().Callee+" alike, and keep the rest of its work."),
 			when(p.f.Category == category.InsideTx || p.f.Category == category.BeforeWrite, "Moving the publish below the commit is no repair: a crash would then lose it.")))
 	p.caution("The relay may send the message as soon as it is committed, and its result is not known here. Check that this later work needs neither that result nor to come first:",
-		"it must not need the result of the publish, or to come before it",
+		"check that it does not use the result of the publish, and that the message may be sent before it",
 		p.describeAll(p.ops.Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
 			isNear := w.FramesFrom(p.call()) != nil && (send.Precedes(w) || w.Precedes(send))
 			return isNear && !slices.Contains(writes, w) && writes.Last().Precedes(w) && !w.IsAuxiliary()
@@ -238,7 +238,7 @@ func (p *planner) newOutbox(change, send *facts.Operation) (enqueue string) {
 	}
 	p.step("Generate an outbox, apply its migration, and start its relay in main, with a function that "+sender,
 		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.driver, "sql"))
-	return "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic + ", Key: <today's key>, Payload: <what " + p.call().Callee + " sends>})"
+	return "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic + ", Key: <the message's key, or the entity's ID>, Payload: <what " + p.call().Callee + " sends>})"
 }
 
 // mendRelay plans the repair of a relay that does not run, or marks a row before its work is done.
