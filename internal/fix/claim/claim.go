@@ -98,22 +98,31 @@ func Fix(r Request) []finding.Fix {
 	return fixes
 }
 
-// skipsMissingRow reports whether the function of s, or one below it, tests a row count and then at most logs:
+// skipsMissingRow reports whether the function of s, or one below it, tests a row count and then neither
+// fails nor does other work. Its claim would commit, although the sender may have to try again:
 //
-//	if tag.RowsAffected() == 0 { log.Print("unknown account; send the event again later") }
+//	if tag.RowsAffected() == 0 { status = http.StatusNotFound }
+//
+// A branch that only returns is accepted, since it shows that no row is a normal result.
 func skipsMissingRow(s *edit.Site) bool {
 	return slices.ContainsFunc(facts.Below(s.File, s.Body()), func(fn *edit.Func) bool {
 		isCount := func(v *types.Var) bool {
-			return slices.ContainsFunc(origin.Assignments(s.Module, v), func(o origin.Origin) bool {
-				return o.Expr != nil && edit.Mentions(o.Expr, "RowsAffected")
-			})
+			mentionsCount := func(o origin.Origin) bool { return o.Expr != nil && edit.Mentions(o.Expr, "RowsAffected") }
+			return v.Kind() == types.LocalVar && !edit.IsError(v.Type()) && slices.ContainsFunc(origin.Assignments(s.Module, v), mentionsCount)
 		}
-		isLocalCount := func(v *types.Var) bool { return v.Kind() == types.LocalVar && !edit.IsError(v.Type()) && isCount(v) }
-		fails := func(ret *ast.ReturnStmt) bool { return facts.ReturnsFailure(fn.File, ret) }
-		doesMore := func(stmt ast.Stmt) bool { return !fn.Tells(stmt) && !edit.Is[*ast.ReturnStmt](stmt) }
 		return edit.Contains(fn.Node, func(test *ast.IfStmt) bool {
-			testsCount := edit.Mentions(test.Cond, "RowsAffected") || fn.UsesVar(test.Cond, isLocalCount)
-			return testsCount && slices.ContainsFunc(test.Body.List, fn.Tells) && !slices.ContainsFunc(test.Body.List, doesMore) && !edit.Contains(test.Body, fails)
+			switch ret := edit.FinalReturn(test.Body.List); {
+			case !edit.Mentions(test.Cond, "RowsAffected") && !fn.UsesVar(test.Cond, isCount):
+				return false
+			case facts.EffectsOf(fn.Package, test.Body).Any(facts.Durable): // as when it inserts the row instead
+				return false
+			case ret == nil: // it goes on to the commit
+				return true
+			case facts.ReturnsFailure(fn.File, ret):
+				return false
+			}
+			answers := func(stmt ast.Stmt) bool { return facts.MayAnswer(fn.File, stmt) }
+			return slices.ContainsFunc(test.Body.List, fn.Tells) && !slices.ContainsFunc(test.Body.List, answers)
 		})
 	})
 }

@@ -199,6 +199,9 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	if facts.MayHideTables(s, rest[0].Pos()) {
 		return edit.Decline("the transaction sets its search_path or role, and may not reach the inbox", "claim the message before that")
 	}
+	if refusal := refusalBeforeCommit(s, rest); refusal != nil {
+		return edit.Decline(fmt.Sprintf("line %d refuses the message and goes on to the commit, so a redelivery would be skipped", s.Fset.Position(refusal.Pos()).Line), "return after the refusal")
+	}
 	c.at = rest[0]
 	skip, err := rewrite.ReturnEarly(s, slices.DeleteFunc(slices.Clone(rest), r.excludes), nil)
 	if err != nil {
@@ -212,6 +215,40 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 	}
 	c.exit, err = rewrite.ExitLike(s, c.at.Pos(), rollback, facts.HandlingOf(s))
 	return cmp.Or(err, facts.MaySkip(s, edit.SpanOf(rest)))
+}
+
+// refusalBeforeCommit returns a branch among the statements that refuses the message, or chooses an
+// error status for it, and does not leave. It returns nil if there is none.
+//
+//	if errors.Is(err, sql.ErrNoRows) { status = http.StatusNotFound }
+func refusalBeforeCommit(s *edit.Site, list []ast.Stmt) ast.Node {
+	refuses := func(stmt ast.Stmt) bool {
+		if assign, ok := stmt.(*ast.AssignStmt); ok && facts.StatusIn(s.File, assign.Rhs...) >= 400 {
+			return true
+		}
+		call := edit.CallOf(stmt)
+		return call != nil && facts.Describe(s.Package, call).Refuses
+	}
+	for n := range ast.Preorder(&ast.BlockStmt{List: list}) {
+		var branch []ast.Stmt
+		switch n := n.(type) {
+		case *ast.BlockStmt:
+			branch = n.List
+		case *ast.CaseClause:
+			branch = n.Body
+		}
+		if i := slices.IndexFunc(branch, refuses); i >= 0 && !edit.IsExit(edit.Final(branch)) && isBeforeCommit(s, branch[i], list) {
+			return branch[i]
+		}
+	}
+	return nil
+}
+
+// isBeforeCommit reports whether one of the statements after n ends a transaction.
+func isBeforeCommit(s *edit.Site, n ast.Node, list []ast.Stmt) bool {
+	return slices.ContainsFunc(list, func(stmt ast.Stmt) bool {
+		return stmt.Pos() > n.End() && facts.EffectsOf(s.Package, stmt).Any(facts.Transacts)
+	})
 }
 
 func (c *onceClaim) edit(change *edit.Change) ([]string, error) {

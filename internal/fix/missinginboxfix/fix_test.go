@@ -46,6 +46,20 @@ func (b *Book) Handle(e Event) error {
 			if err != nil { return err }
 			if n, _ := res.RowsAffected(); n == 0 { logWarning("send it again later") }
 			`, "func logWarning(text string) { println(text) }", "no: skip a replay"},
+		{"missing row that sets a status", table, `var w http.ResponseWriter; status := 200
+			res, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account)
+			if err != nil { return err }
+			if n, _ := res.RowsAffected(); n == 0 { status = 404 }
+			w.WriteHeader(status)
+			`, "", "no: skip a replay"},
+		{"refusal before the commit", table, `var w http.ResponseWriter; var n int
+			tx, err := db.Begin()
+			if err != nil { return err }
+			defer tx.Rollback()
+			if _, err := tx.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", e.Account); err != nil { return err }
+			if err := tx.QueryRow("SELECT n FROM accounts WHERE id = $1", e.Account).Scan(&n); err != nil { w.WriteHeader(404) }
+			if err := tx.Commit(); err != nil { return err }
+			`, "", "no: goes on to the commit"},
 		{"refusal by the caller", table, `var ready bool; db.QueryRow("SELECT open FROM days").Scan(&ready);` + add + `if !ready { return errors.New("later") };`, each, "no: after the commit"},
 		{"own error after the commit", table, "var err error\nif e.Account == \"\" {\nerr = errors.New(\"later\")\n}\n" + work + "if b != nil {\nreturn err\n}\n", "", "no: a redelivery would skip it"},
 		{"opposite lock order", table, work + with(work, "accounts", "totals"), `func Close() { tx, _ := db.Begin(); tx.Exec("UPDATE totals SET n = 0"); tx.Exec("UPDATE accounts SET n = 0"); tx.Commit() }`, "no: locks totals before accounts"},
