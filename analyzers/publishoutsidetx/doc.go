@@ -126,11 +126,13 @@
 //		return outbox.Add(ctx, tx, e) // was publisher.Publish(ctx, e) after work.Do
 //	})
 //
-// The fix uses the module's own outbox function, River or gue. An outbox function must take
-// the same values as the publish, and its relay must use the same publisher, unless the
-// settings name the outbox. One that stores into a scaffolded outbox must give its message
-// a key, since that relay keeps no other order. Plain -fix applies that fix if the analysis proves that both
-// writes use one database, and that the relay sends the same message.
+// The fix uses the module's own outbox function, River or gue. An outbox function must
+// take the same values as the publish, and its relay must use the same publisher, unless
+// the settings name the outbox. One that stores into a scaffolded outbox must give its
+// message a key, since that relay keeps no other order, and no topic may be built at run
+// time, since one that the broker refuses could hold up your relay. Plain -fix applies
+// that fix if the analysis proves that both writes use one database, and that the relay
+// sends the same message.
 //
 // Otherwise -fix -unsafe-fixes generates an outbox, and a file relay.go beside the publish.
 // One function in that file stores the arguments of the publish, and another makes the

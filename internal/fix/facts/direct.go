@@ -85,6 +85,19 @@ func (q *Program) constantTopics(path []ir.Call) (topics []string) {
 	return topics
 }
 
+// BuildsTopic reports whether the publish s sends to a topic that is put together at run time,
+// as "projects." + name is. A topic that is one variable is taken to be a setting.
+func BuildsTopic(s *edit.Site) bool {
+	q := Of(s.Package)
+	isBuilt := func(topic ir.Text) bool {
+		_, isConst := topic.Const()
+		return !isConst && len(topic) > 1
+	}
+	return slices.ContainsFunc(operationOf(s), func(c ir.Call) bool {
+		return slices.ContainsFunc(q.pathsTo(c, Publishes), func(path []ir.Call) bool { return slices.ContainsFunc(model.Topics(q.from, path), isBuilt) })
+	})
+}
+
 // A senderWalk visits the callers of one send.
 type senderWalk struct {
 	*Program
