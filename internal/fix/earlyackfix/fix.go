@@ -51,8 +51,8 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	if r.change.IsEmpty() {
 		return fix.Declined(unreported(s))
 	}
-	if at, ok := facts.ClientErrorAfter(s); ok {
-		return fix.Decline("a failure of "+at.String()+" is answered with a 4xx status, after which the sender does not retry", "answer it with a 5xx status")
+	if err := facts.MayReturnError(s); err != nil {
+		return fix.Declined(err)
 	}
 	return r.change.Unsafe("have the message handled again if "+s.CalleeName(s.Call)+" fails",
 		"the handler changes nothing that `deliverylint effects` does not list", assumptions[how])

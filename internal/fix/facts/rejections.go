@@ -20,7 +20,8 @@ import (
 //
 //	if errors.As(err, new(Retryable)) { m.Nak() } else if err != nil { m.Term() }
 //
-// A caller that rejects all errors alike treats the new ones as it treats those of s today.
+// It is harmful too if the answer to every error is a 4xx status. A consumer that discards all failed
+// messages is accepted, since that is how it sends them to a dead-letter queue.
 func MayAddErrors(s *edit.Site) error {
 	q := Of(s.Package)
 	for c := range q.receiversOfError(s) {
@@ -29,18 +30,19 @@ func MayAddErrors(s *edit.Site) error {
 				"retry all errors except those that are known to be final")
 		}
 	}
-	return nil
+	return MayReturnError(s)
 }
 
-// ClientErrorAfter returns a call, that of s or one in a caller, whose function answers an outage with a 4xx status.
-func ClientErrorAfter(s *edit.Site) (call Forgiver, found bool) {
+// MayReturnError returns an error if the function of s, or a caller, answers an outage with a 4xx status.
+func MayReturnError(s *edit.Site) error {
 	q := Of(s.Package)
 	for c := range q.receiversOfError(s) {
 		if q.alwaysRejects(c, outcome.Outage, clientError) {
-			return Forgiver{c.Node.Text, c.Node.Pos.Start()}, true
+			return edit.Decline("a failure of "+Forgiver{c.Node.Text, c.Node.Pos.Start()}.String()+" is answered with a 4xx status, after which the sender does not retry",
+				"answer it with a 5xx status")
 		}
 	}
-	return Forgiver{}, false
+	return nil
 }
 
 // RejectsAfter reports whether the function of s rejects its message for good if that call fails in an outage.

@@ -23,7 +23,7 @@ func F(w http.ResponseWriter, d amqp.Delivery) { err := place(); if err == nil {
 		{"invalid ones discarded", "if errors.Is(err, errInvalid) { d.Nack(false, false) } else { d.Nack(false, true) }", true, false},
 		{"marked ones retried", "if errors.Is(err, errBusy) { d.Nack(false, true) } else { d.Nack(false, false) }", false, false},
 		{"server error", "w.WriteHeader(500)", true, false},
-		{"client error", "w.WriteHeader(400)", true, true},
+		{"client error", "w.WriteHeader(400)", false, true},
 		{"too many requests", "w.WriteHeader(429)", true, false},
 		{"client error for invalid ones", "if errors.Is(err, errInvalid) { w.WriteHeader(422) } else { w.WriteHeader(500) }", true, false},
 		{"server error for marked ones", "w.WriteHeader(statusOf(err))", false, true},
@@ -33,8 +33,8 @@ func F(w http.ResponseWriter, d amqp.Delivery) { err := place(); if err == nil {
 			if err := facts.MayAddErrors(s); (err == nil) != test.mayAddErrors {
 				t.Errorf("MayAddErrors = %v", err)
 			}
-			if at, got := facts.ClientErrorAfter(s); got != test.clientError {
-				t.Errorf("ClientErrorAfter = %v, %t", at, got)
+			if err := facts.MayReturnError(s); (err != nil) != test.clientError {
+				t.Errorf("MayReturnError = %v", err)
 			}
 		})
 	}
