@@ -46,7 +46,7 @@ QUICK := . ./analyzers/... ./internal/base/... ./internal/know/... ./internal/re
 SLOW := ^TestSlow|^TestFixes$$
 
 # The compiler and the analyses are faster with fewer collections.
-build test test-all test-rest test-modules lint: export GOGC ?= 400
+build test test-all test-rest test-modules lint: export GOGC ?= 800
 build test test-all test-rest test-modules lint: export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.

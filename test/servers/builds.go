@@ -7,6 +7,6 @@ import "os"
 // Neither changes the keys of compiled packages in the build cache.
 func SpeedUpBuilds() {
 	os.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -ldflags=-s")
-	os.Setenv("GOGC", "400")
+	os.Setenv("GOGC", "800")
 	os.Setenv("GOMEMLIMIT", "2GiB")
 }
