@@ -1,11 +1,14 @@
 package facts
 
 import (
+	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
@@ -61,4 +64,25 @@ func (q *Program) relays() (list []Relay) {
 		}
 	}
 	return list
+}
+
+// OmitsOutboxKey reports whether writer, or a function below it, builds a message of a scaffolded outbox without a key.
+func OmitsOutboxKey(writer *edit.Func) bool {
+	return slices.ContainsFunc(Below(writer.File, writer.Node), func(fn *edit.Func) bool {
+		return edit.Contains(fn.Node, func(lit *ast.CompositeLit) bool {
+			message := ssax.NamedOf(fn.Info.TypeOf(lit))
+			if message == nil || message.Obj().Name() != "Message" || message.Obj().Pkg() == fn.Types || !hasConcurrentRelay(message.Obj().Pkg()) {
+				return false
+			}
+			return !edit.Contains(lit, func(field *ast.KeyValueExpr) bool {
+				return slices.Contains(lit.Elts, ast.Expr(field)) && slices.Contains([]string{"Key", "AggregateID"}, fn.Source(field.Key))
+			})
+		})
+	})
+}
+
+// hasConcurrentRelay reports whether pkg is a scaffolded outbox that sends messages without a key side by side.
+func hasConcurrentRelay(pkg *types.Package) bool {
+	relay := pkg.Scope().Lookup("Relay")
+	return relay != nil && ssax.HasMember(relay.Type(), "Workers") && pkg.Scope().Lookup("Enqueue") != nil && !ssax.IsWiredOutbox(pkg)
 }

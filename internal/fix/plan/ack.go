@@ -288,7 +288,7 @@ func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settl
 		text = deadLetters + " Then reject a failed message, and replay it from there. Keep today's retries."
 		code = onError(p.onMessage(work, "Reject", "false", "<reject the message, without requeueing it>") + "\n" + leave)
 	case broker == "nats":
-		text = "Make sure that this is a durable JetStream consumer with explicit acks and a MaxDeliver, and watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "ends its deliveries."
+		text = "This needs a durable JetStream consumer with explicit acks and a MaxDeliver. Watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "ends its deliveries."
 		code = onError(p.onMessage(work, "NakWithDelay", "<delay>", "<hand the message back, with a delay>") + "\n" + leave)
 	case broker == catalog.RedisBroker:
 		text = "Leave a failed entry pending. Redis does not deliver it again by itself: run XAUTOCLAIM periodically, and move an entry to a dead-letter stream once XPENDING counts <limit> deliveries."

@@ -192,7 +192,7 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		if t := facts.Of(p.pkg).Table(insert.Table); t != nil && slices.ContainsFunc(t.Keys, func(k []string) bool { return slices.Equal(k, columns) }) {
 			return key
 		}
-		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key, unless they are one. Compare them as it does, as with lower(). If that looks only at some rows, such as undeleted ones, the key needs the same condition."
+		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key, unless they are one. If that ignores case, or looks only at some rows, such as undeleted ones, the key must do the same."
 	} else {
 		ids := slicex.Map(insert.Columns(), func(c facts.SetColumn) string { return columnName(c.Name) })
 		if insert.SQL() != "" { // it also has the columns that are copied from another row

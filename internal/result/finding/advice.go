@@ -28,7 +28,7 @@ var repairs = map[string]string{
 
 	category.BeforeEffect: "make the work safe to repeat, and acknowledge the message only after it",
 	category.AutoAck:      "make the work safe to repeat, turn automatic acknowledgement off, and acknowledge after the work",
-	category.OnFailure:    "make the work safe to repeat, retry a failed message a limited number of times, and then store it as a dead letter",
+	category.OnFailure:    "make the work safe to repeat, retry a failed message a few times, and then store it as a dead letter",
 	category.GivenUp:      "keep the failed message in a dead-letter queue",
 	category.OutOfOrder:   "commit an offset only when all earlier messages are done",
 
