@@ -1,7 +1,9 @@
 package facts
 
 import (
+	"go/ast"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -86,8 +88,16 @@ func (q *Program) constantTopics(path []ir.Call) (topics []string) {
 }
 
 // BuildsTopic reports whether the publish s sends to a topic that is put together at run time,
-// as "projects." + name is. A topic that is one variable is taken to be a setting.
+// as "projects." + name is. A topic that is one variable is taken to be a setting, and so is a
+// prefix that the publisher adds to a constant.
 func BuildsTopic(s *edit.Site) bool {
+	isVariableText := func(arg ast.Expr) bool {
+		basic, ok := s.Info.TypeOf(arg).Underlying().(*types.Basic)
+		return ok && basic.Kind() == types.String && s.Info.Types[arg].Value == nil
+	}
+	if !slices.ContainsFunc(s.Call.Args, isVariableText) {
+		return false
+	}
 	q := Of(s.Package)
 	isBuilt := func(topic ir.Text) bool {
 		_, isConst := topic.Const()
