@@ -246,38 +246,3 @@ func (r *expressionReader) placeholder(v defs.Value) string {
 	r.bind(name, v)
 	return name
 }
-
-// bind records v as a value of a placeholder.
-func (r *expressionReader) bind(placeholder string, v defs.Value) {
-	value := ir.RequestValue{Placeholder: placeholder, Of: &ir.Lineage{}, IsSet: r.isSet(v)}
-	if value.Of.Add(r.lineage(v).Flatten()); !v.In(r.fn) && isUntraced(value.Of) {
-		value.Of = nil
-	}
-	values := r.out.Request.Values
-	switch i := slices.IndexFunc(values, func(x ir.RequestValue) bool { return x.Placeholder == placeholder }); {
-	case i < 0:
-		r.out.Request.Values = append(values, value)
-	case value.Of == nil || values[i].Of == nil:
-		values[i].Of = nil
-	default:
-		values[i].Of.Add(value.Of)
-	}
-}
-
-// isSet computes RequestValue.IsSet.
-func (r *expressionReader) isSet(v defs.Value) ir.Outcome {
-	contents := r.tracer.Contents(v)
-	if slices.ContainsFunc(contents.Members, func(m defs.Member) bool { return catalog.IsAttributeSet(m.Field) }) {
-		return ir.Yes
-	}
-	for _, def := range contents.Defs {
-		call, _ := ssax.CallOf(def.SSA)
-		if catalog.IsAttributeSet(ssax.TypeName(def.SSA.Type())) || call != nil && catalog.IsAttributeSet(ssax.CalleeName(&call.Call)) {
-			return ir.Yes
-		}
-	}
-	if t := ssax.Unbox(v.SSA).Type(); ssax.IsSlice(t) || ssax.HasMember(t, "MarshalDynamoDBAttributeValue") {
-		return ir.Unknown
-	}
-	return ir.No
-}

@@ -1,6 +1,8 @@
 package ssax
 
 import (
+	"fmt"
+	"go/ast"
 	"go/token"
 	"go/types"
 	"iter"
@@ -161,4 +163,24 @@ func IsContextDoneCase(cond ssa.Value) bool {
 func IsIncrement(v ssa.Value) bool {
 	sum, ok := v.(*ssa.BinOp)
 	return ok && sum.Op == token.ADD && isOne(sum.Y)
+}
+
+// IsLoopBody reports whether fn, which may be nil, is the body of a range over a function.
+func IsLoopBody(fn *ssa.Function) bool {
+	if fn == nil {
+		return false
+	}
+	_, ok := fn.Syntax().(*ast.RangeStmt)
+	return ok
+}
+
+// Try calls f and returns the message of its panic, or "" if it returns normally.
+func Try(f func()) (msg string) {
+	defer func() {
+		if r := recover(); r != nil {
+			msg = fmt.Sprint(r)
+		}
+	}()
+	f()
+	return ""
 }

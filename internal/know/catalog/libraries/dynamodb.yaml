@@ -1,5 +1,5 @@
 # Each call is durable on return; TransactWriteItems is one atomic write. The Execute calls run
-# PartiQL, whose text may show them to be reads. requests.go names the parts of a request.
+# PartiQL, whose text may show them to be reads. dynamodb.go names the parts of a request.
 library: dynamodb
 modules: [github.com/aws/aws-sdk-go-v2/service/dynamodb]
 packages: [github.com/aws/aws-sdk-go-v2/service/dynamodb]

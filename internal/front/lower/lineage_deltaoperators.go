@@ -1,0 +1,100 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+	"slices"
+	"strconv"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// arithmeticDelta recognizes x.Count + n and x.Count - n, and the other updates of a field in place.
+func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
+	basic, ok := v.Type().Underlying().(*types.Basic)
+	isDelta := false
+	switch {
+	case !ok:
+	case basic.Info()&types.IsString != 0: // a branch may test whether the text is there already
+		isDelta = isCompoundAssignment(v) && isOnlyLoad(v.X)
+	case v.Op == token.ADD, v.Op == token.SUB:
+		isDelta = !startsCounter(v)
+	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR: // elsewhere these convert units
+		if isDelta = isCompoundAssignment(v); !isDelta {
+			return lb.possibleDelta(v, v.X, v.Y)
+		}
+	}
+	if !isDelta {
+		return nil
+	}
+	return lb.delta(v, v.Pos(), v.X, v.Y)
+}
+
+// isCompoundAssignment reports whether v is stored where its first operand is from, as in x.f *= n or m[k] += n.
+func isCompoundAssignment(v ssa.Value) bool {
+	op, ok := v.(*ssa.BinOp)
+	if !ok {
+		return false
+	}
+	if entry, ok := op.X.(*ssa.Lookup); ok {
+		return ssax.HasUse(op, func(u *ssa.MapUpdate) bool { return u.Map == entry.X && u.Key == entry.Index })
+	}
+	field := ssax.LoadedAddr[*ssa.FieldAddr](op.X)
+	return field != nil && ssax.HasUse(op, func(s *ssa.Store) bool {
+		target, ok := s.Addr.(*ssa.FieldAddr)
+		return ok && target.X == field.X && target.Field == field.Field
+	})
+}
+
+// isOnlyLoad reports whether v loads a field that its function does not load again.
+func isOnlyLoad(v ssa.Value) bool {
+	name, row := ssax.LoadedField(v)
+	if row == nil {
+		return false
+	}
+	for load := range ssax.Instrs[*ssa.UnOp](v.Parent()) {
+		other, owner := ssax.LoadedField(load)
+		if load != v && other == name && types.Identical(owner.Type(), row.Type()) {
+			return false
+		}
+	}
+	return true
+}
+
+// startsCounter reports whether v only starts the counter of a loop, as in for i := n - 5; i <= n; i++.
+// Such a sum is a position to search from, not a new total.
+func startsCounter(v *ssa.BinOp) bool {
+	uses := *v.Referrers()
+	if len(uses) != 1 {
+		return false
+	}
+	counter, ok := uses[0].(*ssa.Phi)
+	if !ok {
+		return false
+	}
+	test, ok := ssax.Cond(counter.Block()).(*ssa.BinOp)
+	return ok && test.X == counter && slices.ContainsFunc(counter.Edges, func(next ssa.Value) bool {
+		step, ok := next.(*ssa.BinOp)
+		return ok && step.X == counter && isConstant(step.Y)
+	})
+}
+
+// addedConstant returns k if v is x + k, -k if it is x - k, and otherwise 0.
+func addedConstant(v ssa.Value) int {
+	integer := func(operand ssa.Value) (n int) {
+		if k, ok := operand.(*ssa.Const); ok && k.Value != nil {
+			n, _ = strconv.Atoi(k.Value.ExactString())
+		}
+		return n
+	}
+	switch sum, ok := v.(*ssa.BinOp); {
+	case ok && sum.Op == token.ADD:
+		return integer(sum.X) + integer(sum.Y)
+	case ok && sum.Op == token.SUB:
+		return -integer(sum.Y)
+	}
+	return 0
+}
