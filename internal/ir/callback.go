@@ -7,7 +7,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// A Callback describes a call that takes a function, or waits for one.
+// A Callback describes a call that takes a function, such as group.Go(task), or that waits for one,
+// such as group.Wait(). The embedded description says when the function runs and where its error goes.
 type Callback struct {
 	catalog.Callback
 	// Library is the import path of the callee, if the catalog describes it.
@@ -16,6 +17,7 @@ type Callback struct {
 	Tasks []int
 }
 
+// noCallback is shared by all nodes without a Callback, and must not be modified.
 var noCallback Callback
 
 // Callback returns what n does with the functions that it is given. The result is never nil.

@@ -1,36 +1,40 @@
 package ir
 
-// An Exchange describes how a function reads a request and answers it, other than through the
-// calls that have a [Response].
+// An Exchange describes how a function reads an HTTP or Lambda request, and how it may answer without
+// a call. Calls that answer, such as w.WriteHeader(500), have a [Response] instead.
 type Exchange struct {
-	// Headers holds the constant names of the request headers that it reads.
+	// Headers holds the constant names of the request headers that the function reads.
 	Headers []string
-	// Senders holds the broker names of the webhook senders whose libraries it calls.
+	// Senders holds the broker names of the webhook senders whose libraries the function calls.
 	Senders []string
-	// LambdaEvent is the name of the event of aws-lambda-go that it takes, even under another name, or "".
+	// LambdaEvent is the event type of aws-lambda-go that the function takes, such as "SQSEvent", or "".
+	// A type that is defined from an event type counts as that type.
 	LambdaEvent string
-	// Result is the form of its first result, and Field the index of the field that the form names.
+	// Result classifies the first result of the function.
 	Result ResultForm
-	Field  int
-	// ReadsNotedErrors reports whether it reads the errors that a handler has noted in the request.
+	// Field is the index of the field of that result that holds the status or the failures, if there is one.
+	Field int
+	// ReadsNotedErrors reports whether the function reads noted errors. These are the errors that a handler
+	// leaves in the request's context for middleware to answer, as with Gin's c.Error(err).
 	ReadsNotedErrors bool
-	// UsesUnreadMiddleware reports whether it uses a library's middleware that may answer those errors.
+	// UsesUnreadMiddleware reports whether the function uses middleware that may answer noted errors,
+	// and whose source is not loaded.
 	UsesUnreadMiddleware bool
 }
 
-// A ResultForm says what a framework may find in the first result of a function.
+// A ResultForm says where a framework may find a status or a list of failures in a handler's first result.
 type ResultForm uint8
 
-// The forms.
+// The values of ResultForm.
 const (
 	NoResult         ResultForm = iota // the function returns at most an error
-	OpaqueResult                       // an interface, or data that has its own encoding
-	PlainResult                        // a string, a number, or a struct with none of the fields below
-	MapResult                          // a map, which may have such entries
-	StatusResult                       // a struct with the number Status, as huma reads it
-	StatusCodeResult                   // a struct with the number statusCode, as API Gateway reads it
-	GatewayResult                      // the same, if aws-lambda-go defines the struct
-	FailuresResult                     // a struct with the list batchItemFailures
+	OpaqueResult                       // the type does not tell, as with an interface or a struct that embeds another
+	PlainResult                        // a basic type, or a struct with none of the fields below
+	MapResult                          // a map, which may have the key statusCode or batchItemFailures
+	StatusResult                       // a struct with the field Status int, which the framework huma reads
+	StatusCodeResult                   // a struct whose JSON has the integer statusCode, which API Gateway reads
+	GatewayResult                      // like StatusCodeResult, for a struct that aws-lambda-go defines
+	FailuresResult                     // a struct whose JSON has the list batchItemFailures, which Lambda reads
 )
 
 // MiddlewareKey is like [RegisteredKey] for the middleware of a route.

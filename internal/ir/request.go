@@ -6,28 +6,34 @@ import (
 
 // A Request describes one write to DynamoDB, which may be a part of a transaction or batch.
 type Request struct {
-	// Update and Condition are its expressions. That of a builder is a constant too, if it was understood.
+	// Update and Condition are the lineages of the UpdateExpression and the ConditionExpression. If the calls
+	// of an expression builder were understood, the lineage is the constant text, such as "ADD #total :v0".
 	Update, Condition *Lineage
-	// Values holds the values of their placeholders, as far as these are told apart.
+	// Values holds the values of those placeholders in the expressions whose names are known.
 	Values []RequestValue
-	// Entries is a map of which the update assigns each entry to the attribute of that name, or nil.
+	// Entries is the lineage of a map whose entries the update assigns in a loop, or nil:
+	//
+	//	for name, v := range entries { u = u.Set(expression.Name(name), expression.Value(v)) }
 	Entries *Lineage
-	// IsPartiQL reports whether the write is a statement. Unlike one of SQL, it fails if its condition does.
+	// IsPartiQL reports whether the write is a PartiQL statement. Such a statement returns an error
+	// if its WHERE clause does not hold, whereas one of SQL succeeds and changes no row.
 	IsPartiQL bool
-	// Optional reports whether the call may be made without this part.
+	// Optional reports whether the transaction or batch may be sent without this write.
 	Optional bool
-	// Beside holds the other parts of its transaction, and Token the ID by which DynamoDB recognizes that, if any.
+	// Beside holds the other parts of the same transaction.
 	Beside []RequestPart
-	Token  *Lineage
+	// Token is the lineage of the ClientRequestToken, by which DynamoDB recognizes a repeated transaction, or nil.
+	Token *Lineage
 	// Failures is the field of the result that lists the failed parts of a batch, or "".
-	Failures    string
+	Failures string
+	// FailuresUse says what the caller does with that field.
 	FailuresUse ResultUse
 }
 
 // A RequestValue is the value of a placeholder such as ":n".
 type RequestValue struct {
 	Placeholder string
-	// Of is nil if the value is computed in another function.
+	// Of is the lineage of the value, or nil if it is computed in another function and could not be traced.
 	Of *Lineage
 	// IsSet is Yes for a set, and Unknown for a value whose type may marshal itself as one.
 	IsSet Outcome

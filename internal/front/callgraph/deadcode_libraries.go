@@ -11,18 +11,21 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// This file finds the functions that are given to a library in vain:
+// This file keeps a function from counting as called merely because it is registered with a scheduler
+// or a dependency injection container, which may never run it:
 //
-//	jobs.AddFunc("@every 5s", drain) // and nothing calls jobs.Start
-//	fx.Provide(newRelay)             // and nothing asks for a *Relay
+//	jobs.AddFunc("@every 5s", drain) // runs only if live code calls jobs.Start
+//	fx.Provide(newRelay)             // runs only if something asks for a *Relay
+//
+// The liveness analysis sets such arguments aside, and marks each one once its condition holds.
 
 // A conditionalUse is an argument that its library runs only if other code is live.
 type conditionalUse struct {
 	declaration
-	runs func() bool
+	runs func() bool // reports whether the condition holds for the code that is live so far
 }
 
-// conditionalUses returns such arguments of call.
+// conditionalUses returns the arguments of call if it registers jobs or constructors, and otherwise nil.
 func (l *liveness) conditionalUses(info *types.Info, call *ast.CallExpr) (uses []conditionalUse) {
 	callee, ok := typeutil.Callee(info, call).(*types.Func)
 	if !ok || l.own[callee.Pkg()] {
@@ -30,8 +33,9 @@ func (l *liveness) conditionalUses(info *types.Info, call *ast.CallExpr) (uses [
 	}
 	switch catalog.CallbackOf(ssax.MethodSymbol(callee)).Runs {
 	case catalog.OnSchedule:
+		isStarted := func() bool { return l.startsScheduler(callee.Pkg()) }
 		for _, arg := range call.Args {
-			uses = append(uses, conditionalUse{declaration{arg, info}, func() bool { return l.startsScheduler(callee.Pkg()) }})
+			uses = append(uses, conditionalUse{declaration{arg, info}, isStarted})
 		}
 	case catalog.OnDemand:
 		for _, arg := range call.Args {
@@ -39,13 +43,15 @@ func (l *liveness) conditionalUses(info *types.Info, call *ast.CallExpr) (uses [
 			if !ok { // an option may provide the results under other types
 				return nil
 			}
-			uses = append(uses, conditionalUse{declaration{arg, info}, func() bool { return l.mayNeedResult(constructor) }})
+			isNeeded := func() bool { return l.mayNeedResult(constructor) }
+			uses = append(uses, conditionalUse{declaration{arg, info}, isNeeded})
 		}
 	}
 	return uses
 }
 
-// markConditionalUses marks what the conditional uses refer to, until no further one runs. The others are idle.
+// markConditionalUses marks the code that each use refers to, if its condition holds. That code may
+// satisfy further conditions, so it repeats until none holds. The remaining uses never run, and go to l.idle.
 func (l *liveness) markConditionalUses() {
 	for {
 		i := slices.IndexFunc(l.conditional, func(use conditionalUse) bool { return use.runs() })
@@ -72,9 +78,10 @@ func (l *liveness) startsScheduler(library *types.Package) bool {
 		for _, selected := range typeutil.IntuitiveMethodSet(t, nil) {
 			switch m := selected.Obj().(*types.Func); {
 			case !catalog.CallbackOf(ssax.MethodSymbol(m)).Starts:
-			case l.marked[m]:
+				continue
+			case l.marked[m]: // live code refers to the method
 				return true
-			case l.dispatched[methodKey(m)], l.isConverted(t): // an interface may lead to it
+			case l.dispatched[methodKey(m)], l.isConverted(t): // it may be called through an interface
 				return true
 			}
 		}
@@ -86,12 +93,21 @@ func (l *liveness) startsScheduler(library *types.Package) bool {
 func (l *liveness) mayNeedResult(constructor *types.Signature) bool {
 	for result := range constructor.Results().Variables() {
 		switch t := ssax.NamedOf(result.Type()); {
-		case ssax.IsError(result.Type()):
-		case t == nil, !l.own[t.Obj().Pkg()], l.marked[t.Obj()]:
+		case ssax.IsError(result.Type()): // the container does not provide it
+			continue
+		case t == nil, !l.own[t.Obj().Pkg()]: // the uses of unnamed types and of a library's types are not tracked
 			return true
-		case ssax.StructOf(t) != nil && slices.ContainsFunc(slices.Collect(ssax.StructOf(t).Fields()), (*types.Var).Embedded):
-			return true // with an embedded fx.Out, it provides each field
+		case l.marked[t.Obj()]: // live code refers to the type
+			return true
+		case hasEmbeddedField(t): // if that is fx.Out, the container provides each field separately
+			return true
 		}
 	}
 	return false
+}
+
+// hasEmbeddedField reports whether t is or points to a struct with an embedded field.
+func hasEmbeddedField(t types.Type) bool {
+	s := ssax.StructOf(t)
+	return s != nil && slices.ContainsFunc(slices.Collect(s.Fields()), (*types.Var).Embedded)
 }

@@ -7,11 +7,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
 
-// This file finds the functions that a call has a library run. Like any callback, each belongs to
-// the call that supplies it, and not to a helper that only passes it on:
+// This file finds the tasks of a call: the functions that it hands to a library or a goroutine to run.
+// A task belongs to the call that supplies it, and not to a helper that only passes it on. Otherwise
+// each caller of the helper would seem to run the tasks of all the others.
 //
-//	g.Go(task(e))         // the result of a factory
-//	all(reserve, charge)  // a list, where all passes each element to g.Go
+//	g.Go(task(e))         // the task is the function that task(e) returns
+//	all(reserve, charge)  // both are tasks of this call, if all passes its arguments to g.Go
 
 // TasksOf returns the functions that the call n of f supplies, and that a library or a goroutine then runs.
 func (g *Graph) TasksOf(f *ir.Func, n *ir.Node) (tasks []string) {
@@ -23,22 +24,30 @@ func (g *Graph) TasksOf(f *ir.Func, n *ir.Node) (tasks []string) {
 		return tasks
 	}
 	for i, v := range n.Args {
-		switch {
-		case v == nil, v.Kind == ir.ValueUnknown, v.Kind == ir.ValueConst, v.Kind == ir.ValueParam: // as most arguments are
-		case len(g.indirectFuncs[ir.ParamKey(helper.Symbol, i)]) > 0 && g.runsAsTask(parameter{helper, i}):
+		if !maySupplyFunc(v) { // this cheap test rejects most arguments
+			continue
+		}
+		receivesFuncs := len(g.indirectFuncs[ir.ParamKey(helper.Symbol, i)]) > 0
+		if receivesFuncs && g.runsAsTask(parameter{helper, i}) {
 			tasks = append(tasks, g.SuppliedFuncs(v, f)...)
 		}
 	}
 	return tasks
 }
 
+// maySupplyFunc reports whether v, which may be nil, is of a kind that can supply a function.
+// A parameter is not, because the caller supplies its value.
+func maySupplyFunc(v *ir.Value) bool {
+	return v != nil && v.Kind != ir.ValueUnknown && v.Kind != ir.ValueConst && v.Kind != ir.ValueParam
+}
+
 // SuppliedFuncs returns the functions that v, a value in f, may be or list, apart from those
 // that the callers of f supply.
 func (g *Graph) SuppliedFuncs(v *ir.Value, f *ir.Func) (funcs []string) {
 	switch v = v.Unwrap(); {
-	case v == nil, v.Kind == ir.ValueParam, v.Kind == ir.ValueUnknown, v.Kind == ir.ValueConst:
+	case !maySupplyFunc(v):
 		return nil
-	case v.Kind == ir.ValueFree:
+	case v.Kind == ir.ValueFree: // a captured variable: continue with its value in the enclosing function
 		parent := g.prog.Funcs[f.Parent]
 		if closure := closureIn(parent, f.Symbol); closure != nil {
 			return g.SuppliedFuncs(closure.Of[v.Index], parent)
@@ -52,22 +61,24 @@ func (g *Graph) SuppliedFuncs(v *ir.Value, f *ir.Func) (funcs []string) {
 	return g.PossibleFuncs(v, f.Symbol)
 }
 
-// closureIn returns the value with which f, which may be nil, calls, passes or returns one of its closures, or nil.
+// closureIn returns the value in f that creates the closure with the given symbol. It returns nil
+// if f is nil, or neither calls, passes nor returns that closure.
 func closureIn(f *ir.Func, symbol string) (closure *ir.Value) {
-	isIt := func(v *ir.Value) bool {
-		closure = v
+	matches := func(v *ir.Value) bool {
+		closure = v // the search stops at the first match
 		return v.Kind == ir.ValueClosure && v.Name == symbol
 	}
-	holdsIt := func(v *ir.Value) bool { return v.Contains(isIt) }
-	usesIt := func(n *ir.Node) bool {
-		return holdsIt(n.Dynamic) || slices.ContainsFunc(n.Args, holdsIt) || slices.ContainsFunc(n.Results, holdsIt)
+	holds := func(v *ir.Value) bool { return v.Contains(matches) }
+	usesClosure := func(n *ir.Node) bool {
+		return holds(n.Dynamic) || slices.ContainsFunc(n.Args, holds) || slices.ContainsFunc(n.Results, holds)
 	}
-	if f == nil || !f.Any(usesIt) {
+	if f == nil || !f.Any(usesClosure) {
 		return nil
 	}
 	return closure
 }
 
+// A parameter identifies a parameter of f by its index.
 type parameter struct {
 	f     *ir.Func
 	index int
@@ -83,10 +94,13 @@ func (p parameter) isIn(v *ir.Value) bool {
 func (g *Graph) runsAsTask(p parameter) bool {
 	isRun := func(p parameter) bool {
 		return p.f.Any(func(n *ir.Node) bool {
-			return slices.ContainsFunc(n.Tasks(), p.isIn) || n.Kind == ir.NodeGo && p.isIn(n.Dynamic)
+			if slices.ContainsFunc(n.Tasks(), p.isIn) { // g.Go(p)
+				return true
+			}
+			return n.Kind == ir.NodeGo && p.isIn(n.Dynamic) // go p()
 		})
 	}
-	receivers := func(p parameter) (next []parameter) {
+	passedTo := func(p parameter) (next []parameter) {
 		for n := range p.f.Calls() {
 			for i, arg := range n.Args {
 				if callee := g.prog.Funcs[n.Static]; callee != nil && p.isIn(arg) {
@@ -96,5 +110,5 @@ func (g *Graph) runsAsTask(p parameter) bool {
 		}
 		return next
 	}
-	return cfg.Reaches(isRun, receivers, p)
+	return cfg.Reaches(isRun, passedTo, p)
 }

@@ -8,6 +8,9 @@ import (
 	"strings"
 )
 
+// This file handles modules that declare a newer Go version than deliverylint was built with.
+// For a main module that is an error. A dependency is read as if it declared the known version.
+
 // knownLanguage is the newest version of the language that the parser and the type checker
 // of this build accept, such as "go1.26".
 var knownLanguage = build.Default.ReleaseTags[len(build.Default.ReleaseTags)-1]
@@ -32,7 +35,7 @@ func (l *loader) checkLanguage() error {
 func installCommand(goVersion string) string {
 	const install = "go install ./cmd/deliverylint"
 	toolchain := goVersion
-	if i := strings.IndexAny(goVersion, " -"); i >= 0 { // experiments or a vendor's name follow
+	if i := strings.IndexAny(goVersion, " -"); i >= 0 { // as in "go1.26.0 X:jsonv2", or with a vendor's suffix
 		toolchain = goVersion[:i]
 	}
 	if runtime.GOOS == "windows" { // this works in PowerShell too
@@ -41,7 +44,8 @@ func installCommand(goVersion string) string {
 	return "GOTOOLCHAIN=" + toolchain + " " + install
 }
 
-// goVersion returns the language version of a package, at most the known one.
+// goVersion returns the language version with which to type-check the package n. It is no newer than
+// knownLanguage, and "" if the package's module declares none.
 func (n *node) goVersion() string {
 	switch m := n.meta.Module; {
 	case m == nil, m.GoVersion == "":

@@ -12,12 +12,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// idleStreams computes Details.IdleStreams for a call that takes its stream from one field of
-// a struct, and depends on another:
+// This file finds the Redis streams for which a call is switched off. One consumer type often serves
+// several streams, and makes a call only if an option is set:
 //
 //	if r.reclaimAfter > 0 { rdb.XAutoClaim(ctx, &redis.XAutoClaimArgs{Stream: r.stream}) }
 //
-// These are the streams of the literals that leave out the second field.
+//	&reader{stream: "orders", reclaimAfter: time.Minute}
+//	&reader{stream: "refunds"}
+//
+// Here the call is never made for "refunds", which is called an idle stream of the call.
+
+// idleStreams returns the idle streams of call. It finds the consumer whose field supplies the stream,
+// then the options of that type which the dominating branches require, then the literals that omit one.
 func (b *funcBuilder) idleStreams(call ssa.CallInstruction) (idle []ir.Text) {
 	args := flatArgs(call.Common())
 	if len(args) == 0 {
@@ -29,7 +35,8 @@ func (b *funcBuilder) idleStreams(call ssa.CallInstruction) (idle []ir.Text) {
 			continue
 		}
 		for block := call.Block(); block != nil; block = block.Idom() {
-			if option, owner := requiredField(block); owner != nil && types.Identical(owner.Type(), consumer.Type()) {
+			option, owner := requiredField(block)
+			if owner != nil && types.Identical(owner.Type(), consumer.Type()) {
 				idle = append(idle, b.streamsWithout(consumer, stream, option)...)
 			}
 		}
@@ -37,24 +44,29 @@ func (b *funcBuilder) idleStreams(call ssa.CallInstruction) (idle []ir.Text) {
 	return idle
 }
 
-// requiredField returns a field that must not be zero for block to be entered, and its struct, which is nil if there is none.
-func requiredField(block *ssa.BasicBlock) (string, ssa.Value) {
+// requiredField returns the field that must not be zero for block to be entered, and the struct that
+// holds the field. It returns "" and nil if there is none.
+//
+//	if r.enabled { block }
+//	if r.interval <= 0 { return }; block
+func requiredField(block *ssa.BasicBlock) (field string, owner ssa.Value) {
 	if len(block.Preds) != 1 {
 		return "", nil
 	}
-	from := block.Preds[0]
-	branch, ok := from.Instrs[len(from.Instrs)-1].(*ssa.If)
-	if !ok {
+	pred := block.Preds[0]
+	tested := ssax.Cond(pred)
+	if tested == nil {
 		return "", nil
 	}
-	tested, holdsForZero := branch.Cond, false
+	holdsForZero := false
 	if test, ok := tested.(*ssa.BinOp); ok {
 		if bound, ok := test.Y.(*ssa.Const); ok && ssax.IsZero(bound) {
-			tested, holdsForZero = test.X, test.Op == token.EQL || test.Op == token.LEQ || test.Op == token.GEQ
+			tested = test.X
+			holdsForZero = test.Op == token.EQL || test.Op == token.LEQ || test.Op == token.GEQ
 		}
 	}
-	if holdsForZero == (block == from.Succs[0]) {
-		return "", nil
+	if isTrueBranch := block == pred.Succs[0]; holdsForZero == isTrueBranch {
+		return "", nil // a zero value leads to block
 	}
 	return ssax.LoadedField(tested)
 }
@@ -72,11 +84,14 @@ func (b *funcBuilder) streamsWithout(consumer ssa.Value, stream, option string) 
 		return literal
 	}
 	hasField := func(literal ssa.Value, field string) bool {
-		return slices.ContainsFunc(contents.Members, func(m defs.Member) bool { return m.Field == field && literalOf(m) == literal })
+		return slices.ContainsFunc(contents.Members, func(m defs.Member) bool {
+			return m.Field == field && literalOf(m) == literal
+		})
 	}
 	for _, m := range contents.Members {
 		switch {
-		case m.Field == option && !hasField(literalOf(m), stream): // a default, which any of them may get
+		case m.Field == option && !hasField(literalOf(m), stream):
+			// The option is assigned apart from a stream, perhaps as a default, so any consumer may have it.
 			return nil
 		case m.Field == stream && !hasField(literalOf(m), option):
 			texts = append(texts, b.texts(m.Value)...)

@@ -13,32 +13,44 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// recordMiddleware registers the functions that run before the endpoint of the route n:
+// This file finds the middleware of an HTTP route: the functions that run before its endpoint.
+// Here, first, second and third are the middleware of the endpoint pay:
 //
 //	hooks := r.Group("/hooks", first)
 //	hooks.Use(second)
 //	hooks.POST("/pay", third, pay)
+
+// recordMiddleware registers the middleware of the route that call adds. n is the node of the call.
+// Middleware from the library of a webhook sender also identifies the sender of the route.
 func (b *funcBuilder) recordMiddleware(n *ir.Node, call ssa.CallInstruction) {
-	var chain []ssa.Value
+	route := n.Route()
+	funcs := b.funcsOnRoute(route, call.Common())
+	endpoint := stripConversions(servingArg(call.Common()))
+	for _, fn := range funcs {
+		if fn != endpoint {
+			b.register(ir.MiddlewareKey(b.symbol, b.ids[call]), fn)
+			route.Sender = cmp.Or(route.Sender, senderOfFunc(fn))
+		}
+	}
+}
+
+// funcsOnRoute returns the middleware and the endpoint of the route that call adds. It goes outwards
+// from call through the enclosing groups, and takes the functions that are passed to each of
+// these calls, or to an earlier Use on the same router.
+func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs []ssa.Value) {
 	seen := map[*ssa.CallCommon]bool{}
-	for c := call.Common(); c != nil && !seen[c]; c = b.groupOf(c) {
+	for c := call; c != nil && !seen[c]; c = b.groupOf(c) {
 		seen[c] = true
-		chain = append(chain, funcArgs(c)...)
+		funcs = append(funcs, funcArgs(c)...)
 		router, _ := ssax.ReceiverAndArgs(c)
-		for _, use := range usesOf(router) {
-			prefix := ssax.ConstText(argAt(use, 0)) // Fiber's Use may take a path
-			if use.Pos() < c.Pos() && strings.Contains(n.Route().Path, prefix) {
-				chain = append(chain, funcArgs(use)...)
+		for _, use := range useCalls(router) {
+			prefix := ssax.ConstText(argAt(use, 0)) // Fiber's Use may take a path; otherwise this is ""
+			if use.Pos() < c.Pos() && strings.Contains(route.Path, prefix) {
+				funcs = append(funcs, funcArgs(use)...)
 			}
 		}
 	}
-	endpoint := stripConversions(servingArg(call.Common()))
-	for _, v := range chain {
-		if v != endpoint {
-			b.register(ir.MiddlewareKey(b.symbol, b.ids[call]), v)
-			n.Route().Sender = cmp.Or(n.Route().Sender, senderOfFunc(v))
-		}
-	}
+	return funcs
 }
 
 // funcArgs returns the functions among the arguments of c, including the variadic ones.
@@ -56,8 +68,8 @@ func funcArgs(c *ssa.CallCommon) (funcs []ssa.Value) {
 	return funcs
 }
 
-// usesOf returns the calls of the method Use on a router, which may be nil, in its function.
-func usesOf(router ssa.Value) (uses []*ssa.CallCommon) {
+// useCalls returns the calls router.Use(...) in the function that router belongs to. router may be nil.
+func useCalls(router ssa.Value) (uses []*ssa.CallCommon) {
 	if embedded, ok := router.(*ssa.FieldAddr); ok {
 		router = embedded.X
 	}
@@ -72,7 +84,8 @@ func usesOf(router ssa.Value) (uses []*ssa.CallCommon) {
 	return uses
 }
 
-// senderOfFunc returns the sender whose library declares the function or method value v, or "".
+// senderOfFunc returns the broker name of the webhook sender for which the catalog lists the function
+// or method value v, or "".
 func senderOfFunc(v ssa.Value) string {
 	if fn := ssax.FuncOf(v); fn != nil {
 		declared, _ := fn.Object().(*types.Func)

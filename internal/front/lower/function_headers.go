@@ -10,6 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
+// This file recognizes reads of request headers. The names of the headers show which service sends a
+// webhook, and which values change when that service retries.
+
 // headerReadBy returns the constant name of the request header that v reads, or "".
 //
 //	r.Header.Get("svix-id")
@@ -19,13 +22,7 @@ import (
 func headerReadBy(v ssa.Value) string {
 	switch v := v.(type) {
 	case *ssa.Call:
-		recv, args := ssax.ReceiverAndArgs(&v.Call)
-		switch {
-		case recv != nil && len(args) > 0 && catalog.ReadsHeader(ssax.TypeName(recv.Type()), ssax.CalleeName(&v.Call)):
-			return ssax.ConstText(args[0])
-		case len(args) == 2 && ssax.IsString(v.Type()) && holdsHeaders(args[0]):
-			return ssax.ConstText(args[1])
-		}
+		return headerReadByCall(v)
 	case *ssa.Lookup:
 		if name := ssax.ConstText(v.Index); name != "" && holdsHeaders(v.X) {
 			return name
@@ -40,10 +37,28 @@ func headerReadBy(v ssa.Value) string {
 	return ""
 }
 
+// headerReadByCall is like headerReadBy for a call.
+func headerReadByCall(call *ssa.Call) string {
+	recv, args := ssax.ReceiverAndArgs(&call.Call)
+	if len(args) == 0 {
+		return ""
+	}
+	if recv != nil && catalog.ReadsHeader(ssax.TypeName(recv.Type()), ssax.CalleeName(&call.Call)) {
+		return ssax.ConstText(args[0])
+	}
+	// A helper of the form func(headers, name) string is assumed to look up the name.
+	if len(args) == 2 && ssax.IsString(call.Type()) && holdsHeaders(args[0]) {
+		return ssax.ConstText(args[1])
+	}
+	return ""
+}
+
+// holdsHeaders reports whether v is a map that is named like the headers of a request.
 func holdsHeaders(v ssa.Value) bool {
 	return ssax.IsMap(v.Type()) && catalog.HeaderMaps.Has(variableName(v))
 }
 
+// taggedHeader returns the header that a struct tag binds to the given field of owner, or "".
 func taggedHeader(owner types.Type, field int) string {
 	if s := ssax.StructOf(owner); s != nil {
 		return reflect.StructTag(s.Tag(field)).Get("header")

@@ -34,24 +34,7 @@ type keyReader struct {
 // keyAccess returns the key-value access that c performs, or nil.
 func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 	if n.Entry != nil {
-		access := &ir.KeyAccess{
-			Op: classify.KeyOpOf(n.Entry.Kind), Store: n.Entry.Library,
-			Memory: catalog.MemoryBrokers.Has(n.Entry.Broker),
-		}
-		if n.Entry.Kind == catalog.Write && r.entries.callsRedis(c) {
-			access.Op = r.hashMark(r.entries.commandOf(c))
-		}
-		if access.Op == 0 {
-			return nil
-		}
-		access.Key, access.TTL = r.deps.lineage(argAt(c, n.Entry.Key)), r.expiry(c)
-		if key := argAt(c, n.Entry.Key); key != nil && ssax.IsString(key.Type()) {
-			access.Text = r.knownText(defs.Local(key))
-		}
-		if r.entries.callsRedis(c) {
-			r.describeCommand(r.entries.commandOf(c), access)
-		}
-		return access
+		return r.catalogAccess(n.Entry, c)
 	}
 	if ssax.BuiltinName(c) == "delete" && r.types.sharedMap(c.Args[0]) != "" {
 		return r.mapAccess(ir.KeyDelete, c.Args[0], c.Args[1])
@@ -59,36 +42,80 @@ func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 	return r.cacheAccess(c)
 }
 
-// hashMark returns the access of a write to a hash that is named like a record of handled messages, or 0.
-func (r *keyReader) hashMark(sent command) ir.KeyOp {
+// catalogAccess is like keyAccess for a call with a catalog entry.
+func (r *keyReader) catalogAccess(entry *catalog.Entry, c *ssa.CallCommon) *ir.KeyAccess {
+	op := classify.KeyOpOf(entry.Kind)
+	if entry.Kind == catalog.Write && r.entries.callsRedis(c) {
+		op = r.dedupeWriteOp(r.entries.commandOf(c))
+	}
+	if op == 0 {
+		return nil
+	}
+	key := argAt(c, entry.Key)
+	access := &ir.KeyAccess{
+		Op:     op,
+		Store:  entry.Library,
+		Memory: catalog.MemoryBrokers.Has(entry.Broker),
+		Key:    r.deps.lineage(key),
+		TTL:    r.expiry(c),
+	}
+	if key != nil && ssax.IsString(key.Type()) {
+		access.Text = r.knownText(defs.Local(key))
+	}
+	if r.entries.callsRedis(c) {
+		r.describeCommand(r.entries.commandOf(c), access)
+	}
+	return access
+}
+
+// dedupeWriteOp returns the operation of a Redis write whose key is named like a record of handled
+// messages. It returns 0 for other writes, which store ordinary data.
+//
+//	rdb.HSet(ctx, "processed", id, 1)
+func (r *keyReader) dedupeWriteOp(sent command) ir.KeyOp {
 	if len(sent.operands) == 0 || !heuristic.DedupeName.Matches(r.knownText(defs.Local(sent.operands[0]))) {
 		return 0
 	}
 	return classify.KeyOpOf(catalog.CommandNamed(sent.name).Kind)
 }
 
-// describeCommand completes the access of a Redis command. A field or member is a part of its key.
+// describeCommand completes the access of a Redis command from its operands.
 func (r *keyReader) describeCommand(sent command, access *ir.KeyAccess) {
-	switch layout := catalog.CommandNamed(sent.name).Layout; {
-	case layout == catalog.OneValue && len(sent.operands) > 0:
-		access.Field = r.valueName(defs.Local(sent.operands[0]))
-	case (layout == catalog.FieldPairs || layout == catalog.SetMembers) && len(sent.operands) > 1:
-		member := r.deps.lineage(sent.operands[1])
-		if slices.Contains(member.FieldNames(), "Member") { // without its score
-			member = member.Field("Member")
+	switch catalog.CommandNamed(sent.name).Layout {
+	case catalog.OneValue: // GET key
+		if len(sent.operands) > 0 {
+			access.Field = r.valueName(defs.Local(sent.operands[0]))
 		}
-		access.Key, access.Field = &ir.Lineage{}, ssax.ConstText(sent.operands[1])
-		access.Key.Add(r.deps.lineage(sent.operands[0]))
-		access.Key.Add(member.Flatten())
-		if strings.EqualFold(sent.name, "ZSCORE") {
-			access.Field = scoreField
-		} else if access.Field == "" && strings.EqualFold(sent.name, "HGET") {
-			access.Field = r.valueName(defs.Local(sent.operands[1]))
+	case catalog.FieldPairs, catalog.SetMembers: // HGET key field, SADD key member
+		if len(sent.operands) > 1 {
+			r.describeMember(sent, access)
 		}
 	}
 }
 
-// valueName names the value of a Redis key by the last constant word of the key.
+// describeMember completes an access to a field of a hash or a member of a set.
+// The Redis key and the member together identify the entry, so access.Key derives from both.
+func (r *keyReader) describeMember(sent command, access *ir.KeyAccess) {
+	key, member := sent.operands[0], sent.operands[1]
+	identity := r.deps.lineage(member)
+	if slices.Contains(identity.FieldNames(), "Member") { // redis.Z{Score: score, Member: id}
+		identity = identity.Field("Member")
+	}
+	access.Key = &ir.Lineage{}
+	access.Key.Add(r.deps.lineage(key))
+	access.Key.Add(identity.Flatten())
+
+	access.Field = ssax.ConstText(member)
+	switch {
+	case strings.EqualFold(sent.name, "ZSCORE"):
+		access.Field = scoreField
+	case access.Field == "" && strings.EqualFold(sent.name, "HGET"): // a computed field, such as id+":version"
+		access.Field = r.valueName(defs.Local(member))
+	}
+}
+
+// valueName names the value of a Redis key by the last constant word of the key:
+// "version" for "order:"+id+":version". It returns "value" if the key has no such word.
 func (ix *funcIndex) valueName(key defs.Value) string {
 	words := append([]string{"value"}, ix.keyWords(key)...)
 	return words[len(words)-1]
@@ -118,7 +145,8 @@ func (r *keyReader) cacheAccess(c *ssa.CallCommon) *ir.KeyAccess {
 	if inner := ssax.LoadedAddr[*ssa.FieldAddr](cache); inner != nil && !r.types.isAnalyzedType(inner.X.Type()) {
 		cache = inner.X // the method is promoted from a field of the library's type
 	}
-	op, store := cacheOp(method.Package+"."+method.Type+"."+method.Name), cmp.Or(ssax.LocationKey(cache), ssax.LoadedLocation(cache))
+	op := cacheOp(method.Package + "." + method.Type + "." + method.Name)
+	store := cmp.Or(ssax.LocationKey(cache), ssax.LoadedLocation(cache))
 	if op == 0 || store == "" {
 		return nil
 	}
@@ -158,6 +186,7 @@ func (r *keyReader) mapNode(pos token.Pos, op ir.KeyOp, m, key ssa.Value) *ir.No
 	return &ir.Node{Pos: r.syntax.position(pos), Text: shortKey(access.Store), KeyAccess: access}
 }
 
+// mapAccess describes an operation on m[key], where m is a shared map.
 func (r *keyReader) mapAccess(op ir.KeyOp, m, key ssa.Value) *ir.KeyAccess {
 	return &ir.KeyAccess{Op: op, Store: r.types.sharedMap(m), Memory: true, Key: r.deps.lineage(key)}
 }

@@ -11,13 +11,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// This file follows the headers that a webhook's sender makes anew for each attempt. They come with
-// the message, but say no more about it than the clock does.
+// This file handles per-attempt headers: those, such as a signature or its timestamp, that the sender of
+// a webhook computes anew each time it retries. They arrive with the message, but can neither identify
+// nor order it, so their lineage is nondeterministic like that of time.Now().
 
-// changesPerAttempt reports whether v is a header that differs in each attempt of a sender.
+// changesPerAttempt reports whether v reads a per-attempt header.
 //
-// It disregards one that is passed with the body to code that may not be read. The result would
-// seem to derive from both, although a verifier returns only the event:
+// It reports false if the header is passed, along with a []byte, to a function that has neither source
+// nor a catalog entry. Such a function probably verifies the body and returns the event. Its result
+// is assumed to derive from all arguments, so the header would make the event seem nondeterministic:
 //
 //	event, err := gateway.Parse(body, r.Header.Get("Stripe-Signature"))
 func (ix *funcIndex) changesPerAttempt(v ssa.Value) bool {
@@ -30,21 +32,30 @@ func (ix *funcIndex) changesPerAttempt(v ssa.Value) bool {
 	})
 }
 
-// withAttemptFields returns the lineage of a loaded struct in which such a header has replaced a
-// decoded field, or nil. Otherwise the field would seem to hold either.
+// withAttemptFields returns the lineage of a loaded struct in which a field has just been overwritten
+// with a nondeterministic value, in a function that reads a per-attempt header. Otherwise it returns nil.
 //
-//	json.Unmarshal(body, &e); e.Version = sentAt; apply(e)
+//	json.Unmarshal(body, &e)
+//	e.Version = sentAt
+//	apply(e)
+//
+// The usual lineage of a variable ignores the order of stores, so e.Version would seem to come from body too.
 func (lb *lineageBuilder) withAttemptFields(load *ssa.UnOp) *ir.Lineage {
 	variable, isLocal := load.X.(*ssa.Alloc)
 	fields, isStruct := load.Type().Underlying().(*types.Struct)
-	if !isLocal || !isStruct || !slices.ContainsFunc(lb.out.Exchange.Headers, catalog.ChangesPerAttempt) {
+	if !isLocal || !isStruct {
 		return nil
 	}
-	whole, out, isReplaced := lb.of(variable), new(ir.Lineage), false
+	if !slices.ContainsFunc(lb.out.Exchange.Headers, catalog.ChangesPerAttempt) {
+		return nil
+	}
+	whole := lb.of(variable)
+	out := new(ir.Lineage)
+	isReplaced := false
 	for i := range fields.NumFields() {
 		name := fields.Field(i).Name()
 		from := whole.Field(name)
-		if last := lb.of(lastAssigned(variable, i, load)); last != nil && last.Sources == ir.FromNondeterministic && len(last.Refs) == 0 {
+		if last := lb.of(lastAssigned(variable, i, load)); isOnlyNondeterministic(last) {
 			from, isReplaced = last, true
 		}
 		out.AddField(name, from, 0)
@@ -53,6 +64,11 @@ func (lb *lineageBuilder) withAttemptFields(load *ssa.UnOp) *ir.Lineage {
 		return nil
 	}
 	return out
+}
+
+// isOnlyNondeterministic reports whether lineage, which may be nil, has a nondeterministic source and no other.
+func isOnlyNondeterministic(lineage *ir.Lineage) bool {
+	return lineage != nil && lineage.Sources == ir.FromNondeterministic && len(lineage.Refs) == 0
 }
 
 // lastAssigned returns the value that the block of load has assigned to a field of the variable,

@@ -13,35 +13,54 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
-// callDelta recognizes append(x.Items, item), x.Balance.Add(amount) on a library's
-// number type or a value object, and x.Expires.AddDate(0, 1, 0).
+// This file decides which calls may update a stored value. See lineage_deltas.go.
+
+// callDelta returns a reference to the delta that v computes, or nil:
+//
+//	append(x.Items, item)
+//	x.Expires.AddDate(0, 1, 0)
+//	x.Balance.Add(amount)
 func (lb *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 	c := v.Common()
-	if f, ok := c.Value.(*ssa.Builtin); ok {
-		if f.Name() == "append" && len(c.Args) == 2 && !appendsIfAbsent(v) {
-			return lb.delta(v, v.Pos(), c.Args[0], c.Args[1])
+	if builtin, ok := c.Value.(*ssa.Builtin); ok {
+		if builtin.Name() == "append" && len(c.Args) == 2 && !appendsIfAbsent(v) {
+			return lb.delta(v, c.Args...)
 		}
 		return nil
 	}
-	fn := c.StaticCallee()
 	if extendsTime(v) {
-		return lb.delta(v, v.Pos(), c.Args...)
+		return lb.delta(v, c.Args...)
 	}
-	if o := lb.libraryDelta(v); o != nil {
-		return o
+	if delta := lb.libraryDelta(v); delta != nil {
+		return delta
 	}
+	switch {
+	case isBigSum(c):
+		return lb.delta(v, c.Args[1:]...) // the receiver only takes the result
+	case isMethodSum(c):
+		return lb.delta(v, c.Args...)
+	}
+	return nil
+}
+
+// isBigSum reports whether c is z.Add(x, y) or z.Sub(x, y) of package math/big.
+func isBigSum(c *ssa.CallCommon) bool {
+	fn := c.StaticCallee()
 	isBigOperation := fn != nil && len(c.Args) == 3 && ssax.PackageOf(fn) == "math/big"
-	if isBigOperation && (fn.Name() == "Add" || fn.Name() == "Sub") {
-		return lb.delta(v, v.Pos(), c.Args[1:]...) // the receiver only takes the result
-	}
+	return isBigOperation && (fn.Name() == "Add" || fn.Name() == "Sub")
+}
+
+// isMethodSum reports whether c is a call such as x.Add(y), on a library's number type or a value object.
+func isMethodSum(c *ssa.CallCommon) bool {
+	fn := c.StaticCallee()
 	isBinaryMethod := fn != nil && fn.Signature.Recv() != nil && len(c.Args) == 2
-	if !isBinaryMethod || len(fn.Blocks) > 0 && !combinesValues(fn.Signature) {
-		return nil
+	if !isBinaryMethod {
+		return false
 	}
-	if !isSumMethod(fn) || isTime(c.Args[0]) {
-		return nil
+	if len(fn.Blocks) > 0 && !combinesValues(fn.Signature) { // cart.Add(item) is no sum
+		return false
 	}
-	return lb.delta(v, v.Pos(), c.Args[0], c.Args[1])
+	return isSumMethod(fn) && !isTime(c.Args[0]) // extendsTime decides for times
 }
 
 // libraryDelta recognizes the sums and products that the catalog lists:
@@ -56,11 +75,12 @@ func (lb *lineageBuilder) libraryDelta(v *ssa.Call) *ir.Lineage {
 	}
 	switch symbol := lb.symbolOf(c.StaticCallee()); {
 	case catalog.SumFuncs.Has(symbol):
-		return lb.delta(v, v.Pos(), flatArgs(c)...)
+		return lb.delta(v, flatArgs(c)...)
 	case catalog.ProductFuncs.Has(symbol):
 		return lb.possibleDelta(v, c.Args...)
 	case catalog.FoldFuncs.Has(symbol) && len(c.Args) == 3 && accumulates(ssax.FuncOf(c.Args[1])):
-		return lb.delta(v, v.Pos(), c.Args[2], c.Args[0])
+		items, initial := c.Args[0], c.Args[2]
+		return lb.delta(v, initial, items)
 	}
 	return nil
 }
@@ -92,13 +112,16 @@ func isSumMethod(fn *ssa.Function) bool {
 	return fn.Name() == "Add" || fn.Name() == "Sub" || fn.Name() == "Subtract"
 }
 
+// isTime reports whether the type of v is named Time, in any package.
 func isTime(v ssa.Value) bool { return ssax.TypeName(v.Type()) == "Time" }
 
-// extendsTime reports whether v adds to a time that is not read from the clock on the spot.
+// extendsTime reports whether v adds to a time that may be stored, as x.Expires.Add(d) does.
+// The direct result of a library call, as in time.Now().Add(d), does not count.
 func extendsTime(v *ssa.Call) bool {
 	fn := v.Common().StaticCallee()
 	returnsTime := fn != nil && fn.Signature.Recv() != nil && isTime(v)
-	if !returnsTime || fn.Name() != "Add" && fn.Name() != "AddDate" {
+	adds := returnsTime && (fn.Name() == "Add" || fn.Name() == "AddDate")
+	if !adds {
 		return false
 	}
 	from, isCall := v.Common().Args[0].(*ssa.Call)
@@ -108,7 +131,9 @@ func extendsTime(v *ssa.Call) bool {
 // combinesValues reports whether a method takes and returns the type of its receiver.
 func combinesValues(method *types.Signature) bool {
 	t := method.Recv().Type()
-	return method.Results().Len() > 0 && types.Identical(method.Params().At(0).Type(), t) && types.Identical(method.Results().At(0).Type(), t)
+	return method.Results().Len() > 0 &&
+		types.Identical(method.Params().At(0).Type(), t) &&
+		types.Identical(method.Results().At(0).Type(), t)
 }
 
 // appendsIfAbsent reports whether the append v is guarded by a membership test such
@@ -118,9 +143,13 @@ func appendsIfAbsent(v *ssa.Call) bool {
 	if base == nil {
 		return false
 	}
-	if searchesBefore(v, list, base) {
-		return true
-	}
+	return searchesBefore(v, list, base) || testsMembershipBefore(v, list)
+}
+
+// testsMembershipBefore reports whether v is on either branch of a membership test of the field named list:
+//
+//	if !slices.Contains(order.Items, item) { ... }
+func testsMembershipBefore(v *ssa.Call, list string) bool {
 	for b := v.Block(); b != nil && b.Idom() != nil; b = b.Idom() {
 		cond := ssax.Cond(b.Idom())
 		if not, ok := cond.(*ssa.UnOp); ok && not.Op == token.NOT {
@@ -131,7 +160,8 @@ func appendsIfAbsent(v *ssa.Call) bool {
 			continue
 		}
 		fn := test.Common().StaticCallee()
-		if name, _ := ssax.LoadedField(test.Common().Args[0]); name == list && fn != nil && heuristic.MembershipFunc.Matches(fn.Name()) {
+		searched, _ := ssax.LoadedField(test.Common().Args[0])
+		if searched == list && fn != nil && heuristic.MembershipFunc.Matches(fn.Name()) {
 			return true
 		}
 	}
@@ -142,20 +172,22 @@ func appendsIfAbsent(v *ssa.Call) bool {
 //
 //	for _, id := range order.Items { if id == item { return nil } }
 func searchesBefore(v *ssa.Call, list string, base ssa.Value) bool {
-	for _, block := range v.Parent().Blocks {
-		head := block.Idom()
-		if head == nil || !head.Dominates(v.Block()) || block.Dominates(v.Block()) {
+	readsElement := func(instr ssa.Instruction) bool {
+		element, ok := instr.(*ssa.IndexAddr)
+		if !ok {
+			return false
+		}
+		name, owner := ssax.LoadedField(element.X)
+		return name == list && owner == base
+	}
+	for _, body := range v.Parent().Blocks {
+		// Every path to v passes the head of an earlier loop, but need not enter its body.
+		head := body.Idom()
+		if head == nil || !head.Dominates(v.Block()) || body.Dominates(v.Block()) {
 			continue
 		}
-		readsElement := slices.ContainsFunc(block.Instrs, func(instr ssa.Instruction) bool {
-			element, ok := instr.(*ssa.IndexAddr)
-			if !ok {
-				return false
-			}
-			name, owner := ssax.LoadedField(element.X)
-			return name == list && owner == base
-		})
-		if readsElement && slices.ContainsFunc(block.Succs, func(next *ssa.BasicBlock) bool { return next != head && len(next.Succs) == 0 }) {
+		leavesFunc := func(next *ssa.BasicBlock) bool { return next != head && len(next.Succs) == 0 }
+		if slices.ContainsFunc(body.Instrs, readsElement) && slices.ContainsFunc(body.Succs, leavesFunc) {
 			return true
 		}
 	}

@@ -12,25 +12,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// arithmeticDelta recognizes x.Count + n and x.Count - n, and the other updates of a field in place.
+// This file decides which binary operations may update a stored value. See lineage_deltas.go.
+
+// arithmeticDelta returns a reference to the delta that v computes, or nil:
+//
+//	x.Count + n
+//	x.Price *= rate
+//	x.Log += line
 func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
-	basic, ok := v.Type().Underlying().(*types.Basic)
-	isDelta := false
-	switch {
-	case !ok:
-	case basic.Info()&types.IsString != 0: // a branch may test whether the text is there already
-		isDelta = isCompoundAssignment(v) && isOnlyLoad(v.X)
-	case v.Op == token.ADD, v.Op == token.SUB:
-		isDelta = !startsCounter(v)
-	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR: // elsewhere these convert units
-		if isDelta = isCompoundAssignment(v); !isDelta {
-			return lb.possibleDelta(v, v.X, v.Y)
-		}
-	}
-	if !isDelta {
+	if _, ok := v.Type().Underlying().(*types.Basic); !ok {
 		return nil
 	}
-	return lb.delta(v, v.Pos(), v.X, v.Y)
+	switch {
+	case ssax.IsString(v.Type()):
+		// Another load of the field may test whether the text is there already.
+		if isCompoundAssignment(v) && isOnlyLoad(v.X) {
+			return lb.delta(v, v.X, v.Y)
+		}
+	case v.Op == token.ADD, v.Op == token.SUB:
+		if !startsCounter(v) {
+			return lb.delta(v, v.X, v.Y)
+		}
+	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR:
+		if isCompoundAssignment(v) {
+			return lb.delta(v, v.X, v.Y)
+		}
+		return lb.possibleDelta(v, v.X, v.Y) // it may only convert a unit
+	}
+	return nil
 }
 
 // isCompoundAssignment reports whether v is stored where its first operand is from, as in x.f *= n or m[k] += n.

@@ -2,6 +2,7 @@ package lower
 
 import (
 	"go/token"
+	"go/types"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
@@ -11,76 +12,127 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// pendingDelta is a delta whose operands are traced after the function has been
-// lowered.
+// This file records deltas. A delta is a value that may be computed from a stored value, so that
+// writing it back is not idempotent:
+//
+//	account := load(id)
+//	account.Balance += e.Amount // a delta with the base account and the field Balance
+//	save(account)
+//
+// The expressions that qualify are recognized in lineage_deltaoperators.go and lineage_deltacalls.go.
+// Recording takes two steps. While the function is lowered, delta picks the operands that may be the
+// old value, and adds an [ir.Delta] without lineages. Afterwards, resolveDeltas traces those operands.
+// Whether one of them really comes from a store is decided by later stages.
+
+// A pendingDelta holds the operands of the [ir.Delta] with the same index until they are traced.
 type pendingDelta struct {
-	base          ssa.Value
-	others, parts []ssa.Value
-	pos           token.Pos
+	base     ssa.Value   // the struct or map that holds the old value, or nil; becomes Delta.Base
+	others   []ssa.Value // the operands that may be stored values; becomes Delta.Others
+	operands []ssa.Value // all operands; becomes Delta.All
+	pos      token.Pos
 }
 
-// delta records the sum v as a delta and returns a reference to it. It returns nil
-// if no operand can be a value that was read from a store.
-func (lb *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
-	if _, ok := lb.deltas[v]; !ok {
-		delta, pending := ir.Delta{Offset: addedConstant(v)}, pendingDelta{parts: parts, pos: pos}
-		for i, p := range parts {
-			_, constant := p.(*ssa.Const)
-			_, phi := p.(*ssa.Phi)
-			name, base := ssax.LoadedField(p)
-			if base == nil && i == 0 && isCompoundAssignment(v) {
-				name, base = containerOf(p)
-			}
-			switch {
-			case constant, isResetBefore(p), phi && len(lb.loops[p.(*ssa.Phi).Block()]) > 0 && ssax.IsIncrement(v):
-			case isTime(v) && i > 0: // only the time that is extended matters, not the duration
-			case isTime(v): // a deadline is often computed from another field, so its column must match
-				pending.others = append(pending.others, p)
-			case base != nil && ssax.HasMember(base.Type(), "Valid") && !lb.types.isRecord(base.Type()): // sql.NullInt64
-				pending.others = append(pending.others, base)
-			case base != nil && pending.base == nil:
-				delta.Field, pending.base = name, base
-				pending.others = append(pending.others, p) // it may be scanned from a column with another name
-			default:
-				pending.others = append(pending.others, p)
-			}
-		}
-		if ssax.IsSlice(v.Type()) {
-			pending.others = nil // most appends only collect the rows of a query
-		}
-		if pending.base == nil && pending.others == nil {
-			return nil
-		}
-		delta.Pos = lb.syntax.position(pos)
-		lb.deltas[v] = len(lb.out.Deltas)
-		lb.out.Deltas, lb.pendingDeltas = append(lb.out.Deltas, delta), append(lb.pendingDeltas, pending)
+// delta records v, which is computed from the operands, as a delta and returns a reference to it.
+// It returns nil if no operand can be a value that was read from a store.
+func (lb *lineageBuilder) delta(v ssa.Value, operands ...ssa.Value) *ir.Lineage {
+	if index, ok := lb.deltas[v]; ok {
+		return deltaRef(index)
 	}
-	return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: lb.deltas[v]}}}
+	delta := ir.Delta{Offset: addedConstant(v)}
+	pending := pendingDelta{operands: operands, pos: v.Pos()}
+	for i, operand := range operands {
+		if !lb.mayBeOldValue(operand, v) {
+			continue
+		}
+		field, base := ssax.LoadedField(operand)
+		if base == nil && i == 0 && isCompoundAssignment(v) { // row.Counts[k] += n
+			field, base = containerOf(operand)
+		}
+		switch {
+		case isTime(v) && i > 0: // in t.Add(d), only t matters
+		case isTime(v): // a deadline is often computed from another field, so it gets no base and its column must match
+			pending.others = append(pending.others, operand)
+		case base != nil && lb.isNullWrapper(base.Type()): // in n.Int64 + 1, the stored value is n
+			pending.others = append(pending.others, base)
+		case base != nil && pending.base == nil: // the first operand that is a field
+			delta.Field, pending.base = field, base
+			pending.others = append(pending.others, operand) // it may be scanned from a column with another name
+		default:
+			pending.others = append(pending.others, operand)
+		}
+	}
+	if ssax.IsSlice(v.Type()) {
+		pending.others = nil // most appends only collect the rows of a query
+	}
+	if pending.base == nil && pending.others == nil {
+		return nil
+	}
+	return lb.addDelta(v, delta, pending)
+}
+
+// addDelta adds a new delta for v to the function, and returns a reference to it.
+func (lb *lineageBuilder) addDelta(v ssa.Value, delta ir.Delta, pending pendingDelta) *ir.Lineage {
+	delta.Pos = lb.syntax.position(v.Pos())
+	lb.deltas[v] = len(lb.out.Deltas)
+	lb.out.Deltas = append(lb.out.Deltas, delta)
+	lb.pendingDeltas = append(lb.pendingDeltas, pending)
+	return deltaRef(lb.deltas[v])
+}
+
+// deltaRef returns a lineage that refers to Func.Deltas[index].
+func deltaRef(index int) *ir.Lineage {
+	return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: index}}}
+}
+
+// mayBeOldValue reports whether an operand of sum may still hold what was read from a store.
+func (lb *lineageBuilder) mayBeOldValue(operand, sum ssa.Value) bool {
+	switch operand := operand.(type) {
+	case *ssa.Const:
+		return false
+	case *ssa.Phi:
+		isLoopCounter := len(lb.loops[operand.Block()]) > 0 && ssax.IsIncrement(sum)
+		return !isLoopCounter
+	}
+	return !isResetBefore(operand)
+}
+
+// isNullWrapper reports whether t holds one nullable column, as sql.NullInt64 does.
+func (lb *lineageBuilder) isNullWrapper(t types.Type) bool {
+	return ssax.HasMember(t, "Valid") && !lb.types.isRecord(t)
 }
 
 // resolveDeltas computes the lineage of the operands of all deltas.
 func (lb *lineageBuilder) resolveDeltas() {
 	for i := 0; i < len(lb.pendingDeltas); i++ { // tracing one delta may add others
-		p := lb.pendingDeltas[i]
-		base := lb.lineage(p.base) // also renews the budget
-		others, all := lb.union(p.others).Flatten(), lb.union(p.parts).Flatten()
-		for _, operand := range p.others {
-			field, row := ssax.LoadedField(operand)
-			if row == nil {
-				continue
-			}
-			column := catalog.ColumnInTag(tagOf(row.Type(), field))
-			if column != "" && !catalog.SameName(column, field) {
-				others.Add(lb.of(row).Field(column).Flatten())
-			}
+		pending := lb.pendingDeltas[i]
+		base := lb.lineage(pending.base) // comes first, because it renews the budget that union spends
+		others := lb.union(pending.others).Flatten()
+		all := lb.union(pending.operands).Flatten()
+		for _, operand := range pending.others {
+			lb.addTaggedColumn(operand, others)
 		}
-		// The lineage of the row itself omits this, because the write would seem to store loaded data.
-		if write := lb.returningWrite(p.base, p.pos); write != nil {
+		// The lineage of a row omits what a RETURNING clause puts in it, because that same write would
+		// seem to store loaded data. For a later delta, the returned values are loaded data.
+		if write := lb.returningWrite(pending.base, pending.pos); write != nil {
 			base = lb.readBy(write)
 			all.Add(base.Field(lb.out.Deltas[i].Field))
 		}
 		delta := &lb.out.Deltas[i]
 		delta.Base, delta.Others, delta.All = base, others, all
+	}
+}
+
+// addTaggedColumn adds the lineage of a column to out, if v loads a field whose tag gives the column another name:
+//
+//	Total int `db:"amount"`
+func (lb *lineageBuilder) addTaggedColumn(v ssa.Value, out *ir.Lineage) {
+	field, row := ssax.LoadedField(v)
+	if row == nil {
+		return
+	}
+	column := catalog.ColumnInTag(tagOf(row.Type(), field))
+	if column != "" && !catalog.SameName(column, field) {
+		out.Add(lb.of(row).Field(column).Flatten())
 	}
 }
 
@@ -114,31 +166,36 @@ func alwaysPrecedes(a, b ssa.Instruction) bool {
 	return a.Block().Dominates(b.Block())
 }
 
-// possibleDelta records the product or negation v if an operand may be from a query,
-// and otherwise returns nil. The delta names an old value only if it has a variable factor, as
-// balance * e.Rate does. With a constant one, v may only convert a unit.
-func (lb *lineageBuilder) possibleDelta(v ssa.Value, parts ...ssa.Value) *ir.Lineage {
-	isFixed := func(p ssa.Value) bool {
-		made, ok := p.(*ssa.Call) // such as decimal.NewFromInt(100)
-		return isConstant(p) || ok && len(made.Call.Args) > 0 && isConstant(made.Call.Args[0])
-	}
-	hasVariableFactor := len(parts) > 1 && !slices.ContainsFunc(parts, isFixed)
+// possibleDelta is like delta for a product or negation, which is less often an update than a sum is.
+// It returns nil unless an operand looks like the result of a query. The operands count as old values
+// only if there are several and none is a constant:
+//
+//	balance * e.Rate // may update the balance
+//	balance * 100    // may only convert a unit
+func (lb *lineageBuilder) possibleDelta(v ssa.Value, operands ...ssa.Value) *ir.Lineage {
+	hasVariableFactor := len(operands) > 1 && !slices.ContainsFunc(operands, isFixedFactor)
 	switch {
-	case slices.ContainsFunc(parts, isScanned):
-	case hasVariableFactor && slices.ContainsFunc(parts, isFetched):
+	case slices.ContainsFunc(operands, isScanned): // row.Scan(&balance)
+	case hasVariableFactor && slices.ContainsFunc(operands, isFetched): // balance, err := load(id)
 	default:
 		return nil
 	}
-	if _, ok := lb.deltas[v]; !ok {
-		pending := pendingDelta{parts: parts}
-		if hasVariableFactor {
-			pending.others = parts
-		}
-		lb.deltas[v] = len(lb.out.Deltas)
-		lb.out.Deltas = append(lb.out.Deltas, ir.Delta{Pos: lb.syntax.position(v.Pos())})
-		lb.pendingDeltas = append(lb.pendingDeltas, pending)
+	if index, ok := lb.deltas[v]; ok {
+		return deltaRef(index)
 	}
-	return lb.delta(v, v.Pos())
+	pending := pendingDelta{operands: operands}
+	if hasVariableFactor {
+		pending.others = operands
+	}
+	return lb.addDelta(v, ir.Delta{}, pending)
+}
+
+// isFixedFactor reports whether v is a constant, or is made from one as in decimal.NewFromInt(100).
+func isFixedFactor(v ssa.Value) bool {
+	if call, ok := v.(*ssa.Call); ok {
+		return len(call.Call.Args) > 0 && isConstant(call.Call.Args[0])
+	}
+	return isConstant(v)
 }
 
 // isFetched reports whether v is a result of a call that can fail, or a field of one.
@@ -162,17 +219,19 @@ func isScanned(v ssa.Value) bool {
 	return variable != nil && isBoxedVariable(variable)
 }
 
-// containerOf is like [ssax.LoadedField] for an entry of a map that is a field, or a variable to decode into.
-// Any other map may merely add up rows.
-func containerOf(v ssa.Value) (string, ssa.Value) {
+// containerOf is like [ssax.LoadedField] for an entry of a map that may have been read from a store:
+//
+//	row.Counts[k]                            // "Counts" and row
+//	json.Unmarshal(data, &counts); counts[k] // "counts" and that variable
+//
+// It returns "" and nil for any other map, which may merely add up rows.
+func containerOf(v ssa.Value) (name string, owner ssa.Value) {
 	entry, ok := v.(*ssa.Lookup)
 	if !ok {
 		return "", nil
 	}
-	if variable := ssax.LoadedAddr[*ssa.Alloc](entry.X); variable != nil {
-		for range ssax.Uses[*ssa.MakeInterface](variable) {
-			return variable.Comment, variable
-		}
+	if variable := ssax.LoadedAddr[*ssa.Alloc](entry.X); variable != nil && isBoxedVariable(variable) {
+		return variable.Comment, variable
 	}
 	return ssax.LoadedField(entry.X)
 }

@@ -14,16 +14,17 @@ import (
 
 // withPlainLoops returns the type information from which the SSA form of u is built.
 //
-// The builder turns the body of a range over a function into a closure, and its jumps into
-// assignments. That is needed where the iterator has effects between the rounds. One that only
-// goes through its operands is given the type of a map instead, so that the builder emits an
-// ordinary loop, and these two have the same verdicts by construction:
+// The SSA builder turns the body of a range over a function into a closure, and its break and return
+// statements into assignments. That form is harder to analyze, and is needed only if the iterator has
+// effects of its own. A plain iterator has none: it only yields the parts of its operands. In a copy of
+// u.Info, each call that a loop gets a plain iterator from is given a map type. The builder then emits
+// an ordinary loop, so that these two get the same verdicts:
 //
 //	for _, id := range strings.Split(ids, ",") { ... }
 //	for id := range strings.SplitSeq(ids, ",") { ... } // as over a map[string]bool
 func withPlainLoops(u *Unit) *types.Info {
 	info := u.Info
-	for node := range u.Info.Scopes { // it has each range statement, and few other nodes
+	for node := range u.Info.Scopes { // cheaper than a walk of the syntax; each range statement has a scope
 		loop, ok := node.(*ast.RangeStmt)
 		if !ok {
 			continue
@@ -36,7 +37,7 @@ func withPlainLoops(u *Unit) *types.Info {
 		if typed.Type = plainIteratorType(u.Info, call); typed.Type == nil {
 			continue
 		}
-		if info == u.Info { // the fixes and other analyzers need the real types
+		if info == u.Info { // copy before the first change: the fixes and other analyzers need the real types
 			info = new(*u.Info)
 			info.Types = maps.Clone(u.Info.Types)
 		}
@@ -45,8 +46,8 @@ func withPlainLoops(u *Unit) *types.Info {
 	return info
 }
 
-// plainIteratorType returns a map from the first to the second value that the result of call
-// yields. It returns nil unless that is an iterator without effects.
+// plainIteratorType returns map[K]V if call returns a plain iter.Seq2[K, V], and map[K]bool if it
+// returns a plain iter.Seq[K]. Otherwise it returns nil.
 func plainIteratorType(info *types.Info, call *ast.CallExpr) types.Type {
 	callee := typeutil.Callee(info, call)
 	if !catalog.PlainIterators.Has(ssax.ObjectSymbol(callee).Package) {

@@ -9,9 +9,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// This file reads the requests of DynamoDB. A transaction or batch has an effect for each of its parts.
+// This file reads a DynamoDB request for one item: the item, the update and condition expressions,
+// and the values of the placeholders in those expressions.
+//
+//	&dynamodb.UpdateItemInput{
+//		UpdateExpression:          aws.String("ADD total :n"),
+//		ExpressionAttributeValues: map[string]types.AttributeValue{":n": amount},
+//	}
 
-// readRequest completes v, whose Whole is the lineage of a request for one item.
+// readRequest fills in v.Request, and adds the attributes of the item to v.Whole.
+// The caller must have set v.Whole to the lineage of the request.
 func (q *queryReader) readRequest(request defs.Value, v *ir.Operands) {
 	v.Whole = q.withItemFields(v.Whole, request)
 	r := expressionReader{queryReader: q, out: v}
@@ -39,7 +46,8 @@ func (q *queryReader) requestFields(request defs.Value) map[string][]defs.Value 
 	return fields
 }
 
-// withItemFields is like withSetFields for a DynamoDB request whose item is a marshaled struct or a map.
+// withItemFields returns whole, the lineage of the request, with a field such as "Item.total" for each
+// attribute of the item. A lineage otherwise merges the values of a nested struct or map.
 func (q *queryReader) withItemFields(whole *ir.Lineage, request defs.Value) *ir.Lineage {
 	for _, m := range q.tracer.Contents(request).Members {
 		if m.Field != catalog.RequestItem {
@@ -55,12 +63,17 @@ func (q *queryReader) withItemFields(whole *ir.Lineage, request defs.Value) *ir.
 	return whole
 }
 
-func isUntraced(o *ir.Lineage) bool { return o == nil || o.Flatten().Sources.Has(ir.FromUnknown) }
+// isUntraced reports whether the origin of a value, or of a part of it, is unknown.
+func isUntraced(lineage *ir.Lineage) bool {
+	return lineage == nil || lineage.Flatten().Sources.Has(ir.FromUnknown)
+}
 
-// bind records v as a value of a placeholder.
+// bind records v as a value of a placeholder. If the placeholder has a value already, the lineages are
+// merged, and the result is unknown (nil) if either is.
 func (r *expressionReader) bind(placeholder string, v defs.Value) {
 	value := ir.RequestValue{Placeholder: placeholder, Of: &ir.Lineage{}, IsSet: r.isSet(v)}
-	if value.Of.Add(r.lineage(v).Flatten()); !v.In(r.fn) && isUntraced(value.Of) {
+	value.Of.Add(r.lineage(v).Flatten())
+	if !v.In(r.fn) && isUntraced(value.Of) {
 		value.Of = nil
 	}
 	values := r.out.Request.Values
@@ -74,20 +87,25 @@ func (r *expressionReader) bind(placeholder string, v defs.Value) {
 	}
 }
 
-// isSet computes RequestValue.IsSet.
+// isSet reports whether v is a DynamoDB set. ADD is idempotent for a set, but not for a number.
 func (r *expressionReader) isSet(v defs.Value) ir.Outcome {
 	contents := r.tracer.Contents(v)
-	if slices.ContainsFunc(contents.Members, func(m defs.Member) bool { return catalog.IsAttributeSet(m.Field) }) {
-		return ir.Yes
+	for _, m := range contents.Members {
+		if catalog.IsAttributeSet(m.Field) { // &dynamodb.AttributeValue{SS: tags}
+			return ir.Yes
+		}
 	}
 	for _, def := range contents.Defs {
+		if catalog.IsAttributeSet(ssax.TypeName(def.SSA.Type())) { // &types.AttributeValueMemberSS{Value: tags}
+			return ir.Yes
+		}
 		call, _ := ssax.CallOf(def.SSA)
-		if catalog.IsAttributeSet(ssax.TypeName(def.SSA.Type())) || call != nil && catalog.IsAttributeSet(ssax.CalleeName(&call.Call)) {
+		if call != nil && catalog.IsAttributeSet(ssax.CalleeName(&call.Call)) { // value.SetSS(tags)
 			return ir.Yes
 		}
 	}
 	if t := ssax.Unbox(v.SSA).Type(); ssax.IsSlice(t) || ssax.HasMember(t, "MarshalDynamoDBAttributeValue") {
-		return ir.Unknown
+		return ir.Unknown // it may be marshaled as a set
 	}
 	return ir.No
 }

@@ -16,29 +16,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// An expressionReader translates the calls of DynamoDB's expression builder to the text that they build:
+// An expressionReader translates the calls of DynamoDB's expression builder to the text that they build,
+// so that later stages need only understand text. This request has the update "ADD #total :v0":
 //
-//	expression.Add(expression.Name("total"), expression.Value(n))    ADD #total :v0
+//	u := expression.Add(expression.Name("total"), expression.Value(n))
+//	x, err := expression.NewBuilder().WithUpdate(u).Build()
+//	input.UpdateExpression = x.Update()
 //
-// It goes from the call x.Update() in the request back to Build, WithUpdate and the actions. An
-// update has all the actions that any path adds. A condition must be the same on all paths.
-// If a part is not understood, so is the whole expression.
+// The reader follows receivers from x.Update() back to WithUpdate, and translates the argument. An update
+// consists of actions (Set, Add, Delete, Remove), and gets all those that any path adds. A condition must be
+// the same on all paths. If any part is not understood, the whole expression is unknown.
 type expressionReader struct {
 	*queryReader
-	out    *ir.Operands
-	failed bool
+	out    *ir.Operands // receives the values of the placeholders
+	failed bool         // a part of the current expression was not understood
 }
 
-// expression returns the lineage of the expression in a field of the request, given its values and their own lineage.
-func (r *expressionReader) expression(values []defs.Value, plain *ir.Lineage) *ir.Lineage {
+// expression returns the text of an expression as a constant lineage. values holds what is assigned to
+// the expression's field of the request. Unless that is one constant or one result of the builder,
+// expression returns fallback.
+func (r *expressionReader) expression(values []defs.Value, fallback *ir.Lineage) *ir.Lineage {
 	if len(values) != 1 {
-		return plain
+		return fallback
 	}
 	text, isConstant := r.constant(values[0])
 	if !isConstant {
 		getter, isBuilt := r.soleCall(values[0])
 		if !isBuilt {
-			return plain
+			return fallback
 		}
 		r.failed = false
 		if text = r.built(getter); r.failed {
@@ -52,7 +57,7 @@ func (r *expressionReader) expression(values []defs.Value, plain *ir.Lineage) *i
 	return out
 }
 
-// fail records that a part is not understood, and returns its text.
+// fail marks the current expression as not understood. It returns "" for the caller to return as its text.
 func (r *expressionReader) fail() string {
 	r.failed = true
 	return ""
@@ -67,7 +72,8 @@ func builderCall(def defs.Value) (link, bool) {
 	return link{call: &call.Call, at: def}, catalog.IsExpressionBuilder(calleeSymbol(&call.Call).Package)
 }
 
-// soleCall returns the call of the builder that v is, apart from the zero that accompanies an error.
+// soleCall returns the call of the builder that defines v, and whether that is the only definition.
+// Constants are ignored, such as the zero value in: return expression.Expression{}, err.
 func (r *expressionReader) soleCall(v defs.Value) (link, bool) {
 	traced := r.tracer.Trace(v)
 	r.needsCaller = r.needsCaller || traced.Unbound
@@ -98,42 +104,50 @@ func (r *expressionReader) built(getter link) string {
 	return r.fail()
 }
 
-// update returns the actions of an UpdateBuilder. Its copies share them, so a call counts even if its result is unused.
+// update returns the text of the actions of the UpdateBuilder v.
+//
+// The copies of a builder share their actions, so u.Set(...) counts even if its result is unused.
+// The search therefore goes both ways from each builder: back to the calls that define it, and
+// forward to the calls that have it as their receiver.
 func (r *expressionReader) update(v defs.Value) string {
 	var actions []string
 	seen := map[defs.Value]bool{}
-	for builders := []defs.Value{v}; len(builders) > 0; builders = builders[1:] {
-		traced := r.tracer.Trace(builders[0])
+	for queue := []defs.Value{v}; len(queue) > 0; queue = queue[1:] {
+		builder := queue[0]
+		traced := r.tracer.Trace(builder)
 		r.needsCaller = r.needsCaller || traced.Unbound
 		if traced.Incomplete || r.limits.Exceeds(limit.QueryChain, len(actions), r.symbol) {
 			return r.fail()
 		}
-		for _, def := range slices.Concat(traced.Defs, r.actionsOn(builders[0])) {
-			if isEmpty := isConstant(def.SSA) || allocOf(def.SSA) != nil; isEmpty || seen[def] {
+		for _, def := range slices.Concat(traced.Defs, r.actionsOn(builder)) {
+			isZeroBuilder := isConstant(def.SSA) || allocOf(def.SSA) != nil
+			if isZeroBuilder || seen[def] {
 				continue
 			}
-			l, ok := builderCall(def)
+			action, ok := builderCall(def)
 			if !ok {
 				return r.fail()
 			}
-			seen[def], builders = true, append(builders, def)
-			recv, args := ssax.ReceiverAndArgs(l.call)
+			seen[def] = true
+			queue = append(queue, def)
+			recv, args := ssax.ReceiverAndArgs(action.call)
 			if recv != nil {
-				builders = append(builders, def.With(recv))
+				queue = append(queue, def.With(recv))
 			}
-			if entries := r.assignedMap(l); entries != nil && r.out.Request.Entries == nil {
-				r.out.Request.Entries = entries
-			} else {
-				actions = append(actions, r.fill(catalog.BuilderActions[ssax.CalleeName(l.call)], r.operandsAt(def, args)))
+			if entries := r.assignedMap(action); entries != nil && r.out.Request.Entries == nil {
+				r.out.Request.Entries = entries // the names are not constant, so the action has no text
+				continue
 			}
+			form := catalog.BuilderActions[ssax.CalleeName(action.call)]
+			actions = append(actions, r.fill(form, r.operandsAt(def, args)))
 		}
 	}
-	slices.Reverse(actions)
+	slices.Reverse(actions) // a chain of calls was read from its end
 	return strings.Join(actions, " ")
 }
 
-// actionsOn returns the calls with which its function adds to the UpdateBuilder v. It fails if
-// a closure, or a helper that returns nothing, may do so.
+// actionsOn returns the builder's calls whose receiver is v, or a copy of v in the same function.
+// It calls fail if v reaches a closure or a helper without results, which may add actions unseen.
 func (r *expressionReader) actionsOn(v defs.Value) (calls []defs.Value) {
 	copies := []ssa.Value{v.SSA}
 	for i := 0; i < len(copies); i++ {
@@ -168,23 +182,33 @@ func (r *expressionReader) actionsOn(v defs.Value) (calls []defs.Value) {
 //
 //	for name, v := range fields { u = u.Set(expression.Name(name), expression.Value(v)) }
 func (r *expressionReader) assignedMap(l link) *ir.Lineage {
-	iteration := func(arg int) *ssa.Next {
-		if wrapper, ok := r.soleCall(l.arg(arg)); ok && len(wrapper.call.Args) == 1 {
-			if part, ok := ssax.Unbox(wrapper.call.Args[0]).(*ssa.Extract); ok && part.Index == arg+1 {
-				next, _ := part.Tuple.(*ssa.Next)
-				return next
-			}
-		}
-		return nil
-	}
+	const keyIndex, valueIndex = 1, 2 // in the tuple (ok, key, value) of an ssa.Next
 	if ssax.CalleeName(l.call) != "Set" {
 		return nil
 	}
-	next := iteration(0)
-	if next == nil || next != iteration(1) || next.Parent() != l.at.SSA.Parent() {
+	next := r.iterationOf(l.arg(0), keyIndex)
+	if next == nil || next != r.iterationOf(l.arg(1), valueIndex) {
+		return nil
+	}
+	if next.Parent() != l.at.SSA.Parent() { // the loop is in another function than the action
 		return nil
 	}
 	return r.lineage(l.at.With(next.Iter.(*ssa.Range).X))
+}
+
+// iterationOf returns the step of a range loop that yields x at the given index, if operand is
+// a call such as expression.Name(x). Otherwise it returns nil.
+func (r *expressionReader) iterationOf(operand defs.Value, index int) *ssa.Next {
+	wrapper, ok := r.soleCall(operand)
+	if !ok || len(wrapper.call.Args) != 1 {
+		return nil
+	}
+	variable, ok := ssax.Unbox(wrapper.call.Args[0]).(*ssa.Extract)
+	if !ok || variable.Index != index {
+		return nil
+	}
+	next, _ := variable.Tuple.(*ssa.Next)
+	return next
 }
 
 // operand returns the text of a name, value, function or condition.
@@ -203,16 +227,18 @@ func (r *expressionReader) operand(v defs.Value) string {
 		return r.name(l.arg(0))
 	case name == "Value", name == "ValueWithOptions":
 		return r.placeholder(l.arg(0))
-	case catalog.BuilderSeparators[name] != "":
+	case catalog.BuilderSeparators[name] != "": // And(left, right, more...)
 		more, isListed := ssax.VariadicArgs(args[2])
 		r.failed = r.failed || !isListed
 		all := r.operandsAt(l.at, slices.Concat(args[:2], more))
-		return r.fill(catalog.BuilderForms[name], []string{all[0], strings.Join(all[1:], catalog.BuilderSeparators[name])})
+		rest := strings.Join(all[1:], catalog.BuilderSeparators[name])
+		return r.fill(catalog.BuilderForms[name], []string{all[0], rest})
 	default:
 		return r.fill(catalog.BuilderForms[name], r.operandsAt(l.at, args))
 	}
 }
 
+// operandsAt returns the texts of args, which are arguments of the call at.
 func (r *expressionReader) operandsAt(at defs.Value, args []ssa.Value) []string {
 	return slicex.Map(args, func(arg ssa.Value) string { return r.operand(at.With(arg)) })
 }

@@ -14,49 +14,72 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// A requestPart is the literal of a put, update, delete, check or statement.
+// This file reads the compound requests of DynamoDB: transactions, batches and PartiQL statements.
+// Such a request consists of parts, each a put, update, delete, condition check or statement:
+//
+//	&dynamodb.TransactWriteItemsInput{TransactItems: []types.TransactWriteItem{
+//		{Put: &types.Put{...}},
+//		{Update: &types.Update{...}},
+//	}}
+//
+// If all parts are found, the call gets an effect for each, except for the checks. In a transaction,
+// each effect also lists the other parts, because a failed condition of one part cancels them all.
+// If a part may be missing, the call keeps a single effect for the whole request.
+
+// A requestPart is the literal of a part or, during the search, a value that contains parts.
 type requestPart struct {
 	defs.Value
-	optional bool
+	optional bool // the call may be made without it
 }
 
-// compoundEffects returns the effects of the parts of the request of l, given the one that its catalog entry describes.
-func (q *queryReader) compoundEffects(base ir.Effect, l link, compound catalog.CompoundRequest) (effects []ir.Effect) {
+// compoundEffects returns the effects of the call l. base is the effect that its catalog entry describes.
+func (q *queryReader) compoundEffects(base ir.Effect, l link, compound catalog.CompoundRequest) []ir.Effect {
 	call, request := q.instructionOf(l.call), l.arg(l.entry.Entity)
 	if call == nil || request.SSA == nil {
 		return []ir.Effect{base}
 	}
-	base.Atomic = compound.Atomic
-	base.Data.Request = ir.Request{IsPartiQL: compound.PartiQL, Failures: compound.Failures}
-	if compound.Failures != "" && call.Value() != nil {
-		base.Data.Request.FailuresUse = resultUse(call.Value(), []string{compound.Failures}, map[ssa.Value]bool{})
-	}
+	describeCompound(&base, call, compound)
 	if q.requestFields(request)[catalog.RequestToken] != nil {
 		base.Data.Request.Token = base.Data.Whole.Field(catalog.RequestToken)
 	}
-	if compound.PartiQL { // until its text is read
-		base.Statement = &sqltext.Statement{Verb: sqltext.VerbUnknown}
-		if !ignoresResults(call) {
-			base.Kind = catalog.Read
-		}
-	}
-	parts, isComplete := q.requestParts(requestPart{Value: request}, call.Block(), map[defs.Value]bool{})
-	if !isComplete || len(parts) == 0 {
+	finder := partFinder{queryReader: q, callBlock: call.Block(), seen: map[defs.Value]bool{}}
+	if isComplete := finder.collect(requestPart{Value: request}); !isComplete || len(finder.parts) == 0 {
 		return []ir.Effect{base}
 	}
+	return q.partEffects(base, finder.parts, compound)
+}
+
+// describeCompound records in e what the method and the use of its results say about all parts.
+func describeCompound(e *ir.Effect, call ssa.CallInstruction, compound catalog.CompoundRequest) {
+	e.Atomic = compound.Atomic
+	e.Data.Request = ir.Request{IsPartiQL: compound.PartiQL, Failures: compound.Failures}
+	if compound.Failures != "" && call.Value() != nil {
+		e.Data.Request.FailuresUse = resultUse(call.Value(), []string{compound.Failures}, map[ssa.Value]bool{})
+	}
+	if compound.PartiQL {
+		// Unless partiQLEffect can read its text, a statement whose results are used is taken for a read.
+		e.Statement = &sqltext.Statement{Verb: sqltext.VerbUnknown}
+		if !ignoresResults(call) {
+			e.Kind = catalog.Read
+		}
+	}
+}
+
+// partEffects returns a completed copy of base for each part that is not a condition check.
+func (q *queryReader) partEffects(base ir.Effect, parts []requestPart, compound catalog.CompoundRequest) []ir.Effect {
 	read := q.itemEffect
 	if compound.PartiQL {
 		read = q.partiQLEffect
 	}
-	var all []ir.RequestPart
-	for _, part := range parts {
-		e, summary := read(base, part.Value)
-		e.Data.Request.Optional = part.optional
-		effects, all = append(effects, e), append(all, summary)
+	effects := make([]ir.Effect, len(parts))
+	summaries := make([]ir.RequestPart, len(parts))
+	for i, part := range parts {
+		effects[i], summaries[i] = read(base, part.Value)
+		effects[i].Data.Request.Optional = part.optional
 	}
-	for i := range effects {
-		if compound.Atomic {
-			effects[i].Data.Request.Beside = slices.Concat(all[:i], all[i+1:])
+	if compound.Atomic {
+		for i := range effects {
+			effects[i].Data.Request.Beside = slices.Concat(summaries[:i], summaries[i+1:])
 		}
 	}
 	isCheck := func(e ir.Effect) bool { return e.Op == "" && e.Statement == nil }
@@ -73,42 +96,55 @@ func (q *queryReader) instructionOf(c *ssa.CallCommon) ssa.CallInstruction {
 	return nil
 }
 
-// requestParts returns the parts in v, which is a request, one of its lists or wrappers, or a part, and
-// whether these are all. The call is in the block use.
-func (q *queryReader) requestParts(v requestPart, use *ssa.BasicBlock, seen map[defs.Value]bool) (parts []requestPart, isComplete bool) {
-	if seen[v.Value] {
-		return nil, true
+// A partFinder descends from a request through its lists, maps and wrappers to the parts.
+type partFinder struct {
+	*queryReader
+	callBlock *ssa.BasicBlock // of the call that sends the request
+	seen      map[defs.Value]bool
+	parts     []requestPart
+}
+
+// collect adds the parts in v, and reports whether it has found all of them.
+func (f *partFinder) collect(v requestPart) bool {
+	if f.seen[v.Value] {
+		return true
 	}
-	seen[v.Value] = true
-	contents := q.tracer.Contents(v.Value)
+	f.seen[v.Value] = true
+	contents := f.tracer.Contents(v.Value)
 	if !isInSight(contents) {
-		q.needsCaller = q.needsCaller || contents.Unbound
-		return nil, false
+		f.needsCaller = f.needsCaller || contents.Unbound
+		return false
 	}
-	if t := v.SSA.Type(); isRequestPart(t) && !ssax.IsSlice(t) {
-		varies := len(contents.Defs) > 1 || slices.ContainsFunc(contents.Members, func(m defs.Member) bool { return q.mayBypass(m.Block, use) })
+	isConditional := func(m defs.Member) bool { return f.mayBypass(m.Block, f.callBlock) }
+	if t := v.SSA.Type(); isRequestPart(t) && !ssax.IsSlice(t) { // v is itself a part
+		dependsOnPath := len(contents.Defs) > 1 || slices.ContainsFunc(contents.Members, isConditional)
 		for _, def := range contents.Defs {
 			if !ssax.IsNil(def.SSA) {
-				parts = append(parts, requestPart{def, v.optional || varies})
+				f.parts = append(f.parts, requestPart{Value: def, optional: v.optional || dependsOnPath})
 			}
 		}
-		return parts, true
+		return true
 	}
 	for _, m := range contents.Members {
-		t := m.Value.SSA.Type()
-		if byTable, ok := t.Underlying().(*types.Map); ok {
-			t = byTable.Elem()
-		}
-		if !isRequestPart(t) && !catalog.HoldsRequestParts(ssax.TypeName(t)) {
+		if !leadsToParts(m.Value.SSA.Type()) {
 			continue
 		}
-		inner, ok := q.requestParts(requestPart{m.Value, v.optional || q.mayBypass(m.Block, use)}, use, seen)
-		if !ok || m.Value.Shared { // a list in a field may hold the parts of other calls
-			return nil, false
+		if !f.collect(requestPart{Value: m.Value, optional: v.optional || isConditional(m)}) {
+			return false
 		}
-		parts = append(parts, inner...)
+		if m.Value.Shared { // a list in a field may hold the parts of other calls
+			return false
+		}
 	}
-	return parts, true
+	return true
+}
+
+// leadsToParts reports whether t is the type of a part or of its wrapper, or a list or map of these.
+func leadsToParts(t types.Type) bool {
+	if byTable, ok := t.Underlying().(*types.Map); ok {
+		t = byTable.Elem()
+	}
+	return isRequestPart(t) || catalog.HoldsRequestParts(ssax.TypeName(t))
 }
 
 // isRequestPart reports whether t is the type of a part, or of a list of them.
@@ -117,7 +153,8 @@ func isRequestPart(t types.Type) bool {
 	return ok
 }
 
-// itemEffect returns e as the effect of a part that is no statement, and what that means to the other parts.
+// itemEffect completes e as the effect of a put, update, delete or check. It also returns the summary
+// of the part that the other parts of a transaction get in Request.Beside.
 func (q *queryReader) itemEffect(e ir.Effect, part defs.Value) (ir.Effect, ir.RequestPart) {
 	e.Op = catalog.RequestParts[ssax.TypeName(part.SSA.Type())]
 	e.Data = ir.Operands{Whole: q.lineage(part), InRequest: e.Op != catalog.Delete, Request: e.Data.Request}
@@ -146,15 +183,19 @@ func (q *queryReader) partiQLEffect(e ir.Effect, part defs.Value) (ir.Effect, ir
 		e.Data.Whole = q.lineage(values[0]).Flatten()
 		e.Data.Params = q.partiQLParams(values[0])
 	}
-	if s.Verb == sqltext.VerbUpdate && !s.Partial && !e.Conditional { // it only names its item
-		return e, ir.RequestPart{}
+	if s.Verb == sqltext.VerbUpdate && !s.Partial && !e.Conditional {
+		return e, ir.RequestPart{} // the WHERE clause only selects the item, and counts as no condition
 	}
 	return e, mayCancel
 }
 
-// partiQLParams returns the values in a literal list, which may be marshaled, or nil.
+// partiQLParams returns the lineage of each parameter of a statement, or nil unless they are a literal list:
+//
+//	[]types.AttributeValue{fee, id}
+//	attributevalue.MarshalList([]any{fee, id})
 func (q *queryReader) partiQLParams(list defs.Value) (params []*ir.Lineage) {
-	if call, _ := ssax.CallOf(list.SSA); call != nil && ssax.CalleeName(&call.Call) == "MarshalList" && len(call.Call.Args) == 1 {
+	call, _ := ssax.CallOf(list.SSA)
+	if call != nil && ssax.CalleeName(&call.Call) == "MarshalList" && len(call.Call.Args) == 1 {
 		list = list.With(ssax.Unbox(call.Call.Args[0]))
 	}
 	values, _ := q.listed(list)

@@ -11,6 +11,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
+// This file recognizes the types and values through which a server receives a request and answers it.
+// The catalog lists the types of known frameworks. Others are recognized by their structure:
+//
+//	type session struct{ *gin.Context }                          // embeds a request
+//	type Context struct{ W http.ResponseWriter; R *http.Request } // wraps one
+//
+// A wrapper must also have one of the names in [catalog.RequestWrappers]. In the recursive functions,
+// outer holds the types whose fields are being searched, so that a type that contains itself ends the search.
+
 // IsReplyAddress reports whether one of the values is the reply address of a
 // message, such as d.ReplyTo. Publishing to it completes a request that the other
 // side retries, so it is not an event.
@@ -25,48 +34,40 @@ func IsReplyAddress(to ...ssa.Value) bool {
 // a framework's wrapper of one.
 func IsRequest(t types.Type) bool { return embedsRequest(t, nil) }
 
+// embedsRequest implements [IsRequest].
 func embedsRequest(t types.Type, outer []*types.Named) bool {
 	n := NamedOf(t)
 	if n == nil || n.Obj().Pkg() == nil {
 		return false
 	}
-	isWrapper := catalog.RequestWrappers.Has(n.Obj().Name())
+	hasWrapperName := catalog.RequestWrappers.Has(n.Obj().Name())
 	if s, ok := n.Underlying().(*types.Struct); ok && !slices.Contains(outer, n.Origin()) {
 		for f := range s.Fields() {
 			if f.Embedded() && embedsRequest(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
-			if isWrapper && canRespond(f.Type(), append(outer, n.Origin())) {
+			if hasWrapperName && canRespond(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
 		}
 	}
-	return catalog.IsRequestType(n.Obj().Pkg().Path(), n.Obj().Name()) || isGatewayRequest(n) ||
-		isWrapper && exposes(n, "Request", true) && exposes(n, "ResponseWriter", true)
+	if catalog.IsRequestType(n.Obj().Pkg().Path(), n.Obj().Name()) || isGatewayRequest(n) {
+		return true
+	}
+	// The context of a web framework exposes both. That of an HTTP client has no ResponseWriter.
+	return hasWrapperName && exposes(n, "Request") && exposes(n, "ResponseWriter")
 }
 
 // isGatewayRequest reports whether t has the fields of the HTTP request that a gateway sends to
 // Lambda, which decodes it into a type of any name.
 func isGatewayRequest(t types.Type) bool {
-	s := StructOf(t)
-	if s == nil {
-		return false
-	}
 	isBody := func(f *types.Var) bool { return f.Name() == "Body" && IsString(f.Type()) }
 	isTypical := func(f *types.Var) bool { return catalog.GatewayFields.Has(f.Name()) }
-	return anyField(s, isBody) && anyField(s, isTypical)
-}
-
-func anyField(s *types.Struct, match func(*types.Var) bool) bool {
-	for f := range s.Fields() {
-		if match(f) {
-			return true
-		}
-	}
-	return false
+	return anyField(t, isBody) && anyField(t, isTypical)
 }
 
 // LambdaEvent returns the name of the struct of aws-lambda-go that t is, points to or is defined from, or "".
+// Given "type Batch events.SQSEvent", it returns "SQSEvent" for Batch.
 func LambdaEvent(t types.Type) string {
 	s := StructOf(t)
 	if s == nil || s.NumFields() == 0 {
@@ -90,6 +91,7 @@ func LambdaEvent(t types.Type) string {
 // IsController reports whether t embeds the controller of a web framework.
 func IsController(t types.Type) bool { return embedsController(t, nil) }
 
+// embedsController implements [IsController].
 func embedsController(t types.Type, outer []*types.Named) bool {
 	n := NamedOf(t)
 	if n == nil || slices.Contains(outer, n.Origin()) {
@@ -106,13 +108,27 @@ func embedsController(t types.Type, outer []*types.Named) bool {
 	return catalog.IsControllerType(s.Package, s.Name)
 }
 
-// exposes reports whether a field or accessor of n has the named type of net/http. A web
-// framework's context does so for both the request and the response, and a client's does not.
-// If wrapped is set, the type may be inside the framework's own request or response.
-func exposes(n *types.Named, name string, wrapped bool) bool {
-	var members []types.Type
-	if t, ok := n.Underlying().(*types.Struct); ok {
-		for f := range t.Fields() {
+// exposes reports whether a field or accessor of n has the type of net/http with the given name.
+// That type may also be one level down, in the framework's own request or response:
+//
+//	c.Request()         // *http.Request
+//	c.Response().Writer // http.ResponseWriter
+func exposes(n *types.Named, name string) bool {
+	want := catalog.Symbol{Package: "net/http", Name: name}
+	isWanted := func(t types.Type) bool { return TypeSymbol(t) == want }
+	return slices.ContainsFunc(memberTypes(n), func(t types.Type) bool {
+		member := TypeSymbol(t)
+		if member.Package == want.Package {
+			return member == want
+		}
+		return heuristic.ExchangePart.Matches(member.Name) && slices.ContainsFunc(memberTypes(NamedOf(t)), isWanted)
+	})
+}
+
+// memberTypes returns the types of the fields of n, and the result types of its accessors.
+func memberTypes(n *types.Named) (members []types.Type) {
+	if s, ok := n.Underlying().(*types.Struct); ok {
+		for f := range s.Fields() {
 			members = append(members, f.Type())
 		}
 	}
@@ -121,21 +137,17 @@ func exposes(n *types.Named, name string, wrapped bool) bool {
 			members = append(members, sig.Results().At(0).Type())
 		}
 	}
-	return slices.ContainsFunc(members, func(t types.Type) bool {
-		member := TypeSymbol(t)
-		if member.Package == "net/http" {
-			return member.Name == name
-		}
-		return wrapped && heuristic.ExchangePart.Matches(member.Name) && exposes(NamedOf(t), name, false)
-	})
+	return members
 }
 
 // IsResponder reports whether a value of type t can send an HTTP response.
 func IsResponder(t types.Type) bool { return canRespond(t, nil) }
 
+// canRespond implements [IsResponder].
 func canRespond(t types.Type, outer []*types.Named) bool {
 	s := TypeSymbol(t)
-	if strings.HasSuffix(s.Name, "Request") && catalog.IsRequestType(s.Package, s.Name) || isGatewayRequest(t) {
+	isBareRequest := strings.HasSuffix(s.Name, "Request") && catalog.IsRequestType(s.Package, s.Name)
+	if isBareRequest || isGatewayRequest(t) {
 		return false // the response is a separate value
 	}
 	return s.Name == "ResponseWriter" || embedsRequest(t, outer)

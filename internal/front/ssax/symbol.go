@@ -12,6 +12,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
+// This file names functions and types. A function has three kinds of name: a symbol that identifies it
+// in the IR ([FuncSymbol]), a short name for messages ([DisplayName]), and the [catalog.Symbol] under
+// which the catalog and annotations refer to it ([CatalogSymbols]).
+
 // DeclaredSuffix ends the symbol of the wrapper through which an interface calls a method
 // whose effect a comment or setting declares.
 const DeclaredSuffix = "$declared"
@@ -102,7 +106,10 @@ func PackageOf(fn *ssa.Function) string {
 // and has no concrete type arguments.
 func IsUninstantiated(fn *ssa.Function) bool {
 	fn = Outermost(fn)
-	return fn.TypeParams().Len() > 0 && len(fn.TypeArgs()) == 0 || strings.HasPrefix(fn.Synthetic, "instantiation wrapper")
+	isGeneric := fn.TypeParams().Len() > 0 && len(fn.TypeArgs()) == 0
+	// Package ssa makes a wrapper for an instance whose type arguments contain type parameters,
+	// and marks it only by this description.
+	return isGeneric || strings.HasPrefix(fn.Synthetic, "instantiation wrapper")
 }
 
 // A MethodKey is equal for an interface method and its implementations. Comparing it

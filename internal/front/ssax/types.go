@@ -10,6 +10,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
+// This file inspects the structure of types: their kinds, elements, members and signatures.
+
 // IsString reports whether the underlying type of t is string.
 func IsString(t types.Type) bool {
 	b, ok := t.Underlying().(*types.Basic)
@@ -87,9 +89,14 @@ func ElementType(t types.Type) types.Type {
 
 // HasField reports whether t is or points to a struct with a field whose type satisfies match.
 func HasField(t types.Type, match func(types.Type) bool) bool {
+	return anyField(t, func(f *types.Var) bool { return match(f.Type()) })
+}
+
+// anyField reports whether t is or points to a struct with a field that satisfies match.
+func anyField(t types.Type, match func(*types.Var) bool) bool {
 	if s := StructOf(t); s != nil {
 		for f := range s.Fields() {
-			if match(f.Type()) {
+			if match(f) {
 				return true
 			}
 		}

@@ -8,14 +8,16 @@ func IsAMQPChannel(s Symbol) bool {
 	return s.Type == "Channel" && oneOf(s.Package, "github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp")
 }
 
-// DeliveryModeField is the field that makes a message persistent, and PersistentMode its value as a fix writes it.
 const (
+	// DeliveryModeField is the field of amqp.Publishing that makes a message persistent.
 	DeliveryModeField = "DeliveryMode"
-	PersistentMode    = "pkg.Persistent"
+	// PersistentMode is the value that a fix gives the field. "pkg" stands for the imported AMQP package.
+	PersistentMode = "pkg.Persistent"
 )
 
 // StatesLifetime reports whether a field of a message, or an argument of a queue, shows that the author
-// has decided how long a message lasts. A request lasts while its sender waits.
+// has decided how long a message lasts. ReplyTo counts because it marks a request, which is
+// of use only while its sender waits for the reply.
 func StatesLifetime(name string) bool {
 	return oneOf(name, DeliveryModeField, "Expiration", "ReplyTo", "x-message-ttl", "x-expires")
 }
@@ -23,7 +25,7 @@ func StatesLifetime(name string) bool {
 // The type of a queue is set by an argument, or else by the configuration of the broker. Other
 // types than the classic one store all messages.
 const (
-	QueueTypeArgument = "x-queue-type"
-	DefaultQueueType  = "default_queue_type"
-	ClassicQueue      = "classic"
+	QueueTypeArgument = "x-queue-type"       // the argument of QueueDeclare
+	DefaultQueueType  = "default_queue_type" // the setting of the broker
+	ClassicQueue      = "classic"            // a value of either
 )

@@ -4,6 +4,8 @@ import (
 	"strings"
 )
 
+// This file describes the requests and the expression builder of the DynamoDB SDK, in versions 1 and 2.
+
 // The fields of a DynamoDB request.
 const (
 	RequestItem      = "Item"
@@ -17,13 +19,14 @@ const (
 	RequestParameters = "Parameters"
 )
 
-// A CompoundRequest describes a DynamoDB call whose request says which writes it makes.
+// A CompoundRequest describes a DynamoDB method that takes a transaction, a batch or a PartiQL statement.
+// What a call writes depends on the parts of its request: the puts, updates, deletes, checks or statements.
 type CompoundRequest struct {
-	// Atomic reports whether all of them take effect, or none.
+	// Atomic reports whether all parts take effect, or none.
 	Atomic bool
-	// PartiQL reports whether they are statements.
+	// PartiQL reports whether the parts are statements.
 	PartiQL bool
-	// Failures is the field of the result that lists those which failed although the error is nil, or "".
+	// Failures is the field of the result that reports failed parts although the error is nil, or "".
 	Failures string
 }
 
@@ -36,51 +39,85 @@ var compoundRequests = map[string]CompoundRequest{
 	"BatchExecuteStatement": {PartiQL: true, Failures: "Responses"},
 }
 
-// CompoundRequest returns the description of e, and whether it is such a call.
+// CompoundRequest describes the method of e, and reports whether that method takes a compound request.
 func (e *Entry) CompoundRequest() (CompoundRequest, bool) {
 	request, ok := compoundRequests[strings.TrimSuffix(e.Symbol.Name, "WithContext")]
 	return request, ok && e.Library == "dynamodb"
 }
 
-// RequestParts maps the types of the parts of a compound request to their operations. That of
-// a statement depends on its text, and a check has none.
+// RequestParts maps the type name of each part of a compound request to its operation.
 var RequestParts = map[string]Op{
-	"Put": Save, "PutRequest": Save, "Update": Update, "Delete": Delete, "DeleteRequest": Delete, "ConditionCheck": "",
-	"ExecuteStatementInput": "", "BatchStatementRequest": "", "ParameterizedStatement": "",
+	"Put":            Save,
+	"PutRequest":     Save,
+	"Update":         Update,
+	"Delete":         Delete,
+	"DeleteRequest":  Delete,
+	"ConditionCheck": "", // writes nothing
+
+	// The operation of a statement depends on its text.
+	"ExecuteStatementInput":  "",
+	"BatchStatementRequest":  "",
+	"ParameterizedStatement": "",
 }
 
-// HoldsRequestParts reports whether the named type is a wrapper of one such part.
+// HoldsRequestParts reports whether the named type wraps one part, as in TransactWriteItem{Put: put}.
 func HoldsRequestParts(typeName string) bool {
 	return oneOf(typeName, "TransactWriteItem", "WriteRequest")
 }
 
-// IsAttributeSet reports whether a type of version 2 of the SDK, or a field or setter of the
-// AttributeValue of version 1, makes a set.
+// IsAttributeSet reports whether the named type, field or method makes a set of strings, numbers or binary values.
 func IsAttributeSet(name string) bool {
-	return oneOf(strings.TrimPrefix(strings.TrimPrefix(name, "AttributeValueMember"), "Set"), "SS", "NS", "BS")
+	name = strings.TrimPrefix(name, "AttributeValueMember") // version 2 has the type AttributeValueMemberSS
+	name = strings.TrimPrefix(name, "Set")                  // version 1 has the field SS and the method SetSS
+	return oneOf(name, "SS", "NS", "BS")
 }
 
 // IsExpressionBuilder reports whether a package builds the expressions of DynamoDB requests.
 func IsExpressionBuilder(path string) bool {
-	return oneOf(path, "github.com/aws/aws-sdk-go-v2/feature/dynamodb/expression", "github.com/aws/aws-sdk-go/service/dynamodb/expression")
+	return oneOf(path,
+		"github.com/aws/aws-sdk-go-v2/feature/dynamodb/expression",
+		"github.com/aws/aws-sdk-go/service/dynamodb/expression")
 }
 
-// BuilderForms holds the text that each function of those packages builds, with ? for an operand. A
-// method of the same name takes its receiver as the first one.
+// BuilderForms maps each function of the expression builder to the text that it builds, with ? for
+// an operand. A method of the same name takes its receiver as the first operand.
 var BuilderForms = map[string]string{
-	"Plus": "? + ?", "Minus": "? - ?", "ListAppend": "list_append(?, ?)", "IfNotExists": "if_not_exists(?, ?)", "Size": "size(?)",
+	// Values.
+	"Plus":        "? + ?",
+	"Minus":       "? - ?",
+	"ListAppend":  "list_append(?, ?)",
+	"IfNotExists": "if_not_exists(?, ?)",
+	"Size":        "size(?)",
 
-	"Equal": "? = ?", "NotEqual": "? <> ?", "LessThan": "? < ?", "LessThanEqual": "? <= ?",
-	"GreaterThan": "? > ?", "GreaterThanEqual": "? >= ?", "Between": "? BETWEEN ? AND ?", "In": "? IN (?)",
-	"AttributeExists": "attribute_exists(?)", "AttributeNotExists": AttributeAbsent + "(?)",
-	"BeginsWith": "begins_with(?, ?)", "Contains": "contains(?, ?)", "Not": "NOT (?)", "And": "(? AND ?)", "Or": "(? OR ?)",
+	// Conditions.
+	"Equal":              "? = ?",
+	"NotEqual":           "? <> ?",
+	"LessThan":           "? < ?",
+	"LessThanEqual":      "? <= ?",
+	"GreaterThan":        "? > ?",
+	"GreaterThanEqual":   "? >= ?",
+	"Between":            "? BETWEEN ? AND ?",
+	"In":                 "? IN (?)",
+	"AttributeExists":    "attribute_exists(?)",
+	"AttributeNotExists": AttributeAbsent + "(?)",
+	"BeginsWith":         "begins_with(?, ?)",
+	"Contains":           "contains(?, ?)",
+	"Not":                "NOT (?)",
+	"And":                "(? AND ?)",
+	"Or":                 "(? OR ?)",
 }
 
-// BuilderSeparators holds what precedes each further operand of those that are variadic.
+// BuilderSeparators has an entry for each variadic function in BuilderForms. The operands after the
+// first are joined with the separator, and together replace the second question mark.
 var BuilderSeparators = map[string]string{"And": " AND ", "Or": " OR ", "In": ", "}
 
 // BuilderActions is like BuilderForms for the actions of an update. Their receiver holds the earlier actions.
-var BuilderActions = map[string]string{"Set": "SET ? = ?", "Add": "ADD ? ?", "Delete": "DELETE ? ?", "Remove": "REMOVE ?"}
+var BuilderActions = map[string]string{
+	"Set":    "SET ? = ?",
+	"Add":    "ADD ? ?",
+	"Delete": "DELETE ? ?",
+	"Remove": "REMOVE ?",
+}
 
 // AttributeAbsent is the function of a DynamoDB condition that holds for a new item.
 const AttributeAbsent = "attribute_not_exists"

@@ -1,6 +1,7 @@
 package catalog
 
-// This file names the parts of the requests and calls of document stores and ORMs.
+// This file names the fields, methods and operators of document stores, ORMs and Redis that the analysis
+// looks for inside a request or query. Catalog entries describe only whole calls. See also dynamodb.go.
 
 // The fields of an Elasticsearch or OpenSearch request that hold the document and its ID.
 const (

@@ -15,21 +15,27 @@ var sendersFile []byte
 // AnySender is the broker of a webhook whose sender is not known.
 const AnySender = "http"
 
-// A Sender is a service that calls webhooks. A zero field is not known.
+// A Sender is a service that calls webhooks, such as GitHub. A field is zero if the fact is not known.
 type Sender struct {
-	// Broker is its name among the brokers, and Name the one for people.
-	Broker, Name string
-	// Source is the address of a page that describes it.
+	// Broker identifies the sender wherever a broker is named, such as "github".
+	Broker string
+	// Name is for display, such as "GitHub".
+	Name string
+	// Source is the URL of the page that documents these facts.
 	Source string
-	// Headers holds the prefixes of the headers that only it sends.
+	// Headers holds the prefixes of the header names that only this sender uses.
 	Headers []string
-	// Calls holds the library functions, without a major version, that serve only its requests.
+	// Calls holds the library functions that handle only this sender's requests.
+	// Their import paths have no major version.
 	Calls []string
 
+	// Retries says whether a failed request is sent again.
 	Retries SenderRetries
-	// ID is the same in each attempt, and differs between events. Time is when the event happened.
-	ID, Time RequestPart
-	// PerAttempt holds the headers that it makes anew for each attempt.
+	// ID locates the value that is the same in each attempt, and differs between events.
+	ID RequestPart
+	// Time locates the time at which the event happened.
+	Time RequestPart
+	// PerAttempt holds the headers whose values are computed anew for each attempt.
 	PerAttempt []string
 }
 
@@ -67,7 +73,8 @@ var requestPartFields = []field[RequestPart]{
 var senderFields = []field[Sender]{
 	textField("name", "", func(s *Sender) *string { return &s.Name }),
 	textField("source", "", func(s *Sender) *string { return &s.Source }),
-	wordField("retries", "", []string{string(RetriesAutomatically), string(RetriesOnRequest)}, func(s *Sender) *SenderRetries { return &s.Retries }),
+	wordField("retries", "", []string{string(RetriesAutomatically), string(RetriesOnRequest)},
+		func(s *Sender) *SenderRetries { return &s.Retries }),
 	{key: "headers", put: func(p *problems, s *Sender, v pair) { s.Headers = p.texts(v) }},
 	{key: "calls", put: func(p *problems, s *Sender, v pair) { s.Calls = p.texts(v) }},
 	{key: "per-attempt", put: func(p *problems, s *Sender, v pair) { s.PerAttempt = p.texts(v) }},
@@ -75,15 +82,17 @@ var senderFields = []field[Sender]{
 	{key: "time", put: func(p *problems, s *Sender, v pair) { readFields(p, v, &s.Time, requestPartFields) }},
 }
 
+// A senderTable is the parsed form of senders.yaml.
 type senderTable struct {
 	all []Sender
-	// callNames holds the unqualified names of all calls. It spares most functions a search.
+	// callNames holds the unqualified names of all Calls, so that BrokerOfCall rejects most functions at once.
 	callNames map[string]bool
 	err       error
 }
 
 var senders = sync.OnceValue(func() *senderTable {
-	t, p := &senderTable{callNames: map[string]bool{}}, &problems{file: "senders.yaml"}
+	t := &senderTable{callNames: map[string]bool{}}
+	p := &problems{file: "senders.yaml"}
 	for _, v := range p.mapping(p.parseDocument(sendersFile), "the file") {
 		s := Sender{Broker: v.key}
 		readFields(p, v, &s, senderFields)
@@ -117,21 +126,21 @@ func (s Sender) Or(other Sender) Sender {
 	switch {
 	case s.Broker == other.Broker:
 		return s
-	case s.Retries == other.Retries, s.Retries == RetriesOnRequest:
+	case s.Retries == other.Retries:
 		return Sender{Retries: s.Retries}
-	case other.Retries == RetriesOnRequest:
-		return Sender{Retries: other.Retries}
+	case s.Retries == RetriesOnRequest, other.Retries == RetriesOnRequest: // the handler cannot rely on a retry
+		return Sender{Retries: RetriesOnRequest}
 	}
 	return Sender{}
 }
 
-// BrokerOfHeader returns the sender whose requests have the named header, or "".
+// BrokerOfHeader returns the broker name of the sender whose requests have the named header, or "".
 func BrokerOfHeader(name string) string {
 	startsName := func(prefix string) bool { return strings.EqualFold(name[:min(len(prefix), len(name))], prefix) }
 	return findSender(func(s Sender) bool { return slices.ContainsFunc(s.Headers, startsName) }).Broker
 }
 
-// BrokerOfCall returns the sender that has fn among its calls, or "".
+// BrokerOfCall returns the broker name of the sender that has fn among its calls, or "".
 func BrokerOfCall(fn Symbol) string {
 	if !senders().callNames[fn.Name] {
 		return ""
@@ -143,5 +152,6 @@ func BrokerOfCall(fn Symbol) string {
 // ChangesPerAttempt reports whether a sender makes the named header anew for each attempt.
 func ChangesPerAttempt(header string) bool {
 	isHeader := func(name string) bool { return strings.EqualFold(name, header) }
-	return slices.ContainsFunc(senders().all, func(s Sender) bool { return slices.ContainsFunc(s.PerAttempt, isHeader) })
+	changesHeader := func(s Sender) bool { return slices.ContainsFunc(s.PerAttempt, isHeader) }
+	return slices.ContainsFunc(senders().all, changesHeader)
 }

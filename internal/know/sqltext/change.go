@@ -1,32 +1,48 @@
 package sqltext
 
-// update reads UPDATE.
+// This file reads UPDATE and DELETE, and the assignments of a SET clause.
+//
+// Prose such as "update failed" starts with the same verbs, so a text counts as SQL only if it has the
+// next keyword too, or has a table and a gap that may hide the keyword.
+
+// update reads the UPDATE statement whose verb is token i.
 func (r *reader) update(i int) {
-	end, ok := r.tableAt(i)
-	set := r.find(span{min(end, r.s.hi), r.s.hi}, "SET")
-	if set == r.s.hi && !(ok && r.st.Partial) {
+	set, ok := r.keywordAfterTable(i, "SET")
+	if !ok {
 		r.reject()
 		return
 	}
 	r.st.Verb = VerbUpdate
 	if set < r.s.hi {
-		s := r.clause(span{set + 1, r.s.hi})
-		r.st.Set = r.assignments(s)
+		r.st.Set = r.assignments(r.clause(span{set + 1, r.s.hi}))
 	}
 }
 
-// delete reads DELETE.
+// keywordAfterTable reads the table after the verb at i, and returns the index of the keyword that must
+// follow, or the end of the statement. ok reports whether the keyword is present or may be in a gap.
+func (r *reader) keywordAfterTable(i int, keyword string) (at int, ok bool) {
+	end, hasTable := r.tableAt(i)
+	at = r.find(span{min(end, r.s.hi), r.s.hi}, keyword)
+	mayBeInGap := hasTable && r.st.Partial
+	return at, at != r.s.hi || mayBeInGap
+}
+
+// delete reads the DELETE statement whose verb is token i.
 func (r *reader) delete(i int) {
-	end, ok := r.tableAt(i)
-	from := r.find(span{i, r.s.hi}, "FROM")
-	if from == r.s.hi && (!ok || !r.st.Partial && r.at(end).up != "WHERE") {
+	end, hasTable := r.tableAt(i)
+	switch {
+	case r.find(span{i, r.s.hi}, "FROM") != r.s.hi: // DELETE FROM t
+	case hasTable && r.st.Partial: // the keyword may be in a gap
+	case hasTable && r.at(end).up == "WHERE": // DELETE t WHERE ..., as T-SQL allows
+	default:
 		r.reject()
 		return
 	}
 	r.st.Verb = VerbDelete
 }
 
-// assignments reads the items of a SET.
+// assignments returns the columns that the list a = x, b = y of a SET clause assigns.
+// It also adds the conditional values among them to Statement.Choices and Statement.Branchings.
 func (r *reader) assignments(s span) []Column {
 	var out []Column
 	for _, item := range r.commas(s) {
@@ -35,7 +51,7 @@ func (r *reader) assignments(s span) []Column {
 			continue
 		}
 		left, right := span{item.lo, eq}, span{eq + 1, item.hi}
-		if r.whole(left) {
+		if r.whole(left) { // in parentheses
 			out = append(out, r.assignRow(left, right)...)
 			continue
 		}
@@ -44,7 +60,8 @@ func (r *reader) assignments(s span) []Column {
 			continue
 		}
 		v := r.value(right, c.name)
-		if op := r.at(eq).up; op != "=" && op != ":=" && v.From != FromUnknown { // col += x
+		isCompound := !oneOf(r.at(eq).up, "=", ":=") // col += x
+		if isCompound && v.From != FromUnknown {
 			v.From = FromDelta
 		}
 		v.Name = c.name
@@ -59,12 +76,15 @@ func (r *reader) assignments(s span) []Column {
 	return out
 }
 
-// assignOp returns the index of the assignment operator.
+// assignOp returns the index of the assignment operator in s, or s.hi.
 func (r *reader) assignOp(s span) int {
 	return r.find(s, "=", "+=", "-=", "*=", "/=", ":=", "|=", "%=")
 }
 
-// assignRow reads (a, b) = (x, y).
+// assignRow returns the columns of an assignment to several at once:
+//
+//	(a, b) = [ROW] (x, y)
+//	(a, b) = (SELECT x, y FROM ...)
 func (r *reader) assignRow(left, right span) []Column {
 	if r.at(right.lo).up == "ROW" {
 		right.lo++
@@ -80,7 +100,8 @@ func (r *reader) assignRow(left, right span) []Column {
 		if k < len(items) {
 			v = r.value(items[k], name)
 		}
-		if v.Name = name; name != "" {
+		if name != "" {
+			v.Name = name
 			out = append(out, v)
 		}
 	}

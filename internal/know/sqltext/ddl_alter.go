@@ -7,6 +7,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
+// This file applies the statements that change existing objects: DROP, ALTER and RENAME.
+//
+// A name is computed if a script builds it at run time, as in EXECUTE 'DROP INDEX ' || name.
+// Dropping such an object marks each table that may lose a key as open; see [Table.Open].
+
+// drop applies what follows DROP.
 func (r *ddlReader) drop() {
 	switch {
 	case r.accept("TRIGGER", "RULE"):
@@ -20,7 +26,8 @@ func (r *ddlReader) drop() {
 	case r.accept("INDEX"):
 		for more := true; more; more = r.accept(",") {
 			t, name := r.index()
-			if r.db.dropped = append(r.db.dropped, name); t != nil {
+			r.db.dropped = append(r.db.dropped, name)
+			if t != nil {
 				t.dropKey(name)
 			} else if isComputedName(name) {
 				r.db.dropAnyIndex()
@@ -30,7 +37,7 @@ func (r *ddlReader) drop() {
 }
 
 // index consumes "name" or "name ON table". The table is nil if it is unknown.
-func (r *ddlReader) index() (*tableDef, string) {
+func (r *ddlReader) index() (table *tableDef, name string) {
 	n := r.objectName()
 	if r.accept("ON") {
 		return r.db.lookup(r.objectName()), n.name
@@ -38,6 +45,7 @@ func (r *ddlReader) index() (*tableDef, string) {
 	return r.db.indexOwner(n), n.name
 }
 
+// alter applies what follows ALTER.
 func (r *ddlReader) alter() {
 	r.skip("ONLINE", "IGNORE")
 	switch {
@@ -64,17 +72,22 @@ func (r *ddlReader) alter() {
 // dropFromAny accounts for a DROP action on a table with a computed name. The keys of a table become
 // unknown if it may have that name, and would lose one of them.
 func (r *ddlReader) dropFromAny(computed string) {
-	if r.db.computedDrops++; r.db.computedDrops > limit.ComputedDrops.Max() {
-		return // no table of this history has known keys
+	r.db.computedDrops++
+	if r.db.computedDrops > limit.ComputedDrops.Max() {
+		return // Schema then marks all tables of the database as open
 	}
-	parts := strings.FieldsFunc(computed, func(c rune) bool { return strings.ContainsRune(gaps, c) })
+	constantParts := strings.FieldsFunc(computed, func(c rune) bool { return strings.ContainsRune(gaps, c) })
 	for _, t := range r.db.all {
-		if slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(t.name, part) }) {
+		if slices.ContainsFunc(constantParts, func(part string) bool { return !strings.Contains(t.name, part) }) {
 			continue
 		}
-		trial, action := tableDef{keys: slices.Clone(t.keys)}, ddlReader{new(database), r.toks}
+		// Try the action on a copy of the keys.
+		trial := tableDef{keys: slices.Clone(t.keys)}
+		action := ddlReader{db: new(database), toks: r.toks}
 		action.alterTable(&trial)
-		t.open = t.open || trial.open || len(trial.keys) < len(t.keys)
+		if trial.open || len(trial.keys) < len(t.keys) {
+			t.open = true
+		}
 	}
 }
 
@@ -93,26 +106,15 @@ func (r *ddlReader) alterTable(t *tableDef) {
 		for _, item := range r.list() {
 			item.definition(t)
 		}
-	case "CHANGE":
+	case "CHANGE": // MySQL: CHANGE old new type
 		from := r.word()
 		t.renameColumn(rename{from, strings.ToLower(r.peek(0).text)})
 		r.column(t)
 	case "DROP":
-		switch {
-		case isColumn:
+		if isColumn {
 			t.dropColumn(r.word())
-		case r.accept("PRIMARY"):
-			t.dropKey(primaryName)
-		case r.accept("CONSTRAINT", "INDEX", "KEY"):
-			name := r.objectName().name
-			r.db.dropped = append(r.db.dropped, name)
-			t.dropKey(name)
-			t.dropConstraint(name)
-		case r.accept("FOREIGN", "CHECK"):
-			r.accept("KEY")
-			t.dropConstraint(r.objectName().name)
-		case !r.at("PARTITION"):
-			t.dropColumn(r.word())
+		} else {
+			r.dropInTable(t)
 		}
 	case "RENAME":
 		r.renameInTable(t)
@@ -131,6 +133,30 @@ func (r *ddlReader) alterTable(t *tableDef) {
 	}
 }
 
+// dropInTable applies what follows the action DROP of ALTER TABLE, unless that is the keyword COLUMN.
+func (r *ddlReader) dropInTable(t *tableDef) {
+	switch {
+	case r.accept("PRIMARY"):
+		t.dropKey(primaryName)
+	case r.accept("CONSTRAINT", "INDEX", "KEY"):
+		name := r.objectName().name
+		r.db.dropped = append(r.db.dropped, name)
+		t.dropKey(name)
+		t.dropConstraint(name)
+	case r.accept("FOREIGN", "CHECK"):
+		r.accept("KEY")
+		t.dropConstraint(r.objectName().name)
+	case r.at("PARTITION"): // changes no column or key
+	default: // the keyword COLUMN is optional
+		t.dropColumn(r.word())
+	}
+}
+
+// renameInTable applies what follows the action RENAME of ALTER TABLE:
+//
+//	RENAME [TO | AS] table
+//	RENAME {CONSTRAINT | INDEX | KEY} old TO new
+//	RENAME [COLUMN] old TO new
 func (r *ddlReader) renameInTable(t *tableDef) {
 	isKey := r.peek(2).up == "TO" && r.accept("CONSTRAINT", "INDEX", "KEY")
 	if r.accept("TO", "AS") || r.peek(1).up != "TO" {
@@ -159,21 +185,27 @@ func (r *ddlReader) renameTables() {
 func (r *ddlReader) spRename() {
 	var args [3]string
 	for i, item := range r.list() {
-		if at := slices.IndexFunc(item.toks, func(t token) bool { return t.kind == isString }); at >= 0 && i < len(args) {
+		at := slices.IndexFunc(item.toks, func(t token) bool { return t.kind == isString })
+		if at >= 0 && i < len(args) {
 			args[i] = strings.ToLower(item.toks[at].text)
 		}
 	}
-	path := strings.FieldsFunc(args[0], func(c rune) bool { return strings.ContainsRune(".[]", c) })
-	path = append([]string{"", "", ""}, path...)
+	oldPath, newName, objectType := args[0], args[1], args[2]
+
+	// The old name is schema.table, or schema.table.name for a column or index. Omitted qualifiers become "".
+	path := strings.FieldsFunc(oldPath, func(c rune) bool { return strings.ContainsRune(".[]", c) })
 	slices.Reverse(path)
-	change := rename{path[0], args[1]}
-	switch table := r.db.lookup(objectName{schemaName(path[1]), path[0]}); {
-	case args[2] == "column":
-		r.db.table(objectName{schemaName(path[2]), path[1]}).renameColumn(change)
+	path = append(path, "", "", "")
+	oldName, parent, grandparent := path[0], path[1], path[2]
+
+	change := rename{from: oldName, to: newName}
+	switch table := r.db.lookup(objectName{schemaName(parent), oldName}); {
+	case objectType == "column":
+		r.db.table(objectName{schemaName(grandparent), parent}).renameColumn(change)
 	case table != nil:
-		r.db.move(table, objectName{name: change.to})
+		r.db.move(table, objectName{name: newName})
 	default:
-		if t := r.db.indexOwner(objectName{name: change.from}); t != nil {
+		if t := r.db.indexOwner(objectName{name: oldName}); t != nil {
 			t.renameKey(change)
 		}
 	}

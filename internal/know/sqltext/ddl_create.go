@@ -1,5 +1,8 @@
 package sqltext
 
+// This file applies CREATE statements, chiefly CREATE TABLE.
+
+// create applies what follows CREATE. It ignores other objects than those below, such as a non-unique index.
 func (r *ddlReader) create() {
 	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "UNLOGGED", "FOREIGN", "CONSTRAINT")
 	if r.accept("DEFINER") {
@@ -19,10 +22,15 @@ func (r *ddlReader) create() {
 		r.createRule()
 	case r.accept("FUNCTION", "PROCEDURE", "PROC", "EVENT"):
 		name := r.objectName().name
-		r.db.definitions[name], r.db.routines[name], r.toks = r.toks, r.toks, nil
+		r.db.definitions[name] = r.toks
+		r.db.routines[name] = r.toks
+		r.toks = nil // the body takes effect only when the routine is called
 	}
 }
 
+// createTable applies what follows CREATE TABLE:
+//
+//	orders (id int PRIMARY KEY, total int) ENGINE = InnoDB
 func (r *ddlReader) createTable() {
 	t := r.db.table(r.objectName())
 	t.created = true
@@ -35,15 +43,28 @@ func (r *ddlReader) createTable() {
 	}
 	r.accept(")")
 	for _, option := range r.list() {
-		t.open = t.open || option.contains("INHERITS", "SELECT")
-		t.mysql = t.mysql || option.contains("ENGINE")
-		t.noRollback = t.noRollback || option.contains("ENGINE") && option.contains("MYISAM", "ARIA", "MEMORY", "ARCHIVE", "CSV")
-		t.partitioned = t.partitioned || option.contains("PARTITION")
-		if option.at("PRIMARY") { // Spanner
-			option.definition(t)
-		}
-		option.replacingKey(t)
+		option.tableOptions(t)
 	}
+}
+
+// tableOptions applies the clauses that follow the columns of CREATE TABLE.
+func (r *ddlReader) tableOptions(t *tableDef) {
+	if r.contains("INHERITS", "SELECT") { // a part of the definition comes from another table
+		t.open = true
+	}
+	if r.contains("ENGINE") {
+		t.mysql = true
+		if r.contains("MYISAM", "ARIA", "MEMORY", "ARCHIVE", "CSV") { // engines without transactions
+			t.noRollback = true
+		}
+	}
+	if r.contains("PARTITION") {
+		t.partitioned = true
+	}
+	if r.at("PRIMARY") { // Spanner declares the primary key here
+		r.definition(t)
+	}
+	r.replacingKey(t)
 }
 
 // definition applies the definition of a column or a constraint.
@@ -61,7 +82,7 @@ func (r *ddlReader) definition(t *tableDef) {
 		r.constraint(t, uniqueConstraint, name)
 	case r.accept("LIKE"):
 		r.like(t)
-	case r.at("EXCLUDE"):
+	case r.at("EXCLUDE"): // it may act as a unique key
 		t.open = true
 	case r.accept("CHECK"):
 		r.check(t, name)
@@ -69,12 +90,22 @@ func (r *ddlReader) definition(t *tableDef) {
 		if columns := r.keyColumns(); r.accept("REFERENCES") {
 			r.references(t, name, columns)
 		}
-	case r.at("FULLTEXT", "SPATIAL", "DEFAULT"), r.at("PERIOD") && r.peek(1).up == "FOR":
-	case r.at("KEY", "INDEX") && (r.peek(1).up == "(" || r.peek(2).up == "(" && r.peek(3).kind != isNumber):
-		// An index of MySQL, unlike the column "key varchar(64)".
+	case r.atPlainIndex(): // constrains nothing
+	case r.at("DEFAULT"): // T-SQL: DEFAULT 0 FOR total
+	case r.at("PERIOD") && r.peek(1).up == "FOR": // PERIOD FOR SYSTEM_TIME (a, b)
 	default:
 		r.column(t)
 	}
+}
+
+// atPlainIndex reports whether the definition of a non-unique index of MySQL is next.
+func (r *ddlReader) atPlainIndex() bool {
+	if !r.at("KEY", "INDEX") {
+		return r.at("FULLTEXT", "SPATIAL")
+	}
+	isUnnamed := r.peek(1).up == "("                             // KEY (a)
+	isNamed := r.peek(2).up == "(" && r.peek(3).kind != isNumber // KEY by_a (a), but not the column key varchar(64)
+	return isUnnamed || isNamed
 }
 
 // like applies the clause LIKE other of a table's definition. PostgreSQL copies the keys only

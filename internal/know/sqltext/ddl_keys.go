@@ -5,6 +5,11 @@ import (
 	"strings"
 )
 
+// This file reads the DDL that declares unique keys: indexes, table constraints and sorting keys.
+
+// createIndex applies what follows CREATE UNIQUE INDEX:
+//
+//	[name] [USING method] ON table (columns) [NULLS NOT DISTINCT] [WHERE condition]
 func (r *ddlReader) createIndex() {
 	name := ""
 	if r.skipModifiers(); !r.at("ON") {
@@ -13,16 +18,39 @@ func (r *ddlReader) createIndex() {
 	if r.accept("USING") {
 		r.next()
 	}
-	if r.accept("ON") {
-		t := r.db.table(r.objectName())
-		if k := r.key(t, uniqueIndex, name); k != nil {
-			r.skipTo("NULLS", "WHERE", ";", "CREATE", "ALTER", "DROP")
-			k.traits |= r.nullTreatment()
-			k.where, k.partial = r.predicate()
-		}
+	if !r.accept("ON") {
+		return
+	}
+	t := r.db.table(r.objectName())
+	k := r.key(t, uniqueIndex, name)
+	if k == nil {
+		return
+	}
+	r.skipToClause("NULLS", "WHERE")
+	k.traits |= r.nullTreatment()
+	r.skipToClause("WHERE")
+	if r.at("WHERE") {
+		k.where, k.partial = r.predicate(), true
 	}
 }
 
+// atIndexEnd reports whether the definition of an index ends here. T-SQL needs no semicolon.
+func (r *ddlReader) atIndexEnd() bool {
+	return len(r.toks) == 0 || r.at(";", "CREATE", "ALTER", "DROP")
+}
+
+// skipToClause is like skipTo, but also stops at the end of the definition of an index.
+func (r *ddlReader) skipToClause(words ...string) {
+	for !r.atIndexEnd() && !r.at(words...) {
+		r.next()
+	}
+}
+
+// constraint applies what follows PRIMARY or UNIQUE in a table constraint. name is from CONSTRAINT name, or "".
+//
+//	PRIMARY KEY (a, b)
+//	UNIQUE KEY by_a (a)     -- MySQL names the key here
+//	UNIQUE USING INDEX by_a -- PostgreSQL takes over an index, and renames it
 func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
 	nulls := r.nullTreatment()
 	r.skip("KEY", "INDEX", "CLUSTERED", "NONCLUSTERED", "IF", "NOT", "EXISTS")
@@ -56,22 +84,25 @@ func (r *ddlReader) replacingKey(t *tableDef) {
 	}
 }
 
-// key consumes a list of columns and adds their key to t. It returns that key, or nil if it is not new.
+// key consumes a list of columns and adds their key to t. It returns that key, or nil if none was added.
 func (r *ddlReader) key(t *tableDef, kind keyKind, name string) *uniqueKey {
 	r.skipTo("(", ";")
-	list, before := r.toks, len(t.keys)
-	if t.addKey(kind, name, r.keyColumns()); len(t.keys) == before {
+	start := r.toks
+	index := len(t.keys)
+	t.addKey(kind, name, r.keyColumns())
+	if len(t.keys) == index {
 		return nil
 	}
-	k := &t.keys[before]
-	if inner := (ddlReader{toks: list[1 : len(list)-len(r.toks)]}); inner.contains("(") {
+	k := &t.keys[index]
+	consumed := start[:len(start)-len(r.toks)]
+	if inner := (ddlReader{toks: consumed[1:]}); inner.contains("(") { // (id, lower(email))
 		k.traits = HasExpression
 	}
 	return k
 }
 
 // keyColumns consumes the next parenthesized list and returns the columns in it,
-// or nil if the list is incomplete.
+// or nil if the list is incomplete. For (tenant DESC, lower(email)) these are tenant and email.
 func (r *ddlReader) keyColumns() []string {
 	r.skipTo("(", ";")
 	r.accept("(")
@@ -80,6 +111,7 @@ func (r *ddlReader) keyColumns() []string {
 		for previous := (token{}); len(item.toks) > 0; {
 			t := item.next()
 			isCall := item.at("(") && item.peek(1).kind != isNumber // name(10) is a prefix of a column
+			// A word that follows an operand or a cast is no column, but DESC, a collation or a type.
 			isModifier := previous.name() || previous.up == ")" || previous.up == "::"
 			if t.name() && !isCall && !isModifier && t.up != "CASE" {
 				columns = append(columns, strings.ToLower(t.text))
@@ -102,23 +134,22 @@ func (r *ddlReader) nullTreatment() (traits KeyTraits) {
 	return traits
 }
 
-// predicate consumes the rest of an index definition, and returns the comparisons of its
-// WHERE clause if they all must hold.
-func (r *ddlReader) predicate() (where []Column, partial bool) {
-	r.skipTo("WHERE", ";", "CREATE", "ALTER", "DROP")
-	words := []string{"SELECT 1 FROM t"}
-	for partial = r.at("WHERE"); partial && len(r.toks) > 0 && !r.at(";", "CREATE", "ALTER", "DROP"); {
+// predicate consumes the WHERE clause of a partial index, and returns its comparisons.
+// It stops at an OR and returns nil, because the comparisons then need not all hold.
+func (r *ddlReader) predicate() []Column {
+	words := []string{"SELECT 1 FROM t"} // the clause is parsed as that of a query
+	for !r.atIndexEnd() {
 		switch t := r.next(); {
 		case t.up == "OR":
-			return nil, true
+			return nil
 		case t.kind == isString:
 			words = append(words, "'"+strings.ReplaceAll(t.text, "'", "''")+"'")
 		default:
 			words = append(words, cmp.Or(t.up, t.text))
 		}
 	}
-	if statements := ParseText(strings.Join(words, " ")); partial && len(statements) == 1 {
-		where = statements[0].Compared
+	if statements := ParseText(strings.Join(words, " ")); len(statements) == 1 {
+		return statements[0].Compared
 	}
-	return where, partial
+	return nil
 }

@@ -1,11 +1,19 @@
 package sqltext
 
-// merge reads MERGE: what it inserts is Set, what it updates ConflictSet, and
-// the condition of WHEN MATCHED guards it.
+// This file reads MERGE, and describes it with the fields of [Statement] that an upsert uses:
+//
+//	MERGE INTO stock t USING incoming s
+//	ON t.id = s.id                                           -- ConflictColumns
+//	WHEN MATCHED AND t.version < s.version                   -- ConflictCompared
+//	THEN UPDATE SET n = s.n                                  -- ConflictSet
+//	WHEN NOT MATCHED THEN INSERT (id, n) VALUES (s.id, s.n)  -- Set
+//
+// The source s is the proposed row, like EXCLUDED in an upsert.
+
+// merge reads the MERGE statement whose verb is token i.
 func (r *reader) merge(i int) {
-	end, ok := r.tableAt(i)
-	using := r.find(span{min(end, r.s.hi), r.s.hi}, "USING")
-	if using == r.s.hi && !(ok && r.st.Partial) {
+	using, ok := r.keywordAfterTable(i, "USING")
+	if !ok {
 		r.reject() // the MERGE of a graph database, or no SQL
 		return
 	}
@@ -22,17 +30,17 @@ func (r *reader) merge(i int) {
 	var branches mergeBranches
 	for when < r.s.hi {
 		after := r.find(span{when + 1, r.s.hi}, "WHEN")
-		r.branch(span{when + 1, after}, &branches)
+		r.mergeBranch(span{when + 1, after}, &branches)
 		when = after
 	}
 	r.st.ConflictCompared = Or(branches.updates)
 	r.st.Compared = append(r.st.Compared, r.st.ConflictCompared...)
-	if r.st.Conflict == ConflictNone && r.st.Set != nil {
+	if r.st.Conflict == ConflictNone && r.st.Set != nil { // it inserts, but never updates
 		r.st.Conflict = ConflictNothing
 	}
 }
 
-// sourceAlias returns the alias of the USING clause.
+// sourceAlias returns the name by which the statement refers to the table or subquery at token i, or "".
 func (r *reader) sourceAlias(i int) string {
 	if r.at(i).up == "(" {
 		alias, _ := r.aliasAt(r.next(i))
@@ -57,13 +65,17 @@ type mergeBranches struct {
 	updates    [][]Column // the condition of each UPDATE
 }
 
-// branch reads one WHEN of MERGE.
-func (r *reader) branch(s span, branches *mergeBranches) {
+// mergeBranch reads what follows one WHEN:
+//
+//	[NOT] MATCHED [AND test] THEN body
+func (r *reader) mergeBranch(s span, branches *mergeBranches) {
+	isMatched := r.is(s.lo, "MATCHED")
 	then := r.find(s, "THEN")
+	and := r.find(span{s.lo, then}, "AND")
+	test := span{min(and+1, then), then} // empty without AND
 	body := span{min(then+1, s.hi), s.hi}
-	test, isMatched := span{min(r.find(span{s.lo, then}, "AND")+1, then), then}, r.is(s.lo, "MATCHED")
 	switch r.at(body.lo).up {
-	case "DO":
+	case "DO": // DO NOTHING: later branches see only the rows that fail the test
 		if isMatched {
 			negated := conditions{reader: r}
 			negated.terms(test, true, 0)
@@ -81,13 +93,13 @@ func (r *reader) branch(s span, branches *mergeBranches) {
 		}
 		branches.updates = append(branches.updates, condition)
 		r.st.Conflict = ConflictUpdate
-		set := r.clause(span{min(body.lo+2, s.hi), s.hi})
+		set := r.clause(span{min(body.lo+2, s.hi), s.hi}) // after UPDATE SET
 		r.st.ConflictSet = append(r.st.ConflictSet, r.assignments(set)...)
 	}
 }
 
-// mergeValues reads what MERGE inserts. The proposed row is what it stores, so
-// its columns stand for what they hold.
+// mergeValues pairs the columns of an INSERT branch with their values. These values define the new row,
+// so s.n is read as an ordinary column of the source, and not as a reference to the proposed row.
 func (r *reader) mergeValues(cols []string, items []span) []Column {
 	proposed := r.proposed
 	r.proposed = ""

@@ -1,5 +1,9 @@
 package sqltext
 
+import (
+	"slices"
+)
+
 // ParsePartiQL is like [Parse] for one statement of DynamoDB, whose updates differ from those of SQL:
 //
 //	UPDATE parcels SET fee = fee + ? SET labels = set_add(labels, ?) WHERE id = ?
@@ -8,22 +12,35 @@ func ParsePartiQL(parts ...Part) Statement {
 	if len(toks) == 0 {
 		return Statement{Verb: VerbUnknown}
 	}
-	comma, assigns, removes := lex(",")[0], false, false
-	for i, tok := range toks {
-		if tok.up != "SET" && tok.up != "REMOVE" {
-			continue
-		}
-		if toks[i].up = "SET"; assigns {
-			toks[i] = comma
-		}
-		assigns, removes = true, removes || tok.up == "REMOVE"
-	}
+	removes := slices.ContainsFunc(toks, func(t token) bool { return t.up == "REMOVE" })
+	joinUpdateClauses(toks)
 	s := parse(toks)[0]
-	s.Partial = s.Partial || removes || s.Verb == VerbInsert // Set lacks removed attributes, and those of a new item
+	if removes || s.Verb == VerbInsert {
+		s.Partial = true // s.Set lists neither removed attributes nor those of a new item
+	}
 	for i, c := range s.Set {
-		if oneOf(c.Ref, "set_add", "set_delete") { // they keep the other members, and a second run changes nothing
+		// These functions keep the other members of a set, and a second run changes nothing.
+		if oneOf(c.Ref, "set_add", "set_delete") {
 			s.Set[i].Ref, s.Set[i].Settles = Appends, true
 		}
 	}
 	return s
+}
+
+// joinUpdateClauses rewrites the SET and REMOVE clauses in toks to the single SET clause of SQL.
+// "SET a = 1 SET b = 2 REMOVE c" becomes "SET a = 1, b = 2, c", of which the parser ignores c.
+func joinUpdateClauses(toks []token) {
+	comma := lex(",")[0]
+	isFirst := true
+	for i, tok := range toks {
+		if !oneOf(tok.up, "SET", "REMOVE") {
+			continue
+		}
+		if isFirst {
+			toks[i].up = "SET"
+			isFirst = false
+		} else {
+			toks[i] = comma
+		}
+	}
 }

@@ -1,11 +1,25 @@
 package sqltext
 
-// triggerCode finds the effects of the code that triggers run.
+// A triggerCode finds the effects of the code that triggers run, and returns them as a [Trigger] without
+// a name or verbs. It does not parse the procedural languages. It scans the tokens for assignments, writes,
+// errors and calls, and assumes that each of them may run. Calls are not followed, but set Trigger.Unread.
 type triggerCode struct {
 	definitions map[string][][]token // of each routine, in all histories
 	effects     map[string]Trigger   // of the functions that were read
 }
 
+// newTriggerCode returns a triggerCode that knows the routines of all the databases.
+func newTriggerCode(all []*database) triggerCode {
+	code := triggerCode{definitions: map[string][][]token{}, effects: map[string]Trigger{}}
+	for _, db := range all {
+		for name, definition := range db.definitions {
+			code.definitions[name] = append(code.definitions[name], definition)
+		}
+	}
+	return code
+}
+
+// ofFunction returns the combined effects of all definitions of the named function.
 func (c triggerCode) ofFunction(name string) Trigger {
 	effects, ok := c.effects[name]
 	if ok {
@@ -22,33 +36,46 @@ func (c triggerCode) ofFunction(name string) Trigger {
 	return effects
 }
 
+// ofBody returns the effects of the statements in body.
 func (c triggerCode) ofBody(body []token) (effects Trigger) {
 	t := &text{toks: body}
 	for i, tok := range body {
 		before, after := t.at(i-1).up, t.at(i+1).up
 		isAssigned := oneOf(after, "=", ":=")
+		isWrite := isWriteVerb(tok.up) && after != "(" // not a function such as INSERT(s, 1, 2, 'x')
 		switch {
 		case t.is(i, "NEW", "."):
-			isCondition := oneOf(before, "IF", "ELSIF", "ELSEIF", "WHEN", "AND", "OR", "NOT", "WHERE", "(")
-			if before == "INTO" || !isCondition && oneOf(t.at(i+3).up, "=", ":=") {
+			if t.assignsNewColumn(i) {
 				effects.Sets = append(effects.Sets, t.ident(i+2))
 			}
 		case tok.up == "NEW" && (isAssigned || before == "INTO"): // the whole row is replaced
 			effects.Unread = true
 		case isAssigned && oneOf(before, "SET", ","): // SQLite changes the row with an UPDATE
 			effects.Sets = append(effects.Sets, t.ident(i))
-		case isWriteVerb(tok.up) && after != "(", oneOf(tok.up, "NOTIFY", "PG_NOTIFY", "TRUNCATE"):
+		case isWrite, oneOf(tok.up, "NOTIFY", "PG_NOTIFY", "TRUNCATE"):
 			effects.Writes = true
 			effects.Accumulates = effects.Accumulates || !t.storesTime(i)
 		case oneOf(tok.up, "RAISE", "SIGNAL", "ASSERT", "THROW", "RAISERROR"):
-			effects.Rejects = effects.Rejects || !oneOf(after, "NOTICE", "WARNING", "INFO", "LOG", "DEBUG")
+			onlyLogs := oneOf(after, "NOTICE", "WARNING", "INFO", "LOG", "DEBUG")
+			effects.Rejects = effects.Rejects || !onlyLogs
 		case oneOf(tok.up, "CALL", "EXEC", "EXECUTE", "PERFORM"):
-			effects.Unread = effects.Unread || after != "PG_NOTIFY"
-		case after == "(" && c.definitions[t.ident(i)] != nil:
+			effects.Unread = effects.Unread || after != "PG_NOTIFY" // which counts as a write above
+		case after == "(" && c.definitions[t.ident(i)] != nil: // a call of a routine that the scripts define
 			effects.Unread = true
 		}
 	}
 	return effects
+}
+
+// assignsNewColumn reports whether the three tokens NEW . column at i are the target of an assignment.
+func (t *text) assignsNewColumn(i int) bool {
+	switch t.at(i - 1).up {
+	case "INTO": // SELECT ... INTO NEW.total
+		return true
+	case "IF", "ELSIF", "ELSEIF", "WHEN", "AND", "OR", "NOT", "WHERE", "(": // IF NEW.total = 0 only compares
+		return false
+	}
+	return oneOf(t.at(i+3).up, "=", ":=")
 }
 
 // storesTime reports whether the statement at i only sets one column to the time, which is how a
@@ -56,15 +83,19 @@ func (c triggerCode) ofBody(body []token) (effects Trigger) {
 //
 //	UPDATE orders SET updated_at = CURRENT_TIMESTAMP WHERE id = NEW.id
 func (t *text) storesTime(i int) bool {
-	isClock := oneOf(t.at(i+5).up, "CURRENT_TIMESTAMP", "NOW", "DATETIME", "STRFTIME", "UNIXEPOCH")
-	if !t.is(i, "UPDATE") || !t.is(i+2, "SET") || !t.is(i+4, "=") || !isClock {
+	set, column, equals, value := i+2, i+3, i+4, i+5
+	isUpdate := t.is(i, "UPDATE") && t.is(set, "SET") && t.is(equals, "=")
+	isClock := oneOf(t.at(value).up, "CURRENT_TIMESTAMP", "NOW", "DATETIME", "STRFTIME", "UNIXEPOCH")
+	if !isUpdate || !isClock {
 		return false
 	}
-	for j := i + 6; j < len(t.toks); j++ {
+	for j := value + 1; j < len(t.toks); j++ {
 		switch {
 		case t.is(j, "WHERE"):
 			return true
-		case t.is(j, "="), t.ident(j) == t.ident(i+3): // it sets another column, or builds on the old time
+		case t.is(j, "="): // it sets another column too
+			return false
+		case t.ident(j) == t.ident(column): // it builds on the old time
 			return false
 		}
 	}

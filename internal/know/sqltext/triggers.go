@@ -1,12 +1,16 @@
 package sqltext
 
-// This file reads triggers, and PostgreSQL's rules.
-
 import (
 	"cmp"
 	"slices"
 	"strings"
 )
+
+// This file finds the triggers of each table. PostgreSQL's rules count as triggers.
+//
+// While a history (one sequence of migration scripts) is applied, its triggers are only recorded, because
+// their functions may be replaced later, or defined in another history. Once all histories are read,
+// attachTriggers adds the effects of the code, which triggercode.go finds.
 
 // A Trigger is code that the database runs when a statement changes a table.
 type Trigger struct {
@@ -54,7 +58,10 @@ type triggerKey struct {
 	table *tableDef
 }
 
-// createTrigger applies what follows CREATE TRIGGER.
+// createTrigger applies what follows CREATE TRIGGER:
+//
+//	touch BEFORE UPDATE ON orders FOR EACH ROW EXECUTE FUNCTION touch()   -- with a function
+//	touch BEFORE UPDATE ON orders FOR EACH ROW SET NEW.updated_at = NOW() -- with a body
 func (r *ddlReader) createTrigger() {
 	def := &triggerDef{Trigger: Trigger{Name: r.objectName().name}}
 	for len(r.toks) > 0 && !r.accept("ON") {
@@ -85,6 +92,7 @@ func (r *ddlReader) createRule() {
 	}
 }
 
+// addTrigger adds def to the table named on. It replaces that table's trigger of the same name.
 func (db *database) addTrigger(def *triggerDef, on objectName) {
 	if def.Verbs == nil { // they follow the table in T-SQL
 		def.Verbs = []Verb{VerbInsert, VerbUpdate, VerbDelete}
@@ -92,7 +100,8 @@ func (db *database) addTrigger(def *triggerDef, on objectName) {
 	def.table = cmp.Or(db.lookup(on), &tableDef{objectName: on}) // another history may create it
 	db.dropTrigger(triggerKey{def.Name, def.table})
 	db.triggers = append(db.triggers, def)
-	db.triggersByName[triggerKey{def.Name, def.table}], db.triggersByName[triggerKey{name: def.Name}] = def, def
+	db.triggersByName[triggerKey{def.Name, def.table}] = def
+	db.triggersByName[triggerKey{name: def.Name}] = def
 }
 
 // dropTrigger applies what follows DROP TRIGGER or DROP RULE.
@@ -106,6 +115,7 @@ func (r *ddlReader) dropTrigger() {
 	r.db.dropTrigger(key)
 }
 
+// dropTrigger marks a trigger as dropped. A name that is only known at run time drops none.
 func (db *database) dropTrigger(key triggerKey) {
 	if def := db.triggersByName[key]; def != nil && !isComputedName(key.name) {
 		def.dropped = true
@@ -114,13 +124,10 @@ func (db *database) dropTrigger(key triggerKey) {
 
 // attachTriggers gives the tables their triggers. The function of a trigger may be in any history.
 func attachTriggers(tables map[string]*Table, all []*database) {
-	code := triggerCode{definitions: map[string][][]token{}, effects: map[string]Trigger{}}
-	for _, db := range all {
-		for name, definition := range db.definitions {
-			code.definitions[name] = append(code.definitions[name], definition)
-		}
-	}
-	var anywhere Trigger // stands for those that a loop creates on tables with computed names
+	code := newTriggerCode(all)
+	// A script may create triggers in a loop, on tables whose names are only known at run time.
+	// These triggers are merged into one, which every table gets.
+	var anywhere Trigger
 	for _, db := range all {
 		for _, def := range db.triggers {
 			if def.dropped || def.table.dropped {
