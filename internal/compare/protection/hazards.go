@@ -1,80 +1,99 @@
 package protection
 
 import (
-	"fmt"
-	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/analyzers/effectunkeyed"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file asks what a retry does. A change that passes on a dropped error no longer loses the
-// message, but it may apply other work twice, or never get past that message.
+// This file records the harm that retrying a failed step may do. A change that returns an error
+// which was dropped before no longer loses the message, but the retry may apply other work twice:
+//
+//	addPoints(user)        // succeeds, and runs again in each retry
+//	return saveReceipt(id) // fails
+//
+// The retry may also never end; see hazards_stalls.go. [Retry] reads the results.
 
 // Hazards describes the harm that may come of retrying a step.
 type Hazards struct {
-	// Redone lists the steps that take effect although this one fails, and may do so again in its retry.
+	// Redone holds the indices in Flow.Steps of the steps that take effect although this step
+	// fails, and that may take effect again in the retry.
 	Redone []int
 	// Poison names a permanent error that the consumer keeps retrying, which blocks its
 	// partition. It is "" if none is known.
 	Poison string
-	// IsEndless reports whether such a consumer repeats the step in a loop, whatever its error is.
+	// IsEndless reports whether the consumer of a partition retries the step without a limit,
+	// whatever the error is.
 	IsEndless bool
 }
 
-// setHazards sets the hazards of each step, once all sequels are set.
+// setHazards sets the hazards of each step. It needs the sequels of all steps.
 func (b *builder) setHazards() {
-	var cumulative []int
-	for i, o := range b.steps {
-		if o.Handled && !o.Auxiliary && b.mayAddUp(o) {
-			cumulative = append(cumulative, i)
-		}
-	}
+	cumulative := b.cumulativeSteps()
 	for _, o := range b.steps {
-		if !o.Handled || o.Role == reject || o.ackOnFailure() == runs {
-			continue // nothing retries it
+		if !o.mayBeRetried() {
+			continue
 		}
 		for _, i := range cumulative {
 			if b.redoes(o, b.steps[i]) {
 				o.Redone = append(o.Redone, i)
 			}
 		}
-		// A dead letter fails only while its broker is down, and waiting is then the only safe course.
-		if path := b.fromPartition(o.path); path != nil && !cfg.OnErrorPath(path) {
-			b.setStall(o, path)
-		}
+		b.setStall(o)
 	}
 }
 
-// mayAddUp reports whether a second run of o may add to the first. It disregards the guards of
-// a write, which missinginbox judges. The consumers of a publish must expect duplicates anyway.
+// mayBeRetried reports whether a failure of o may lead to another attempt at the message.
+func (o *occurrence) mayBeRetried() bool {
+	isHandlerWork := o.Handled && o.Role != reject
+	return isHandlerWork && o.ackOnFailure() != runs
+}
+
+// cumulativeSteps returns the indices of the steps of handlers that may do harm if they run twice.
+// Writes to logs and caches do not count.
+func (b *builder) cumulativeSteps() (indices []int) {
+	for i, o := range b.steps {
+		if o.Handled && !o.Auxiliary && b.mayAddUp(o) {
+			indices = append(indices, i)
+		}
+	}
+	return indices
+}
+
+// mayAddUp reports whether a second run of o may add to the effect of the first, as an increment
+// or a payment without an idempotency key does. It disregards duplicate checks, which the rule
+// missinginbox judges. A publish does not count, because its consumers must expect duplicates anyway.
 func (x *extractor) mayAddUp(o *occurrence) bool {
 	switch o.Role {
 	case work:
 		return slices.ContainsFunc(x.unkeyed(), func(path []ir.Call) bool {
-			return len(path) <= len(o.path) && slices.Equal(path, o.path[len(o.path)-len(path):])
+			start := len(o.path) - len(path) // the flow may begin above the handler
+			return start >= 0 && slices.Equal(path, o.path[start:])
 		})
 	case change:
 		repeat, why := x.Store.RepeatOf(o.effect, &paths.Chain{Path: o.data, Tracer: x.values})
-		return repeat != nil || !why.IsSafe() && o.isPlainInsert()
+		if repeat != nil { // such as SET n = n + 1
+			return true
+		}
+		return !why.IsSafe() && o.isPlainInsert() // no key is known to prevent a second row
 	}
 	return false
 }
 
+// isPlainInsert reports whether o is an insert without a clause such as ON CONFLICT.
 func (o *occurrence) isPlainInsert() bool {
 	return o.effect != nil && o.effect.Op == catalog.Insert && o.Conflict == sqltext.ConflictNone
 }
 
-// findUnkeyed computes extractor.unkeyed. It runs effectunkeyed itself, since that rule is off by default.
+// findUnkeyed returns the call paths to the external calls that a redelivery repeats without an
+// idempotency key. It runs the rule effectunkeyed itself, because that rule is off by default.
 func (x *extractor) findUnkeyed() (found [][]ir.Call) {
 	pass := check.NewPass(effectunkeyed.Name, x.Result)
 	pass.Observe = func(s check.Site, why verdict.Reason) {
@@ -86,30 +105,41 @@ func (x *extractor) findUnkeyed() (found [][]ir.Call) {
 	return found
 }
 
-// redoes reports whether done may take effect both in an attempt in which failed fails, and in the next.
+// redoes reports whether the step done may take effect twice: in an attempt in which the step
+// failed returns an error, and again in the next attempt.
 func (x *extractor) redoes(failed, done *occurrence) bool {
 	level, _ := ir.CommonPrefix(failed.path, done.path)
 	switch {
-	case done.Tx > 0 && done.Tx == failed.Tx: // the failure rolls it back
+	case done.Tx > 0 && done.Tx == failed.Tx: // the failure rolls both back
 		return false
 	case done == failed:
 		return x.runsForEachItem(done.path)
-	case level < x.unitOf(failed.path): // it belongs to another consumer
+	case level < x.unitOf(failed.path): // the steps belong to different consumers
 		return false
-	case precedes(failed, done): // the error may be returned only at the end
+	case precedes(failed, done): // as in: err := failed(); done(); return err
 		return x.fateOf(failed, outcome.Fails, done) == runs && x.followsSuccess(failed, done)
-	case !precedes(done, failed), !x.followsSuccess(done, failed):
+	case !precedes(done, failed): // the steps are on different branches
+		return false
+	case !x.followsSuccess(done, failed): // failed runs only if done took no effect
 		return false
 	}
+	// done runs first, so the retry repeats it, unless an endless loop retries only the later step:
+	//
+	//	done()
+	//	for failed() != nil { time.Sleep(delay) }
 	after := x.Outcomes.After(failed.path[level:], outcome.Fails)
 	return !loopsForever(after) || after.Runs(done.path[level:]) != outcome.Never
 }
 
-// runsForEachItem reports whether one delivery makes the last call of path for several items. A
-// failure for one of them then repeats it for the earlier ones.
+// runsForEachItem reports whether one delivery makes the last call of path for several items, so
+// that the retry after a failure for one item repeats the call for the earlier items:
+//
+//	for _, line := range order.Lines {
+//		if err := reserve(line); err != nil { return err }
+//	}
 func (x *extractor) runsForEachItem(path []ir.Call) bool {
 	for level, c := range slices.Backward(path) {
-		if x.Summary.Reach(c.Func.Symbol).Has(ir.Receives) { // its loops may be over messages
+		if x.Summary.Reach(c.Func.Symbol).Has(ir.Receives) { // the loops of a consumer may be over messages
 			return false
 		}
 		if c.Node.InLoop && x.Outcomes.After(path[level:], outcome.Succeeds).TakesNextItem() {
@@ -121,116 +151,6 @@ func (x *extractor) runsForEachItem(path []ir.Call) bool {
 
 // loopsForever reports whether some path repeats the failing call without a limit.
 func loopsForever(after *outcome.Result) bool {
-	return after.Repeats() && slices.ContainsFunc(after.Endings(), func(e outcome.Ending) bool { return e.How == outcome.Exits })
-}
-
-// fromPartition returns the part of path that starts in a consumer which commits offsets, or nil.
-func (x *extractor) fromPartition(path []ir.Call) []ir.Call {
-	for level, c := range path {
-		if h, ok := x.Handlers.Root(c.Func.Symbol); ok && catalog.OffsetBrokers.Has(h.Broker) {
-			return path[level:]
-		}
-	}
-	return nil
-}
-
-// setStall sets Poison and IsEndless for o, to which path leads from the consumer of a partition.
-func (b *builder) setStall(o *occurrence, path []ir.Call) {
-	after := b.untilProgress(path, outcome.Fails)
-	if !stalls(after) || stalls(b.untilProgress(path, outcome.Succeeds)) {
-		return
-	}
-	o.IsEndless = loopsForever(after) && !after.IsExamined()
-	stallsAt := func(given outcome.Outcome) bool { return stalls(b.untilProgress(path, given)) }
-	switch {
-	case o.effect == nil:
-	case b.mayConflict(o) && stallsAt(outcome.Conflicts):
-		o.Poison = "a duplicate key in " + o.String()
-	case !o.isPlainInsert() && stallsAt(outcome.NoRow):
-		o.Poison = "a missing row in " + o.String()
-	}
-	if o.Poison == "" && b.stallsAtDecoding(path) {
-		o.Poison = "a message that cannot be decoded"
-	}
-}
-
-// mayConflict reports whether o is an insert that may fail for a message that was stored before.
-func (b *builder) mayConflict(o *occurrence) bool {
-	chain := &paths.Chain{Path: o.data, Tracer: b.values}
-	return o.isPlainInsert() && b.Store.UniqueViolation(o.effect, chain).IsValid() && !b.mayStopDuplicateBefore(o)
-}
-
-// stallsAtDecoding reports whether a function on path below the consumer decodes the message,
-// and a decoding error blocks the partition too.
-func (x *extractor) stallsAtDecoding(path []ir.Call) bool {
-	for level := 1; level < len(path); level++ {
-		for _, c := range path[level].Func.CallSites() {
-			decodes := c.Node.ErrResult && heuristic.DecodeFunc.Matches(heuristic.Unqualified(c.Node.Text)) &&
-				x.values.OfArgs(c.Func, c.Node).Has(ir.FromMessage)
-			if decodes && stalls(x.untilProgress(append(path[:level:level], c), outcome.Fails)) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// untilProgress evaluates an outcome of the last call of path, until the consumer commits or reads on.
-func (x *extractor) untilProgress(path []ir.Call, given outcome.Outcome) *outcome.Result {
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
-		return 0, e.Node.Delivery || e.Does(catalog.Receive) || e.Does(catalog.Ack)
-	}
-	return x.Outcomes.Ask(outcome.Question{Path: path, Outcome: given, Watch: watch})
-}
-
-// stalls reports whether no path of a result of untilProgress gets past the message. A consumer
-// that ends does not, since its successor starts with the same one.
-func stalls(after *outcome.Result) bool {
-	return after.IsComplete() && !slices.ContainsFunc(after.Endings(), func(e outcome.Ending) bool { return e.How == outcome.Stops })
-}
-
-// A Retry holds the present steps whose failure lost the message in the old revision.
-type Retry struct{ steps []located }
-
-// RetryOf returns the retry of the steps that the old call at pos led to or acknowledged.
-func RetryOf(old, now []Flow, pos token.Position) Retry {
-	var r Retry
-	for i, j := range matchFlows(old, now).forward {
-		lost := stepsAckedAt(old[i:i+1], []token.Position{pos})
-		if len(lost) == 0 || j < 0 {
-			continue
-		}
-		for was, is := range matchSteps(&old[i], &now[j]).forward {
-			if is >= 0 && slices.Contains(lost, located{&old[i], &old[i].Steps[was]}) {
-				r.steps = append(r.steps, located{&now[j], &now[j].Steps[is]})
-			}
-		}
-	}
-	return r
-}
-
-// Harm describes what keeps r from being a repair, or returns "". isUnguarded reports whether
-// a redelivery gets to the write at the end of a path.
-func (r Retry) Harm(isUnguarded func(path []Call) bool) string {
-	for _, l := range r.steps {
-		if l.step.Poison != "" {
-			return fmt.Sprintf("the failure is now retried, but so is %s, which can hold the partition for ever", l.step.Poison)
-		}
-		for _, i := range l.step.Redone {
-			if done := &l.flow.Steps[i]; done.Role == work || isUnguarded(l.flow.callsOf(done)) {
-				return fmt.Sprintf("a failure of %s is now retried, but the retry repeats %s, which is not shown to be safe to repeat", l.step, done)
-			}
-		}
-	}
-	return ""
-}
-
-// Caveat describes a risk of r that depends on errors which the code does not show, or returns "".
-func (r Retry) Caveat() string {
-	for _, l := range r.steps {
-		if l.step.IsEndless {
-			return fmt.Sprintf("the retry has no limit, so a message for which %s always fails can hold the partition for ever", l.step)
-		}
-	}
-	return ""
+	neverReturns := func(e outcome.Ending) bool { return e.How == outcome.Exits }
+	return after.Repeats() && slices.ContainsFunc(after.Endings(), neverReturns)
 }

@@ -1,0 +1,124 @@
+package protection
+
+import (
+	"fmt"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+)
+
+// This file finds mistakes in the key with which a write recognizes a duplicate or selects its row:
+// a key that different messages share, a conflict that ends in an error, and a key that an OR bypasses.
+
+// KeyFlaw describes a mistake in the key that protects the write at pos, or returns "". If the write
+// follows a claim, which is a step that makes a duplicate skip it, the key of the claim counts instead
+// of its own.
+func KeyFlaw(flows []Flow, pos token.Position) string {
+	for _, write := range stepsAt(flows, pos) {
+		for i := range write.flow.Steps {
+			s := &write.flow.Steps[i]
+			protectsItself := s == write.step && !write.followsClaim()
+			protects := protectsItself || s.skips(write.step)
+			if protects && s.InKey != "" {
+				return s.InKey
+			}
+		}
+	}
+	return ""
+}
+
+// followsClaim reports whether some step makes a duplicate skip l.
+func (l located) followsClaim() bool {
+	return slices.ContainsFunc(l.flow.Steps, func(s Step) bool { return s.skips(l.step) })
+}
+
+// skips reports whether next is skipped when s takes no effect.
+func (s *Step) skips(next *Step) bool {
+	return slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.isAbout(next) && q.OnDuplicate == skipped })
+}
+
+// flawInKey computes [Flaws.InKey] for the database statement o.
+func (b *builder) flawInKey(o *occurrence) string {
+	if o.Verb == verbInsert {
+		return b.flawInInsert(o)
+	}
+	// As in: WHERE id = $1 AND version IS NULL OR version < $2
+	if compared, _ := store.Conditions(o.effect); guard.BypassesKey(compared) {
+		return fmt.Sprintf("an OR lets %s change other rows than that of the message", o)
+	}
+	return ""
+}
+
+// flawInInsert describes a mistake in how the insert o treats duplicate messages, or returns "".
+func (b *builder) flawInInsert(o *occurrence) string {
+	if !o.Handled || o.Role == outbox { // it does not store a received message
+		return ""
+	}
+	if key := b.guards.CoarseKey(o.data, o.effect); key != "" {
+		return fmt.Sprintf("different messages may have the same key (%s), and %s stores only the first", key, o)
+	}
+	if b.missesKey(o) {
+		return fmt.Sprintf("the conflict clause of %s does not match the key that a duplicate violates, "+
+			"so the statement fails", o)
+	}
+	if b.failsForDuplicate(o) {
+		return fmt.Sprintf("a duplicate makes the handler fail at %s, so it is delivered again and again", o)
+	}
+	return guard.HiddenAbort(b.Program, o.path, o.effect).Detail
+}
+
+// missesKey reports whether the conflict target of the insert o matches no key on which it may conflict:
+//
+//	CREATE TABLE inbox (id text, tenant text, UNIQUE (id, tenant))
+//	INSERT INTO inbox ... ON CONFLICT (id) DO NOTHING
+func (b *builder) missesKey(o *occurrence) bool {
+	if target := o.effect.Data.ConflictColumns; len(target) > 0 { // the conflict clause of an ORM
+		isTarget := func(key []string) bool {
+			return slices.Equal(sorted(slicex.Map(key, normalize)), sorted(slicex.Map(target, normalize)))
+		}
+		return len(o.Keys) > 0 && !slices.ContainsFunc(o.Keys, isTarget)
+	}
+	statement, table := o.effect.Statement, b.Store.Schema().Table(o.Table)
+	switch {
+	case statement == nil, table == nil: // the SQL or the schema is not known
+		return false
+	case len(statement.ConflictColumns) == 0: // there is no target
+		return false
+	case len(o.Keys) == 0:
+		return true
+	}
+	// A partial index matches only a target that has a WHERE clause too.
+	isPartial := table.Predicates[strings.Join(statement.ConflictColumns, ",")] != nil
+	return isPartial && !statement.ConflictFiltered
+}
+
+// failsForDuplicate reports whether each delivery that finds the row of the insert o is rejected:
+//
+//	if err := insertPayment(m); err != nil { d.Nack(false, true); return } // also for a duplicate key
+func (b *builder) failsForDuplicate(o *occurrence) bool {
+	onDuplicate, certain := duplicateOutcome(o)
+	switch {
+	case !certain:
+		return false
+	case len(o.Keys) == 0: // no key is known that a duplicate would violate
+		return false
+	case o.Conflict == sqltext.ConflictUpdate: // an upsert succeeds for a duplicate
+		return false
+	case b.mayStopDuplicateBefore(o):
+		return false
+	}
+	return b.alwaysRejects(o, onDuplicate)
+}
+
+// mayStopDuplicateBefore reports whether an earlier lookup or claim may keep a duplicate from the insert o.
+func (b *builder) mayStopDuplicateBefore(o *occurrence) bool {
+	return slices.ContainsFunc(b.steps, func(s *occurrence) bool {
+		isLookup := s.Role == read && sameTable(s.Target, o.Target)
+		return (isLookup || s.appliesOnce()) && precedes(s, o)
+	})
+}
