@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
+
+	"golang.org/x/mod/modfile"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/cache"
@@ -175,6 +178,12 @@ func ModuleRoot(dir string) string {
 	return dir
 }
 
+// ModulePath returns the path of the module that contains dir, or "".
+func ModulePath(dir string) string {
+	data, _ := os.ReadFile(filepath.Join(ModuleRoot(dir), "go.mod"))
+	return modfile.ModulePath(data)
+}
+
 // Paths formats file names relative to cfg.Dir.
 func (cfg Config) Paths() relpath.Paths {
 	return relpath.Paths{Dir: cfg.Dir, Root: workspaceRoot(cfg.Dir)}
@@ -185,6 +194,13 @@ func (cfg Config) Paths() relpath.Paths {
 func (cfg Config) RepoPaths() relpath.Paths {
 	root := settings.Nearest(cfg.Dir, ".git")
 	return relpath.Paths{Dir: cmp.Or(root, cfg.Dir), Root: cmp.Or(root, workspaceRoot(cfg.Dir))}
+}
+
+// show formats the name of a file anywhere in the repository relative to cfg.Dir.
+func (cfg Config) show(file string) string {
+	paths := cfg.RepoPaths()
+	paths.Dir = cfg.Dir
+	return paths.Show(file)
 }
 
 // Abs resolves a file name from the user against cfg.Dir, and gives it the system's separators.

@@ -5,7 +5,7 @@
 //
 // [Analyze] turns the patterns of a [Config] into jobs, one for each module or workspace
 // (patterns.go, modules.go, workspace.go). File arguments and changed files select jobs
-// too (files.go, changed.go).
+// too (files.go, changed.go), and so do arguments that name findings (named.go).
 //
 // # Running a job
 //
@@ -13,7 +13,7 @@
 // (analyze.go), applies ignore comments (suppress.go) and suggests fixes (fix.go). Its
 // outcome holds no syntax, so it can be cached. A job that fails or runs out of time
 // becomes a problem in the result, and does not stop the others. What a job could not read
-// or use is reported as well (gaps.go, warnings.go, and package idle).
+// or use is reported as well (gaps.go, nested.go, unbuilt.go, warnings.go, and package idle).
 //
 // [Result.Filter] then removes the findings that the caller did not ask for (filter.go,
 // baseline.go), and [Result.PlanFixes] verifies a set of fixes by analyzing the edited code.

@@ -10,7 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 )
 
-// This file finds the code that build tags keep out of a run. The go command skips it in silence.
+// This file finds the code that build tags keep out of a run, such as a consumer whose file has the
+// constraint "kafka". The go command skips such files without a word, and even whole packages, so they
+// are found by walking the directories of the patterns and subtracting the files that were analyzed.
 
 // An UnbuiltFile is a Go file that was not read because of its //go:build line.
 type UnbuiltFile struct{ File, Constraint string }
@@ -19,31 +21,27 @@ var (
 	// toolTags by convention mark files that are never part of a service.
 	toolTags = strings.Fields("ignore tools generate wireinject mage")
 	// platformTags are set by the go command, and not by -tags.
-	platformTags = strings.Fields(`aix android darwin dragonfly freebsd illumos ios js linux netbsd openbsd plan9 solaris unix wasip1 windows zos
-		386 amd64 arm arm64 loong64 mips mips64 mips64le mipsle ppc64 ppc64le riscv64 s390x wasm gc gccgo race`)
+	platformTags = strings.Fields(`
+		aix android darwin dragonfly freebsd illumos ios js linux netbsd openbsd plan9 solaris unix wasip1 windows zos
+		386 amd64 arm arm64 loong64 mips mips64 mips64le mipsle ppc64 ppc64le riscv64 s390x wasm
+		gc gccgo race`)
 )
 
 // unbuiltFiles returns the files that the jobs would have read with other tags.
 func (res *Result) unbuiltFiles(cfg Config, list []job) (unbuilt []UnbuiltFile) {
-	if cfg.Changed || cfg.Compare != "" { // a comparison accounts for each changed file
+	if cfg.Changed || cfg.Compare != "" { // these runs are only about changed files
 		return nil
 	}
-	read := map[string][]string{} // base names, by directory
-	for _, p := range res.Analyzed {
-		for _, file := range p.Files {
-			dir := filepath.Clean(p.Dir)
-			read[dir] = append(read[dir], filepath.Base(file))
-		}
-	}
+	analyzed := res.analyzedFilesByDir()
 	for _, file := range sourceFilesBelow(patternTrees(list)) {
-		siblings := read[filepath.Dir(file)]
+		siblings := analyzed[filepath.Dir(file)]
 		if slices.Contains(siblings, filepath.Base(file)) || res.excludes(file) {
 			continue
 		}
 		switch expr := buildConstraint(file); {
-		case expr == nil:
-		case hasTag(expr, func(tag string) bool { return slices.Contains(toolTags, tag) }):
-		case len(siblings) > 0 && !hasTag(expr, isUserTag): // the variant for this platform was read
+		case expr == nil: // something else excludes the file, such as the suffix _windows.go
+		case hasTag(expr, isToolTag): // the file is no part of the service
+		case len(siblings) > 0 && !hasTag(expr, isUserTag): // the package's variant for this platform was read
 		default:
 			unbuilt = append(unbuilt, UnbuiltFile{file, expr.String()})
 		}
@@ -51,13 +49,28 @@ func (res *Result) unbuiltFiles(cfg Config, list []job) (unbuilt []UnbuiltFile) 
 	return unbuilt
 }
 
+// analyzedFilesByDir returns the base names of the analyzed files in each directory.
+func (res *Result) analyzedFilesByDir() map[string][]string {
+	names := map[string][]string{}
+	for _, p := range res.Analyzed {
+		dir := filepath.Clean(p.Dir)
+		for _, file := range p.Files {
+			names[dir] = append(names[dir], filepath.Base(file))
+		}
+	}
+	return names
+}
+
+func isToolTag(tag string) bool { return slices.Contains(toolTags, tag) }
+
+// isUserTag reports whether tag names neither a platform nor a Go version.
 func isUserTag(tag string) bool {
 	return !slices.Contains(platformTags, tag) && !strings.HasPrefix(tag, "go1.")
 }
 
 // hasTag reports whether a tag of expr satisfies match.
 func hasTag(expr constraint.Expr, match func(tag string) bool) (found bool) {
-	expr.Eval(func(tag string) bool { // it visits all tags
+	expr.Eval(func(tag string) bool { // Eval does not short-circuit, so it visits all tags
 		found = found || match(tag)
 		return false
 	})
@@ -70,20 +83,30 @@ func sourceFilesBelow(dirs []string) (files []string) {
 		dir += string(filepath.Separator) // follow dir if it is a symbolic link
 		_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			switch {
-			case err != nil, path == dir: // the go command reports unreadable directories
+			case err != nil: // the go command reports unreadable directories
+			case path == dir: // the root is searched whatever its name is
 			case d.IsDir():
-				isForeign := d.Name() == "vendor" || d.Name() == "node_modules" || exists(filepath.Join(path, "go.mod"))
-				if isForeign || IsSkippedName(d.Name()) {
+				if holdsForeignCode(path) || IsSkippedName(d.Name()) {
 					return fs.SkipDir
 				}
-			case !d.Type().IsRegular(), IsSkippedName(d.Name()), strings.HasSuffix(path, "_test.go"):
-			case strings.HasSuffix(path, ".go"):
+			case d.Type().IsRegular() && isSourceName(d.Name()):
 				files = append(files, path)
 			}
 			return nil
 		})
 	}
 	return slices.Compact(slices.Sorted(slices.Values(files)))
+}
+
+// holdsForeignCode reports whether dir holds dependencies or a module of its own.
+func holdsForeignCode(dir string) bool {
+	name := filepath.Base(dir)
+	return name == "vendor" || name == "node_modules" || exists(filepath.Join(dir, "go.mod"))
+}
+
+// isSourceName reports whether go build considers a file with this base name.
+func isSourceName(name string) bool {
+	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !IsSkippedName(name)
 }
 
 // IsSkippedName reports whether ./... skips a file or directory with this base name.
@@ -93,7 +116,8 @@ func IsSkippedName(name string) bool {
 
 // buildConstraint returns the //go:build line of a file, or nil if it has no valid one.
 func buildConstraint(file string) constraint.Expr {
-	data, _ := textfile.Read(file, 16*textfile.MiB)
+	const maxSize = 16 * textfile.MiB
+	data, _ := textfile.Read(file, maxSize) // an unreadable file has no constraint
 	for line := range strings.Lines(string(data)) {
 		switch line = strings.TrimSpace(line); {
 		case strings.HasPrefix(line, "package "):

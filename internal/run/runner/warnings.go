@@ -2,11 +2,11 @@ package runner
 
 import (
 	"fmt"
+	"go/ast"
+	"go/token"
 	"path/filepath"
 	"slices"
-	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -15,95 +15,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
-// This file detects input that a run does not use.
+// This file warns of input that does not do what its author expects: files that are not read, settings
+// and comments that have no effect (which are called idle), and reasons that were never filled in.
+// The functions examine one job. The methods of Result run once all jobs have ended.
 
+// warn adds the warnings that res does not have yet.
 func (res *Result) warn(warnings ...string) {
 	for _, w := range warnings {
 		if !slices.Contains(res.Warnings, w) {
 			res.Warnings = append(res.Warnings, w)
-		}
-	}
-}
-
-// show formats the name of a file anywhere in the repository relative to cfg.Dir.
-func (cfg Config) show(file string) string {
-	paths := cfg.RepoPaths()
-	paths.Dir = cfg.Dir
-	return paths.Show(file)
-}
-
-// idleModule describes an analyzed module to package idle.
-func (cfg Config) idleModule(s *settings.Settings, res *load.Result, program *engine.Result) idle.Module {
-	return idle.Module{Settings: s, Loaded: res, Program: program, IsFullyRead: isFullyRead(res, program), Show: cfg.show}
-}
-
-// inputWarnings describes the settings, files and migrations that had no effect on a job.
-func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, program *engine.Result) []string {
-	warnings, _ := idle.Unresolved(s, res, program.IR.Files)
-	warnings = append(warnings, idle.Comments(cfg.idleModule(s, res, program), j.reportsOn)...)
-	warnings = append(warnings, placeholderComments(cfg, j, s, res)...)
-	for _, file := range j.unloadedFiles(res) {
-		warnings = append(warnings, cfg.show(file)+": not read: build constraints exclude it")
-	}
-	for _, file := range program.Store.Schema().Skipped() {
-		warnings = append(warnings, fmt.Sprintf("%s: not read, so the unique keys of all tables are unknown: %s", cfg.show(file.Path), file.Reason))
-	}
-	for _, pos := range program.Store.Schema().CutOff() {
-		const problem = "a quote or comment is not closed, so the unique keys of the tables that this file names are unknown"
-		warnings = append(warnings, fmt.Sprintf("%s:%d: %s", cfg.show(pos.Filename), pos.Line, problem))
-	}
-	return warnings
-}
-
-// placeholderComments describes the comments that were pasted without a reason. They keep their effect.
-func placeholderComments(cfg Config, j job, s *settings.Settings, res *load.Result) (warnings []string) {
-	for _, p := range res.Packages {
-		for _, file := range p.Files {
-			name := res.Fset.Position(file.Package).Filename
-			if !p.Target || !j.reportsOn(name) || s.Excludes(name, p.ModuleDir) {
-				continue
-			}
-			for _, group := range file.Comments {
-				for _, c := range group.List {
-					if finding.HasPlaceholder(c.Text) {
-						warnings = append(warnings, fmt.Sprintf("%s:%d: %s", cfg.show(name), res.Fset.Position(c.Pos()).Line, finding.PlaceholderWarning))
-					}
-				}
-			}
-		}
-	}
-	return warnings
-}
-
-// warnOfMisplacedSettings warns of the settings files in the directories of packages.
-func (res *Result) warnOfMisplacedSettings(cfg Config) {
-	if cfg.SettingsFile != "" {
-		return
-	}
-	for _, p := range res.Analyzed {
-		for _, file := range settings.Misplaced(p.Dir) {
-			if len(load.ModulesBelow(filepath.Dir(file))) == 0 { // otherwise it may serve those
-				res.warn(cfg.show(file) + ": not read: settings belong beside go.mod")
-			}
-		}
-	}
-}
-
-// warnOfIdleEntries warns of the entries that have no effect in any of the modules that share their settings.
-func (res *Result) warnOfIdleEntries(cfg Config) {
-	for _, c := range res.covered {
-		if len(c.Idle) == 0 || c.SettingsFile != "" && hasUnreadModule(cfg, c.SettingsFile, res.covered) {
-			continue
-		}
-		for _, entry := range c.Idle {
-			// The module that has the entry's subject knows more about it than the others.
-			isOverruled := func(other coverage) bool {
-				i := slices.IndexFunc(other.Idle, func(e idle.Entry) bool { return e.Source == entry.Source && e.Name == entry.Name })
-				return other.SettingsFile == c.SettingsFile && (i < 0 || entry.IsAbsent && !other.Idle[i].IsAbsent)
-			}
-			if !slices.ContainsFunc(res.covered, isOverruled) {
-				res.warn(entry.Source + ": " + entry.Why)
-			}
 		}
 	}
 }
@@ -113,11 +33,11 @@ func settingsWarnings(cfg Config, j job, s *settings.Settings) []string {
 	var warnings []string
 	if cfg.SettingsFile == "" {
 		for _, file := range settings.Ignored(j.configDir()) {
-			warnings = append(warnings, fmt.Sprintf("%s: not read: settings belong in %s", cfg.show(file), settings.FileName))
+			warnings = append(warnings, cfg.show(file)+": not read: settings belong in "+settings.FileName)
 		}
 	}
 	for _, file := range settings.IgnoredAnswers(j.configDir()) {
-		warnings = append(warnings, fmt.Sprintf("%s: not read: answers belong in %s", cfg.show(file), answers.FileName))
+		warnings = append(warnings, cfg.show(file)+": not read: answers belong in "+answers.FileName)
 	}
 	for _, place := range s.Placeholders {
 		warnings = append(warnings, place+": "+finding.PlaceholderWarning)
@@ -128,42 +48,103 @@ func settingsWarnings(cfg Config, j job, s *settings.Settings) []string {
 	return warnings
 }
 
-// nestedModules describes the modules below a pattern such as ./... that no job
-// has read, since the go command stops at module boundaries. It returns "" if there are none.
-func (res *Result) nestedModules(cfg Config, list []job) string {
-	if cfg.Changed || cfg.Compare != "" || cfg.named != nil {
-		return ""
+// inputWarnings describes the settings, files and migrations that had no effect on a job.
+func inputWarnings(cfg Config, j job, s *settings.Settings, loaded *load.Result, program *engine.Result) []string {
+	warnings, _ := idle.Unresolved(s, loaded, program.IR.Files)
+	warnings = append(warnings, idle.Comments(cfg.idleModule(s, loaded, program), j.reportsOn)...)
+	warnings = append(warnings, placeholderComments(cfg, j, s, loaded)...)
+	for _, file := range j.unloadedFiles(loaded) {
+		warnings = append(warnings, cfg.show(file)+": not read: build constraints exclude it")
 	}
-	var unread []string
-	trees := patternTrees(list)
-	for _, tree := range trees {
-		for _, module := range load.ModulesBelow(tree) {
-			handled := func(c coverage) bool {
-				return c.Roots[module] || c.settings.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(tree))
-			}
-			if name := cfg.show(module); !slices.Contains(trees, module) && !slices.ContainsFunc(res.covered, handled) && !slices.Contains(unread, name) {
-				unread = append(unread, name)
-			}
-		}
+	for _, file := range program.Store.Schema().Skipped() {
+		const problem = "not read, so the unique keys of all tables are unknown"
+		warnings = append(warnings, fmt.Sprintf("%s: %s: %s", cfg.show(file.Path), problem, file.Reason))
 	}
-	const advice = "run deliverylint there, or add to paths.exclude"
-	switch len(unread) {
-	case 0:
-		return ""
-	case 1:
-		return fmt.Sprintf("1 nested module not read: %s (%s)", unread[0], advice)
+	for _, pos := range program.Store.Schema().CutOff() {
+		const problem = "a quote or comment is not closed, " +
+			"so the unique keys of the tables that this file names are unknown"
+		warnings = append(warnings, fmt.Sprintf("%s:%d: %s", cfg.show(pos.Filename), pos.Line, problem))
 	}
-	return fmt.Sprintf("%d nested modules not read: %s (%s)", len(unread), phrase.Abbreviate(unread), advice)
+	return warnings
 }
 
-// patternTrees returns the directories of the patterns such as ./... in the jobs.
-func patternTrees(list []job) (trees []string) {
-	for _, j := range list {
-		for _, pattern := range j.patterns {
-			if dir, ok := strings.CutSuffix(pattern, "/..."); ok && (isLocal(pattern) || filepath.IsAbs(pattern)) {
-				trees = append(trees, filepath.Clean(Config{Dir: j.dir}.Abs(dir)))
+// idleModule describes an analyzed module to package idle.
+func (cfg Config) idleModule(s *settings.Settings, loaded *load.Result, program *engine.Result) idle.Module {
+	return idle.Module{
+		Settings: s, Loaded: loaded, Program: program, IsFullyRead: isFullyRead(loaded, program), Show: cfg.show,
+	}
+}
+
+// placeholderComments describes the comments that were pasted from a report without filling in the
+// reason, and so still have the word [finding.Placeholder]. Such comments keep their effect.
+func placeholderComments(cfg Config, j job, s *settings.Settings, loaded *load.Result) (warnings []string) {
+	for _, p := range loaded.Packages {
+		for _, file := range p.Files {
+			name := loaded.Fset.Position(file.Package).Filename
+			isLinted := p.Target && j.reportsOn(name) && !s.Excludes(name, p.ModuleDir)
+			if !isLinted {
+				continue
+			}
+			for _, line := range placeholderLines(loaded.Fset, file) {
+				warnings = append(warnings, fmt.Sprintf("%s:%d: %s", cfg.show(name), line, finding.PlaceholderWarning))
 			}
 		}
 	}
-	return trees
+	return warnings
+}
+
+// placeholderLines returns the lines of the comments in file whose reason is the placeholder.
+func placeholderLines(fset *token.FileSet, file *ast.File) (lines []int) {
+	for _, group := range file.Comments {
+		for _, c := range group.List {
+			if finding.HasPlaceholder(c.Text) {
+				lines = append(lines, fset.Position(c.Pos()).Line)
+			}
+		}
+	}
+	return lines
+}
+
+// warnOfMisplacedSettings warns of the settings files in the directories of packages.
+func (res *Result) warnOfMisplacedSettings(cfg Config) {
+	if cfg.SettingsFile != "" {
+		return
+	}
+	for _, p := range res.Analyzed {
+		for _, file := range settings.Misplaced(p.Dir) {
+			if len(load.ModulesBelow(filepath.Dir(file))) == 0 { // otherwise it may configure the modules below
+				res.warn(cfg.show(file) + ": not read: settings belong beside go.mod")
+			}
+		}
+	}
+}
+
+// warnOfIdleEntries warns of the entries of a settings file that are idle in all modules that share the file.
+func (res *Result) warnOfIdleEntries(cfg Config) {
+	for _, c := range res.covered {
+		if len(c.Idle) == 0 {
+			continue
+		}
+		if c.SettingsFile != "" && hasUnreadModule(cfg, c.SettingsFile, res.covered) {
+			continue // the entries may have an effect in that module
+		}
+		for _, entry := range c.Idle {
+			overrules := func(other coverage) bool {
+				return other.SettingsFile == c.SettingsFile && other.overrulesIdle(entry)
+			}
+			if !slices.ContainsFunc(res.covered, overrules) {
+				res.warn(entry.Source + ": " + entry.Why)
+			}
+		}
+	}
+}
+
+// overrulesIdle reports whether the job of c knows better than another job, which has found entry idle.
+func (c coverage) overrulesIdle(entry idle.Entry) bool {
+	i := slices.IndexFunc(c.Idle, func(e idle.Entry) bool { return e.Source == entry.Source && e.Name == entry.Name })
+	if i < 0 { // the entry has an effect here
+		return true
+	}
+	// The job that has the function or topic which the entry names gives the more useful warning.
+	return entry.IsAbsent && !c.Idle[i].IsAbsent
 }

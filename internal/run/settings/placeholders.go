@@ -10,14 +10,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// placeholders returns the places in valid settings at which a reason is still [finding.Placeholder].
-func placeholders(text []byte, shown string) (places []string) {
-	bodies, _ := yamlfile.Parse(text, parser.AllowDuplicateMapKey()) // the catalog has reported any error
+// placeholders returns FILE:LINE for each entry that was pasted from a report without replacing
+// [finding.Placeholder]:
+//
+//	reason: REASON
+//
+// text holds settings that have been validated, and fileName is the name to show for them.
+func placeholders(text []byte, fileName string) (places []string) {
+	bodies, _ := yamlfile.Parse(text, parser.AllowDuplicateMapKey()) // validation has reported any error
 	for _, body := range bodies {
 		for _, n := range ast.Filter(ast.MappingValueType, body) {
 			pair := n.(*ast.MappingValueNode)
 			if pair.Key.GetToken().Value == "reason" && pair.Value.GetToken().Value == finding.Placeholder {
-				places = append(places, fmt.Sprintf("%s:%d", shown, yamlfile.Line(pair.Value)))
+				places = append(places, fmt.Sprintf("%s:%d", fileName, yamlfile.Line(pair.Value)))
 			}
 		}
 	}
