@@ -13,9 +13,7 @@ import (
 // printComparison ends a run with -compare. Whatever the format, it names the base and what was not compared.
 func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 	format := opts.outputs.standard()
-	failsStrict := opts.strict && unresolved(out.Sites) > 0
-	wantsTotals := opts.unknown || opts.sites || opts.stats
-	if failsStrict || format != "json" && wantsTotals {
+	if opts.failsStrict(out) || format != "json" && opts.wantsTotals() {
 		printTotals(w, opts, out)
 	}
 	switch format {

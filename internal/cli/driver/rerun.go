@@ -12,15 +12,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
-// This file spells the commands that the output suggests, so that they work where the user stands.
+// This file builds the command lines that the output suggests. They repeat the flags and patterns of
+// this run, so that they see the same findings when pasted into the same shell:
+//
+//	deliverylint -C orders -tags kafka review ./consumer
 
-// command returns the command line that runs with one more word on the same packages.
-func (o *options) command(word string) string {
-	words := append([]string{o.rerun(), word}, o.packageArguments()...)
+// command returns a command line for the packages of this run, with a subcommand or flag such as "review".
+func (o *options) command(action string) string {
+	words := append([]string{o.rerun(), action}, o.packageArguments()...)
 	return report.Printable(strings.Join(words, " "))
 }
 
-// rerun returns the command with the flags on which the findings depend.
+// rerun returns the program's name, followed by those flags of this run that affect its findings.
 func (o *options) rerun() string {
 	words := []string{"deliverylint"}
 	add := func(flag, value string) {
@@ -41,7 +44,8 @@ func (o *options) rerun() string {
 	return strings.Join(words, " ")
 }
 
-// entryCommand returns the value of [report.Options.EntryCommand].
+// entryCommand is like rerun but leaves out -disable. It returns "" if the run does not have that flag.
+// See [report.Options.EntryCommand] for the reason.
 func (o *options) entryCommand() string {
 	if len(o.Disable) == 0 {
 		return ""
@@ -51,20 +55,33 @@ func (o *options) entryCommand() string {
 	return enabled.rerun()
 }
 
-// rerunPatterns returns the patterns of the run if ./... does not match all of its findings.
+// rerunPatterns returns the patterns that a command needs to see the findings of out again.
+// It returns nil if the default pattern ./... is enough.
 func (o *options) rerunPatterns(out *deliverylint.Report) []string {
-	isUnmatched := func(f deliverylint.Finding) bool {
-		inModule := relpath.Paths{Dir: runner.ModuleRoot(filepath.Dir(f.Pos.Filename))}.Show(f.Pos.Filename)
-		isSkipped := slices.ContainsFunc(strings.Split(inModule, "/"), runner.IsSkippedName)
-		return f.Rule != finding.DirectiveRule && (isSkipped || f.Package == "command-line-arguments")
-	}
-	if !slices.ContainsFunc(out.Findings, isUnmatched) {
+	if !slices.ContainsFunc(out.Findings, needsPattern) {
 		return nil
 	}
 	return o.packageArguments()
 }
 
+// adHocPackage is the import path that the go command gives to a package made of file arguments.
+const adHocPackage = "command-line-arguments"
+
+// needsPattern reports whether a command about f needs a pattern, because ./... does not match its file.
+func needsPattern(f deliverylint.Finding) bool {
+	switch {
+	case f.Rule == finding.DirectiveRule: // it is about a comment or the baseline, and not about code
+		return false
+	case f.Package == adHocPackage:
+		return true
+	}
+	// Look for a directory such as testdata or _examples below the module's root.
+	module := relpath.Paths{Dir: runner.ModuleRoot(filepath.Dir(f.Pos.Filename))}
+	return slices.ContainsFunc(strings.Split(module.Show(f.Pos.Filename), "/"), runner.IsSkippedName)
+}
+
 // packageArguments returns the arguments that name packages and files, quoted for a shell.
+// It leaves out the default pattern, the files of -changed, and the names of findings.
 func (o *options) packageArguments() (words []string) {
 	if o.Changed || slices.Equal(o.Patterns, []string{"./..."}) {
 		return nil

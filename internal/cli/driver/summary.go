@@ -3,54 +3,59 @@ package driver
 import (
 	"fmt"
 	"io"
-	"os"
-	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
-	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
-// printClosing ends a run with what was found and, if there is one, the next step.
+// This file prints the lines that follow the report. They say how much was found, and how much could
+// not be checked:
+//
+//	1 finding (1 error, 0 warnings) in 4 packages; 2 places not checked (see -unknown)
+//
+// The advice after them comes from hints.go.
+
+// printClosing ends a run with its summary and, if there is one, the next step.
 // The totals of the sites come first, and only with a flag that asks about sites.
 func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 	if out.Comparison != nil {
 		printComparison(w, opts, out)
 		return
 	}
-	if format := opts.outputs.standard(); format != "text" && format != "" {
-		if opts.strict && unresolved(out.Sites) > 0 { // nothing else explains the exit code
+	if format := opts.outputs.standard(); format != "text" && format != "" { // a program reads the output
+		if opts.failsStrict(out) { // nothing else explains the exit code
 			printTotals(w, opts, out)
 		}
 		return
 	}
-	if opts.unknown || opts.sites || opts.strict || opts.stats {
+	if opts.wantsTotals() || opts.strict {
 		printTotals(w, opts, out)
 	}
 	opts.say(w, summary(out)+coverage(opts, out))
 	printNextStep(w, opts, out)
+	printIgnoreHint(w, opts, out)
 	printBaselineHint(w, opts, out)
 }
 
-// say prints a line of prose, which it wraps for a terminal.
-func (o *options) say(w io.Writer, line string) {
-	fmt.Fprintln(w, report.Options{Width: o.columns}.Fit(line, "  "))
+// wantsTotals reports whether a flag asks for the number of sites with each verdict.
+func (o *options) wantsTotals() bool { return o.unknown || o.sites || o.stats }
+
+// failsStrict reports whether -strict makes the run fail because of unresolved sites.
+func (o *options) failsStrict(out *deliverylint.Report) bool {
+	return o.strict && unresolved(out.Sites) > 0
 }
 
-// sayWithCode is like say, and adds code that must stay on one line to be copied.
-func (o *options) sayWithCode(w io.Writer, prose, code string) {
-	if line := prose + " " + code; o.columns == 0 || len(line) <= o.columns {
-		fmt.Fprintln(w, line)
-		return
-	}
-	o.say(w, prose)
-	fmt.Fprintln(w, "    "+code)
+// unresolved counts the unresolved sites.
+func unresolved(sites []deliverylint.Site) int { return slicex.Count(sites, isUnresolved) }
+
+// isUnresolved reports whether the verdict on s is unknown, and the user has not suppressed it.
+func isUnresolved(s deliverylint.Site) bool {
+	return s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed
 }
 
-// coverage returns the end of the summary, which keeps code that was not checked from passing for clean.
+// coverage returns the clauses of the summary about findings that are not shown and code that was not checked.
 func coverage(opts options, out *deliverylint.Report) string {
 	text := report.Withheld(out, opts.Paths())
 	if n := report.CountOpenPlaces(out).NotChecked(); n > 0 {
@@ -62,73 +67,11 @@ func coverage(opts options, out *deliverylint.Report) string {
 	return text
 }
 
-func unresolved(sites []deliverylint.Site) int { return slicex.Count(sites, isUnresolved) }
-
-func isUnresolved(s deliverylint.Site) bool {
-	return s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed
-}
-
-// printNextStep prints the step that needs the least work from the user.
-func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
-	var safe, unsafe, manual int
-	for _, f := range out.Findings {
-		switch {
-		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
-			safe++
-		case len(f.Fixes) > 0:
-			unsafe++
-		case f.Rule != finding.DirectiveRule:
-			manual++
-		}
-	}
-	hasQuestions := slices.ContainsFunc(out.Sites, func(s deliverylint.Site) bool {
-		return isUnresolved(s) && s.Triage == deliverylint.TriageQuestion
-	})
-	switch {
-	case len(out.Errors) > 0:
-		opts.say(w, "next: correct the problems above, which may hide findings")
-	case opts.unknown && hasQuestions:
-		opts.sayWithCode(w, "next: to answer questions about this code, run", opts.command("review"))
-	case opts.plan && manual > 0 && safe+unsafe == 0:
-		opts.say(w, "next: follow the numbered steps under each finding")
-	case safe > 0 && opts.diff:
-		opts.say(w, "next: run without -diff to fix "+count(safe, "finding"))
-	case safe > 0:
-		opts.say(w, "next: run with -fix to fix "+count(safe, "finding"))
-	case unsafe > 0:
-		opts.say(w, "next: run with -fix -unsafe-fixes -diff to preview a fix for "+count(unsafe, "finding"))
-	case manual > 0 && !opts.plan:
-		opts.say(w, "next: run with -plan to see how to repair "+count(manual, "finding"))
-	case len(out.Findings) > 0:
-		opts.say(w, "next: follow the advice under each finding")
-	}
-	isWide := func(f deliverylint.Finding) bool {
-		return len(f.Accept) > 0 && f.Accept[0].Findings > len(f.Accept[0].Places)
-	}
-	if opts.context >= 0 && !opts.plan && slices.ContainsFunc(out.Findings, isWide) {
-		opts.sayWithCode(w, "to accept only one finding of an entry, put this above it:", "//deliverylint:ignore RULE "+finding.Placeholder)
-	}
-}
-
-// longReport is the number of entries from which a user is unlikely to decide them all at once.
-const longReport = 10
-
-// printBaselineHint ends a long first report with the way to put its findings off.
-func printBaselineHint(w io.Writer, opts options, out *deliverylint.Report) {
-	switch _, err := os.Stat(opts.Abs(baseline.FileName)); {
-	case err == nil, opts.Baseline != "": // the command would replace a baseline
-	case opts.NewFrom != "", opts.Changed, out.Unnamed > 0, len(out.Errors) > 0: // it would record other findings than these
-	case len(out.Groups()) >= longReport:
-		opts.say(w, "to start from a baseline, so that only new findings fail, run the first command once and the second from then on:")
-		fmt.Fprintf(w, "    %s\n    %s\n", opts.command("baseline"), opts.command("-baseline "+baseline.FileName))
-	}
-}
-
-// printTotals prints the number of sites with each verdict, and what the unknown ones need.
-// If only -strict asks for that, it says why the run fails.
+// printTotals prints the number of sites with each verdict, and the reasons for the unknown ones.
+// If no flag asks for the totals, it prints only why -strict fails, if it does.
 func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
-	open, failsStrict := describeOpen(report.CountOpenPlaces(out)), opts.strict && unresolved(out.Sites) > 0
-	if !opts.unknown && !opts.sites && !opts.stats {
+	open, failsStrict := describeOpen(report.CountOpenPlaces(out)), opts.failsStrict(out)
+	if !opts.wantsTotals() {
 		if failsStrict {
 			opts.say(w, "-strict fails on "+open+"; see -unknown")
 		}
@@ -152,7 +95,9 @@ func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
 	}
 }
 
-// describeOpen lists the places that are neither safe nor a finding, or returns "".
+// describeOpen lists the places that are neither safe nor a finding, or returns "". For example:
+//
+//	3 places not checked (1 for you to decide), 2 places assumed harmless
 func describeOpen(places report.OpenPlaces) string {
 	var parts []string
 	add := func(n int, text string) {

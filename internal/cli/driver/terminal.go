@@ -3,6 +3,7 @@ package driver
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"os"
 	"strconv"
 	"sync"
@@ -34,6 +35,21 @@ func (e Env) knownWidth() int {
 		return max(width, minWidth)
 	}
 	return 0
+}
+
+// say prints a line of prose, which it wraps for a terminal.
+func (o *options) say(w io.Writer, line string) {
+	fmt.Fprintln(w, report.Options{Width: o.columns}.Fit(line, "  "))
+}
+
+// sayWithCode is like say, and adds code that must stay on one line to be copied.
+func (o *options) sayWithCode(w io.Writer, prose, code string) {
+	if line := prose + " " + code; o.columns == 0 || len(line) <= o.columns {
+		fmt.Fprintln(w, line)
+		return
+	}
+	o.say(w, prose)
+	fmt.Fprintln(w, "    "+code)
 }
 
 // color reports whether the report is coloured: on a terminal, unless NO_COLOR

@@ -12,20 +12,23 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
-// This file counts what a report does not show, so that no summary lets it pass for clean code.
+// This file counts what a report does not show, so that a summary of "no findings" is not mistaken for
+// clean code. A place is a position in the source, at which each rule may have a site. It is open if
+// one of those sites has the verdict unknown, or if the code there could not be read at all.
 
-// An OpenKind says why a place is neither safe nor a finding. A place with several reasons has the first.
+// An OpenKind says why a place is open. If several kinds apply, the lowest counts.
 type OpenKind uint8
 
 // The kinds of open place. The first two are "not checked".
 const (
-	ForUser       OpenKind = iota // the result depends on the user's intent
-	NotUnderstood                 // the code could not be read
-	InFinding                     // a finding shows the place already
-	Unreached                     // it would be a finding if a main function reached it
-	OnRequest                     // it would be a finding if the settings asked for its category
-	AssumedHarmless
-	openKinds
+	ForUser         OpenKind = iota // the result depends on the user's intent
+	NotUnderstood                   // the code could not be read
+	InFinding                       // a finding shows the place already
+	Unreached                       // it would be a finding if a main function reached it
+	OnRequest                       // it would be a finding if the settings asked for its category
+	AssumedHarmless                 // it is taken to do no harm, without proof
+
+	openKinds // the number of kinds
 )
 
 // OpenPlaces holds the number of places of each kind.
@@ -34,33 +37,22 @@ type OpenPlaces [openKinds]int
 // NotChecked counts the places that could hold a further bug.
 func (p OpenPlaces) NotChecked() int { return p[ForUser] + p[NotUnderstood] }
 
-// CountOpenPlaces counts the calls that have an unknown site, and the gaps that hide their sites.
+// CountOpenPlaces counts the open places of r. Suppressed sites do not count.
 func CountOpenPlaces(r *deliverylint.Report) (counts OpenPlaces) {
-	kinds, shown := map[token.Position]OpenKind{}, shownPlaces(r)
+	kinds := map[token.Position]OpenKind{}
 	add := func(pos token.Position, kind OpenKind) {
 		if known, ok := kinds[pos]; !ok || kind < known {
 			kinds[pos] = kind
 		}
 	}
+	shown := shownPlaces(r)
 	for _, s := range r.Sites {
-		switch {
-		case s.Verdict != deliverylint.VerdictUnknown, s.Suppressed:
-		case string(s.Reasons[0].Code) == verdict.CategoryOff.String():
-			add(s.Pos, OnRequest)
-		case shown[s.Pos]:
-			add(s.Pos, InFinding)
-		case slices.Contains(r.Unreached, s.Pos):
-			add(s.Pos, Unreached)
-		case s.Triage == deliverylint.TriageAssumed:
-			add(s.Pos, AssumedHarmless)
-		case s.Triage == deliverylint.TriageQuestion:
-			add(s.Pos, ForUser)
-		default:
-			add(s.Pos, NotUnderstood)
+		if s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed {
+			add(s.Pos, openKindOf(s, shown, r.Unreached))
 		}
 	}
 	for _, g := range r.Gaps {
-		if g.Sites == 0 {
+		if g.Sites == 0 { // no site stands for this gap, as when a handler was not found
 			add(g.Pos, NotUnderstood)
 		}
 	}
@@ -68,6 +60,23 @@ func CountOpenPlaces(r *deliverylint.Report) (counts OpenPlaces) {
 		counts[kind]++
 	}
 	return counts
+}
+
+// openKindOf classifies the unknown site s, given the places that findings show and that no main reaches.
+func openKindOf(s deliverylint.Site, shown map[token.Position]bool, unreached []token.Position) OpenKind {
+	switch {
+	case s.Reasons[0].Code == deliverylint.ReasonCode(verdict.CategoryOff.String()):
+		return OnRequest
+	case shown[s.Pos]:
+		return InFinding
+	case slices.Contains(unreached, s.Pos):
+		return Unreached
+	case s.Triage == deliverylint.TriageAssumed:
+		return AssumedHarmless
+	case s.Triage == deliverylint.TriageQuestion:
+		return ForUser
+	}
+	return NotUnderstood
 }
 
 // shownPlaces returns the calls that the findings of r are about.
@@ -79,7 +88,8 @@ func shownPlaces(r *deliverylint.Report) map[token.Position]bool {
 		}
 	}
 	for _, s := range r.Sites {
-		if s.Verdict == deliverylint.VerdictUnsafe && !s.Suppressed && s.Kind == deliverylint.SiteDuplicateCheck {
+		isReported := s.Verdict == deliverylint.VerdictUnsafe && !s.Suppressed
+		if isReported && s.Kind == deliverylint.SiteDuplicateCheck {
 			for _, pos := range s.Calls { // the work that a faulty check guards may lie in a helper
 				shown[pos] = true
 			}
@@ -88,7 +98,8 @@ func shownPlaces(r *deliverylint.Report) map[token.Position]bool {
 	return shown
 }
 
-// Withheld returns the clauses of a summary about the findings and files that r leaves out. Each starts with a semicolon.
+// Withheld returns the clauses of a summary about the findings and files that r leaves out.
+// Each starts with a semicolon, as in "; 2 warnings hidden by -tier".
 func Withheld(r *deliverylint.Report, paths relpath.Paths) (text string) {
 	if r.BelowTier > 0 {
 		text += "; " + plural(r.BelowTier, "warning") + " hidden by -tier"
@@ -98,8 +109,11 @@ func Withheld(r *deliverylint.Report, paths relpath.Paths) (text string) {
 		text += fmt.Sprintf("; %s in code that no main reaches (%s)", plural(n, "finding"), phrase.Abbreviate(places))
 	}
 	if n := len(r.Unbuilt); n > 0 {
-		files := slicex.Map(r.Unbuilt, func(f deliverylint.UnbuiltFile) string { return paths.Show(f.File) + " needs " + f.Constraint })
-		text += fmt.Sprintf("; %s behind build tags not read (%s)", plural(n, "file"), Printable(phrase.Abbreviate(files)))
+		files := slicex.Map(r.Unbuilt, func(f deliverylint.UnbuiltFile) string {
+			return paths.Show(f.File) + " needs " + f.Constraint
+		})
+		text += fmt.Sprintf("; %s behind build tags not read (%s)",
+			plural(n, "file"), Printable(phrase.Abbreviate(files)))
 	}
 	return text
 }

@@ -8,12 +8,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
+// This file writes the format -f json. Its types mirror those of package deliverylint, which documents
+// the fields. They are separate so that the format stays the same when the Go API grows, and so that
+// file names can be relative. The methods of jsonWriter each convert one type.
+
 // jsonVersion is raised when a field changes its meaning or goes away; new
 // fields don't raise it.
 const jsonVersion = 1
 
+// A jsonWriter writes a report as one JSON document.
 type jsonWriter struct{ opts Options }
 
+// A jsonDocument is the top-level object.
 type jsonDocument struct {
 	Version  int           `json:"version"`
 	Findings []jsonFinding `json:"findings"`
@@ -68,8 +74,8 @@ type jsonGroup struct {
 	Subject      string                 `json:"subject"`
 	Priority     deliverylint.Priority  `json:"priority"`
 	Fingerprints []string               `json:"fingerprints"`
-	Accept       *jsonAcceptance        `json:"accept,omitempty"`
-	AcceptWider  *jsonAcceptance        `json:"acceptWider,omitempty"`
+	Accept       *jsonAcceptance        `json:"accept,omitempty"`      // removes this group only
+	AcceptWider  *jsonAcceptance        `json:"acceptWider,omitempty"` // removes other groups too
 }
 
 type jsonAcceptance struct {
@@ -86,6 +92,7 @@ type jsonConsumer struct {
 	Possible bool     `json:"possible"`
 }
 
+// A jsonMessage is a text with a position: an error, or a step in the flow of a finding.
 type jsonMessage struct {
 	File    string `json:"file"`
 	Line    int    `json:"line"`
@@ -123,8 +130,7 @@ type jsonEdit struct {
 	NewText string `json:"newText"`
 }
 
-// Write writes one document. Lists are never null, so that readers need no
-// special case for nothing.
+// Write writes one document. An empty list is written as [] or left out, and is never null.
 func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	doc := jsonDocument{
 		Version:      jsonVersion,
@@ -139,24 +145,35 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		jsonVerdicts: j.verdicts(r),
 	}
 	if j.opts.Compared {
-		doc.Notes, doc.Gone = slicex.Map(r.Notes, j.finding), slicex.Map(r.Gone, j.gone)
-		doc.Remaining, doc.Unrepaired = slicex.Map(r.Remaining, j.remaining), append([]string{}, r.Unrepaired...)
+		doc.Notes = slicex.Map(r.Notes, j.finding)
+		doc.Gone = slicex.Map(r.Gone, j.gone)
+		doc.Remaining = slicex.Map(r.Remaining, j.remaining)
+		doc.Unrepaired = append([]string{}, r.Unrepaired...)
 	}
 	return WriteJSON(w, doc)
 }
 
-func (j jsonWriter) group(list []deliverylint.Finding) jsonGroup {
-	g, fingerprints := list[0].Group, slicex.Map(list, func(f deliverylint.Finding) string { return f.Fingerprint })
-	out := jsonGroup{ID: g.ID, Kind: g.Kind, Subject: g.Subject, Priority: list[0].Rank.Priority, Fingerprints: fingerprints}
-	for i, a := range list[0].Accept {
-		accept := &jsonAcceptance{a.Condition, a.Text, slicex.Map(a.Places, j.line), a.Findings}
-		if i == 0 {
-			out.Accept = accept
-		} else {
-			out.AcceptWider = accept
-		}
+// group converts an element of [deliverylint.Report.Groups]. Its first finding stands for the group.
+func (j jsonWriter) group(findings []deliverylint.Finding) jsonGroup {
+	first := findings[0]
+	out := jsonGroup{
+		ID:           first.Group.ID,
+		Kind:         first.Group.Kind,
+		Subject:      first.Group.Subject,
+		Priority:     first.Rank.Priority,
+		Fingerprints: slicex.Map(findings, func(f deliverylint.Finding) string { return f.Fingerprint }),
+	}
+	if len(first.Accept) > 0 {
+		out.Accept = j.acceptance(first.Accept[0])
+	}
+	if n := len(first.Accept); n > 1 {
+		out.AcceptWider = j.acceptance(first.Accept[n-1])
 	}
 	return out
+}
+
+func (j jsonWriter) acceptance(a deliverylint.Acceptance) *jsonAcceptance {
+	return &jsonAcceptance{a.Condition, a.Text, slicex.Map(a.Places, j.line), a.Findings}
 }
 
 func (j jsonWriter) problem(p deliverylint.Error) jsonMessage {
@@ -172,26 +189,37 @@ func (j jsonWriter) line(pos token.Position) jsonLine {
 }
 
 func (j jsonWriter) finding(f deliverylint.Finding) jsonFinding {
+	end := f.End
+	if !end.IsValid() {
+		end = f.Pos
+	}
 	out := jsonFinding{
-		Rule: f.Name(), Tier: string(f.Tier), Evidence: string(f.Evidence),
-		File: j.opts.Paths.Show(f.Pos.Filename), Line: f.Pos.Line, Column: f.Pos.Column,
-		EndLine: f.End.Line, EndColumn: f.End.Column,
-		Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint, Publisher: f.Publisher, Topic: f.Topic,
-		Flow: []jsonMessage{}, Plan: j.plan(f.Plan),
+		Rule:        f.Name(),
+		Tier:        string(f.Tier),
+		Evidence:    string(f.Evidence),
+		File:        j.opts.Paths.Show(f.Pos.Filename),
+		Line:        f.Pos.Line,
+		Column:      f.Pos.Column,
+		EndLine:     end.Line,
+		EndColumn:   end.Column,
+		Function:    f.Function,
+		Message:     f.Message,
+		Flow:        slicex.Map(f.Flow, j.flowStep),
 		Fixes:       slicex.Map(f.FixesOf(deliverylint.ApplicabilitySafe), j.fix),
 		UnsafeFixes: slicex.Map(f.FixesOf(deliverylint.ApplicabilityUnsafe), j.fix),
-		Group:       f.Group.ID, Priority: f.Rank.Priority, PriorityReasons: f.Rank.Reasons, Redelivery: f.Redelivery, Advice: f.Advice,
+		Plan:        j.plan(f.Plan),
+		Fingerprint: f.Fingerprint,
+		Publisher:   f.Publisher,
+		Topic:       f.Topic,
+
+		Group:           f.Group.ID,
+		Priority:        f.Rank.Priority,
+		PriorityReasons: f.Rank.Reasons,
+		Redelivery:      f.Redelivery,
+		Advice:          f.Advice,
 	}
-	if f.Consumers != nil {
-		out.Consumers = slicex.Map(f.Consumers, func(c deliverylint.Consumer) jsonConsumer {
-			return jsonConsumer{c.Function, j.line(c.Pos), append([]string{}, c.Effects...), c.Possible}
-		})
-	}
-	if !f.End.IsValid() {
-		out.EndLine, out.EndColumn = f.Pos.Line, f.Pos.Column
-	}
-	for _, s := range f.Flow {
-		out.Flow = append(out.Flow, jsonMessage{File: j.opts.Paths.Show(s.Pos.Filename), Line: s.Pos.Line, Message: s.Message})
+	if f.Consumers != nil { // only a producer's finding has the field, and [] means that none was found
+		out.Consumers = slicex.Map(f.Consumers, j.consumer)
 	}
 	if s := f.FixSetting; s != nil {
 		out.FixSetting = &jsonFixSetting{s.Condition, s.Risk, s.Text, j.opts.Paths.Show(s.File)}
@@ -202,10 +230,23 @@ func (j jsonWriter) finding(f deliverylint.Finding) jsonFinding {
 	return out
 }
 
+func (j jsonWriter) flowStep(s deliverylint.Step) jsonMessage {
+	return jsonMessage{File: j.opts.Paths.Show(s.Pos.Filename), Line: s.Pos.Line, Message: s.Message}
+}
+
+func (j jsonWriter) consumer(c deliverylint.Consumer) jsonConsumer {
+	return jsonConsumer{c.Function, j.line(c.Pos), append([]string{}, c.Effects...), c.Possible}
+}
+
 func (j jsonWriter) fix(fix deliverylint.Fix) jsonFix {
-	out := jsonFix{Message: fix.Message, Assumptions: fix.Assumptions, Edits: []jsonEdit{}, Creates: slicex.Map(fix.Creates, j.opts.Paths.Show)}
-	for _, e := range fix.Edits {
-		out.Edits = append(out.Edits, jsonEdit{File: j.opts.Paths.Show(e.File), Start: e.Start, End: e.End, NewText: e.NewText})
+	return jsonFix{
+		Message:     fix.Message,
+		Assumptions: fix.Assumptions,
+		Edits:       slicex.Map(fix.Edits, j.edit),
+		Creates:     slicex.Map(fix.Creates, j.opts.Paths.Show),
 	}
-	return out
+}
+
+func (j jsonWriter) edit(e deliverylint.Edit) jsonEdit {
+	return jsonEdit{File: j.opts.Paths.Show(e.File), Start: e.Start, End: e.End, NewText: e.NewText}
 }

@@ -4,19 +4,18 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint"
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// This file writes the repair of an entry, with a command that concerns only the findings of that entry.
+// This file writes the part of an entry that says how to repair it. An entry of the text format shows
+// the first finding of a group. Its repair ends with a command that names findings of that group:
+//
+//	repair: ... (edit: deliverylint -fix orders.go:42)     if the finding has a fix
+//	repair: ... (steps: deliverylint -plan orders.go:42)   if it has none
 
-// maxPlaceArguments is the number of findings above which a command names them by their IDs, which are shorter.
-const maxPlaceArguments = 2
-
-// preferredFix returns the fix that -fix would choose, or nil.
+// preferredFix returns the fix that -fix would choose: the first safe one, or else the first, or nil.
 func preferredFix(f *deliverylint.Finding) *deliverylint.Fix {
 	if fixes := append(f.FixesOf(deliverylint.ApplicabilitySafe), f.Fixes...); len(fixes) > 0 {
 		return &fixes[0]
@@ -50,40 +49,50 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 	}
 }
 
-// addEdit adds the command for those findings of the group that have the same kind of fix as the first.
+// addEdit adds the repair with a -fix command. The command names the findings of the group that have the
+// rule of the first, and whose fixes need the same flags.
 func (e *entry) addEdit(group []deliverylint.Finding) {
-	flags, shown := "-fix", preferredFix(e.f)
+	shown := preferredFix(e.f)
 	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
 		fix := preferredFix(&f)
 		return fix == nil || f.Rule != e.f.Rule || fix.Applicability != shown.Applicability
 	})
+	flags := "-fix"
 	if shown.Applicability != deliverylint.ApplicabilitySafe {
 		flags += " -unsafe-fixes"
 	}
 	needed := neededIDs(alike)
 	e.addRepairWith("(edit: " + e.command(flags, append(e.arguments(alike), needed...)) + ")")
 
-	var scope string
-	switch {
-	case len(alike) < len(group):
-		scope = fmt.Sprintf("%d of these %d findings", len(alike), len(group))
-	case len(group) > 1:
-		scope = fmt.Sprintf("these %d findings", len(group))
-	case len(needed) > 0:
-		scope = "this finding"
-	default:
+	scope := describeFixScope(len(alike), len(group), len(needed))
+	if scope == "" {
 		return
 	}
-	if len(needed) > 0 {
-		scope += fmt.Sprintf(", and %d more that must change with it", len(needed))
-	}
-	if !e.isShort && shown.Preview.Files > 0 {
+	if !e.isShort && shown.Preview.Files > 0 { // the diff of the first fix follows
 		scope += "; for the first:"
 	}
 	e.addContinuation("the command fixes " + scope)
 }
 
-// neededIDs returns the IDs of the further findings without whose fixes those of list are not applied.
+// describeFixScope says which findings a command fixes: fixed of the total in a group, and a number of
+// others that they depend on. It returns "" in the obvious case of a single finding.
+func describeFixScope(fixed, total, others int) string {
+	var scope string
+	switch {
+	case fixed < total:
+		scope = fmt.Sprintf("%d of these %d findings", fixed, total)
+	case total > 1:
+		scope = fmt.Sprintf("these %d findings", total)
+	case others > 0:
+		scope = "this finding"
+	}
+	if others > 0 {
+		scope += fmt.Sprintf(", and %d more that must change with it", others)
+	}
+	return scope
+}
+
+// neededIDs returns the sorted IDs of the findings outside list that must be fixed together with it.
 func neededIDs(list []deliverylint.Finding) (ids []string) {
 	for _, f := range list {
 		for _, needed := range f.FixedWith {
@@ -101,12 +110,16 @@ func (e *entry) addFixSetting(group []deliverylint.Finding) {
 	if setting == nil {
 		return
 	}
-	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool { return f.FixSetting == nil || *f.FixSetting != *setting })
+	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
+		return f.FixSetting == nil || *f.FixSetting != *setting
+	})
+	command := e.command("-fix -unsafe-fixes", e.arguments(alike))
 	e.add("to get an edit", fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
-	e.lines = append(e.lines, indent+Printable(setting.Text), indent+"then run: "+Printable(e.command("-fix -unsafe-fixes", e.arguments(alike))))
+	e.lines = append(e.lines, indent+Printable(setting.Text), indent+"then run: "+Printable(command))
 	e.addContinuation("take care: " + setting.Risk)
 }
 
+// addContinuation adds indented prose below the last line.
 func (e *entry) addContinuation(text string) {
 	e.lines = append(e.lines, Wrap(Printable(text), indent, indent, e.opts.width())...)
 }
@@ -123,28 +136,4 @@ func (e *entry) addRepairWith(command string) {
 	} else {
 		e.lines = append(e.lines, indent+Printable(command))
 	}
-}
-
-// arguments returns the words that name these findings, and no others, on a command line.
-func (t textWriter) arguments(list []deliverylint.Finding) (words []string) {
-	needsIDs := t.opts.namesByID || t.opts.EntryCommand != "" || len(list) > maxPlaceArguments
-	for _, f := range list {
-		if f.SharesLine || needsIDs {
-			words = append(words, finding.ID(f.Fingerprint))
-		} else {
-			words = append(words, relpath.Argument(fmt.Sprintf("%s:%d", t.opts.Paths.Show(f.Pos.Filename), f.Pos.Line)))
-		}
-	}
-	return words
-}
-
-func (t textWriter) command(flags string, arguments []string) string {
-	return strings.Join(slices.Concat([]string{cmp.Or(t.opts.EntryCommand, t.opts.program()), flags}, t.opts.Patterns, arguments), " ")
-}
-
-func (o Options) program() string { return cmp.Or(o.Command, "deliverylint") }
-
-// withFlags gives the lint and review commands in a text of the analysis the flags of this run.
-func (o Options) withFlags(text string) string {
-	return strings.NewReplacer("deliverylint -", o.program()+" -", "deliverylint review", o.program()+" review").Replace(text)
 }

@@ -1,0 +1,99 @@
+package driver
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
+)
+
+// This file prints the advice that ends a text report: the next step, and how to accept or put off findings.
+
+// repairCounts holds the number of findings by the easiest way to repair them.
+type repairCounts struct {
+	safe   int // with -fix
+	unsafe int // with -fix -unsafe-fixes
+	manual int // by following a plan
+}
+
+func countRepairs(findings []deliverylint.Finding) (n repairCounts) {
+	for _, f := range findings {
+		switch {
+		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
+			n.safe++
+		case len(f.Fixes) > 0:
+			n.unsafe++
+		case f.Rule != finding.DirectiveRule: // a finding about a comment has no plan
+			n.manual++
+		}
+	}
+	return n
+}
+
+// printNextStep prints the step that needs the least work from the user.
+func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
+	repairs := countRepairs(out.Findings)
+	onlyManual := repairs.manual > 0 && repairs.safe+repairs.unsafe == 0
+	hasQuestions := slices.ContainsFunc(out.Sites, func(s deliverylint.Site) bool {
+		return isUnresolved(s) && s.Triage == deliverylint.TriageQuestion
+	})
+	switch {
+	case len(out.Errors) > 0:
+		opts.say(w, "next: correct the problems above, which may hide findings")
+	case opts.unknown && hasQuestions:
+		opts.sayWithCode(w, "next: to answer questions about this code, run", opts.command("review"))
+	case opts.plan && onlyManual:
+		opts.say(w, "next: follow the numbered steps under each finding")
+	case repairs.safe > 0 && opts.diff:
+		opts.say(w, "next: run without -diff to fix "+count(repairs.safe, "finding"))
+	case repairs.safe > 0:
+		opts.say(w, "next: run with -fix to fix "+count(repairs.safe, "finding"))
+	case repairs.unsafe > 0:
+		opts.say(w, "next: run with -fix -unsafe-fixes -diff to preview a fix for "+count(repairs.unsafe, "finding"))
+	case repairs.manual > 0 && !opts.plan:
+		opts.say(w, "next: run with -plan to see how to repair "+count(repairs.manual, "finding"))
+	case len(out.Findings) > 0:
+		opts.say(w, "next: follow the advice under each finding")
+	}
+}
+
+// printIgnoreHint says how to accept a single finding, if the report suggests a setting or comment
+// that would accept several at once.
+func printIgnoreHint(w io.Writer, opts options, out *deliverylint.Report) {
+	isTerse := opts.context < 0 // -c=-1
+	if isTerse || opts.plan {
+		return
+	}
+	acceptsSeveral := func(f deliverylint.Finding) bool {
+		return len(f.Accept) > 0 && f.Accept[0].Findings > len(f.Accept[0].Places)
+	}
+	if slices.ContainsFunc(out.Findings, acceptsSeveral) {
+		opts.sayWithCode(w, "to accept only one finding of an entry, put this above it:",
+			"//deliverylint:ignore RULE "+finding.Placeholder)
+	}
+}
+
+// longReport is the number of groups of findings that a user is unlikely to deal with at once.
+const longReport = 10
+
+// printBaselineHint ends a long report with the commands that record its findings in a baseline.
+func printBaselineHint(w io.Writer, opts options, out *deliverylint.Report) {
+	if !canStartBaseline(opts, out) || len(out.Groups()) < longReport {
+		return
+	}
+	opts.say(w, "to start from a baseline, so that only new findings fail, "+
+		"run the first command once and the second from then on:")
+	fmt.Fprintf(w, "    %s\n    %s\n", opts.command("baseline"), opts.command("-baseline "+baseline.FileName))
+}
+
+// canStartBaseline reports whether the baseline command would create a first baseline with the findings of out.
+func canStartBaseline(opts options, out *deliverylint.Report) bool {
+	_, err := os.Stat(opts.Abs(baseline.FileName))
+	hasBaseline := err == nil || opts.Baseline != ""
+	showsSubset := opts.NewFrom != "" || opts.Changed || out.Unnamed > 0
+	return !hasBaseline && !showsSubset && len(out.Errors) == 0
+}
