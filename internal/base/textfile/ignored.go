@@ -12,12 +12,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 )
 
-// A GitFilter leaves the files that git ignores out of a search. Other checkouts lack them,
-// so a local dump or scratch file would make a laptop and CI disagree. Embedded files are kept.
+// A GitFilter leaves the files that git ignores out of a search, such as that for migrations.
+// Other checkouts lack those files, so a local dump.sql would make a laptop and CI disagree.
+// Ignored files that Go code embeds are kept, because every build needs them.
 type GitFilter struct {
 	// Modules are the roots of the analyzed modules.
 	Modules []string
-	// Keep selects more files to keep, relative to a module or a directory above it.
+	// Keep selects ignored files that are wanted anyway. Each pattern may be relative to a module, or to
+	// any directory above it in the work tree.
 	Keep []relpath.Pattern
 }
 
@@ -31,13 +33,17 @@ func (f *GitFilter) omitter(root string, overlay Overlay) func(file string) bool
 		switch {
 		case f == nil, !ignored().covers(file):
 			return false
-		case overlay[file] != nil: // the compared revision tracks it
+		case overlay[file] != nil:
+			// The file comes from another revision, in which git tracks it.
 			return false
-		case slices.ContainsFunc(f.Modules, isIgnoredModule): // the code is no part of this repository either
+		case slices.ContainsFunc(f.Modules, isIgnoredModule):
+			// An analyzed module is itself ignored, as a download in tmp/ would be, so the
+			// rules of this repository say nothing about which files belong to it.
 			return false
 		case f.keeps(root, file):
 			return false
-		case isIgnoredModule(ModuleRoot(filepath.Dir(file))): // a copy of a module embeds its own files
+		case isIgnoredModule(ModuleRoot(filepath.Dir(file))):
+			// The file belongs to an ignored module, such as a backup. What that module embeds does not count.
 			return true
 		}
 		return !embedded.Embeds(file)
@@ -68,8 +74,8 @@ func (s pathSet) covers(path string) bool {
 	return false
 }
 
-// ignoredPaths returns what git ignores and does not track below root.
-// That is nothing if git is not installed, or finds no repository.
+// ignoredPaths returns the files and directories below root that git ignores and does not track.
+// It returns nil if git is not installed or finds no repository.
 func ignoredPaths(root string) pathSet {
 	args := []string{"ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "-z"}
 	out, err := gitcmd.New(context.Background(), root, os.Environ(), args...).Output()

@@ -7,26 +7,41 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/category"
 )
 
-// webhookAdvice returns the repair of f if its sender makes that differ from the usual one, or "".
+// This file adapts the advice for a finding in a webhook to its sender, such as Stripe or GitHub.
+// The catalog knows whether a sender retries, and where its requests have the event's ID and time.
+
+// webhookAdvice returns the advice for f that is specific to its sender, or "" if the usual advice applies.
 func (f *Finding) webhookAdvice() string {
 	if f.Sender == nil {
 		return ""
 	}
-	name, id, time := cmp.Or(f.Sender.Name, "the sender"), f.Sender.ID.String(), f.Sender.Time.String()
-	const refuse = "make the work safe to repeat, and answer a failure with status 500"
-	switch losesEvent := f.Category == category.OnFailure || f.Category == category.BeforeEffect; {
-	case losesEvent && f.Sender.Retries == catalog.RetriesOnRequest:
-		return "store the event before you answer, and handle it in a job, since " + name + " does not retry"
-	case f.Category == category.OnFailure && f.Sender.Retries == catalog.RetriesAutomatically:
-		return refuse + ", so that " + name + " retries"
-	case f.Category == category.OnFailure:
-		return refuse + "; if the sender does not retry, store the event first"
-	case f.Category == category.UnstableKey && id != "":
-		return "derive the key from " + id + ", which " + name + " repeats in every attempt"
-	case f.Category == category.NoDedupe && id != "":
-		return "store " + id + " in an inbox table in the same transaction as the work, and skip duplicates"
-	case f.Category == category.ArrivalTime && time != "":
-		return "store the time in " + time
+	name := cmp.Or(f.Sender.Name, "the sender")
+	eventID, eventTime := f.Sender.ID.String(), f.Sender.Time.String() // "" if not known
+	switch {
+	case f.Category == category.OnFailure, f.Category == category.BeforeEffect:
+		return f.lostWebhookAdvice(name)
+	case f.Category == category.UnstableKey && eventID != "":
+		return "derive the key from " + eventID + ", which " + name + " repeats in every attempt"
+	case f.Category == category.NoDedupe && eventID != "":
+		return "store " + eventID + " in an inbox table in the same transaction as the work, and skip duplicates"
+	case f.Category == category.ArrivalTime && eventTime != "":
+		return "store the time in " + eventTime
 	}
 	return ""
+}
+
+// lostWebhookAdvice is webhookAdvice for a handler that answers with success before its work, or
+// although the work has failed.
+func (f *Finding) lostWebhookAdvice(senderName string) string {
+	const answerWithError = "make the work safe to repeat, and answer a failure with status 500"
+	switch {
+	case f.Sender.Retries == catalog.RetriesOnRequest: // no status brings the event back
+		return "store the event before you answer, and handle it in a job, since " + senderName + " does not retry"
+	case f.Category == category.BeforeEffect: // answering later is enough, as for any message
+		return ""
+	case f.Sender.Retries == catalog.RetriesAutomatically:
+		return answerWithError + ", so that " + senderName + " retries"
+	default: // it is not known whether the sender retries
+		return answerWithError + "; if the sender does not retry, store the event first"
+	}
 }
