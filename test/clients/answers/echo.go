@@ -4,7 +4,14 @@ import (
 	"github.com/labstack/echo/v4"
 )
 
-// EchoRouter serves the rows of Echo.
+// This file holds test inputs: webhooks for Echo, some of them wrong on purpose. TestAnswers calls each
+// while save fails. A handler that still answers 2xx loses the event, and the linter must report it; the
+// others must be safe. The header svix-id is what marks a handler as a webhook.
+//
+// Echo sends the first status at once, and ignores any later one. The handlers drop the result of
+// c.NoContent where they imitate a forgotten return or an early answer.
+
+// EchoRouter returns a router that serves each handler of this file under its name.
 func EchoRouter() *echo.Echo {
 	e := echo.New()
 	e.POST("/echoSent", echoSent)
@@ -13,7 +20,7 @@ func EchoRouter() *echo.Echo {
 	return e
 }
 
-// echoSent sends the first status.
+// echoSent is safe although it lacks a return: the 500 is already sent, so the 200 is ignored.
 func echoSent(c echo.Context) error {
 	if err := save(c.Request().Header.Get("svix-id")); err != nil {
 		c.NoContent(500)
@@ -21,7 +28,7 @@ func echoSent(c echo.Context) error {
 	return c.NoContent(200)
 }
 
-// echoAnsweredFirst has sent its status before the work.
+// echoAnsweredFirst loses the event: it sends 200 before the write, so the 500 is ignored.
 func echoAnsweredFirst(c echo.Context) error {
 	c.NoContent(200)
 	if err := save(c.Request().Header.Get("svix-id")); err != nil {
@@ -30,7 +37,7 @@ func echoAnsweredFirst(c echo.Context) error {
 	return nil
 }
 
-// echoErrorTooLate cannot replace that by an error either.
+// echoErrorTooLate loses the event: once 200 is sent, Echo cannot turn the returned error into a 500.
 func echoErrorTooLate(c echo.Context) error {
 	c.NoContent(200)
 	if err := save(c.Request().Header.Get("svix-id")); err != nil {

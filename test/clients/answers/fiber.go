@@ -6,7 +6,13 @@ import (
 	"github.com/gofiber/fiber/v2"
 )
 
-// FiberApp serves the rows of Fiber.
+// This file holds test inputs: webhooks for Fiber, some of them wrong on purpose. TestAnswers calls each
+// while save fails. A handler that still answers 2xx loses the event, and the linter must report it; the
+// others must be safe. The header svix-id is what marks a handler as a webhook.
+//
+// Fiber sends nothing until the handler returns, so the last status counts.
+
+// FiberApp returns an app that serves each handler of this file under its name.
 func FiberApp() *fiber.App {
 	app := fiber.New()
 	app.Post("/fiberReplaced", fiberReplaced)
@@ -19,12 +25,13 @@ func FiberApp() *fiber.App {
 	return app
 }
 
+// fiberVerify is a middleware that reads the webhook's header on behalf of the handler.
 func fiberVerify(c *fiber.Ctx) error {
 	c.Locals("id", c.Get("svix-id"))
 	return c.Next()
 }
 
-// fiberReplaced loses its status, even after a body.
+// fiberReplaced loses the event: it lacks a return, and 200 replaces the 500 even after a body was set.
 func fiberReplaced(c *fiber.Ctx) error {
 	if err := save(c.Get("svix-id")); err != nil {
 		c.Status(500).SendString("broken")
@@ -32,7 +39,7 @@ func fiberReplaced(c *fiber.Ctx) error {
 	return c.SendStatus(200)
 }
 
-// fiberReturned keeps it.
+// fiberReturned is safe: it returns after setting 500.
 func fiberReturned(c *fiber.Ctx) error {
 	if err := save(c.Get("svix-id")); err != nil {
 		return c.Status(500).SendString("broken")
@@ -40,7 +47,7 @@ func fiberReturned(c *fiber.Ctx) error {
 	return c.SendStatus(200)
 }
 
-// fiberOnlyBody adds a body, which keeps it too.
+// fiberOnlyBody is safe although it lacks a return: SendString does not change the 500.
 func fiberOnlyBody(c *fiber.Ctx) error {
 	if err := save(c.Get("svix-id")); err != nil {
 		c.Status(500)
@@ -48,7 +55,7 @@ func fiberOnlyBody(c *fiber.Ctx) error {
 	return c.SendString("success")
 }
 
-// fiberError returns an error, which replaces the status.
+// fiberError is safe: Fiber answers a returned error with 500, whatever status was set.
 func fiberError(c *fiber.Ctx) error {
 	if err := save(c.Get("svix-id")); err != nil {
 		c.Status(200)
@@ -57,7 +64,7 @@ func fiberError(c *fiber.Ctx) error {
 	return c.SendStatus(200)
 }
 
-// fiberAnsweredFirst can still change its answer.
+// fiberAnsweredFirst is safe: the early 200 is not sent yet, so 500 replaces it.
 func fiberAnsweredFirst(c *fiber.Ctx) error {
 	c.SendStatus(200)
 	if err := save(c.Get("svix-id")); err != nil {
@@ -66,7 +73,8 @@ func fiberAnsweredFirst(c *fiber.Ctx) error {
 	return nil
 }
 
-// fiberBehindPrefix gets its event from a middleware of its path.
+// fiberBehindPrefix loses the event, because it only logs the error. The linter must recognize it as a
+// webhook by fiberVerify, which is registered for its path.
 func fiberBehindPrefix(c *fiber.Ctx) error {
 	if err := save(c.Locals("id").(string)); err != nil {
 		log.Print(err)

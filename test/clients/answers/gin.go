@@ -6,7 +6,14 @@ import (
 	"github.com/gin-gonic/gin"
 )
 
-// GinRouter serves the rows of Gin.
+// This file holds test inputs: webhooks for Gin, some of them wrong on purpose. TestAnswers calls each
+// while save fails. A handler that still answers 2xx loses the event, and the linter must report it; the
+// others must be safe. The header svix-id is what marks a handler as a webhook.
+//
+// In Gin, c.Status only sets the status, and a later call may replace it. The status is sent, and becomes
+// final, with a body, a flush or c.AbortWithStatus. The default is 200.
+
+// GinRouter returns a router that serves each handler of this file under its name.
 func GinRouter() *gin.Engine {
 	r := gin.New()
 	r.Use(gin.Recovery(), logErrors)
@@ -30,21 +37,24 @@ func GinRouter() *gin.Engine {
 	return r
 }
 
+// logErrors is a middleware that reads the errors recorded by c.Error, but does not change the status.
 func logErrors(c *gin.Context) {
 	c.Next()
 	log.Print(c.Writer.Status(), c.Errors)
 }
 
+// ginVerify is a middleware that reads the webhook's header on behalf of the handler.
 func ginVerify(c *gin.Context) {
 	c.Set("id", c.GetHeader("svix-id"))
 	c.Next()
 }
 
+// ginVerifier returns a middleware like ginVerify that does not call Next. Gin runs the handler anyway.
 func ginVerifier() gin.HandlerFunc {
 	return func(c *gin.Context) { c.Set("id", c.GetHeader("svix-id")) }
 }
 
-// ginReplaced sets a status that the next call replaces.
+// ginReplaced loses the event: it lacks a return, so 200 replaces the 500.
 func ginReplaced(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.Status(500)
@@ -52,7 +62,7 @@ func ginReplaced(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginReturned keeps that status.
+// ginReturned is safe: it returns after setting 500.
 func ginReturned(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.Status(500)
@@ -61,7 +71,8 @@ func ginReturned(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginHeaderReplaced uses a writer that, unlike that of net/http, holds the status back.
+// ginHeaderReplaced loses the event: unlike in net/http, WriteHeader does not send the 500, so 200 replaces
+// it.
 func ginHeaderReplaced(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.Writer.WriteHeader(500)
@@ -69,7 +80,7 @@ func ginHeaderReplaced(c *gin.Context) {
 	c.Status(200)
 }
 
-// ginSent sends the status with a body.
+// ginSent is safe although it lacks a return: c.JSON sends the 500.
 func ginSent(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.JSON(500, "failed")
@@ -77,7 +88,7 @@ func ginSent(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginBodySent sends it by writing the body.
+// ginBodySent is safe: writing a body sends the 500.
 func ginBodySent(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.Status(500)
@@ -86,7 +97,7 @@ func ginBodySent(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginAborted sends it without a body.
+// ginAborted is safe: AbortWithStatus sends the 500 without a body.
 func ginAborted(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.AbortWithStatus(500)
@@ -94,7 +105,7 @@ func ginAborted(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginOnlyAborted sets no status.
+// ginOnlyAborted loses the event: Abort sets no status, so Gin answers 200.
 func ginOnlyAborted(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.Abort()
@@ -103,7 +114,7 @@ func ginOnlyAborted(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginNoted leaves the error to a middleware that only logs it.
+// ginNoted loses the event: c.Error only records the error, and logErrors only logs it.
 func ginNoted(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.Error(err)
@@ -112,7 +123,7 @@ func ginNoted(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginNotedAndSet also sets a status.
+// ginNotedAndSet is safe: it sets 500 as well as recording the error.
 func ginNotedAndSet(c *gin.Context) {
 	if err := save(c.GetHeader("svix-id")); err != nil {
 		c.Error(err)
@@ -123,7 +134,7 @@ func ginNotedAndSet(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginAnsweredFirst has sent its status before the work.
+// ginAnsweredFirst loses the event: it sends 200 before the write, so the 500 is ignored.
 func ginAnsweredFirst(c *gin.Context) {
 	c.JSON(200, "done")
 	if err := save(c.GetHeader("svix-id")); err != nil {
@@ -131,7 +142,7 @@ func ginAnsweredFirst(c *gin.Context) {
 	}
 }
 
-// ginSetFirst has only set it.
+// ginSetFirst is safe: the early 200 is set but not sent, so 500 replaces it.
 func ginSetFirst(c *gin.Context) {
 	c.Status(200)
 	if err := save(c.GetHeader("svix-id")); err != nil {
@@ -139,7 +150,7 @@ func ginSetFirst(c *gin.Context) {
 	}
 }
 
-// ginFlushed sends its status by a flush. The number that it keeps is none.
+// ginFlushed is safe: Flush sends the 500. The linter must not take the 200 in c.Set for a status.
 func ginFlushed(c *gin.Context) {
 	c.Set("limit", 200)
 	if err := save(c.GetHeader("svix-id")); err != nil {
@@ -149,7 +160,7 @@ func ginFlushed(c *gin.Context) {
 	c.Status(200)
 }
 
-// ginDeferred sends the failure before the deferred success.
+// ginDeferred is safe: the 500 is sent before the deferred 200.
 func ginDeferred(c *gin.Context) {
 	defer c.JSON(200, "done")
 	if err := save(c.GetHeader("svix-id")); err != nil {
@@ -157,7 +168,8 @@ func ginDeferred(c *gin.Context) {
 	}
 }
 
-// ginBehindRoute gets its event from a middleware of its route.
+// ginBehindRoute loses the event, because it only logs the error. The linter must recognize it as a webhook
+// by ginVerify, the middleware of its route.
 func ginBehindRoute(c *gin.Context) {
 	if err := save(c.GetString("id")); err != nil {
 		log.Print(err)
@@ -165,7 +177,7 @@ func ginBehindRoute(c *gin.Context) {
 	c.JSON(200, "done")
 }
 
-// ginBehindGroup gets it from one of its group, which need not call Next.
+// ginBehindGroup is like ginBehindRoute, but its middleware is registered for a group of routes.
 func ginBehindGroup(c *gin.Context) {
 	if err := save(c.GetString("id")); err != nil {
 		log.Print(err)

@@ -5,7 +5,15 @@ import (
 	"github.com/aws/aws-lambda-go/lambda"
 )
 
-// Functions returns the rows of Lambda, by name.
+// This file holds test inputs: AWS Lambda functions, some of them wrong on purpose. TestAnswers invokes
+// each while save fails, and the linter must report exactly those that lose a message. The prefix of a name
+// tells the test how AWS reads a result that comes without an error:
+//
+//   - gateway: a webhook over HTTP. A 2xx status acknowledges the event.
+//   - event: an asynchronous invocation. Any result acknowledges the event.
+//   - batch: messages from SQS. Those that batchItemFailures does not list are deleted.
+
+// Functions returns the handlers of this file by name.
 func Functions() map[string]lambda.Handler {
 	return map[string]lambda.Handler{
 		"gatewayAccepted":    lambda.NewHandler(gatewayAccepted),
@@ -24,6 +32,7 @@ func Functions() map[string]lambda.Handler {
 	}
 }
 
+// The linter must recognize the types of API Gateway behind these defined types.
 type (
 	request  events.APIGatewayProxyRequest
 	response events.APIGatewayProxyResponse
@@ -31,7 +40,7 @@ type (
 
 func reply(status int) response { return response{StatusCode: status} }
 
-// gatewayAccepted answers a failure with a success.
+// gatewayAccepted loses the event: it answers the failure with 202, which is a success.
 func gatewayAccepted(in request) (response, error) {
 	if err := save(in.Headers["svix-id"]); err != nil {
 		return reply(202), nil
@@ -39,7 +48,7 @@ func gatewayAccepted(in request) (response, error) {
 	return reply(200), nil
 }
 
-// gatewayRefused answers it with an error status.
+// gatewayRefused is safe: it answers the failure with 500.
 func gatewayRefused(in request) (response, error) {
 	if err := save(in.Headers["svix-id"]); err != nil {
 		return reply(500), nil
@@ -47,7 +56,7 @@ func gatewayRefused(in request) (response, error) {
 	return reply(200), nil
 }
 
-// gatewayError returns the error, beside which no status counts.
+// gatewayError is safe: when a function returns an error, Lambda ignores the response and its 200.
 func gatewayError(in request) (response, error) {
 	if err := save(in.Headers["svix-id"]); err != nil {
 		return reply(200), err
@@ -55,7 +64,7 @@ func gatewayError(in request) (response, error) {
 	return reply(200), nil
 }
 
-// gatewayMapAccepted has its status in a map.
+// gatewayMapAccepted loses the event like gatewayAccepted, with a map as its response.
 func gatewayMapAccepted(in events.LambdaFunctionURLRequest) (map[string]any, error) {
 	if err := save(in.Headers["svix-id"]); err != nil {
 		return map[string]any{"statusCode": 202}, nil
@@ -63,7 +72,7 @@ func gatewayMapAccepted(in events.LambdaFunctionURLRequest) (map[string]any, err
 	return map[string]any{"statusCode": 200}, nil
 }
 
-// gatewayMapRefused has an error status there.
+// gatewayMapRefused is safe like gatewayRefused, with a map as its response.
 func gatewayMapRefused(in events.LambdaFunctionURLRequest) (map[string]any, error) {
 	if err := save(in.Headers["svix-id"]); err != nil {
 		return map[string]any{"statusCode": 500}, nil
@@ -71,7 +80,7 @@ func gatewayMapRefused(in events.LambdaFunctionURLRequest) (map[string]any, erro
 	return map[string]any{"statusCode": 200}, nil
 }
 
-// eventText reports the failure in a result that nothing reads.
+// eventText loses the event: it reports the failure in a result that nothing reads.
 func eventText(in events.EventBridgeEvent) (string, error) {
 	if err := save(in.ID); err != nil {
 		return "failed", nil
@@ -79,7 +88,7 @@ func eventText(in events.EventBridgeEvent) (string, error) {
 	return "done", nil
 }
 
-// eventError returns the error.
+// eventError is safe: Lambda retries after a returned error.
 func eventError(in events.EventBridgeEvent) (string, error) {
 	if err := save(in.ID); err != nil {
 		return "", err
@@ -87,7 +96,7 @@ func eventError(in events.EventBridgeEvent) (string, error) {
 	return "done", nil
 }
 
-// batchListed lists each failure.
+// batchListed is safe: it lists each message that fails.
 func batchListed(in events.SQSEvent) (events.SQSEventResponse, error) {
 	var out events.SQSEventResponse
 	for _, m := range in.Records {
@@ -98,7 +107,7 @@ func batchListed(in events.SQSEvent) (events.SQSEventResponse, error) {
 	return out, nil
 }
 
-// batchAbandoned stops at the first.
+// batchAbandoned loses the messages after the first failure, which it neither handles nor lists.
 func batchAbandoned(in events.SQSEvent) (events.SQSEventResponse, error) {
 	var out events.SQSEventResponse
 	for _, m := range in.Records {
@@ -110,7 +119,8 @@ func batchAbandoned(in events.SQSEvent) (events.SQSEventResponse, error) {
 	return out, nil
 }
 
-// batchRestListed also lists the messages after it.
+// batchRestListed loses nothing: it stops at the first failure, but lists the remaining messages too. Its
+// expected verdict is unknown.
 func batchRestListed(in events.SQSEvent) (events.SQSEventResponse, error) {
 	var out events.SQSEventResponse
 	for i, m := range in.Records {
@@ -125,7 +135,7 @@ func batchRestListed(in events.SQSEvent) (events.SQSEventResponse, error) {
 	return out, nil
 }
 
-// batchTailListed lists them all in one loop.
+// batchTailListed is like batchRestListed, but lists the failed and the remaining messages in one loop.
 func batchTailListed(in events.SQSEvent) (events.SQSEventResponse, error) {
 	var out events.SQSEventResponse
 	for i, m := range in.Records {
@@ -139,7 +149,7 @@ func batchTailListed(in events.SQSEvent) (events.SQSEventResponse, error) {
 	return out, nil
 }
 
-// batchMapListed has its list in a map.
+// batchMapListed is safe like batchListed, with a map as its response.
 func batchMapListed(in events.SQSEvent) (map[string]any, error) {
 	var again []map[string]string
 	for _, m := range in.Records {
@@ -150,7 +160,7 @@ func batchMapListed(in events.SQSEvent) (map[string]any, error) {
 	return map[string]any{"batchItemFailures": again}, nil
 }
 
-// batchMapOtherKey has it under a key that Lambda does not read.
+// batchMapOtherKey loses the failed messages: it lists them under a key that Lambda does not read.
 func batchMapOtherKey(in events.SQSEvent) (map[string]any, error) {
 	var again []map[string]string
 	for _, m := range in.Records {

@@ -12,7 +12,13 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// TypedRouter serves the rows of huma and Connect.
+// This file holds test inputs: webhooks for huma and Connect, some of them wrong on purpose. TestAnswers
+// calls each while save fails. A handler that still answers 2xx loses the event, and the linter must report
+// it; the others must be safe. The header svix-id is what marks a handler as a webhook.
+//
+// In both frameworks the status follows from the results of the handler.
+
+// TypedRouter returns a router that serves each handler of this file under its name.
 func TypedRouter() http.Handler {
 	mux := http.NewServeMux()
 	api := humago.New(mux, huma.DefaultConfig("parcels", "1"))
@@ -26,13 +32,15 @@ func TypedRouter() http.Handler {
 	return mux
 }
 
+// input is a request, which huma fills in from the header.
 type input struct {
 	ID string `header:"svix-id"`
 }
 
+// output is a response. huma uses a field named Status as the HTTP status.
 type output struct{ Status int }
 
-// humaLogged returns no error.
+// humaLogged loses the event: it logs the error and returns nil.
 func humaLogged(_ context.Context, in *input) (*struct{}, error) {
 	if err := save(in.ID); err != nil {
 		log.Print(err)
@@ -40,7 +48,7 @@ func humaLogged(_ context.Context, in *input) (*struct{}, error) {
 	return nil, nil
 }
 
-// humaError returns one.
+// humaError is safe: huma answers a returned error with 500.
 func humaError(_ context.Context, in *input) (*struct{}, error) {
 	if err := save(in.ID); err != nil {
 		return nil, err
@@ -48,7 +56,7 @@ func humaError(_ context.Context, in *input) (*struct{}, error) {
 	return nil, nil
 }
 
-// humaAccepted puts a success in its output.
+// humaAccepted loses the event: it answers the failure with 202, which is a success.
 func humaAccepted(_ context.Context, in *input) (*output, error) {
 	if err := save(in.ID); err != nil {
 		return &output{Status: 202}, nil
@@ -56,7 +64,7 @@ func humaAccepted(_ context.Context, in *input) (*output, error) {
 	return &output{Status: 200}, nil
 }
 
-// humaRefused puts a failure there.
+// humaRefused is safe: it answers the failure with 503.
 func humaRefused(_ context.Context, in *input) (*output, error) {
 	if err := save(in.ID); err != nil {
 		return &output{Status: 503}, nil
@@ -64,7 +72,7 @@ func humaRefused(_ context.Context, in *input) (*output, error) {
 	return &output{Status: 200}, nil
 }
 
-// humaNil has no output, and so gets the default status.
+// humaNil loses the event: a nil output gets the default status, which is a success.
 func humaNil(_ context.Context, in *input) (*output, error) {
 	if err := save(in.ID); err != nil {
 		return nil, nil
@@ -72,7 +80,7 @@ func humaNil(_ context.Context, in *input) (*output, error) {
 	return &output{Status: 200}, nil
 }
 
-// connectReply reports the failure only in its reply.
+// connectReply loses the event: it reports the failure only in the body of a 200 response.
 func connectReply(_ context.Context, req *connect.Request[emptypb.Empty]) (*connect.Response[wrapperspb.BoolValue], error) {
 	if err := save(req.Header().Get("svix-id")); err != nil {
 		return connect.NewResponse(wrapperspb.Bool(false)), nil
@@ -80,7 +88,7 @@ func connectReply(_ context.Context, req *connect.Request[emptypb.Empty]) (*conn
 	return connect.NewResponse(wrapperspb.Bool(true)), nil
 }
 
-// connectError returns an error.
+// connectError is safe: Connect answers CodeInternal with 500.
 func connectError(_ context.Context, req *connect.Request[emptypb.Empty]) (*connect.Response[wrapperspb.BoolValue], error) {
 	if err := save(req.Header().Get("svix-id")); err != nil {
 		return nil, connect.NewError(connect.CodeInternal, err)

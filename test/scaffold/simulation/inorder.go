@@ -8,9 +8,14 @@ import (
 	"time"
 )
 
-// This file models the statements of RunInOrder, which reads its own updates.
+// This file simulates the database for RunInOrder, the generated relay that keeps the order of each key,
+// and has the schedules that test it. The names of statements are those in the template ordered.go.tmpl.
+//
+// The key of a message is its field sequence. A key is held while one of its waiting messages has a failed
+// attempt. The relay retries only the oldest message of a held key, and meanwhile sends those of other
+// keys.
 
-// view returns r as the transaction of c sees it.
+// view returns r as the transaction of c sees it, with the updates that c has not committed yet.
 func (c *conn) view(r *row) row {
 	if updated, ok := c.pending[r]; ok {
 		return updated
@@ -18,7 +23,9 @@ func (c *conn) view(r *row) row {
 	return *r
 }
 
-// recordInOrder runs recordSent or recordFailure.
+// recordInOrder simulates one of two updates, which it tells apart by the number of arguments:
+// recordSent(position), and recordFailure(error, parked, delay in milliseconds, position). The change is
+// visible to c at once, and to other connections after the commit.
 func (c *conn) recordInOrder(args []driver.NamedValue) {
 	r := c.rows[number(args[len(args)-1])-1]
 	v := c.view(r)
@@ -36,7 +43,11 @@ func (c *conn) recordInOrder(args []driver.NamedValue) {
 	})
 }
 
-// selectInOrder returns the result of a query. has tells the queries apart.
+// selectInOrder simulates a query. has reports whether its SQL contains a text, which identifies it:
+//
+//   - NOT IN: selectReady, the waiting messages of the keys that are not held.
+//   - GROUP BY: selectRetries, the oldest message of each held key, if its retry is due.
+//   - SELECT EXISTS: whether the enclosed query has any row.
 func (c *conn) selectInOrder(has func(text string) bool) (out result) {
 	now := c.now()
 	var rows []row
@@ -57,7 +68,8 @@ func (c *conn) selectInOrder(has func(text string) bool) (out result) {
 	if has("SELECT EXISTS") {
 		return result{{len(rows) > 0}}
 	}
-	for _, r := range rows[:min(100, len(rows))] {
+	for _, r := range rows[:min(100, len(rows))] { // both queries have LIMIT 100
+		// The columns are position, id, type, topic, key, payload, attempts and age.
 		out = append(out, []driver.Value{r.position, strconv.FormatInt(r.position, 10), "a type", r.topic, []byte(r.sequence), nil, r.attempts, (now - r.committed).Milliseconds()})
 	}
 	return out
@@ -80,8 +92,9 @@ func (s Schedule) byTopic() Schedule {
 	return s
 }
 
-// heldKeys has two relays and more than a page of keys whose attempts time out. Once all are held,
-// good messages come at a rate that takes a third of a relay's time.
+// heldKeys returns a schedule that checks that retries do not starve other keys. It has two relays, and 120
+// keys whose attempts time out, which is more than one query returns. An hour later, when all of them are
+// held, good messages arrive at a rate that takes a third of a relay's time.
 func heldKeys() Schedule {
 	s := Schedule{client: keyed, processes: make([][]stop, 2)}
 	for i := range 120 {

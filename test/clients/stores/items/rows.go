@@ -1,4 +1,8 @@
-// Package items holds handlers that write to DynamoDB.
+// Package items holds test inputs: message handlers that write to DynamoDB, many of them wrong on purpose.
+//
+// ../items_test.go delivers two events and then the first again, and compares the harm with the verdict of
+// the linter. The Batch handlers instead get a batch that is only partly processed. The Built handlers use
+// the expression builder. Each handler spells out its request, so that it gets a verdict of its own.
 package items
 
 import (
@@ -14,8 +18,10 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/dynamodb/types"
 )
 
+// DB is set by the test.
 var DB *dynamodb.Client
 
+// An Event is the message that each handler receives. A redelivery has the same EventID.
 type Event struct {
 	EventID, Account, Status string
 	Amount, Version          int
@@ -27,6 +33,8 @@ func text(s string) types.AttributeValue { return &types.AttributeValueMemberS{V
 func number(n int) types.AttributeValue  { return &types.AttributeValueMemberN{Value: strconv.Itoa(n)} }
 func key(id string) item                 { return item{"id": text(id)} }
 
+// AddNumber adds to a number, so a redelivery adds the amount twice.
+//
 //deliverylint:handler
 func AddNumber(ctx context.Context, e Event) error {
 	_, err := DB.UpdateItem(ctx, &dynamodb.UpdateItemInput{
@@ -36,6 +44,8 @@ func AddNumber(ctx context.Context, e Event) error {
 	return err
 }
 
+// AddToSet is safe to repeat: adding the same member to a set again changes nothing.
+//
 //deliverylint:handler
 func AddToSet(ctx context.Context, e Event) error {
 	_, err := DB.UpdateItem(ctx, &dynamodb.UpdateItemInput{
@@ -45,6 +55,8 @@ func AddToSet(ctx context.Context, e Event) error {
 	return err
 }
 
+// AddNewMember adds a random member to a set, so a redelivery adds another.
+//
 //deliverylint:handler
 func AddNewMember(ctx context.Context, e Event) error {
 	_, err := DB.UpdateItem(ctx, &dynamodb.UpdateItemInput{
@@ -54,6 +66,8 @@ func AddNewMember(ctx context.Context, e Event) error {
 	return err
 }
 
+// BuiltAdd adds the amount twice: its condition, that the item exists, also holds for a redelivery.
+//
 //deliverylint:handler
 func BuiltAdd(ctx context.Context, e Event) error {
 	update := expression.Add(expression.Name("balance"), expression.Value(e.Amount))
@@ -68,6 +82,8 @@ func BuiltAdd(ctx context.Context, e Event) error {
 	return err
 }
 
+// BuiltInPlace adds the amount twice. The second Set changes the builder although its result is dropped.
+//
 //deliverylint:handler
 func BuiltInPlace(ctx context.Context, e Event) error {
 	update := expression.Set(expression.Name("insured"), expression.Value(true))
@@ -83,6 +99,8 @@ func BuiltInPlace(ctx context.Context, e Event) error {
 	return err
 }
 
+// BuiltSet is safe to repeat, like AddToSet.
+//
 //deliverylint:handler
 func BuiltSet(ctx context.Context, e Event) error {
 	update := expression.Add(expression.Name("labels"), expression.Value(&types.AttributeValueMemberSS{Value: []string{e.Status}}))
@@ -97,6 +115,8 @@ func BuiltSet(ctx context.Context, e Event) error {
 	return err
 }
 
+// BuiltOverwrite stores a version without comparing it, so a late event overwrites a newer status.
+//
 //deliverylint:handler
 func BuiltOverwrite(ctx context.Context, e Event) error {
 	update := expression.Set(expression.Name("status"), expression.Value(e.Status)).
@@ -112,6 +132,8 @@ func BuiltOverwrite(ctx context.Context, e Event) error {
 	return err
 }
 
+// BuiltIfNewer is safe: its condition rejects an event that is not newer than the item.
+//
 //deliverylint:handler
 func BuiltIfNewer(ctx context.Context, e Event) error {
 	update := expression.Set(expression.Name("status"), expression.Value(e.Status)).
@@ -129,6 +151,8 @@ func BuiltIfNewer(ctx context.Context, e Event) error {
 	return err
 }
 
+// BuiltInLoop lets a late event overwrite the status, with attribute names that come from a map.
+//
 //deliverylint:handler
 func BuiltInLoop(ctx context.Context, e Event) error {
 	var update expression.UpdateBuilder
@@ -146,6 +170,8 @@ func BuiltInLoop(ctx context.Context, e Event) error {
 	return err
 }
 
+// BuiltFromRead reads the balance and stores a sum, so a redelivery adds the amount twice.
+//
 //deliverylint:handler
 func BuiltFromRead(ctx context.Context, e Event) error {
 	out, err := DB.GetItem(ctx, &dynamodb.GetItemInput{TableName: aws.String("accounts"), Key: key(e.Account)})
@@ -168,6 +194,8 @@ func BuiltFromRead(ctx context.Context, e Event) error {
 	return err
 }
 
+// TransactionWithClaim is safe: if the event has a receipt already, the whole transaction is canceled.
+//
 //deliverylint:handler
 func TransactionWithClaim(ctx context.Context, e Event) error {
 	_, err := DB.TransactWriteItems(ctx, &dynamodb.TransactWriteItemsInput{TransactItems: []types.TransactWriteItem{
@@ -180,6 +208,8 @@ func TransactionWithClaim(ctx context.Context, e Event) error {
 	return err
 }
 
+// TransactionWithPut adds the amount twice: without a condition, Put just replaces the receipt.
+//
 //deliverylint:handler
 func TransactionWithPut(ctx context.Context, e Event) error {
 	_, err := DB.TransactWriteItems(ctx, &dynamodb.TransactWriteItemsInput{TransactItems: []types.TransactWriteItem{
@@ -192,6 +222,8 @@ func TransactionWithPut(ctx context.Context, e Event) error {
 	return err
 }
 
+// TransactionWithOptionalClaim has the condition only for large amounts, so it adds small ones twice.
+//
 //deliverylint:handler
 func TransactionWithOptionalClaim(ctx context.Context, e Event) error {
 	put := &types.Put{TableName: aws.String("receipts"), Item: key(e.EventID)}
@@ -208,6 +240,8 @@ func TransactionWithOptionalClaim(ctx context.Context, e Event) error {
 	return err
 }
 
+// TransactionWithNewKey adds the amount twice: the receipt has a random key, so the condition always holds.
+//
 //deliverylint:handler
 func TransactionWithNewKey(ctx context.Context, e Event) error {
 	_, err := DB.TransactWriteItems(ctx, &dynamodb.TransactWriteItemsInput{TransactItems: []types.TransactWriteItem{
@@ -220,6 +254,8 @@ func TransactionWithNewKey(ctx context.Context, e Event) error {
 	return err
 }
 
+// BatchUnread loses writes: it ignores UnprocessedItems, which DynamoDB returns without an error.
+//
 //deliverylint:handler
 func BatchUnread(ctx context.Context, e Event) error {
 	_, err := DB.BatchWriteItem(ctx, &dynamodb.BatchWriteItemInput{RequestItems: map[string][]types.WriteRequest{
@@ -229,6 +265,8 @@ func BatchUnread(ctx context.Context, e Event) error {
 	return err
 }
 
+// BatchRead loses nothing: it fails if any item was not processed.
+//
 //deliverylint:handler
 func BatchRead(ctx context.Context, e Event) error {
 	out, err := DB.BatchWriteItem(ctx, &dynamodb.BatchWriteItemInput{RequestItems: map[string][]types.WriteRequest{

@@ -1,4 +1,9 @@
-// Package queues holds programs whose messages wait in RabbitMQ, Redis or a table. Each returns when it has nothing left to do.
+// Package queues holds test inputs: programs whose messages wait in RabbitMQ, Redis or a table, some of
+// them wrong on purpose. Each returns when it has nothing left to do.
+//
+// ../queues_test.go runs each with a fault, and checks that the linter reports exactly those that are
+// harmed. The publishers meet a restart of RabbitMQ, the workers a failed write, and the outbox relays a
+// failed send.
 package queues
 
 import (
@@ -11,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// The test sets these clients.
 var (
 	DB      *sql.DB
 	Channel *amqp.Channel
@@ -20,6 +26,7 @@ var (
 
 var body = []byte("parcel")
 
+// confirmed waits until the broker has confirmed a publish.
 func confirmed(answer *amqp.DeferredConfirmation, err error) error {
 	if err == nil && !answer.Wait() {
 		return errors.New("refused")
@@ -27,6 +34,7 @@ func confirmed(answer *amqp.DeferredConfirmation, err error) error {
 	return err
 }
 
+// Transient loses its message in a restart: the queue is durable, but the message is not persistent.
 func Transient(ctx context.Context) error {
 	q, err := Channel.QueueDeclare("refunds", true, false, false, false, nil)
 	if err != nil {
@@ -35,6 +43,7 @@ func Transient(ctx context.Context) error {
 	return confirmed(Channel.PublishWithDeferredConfirmWithContext(ctx, "", q.Name, false, false, amqp.Publishing{Body: body}))
 }
 
+// Persistent is the correct form of Transient.
 func Persistent(ctx context.Context) error {
 	q, err := Channel.QueueDeclare("payouts", true, false, false, false, nil)
 	if err != nil {
@@ -43,7 +52,8 @@ func Persistent(ctx context.Context) error {
 	return confirmed(Channel.PublishWithDeferredConfirmWithContext(ctx, "", q.Name, false, false, amqp.Publishing{Body: body, DeliveryMode: amqp.Persistent}))
 }
 
-// TransientToQuorum is only linted: a new quorum queue may not answer after its server was killed.
+// TransientToQuorum is correct, because a quorum queue stores every message on disk. The test lints it but
+// does not run it: a new quorum queue may not answer after its server was killed.
 func TransientToQuorum(ctx context.Context) error {
 	q, err := Channel.QueueDeclare("invoices", true, false, false, false, amqp.Table{"x-queue-type": "quorum"})
 	if err != nil {
@@ -52,6 +62,7 @@ func TransientToQuorum(ctx context.Context) error {
 	return confirmed(Channel.PublishWithDeferredConfirmWithContext(ctx, "", q.Name, false, false, amqp.Publishing{Body: body}))
 }
 
+// TransientByBinding loses its message like Transient, but reaches the durable queue through an exchange.
 func TransientByBinding(ctx context.Context) error {
 	if _, err := Channel.QueueDeclare("orders", true, false, false, false, nil); err != nil {
 		return err
@@ -63,11 +74,13 @@ func TransientByBinding(ctx context.Context) error {
 	return confirmed(Channel.PublishWithDeferredConfirmWithContext(ctx, "amq.topic", "order.paid", false, false, m))
 }
 
+// save is the work of the workers below. The test makes it fail in their first run.
 func save(ctx context.Context, id string) error {
 	_, err := DB.ExecContext(ctx, `INSERT INTO parcels (id) VALUES ($1) ON CONFLICT DO NOTHING`, id)
 	return err
 }
 
+// ReadsNew reads only new entries (">") of a stream, so an entry whose work failed stays pending for ever.
 func ReadsNew(ctx context.Context) error {
 	var entries []redis.XMessage
 	for _, s := range Redis.XReadGroup(ctx, &redis.XReadGroupArgs{Group: "sorters", Consumer: "c", Streams: []string{"parcels", ">"}, Block: -1}).Val() {
@@ -82,6 +95,7 @@ func ReadsNew(ctx context.Context) error {
 	return nil
 }
 
+// Reclaims is the correct form of ReadsNew: it first takes over the pending entries.
 func Reclaims(ctx context.Context) error {
 	entries, _ := Redis.XAutoClaim(ctx, &redis.XAutoClaimArgs{Stream: "parcels", Group: "packers", Consumer: "c", Start: "0"}).Val()
 	for _, s := range Redis.XReadGroup(ctx, &redis.XReadGroupArgs{Group: "packers", Consumer: "c", Streams: []string{"parcels", ">"}, Block: -1}).Val() {
@@ -96,6 +110,7 @@ func Reclaims(ctx context.Context) error {
 	return nil
 }
 
+// ClaimsForGood takes only pending jobs, so a job whose work failed stays 'running' for ever.
 func ClaimsForGood(ctx context.Context) error {
 	for {
 		var id string
@@ -114,6 +129,7 @@ func ClaimsForGood(ctx context.Context) error {
 	}
 }
 
+// Leases is the correct form of ClaimsForGood: it also takes jobs that were claimed over five minutes ago.
 func Leases(ctx context.Context) error {
 	for {
 		var id string
@@ -132,11 +148,13 @@ func Leases(ctx context.Context) error {
 	}
 }
 
+// An event is a row of the outbox.
 type event struct {
 	ID        int
 	Key, Body []byte
 }
 
+// waiting returns the unsent events, oldest first.
 func waiting(ctx context.Context) (list []event, err error) {
 	rows, err := DB.QueryContext(ctx, `SELECT id, key, body FROM outbox WHERE sent_at IS NULL ORDER BY id`)
 	if err != nil {
@@ -153,6 +171,7 @@ func waiting(ctx context.Context) (list []event, err error) {
 	return list, rows.Err()
 }
 
+// SkipsRow is a relay that goes on after a failed send, so a later event with the same key arrives first.
 func SkipsRow(ctx context.Context) error {
 	rows, err := waiting(ctx)
 	if err != nil {
@@ -169,6 +188,7 @@ func SkipsRow(ctx context.Context) error {
 	return nil
 }
 
+// EndsBatch is a relay that keeps the order by stopping at the first failed send.
 func EndsBatch(ctx context.Context) error {
 	rows, err := waiting(ctx)
 	if err != nil {
@@ -185,6 +205,7 @@ func EndsBatch(ctx context.Context) error {
 	return nil
 }
 
+// SkipsKey is a relay that keeps the order by skipping the later events of a key whose send has failed.
 func SkipsKey(ctx context.Context) error {
 	rows, err := waiting(ctx)
 	if err != nil {

@@ -1,4 +1,9 @@
-// Package tables holds handlers that rely on a key or condition in PostgreSQL or MariaDB.
+// Package tables holds test inputs: message handlers that rely on a key or condition in PostgreSQL or
+// MariaDB, many of them wrong on purpose. Their tables are in postgres.sql and mysql.sql.
+//
+// ../tables_test.go delivers two events and then the first again. A handler is wrong if that redelivery
+// changes the account, and the test compares this with the verdict of the linter. The handlers repeat each
+// other's code so that each gets a verdict of its own.
 package tables
 
 import (
@@ -6,8 +11,10 @@ import (
 	"database/sql"
 )
 
+// DB is set by the test.
 var DB *sql.DB
 
+// An Event is the message that each handler receives. A redelivery has the same EventID.
 type Event struct {
 	EventID, Account, Status string
 	Amount, Version          int
@@ -19,6 +26,7 @@ const (
 	upsert = `INSERT INTO plain_inbox (id) VALUES ($1) ON CONFLICT (id) DO UPDATE SET id = EXCLUDED.id RETURNING `
 )
 
+// inTx runs work in a transaction, which it commits if work succeeds.
 func inTx(ctx context.Context, work func(*sql.Tx) error) error {
 	tx, err := DB.BeginTx(ctx, nil)
 	if err != nil {
@@ -31,6 +39,7 @@ func inTx(ctx context.Context, work func(*sql.Tx) error) error {
 	return tx.Commit()
 }
 
+// count returns the number of rows that a statement has affected.
 func count(result sql.Result, err error) (int64, error) {
 	if err != nil {
 		return 0, err
@@ -38,6 +47,8 @@ func count(result sql.Result, err error) (int64, error) {
 	return result.RowsAffected()
 }
 
+// OutsideIndex credits twice: the unique index covers only closed rows, and the new row is open.
+//
 //deliverylint:handler
 func OutsideIndex(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -50,6 +61,8 @@ func OutsideIndex(ctx context.Context, e Event) error {
 	})
 }
 
+// InsideIndex is correct: the unique index covers open rows, such as the new one.
+//
 //deliverylint:handler
 func InsideIndex(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -62,6 +75,8 @@ func InsideIndex(ctx context.Context, e Event) error {
 	})
 }
 
+// LeavesIndex credits twice: closing the row takes it out of the unique index on open rows.
+//
 //deliverylint:handler
 func LeavesIndex(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -77,6 +92,8 @@ func LeavesIndex(ctx context.Context, e Event) error {
 	})
 }
 
+// NullInKey credits twice: it leaves tenant null in the key (id, tenant), and nulls never conflict.
+//
 //deliverylint:handler
 func NullInKey(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -89,6 +106,8 @@ func NullInKey(ctx context.Context, e Event) error {
 	})
 }
 
+// NullsNotDistinct is correct: its key is declared NULLS NOT DISTINCT, so null tenants do conflict.
+//
 //deliverylint:handler
 func NullsNotDistinct(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -101,6 +120,8 @@ func NullsNotDistinct(ctx context.Context, e Event) error {
 	})
 }
 
+// CoalescedKey is correct: its unique index replaces a null tenant with an empty string.
+//
 //deliverylint:handler
 func CoalescedKey(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -113,6 +134,8 @@ func CoalescedKey(ctx context.Context, e Event) error {
 	})
 }
 
+// TimeInKey credits twice: the key includes received_at, which differs in each delivery.
+//
 //deliverylint:handler
 func TimeInKey(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -125,6 +148,8 @@ func TimeInKey(ctx context.Context, e Event) error {
 	})
 }
 
+// InsertFlag is correct: in PostgreSQL, xmax = 0 holds only if the upsert has inserted the row.
+//
 //deliverylint:handler
 func InsertFlag(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -138,6 +163,8 @@ func InsertFlag(ctx context.Context, e Event) error {
 	})
 }
 
+// UpdateFlag is correct: it skips the work if xmax <> 0, which means that the row existed.
+//
 //deliverylint:handler
 func UpdateFlag(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -152,6 +179,8 @@ func UpdateFlag(ctx context.Context, e Event) error {
 	})
 }
 
+// ReversedFlag tests the flag of InsertFlag the wrong way round, and so credits only duplicates.
+//
 //deliverylint:handler
 func ReversedFlag(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -165,6 +194,8 @@ func ReversedFlag(ctx context.Context, e Event) error {
 	})
 }
 
+// ConstantFlag credits twice: its flag is true for old and new rows alike.
+//
 //deliverylint:handler
 func ConstantFlag(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -178,6 +209,8 @@ func ConstantFlag(ctx context.Context, e Event) error {
 	})
 }
 
+// MergeSkipsOlder is correct: its first branch ignores an event that is not newer than the row.
+//
 //deliverylint:handler
 func MergeSkipsOlder(ctx context.Context, e Event) error {
 	_, err := DB.ExecContext(ctx, `MERGE INTO accounts a USING (SELECT $1::text AS id) s ON a.id = s.id
@@ -186,6 +219,8 @@ func MergeSkipsOlder(ctx context.Context, e Event) error {
 	return err
 }
 
+// MergeSkipsEqual ignores only the same version, so an older event overwrites the status.
+//
 //deliverylint:handler
 func MergeSkipsEqual(ctx context.Context, e Event) error {
 	_, err := DB.ExecContext(ctx, `MERGE INTO accounts a USING (SELECT $1::text AS id) s ON a.id = s.id
@@ -194,6 +229,8 @@ func MergeSkipsEqual(ctx context.Context, e Event) error {
 	return err
 }
 
+// MergeFallsThrough compares versions in its first branch, but its second applies an older event anyway.
+//
 //deliverylint:handler
 func MergeFallsThrough(ctx context.Context, e Event) error {
 	_, err := DB.ExecContext(ctx, `MERGE INTO accounts a USING (SELECT $1::text AS id) s ON a.id = s.id
@@ -202,6 +239,8 @@ func MergeFallsThrough(ctx context.Context, e Event) error {
 	return err
 }
 
+// CaseOnLastEvent remembers only the last event, so it counts a duplicate that follows another event.
+//
 //deliverylint:handler
 func CaseOnLastEvent(ctx context.Context, e Event) error {
 	_, err := DB.ExecContext(ctx, `UPDATE accounts SET balance = CASE WHEN last_event = $2 THEN balance ELSE balance + 1 END,
@@ -209,6 +248,8 @@ func CaseOnLastEvent(ctx context.Context, e Event) error {
 	return err
 }
 
+// CaseOnBound subtracts twice: its CASE only keeps the balance from becoming negative.
+//
 //deliverylint:handler
 func CaseOnBound(ctx context.Context, e Event) error {
 	_, err := DB.ExecContext(ctx, `UPDATE accounts SET balance = CASE WHEN balance < $2 THEN 0 ELSE balance - $2 END
@@ -216,6 +257,8 @@ func CaseOnBound(ctx context.Context, e Event) error {
 	return err
 }
 
+// CaseOnVersion is correct: it counts an event only if that event advances the version.
+//
 //deliverylint:handler
 func CaseOnVersion(ctx context.Context, e Event) error {
 	_, err := DB.ExecContext(ctx, `UPDATE accounts SET balance = CASE WHEN version < $2 THEN balance + 1 ELSE balance END,
@@ -223,6 +266,8 @@ func CaseOnVersion(ctx context.Context, e Event) error {
 	return err
 }
 
+// CaseStoresSum subtracts twice: the value that it stores is computed from the balance that it has read.
+//
 //deliverylint:handler
 func CaseStoresSum(ctx context.Context, e Event) error {
 	var balance int
@@ -234,6 +279,13 @@ func CaseStoresSum(ctx context.Context, e Event) error {
 	return err
 }
 
+// The remaining handlers are for MariaDB. There, ON DUPLICATE KEY UPDATE counts 1 row for an insert, 2 for
+// a changed row, and 0 for an unchanged row, or 1 if the connection counts matched rows.
+// Do not name the driver's option for that here: the linter would assume that it may be set.
+
+// KeepsRow is correct by default, since a duplicate changes nothing and counts 0 rows. If matched rows count,
+// it credits twice.
+//
 //deliverylint:handler
 func KeepsRow(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -246,6 +298,8 @@ func KeepsRow(ctx context.Context, e Event) error {
 	})
 }
 
+// TouchesRow credits twice: a duplicate changes seen_at, and so counts 2 rows rather than 0.
+//
 //deliverylint:handler
 func TouchesRow(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -258,6 +312,8 @@ func TouchesRow(ctx context.Context, e Event) error {
 	})
 }
 
+// RequiresOneRow is the correct form of TouchesRow: it goes on only for a count of 1.
+//
 //deliverylint:handler
 func RequiresOneRow(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -270,6 +326,8 @@ func RequiresOneRow(ctx context.Context, e Event) error {
 	})
 }
 
+// CountsAttempts is correct, even if matched rows count: a duplicate always changes the row, and counts 2.
+//
 //deliverylint:handler
 func CountsAttempts(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
@@ -282,6 +340,8 @@ func CountsAttempts(ctx context.Context, e Event) error {
 	})
 }
 
+// IgnoresWithNull credits twice: it leaves branch null in the key (id, branch), and nulls never conflict.
+//
 //deliverylint:handler
 func IgnoresWithNull(ctx context.Context, e Event) error {
 	return inTx(ctx, func(tx *sql.Tx) error {
