@@ -1,37 +1,38 @@
 package facts
 
 import (
-	"slices"
-
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file reads from an evaluated path what the sender of a message or request is told.
-// rejections.go and commits.go ask their questions in these terms.
+// This file works out the answer of a handler: what the sender of a message or request is told.
+//
+// The evaluator of package outcome reports the calls and returns on a path as events. answerOf translates
+// one event, such as m.Ack() or w.WriteHeader(500). finalAnswer also covers a path without such an event,
+// for which the consumer's library answers. rejections.go and commits.go build on both.
 
-// The answers, as the marks of a path. Only the first one counts, since brokers and HTTP ignore the others.
+// The answers. They are bits, so that the evaluator can carry them along a path as its marks.
+// Only the first answer on a path counts, since brokers and HTTP ignore later ones.
 const (
-	accepted     outcome.Marks = 1 << iota // by an ack or a 2xx status
-	retried                                // by a nack or a 5xx status, or by leaving it unacknowledged
-	discarded                              // the broker is told to give it up
-	blamed                                 // by a 4xx status, after which no sender tries again
-	unreadAnswer                           // there is one, but it is not known which
+	accepted      outcome.Marks = 1 << iota // an ack or a 2xx status
+	retried                                 // a nack, a 5xx status or a missing ack: the message comes again
+	discarded                               // a nack that tells the broker to give the message up
+	blamed                                  // a 4xx status, which blames the sender: it does not try again
+	unknownAnswer                           // one of the above, but it is not known which
 
-	// firstFreeMark is the first of the bits that a question may use for itself.
+	// firstFreeMark is the lowest bit that is left for other marks.
 	firstFreeMark
+	// anyAnswer is the mask of all answers.
 	anyAnswer = firstFreeMark - 1
 )
 
 // answerOf returns the answer that e gives, or 0.
 func (p *Program) answerOf(e outcome.Event) outcome.Marks {
 	switch n := e.Node; {
-	case e.ForOtherItem:
+	case e.ForOtherItem: // e concerns a later message of the batch
 		return 0
 	case n.Kind == ir.NodeReturn:
 		return answerOfResult(n)
@@ -44,12 +45,12 @@ func (p *Program) answerOf(e outcome.Event) outcome.Marks {
 	case n.Response != ir.NoResponse:
 		return answerOfResponse(e)
 	case n.Entry == nil && p.reachable([]ir.Call{e.Call}).Any(Settles): // a helper that was not evaluated
-		return unreadAnswer
+		return unknownAnswer
 	}
 	return 0
 }
 
-// answerOfResult accounts for a result that a library takes for an answer, such as asynq.SkipRetry.
+// answerOfResult returns the answer that a library reads from a returned value, such as asynq.SkipRetry, or 0.
 func answerOfResult(ret *ir.Node) outcome.Marks {
 	switch {
 	case ret.RetryResult() != "":
@@ -62,20 +63,23 @@ func answerOfResult(ret *ir.Node) outcome.Marks {
 	return 0
 }
 
+// answerOfNack returns the answer of a call that rejects a message. An argument may say whether the
+// broker requeues the message, as in d.Nack(false, requeue).
 func answerOfNack(e outcome.Event) outcome.Marks {
 	switch n := e.Node; {
-	case n.HasEffect(func(e *ir.Effect) bool { return e.Drops }):
+	case n.HasEffect(func(e *ir.Effect) bool { return e.Drops }): // m.Term()
 		return discarded
-	case n.Entry == nil, n.Entry.Requeue < 0: // no argument chooses
+	case n.Entry == nil, n.Entry.Requeue < 0: // m.Nak(), which has no such argument
 		return retried
-	case e.IsSet(n.Entry.Requeue) == ir.No:
+	case e.IsSet(n.Entry.Requeue) == ir.No: // d.Nack(false, false)
 		return discarded
-	case e.IsSet(n.Entry.Requeue) == ir.Unknown && e.Told: // the kind of error chooses
-		return unreadAnswer
+	case e.IsSet(n.Entry.Requeue) == ir.Unknown && e.Told: // d.Nack(false, isTemporary(err))
+		return unknownAnswer
 	}
-	return retried // at least at first, as with Nack(false, !d.Redelivered)
+	return retried // at least once, as with d.Nack(false, !d.Redelivered)
 }
 
+// answerOfResponse returns the answer of a call that writes an HTTP response.
 func answerOfResponse(e outcome.Event) outcome.Marks {
 	if answer := answerOfStatus(e); answer != 0 {
 		return answer
@@ -83,45 +87,51 @@ func answerOfResponse(e outcome.Event) outcome.Marks {
 	if classify.IsSuccess(e.Node.Response) {
 		return accepted
 	}
-	return unreadAnswer
+	return unknownAnswer
 }
 
 // answerOfStatus returns the meaning of an HTTP status among the operands of e, or 0.
 func answerOfStatus(e outcome.Event) outcome.Marks {
-	const timeout, tooManyRequests = 408, 429
+	const success, clientError, serverError = 2, 4, 5 // the first digit of a status
+	const requestTimeout, tooManyRequests = 408, 429  // the client errors that ask for a retry
 	for _, status := range e.Numbers() {
-		switch {
-		case status/100 == 5, status == timeout, status == tooManyRequests:
+		switch class := status / 100; {
+		case class == serverError, status == requestTimeout, status == tooManyRequests:
 			return retried
-		case status/100 == 4:
+		case class == clientError:
 			return blamed
-		case status/100 == 2:
+		case class == success:
 			return accepted
 		}
 	}
 	return 0
 }
 
-// finalAnswer returns the answer of a path through the handler h. If the code has given none,
-// it follows from the mode of the consumer.
+// finalAnswer returns the answer of a path through the handler h. If no event on the path has given one,
+// the answer follows from how the path ends, and from how h acknowledges its messages.
 func (p *Program) finalAnswer(h *handlers.Handler, end outcome.Ending) outcome.Marks {
 	if given := end.Marks & anyAnswer; given != 0 {
 		return given
 	}
 	switch {
-	case end.How == outcome.Exits:
+	case end.How == outcome.Exits: // the program ends before any ack
 		return retried
-	case p.acksEachMessage(h): // and it has not acknowledged this one
+	case p.acksEachMessage(h): // the path lacks the ack that the message needs
 		return retried
-	case end.How == outcome.Stops: // it reads on, and a later commit covers the message
+	case end.How == outcome.Stops: // h takes the next message, and a later offset commit covers this one
 		return accepted
-	case h.Loop != nil: // the consumer ends before its next commit
+	case h.Loop != nil: // the receive loop ends before its next offset commit
 		return retried
+	}
+	// The handler has returned to a library, which answers according to its results.
+	switch {
 	case end.Err == ir.Unknown:
-		return unreadAnswer
-	case end.Err == ir.No && h.PartialBatch && end.Answer != ir.No: // its result lists the message
+		return unknownAnswer
+	case end.Err == ir.No && h.PartialBatch && end.Answer != ir.No: // the result may list the message as failed
 		return retried
-	case end.Err == ir.No, h.OnError == ir.Skip, h.OnError == ir.Drop:
+	case end.Err == ir.No:
+		return accepted
+	case h.OnError == ir.Skip, h.OnError == ir.Drop: // the library goes on in spite of the error
 		return accepted
 	}
 	return retried
@@ -131,13 +141,4 @@ func (p *Program) finalAnswer(h *handlers.Handler, end outcome.Ending) outcome.M
 func (p *Program) acksEachMessage(h *handlers.Handler) bool {
 	isExplicit := h.Ack == ir.AckExplicit && !h.Cumulative
 	return isExplicit && p.closures.Get(p.prog.IR.Funcs[h.Symbol], p.withCallees).Any(Settles)
-}
-
-// redeliveredChains returns the chains to the call of s from the handlers that may get a message again.
-func (p *Program) redeliveredChains(s *edit.Site) ([]paths.Chain, error) {
-	chains, isComplete := p.chainsToCalls(operationOf(s))
-	if !isComplete {
-		return nil, edit.Decline("too many call chains lead to "+s.CalleeName(s.Call), "")
-	}
-	return slices.DeleteFunc(chains, func(c paths.Chain) bool { return c.Handler.Ack != "" && !paths.Redelivered(&c.Handler) }), nil
 }

@@ -12,24 +12,28 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file asks whether a path commits a claim, and then wants the message again. The inbox would
-// skip that delivery:
+// This file checks that an inbox would not skip a redelivery on which the handler relies.
 //
-//	if tag.RowsAffected() == 0 { return false, nil } // the claim is committed
+// The inbox fix adds a claim to a transaction: an insert of the message's ID. Once the claim is committed,
+// each later delivery of the message is skipped. That loses work if the code commits, and then asks for
+// the message again:
+//
+//	if tag.RowsAffected() == 0 { return false, nil } // the transaction commits
 //	...
 //	if !found { m.Nak() }
 //
-// Each statement that the claim covers is evaluated from the handler, once as a success and once
-// as finding no row. The claim does not exist yet, so the watcher works out where it would commit.
+// To find such a path, the handler is evaluated once for each statement in the transaction, and each
+// outcome of that statement. The fix has not been applied yet, so a claimWatcher works out where on a
+// path the transaction would end. Each path that commits must accept the message.
 
 // A Commit says how the transaction of a claim commits.
 type Commit uint8
 
-// The ways.
+// The ways to commit. The first two describe an existing transaction, and the others one that the fix adds.
 const (
 	// CommitByCall means that the function calls Commit itself.
 	CommitByCall Commit = iota
-	// CommitOnReturn means that it is a callback, which commits by returning no error.
+	// CommitOnReturn means that the function is a callback, which commits by returning no error.
 	CommitOnReturn
 	// CommitAtEnd means that the fix adds a commit below the code.
 	CommitAtEnd
@@ -37,32 +41,25 @@ const (
 	CommitByDo
 )
 
-// MayClaim returns an error unless it is shown that a message is done with, once the transaction
-// around some code in the function of s has committed.
+// MayClaim returns nil if the handlers are shown to need no redelivery once the transaction around code
+// has committed. code is a part of the function of s.
 func MayClaim(s *edit.Site, code ast.Node, commit Commit) error {
-	q := Of(s.Package)
-	chains, err := q.redeliveredChains(s)
+	p := Of(s.Package)
+	chains, err := p.redeliveredChains(s)
 	if err != nil {
 		return err
 	}
-	var statements [][]ir.Call
-	for _, c := range callsOfNode(s, code) {
-		if c.Func != funcOf(s) || !q.reachable([]ir.Call{c}).Any(ReadsStore|WritesStore) {
-			continue
-		}
-		below := q.pathsTo(c, ReadsStore|WritesStore)
-		if below == nil {
-			return edit.Decline("not all statements below "+describeCall(c)+" could be listed", "")
-		}
-		statements = append(statements, below...)
+	statements, err := p.claimedStatements(s, code)
+	if err != nil {
+		return err
 	}
 	for _, chain := range chains {
 		callers := chain.Path[:len(chain.Path)-1]
 		for _, statement := range statements {
-			for _, o := range outcomesUnder(commit) {
+			for _, given := range outcomesUnder(commit) {
 				w := claimWatcher{
-					Program: q, view: viewOf(s, nil), fn: funcOf(s), code: code, commit: commit,
-					path: slices.Concat(callers, statement), given: o,
+					Program: p, view: viewOf(s, nil), fn: funcOf(s), code: code, commit: commit,
+					path: slices.Concat(callers, statement), given: given,
 				}
 				if err := w.check(&chain.Handler); err != nil {
 					return err
@@ -73,8 +70,24 @@ func MayClaim(s *edit.Site, code ast.Node, commit Commit) error {
 	return nil
 }
 
+// claimedStatements returns the call paths from the function of s to the reads and writes that code runs.
+func (p *Program) claimedStatements(s *edit.Site, code ast.Node) ([][]ir.Call, error) {
+	var statements [][]ir.Call
+	for _, c := range callsOfNode(s, code) {
+		if c.Func != funcOf(s) || !p.reachable([]ir.Call{c}).Any(ReadsStore|WritesStore) {
+			continue
+		}
+		below := p.pathsTo(c, ReadsStore|WritesStore)
+		if below == nil {
+			return nil, edit.Decline("not all statements below "+describeCall(c)+" could be listed", "")
+		}
+		statements = append(statements, below...)
+	}
+	return statements, nil
+}
+
 // outcomesUnder returns the outcomes of a statement after which its transaction may commit.
-// One that a fix adds is rolled back after each failure.
+// A transaction that the fix adds is rolled back after each failure.
 func outcomesUnder(commit Commit) []outcome.Outcome {
 	if commit == CommitByCall || commit == CommitOnReturn {
 		return []outcome.Outcome{outcome.NoRow, outcome.Succeeds, outcome.Fails}
@@ -82,48 +95,52 @@ func outcomesUnder(commit Commit) []outcome.Outcome {
 	return []outcome.Outcome{outcome.NoRow, outcome.Succeeds}
 }
 
-// The marks of a path, besides its answer.
+// The marks that a claimWatcher sets on a path, besides the answers of answers.go.
 const (
-	committed = firstFreeMark << iota
-	rolledBack
-	calleeFailed // the latest call that the code has completed has returned an error
-	notedNoRow   // it has made a call, such as a log, because a write has changed nothing
-	madeUpForRow // it has done other work for that reason, such as an insert
+	committed    = firstFreeMark << iota // the transaction has committed
+	rolledBack                           // the transaction has been rolled back
+	calleeFailed                         // the latest callee with an error result has failed
+	notedNoRow                           // a write has found no row, and that has caused a call such as a log
+	madeUpForRow                         // a write has found no row, and that has caused work such as an insert
 )
 
-// A claimWatcher follows one outcome of the statement at the end of path.
+// A claimWatcher marks the paths that follow one outcome of one statement.
 type claimWatcher struct {
 	*Program
 	view
-	// code is the part of fn that the claim covers.
-	fn     *ir.Func
-	code   ast.Node
+	fn     *ir.Func // the function that gets the claim
+	code   ast.Node // the part of fn that the claim covers
 	commit Commit
-	path   []ir.Call
-	given  outcome.Outcome
+	path   []ir.Call       // the calls from the handler to the statement
+	given  outcome.Outcome // the outcome of the statement
 }
 
+// check returns an error if a path through h may commit although the message has to come again.
 func (w claimWatcher) check(h *handlers.Handler) error {
 	statement := lastInSource(w.path)
 	after := w.outcomes.Ask(outcome.Question{Path: w.path, Outcome: w.given, Watch: w.watch, WatchesTx: true})
 	if !after.IsComplete() {
-		return edit.Decline("not all that follows "+describeCall(statement)+" could be evaluated, so the code may rely on a redelivery that the inbox would skip", "")
+		return edit.Decline("not all that follows "+describeCall(statement)+" could be evaluated, "+
+			"so the code may rely on a redelivery that the inbox would skip", "")
 	}
 	for _, end := range after.Endings() {
 		switch {
-		case end.Marks&committed == 0:
+		case end.Marks&committed == 0: // without a commit, the inbox lets the next delivery through
 		case w.finalAnswer(h, end) != accepted:
-			return edit.Decline("after "+describeCall(statement)+", the code may commit and still refuse the message, but a redelivery would skip the work",
+			return edit.Decline("after "+describeCall(statement)+
+				", the code may commit and still refuse the message, but a redelivery would skip the work",
 				"return an error before the commit if the message has to come again")
-		case end.Marks&(notedNoRow|madeUpForRow) == notedNoRow:
-			return edit.Decline("the code goes on if its write finds no row, and the inbox would then skip a replay of that message",
+		case end.Marks&(notedNoRow|madeUpForRow) == notedNoRow: // someone may read the log and replay the message
+			return edit.Decline("the code goes on if its write finds no row, "+
+				"and the inbox would then skip a replay of that message",
 				"return an error if no row was changed")
 		}
 	}
 	return nil
 }
 
-// watch implements [outcome.Question.Watch].
+// watch implements [outcome.Question.Watch]. It stops a path at a rollback, at the next message, or
+// once the path has both committed and answered.
 func (w claimWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
 	if marks&(committed|rolledBack) == 0 {
 		marks = w.followTx(e, marks)
@@ -135,8 +152,8 @@ func (w claimWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Mar
 	if answer == 0 {
 		marks |= w.reactionToNoRow(e)
 	}
-	isDecided := marks&rolledBack != 0 || marks&committed != 0 && marks&anyAnswer != 0
-	return marks, isDecided || takesMessage(e)
+	isComplete := marks&committed != 0 && marks&anyAnswer != 0
+	return marks, marks&rolledBack != 0 || isComplete || takesMessage(e)
 }
 
 // followTx adds the mark committed or rolledBack if e shows that the transaction has ended.
@@ -146,58 +163,72 @@ func (w claimWatcher) followTx(e outcome.Event, marks outcome.Marks) outcome.Mar
 	if level < 0 {
 		return marks
 	}
-	own, depth := stack[level].Node, len(stack)-1-level
-	leaves, pos := own.Kind == ir.NodeReturn, w.posOf(own)
+	current := stack[level].Node // the operation that w.fn is executing
+	pos := w.posOf(current)
+	leaves := current.Kind == ir.NodeReturn
+	isImplicitReturn := leaves && !pos.IsValid()
+	isPastCode := pos >= w.code.End() || isImplicitReturn || takesMessage(e)
+	isInCallee := level < len(stack)-1
 	fails := e.Node.Kind == ir.NodeReturn && e.ReturnedError() == ir.Yes
-	isPastCode := pos >= w.code.End() || leaves && !pos.IsValid() || takesMessage(e)
+
 	switch w.commit {
 	case CommitByCall:
-		isUnreadHelper := e.Node.IsCall() && w.ownEffects(e.Call) == 0 && w.reachable([]ir.Call{e.Call}).Any(Transacts)
 		switch {
-		case e.Does(catalog.Commit), isUnreadHelper:
+		case w.helperMayCommit(e), e.Does(catalog.Commit):
 			return marks | committed
 		case leaves:
 			return marks | rolledBack
 		}
 	case CommitOnReturn:
 		if leaves {
-			return marks | endOfTx(fails)
+			return marks | rolledBackIf(fails)
 		}
 	case CommitAtEnd:
 		switch {
 		case isPastCode:
 			return marks | committed
-		case leaves: // the commit takes the place of a final return, and any other skips it
-			return marks | endOfTx(fails || marks&anyAnswer != 0 || w.fn.ErrResult < 0)
+		case leaves: // the commit takes the place of a final "return nil", and any other return skips it
+			mayBeFinal := !fails && marks&anyAnswer == 0 && w.fn.ErrResult >= 0
+			return marks | rolledBackIf(!mayBeFinal)
 		}
 	case CommitByDo:
 		switch {
 		case isPastCode:
-			return marks | endOfTx(marks&calleeFailed != 0)
+			return marks | rolledBackIf(marks&calleeFailed != 0)
 		case leaves:
-			return marks | endOfTx(fails)
-		case depth > 0 && fails:
+			return marks | rolledBackIf(fails)
+		case isInCallee && fails:
 			return marks | calleeFailed
-		case depth > 0 && returnsNilError(e):
+		case isInCallee && returnsNilError(e):
 			return marks &^ calleeFailed
 		}
 	}
 	return marks
 }
 
-func endOfTx(fails bool) outcome.Marks {
+// helperMayCommit reports whether e calls a helper that controls a transaction, and that was not evaluated.
+func (w claimWatcher) helperMayCommit(e outcome.Event) bool {
+	return e.Node.IsCall() && w.ownEffects(e.Call) == 0 && w.reachable([]ir.Call{e.Call}).Any(Transacts)
+}
+
+// rolledBackIf returns the mark for the end of a transaction, which commits unless it fails.
+func rolledBackIf(fails bool) outcome.Marks {
 	if fails {
 		return rolledBack
 	}
 	return committed
 }
 
-// reactionToNoRow returns the mark for a call that shows that the code cares about a write that changes nothing.
+// reactionToNoRow returns the mark for an event that happens because the watched write has found no row, or 0:
+//
+//	if n == 0 { log.Print("unknown order") } // notedNoRow
+//	if n == 0 { insert(order) }              // madeUpForRow
 func (w claimWatcher) reactionToNoRow(e outcome.Event) outcome.Marks {
 	if w.given != outcome.NoRow || !w.ownEffects(w.path[len(w.path)-1]).Any(WritesStore) {
 		return 0
 	}
-	if !e.Node.IsCall() { // of a helper that is evaluated, only the return may be seen
+	if !e.Node.IsCall() {
+		// The call of an evaluated helper, such as warn(id), is not an event. Its return stands for it.
 		isProcedure := len(e.Func.Results) == 0 && !paths.OnPath(w.path, e.Func)
 		if isProcedure && e.IsReaction() {
 			return notedNoRow

@@ -17,6 +17,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file finds the errors that a fix must not retry.
+//
+// An outage is a failure of a server, which a retry may cure. An expected error occurs although all servers
+// work, as for a missing row, and would occur again. A fix can exempt it only if it matches a sentinel:
+//
+//	if err := apply(m); err != nil && !errors.Is(err, sql.ErrNoRows) {
+//		return err
+//	}
+//
+// For each step inside the call, and each cause for which that step may fail, the evaluator tells which
+// errors the call then returns. Each expected error must match a sentinel that no outage matches.
+
 // A Sentinel is an error variable, by its qualified name.
 type Sentinel string
 
@@ -30,124 +42,162 @@ func (v Sentinel) Split() (path, name string) {
 // a missing row, a duplicate key or invalid input. No retry would help with those. It fails unless
 // errors.Is tells each of them from every outage.
 func ExpectedErrors(s *edit.Site) ([]Sentinel, error) {
-	q := Of(s.Package)
-	attempts, err := q.attemptsAt(s)
+	p := Of(s.Package)
+	attempts, err := p.attemptsAt(s)
 	if err != nil {
 		return nil, err
 	}
-	x := expectation{Program: q, name: s.CalleeName(s.Call)}
-	x.operands = callsOfNode(s, s.Call)
+	ec := errorCollector{Program: p, name: s.CalleeName(s.Call), operands: callsOfNode(s, s.Call)}
 	for _, a := range attempts {
-		if err := x.addAttempt(a); err != nil {
+		if err := ec.addAttempt(a); err != nil {
 			return nil, err
 		}
 	}
-	for _, v := range x.expected {
-		if _, name := v.Split(); slices.Contains(x.outages, string(v)) {
-			return nil, edit.Decline(x.name+" returns "+name+" both for an outage and for a message that no retry would help", "return a different error for each")
+	for _, v := range ec.expected {
+		if _, name := v.Split(); slices.Contains(ec.outages, string(v)) {
+			return nil, edit.Decline(ec.name+" returns "+name+" both for an outage and for a message that no "+
+				"retry would help", "return a different error for each")
 		}
 	}
-	slices.Sort(x.expected)
-	return slices.Compact(x.expected), nil
+	slices.Sort(ec.expected)
+	return slices.Compact(ec.expected), nil
 }
 
-// An expectation collects the errors of the named call.
-type expectation struct {
+// An errorCollector collects the errors of one call.
+type errorCollector struct {
 	*Program
+	// name is the name of the callee, for messages.
 	name string
-	// operands holds the calls in its text, such as the QueryRow before a Scan.
+	// operands holds the calls within the call expression, such as the QueryRow before a Scan.
 	operands []ir.Call
+	// expected holds the sentinels of the expected errors.
 	expected []Sentinel
 	// outages holds the sentinels that the error of an outage may match.
 	outages []string
 }
 
-// addAttempt asks the evaluator about each way in which a step of the call can end in an error.
-func (x *expectation) addAttempt(a attempt) error {
-	top := len(a.Path) - 1
-	var missingRow Sentinel // that of the latest statement, whose row a helper may scan
+// An errorCause is a reason for an expected error.
+type errorCause struct {
+	outcome outcome.Outcome // of the step that fails
+	text    string          // describes the cause to the user
+	// sentinel is the error with which the step's library reports the cause, or "".
+	sentinel Sentinel
+}
+
+var duplicateKey = errorCause{outcome: outcome.Conflicts, text: "a duplicate key"}
+
+// addAttempt adds the errors that the call may return in the attempt a.
+func (ec *errorCollector) addAttempt(a attempt) error {
+	var missingRow Sentinel // of the latest statement's library, since a later step may scan its row
 	for _, st := range a.steps {
-		library, effects := x.libraryOf(st.Node), x.ownEffects(st.Call)
-		if library != nil || effects.Any(ReadsStore|WritesStore) {
-			missingRow = cmp.Or(library, new(rowLibrary)).missingRow
+		library, effects := ec.libraryOf(st.Node), ec.ownEffects(st.Call)
+		if library != nil {
+			missingRow = library.missingRow
+		} else if effects.Any(ReadsStore | WritesStore) {
+			missingRow = ""
 		}
-		path := st.path[min(top, len(st.path)):]
-		switch {
-		case st.phase == inCall:
-		case slices.Contains(x.operands, st.Call) && x.mayConflict(a, st):
-			return x.indistinct("a duplicate key")
-		default:
-			continue
-		}
-		var err error
-		if x.mayConflict(a, st) {
-			err = x.add(path, outcome.Conflicts, "a duplicate key", "")
-		}
-		if mayFindNoRow(st.Node, library) {
-			err = cmp.Or(err, x.add(path, outcome.NotFound, "a missing row", missingRow))
-		}
-		// A queue parks a message that is malformed or about an unknown row, but the sender of a webhook may turn the endpoint off.
-		if a.Handler.Ack == ir.AckResponse && library == nil && x.examinesMessage(st) {
-			err = cmp.Or(err, x.add(path, outcome.Fails, "a message that "+st.Node.Text+" rejects", ""))
-		}
-		if a.Handler.Ack == ir.AckResponse && x.mayLackParent(a, st) {
-			err = cmp.Or(err, x.add(path, outcome.Fails, "a foreign key that finds no row", ""))
-		}
-		if table := x.Table(st.table()); a.Handler.Ack == ir.AckResponse && effects.Any(WritesStore) && table != nil && table.Checked {
-			err = cmp.Or(err, x.add(path, outcome.Fails, "a row that a CHECK of "+table.Name+" refuses", ""))
-		}
-		if err != nil {
-			return err
-		}
-		if effects.Any(Durable | ReadsStore) {
-			errs, _ := x.prog.Outcomes.ErrorsOf(path, outcome.Fails)
-			for _, e := range errs {
-				x.outages = append(x.outages, e.Sentinels...)
+		if st.phase == inCall {
+			if err := ec.addStep(a, st, missingRow); err != nil {
+				return err
 			}
+		} else if slices.Contains(ec.operands, st.Call) && ec.mayConflict(a, st) { // db.QueryRow(insert).Scan(&id)
+			return ec.indistinct(duplicateKey)
 		}
 	}
-	errs, known := x.prog.Outcomes.OwnErrorsOf(a.Path[top])
-	return x.addErrors(errs, known, "a message that it rejects", "")
-}
-
-// add expects the errors that follow an outcome of the last call of path. own is the sentinel
-// with which that call reports it, or "".
-func (x *expectation) add(path []ir.Call, o outcome.Outcome, cause string, own Sentinel) error {
-	errs, known := x.prog.Outcomes.ErrorsOf(path, o)
-	return x.addErrors(errs, known, cause, own)
-}
-
-func (x *expectation) addErrors(errs []outcome.Error, known bool, cause string, own Sentinel) error {
+	// The callee may also make errors of its own, as when it validates the message.
+	errs, known := ec.prog.Outcomes.OwnErrorsOf(a.Path[len(a.Path)-1])
 	if !known {
-		return edit.Decline("not all errors of "+x.name+" are known, so some may not be worth a retry", "")
+		return ec.incomplete()
 	}
-	for _, e := range errs {
-		switch {
-		case e.WrapsSubject && own != "":
-			x.expected = append(x.expected, own)
-		case len(e.Sentinels) > 0:
-			x.expected = append(x.expected, Sentinel(e.Sentinels[0]))
-		default:
-			return x.indistinct(cause)
+	return ec.expect(errs, errorCause{text: "a message that it rejects"})
+}
+
+// addStep adds the errors that the call returns if st, which is a step inside it, fails.
+func (ec *errorCollector) addStep(a attempt, st step, missingRow Sentinel) error {
+	path := st.path[len(a.Path)-1:] // from the call down to st
+	var firstErr error
+	for _, cause := range ec.causesAt(a, st, missingRow) {
+		if errs, known := ec.prog.Outcomes.ErrorsOf(path, cause.outcome); known {
+			firstErr = cmp.Or(firstErr, ec.expect(errs, cause))
+		} else {
+			firstErr = cmp.Or(firstErr, ec.incomplete())
+		}
+	}
+	if firstErr != nil {
+		return firstErr
+	}
+	if ec.ownEffects(st.Call).Any(Durable | ReadsStore) {
+		errs, _ := ec.prog.Outcomes.ErrorsOf(path, outcome.Fails)
+		for _, e := range errs {
+			ec.outages = append(ec.outages, e.Sentinels...)
 		}
 	}
 	return nil
 }
 
-func (x *expectation) indistinct(cause string) error {
-	return edit.Decline("the error of "+x.name+" for "+cause+" cannot be told from an outage, and no retry would help",
+// causesAt returns the causes for which st may fail although its server works.
+func (ec *errorCollector) causesAt(a attempt, st step, missingRow Sentinel) (causes []errorCause) {
+	library := ec.libraryOf(st.Node)
+	if ec.mayConflict(a, st) {
+		causes = append(causes, duplicateKey)
+	}
+	if mayFindNoRow(st.Node, library) {
+		causes = append(causes, errorCause{outcome: outcome.NotFound, text: "a missing row", sentinel: missingRow})
+	}
+	// An invalid message matters only for a webhook. A queue sets it aside after some retries,
+	// whereas the sender of a webhook may turn off an endpoint that keeps failing.
+	if a.Handler.Ack != ir.AckResponse {
+		return causes
+	}
+	addFailure := func(text string) { causes = append(causes, errorCause{outcome: outcome.Fails, text: text}) }
+	if library == nil && ec.examinesMessage(st) {
+		addFailure("a message that " + st.Node.Text + " rejects")
+	}
+	if ec.mayLackParent(a, st) {
+		addFailure("a foreign key that finds no row")
+	}
+	if table := ec.Table(st.table()); table != nil && table.Checked && ec.ownEffects(st.Call).Any(WritesStore) {
+		addFailure("a row that a CHECK of " + table.Name + " refuses")
+	}
+	return causes
+}
+
+// expect records a sentinel for each of the errors that cause leads to. It fails if one matches none.
+func (ec *errorCollector) expect(errs []outcome.Error, cause errorCause) error {
+	for _, e := range errs {
+		switch {
+		case e.WrapsSubject && cause.sentinel != "": // return fmt.Errorf("load: %w", err)
+			ec.expected = append(ec.expected, cause.sentinel)
+		case len(e.Sentinels) > 0: // return ErrNotFound
+			ec.expected = append(ec.expected, Sentinel(e.Sentinels[0]))
+		default:
+			return ec.indistinct(cause)
+		}
+	}
+	return nil
+}
+
+// incomplete declines the fix because the evaluator could not list all errors.
+func (ec *errorCollector) incomplete() error {
+	return edit.Decline("not all errors of "+ec.name+" are known, so some may not be worth a retry", "")
+}
+
+// indistinct declines the fix because the error for cause matches no sentinel.
+func (ec *errorCollector) indistinct(cause errorCause) error {
+	return edit.Decline("the error of "+ec.name+" for "+cause.text+" cannot be told from an outage, "+
+		"and no retry would help",
 		"make that case succeed or return an error variable, and run the fix again")
 }
 
 // mayConflict reports whether st is an insert that a duplicate of the message makes fail.
-func (x *expectation) mayConflict(a attempt, st step) bool {
+func (ec *errorCollector) mayConflict(a attempt, st step) bool {
 	chain := paths.Chain{Handler: a.Handler, Path: st.path, Tracer: a.Tracer}
 	conflicts := func(e ir.Effect) bool {
 		if e.Op != catalog.Insert || e.Data.OnConflict || classify.IgnoresDuplicates(&e) {
 			return false
 		}
-		secondRow, _ := x.prog.Store.RepeatOf(&e, &chain)
-		return secondRow == nil
+		secondRow, _ := ec.prog.Store.RepeatOf(&e, &chain)
+		return secondRow == nil // unless it is shown to add a second row, it may violate a key
 	}
 	return st.Node.HasEffect(func(e *ir.Effect) bool {
 		resolved, _ := chain.Effects(e)
@@ -155,10 +205,12 @@ func (x *expectation) mayConflict(a attempt, st step) bool {
 	})
 }
 
-// mayLackParent reports whether st inserts a row that refers to a table which the attempt has not used before.
-func (x *expectation) mayLackParent(a attempt, st step) bool {
-	table := x.Table(st.table())
-	if table == nil || !st.Node.HasEffect(func(e *ir.Effect) bool { return e.Op == catalog.Insert || e.Op == catalog.Upsert }) {
+// mayLackParent reports whether st inserts a row whose foreign key may find no parent row.
+// The parent is assumed to exist if an earlier step has read or written its table.
+func (ec *errorCollector) mayLackParent(a attempt, st step) bool {
+	table := ec.Table(st.table())
+	inserts := func(e *ir.Effect) bool { return e.Op == catalog.Insert || e.Op == catalog.Upsert }
+	if table == nil || !st.Node.HasEffect(inserts) {
 		return false
 	}
 	hasUsed := func(name string) bool {
@@ -169,8 +221,8 @@ func (x *expectation) mayLackParent(a attempt, st step) bool {
 	})
 }
 
-// writesBack reports whether st gives each of the columns only a value that was read from it. A foreign
-// key has accepted that value before.
+// writesBack reports whether st sets each of the columns to a value that was read from the same column,
+// as when a row is loaded and saved again. A foreign key has accepted such a value before.
 func writesBack(a attempt, st step, columns []string) bool {
 	chain := &paths.Chain{Handler: a.Handler, Path: st.path, Tracer: a.Tracer}
 	return len(columns) > 0 && st.Node.HasEffect(func(e *ir.Effect) bool {
@@ -191,69 +243,18 @@ func writesBack(a attempt, st step, columns []string) bool {
 }
 
 // examinesMessage reports whether st passes the message to a library that may refuse it, such as a parser.
-func (x *expectation) examinesMessage(st step) bool {
+func (ec *errorCollector) examinesMessage(st step) bool {
 	switch n := st.Node; {
-	case !n.ErrResult, n.CreatesError(), x.ownEffects(st.Call) != 0, len(x.calleesAt(st.path)) > 0:
+	case !n.ErrResult, n.CreatesError(): // the call cannot fail
 		return false
-	case n.Static == "encoding/json.Marshal", n.Static == "encoding/json/v2.Marshal", catalog.ErrorPackages.Has(n.Static), n.Static == "fmt.Errorf":
+	case ec.ownEffects(st.Call) != 0: // its failure counts as an outage
+		return false
+	case len(ec.calleesAt(st.path)) > 0: // the steps of the callee are examined instead
+		return false
+	case n.Static == "encoding/json.Marshal", n.Static == "encoding/json/v2.Marshal": // it validates no input
+		return false
+	case catalog.ErrorPackages.Has(n.Static), n.Static == "fmt.Errorf": // it wraps another error
 		return false
 	}
-	return x.from.OfArgs(st.Func, st.Node).Has(ir.FromMessage)
-}
-
-// A rowLibrary is a database library whose error for a missing row is known.
-type rowLibrary struct {
-	path       string
-	missingRow Sentinel
-	// finders are the methods that return it, besides [catalog.SingleRowReaders].
-	finders []string
-}
-
-var rowLibraries = []rowLibrary{
-	{"database/sql", "database/sql.ErrNoRows", nil},
-	{"github.com/jmoiron/sqlx", "database/sql.ErrNoRows", nil},
-	{"github.com/uptrace/bun", "database/sql.ErrNoRows", []string{"Scan"}},
-	{"github.com/jackc/pgx/v4", "github.com/jackc/pgx/v4.ErrNoRows", nil},
-	{"github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5.ErrNoRows", nil},
-	{"gorm.io/gorm", "gorm.io/gorm.ErrRecordNotFound", []string{"First", "Last", "Take"}},
-	{"go.mongodb.org/mongo-driver/mongo", "go.mongodb.org/mongo-driver/mongo.ErrNoDocuments", nil},
-	{"go.mongodb.org/mongo-driver/v2/mongo", "go.mongodb.org/mongo-driver/v2/mongo.ErrNoDocuments", nil},
-}
-
-func calleeSymbol(n *ir.Node) string {
-	return cmp.Or(ir.WithoutTypeArgs(n.Static), "("+n.Iface+")."+n.Method)
-}
-
-// libraryOf returns the library that n calls, or nil if it is none of rowLibraries.
-func (p *Program) libraryOf(n *ir.Node) *rowLibrary {
-	if !n.IsCall() {
-		return nil
-	}
-	symbol := strings.TrimLeft(calleeSymbol(n), "(*")
-	if entry := cmp.Or(n.Entry, p.prog.Calls.Resolve(n).Entry); entry != nil {
-		symbol = entry.Symbol.Package
-	}
-	for i := range rowLibraries {
-		if strings.HasPrefix(symbol, rowLibraries[i].path) {
-			return &rowLibraries[i]
-		}
-	}
-	return nil
-}
-
-// mayFindNoRow reports whether n may report a missing row as an error. Its library may be nil.
-func mayFindNoRow(n *ir.Node, library *rowLibrary) bool {
-	symbol := calleeSymbol(n)
-	switch {
-	case catalog.SingleRowReaders.Has(symbol):
-		return true
-	case library != nil:
-		return slices.Contains(library.finders, symbol[strings.LastIndexByte(symbol, '.')+1:])
-	case n.KeyAccess != nil:
-		return n.KeyAccess.Op == ir.KeyGet && !n.KeyAccess.Memory
-	}
-	// Unlike SQL, some libraries also fail to update or delete such a row.
-	return n.HasEffect(func(e *ir.Effect) bool {
-		return e.Statement == nil && (e.Kind == catalog.Read || e.Op == catalog.Update || e.Op == catalog.Delete)
-	})
+	return ec.from.OfArgs(st.Func, st.Node).Has(ir.FromMessage)
 }

@@ -10,10 +10,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
-// This file recognizes an insert that gives the same results inside a transaction as beside it.
+// This file recognizes an insert that can be moved from the pool into an open transaction, by changing
+// db.Exec to tx.Exec, without changing the results of the program. Two conditions must hold: the insert
+// and the commit already happen together ([IsLastBeforeCommit]), and the inserted row does not depend
+// on the transaction ([InsertsGivenValues]).
 
-// IsLastBeforeCommit reports whether the function of s commits its transaction exactly if that
-// call runs and succeeds:
+// IsLastBeforeCommit reports whether the function of s commits its transaction right after the call at s
+// succeeds, and does not commit if the call fails:
 //
 //	if _, err := db.Exec(insert, id); err != nil {
 //		return err
@@ -21,49 +24,60 @@ import (
 //	return tx.Commit()
 func IsLastBeforeCommit(s *edit.Site) bool {
 	tx, failure := OpenTx(s), AfterError(s)
-	lasts := func(step Step) bool { return step.Commits || step.Effects.Any(Durable) }
+	isLasting := func(step Step) bool { return step.Commits || step.Effects.Any(Durable) }
 	switch {
-	case tx == nil, s.Innermost() != s.Function():
+	case tx == nil:
 		return false
-	case !failure.IsReported(), slices.ContainsFunc(failure.Steps, lasts):
+	case s.Innermost() != s.Function(): // the call is in a loop
 		return false
-	case mayFollowFailure(s): // it may record that failure, although the transaction is aborted
+	case !failure.IsReported(): // the function may tolerate a failure of the call
+		return false
+	case slices.ContainsFunc(failure.Steps, isLasting): // it may commit or do other work after that failure
+		return false
+	case mayFollowFailure(s): // the call may record a failure that has aborted the transaction
 		return false
 	case mayFollowSetting(s):
 		return false
-	case tx.Begin == nil:
+	case tx.Begin == nil: // the function was given its transaction
 		return endsCallback(s)
 	}
 	next := afterCheck(s)
 	return slices.ContainsFunc(tx.Commits, func(commit *edit.Site) bool {
-		h := HandlingOf(commit)
-		return h != nil && h.Stmt == next
+		handling := HandlingOf(commit)
+		return handling != nil && handling.Stmt == next
 	})
 }
 
-// afterCheck returns the statement that follows the plain error check of s, or nil.
+// afterCheck returns the statement that follows the "if err != nil" of the call at s.
+// It returns nil if there is none, or if the call has no [PlainCheck].
 func afterCheck(s *edit.Site) ast.Stmt {
-	if h := PlainCheck(s); h != nil {
-		if rest := s.Enclosing(h.If).Behind(); len(rest) > 0 {
+	if handling := PlainCheck(s); handling != nil {
+		if rest := s.Enclosing(handling.If).Behind(); len(rest) > 0 {
 			return rest[0]
 		}
 	}
 	return nil
 }
 
-// endsCallback reports whether the call of s alone decides the result of a transaction's callback.
+// endsCallback reports whether the call at s alone decides the result of a transaction's callback.
+// The callback either returns the call's error, or checks it and then returns nil:
+//
+//	db.Transaction(func(tx *gorm.DB) error {
+//		...
+//		return insertEvent(db, id)
+//	})
 func endsCallback(s *edit.Site) bool {
-	run, h := TxRunner(s), HandlingOf(s)
+	run, handling := TxRunner(s), HandlingOf(s)
 	switch {
-	case run == nil, h == nil:
+	case run == nil, handling == nil:
 		return false
 	case len(Callees(run.Package, run.Call)) > 0: // a helper of the module may still roll back
 		return false
-	case edit.Contains(s.Body(), edit.Is[*ast.DeferStmt]): // it may change the result
+	case edit.Contains(s.Body(), edit.Is[*ast.DeferStmt]): // a deferred call may change the result
 		return false
-	case h.Return != nil:
-		result := edit.Final(h.Return.Results)
-		return result == s.Call || !edit.Is[*ast.CallExpr](result) // errors.Join may add another
+	case handling.Return != nil:
+		result := edit.Final(handling.Return.Results)
+		return result == s.Call || !edit.Is[*ast.CallExpr](result) // errors.Join may add another error
 	}
 	ret, ok := afterCheck(s).(*ast.ReturnStmt)
 	return ok && len(ret.Results) == 1 && s.Info.Types[ret.Results[0]].IsNil()
@@ -71,29 +85,32 @@ func endsCallback(s *edit.Site) bool {
 
 // mayFollowFailure reports whether the call of s may run after an earlier statement of its function has failed.
 func mayFollowFailure(s *edit.Site) bool {
-	q, own := Of(s.Package), operationOf(s)[0]
-	leadsOn := func(path []ir.Call) bool {
-		after := q.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Error: outcome.Refusal})
-		return after.Runs([]ir.Call{own}) != outcome.Never
+	p, call := Of(s.Package), operationOf(s)[0]
+	failureReachesCall := func(path []ir.Call) bool {
+		after := p.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Error: outcome.Refusal})
+		return after.Runs([]ir.Call{call}) != outcome.Never
 	}
 	for _, c := range callsOfNode(s, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}) {
-		if c.Func != own.Func || !q.reachable([]ir.Call{c}).Any(ReadsStore|WritesStore) {
+		if c.Func != call.Func || !p.reachable([]ir.Call{c}).Any(ReadsStore|WritesStore) {
 			continue
 		}
-		if statements := q.pathsTo(c, ReadsStore|WritesStore); statements == nil || slices.ContainsFunc(statements, leadsOn) {
+		statements := p.pathsTo(c, ReadsStore|WritesStore)
+		if areUnknown := statements == nil; areUnknown || slices.ContainsFunc(statements, failureReachesCall) {
 			return true
 		}
 	}
 	return false
 }
 
-// mayFollowSetting reports whether an earlier statement in the function of s may change how the
-// transaction runs that call, as SET LOCAL does.
+// mayFollowSetting reports whether an earlier statement in the function of s may change a setting of the
+// transaction, as SET LOCAL does. The setting would then apply to the call at s too.
 func mayFollowSetting(s *edit.Site) bool {
-	q := Of(s.Package)
+	p := Of(s.Package)
 	maySet := func(st Statement) bool { return st.Form == StatefulStatement || st.Form == UnknownStatement }
-	earlier := q.withCallsBelow(callsOfNode(s, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}))
-	return slices.ContainsFunc(earlier, func(c ir.Call) bool { return slices.ContainsFunc(q.Call(c.Node.Pos.End()).Statements, maySet) })
+	earlier := p.withCallsBelow(callsOfNode(s, edit.Span{From: s.Body().Pos(), To: s.Call.Pos()}))
+	return slices.ContainsFunc(earlier, func(c ir.Call) bool {
+		return slices.ContainsFunc(p.Call(c.Node.Pos.End()).Statements, maySet)
+	})
 }
 
 // InsertsGivenValues reports whether the call of s only runs one INSERT, whose row and errors
@@ -106,9 +123,9 @@ func InsertsGivenValues(s *edit.Site) bool {
 	isComputed := func(c sqltext.Column) bool { return c.From != sqltext.FromParam && c.From != sqltext.FromLiteral }
 	insert := actions[0].effect.Statement
 	switch {
-	case insert == nil, insert.Verb != sqltext.VerbInsert, insert.Partial:
+	case insert == nil, insert.Verb != sqltext.VerbInsert, insert.Partial: // not an INSERT whose clauses are all known
 		return false
-	case len(insert.Tables) > 1, insert.Rereads: // its query would see the uncommitted change
+	case len(insert.Tables) > 1, insert.Rereads: // a subquery would see the transaction's uncommitted rows
 		return false
 	case insert.Conflict != sqltext.ConflictNone: // a conflict is an error at a higher isolation level
 		return false
@@ -116,10 +133,10 @@ func InsertsGivenValues(s *edit.Site) bool {
 		return false
 	}
 	table := Of(s.Package).Table(insert.Table)
-	if table == nil {
+	if table == nil { // the table is unknown, and is assumed to have no trigger or default
 		return true
 	}
-	// A relay that sorts by such a default would send events in the order in which their transactions began.
+	// DEFAULT now() would become the start of the transaction, and a relay may order its events by that column.
 	isTimed := func(column string) bool { return table.Defs[column].Default == sqltext.FromNow }
 	return len(table.Triggers) == 0 && !slices.ContainsFunc(table.Columns, isTimed)
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
-// This file sorts the paths that follow a failed call by how they treat its error. It has two stages.
+// This file classifies the paths that follow a failed call by how they treat its error. It has two stages.
 //
-// While the evaluator follows a path, a failureWatcher sets a mark for each telling event on it, such
+// While the evaluator follows a path, a failureWatcher sets a mark for each relevant event on it, such
 // as a log or a nack (markOf). When the path ends, its marks and its result are reduced to one
 // reaction (reactionOf). The strongest evidence decides, so a path that logs and then returns the
 // error counts as returning it:
@@ -33,30 +33,20 @@ import (
 type reaction uint8
 
 const (
-	// unclear is that of a path whose results tell the caller something other than an error.
-	unclear reaction = iota
-	// ignores is that of a path on which the error causes no call.
-	ignores
-	// logsAndGoesOn is that of a path that notes the error, and then works as after a success.
-	logsAndGoesOn
-	// logsAndLeaves is that of one that notes it, and ends like a success without further work.
-	logsAndLeaves
-	// discards is that of a path that rejects the message for good, so that no redelivery does its work.
-	discards
-	// acts is that of a path with a call that may report the failure, in a function without results.
-	acts
-	// answers is that of a path that refuses the request or has the message delivered again.
-	answers
-	// returnsError is that of a path whose function fails too.
-	returnsError
-	// exits is that of a path that panics, ends the program or blocks.
-	exits
-	// isHandled is that of a path that has got to the code that the question names.
-	isHandled
+	unclear       reaction = iota // the results may report the failure, but are not known to be an error
+	ignores                       // the error causes no call
+	logsAndGoesOn                 // the path notes the error, and then works as after a success
+	logsAndLeaves                 // the path notes the error, and ends like a success without further work
+	discards                      // the path rejects the message for good
+	acts                          // a function without an error result makes a call that may report the failure
+	answers                       // the path refuses the request, or has the message delivered again
+	returnsError                  // the function fails too
+	exits                         // the path panics, ends the program or blocks
+	isHandled                     // the path reaches code that the fixer examines itself; see view.handled
 )
 
-// A view relates the events of an evaluation to the syntax of its first function.
-// The zero view records no steps, and leaves out no path.
+// A view maps evaluated events to the source of the function that makes the failed call, and says which
+// paths are of interest. The zero view records no steps, and leaves out no path.
 type view struct {
 	file *token.File
 	// handled holds the code at which a path ends, with the reaction isHandled.
@@ -82,10 +72,10 @@ func (v view) isHandled(pos token.Pos) bool {
 	return slices.ContainsFunc(v.handled, func(n ast.Node) bool { return n.Pos() <= pos && pos < n.End() })
 }
 
-// The marks of a path.
+// The marks that a failureWatcher sets. Each records something that the path has done.
 const (
 	hasLogged    outcome.Marks = 1 << iota // it has written to a log because of the error
-	hasActed                               // it has made some other call because of it
+	hasActed                               // it has made some other call because of the error
 	hasGoneOn                              // it has done work that also follows a success
 	hasAnswered                            // it has sent an error status, or handed the message back
 	hasDiscarded                           // it has rejected the message for good
@@ -96,7 +86,8 @@ const (
 	wasAbsorbed                            // the callee has dealt with the failure, and returned no error
 )
 
-// A failureWatcher marks the paths after a failure at or below a call, and records their steps.
+// A failureWatcher marks the paths after a failure of call or of one of its callees, and records their
+// steps in failure.
 type failureWatcher struct {
 	*Program
 	view
@@ -106,13 +97,13 @@ type failureWatcher struct {
 
 // watch implements [outcome.Question.Watch].
 func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
-	if e.IsUsual() {
+	if e.IsUsual() { // e is from the run without a failure, which the evaluator makes for comparison
 		return 0, takesMessage(e)
 	}
 	stack := e.Path()
 	pos := w.posOf(stack[0].Node)
 	switch {
-	case stack[0] == w.call: // it has not returned yet
+	case stack[0] == w.call: // the failed call has not returned yet
 		if isInCallee := len(stack) == 2; w.omitsAbsorbed && isInCallee && returnsNilError(e) {
 			return wasAbsorbed, true
 		}
@@ -129,7 +120,7 @@ func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.M
 	if pos.IsValid() && !slices.Contains(w.failure.Steps, step) {
 		w.failure.Steps = append(w.failure.Steps, step)
 	}
-	if e.Node.Kind == ir.NodeReturn && len(stack) == 1 && e.Told {
+	if e.Node.Kind == ir.NodeReturn && len(stack) == 1 && e.Told { // Told: an operand depends on the error
 		marks |= carriesError
 	}
 	// The evaluator enters a helper such as fail(w, 500), and may not see the library send that status.
@@ -139,7 +130,7 @@ func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.M
 	return marks | markOf(e, step.Effects), false
 }
 
-// takesMessage reports whether e receives the next message, with which a path for this one ends.
+// takesMessage reports whether e receives the next message, which ends the handling of the current one.
 func takesMessage(e outcome.Event) bool { return e.Node.Delivery || e.Does(catalog.Receive) }
 
 func returnsNilError(e outcome.Event) bool {
@@ -150,8 +141,10 @@ func sendsErrorStatus(c ir.Call) bool { return c.Node.Response == ir.ResponseErr
 
 // follow adds to f the paths that the first function of path takes if its last call fails.
 func (p *Program) follow(f *Failure, path []ir.Call, kind outcome.ErrorKind, v view) {
-	watch := failureWatcher{p, v, path[0], f}.watch
-	after := p.outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Error: kind, Watch: watch, WatchesTx: true})
+	watch := failureWatcher{Program: p, view: v, call: path[0], failure: f}.watch
+	after := p.outcomes.Ask(outcome.Question{
+		Path: path, Outcome: outcome.Fails, Error: kind, Watch: watch, WatchesTx: true,
+	})
 	f.IsKnown = f.IsKnown && after.IsComplete()
 	f.isExamined = f.isExamined || after.IsExamined()
 	f.Repeats = f.Repeats || after.Repeats()
@@ -170,30 +163,35 @@ func (p *Program) follow(f *Failure, path []ir.Call, kind outcome.ErrorKind, v v
 // dependsOnKind reports whether the result of f may tell errors apart although no branch does, as with
 // lib.IgnoreExists(err) or err == errExists.
 func dependsOnKind(f *ir.Func, end outcome.Ending) bool {
-	isOpen := end.Err == ir.Unknown || f.BoolResult >= 0 && end.Answer == ir.Unknown
-	return end.How == outcome.Returns && end.Marks&carriesError != 0 && isOpen
+	hasUnknownResult := end.Err == ir.Unknown || f.BoolResult >= 0 && end.Answer == ir.Unknown
+	return end.How == outcome.Returns && end.Marks&carriesError != 0 && hasUnknownResult
 }
 
 // markOf returns what an event with the given effects says about the treatment of the error.
 func markOf(e outcome.Event, effects Effects) outcome.Marks {
 	isFailureStatus := func(n int) bool { return 400 <= n && n < 600 }
+	returnsOnlyValues := !e.Node.ErrResult && (e.Node.BoolResult || e.Node.DataResult)
 	switch response := e.Node.Response; {
 	case !e.Node.IsCall(), e.ForOtherItem:
 		return 0
-	case response == ir.ResponseError, response == ir.ResponseUnknown && slices.ContainsFunc(e.Numbers(), isFailureStatus):
+	case response == ir.ResponseError: // w.WriteHeader(500)
 		return hasAnswered
-	case e.Does(catalog.Ack), response != ir.NoResponse && response != ir.ResponseUnknown:
+	case response == ir.ResponseUnknown && slices.ContainsFunc(e.Numbers(), isFailureStatus): // w.WriteHeader(code)
+		return hasAnswered
+	case e.Does(catalog.Ack):
 		return hasAccepted
-	case e.Node.HasEffect(func(e *ir.Effect) bool { return e.Drops }):
+	case response != ir.NoResponse && response != ir.ResponseUnknown: // w.WriteHeader(200)
+		return hasAccepted
+	case e.Node.HasEffect(func(e *ir.Effect) bool { return e.Drops }): // m.Term()
 		return hasDiscarded
-	case effects.Any(Settles):
+	case effects.Any(Settles): // m.Nak()
 		return hasAnswered
 	case !e.Told && !e.IsNew(): // a success makes the same call
 		if effects&^Transacts != 0 {
 			return hasGoneOn
 		}
 		return 0
-	case effects == 0 && !e.Node.ErrResult && (e.Node.BoolResult || e.Node.DataResult): // it only examines the error
+	case effects == 0 && returnsOnlyValues: // the call only examines the error
 		return 0
 	case e.IsPure():
 		return hasLogged
@@ -204,7 +202,7 @@ func markOf(e outcome.Event, effects Effects) outcome.Marks {
 // reactionOf returns how a path through f that has the given end treats the error.
 func reactionOf(f *ir.Func, end outcome.Ending) reaction {
 	has := func(marks outcome.Marks) bool { return end.Marks&marks != 0 }
-	// What a loop returns after its later items says nothing about this one, unless it has kept the error.
+	// Once a loop has gone on to another item, the results count only if they are computed from the error.
 	returns := end.How == outcome.Returns && (!end.HasMovedOn || has(carriesError))
 	switch {
 	case has(gotToHandler):
@@ -219,7 +217,9 @@ func reactionOf(f *ir.Func, end outcome.Ending) reaction {
 		return answers
 	case end.How == outcome.Exits && !end.HasMovedOn:
 		return exits
-	case returns && (end.Err == ir.Unknown || f.ErrResult < 0 && len(f.Results) > 0):
+	case returns && end.Err == ir.Unknown: // return lib.Translate(err)
+		return unclear
+	case returns && f.ErrResult < 0 && len(f.Results) > 0: // return false
 		return unclear
 	case !has(hasLogged | hasActed):
 		return ignores

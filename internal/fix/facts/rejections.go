@@ -13,63 +13,81 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
-// This file asks whether an error of a call that a fix adds, such as Begin, is shown to be retried.
+// This file checks that a message is retried if a call that a fix adds, such as Begin, fails.
 //
-// That error comes straight from the driver, so it lacks any mark that the code gives its own:
+// The error of such a call comes straight from the driver. Code that retries only the errors which it has
+// wrapped itself would therefore lose the message:
 //
 //	if errors.Is(err, errTemporary) { m.Nak() } else { m.Ack() }
 //
-// The added call does not exist yet, so the evaluator gives such an error to one that does: the call
-// of the edited function, if that returns the error, or the call whose error branch the fix copies.
+// The added call does not exist yet, so the evaluator lets an existing call fail with an outage, which is
+// a plain error of a driver. [MayAddErrors] uses the call of the edited function, and [MayFailLike] the call
+// whose error branch the fix copies. answers.go tells what each path then answers the sender.
 
 // MayAddErrors returns an error unless the function of s may return the errors of added calls.
 func MayAddErrors(s *edit.Site) error {
-	if err := MayReturnError(s); err != nil || !edit.EndsInError(s.Results()) {
+	if err := MayReturnError(s); err != nil {
 		return err
 	}
-	q := Of(s.Package)
-	chains, err := q.redeliveredChains(s)
+	if !edit.EndsInError(s.Results()) { // no error reaches the callers
+		return nil
+	}
+	p := Of(s.Package)
+	chains, err := p.redeliveredChains(s)
+	if err != nil {
+		return err
+	}
 	for _, chain := range chains {
-		if callers := chain.Path[:len(chain.Path)-1]; len(callers) > 0 && err == nil {
-			err = q.checkRetried(&chain.Handler, callers)
+		callers := chain.Path[:len(chain.Path)-1]
+		if len(callers) == 0 { // the function is the handler itself
+			continue
+		}
+		if err := p.checkRetried(&chain.Handler, callers); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
-// MayFailLike returns an error unless added calls may have their errors handled like those of the call of s.
+// MayFailLike returns an error unless added calls may share the error handling of the call at s.
 func MayFailLike(s *edit.Site) error {
-	q := Of(s.Package)
-	chains, err := q.redeliveredChains(s)
+	p := Of(s.Package)
+	chains, err := p.redeliveredChains(s)
+	if err != nil {
+		return err
+	}
 	for _, chain := range chains {
-		if err == nil {
-			err = q.checkRetried(&chain.Handler, chain.Path)
+		if err := p.checkRetried(&chain.Handler, chain.Path); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // MayReturnError returns an error if the function of s, or a caller, may answer an outage with a 4xx status.
-// Unlike the questions above, it also covers the endpoints that are no handlers.
+// It covers all HTTP endpoints, not only those that are known to handle messages.
 func MayReturnError(s *edit.Site) error {
-	q := Of(s.Package)
-	for c := range q.receiversOfError(s) {
-		if q.mayBlameSender(c) {
-			return edit.Decline("a failure of "+describeCall(c)+" may be answered with a 4xx status, after which the sender does not retry",
+	p := Of(s.Package)
+	for c := range p.receiversOfError(s) {
+		if p.mayBlameSender(c) {
+			return edit.Decline("a failure of "+describeCall(c)+" may be answered with a 4xx status, "+
+				"after which the sender does not retry",
 				"answer it with a 5xx status")
 		}
 	}
 	return nil
 }
 
-// MayBlameSender is the test of [MayReturnError] for the function of s alone.
+// MayBlameSender reports whether the function of s itself may answer an outage at s with a 4xx status.
 func MayBlameSender(s *edit.Site) bool {
 	return slices.ContainsFunc(operationOf(s), Of(s.Package).mayBlameSender)
 }
 
-// RejectsAfter reports whether the function of s may reject its message for good if that call fails in an outage.
+// RejectsAfter reports whether the function of s may reject its message for good after an outage at s.
 func RejectsAfter(s *edit.Site) bool {
-	return slices.ContainsFunc(operationOf(s), func(c ir.Call) bool { return Of(s.Package).ownAnswers(c)&(discarded|blamed) != 0 })
+	return slices.ContainsFunc(operationOf(s), func(c ir.Call) bool {
+		return Of(s.Package).ownAnswers(c)&(discarded|blamed) != 0
+	})
 }
 
 // receiversOfError yields the call of s, and the calls above it that may get an error from its function.
@@ -83,9 +101,13 @@ func (p *Program) receiversOfError(s *edit.Site) iter.Seq[ir.Call] {
 	return cfg.Reachable(callers, operationOf(s)...)
 }
 
+// mayBlameSender reports whether the function of c may answer an outage at c with a 4xx status.
 func (p *Program) mayBlameSender(c ir.Call) bool {
-	answers := p.ownAnswers(c)
-	return answers&blamed != 0 || answers&unreadAnswer != 0 && classify.CanRespond(c.Func)
+	given := p.ownAnswers(c)
+	if given&blamed != 0 {
+		return true
+	}
+	return given&unknownAnswer != 0 && classify.CanRespond(c.Func)
 }
 
 // ownAnswers returns the answers that the function of c gives because of an outage at that call.
@@ -93,7 +115,7 @@ func (p *Program) ownAnswers(c ir.Call) outcome.Marks {
 	return p.answers.Get(c, func(c ir.Call) (all outcome.Marks) {
 		after := p.untilAnswer([]ir.Call{c}, outcome.Outage)
 		if !after.IsComplete() {
-			return unreadAnswer
+			return unknownAnswer
 		}
 		for _, end := range after.Endings() {
 			if after.IsReaction(end) {
@@ -130,34 +152,48 @@ func yieldsClientError(e outcome.Event) bool {
 	return e.Node.Kind == ir.NodeReturn && answerOfStatus(e) == blamed
 }
 
-// checkRetried fails unless the handler h gets its message again after an outage at the last call of path.
+// checkRetried returns nil if an outage at the last call of path cannot lose a message of the handler h:
+// the message is either retried, or kept for a replay.
 func (p *Program) checkRetried(h *handlers.Handler, path []ir.Call) error {
-	const next = "retry all errors except those that are known to be final"
+	const advice = "retry all errors except those that are known to be final"
 	subject := describeCall(lastInSource(path))
 	after := p.untilAnswer(path, outcome.Outage)
 	if !after.IsComplete() {
-		return edit.Decline("not all that follows a failure of "+subject+" could be evaluated, so one of the added statements may not be retried", "")
+		return edit.Decline("not all that follows a failure of "+subject+" could be evaluated, "+
+			"so one of the added statements may not be retried", "")
 	}
-	ends := after.Endings()
+	notShown := edit.Decline("a failure of "+subject+" is not shown to be retried, "+
+		"so one of the added statements could lose the message", advice)
+
 	isRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, end) == retried }
-	mayBeRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, end)&(retried|unreadAnswer) != 0 }
-	isLost := func(end outcome.Ending) bool {
-		isDeadLetter := end.Marks&discarded != 0 && h.Broker == "amqp"
-		return !isRetried(end) && !isDeadLetter && end.Marks&forwarded == 0
-	}
+	mayBeRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, end)&(retried|unknownAnswer) != 0 }
 	isInDoubt := func(end outcome.Ending) bool {
-		return !isRetried(end) && (end.IsDoubtful() || p.finalAnswer(h, end) == unreadAnswer)
+		return !isRetried(end) && (end.IsDoubtful() || p.finalAnswer(h, end) == unknownAnswer)
 	}
-	switch {
-	case slices.ContainsFunc(ends, isInDoubt): // the kind of error may decide
-	case slices.ContainsFunc(ends, isRetried), after.Repeats() && !after.TakesNextItem():
-		return nil // any other path gives up for another reason, such as the number of attempts
+	switch ends := after.Endings(); {
+	case slices.ContainsFunc(ends, isInDoubt): // a path may give up because of the kind of error
+		return notShown
+	case slices.ContainsFunc(ends, isRetried): // other paths give up for reasons such as the number of attempts
+		return nil
+	case after.Repeats() && !after.TakesNextItem(): // the code has a retry loop of its own
+		return nil
 	case slices.ContainsFunc(p.untilAnswer(path, outcome.AnyError).Endings(), mayBeRetried):
-		return edit.Decline("the code retries only certain errors of "+subject+", and would give up after a failure of the added statements", next)
-	case len(ends) > 0 && !slices.ContainsFunc(ends, isLost): // each failed message is kept for a replay
+		return edit.Decline("the code retries only certain errors of "+subject+
+			", and would give up after a failure of the added statements", advice)
+	case keepsForReplay(h, ends):
 		return nil
 	}
-	return edit.Decline("a failure of "+subject+" is not shown to be retried, so one of the added statements could lose the message", next)
+	return notShown
+}
+
+// keepsForReplay reports whether there are paths, and each sets the failed message aside. A path does so
+// by publishing the message, or by rejecting it to an AMQP broker, which can dead-letter it.
+func keepsForReplay(h *handlers.Handler, ends []outcome.Ending) bool {
+	isLost := func(end outcome.Ending) bool {
+		isDeadLetter := end.Marks&discarded != 0 && h.Broker == "amqp"
+		return !isDeadLetter && end.Marks&forwarded == 0
+	}
+	return len(ends) > 0 && !slices.ContainsFunc(ends, isLost)
 }
 
 // lastInSource returns the last call of path that is not in a synthetic wrapper.
@@ -170,4 +206,5 @@ func lastInSource(path []ir.Call) ir.Call {
 	return path[0]
 }
 
+// describeCall names c and its position in a message to the user.
 func describeCall(c ir.Call) string { return Forgiver{c.Node.Text, c.Node.Pos.Start()}.String() }

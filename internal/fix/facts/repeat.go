@@ -2,8 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"go/ast"
-	"go/token"
 	"slices"
 	"strings"
 
@@ -20,8 +18,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// Rules holds the rules whose verdicts [MayRepeat] needs. They import the fixers, so a fixer is given them.
-type Rules struct{ MissingInbox, CheckThenAct, AssignState, EffectUnkeyed func(*check.Pass) }
+// This file decides whether a fix may turn an ignored failure into a retry:
+//
+//	reserve(order)                      // would run twice
+//	if err := save(order); err != nil { // would run twice, perhaps after a newer message
+//		return err                      // added by the fix
+//	}
+//	notify(order)                       // would not run while save fails
+//
+// Each step of the handler (see attempt.go) must pass a series of checks, one for each kind of harm.
+// Most of them rely on the verdicts of the linter's own rules, which verdicts.go collects.
 
 // Durable are the effects that outlast a handler.
 const Durable = WritesStore | Publishes | CallsOut
@@ -32,236 +38,208 @@ const Durable = WritesStore | Publishes | CallsOut
 // still take effect. All steps may run after those of a newer message. Only a safe verdict permits either.
 func MayRepeat(s *edit.Site, rules Rules) error { return mayRepeat(s, rules, retry.checkLate) }
 
-// MayRepeatOnceGuarded is like [MayRepeat], but supposes that each write has got an ordering guard.
-// It serves a plan; no edit may rest on it.
+// MayRepeatOnceGuarded is like [MayRepeat], but supposes that each write is guarded against older messages.
+// Its result may be shown as advice, but must not permit an edit.
 func MayRepeatOnceGuarded(s *edit.Site, rules Rules) error {
 	return mayRepeat(s, rules, retry.checkLatePublish)
+}
+
+// A retry is an attempt that would be made again because its call has failed.
+type retry struct {
+	*Program
+	*ruleVerdicts
+	attempt
+	name string // of the call that fails, for messages
 }
 
 // A stepCheck returns the reason why a step of an attempt rules out a retry, or nil.
 type stepCheck func(retry, step) error
 
+// mayRepeat returns the first objection to a retry of the call at s.
+// checkOrder is the check for a step that runs after those of a newer message.
 func mayRepeat(s *edit.Site, rules Rules, checkOrder stepCheck) error {
-	q := Of(s.Package)
-	attempts, err := q.attemptsAt(s)
+	p := Of(s.Package)
+	attempts, err := p.attemptsAt(s)
 	if err != nil {
 		return err
 	}
-	v := edit.Shared[ruleVerdicts](s.Module.Original())
-	if v.pass == nil {
-		*v = ruleVerdicts{
-			pass:       check.NewPass("", q.prog),
-			duplicates: q.observe(rules.MissingInbox), claims: q.observe(rules.CheckThenAct),
-			order: q.observe(rules.AssignState), requests: q.observe(rules.EffectUnkeyed),
-		}
+	verdicts := p.verdictsOf(s.Module, rules)
+	checks := []stepCheck{
+		retry.checkTwice,
+		checkOrder,
+		retry.checkSkipped,
+		retry.checkUndone,
+		retry.checkRecorded,
+		retry.checkKnown,
 	}
 	for _, a := range attempts {
-		r := retry{q, v, a, s.CalleeName(s.Call)}
-		for _, test := range []stepCheck{retry.checkTwice, checkOrder, retry.checkSkipped, retry.checkUndone, retry.checkRecorded, retry.checkRead} {
-			for _, x := range a.steps {
-				if err := test(r, x); err != nil {
+		r := retry{Program: p, ruleVerdicts: verdicts, attempt: a, name: s.CalleeName(s.Call)}
+		for _, checkStep := range checks {
+			for _, st := range a.steps {
+				if err := checkStep(r, st); err != nil {
 					return err
 				}
 			}
 		}
 		if name := r.changedVariable(s.Module); name != "" {
-			return edit.Decline("a retry would find "+name+" changed by the first attempt, and may be skipped or counted twice", "")
+			return edit.Decline("a retry would find "+name+" changed by the first attempt, "+
+				"and may be skipped or counted twice", "")
 		}
 	}
 	return nil
 }
 
-// ruleVerdicts holds what the rules say, whether or not the settings turn them on or hide their findings.
-type ruleVerdicts struct {
-	pass                                *check.Pass
-	duplicates, claims, order, requests observations
-}
-
-// observations holds the verdicts of one rule by the last call of their chains.
-type observations map[*ir.Node][]observation
-
-type observation struct {
-	check.Site
-	verdict.Reason
-}
-
-func (p *Program) observe(rule func(*check.Pass)) observations {
-	all, pass := observations{}, check.NewPass("", p.prog)
-	pass.Observe = func(s check.Site, why verdict.Reason) {
-		if len(s.Calls) == 0 {
-			s.Calls = []ir.Call{s.At}
-		}
-		if leaf := s.Calls[len(s.Calls)-1].Node; why.IsValid() {
-			all[leaf] = append(all[leaf], observation{s, why})
-		}
-	}
-	rule(pass)
-	return all
-}
-
-// on returns the reasons that concern x.
-func (all observations) on(x step) (reasons []verdict.Reason) {
-	for _, o := range all[x.Node] {
-		// A site off its own chain is an assignment to a field, which any path may make.
-		isElsewhere := slices.Contains(o.Calls, o.Site.At) && !slices.Contains(x.path, o.Site.At)
-		if paths.OnPath(x.path, o.Calls[0].Func) && !isElsewhere {
-			reasons = append(reasons, o.Reason)
-		}
-	}
-	return reasons
-}
-
-// alongPath returns the verdicts on the very chain of x, or all if it has none of its own.
-// Another caller in the same handler may pass other values to the statement.
-func (all observations) alongPath(x step) observations {
-	var own []observation
-	for _, o := range all[x.Node] {
-		if slices.Equal(o.Calls, x.path) {
-			own = append(own, o)
-		}
-	}
-	if own == nil {
-		return all
-	}
-	return observations{x.Node: own}
-}
-
-// show reports whether there are verdicts on x, and all are safe for other reasons than the given ones.
-func (all observations) show(x step, except ...verdict.Code) bool {
-	reasons := all.on(x)
-	return reasons != nil && !slices.ContainsFunc(reasons, func(why verdict.Reason) bool {
-		return !why.IsSafe() || slices.Contains(except, why.Code)
-	})
-}
-
-// A retry checks the steps of an attempt that is made again because the named call has failed.
-type retry struct {
-	*Program
-	*ruleVerdicts
-	attempt
-	name string
-}
-
-// writes reports whether x changes a store. A helper that is given its SQL text may do so on some paths only.
-func (r retry) writes(x step) bool {
-	return r.ownEffects(x.Call).Any(WritesStore) || r.duplicates.on(x) != nil
+// writes reports whether st changes a store. A helper that is given its SQL text has no effect of its own,
+// but missinginbox has a verdict for each path on which that text is a write.
+func (r retry) writes(st step) bool {
+	return r.ownEffects(st.Call).Any(WritesStore) || r.duplicates.on(st) != nil
 }
 
 // checkTwice requires that a step has no further effect when it runs again.
-func (r retry) checkTwice(x step) error {
-	effects, access := r.ownEffects(x.Call), x.Node.KeyAccess
+func (r retry) checkTwice(st step) error {
+	effects, access := r.ownEffects(st.Call), st.Node.KeyAccess
 	switch {
-	case x.phase == afterCall:
-	case r.writes(x) && r.firesTriggerAgain(x):
-		return edit.Decline("a retry may fire a trigger of "+x.table()+" twice", "")
-	case r.writes(x):
-		// A subquery on the same table may select another row the second time.
-		rereads := x.Node.HasEffect(func(e *ir.Effect) bool {
-			return e.Statement != nil && e.Statement.Rereads && e.Statement.Verb != sqltext.VerbInsert
-		})
-		if rereads || !r.duplicates.alongPath(x).show(x, verdict.NotRedelivered) {
-			return edit.Decline("a retry may apply "+x.describe()+" twice, or conflict with the first attempt", "make it idempotent first; see `deliverylint explain missinginbox`")
-		}
+	case st.phase == afterCall: // the failed attempt does not get that far
+		return nil
+	case r.writes(st):
+		return r.checkWriteTwice(st)
 	case effects.Any(CallsOut):
-		// A claim before the request would stop the second attempt even if the first has sent nothing.
-		if !r.requests.show(x, verdict.NotRedelivered, verdict.Claimed, verdict.ConditionalWrite, verdict.UniqueKey) {
-			return edit.Decline("a retry may repeat the effect of "+x.describe(), "give that call an idempotency key")
+		// A duplicate check before the request would stop the second attempt even if the first has sent nothing.
+		unfit := []verdict.Code{verdict.NotRedelivered, verdict.Claimed, verdict.ConditionalWrite, verdict.UniqueKey}
+		if !r.requests.provesSafe(st, unfit...) {
+			return edit.Decline("a retry may repeat the effect of "+st.describe(), "give that call an idempotency key")
 		}
 	case effects.Any(Publishes):
-		return edit.Decline("a retry may send the message of "+x.describe()+" twice", "")
-	case r.usesSystem(x):
-		return edit.Decline("a retry may repeat the effect of "+x.describe(), "")
-	case x.Node.Kind == ir.NodeSend, x.Node.Kind == ir.NodeBuffer:
-		return edit.Decline("a retry would repeat what "+x.Func.Name+" adds to a channel or a list", "")
+		return edit.Decline("a retry may send the message of "+st.describe()+" twice", "")
+	case r.usesSystem(st):
+		return edit.Decline("a retry may repeat the effect of "+st.describe(), "")
+	case st.Node.Kind == ir.NodeSend, st.Node.Kind == ir.NodeBuffer:
+		return edit.Decline("a retry would repeat what "+st.Func.Name+" adds to a channel or a list", "")
 	case access != nil && access.Op != ir.KeyGet && access.Op != ir.KeyDelete:
-		return edit.Decline("a retry may find what "+x.Func.Name+" has put in a map or a cache, and may be skipped or counted twice", "")
+		return edit.Decline("a retry may find what "+st.Func.Name+" has put in a map or a cache, "+
+			"and may be skipped or counted twice", "")
 	}
 	return nil
 }
 
-// firesTriggerAgain reports whether a second run of the write x may fire a trigger whose effects add up.
-func (r retry) firesTriggerAgain(x step) bool {
-	table := r.Table(x.table())
+// checkWriteTwice is checkTwice for a write to a store.
+func (r retry) checkWriteTwice(st step) error {
+	if r.firesTriggerAgain(st) {
+		return edit.Decline("a retry may fire a trigger of "+st.table()+" twice", "")
+	}
+	// A subquery on the same table may select another row the second time.
+	rereads := st.Node.HasEffect(func(e *ir.Effect) bool {
+		return e.Statement != nil && e.Statement.Rereads && e.Statement.Verb != sqltext.VerbInsert
+	})
+	// NotRedelivered would no longer hold after the fix.
+	if rereads || !r.duplicates.alongPath(st).provesSafe(st, verdict.NotRedelivered) {
+		return edit.Decline("a retry may apply "+st.describe()+" twice, or conflict with the first attempt",
+			"make it idempotent first; see `deliverylint explain missinginbox`")
+	}
+	return nil
+}
+
+// firesTriggerAgain reports whether a second run of the write st may fire a trigger whose effects add up.
+func (r retry) firesTriggerAgain(st step) bool {
+	table := r.Table(st.table())
 	if table == nil {
 		return false
 	}
-	chain := &paths.Chain{Handler: r.Handler, Path: x.path, Tracer: r.Tracer}
+	chain := &paths.Chain{Handler: r.Handler, Path: st.path, Tracer: r.Tracer}
 	mayMatchAgain := func(e *ir.Effect) bool { return !store.ChangesRowOnce(e, chain) }
 	return slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool {
-		return t.Accumulates && (!t.PerRow || x.Node.HasEffect(mayMatchAgain))
+		return t.Accumulates && (!t.PerRow || st.Node.HasEffect(mayMatchAgain))
 	})
 }
 
-// checkSkipped requires that no work follows the failure. If that lasts, such work would no longer be done.
-func (r retry) checkSkipped(x step) error {
-	isWork := r.writes(x) || r.ownEffects(x.Call).Any(Durable) || r.usesSystem(x) || x.Node.Kind == ir.NodeSend
-	if x.phase == afterCall && isWork && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(x.path) != outcome.Never {
-		return edit.Decline(x.describe()+" may run although "+r.name+" has failed, and the fix would skip it", "")
+// checkSkipped requires that st is not work that runs after the failure today. With the fix,
+// such work would never be done for a message whose call fails each time.
+func (r retry) checkSkipped(st step) error {
+	isWork := r.writes(st) || r.ownEffects(st.Call).Any(Durable) || r.usesSystem(st) || st.Node.Kind == ir.NodeSend
+	if st.phase == afterCall && isWork && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(st.path) != outcome.Never {
+		return edit.Decline(st.describe()+" may run although "+r.name+" has failed, and the fix would skip it", "")
 	}
 	return nil
 }
 
-// checkUndone is like checkSkipped for an earlier write that the code commits in spite of the failure.
-func (r retry) checkUndone(x step) error {
-	isClaim := x.Node.HasEffect(classify.IgnoresDuplicates) && !x.Node.ResultsIgnored // it is meant to go with the work
-	if x.phase != beforeCall || !r.writes(x) || isClaim || !paths.TransactionsOf(r.prog.Program).MayBeOpen(x.path) {
+// checkUndone requires that st is not an earlier write that the code commits in spite of the failure.
+// The fix would roll such a write back.
+func (r retry) checkUndone(st step) error {
+	switch {
+	case st.phase != beforeCall, !r.writes(st):
+		return nil
+	case st.Node.HasEffect(classify.IgnoresDuplicates) && !st.Node.ResultsIgnored:
+		return nil // the insert of a duplicate check should be rolled back with the work
+	case !paths.TransactionsOf(r.prog.Program).MayBeOpen(st.path):
 		return nil
 	}
 	isInCallback := slices.ContainsFunc(r.Path, check.HasEffect(catalog.RunInTx))
 	if commits, _ := r.prog.Outcomes.Commits(r.Path, outcome.Fails, isInCallback); commits != outcome.Never {
-		return edit.Decline(x.describe()+" may be committed although "+r.name+" has failed, and the fix would roll it back", "")
+		return edit.Decline(st.describe()+" may be committed although "+r.name+" has failed, "+
+			"and the fix would roll it back", "")
 	}
 	return nil
 }
 
-// checkRecorded requires that a write which outlasts the failure does not change what the next attempt does.
-func (r retry) checkRecorded(x step) error {
+// checkRecorded requires that a write which outlasts the failure does not change what the next attempt does:
+//
+//	if isPaid(id) { return nil } // the retry returns here
+//	markPaid(id)
+//	err := ship(id)
+func (r retry) checkRecorded(st step) error {
 	const next = "make the writes in one transaction"
-	if !r.writes(x) {
+	if !r.writes(st) {
 		return nil
 	}
 	isFaulty := func(o observation) bool {
-		return o.Code.Verdict() == verdict.Unsafe && paths.OnPath(x.path, o.Site.At.Func)
+		return o.Code.Verdict() == verdict.Unsafe && paths.OnPath(st.path, o.Site.At.Func)
 	}
-	if slices.ContainsFunc(r.claims[x.Node], isFaulty) {
-		return edit.Decline("the duplicate check before "+x.describe()+" may skip a retry, or let it through twice", next)
+	if slices.ContainsFunc(r.claims[st.Node], isFaulty) {
+		return edit.Decline("the duplicate check before "+st.describe()+" may skip a retry, "+
+			"or let it through twice", next)
 	}
-	mayFailApart := func(y step) bool {
-		if y.phase != inCall || !r.ownEffects(y.Call).Any(Durable|ReadsStore) || !x.precedes(y) {
+	// The write stays if a later part of the call fails outside the write's transaction.
+	mayFailApart := func(other step) bool {
+		if other.phase != inCall || !r.ownEffects(other.Call).Any(Durable|ReadsStore) || !st.precedes(other) {
 			return false
 		}
-		return paths.TransactionsOf(r.prog.Program).Share(x.path, y.path) != paths.Together
+		return paths.TransactionsOf(r.prog.Program).Share(st.path, other.path) != paths.Together
 	}
-	mayNotice := func(y step) bool {
-		if r.ownEffects(y.Call).Any(ReadsStore) {
-			return y.precedes(x) && (y.table() == x.table() || y.table() == "")
+	// A retry notices the write through an earlier read of its table, or the duplicate check of a later write.
+	mayNotice := func(other step) bool {
+		if r.ownEffects(other.Call).Any(ReadsStore) {
+			return other.precedes(st) && (other.table() == st.table() || other.table() == "")
 		}
-		return r.writes(y) && x.precedes(y) && r.guards().DuplicateGuard(r.guards().FromFrames(y.path)).IsValid()
+		isLaterWrite := r.writes(other) && st.precedes(other)
+		return isLaterWrite && r.guards().DuplicateGuard(r.guards().FromFrames(other.path)).IsValid()
 	}
 	if slices.ContainsFunc(r.steps, mayFailApart) && slices.ContainsFunc(r.steps, mayNotice) {
-		return edit.Decline(x.describe()+" stays if "+r.name+" fails, so a retry may skip the rest or do it differently", next)
+		return edit.Decline(st.describe()+" stays if "+r.name+" fails, "+
+			"so a retry may skip the rest or do it differently", next)
 	}
 	return nil
 }
 
-// checkRead requires that it is known what a step does.
-func (r retry) checkRead(x step) error {
-	if !x.Node.IsCall() {
+// checkKnown requires that the analysis knows what a step does.
+func (r retry) checkKnown(st step) error {
+	if !st.Node.IsCall() {
 		return nil
 	}
-	if cmp.Or(r.pass.Unresolved(x.Call), r.pass.UnreadLibrary(x.Node), r.pass.UnreadService(x.Node)).IsValid() {
-		return edit.Decline("it is not known whether "+x.describe()+" may run again or later", "")
+	if cmp.Or(r.pass.Unresolved(st.Call), r.pass.UnreadLibrary(st.Node), r.pass.UnreadService(st.Node)).IsValid() {
+		return edit.Decline("it is not known whether "+st.describe()+" may run again or later", "")
 	}
 	return nil
 }
 
-// usesSystem reports whether x may change a file or start a process, on which no rule has a verdict.
-func (p *Program) usesSystem(x step) bool {
-	n, symbol := x.Node, strings.TrimLeft(calleeSymbol(x.Node), "(*")
+// usesSystem reports whether st may change a file or start a process, on which no rule has a verdict.
+func (p *Program) usesSystem(st step) bool {
+	n, symbol := st.Node, strings.TrimLeft(calleeSymbol(st.Node), "(*")
 	switch name := heuristic.Unqualified(symbol); {
-	case !n.ErrResult, n.WritesBody():
+	case !n.ErrResult: // any access to the system can fail
 		return false
-	case strings.HasPrefix(symbol, "fmt.Fprint") && p.printsHarmlessly(x.Call):
+	case n.WritesBody(): // each attempt has its own HTTP response
+		return false
+	case strings.HasPrefix(symbol, "fmt.Fprint") && p.printsHarmlessly(st.Call):
 		return false
 	case strings.HasPrefix(symbol, "os."), strings.HasPrefix(symbol, "os/exec."):
 		return !strings.HasPrefix(name, "Read")
@@ -287,19 +265,9 @@ func (p *Program) printsHarmlessly(c ir.Call) bool {
 	return writer != nil && writer.Pkg().Path() == "os"
 }
 
-// addressedBuffer returns b if x is &b for a strings.Builder or bytes.Buffer, and otherwise nil.
-func addressedBuffer(f *edit.File, x ast.Expr) ast.Expr {
-	if address, ok := x.(*ast.UnaryExpr); ok && address.Op == token.AND {
-		if name := edit.TypeName(f.Info.TypeOf(address.X)); name == "strings.Builder" || name == "bytes.Buffer" {
-			return address.X
-		}
-	}
-	return nil
-}
-
-// table returns the table that x reads or writes, or "".
-func (x step) table() string {
-	for _, e := range x.Node.Effects {
+// table returns the table that st reads or writes, or "".
+func (st step) table() string {
+	for _, e := range st.Node.Effects {
 		if e.Table != "" {
 			return e.Table
 		}
@@ -307,9 +275,10 @@ func (x step) table() string {
 	return ""
 }
 
-func (x step) describe() string {
-	if x.table() != "" && x.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.Read }) {
-		return "the write to " + x.table()
+// describe names st in a message to the user.
+func (st step) describe() string {
+	if st.table() != "" && st.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.Read }) {
+		return "the write to " + st.table()
 	}
-	return cmp.Or(x.Node.Text, "a statement") + " in " + ir.DeclaredName(x.Func.Name)
+	return cmp.Or(st.Node.Text, "a statement") + " in " + ir.DeclaredName(st.Func.Name)
 }

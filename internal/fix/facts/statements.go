@@ -14,18 +14,29 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// statementsOf returns the statements that n runs. Its entry may be nil.
+// This file finds and describes the database statements that a call runs.
+//
+// The text of a statement may be supplied by a caller:
+//
+//	func (s *Store) exec(query string) { s.db.Exec(query) }
+//
+//	s.exec("DELETE FROM carts")
+//
+// The call of Exec then has a placeholder of the form [SuppliedStatement], and the call of exec has the DELETE.
+
+// statementsOf returns the statements that n runs itself. entry is the catalog's entry for its callee, or nil.
 func (p *Program) statementsOf(n *ir.Node, entry *catalog.Entry) []Statement {
+	isSupplied := func(e *ir.Effect) bool { return isStringParam(e.SQLParam) && formOf(e) == UnknownStatement }
 	switch {
-	case entry == nil || entry.Kind != catalog.SQL:
+	case entry == nil || entry.Kind != catalog.SQL: // the callee is not known to take SQL text
 		return p.statementsWith(n.Effects)
-	case n.HasEffect(func(e *ir.Effect) bool { return isParam(e.SQLParam) && formOf(e) == UnknownStatement }):
+	case n.HasEffect(isSupplied):
 		return []Statement{{Form: SuppliedStatement}}
 	}
 	return p.textStatements(n.Effects)
 }
 
-func isParam(v *ir.Value) bool {
+func isStringParam(v *ir.Value) bool {
 	return v != nil && v.Kind == ir.ValueParam && v.Type == classify.StringType
 }
 
@@ -33,9 +44,12 @@ func isParam(v *ir.Value) bool {
 func (p *Program) suppliedBy(c ir.Call) (list []Statement) {
 	callees := p.possibleCallees(c)
 	for i, arg := range c.Node.Args {
+		runsArg := func(callee string) bool { return p.prog.Summary.SQLParams(callee)[i] }
+		if !slices.ContainsFunc(callees, runsArg) {
+			continue
+		}
 		switch {
-		case !slices.ContainsFunc(callees, func(callee string) bool { return p.prog.Summary.SQLParams(callee)[i] }):
-		case isParam(arg) && p.prog.Summary.SQLParams(c.Func.Symbol)[arg.Index]:
+		case isStringParam(arg) && p.prog.Summary.SQLParams(c.Func.Symbol)[arg.Index]: // c only forwards the text
 			list = append(list, Statement{Form: SuppliedStatement})
 		case arg != nil && arg.Kind == ir.ValueSQL:
 			list = append(list, p.textStatements(classify.EffectsOfSQL(c.Node, new(ir.Effect), arg.Name))...)
@@ -46,7 +60,8 @@ func (p *Program) suppliedBy(c ir.Call) (list []Statement) {
 	return list
 }
 
-// textStatements is like statementsWith for SQL text, of which SET, SAVEPOINT, LOCK and DDL have no effects.
+// textStatements returns the statements of a SQL text that has the given effects. A text without effects
+// touches no rows, so it is taken to be a statement such as SET, SAVEPOINT, LOCK or CREATE.
 func (p *Program) textStatements(effects []ir.Effect) []Statement {
 	if len(effects) == 0 {
 		return []Statement{{Form: StatefulStatement}}
@@ -63,30 +78,19 @@ func (p *Program) statementsWith(effects []ir.Effect) (list []Statement) {
 			continue
 		}
 		inserts := e.Op == catalog.Insert || classify.IgnoresDuplicates(e)
+		changesRows := writes && !inserts
+		isLockingRead := e.Kind == catalog.Read && e.Lock // SELECT ... FOR UPDATE
 		list = append(list, Statement{
 			Form:     formOf(e),
 			Table:    e.Table,
-			Locks:    writes && !inserts || e.Kind == catalog.Read && e.Lock,
+			Locks:    changesRows || isLockingRead,
 			Deferred: p.defers(e),
 		})
 	}
 	return list
 }
 
-// defers reports whether e writes to a table with a constraint that is checked at the commit.
-func (p *Program) defers(e *ir.Effect) bool {
-	return (e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite) && p.prog.Store.Schema().Defers(e.Table)
-}
-
-// StoresMessage reports whether the call of s adds a row to an outbox.
-func StoresMessage(s *edit.Site) bool {
-	actions, _ := actionsIn(s, s.Call)
-	return slices.ContainsFunc(actions, func(a action) bool {
-		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool { return r.Table == a.effect.Table })
-		return a.kind == publishes || a.kind == writesRows && a.onlyInserts() && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
-	})
-}
-
+// formOf returns the form of the statement that has the effect e.
 func formOf(e *ir.Effect) StatementForm {
 	switch s := e.Statement; {
 	case s == nil: // an ORM builds it
@@ -101,8 +105,30 @@ func formOf(e *ir.Effect) StatementForm {
 	return OrdinaryStatement
 }
 
-// FirstText returns the first constant string argument of a call and those after it.
-func FirstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
+// defers reports whether e writes to a table with a constraint that is checked at the commit.
+func (p *Program) defers(e *ir.Effect) bool {
+	return (e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite) && p.prog.Store.Schema().Defers(e.Table)
+}
+
+// StoresMessage reports whether the call of s adds a row to an outbox. An insert counts if a relay reads
+// its table, or if the table is named like an outbox.
+func StoresMessage(s *edit.Site) bool {
+	actions, _ := actionsIn(s, s.Call)
+	return slices.ContainsFunc(actions, func(a action) bool {
+		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool {
+			return r.Table == a.effect.Table
+		})
+		if a.kind == publishes {
+			return true
+		}
+		isInsert := a.kind == writesRows && a.onlyInserts()
+		return isInsert && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
+	})
+}
+
+// FirstText returns the first constant string argument of a call, and the arguments after it. For
+// db.ExecContext(ctx, query, id), they are the SQL text and its parameters. Without one, it returns "", nil.
+func FirstText(p *edit.Package, call *ast.CallExpr) (text string, rest []ast.Expr) {
 	for i, arg := range call.Args {
 		if v := p.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
 			return constant.StringVal(v), call.Args[i+1:]
@@ -111,13 +137,15 @@ func FirstText(p *edit.Package, call *ast.CallExpr) (string, []ast.Expr) {
 	return "", nil
 }
 
-// statementsBelow returns the call paths from c to the statements that it may run. It returns nil if
-// there are none, too many, or some that may not be in sight.
+// statementsBelow returns the call paths from c to the reads, writes and transaction calls that it may run.
+// As for pathsTo, nil means that they are not known.
 func (p *Program) statementsBelow(c ir.Call) [][]ir.Call {
 	return p.pathsTo(c, ReadsStore|WritesStore|Transacts)
 }
 
-// pathsTo is like statementsBelow for the calls that have one of the effects themselves.
+// pathsTo returns the call paths from c to the calls that have one of the effects themselves. It searches
+// depth-first, and enters only calls that lead to such an effect. It returns nil if it finds no path,
+// or would have to visit more than [limit.FixCallees] calls.
 func (p *Program) pathsTo(c ir.Call, effects Effects) (found [][]ir.Call) {
 	budget := limit.FixCallees.Max()
 	var visit func(path []ir.Call)
@@ -142,7 +170,8 @@ func (p *Program) pathsTo(c ir.Call, effects Effects) (found [][]ir.Call) {
 			}
 		}
 	}
-	if visit([]ir.Call{c}); budget < 0 {
+	visit([]ir.Call{c})
+	if budget < 0 {
 		return nil
 	}
 	return found
