@@ -38,7 +38,7 @@ func (c *storedCall) encoding() encoding {
 // typeOf returns the type as which v is encoded among other values.
 func (enc encoding) typeOf(v *value) types.Type {
 	if enc == asBase64 && ssax.IsString(v.typ) {
-		return fieldType("Payload")
+		return fieldType(payloadField)
 	}
 	return v.typ
 }
@@ -53,11 +53,13 @@ func (rt *route) sendCases(e *edit.Edits, name string, c *storedCall) string {
 	if c.encoding() == unnamed {
 		return current
 	}
-	advice := fmt.Sprintf("say which deliverylint wrote this row: for 0.8, run UPDATE %s SET type = '%%s%s' WHERE type = '%%[1]s'; for 0.9, put %s in place of %[2]s",
+	advice := fmt.Sprintf("say which deliverylint wrote this row: "+
+		"for 0.8, run UPDATE %s SET type = '%%s%s' WHERE type = '%%[1]s'; for 0.9, put %s in place of %[2]s",
 		rt.outbox.table(), asText, asBase64)
 	return strings.Join([]string{
 		current,
-		"case " + rt.messageType(name, unnamed) + ": // delete this case and the next if no row is from deliverylint 0.8 or 0.9",
+		"case " + rt.messageType(name, unnamed) + ":" +
+			" // delete this case and the next if no row is from deliverylint 0.8 or 0.9",
 		fmt.Sprintf("return fmt.Errorf(%q, m.Type)", advice),
 		rt.sendCase(e, name, c, asText),
 	}, "\n")

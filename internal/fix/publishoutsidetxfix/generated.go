@@ -27,7 +27,7 @@ import (
 //
 //	pub.Publish(ctx, topic, body)  =>  enqueuePublish(ctx, tx, topic, body)
 //
-// stored.go decides how the arguments are stored, route.go writes the two functions, and start.go
+// stored.go decides how the arguments are stored, routecalls.go writes the two functions, and start.go
 // starts the relay.
 
 const onlyMail = "the message is a mail, which is too little reason for a new outbox"

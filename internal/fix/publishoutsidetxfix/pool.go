@@ -46,7 +46,7 @@ func throughTx(s, other *edit.Site) []finding.Fix {
 		v.assume("the statement's results are read before the transaction is used again")
 	}
 	v.untilCommit(s, open)
-	v.joinsInPlace(s)
+	v.assumeHarmlessJoin(s)
 	if other != nil && !facts.StoresMessage(s) {
 		v.keepsChange(s, other, open)
 	}

@@ -65,7 +65,7 @@ func (r *row) offered(e *edit.Edits, at *place) []finding.Fix {
 	if r.finish != nil && len(v.declined) == 0 {
 		return r.finish(e, at, v)
 	}
-	v.sameResults(r, at)
+	v.assumeSameResults(r, at)
 	return v.offer(e, r.message)
 }
 

@@ -275,10 +275,10 @@ func (c *storedCall) assignFields() {
 	for _, v := range c.values {
 		isText := ssax.IsString(v.typ) || isBytes(v.typ)
 		switch {
-		case role(v.name) == "topic" && ssax.IsString(v.typ) && !taken["Topic"]:
-			v.field = "Topic"
-		case role(v.name) == "key" && isText && !taken["Key"]:
-			v.field = "Key"
+		case role(v.name) == "topic" && ssax.IsString(v.typ) && !taken[topicField]:
+			v.field = topicField
+		case role(v.name) == "key" && isText && !taken[keyField]:
+			v.field = keyField
 		}
 		taken[v.field] = true
 		v.name = c.paramName(v.name, taken)
@@ -286,7 +286,7 @@ func (c *storedCall) assignFields() {
 	}
 	rest := c.encoded()
 	if len(rest) == 1 && (ssax.IsString(rest[0].typ) || isBytes(rest[0].typ)) {
-		rest[0].field = "Payload"
+		rest[0].field = payloadField
 	}
 }
 
