@@ -3,18 +3,18 @@ package edit
 import (
 	"go/ast"
 	"go/types"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// Import returns the name of a package in the file, and adds an import if necessary. If the
-// package is unknown or may not be imported, no fix is offered.
+// This file decides whether the code that a fix writes may refer to a package, and by which name.
+// It records the imports that are missing, and importlines.go turns them into edits.
+
+// Import returns the name of a package in the file, and adds an import if necessary. It returns "" for the
+// file's own package. If the package is unknown or may not be imported, Import marks the edits as invalid,
+// so that no fix is offered.
 func (e *Edits) Import(importPath string) (name string) {
 	if importPath == e.file.Types.Path() {
 		return "" // names of the same package need no qualifier
@@ -30,11 +30,15 @@ func (e *Edits) Import(importPath string) (name string) {
 		e.invalid = true
 		return ""
 	}
+	// A file that a fix has created has no type information, so the loop above misses its imports.
 	if inTemplate := e.file.isNew() && e.file.imports(importPath); !inTemplate {
 		e.ImportAs(e.file.Alias(importPath), importPath)
 	}
 	return e.file.importName(pkg)
 }
+
+// ImportAs adds an import without checking it. alias may be "".
+func (e *Edits) ImportAs(alias, importPath string) { e.imports[importPath] = alias }
 
 // importName returns the name under which a fix imports pkg. Many modules have a package errors of
 // their own, which a fix may need together with the standard one.
@@ -45,12 +49,34 @@ func (f *File) importName(pkg *types.Package) string {
 	}
 	switch {
 	case pkg.Name() != "errors":
+		return pkg.Name()
 	case pkg.Path() != "errors":
 		return "apperrors"
 	case slices.ContainsFunc(f.Syntax.Imports, isOtherErrors):
 		return "stderrors"
 	}
 	return pkg.Name()
+}
+
+// majorVersion matches the last element of a path such as github.com/jackc/pgx/v5.
+var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
+
+// Alias returns the explicit name that an import needs if its path does not end in its package
+// name, or "".
+func (f *File) Alias(importPath string) string {
+	pkg := f.known(importPath)
+	if pkg == nil { // an import of generated code, which needs no alias
+		return ""
+	}
+	name := f.importName(pkg)
+	base := path.Base(importPath)
+	if majorVersion.MatchString(base) {
+		base = path.Base(path.Dir(importPath))
+	}
+	if name == base {
+		return ""
+	}
+	return name
 }
 
 // Qualified returns the name of a package-level object as the file must write it.
@@ -75,7 +101,8 @@ func (p *Package) Lookup(importPath, name string) types.Object {
 	return nil
 }
 
-// known returns a direct or indirect import, or another loaded package, or nil.
+// known returns the package with the given path, or nil. It tries the loaded packages, those that are yet
+// to be generated, and the dependencies of p. Stubs supply the library declarations that fixes need.
 func (p *Package) known(importPath string) *types.Package {
 	if p.Known != nil {
 		if pkg := p.Known(importPath); pkg != nil {
@@ -85,26 +112,27 @@ func (p *Package) known(importPath string) *types.Package {
 	if p.Module != nil && p.Module.supposed[importPath] != nil {
 		return p.Module.supposed[importPath]
 	}
-	seen := map[*types.Package]bool{}
-	var find func(from *types.Package) *types.Package
-	find = func(from *types.Package) *types.Package {
-		for _, imp := range from.Imports() {
-			if imp.Path() == importPath {
-				return imp
-			}
+	return p.withStubs(importPath, findDependency(p.Types, importPath, map[*types.Package]bool{}))
+}
+
+// findDependency returns the package with the given path that from imports directly or indirectly, or nil.
+// It prefers a direct import. seen holds the packages that were searched already.
+func findDependency(from *types.Package, importPath string, seen map[*types.Package]bool) *types.Package {
+	for _, imp := range from.Imports() {
+		if imp.Path() == importPath {
+			return imp
 		}
-		for _, imp := range from.Imports() {
-			if seen[imp] {
-				continue
-			}
-			seen[imp] = true
-			if found := find(imp); found != nil {
-				return found
-			}
-		}
-		return nil
 	}
-	return p.withStubs(importPath, find(p.Types))
+	for _, imp := range from.Imports() {
+		if seen[imp] {
+			continue
+		}
+		seen[imp] = true
+		if found := findDependency(imp, importPath, seen); found != nil {
+			return found
+		}
+	}
+	return nil
 }
 
 // mayImport reports whether p may import pkg without breaking the rule for internal packages
@@ -133,127 +161,10 @@ func (p *Package) IsHidden(importPath string) bool {
 		dir, name := path.Split(rest)
 		rest = strings.TrimSuffix(dir, "/")
 		if name == "internal" {
-			return dir == "" || p.Types.Path() != rest && !strings.HasPrefix(p.Types.Path(), dir)
+			isOfStandardLibrary := dir == ""
+			isInTree := p.Types.Path() == rest || strings.HasPrefix(p.Types.Path(), dir)
+			return isOfStandardLibrary || !isInTree
 		}
 	}
 	return false
-}
-
-var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
-
-// Alias returns the explicit name that an import needs if its path does not end in its package
-// name, or "".
-func (f *File) Alias(importPath string) string {
-	pkg := f.known(importPath)
-	if pkg == nil { // an import of generated code, which needs no alias
-		return ""
-	}
-	name := f.importName(pkg)
-	base := path.Base(importPath)
-	if majorVersion.MatchString(base) {
-		base = path.Base(path.Dir(importPath))
-	}
-	if name == base {
-		return ""
-	}
-	return name
-}
-
-// ImportAs adds an import without checking it. alias may be "".
-func (e *Edits) ImportAs(alias, importPath string) { e.imports[importPath] = alias }
-
-// importLines returns the insertions for the added imports. Each line is an edit of its own, so
-// that those of several fixes combine, and equal ones are made once.
-func (e *Edits) importLines() (edits []finding.Edit) {
-	f := e.file
-	// What is inserted below the last import has this order, whichever fixes it comes from.
-	const (
-		inGroup = iota
-		blankLine
-		inNewGroup
-		closing
-	)
-	insertAs := func(order, at int, text string) {
-		if edit := (finding.Edit{File: f.Name, Start: at, End: at, NewText: text, Order: order}); !slices.Contains(edits, edit) {
-			edits = append(edits, edit)
-		}
-	}
-	insert := func(at int, text string) { insertAs(inGroup, at, text) }
-	lineEnd := func(n ast.Node) int {
-		rest, _ := e.beside(f.Offset(n.End()))
-		return f.Offset(n.End()) + rest
-	}
-	for _, importPath := range slices.Sorted(maps.Keys(e.imports)) {
-		spec := strings.TrimSpace(e.imports[importPath] + " " + strconv.Quote(importPath))
-		if len(f.Syntax.Imports) == 0 {
-			insert(lineEnd(f.Syntax.Name), "\n\nimport "+spec)
-			continue
-		}
-		neighbor, isAbove := f.neighborOf(importPath)
-		needsGroup := !f.isStandard(importPath) && f.importsOnlyStandard()
-		if needsGroup {
-			neighbor = Final(f.Syntax.Imports)
-		}
-		decl, start := f.Enclosing(neighbor).Around[1].(*ast.GenDecl), f.Offset(neighbor.Pos())
-		if !decl.Lparen.IsValid() {
-			insert(start, "(\n\t")
-			insertAs(closing, lineEnd(decl)+1, ")\n")
-		}
-		switch above, below, isAlone := e.lines(neighbor); {
-		case needsGroup && (isAlone || !decl.Lparen.IsValid()):
-			insertAs(blankLine, lineEnd(neighbor)+1, "\n")
-			insertAs(inNewGroup, lineEnd(neighbor)+1, "\t"+spec+"\n")
-		case isAlone && isAbove:
-			insert(above, "\t"+spec+"\n")
-		case isAlone:
-			insert(below, "\t"+spec+"\n")
-		case isAbove, decl.Lparen.IsValid():
-			insert(start, spec+"\n\t")
-		default:
-			insert(lineEnd(decl), "\n\t"+spec)
-		}
-	}
-	SortEdits(edits)
-	return edits
-}
-
-// neighborOf returns the import beside which a new one is in order, within the group of the
-// most similar one, and whether the new one goes above it.
-func (f *File) neighborOf(importPath string) (neighbor *ast.ImportSpec, isAbove bool) {
-	list, quoted := f.Syntax.Imports, strconv.Quote(importPath)
-	likeness := func(spec *ast.ImportSpec) (n int) {
-		if f.isStandard(pathOfImport(spec)) != f.isStandard(importPath) {
-			return -1
-		}
-		for n < len(quoted) && strings.HasPrefix(spec.Path.Value, quoted[:n+1]) {
-			n++
-		}
-		return strings.Count(quoted[:n], "/")
-	}
-	i := slices.Index(list, slices.MaxFunc(list, func(a, b *ast.ImportSpec) int { return likeness(a) - likeness(b) }))
-	adjoinsNext := func(i int) bool { return f.tokens.Line(list[i].Pos())+1 == f.tokens.Line(list[i+1].Pos()) }
-	for i > 0 && adjoinsNext(i-1) {
-		i--
-	}
-	for i+1 < len(list) && adjoinsNext(i) && list[i].Path.Value < quoted {
-		i++
-	}
-	return list[i], quoted < list[i].Path.Value
-}
-
-// isStandard reports whether an import path is of the standard library. Such a path has no host,
-// but neither need those of the file's own module.
-func (f *File) isStandard(importPath string) bool {
-	root, _, _ := strings.Cut(importPath, "/")
-	ownRoot, _, _ := strings.Cut(f.Types.Path(), "/")
-	return !strings.Contains(root, ".") && root != ownRoot
-}
-
-func (f *File) importsOnlyStandard() bool {
-	return !slices.ContainsFunc(f.Syntax.Imports, func(spec *ast.ImportSpec) bool { return !f.isStandard(pathOfImport(spec)) })
-}
-
-func pathOfImport(spec *ast.ImportSpec) string {
-	importPath, _ := strconv.Unquote(spec.Path.Value) // the parser has checked it
-	return importPath
 }
