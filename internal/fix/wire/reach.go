@@ -8,15 +8,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// This file finds the calls that wiring starts from, and those that they lead to.
+// This file walks the call graph for the planner. A finding is often reported at the call of a helper,
+// such as s.notify(order), whereas the call to wrap is that of the broker's client somewhere below it.
 
-// reportedCalls returns the calls at the positions of the findings.
-func (p *planner) reportedCalls(findings []token.Position) []ir.Call {
+// startingCalls returns the calls from which wiring starts, which are those at the positions of the findings.
+// If there are none, and no earlier run has wired the module, it returns all of the module's publishes.
+func (p *planner) startingCalls(findings []token.Position) []ir.Call {
 	var reported, publishes []ir.Call
 	var isWired bool
 	for f := range p.prog.IR.All() {
 		for _, c := range callsOf(f) {
-			isWired = isWired || c.Node.Intercept != nil && p.syntaxOf(c.Node) != nil
+			if c.Node.Intercept != nil && p.syntaxOf(c.Node) != nil { // the outbox intercepts a call in the module
+				isWired = true
+			}
 			if slices.Contains(findings, c.Node.Pos.Start()) {
 				reported = append(reported, c)
 			} else if p.isPublish(c) && p.syntaxOf(c.Node) != nil {
@@ -36,7 +40,8 @@ func (p *planner) withLaterPublishes(reported []ir.Call) []ir.Call {
 	calls := slices.Clone(reported)
 	for _, first := range reported {
 		for _, c := range callsOf(first.Func) {
-			if c.Node.Pos.Line > first.Node.Pos.Line && !slices.Contains(calls, c) && p.reaches([]ir.Call{c}, p.isPublish) {
+			isLater := c.Node.Pos.Line > first.Node.Pos.Line
+			if isLater && !slices.Contains(calls, c) && p.reaches([]ir.Call{c}, p.isPublish) {
 				calls = append(calls, c)
 			}
 		}
@@ -44,8 +49,8 @@ func (p *planner) withLaterPublishes(reported []ir.Call) []ir.Call {
 	return calls
 }
 
-// surroundings returns the calls that run in the same functions as those reported calls that
-// lead to a wrapped publish.
+// surroundings returns the calls among which to look for the database of the outbox. For each reported call
+// that leads to a wrapped publish, they are all calls that are reachable from its top-level function.
 func (p *planner) surroundings(reported []ir.Call) []ir.Call {
 	var calls []ir.Call
 	for _, c := range reported {
@@ -61,6 +66,8 @@ func (p *planner) leadsTo(calls []ir.Call, targets []*ast.CallExpr) bool {
 	return p.reaches(calls, func(c ir.Call) bool { return slices.Contains(targets, p.syntaxOf(c.Node)) })
 }
 
+// callsOf returns all operations of f, which may be nil. Unlike [ir.Func.CallSites], it includes
+// those that call nothing, such as a send on a channel.
 func callsOf(f *ir.Func) []ir.Call {
 	if f == nil {
 		return nil
@@ -72,36 +79,39 @@ func callsOf(f *ir.Func) []ir.Call {
 	return calls
 }
 
-// reachable returns the calls in work and those that they lead to, outside the outbox.
-func (p *planner) reachable(work []ir.Call) []ir.Call {
+// reachable returns the roots and the calls that they lead to, except those inside the outbox package.
+func (p *planner) reachable(roots []ir.Call) []ir.Call {
 	var calls []ir.Call
-	p.reaches(work, func(c ir.Call) bool {
+	p.reaches(roots, func(c ir.Call) bool {
 		calls = append(calls, c)
 		return false
 	})
 	return calls
 }
 
-// reaches reports whether one of the reachable calls satisfies match. It tries the nearest first.
-func (p *planner) reaches(work []ir.Call, match func(ir.Call) bool) bool {
+// reaches reports whether match holds for one of the roots, or for a call that they lead to.
+// It searches breadth-first, passes each call to match at most once, and skips the outbox package.
+func (p *planner) reaches(roots []ir.Call, match func(ir.Call) bool) bool {
 	var queue []*ir.Func
-	given, entered := map[*ir.Node]bool{}, map[string]bool{}
+	visitedRoots := map[*ir.Node]bool{} // the search may come back to the function of a root
+	queued := map[string]bool{}         // the symbols of the functions in queue
 	visit := func(c ir.Call) bool {
-		if given[c.Node] || c.Func.Package == p.outbox.ImportPath {
+		if visitedRoots[c.Node] || c.Func.Package == p.outbox.ImportPath {
 			return false
 		}
 		for _, symbol := range p.funcsRunBy(c) {
-			if f := p.prog.IR.Funcs[symbol]; !entered[symbol] && f != nil {
-				entered[symbol], queue = true, append(queue, f)
+			if f := p.prog.IR.Funcs[symbol]; !queued[symbol] && f != nil {
+				queued[symbol] = true
+				queue = append(queue, f)
 			}
 		}
 		return match(c)
 	}
-	for _, c := range work {
+	for _, c := range roots {
 		if visit(c) {
 			return true
 		}
-		given[c.Node] = true
+		visitedRoots[c.Node] = true
 	}
 	for i := 0; i < len(queue); i++ {
 		for n := range queue[i].All() {
@@ -113,10 +123,10 @@ func (p *planner) reaches(work []ir.Call, match func(ir.Call) bool) bool {
 	return false
 }
 
-// funcsRunBy returns the functions that c calls or passes on.
+// funcsRunBy returns the symbols of the functions that c calls or passes as arguments.
 func (p *planner) funcsRunBy(c ir.Call) []string {
 	if c.Node.Intercept != nil {
-		return nil // the relay runs its callees
+		return nil // the call is wrapped already, so the relay runs its callees
 	}
 	var callees []string
 	// A callback is reached from the call that passes it, not from the helper that runs it.

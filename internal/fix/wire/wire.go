@@ -49,31 +49,43 @@ type Input struct {
 	// Findings are the positions of the reported publishes. If there are none and nothing
 	// is wired yet, all publishes are wired.
 	Findings []token.Position
-	Outbox   scaffold.Target
+	// Outbox says where the package is generated.
+	Outbox scaffold.Target
 	// Relays are the positions of the module's functions that drain an outbox.
 	Relays []token.Position
 	// Driver is a value of [scaffold.Drivers], or "" to take it from the code.
 	Driver string
-	// Regenerates is set if an existing package will be replaced, so that earlier edits can be brought up to date.
+	// Regenerates is set if an existing outbox package will be replaced. The plan may then update the
+	// edits of earlier runs to use the new package.
 	Regenerates bool
+}
+
+// StartsFrom reports whether the position of f belongs in [Input.Findings].
+func StartsFrom(f finding.Finding) bool {
+	switch f.Category {
+	case category.OutboxUncommitted, category.OutboxErrorIgnored: // the event already has its row
+		return false
+	}
+	return f.Rule == rulename.PublishOutsideTx && !f.IsDatabaseJob
 }
 
 // A Plan holds the changes that wire a module.
 type Plan struct {
-	// DB and Driver are "" if the code does not tell.
+	// DB and Driver name the database and its Go library. Each is "" if the code does not show it.
 	DB, Driver string
 	// Clients are the clients that the generated package must support.
 	Clients []scaffold.Client
 	// Parts are the optional parts of that package that the module needs.
 	Parts scaffold.Parts
 	// Uses names the functions that are generated only because the edits call them.
-	Uses  []string
+	Uses []string
+	// Files holds the new contents of the edited files.
 	Files []atomicfile.File
 	// Calls maps the end of each examined call to the reason why it is not wired, or to nil.
 	Calls map[token.Position]error
-	// Notes describe what is left to the user. NeedsLines is set if a relay runs only once the
-	// user has added the lines in them.
-	Notes      []string
+	// Notes describe what is left to the user.
+	Notes []string
+	// NeedsLines is set if a relay runs only once the user has added the lines that Notes gives.
 	NeedsLines bool
 }
 
@@ -94,14 +106,17 @@ type planner struct {
 	stopsAt map[*ast.FuncDecl]token.Pos
 	// held holds the constructors of the pools and clients that the relay needs.
 	held map[ast.Expr]bool
-	// publishers holds the new route of each constructor of the module's own publishers.
+	// publishers maps each constructor of the module's own publishers to its new route, which is
+	// the name under which the relay finds the publisher.
 	publishers map[ast.Expr]string
 	// named holds the main functions to which the plan adds SetProgram.
 	named map[*ast.FuncDecl]bool
-	// connected holds the earlier registrations that passConnection has seen.
+	// connected holds the calls that register a NATS client, and that passConnection has already examined.
 	connected map[*ast.CallExpr]bool
-	// search is built on first use.
+	// search finds the calls of the module's own publishers (see own.go). It is built on first use.
 	search func() *ownSearch
+	// regenerates is [Input.Regenerates].
+	regenerates bool
 }
 
 // NewPlan returns the changes for in. It writes nothing. It fails if the module has another
@@ -112,6 +127,21 @@ func NewPlan(in Input) (*Plan, error) {
 		return nil, &NothingWiredError{plan.Notes}
 	}
 	return plan, err
+}
+
+// A NothingWiredError reports that no publish of a module can be wired.
+type NothingWiredError struct {
+	// Obstacles has a line for each publish.
+	Obstacles []string
+}
+
+func (e *NothingWiredError) Error() string {
+	reason := "no publish can be wired"
+	if len(e.Obstacles) == 0 {
+		reason = "no call of a broker client was found"
+	}
+	return "nothing was written, because " + reason + "; to relay through a publisher of your own, " +
+		"run `deliverylint scaffold outbox -broker custom` and call Enqueue"
 }
 
 // Survey is like NewPlan, but also returns a plan that wires nothing.
@@ -132,10 +162,10 @@ func Survey(in Input) (*Plan, error) {
 		return nil, err
 	}
 
-	reported := p.withLaterPublishes(p.reportedCalls(in.Findings))
+	reported := p.withLaterPublishes(p.startingCalls(in.Findings))
 	p.below = p.reachable(reported)
 	p.wrapped = p.wirePublishes()
-	p.reviewEarlierWraps(in.Regenerates)
+	p.reviewEarlierWraps()
 	if err := p.checkEnqueues(); err != nil && len(p.plan.Clients) > 0 {
 		return nil, err
 	}
@@ -155,17 +185,18 @@ func Survey(in Input) (*Plan, error) {
 
 func newPlanner(m *module, in Input) *planner {
 	p := &planner{
-		module:     m,
-		editor:     newEditor(m),
-		prog:       in.Program,
-		producers:  producer.Find(in.Program),
-		plan:       Plan{Driver: in.Driver, Calls: map[token.Position]error{}},
-		stoppers:   m.deferringStop(),
-		stopsAt:    map[*ast.FuncDecl]token.Pos{},
-		held:       map[ast.Expr]bool{},
-		publishers: map[ast.Expr]string{},
-		named:      map[*ast.FuncDecl]bool{},
-		connected:  map[*ast.CallExpr]bool{},
+		module:      m,
+		editor:      newEditor(m),
+		prog:        in.Program,
+		producers:   producer.Find(in.Program),
+		plan:        Plan{Driver: in.Driver, Calls: map[token.Position]error{}},
+		regenerates: in.Regenerates,
+		stoppers:    m.deferringStop(),
+		stopsAt:     map[*ast.FuncDecl]token.Pos{},
+		held:        map[ast.Expr]bool{},
+		publishers:  map[ast.Expr]string{},
+		named:       map[*ast.FuncDecl]bool{},
+		connected:   map[*ast.CallExpr]bool{},
 	}
 	p.search = sync.OnceValue(func() *ownSearch { return p.newOwnSearch(in) })
 	return p
@@ -190,9 +221,9 @@ func (p *planner) keepWiredClients() error {
 
 // reviewEarlierWraps checks the calls that an earlier run has wrapped. If the package is
 // regenerated, it also brings the set-up of their NATS connections up to date.
-func (p *planner) reviewEarlierWraps(regenerates bool) {
+func (p *planner) reviewEarlierWraps() {
 	for _, call := range p.byPackage[p.outbox.ImportPath] {
-		if r := p.reviewWrapped(call); r != nil && r.client.isNATS() && regenerates {
+		if r := p.reviewWrapped(call); r != nil && r.client.isNATS() && p.regenerates {
 			p.keepReconnecting(r, nil)
 			p.passConnection(r)
 		}
@@ -213,20 +244,22 @@ func (p *planner) runRelays(around []ir.Call, packages []*edit.Package) {
 
 // neededParts returns the optional parts that the module uses already, or will after the edits and fixes.
 func (p *planner) neededParts(around []ir.Call) scaffold.Parts {
+	usesAsync := p.usesOutbox("Go", "AfterCommit", "AfterSend")
 	return scaffold.Parts{
 		Enqueue:  p.usesOutbox("Enqueue") || p.insertsRows(),
-		Async:    p.usesOutbox("Go", "AfterCommit", "AfterSend") || slices.ContainsFunc(around, p.publishesInGoroutine),
+		Async:    usesAsync || slices.ContainsFunc(around, p.publishesInGoroutine),
 		Programs: p.usesOutbox("SetProgram") || len(p.named) > 0,
 	}
 }
 
-// insertsRows reports whether the module has its own statement that inserts into the table.
+// insertsRows reports whether the module has its own statement that inserts into the outbox table.
 // Such rows are relayed like those from Enqueue.
 func (p *planner) insertsRows() bool {
 	table := cmp.Or(p.outbox.Table("outbox"), "outbox")
+	insertsRow := func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.Table == table }
 	for _, f := range p.prog.IR.Funcs {
 		for _, c := range callsOf(f) {
-			if c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.Table == table }) && p.syntaxOf(c.Node) != nil {
+			if c.Node.HasEffect(insertsRow) && p.syntaxOf(c.Node) != nil {
 				return true
 			}
 		}
@@ -242,44 +275,23 @@ func (p *planner) publishesInGoroutine(c ir.Call) bool {
 // checkNoOtherOutbox fails if wiring would add a second outbox or relay.
 func (m *module) checkNoOtherOutbox(relays []token.Position) error {
 	if own := m.outboxCalls("NewRelay"); len(own) > 0 {
-		return fmt.Errorf("%s: nothing was written, because the module already uses a relay of its own: store the events with Enqueue, or remove this call", m.position(own[0]))
+		return fmt.Errorf("%s: nothing was written, because the module already uses a relay of its own: "+
+			"store the events with Enqueue, or remove this call", m.position(own[0]))
 	}
 	if m.usesOutbox("Start") {
-		return nil // it is being extended or regenerated
+		return nil // an earlier run has wired this outbox, which is now extended or regenerated
 	}
 	for _, relay := range relays {
 		if filepath.Dir(relay.Filename) != m.outbox.Dir {
-			return fmt.Errorf("%s: nothing was written, because the module already has an outbox, whose relay is here: "+
-				"store the events in it. If -wire generated it, name its directory with -dir. If this is no outbox, pass -ignore-relays", relay)
+			return fmt.Errorf("%s: nothing was written, because the module already has an outbox, "+
+				"whose relay is here: store the events in it. If -wire generated it, name its directory with -dir. "+
+				"If this is no outbox, pass -ignore-relays", relay)
 		}
 	}
 	return nil
 }
 
-// StartsFrom reports whether the position of f belongs in [Input.Findings].
-func StartsFrom(f finding.Finding) bool {
-	switch f.Category {
-	case category.OutboxUncommitted, category.OutboxErrorIgnored: // the event already has its row
-		return false
-	}
-	return f.Rule == rulename.PublishOutsideTx && !f.IsDatabaseJob
-}
-
-// A NothingWiredError reports that no publish of a module can be wired.
-type NothingWiredError struct {
-	// Obstacles has a line for each publish.
-	Obstacles []string
-}
-
-func (e *NothingWiredError) Error() string {
-	reason := "no publish can be wired"
-	if len(e.Obstacles) == 0 {
-		reason = "no call of a broker client was found"
-	}
-	return "nothing was written, because " + reason + "; to relay through a publisher of your own, run `deliverylint scaffold outbox -broker custom` and call Enqueue"
-}
-
-// refuse records why a publish is not wired, for the calls that stand for it.
+// refuse notes why the named publish is not wired, and records the reason in [Plan.Calls] for each of calls.
 func (p *planner) refuse(at token.Position, name string, reason error, calls ...*ast.CallExpr) {
 	p.note(at, fmt.Sprintf("%s is not wired: %v.", name, reason))
 	for _, call := range calls {
@@ -287,6 +299,7 @@ func (p *planner) refuse(at token.Position, name string, reason error, calls ...
 	}
 }
 
+// note adds a line for the user to the plan, unless the plan has that line already.
 func (p *planner) note(at token.Position, text string) {
 	if text = at.String() + ": " + text; !slices.Contains(p.plan.Notes, text) {
 		p.plan.Notes = append(p.plan.Notes, text)
