@@ -20,15 +20,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// Fix has a message handled again if its work fails.
+// Fix returns the fix for f, which has the message handled again if its work fails. It repairs only
+// findings of the category [category.OnFailure], and declines the others with a reason.
 func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	switch {
 	case f.Remedy != "":
 		return fix.Decline("the repair changes how messages are received or passed on", f.Remedy)
 	case f.Category == category.OutOfOrder:
-		return fix.Decline("committing in order needs a different concurrency design", "handle each partition sequentially, or wait for all goroutines before committing")
+		return fix.Decline("committing in order needs a different concurrency design",
+			"handle each partition sequentially, or wait for all goroutines before committing")
 	case f.Category == category.GivenUp:
-		return fix.Decline("the queue needs a dead-letter exchange, and the broker refuses to declare an existing queue with other arguments", "")
+		return fix.Decline("the queue needs a dead-letter exchange, "+
+			"and the broker refuses to declare an existing queue with other arguments", "")
 	case f.Category != category.OnFailure:
 		return fix.Decline("with a later ack, a message that stops the consumer would do so after each restart", "")
 	}
@@ -43,10 +46,11 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	if !canFail(s) {
 		return fix.Decline(s.CalleeName(s.Call)+" returns no error", "return the error of its work, and handle it here")
 	}
-	results := passOn(s, how, func(at *edit.Site) error { return facts.MayRepeat(at, rules) })
+	results := retryFix(s, how, func(at *edit.Site) error { return facts.MayRepeat(at, rules) })
 	if declined := results[0].Declined; declined != nil {
-		// If only a guard is missing, the plan shows the edit as the step after it.
-		guarded := passOn(s, how, func(at *edit.Site) error { return facts.MayRepeatOnceGuarded(at, rules) })
+		// The only obstacle may be that a late retry could overwrite newer state. The user is then
+		// shown the edit to make once the writes are guarded against that.
+		guarded := retryFix(s, how, func(at *edit.Site) error { return facts.MayRepeatOnceGuarded(at, rules) })
 		if guarded[0].Declined == nil {
 			declined.AfterGuard = p.Diff(guarded[0])
 		}
@@ -54,8 +58,9 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	return results
 }
 
-// passOn returns the fix that makes a failure of the call at s start the retries, or the result of [fix.Decline].
-func passOn(s *edit.Site, how facts.Retries, mayRepeat func(*edit.Site) error) []finding.Fix {
+// retryFix returns the fix that makes a failure of the call at s start the given retries, or the result
+// of [fix.Declined]. For mayRepeat, see [repair].
+func retryFix(s *edit.Site, how facts.Retries, mayRepeat func(*edit.Site) error) []finding.Fix {
 	if err := mayRepeat(s); err != nil {
 		return fix.Declined(err)
 	}
@@ -73,6 +78,7 @@ func passOn(s *edit.Site, how facts.Retries, mayRepeat func(*edit.Site) error) [
 		"the handler changes nothing that `deliverylint effects` does not list", assumptions[how])
 }
 
+// assumptions says, for each kind of retries, what the user must check before accepting the fix.
 var assumptions = map[facts.Retries]string{
 	facts.BySender:       "the sender repeats a request that is answered with an error, for a limited time",
 	facts.ByJobQueue:     "the job is enqueued with retries, and someone looks at the jobs that use them up",
@@ -83,39 +89,69 @@ var assumptions = map[facts.Retries]string{
 // A repair collects the edits of one fix.
 type repair struct {
 	change *edit.Change
-	// mayRepeat fails unless the handler may stop at a call, and run again.
+	// mayRepeat returns an error unless it is harmless for the handler to stop at a call and run again.
 	mayRepeat func(*edit.Site) error
-	how       facts.Retries
-	// reported holds the calls whose failure it already passes on.
+	// how says who retries a message whose handler reports a failure.
+	how facts.Retries
+	// reported holds the calls that report has visited.
 	reported map[*ast.CallExpr]bool
 }
 
-// report makes a failure of the call at s lead to another attempt.
+// report makes a failure of the call at s lead to another attempt. If the function of s cannot start
+// that attempt itself, it must return the error, and report goes on with its callers.
 func (r *repair) report(s *edit.Site) error {
 	if r.reported[s.Call] {
 		return nil
 	}
 	r.reported[s.Call] = true
-	drops, ack := rewrite.DropsError(s), ackAfter(s)
-	switch {
-	case drops && ack != nil:
+	if rewrite.DropsError(s) {
+		return r.reportDropped(s)
+	}
+	return r.reportHandled(s)
+}
+
+// reportDropped is report for a call whose error the code drops. It adds the missing exit.
+func (r *repair) reportDropped(s *edit.Site) error {
+	switch ack := ackAfter(s); {
+	case ack != nil: // save(m); m.Ack()
 		return r.skipAck(s, ack)
-	case !drops && endsAbruptly(s):
-		return edit.Decline("after an error of "+s.CalleeName(s.Call)+", the code may end the program or skip a cleanup", "")
-	case !drops && facts.HandsBack(s, r.how):
-		return nil
-	case !drops && ack != nil:
-		return unreported(s)
-	case s.Innermost() != s.Function():
-		return edit.Decline(s.CalleeName(s.Call)+" is in a loop, whose other iterations a failure would skip", "")
-	case drops && rewrite.Responder(s) != nil && isHandler(s):
+	case isInLoop(s):
+		return errInLoop(s)
+	case rewrite.Responder(s) != nil && isHandler(s): // save(m); w.WriteHeader(200)
 		return r.answerFailure(s)
-	case drops:
-		return r.returnError(s)
-	case facts.PassesOn(s):
+	}
+	return r.returnError(s)
+}
+
+// reportHandled is report for a call whose error the code handles already. It leaves that code as it is,
+// and checks that it leads to a retry.
+func (r *repair) reportHandled(s *edit.Site) error {
+	switch ack := ackAfter(s); {
+	case endsAbruptly(s):
+		return edit.Decline("after an error of "+s.CalleeName(s.Call)+
+			", the code may end the program or skip a cleanup", "")
+	case facts.HandsBack(s, r.how): // if err != nil { m.Nak(); return }
+		return nil
+	case ack != nil: // the function settles the message, but is not shown to hand it back
+		return unreported(s)
+	case isInLoop(s):
+		return errInLoop(s)
+	case facts.PassesOn(s): // if err != nil { return err }
 		return r.reportToCallers(s)
 	}
 	return unreported(s)
+}
+
+func isInLoop(s *edit.Site) bool { return s.Innermost() != s.Function() }
+
+func errInLoop(s *edit.Site) error {
+	return edit.Decline(s.CalleeName(s.Call)+" is in a loop, whose other iterations a failure would skip", "")
+}
+
+// unreported declines the fix because the existing error handling of s is not shown to lead to a retry.
+func unreported(s *edit.Site) error {
+	return edit.Decline("the code has its own reaction to an error of "+s.CalleeName(s.Call)+
+		", which is not shown to lead to a limited retry", "")
 }
 
 // endsAbruptly reports whether the error branch of s exits, or keeps a lock or a transaction. The branch
@@ -126,27 +162,29 @@ func endsAbruptly(s *edit.Site) bool {
 		return false
 	}
 	exits := func(call *ast.CallExpr) bool { return facts.NeverReturns(s.Package, call) }
-	skipsCleanup := slices.ContainsFunc(s.Behind(), edit.IsCleanup) && !slices.ContainsFunc(h.OnError.List, edit.IsCleanup)
+	skipsCleanup := slices.ContainsFunc(s.Behind(), edit.IsCleanup) &&
+		!slices.ContainsFunc(h.OnError.List, edit.IsCleanup)
 	endsTx := func(step facts.Step) bool { return step.Effects.Any(facts.Transacts) }
 	tx := facts.OpenTx(s)
 	keepsTx := tx != nil && tx.Begin != nil && !slices.ContainsFunc(facts.AfterFailure(s).Steps, endsTx)
 	return edit.Contains(h.OnError, exits) || skipsCleanup || keepsTx
 }
 
-func unreported(s *edit.Site) error {
-	return edit.Decline("the code has its own reaction to an error of "+s.CalleeName(s.Call)+", which is not shown to lead to a limited retry", "")
-}
-
 // reportToCallers is like report for an error that the function of s returns.
 func (r *repair) reportToCallers(s *edit.Site) error {
-	unheard := edit.Decline("an error returned after "+s.CalleeName(s.Call)+" would not have the message delivered again", "")
+	notRetried := edit.Decline("an error returned after "+s.CalleeName(s.Call)+
+		" would not have the message delivered again", "")
 	callers, _ := facts.HandlerCalls(s)
-	if len(callers) == 0 && r.how != facts.ByJobQueue && r.how != facts.BySender {
-		return unheard
+	errorStartsRetry := r.how == facts.ByJobQueue || r.how == facts.BySender // a broker needs a nack instead
+	if len(callers) == 0 && !errorStartsRetry {
+		return notRetried
 	}
 	for _, caller := range callers {
-		if caller.Call == nil || edit.Encloses(caller.Call, s.Call) && !canFail(caller) {
-			return unheard
+		switch {
+		case caller.Call == nil:
+			return notRetried
+		case edit.Encloses(caller.Call, s.Call) && !canFail(caller): // g.Go(func() error { ... })
+			return notRetried
 		}
 		if err := r.report(caller); err != nil {
 			return err
@@ -155,13 +193,16 @@ func (r *repair) reportToCallers(s *edit.Site) error {
 	return nil
 }
 
-// failWith makes each failure of s that is worth a retry take an exit; see [rewrite.FailWith].
+// failWith makes the code leave after each failure of s that is worth a retry; see [rewrite.FailWith].
+// exit returns the statements that leave, given the expression for the error.
 func (r *repair) failWith(s *edit.Site, exit func(err string) string) (replaced ast.Stmt, err error) {
 	if isIntended(s) {
-		return nil, edit.Decline("a comment says that the error is ignored on purpose", "if so, add `//deliverylint:ignore earlyack <reason>`")
+		return nil, edit.Decline("a comment says that the error is ignored on purpose",
+			"if so, add `//deliverylint:ignore earlyack <reason>`")
 	}
 	failure := rewrite.Failure{Exit: exit}
-	if canFail(s) { // otherwise this fix gives the callee its error, and checks the calls that cause it
+	// A callee without an error result gets one from this fix, which has checked the calls inside it already.
+	if canFail(s) {
 		if err := r.mayRepeat(s); err != nil {
 			return nil, err
 		}
@@ -172,25 +213,29 @@ func (r *repair) failWith(s *edit.Site, exit func(err string) string) (replaced 
 	return rewrite.FailWith(r.change.In(s.File), s, failure)
 }
 
+// successStatus matches the mention of an HTTP success in a comment, such as "200" or "2xx".
 var successStatus = regexp.MustCompile(`\b2(0\d|xx)\b`)
 
-// isIntended reports whether a comment at the call, or at a later 2xx answer, speaks against a retry.
+// isIntended reports whether a comment says that the error of s is ignored on purpose. The comment must be
+// at the call or its error check, or else further down in the function and mention a 2xx status:
+//
+//	// Always answer 200, so that the sender does not retry.
 func isIntended(s *edit.Site) bool {
 	own := edit.SpanOf(facts.WideHandling(s).Stmts())
 	first, last := s.Fset.Position(own.Pos()).Line, s.Fset.Position(own.End()).Line
-	objects := func(text string) bool {
+	opposesRetry := func(text string) bool {
 		return heuristic.IgnoredErrorComment.Matches(text) || heuristic.RetryComment.Matches(text)
 	}
 	return slices.ContainsFunc(s.Syntax.Comments, func(group *ast.CommentGroup) bool {
 		switch text, line := group.Text(), s.Fset.Position(group.End()).Line; {
-		case strings.HasPrefix(text, "TODO"), strings.HasPrefix(text, "FIXME"):
+		case strings.HasPrefix(text, "TODO"), strings.HasPrefix(text, "FIXME"): // the author wants it changed
 			return false
-		case line < first-1, !edit.Encloses(s.Body(), group):
+		case line < first-1, !edit.Encloses(s.Body(), group): // the comment is about other code
 			return false
 		case line <= last:
-			return objects(text)
+			return opposesRetry(text)
 		default:
-			return objects(text) && successStatus.MatchString(text)
+			return opposesRetry(text) && successStatus.MatchString(text)
 		}
 	})
 }
@@ -201,7 +246,7 @@ func isHandler(s *edit.Site) bool {
 	return exclusive && len(callers) == 0
 }
 
-// canFail reports whether the call at s has an error.
+// canFail reports whether the call at s returns an error, either as its last result or inside a *gorm.DB.
 func canFail(s *edit.Site) bool {
 	return edit.EndsInError(s.ResultsOf(s.Call)) || facts.IsGormResult(s)
 }
