@@ -74,7 +74,7 @@ func (set *Set) endpointsOf(f *ir.Func) (endpoints []*ir.Func) {
 // declareWebhook makes the endpoint f a webhook, with the mode of d if that has one.
 func (set *Set) declareWebhook(f *ir.Func, d *directive.Directive) {
 	_, isDiscovered := set.roots[f.Symbol]
-	set.addWebhook(f, cmp.Or(d.Broker, catalog.AnySender), false)
+	set.addWebhook(f, cmp.Or(d.Broker, catalog.AnySender), basisCode)
 	h, ok := set.roots[f.Symbol]
 	if !ok || isDiscovered && d.Ack != "" { // the declare command only repeats what discovery has found
 		return

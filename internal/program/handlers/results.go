@@ -24,6 +24,7 @@ const (
 func (set *Set) ResultUse(f *ir.Func) ResultUse {
 	switch h := set.roots[f.Symbol]; {
 	case f.Exchange.Result == ir.NoResult:
+		return ResultUnknown
 	case h.Discovery == ByWebhook:
 		return set.webhookResultUse(f, h)
 	case h.Broker == catalog.LambdaBroker:
@@ -32,34 +33,38 @@ func (set *Set) ResultUse(f *ir.Func) ResultUse {
 	return ResultUnknown
 }
 
+// webhookResultUse returns the meaning of the first result of f, the function of the webhook h.
 func (set *Set) webhookResultUse(f *ir.Func, h Handler) ResultUse {
 	isRoutedBy := func(routers catalog.List) bool {
 		return slices.ContainsFunc(set.routes[f.Symbol], func(r *ir.Route) bool { return routers.Has(r.Router) })
 	}
 	switch form := f.Exchange.Result; {
-	case form == ir.GatewayResult:
+	case form == ir.GatewayResult: // events.APIGatewayProxyResponse{StatusCode: 500}
 		return ResultHasStatus
 	case f.Exchange.LambdaEvent != "" && (form == ir.StatusCodeResult || form == ir.MapResult):
+		return ResultHasStatus // API Gateway reads statusCode from the JSON of any type
+	case isRoutedBy(catalog.StatusRouters) && form == ir.StatusResult: // &Output{Status: 500}, as in huma
 		return ResultHasStatus
-	case isRoutedBy(catalog.StatusRouters) && form == ir.StatusResult:
-		return ResultHasStatus
-	case isRoutedBy(catalog.StatusRouters) && form == ir.PlainResult:
+	case isRoutedBy(catalog.StatusRouters) && form == ir.PlainResult: // without that field, the status is a success
 		return ResultIgnored
-	case isRoutedBy(catalog.RPCRouters) && h.Sender().Retries != "": // another client may read the reply
-		return ResultIgnored
+	case isRoutedBy(catalog.RPCRouters) && h.Sender().Retries != "":
+		return ResultIgnored // a known sender reads only the status, whereas another client may read the reply
 	}
 	return ResultUnknown
 }
 
-func lambdaResultUse(x ir.Exchange) ResultUse {
+// lambdaResultUse returns the meaning of the first result of an AWS Lambda function that is no webhook.
+func lambdaResultUse(exchange ir.Exchange) ResultUse {
 	switch {
-	case x.Result == ir.FailuresResult:
+	case exchange.Result == ir.FailuresResult: // events.SQSEventResponse
 		return ResultListsFailures
-	case catalog.AsyncEvents.Has(x.LambdaEvent):
+	case catalog.AsyncEvents.Has(exchange.LambdaEvent): // the source does not wait for a result
 		return ResultIgnored
-	case !catalog.BatchEvents.Has(x.LambdaEvent), x.Result == ir.OpaqueResult: // a caller such as Step Functions may read it
+	case !catalog.BatchEvents.Has(exchange.LambdaEvent): // a caller such as Step Functions may read the result
 		return ResultUnknown
-	case x.Result == ir.MapResult:
+	case exchange.Result == ir.OpaqueResult: // its JSON is not known
+		return ResultUnknown
+	case exchange.Result == ir.MapResult: // map[string]any{"batchItemFailures": failed}
 		return ResultListsFailures
 	}
 	return ResultIgnored
@@ -68,7 +73,7 @@ func lambdaResultUse(x ir.Exchange) ResultUse {
 // isSynchronous reports whether the caller of the registered function f waits for its answer. Such
 // a request is no message, unless it is found to be a webhook.
 func isSynchronous(f *ir.Func) bool {
-	x := f.Exchange
-	answersGateway := x.Result == ir.GatewayResult && x.LambdaEvent == "" && f.Message < 0
-	return takesRequest(f) || catalog.SyncEvents.Has(x.LambdaEvent) || answersGateway
+	exchange := f.Exchange
+	answersGateway := exchange.Result == ir.GatewayResult && exchange.LambdaEvent == "" && f.Message < 0
+	return takesRequest(f) || catalog.SyncEvents.Has(exchange.LambdaEvent) || answersGateway
 }

@@ -173,7 +173,7 @@ func mayAnswerWithData(f *ir.Func) bool {
 	isComputed := func(o *ir.Lineage) bool {
 		return o != nil && slices.ContainsFunc(o.Flatten().Refs, func(r ir.LineageRef) bool { return r.Kind != ir.RefParam && r.Kind != ir.RefFree })
 	}
-	return answersWithData(f) || f.Any(func(n *ir.Node) bool {
+	return f.Any(answersWithData) || f.Any(func(n *ir.Node) bool {
 		if n.Response == ir.NoResponse || n.Response == ir.ResponseError {
 			return false
 		}
