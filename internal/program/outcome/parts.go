@@ -7,7 +7,7 @@ type Part struct {
 	// Key selects an entry of a map. If it is "", Field is the index of a field of a struct.
 	Key   string
 	Field int
-	// IsList reports whether the number is the length of what they select.
+	// IsList reports whether the number is the length of the selected entry or field.
 	IsList bool
 }
 

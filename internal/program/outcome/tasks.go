@@ -7,28 +7,45 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// This file evaluates the functions that libraries run; see [ir.Callback].
+// This file evaluates tasks. A task is a function that the program passes to a library, which runs it:
 //
-// A task that is retried runs once, since each attempt fails alike. One that runs concurrently ends
-// where it is started, like any goroutine. One that runs for each item is like the body of a loop
-// over a batch: it is followed for the item that fails, and for one more.
+//	err := retry.Do(func() error { return save(order) })
+//	group.Go(func() error { return save(order) })
+//
+// The code of the library is not evaluated. Its [ir.Callback] says when the task runs and where the
+// result goes. A call is handled in four steps:
+//
+//  1. findTask picks the task among the arguments.
+//  2. mustRun decides whether to evaluate the task or to skip the call.
+//  3. runTask evaluates the task once. That suffices for a retry, since each attempt fails alike. A
+//     concurrent task runs to its end where it is started, like any goroutine. For a task that
+//     runs for each item of a collection, see itemtasks.go.
+//  4. returnFromTask turns the results of the task into those of the library call.
+//
+// As in the package comment, the subject is the call whose outcome is assumed, and the path is the
+// chain of calls that leads to the subject. A level is an index in the path.
 
 // A task is a function that a library call is about to run.
 type task struct {
 	*function
 	placement
-	// value is nil if only the call graph knows that the call leads to the function.
+	// value is the function value with its captured variables. It is nil if the value was not
+	// tracked, and only the path shows that the call leads to the function.
 	value *value
 }
 
-// callLibrary completes a call of code that is not evaluated, after running its task.
-// If c is on the path, sought is the level of the function that it leads to, and otherwise it is not positive.
-func (c *call) callLibrary(sought int) []*state {
-	t, ok := c.findTask(sought)
+// mayReachSubject reports whether t is on the path, or may call a function that is.
+func (t task) mayReachSubject() bool { return t.isOnPath || t.leadsOn }
+
+// callLibrary returns the states after c, a call of code that is not evaluated but may run a task.
+// If c is on the path, nextLevel is the level of the function that c leads to. Otherwise it is not positive.
+func (c *call) callLibrary(nextLevel int) []*state {
+	t, ok := c.findTask(nextLevel)
 	if !ok || !c.mustRun(t) {
 		return c.skip()
 	}
-	if !c.notify(c.at, c.state, c.args, false) {
+	const skipped = false
+	if goesOn := c.notify(c.at, c.state, c.args, skipped); !goesOn {
 		return nil
 	}
 	var out []*state
@@ -44,81 +61,113 @@ func (c *call) callLibrary(sought int) []*state {
 		if !s.unwinding {
 			c.by(s).returnFromTask(t)
 			c.by(s).failPipeline()
-		} else if c.node.Callback().Recovers { // where the panic turns up again is not modeled
+		} else if c.node.Callback().Recovers {
+			// The task has panicked. What the library does with the panic is not modeled.
 			c.run.lost = true
 		}
 	}
 	return out
 }
 
-// findTask returns the function among the operands of c that continues the path, or else the first one.
-func (c *call) findTask(sought int) (t task, ok bool) {
-	operands := c.args
-	if described := c.node.Callback(); described.Library != "" && len(described.Tasks) > 0 {
-		operands = c.args[described.Tasks[0]:][:1]
-		if list := operands[0]; list.kind == slice {
-			operands, _ = c.state.elements(list)
-		}
-	}
-	for _, v := range operands {
-		if v.kind != closure || c.run.function(c.run.prog.Funcs[v.name]) == nil {
-			continue
-		}
-		if t.value == nil || c.levelOf(c.run.prog.Funcs[v.name], sought) >= 0 {
-			t.value = v
-		}
-	}
-	if sought > 0 && t.value == nil {
+// findTask returns the task of c, if it has one. See callLibrary for nextLevel.
+func (c *call) findTask(nextLevel int) (t task, ok bool) {
+	isOnPath := nextLevel > 0
+	t.value = c.taskArgument(nextLevel)
+	if isOnPath && t.value == nil { // the function may be inside an argument, such as a struct of options
 		t.value = c.passedOnPath()
 	}
 	switch {
 	case t.value != nil:
 		t.function = c.run.function(c.run.prog.Funcs[t.value.name])
-	case sought > 0:
-		t.function = c.run.function(c.run.Path[sought].Func)
+	case isOnPath:
+		t.function = c.run.function(c.run.Path[nextLevel].Func)
 	default:
 		return task{}, false
 	}
-	if sought == 0 && c.leadsOn {
-		sought = c.level + 1
+	if nextLevel == 0 && c.leadsOn { // c is in a helper between two functions of the path
+		nextLevel = c.level + 1
 	}
-	t.placement = c.place(t.function, sought)
+	t.placement = c.place(t.function, nextLevel)
 	return t, true
 }
 
-// mustRun reports whether the code of t matters to the question, and c is taken to run it.
+// taskArgument returns the function among the arguments of c that continues the path, or else the
+// first one whose code is available, or nil.
+func (c *call) taskArgument(nextLevel int) (found *value) {
+	for _, arg := range c.possibleTasks() {
+		if arg.kind != closure {
+			continue
+		}
+		fn := c.run.prog.Funcs[arg.name]
+		if c.run.function(fn) == nil {
+			continue
+		}
+		if found == nil || c.levelOf(fn, nextLevel) >= 0 {
+			found = arg
+		}
+	}
+	return found
+}
+
+// possibleTasks returns the argument of c that the catalog names as the task, or its elements if it
+// is a list. If the catalog names none, it returns all arguments.
+func (c *call) possibleTasks() []*value {
+	callback := c.node.Callback()
+	if callback.Library == "" || len(callback.Tasks) == 0 {
+		return c.args
+	}
+	i := callback.Tasks[0]
+	if c.args[i].kind == slice {
+		elems, _ := c.state.elements(c.args[i])
+		return elems
+	}
+	return c.args[i : i+1]
+}
+
+// mustRun reports whether t is to be evaluated: c is assumed to run it, and it may affect the answer.
 func (c *call) mustRun(t task) bool {
-	switch described := c.node.Callback(); {
-	case t.isOnPath, t.leadsOn:
+	isBeforeSubject := !c.state.struck
+	switch callback := c.node.Callback(); {
+	case t.mayReachSubject():
 		return true
-	case described.Skips == catalog.SkipsSometimes:
+	case callback.Skips == catalog.SkipsSometimes: // the library may not run t
 		return false
-	case described.Runs == catalog.Concurrently: // it may set up what later carries the outcome
+	case callback.Runs == catalog.Concurrently: // t may set up a variable or channel that later carries the outcome
 		return true
-	case !c.state.struck:
-		// Only a new sync.Once is known not to have run. That of a singleton probably ran long ago.
-		root, _ := c.receiver().object()
-		return c.in.Name == "(*sync.Once).Do" && c.run.arena.allocated.has(root)
-	case described.Runs == catalog.ForEach: // most only compare or convert
+	case isBeforeSubject:
+		return c.callsNewOnce()
+	case callback.Runs == catalog.ForEach: // skip the many tasks that only compare or convert items
 		return t.LoopBody || c.run.effects.Reach(t.Symbol) != 0
-	case described.InPlace() && !described.ByName: // the catalog says that it runs
+	case callback.InPlace() && !callback.ByName: // the catalog says that t runs during the call
 		return true
 	}
 	return c.returnsOutcome()
 }
 
-// returnsOutcome reports whether c is known to call its task, and to return its error.
-func (c *call) returnsOutcome() bool {
-	switch {
-	case c.node.Callback().Result == catalog.ToCaller, c.run.does(c.node, catalog.RunInTx):
-		return true
-	case c.in.Name == "" && len(c.in.Results) == 0: // an iterator that is called by hand
-		return true
-	}
-	return c.node.MediatorRequest() != "" || len(c.run.calls.Servers(c.node)) > 0
+// callsNewOnce reports whether c calls Do on a sync.Once that the evaluated code has allocated.
+// Any other Once, such as that of a singleton, has probably run its function long ago.
+func (c *call) callsNewOnce() bool {
+	root, _ := c.receiver().object()
+	return c.in.Name == "(*sync.Once).Do" && c.run.arena.allocated.has(root)
 }
 
-// runTask evaluates t once. If item is not nil, the arguments are parts of it.
+// returnsOutcome reports whether c is known to call its task, and to return any error of the task.
+func (c *call) returnsOutcome() bool {
+	switch {
+	case c.node.Callback().Result == catalog.ToCaller: // retry.Do(task)
+		return true
+	case c.run.does(c.node, catalog.RunInTx): // db.Transaction(task)
+		return true
+	case c.in.Name == "" && len(c.in.Results) == 0: // seq(task), where seq is an iterator
+		return true
+	case c.node.MediatorRequest() != "": // the task is the handler of the request
+		return true
+	}
+	return len(c.run.calls.Servers(c.node)) > 0 // a remote call that the program itself serves
+}
+
+// runTask evaluates t once, and returns the states after it. If item is not nil, each argument is a
+// symbol derived from item. ok is false if the evaluation exceeds its budget.
 func (c *call) runTask(t task, item *value) (out []*state, ok bool) {
 	inputs := c.bind(t.function, t.value, nil)
 	if item != nil {
@@ -126,111 +175,65 @@ func (c *call) runTask(t task, item *value) (out []*state, ok bool) {
 			inputs[i] = c.state.digest(hash(i), item).ofItem(item.tags)
 		}
 	}
-	return c.enter(&target{t.function, t.placement, []entry{{c, inputs}}}, true)
+	callee := &target{fn: t.function, placement: t.placement, entries: []entry{{call: c, inputs: inputs}}}
+	const isCallback = true
+	return c.enter(callee, isCallback)
 }
 
-// runForItems evaluates t for the items of the collection that is the first operand of c.
-func (c *call) runForItems(t task) (out []*state, ok bool) {
-	items := c.receiver()
-	if t.LoopBody {
-		items = c.callee
-	}
-	if !t.isOnPath && !t.leadsOn { // the outcome may have decided which items there are
-		if items == zero {
-			return nil, false
-		}
-		return c.runTask(t, c.state.digest(c.fresh(), items))
-	}
-	if c.state.isAtOtherItem() {
-		return c.runTask(t, newSymbol(c.fresh(), otherItem))
-	}
-	hasOneItem := items.kind == slice && c.state.length(items, code.Ref) == one
-	states, ok := c.runTask(t, newSymbol(c.fresh(), ownItem))
-	for _, s := range states {
-		if !hasOneItem && c.by(s).goesOn(t) {
-			out = append(out, c.by(s.clone()).runForOtherItem(t)...)
-		}
-		out = append(out, s)
-	}
-	return out, ok
-}
-
-// goesOn reports whether the library may go on to another item, now that t has returned for the subject's item.
-func (c *call) goesOn(t task) bool {
-	s, described := c.state, c.node.Callback()
-	switch {
-	case !s.struck, s.unwinding:
-		return false
-	case described.Result == catalog.ToCaller && s.errorIn(s.result, t.Func) != zero:
-		return false
-	case described.Until == catalog.UntilAccepted:
-		return s.resultAt(s.result, t.Func, t.BoolResult).isSet() != yes
-	case described.Until == catalog.UntilRefused:
-		return s.resultAt(s.result, t.Func, t.BoolResult).isSet() != no
-	}
-	return true
-}
-
-// runForOtherItem evaluates t for a second item, for which the subject succeeds.
-func (c *call) runForOtherItem(t task) []*state {
-	s := c.state
-	seed, first := s.frame.seed, s.result
-	s.frame.seed = seed.named("other item")
-	s.batch, s.items = loop{c.site, -1}, 1
-	out, ok := c.runTask(t, newSymbol(c.fresh(), otherItem))
-	c.run.lost = c.run.lost || !ok
-	for _, s := range out {
-		s.frame.seed, s.batch = seed, loop{}
-		if c.node.Callback().Result == "" { // the results of c still tell of the first item
-			s.result = first
-		}
-	}
-	return out
-}
-
-// returnFromTask turns the result of t into that of c.
+// returnFromTask replaces the result of t, which has just returned, by the result of c.
 func (c *call) returnFromTask(t task) {
-	s, returned, described := c.state, c.state.result, c.node.Callback()
+	s, callback := c.state, c.node.Callback()
+	returned := s.result
 	err := s.errorIn(returned, t.Func)
 	if c.run.does(c.node, catalog.RunInTx) && s.aborted {
 		s.aborted = false
-		if err == zero { // the commit fails
+		if err == zero { // the library tries to commit the aborted transaction, which fails
 			err = faultOf(outage)
 		}
 	}
+
+	// Start with unknown results that depend on those of t, and fill in what is known.
 	s.result = s.digest(c.fresh(), returned)
+	mayBeGroup := callback.Runs == catalog.Concurrently && callback.ByName
 	switch {
-	case described.Result == catalog.ToGroup:
+	case callback.Result == catalog.ToGroup: // group.Go(task)
 		c.keepForWait(c.receiver(), returned, err)
-	case described.Result == catalog.ToTask:
+	case callback.Result == catalog.ToTask: // future := pool.Submit(task)
 		c.keepForWait(derive(c.fresh()), returned, err)
-	case described.Runs == catalog.Concurrently && described.ByName && err != zero:
-		s.forget(c.receiver(), newSymbol(c.fresh(), told)) // its receiver may keep the error
+	case mayBeGroup && err != zero: // an unknown library may keep the error in the receiver or in a result
+		s.forget(c.receiver(), newSymbol(c.fresh(), told))
 		s.result.tags |= told
-	case !c.returnsOutcome(): // any of its results may tell of a failure
-		if err == zero {
-			s.result = c.withError(s.result, zero)
-		} else {
-			s.result.tags |= told
-		}
-	case described.Runs != catalog.ForEach && len(t.Results) == len(c.in.Results):
-		s.result = c.withError(returned, err)
-	case t.ErrResult < 0 && t.BoolResult >= 0:
-		s.result = c.withResult(s.result, code.Bool, s.resultAt(returned, t.Func, t.BoolResult))
-	default:
-		s.result = c.withError(s.result, err)
+	case c.returnsOutcome():
+		s.result = c.withTaskResults(t, returned, err)
+	case err == zero: // t has succeeded, so the library is assumed to succeed too
+		s.result = c.withError(s.result, zero)
+	default: // t may have failed, and any result of c may report that
+		s.result.tags |= told
 	}
 }
 
-// keepForWait stores the results of a task in holder, a group or a future.
-// The results of c are holder itself, and a nil error or true for a task that was started.
+// withTaskResults returns the results of c, which passes on what t has returned. err is the error to pass on.
+func (c *call) withTaskResults(t task, returned, err *value) *value {
+	s := c.state
+	switch {
+	case c.node.Callback().Runs != catalog.ForEach && len(t.Results) == len(c.in.Results): // c returns all of them
+		return c.withError(returned, err)
+	case t.ErrResult < 0 && t.BoolResult >= 0: // t has no error, and answers with a bool
+		return c.withResult(s.result, code.Bool, s.resultAt(returned, t.Func, t.BoolResult))
+	}
+	return c.withError(s.result, err)
+}
+
+// keepForWait stores the results of a task in holder, a group or a future, where waitForGroup finds them.
+// c itself reports only that the task was started: an error is nil, a bool is true, and any other result is holder.
 func (c *call) keepForWait(holder, returned, err *value) {
 	s := c.state
 	if err != zero {
 		s.failGroup(holder, err)
 	}
 	if s.struck {
-		s.store(groupResults(holder), s.digest(0, cmp.Or(s.stored(groupResults(holder).id), zero), returned))
+		earlier := cmp.Or(s.stored(groupResults(holder).id), zero)
+		s.store(groupResults(holder), s.digest(0, earlier, returned))
 	}
 	s.result = c.results(func(_ int, class code.Class) *value {
 		switch class {

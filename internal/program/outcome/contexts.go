@@ -1,0 +1,101 @@
+package outcome
+
+import "github.com/deliverylint/deliverylint/internal/ir/code"
+
+// This file models package context, since a cancellation can carry an outcome:
+//
+//	if save(o) != nil { cancel() }
+//	if ctx.Err() != nil { return }
+//
+// A context that the evaluated code derives is a value of the kind context, whose elems[0] is its parent.
+// If it can be cancelled, its root names an object that holds the cause, or zero while it is live.
+// Its cancel function is a value of the kind canceller with the same root. Deadlines never expire.
+
+var errCanceled = newValue(value{kind: sentinel, name: "context.Canceled"})
+
+// contextFunc executes a function of package context or a method of a Context, and returns its result.
+// It returns nil if the result is not known.
+func (c *call) contextFunc() *value {
+	s, ctx := c.state, c.receiver()
+	switch c.method() {
+	case "WithValue":
+		return newValue(value{kind: context, elems: c.args})
+	case "WithCancel", "WithCancelCause", "WithTimeout", "WithDeadline":
+		root := s.alloc(c.fresh(), zero).root
+		child := newValue(value{kind: context, root: root, elems: c.args[:1]})
+		return tuple(child, newValue(value{kind: canceller, root: root}))
+	case "WithoutCancel":
+		return derive(0, ctx)
+	case "Value":
+		return contextValue(ctx, c.args[1])
+	case "Done", "Err", "Cause":
+		return c.testContext(ctx)
+	}
+	return nil
+}
+
+// contextValue returns ctx.Value(key), which is a symbol unless the evaluated code has set the key.
+func contextValue(ctx, key *value) *value {
+	const keyArg, valueArg = 1, 2 // of context.WithValue
+	for ; ctx.kind == context; ctx = ctx.elems[0] {
+		if len(ctx.elems) == valueArg+1 && equal(ctx.elems[keyArg], key) == yes {
+			return ctx.elems[valueArg]
+		}
+	}
+	return derive(0, ctx, key)
+}
+
+// testContext executes ctx.Done(), ctx.Err() or context.Cause(ctx). It returns nil if the result is not known.
+func (c *call) testContext(ctx *value) *value {
+	s := c.state
+	if s.struck && !s.isAtOtherItem() {
+		c.run.testsContext = true
+	}
+	switch {
+	case c.method() == "Err" && s.cancellation(ctx).isSet() == yes:
+		return errCanceled
+	case !s.struck: // before the subject is called, a context is not assumed to be live
+		return nil
+	case c.method() == "Done":
+		return newValue(value{kind: done, elems: c.args})
+	}
+	return s.cancellation(ctx)
+}
+
+// cancel executes a call of a context.CancelFunc. It returns nil for another function value.
+func (c *call) cancel() *value {
+	switch s := c.state; {
+	case c.callee.kind == canceller:
+		if cause := c.receiver(); s.stored(c.callee.root) == zero { // only the first call counts
+			if cause == zero {
+				cause = errCanceled
+			}
+			s.alloc(c.callee.root, cause)
+		}
+	case c.instrs[c.in.Args[0]].Class() == code.CancelFunc:
+		// The context is not known. Only a direct call after the subject may be a reaction to the
+		// outcome, whereas "defer cancel()" is routine.
+		if s.struck && c.in.Op == code.Call {
+			s.cancelled = true
+		}
+	default:
+		return nil
+	}
+	return zero
+}
+
+// cancellation returns the error with which ctx or one of its ancestors has been cancelled, or zero.
+func (s *state) cancellation(ctx *value) *value {
+	for ; ctx.kind == context; ctx = ctx.elems[0] {
+		if cause := s.stored(ctx.root); cause != nil && cause != zero {
+			return cause
+		}
+	}
+	if s.isShutDown {
+		return errCanceled
+	}
+	if s.cancelled { // an unknown context was cancelled, which may be ctx
+		return newSymbol(ctx.id.named("cause"), told)
+	}
+	return zero
+}
