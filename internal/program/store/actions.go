@@ -12,21 +12,35 @@ import (
 //
 //	SET stock = stock - :n, tags = list_append(tags, :t) ADD total :amount
 type action struct {
-	verb, target string
-	value        []string
+	verb actionVerb
+	// target is the attribute as written, such as "stock" or "#s".
+	target string
+	// value holds the words after the target and any "=", such as "stock", "-" and ":n".
+	value []string
 }
+
+// An actionVerb is the keyword that starts a list of actions, in upper case.
+type actionVerb string
+
+const (
+	verbSet    actionVerb = "SET"
+	verbAdd    actionVerb = "ADD"
+	verbRemove actionVerb = "REMOVE"
+	verbDelete actionVerb = "DELETE"
+)
 
 func isActionVerb(word string) bool {
-	return slices.Contains([]string{"SET", "ADD", "REMOVE", "DELETE"}, strings.ToUpper(word))
+	return slices.Contains([]actionVerb{verbSet, verbAdd, verbRemove, verbDelete}, actionVerb(strings.ToUpper(word)))
 }
 
+// parseActions returns the actions of an update expression in order. It does not check the syntax.
 func parseActions(expression string) (actions []action) {
-	verb := ""
+	var verb actionVerb
 	for words := expressionWords(expression); len(words) > 0; {
 		word := words[0]
 		words = words[1:]
 		if isActionVerb(word) {
-			verb = strings.ToUpper(word)
+			verb = actionVerb(strings.ToUpper(word))
 		} else if word != "," {
 			value := operandWords(words)
 			words = words[len(value):]
@@ -39,6 +53,7 @@ func parseActions(expression string) (actions []action) {
 	return actions
 }
 
+// attribute returns the name of the attribute that x changes. An alias such as #stock is taken to spell it.
 func (x action) attribute() string { return strings.TrimPrefix(x.target, "#") }
 
 // placeholder returns the value of x if that is a lone placeholder, and otherwise "".

@@ -9,17 +9,23 @@ import (
 
 // This file finds the MongoDB collections that may have a unique index, in Go code or in a script.
 
-// mayIndex reports whether a collection may have a unique index. Its name is "" if that is not known.
+// unknownCollection stands for a collection whose name is not known, and which may therefore be any.
+const unknownCollection = ""
+
+// mayIndex reports whether a collection, which may be unknownCollection, may have a unique index.
 func (m *Model) mayIndex(collection string) bool {
 	return slices.ContainsFunc(m.indexedCollections(), func(name string) bool {
-		return name == collection || name == "" || collection == ""
+		return name == collection || name == unknownCollection || collection == unknownCollection
 	})
 }
 
-// findIndexedCollections returns the collections that may have a unique index, with "" for an unknown one.
+// findIndexedCollections returns the collections that may have a unique index. Options are not traced to
+// their index. If the program makes any index unique, each collection whose indexes it accesses counts:
+//
+//	db.Collection("orders").Indexes().CreateOne(ctx, model)
 func (m *Model) findIndexedCollections() (names []string) {
 	if m.scriptsIndex() {
-		return []string{""}
+		return []string{unknownCollection}
 	}
 	if !m.hasCallNamed(catalog.UniqueIndexOption) {
 		return nil
@@ -32,21 +38,23 @@ func (m *Model) findIndexedCollections() (names []string) {
 		}
 	}
 	if names == nil {
-		return []string{""}
+		return []string{unknownCollection}
 	}
 	return names
 }
 
-// scriptsIndex reports whether a script of the working trees may give documents a unique index,
-// as any may that was not read:
+// scriptsIndex reports whether a script in the work trees may create a unique index:
 //
 //	db.orders.createIndex({order: 1}, {unique: true})
+//
+// It also reports true if some scripts could not be read.
 func (m *Model) scriptsIndex() bool {
 	found := false
 	for _, root := range m.workTrees() {
 		incomplete := m.readTree(root, []string{"*.js", "*.ts", "*.sh", "*.mongodb"}, func(text string) {
-			_, rest, ok := strings.Cut(text, catalog.ShellCreateIndex)
-			found = found || ok && strings.Contains(rest, "unique")
+			if _, rest, ok := strings.Cut(text, catalog.ShellCreateIndex); ok && strings.Contains(rest, "unique") {
+				found = true
+			}
 		})
 		found = found || incomplete
 	}

@@ -634,3 +634,18 @@ func advancedVersion(e *ir.Effect, a Resolver) string {
 	}
 	return ""
 }
+
+// indexesWithoutID reports whether e sends a document to a search index, and leaves it to the
+// server to generate the ID.
+func indexesWithoutID(e *ir.Effect, a Resolver) bool {
+	if e.Op != catalog.Index || !e.Data.InRequest {
+		return false
+	}
+	request := e.Data.Whole
+	fields := request.FieldNames()
+	if !slices.Contains(fields, catalog.IndexRequestBody) || slices.Contains(fields, catalog.IndexRequestID) {
+		return false
+	}
+	// Another function may set the ID.
+	return a.Sources(request.Field(catalog.IndexRequestID))&^ir.FromConst == 0
+}

@@ -9,22 +9,28 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// This file decides which rows a unique key covers. A row conflicts with nothing if it is outside a
-// partial index, or has a null in its key.
+// This file decides whether a unique key applies to an inserted row. A row conflicts with nothing if it
+// has a null in its key, or is outside a partial index:
+//
+//	CREATE UNIQUE INDEX ON payments (order_id) WHERE kind = 'charge'
+//	INSERT INTO payments (order_id, kind) VALUES ($1, 'refund') -- can be repeated
+//
+// The predicate of an index, its WHERE clause, is a list of comparisons, each a [sqltext.Column].
+// An index covers a row if the values of the row, inserted or default, pass all of them.
 
-// coverage reports whether the indexes on key hold the row that e inserts, for as long as a
-// duplicate may come: keySame if one does, keyMissing if none does, and otherwise keyUnknown.
+// coverage returns whether an index on key covers the row that e inserts into t, for as long as a
+// duplicate may come: keySame if one does, keyMissing if none does, and otherwise keyUnknown. t may be nil.
 func coverage(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) keyStability {
 	if t == nil {
 		return keySame
 	}
 	predicates := t.Predicates[keyName(t, key)]
-	if predicates == nil {
+	if predicates == nil { // the index is not partial
 		return keySame
 	}
 	out := keyMissing
 	for _, where := range predicates {
-		out = min(out, satisfies(e, t, key, where, a))
+		out = min(out, indexCoverage(e, t, key, where, a))
 	}
 	return out
 }
@@ -55,50 +61,58 @@ func entityCoverage(e *ir.Effect, t *sqltext.Table, fields []string, a Resolver)
 	return keySame
 }
 
-// satisfies is like coverage for the comparisons of one partial index.
-func satisfies(e *ir.Effect, t *sqltext.Table, key []string, where []sqltext.Column, a Resolver) keyStability {
-	out := keySame
-	if len(where) == 0 {
-		out = keyUnknown
+// indexCoverage is like coverage for one partial index, whose predicate is where.
+func indexCoverage(e *ir.Effect, t *sqltext.Table, key []string, where []sqltext.Column, a Resolver) keyStability {
+	if len(where) == 0 { // the predicate was not understood
+		return keyUnknown
 	}
-	for _, c := range where {
-		value := insertedValue(e, t, c.Name, a)
-		switch admitted := admits(where, c, value); {
+	out := keySame
+	for _, test := range where {
+		testsNull := test.From == sqltext.FromNull
+		requiresNullKey := testsNull && test.Op == "is" && slices.Contains(key, test.Name)
+		excludesEmpty := test.From == sqltext.FromLiteral && test.Op == "<>" && test.Literal == ""
+		switch admitted := admits(where, test, insertedValue(e, t, test.Name, a)); {
 		case admitted == ir.No:
 			return keyMissing
-		case c.From == sqltext.FromNull && c.Op == "is" && slices.Contains(key, c.Name): // null conflicts with nothing
+		case requiresNullKey: // null conflicts with nothing
 			return keyMissing
-		case c.From == sqltext.FromNull, c.From == sqltext.FromLiteral && c.Op == "<>" && c.Literal == "":
-			// The index leaves out deleted rows, or those without a key.
+		case testsNull, excludesEmpty:
+			// A new row is assumed to pass a test such as deleted_at IS NULL or token <> ''.
 		case admitted == ir.Unknown:
 			out = keyUnknown
-		case heuristic.StateColumn.Matches(c.Name):
+		case heuristic.StateColumn.Matches(test.Name):
 			out = keyUnknown // the first row leaves the index when its state changes
 		}
 	}
 	return out
 }
 
-// admits returns whether a value passes c, which is one of the comparisons where of a partial index.
-func admits(where []sqltext.Column, c, value sqltext.Column) ir.Outcome {
+// admits returns whether value passes test, which is one comparison of the predicate where: Yes, No or Unknown.
+func admits(where []sqltext.Column, test, value sqltext.Column) ir.Outcome {
+	isNull := value.From == sqltext.FromNull
+	isKnown := isNull || value.From == sqltext.FromLiteral || value.From == sqltext.FromNow
+
+	// Find out whether the value equals the operand of the test, and then apply the operator.
 	var matches bool
-	switch isNull := value.From == sqltext.FromNull; {
-	case c.InCall, !isNull && value.From != sqltext.FromLiteral && value.From != sqltext.FromNow:
+	switch {
+	case !isKnown:
 		return ir.Unknown
-	case c.From == sqltext.FromNull:
+	case test.InCall: // lower(kind) = 'charge'
+		return ir.Unknown
+	case test.From == sqltext.FromNull: // IS NULL or IS NOT NULL
 		matches = isNull
-	case isNull && c.Op == "<>": // it may stand for IS DISTINCT FROM
+	case isNull && test.Op == "<>": // it may stand for IS DISTINCT FROM
 		return ir.Unknown
-	case isNull && c.Op != "is not":
+	case isNull && test.Op != "is not": // null fails an ordinary comparison
 		return ir.No
-	case c.From != sqltext.FromLiteral, value.From == sqltext.FromNow:
+	case test.From != sqltext.FromLiteral, value.From == sqltext.FromNow: // only literals can be compared
 		return ir.Unknown
-	default: // a list has a comparison for each of its values
+	default: // IN ('a', 'b') is represented by one comparison for each literal
 		matches = slices.ContainsFunc(where, func(other sqltext.Column) bool {
-			return other.Name == c.Name && other.Op == c.Op && sqltext.MayEqual(other.Literal, value.Literal)
+			return other.Name == test.Name && other.Op == test.Op && sqltext.MayEqual(other.Literal, value.Literal)
 		})
 	}
-	switch c.Op {
+	switch test.Op {
 	case "=", "in", "is":
 	case "<>", "not in", "is not":
 		matches = !matches
@@ -116,9 +130,9 @@ func escapesKey(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) bool {
 	traits := t.Traits[keyName(t, key)]
 	differs := func(column string) bool {
 		switch insertedValue(e, t, column, a).From {
-		case sqltext.FromNull:
+		case sqltext.FromNull: // nulls differ, except under NULLS NOT DISTINCT or an expression such as coalesce
 			return traits == 0
-		case sqltext.FromNow: // a date is the same for a day
+		case sqltext.FromNow: // the time differs, unless the column or the index rounds it, as to a date
 			isInstant := strings.Contains(t.Types[column], "time") && !heuristic.PeriodColumn.Matches(column)
 			return isInstant && traits&sqltext.HasExpression == 0
 		}
@@ -134,9 +148,9 @@ func stabilityOfMissing(e *ir.Effect, t *sqltext.Table, key []string, column str
 	}
 	switch traits := t.Traits[keyName(t, key)]; {
 	case traits&sqltext.NullsConflict != 0 && insertedValue(e, t, column, a).From == sqltext.FromNull:
-		return keySame
+		return keySame // UNIQUE NULLS NOT DISTINCT
 	case traits&sqltext.HasExpression != 0 && len(key) > 1:
-		return keyUnknown
+		return keyUnknown // the index may replace the null, as in (order_id, coalesce(line, 0))
 	}
 	return keyMissing
 }
@@ -144,7 +158,10 @@ func stabilityOfMissing(e *ir.Effect, t *sqltext.Table, key []string, column str
 // Uncovers reports whether update takes the row of insert out of every index on which a second insert would conflict.
 func (m *Model) Uncovers(insert, update *ir.Effect, inserted, updated Resolver) bool {
 	t := m.TableOf(insert)
-	if t == nil || len(t.Predicates) == 0 || insert.Statement == nil || update.Statement == nil {
+	if t == nil || len(t.Predicates) == 0 { // no partial index is known
+		return false
+	}
+	if insert.Statement == nil || update.Statement == nil {
 		return false
 	}
 	set := withConstants(update, update.Statement.Updates(), updated)
@@ -154,22 +171,27 @@ func (m *Model) Uncovers(insert, update *ir.Effect, inserted, updated Resolver) 
 			return isAssigned && admits(where, c, value.Column) == ir.No
 		})
 	}
-	return !slices.ContainsFunc(t.Keys, func(key []string) bool {
-		k, _ := stabilityOfKey(insert, insert.Statement, t, key, inserted)
+	for _, key := range t.Keys {
+		if stability, _ := stabilityOfKey(insert, insert.Statement, t, key, inserted); stability >= keyMissing {
+			continue // a second insert would not conflict on this key anyway
+		}
 		predicates := t.Predicates[keyName(t, key)]
-		return k < keyMissing && (predicates == nil || slices.ContainsFunc(predicates, keepsRow))
-	})
+		if predicates == nil || slices.ContainsFunc(predicates, keepsRow) {
+			return false
+		}
+	}
+	return true
 }
 
 // insertedValue returns what the new row of e has in a column of t, which may be its default.
 func insertedValue(e *ir.Effect, t *sqltext.Table, column string, a Resolver) sqltext.Column {
 	unknown := sqltext.Column{From: sqltext.FromUnknown}
-	if slices.ContainsFunc(t.Triggers, func(trigger sqltext.Trigger) bool {
-		return slices.Contains(trigger.Verbs, sqltext.VerbInsert) && trigger.MaySet(column)
-	}) {
-		return unknown
+	for _, trigger := range t.Triggers {
+		if slices.Contains(trigger.Verbs, sqltext.VerbInsert) && trigger.MaySet(column) {
+			return unknown
+		}
 	}
-	if e.Statement == nil {
+	if e.Statement == nil { // an ORM inserts an entity
 		value := fieldFor(e, column)
 		if values := a.Consts(value); len(values) == 1 && a.Sources(value) == ir.FromConst {
 			return sqltext.Column{From: sqltext.FromLiteral, Literal: values[0]}
@@ -185,7 +207,9 @@ func insertedValue(e *ir.Effect, t *sqltext.Table, column string, a Resolver) sq
 		}
 	}
 	switch def, isDefined := t.Defs[column]; {
-	case e.Statement.Partial, !isDefined, def.Generated:
+	case e.Statement.Partial: // the part of the statement that was not read may set the column
+		return unknown
+	case !isDefined, def.Generated:
 		return unknown
 	case def.Default != "":
 		return sqltext.Column{From: def.Default, Literal: def.Literal}

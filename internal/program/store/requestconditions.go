@@ -10,97 +10,126 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
-// This file reads the condition expressions of DynamoDB requests.
+// This file reads the condition expressions of DynamoDB requests, to decide whether one may stop a
+// duplicate or a late message:
+//
+//	attribute_not_exists(id)    stops a duplicate
+//	updated < :sent             stops both
+//	attribute_exists(id)        stops neither
+//
+// A condition is not parsed, but searched for operators and keywords. One whose text is computed at run
+// time may stop anything. In a transaction, a condition that fails for one part cancels all parts.
 
 // RequestCondition stands for a condition expression among the Keys of an [Overwrite].
 const RequestCondition = "condition"
 
-// testsExistence matches a condition that only asks whether an attribute exists. Its groups are "not_" or "", and the attribute.
+// testsExistence matches a condition that only asks whether an attribute exists.
+// Its first group is "not_" or "", and its second is the attribute.
 var testsExistence = regexp.MustCompile(`^\s*attribute_(not_)?exists\s*\(\s*#?(\w+)\s*\)\s*$`)
 
 // requestConditions returns RequestCondition if a condition of e or of its transaction may stop a late message.
-func requestConditions(e *ir.Effect, a Resolver) []string {
-	mayOrder := func(text string) bool {
-		left, right, ok := strings.Cut(text, "=")
-		isOneEquality := ok && !strings.ContainsAny(left+right, "<>=") && !hasKeyword(text, "not", "in", "between")
-		isOptimistic := isOneEquality && strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version")
-		requiresItem := testsExistence.MatchString(text) && !strings.Contains(text, catalog.AttributeAbsent)
-		return !isOptimistic && !requiresItem
-	}
-	isConditional := func(p ir.RequestPart) bool { return mayHaveCondition(p.Condition, a, mayOrder) }
-	if mayHaveCondition(e.Data.Request.Condition, a, mayOrder) || slices.ContainsFunc(e.Data.Request.Beside, isConditional) {
+func requestConditions(e *ir.Effect, values Resolver) []string {
+	request := &e.Data.Request
+	mayStop := func(condition *ir.Lineage) bool { return mayHaveCondition(condition, values, mayStopLateMessage) }
+	partMayStop := func(part ir.RequestPart) bool { return mayStop(part.Condition) }
+	if mayStop(request.Condition) || slices.ContainsFunc(request.Beside, partMayStop) {
 		return []string{RequestCondition}
 	}
 	return nil
 }
 
-// mayHaveCondition reports whether condition is not known, or has a text that satisfies match.
-func mayHaveCondition(condition *ir.Lineage, a Resolver, match func(text string) bool) bool {
-	if texts := a.Consts(condition); len(texts) > 0 {
-		return slices.ContainsFunc(texts, match)
-	}
-	return condition != nil && a.Sources(condition)&^ir.FromConst != 0
+// mayStopLateMessage reports whether a condition may fail because a newer message has been applied.
+func mayStopLateMessage(condition string) bool {
+	onlyRequiresItem := testsExistence.MatchString(condition) && !strings.Contains(condition, catalog.AttributeAbsent)
+	return !onlyRequiresItem && !isVersionEquality(condition)
 }
 
-// MayCancelRepeat reports whether the token or another part of the transaction of e may stop its second run.
-func MayCancelRepeat(e *ir.Effect, a Resolver) bool {
-	if token := e.Data.Request.Token; token != nil && stabilityOfSources(a.Sources(token)) != keyFresh {
+// isVersionEquality reports whether a condition is an optimistic lock such as "version = :v".
+// A late message passes it, because its handler reads the current version first.
+func isVersionEquality(condition string) bool {
+	left, right, ok := strings.Cut(condition, "=")
+	if !ok {
+		return false
+	}
+	hasOtherTest := strings.ContainsAny(left+right, "<>=") || hasKeyword(condition, "not", "in", "between")
+	return !hasOtherTest && strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version")
+}
+
+// mayHaveCondition reports whether condition is not known, or has a text that satisfies match.
+func mayHaveCondition(condition *ir.Lineage, values Resolver, match func(text string) bool) bool {
+	if texts := values.Consts(condition); len(texts) > 0 {
+		return slices.ContainsFunc(texts, match)
+	}
+	return condition != nil && values.Sources(condition)&^ir.FromConst != 0
+}
+
+// MayCancelRepeat reports whether the transaction of e may stop a second run of e, by its idempotency
+// token or by the condition of another part.
+func MayCancelRepeat(e *ir.Effect, values Resolver) bool {
+	isNewEachRun := func(value *ir.Lineage) bool { return stabilityOfSources(values.Sources(value)) == keyFresh }
+	if token := e.Data.Request.Token; token != nil && !isNewEachRun(token) {
 		return true
 	}
-	return slices.ContainsFunc(e.Data.Request.Beside, func(p ir.RequestPart) bool {
-		switch key := absentKey(p.Condition, p.Item, a); {
-		case p.Op == catalog.Delete: // its item is gone
-			return mayHaveCondition(p.Condition, a, func(string) bool { return true })
-		case p.Op == catalog.Save && key != nil && stabilityOfSources(a.Sources(key)) == keyFresh:
+	return slices.ContainsFunc(e.Data.Request.Beside, func(part ir.RequestPart) bool {
+		switch key := absentKey(part.Condition, part.Item, values); {
+		case part.Op == catalog.Delete: // the first run has deleted the item, so any condition may fail
+			return mayHaveCondition(part.Condition, values, func(string) bool { return true })
+		case part.Op == catalog.Save && key != nil && isNewEachRun(key): // a new key is always absent
 			return false
 		}
-		return mayRejectRepeat(p.Condition, a)
+		return mayRejectRepeat(part.Condition, values)
 	})
 }
 
-// absentKey returns the attribute of item that condition requires to be absent, or nil if it is another condition.
-func absentKey(condition, item *ir.Lineage, a Resolver) *ir.Lineage {
-	if texts := a.Consts(condition); len(texts) == 1 {
-		if m := testsExistence.FindStringSubmatch(texts[0]); m != nil && m[1] != "" {
-			return item.Column(m[2])
-		}
+// absentKey returns the value of the attribute id of item if condition is attribute_not_exists(id), or else nil.
+func absentKey(condition, item *ir.Lineage, values Resolver) *ir.Lineage {
+	texts := values.Consts(condition)
+	if len(texts) != 1 {
+		return nil
 	}
-	return nil
+	const negation, attribute = 1, 2 // the groups of testsExistence
+	groups := testsExistence.FindStringSubmatch(texts[0])
+	if groups == nil || groups[negation] == "" {
+		return nil
+	}
+	return item.Column(groups[attribute])
 }
 
 // ClaimsInTransaction reports whether e is a put that cancels its transaction for a duplicate. The
 // key of a table is not known, so no attribute may differ between attempts.
-func ClaimsInTransaction(e *ir.Effect, a Resolver) bool {
+func ClaimsInTransaction(e *ir.Effect, values Resolver) bool {
 	if !e.Atomic || e.Op != catalog.Save || e.Data.Request.Optional {
 		return false
 	}
 	item := e.Data.Whole.Field(catalog.RequestItem)
-	return absentKey(e.Data.Request.Condition, item, a) != nil && a.Sources(item).IsOnlyMessage()
+	return absentKey(e.Data.Request.Condition, item, values) != nil && values.Sources(item).IsOnlyMessage()
 }
 
 // mayRejectRepeat reports whether a condition expression may fail for the second run of its
 // update. A test that the item exists does not, nor does a lower bound such as stock >= :n.
-func mayRejectRepeat(condition *ir.Lineage, a Resolver) bool {
-	return mayHaveCondition(condition, a, func(text string) bool {
+func mayRejectRepeat(condition *ir.Lineage, values Resolver) bool {
+	return mayHaveCondition(condition, values, func(text string) bool {
 		text = strings.ReplaceAll(strings.ToLower(text), ">=", ">")
 		return strings.ContainsAny(text, "=<") || hasKeyword(text, "not", "attribute_not_exists", "in", "between")
 	})
 }
 
 // IsConditionalPut reports whether e is a DynamoDB put whose condition asks for the absence of its item.
-func IsConditionalPut(e *ir.Effect, a Resolver) bool {
-	return e.Data.InRequest && e.Op == catalog.Save && slices.ContainsFunc(a.Consts(e.Data.Request.Condition), func(text string) bool {
+func IsConditionalPut(e *ir.Effect, values Resolver) bool {
+	isPut := e.Data.InRequest && e.Op == catalog.Save
+	return isPut && slices.ContainsFunc(values.Consts(e.Data.Request.Condition), func(text string) bool {
 		return strings.Contains(text, catalog.AttributeAbsent)
 	})
 }
 
 // HasAlternative reports whether the condition of the request e has an OR, by which a
 // conditional put may succeed although its item exists.
-func HasAlternative(e *ir.Effect, a Resolver) bool {
-	return mayHaveCondition(e.Data.Request.Condition, a, func(text string) bool { return hasKeyword(text, "or") })
+func HasAlternative(e *ir.Effect, values Resolver) bool {
+	return mayHaveCondition(e.Data.Request.Condition, values, func(text string) bool { return hasKeyword(text, "or") })
 }
 
 // hasKeyword reports whether an expression has one of the lower-case keywords as a whole word.
 func hasKeyword(expression string, keywords ...string) bool {
-	return slices.ContainsFunc(expressionWords(strings.ToLower(expression)), func(word string) bool { return slices.Contains(keywords, word) })
+	words := expressionWords(strings.ToLower(expression))
+	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(keywords, word) })
 }

@@ -9,80 +9,141 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// This file classifies the writes that a request describes, as in DynamoDB and Elasticsearch.
+// This file decides whether a DynamoDB update is idempotent. The request of an update holds an
+// expression, which is a list of actions (see actions.go), and the values of its placeholders:
+//
+//	UpdateExpression:          "SET paid = :paid ADD total :amount"
+//	ExpressionAttributeValues: {":paid": ..., ":amount": ...}
+//
+// The update is not idempotent if an action builds on the old value, as the ADD does here, and the
+// condition of the request lets a second run through.
+//
+// The functions that classify actions return a [Repeat] if a second run changes the item again, a
+// doubt if that cannot be decided, and neither if the actions are idempotent.
 
-// updateRequestRepeat classifies a DynamoDB update, which is not idempotent if it adds to an
-// attribute and its condition does not exclude the items that it has changed.
-func updateRequestRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
+// updateRequestRepeat returns what a second run of the DynamoDB update e changes. If it returns nil,
+// why says that the update is idempotent, or why that is not known.
+func updateRequestRepeat(e *ir.Effect, values Resolver) (repeat *Repeat, why verdict.Reason) {
 	request := &e.Data.Request
-	texts := a.Consts(request.Update)
-	if len(texts) == 0 && (request.Entries == nil || !request.Update.IsConstant()) {
+	expressions := values.Consts(request.Update)
+	isBuiltFromMap := request.Entries != nil && request.Update.IsConstant()
+	if len(expressions) == 0 && !isBuiltFromMap {
 		return nil, verdict.SQLUnresolved.Reason()
 	}
-	var (
-		repeat *Repeat
-		doubt  verdict.Reason
-	)
-	for _, text := range texts {
-		for _, x := range parseActions(text) {
-			r, why := actionRepeat(e, x, a)
-			if counter := heuristic.CounterColumn.Find(x.attribute()); r != nil && counter.OK() {
-				r, why = nil, counter.Reason(verdict.AuxiliaryName)
-			}
-			repeat, doubt = cmp.Or(repeat, r), cmp.Or(doubt, why)
-		}
+	repeat, doubt := expressionsRepeat(e, expressions, values)
+	if repeat == nil {
+		repeat, why = unboundValuesRepeat(e, values)
 	}
-	why := verdict.Idempotent.Reason()
-	switch {
-	case repeat != nil:
-	case request.Entries != nil:
-		repeat, why = saveRepeat(entriesUpdate(e), a)
-	case len(request.Values) == 0:
-		repeat, why = saveRepeat(e, a)
-	}
-	switch {
-	case repeat == nil:
+	if repeat == nil {
 		return nil, cmp.Or(doubt, why)
-	case mayRejectRepeat(request.Condition, a):
+	}
+	if mayRejectRepeat(request.Condition, values) {
 		return nil, verdict.PossibleGuard.With("the condition of the request")
 	}
 	return repeat, verdict.Reason{}
 }
 
-// actionRepeat classifies one action of the update e. Both results are zero if it is idempotent.
-func actionRepeat(e *ir.Effect, x action, a Resolver) (*Repeat, verdict.Reason) {
-	value, isBound := e.Data.Request.Value(x.placeholder())
-	switch name, unresolved := x.attribute(), verdict.ValueUnresolved.With(x.attribute()); {
-	case x.verb == "REMOVE" && strings.HasSuffix(name, "]"): // the next element of the list takes its place
-		return nil, unresolved
-	case x.verb == "ADD" && isBound && value.IsSet != ir.No: // a set ignores a member that it has
-		if value.IsSet != ir.Yes || a.Sources(requestValue(e, x.placeholder())).Has(ir.FromNondeterministic) {
-			return nil, unresolved
+// unboundValuesRepeat classifies the values of the update e that are not tied to a placeholder. Like the
+// fields of a saved entity, they are idempotent unless the program has computed one from its old value.
+func unboundValuesRepeat(e *ir.Effect, values Resolver) (repeat *Repeat, why verdict.Reason) {
+	switch request := &e.Data.Request; {
+	case request.Entries != nil: // the update assigns each entry of a map
+		return saveRepeat(entriesUpdate(e), values)
+	case len(request.Values) == 0: // the values could not be told apart
+		return saveRepeat(e, values)
+	}
+	return nil, verdict.Idempotent.Reason()
+}
+
+// expressionsRepeat classifies the actions of all the expressions that the update e may have.
+// It returns the first Repeat and the first doubt.
+func expressionsRepeat(e *ir.Effect, expressions []string, values Resolver) (repeat *Repeat, doubt verdict.Reason) {
+	for _, expression := range expressions {
+		for _, act := range parseActions(expression) {
+			found, why := actionRepeat(e, act, values)
+			if counter := heuristic.CounterColumn.Find(act.attribute()); found != nil && counter.OK() {
+				// An attribute such as "attempts" may be meant to count every run.
+				found, why = nil, counter.Reason(verdict.AuxiliaryName)
+			}
+			repeat, doubt = cmp.Or(repeat, found), cmp.Or(doubt, why)
 		}
-	case x.verb == "ADD" && x.placeholder() != "": // a value that was not found may be a set, so that is no error
-		return &Repeat{Kind: RepeatAdd, Column: name, Counts: value.Of == nil || a.Sources(value.Of) == ir.FromConst}, verdict.Reason{}
-	case x.verb != "SET":
-	case x.placeholder() != "": // the program may have computed a sum
-		if slices.ContainsFunc(a.Sums(value.Of), func(d *ir.Delta) bool { return addsToColumn(d, e, name) }) {
-			return &Repeat{Kind: RepeatAdd, Column: name}, verdict.Reason{}
+	}
+	return repeat, doubt
+}
+
+// actionRepeat classifies one action of the update e.
+func actionRepeat(e *ir.Effect, act action, values Resolver) (repeat *Repeat, doubt verdict.Reason) {
+	switch act.verb {
+	case verbAdd:
+		return addActionRepeat(e, act, values)
+	case verbSet:
+		if act.placeholder() != "" {
+			return setPlaceholderRepeat(e, act, values)
 		}
-		if all := requestValue(e, x.placeholder()); a.IsSum(all) && a.Sources(all).Has(ir.FromStored) {
-			return nil, verdict.ReadModifyWrite.With(name)
+		return setFormulaRepeat(act), verdict.Reason{}
+	case verbRemove:
+		// After REMOVE queue[0], the next element takes the place, and a second run may remove it too.
+		if strings.HasSuffix(act.attribute(), "]") {
+			return nil, verdict.ValueUnresolved.With(act.attribute())
 		}
-	case !slices.Contains(x.value, x.target): // the old value is not used
-	case slices.Contains(x.value, "list_append"):
-		return &Repeat{Kind: RepeatAppend, Column: name}, verdict.Reason{}
-	case slices.Contains(x.value, "+"), slices.Contains(x.value, "-"):
-		return &Repeat{Kind: RepeatAdd, Column: name}, verdict.Reason{}
 	}
 	return nil, verdict.Reason{}
 }
 
-// requestValue returns the value of a placeholder of e, or all of its values if they are not told apart.
+// addActionRepeat classifies an action such as "ADD total :v", which adds to a number or to a set.
+func addActionRepeat(e *ir.Effect, act action, values Resolver) (repeat *Repeat, doubt verdict.Reason) {
+	added, isBound := e.Data.Request.Value(act.placeholder())
+	if mayBeSet := isBound && added.IsSet != ir.No; mayBeSet {
+		// A set ignores a member that it has, so it is enough that each run adds the same members.
+		members := requestValue(e, act.placeholder())
+		if added.IsSet == ir.Yes && !values.Sources(members).Has(ir.FromNondeterministic) {
+			return nil, verdict.Reason{}
+		}
+		return nil, verdict.ValueUnresolved.With(act.attribute())
+	}
+	if act.placeholder() == "" {
+		return nil, verdict.Reason{}
+	}
+	// A value that was not found may still be a set. It is treated as a count, which is the milder finding.
+	counts := added.Of == nil || values.Sources(added.Of) == ir.FromConst
+	return &Repeat{Kind: RepeatAdd, Column: act.attribute(), Counts: counts}, verdict.Reason{}
+}
+
+// setPlaceholderRepeat classifies an action such as "SET total = :v". It is idempotent unless the program
+// computes :v from the stored item, as in item.Total + amount.
+func setPlaceholderRepeat(e *ir.Effect, act action, values Resolver) (repeat *Repeat, doubt verdict.Reason) {
+	attribute := act.attribute()
+	assigned, _ := e.Data.Request.Value(act.placeholder())
+	addsToOldValue := func(sum *ir.Delta) bool { return addsToColumn(sum, e, attribute) }
+	if slices.ContainsFunc(values.Sums(assigned.Of), addsToOldValue) {
+		return &Repeat{Kind: RepeatAdd, Column: attribute}, verdict.Reason{}
+	}
+	// Any other sum of stored data may include the old value too.
+	value := requestValue(e, act.placeholder())
+	if values.IsSum(value) && values.Sources(value).Has(ir.FromStored) {
+		return nil, verdict.ReadModifyWrite.With(attribute)
+	}
+	return nil, verdict.Reason{}
+}
+
+// setFormulaRepeat classifies a SET whose value the server computes. It returns nil if the action is idempotent.
+func setFormulaRepeat(act action) *Repeat {
+	uses := func(word string) bool { return slices.Contains(act.value, word) }
+	switch {
+	case !uses(act.target): // SET total = price + :tax
+		return nil
+	case uses("list_append"): // SET tags = list_append(tags, :t)
+		return &Repeat{Kind: RepeatAppend, Column: act.attribute()}
+	case uses("+"), uses("-"): // SET stock = stock - :n
+		return &Repeat{Kind: RepeatAdd, Column: act.attribute()}
+	}
+	return nil // SET created = if_not_exists(created, :now)
+}
+
+// requestValue returns the value of a placeholder of the update e. If the values of the request
+// could not be told apart, the result may include those of the other placeholders.
 func requestValue(e *ir.Effect, placeholder string) *ir.Lineage {
 	if value, _ := e.Data.Request.Value(placeholder); value.Of != nil {
 		return value.Of
@@ -95,48 +156,4 @@ func entriesUpdate(e *ir.Effect) *ir.Effect {
 	update := *e
 	update.Data = ir.Operands{Whole: e.Data.Request.Entries}
 	return &update
-}
-
-// updateExpressionOverwrite returns the overwrite performed by a DynamoDB update such as "SET a = :a", or nil.
-func updateExpressionOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
-	request := &e.Data.Request
-	texts := a.Consts(request.Update)
-	if len(texts) > 1 {
-		return nil
-	}
-	out := &Overwrite{Keys: requestConditions(e, a), placeholders: map[string]string{}}
-	actions := parseActions(strings.Join(texts, ""))
-	onlyAssigns := !slices.ContainsFunc(actions, func(x action) bool { return x.verb == "SET" && x.placeholder() == "" })
-	for _, x := range actions {
-		if x.verb != "SET" || x.placeholder() == "" {
-			continue
-		}
-		name, value := x.attribute(), requestValue(e, x.placeholder())
-		set := &valueflow.Assignment{Name: name, From: a.Sources(value)}
-		if own, _ := request.Value(x.placeholder()); own.Of != nil {
-			set = columnAssignment(sqltext.Column{Name: name, From: sqltext.FromParam}, func(sqltext.Column) *ir.Lineage { return value }, a)
-		} else if !onlyAssigns { // what comes from the message may be the amount of a sum
-			return nil
-		}
-		out.placeholders[name] = x.placeholder()
-		if set != nil {
-			out.Sets = append(out.Sets, *set)
-		}
-	}
-	if request.Entries != nil {
-		if entries := entityOverwrite(entriesUpdate(e), a); entries != nil {
-			out.Sets = append(out.Sets, entries.Sets...)
-		}
-	}
-	return out
-}
-
-// indexesWithoutID reports whether e sends a document to a search index, and leaves it to the
-// server to generate the ID.
-func indexesWithoutID(e *ir.Effect, a Resolver) bool {
-	request := e.Data.Whole
-	if e.Op != catalog.Index || !e.Data.InRequest || !slices.Contains(request.FieldNames(), catalog.IndexRequestBody) {
-		return false
-	}
-	return !slices.Contains(request.FieldNames(), catalog.IndexRequestID) && a.Sources(request.Field(catalog.IndexRequestID))&^ir.FromConst == 0
 }

@@ -7,10 +7,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// UnknownTables returns the tables of the settings that no statement, entity type or
-// migration mentions.
+// UnknownTables returns the tables that the user's settings name, but that no migration, entity type
+// or statement mentions. Such a name is probably misspelled.
 func (m *Model) UnknownTables() []catalog.Named {
-	unknown := slices.DeleteFunc(m.prog.Catalog.NamedTables(), func(t catalog.Named) bool { return m.Schema().Table(t.Name) != nil })
+	isInSchema := func(t catalog.Named) bool { return m.Schema().Table(t.Name) != nil }
+	unknown := slices.DeleteFunc(m.prog.Catalog.NamedTables(), isInSchema)
 	drop := func(names ...string) {
 		unknown = slices.DeleteFunc(unknown, func(t catalog.Named) bool {
 			return slices.ContainsFunc(names, func(name string) bool { return m.prog.Catalog.SameTable(name, t.Name) })
@@ -20,8 +21,8 @@ func (m *Model) UnknownTables() []catalog.Named {
 		if len(unknown) == 0 {
 			break
 		}
-		for _, a := range f.Assigns {
-			drop(a.Owner)
+		for _, assign := range f.Assigns {
+			drop(assign.Owner) // the type whose field is assigned
 		}
 		for n := range f.All() {
 			for _, e := range classify.PossibleEffects(n) {
