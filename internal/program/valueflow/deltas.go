@@ -119,13 +119,13 @@ func (tr *Tracer) sumsIn(v *flow) (out sums) {
 	return out
 }
 
-// below returns c with its outermost frame replaced by base, unless that is nil.
-func (c *frame) below(base *frame) *frame {
+// below returns fr with its outermost frame replaced by base, unless that is nil.
+func (fr *frame) below(base *frame) *frame {
 	switch {
 	case base == nil:
-		return c
-	case c.caller == nil:
+		return fr
+	case fr.caller == nil:
 		return base
 	}
-	return &frame{f: c.f, node: c.node, caller: c.caller.below(base)}
+	return &frame{f: fr.f, node: fr.node, caller: fr.caller.below(base)}
 }

@@ -207,7 +207,7 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 			continue
 		}
 		for _, x := range next {
-			p.visit(x.c, x.o, field+want)
+			p.visit(x.frame, x.lineage, field+want)
 		}
 	}
 }

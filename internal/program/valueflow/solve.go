@@ -295,7 +295,7 @@ func (e *evaluation) ref(c *frame, in input) {
 		if e.reach == allCallers {
 			e.include(part{nil, e.fromCallers(framedInput{c, in})})
 		} else if x, ok := e.bind(c, in); ok {
-			e.lineage(x.c, x.o)
+			e.lineage(x.frame, x.lineage)
 		} else {
 			e.inputs = append(e.inputs, in)
 		}
@@ -366,7 +366,7 @@ func (e *evaluation) arguments(in framedInput) {
 	x, bound := e.bind(in.c, in.input)
 	switch isParam := in.ref.Kind == ir.RefParam; {
 	case bound:
-		e.lineage(x.c, x.o)
+		e.lineage(x.frame, x.lineage)
 	case in.c.caller != nil || in.c.f != in.f:
 		e.ref(&frame{f: in.f}, in.input)
 	case isParam && e.graph.handlers.IsMessageParam(in.f, in.ref.Index):
@@ -382,7 +382,7 @@ func (e *evaluation) arguments(in framedInput) {
 func (e *evaluation) resolve(c *frame, r ir.LineageRef) bool {
 	targets := e.resolveRef(c, r)
 	for _, x := range targets {
-		e.lineage(x.c, x.o)
+		e.lineage(x.frame, x.lineage)
 	}
 	return len(targets) > 0
 }
@@ -447,8 +447,8 @@ func (g *Graph) setScope(c *frame) {
 	c.scope = g.internFrame(key)
 }
 
-// takesFuncFrom reports whether c may capture or be passed a function known in caller.
-func (c *frame) takesFuncFrom(caller *frame) bool {
-	return len(c.f.Free) > 0 && caller.find(c.f.Parent) != nil ||
-		c.node != nil && slices.ContainsFunc(c.node.Args, func(v *ir.Value) bool { return caller.funcOf(v) != "" })
+// takesFuncFrom reports whether fr may capture or be passed a function known in caller.
+func (fr *frame) takesFuncFrom(caller *frame) bool {
+	return len(fr.f.Free) > 0 && caller.find(fr.f.Parent) != nil ||
+		fr.node != nil && slices.ContainsFunc(fr.node.Args, func(v *ir.Value) bool { return caller.funcOf(v) != "" })
 }
