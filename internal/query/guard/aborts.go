@@ -11,6 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file finds code that tolerates a duplicate key inside a transaction, and goes on to commit.
+// MongoDB and PostgreSQL abort the transaction when the insert fails, so that commit fails too.
+
 // HiddenAbort returns a reason if the code commits a MongoDB transaction in which the insert e, at the
 // end of path, has met a duplicate key:
 //
@@ -23,11 +26,11 @@ import (
 // callback until a timeout, so a duplicate is never acknowledged.
 func HiddenAbort(prog *model.Program, path []ir.Call, e *ir.Effect) verdict.Reason {
 	insert := path[len(path)-1].Node
-	mayAbort := insert.Entry.UsesDocuments() && isPlainInsert(e) && paths.TransactionsOf(prog).Place(path) == paths.Inside
-	if mayAbort && commitsAfter(prog, path, outcome.Conflicts) > outcome.Unknown {
-		return verdict.PossibleGuard.With("a duplicate key aborts the transaction, but the code goes on to commit it").At(insert.Pos.Start())
+	if !insert.Entry.UsesDocuments() || !isPlainInsert(e) || !commitsAfterConflict(prog, path) {
+		return verdict.Reason{}
 	}
-	return verdict.Reason{}
+	const detail = "a duplicate key aborts the transaction, but the code goes on to commit it"
+	return verdict.PossibleGuard.With(detail).At(insert.Pos.Start())
 }
 
 // FailsAtCommit is like [HiddenAbort] for PostgreSQL. It reports whether the code singles out the
@@ -36,11 +39,9 @@ func FailsAtCommit(prog *model.Program, path []ir.Call, e *ir.Effect) bool {
 	switch insert := path[len(path)-1].Node; {
 	case !isPlainInsert(e), !prog.AbortsTxOnRejection(insert, e):
 		return false
-	case paths.TransactionsOf(prog).Place(path) != paths.Inside:
+	case !commitsAfterConflict(prog, path):
 		return false
-	case commitsAfter(prog, path, outcome.Conflicts) <= outcome.Unknown:
-		return false
-	case commitsAfter(prog, path, outcome.Fails) > outcome.Unknown: // every error is dropped, so the insert is no claim
+	case commitsAfter(prog, path, outcome.Fails): // the code ignores every error, and does not look for duplicates
 		return false
 	}
 	// A caller may expect the commit to fail, so ask the outermost one that can return an error.
@@ -48,23 +49,45 @@ func FailsAtCommit(prog *model.Program, path []ir.Call, e *ir.Effect) bool {
 	if level < 0 {
 		return false
 	}
-	return prog.Outcomes.Ask(outcome.Question{Path: path[level:], Outcome: outcome.Conflicts, Aborts: true}).Succeeds() == outcome.Never
+	conflict := outcome.Question{Path: path[level:], Outcome: outcome.Conflicts, Aborts: true}
+	return prog.Outcomes.Ask(conflict).Succeeds() == outcome.Never
 }
 
-// commitsAfter returns whether the transaction is committed after the last call of path has the outcome o.
-func commitsAfter(prog *model.Program, path []ir.Call, o outcome.Outcome) outcome.Answer {
-	commits := func(n *ir.Node) bool { return hasKind(n, catalog.Commit) }
-	runsInTx := func(n *ir.Node) bool { return hasKind(n, catalog.RunInTx) }
-	wrapsTx := func(f *ir.Func) bool { return f.Any(runsInTx) || f.Any(commits) }
-	passesCallback := func(n *ir.Node) bool {
-		return runsInTx(n) || slices.ContainsFunc(n.Args, (*ir.Value).IsFunc) && slices.ContainsFunc(prog.IR.Lookup(prog.Calls.Resolve(n).Symbols...), wrapsTx)
-	}
-	// The innermost function that decides on the commit does so by a call, or as a callback by its result.
+// commitsAfterConflict reports whether the insert at the end of path is in a transaction, which the
+// code may go on to commit after a duplicate key.
+func commitsAfterConflict(prog *model.Program, path []ir.Call) bool {
+	return paths.TransactionsOf(prog).Place(path) == paths.Inside && commitsAfter(prog, path, outcome.Conflicts)
+}
+
+// commitsAfter reports whether the code is known to commit, at least sometimes, after the last call of path
+// has the outcome o. It asks the innermost function that decides on the commit. That function either calls
+// Commit, or is the callback of a transaction helper, which commits if the callback returns no error.
+func commitsAfter(prog *model.Program, path []ir.Call, o outcome.Outcome) bool {
 	for level, at := range slices.Backward(path) {
-		if byCall := at.Func.Any(commits); byCall || level > 0 && passesCallback(path[level-1].Node) {
-			answer, _ := prog.Outcomes.Commits(path[level:], o, !byCall)
-			return answer
+		commitsItself := at.Func.Any(isCommitCall)
+		callerCommits := !commitsItself && level > 0 && callsTxHelper(prog, path[level-1].Node)
+		if commitsItself || callerCommits {
+			answer, _ := prog.Outcomes.Commits(path[level:], o, callerCommits)
+			return answer > outcome.Unknown
 		}
 	}
-	return outcome.Unknown
+	return false
 }
+
+// callsTxHelper reports whether n passes a callback to a function, of a library or of the program,
+// that runs a transaction:
+//
+//	withTx(ctx, func(tx *sql.Tx) error { ... })
+func callsTxHelper(prog *model.Program, n *ir.Node) bool {
+	if isRunInTxCall(n) {
+		return true
+	}
+	if !slices.ContainsFunc(n.Args, (*ir.Value).IsFunc) {
+		return false
+	}
+	callees := prog.IR.Lookup(prog.Calls.Resolve(n).Symbols...)
+	return slices.ContainsFunc(callees, func(f *ir.Func) bool { return f.Any(isRunInTxCall) || f.Any(isCommitCall) })
+}
+
+func isCommitCall(n *ir.Node) bool  { return hasKind(n, catalog.Commit) }
+func isRunInTxCall(n *ir.Node) bool { return hasKind(n, catalog.RunInTx) }

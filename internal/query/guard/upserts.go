@@ -9,10 +9,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// This file decides what an upsert without a condition tells a duplicate.
+// This file decides whether the results of an upsert without a condition show that its row already
+// existed. If they do, the upsert can serve as a duplicate check.
 //
-// PostgreSQL counts one row either way, so only a returned column can tell. MySQL counts 1 for an
-// insert, 2 for a changed row, and 0 for an unchanged one, or 1 if the connection has clientFoundRows.
+// PostgreSQL counts one affected row either way, so only a returned column can show it:
+//
+//	INSERT ... ON CONFLICT (id) DO UPDATE SET seen = now() RETURNING xmax = 0
+//
+// For ON DUPLICATE KEY UPDATE, MySQL counts 1 for an insert, 2 for a changed row, and 0 for an unchanged
+// row. With the connection option clientFoundRows, an unchanged row counts 1, like an insert.
 
 // isPlainUpsert reports whether e updates any row with which it conflicts.
 func isPlainUpsert(e *ir.Effect) bool {
@@ -20,39 +25,52 @@ func isPlainUpsert(e *ir.Effect) bool {
 	return s != nil && !s.Partial && s.Conflict == sqltext.ConflictUpdate && !s.Filtered
 }
 
-// upsertSignal returns how e tells of an existing row on a connection without clientFoundRows. It returns 0
-// if that is not known, or e is no upsert.
+// upsertSignal returns how the results of e show an existing row, on a connection without clientFoundRows.
+// It returns the empty set, 0, if that is not known or e is no plain upsert.
 func upsertSignal(e *ir.Effect) signal {
-	s := e.Statement
-	keepsValue := func(c sqltext.Column) bool { // id = id, or id = VALUES(id) in a row of one column
-		isCopy := c.From == sqltext.FromColumnRef || c.From == sqltext.FromExcluded && len(s.Set) == 1
-		return isCopy && heuristic.Unqualified(c.Ref) == c.Name
-	}
-	switch {
-	case !isPlainUpsert(e), len(s.OtherRows) > 0:
+	switch s := e.Statement; {
+	case !isPlainUpsert(e):
+		return 0
+	case len(s.OtherRows) > 0: // the results are about several rows
 		return 0
 	case s.InsertFlag != nil:
 		return byInsertFlag
-	case !s.OnDuplicateKey, s.Returning:
-		return 0
-	case slicex.Count(s.ConflictSet, keepsValue) == len(s.ConflictSet):
-		return byNoRow
-	case slices.ContainsFunc(s.ConflictSet, func(c sqltext.Column) bool { return c.Successor }):
-		return byTwoRows
-	case slices.ContainsFunc(s.ConflictSet, func(c sqltext.Column) bool { return c.From == sqltext.FromNow }):
-		return byTwoRows | orNoRow // within one tick of the column, the time is the same
+	case s.OnDuplicateKey && !s.Returning:
+		return rowCountSignal(s)
 	}
 	return 0
 }
 
-// isClaimingUpsert reports whether e, the effect of a call, records a message and tells whether that is new.
+// rowCountSignal returns the count that MySQL reports if the upsert s meets an existing row, or 0 if it is not known.
+func rowCountSignal(s *sqltext.Statement) signal {
+	keepsValue := func(c sqltext.Column) bool {
+		// If only one column is inserted, it is taken to be the key, so VALUES(id) equals the stored id.
+		isInsertedKey := c.From == sqltext.FromExcluded && len(s.Set) == 1
+		isCopy := c.From == sqltext.FromColumnRef || isInsertedKey
+		return isCopy && heuristic.Unqualified(c.Ref) == c.Name
+	}
+	increments := func(c sqltext.Column) bool { return c.Successor }
+	setsTime := func(c sqltext.Column) bool { return c.From == sqltext.FromNow }
+	switch {
+	case slicex.Count(s.ConflictSet, keepsValue) == len(s.ConflictSet): // id = id
+		return byNoRow
+	case slices.ContainsFunc(s.ConflictSet, increments): // attempts = attempts + 1
+		return byTwoRows
+	case slices.ContainsFunc(s.ConflictSet, setsTime): // seen = NOW(), which a prompt duplicate leaves unchanged
+		return byTwoRows | orNoRow
+	}
+	return 0
+}
+
+// isClaimingUpsert reports whether e, the effect of the call at, is an upsert that records a message
+// and tells the program whether the message is new.
 func (fd *claimFinder) isClaimingUpsert(at ir.Call, e *ir.Effect) bool {
 	switch by := upsertSignal(e); {
 	case by == 0, at.Node.ResultsIgnored:
 		return false
-	case !fd.isInboxRow(e) && !fd.checks.IsKeyedByMessage(e): // the result for business data has other uses
+	case !fd.isInboxRow(e) && !fd.checks.IsKeyedByMessage(e): // it stores business data, and records no message
 		return false
-	case by&(byNoRow|orNoRow) != 0:
+	case by&(byNoRow|orNoRow) != 0: // clientFoundRows would turn that count into 1
 		return fd.countsFoundRows(at.Func) == ir.No
 	}
 	return true
@@ -65,14 +83,16 @@ func (fd *claimFinder) hidesDuplicate(f *ir.Func, e *ir.Effect) bool {
 		return false
 	case s.OnDuplicateKey:
 		return upsertSignal(e) == byNoRow && fd.countsFoundRows(f) == ir.Yes
-	case s.Returning: // the key of business data is returned to be used
+	case s.Returning:
+		// RETURNING id yields the key either way. Outside an inbox, the program may just need that key.
 		return s.ReturnsOnlyKey && fd.isInboxRow(e)
-	default:
+	default: // ON CONFLICT (id) DO UPDATE counts one row either way
 		return len(s.ConflictColumns) > 0
 	}
 }
 
-// countsFoundRows returns whether the programs of f connect to MySQL with clientFoundRows: Yes, No or Unknown.
+// countsFoundRows returns whether a binary that contains f connects to MySQL with clientFoundRows:
+// Yes if its code sets the option, Unknown if configuration may set it, and otherwise No.
 func (fd *claimFinder) countsFoundRows(f *ir.Func) ir.Outcome {
 	for pkg := range fd.prog.IR.FoundRows {
 		if pkg == f.Package || fd.prog.Calls.BinariesOf(pkg).Intersects(fd.prog.Calls.BinariesOf(f.Package)) {
