@@ -8,9 +8,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// This file walks the functions that libraries run; see [ir.Callback]. A task is walked once, however
-// often it runs, since the effects of different rounds are not paired in a loop either. A function
-// that a library keeps for later, such as an HTTP route, is walked as a root.
+// This file walks tasks. A task is a function that the program passes to a library, which runs it as its
+// [ir.Callback] describes:
+//
+//	err := retry.Do(func() error { return publish(event) })
+//
+// The walk treats the library call as one call of the task, however often the task runs, because it does
+// not pair the effects of different iterations of a loop either. A function that a library keeps for
+// later, such as an HTTP route, is no task, and gets a walk of its own.
 
 // tasksOf returns the functions with effects that the library call n runs or starts on this path.
 func (w *Walker) tasksOf(act *activation, s *State, n *ir.Node) []target {
@@ -18,9 +23,9 @@ func (w *Walker) tasksOf(act *activation, s *State, n *ir.Node) []target {
 	for _, arg := range n.Tasks() {
 		tasks := w.funcTargets(w.eval(act, s, arg))
 		switch {
-		case len(tasks) == 0: // it does not depend on the path, as a field does not
+		case len(tasks) == 0: // the walk has not tracked the value, as for a field, so ask the call graph
 			tasks = inTree(w.symbolTargets(w.Prog.Calls.SuppliedFuncs(arg, act.f)), act.tree)
-		case arg.Kind == ir.ValueClosure:
+		case arg.Kind == ir.ValueClosure: // the closure shares its captured variables with this function
 			tasks[0].cells = arg.Of
 		}
 		if tasks = slices.DeleteFunc(tasks, isSkipped); len(tasks) > 0 {
@@ -30,17 +35,20 @@ func (w *Walker) tasksOf(act *activation, s *State, n *ir.Node) []target {
 	return nil
 }
 
-// RunsAsTask reports whether the walk takes the call n to run f, which is one of its tasks.
-// Where only a name suggests that, the signature of f may contradict it.
+// RunsAsTask reports whether the walk assumes that the call n runs f, which is passed to it.
+// If only the name of the callee suggests so, f and the results of n must fit that guess.
 func RunsAsTask(n *ir.Node, f *ir.Func) bool {
 	switch {
 	case !n.Callback().ByName:
 		return true
-	case classify.CanRespond(f): // an endpoint
+	case classify.CanRespond(f): // f is an endpoint, which n registers
 		return false
 	}
-	// A call that runs f has no data to return if f has none. A scheduler returns a job.
-	returnsJob := n.DataResult && n.ErrResult && len(f.Results) == ir.Btoi(f.ErrResult >= 0)
+	// If n returns data although f has none to return, n probably only schedules f:
+	//
+	//	job, err := scheduler.Do(f)
+	taskReturnsData := len(f.Results) != ir.Btoi(f.ErrResult >= 0)
+	returnsJob := n.DataResult && n.ErrResult && !taskReturnsData
 	return !returnsJob || n.StartsGoroutine()
 }
 
@@ -62,32 +70,52 @@ func (w *Walker) runTasks(act *activation, s *State, n *ir.Node) []*State {
 
 // runTask returns the states after the library call n has run t.
 func (w *Walker) runTask(act *activation, s *State, n *ir.Node, t target) (out []*State) {
-	// If t has parameters, the library may pass it a transaction that the walk has not seen.
 	defer func(was bool) { w.seesAllTxs = was }(w.seesAllTxs)
-	c := n.Callback()
-	w.seesAllTxs = w.seesAllTxs && (len(t.f.Params) == 0 || c.Library != "" && c.Runs != catalog.ForEach)
-
-	returnsOutcome := c.Result == catalog.ToCaller || c.ByName && n.ErrResult
-	for _, x := range w.invoke(act, s, n, t, w.taskArgs(act, s, n, t.f)) {
-		switch {
-		case returnsOutcome:
-		case t.f.ErrResult >= 0 && x.outcomeOf(n.ErrKey()) == ir.Yes:
-			continue // the walk cannot follow this error, so the rules ask package outcome about it
-		default:
-			x.setOutcome(n.ErrKey(), ir.Unknown)
-			x.setOutcome(n.BoolKey(), ir.Unknown)
+	if mayPassUnseenTx(n, t.f) {
+		w.seesAllTxs = false
+	}
+	for _, after := range w.invoke(act, s, n, t, w.taskArgs(act, s, n, t.f)) {
+		if !returnsTaskOutcome(n) {
+			if hasFailed := t.f.ErrResult >= 0 && after.outcomeOf(n.ErrKey()) == ir.Yes; hasFailed {
+				continue // the walk cannot follow this error, so the rules ask package outcome about it
+			}
+			// invoke has taken the results of the task for those of n.
+			after.setOutcome(n.ErrKey(), ir.Unknown)
+			after.setOutcome(n.BoolKey(), ir.Unknown)
 		}
-		out = append(out, x)
+		out = append(out, after)
 	}
 	return out
 }
 
-// taskArgs returns the arguments with which n calls task. A library passes on the context that it is given.
+// mayPassUnseenTx reports whether the library call n may give task a transaction that the walk has not
+// seen. A library outside the catalog may pass anything, and the item of a collection may hold anything.
+func mayPassUnseenTx(n *ir.Node, task *ir.Func) bool {
+	if len(task.Params) == 0 {
+		return false
+	}
+	callback := n.Callback()
+	return callback.Library == "" || callback.Runs == catalog.ForEach
+}
+
+// returnsTaskOutcome reports whether the library call n returns the error or bool of its task.
+// A call that is recognized only by its name is assumed to do so if it returns an error.
+func returnsTaskOutcome(n *ir.Node) bool {
+	callback := n.Callback()
+	isAssumed := callback.ByName && n.ErrResult
+	return callback.Result == catalog.ToCaller || isAssumed
+}
+
+// taskArgs returns the arguments with which n calls task. They are unknown, except that a library
+// of the catalog passes on the context that it is given.
 func (w *Walker) taskArgs(act *activation, s *State, n *ir.Node, task *ir.Func) []value {
 	args := make([]value, len(task.Params))
-	given := slices.IndexFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Context" })
-	if len(args) > 0 && task.Params[0].Type == "Context" && given >= 0 && n.Callback().Library != "" {
-		args[0] = w.eval(act, s, n.Args[given])
+	takesContext := len(task.Params) > 0 && task.Params[0].Type == "Context"
+	if !takesContext || n.Callback().Library == "" {
+		return args
+	}
+	if i := slices.IndexFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Context" }); i >= 0 {
+		args[0] = w.eval(act, s, n.Args[i])
 	}
 	return args
 }
