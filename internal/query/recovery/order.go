@@ -11,7 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
 
-// This file checks that a relay keeps the order that the keys of its messages ask for.
+// This file checks that a relay sends the rows that share an ordering key in their order, even if a send fails.
 
 // IsOvertaken reports whether a row whose send fails is sent again only after a later row with its key:
 //
@@ -22,25 +22,33 @@ import (
 func (s *Steps) IsOvertaken(send Query) bool {
 	read := s.Reads[0]
 	switch sql := read.Effect.Statement; {
-	case !read.Many, !s.isKeyedByEntity(send):
+	case !read.Many: // there is no later row in the batch
+		return false
+	case !s.isKeyedByEntity(send): // the messages ask for no order
 		return false
 	case sql != nil && (sql.Partial || sql.PicksFromGroups): // a batch may have only the first row of each key
 		return false
 	case s.Marking(send).Fault != NoFault, s.givesUp(send): // the row is not sent again
 		return false
 	}
+	return s.sendsNextRowAfterFailure(send)
+}
+
+// sendsNextRowAfterFailure reports whether the loop over the rows goes on to send the next row when send fails.
+// That loop is the innermost one around send that continues after a success, which a retry loop does not.
+func (s *Steps) sendsNextRowAfterFailure(send Query) bool {
 	for level, at := range slices.Backward(send.Path) {
 		if !at.Node.InLoop {
 			continue
 		}
 		inLoop := send
 		inLoop.Path = send.Path[level:]
-		after := s.after(inLoop, outcome.Fails)
-		if !after.IsComplete() || maySkipRows(at) {
-			return false
+		afterFailure := s.after(inLoop, outcome.Fails)
+		if !afterFailure.IsComplete() || maySkipRows(at) {
+			return false // the relay may hold the later rows back
 		}
-		if s.after(inLoop, outcome.Succeeds).MovesOn(at) { // it is no retry
-			return after.MovesOn(at) && after.TakesNextItem() && !repeatsQuery(at, read)
+		if isRowLoop := s.after(inLoop, outcome.Succeeds).MovesOn(at); isRowLoop {
+			return afterFailure.MovesOn(at) && afterFailure.TakesNextItem() && !repeatsQuery(at, s.Reads[0])
 		}
 	}
 	return false
@@ -48,23 +56,38 @@ func (s *Steps) IsOvertaken(send Query) bool {
 
 // isKeyedByEntity reports whether send has an ordering key that takes effect, and that several rows may share.
 func (s *Steps) isKeyedByEntity(send Query) bool {
-	p := s.index.producers().At(send.Library)
-	return p != nil && slices.ContainsFunc(p.Keys(), func(key producer.Key) bool {
-		namesRow := func(part ir.TextPart) bool {
-			field := strings.ToLower(heuristic.Unqualified(part.Location))
-			return heuristic.PrimaryKeyColumn.Matches(field) || heuristic.MessageIDColumn.Matches(field)
+	sender := s.index.producers().At(send.Library)
+	if sender == nil {
+		return false
+	}
+	return slices.ContainsFunc(sender.Keys(), func(key producer.Key) bool {
+		switch {
+		case len(key.Path) == 0, !slices.Contains(send.Path, key.Path[0]): // the key is not set on this path
+			return false
+		case key.Kind != ir.OrderingVariable:
+			return false
+		case sender.KeepsTogether(key) == ir.No: // messages with one key are spread anyway
+			return false
 		}
-		isOwn := len(key.Path) > 0 && slices.Contains(send.Path, key.Path[0])
-		return isOwn && key.Kind == ir.OrderingVariable && p.KeepsTogether(key) != ir.No && !slices.ContainsFunc(key.Text, namesRow)
+		return !slices.ContainsFunc(key.Text, isUniquePerRow)
 	})
 }
 
-// maySkipRows reports whether the loop around a call tests more than errors before it, as for keys that have failed.
+// isUniquePerRow reports whether a part of a key is named like the ID of a row or message, as row.ID is.
+func isUniquePerRow(part ir.TextPart) bool {
+	field := strings.ToLower(heuristic.Unqualified(part.Location))
+	return heuristic.PrimaryKeyColumn.Matches(field) || heuristic.MessageIDColumn.Matches(field)
+}
+
+// maySkipRows reports whether the loop around a call may skip it for a reason other than an error or a shutdown:
+//
+//	if failedKeys[row.Key] { continue }
 func maySkipRows(at ir.Call) bool {
 	f := at.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
 	return slices.ContainsFunc(cfg.GraphOf(f).Decisions(at.Node), func(d cfg.Decision) bool {
-		return d.Index != head && cfg.InLoop(f, d.Index, head) && !d.If.TestsError() && !d.If.Is(ir.TestsContextDone)
+		isInBody := d.Index != head && cfg.InLoop(f, d.Index, head)
+		return isInBody && !d.If.TestsError() && !d.If.Is(ir.TestsContextDone)
 	})
 }
 
