@@ -1,7 +1,6 @@
 package earlyack
 
 import (
-	"math"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -9,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
@@ -78,81 +76,4 @@ func mayAnswerNotedErrors(prog *ir.Program) bool {
 		hasRouter = hasRouter || f.Any(func(n *ir.Node) bool { return catalog.NotingRouters.Has(n.Static) })
 	}
 	return !hasRouter || !prog.Whole // the middleware is installed in code that was not read
-}
-
-// answerPart returns the part of the result of the handler f that its framework reads, or nil.
-func (r rule) answerPart(f *ir.Func) *outcome.Part {
-	var part outcome.Part
-	switch r.p.Handlers.ResultUse(f) {
-	case handlers.ResultHasStatus:
-		part.Key = catalog.StatusKey
-	case handlers.ResultListsFailures:
-		part.Key, part.IsList = catalog.FailuresKey, true
-	default:
-		return nil
-	}
-	if f.Exchange.Result != ir.MapResult {
-		part.Key, part.Field = "", f.Exchange.Field
-	}
-	return &part
-}
-
-// resultAcks reports whether the data that the handler returns in e acknowledges the message.
-func (d delivery) resultAcks(e outcome.Ending) ir.Outcome {
-	switch d.p.Handlers.ResultUse(d.root) {
-	case handlers.ResultHasStatus:
-		switch {
-		case e.Part.Within(300, 599):
-			return ir.No
-		case e.Part.Within(200, 299):
-			return ir.Yes
-		case e.Answer == ir.No && d.root.Exchange.Result == ir.StatusResult: // huma answers nil with 204
-			return ir.Yes
-		}
-	case handlers.ResultListsFailures:
-		switch {
-		case e.Part.Within(1, math.MaxInt64):
-			return ir.No
-		case e.Part.Within(0, 0):
-			return ir.Yes
-		}
-	}
-	if d.answersAsUsual {
-		return ir.Yes
-	}
-	return ir.Unknown
-}
-
-// abandonsBatch reports whether the handler stops at the message that fails, and lists no other.
-// SQS then deletes the later ones, whereas a stream resumes at the one that is listed.
-//
-//	if err != nil { out.BatchItemFailures = append(out.BatchItemFailures, failure); break }
-func (d delivery) abandonsBatch(result *outcome.Result) bool {
-	switch {
-	case !d.handler.PartialBatch, !catalog.QueueEvents.Has(d.root.Exchange.LambdaEvent):
-		return false
-	case !d.path[0].Node.InLoop, result.MovesOn(d.path[0]), len(result.Endings()) == 0:
-		return false
-	}
-	return !slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool {
-		listsOne := e.How == outcome.Returns && e.Err == ir.No && e.Part.Within(1, 1)
-		return !listsOne || e.HasMovedOn
-	})
-}
-
-// onlyStoresEvent reports whether all that the webhook f does is to hand its event to a queue or
-// a table of jobs. No receiver can do more for a sender that does not retry.
-func (c *checker) onlyStoresEvent(f *ir.Func) bool {
-	stores := false
-	for _, w := range c.subjectsOf(f) {
-		switch e := w.Effect; {
-		case e == nil:
-			return false
-		case e.Kind == catalog.OutboxWrite, e.Kind == catalog.Publish && !e.Transient, addsRow(e) && c.p.Handlers.IsOnQueue(e):
-			stores = true
-		case ir.KindOf(e)&durableKinds != 0 && !recordsMessageID(e):
-			return false
-		}
-	}
-	return stores
 }

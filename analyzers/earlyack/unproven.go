@@ -1,0 +1,97 @@
+package earlyack
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// unprovenFailure returns a reason unless each failure of the work in and below f is shown to
+// keep the message from being acknowledged.
+func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
+	for _, w := range c.subjectsOf(f) {
+		if why := cmp.Or(c.outputOf(w).doubt, c.unrunTask(w)); why.IsValid() {
+			return why
+		}
+		if isOnlyQueued(w) {
+			continue
+		}
+		s := c.settlementOf(w)
+		onlyPrepares := w.Effect == precondition || hasKind(w, catalog.Read) || hasKind(w, catalog.Bind) || testsShutdown(w.Path[len(w.Path)-1])
+		if s.alwaysGivesUp && !s.rejected && !onlyPrepares && !c.p.Recovery.KeepsRejected(f).IsSafe() { // as with river.JobCancel(err)
+			return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
+		}
+		if s.lost == outcome.Never && !c.mayDiscard(f, s) || onlyPrepares && !c.skipsWrite(w) {
+			continue
+		}
+		code := verdict.ErrorUnfollowed
+		if s.lost == outcome.Always {
+			code = verdict.ErrorIgnored
+		}
+		n := w.Path[c.dropLevel(w)].Node
+		return code.With(n.Text).At(n.Pos.Start())
+	}
+	return verdict.Reason{}
+}
+
+// mayDiscard reports whether f rejects a message for good, and no dead-letter queue is known to take it.
+func (c *checker) mayDiscard(f *ir.Func, s settlement) bool {
+	switch {
+	case !s.rejected, c.p.Recovery.KeepsRejected(f).IsSafe():
+		return false
+	case s.requeued: // d.Nack(false, !d.Redelivered) gives up only after a retry
+		return c.p.Store.LosesRejected()
+	}
+	return true
+}
+
+// dropLevel returns the index in the path of w of the innermost function that does not return the failure
+// of the last call as an error, or 0.
+func (c *checker) dropLevel(w paths.Witness) int {
+	path := w.Path
+	for i := len(path) - 1; i > 0; i-- {
+		if path[i].Func.Synthetic || path[i].Func.LoopBody {
+			continue
+		}
+		after := c.p.Outcomes.After(path[i:], failureOf(w))
+		if after.IsOutOfReach() { // its callers must not be blamed for that
+			after = c.p.Outcomes.After(path[i:i+1], outcome.Fails)
+		}
+		if after.Succeeds() > outcome.Unknown {
+			return i
+		}
+	}
+	return 0
+}
+
+// skipsWrite reports whether the failure of a read prevents a write in any function on its path.
+func (c *checker) skipsWrite(read paths.Witness) bool {
+	for level := range slices.Backward(read.Path) {
+		if c.skippedWrite(read, level).Effect != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// skippedWrite returns a write that the failure of a read prevents, in the function at the given
+// level of its path. It returns a zero Witness if there is none.
+func (c *checker) skippedWrite(read paths.Witness, level int) paths.Witness {
+	if read.Effect == precondition {
+		return c.skippedWork(read, level)
+	}
+	at := read.Path[level]
+	for _, w := range c.subjectsOf(at.Func) {
+		follows := w.Node() != at.Node && cfg.GraphOf(at.Func).Precedes(at.Node, w.Node()) && !cfg.OnErrorPath(w.Path)
+		if isWrite(w) && follows && c.p.Outcomes.After(read.Path[level:], outcome.Fails).Runs(w.Path) == outcome.Never {
+			return w
+		}
+	}
+	return paths.Witness{}
+}

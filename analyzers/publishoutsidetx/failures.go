@@ -1,0 +1,140 @@
+package publishoutsidetx
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// hidesFailedEffect reports whether the delivery may end although the later effect of s has failed.
+func (s candidate) hidesFailedEffect() bool {
+	switch {
+	case s.rejectsOnFailure(s.Candidate):
+		return true
+	case s.Category == insideTx: // see redeliveryRepeats
+		return false
+	case s.Category == beforeWrite:
+		return s.Other().Dropped || s.hidesFailure(s.Func, published|writeFailed)
+	case s.Site().Dropped: // the error of the publish is discarded
+		return true
+	case s.keepsFailureToItself(): // the callers succeed despite the failure
+		return true
+	}
+	for f := s.Func; f != nil; f = s.prog.IR.Funcs[f.Parent] {
+		if s.hidesFailedPublish(f) {
+			return true
+		}
+	}
+	return false
+}
+
+// rejectsOnFailure reports whether the function of s answers a failed publish by rejecting
+// the delivery, and never by requeueing it.
+func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
+	at := s.Site().Path[0]
+	if !mayLoseMessage(s) || !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) {
+		return false
+	}
+	after := c.prog.Outcomes.FailureOf(at.Func, at.Node)
+	return after.IsComplete() && !after.Causes(requeues) && after.Causes(func(e *ir.Effect) bool { return e.Drops })
+}
+
+// keepsFailureToItself reports whether the function of s has no result, and each caller goes on to
+// succeed although the publish fails:
+//
+//	func alert(id string) { save(id); if err := publish(id); err != nil { log.Print(err) } }
+func (s candidate) keepsFailureToItself() bool {
+	site := s.Site().Path
+	if len(s.Func.Results) > 0 || s.Func.Parent != "" {
+		return false
+	}
+	mayNotice := func(caller ir.Call) bool {
+		return s.endsAfterFailure(append([]ir.Call{caller}, site...)) != outcome.Always
+	}
+	callers := s.callersInHandler(site[0])
+	return len(callers) > 0 && !slices.ContainsFunc(callers, mayNotice)
+}
+
+// hidesFailedPublish reports whether f, which is or encloses the function of s, may
+// acknowledge the message after this publish fails.
+func (s candidate) hidesFailedPublish(f *ir.Func) bool {
+	if f == s.Func && s.requeuesOnFailure() { // whatever it does after another failure
+		return false
+	}
+	if f == s.Func && s.Site().PropagatesError(s.prog.Program) {
+		return s.walker.MayReturnWith(f.Symbol, ackedAfterFailure) // any hidden error is that of another publish
+	}
+	return s.hidesFailure(f, publishFailed)
+}
+
+// hidesFailure reports whether f may return nil or acknowledge the message after
+// the given failure.
+func (c *checker) hidesFailure(f *ir.Func, failure paths.Bits) bool {
+	if c.walker.MayReturnWith(f.Symbol, ackedAfterFailure) {
+		return true
+	}
+	h, handler := c.prog.Handlers.Root(f.Symbol)
+	if (handler && h.Ack == ir.AckExplicit) || f.ErrResult < 0 {
+		return false // an unacknowledged message is redelivered
+	}
+	return c.walker.MaySucceedWith(f.Symbol, failure, republished, false)
+}
+
+// requeuesOnFailure reports whether every failure of the publish of s leads to a request for a redelivery.
+func (s candidate) requeuesOnFailure() bool {
+	if !s.Func.Any(func(n *ir.Node) bool { return n.HasEffect(requeues) }) {
+		return false
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		return 0, e.Node.Delivery || summary.CallReaches(s.prog.Summary, e.Node, ir.Receives)
+	}
+	after := s.prog.Outcomes.Ask(outcome.Question{Path: s.Site().Path, Outcome: outcome.Fails, Watch: watch})
+	otherwise, _ := after.Ends(func(e outcome.Ending) bool {
+		return e.How != outcome.Stops || e.At.ForOtherItem || !e.At.Node.HasEffect(requeues)
+	})
+	return otherwise == outcome.Never
+}
+
+func requeues(e *ir.Effect) bool {
+	return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !e.Drops)
+}
+
+// givesUpDelivery reports whether the message is settled before the call at, or despite each of its failures.
+func (c *checker) givesUpDelivery(at ir.Call) bool {
+	settlesFirst := func(n *ir.Node) bool {
+		return n.Kind == ir.NodeCall && n.HasEffect((*ir.Effect).EndsRedelivery) && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
+	}
+	if isSettled := at.Func.Any(settlesFirst); isSettled || !at.Node.ErrResult {
+		return isSettled
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		sendsCopy := c.publishes(e.Node) && e.IsReaction()
+		return 0, sendsCopy || summary.CallReaches(c.prog.Summary, e.Node, ir.Receives)
+	}
+	after := c.prog.Outcomes.Ask(outcome.Question{Path: []ir.Call{at}, Outcome: outcome.Fails, Watch: watch})
+	answer, _ := after.Ends(func(e outcome.Ending) bool { return c.endsDelivery(at.Func, e) })
+	return answer == outcome.Always
+}
+
+// endsDelivery reports whether no redelivery follows the ending e of f.
+func (c *checker) endsDelivery(f *ir.Func, e outcome.Ending) bool {
+	if e.How == outcome.Stops {
+		return !e.At.ForOtherItem && e.At.Node.HasEffect((*ir.Effect).EndsRedelivery)
+	}
+	return f.ErrResult >= 0 && e.Err == ir.No && !c.prog.Summary.Reach(f.Symbol).Has(ir.Receives)
+}
+
+// callersInHandler returns the calls of the function of at, unless that receives the message.
+func (c *checker) callersInHandler(at ir.Call) []ir.Call {
+	if _, isRoot := c.prog.Handlers.Root(at.Func.Symbol); isRoot {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.prog.Calls.Edges().Callers[at.Func]), func(caller ir.Call) bool {
+		return !c.prog.Handlers.Reaches(caller.Func.Symbol)
+	})
+}

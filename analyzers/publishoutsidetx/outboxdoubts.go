@@ -1,0 +1,178 @@
+package publishoutsidetx
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// outboxOnlyByName applies to an insert into a table named outbox that no relay reads.
+// It keeps a name alone from making the site safe.
+func outboxOnlyByName(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx {
+		return verdict.Reason{}
+	}
+	return o.unconfirmedOutbox(o.Path[len(o.Path)-1])
+}
+
+// unconfirmedOutbox returns a reason if a call writes to a table that is an outbox
+// only by its name.
+func (c *checker) unconfirmedOutbox(at ir.Call) verdict.Reason {
+	n := at.Node
+	for i := range n.Effects {
+		e := &n.Effects[i]
+		declared := e.Outbox || e.Annotated
+		ofLibrary := e.Broker != "" || (n.Entry != nil && n.Entry.Kind == catalog.OutboxWrite)
+		if e.Kind != catalog.OutboxWrite || declared || ofLibrary {
+			continue
+		}
+		if m := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...); m.OK() && !c.prog.Recovery.HasRelay(e) {
+			why := m.Reason(verdict.OutboxName)
+			why.Detail, why.Symbol = m.Name, cmp.Or(e.Table, "TABLE")
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// commitUnseen applies to an outbox row whose function begins the transaction, and does not end it.
+func commitUnseen(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx || !slices.ContainsFunc(o.Path, o.txEnds.Missing) {
+		return verdict.Reason{}
+	}
+	return verdict.HandleUnresolved.With("no commit was found")
+}
+
+// changeAfterCommit applies to an outbox row if its function needs a further write after the commit:
+//
+//	assign(tx, job); outbox.Add(tx, moved); tx.Commit(); return release(db, job)
+//
+// The event may describe that change too.
+func changeAfterCommit(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx {
+		return verdict.Reason{}
+	}
+	row := o.Path[0]
+	f := o.prog.IR.Outermost(row.Func)
+	g := cfg.GraphOf(f)
+	commitsRow := func(n *ir.Node) bool {
+		if f != row.Func {
+			return n.UsesClosure(row.Func.Symbol)
+		}
+		isCallback := n == row.Node && check.HasEffect(catalog.RunInTx)(row)
+		return isCallback || n.Kind == ir.NodeCall && o.commits.At(ir.Call{Func: f, Node: n}) && g.Precedes(row.Node, n)
+	}
+	for n := range f.Calls() {
+		reaches := func(kind ir.Kinds) bool { return summary.CallReaches(o.prog.Summary, n, kind) }
+		switch {
+		case !reaches(ir.Writes), reaches(ir.WritesOutbox), reaches(ir.Publishes): // no change, or one with its own event
+		case g.OnErrorPath(n): // it answers a failure
+		case o.walker.IgnoresError(f, n): // the function does not need it
+		case !n.ErrResult && !n.ErrField && !n.DataResult: // no result, not even a row to scan, can report a failure
+		case f.Any(func(commit *ir.Node) bool { return commit != n && commitsRow(commit) && g.Before(commit, n) }):
+			if o.writes.At(ir.Call{Func: f, Node: n}).Code == verdict.UnrelatedWrite {
+				return verdict.UnrelatedWrite.With(n.Text).At(n.Pos.Start())
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// wakeUpWithoutOutbox applies to a publish after an outbox row if another caller stores no
+// row, or the table is an outbox only by its name.
+func wakeUpWithoutOutbox(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxWakeUp {
+		return verdict.Reason{}
+	}
+	return cmp.Or(o.withoutOutbox[o.Node()], o.unconfirmedOutboxes.Before(o.Path))
+}
+
+// earlyEvent applies if the stored event is also published before its transaction commits.
+func earlyEvent(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxWakeUp || !o.InTx || len(o.Node().Origins) == 0 {
+		return verdict.Reason{}
+	}
+	return verdict.UnrelatedWrite.With("the transaction of the outbox row can still be rolled back")
+}
+
+// secondMessage applies to a publish after an outbox row if it may be another event, which the
+// relay would not repeat:
+//
+//	outbox.Add(tx, OrderPlaced{id}); tx.Commit(); publish(StockReserved{id})
+//
+// Without this case, the loss of that event would be called safe.
+func secondMessage(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxWakeUp {
+		return verdict.Reason{}
+	}
+	return o.doubtWakeUp(o.Path[0])
+}
+
+// doubtWakeUp returns a reason unless a publish is given no data, the stored event itself, or
+// only what the insert of its row has returned. Sharing values with the row proves nothing.
+func (c *checker) doubtWakeUp(publish ir.Call) verdict.Reason {
+	sent := publish.Node
+	if len(sent.Origins) == 0 {
+		return verdict.Reason{}
+	}
+	store := "the outbox"
+	for n := range publish.Func.Calls() {
+		if n == sent || !summary.CallReaches(c.prog.Summary, n, ir.WritesOutbox) {
+			continue
+		}
+		onlyStoresRow := !summary.CallReaches(c.prog.Summary, n, ir.Writes) // otherwise it may return an entity
+		sendsResult := slices.Equal(sent.DirectOrigins, []ir.Origin{{Kind: ir.OriginCall, Index: n.ID}})
+		if onlyStoresRow && sendsResult || passSameEvent(n, sent) {
+			return verdict.Reason{}
+		}
+		store = n.Text
+	}
+	return verdict.UnrelatedWrite.With("the message may not be the one that " + store + " stores")
+}
+
+// passSameEvent reports whether a publish is given the very event that store was, and nothing more.
+func passSameEvent(store, publish *ir.Node) bool {
+	isStoredEvent := func(v *ir.Value) bool {
+		hasSameType := func(stored *ir.Value) bool { return stored.Type == v.Type }
+		return heuristic.EventType.Matches(v.Type) && slices.ContainsFunc(store.Args, hasSameType)
+	}
+	isOther := func(o ir.Origin) bool { return !slices.Contains(store.DirectOrigins, o) }
+	return slices.ContainsFunc(publish.Args, isStoredEvent) && !slices.ContainsFunc(publish.DirectOrigins, isOther)
+}
+
+// relayThatWrites applies to an apparent relay that writes without having read any rows, or
+// inserts one before it publishes.
+func relayThatWrites(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.Relay {
+		return verdict.Reason{}
+	}
+	var doubt verdict.Reason
+	if !o.reads.Before(o.Path).IsValid() {
+		doubt = o.writes.Before(o.Path)
+	}
+	return cmp.Or(doubt, o.inserts.Earlier(o.Path))
+}
+
+// readsRows returns a reason if a call yields rows that a relay could publish.
+func readsRows(at ir.Call) verdict.Reason {
+	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read || e.Statement != nil && e.Statement.Returning }) {
+		return verdict.Relay.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// insertsRow returns a reason if a call inserts a row. A relay does not insert rows
+// before it publishes.
+func insertsRow(at ir.Call) verdict.Reason {
+	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert && !e.IsAuxiliary() }) {
+		return verdict.UnrelatedWrite.With(at.Node.Text)
+	}
+	return verdict.Reason{}
+}
