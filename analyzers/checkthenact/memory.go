@@ -9,11 +9,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file recognizes a mark in memory that outlives a failed attempt:
+// This file recognizes a handler that marks a message as seen in process memory before it does the work:
 //
 //	if _, seen := recent.Get(e.EventID); seen { return nil }
 //	recent.Set(e.EventID, true)
-//	return save(e) // after a failure, the redelivery is skipped
+//	return save(e)
+//
+// If save fails, the mark stays, so the redelivery is skipped and the message is lost.
 
 // marksMessageID reports whether s sets a key before the work, and that key is named like the ID of a message.
 func marksMessageID(s *paths.Candidate) bool {
@@ -22,15 +24,21 @@ func marksMessageID(s *paths.Candidate) bool {
 		return false
 	}
 	isID := func(field string) bool { return heuristic.MessageIDColumn.Matches(heuristic.Unqualified(field)) }
-	return isID(access.Key.MessageField) || slices.ContainsFunc(access.Key.Refs, func(r ir.LineageRef) bool { return isID(r.Field) })
+	refersToID := func(ref ir.LineageRef) bool { return isID(ref.Field) }
+	return isID(access.Key.MessageField) || slices.ContainsFunc(access.Key.Refs, refersToID)
 }
 
-// losesOnlyRetry reports whether the harm of the mark in v is that it drops a redelivery. The work is
-// not shown to be applied twice after a restart: it may be repeated, or the database has a claim of its own.
+// losesOnlyRetry reports whether a skipped redelivery is the only harm shown for v. A mark in memory
+// is normally reported because a restart erases it, so that the work is applied twice. That
+// explanation would be wrong if the work is idempotent, or has a claim of its own in the database.
 func (c *checker) losesOnlyRetry(g *guard.Check, v violation) bool {
 	work := v.Second
 	switch {
-	case v.category != volatile, v.Category != markBefore, work.Effect == nil, c.hasAccess(g, ir.KeyDelete):
+	case v.category != volatile, v.Category != markBefore: // not a volatile mark before the work
+		return false
+	case work.Effect == nil: // the work is unknown
+		return false
+	case c.hasAccess(g, ir.KeyDelete): // the mark may be removed after a failure
 		return false
 	case v.endsInCommit():
 		return work.ReportedFrame().Func.Any(func(n *ir.Node) bool { return n.HasEffect(guard.IsClaimingInsert) })

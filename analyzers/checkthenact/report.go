@@ -1,7 +1,6 @@
 package checkthenact
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -16,7 +15,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// report reports a violation of check g.
+// This file turns a violation of a duplicate check into a report: it chooses the call that the
+// finding points at, and adds what ranking and fixes need to know. message.go supplies the text.
+//
+// A violation v has two categories. v.category is the one that the user sees. v.Category is that of
+// the underlying candidate, and may be finer, such as racyUpdate for checkOutside; see rule.go.
+
+// report records a finding for the violation v of the check g.
 func (c *checker) report(g *guard.Check, v violation) {
 	at := site(c.p, g, v.Candidate, v.category)
 	if at.Node == nil {
@@ -27,46 +32,34 @@ func (c *checker) report(g *guard.Check, v violation) {
 		inHelper = new(check.NewFinding(at, Name, v.category, ""))
 		v.Candidate, at = inner, inner.First.ReportedFrame()
 	}
+	calls := slices.Concat([]ir.Call{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
+	r := &report{
+		site:    check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls},
+		finding: c.violationFinding(g, v, at),
+		harm:    c.harmOf(v),
+	}
+	r.finding.InHelper = inHelper
+	r.cite = func(_ *paths.Chain, found guard.Evidence) bool { return r.citeWrite(g, v, found) }
+	c.add(g.Func, r)
+}
+
+// violationFinding returns the finding for v, positioned at the given call.
+func (c *checker) violationFinding(g *guard.Check, v violation, at ir.Call) finding.Finding {
 	effect := effectOf(v.Candidate).ReportedFrame()
 	f := check.NewFinding(at, Name, v.category, message(g, v, at, effect), steps(g, v, effect.Node)...)
-	f.InHelper = inHelper
-	if !c.p.Handlers.Reaches(g.Func.Symbol) && g.Func.Message < 0 && !hasExternalClaim(g) {
+	seesMessages := c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0
+	if !seesMessages && !hasExternalClaim(g) {
 		f.Evidence = finding.ByName // only a name suggests that g filters messages
 	}
 	if c.losesOnlyRetry(g, v) {
-		f.Message = fmt.Sprintf("%s checks process memory that is marked before %s: after a failure the redelivery is skipped, so the message is lost",
-			check.CallName(at.Node), check.Cite(effect.Node, at.Node))
+		f.Message = formatMessage(marksMemoryFirst, at, effect)
 		f.Remedy = "mark the message only after its work has succeeded"
 	}
-	f.Check = c.describeCheck(g, v)
+	f.Check = describeCheck(g, v)
 	if v.category == markBefore && at.Node == g.Node {
 		f.Cause = c.faultyHelper(at)
 	}
-	if v.Category == racyUpdate || v.Category == soleGuard || g.Continues {
-		// The row may be business data, whose key does not identify a message.
-		f.Check.Table = ""
-	}
-	if v.Category == soleGuard {
-		f.Check.MarksFirst = true
-		if mark := v.First.Effect; g.Form == ir.TestsState || mark != nil && mark.Op != catalog.Insert {
-			f.Check.Record = finding.Status
-		}
-	}
-	calls := slices.Concat([]ir.Call{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
-	r := &report{site: check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, finding: f, harm: c.harmOf(v)}
-	r.cite = func(_ *paths.Chain, found guard.Evidence) bool {
-		if v.endsInCommit() && isTestOf(g, found) { // the message names the commit, so the trace adds the write
-			write := found.Guarded.Node
-			r.finding.Flow = slices.Insert(steps(g, v, effect.Node), 1, check.Step(write, "makes the write that is repeated"))
-			return true
-		}
-		ok := found.Test.Node == g.Node && v.alsoAffects(at, found.Guarded)
-		if ok {
-			r.finding.Message, r.finding.Flow = message(g, v, at, found.Guarded), steps(g, v, found.Guarded.Node)
-		}
-		return ok
-	}
-	c.add(g.Func, r)
+	return f
 }
 
 // site returns the call that the finding points at: the check, the mark or the late
@@ -79,11 +72,11 @@ func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string)
 	case markBefore:
 		at = s.First.ReportedFrame()
 	}
-	act := effectOf(s)
-	if len(act.Path) < 2 || !act.Path[0].Node.CallsFuncValue() {
+	effect := effectOf(s)
+	if len(effect.Path) < 2 || !effect.Path[0].Node.CallsFuncValue() {
 		return at
 	}
-	callback := act.Path[1].Func
+	callback := effect.Path[1].Func
 	isCallback := func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueClosure && v.Name == callback.Symbol }
 	for _, call := range p.IR.Funcs[callback.Parent].CallSites() {
 		if slices.ContainsFunc(call.Node.Args, isCallback) {
@@ -93,7 +86,7 @@ func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string)
 	return at
 }
 
-// effectOf returns the half of s that applies the message.
+// effectOf returns the one of the two events of s that does the work of the message.
 func effectOf(s *paths.Candidate) paths.Witness {
 	if s.Category == recordOutside {
 		return s.First
@@ -101,12 +94,13 @@ func effectOf(s *paths.Candidate) paths.Witness {
 	return s.Second
 }
 
-// withinCallback returns the candidate of v as the function of g sees it, if its site at is the call by
-// which a helper runs that function. Otherwise it returns nil.
+// withinCallback moves a finding out of a helper that runs the function of g as a callback:
 //
 //	inTx(func(tx *sql.Tx) error { claim(db, id); return credit(tx) })
 //
-// The walk pairs the mark with the commit, so only inTx has both. But the mistake is in the callback.
+// The walk pairs the claim with the commit, so the site, at, is the call of the callback within inTx.
+// But the mistake is in the callback. withinCallback returns a copy of the candidate whose path to the
+// claim starts there, or nil if v does not have this form.
 func withinCallback(g *guard.Check, v violation, at ir.Call) *paths.Candidate {
 	if v.category != markBefore || !at.Node.CallsParameter() {
 		return nil
@@ -120,11 +114,13 @@ func withinCallback(g *guard.Check, v violation, at ir.Call) *paths.Candidate {
 	return &inner
 }
 
-// faultyHelper returns the callee of a claim, if it commits before any caller can do the work:
+// faultyHelper returns the function that claim calls, such as dup below, if that function is to blame
+// for committing the claim before the work:
 //
 //	if dup(id) { return nil }; return apply(m)
 //
-// If it could join a transaction, the mistake is the caller's.
+// The result is zero if the user cannot edit the function, or if it takes a transaction, which the
+// caller could have shared with the work.
 func (c *checker) faultyHelper(claim ir.Call) finding.Helper {
 	callees := c.pass.Callees(claim.Node)
 	if len(callees) != 1 {
@@ -138,6 +134,24 @@ func (c *checker) faultyHelper(claim ir.Call) finding.Helper {
 	return finding.Helper{Package: helper.Package, Function: helper.Name}
 }
 
+// citeWrite makes r, the report for v, mention found.Guarded, a more harmful write that races.go has
+// found. It reports whether the violation affects that write. If not, r is unchanged.
+func (r *report) citeWrite(g *guard.Check, v violation, found guard.Evidence) bool {
+	at, write := r.site.At, found.Guarded
+	switch {
+	case v.endsInCommit() && isTestOf(g, found): // the message keeps naming the commit
+		commit := effectOf(v.Candidate).ReportedFrame().Node
+		repeated := check.Step(write.Node, "makes the write that is repeated")
+		r.finding.Flow = slices.Insert(steps(g, v, commit), 1, repeated)
+		return true
+	case found.Test.Node == g.Node && v.alsoAffects(at, write): // the write replaces the effect of v
+		r.finding.Message = message(g, v, at, write)
+		r.finding.Flow = steps(g, v, write.Node)
+		return true
+	}
+	return false
+}
+
 // endsInCommit reports whether v is a race whose effect is the commit of a transaction.
 func (v violation) endsInCommit() bool {
 	e := effectOf(v.Candidate).Effect
@@ -147,18 +161,20 @@ func (v violation) endsInCommit() bool {
 // isTestOf reports whether found is the call or the branch of g.
 func isTestOf(g *guard.Check, found guard.Evidence) bool {
 	branch := g.Func.Blocks[g.Block].If
-	return found.Test.Node == g.Node || branch != nil && found.Pos.IsValid() && branch.Pos.Start() == found.Pos
+	isBranch := branch != nil && found.Pos.IsValid() && branch.Pos.Start() == found.Pos
+	return found.Test.Node == g.Node || isBranch
 }
 
-// alsoAffects reports whether another effect lies on the same side of the mark or record at as that of v.
-func (v violation) alsoAffects(at, other ir.Call) bool {
-	switch g := cfg.GraphOf(at.Func); {
-	case other.Func != at.Func:
+// alsoAffects reports whether the call other has the same fault as the effect of v: it follows a
+// record that is made too early, or precedes one that is made too late.
+func (v violation) alsoAffects(record, other ir.Call) bool {
+	switch graph := cfg.GraphOf(record.Func); {
+	case other.Func != record.Func:
 		return false
 	case v.category == markBefore:
-		return g.Before(at.Node, other.Node)
+		return graph.Before(record.Node, other.Node)
 	case v.category == recordOutside:
-		return g.Before(other.Node, at.Node)
+		return graph.Before(other.Node, record.Node)
 	}
 	return false
 }
@@ -174,22 +190,29 @@ func (c *checker) harmOf(v violation) guard.Harm {
 }
 
 // describeCheck returns what the fix for a violation of g needs to know.
-func (c *checker) describeCheck(g *guard.Check, v violation) *finding.DuplicateCheck {
+func describeCheck(g *guard.Check, v violation) *finding.DuplicateCheck {
 	accesses, effect := slices.Concat(g.Lookups, g.Claims), effectOf(v.Candidate)
 	d := &finding.DuplicateCheck{
 		Effect:       effect.ReportedFrame().Node.Pos.Start(),
 		StoredEffect: isDatabaseEffect(effect.Effect),
 		UnseenEffect: effect.Effect == nil,
-		MarksFirst:   v.Category == markBefore || v.Category == stateBefore,
+		MarksFirst:   v.Category == markBefore || v.Category == stateBefore || v.Category == soleGuard,
 	}
+	testsState := g.Form == ir.TestsState
+	changesRow := v.First.Effect != nil && v.First.Effect.Op != catalog.Insert
+	usesMoreThanKey := func(a guard.Access) bool { return !usesOnlyKey(a) }
 	switch {
-	case accesses[0].External || accesses[0].Memory:
-		d.Record = finding.CacheEntry
-	case v.intermediate || v.Category == racyUpdate:
+	case v.Category == soleGuard && (testsState || changesRow): // the mark is a state of an existing row
 		d.Record = finding.Status
-	case v.Category == stateBefore:
+	case accesses[0].External, accesses[0].Memory: // the record is outside the database
+		d.Record = finding.CacheEntry
+	case v.intermediate, v.Category == racyUpdate: // a state that is replaced later, or by a second delivery
+		d.Record = finding.Status
+	case v.Category == stateBefore: // a final state
 		d.Record = finding.Outcome
-	case g.Form != ir.TestsState && !slices.ContainsFunc(accesses, func(a guard.Access) bool { return !usesOnlyKey(a) }):
+	case v.Category == soleGuard, g.Continues:
+		// Name no table: the row may be business data, whose key does not identify a message.
+	case !testsState && !slices.ContainsFunc(accesses, usesMoreThanKey): // only the row's existence counts
 		d.Table = accesses[0].Effect.Table
 	}
 	return d
@@ -197,6 +220,10 @@ func (c *checker) describeCheck(g *guard.Check, v violation) *finding.DuplicateC
 
 // usesOnlyKey reports whether a is a SQL statement that finds a row by equality alone.
 func usesOnlyKey(a guard.Access) bool {
-	return a.Effect != nil && a.Effect.Statement != nil && !a.Effect.Statement.Partial &&
-		!slices.ContainsFunc(a.Effect.Statement.Compared, func(c sqltext.Column) bool { return c.Op != "=" || c.From != sqltext.FromParam })
+	if a.Effect == nil || a.Effect.Statement == nil {
+		return false
+	}
+	stmt := a.Effect.Statement
+	isOtherTest := func(c sqltext.Column) bool { return c.Op != "=" || c.From != sqltext.FromParam }
+	return !stmt.Partial && !slices.ContainsFunc(stmt.Compared, isOtherTest)
 }

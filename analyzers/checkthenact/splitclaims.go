@@ -9,24 +9,38 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// splitTransaction reports a claim that commits apart from a write which it guards.
+// This file checks one obligation of a claim (see obligations.go): it must commit together with the
+// writes that it protects. There are three ways to split them:
+//
+//	claim(tx, id); credit(db); tx.Commit() // the write escapes: after a rollback it is applied twice
+//	credit(db); claim(db, id)              // the write comes first: a crash in between applies it twice
+//	claim(db, id); credit(db)              // the claim comes first: a crash in between loses the write
+
+// The last step of a finding, which says what happens to the write.
+const (
+	committedFirstStep = "is committed before the claim, which may still be rolled back"
+	skippedWorkStep    = "does the work: after a failure or crash here, a redelivery finds the mark and skips the work"
+)
+
+// splitTransaction returns a report for the first write that is repeated or lost because it commits
+// apart from the claim, or nil.
 func (w claimedWork) splitTransaction() *report {
 	txs := paths.TransactionsOf(w.p.Program)
 	for _, e := range w.effects {
 		switch {
-		case e.Sharing != paths.Apart || !paths.IsWrite(e.effect) || e.effect.Autocommit || w.claim.KeyDefect() != guard.NoDefect:
+		case e.Sharing != paths.Apart: // they may commit together
+		case !paths.IsWrite(e.effect), e.effect.Autocommit: // no transaction could cover it
+		case w.claim.KeyDefect() != guard.NoDefect: // the claim stops no duplicate anyway
 		case w.escapesClaim(e):
 			if w.repeatsAfterRollback(e) {
 				return e.escapeReport()
 			}
-		case !e.Precedes:
+		case !e.Precedes: // the write comes first
 			if w.repeatsAfterRollback(e) {
-				return e.report(recordOutside, "%s records the message outside the transaction of %s: a failure in between applies it twice", "is committed before the claim, which may still be rolled back")
+				return e.report(recordOutside, recordsApart, committedFirstStep)
 			}
-		case !w.losesAfterClaim(txs, e):
-		case e.Outcome() != guard.NoDefect, !w.claim.IsInbox && !e.Stops(): // a redelivery may make the write
-		default:
-			r := e.report(markBefore, marksFirst, "does the work: after a failure or crash here, a redelivery finds the mark and skips the work")
+		case w.losesAfterClaim(txs, e) && w.redeliverySkips(e):
+			r := e.report(markBefore, marksFirst, skippedWorkStep)
 			if w.claim.IsInbox {
 				r.finding.Cause = w.faultyHelper(e.At)
 			}
@@ -36,14 +50,21 @@ func (w claimedWork) splitTransaction() *report {
 	return nil
 }
 
+// redeliverySkips reports whether a delivery that finds the claim skips e. For an inbox, that is
+// assumed unless the code shows otherwise.
+func (w claimedWork) redeliverySkips(e claimedEffect) bool {
+	return e.Outcome() == guard.NoDefect && (w.claim.IsInbox || e.Stops())
+}
+
 // escapesClaim reports whether e commits on its own while the transaction of the claim is open.
 func (c *checker) escapesClaim(e claimedEffect) bool {
 	txs := paths.TransactionsOf(c.p.Program)
 	return e.Precedes && txs.Place(e.Chain.Path) == paths.Inside && isBesideTransaction(txs, e.chain)
 }
 
+// escapeReport returns the report for a write that satisfies escapesClaim.
 func (e claimedEffect) escapeReport() *report {
-	return e.report(markBefore, besideClaim, "is committed before the claim, which may still be rolled back")
+	return e.report(markBefore, besideClaim, committedFirstStep)
 }
 
 // isBesideTransaction reports whether the statement that ends chain stays out of an open transaction.
@@ -51,12 +72,14 @@ func isBesideTransaction(txs *paths.Transactions, chain *paths.Chain) bool {
 	return txs.Place(chain.Path) == paths.Outside && txs.MayBeOpen(chain.Path)
 }
 
-// repeatsAfterRollback reports whether only the claim keeps e, which commits first, from a second run.
+// repeatsAfterRollback reports whether a redelivery applies e again if e has committed and the claim has not.
 func (w claimedWork) repeatsAfterRollback(e claimedEffect) bool {
+	// An inbox is meant to protect the writes after it, and those before it unless it commits with others.
 	if w.claim.IsInbox && (e.Precedes || !w.commitsWithWork()) {
 		return w.mayRepeat(e) && !w.hasOtherGuard(e) && !w.hasOwnInbox(e)
 	}
-	if !e.Precedes || !e.Stops() {
+	// Otherwise the code must show that the claim protects e, and that e is not idempotent.
+	if !e.isGated() {
 		return false
 	}
 	repeat, _ := w.p.Store.RepeatOf(e.effect, e.chain)
@@ -82,9 +105,12 @@ func (w claimedWork) hasOwnInbox(e claimedEffect) bool {
 // losesAfterClaim reports whether e is lost for good if the delivery ends after the claim has committed.
 func (w claimedWork) losesAfterClaim(txs *paths.Transactions, e claimedEffect) bool {
 	switch {
-	case isBesideTransaction(txs, w.claim.Chain) && txs.Place(e.chain.Path) == paths.Inside: // it has the wrong handle
+	case isBesideTransaction(txs, w.claim.Chain) && txs.Place(e.chain.Path) == paths.Inside:
+		// The write uses the open transaction, and the claim was given another handle.
 		return w.claim.IsDeliberate()
-	case !w.claim.IsInbox, w.mayReopen(e):
+	case !w.claim.IsInbox: // the statement may be an independent step
+		return false
+	case w.mayReopen(e):
 		return false
 	case w.commitsWithWork(): // a later step belongs to the work if its failure asks for a redelivery
 		return w.isRequired(paths.Witness{Path: e.chain.Path[max(slices.Index(e.chain.Path, e.Work), 0):]})
@@ -94,11 +120,13 @@ func (w claimedWork) losesAfterClaim(txs *paths.Transactions, e claimedEffect) b
 
 // commitsWithWork reports whether the transaction of the claim may hold another write.
 func (w claimedWork) commitsWithWork() bool {
-	return slices.ContainsFunc(w.effects, func(e claimedEffect) bool { return paths.IsWrite(e.effect) && e.Sharing != paths.Apart })
+	return slices.ContainsFunc(w.effects, func(e claimedEffect) bool {
+		return paths.IsWrite(e.effect) && e.Sharing != paths.Apart
+	})
 }
 
-// mayReopen reports whether the row of the claim has a state or a lease, or its function deletes it
-// again. The walk of the check decides whether a redelivery then gets through.
+// mayReopen reports whether a committed claim may still admit a redelivery: the module updates its table,
+// as for a state or a lease, or the handler deletes the row again. Such claims are left to analyzeCheck.
 func (w claimedWork) mayReopen(e claimedEffect) bool {
 	updates := func(x guard.Access) bool {
 		if s := x.Effect.Statement; s != nil && len(s.ConflictSet) > 0 {

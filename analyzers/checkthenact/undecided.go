@@ -11,36 +11,58 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// noteUnread keeps the checks beside an inbox from being safe if it is not known whether a write
-// commits with the claim, and those beside any claim if the delivery that loses it stores an event.
-// The same goes for a key that may differ, and for an inbox that leaves a duplicate to a lookup.
+// This file finds the obligations of a claim (see obligations.go) that are shown neither to hold nor to
+// fail. Such an obligation is called unread. It causes no finding, but it makes the duplicate checks
+// in the same function unknown rather than safe.
+
+// noteUnread records the unread obligations of the claim in checker.unread. A later reason for a
+// function replaces an earlier one.
 func (w claimedWork) noteUnread() {
-	doubt := func(why verdict.Reason) {
-		for _, at := range w.claim.Chain.Path {
-			w.unread[at.Func] = why
-		}
-	}
-	if w.claim.IsInbox && w.guards.HasUntracedKey(w.claim) {
-		doubt(verdict.ValueUnresolved.With("the key in " + w.claim.Effect.Table))
+	if w.claim.IsInbox && w.guards.HasUntracedKey(w.claim) { // the key may differ between deliveries
+		w.noteOnClaimPath(verdict.ValueUnresolved.With("the key in " + w.claim.Effect.Table))
 	}
 	for _, e := range w.effects {
-		passesDuplicate := func() bool { return e.isCovered() && e.Outcome() == guard.Unheeded } // only a lookup is left to stop it
-		if w.claim.IsInbox && passesDuplicate() && w.mayRepeat(e) && !w.hasOtherGuard(e) {
-			doubt(verdict.UnlockedGuard.With(w.claim.Describe(e.Outcome())))
+		if w.claim.IsInbox && w.reliesOnLookup(e) {
+			w.noteOnClaimPath(verdict.UnlockedGuard.With(w.claim.Describe(e.Outcome())))
 		}
-		// A write that the claim gates is lost unless the two commit together.
-		if w.claim.IsInbox && e.Sharing == paths.MayShare && paths.IsWrite(e.effect) && e.Precedes && e.Stops() {
+		if w.claim.IsInbox && e.mayCommitApart() {
 			w.unread[e.At.Func] = verdict.CallerTransaction.With(e.Work.Node.Text)
 		}
-		if w.claim.IsDeliberate() && e.Precedes && e.effect.Kind == catalog.OutboxWrite && e.Outcome() == guard.Unheeded {
+		if w.claim.IsDeliberate() && e.storesDuplicateEvent() {
 			w.unread[e.At.Func] = verdict.DuplicateEvent.With(e.effect.Table)
 		}
 	}
-	w.works = append(w.works, w)
 }
 
-// unreadIn returns a reason if a claim in or below f has an obligation that was not decided. Few functions
-// with a claim have a check too, so the costly question of what a duplicate skips is asked only here.
+// noteOnClaimPath records why for each function from the handler to the claim.
+func (w claimedWork) noteOnClaimPath(why verdict.Reason) {
+	for _, at := range w.claim.Chain.Path {
+		w.unread[at.Func] = why
+	}
+}
+
+// reliesOnLookup reports whether the result of the claim is ignored, so that at most an unlocked
+// lookup keeps a duplicate from repeating e:
+//
+//	if seen(tx, id) { return nil }; insertIfAbsent(tx, id); credit(tx)
+func (w claimedWork) reliesOnLookup(e claimedEffect) bool {
+	ignoresClaim := e.isCovered() && e.Outcome() == guard.Unheeded
+	return ignoresClaim && w.mayRepeat(e) && !w.hasOtherGuard(e)
+}
+
+// mayCommitApart reports whether e is a write that a duplicate skips, and it is unknown whether e
+// shares the transaction of the claim. If it does not, a crash between the two loses the write.
+func (e claimedEffect) mayCommitApart() bool {
+	return e.Sharing == paths.MayShare && paths.IsWrite(e.effect) && e.isGated()
+}
+
+// storesDuplicateEvent reports whether e adds an outbox row after the claim, even for a duplicate.
+func (e claimedEffect) storesDuplicateEvent() bool {
+	return e.Precedes && e.effect.Kind == catalog.OutboxWrite && e.Outcome() == guard.Unheeded
+}
+
+// unreadIn returns a reason if a claim in or below f has an unread obligation. It adds the test of
+// isUndecided to those of noteUnread, because that test is costly and few functions need it.
 func (c *checker) unreadIn(f *ir.Func) verdict.Reason {
 	if why := c.unread[f]; why.IsValid() {
 		return why
@@ -61,7 +83,7 @@ func (c *checker) unreadIn(f *ir.Func) verdict.Reason {
 // isUndecided reports whether it is not known if a duplicate skips e, and either answer may be a fault.
 func (w claimedWork) isUndecided(e claimedEffect) bool {
 	switch {
-	case e.Outcome() != guard.NoDefect, e.Stops():
+	case e.Outcome() != guard.NoDefect, e.Stops(): // the answer is known
 		return false
 	case e.Precedes && e.Sharing == paths.Apart && paths.IsWrite(e.effect): // a crash loses it if it is skipped
 		return true
