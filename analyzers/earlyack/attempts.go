@@ -8,12 +8,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
-// endlessAttempts computes delivery.attempts. The loop may be in a caller of the work:
+// This file recognizes a loop that repeats the work of a message until the work or its fallback succeeds:
 //
 //	for { if work(m) == nil || deadLetter(m) == nil { return nil } }
 //	for !workOrDeadLetter(m) { time.Sleep(delay) }
+//
+// A failure of the fallback, deadLetter, does not lose the message there: it leads to another attempt.
+
+// endlessAttempts takes the path to a possible fallback, and returns the calls of work that are repeated
+// without a limit if the fallback fails. It descends the path, because the loop may be in a caller.
 func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
-	callerRepeats := false
+	callerRepeats := false // whether a loop further up the path runs this function again after the failure
 	for level, at := range path {
 		repeats := at.Node.InLoop && !mayGiveUp(at) && !loopReceives(at)
 		callerRepeats = callerRepeats && dependsOnlyOnErrors(at) && c.alwaysReportsFailure(path[level:])
@@ -25,7 +30,8 @@ func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 			if work == at || !isRepeated || !c.doesWork(work) {
 				continue
 			}
-			if onErrorPath(at) && handlesErrorOf(work, at.Node) || loopsWhileFailing(work, at.Node) {
+			isFallback := onErrorPath(at) && handlesErrorOf(work, at.Node)
+			if isFallback || loopsWhileFailing(work, at.Node) {
 				attempts = append(attempts, work)
 			}
 		}
@@ -34,14 +40,16 @@ func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 	return attempts
 }
 
-// loopReceives reports whether the innermost loop around a call takes new messages.
+// loopReceives reports whether the innermost loop around a call takes new messages, and so is no retry
+// loop. It also returns true if the loop is not found.
 func loopReceives(at ir.Call) bool {
 	f := at.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
 	return head < 0 || f.Any(func(n *ir.Node) bool { return receivesMessage(n) && cfg.InLoop(f, f.BlockOf(n), head) })
 }
 
-// dependsOnlyOnErrors reports whether no other test decides if a call runs, such as a count of attempts.
+// dependsOnlyOnErrors reports whether a call is outside any loop, and only tests of errors decide
+// whether it runs. Any other test may be a count of attempts.
 func dependsOnlyOnErrors(at ir.Call) bool {
 	isOther := func(d cfg.Decision) bool { return !d.If.TestsError() }
 	return !at.Node.InLoop && !slices.ContainsFunc(cfg.GraphOf(at.Func).Decisions(at.Node), isOther)
@@ -52,14 +60,17 @@ func dependsOnlyOnErrors(at ir.Call) bool {
 func (c *checker) alwaysReportsFailure(path []ir.Call) bool {
 	hasBool := path[0].Func.BoolResult >= 0
 	hides, _ := c.p.Outcomes.After(path, outcome.Fails).Ends(func(e outcome.Ending) bool {
-		reports := e.Err == ir.Yes || hasBool && e.Answer == ir.No
+		reports := e.Err == ir.Yes || (hasBool && e.Answer == ir.No)
 		return !reports
 	})
 	return hides == outcome.Never
 }
 
-// loopsWhileFailing reports whether the first test of the loop around n ends it once work succeeds.
-// That test is the condition of the loop, and so is not among the decisions for n.
+// loopsWhileFailing reports whether n is in the body of a loop that ends once work succeeds:
+//
+//	for work(m) != nil { n() }
+//
+// handlesErrorOf misses this form, since a loop's condition is not among the decisions for its body.
 func loopsWhileFailing(work ir.Call, n *ir.Node) bool {
 	f := work.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(n))

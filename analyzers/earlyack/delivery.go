@@ -14,7 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file says what each event after a failure means for the message. settlement.go draws the conclusion.
+// This file says what each event after a failure means for the message. evaluation.go draws the conclusion.
 
 // The marks of a path after a failure.
 const (

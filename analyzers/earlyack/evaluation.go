@@ -9,58 +9,112 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
-// settle evaluates the failure o of the last call of path, which aborts the open transaction if aborts is set.
-// setup, if not empty, leads to the first function of path from one that gives the consumer its options.
-func (c *checker) settle(setup, path []ir.Call, o outcome.Outcome, aborts bool) (s settlement) {
+// This file computes a [settlement] by evaluating a handler under the assumption that one call fails.
+//
+// Package outcome follows each path after the failure. [delivery.watch] sets marks on the path for what
+// happens to the message, such as refused for a requeue or copied for a dead letter; delivery.go defines
+// them. Each path yields an ending with its marks, and the functions here sum up those endings.
+
+// A scenario is a failure to evaluate.
+type scenario struct {
+	// path leads from the function that handles the message to the call that fails.
+	path []ir.Call
+	// setup, if not empty, leads to the start of path from a function that gives the consumer its options.
+	setup []ir.Call
+	// outcome is the way in which the call fails.
+	outcome outcome.Outcome
+	// abortsTx reports whether the failure also makes the commit of the open transaction fail.
+	abortsTx bool
+}
+
+// settle returns what becomes of the message in the given scenario. All scenarios below one call of
+// a handler share a budget of steps.
+func (c *checker) settle(sc scenario) settlement {
 	outOfReach := settlement{acked: outcome.Unknown, lost: outcome.Unknown, isOutOfReach: true}
-	handler := c.innermostHandler(path)
+	handler := c.innermostHandler(sc.path)
 	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
 		return outOfReach
 	}
-	d := delivery{rule: c.rule, root: path[0].Func, path: path, attempts: c.endlessAttempts(path)}
+	d := delivery{rule: c.rule, root: sc.path[0].Func, path: sc.path, attempts: c.endlessAttempts(sc.path)}
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
-	result := c.p.Outcomes.Ask(outcome.Question{Path: slices.Concat(setup, path), Outcome: o, Aborts: aborts, Part: c.answerPart(d.root), Watch: d.watch})
-	acked := func(unless outcome.Marks) (outcome.Answer, outcome.Ending) {
-		certain, end := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Yes })
-		possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&unless == 0 && d.acks(e) == ir.Unknown })
-		return max(certain, min(possible, outcome.Unknown)), end
-	}
-	if c.steps[handler] += result.Steps(); result.IsOutOfReach() {
+	result := c.p.Outcomes.Ask(outcome.Question{
+		Path:    slices.Concat(sc.setup, sc.path),
+		Outcome: sc.outcome,
+		Aborts:  sc.abortsTx,
+		Part:    c.answerPart(d.root),
+		Watch:   d.watch,
+	})
+	c.steps[handler] += result.Steps()
+	if result.IsOutOfReach() {
 		return outOfReach
 	}
 	if d.abandonsBatch(result) {
 		return settlement{acked: outcome.Always, lost: outcome.Always, unanswered: true, abandonsBatch: true}
 	}
-	d.answersAsUsual = d.root.Exchange.Result != ir.NoResult && c.p.Handlers.RespondsToWebhook(d.root) && !result.IsVisible()
-	s.isHeard = result.HearsRejection()
-	s.mayDependOnError = !result.IsComplete() || result.IsExamined()
-	s.rejected = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&givenBack != 0 })
-	s.requeued = slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return e.Marks&refused != 0 })
-	s.alwaysGivesUp = result.IsComplete() && len(result.Endings()) > 0 && !slices.ContainsFunc(result.Endings(), mayRetry)
+	returnsResponse := d.root.Exchange.Result != ir.NoResult && c.p.Handlers.RespondsToWebhook(d.root)
+	d.answersAsUsual = returnsResponse && !result.IsVisible()
+	return c.sumUp(d, result)
+}
+
+// sumUp combines the endings of result into a settlement.
+func (c *checker) sumUp(d delivery, result *outcome.Result) settlement {
+	endings := result.Endings()
+	anyMarked := func(marks outcome.Marks) bool {
+		return slices.ContainsFunc(endings, func(e outcome.Ending) bool { return e.Marks&marks != 0 })
+	}
+	s := settlement{
+		isHeard:          result.HearsRejection(),
+		mayDependOnError: !result.IsComplete() || result.IsExamined(),
+		rejected:         anyMarked(givenBack),
+		requeued:         anyMarked(refused),
+		alwaysGivesUp:    result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
+	}
+
 	var loss outcome.Ending
-	if s.lost, loss = acked(copied); loss.How == outcome.Stops {
+	s.lost, loss = d.acksWithout(result, copied)
+	if loss.How == outcome.Stops {
 		s.at = loss.At.Path()
 	}
 	s.byLaterMessage = d.endsWithoutAck(loss)
-	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
-	if s.lost == outcome.Never && (d.mayBeResumed(result) || d.mayOmitFailures(result) || result.MayEndOtherwise(mayLose)) {
+	if s.lost == outcome.Never && d.mayLoseOtherwise(result) {
 		s.lost = outcome.Unknown
 	}
-	if s.acked, _ = acked(0); s.acked == outcome.Never {
+
+	s.acked, _ = d.acksWithout(result, 0)
+	if s.acked == outcome.Never {
 		return s
 	}
-	for _, e := range result.Endings() {
-		s.answered = s.answered || e.Marks&(copied|repaired) != 0
-		s.unanswered = s.unanswered || e.Marks&diverted == 0 && d.acks(e) != ir.No
-	}
-	readsOn := loss.How == outcome.Stops && receivesMessage(loss.At.Node)
-	stalls := readsOn && result.AssignsOutside() && c.stopsCommitting(path) // no later commit covers the message
-	if d.callerReadsOn() && c.p.Summary.Reach(d.root.Symbol).Has(ir.Receives) && loss.How == outcome.Returns {
-		stalls = result.AssignsOutside() // the next call may see that
-	}
-	isCertain := s.lost == outcome.Always && loss.IsUnconditional()
-	s.kept = stalls || slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool { return d.keepsMessage(result, e, isCertain) })
+
+	// The message may be acknowledged. Look for signs that the code still deals with the failure.
+	s.answered = anyMarked(copied | repaired)
+	s.unanswered = slices.ContainsFunc(endings, func(e outcome.Ending) bool {
+		return e.Marks&diverted == 0 && d.acks(e) != ir.No
+	})
+	isLossCertain := s.lost == outcome.Always && loss.IsUnconditional()
+	s.kept = c.mayStall(d, result, loss) || slices.ContainsFunc(endings, func(e outcome.Ending) bool {
+		if endsAtCheckpoint(e) {
+			return true
+		}
+		// Beside a certain loss, other paths differ only in the size of a batch, as in failed == len(items).
+		return d.leavesUnacked(e) && !isLossCertain && result.IsReaction(e)
+	})
 	return s
+}
+
+// acksWithout returns whether a path that has none of the given marks acknowledges the message.
+// If some are known to, it also returns the ending of the most certain one.
+func (d delivery) acksWithout(result *outcome.Result, marks outcome.Marks) (acked outcome.Answer, end outcome.Ending) {
+	certain, end := result.Ends(func(e outcome.Ending) bool { return e.Marks&marks == 0 && d.acks(e) == ir.Yes })
+	possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&marks == 0 && d.acks(e) == ir.Unknown })
+	return max(certain, min(possible, outcome.Unknown)), end // a possible ack counts as unknown at most
+}
+
+// mayLoseOtherwise reports whether a message may be lost in a way that the endings of result do not show.
+func (d delivery) mayLoseOtherwise(result *outcome.Result) bool {
+	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
+	return d.mayBeResumed(result) || // a caller restarts the consumer, which reads on
+		d.mayOmitFailures(result) || // other messages of the batch are neither handled nor listed
+		result.MayEndOtherwise(mayLose) // the call fails at another time, such as during a shutdown
 }
 
 // innermostHandler returns the last call of path that a handler makes, or else the first.
@@ -75,25 +129,40 @@ func (c *checker) innermostHandler(path []ir.Call) ir.Call {
 
 // mayRetry reports whether the message may get another attempt after the path that ends in e.
 func mayRetry(e outcome.Ending) bool {
-	givesUp := e.Marks&givenBack != 0 || e.Marks&failedForGood != 0 && e.Err != ir.No
+	returnsFinalError := e.Marks&failedForGood != 0 && e.Err != ir.No
+	givesUp := e.Marks&givenBack != 0 || returnsFinalError
 	return !givesUp || e.Marks&(refused|diverted) != 0
 }
 
-// keepsMessage reports whether the failure causes a redelivery on the path that ends in e. isCertain
-// reports whether another path loses the message without having made any choice.
-func (d delivery) keepsMessage(result *outcome.Result, e outcome.Ending, isCertain bool) bool {
+// endsAtCheckpoint reports whether the path commits only the messages before the failed one, and then ends:
+//
+//	if err != nil { r.CommitMessages(ctx, done...); return err }
+func endsAtCheckpoint(e outcome.Ending) bool {
+	return e.Marks&checkpointed != 0 && e.How != outcome.Stops && !e.HasMovedOn
+}
+
+// leavesUnacked reports whether the path that ends in e leaves the message with the broker for a redelivery.
+func (d delivery) leavesUnacked(e outcome.Ending) bool {
 	isOutOfMessages := e.How == outcome.Returns && e.HasMovedOn && d.root.Any(receivesMessage)
 	switch {
-	case e.Marks&checkpointed != 0 && e.How != outcome.Stops && !e.HasMovedOn: // it commits the earlier messages, and ends
-		return true
 	case d.acks(e) != ir.No, e.Marks&givenBack != 0: // the broker may forget it
-		return false
-	case isCertain: // only the size of a batch tells the paths apart, as in failed == len(items)
 		return false
 	case isOutOfMessages && e.Marks == 0: // the end of the loop says nothing about the message that failed
 		return false
 	}
-	return result.IsReaction(e)
+	return true
+}
+
+// mayStall reports whether the failure may set a variable that stops later commits. The path that ends in
+// loss then goes on to the next message, but no commit covers the one that failed.
+func (c *checker) mayStall(d delivery, result *outcome.Result, loss outcome.Ending) bool {
+	switch loss.How {
+	case outcome.Stops:
+		return receivesMessage(loss.At.Node) && result.AssignsOutside() && c.stopsCommitting(d.path)
+	case outcome.Returns: // the next call of the handler may test the variable
+		return d.callerReadsOn() && c.p.Summary.Reach(d.root.Symbol).Has(ir.Receives) && result.AssignsOutside()
+	}
+	return false
 }
 
 // stopsCommitting reports whether a failure of the last call of path also prevents the commit of the

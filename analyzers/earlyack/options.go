@@ -44,7 +44,8 @@ func (c *checker) reportDroppingOptions() {
 			continue // no option matters
 		}
 		for _, setup := range c.subscriptionsOf(path[given].Func, dispatch[0].Func) {
-			if s := c.settle(setup, dispatch, outcome.Fails, false); s.isLoss() && len(s.at) > 0 {
+			s := c.settle(scenario{setup: setup, path: dispatch, outcome: outcome.Fails})
+			if s.isLoss() && len(s.at) > 0 {
 				c.reportDropped(work, setup[0], s.at[len(s.at)-1])
 			}
 		}

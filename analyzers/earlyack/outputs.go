@@ -110,7 +110,7 @@ func (c *checker) assessOutput(w paths.Witness, p *producer.Publish) output {
 		return output{}
 	}
 	path := c.fromSettler(w.Path)
-	after := c.settle(nil, path, outcome.Rejected, false)
+	after := c.settle(scenario{path: path, outcome: outcome.Rejected})
 	if after.lost == outcome.Never {
 		return output{}
 	}

@@ -1,6 +1,8 @@
 package earlyack
 
 import (
+	"fmt"
+
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -13,16 +15,22 @@ import (
 //
 //	_, err := db.BatchWriteItem(ctx, in) // the result lists the UnprocessedItems
 
+// isBatchWrite reports whether e is a write whose result lists the items that failed. e may be nil.
 func isBatchWrite(e *ir.Effect) bool {
 	return e != nil && e.Kind == catalog.Write && e.Data.Request.Failures != ""
 }
 
-// afterPartialWrite returns what becomes of the message if a part of the batch w fails.
-func (c *checker) afterPartialWrite(w paths.Witness) settlement {
-	return c.settle(nil, c.fromSettler(w.Path), outcome.Rejected, false)
+// isUncheckedBatch reports whether e is a batch write whose list of failed items is never read.
+func isUncheckedBatch(e *ir.Effect) bool {
+	return isBatchWrite(e) && e.Data.Request.FailuresUse == ir.ResultUnused
 }
 
-// partialWrite returns a reason unless such a failure is shown to keep the message.
+// afterPartialWrite returns what becomes of the message if a part of the batch w fails.
+func (c *checker) afterPartialWrite(w paths.Witness) settlement {
+	return c.settle(scenario{path: c.fromSettler(w.Path), outcome: outcome.Rejected})
+}
+
+// partialWrite returns a reason for doubt, unless the message is shown to survive a partial failure of the batch w.
 func (c *checker) partialWrite(w paths.Witness) verdict.Reason {
 	if c.afterPartialWrite(w).lost == outcome.Never {
 		return verdict.Reason{}
@@ -32,16 +40,20 @@ func (c *checker) partialWrite(w paths.Witness) verdict.Reason {
 
 // reportPartialWrites reports the batches that are the work of a message, and whose failed writes nothing reads.
 func (c *checker) reportPartialWrites() {
-	isUnread := func(e *ir.Effect) bool { return isBatchWrite(e) && e.Data.Request.FailuresUse == ir.ResultUnused }
-	batches := c.pass.NewProbe(func(at ir.Call) bool { return at.Node.HasEffect(isUnread) })
+	batches := c.pass.NewProbe(func(at ir.Call) bool { return at.Node.HasEffect(isUncheckedBatch) })
 	for f := range c.p.IR.All() {
 		h, isHandler := c.p.Handlers.HandlerFor(f.Symbol)
-		if !isHandler || !batches.Within(f) || !c.canBeRedelivered(f, h) || c.declaredLoss(f).IsValid() || c.isTrigger(f) {
+		switch {
+		case !isHandler, !batches.Within(f):
+			continue
+		case !c.canBeRedelivered(f, h): // an error would not bring the message back
+			continue
+		case c.declaredLoss(f).IsValid(), c.isTrigger(f): // the loss is accepted, or the next run makes up for it
 			continue
 		}
 		for _, w := range c.subjectsOf(f) {
 			switch {
-			case !isUnread(w.Effect), !isWrite(w):
+			case !isUncheckedBatch(w.Effect), !isWrite(w):
 			case c.settlementOf(w).lost == outcome.Always: // its error is dropped too, which is assessed on its own
 			case c.afterPartialWrite(w).isLoss():
 				c.hasCandidate[f] = true
@@ -51,6 +63,7 @@ func (c *checker) reportPartialWrites() {
 	}
 }
 
+// reportPartialWrite reports the batch w, unless the user has accepted its failure.
 func (c *checker) reportPartialWrite(w paths.Witness) {
 	at, field := w.Path[len(w.Path)-1], w.Effect.Data.Request.Failures
 	site := check.Site{Kind: verdict.Ack, At: at, Calls: w.Path}
@@ -58,8 +71,8 @@ func (c *checker) reportPartialWrite(w paths.Witness) {
 		c.pass.Add(site, why)
 		return
 	}
-	f := check.NewFinding(at, Name, onFailure,
-		check.CallName(at.Node)+" may fail in part, and the message is acked without a test of "+field+": those writes are lost",
+	const format = "%s may fail in part, and the message is acked without a test of %s: those writes are lost"
+	f := check.NewFinding(at, Name, onFailure, fmt.Sprintf(format, check.CallName(at.Node), field),
 		check.Step(at.Node, "returns no error, and lists the failed writes in "+field),
 		check.Crash(at.Node.Pos, "the message is not delivered again"))
 	f.Remedy = "test " + field + ", and repeat the failed writes or return an error"

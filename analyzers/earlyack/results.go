@@ -10,6 +10,21 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 )
 
+// This file interprets the handlers that acknowledge a message with the data that they return. The
+// result holds either an HTTP status, or a list of the messages of a batch that have failed:
+//
+//	return events.APIGatewayProxyResponse{StatusCode: 500}, nil
+//	return events.SQSEventResponse{BatchItemFailures: failed}, nil
+//
+// answerPart tells package outcome which number to track: the status, or the length of the list.
+// The range of that number at each return is then in [outcome.Ending.Part].
+
+// The HTTP statuses that acknowledge a message, and those that do not.
+const (
+	minSuccessStatus, maxSuccessStatus = 200, 299
+	minFailureStatus, maxFailureStatus = 300, 599
+)
+
 // answerPart returns the part of the result of the handler f that its framework reads, or nil.
 func (r rule) answerPart(f *ir.Func) *outcome.Part {
 	var part outcome.Part
@@ -21,7 +36,7 @@ func (r rule) answerPart(f *ir.Func) *outcome.Part {
 	default:
 		return nil
 	}
-	if f.Exchange.Result != ir.MapResult {
+	if f.Exchange.Result != ir.MapResult { // a struct has a field in place of the key
 		part.Key, part.Field = "", f.Exchange.Field
 	}
 	return &part
@@ -32,18 +47,18 @@ func (d delivery) resultAcks(e outcome.Ending) ir.Outcome {
 	switch d.p.Handlers.ResultUse(d.root) {
 	case handlers.ResultHasStatus:
 		switch {
-		case e.Part.Within(300, 599):
+		case e.Part.Within(minFailureStatus, maxFailureStatus):
 			return ir.No
-		case e.Part.Within(200, 299):
+		case e.Part.Within(minSuccessStatus, maxSuccessStatus):
 			return ir.Yes
 		case e.Answer == ir.No && d.root.Exchange.Result == ir.StatusResult: // huma answers nil with 204
 			return ir.Yes
 		}
 	case handlers.ResultListsFailures:
 		switch {
-		case e.Part.Within(1, math.MaxInt64):
+		case e.Part.Within(1, math.MaxInt64): // a failure is listed
 			return ir.No
-		case e.Part.Within(0, 0):
+		case e.Part.Within(0, 0): // the list is empty
 			return ir.Yes
 		}
 	}
@@ -59,9 +74,11 @@ func (d delivery) resultAcks(e outcome.Ending) ir.Outcome {
 //	if err != nil { out.BatchItemFailures = append(out.BatchItemFailures, failure); break }
 func (d delivery) abandonsBatch(result *outcome.Result) bool {
 	switch {
-	case !d.handler.PartialBatch, !catalog.QueueEvents.Has(d.root.Exchange.LambdaEvent):
+	case !d.handler.PartialBatch, !catalog.QueueEvents.Has(d.root.Exchange.LambdaEvent): // not a batch from a queue
 		return false
-	case !d.path[0].Node.InLoop, result.MovesOn(d.path[0]), len(result.Endings()) == 0:
+	case !d.path[0].Node.InLoop, result.MovesOn(d.path[0]): // the failure ends no loop
+		return false
+	case len(result.Endings()) == 0: // no path was followed to its end
 		return false
 	}
 	return !slices.ContainsFunc(result.Endings(), func(e outcome.Ending) bool {

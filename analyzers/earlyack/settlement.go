@@ -11,31 +11,41 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file asks package outcome what becomes of a message if one call of its handler fails.
+// This file answers the question of what becomes of a message if one call below its handler fails.
+// The answer is called a settlement. Here, the settlement for save is "always lost":
+//
+//	if err := save(m); err != nil { log.Print(err) }
+//	m.Ack()
+//
+// Evaluating a handler (evaluation.go) is costly, so settlements are cached by call path. And since most
+// functions only return their errors, the settlement for handle -> save can usually be reused for
+// handle -> save -> db.Exec.
 
-// A settlement is what becomes of a message after a failure.
+// A settlement is what becomes of a message after a failure. It sums up all paths that follow the failure.
 type settlement struct {
-	// acked says whether the message is acknowledged, and lost whether that happens without a copy of it.
-	// Only lost accounts for a shutdown, and for a failure after a success.
-	acked, lost outcome.Answer
-	// at leads to the call that acknowledges it. It is empty for a return from the handler.
+	// acked says whether the message is acknowledged.
+	acked outcome.Answer
+	// lost says whether it is acknowledged without a copy, such as a dead letter, having been published.
+	// Unlike acked, it also accounts for a failure during a shutdown, or after an earlier call has succeeded.
+	lost outcome.Answer
+	// at leads to the call that loses the message. It is empty if a return from the handler does.
 	at []ir.Call
-	// byLaterMessage reports whether only the acknowledgement of a later message covers it.
-	byLaterMessage bool
-	// rejected reports whether some path rejects it for good, and requeued whether some path asks for it again.
-	rejected, requeued bool
-	// alwaysGivesUp reports whether every path rejects it for good, by a call or a final error, without diverting it.
-	alwaysGivesUp bool
-	// kept reports whether the failure causes a redelivery on some path, and answered whether it
-	// may cause other work. unanswered reports whether some path acknowledges without being diverted.
-	kept, answered, unanswered bool
-	// isOutOfReach reports whether the evaluation ran out of steps or did not get to the call, and
-	// mayDependOnError whether another error may have another result.
-	isOutOfReach, mayDependOnError bool
-	// isHeard reports whether the code receives the broker's refusal of an asynchronous publish.
-	isHeard bool
-	// abandonsBatch reports whether it is the later messages of the batch that are lost.
-	abandonsBatch bool
+
+	byLaterMessage bool // only the acknowledgement of a later message covers this one
+	abandonsBatch  bool // the messages that are lost are the later ones of the batch
+	rejected       bool // some path makes a call that rejects the message for good
+	requeued       bool // some path asks for a redelivery
+	alwaysGivesUp  bool // every path rejects it or returns a final error, and leaves it to no other work
+	isHeard        bool // the code receives the broker's refusal of an asynchronous publish
+
+	// These are set only if the message may be acknowledged.
+	kept       bool // the failure causes a redelivery on some path
+	answered   bool // the failure may cause other work, such as a dead letter
+	unanswered bool // some path may acknowledge without relying on such work
+
+	// These limit what the settlement shows.
+	isOutOfReach     bool // the evaluation ran out of steps, or did not get to the call
+	mayDependOnError bool // another error may have another result
 }
 
 // isLoss reports whether the message is certainly acknowledged with nothing done about the failure.
@@ -47,36 +57,47 @@ func (s settlement) isLoss() bool {
 func (c *checker) settlementOf(w paths.Witness) settlement {
 	if w.Effect == precondition {
 		return c.settlements.Get("declined "+pathKey(w.Path), func(string) settlement {
-			return c.settle(nil, c.fromSettler(w.Path), outcome.Declined, false)
+			return c.settle(scenario{path: c.fromSettler(w.Path), outcome: outcome.Declined})
 		})
 	}
-	return c.settlements.Get(pathKey(w.Path), func(string) settlement {
-		if i := slices.IndexFunc(w.Path, runsStep); i >= 0 && i+1 < len(w.Path) {
-			// The library fails the job with the error of its step, whatever the handler returns.
-			if c.p.Outcomes.After(w.Path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
-				return settlement{acked: outcome.Never, lost: outcome.Never, requeued: true}
-			}
-		}
-		if i := slices.IndexFunc(w.Path, c.callsInbox); i >= 0 && i+1 < len(w.Path) {
-			// The generated inbox returns the error of its callback, unless the message is a duplicate.
-			if c.p.Outcomes.After(w.Path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
-				return c.settlementOf(paths.Witness{Path: w.Path[:i+1]})
-			}
-		}
-		// Most errors are only returned. One evaluation then covers all the calls below a caller.
-		if last := len(w.Path) - 1; last > 0 {
-			if s := c.settlementOf(paths.Witness{Path: w.Path[:last]}); c.holdsFor(s, w) {
-				return s
-			}
-		}
-		s := c.settle(nil, c.fromSettler(w.Path), outcome.Fails, false)
-		if s.acked != outcome.Never && c.abortsOpenTx(w) { // that test is the costly one
-			return c.settle(nil, c.fromSettler(w.Path), outcome.Fails, true)
-		}
-		return s
-	})
+	return c.settlements.Get(pathKey(w.Path), func(string) settlement { return c.settleError(w) })
 }
 
+// settleError computes the settlement for an error from the last call of w. It evaluates the handler
+// only if no shortcut applies.
+func (c *checker) settleError(w paths.Witness) settlement {
+	// A library that runs the steps of a job fails it with the error of a step, whatever the handler returns.
+	if c.failingCallback(w.Path, runsStep) >= 0 {
+		return settlement{acked: outcome.Never, lost: outcome.Never, requeued: true}
+	}
+	// The generated inbox returns the error of its callback, unless the message is a duplicate.
+	if i := c.failingCallback(w.Path, c.callsInbox); i >= 0 {
+		return c.settlementOf(paths.Witness{Path: w.Path[:i+1]})
+	}
+	if last := len(w.Path) - 1; last > 0 {
+		if ofCaller := c.settlementOf(paths.Witness{Path: w.Path[:last]}); c.holdsFor(ofCaller, w) {
+			return ofCaller
+		}
+	}
+	s := c.settle(scenario{path: c.fromSettler(w.Path), outcome: outcome.Fails})
+	if s.acked != outcome.Never && c.abortsOpenTx(w) { // abortsOpenTx is costly, so it is asked last
+		return c.settle(scenario{path: c.fromSettler(w.Path), outcome: outcome.Fails, abortsTx: true})
+	}
+	return s
+}
+
+// failingCallback returns the index of the first call of path that satisfies runsCallback, provided that
+// its callback fails whenever the last call of path does. Otherwise it returns -1.
+func (c *checker) failingCallback(path []ir.Call, runsCallback func(ir.Call) bool) int {
+	i := slices.IndexFunc(path, runsCallback)
+	entersCallback := i >= 0 && i+1 < len(path)
+	if entersCallback && c.p.Outcomes.After(path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
+		return i
+	}
+	return -1
+}
+
+// pathKey returns a map key that identifies path.
 func pathKey(path []ir.Call) string {
 	key := make([]byte, 0, 1024) // on the stack
 	for _, at := range path {
@@ -85,38 +106,50 @@ func pathKey(path []ir.Call) string {
 	return string(key)
 }
 
+// runsStep reports whether a call has a library run a function as one step of a job.
 func runsStep(at ir.Call) bool { return catalog.StepRunners.Has(at.Node.Static) }
 
+// callsInbox reports whether a call runs a function through the generated inbox.
 func (c *checker) callsInbox(at ir.Call) bool {
 	return guard.IsInboxDo(c.p.IR.Funcs[at.Node.Static])
 }
 
-// holdsFor reports whether s, the settlement after any error of the function that makes the last call
-// of w, is also the one after a failure of that call.
+// holdsFor reports whether s, the settlement for the path of w without its last call, can be reused for w.
 func (c *checker) holdsFor(s settlement, w paths.Witness) bool {
 	switch last := len(w.Path) - 1; {
 	case s.isOutOfReach: // so is the longer path
 		return true
 	case !c.onlyReturnsError(w.Path[last-1], w.Path[last]):
 		return false
-	case s.acked == outcome.Never && !s.rejected:
+	case s.acked == outcome.Never && !s.rejected: // every error keeps the message
 		return true
-	case s.mayDependOnError, c.abortsOpenTx(w):
+	case s.mayDependOnError: // the callers may treat this error specially
+		return false
+	case c.abortsOpenTx(w): // the commit fails too, even if the error is dropped
 		return false
 	}
 	return !c.p.Outcomes.After(w.Path[len(w.Path)-1:], outcome.Fails).Reacts(c.doesWork)
 }
 
-// onlyReturnsError reports whether a failure of the call at has no other result than that its caller fails.
+// onlyReturnsError reports whether at.Func, when called by caller, reports a failure of at.Node by
+// returning an error and in no other way:
+//
+//	if _, err := db.Exec(query); err != nil { return fmt.Errorf("saving: %w", err) }
 func (c *checker) onlyReturnsError(caller, at ir.Call) bool {
 	f := at.Func
 	switch {
-	case f.Parent != "", f.ErrResult < 0, f.BoolResult >= 0, caller.Node.Kind != ir.NodeCall:
+	case f.Parent != "": // a closure shares variables with its parent
 		return false
-	case !c.p.Calls.MayCall(caller.Func, caller.Node, f.Symbol), c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
+	case f.ErrResult < 0, f.BoolResult >= 0: // it returns no error, or a flag as well
+		return false
+	case caller.Node.Kind != ir.NodeCall: // go and defer discard the error
+		return false
+	case !c.p.Calls.MayCall(caller.Func, caller.Node, f.Symbol): // f is a callback, not the callee
+		return false
+	case c.p.Summary.Reach(f.Symbol).Has(ir.Receives): // it may receive or acknowledge messages itself
 		return false
 	case f.Any(func(n *ir.Node) bool { return n.FinalError() != "" || n.Response != ir.NoResponse }):
-		return false
+		return false // it may forbid a retry, or send an HTTP status
 	}
 	return c.returnedErrors.Get(at, func(at ir.Call) bool {
 		after := c.p.Outcomes.After([]ir.Call{at}, outcome.Fails)
@@ -135,27 +168,33 @@ func (c *checker) abortsOpenTx(w paths.Witness) bool {
 	return txs.MayBeOpen(w.Path) && txs.Place(w.Path) == paths.Inside
 }
 
-// fromSettler extends path upwards while its first function may tell its caller of a failure in
-// another way than by an error.
+// fromSettler extends path upwards to the function that decides whether the message is acknowledged.
+// Of several callers, it follows the first.
 func (c *checker) fromSettler(path []ir.Call) []ir.Call {
 	for {
-		f := path[0].Func
-		h, isRoot := c.p.Handlers.Root(f.Symbol)
-		onlyFails := len(f.Results) == 1 && f.ErrResult == 0
-		var callers []ir.Call
-		switch {
-		case isRoot && isCumulative(h, h.Broker) && h.Loop == nil && h.Receive == nil: // its caller may read on
-			callers = slices.DeleteFunc(slices.Clone(c.p.Calls.Edges().Callers[f]), func(at ir.Call) bool {
-				return at.Node.Kind != ir.NodeCall || !at.Func.Any(receivesMessage)
-			})
-		case isRoot, f.Any(receivesMessage):
-		case c.p.IsHandler(f) && (onlyFails || c.p.Handlers.AcksIndividually(f)):
-		default:
-			callers = c.guards.HandlerCallers(f)
-		}
+		callers := c.settlingCallers(path[0].Func)
 		if len(callers) == 0 || slices.Contains(path, callers[0]) {
 			return path
 		}
 		path = slices.Concat(callers[:1], path)
 	}
+}
+
+// settlingCallers returns the calls of f that take part in deciding whether its message is acknowledged.
+func (c *checker) settlingCallers(f *ir.Func) []ir.Call {
+	h, isRoot := c.p.Handlers.Root(f.Symbol)
+	isGivenMessages := h.Loop == nil && h.Receive == nil
+	returnsOnlyError := len(f.Results) == 1 && f.ErrResult == 0
+	switch {
+	case isRoot && isCumulative(h, h.Broker) && isGivenMessages:
+		// A caller may receive the next message, whose acknowledgement covers this one.
+		return slices.DeleteFunc(slices.Clone(c.p.Calls.Edges().Callers[f]), func(at ir.Call) bool {
+			return at.Node.Kind != ir.NodeCall || !at.Func.Any(receivesMessage)
+		})
+	case isRoot, f.Any(receivesMessage): // the delivery starts in f
+		return nil
+	case c.p.IsHandler(f) && (returnsOnlyError || c.p.Handlers.AcksIndividually(f)): // its error or its ack decides
+		return nil
+	}
+	return c.guards.HandlerCallers(f)
 }

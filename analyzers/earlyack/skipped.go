@@ -16,30 +16,34 @@ import (
 
 // This file finds the work that a handler skips although none of it has failed:
 //
-//	if !limiter.Allow() { return nil }                               // a gate is closed
-//	if _, err := breaker.Execute(save); isOpen(err) { return nil }   // a library declines its task
+//	if !limiter.Allow() { return nil }                                // a gate is closed
+//	if _, err := breaker.Execute(save); isOpen(err) { return nil }    // a library declines its task
 //	if _, err := subscription.Get(id, nil); err != nil { return nil } // the data cannot be fetched
 //
-// Each such call is a subject like a read of the database: its failure loses the message if the work
-// then does not run, and the message is acknowledged.
+// Such a call is a precondition. Like a read of the database, it is one of the subjects that
+// subjects.go collects: the calls whose failure the rule evaluates. That failure loses the message if
+// the work then does not run, and the message is acknowledged.
 
-// precondition is the effect in the witness of such a subject.
+// precondition is a sentinel, compared by address. It is the Effect of a witness that leads to a
+// precondition, since the call has no effect of its own.
 var precondition = new(ir.Effect)
 
 // isPrecondition reports whether the work may depend on the success of a call that has no effect itself.
 func isPrecondition(at ir.Call) bool {
 	n := at.Node
 	switch {
-	case n.Kind != ir.NodeCall, len(n.Effects) > 0, !n.ErrResult && !n.BoolResult:
+	case n.Kind != ir.NodeCall, len(n.Effects) > 0:
+		return false
+	case !n.ErrResult && !n.BoolResult: // it cannot refuse
 		return false
 	case n.Callback().Skips == catalog.SkipsWhenBusy, catalog.Gates.Has(n.Static):
 		return true
 	}
-	callee := cmp.Or(n.Static, n.Iface)
-	return n.ErrResult && n.DataResult && catalog.FetchMethods.Has(heuristic.Unqualified(n.Text)) && catalog.ProviderClients.Has(callee)
+	fetchesData := n.ErrResult && n.DataResult && catalog.FetchMethods.Has(heuristic.Unqualified(n.Text))
+	return fetchesData && catalog.ProviderClients.Has(cmp.Or(n.Static, n.Iface))
 }
 
-// failureOf returns the outcome that is assumed of the subject w.
+// failureOf returns the way in which the last call of w is assumed to fail.
 func failureOf(w paths.Witness) outcome.Outcome {
 	if w.Effect == precondition {
 		return outcome.Declined
@@ -53,7 +57,12 @@ func (c *checker) skippedWork(w paths.Witness, level int) paths.Witness {
 	path := w.Path[level:]
 	for _, work := range c.subjectsOf(path[0].Func) {
 		leaf := work.Path[len(work.Path)-1]
-		if work.Effect == nil || !requestedEffect(leaf) || cfg.OnErrorPath(work.Path) || !c.carriesMessage(work) {
+		switch {
+		case work.Effect == nil, !requestedEffect(leaf): // nothing durable, or only a log or cache
+			continue
+		case cfg.OnErrorPath(work.Path): // it only answers a failure
+			continue
+		case !c.carriesMessage(work): // it does not depend on this message
 			continue
 		}
 		switch fork, forks := ir.CommonPrefix(path, work.Path); {
@@ -61,7 +70,7 @@ func (c *checker) skippedWork(w paths.Witness, level int) paths.Witness {
 			if !c.p.Outcomes.After(path, outcome.Declined).Reacts(c.doesWork) {
 				return work
 			}
-		case forks && cfg.GraphOf(path[fork].Func).Precedes(path[fork].Node, work.Path[fork].Node):
+		case forks && cfg.GraphOf(path[fork].Func).Precedes(path[fork].Node, work.Path[fork].Node): // it comes later
 			if c.p.Outcomes.After(path, outcome.Declined).Runs(work.Path) == outcome.Never {
 				return work
 			}
@@ -79,5 +88,6 @@ func (c *checker) carriesMessage(w paths.Witness) bool {
 func (s step) describeSkipped() string {
 	fork, _ := ir.CommonPrefix(s.failure.Path[len(s.callers()):], s.write.Path)
 	skipped := check.Cite(s.write.Path[fork].Node, s.Node)
-	return fmt.Sprintf("if %s does not succeed, %s is skipped: the message is acked and its work is lost", check.CallName(s.failure.Leaf()), skipped)
+	return fmt.Sprintf("if %s does not succeed, %s is skipped: the message is acked and its work is lost",
+		check.CallName(s.failure.Leaf()), skipped)
 }

@@ -13,6 +13,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file checks the work in a task, a function that is passed to a library, if the library may skip
+// the task and still report success. sync.Once does so, and so does singleflight:
+//
+//	flights.Do(e.Account, func() (any, error) { return nil, setStatus(e.Account, e.Status) })
+//
+// Such a call of Do is a flight. While it runs, a call with the same key gets its result, and runs no
+// task. That is harmless for a duplicate, but here it loses a second status for the same account.
+
+// flightKeyArg is the index of the key among the arguments of a flight. The receiver comes first.
+const flightKeyArg = 1
+
 // unrunTask returns a reason if the work w is in a task that a library may skip without telling its caller.
 func (c *checker) unrunTask(w paths.Witness) verdict.Reason {
 	for i, at := range w.Path {
@@ -30,28 +41,30 @@ func (c *checker) unrunTask(w paths.Witness) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// A keyScope says which messages have the same key for a library that runs one task for each key at a time.
+// A keyScope says which messages have the same key for a flight.
 type keyScope int
 
 const (
-	untracedKey keyScope = iota
-	ownKey               // only duplicates, or messages with the same work
-	sharedKey            // also messages that write other data
+	untracedKey keyScope = iota // not known
+	ownKey                      // only duplicates, or messages with the same work
+	sharedKey                   // also messages that write other data
 )
 
-// flightKey returns the scope of the key with which the call w.Path[i] runs the work w.
-func (c *checker) flightKey(w paths.Witness, i int) keyScope {
-	flight := w.Path[i].Node
-	if len(flight.ArgLineage) < 2 {
+// flightKey returns the scope of the key of the flight w.Path[level], whose task does the work w.
+func (c *checker) flightKey(w paths.Witness, level int) keyScope {
+	flight := w.Path[level]
+	if len(flight.Node.ArgLineage) <= flightKeyArg {
 		return untracedKey
 	}
-	key := c.tracer.InputsAt(w.Path[i:i+1], flight.ArgLineage[1])
+	key := c.tracer.InputsAt(w.Path[level:level+1], flight.Node.ArgLineage[flightKeyArg])
 	if len(key.Params) == 0 || key.Rest&^ir.FromConst != 0 {
-		return untracedKey
+		return untracedKey // only a key that is built from parameters, and perhaps constants, is understood
 	}
+
+	// A key that contains the ID of the message is shared only by duplicates.
 	scope := ownKey
 	for _, part := range key.Params {
-		name := heuristic.Unqualified(cmp.Or(part.Field, w.Path[i].Func.Params[part.Index].Name))
+		name := heuristic.Unqualified(cmp.Or(part.Field, flight.Func.Params[part.Index].Name))
 		if heuristic.MessageIDColumn.Matches(name) {
 			return ownKey
 		}
@@ -59,10 +72,12 @@ func (c *checker) flightKey(w paths.Witness, i int) keyScope {
 			scope = untracedKey
 		}
 	}
+
+	// Any other key is too wide if the work uses a field of the same parameter that the key lacks.
 	for _, operand := range w.Leaf().ArgLineage {
-		for _, written := range c.tracer.InputsAt(w.Path[i:], operand).Params {
-			isOtherField := written.Index == key.Params[0].Index && written.Field != "" && !slices.Contains(key.Params, written)
-			if isOtherField && scope == ownKey {
+		for _, written := range c.tracer.InputsAt(w.Path[level:], operand).Params {
+			isSiblingField := written.Index == key.Params[0].Index && written.Field != ""
+			if scope == ownKey && isSiblingField && !slices.Contains(key.Params, written) {
 				return sharedKey
 			}
 		}
@@ -70,26 +85,48 @@ func (c *checker) flightKey(w paths.Witness, i int) keyScope {
 	return scope
 }
 
-// reportSharedFlights reports the writes that a library skips while it runs that of another message:
-//
-//	flights.Do(e.Account, func() (any, error) { return nil, setStatus(e.Account, e.Status) })
+// reportSharedFlights reports the writes among subjects that a flight skips while it runs for another message.
 func (c *checker) reportSharedFlights(subjects []paths.Witness) {
+	isFlight := func(at ir.Call) bool { return at.Node.Callback().Skips == catalog.SkipsSameKey }
 	for _, w := range subjects {
-		i := slices.IndexFunc(w.Path, func(at ir.Call) bool { return at.Node.Callback().Skips == catalog.SkipsSameKey })
-		if i < 0 || !isWrite(w) || c.judged[w.Path[i].Node] || c.flightKey(w, i) != sharedKey {
+		level := slices.IndexFunc(w.Path, isFlight)
+		if level < 0 || !isWrite(w) {
 			continue
 		}
-		s := step{checker: c, Call: w.Path[i], path: w.Path[:i+1], failure: w, write: paths.Witness{Path: w.Path[i:], Effect: w.Effect}}
-		testsSharing := slices.ContainsFunc(s.Func.Blocks, func(b ir.Block) bool { return b.If != nil && b.If.Key == s.Node.BoolKey() })
-		if testsSharing || !c.tracer.Of(s.Func, s.Node.ArgLineage[1]).Has(ir.FromMessage) || sideStep(s).IsValid() || s.accepted().IsValid() {
+		if c.judged[w.Path[level].Node] || c.flightKey(w, level) != sharedKey {
 			continue
 		}
-		c.judged[s.Node], c.hasCandidate[s.handler()] = true, true
-		message := fmt.Sprintf("%s skips %s while it runs for another message with the same key: the message is acked and its write is lost",
-			check.CallName(s.Node), check.Cite(w.Path[i+1].Node, s.Node))
-		f := check.NewFinding(s.Call, Name, onFailure, message,
-			check.Step(s.Node, "returns the result of another message"), check.Crash(s.handler().Pos, "the handler still reports success"))
-		f.Remedy = "use the ID of the message as the key, or a lock in place of the shared call"
-		c.pass.Report(s.site(), f)
+		flight := step{
+			checker: c,
+			Call:    w.Path[level],
+			path:    w.Path[:level+1],
+			failure: w,
+			write:   paths.Witness{Path: w.Path[level:], Effect: w.Effect},
+		}
+		if !c.excusesFlight(flight) {
+			c.reportFlight(flight, w.Path[level+1].Node)
+		}
 	}
+}
+
+// excusesFlight reports whether there is a reason not to report a flight with a shared key.
+func (c *checker) excusesFlight(flight step) bool {
+	testsShared := func(b ir.Block) bool { return b.If != nil && b.If.Key == flight.Node.BoolKey() }
+	key := flight.Node.ArgLineage[flightKeyArg]
+	return slices.ContainsFunc(flight.Func.Blocks, testsShared) || // the code asks if the result was shared
+		!c.tracer.Of(flight.Func, key).Has(ir.FromMessage) || // the key is not taken from the message
+		sideStep(flight).IsValid() || // the write is not the main work
+		flight.accepted().IsValid() // the user has accepted its loss
+}
+
+// reportFlight reports that flight may skip the call work in its task.
+func (c *checker) reportFlight(flight step, work *ir.Node) {
+	c.judged[flight.Node], c.hasCandidate[flight.handler()] = true, true
+	text := fmt.Sprintf("%s skips %s while it runs for another message with the same key: "+
+		"the message is acked and its write is lost", check.CallName(flight.Node), check.Cite(work, flight.Node))
+	f := check.NewFinding(flight.Call, Name, onFailure, text,
+		check.Step(flight.Node, "returns the result of another message"),
+		check.Crash(flight.handler().Pos, "the handler still reports success"))
+	f.Remedy = "use the ID of the message as the key, or a lock in place of the shared call"
+	c.pass.Report(flight.site(), f)
 }

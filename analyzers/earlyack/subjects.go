@@ -12,13 +12,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file lists the calls whose failure must keep a message from being acknowledged.
+// This file lists the subjects of a handler: the calls whose failure must keep its message from being
+// acknowledged. They are its writes, publishes, reads and commits, the preconditions of skipped.go,
+// tests for a shutdown, and calls of other handlers.
+//
+// The search descends the call graph depth first. It yields a witness for each call path to a subject,
+// since each caller may treat the error differently. A function is visited once; further calls of it
+// reuse the paths that were found below it.
 
-// A subjectSearch collects the paths to those calls from one function.
+// A subjectSearch collects the paths to the subjects from one function.
 type subjectSearch struct {
 	*checker
 	found []paths.Witness
-	// below holds the paths from each visited function.
+	// below holds the paths from each visited function. The entry is nil during the visit, which ends recursion.
 	below map[*ir.Func][]paths.Witness
 }
 
@@ -31,75 +37,94 @@ func (c *checker) subjectsOf(f *ir.Func) []paths.Witness {
 	})
 }
 
-func (c *subjectSearch) visit(f *ir.Func, callers []ir.Call) {
-	if below, seen := c.below[f]; seen {
-		if len(below) > 0 && len(c.found) > limit.OutcomeSubjects.Max() { // one stands for all, so the search stays linear
+// visit adds the subjects in and below f, to which the path callers leads.
+func (s *subjectSearch) visit(f *ir.Func, callers []ir.Call) {
+	if below, seen := s.below[f]; seen {
+		if len(below) > 0 && len(s.found) > limit.OutcomeSubjects.Max() {
+			// The number of paths can grow exponentially. Past the limit, keep only one, preferably to a write.
 			below = below[max(slices.IndexFunc(below, isWrite), 0):][:1]
 		}
 		for _, w := range below {
-			c.found = append(c.found, paths.Witness{Path: slices.Concat(callers, w.Path), Effect: w.Effect})
+			s.found = append(s.found, paths.Witness{Path: slices.Concat(callers, w.Path), Effect: w.Effect})
 		}
 		return
 	}
-	c.below[f] = nil
-	start := len(c.found)
+	s.below[f] = nil
+	start := len(s.found)
 	for n := range f.Calls() {
 		if at := (ir.Call{Func: f, Node: n}); len(callers) > 0 || !isSetup(at) {
-			c.visitCall(at, callers)
+			s.visitCall(at, callers)
 		}
 	}
-	for _, w := range c.found[start:] {
-		c.below[f] = append(c.below[f], paths.Witness{Path: w.Path[len(callers):], Effect: w.Effect})
+	for _, w := range s.found[start:] {
+		s.below[f] = append(s.below[f], paths.Witness{Path: w.Path[len(callers):], Effect: w.Effect})
 	}
 }
 
-func (c *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
+// visitCall adds a call if it is a subject, and the subjects in the functions that it runs.
+func (s *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 	n, path := at.Node, append(slices.Clip(callers), at)
-	if c.onlyCleansUp(at) {
+	if s.onlyCleansUp(at) {
 		return
 	}
-	if e := c.effectThatMayFail(at); e != nil || writesKey(at) || testsShutdown(at) {
-		c.found = append(c.found, paths.Witness{Path: path, Effect: e})
+	if e := s.effectThatMayFail(at); e != nil || writesKey(at) || testsShutdown(at) {
+		s.found = append(s.found, paths.Witness{Path: path, Effect: e})
 		return
 	}
 	if isPrecondition(at) {
-		c.found = append(c.found, paths.Witness{Path: path, Effect: precondition})
+		s.found = append(s.found, paths.Witness{Path: path, Effect: precondition})
 	}
-	callees := c.pass.Callees(n)
-	runsHandler := c.callsGivenHandler(at)
-	if n.CallsParameter() && !runsHandler && c.isSuppliedBy(at, callers) {
-		return // the callback is visited from the call that passes it
-	}
-	if len(callees) == 0 && (runsHandler || c.doesWork(at) && c.isWorkCallback(at.Func, n)) { // a handler that was not found
-		c.found = append(c.found, paths.Witness{Path: path})
-		for _, g := range c.p.IR.Lookup(c.p.Calls.PossibleCallees(at.Func, n)...) {
-			if c.isMiddleware(g) {
-				c.visit(g, path)
+	callees := s.pass.Callees(n)
+	runsHandler := s.callsGivenHandler(at)
+	switch {
+	case n.CallsParameter() && !runsHandler && s.isSuppliedBy(at, callers):
+		// The callback is visited from the call that passes it.
+	case len(callees) > 0:
+		for _, callee := range callees {
+			s.visitCallee(callee, path)
+		}
+	case runsHandler, s.doesWork(at) && s.isWorkCallback(at.Func, n):
+		// The call runs a handler that was not resolved, so it stands for the work of that handler.
+		s.found = append(s.found, paths.Witness{Path: path})
+		for _, callee := range s.p.IR.Lookup(s.p.Calls.PossibleCallees(at.Func, n)...) {
+			if s.isMiddleware(callee) {
+				s.visit(callee, path)
 			}
 		}
 	}
-	for _, g := range callees {
-		_, isRoot := c.p.Handlers.Root(g.Symbol)
-		switch {
-		case !isRoot && n.Static == "" && c.isMiddleware(g):
-			c.visit(g, path)
-		case c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.Transacts|ir.CallsParam|ir.AccessesDurableKeys) == 0 && !c.givenHandlers.Within(g) && !c.preconditions.Within(g):
-		case isRoot && g.Any(receivesMessage): // it has messages of its own
-		case isRoot && n.Static == "" && n.ErrResult: // it is assessed on its own, up to its result
-			c.found = append(c.found, paths.Witness{Path: path})
-		case !paths.SameService(at.Func.Package, g.Package):
-		case guard.IsInboxDo(g): // it discards only the errors of a duplicate
-		default:
-			c.visit(g, path)
-		}
+}
+
+// visitCallee adds the subjects of callee, which the last call of path runs.
+func (s *subjectSearch) visitCallee(callee *ir.Func, path []ir.Call) {
+	at := path[len(path)-1]
+	isDynamic := at.Node.Static == ""
+	_, isRoot := s.p.Handlers.Root(callee.Symbol)
+	switch {
+	case !isRoot && isDynamic && s.isMiddleware(callee):
+		s.visit(callee, path)
+	case !s.mayHaveSubjects(callee):
+	case isRoot && callee.Any(receivesMessage): // it has messages of its own
+	case isRoot && isDynamic && at.Node.ErrResult: // it is assessed on its own, so only its error matters here
+		s.found = append(s.found, paths.Witness{Path: path})
+	case !paths.SameService(at.Func.Package, callee.Package):
+	case guard.IsInboxDo(callee): // it discards only the errors of a duplicate
+	default:
+		s.visit(callee, path)
 	}
+}
+
+// mayHaveSubjects reports whether f is worth visiting.
+func (s *subjectSearch) mayHaveSubjects(f *ir.Func) bool {
+	const kinds = durableKinds | ir.Reads | ir.Transacts | ir.CallsParam | ir.AccessesDurableKeys
+	return s.p.Summary.Reach(f.Symbol)&kinds != 0 || s.givenHandlers.Within(f) || s.preconditions.Within(f)
 }
 
 // isMiddleware reports whether f passes a message on to a function that it wraps, and is not assessed
 // as a handler. It may still drop the error of that function.
 func (c *checker) isMiddleware(f *ir.Func) bool {
 	wraps := func(at ir.Call) bool {
-		return guard.CallsWrappedHandler(at.Node) && c.doesWork(at) || c.givenHandlers.At(at)
+		runsWrappedWork := guard.CallsWrappedHandler(at.Node) && c.doesWork(at)
+		return runsWrappedWork || c.givenHandlers.At(at)
 	}
 	return slices.ContainsFunc(c.p.IR.Lookup(c.p.Handlers.UnwrapMethodValue(f.Symbol)...), func(g *ir.Func) bool {
 		return !c.p.IsHandler(g) && c.p.IR.Own[g.Package] && slices.ContainsFunc(g.CallSites(), wraps)
@@ -108,12 +133,15 @@ func (c *checker) isMiddleware(f *ir.Func) bool {
 
 // callsGivenHandler reports whether a call runs a handler that its function was given, and which may fail.
 func (r rule) callsGivenHandler(at ir.Call) bool {
+	if r.callsDecorated(at) {
+		return true
+	}
 	n := at.Node
 	isHandler := func(symbol string) bool {
 		return slices.ContainsFunc(r.p.IR.Lookup(r.p.Handlers.UnwrapMethodValue(symbol)...), r.p.IsHandler)
 	}
 	takesInput := n.ErrResult && n.CallsParameter() && len(n.Args) > 0
-	return r.callsDecorated(at) || takesInput && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, n), isHandler)
+	return takesInput && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, n), isHandler)
 }
 
 // callsDecorated reports whether a call runs the handler for which an enclosing function returns a replacement:
@@ -127,7 +155,9 @@ func (r rule) callsDecorated(at ir.Call) bool {
 	for callee != nil && callee.Kind == ir.ValueCell {
 		callee = callee.Of[0]
 	}
-	if !n.ErrResult || n.DataResult || callee == nil || callee.Kind != ir.ValueFree {
+	hasHandlerResult := n.ErrResult && !n.DataResult
+	isCaptured := callee != nil && callee.Kind == ir.ValueFree
+	if !hasHandlerResult || !isCaptured {
 		return false
 	}
 	for f := r.p.IR.Funcs[at.Func.Parent]; f != nil; f = r.p.IR.Funcs[f.Parent] {
@@ -144,7 +174,8 @@ func (r rule) callsDecorated(at ir.Call) bool {
 func testsShutdown(at ir.Call) bool {
 	n := at.Node
 	receivesLater := func(m *ir.Node) bool { return receivesMessage(m) && !cfg.GraphOf(at.Func).AlwaysPrecedes(m, n) }
-	return n.Iface == "context.Context" && (n.Method == "Err" || n.Method == "Done") && !at.Func.Any(receivesLater)
+	testsContext := n.Iface == "context.Context" && (n.Method == "Err" || n.Method == "Done")
+	return testsContext && !at.Func.Any(receivesLater)
 }
 
 // onlyCleansUp reports whether a call is deferred and neither does work nor ends a transaction, as the
@@ -155,23 +186,26 @@ func (c *checker) onlyCleansUp(at ir.Call) bool {
 		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds|ir.Transacts|ir.CallsParam)
 }
 
+// passesClosure reports whether an argument of a call is a function.
 func passesClosure(at ir.Call) bool { return slices.ContainsFunc(at.Node.Args, (*ir.Value).IsFunc) }
 
 // isSuppliedBy reports whether one of callers has passed the function that the call at runs.
 func (c *checker) isSuppliedBy(at ir.Call, callers []ir.Call) bool {
 	possible := c.p.Calls.PossibleCallees(at.Func, at.Node)
+	isPossible := func(f *ir.Func) bool { return slices.Contains(possible, f.Symbol) }
 	return slices.ContainsFunc(callers, func(caller ir.Call) bool {
 		if len(possible) == 0 { // there are too many to list
 			return passesClosure(caller)
 		}
-		return slices.ContainsFunc(c.pass.Callees(caller.Node), func(f *ir.Func) bool { return slices.Contains(possible, f.Symbol) })
+		return slices.ContainsFunc(c.pass.Callees(caller.Node), isPossible)
 	})
 }
 
 // effectThatMayFail returns an effect of the call that changes or reads durable state, or nil.
 func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 	n := at.Node
-	if cannotFail(n) && !n.HasEffect(func(e *ir.Effect) bool { return e.Confirm == "async" }) { // the broker may still refuse that
+	mayBeRefusedLater := func(e *ir.Effect) bool { return e.Confirm == "async" }
+	if cannotFail(n) && !n.HasEffect(mayBeRefusedLater) {
 		return nil
 	}
 	effects := c.p.Recovery.EffectsOf(at)
@@ -179,12 +213,12 @@ func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 		switch e := &effects[i]; {
 		case e.Kind == catalog.Begin && !n.ErrIgnored: // an untested begin ends in a panic
 			return e
-		case e.Kind == catalog.Bind && n.ErrResult && !n.ErrIgnored && !passesClosure(at): // it connects, or prepares a statement
-			return e
+		case e.Kind == catalog.Bind && n.ErrResult && !n.ErrIgnored && !passesClosure(at):
+			return e // it connects, or prepares a statement
 		case e.Kind == catalog.Commit, e.Kind == catalog.Read:
 			return e
 		case ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() && !isQueued(n):
-			return e
+			return e // it makes a change that matters, outside a batch
 		}
 	}
 	return nil
@@ -210,6 +244,7 @@ func isWrite(w paths.Witness) bool {
 	return !e.IsAuxiliary() && !recordsMessageID(e)
 }
 
+// hasKind reports whether w leads to an effect of the given kind.
 func hasKind(w paths.Witness, kind catalog.Kind) bool {
 	return w.Effect != nil && w.Effect.Kind == kind
 }

@@ -12,32 +12,59 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file holds the proof that an acknowledgement needs in order to be safe: for each call whose failure
+// matters (subjects.go), the evaluation of that failure (settlement.go) must show that the message is kept.
+//
+// A call that only prepares the work, such as a read, is exempt unless its failure skips a write:
+//
+//	user, err := load(id); if err != nil { user = guest }; return save(user) // exempt
+//	user, err := load(id); if err != nil { return nil }; return save(user)   // the write is lost
+
 // unprovenFailure returns a reason unless each failure of the work in and below f is shown to
 // keep the message from being acknowledged.
 func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 	for _, w := range c.subjectsOf(f) {
-		if why := cmp.Or(c.outputOf(w).doubt, c.unrunTask(w)); why.IsValid() {
+		if why := c.unprovenSubject(f, w); why.IsValid() {
 			return why
 		}
-		if isOnlyQueued(w) {
-			continue
-		}
-		s := c.settlementOf(w)
-		onlyPrepares := w.Effect == precondition || hasKind(w, catalog.Read) || hasKind(w, catalog.Bind) || testsShutdown(w.Path[len(w.Path)-1])
-		if s.alwaysGivesUp && !s.rejected && !onlyPrepares && !c.p.Recovery.KeepsRejected(f).IsSafe() { // as with river.JobCancel(err)
-			return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
-		}
-		if s.lost == outcome.Never && !c.mayDiscard(f, s) || onlyPrepares && !c.skipsWrite(w) {
-			continue
-		}
-		code := verdict.ErrorUnfollowed
-		if s.lost == outcome.Always {
-			code = verdict.ErrorIgnored
-		}
-		n := w.Path[c.dropLevel(w)].Node
-		return code.With(n.Text).At(n.Pos.Start())
 	}
 	return verdict.Reason{}
+}
+
+// unprovenSubject returns a reason unless a failure of the last call of w is shown to be harmless to
+// the message of f.
+func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
+	if why := cmp.Or(c.outputOf(w).doubt, c.unrunTask(w)); why.IsValid() {
+		return why
+	}
+	if isOnlyQueued(w) {
+		return verdict.Reason{}
+	}
+	s := c.settlementOf(w)
+	onlyPrepares := onlyPreparesWork(w)
+	returnsFinalError := s.alwaysGivesUp && !s.rejected // as with river.JobCancel(err)
+	switch {
+	case returnsFinalError && !onlyPrepares && !c.p.Recovery.KeepsRejected(f).IsSafe():
+		return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
+	case s.lost == outcome.Never && !c.mayDiscard(f, s): // the message is kept
+		return verdict.Reason{}
+	case onlyPrepares && !c.skipsWrite(w): // no write depends on the call
+		return verdict.Reason{}
+	}
+	code := verdict.ErrorUnfollowed
+	if s.lost == outcome.Always {
+		code = verdict.ErrorIgnored
+	}
+	dropped := w.Path[c.dropLevel(w)].Node
+	return code.With(dropped.Text).At(dropped.Pos.Start())
+}
+
+// onlyPreparesWork reports whether the last call of w changes nothing itself.
+func onlyPreparesWork(w paths.Witness) bool {
+	return w.Effect == precondition ||
+		hasKind(w, catalog.Read) ||
+		hasKind(w, catalog.Bind) || // it connects, or prepares a statement
+		testsShutdown(w.Path[len(w.Path)-1])
 }
 
 // mayDiscard reports whether f rejects a message for good, and no dead-letter queue is known to take it.
@@ -63,7 +90,7 @@ func (c *checker) dropLevel(w paths.Witness) int {
 		if after.IsOutOfReach() { // its callers must not be blamed for that
 			after = c.p.Outcomes.After(path[i:i+1], outcome.Fails)
 		}
-		if after.Succeeds() > outcome.Unknown {
+		if after.Succeeds() > outcome.Unknown { // sometimes or always
 			return i
 		}
 	}
@@ -88,8 +115,11 @@ func (c *checker) skippedWrite(read paths.Witness, level int) paths.Witness {
 	}
 	at := read.Path[level]
 	for _, w := range c.subjectsOf(at.Func) {
-		follows := w.Node() != at.Node && cfg.GraphOf(at.Func).Precedes(at.Node, w.Node()) && !cfg.OnErrorPath(w.Path)
-		if isWrite(w) && follows && c.p.Outcomes.After(read.Path[level:], outcome.Fails).Runs(w.Path) == outcome.Never {
+		follows := w.Node() != at.Node && cfg.GraphOf(at.Func).Precedes(at.Node, w.Node())
+		if !follows || cfg.OnErrorPath(w.Path) || !isWrite(w) {
+			continue
+		}
+		if c.p.Outcomes.After(read.Path[level:], outcome.Fails).Runs(w.Path) == outcome.Never {
 			return w
 		}
 	}
