@@ -75,21 +75,22 @@ import (
 //	declared-delivery                     intent.go, for exemptions.go and sites.go
 //	declared-cdc, resent, telemetry-name  exemptions.go
 //	declared-cache, search-index          pairing.go
-//	auxiliary-name                        exemptions.go, pairing.go, sites.go
+//	auxiliary-name                        exemptions.go, pairing.go, missedwrites.go
 //	notification-name                     optional.go
 //	best-effort                           optional.go, sites.go
-//	redelivered, swept, declared-polled   recovered.go
+//	redelivered                           redelivered.go
+//	swept, declared-polled                recovered.go
 //	polled, poller-unresolved             recovered.go, relays.go
-//	error-unfollowed                      recovered.go, obligations.go
+//	error-unfollowed                      redelivered.go, obligations.go
 //	failure-unproven                      facts.go
 //	unrelated-write                       facts.go, laterwrites.go, exemptions.go, transactions.go,
-//	                                      sites.go, relays.go
-//	handle-unresolved                     obligations.go, commits.go, pairing.go, sites.go
-//	caller-transaction                    transactions.go, pairing.go, sites.go
-//	outbox-name                           sites.go, exemptions.go
-//	error-path, effect-by-name            sites.go
-//	caller-unresolved, callee-unresolved  sites.go
-//	sql-unresolved, unread-publish        sites.go
+//	                                      missedwrites.go, outboxdoubts.go, relays.go
+//	handle-unresolved                     obligations.go, commits.go, pairing.go, outboxdoubts.go
+//	caller-transaction                    transactions.go, pairing.go, missedwrites.go
+//	outbox-name                           outboxdoubts.go, exemptions.go
+//	error-path, sql-unresolved            missedwrites.go
+//	caller-unresolved, callee-unresolved  missedwrites.go, sites.go
+//	effect-by-name, unread-publish        sites.go
 //
 // The codes that all rules share, such as limit and not-visited, come from package check.
 

@@ -11,6 +11,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// This file decides whether a handler hides a failed write or publish from its broker:
+//
+//	if err := publish(o); err != nil { log.Print(err) }
+//	return nil
+//
+// The delivery then ends: the message is acknowledged or rejected for good, and the exemption in
+// redelivered.go does not apply. The answers come from the bits that the walk has set (redelivery.go),
+// or from evaluating the code after the failure with package outcome.
+//
+// In a candidate s, s.Site() is the publish and s.Other() the write or commit.
+
 // hidesFailedEffect reports whether the delivery may end although the later effect of s has failed.
 func (s candidate) hidesFailedEffect() bool {
 	switch {
@@ -18,7 +29,7 @@ func (s candidate) hidesFailedEffect() bool {
 		return true
 	case s.Category == insideTx: // see redeliveryRepeats
 		return false
-	case s.Category == beforeWrite:
+	case s.Category == beforeWrite: // the later effect is the write
 		return s.Other().Dropped || s.hidesFailure(s.Func, published|writeFailed)
 	case s.Site().Dropped: // the error of the publish is discarded
 		return true
@@ -41,7 +52,7 @@ func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
 		return false
 	}
 	after := c.prog.Outcomes.FailureOf(at.Func, at.Node)
-	return after.IsComplete() && !after.Causes(requeues) && after.Causes(func(e *ir.Effect) bool { return e.Drops })
+	return after.IsComplete() && !after.Causes(requeues) && after.Causes(dropsMessage)
 }
 
 // keepsFailureToItself reports whether the function of s has no result, and each caller goes on to
@@ -78,11 +89,12 @@ func (c *checker) hidesFailure(f *ir.Func, failure paths.Bits) bool {
 	if c.walker.MayReturnWith(f.Symbol, ackedAfterFailure) {
 		return true
 	}
-	h, handler := c.prog.Handlers.Root(f.Symbol)
-	if (handler && h.Ack == ir.AckExplicit) || f.ErrResult < 0 {
+	h, isHandler := c.prog.Handlers.Root(f.Symbol)
+	if (isHandler && h.Ack == ir.AckExplicit) || f.ErrResult < 0 {
 		return false // an unacknowledged message is redelivered
 	}
-	return c.walker.MaySucceedWith(f.Symbol, failure, republished, false)
+	const ignoreErrorBranches = false
+	return c.walker.MaySucceedWith(f.Symbol, failure, republished, ignoreErrorBranches)
 }
 
 // requeuesOnFailure reports whether every failure of the publish of s leads to a request for a redelivery.
@@ -90,29 +102,38 @@ func (s candidate) requeuesOnFailure() bool {
 	if !s.Func.Any(func(n *ir.Node) bool { return n.HasEffect(requeues) }) {
 		return false
 	}
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) {
 		return 0, e.Node.Delivery || summary.CallReaches(s.prog.Summary, e.Node, ir.Receives)
 	}
 	after := s.prog.Outcomes.Ask(outcome.Question{Path: s.Site().Path, Outcome: outcome.Fails, Watch: watch})
 	otherwise, _ := after.Ends(func(e outcome.Ending) bool {
-		return e.How != outcome.Stops || e.At.ForOtherItem || !e.At.Node.HasEffect(requeues)
+		isRequeued := e.How == outcome.Stops && !e.At.ForOtherItem && e.At.Node.HasEffect(requeues)
+		return !isRequeued
 	})
 	return otherwise == outcome.Never
 }
 
+// requeues reports whether e asks for a redelivery.
 func requeues(e *ir.Effect) bool {
 	return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !e.Drops)
 }
 
-// givesUpDelivery reports whether the message is settled before the call at, or despite each of its failures.
+// dropsMessage reports whether e rejects the message for good.
+func dropsMessage(e *ir.Effect) bool { return e.Drops }
+
+// givesUpDelivery reports whether the delivery has ended before a call, or always ends after its failure.
 func (c *checker) givesUpDelivery(at ir.Call) bool {
 	settlesFirst := func(n *ir.Node) bool {
-		return n.Kind == ir.NodeCall && n.HasEffect((*ir.Effect).EndsRedelivery) && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
+		settles := n.Kind == ir.NodeCall && n.HasEffect((*ir.Effect).EndsRedelivery)
+		return settles && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
 	}
-	if isSettled := at.Func.Any(settlesFirst); isSettled || !at.Node.ErrResult {
-		return isSettled
+	if at.Func.Any(settlesFirst) {
+		return true
 	}
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+	if !at.Node.ErrResult {
+		return false
+	}
+	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) {
 		sendsCopy := c.publishes(e.Node) && e.IsReaction()
 		return 0, sendsCopy || summary.CallReaches(c.prog.Summary, e.Node, ir.Receives)
 	}
@@ -126,10 +147,12 @@ func (c *checker) endsDelivery(f *ir.Func, e outcome.Ending) bool {
 	if e.How == outcome.Stops {
 		return !e.At.ForOtherItem && e.At.Node.HasEffect((*ir.Effect).EndsRedelivery)
 	}
-	return f.ErrResult >= 0 && e.Err == ir.No && !c.prog.Summary.Reach(f.Symbol).Has(ir.Receives)
+	// A nil error acknowledges the message, unless f deals with the broker itself.
+	returnsNil := f.ErrResult >= 0 && e.Err == ir.No
+	return returnsNil && !c.prog.Summary.Reach(f.Symbol).Has(ir.Receives)
 }
 
-// callersInHandler returns the calls of the function of at, unless that receives the message.
+// callersInHandler returns the calls of at.Func that a handler reaches, or nil if the delivery starts in at.Func.
 func (c *checker) callersInHandler(at ir.Call) []ir.Call {
 	if _, isRoot := c.prog.Handlers.Root(at.Func.Symbol); isRoot {
 		return nil

@@ -16,18 +16,31 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
+// This file holds the reasons to doubt the code no-prior-write, which the walk gives to a publish if it
+// has found no write that the message could describe. Such a write may still be in code that the walk
+// could not follow, in another goroutine, or after the publish.
+//
+// Each function that takes an observation is a case of [checker.confirm]. If the case applies, it
+// returns a reason that replaces the walk's. Otherwise it returns the zero Reason. The cases search the
+// call graph with o.writes, which applies possibleWrite, and o.callerTxs, which applies callerTransaction.
+
 // missedWrite applies if the walk saw no earlier write, but one may hide in an unknown
 // caller, an unresolved call or a step that the walk disregards.
 func missedWrite(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.NoPriorWrite {
 		return verdict.Reason{}
 	}
-	doubt := cmp.Or(o.callerTxs.Before(o.Path), o.writes.Before(o.Path), o.unresolvedCaller(o.Path[0].Func), o.unfollowedBus(o.Path))
-	// A later write can still be rolled back, also one beside the goroutine that publishes.
+	doubt := cmp.Or(
+		o.callerTxs.Before(o.Path),
+		o.writes.Before(o.Path),
+		o.unresolvedCaller(o.Path[0].Func),
+		o.unfollowedBus(o.Path))
+	// In a transaction, later writes count too, since they can be rolled back after the message is sent.
+	// If the publish is in a closure, they may be in an enclosing function.
 	for f := o.Path[0].Func; o.InTx && f != nil && !doubt.IsValid(); f = o.prog.IR.Funcs[f.Parent] {
 		doubt = o.writes.Within(f)
 	}
-	if doubt.Code == verdict.UnrelatedWrite && o.OnErrorPath {
+	if doubt.Code == verdict.UnrelatedWrite && o.OnErrorPath { // the message reports a failure, not the write
 		return verdict.ErrorPath.Reason()
 	}
 	return doubt
@@ -40,7 +53,8 @@ func missedWrite(o observation) verdict.Reason {
 // The walk takes that write for the mark of a relay, but a relay does not wait for a request.
 func writeAfterPublish(o observation) verdict.Reason {
 	at := o.Path[0]
-	if o.Reason.Code != verdict.NoPriorWrite || !slices.ContainsFunc(at.Func.Params, func(p ir.Param) bool { return p.Request }) {
+	isRequest := func(p ir.Param) bool { return p.Request }
+	if o.Reason.Code != verdict.NoPriorWrite || !slices.ContainsFunc(at.Func.Params, isRequest) {
 		return verdict.Reason{}
 	}
 	g := cfg.GraphOf(at.Func)
@@ -61,11 +75,13 @@ func writeAfterPublish(o observation) verdict.Reason {
 // The walk does not return from a goroutine to its parent, so it has not paired them. A goroutine
 // that publishes in a loop is a worker, whose messages are not about what follows its start.
 func writeBesideGoroutine(o observation) verdict.Reason {
-	isWorker := slices.ContainsFunc(o.Path, func(at ir.Call) bool { return at.Node.InLoop && !at.Node.StartsGoroutine() })
+	repeats := func(at ir.Call) bool { return at.Node.InLoop && !at.Node.StartsGoroutine() }
+	isWorker := slices.ContainsFunc(o.Path, repeats)
 	if o.Reason.Code != verdict.NoPriorWrite || isWorker {
 		return verdict.Reason{}
 	}
-	starts := slices.DeleteFunc(slices.Concat(o.Path, o.prog.Calls.Edges().Callers[o.Path[0].Func]), func(at ir.Call) bool { return !at.Node.StartsGoroutine() })
+	calls := slices.Concat(o.Path, o.prog.Calls.Edges().Callers[o.Path[0].Func])
+	starts := slices.DeleteFunc(calls, func(at ir.Call) bool { return !at.Node.StartsGoroutine() })
 	for start, n := range o.siblingWrites(starts) {
 		if cfg.GraphOf(start.Func).Before(start.Node, n) {
 			if why := o.writes.At(ir.Call{Func: start.Func, Node: n}); why.IsValid() {
@@ -147,7 +163,7 @@ func (c *checker) possibleWrite(at ir.Call) verdict.Reason {
 func (c *checker) callerTransaction(f *ir.Func) verdict.Reason {
 	for i, p := range f.Params {
 		isReceiver := f.Method && i == 0
-		mayBeTx := p.Class == catalog.Tx || p.Class == catalog.Either && !isReceiver
+		mayBeTx := p.Class == catalog.Tx || (p.Class == catalog.Either && !isReceiver)
 		if mayBeTx && !f.Synthetic && !c.pass.HasCaller(f) {
 			return verdict.CallerTransaction.With("parameter " + p.Name + " of " + f.Name).At(f.Pos.Start())
 		}
@@ -166,8 +182,8 @@ func (c *checker) unresolvedCaller(f *ir.Func) verdict.Reason {
 	return verdict.CallerUnresolved.With(f.Name)
 }
 
-// unfollowedBus returns a reason if a bus in memory may lead to the publish at the end of path. The
-// code that raises the event, and what that has written, is then not among the callers.
+// unfollowedBus returns a reason if an in-process event bus may lead to the publish at the end of path.
+// The code that raises the event is then not among the callers, so its writes were not seen.
 func (c *checker) unfollowedBus(path []ir.Call) verdict.Reason {
 	if c.prog.IsWiredOutbox(path[0].Func.Package) {
 		return verdict.Reason{} // only its relay calls the senders in its registry
@@ -187,27 +203,33 @@ func (c *checker) unfollowedBus(path []ir.Call) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// drainsUnknownChannel reports whether a call is in a loop over a channel whose sends are not judged as publishes.
+// drainsUnknownChannel reports whether a call is in a loop over a channel whose sends are not sites themselves:
+//
+//	for e := range events { publish(e) }
 func (c *checker) drainsUnknownChannel(at ir.Call) bool {
 	isUnknown := func(ch *ir.Value) bool { return !c.prog.Summary.ChannelPublishes(at.Func, ch) }
 	return at.Node.InLoop && at.Func.Any(func(n *ir.Node) bool {
-		return n.InLoop && !n.Delivery && !n.WaitsOnTimer && slices.ContainsFunc(n.Consumed(), isUnknown)
+		isBrokerOrTimer := n.Delivery || n.WaitsOnTimer
+		return n.InLoop && !isBrokerOrTimer && slices.ContainsFunc(n.Consumed(), isUnknown)
 	})
 }
 
-// isUnknownListener reports whether f takes data, and is only passed to functions of the module that keep it for later.
+// isUnknownListener reports whether f takes data, and is only passed to functions that keep it for later:
+//
+//	bus.Subscribe(func(e Event) { publish(e) })
 func (c *checker) isUnknownListener(f *ir.Func) bool {
 	calls := c.prog.Calls
-	runsIt := func(at ir.Call) bool {
-		if calls.MayCall(at.Func, at.Node, f.Symbol) {
+	runsCallbackAtOnce := func(callee *ir.Func) bool {
+		return c.prog.Summary.Reach(callee.Symbol).Has(ir.CallsParam) && !callee.Any((*ir.Node).StartsGoroutine)
+	}
+	mayRun := func(use ir.Call) bool {
+		if calls.MayCall(use.Func, use.Node, f.Symbol) {
 			return true
 		}
-		keepers := c.prog.IR.Lookup(calls.PossibleCallees(at.Func, at.Node)...)
-		return len(keepers) == 0 || slices.ContainsFunc(keepers, func(g *ir.Func) bool {
-			return c.prog.Summary.Reach(g.Symbol).Has(ir.CallsParam) && !g.Any(func(n *ir.Node) bool { return n.StartsGoroutine() })
-		})
+		callees := c.prog.IR.Lookup(calls.PossibleCallees(use.Func, use.Node)...)
+		return len(callees) == 0 || slices.ContainsFunc(callees, runsCallbackAtOnce)
 	}
 	takesData := slices.ContainsFunc(f.Params, isData)
 	uses := calls.Edges().Callers[f]
-	return takesData && len(uses) > 0 && !slices.ContainsFunc(uses, runsIt)
+	return takesData && len(uses) > 0 && !slices.ContainsFunc(uses, mayRun)
 }

@@ -13,6 +13,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
+// This file holds the reasons to doubt that an outbox makes a site safe. The walk gives such a site one
+// of three reason codes:
+//
+//	outbox-in-tx    the call stores an event as an outbox row, in the transaction of its change
+//	outbox-wake-up  the call publishes after such a row was stored, only to speed up its delivery
+//	relay           the call publishes the stored rows
+//
+// Each function that takes an observation is a case of [checker.confirm]. If the case applies, it
+// returns a reason that replaces the walk's. Otherwise it returns the zero Reason.
+
 // outboxOnlyByName applies to an insert into a table named outbox that no relay reads.
 // It keeps a name alone from making the site safe.
 func outboxOnlyByName(o observation) verdict.Reason {
@@ -33,9 +43,10 @@ func (c *checker) unconfirmedOutbox(at ir.Call) verdict.Reason {
 		if e.Kind != catalog.OutboxWrite || declared || ofLibrary {
 			continue
 		}
-		if m := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...); m.OK() && !c.prog.Recovery.HasRelay(e) {
-			why := m.Reason(verdict.OutboxName)
-			why.Detail, why.Symbol = m.Name, cmp.Or(e.Table, "TABLE")
+		match := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...)
+		if match.OK() && !c.prog.Recovery.HasRelay(e) {
+			why := match.Reason(verdict.OutboxName)
+			why.Detail, why.Symbol = match.Name, cmp.Or(e.Table, "TABLE") // a placeholder for the user to fill in
 			return why
 		}
 	}
@@ -61,28 +72,44 @@ func changeAfterCommit(o observation) verdict.Reason {
 	}
 	row := o.Path[0]
 	f := o.prog.IR.Outermost(row.Func)
-	g := cfg.GraphOf(f)
-	commitsRow := func(n *ir.Node) bool {
-		if f != row.Func {
-			return n.UsesClosure(row.Func.Symbol)
-		}
-		isCallback := n == row.Node && check.HasEffect(catalog.RunInTx)(row)
-		return isCallback || n.Kind == ir.NodeCall && o.commits.At(ir.Call{Func: f, Node: n}) && g.Precedes(row.Node, n)
-	}
 	for n := range f.Calls() {
-		reaches := func(kind ir.Kinds) bool { return summary.CallReaches(o.prog.Summary, n, kind) }
-		switch {
-		case !reaches(ir.Writes), reaches(ir.WritesOutbox), reaches(ir.Publishes): // no change, or one with its own event
-		case g.OnErrorPath(n): // it answers a failure
-		case o.walker.IgnoresError(f, n): // the function does not need it
-		case !n.ErrResult && !n.ErrField && !n.DataResult: // no result, not even a row to scan, can report a failure
-		case f.Any(func(commit *ir.Node) bool { return commit != n && commitsRow(commit) && g.Before(commit, n) }):
-			if o.writes.At(ir.Call{Func: f, Node: n}).Code == verdict.UnrelatedWrite {
-				return verdict.UnrelatedWrite.With(n.Text).At(n.Pos.Start())
-			}
+		commitsEarlier := func(commit *ir.Node) bool {
+			return commit != n && o.commitsRow(ir.Call{Func: f, Node: commit}, row) && cfg.GraphOf(f).Before(commit, n)
+		}
+		at := ir.Call{Func: f, Node: n}
+		if o.isNeededChange(at) && f.Any(commitsEarlier) && o.writes.At(at).Code == verdict.UnrelatedWrite {
+			return verdict.UnrelatedWrite.With(n.Text).At(n.Pos.Start())
 		}
 	}
 	return verdict.Reason{}
+}
+
+// isNeededChange reports whether a call makes a write that its function relies on, with no event of its own.
+func (c *checker) isNeededChange(at ir.Call) bool {
+	n := at.Node
+	reaches := func(kind ir.Kinds) bool { return summary.CallReaches(c.prog.Summary, n, kind) }
+	switch {
+	case !reaches(ir.Writes):
+		return false
+	case reaches(ir.WritesOutbox), reaches(ir.Publishes): // it has its own event
+		return false
+	case cfg.GraphOf(at.Func).OnErrorPath(n): // it answers a failure
+		return false
+	case c.walker.IgnoresError(at.Func, n): // the function does not need it
+		return false
+	}
+	return n.ErrResult || n.ErrField || n.DataResult // some result, if only a row to scan, can report a failure
+}
+
+// commitsRow reports whether call commits the outbox write row, which is in call.Func or a closure of it.
+func (c *checker) commitsRow(call, row ir.Call) bool {
+	switch {
+	case call.Func != row.Func: // the call that runs the closure is taken to commit
+		return call.Node.UsesClosure(row.Func.Symbol)
+	case call == row && check.HasEffect(catalog.RunInTx)(row): // one call runs the whole transaction
+		return true
+	}
+	return call.Node.Kind == ir.NodeCall && c.commits.At(call) && cfg.GraphOf(call.Func).Precedes(row.Node, call.Node)
 }
 
 // wakeUpWithoutOutbox applies to a publish after an outbox row if another caller stores no
@@ -96,7 +123,10 @@ func wakeUpWithoutOutbox(o observation) verdict.Reason {
 
 // earlyEvent applies if the stored event is also published before its transaction commits.
 func earlyEvent(o observation) verdict.Reason {
-	if o.Reason.Code != verdict.OutboxWakeUp || !o.InTx || len(o.Node().Origins) == 0 {
+	if o.Reason.Code != verdict.OutboxWakeUp || !o.InTx {
+		return verdict.Reason{}
+	}
+	if len(o.Node().Origins) == 0 { // a message without data announces nothing
 		return verdict.Reason{}
 	}
 	return verdict.UnrelatedWrite.With("the transaction of the outbox row can still be rolled back")
@@ -122,22 +152,25 @@ func (c *checker) doubtWakeUp(publish ir.Call) verdict.Reason {
 	if len(sent.Origins) == 0 {
 		return verdict.Reason{}
 	}
-	store := "the outbox"
+	storedBy := "the outbox"
 	for n := range publish.Func.Calls() {
 		if n == sent || !summary.CallReaches(c.prog.Summary, n, ir.WritesOutbox) {
 			continue
 		}
 		onlyStoresRow := !summary.CallReaches(c.prog.Summary, n, ir.Writes) // otherwise it may return an entity
 		sendsResult := slices.Equal(sent.DirectOrigins, []ir.Origin{{Kind: ir.OriginCall, Index: n.ID}})
-		if onlyStoresRow && sendsResult || passSameEvent(n, sent) {
+		sendsRow := onlyStoresRow && sendsResult
+		if sendsRow || passSameEvent(n, sent) {
 			return verdict.Reason{}
 		}
-		store = n.Text
+		storedBy = n.Text
 	}
-	return verdict.UnrelatedWrite.With("the message may not be the one that " + store + " stores")
+	return verdict.UnrelatedWrite.With("the message may not be the one that " + storedBy + " stores")
 }
 
-// passSameEvent reports whether a publish is given the very event that store was, and nothing more.
+// passSameEvent reports whether the calls store and publish are given the same event, and publish no other data:
+//
+//	outbox.Add(tx, event); tx.Commit(); publish(event)
 func passSameEvent(store, publish *ir.Node) bool {
 	isStoredEvent := func(v *ir.Value) bool {
 		hasSameType := func(stored *ir.Value) bool { return stored.Type == v.Type }
@@ -162,7 +195,11 @@ func relayThatWrites(o observation) verdict.Reason {
 
 // readsRows returns a reason if a call yields rows that a relay could publish.
 func readsRows(at ir.Call) verdict.Reason {
-	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read || e.Statement != nil && e.Statement.Returning }) {
+	yieldsRows := func(e *ir.Effect) bool {
+		hasReturning := e.Statement != nil && e.Statement.Returning
+		return e.Kind == catalog.Read || hasReturning
+	}
+	if at.Node.HasEffect(yieldsRows) {
 		return verdict.Relay.Reason()
 	}
 	return verdict.Reason{}
@@ -171,7 +208,8 @@ func readsRows(at ir.Call) verdict.Reason {
 // insertsRow returns a reason if a call inserts a row. A relay does not insert rows
 // before it publishes.
 func insertsRow(at ir.Call) verdict.Reason {
-	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert && !e.IsAuxiliary() }) {
+	inserts := func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert && !e.IsAuxiliary() }
+	if at.Node.HasEffect(inserts) {
 		return verdict.UnrelatedWrite.With(at.Node.Text)
 	}
 	return verdict.Reason{}

@@ -9,11 +9,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file holds the exemptions for code that makes up for a failure between the two effects: a
-// poller that publishes the written row, a timer that sweeps it up, or a redelivery that repeats
-// both effects. Package recovery finds the pollers and sweepers.
+// This file holds the exemptions for code that makes up for a failure between a write and its publish:
+//
+//   - a poller, which is a loop that finds the written row and publishes it,
+//   - a sweeper, which is a timer that finds the row and does the consumer's work for it, or
+//   - a redelivery, which repeats both the write and the publish (redelivered.go).
+//
+// Package recovery finds the pollers and sweepers. In a candidate s, s.Site() is the publish and
+// s.Other() the write or commit. An exemption returns the zero Reason if it does not apply.
 
-// recovered prefers any other recovery to a poller that only may find the row.
+// recovered returns the best evidence that a lost message is made up for. A proven poller or sweeper
+// comes first, then a redelivery, and last the recoveries that are only possible or likely.
 func recovered(s candidate) verdict.Reason {
 	var polled verdict.Reason
 	if s.Other().Effect != nil && mayLoseMessage(s.Candidate) {
@@ -38,7 +44,12 @@ func recovered(s candidate) verdict.Reason {
 //
 // The next scan is likely to repeat both.
 func pendingRow(s candidate) verdict.Reason {
-	if !mayLoseMessage(s.Candidate) || s.Bits&triedInsert != 0 || s.Site().Node().InLoop != s.Other().Node().InLoop {
+	switch {
+	case !mayLoseMessage(s.Candidate):
+		return verdict.Reason{}
+	case s.Bits&triedInsert != 0: // the next scan may find the inserted row, and skip the publish
+		return verdict.Reason{}
+	case s.Site().Node().InLoop != s.Other().Node().InLoop: // only one of the two runs for each row
 		return verdict.Reason{}
 	}
 	return s.prog.Recovery.Repeating(s.Site().Path)
@@ -83,12 +94,12 @@ func foundByPoller(s candidate) verdict.Reason {
 //	charge(owner); insertFax(id, "queued"); publish("fax.requested", id)
 func laterRowPolled(s candidate) (why verdict.Reason) {
 	graph, commits := cfg.GraphOf(s.Func), s.Other().Effect.Kind != catalog.Write
-	for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
-		switch call := q.Path[0].Node; {
-		case q.Effect.Kind != catalog.Write, q.Effect.Op == catalog.Delete:
-		case !commits && !graph.Before(s.Other().Node(), call):
-		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())):
-			write := paths.Witness{Path: q.Path, Effect: q.Effect}
+	for query := range s.prog.Recovery.EffectsBefore(s.Candidate) {
+		switch call := query.Path[0].Node; {
+		case query.Effect.Kind != catalog.Write, query.Effect.Op == catalog.Delete: // it leaves no row to find
+		case !commits && !graph.Before(s.Other().Node(), call): // it does not follow the change
+		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())): // every path to the publish has it
+			write := paths.Witness{Path: query.Path, Effect: query.Effect}
 			if why = cmp.Or(s.prog.Recovery.Resending(write, s.Site().Path), why); why.IsSafe() {
 				return why
 			}
@@ -108,11 +119,11 @@ func sweptRow(s candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	path := s.Site().Path
-	var types []string
-	for _, q := range path[len(path)-1].Func.Params {
-		if q.Record {
-			types = append(types, q.Type)
+	var rowTypes []string
+	for _, param := range path[len(path)-1].Func.Params {
+		if param.Record {
+			rowTypes = append(rowTypes, param.Type)
 		}
 	}
-	return s.prog.Recovery.Sweeping(s.Candidate, types)
+	return s.prog.Recovery.Sweeping(s.Candidate, rowTypes)
 }

@@ -18,54 +18,97 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// redelivered applies if a failure causes a redelivery, which repeats the write and the publish:
+// This file holds the exemption for a write and a publish in a message handler, where a failure between
+// them makes the broker deliver the message again:
 //
-//	if err := upsert(o); err != nil { return err }; return publish(o) // in a handler
+//	if err := upsert(o); err != nil { return err }
+//	return publish(o)
 //
-// It is sound, given the conditions of redeliveryRepeats, unless the handler destroys or rejects its input.
+// That is safe on two conditions. The failure must cause a redelivery, which failures.go and tasks.go
+// decide. And the second delivery must get to the publish although the first has made the write, which
+// is decided here. In a candidate s, s.Site() is the publish and s.Other() the write or commit;
+// redelivery.go defines the bits that describe the delivery.
+
+// redelivered returns a safe reason if both conditions hold, an unknown one if either is in doubt,
+// and the zero Reason if either fails.
 func redelivered(s candidate) verdict.Reason {
 	if s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError && !s.senderRetries() {
 		return verdict.Reason{} // the function also runs where nothing redelivers
 	}
 	loss, inTask := s.lossInTask()
-	if loss == outcome.Always || !inTask && s.hidesFailedEffect() || !s.redeliveryRepeats() {
+	switch {
+	case loss == outcome.Always: // the error of a task is dropped
 		return verdict.Reason{}
+	case !inTask && s.hidesFailedEffect(): // the error of an ordinary call is dropped
+		return verdict.Reason{}
+	case !s.redeliveryRepeats():
+		return verdict.Reason{}
+	case loss != outcome.Never:
+		return mayNotRedeliverAfter(s.Second.Node())
 	}
-	if n := s.Second.Node(); loss != outcome.Never {
-		return verdict.ErrorUnfollowed.With("the message may not be delivered again after " + n.Text).At(n.Pos.Start())
+	for _, doubt := range []func() verdict.Reason{s.doubtSecondDelivery, s.doubtCallers, s.doubtErrorHandling} {
+		if why := doubt(); why.IsValid() {
+			return why
+		}
 	}
+	return verdict.Redelivered.Reason()
+}
+
+// doubtSecondDelivery returns a reason if what the first delivery has done may change the course of the second.
+func (s candidate) doubtSecondDelivery() verdict.Reason {
 	if n := s.deferredDelete(); n != nil {
-		return verdict.ErrorUnfollowed.With(n.Text + " may delete what a redelivery needs").At(n.Pos.Start())
+		return unfollowedAt(n, n.Text+" may delete what a redelivery needs")
 	}
 	if n := s.rejectingLookup(); n != nil {
-		return verdict.ErrorUnfollowed.With(n.Text + " may cause a redelivery to be rejected").At(n.Pos.Start())
+		return unfollowedAt(n, n.Text+" may cause a redelivery to be rejected")
 	}
 	if s.Bits&inserted != 0 && s.Category != beforeWrite && !s.republishesDuplicates(s.Candidate) {
 		return verdict.ErrorUnfollowed.With("a redelivery gets past the insert, but may not send the same message")
 	}
 	if mayLoseMessage(s.Candidate) && s.dependsOnChange() {
 		write := s.Other().Node()
-		return verdict.ErrorUnfollowed.With("a redelivery may get another result from " + write.Text).At(write.Pos.Start())
+		return unfollowedAt(write, "a redelivery may get another result from "+write.Text)
 	}
+	return verdict.Reason{}
+}
+
+// doubtCallers returns a reason if s.Func, or a caller up to the handler, may prevent or skip the redelivery.
+func (s candidate) doubtCallers() verdict.Reason {
 	for at := range cfg.Reachable(s.callersInHandler, s.Site().Path[0]) {
 		if h, _ := s.prog.Handlers.Root(at.Func.Symbol); h.Doubt == catalog.DoubtUnresolved {
-			return verdict.ErrorUnfollowed.With("the consumer may not redeliver a failed message").At(at.Func.Pos.Start())
+			why := verdict.ErrorUnfollowed.With("the consumer may not redeliver a failed message")
+			return why.At(at.Func.Pos.Start())
 		}
 		if s.givesUpDelivery(at) {
-			return verdict.ErrorUnfollowed.With("the message may not be delivered again after " + at.Node.Text).At(at.Node.Pos.Start())
+			return mayNotRedeliverAfter(at.Node)
 		}
 		if mayLoseMessage(s.Candidate) && s.testsOwnWrite(at) {
-			return verdict.ErrorUnfollowed.With("a redelivery may skip " + at.Node.Text).At(at.Node.Pos.Start())
+			return unfollowedAt(at.Node, "a redelivery may skip "+at.Node.Text)
 		}
 	}
+	return verdict.Reason{}
+}
+
+// doubtErrorHandling returns a reason if the error of the publish could not be followed through a function
+// that can give up the message: s.Func, or a callee that may tell the library not to retry.
+func (s candidate) doubtErrorHandling() verdict.Reason {
 	for i, at := range s.Site().Path {
-		// Only these functions can reject the delivery, or tell the library not to retry.
 		mayGiveUp := i == 0 || at.Func.Any(func(n *ir.Node) bool { return n.FinalError() != "" })
 		if mayGiveUp && !s.prog.Outcomes.FailureOf(at.Func, at.Node).IsComplete() {
-			return verdict.ErrorUnfollowed.With("the message may not be delivered again after " + at.Node.Text).At(at.Node.Pos.Start())
+			return mayNotRedeliverAfter(at.Node)
 		}
 	}
-	return verdict.Redelivered.Reason()
+	return verdict.Reason{}
+}
+
+// mayNotRedeliverAfter returns the reason for a call whose failure is not shown to cause a redelivery.
+func mayNotRedeliverAfter(n *ir.Node) verdict.Reason {
+	return unfollowedAt(n, "the message may not be delivered again after "+n.Text)
+}
+
+// unfollowedAt returns the reason error-unfollowed at the position of n.
+func unfollowedAt(n *ir.Node, detail string) verdict.Reason {
+	return verdict.ErrorUnfollowed.With(detail).At(n.Pos.Start())
 }
 
 // redeliveryRepeats reports whether a failure that the handler reports leads to a second delivery
@@ -99,14 +142,18 @@ func (s candidate) redeliveryRepeats() bool {
 // and returns the error. A redelivery then repairs its loss as it does that of a publish.
 func (s candidate) enqueuesAfterWrite() bool {
 	site := s.Site()
-	return site.Effect != nil && site.Effect.Broker != "" && s.Bits&(wrote|committed) != 0 && site.PropagatesError(s.prog.Program)
+	addsLibraryJob := site.Effect != nil && site.Effect.Broker != ""
+	return addsLibraryJob && s.Bits&(wrote|committed) != 0 && site.PropagatesError(s.prog.Program)
 }
 
 // mayReturnEarly reports whether f, which is or encloses the function of s, may skip the
-// publish because it finds what the first delivery wrote.
+// publish because it finds what the first delivery wrote:
+//
+//	if exists(id) { return nil }; save(id); return publish(id)
 func (s candidate) mayReturnEarly(f *ir.Func) bool {
 	stopsAfter := func(check paths.Bits) bool {
-		return s.walker.MaySucceedWith(f.Symbol, check, wrote|committed|sent|outboxed, true)
+		const ignoreErrorBranches = true
+		return s.walker.MaySucceedWith(f.Symbol, check, wrote|committed|sent|outboxed, ignoreErrorBranches)
 	}
 	stopsAfterRead := func() bool { return stopsAfter(read) && !guard.ReadsDisjointTables(s.prog.Program, f) }
 	switch {
@@ -124,11 +171,12 @@ func (s candidate) mayReturnEarly(f *ir.Func) bool {
 // publisher, and the publisher reads nothing that could make it skip the message.
 func (c *checker) alwaysPublishes(s *paths.Candidate) bool {
 	site := s.Site()
-	return cfg.MustCall(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], func(l ir.Call) bool { return c.prog.Summary.Reach(l.Func.Symbol).Has(ir.Reads) })
+	reads := func(at ir.Call) bool { return c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Reads) }
+	return cfg.MustCall(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], reads)
 }
 
-// deferredDelete returns a call that deletes from a source of the function of s even if the
-// publish fails, or nil:
+// deferredDelete returns a deferred call that deletes from a store which s.Func reads, or nil. The
+// call runs even if the publish fails, so the second delivery may miss its input:
 //
 //	f, err := files.Get(id); ...; defer files.Delete(id); return publish(f)
 func (s candidate) deferredDelete() *ir.Node {
@@ -147,7 +195,7 @@ func (s candidate) deferredDelete() *ir.Node {
 		}
 		if closure := s.prog.IR.Funcs[n.Static]; closure != nil && closure.Parent == s.Func.Symbol {
 			for m := range closure.Calls() {
-				if deletesSource(m) && closure.BlockOf(m) == 0 {
+				if deletesSource(m) && closure.BlockOf(m) == 0 { // the entry block always runs
 					return m
 				}
 			}
@@ -164,10 +212,12 @@ func (s candidate) rejectingLookup() *ir.Node {
 	graph := cfg.GraphOf(s.Func)
 	for _, d := range graph.Decisions(s.Site().Node()) {
 		rejects := func(n *ir.Node) bool {
-			return n.HasEffect(func(e *ir.Effect) bool { return e.Drops }) && graph.RequiredSide(d.Index, graph.BlockOf(n)) == 1-d.Side
+			otherSide := 1 - d.Side
+			return n.HasEffect(dropsMessage) && graph.RequiredSide(d.Index, graph.BlockOf(n)) == otherSide
 		}
 		for n := range s.Func.Calls() {
-			if guard.TestsResult(d.Block, n) && summary.CallReaches(s.prog.Summary, n, ir.Reads) && s.Func.Any(rejects) {
+			isTestedRead := guard.TestsResult(d.Block, n) && summary.CallReaches(s.prog.Summary, n, ir.Reads)
+			if isTestedRead && s.Func.Any(rejects) {
 				return n
 			}
 		}
@@ -179,30 +229,41 @@ func (s candidate) rejectingLookup() *ir.Node {
 //
 //	if o.State == "paid" { return errPaid }; setState(o, "paid"); return publish(o)
 func (s candidate) testsOwnWrite(at ir.Call) bool {
-	f, graph := at.Func, cfg.GraphOf(at.Func)
-	isWritten := func(r valueflow.Read) bool {
-		for q := range s.prog.Recovery.EffectsBefore(s.Candidate) {
-			columns, _ := q.Effect.Columns()
-			isColumn := func(name string) bool { return store.SameColumn(name, r.Field) }
-			if q.Effect.Kind == catalog.Write && q.Effect.Table == r.Table && slices.ContainsFunc(columns, isColumn) {
-				return true
-			}
-		}
-		return false
-	}
-	readsSetKey := func(get *ir.Node) bool {
-		return get.KeyAccess != nil && get.KeyAccess.Op == ir.KeyGet && f.Any(func(set *ir.Node) bool {
-			key := set.KeyAccess
-			return key != nil && key.Op == ir.KeySet && key.Store == get.KeyAccess.Store && graph.Before(set, at.Node)
-		})
-	}
-	return slices.ContainsFunc(graph.Decisions(at.Node), func(d cfg.Decision) bool {
+	f := at.Func
+	return slices.ContainsFunc(cfg.GraphOf(f).Decisions(at.Node), func(d cfg.Decision) bool {
 		switch test := d.Block.DataTest(); {
-		case d.If.TestsError(), s.publishesOtherwise(f, d):
+		case d.If.TestsError():
 			return false
-		case test != nil && slices.ContainsFunc(s.tracer.ReadsOf(f, test.From), isWritten):
+		case s.publishesOtherwise(f, d): // the other branch publishes too
+			return false
+		case test != nil && slices.ContainsFunc(s.tracer.ReadsOf(f, test.From), s.writesColumnOf):
 			return true
 		}
-		return cfg.HasNode(f, d.Index, readsSetKey)
+		return cfg.HasNode(f, d.Index, func(n *ir.Node) bool { return readsKeySetBefore(n, at) })
+	})
+}
+
+// writesColumnOf reports whether a write before the publish of s sets the column that r reads.
+func (s candidate) writesColumnOf(r valueflow.Read) bool {
+	isColumn := func(name string) bool { return store.SameColumn(name, r.Field) }
+	for query := range s.prog.Recovery.EffectsBefore(s.Candidate) {
+		e := query.Effect
+		columns, _ := e.Columns()
+		if e.Kind == catalog.Write && e.Table == r.Table && slices.ContainsFunc(columns, isColumn) {
+			return true
+		}
+	}
+	return false
+}
+
+// readsKeySetBefore reports whether get reads from a key-value store in which a key is set before call.
+func readsKeySetBefore(get *ir.Node, call ir.Call) bool {
+	if get.KeyAccess == nil || get.KeyAccess.Op != ir.KeyGet {
+		return false
+	}
+	return call.Func.Any(func(set *ir.Node) bool {
+		key := set.KeyAccess
+		setsSameStore := key != nil && key.Op == ir.KeySet && key.Store == get.KeyAccess.Store
+		return setsSameStore && cfg.GraphOf(call.Func).Before(set, call.Node)
 	})
 }

@@ -11,7 +11,7 @@ import (
 
 // This file holds the part of the state machine that records whether a failure leads to a
 // redelivery, and whether that gets as far as the publish. It pairs nothing; the exemptions
-// in recovered.go read its bits.
+// in recovered.go, redelivered.go and failures.go read its bits.
 
 // The bits of a delivery.
 const (

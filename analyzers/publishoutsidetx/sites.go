@@ -14,9 +14,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file gives verdicts to the publishes that are not part of a candidate. The walk has given
-// each a reason, such as no-prior-write or outbox-in-tx, but it has limits and disregards some
-// writes. So confirm searches for what would contradict that reason, and a doubt replaces it.
+// This file gives verdicts to the publishes that the walk has not paired with a write.
+//
+// A verdict belongs to a site: the call in the code that decides to publish, rather than the library
+// call within a wrapper. The walk records each site that it passes as an observation, with a reason why
+// it appears safe, such as no-prior-write or outbox-in-tx. But the walk has limits and disregards some
+// writes, so confirm first searches for anything that contradicts the reason. Calls that may publish,
+// but that the walk has not seen at all, get their verdict from addUnanalyzedSites.
 
 // isSite reports whether a call that publishes is a site. It is not if its function
 // merely wraps the publisher, in which case each caller has its own site.
@@ -24,8 +28,11 @@ func (c *checker) isSite(at ir.Call) bool {
 	return !at.Node.CallsParameter() && !c.isWrapper(at.Func)
 }
 
-// isObservedSite is like isSite, but also looks through a helper that only stores an outbox row, in a
-// transaction that it may join. Whether that holds the change is up to each caller.
+// isObservedSite is like isSite, but also treats a helper that only stores an outbox row as a wrapper:
+//
+//	func emit(tx *sql.Tx, e Event) error { return outbox.Add(tx, e) }
+//
+// Each caller of emit is a site, since only the caller shows whether tx also holds the change.
 func (c *checker) isObservedSite(at ir.Call) bool {
 	f := at.Func
 	isGivenWork := func(caller ir.Call) bool { return f.Parent == "" && runsClosure(caller.Node) }
@@ -56,6 +63,8 @@ func hasOtherEffect(at ir.Call) bool {
 	return at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&(ir.Writes|ir.Reads|ir.Publishes) != 0 })
 }
 
+// isWrapper reports whether f only passes on the messages of its callers: it uses no database and is no
+// entry point, or it is not the user's own code.
 func (c *checker) isWrapper(f *ir.Func) bool {
 	if f.Synthetic || !c.prog.IR.Own[f.Package] || c.prog.IR.Generated[f.Pos.File] {
 		return true // the user cannot edit it
@@ -64,27 +73,34 @@ func (c *checker) isWrapper(f *ir.Func) bool {
 	return !usesDatabase && !c.pass.Prog.IsEntry(f)
 }
 
+// addObservedSites gives a verdict to each observed publish that has none yet.
 func (c *checker) addObservedSites() {
-	type key struct{ site, leaf *ir.Node }
-	paired, hasOutbox := map[key]bool{}, map[key]bool{}
+	// A publish may be observed on several paths. Gather what they show before adding any site, because
+	// that changes the answers of Covers.
+	type publish struct{ site, leaf *ir.Node }
+	paired, hasOutbox := map[publish]bool{}, map[publish]bool{}
 	all := slices.DeleteFunc(c.walker.Observations(), c.isUnusedFallback)
 	for _, o := range all {
-		k := key{o.Node(), o.Leaf()}
-		paired[k] = c.pass.Covers(o.Node()) || c.pass.Covers(o.ReportedFrame().Node)
-		hasOutbox[k] = hasOutbox[k] || o.Reason.Code == verdict.Relay || o.Reason.Code == verdict.OutboxWakeUp
+		key := publish{o.Node(), o.Leaf()}
+		paired[key] = c.pass.Covers(o.Node()) || c.pass.Covers(o.ReportedFrame().Node)
+		if o.Reason.Code == verdict.Relay || o.Reason.Code == verdict.OutboxWakeUp {
+			hasOutbox[key] = true
+		}
 	}
 	for _, o := range all {
-		// The walk from the site's own function misses an outbox in its callers.
-		if k := (key{o.Node(), o.Leaf()}); paired[k] || hasOutbox[k] && o.Reason.Code == verdict.NoPriorWrite {
+		switch key := (publish{o.Node(), o.Leaf()}); {
+		case paired[key]: // a candidate has given it a verdict
 			c.pass.Cover(o.Path)
-		} else {
-			c.pass.Add(check.Site{Kind: verdict.Publish, At: o.ReportedFrame(), Calls: o.Path, IdleRelay: c.idleRelay(o)}, cmp.Or(c.declaredDelivery(o.Path), c.confirm(o)))
+		case hasOutbox[key] && o.Reason.Code == verdict.NoPriorWrite: // this path misses the outbox in a caller
+			c.pass.Cover(o.Path)
+		default:
+			site := check.Site{Kind: verdict.Publish, At: o.ReportedFrame(), Calls: o.Path, IdleRelay: c.idleRelay(o)}
+			c.pass.Add(site, cmp.Or(c.declaredDelivery(o.Path), c.confirm(o)))
 		}
 	}
 }
 
-// An observation is a publish at which the walk found no loss, with its reason. The cases
-// on it are the reasons to doubt the walk.
+// An observation is a publish at which the walk found no loss, with the walk's reason.
 type observation struct {
 	paths.Observation
 	*checker
@@ -97,12 +113,15 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
 	doubt := verdict.FirstCase(observation{o, c},
+		// An outbox or its relay may not work as it appears to (mostly outboxdoubts.go).
 		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit,
-		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, missedWrite, writeAfterPublish, writeBesideGoroutine, writeInOtherTask, logAfterPublish)
+		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites,
+		// The walk may have missed a write (missedwrites.go).
+		missedWrite, writeAfterPublish, writeBesideGoroutine, writeInOtherTask, logAfterPublish)
 	if doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
-	// The searches have no limits, so one in a caller cannot hide an earlier write.
+	// Those cases search the callers exhaustively, so only a limit that the walk hit within f still matters.
 	if f := o.Path[0].Func; c.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
 		return cmp.Or(c.pass.LimitWithin(f), o.Reason)
 	}
@@ -120,21 +139,31 @@ func (c *checker) addUnanalyzedSites() {
 			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, why)
 			continue
 		}
-		var why verdict.Reason
-		if c.prog.Summary.AnyReaches(c.prog.Calls.Omitted(at.Func, at.Node), ir.Publishes|ir.WritesOutbox) {
-			why = c.pass.OmittedCallees(at)
-		}
-		if why.IsValid() {
-			c.pass.Limits.Record(limit.Implementations, at.Func.Symbol)
-		}
-		why = cmp.Or(why, c.pass.Unread(at.Node, heuristic.LibraryPublish, verdict.UnreadPublish), c.skippedPublish(at))
-		if why.IsValid() {
-			c.pass.Add(check.Site{Kind: verdict.Call, At: at}, why)
+		mayPublish := cmp.Or(
+			c.omittedPublisher(at),
+			c.pass.Unread(at.Node, heuristic.LibraryPublish, verdict.UnreadPublish),
+			c.skippedPublish(at))
+		if mayPublish.IsValid() {
+			c.pass.Add(check.Site{Kind: verdict.Call, At: at}, mayPublish)
 		} else if isUnconfirmedNotify(at.Node) {
-			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, cmp.Or(c.declaredDelivery([]ir.Call{at}), verdict.BestEffort.Reason()))
+			why := cmp.Or(c.declaredDelivery([]ir.Call{at}), verdict.BestEffort.Reason())
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, why)
 		}
 	}
 	c.pass.AddUnvisited(verdict.Publish, catalog.Publish)
+}
+
+// omittedPublisher returns a reason if a call has too many possible callees to follow, and one of those
+// left out publishes or stores an outbox row. It also records that the limit was reached.
+func (c *checker) omittedPublisher(at ir.Call) verdict.Reason {
+	if !c.prog.Summary.AnyReaches(c.prog.Calls.Omitted(at.Func, at.Node), ir.Publishes|ir.WritesOutbox) {
+		return verdict.Reason{}
+	}
+	why := c.pass.OmittedCallees(at)
+	if why.IsValid() {
+		c.pass.Limits.Record(limit.Implementations, at.Func.Symbol)
+	}
+	return why
 }
 
 // skippedPublish returns a reason if at would be a site, had the walk followed it.
@@ -145,7 +174,8 @@ func (c *checker) skippedPublish(at ir.Call) verdict.Reason {
 		}
 	}
 	for _, f := range c.pass.Callees(at.Node) {
-		if c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) && c.isWrapper(f) && c.isSite(at) && c.prog.Calls.MayCall(at.Func, at.Node, f.Symbol) {
+		wrapsPublish := c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) && c.isWrapper(f)
+		if wrapsPublish && c.isSite(at) && c.prog.Calls.MayCall(at.Func, at.Node, f.Symbol) {
 			return cmp.Or(c.pass.LimitWithin(f), c.pass.LimitBefore([]ir.Call{at}))
 		}
 	}
@@ -155,5 +185,6 @@ func (c *checker) skippedPublish(at ir.Call) verdict.Reason {
 // isUnconfirmedNotify reports whether the catalog lists n as a publish, but lowering
 // took it for a reply or hint that may be lost.
 func isUnconfirmedNotify(n *ir.Node) bool {
-	return n.Entry != nil && n.Entry.Kind == catalog.Publish && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Notify })
+	isListed := n.Entry != nil && n.Entry.Kind == catalog.Publish
+	return isListed && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Notify })
 }

@@ -11,46 +11,74 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file decides whether a failure causes a redelivery where the walk cannot follow its error: out of
-// a goroutine, the body of a range over a function, or a task whose library does not return it.
+// This file decides whether a failure within a task causes a redelivery. A task is a function whose error
+// does not come back as the result of the call that runs it: a goroutine, the body of a range over
+// a function, or a callback whose library keeps the error for later:
 //
 //	g.Go(func() error { return publish(o) })
 //	if err := g.Wait(); err != nil { log.Print(err) }
+//
+// The path walker cannot follow such an error, so package outcome evaluates the code around the task.
 
-// lossInTask returns whether the delivery ends although the later effect of s has failed. inTask is
-// false if the error does not leave a task on its way to the handler, and the walk has the answer.
+// lossInTask returns whether the message is given up although the later effect of s has failed. inTask is
+// false if there is no task between the handler and that effect; hidesFailedEffect then has the answer.
 func (s candidate) lossInTask() (loss outcome.Answer, inTask bool) {
-	seen := map[ir.Call]bool{}
-	var ascend func(path []ir.Call, isDecided bool)
-	// isDecided reports whether path[1:] is known to end with an error after the failure.
-	ascend = func(path []ir.Call, isDecided bool) {
-		f := path[0].Func
-		var callers []ir.Call
-		if !s.prog.Summary.Reach(f.Symbol).Has(ir.Receives) { // otherwise f settles the message
-			callers = s.callersInHandler(path[0])
-		}
-		isDecided = isDecided && !s.leavesTask(path[0])
-		if !isDecided && (len(callers) == 0 || f.ErrResult >= 0 && f.Parent == "" && !isDetached(path)) {
-			loss, inTask, isDecided = max(loss, s.endsAfterFailure(path)), true, true
-		}
-		for _, caller := range callers {
-			if !seen[caller] {
-				seen[caller] = true
-				ascend(slices.Concat([]ir.Call{caller}, path), isDecided)
-			}
-		}
-	}
-	ascend(s.Second.Path, !slices.ContainsFunc(s.Second.Path, s.leavesTask))
-	return loss, inTask
+	search := taskSearch{checker: s.checker, seen: map[ir.Call]bool{}}
+	search.ascend(errorRoute{calls: s.Second.Path, hasOpenTask: slices.ContainsFunc(s.Second.Path, s.leavesTask)})
+	return search.loss, search.foundTask
 }
 
-// leavesTask reports whether an error below the call at does not come back as its result.
+// A taskSearch climbs from a failing call to the handlers that reach it. Once it has passed a task, it
+// evaluates the first function that could return the task's error, or else the outermost one.
+type taskSearch struct {
+	*checker
+	seen      map[ir.Call]bool
+	loss      outcome.Answer // the worst result of any evaluation
+	foundTask bool
+}
+
+// An errorRoute is a call path along which an error travels upwards.
+type errorRoute struct {
+	calls       []ir.Call // from the function that the search has reached to the failing call
+	hasOpenTask bool      // the route has a task that no evaluation has covered yet
+}
+
+// ascend evaluates route if that is due, and continues with the callers of its first function.
+func (t *taskSearch) ascend(route errorRoute) {
+	top := route.calls[0]
+	var callers []ir.Call
+	if !t.prog.Summary.Reach(top.Func.Symbol).Has(ir.Receives) { // otherwise it acknowledges the message itself
+		callers = t.callersInHandler(top)
+	}
+	hasOpenTask := route.hasOpenTask || t.leavesTask(top)
+	if hasOpenTask && (len(callers) == 0 || canReturnTaskError(route.calls)) {
+		t.loss = max(t.loss, t.endsAfterFailure(route.calls))
+		t.foundTask = true
+		hasOpenTask = false
+	}
+	for _, caller := range callers {
+		if !t.seen[caller] {
+			t.seen[caller] = true
+			t.ascend(errorRoute{calls: slices.Concat([]ir.Call{caller}, route.calls), hasOpenTask: hasOpenTask})
+		}
+	}
+}
+
+// canReturnTaskError reports whether the first function of path is in a position to return the error of a
+// task on the path. A closure does not count, since it may leave the error in a variable of its parent.
+func canReturnTaskError(path []ir.Call) bool {
+	f := path[0].Func
+	return f.ErrResult >= 0 && f.Parent == "" && !isDetached(path)
+}
+
+// leavesTask reports whether a call runs a task, so that an error below it does not come back as its result.
 func (c *checker) leavesTask(at ir.Call) bool {
-	switch described := at.Node.Callback(); {
+	switch callback := at.Node.Callback(); {
 	case at.Node.StartsGoroutine():
 		return true
-	case described.InPlace():
-		return described.Result != catalog.ToCaller && !(described.ByName && at.Node.ErrResult)
+	case callback.InPlace():
+		seemsToReturnError := callback.ByName && at.Node.ErrResult // the library is not in the catalog
+		return callback.Result != catalog.ToCaller && !seemsToReturnError
 	}
 	return len(c.prog.Calls.TasksOf(at.Func, at.Node)) > 0
 }
@@ -62,9 +90,11 @@ func isDetached(path []ir.Call) bool {
 	return i >= 0 && !slices.ContainsFunc(path[:i+1], func(at ir.Call) bool { return at.Func.Any(waits) })
 }
 
-// endsAfterFailure returns whether the first function of path ends the delivery if the last call fails.
+// endsAfterFailure returns whether the first function of path gives up the message, so that no redelivery
+// follows, if the last call fails.
 func (c *checker) endsAfterFailure(path []ir.Call) outcome.Answer {
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+	// Follow each path until it publishes again, or acknowledges, rejects or receives a message.
+	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) {
 		triesAgain := c.publishes(e.Node) && !e.ForOtherItem && e.IsReaction()
 		return 0, triesAgain || summary.CallReaches(c.prog.Summary, e.Node, ir.Receives)
 	}
@@ -72,8 +102,10 @@ func (c *checker) endsAfterFailure(path []ir.Call) outcome.Answer {
 	f := path[0].Func
 	after := c.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Watch: watch})
 	certain, _ := after.Ends(func(e outcome.Ending) bool {
-		return c.endsDelivery(f, e) || e.How == outcome.Stops && e.At.Node.HasEffect(readsOn)
+		skipsOffset := e.How == outcome.Stops && e.At.Node.HasEffect(readsOn) // the next commit covers the message
+		return c.endsDelivery(f, e) || skipsOffset
 	})
+	// Any other return that may lack an error makes the answer unknown.
 	possible, _ := after.Ends(func(e outcome.Ending) bool {
 		return e.How == outcome.Returns && e.Err != ir.Yes && !c.prog.Handlers.AcksIndividually(f)
 	})
