@@ -17,58 +17,86 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// This file finds the transient AMQP messages that go to a durable queue. The declaration shows that they
-// are meant to survive a restart of the broker, but a classic queue then comes back without them.
+// This file finds the transient AMQP messages that go to a durable queue:
+//
+//	ch.QueueDeclare("orders", true /* durable */, false, false, false, nil)
+//	ch.Publish("", "orders", false, false, amqp.Publishing{Body: body}) // no DeliveryMode
+//
+// The declaration shows that the messages are meant to survive a restart of the broker, but a classic
+// queue then comes back without them. To find the queue of a publish, the code below routes its topic,
+// which has the form exchange/key, through the bindings that the module declares.
 
 // A topology holds the calls that declare queues, exchanges and bindings.
 type topology map[ir.RoutingKind][]ir.Call
 
+// reportTransient reports those of publishes that send a transient message to a durable queue.
 func (c *checker) reportTransient(publishes []*producer.Publish) {
 	declared := topology{}
 	for _, at := range c.prog.IR.Select(func(n *ir.Node) bool { return n.Routing() != nil }) {
-		declared[at.Node.Routing().Kind] = append(declared[at.Node.Routing().Kind], at)
+		kind := at.Node.Routing().Kind
+		declared[kind] = append(declared[kind], at)
 	}
-	setsQueueType := func(f store.File) bool { return strings.Contains(f.Text, catalog.DefaultQueueType) }
-	if len(declared[ir.DurableQueue]) == 0 || c.prog.Store.Repository().Find(setsQueueType) != "" {
+	if len(declared[ir.DurableQueue]) == 0 {
 		return
 	}
+	setsQueueType := func(f store.File) bool { return strings.Contains(f.Text, catalog.DefaultQueueType) }
+	if c.prog.Store.Repository().Find(setsQueueType) != "" {
+		return // the broker may default to quorum queues, which persist every message
+	}
 	for _, p := range publishes {
-		if p.Node.Routing() == nil {
-			continue
-		}
-		var (
-			queue    *ir.Node
-			affected [][]ir.Call
-		)
-		all, _ := c.pass.PublishPaths(p.Call)
-		for _, path := range all {
-			found := declared.durableQueue(p.Node.Routing().Queues, c.tracer.TextsAt(path, p.Node.Topics()))
-			if _, exemption := c.newRoute(p, path); found != nil && !exemption.IsValid() {
-				queue, affected = cmp.Or(queue, found), append(affected, path)
-			}
-		}
-		if queue != nil {
-			c.reportMessage(p, queue, affected)
+		if p.Node.Routing() != nil { // a publish has a Routing only if its message is transient
+			c.checkTransient(p, declared)
 		}
 	}
 }
 
-// reportMessage reports the literal that p sends to a queue.
+// checkTransient reports the transient publish p if, on some call path, it sends a message that must not
+// be lost to a durable queue. The finding cites the first such queue.
+func (c *checker) checkTransient(p *producer.Publish, declared topology) {
+	var (
+		firstQueue *ir.Node
+		affected   [][]ir.Call
+	)
+	all, _ := c.pass.PublishPaths(p.Call) // a truncated list can only hide a finding
+	for _, path := range all {
+		queue := declared.durableQueue(p.Node.Routing().Queues, c.tracer.TextsAt(path, p.Node.Topics()))
+		if _, exemption := c.newRoute(p, path); queue != nil && !exemption.IsValid() {
+			firstQueue = cmp.Or(firstQueue, queue)
+			affected = append(affected, path)
+		}
+	}
+	if firstQueue != nil {
+		c.reportMessage(p, firstQueue, affected)
+	}
+}
+
+// reportMessage reports the message literal that p sends to queue on the affected call paths.
 func (c *checker) reportMessage(p *producer.Publish, queue *ir.Node, affected [][]ir.Call) {
-	message := p.Node.Routing()
-	at := ir.Call{Func: cmp.Or(c.prog.IR.Funcs[message.Func], p.Func), Node: &ir.Node{Pos: message.Message, Text: catalog.DeliveryModeField}}
-	f := check.NewFinding(at, Name, category.Transient,
-		fmt.Sprintf("%s is not set, although the queue is durable (%s): a restart of the broker loses the message", at.Node.Text, check.Place(at.Func, queue.Pos)),
-		check.Step(queue, "declares a durable classic queue"), check.Step(p.Node, "sends it a transient message"))
-	f.Option = &finding.Option{Package: p.Node.Entry.Symbol.Package, Name: catalog.DeliveryModeField, Value: catalog.PersistentMode, Default: true}
+	routing := p.Node.Routing()
+	at := ir.Call{
+		Func: cmp.Or(c.prog.IR.Funcs[routing.Func], p.Func),
+		Node: &ir.Node{Pos: routing.Message, Text: catalog.DeliveryModeField}, // the IR has no node for a literal
+	}
+	text := fmt.Sprintf("%s is not set, although the queue is durable (%s): a restart of the broker loses the message",
+		at.Node.Text, check.Place(at.Func, queue.Pos))
+	f := check.NewFinding(at, Name, category.Transient, text,
+		check.Step(queue, "declares a durable classic queue"),
+		check.Step(p.Node, "sends it a transient message"))
+	f.Option = &finding.Option{
+		Package: p.Node.Entry.Symbol.Package,
+		Name:    catalog.DeliveryModeField,
+		Value:   catalog.PersistentMode,
+		Default: true,
+	}
 	c.pass.ReportShared(check.Site{Kind: verdict.Producer, At: at}, f, affected)
 }
 
-// durableQueue returns the declaration of one of the queues, or of one that receives a topic of the form
-// exchange/key. It returns nil if there is none.
+// durableQueue returns the declaration of a durable queue that is among queues, or that receives one
+// of topics. It returns nil if there is none.
 func (t topology) durableQueue(queues, topics []ir.Text) *ir.Node {
 	reached := knownNames(queues)
 	for _, topic := range topics {
+		// The default exchange has no name, and takes the key as the name of a queue.
 		if queue, isDirect := strings.CutPrefix(topic.String(), "/"); isDirect {
 			reached = append(reached, queue)
 		}
@@ -78,8 +106,9 @@ func (t topology) durableQueue(queues, topics []ir.Text) *ir.Node {
 			}
 		}
 	}
+	isReached := func(name string) bool { return slices.Contains(reached, name) }
 	for _, queue := range t[ir.DurableQueue] {
-		if slices.ContainsFunc(knownNames(queue.Node.Routing().Queues), func(name string) bool { return slices.Contains(reached, name) }) {
+		if slices.ContainsFunc(knownNames(queue.Node.Routing().Queues), isReached) {
 			return queue.Node
 		}
 	}
@@ -89,22 +118,34 @@ func (t topology) durableQueue(queues, topics []ir.Text) *ir.Node {
 // routes reports whether a binding takes the messages of a topic.
 func (t topology) routes(binding *ir.Routing, topic string) bool {
 	return slices.ContainsFunc(knownNames(binding.Exchanges), func(exchange string) bool {
-		key, isOwn := strings.CutPrefix(topic, exchange+"/")
-		ignoresKey := func(at ir.Call) bool { return slices.Contains(knownNames(at.Node.Routing().Exchanges), exchange) }
+		key, ok := strings.CutPrefix(topic, exchange+"/")
+		if !ok {
+			return false
+		}
 		matches := func(pattern string) bool { return matchesKey(pattern, key) }
-		return isOwn && (slices.ContainsFunc(t[ir.FanoutExchange], ignoresKey) || slices.ContainsFunc(knownNames(binding.Keys), matches))
+		return t.isFanout(exchange) || slices.ContainsFunc(knownNames(binding.Keys), matches)
 	})
 }
 
-// wildcards translates a quoted pattern of a topic exchange, in which * is one word and # any number.
+// isFanout reports whether exchange is declared to send each message to all its queues, whatever the key.
+func (t topology) isFanout(exchange string) bool {
+	return slices.ContainsFunc(t[ir.FanoutExchange], func(at ir.Call) bool {
+		return slices.Contains(knownNames(at.Node.Routing().Exchanges), exchange)
+	})
+}
+
+// wildcards replaces the wildcards in a binding's pattern, after [regexp.QuoteMeta], with regular expressions.
 var wildcards = strings.NewReplacer(`\.\*`, `\.[^.]+`, `\.#`, `(\..*)?`)
 
+// matchesKey reports whether a routing key matches a pattern such as order.*.eu or order.#, in which
+// * stands for one word and # for any number. Both get a leading dot, so that every word follows one.
 func matchesKey(pattern, key string) bool {
 	matches, err := regexp.MatchString("^"+wildcards.Replace(regexp.QuoteMeta("."+pattern))+"$", "."+key)
 	return err == nil && matches
 }
 
-// knownNames returns the texts that consist of constants and of fields or variables that are identified.
+// knownNames returns the texts that can be compared as strings: those in which each part is a constant,
+// or the value of an identified field or variable.
 func knownNames(texts []ir.Text) (names []string) {
 	for _, t := range texts {
 		if !slices.ContainsFunc(t, func(part ir.TextPart) bool { return part.Unknown && part.Location == "" }) {
