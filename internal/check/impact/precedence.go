@@ -9,9 +9,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// This file decides which findings lead a report. Those in a payment webhook come first. Next are
-// the messages that a consumer drops, and the lost events for which a row waits; [Linker.Link]
-// promotes the latter, since only it knows their consumers.
+// This file decides which findings lead a report. In descending order of precedence, they are:
+//
+//  1. the breaches of a protection that the user has required,
+//  2. the findings in a webhook whose names suggest money or stock, and
+//  3. lost work: the messages that a consumer drops, and the lost events for which a row waits.
+//
+// [Linker.Link] promotes the lost events, since only it knows their consumers.
 
 // promote sets the precedence of s.
 func (s subject) promote() {
@@ -21,13 +25,16 @@ func (s subject) promote() {
 		s.Rank.Precedence = finding.Demanded
 	case slices.ContainsFunc(sources, isWebhook) && s.valuableName().OK():
 		s.Rank.Promote(finding.PaymentWebhook, "it is in a webhook")
-	case s.Rule == rulename.EarlyAck && !slices.ContainsFunc(sources, s.takesJobs): // a job often drops a step on purpose
+	case s.Rule == rulename.EarlyAck && !slices.ContainsFunc(sources, s.takesJobs):
+		// Jobs are left out because they often drop a failed step on purpose.
 		s.Rank.Promote(finding.LostWork, "a message is lost outside a job queue")
 	}
 }
 
-// takesJobs reports whether h works on a table of jobs, or for a library whose jobs have kinds.
+// takesJobs reports whether h is the worker of a job queue rather than a consumer of events.
 func (s subject) takesJobs(h handlers.Handler) bool {
 	hasKind := func(source handlers.Source) bool { return source.Kind != "" }
-	return h.Queue != "" || catalog.DatabaseQueues.Has(h.Broker) || slices.ContainsFunc(s.prog.Handlers.Sources(h.Symbol), hasKind)
+	return h.Queue != "" || // it works on a table of jobs
+		catalog.DatabaseQueues.Has(h.Broker) || // its library keeps jobs in the database
+		slices.ContainsFunc(s.prog.Handlers.Sources(h.Symbol), hasKind) // it is registered for a kind of job
 }

@@ -7,7 +7,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
-// sender returns what holds for the senders of the nearest handlers above s, or nil unless those are webhooks.
+// This file finds where the messages of a finding come from: the handlers that reach its code and, for
+// webhooks, their sender. A sender is the service that calls a webhook, such as Stripe or GitHub.
+
+// sender returns the sender of the webhooks that reach s. If there are several, [catalog.Sender.Or]
+// combines them. It returns nil if no handler reaches s, or if one of them is not a webhook.
 func (s subject) sender() (common *catalog.Sender) {
 	for _, h := range s.handlers() {
 		switch {
@@ -22,7 +26,7 @@ func (s subject) sender() (common *catalog.Sender) {
 	return common
 }
 
-// handlers returns the nearest handlers above s.
+// handlers returns the handlers that reach s. It follows each chain of callers up to its first handler.
 func (s subject) handlers() (list []handlers.Handler) {
 	start := s.At.Func
 	if len(s.Calls) > 0 {
