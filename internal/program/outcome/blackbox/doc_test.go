@@ -1,0 +1,3 @@
+// Package blackbox tests package outcome on analyzed programs. Beside that package's internal
+// tests, these would make go test compile every later stage again.
+package blackbox
