@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/rand"
 	"errors"
 	"os"
 	"os/exec"
@@ -26,7 +27,7 @@ func TestMain(m *testing.M) {
 // machine.
 func TestScripts(t *testing.T) { runScripts(t, "testdata", false) }
 
-// TestSlowScripts runs the scripts that call go vet, which compiles and analyzes
+// TestSlowScripts runs the scripts that call go vet, which analyzes
 // the standard library again for each build of the command.
 func TestSlowScripts(t *testing.T) { runScripts(t, "testdata", true) }
 
@@ -46,8 +47,9 @@ func runScripts(t *testing.T, dir string, withVet bool) {
 		Files: scripts,
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(env.Vars, caches...)
-			// No -trimpath: with it, go vet replays the file names of an earlier script.
-			env.Setenv("GOFLAGS", "-gcflags=all=-dwarf=false")
+			// The standard library has the Makefile's flags, so it is compiled already. The other packages
+			// get a unique flag without effect, or go vet would replay the file names of an earlier script.
+			env.Setenv("GOFLAGS", "-trimpath -gcflags=all=-D="+rand.Text()+" -gcflags=std=-dwarf=false")
 			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Setenv("GOWORK", "")
 			env.Setenv("GOPROXY", "off")

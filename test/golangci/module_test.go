@@ -2,6 +2,7 @@ package golangci
 
 import (
 	"bytes"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -29,8 +30,9 @@ func (r *runner) layered(t *testing.T) *runner {
 	}
 	l := r.withEmptyCaches(t)
 	l.dir = t.TempDir()
-	// No -trimpath: with it, go vet replays the file names of an earlier copy.
-	l.env = append(l.env, "GOFLAGS=-mod=mod -gcflags=all=-dwarf=false")
+	// The standard library has the Makefile's flags, so it is compiled already. The other packages
+	// get a unique flag without effect, or go vet would replay the file names of an earlier copy.
+	l.env = append(l.env, "GOFLAGS=-mod=mod -trimpath -gcflags=all=-D="+rand.Text()+" -gcflags=std=-dwarf=false")
 	if err := os.CopyFS(l.dir, files); err != nil {
 		t.Fatal(err)
 	}
