@@ -11,8 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	_ "modernc.org/sqlite"
-
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
