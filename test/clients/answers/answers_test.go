@@ -25,7 +25,7 @@ import (
 	"github.com/gofiber/fiber/v2/middleware/adaptor"
 )
 
-var linter = flag.String("linter", "", "check this build of deliverylint instead of the repository's")
+var linter = flag.String("linter", os.Getenv("DELIVERYLINT"), "check this build of deliverylint instead of the repository's")
 
 // undecided lists the rows whose verdict is unknown.
 var undecided = []string{"ginNoteAnswered", "batchRestListed", "batchTailListed"}

@@ -109,6 +109,9 @@ func build(t *testing.T) string {
 	if runtime.GOOS == "windows" {
 		t.Skip("the editors' commands are those of a Unix shell")
 	}
+	if tool := os.Getenv("DELIVERYLINT"); tool != "" {
+		return tool
+	}
 	tool := filepath.Join(t.TempDir(), "deliverylint")
 	if out, err := exec.Command("go", "build", "-C", root, "-o", tool, "./cmd/deliverylint").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
