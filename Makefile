@@ -59,7 +59,7 @@ CONCURRENT := . ./test/compare ./internal/base/atomicfile ./internal/base/cache 
 
 # These run only without the race detector. They take long with it, and TestSketches
 # and TestCompareUsesCache start the same goroutines.
-NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestRepairs$$|^TestRegionCalleesAreBounded$$
+NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestRepairs$$|^TestRegionCalleesAreBounded$$|^TestCacheChangesNoReport$$
 
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
 # reasons, and writes the results and durations to bin/test/LOG.jsonl.
