@@ -74,6 +74,7 @@ test:
 .NOTPARALLEL:
 
 # These modules only compute and have no deadlines, so they run while the others wait for servers.
+# They run side by side, because each mostly uses one core.
 BUSY := test/catalog test/compat test/golangci
 
 # What each target runs in the main module. Of the quick packages, only those with slow tests are linked again.
@@ -92,12 +93,14 @@ test-rest: services build
 test-all test-rest: export DELIVERYLINT := $(CURDIR)/bin/deliverylint
 test-all test-rest:
 	@rm -rf bin/test && mkdir -p bin/test
-	@nice -n 19 $(MAKE) -s test-modules DIRS='$(BUSY)' >bin/test/busy.log 2>&1 & busy=$$!; status=0; \
+	@status=0 busy=; for dir in $(BUSY); do \
+		nice -n 19 $(MAKE) -s test-modules DIRS=$$dir >bin/test/$$(basename $$dir).log 2>&1 & busy="$$busy $$!"; \
+	done; \
 	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
 	$(main-$@); \
 	($(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)|$(NOT_RACED)' $(CONCURRENT)) || status=1; \
-	wait $$busy || status=1; \
-	cat bin/test/busy.log; \
+	for job in $$busy; do wait $$job || status=1; done; \
+	cat bin/test/*.log; \
 	if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; status=1; fi; \
 	exit $$status
 
