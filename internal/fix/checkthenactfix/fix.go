@@ -24,7 +24,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if d := f.Check; d != nil && d.UnseenEffect {
 		return fix.Decline("the work is in a handler that the analysis did not follow", "record the message in the transaction of that work")
 	} else if d != nil && !d.StoredEffect {
-		return fix.Decline("the effect is outside the database, so no transaction can cover it", "give the effect an idempotency key that comes from the message")
+		return fix.Decline("the fix cannot show that one transaction can cover the effect", "make the effect safe to repeat")
 	}
 	var declined []finding.Fix
 	for _, repair := range []func(*fix.Package, *finding.Finding) ([]finding.Fix, error){heedClaim, joinMark, joinClaim, passDown, acrossLayers} {
@@ -86,7 +86,7 @@ const work = facts.WritesStore | facts.Publishes | facts.CallsOut
 func checkInside(call *edit.Site, list []ast.Stmt) error {
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, work) {
 		if c.Call != call.Call && (!facts.RunsInOpenTx(c) || facts.EffectsOf(c.Package, c.Call).Any(facts.Publishes|facts.CallsOut)) {
-			return edit.Decline("a rollback would not undo "+c.CalleeName(c.Call)+", so a redelivery would repeat it", "run all writes in the transaction, and store a publish in an outbox")
+			return edit.Decline("a rollback would not undo "+c.CalleeName(c.Call)+", which a redelivery may repeat", "run all writes in the transaction, and store a publish in an outbox")
 		}
 	}
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, facts.ReadsStore) {

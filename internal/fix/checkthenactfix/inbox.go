@@ -39,7 +39,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case write == nil:
 		return nil, edit.Decline("the check, the work and the record are not called from one function", joinByHand)
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
-		return nil, edit.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let a redelivery resume work whose status is old")
+		return nil, edit.Decline("the status may also keep a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let a redelivery resume work whose status is old")
 	case d.Record == finding.CacheEntry:
 		r.Exclude = steps
 		return claim.Fix(r), nil

@@ -33,7 +33,7 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 		return fix.Decline("the queue needs a dead-letter exchange, "+
 			"and the broker refuses to declare an existing queue with other arguments", "")
 	case f.Category != category.OnFailure:
-		return fix.Decline("with a later ack, a message that stops the consumer would do so after each restart", "")
+		return fix.Decline("no fix delays an acknowledgement, since that needs work that is safe to repeat and a limit for retries", "")
 	}
 	s := p.CallAt(f.Pos)
 	if s == nil || s.Call == nil {

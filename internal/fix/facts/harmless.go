@@ -230,7 +230,7 @@ func MayRollBack(s *edit.Site) error {
 		attempts, _ := q.attemptsAt(write)
 		for _, a := range attempts {
 			if name := (retry{Program: q, attempt: a}).changedVariable(s.Module); name != "" {
-				return edit.Decline("a rollback would not undo the change to "+name+", so a redelivery would repeat it", "change it after the writes")
+				return edit.Decline("a rollback would not undo the change to "+name+", which a redelivery may repeat", "change it after the writes")
 			}
 		}
 	}
@@ -244,7 +244,7 @@ func MayRollBack(s *edit.Site) error {
 			case a.kind == writesRows && !kindOfWrite(a.effect).Any(Adds|Inserts): // it stores the same values again
 			case a.kind != unknownAction && !precedesWrite: // a rollback comes before it
 			default:
-				return edit.Decline("a rollback would not undo "+a.describe()+", so a redelivery would repeat it", oneTransaction)
+				return edit.Decline("a rollback would not undo "+a.describe()+", which a redelivery may repeat", oneTransaction)
 			}
 		}
 		return nil

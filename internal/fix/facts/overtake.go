@@ -34,11 +34,11 @@ func (r retry) checkLate(x step) error {
 	reasons := r.order.on(x)
 	mayUndo := func(why verdict.Reason) bool { return !r.holdsForRetry(x, why) }
 	if r.writes(x) && (reasons == nil || slices.ContainsFunc(reasons, mayUndo) || r.isDeletedByOthers(x.table())) {
-		return edit.Decline("a retry may come after a newer message, which "+x.describe()+" may then undo",
-			"make that write conditional on a lower version or on the previous state, or declare the states that a row never leaves as `final` in .deliverylint.yml; see `deliverylint explain assignstate`")
+		return edit.Decline("the fix cannot show that "+x.describe()+" is harmless if a retry comes after a newer message",
+			"if it is not, make that write conditional on a lower version or on the previous state, or declare the states that a row never leaves as `final` in .deliverylint.yml; see `deliverylint explain assignstate`")
 	}
 	if x.Node.HasEffect(r.mayHitNewRows) {
-		return edit.Decline("on a retry, "+x.describe()+" may also change rows that are newer than the message", "select the rows by a unique key")
+		return edit.Decline("the fix cannot show that a retry of "+x.describe()+" leaves newer rows alone", "if it does not, select the rows by a unique key")
 	}
 	return nil
 }

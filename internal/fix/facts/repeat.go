@@ -82,7 +82,7 @@ func mayRepeat(s *edit.Site, rules Rules, checkOrder stepCheck) error {
 			}
 		}
 		if name := r.changedVariable(s.Module); name != "" {
-			return edit.Decline("a retry would find "+name+" changed by the first attempt, "+
+			return edit.Decline("a retry may find "+name+" changed by the first attempt, "+
 				"and may be skipped or counted twice", "")
 		}
 	}
@@ -107,14 +107,15 @@ func (r retry) checkTwice(st step) error {
 		// A duplicate check before the request would stop the second attempt even if the first has sent nothing.
 		unfit := []verdict.Code{verdict.NotRedelivered, verdict.Claimed, verdict.ConditionalWrite, verdict.UniqueKey}
 		if !r.requests.provesSafe(st, unfit...) {
-			return edit.Decline("a retry may repeat the effect of "+st.describe(), "give that call an idempotency key")
+			return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat",
+				"if a repeat does harm, prevent that first, as with an idempotency key")
 		}
 	case effects.Any(Publishes):
 		return edit.Decline("a retry may send the message of "+st.describe()+" twice", "")
 	case r.usesSystem(st):
-		return edit.Decline("a retry may repeat the effect of "+st.describe(), "")
+		return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat", "")
 	case st.Node.Kind == ir.NodeSend, st.Node.Kind == ir.NodeBuffer:
-		return edit.Decline("a retry would repeat what "+st.Func.Name+" adds to a channel or a list", "")
+		return edit.Decline("a retry may repeat what "+st.Func.Name+" adds to a channel or a list", "")
 	case access != nil && access.Op != ir.KeyGet && access.Op != ir.KeyDelete:
 		return edit.Decline("a retry may find what "+st.Func.Name+" has put in a map or a cache, "+
 			"and may be skipped or counted twice", "")
@@ -133,8 +134,8 @@ func (r retry) checkWriteTwice(st step) error {
 	})
 	// NotRedelivered would no longer hold after the fix.
 	if rereads || !r.duplicates.alongPath(st).provesSafe(st, verdict.NotRedelivered) {
-		return edit.Decline("a retry may apply "+st.describe()+" twice, or conflict with the first attempt",
-			"make it idempotent first; see `deliverylint explain missinginbox`")
+		return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat",
+			"make sure that it is idempotent; see `deliverylint explain missinginbox`")
 	}
 	return nil
 }

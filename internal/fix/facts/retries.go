@@ -71,7 +71,7 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	case h.Cumulative:
 		return 0, edit.Decline("the ack of a later message would also cover the failed one", "")
 	case h.Sender().Retries == catalog.RetriesOnRequest:
-		return 0, edit.Decline("the sender does not repeat a request that fails", "store the request, and handle it in a job")
+		return 0, edit.Decline("the sender does not repeat a failed request by itself", "store the request, and handle it in a job")
 	case h.AcksEarly, h.MayAckEarly, h.Detached:
 		return 0, edit.Decline("the message may be acknowledged before the handler ends", "")
 	case h.Ack == ir.AckResponse && broker.AfterNack == "": // a broker that pushes needs a limit like any other
@@ -97,7 +97,7 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 		return 0, edit.Decline("no MaxDeliver could be traced to this handler, so a message that always fails might come back forever",
 			"if the consumer has none, set one where it is created, and run the fix again")
 	case policy.Broker == "amqp":
-		return 0, edit.Decline("the code shows no place for a message that always fails", "declare the queue with x-dead-letter-exchange, and run the fix again")
+		return 0, edit.Decline("no dead-letter exchange was traced to this queue", "declare the queue with x-dead-letter-exchange, and run the fix again")
 	}
 	return 0, edit.Decline("the code does not show both a limit for retries and a place for a message that always fails", "")
 }

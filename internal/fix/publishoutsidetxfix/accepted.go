@@ -181,7 +181,7 @@ func (b *plainBody) decline(n ast.Node) error {
 	if call, ok := n.(*ast.CallExpr); ok {
 		what = "the call of " + b.CalleeName(call)
 	}
-	return fmt.Errorf("%s does more than build one message and send it, so a relay cannot call it later: see %s at %s",
+	return fmt.Errorf("%s may do more than build one message and send it, so the fix does not leave it to a relay: see %s at %s",
 		b.publish.CalleeName(b.publish.Call), what, edit.Place(b.Fset.Position(n.Pos())))
 }
 

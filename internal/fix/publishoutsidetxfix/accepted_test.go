@@ -9,7 +9,7 @@ import (
 )
 
 func TestPlainPublisher(t *testing.T) {
-	const plain, other = "", "does more than build one message"
+	const plain, other = "", "may do more than build one message"
 	for body, want := range map[string]string{
 		``:                                  plain,
 		`if p.closed { return errInvalid }`: plain,

@@ -167,7 +167,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 // the advice to wire only if a fix follows.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
-		noTx    = "no transaction of the write is open at the publish"
+		noTx    = "the fix found no transaction and outbox that it can use at the publish"
 		noMatch = "no outbox function takes the same arguments as this publish"
 		wire    = "`deliverylint scaffold outbox -wire`"
 	)

@@ -354,7 +354,7 @@ func (f *frame) isDerived(x ast.Expr) bool {
 // would behave differently inside it.
 func (f *frame) checkBesideTx(x ast.Expr) {
 	if f.txWrote || !f.onlyReads(x) {
-		f.fail(x, "runs a statement beside an open transaction, and would become part of it")
+		f.fail(x, "may run a statement beside an open transaction, which would become part of it")
 	}
 }
 

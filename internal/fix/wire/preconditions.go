@@ -61,7 +61,7 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 			return errors.New("the module handles returned messages, which would go to the relay instead")
 		}
 		if m.awaitsBroker(c, call, function) {
-			return errors.New("the function waits for a confirmation that a stored message would not get")
+			return errors.New("the code may rely on a confirmation that a stored message would not get")
 		}
 	}
 	if use := m.resultUse(call, map[*ast.CallExpr]bool{}); use != nil {
