@@ -12,14 +12,16 @@ func routeSteps(f *finding.Finding) (steps []finding.PlanStep) {
 	if route == nil {
 		return nil
 	}
-	command := f.Command
+	apply := "Run `" + f.Command("-fix -unsafe-fixes") + "`"
 	for _, need := range route.Needs {
-		if need.Scaffold == finding.Outbox { // wiring may change the category of the finding, and so its ID
-			command = f.ModuleCommand
+		isWiring := need.Scaffold == finding.Outbox
+		if isWiring { // no command that is printed now could name this finding alone
+			apply = "Lint again, since wiring may change this finding's line and ID. Run the -fix command of its new entry"
 		}
 		if need.Scaffold != "" {
 			steps = append(steps, finding.PlanStep{
-				Text: "Generate the " + string(need.Scaffold) + ", which is far more code than a repair by hand, and do what the command prints.",
+				Text: "Generate the " + string(need.Scaffold) + ", which is far more code than a repair by hand, and do what the command prints." +
+					when(isWiring, " It may also wrap the module's other publishes."),
 				Code: need.Command + "\ngo mod tidy",
 			})
 			continue
@@ -28,10 +30,10 @@ func routeSteps(f *finding.Finding) (steps []finding.PlanStep) {
 		for note := range strings.SplitAfterSeq(need.Fact.Hint(), ". ") {
 			code += when(note != "", "\n# "+strings.TrimSpace(note))
 		}
-		steps = append(steps, finding.PlanStep{Text: "Declare " + need.Fact.What + " in .deliverylint.yml.", Code: code})
+		steps = append(steps, finding.PlanStep{Text: "Declare " + need.Fact.What + " in .deliverylint.yml, but only if the entry is true of your service.", Code: code})
 	}
 	return append(steps, finding.PlanStep{
-		Text: "Run `" + command("-fix -unsafe-fixes") + "`, and check what it assumes." + when(route.Diff != "", " It makes this change:"),
+		Text: apply + ", and check what it assumes." + when(route.Diff != "", " It makes this change:"),
 		Code: route.Diff,
 	})
 }
