@@ -275,14 +275,16 @@ func (f Frame) RefusesOnError() bool {
 	return f.HasError() && Of(f.pkg).outages.Get(f.call, Of(f.pkg).afterOutage).endsIn(answers, discards)
 }
 
-// OtherCallers returns the calls of the declared function of f, except for one.
-func (f Frame) OtherCallers(except Frame) (list []Frame) {
-	for _, c := range Of(f.pkg).prog.Calls.Edges().Callers[f.call.Func] {
-		if f.call.Func.Parent == "" && c != except.call && c.Node.Pos.Line > 0 {
-			list = append(list, frameAt(f.pkg, c))
+// HasOtherCaller reports whether f is in a declared function that has another call than the given one.
+func (f Frame) HasOtherCaller(except Frame) bool {
+	callers := Of(f.pkg).prog.Calls.Edges().Callers
+	isOther := func(c ir.Call) bool { return c != except.call && c.Node.Pos.Line > 0 }
+	return f.call.Func.Parent == "" && slices.ContainsFunc(callers[f.call.Func], func(c ir.Call) bool {
+		if c.Node.Pos.Line == 0 { // a synthetic wrapper, as for a value's method that is called on a pointer
+			return slices.ContainsFunc(callers[c.Func], isOther)
 		}
-	}
-	return list
+		return isOther(c)
+	})
 }
 
 // isInProgram reports whether a package is in the service, and in a program, of the finding.

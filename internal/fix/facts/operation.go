@@ -15,7 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -289,14 +288,6 @@ func (op *Operation) SQL() string {
 				return constant.StringVal(value)
 			}
 		}
-	}
-	return ""
-}
-
-// Unconfirmed says why the publish op may succeed although the broker has not stored its message, or returns "".
-func (op *Operation) Unconfirmed() string {
-	if p := producer.Find(op.program().prog.Program).At(op.Node); p != nil && p.Confirmation() != producer.Confirmed && p.Confirmation() != producer.Unresolved {
-		return p.Confirmation().String()
 	}
 	return ""
 }

@@ -28,14 +28,15 @@ const (
 	keepBatches     = "If that is too slow, pass each message's acknowledgement along with it, and acknowledge only after its own work or batch, in order where offsets are committed. Flush a batch on a timer too."
 	onePerPartition = "Give each partition to one worker, such as workers[partition % n], which handles and commits one message at a time."
 	newReader       = "After a stop, close the consumer and open a new one: the old one would skip the message."
-	deadLetters     = "Declare the queue with x-dead-letter-exchange, and bind a queue to that exchange. An existing queue refuses new arguments, and needs a policy instead."
+	deadLetters     = "Unless the queue has a dead-letter exchange with a bound queue, add one by a policy: an existing queue refuses new arguments."
+	lateJob         = "A job may run late, so it must not overwrite newer state with what it has stored."
 )
 
 func (p *planner) ackAfterWork() {
 	broker, how := p.flow.Receiver()
 	switch {
 	case p.f.Category == category.GivenUp && p.f.Remedy == "":
-		p.step(cmp.Or(when(broker == "amqp", deadLetters), "Create a dead-letter queue or table."), "")
+		p.step(cmp.Or(when(broker == "amqp", deadLetters), "Create a dead-letter queue or table, unless there is one."), "")
 		p.stepAt(p.f.Pos, "If this call fails, "+cmp.Or(when(broker == "amqp", "reject the message, which then goes there."), "store the message there first, and leave it unacknowledged if that fails.")+
 			" Replay it only once its work is safe to repeat.", quote(p.call()))
 		return
@@ -51,16 +52,12 @@ func (p *planner) ackAfterWork() {
 		return
 	}
 	p.step(safeToRepeat+" No mark of a failed attempt may make the next one skip its work, and a late retry must not overwrite newer state.", "")
-	p.note("If the code stores a failure and replays it, do not retry that failure as well.")
+	p.note("That includes any mail, notification or payment. If you cannot, keep acknowledging, and store only the unfinished work as a job.",
+		"If the code stores a failure and replays it, do not retry that failure as well.")
 	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
 		p.note("If the list at " + p.place(pos) + " collects several messages, acknowledge each only after its flush.")
 	}
-	work := p.flow.Frames
-	if p.f.Category != category.OnFailure { // the finding is at the ack or the receive
-		if op := cmp.Or(p.regularWork().Cited().First(), p.regularWork().First()); op != nil {
-			work = upTo(op.Frames(), op.At)
-		}
-	}
+	work := p.callsToWork()
 	// The innermost function that settles the message decides about a failure.
 	top := 0
 	for i, f := range work {
@@ -77,7 +74,7 @@ func (p *planner) ackAfterWork() {
 		p.turnOffAutoAck(broker, work[top])
 	case p.flow.Sender().Retries == catalog.RetriesOnRequest: // the work moves to a job; see settleFailure
 	case p.f.Category == category.BeforeEffect && how == facts.ByResponse:
-		p.stepAt(p.f.Pos, "Finish "+p.cite(work[top])+" before the response, without a goroutine. If it can outlast the sender's timeout, store the request in a table before you answer, "+
+		p.stepAt(p.f.Pos, "Finish "+p.cite(work[top])+" before the response, without a goroutine. If it can outlast the sender's timeout, store the verified request in a table before you answer, "+
 			"and let a worker with limited attempts handle it.", "")
 	case p.f.Category == category.BeforeEffect:
 		p.stepAt(p.f.Pos, "Acknowledge the message only after "+p.cite(work[top])+" and the rest of its work, in the same goroutine."+
@@ -91,11 +88,26 @@ func (p *planner) ackAfterWork() {
 	if p.f.Category != category.OnFailure {
 		p.note("Any failed read or write that the message needs must end up here.")
 	} else if len(below) > 0 {
-		p.note("A failure of " + p.cite(p.call()) + " must end up here.")
+		p.note("A failure of "+p.cite(p.call())+" must end up here, but only after any work that goes on in spite of it today.", otherCallers)
 	}
 	if i := slices.IndexFunc(below, facts.Frame.IsGo); i >= 0 {
 		p.note("Wait for the goroutine at " + p.place(below[i].Pos) + ", or store its work as a job.")
 	}
+}
+
+// callsToWork returns the calls that lead from the handler to the work that may be lost.
+func (p *planner) callsToWork() []facts.Frame {
+	if p.f.Category == category.OnFailure { // other findings are at the ack or the receive
+		return p.flow.Frames
+	}
+	work := p.regularWork()
+	if below := work.Where(p.isAtFinding); len(below) > 0 && p.f.Category == category.BeforeEffect {
+		work = below.Where(isBackground) // the call has finished the rest when it returns
+	}
+	if op := cmp.Or(work.Cited().First(), work.First()); op != nil {
+		return upTo(op.Frames(), op.Statement)
+	}
+	return p.flow.Frames
 }
 
 // regularWork returns the work that is done while nothing fails.
@@ -122,7 +134,9 @@ func (p *planner) retryAlone() bool {
 	}
 	p.step("Do not fail the whole message. A redelivery may repeat the earlier work, or stop because that is done.", "")
 	p.stepAt(p.f.Pos, "Store this call as a job or an outbox row instead, in the transaction of that work if there is one:", quote(p.call()))
-	p.step("Let a worker make the call, with an idempotency key unless a repeat is harmless. "+limitAttempts, "")
+	p.note("Move any code that needs its result into the job too.", when(len(p.flow.Frames) > 1, otherCallers))
+	p.step("Let a worker make the call. If a repeat does harm, prevent that, as with an idempotency key. "+limitAttempts, "")
+	p.note(lateJob)
 	return true
 }
 
@@ -149,7 +163,8 @@ func (p *planner) storeBackgroundWork(late *facts.Operation) bool {
 	}
 	p.stepAt(start.Pos, "Replace this goroutine by a job or an outbox row. Waiting for it is not enough if a redelivery finds the earlier work done, and stops.", annotate("go "+quote(start), "If it stores a row that a worker retries, use that row and that worker."))
 	p.step("Insert that row in one transaction with the change that it is about, under the conditions on which the goroutine starts today.", "")
-	p.step("Let a worker do what the goroutine does, with an idempotency key unless a repeat is harmless. "+limitAttempts, "")
+	p.step("Let a worker do what the goroutine does, and make that safe to repeat. "+limitAttempts, "")
+	p.note(lateJob)
 	return true
 }
 
@@ -197,42 +212,46 @@ func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
 func (p *planner) settleFailure(work facts.Frame, broker string, how facts.Settling) {
 	const hopeless = " An error that no retry can cure, such as an invalid message, "
 	const leave = "<go on to the next message, without an ack>"
+	const asToday = "<log the failure, and do any work that must go on in spite of it>\n"
+	const failed, retryable = "err != nil", "err != nil && <err is retryable>"
 	attempt := assignError(work)
-	onError := func(body string) string {
-		return attempt + "\nif err != nil {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
+	branch := func(test, body string) string {
+		return attempt + "\nif " + test + " {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
 	}
 	var text, code string
 	switch {
 	case p.flow.Sender().Retries == catalog.RetriesOnRequest:
-		text, code = "This sender does not retry. Store the request before you answer, and let a worker make this call, with a limited number of attempts:", attempt
+		text = "This sender does not retry by itself. Store the verified request before you answer, and let a worker do the work of this call from the stored copy, with a limited number of attempts:"
+		code = annotate(attempt, "Move the work that depends on it too. The worker must wait for any goroutine that this work starts.")
 	case how == facts.ByResponse:
 		text = when(work.IsGo(), "Wait for this call. ") + "Answer a failure with status 500, before any other response, and check that the sender retries on that." + hopeless + "keeps today's answer."
-		code = strings.Replace(onError("<log or record the failure, as today>\n"+refusal(work)), "if err != nil {", "if err != nil && <err is retryable> {", 1)
+		code = branch(retryable, asToday+refusal(work))
 	case how == facts.ByOffset && p.f.Category == category.OnFailure && p.call().HandlesError():
-		text = p.call().Callee + " is the last chance to keep a failed message. If it fails, stop without a commit, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert."
-		code = annotate(onError("<return from the receive loop>"), newReader)
+		text = "If " + p.call().Callee + " is what keeps a failed message, stop without a commit when it fails, and restart the consumer after a pause. After <limit> restarts, stay stopped and alert."
+		code = annotate(branch("<the message is neither handled nor kept>", "<return from the receive loop>"), newReader)
 	case how == facts.ByOffset, how == facts.ByReturn:
 		text = cmp.Or(when(how == facts.ByOffset, "Committing a later offset would skip a failed message"), "The library acknowledges even after a failure") +
 			", so retry in place, and then keep the message in a dead-letter topic or table." + hopeless + "goes there at once."
-		code = fmt.Sprintf("%s\nfor attempt := 1; err != nil && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
+		code = fmt.Sprintf("%s\nfor attempt := 1; "+retryable+" && attempt < <limit>; attempt++ {\n\t<wait; on shutdown, stop without an ack or commit>\n\t%[1]s\n}\n"+
 			"if err != nil {\n\t<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>\n}", attempt)
-		code = annotate(code, "If the call has retries of its own, leave out the loop.", when(how == facts.ByOffset, newReader))
+		code = annotate(code, "If the code has retries or dead letters of its own, pass the failure to those instead.", when(how == facts.ByOffset, newReader))
 	case p.f.Category == category.OnFailure && work != p.call() && work.RefusesOnError(): // other handlers may rely on that branch
 		text = work.Func + " hands a failed message back already, so keep that branch." + hopeless + "must not reach it. " + limitAttempts
 	case how == facts.ByResult:
-		text, code = "Return the error to the library. Make sure that it retries with a delay and a limit, and keeps a message that still fails."+hopeless+"should skip the retries.", onError("return err")
+		text = "Make sure that the library retries with a delay and a limit, and keeps a message that still fails. Only then return the error." + hopeless + "is not retried."
+		code = branch(retryable, asToday+"return err")
 	case broker == "amqp":
 		text = deadLetters + " Then reject a failed message, and replay it from there. Keep today's retries."
-		code = onError(p.onMessage(work, "Reject", "false", "<reject the message, without requeueing it>") + "\n" + leave)
+		code = branch(failed, p.onMessage(work, "Reject", "false", "<reject the message, without requeueing it>")+"\n"+leave)
 	case broker == "nats" && p.onMessage(work, "NakWithDelay", "", "") != "": // NATS Streaming has no such method
 		text = "This needs a durable JetStream consumer with explicit acks and a MaxDeliver. Watch its MAX_DELIVERIES advisories. Then hand a failed message back." + hopeless + "ends its deliveries."
-		code = onError(p.onMessage(work, "NakWithDelay", "<delay>", "") + "\n" + leave)
+		code = branch(retryable, p.onMessage(work, "NakWithDelay", "<delay>", "")+"\n"+leave)
 	case broker == catalog.RedisBroker:
 		text = "Leave a failed entry pending. Redis does not deliver it again by itself: run XAUTOCLAIM periodically, and move an entry to a dead-letter stream once XPENDING counts <limit> deliveries."
-		code = onError(leave)
+		code = branch(failed, leave)
 	default:
-		text = "Give the subscription a limit for deliveries and a dead-letter queue. Then hand a failed message back." + hopeless + "goes to that queue at once."
-		code = onError("<reject the message, or leave it unacknowledged>\n" + leave)
+		text = "Make sure that deliveries are limited, and end in a dead-letter queue. Then hand a failed message back." + hopeless + "goes to that queue at once."
+		code = branch(failed, "<reject the message, or leave it unacknowledged>\n"+leave)
 	}
 	reads := p.ops.Of(facts.TableRead).Where(p.isAtFinding)
 	onlyReads := len(reads) > 0 && len(p.atFinding()) == 0
@@ -282,13 +301,20 @@ func assignError(f facts.Frame) string {
 			return "err = " + quote(f) + ".Scan(" + strings.Join(slicex.Map(scan.Args, types.ExprString), ", ") + ")"
 		}
 	}
-	var results []string
-	if assign, ok := s.Around[1].(*ast.AssignStmt); ok && f.HasError() {
-		results = slicex.Map(assign.Lhs[:len(assign.Lhs)-1], types.ExprString)
-	} else if n := s.ResultsOf(s.Call).Len(); n > 1 {
-		results = slices.Repeat([]string{"_"}, n-1)
+	results := s.ResultsOf(s.Call)
+	switch n := results.Len(); {
+	case n == 0:
+		return "err = " + quote(f) + " // give it an error result"
+	case facts.IsGormResult(s):
+		return "err = " + quote(f) + ".Error"
+	case !edit.IsError(results.At(n - 1).Type()): // such as a bool, or a command of go-redis
+		return "err = <the failure of " + quote(f) + ">"
 	}
-	return strings.Join(append(results, "err"), ", ") + " = " + quote(f) + when(facts.IsGormResult(s), ".Error")
+	others := slices.Repeat([]string{"_"}, results.Len()-1)
+	if assign, ok := s.Around[1].(*ast.AssignStmt); ok {
+		others = slicex.Map(assign.Lhs[:len(assign.Lhs)-1], types.ExprString)
+	}
+	return strings.Join(append(others, "err"), ", ") + " = " + quote(f)
 }
 
 // refusals holds the statements that answer with status 500, by the type of the handler's parameter.

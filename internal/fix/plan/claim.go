@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -24,6 +23,9 @@ import (
 // passOnDuplicate is for MongoDB, where a duplicate key aborts the transaction. If the callback hides
 // that error, the driver runs it again until a timeout.
 const passOnDuplicate = "Return any error from the callback, and test it only after WithTransaction."
+
+// withoutID keeps all messages that lack an ID from counting as duplicates of the first.
+const withoutID = "Apply a message without an ID as today, and likewise any call that is not for a message."
 
 // addClaim plans the repair of a write that has no duplicate check.
 func (p *planner) addClaim() {
@@ -103,7 +105,7 @@ func (p *planner) mendCheck() {
 		p.stepAt(p.f.Pos, "Keep today's check as a shortcut, but set its mark only after a success.", "")
 	case p.f.Category == category.MarkBeforeEffect && p.storeBackgroundWork(effect): // no transaction spans a goroutine
 	case effect.Kind&facts.Outside != 0:
-		p.leaseOutsideWork(mark, effect)
+		p.leaseOutsideWork(mark)
 	case check.Record == finding.CacheEntry:
 		p.claimByInbox(effect)
 		p.stepAt(p.f.Pos, "Keep the cache only as a shortcut, which also knows the earlier messages: read it before the work, and set it after the commit, never before.", "")
@@ -162,23 +164,21 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		}
 		text = "Make the columns by which " + p.cite(lookup.At) + " finds the row a unique key, unless they are one. If that ignores case, or looks only at some rows, such as undeleted ones, the key must do the same."
 	} else {
-		ids := slicex.Map(insert.Columns(), func(c facts.SetColumn) string { return columnName(c.Name) })
-		if insert.SQL() != "" { // it also has the columns that are copied from another row
-			ids = slicex.Map(sqltext.ParseText(insert.SQL())[0].Set, func(c sqltext.Column) string { return c.Name })
-		}
-		ids = slices.DeleteFunc(ids, func(name string) bool { return name == "id" || !heuristic.ReferenceColumn.Matches(name) })
 		key = keyBlank
 		_, notes = p.messageID(insert)
 		text = "Choose a unique key for the row that " + p.cite(insert.At) + " inserts: the same in each delivery, and different for rows that may coexist. If no columns are like that, add a nullable one for the message's ID."
 		notes = slices.Insert(notes, 0,
-			when(len(ids) > 0, "The row has "+strings.Join(ids, ", ")+"."),
+			"Set a new column in the insert, and leave it NULL, not empty, if there is no ID.",
 			when(insert.InLoop(), "If one message inserts several rows, include the item or its position."))
 	}
 	index := when(usesSQL(insert), "CREATE UNIQUE INDEX <name> ON "+tableName(insert)+" ("+key+")"+partial+";")
 	if insert.Library == mongo {
-		index = "mongo.IndexModel{Keys: bson.D{<" + strings.Trim(key, "<>") + ">}, Options: options.Index().SetUnique(true).SetSparse(true)}"
+		index = "mongo.IndexModel{Keys: bson.D{<" + strings.Trim(key, "<>") + ">}, Options: options.Index().SetUnique(true).SetPartialFilterExpression(<the documents that have the whole key>)}"
 	}
-	p.step(text, annotate(index, append(notes, "Existing rows and other writers must satisfy the key.")...))
+	p.step(text, annotate(index, notes...))
+	p.note("First check that existing rows and other writers satisfy the key. If two rows may rightly share it, it is the wrong key.",
+		when(partial != "" && p.isMySQL(insert), "MySQL has no partial index: use a generated column that is NULL in the other rows."),
+		when(!p.isRelational(insert) && insert.Library != mongo, "In a store without unique indexes, derive the row's own ID from the key instead."))
 	return key
 }
 
@@ -191,7 +191,7 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 	p.join("", mark, effect)
 	p.changeStatement(mark, "Run this first in that transaction. If "+p.onDuplicate(mark)+", roll back, and answer as for a duplicate today.",
 		p.withConflictClause(mark, key), when(mark.Library == mongo, passOnDuplicate))
-	p.note("Any other branch that this record covers needs the transaction too.")
+	p.note("Any other branch that this record covers needs the transaction too. If the record holds a result of the work, set that before the commit.")
 }
 
 // claimByStatus turns the change of a status into the claim.
@@ -204,10 +204,10 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	guard := condition{column: columnName(state.Name), sql: "%[1]s IN (" + blank + ")", document: `bson.M{"$in": bson.A{` + blank + "}}"}
 	test, pos := statusTest(mark, state)
 	p.changeStatement(mark, "Change "+qualified(mark, state)+" first, and only from a state in which the work is due. Never list the new state, or a later one.", p.withCondition(mark, guard),
-		when(test != "", "List only the states that get past all of today's tests, such as "+test+" ("+p.place(pos)+")."),
-		when(len(states) > 1, "The code has "+literals(states)+"."),
+		when(test != "", "Today's tests include "+test+" ("+p.place(pos)+"). List the states that get past all of them."),
+		statesNote(states),
 		when(len(distinct(state.Values)) != 1, "Add this condition only where the new state leads to "+effect.At.Callee+"."))
-	p.stepAt(mark.At.Pos, "If "+onNoRow(mark)+", another delivery has done the work: roll back and acknowledge. Treat a missing row as today."+
+	p.step("If "+onNoRow(mark)+", the work is not due: roll back and acknowledge. Treat a missing row as today."+
 		when(test == "", " Work that recurs for one row, such as a renewal, needs the message's ID instead."), "")
 	p.note("If other code can reopen a finished row, or finish it while the work is due, use a new column for the condition.")
 }
@@ -244,31 +244,36 @@ func (p *planner) claimByLock(lookup, mark, effect *facts.Operation) {
 		code = rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, `Clauses(clause.Locking{Strength: "UPDATE"}).`) })
 	}
 	p.changeStatement(lookup, "Read the row under a lock at the start of that transaction, and then make today's test. A second delivery then waits for the first.", code,
-		"A row that may not exist yet needs a unique key instead.")
+		"A row that may not exist yet needs a unique key instead.",
+		when(slices.Contains(facts.Databases(p.pkg.Module), "sqlite"), "SQLite has no FOR UPDATE: use BEGIN IMMEDIATE there."))
 }
 
 // claimByInbox records the message in a table of its own.
 func (p *planner) claimByInbox(write *facts.Operation) {
 	id, notes := p.messageID(write)
 	if p.f.Check != nil && p.f.Check.Record == finding.CacheEntry {
-		id, notes = "<the key of today's check>", []string{"Use the key of today's check as the ID."}
+		id, notes = "<the key of today's check>", []string{
+			"This record does not expire. If a new message may rightly reuse today's key, take an ID of the message instead.",
+			withoutID,
+		}
 	}
 	p.join("the insert of the next step", write)
 	text, code := p.recordMessage(write, id)
-	p.step(text, annotate(code, append(notes, when(write.InLoop(), "The write is in a loop: put all of it into the transaction, or add the item to the ID."))...))
+	p.step(text, annotate(code, append(notes, "If one message makes this write several times, put all of them into the transaction, or add the item to the ID.")...))
 }
 
 // recordMessage returns the step that inserts an ID into the service's inbox, or into a new one.
 func (p *planner) recordMessage(write *facts.Operation, id string) (text, code string) {
 	const skip = "skip the writes, and answer as for the first delivery."
-	consumer := heuristic.Unqualified(write.At.Func)
+	// The name of the function would not do: several handlers of one message may share it.
+	const consumer = "<a name that no other handler or transaction uses>"
 	if own := facts.OwnInboxes(p.pkg); len(own) > 0 {
 		in := own[0]
-		text = "Record the message first, in the inbox " + in.Table + " (" + p.place(in.Pos) + "), under a key of this handler's own. If it is there already, " + skip
+		text = "Record the message first, in the inbox " + in.Table + " (" + p.place(in.Pos) + "), if that is in the same database. Use a key of this handler's own. If it is there already, " + skip
 		if in.Claim != nil {
 			return text, signature(in.Claim)
 		}
-		return text + " The insert must decide that.", ""
+		return text, annotate("", "The insert must decide that, and not a lookup.")
 	}
 	switch {
 	case len(p.pkg.Inbox) > 0:
@@ -278,7 +283,7 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 		return "Record the message first. " + passOnDuplicate + " If mongo.IsDuplicateKeyError(err), answer as for the first delivery.",
 			fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumer, id)
 	case !usesSQL(write):
-		return "Record the message first, in an item that may not exist yet. If it does, " + skip, ""
+		return "Record the message first, under a key of this handler's own, on condition that the key is absent. If it exists, " + skip, ""
 	}
 	code = "CREATE TABLE inbox_messages (\n\tconsumer VARCHAR(100), message_id VARCHAR(255), received_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP,\n\tPRIMARY KEY (consumer, message_id)\n);\n" +
 		"INSERT INTO inbox_messages (consumer, message_id) VALUES ('" + consumer + "', " + id + ")"
@@ -290,14 +295,15 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 }
 
 // leaseOutsideWork plans the check around an effect that no transaction covers. mark may be nil.
-func (p *planner) leaseOutsideWork(mark, effect *facts.Operation) {
+func (p *planner) leaseOutsideWork(mark *facts.Operation) {
 	const longest = "<the longest time that the work takes>"
-	p.stepAt(effect.At.Pos, "First make all work after the mark safe to repeat. Where a receiver takes an idempotency key, send that of today's check. "+
-		"If you cannot, and a repeat is worse than a loss, stop here.", quote(effect.At))
+	p.stepAt(p.f.Check.Effect, "First make this and all other work behind the check safe to repeat, as with an idempotency key where a receiver takes one. "+
+		"If you cannot, and a repeat is worse than a loss, stop here.", "")
 	if mark == nil || mark.Kind != facts.TableWrite {
 		p.stepAt(p.f.Pos, "Give the mark of this check two states. Before the work, set it to \"running\" if it is absent, to expire after "+longest+".", quote(p.call()))
-		p.stepAt(effect.At.Pos, "After this call has succeeded, set the mark to \"done\", with today's lifetime. After a failure, delete it.", "")
-		p.note("Only \"done\", or a value from before this change, marks a duplicate. A delivery that finds \"running\" fails, and is retried a limited number of times.")
+		p.note("Set it atomically, in a store that all instances share and that outlasts a restart.")
+		p.step("After all of the work has succeeded, set the mark to \"done\", with today's lifetime. After a failure, delete it.", "")
+		p.note("Only \"done\", or a value from before this change, marks a duplicate. A delivery that finds \"running\" must be retried after that has expired, a limited number of times.")
 		return
 	}
 	if state, _ := stateOf(mark); len(state.Values) == 1 && heuristic.StageOf(state.Values[0]) == heuristic.StageRunning {
@@ -306,8 +312,9 @@ func (p *planner) leaseOutsideWork(mark, effect *facts.Operation) {
 		p.step("Start a periodic job that sends the message again for a row whose lease has ended, and fails the row after <limit> attempts. Rows from before this change have no lease, and stay as they are.", "")
 		return
 	}
-	p.stepAt(mark.Statement.Pos, "Store the call as an outbox row, in one transaction with "+mark.At.Callee+", and only if that write finds the message new. "+
-		"Let a worker make the call, with a limited number of attempts.", statement(mark))
+	p.stepAt(mark.Statement.Pos, "Store the work of step 1 as a job, in one transaction with "+mark.At.Callee+", and only if that write finds the message new. "+
+		"Let a worker do it, with a limited number of attempts.", statement(mark))
+	p.note("If that write says that the work has succeeded, leave it to the worker, and give the job the check's key as a unique key.", otherCallers)
 	p.step("If the handler needs the answer, leave the row unfinished until it has one, and let a redelivery resume such a row after "+longest+".", "")
 }
 
@@ -344,7 +351,8 @@ func (p *planner) messageID(op *facts.Operation) (blank string, notes []string) 
 	}
 	blank, notes = "<message ID>", []string{"The ID must be the same in each delivery, and differ between messages. The ID of a user or an order is not enough."}
 	if place != "" {
-		blank, notes = "<"+best.String()+">", []string{"The ID is " + best.String() + " in " + place + cmp.Or(when(len(best.ID) > 1, "; join its parts with a separator"), ", if the sender sets it") + "."}
+		blank = "<" + best.String() + ">"
+		notes = append(notes, "Check that for "+best.String()+" in "+place+when(len(best.ID) > 1, ", and join its parts with a separator")+".")
 	} else if sender := p.flow.Sender(); sender.ID.String() != "" {
 		blank, notes, fields = "<"+sender.ID.String()+">", []string{sender.Name + " repeats " + sender.ID.String() + " in each attempt."}, nil
 	}
@@ -352,5 +360,5 @@ func (p *planner) messageID(op *facts.Operation) (blank string, notes []string) 
 	if fields = distinct(fields); len(fields) > 0 && best.Evidence <= facts.ByProvider {
 		notes = append(notes, "Check whether two messages with the same "+strings.Join(fields, " or ")+" are always duplicates. Only then use that as the ID.")
 	}
-	return blank, append(notes, "Apply a message without an ID as today, and likewise any call that is not for a message.")
+	return blank, append(notes, withoutID)
 }

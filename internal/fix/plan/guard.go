@@ -22,9 +22,9 @@ func (p *planner) guardWrite() {
 	}
 	version, _ := write.Version()
 	if write.IsIndex() || write.Kind == facts.KeyWrite {
-		p.stepAt(write.At.Pos, write.At.Callee+" keeps a copy outside the database. Take only the entity's ID from the message, load its current state from its owner, and store that. "+
+		p.stepAt(write.At.Pos, "If "+write.At.Callee+" stores a copy, take only the entity's ID from the message, load its current state from its owner, and store that, or delete the copy. "+
 			"Handle the messages of one entity one at a time.", quote(write.Statement))
-		p.step("If the owner is out of reach, store "+versionBlank(version)+" with the copy instead, and compare it in the same operation, as an external version or a script does.", "")
+		p.step("If no owner is in reach, store "+versionBlank(version)+" with the value instead, and compare it in the same operation, as an external version or a script does.", "")
 		return
 	}
 	if p.f.TestedUnlocked != "" {
@@ -45,9 +45,9 @@ func (p *planner) guardWrite() {
 	} else {
 		p.guardByVersion(write)
 	}
-	p.stepAt(write.At.Pos, "If "+onNoRow(write)+" although the row exists, the message is late: log and acknowledge it. Treat a missing row as today."+
-		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so read the row to tell."),
-		when(len(write.Columns()) != 1, otherChanges))
+	p.step("If "+onNoRow(write)+" because of this guard, the message is late: log and acknowledge it. Treat a missing row as today."+
+		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so read the row to tell."), "")
+	p.note(when(len(write.Columns()) != 1 || p.hasAlternative(write), otherChanges))
 }
 
 // otherChanges is the note for a write that sets several columns, or saves a whole entity.
@@ -60,7 +60,7 @@ func (p *planner) guardByValueRead(write *facts.Operation, tested string) {
 	p.changeStatement(write, "Keep today's test, and write only if "+column+" has not changed since it was read.",
 		p.withCondition(write, condition{column: column, sql: "%[1]s = " + blank, document: blank}),
 		"Save that value before the code assigns a new one. If it can be NULL, compare that too.")
-	p.stepAt(write.At.Pos, "If "+onNoRow(write)+", other code has changed the row. Read it again, and repeat the test before any further work."+
+	p.step("If "+onNoRow(write)+", read the row again, and repeat the test before any further work, up to <limit> times."+
 		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so go on if it holds the new values."), "")
 }
 
@@ -144,8 +144,13 @@ func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn, states
 	}
 	guard := condition{column: columnName(c.Name), sql: test, document: `bson.M{"$nin": bson.A{` + blank + "}}"}
 	p.changeStatement(write, text, p.withCondition(write, guard),
-		when(len(states) > 0, "The code also writes "+literals(states)+", and may have more states."),
-		"Do not list "+value+" itself, or a state that may rightly precede it, as a failed attempt precedes a success.")
+		statesNote(states),
+		"Do not list "+value+" itself, or a state that may rightly precede it, as a failed attempt precedes a success.",
+		"If a row can return to an earlier state, as by a reopening or a renewal, compare a version or the event's time instead.")
+}
+
+func statesNote(states []string) string {
+	return when(len(states) > 0, "States seen in the code or the schema include "+literals(states)+".")
 }
 
 func (p *planner) guardByVersion(write *facts.Operation) {
@@ -164,13 +169,17 @@ func (p *planner) guardByVersion(write *facts.Operation) {
 			sqlType = cmp.Or(when(p.isMySQL(write), "DATETIME(6)"), "TIMESTAMPTZ")
 		}
 		add := when(usesSQL(write), finding.NewColumn{Table: tableName(write), Name: column, Type: sqlType}.Add()+";")
-		p.step(text, annotate(add, "Each insert into "+tableName(write)+" must set "+column+" too.", sentence(v.Doubt)))
+		p.step(text, annotate(add,
+			when(add != "", "First adapt any model, SELECT * or INSERT that relies on today's columns."),
+			"An insert for such a message must set "+column+" too; any other leaves it empty.",
+			"Share "+column+" only among messages of one producer that set the same columns.",
+			sentence(v.Doubt)))
 	}
 	guard := condition{column, "(%[1]s IS NULL OR %[1]s <= " + versionBlank(v) + ")", `bson.M{"$not": bson.M{"$gt": ` + versionBlank(v) + "}}", versionBlank(v)}
 	if column != "last_event" { // the statement sets it already
 		guard.value = ""
 	}
-	p.changeStatement(write, "Store and compare "+column+" in one statement. If a message lacks that value, apply it without the comparison.", p.withCondition(write, guard))
+	p.changeStatement(write, "Store and compare "+column+" in one statement. If a message lacks that value, apply it as today.", p.withCondition(write, guard))
 }
 
 // storedVersion returns the column in which the write stores v today, or "".

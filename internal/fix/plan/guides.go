@@ -21,7 +21,7 @@ type guide struct {
 
 const onlyStatements = "a new transaction holds only statements of its database: no cache, broker, goroutine or call to another service"
 
-const aroundClaim = "A failed write must cause a redelivery. Make any work before the claim safe to repeat. If a duplicate skips work after the commit, store that as a job."
+const aroundClaim = "A failed write must cause a redelivery, up to a limit. Make any work before the claim safe to repeat. If a duplicate skips work after the commit, store that as a job."
 
 var keepWithClaim = []string{
 	onlyStatements,
@@ -47,7 +47,7 @@ var guides = map[string]guide{
 			"consumers tolerate a message that comes late or twice",
 			"a message that holds a secret is stored encrypted",
 		},
-		around: "The message may be sent as soon as it is committed. Treat any other branch that leads to it alike.",
+		around: "The message may be sent as soon as it is committed. Treat alike any other branch that leads to it, and any message that must not overtake it. Encrypt any secret in it.",
 		test:   "Make the change while the broker is down: the message must arrive once it is back.",
 	},
 	rulename.EarlyAck: {
@@ -60,7 +60,7 @@ var guides = map[string]guide{
 			"every path settles the message once, before its deadline; store longer work as a job",
 		},
 		around: "Any work that goes on after a failure today must still be done.",
-		test:   "Make the work fail or crash once: a redelivery must complete it.",
+		test:   "Make the work fail or crash once: a retry or a replay must complete it.",
 	},
 	rulename.MissingInbox: {
 		harmless: "every delivery is meant to count (as in a log of attempts), or a repeat does no damage",

@@ -30,7 +30,8 @@ func (p *planner) storeMessage() {
 	change := cmp.Or(changes.Cited().First(), inTx.Where(earlier).Last(), inTx.First(), changes.Where(earlier).Last())
 	switch key := cited.Of(facts.KeyWrite).First(); {
 	case key != nil && len(changes.Cited()) == 0:
-		p.stepAt(key.Statement.Pos, "Append the message to a stream in the same store, atomically with this write, and return a failure. In Redis, that is XADD in one MULTI or script:", statement(key))
+		p.stepAt(key.Statement.Pos, "Append the message to a stream, atomically with the write that it describes, which may be this one. In Redis, that is XADD in one MULTI or script:", statement(key))
+		p.note("First move all that builds the message, or can still call it off, before that write. If you cannot, stop here.", otherCallers)
 		p.stepAt(p.f.Pos, "Move this call to a relay that reads the stream in order, and removes an entry only after the broker has confirmed it. After <limit> attempts, it sets the entry aside:", quote(p.call()))
 		p.sendReliably(send)
 	case change == nil:
@@ -62,8 +63,9 @@ func (p *planner) insertJob(change, send *facts.Operation) {
 func (p *planner) resumeJob() {
 	if w := p.regularWork().Of(facts.TableWrite).Where(func(w *facts.Operation) bool { return !w.FollowsFinding() && !w.IsAuxiliary() }).Last(); w != nil {
 		p.stepAt(w.Statement.Pos, "In one transaction with this write, insert the job into a new table, with all that it needs, a count of attempts, and the time at which to try again.", statement(w))
+		p.note("Do so only under the conditions on which the job starts today.", otherCallers)
 		p.stepAt(p.f.Pos, "Keep this call, and let a periodic job repeat it for overdue jobs, up to <limit> times.", quote(p.call()))
-		p.step("Let the worker first delete the job's row in the transaction of its work, and roll back if it is gone. Also delete it where the job is given up today. A call to another service needs an idempotency key.", "")
+		p.step("Let the worker first delete the job's row in the transaction of its work, and roll back if it is gone. Also delete it where the job is given up today. Make any other work safe to repeat.", "")
 	}
 }
 
@@ -102,17 +104,16 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 		annotate(code,
 			when(change.Precedes(send) && !change.AlwaysPrecedes(send), "Any path that publishes without "+change.At.Callee+" must store the message too."),
 			when(slices.ContainsFunc(send.FramesFrom(facts.Operations{change, send}.Owner()), facts.Frame.IsGo), "The publish runs in a goroutine today, but the insert must not."),
-			when(len(p.atFinding()) > 1, "Treat any other message of "+p.call().Callee+" alike, and keep the rest of its work."),
+			when(send.Statement != p.call(), "Store each message as "+p.call().Callee+" builds it, and keep any other work of that call."),
+			"Run any fallback for a failed publish only for a message that will never be sent. If the code waits for a reply, commit first.",
 			when(p.f.Category == category.InsideTx || p.f.Category == category.BeforeWrite, "Moving the publish below the commit is no repair: a crash would then lose it.")))
 	p.sendReliably(send)
 }
 
 // sendReliably notes what a relay needs of today's publisher.
 func (p *planner) sendReliably(send *facts.Operation) {
-	p.note("The relay must wait for the broker's confirmation, and get its error.")
-	if why := send.Unconfirmed(); why != "" {
-		p.note(p.place(send.Statement.Pos) + ": " + why + libraries[send.Library].confirm)
-	}
+	confirm := libraries[send.Library].confirm
+	p.note("The relay must get the error of each send, and wait for any confirmation." + when(confirm != "", " That takes "+confirm+"."))
 }
 
 // wiredOutbox returns the name of the package that scaffold outbox -wire has generated, or "".
@@ -149,9 +150,9 @@ func (p *planner) ownOutbox(change, send *facts.Operation) *finding.PlanStep {
 // newOutbox adds the step that creates an outbox. It returns the call that stores the message there, or "".
 func (p *planner) newOutbox(change, send *facts.Operation) (enqueue string) {
 	lib := libraries[change.Library]
-	sender := "passes each stored message to " + p.cite(send.Statement) + " with today's destination, headers and options, and returns its error."
+	relay := "Run its relay in a long-lived process. It must send each message with the destination, headers and options that " + p.cite(send.Statement) + " uses today."
 	if !usesSQL(change) {
-		p.step("Keep an outbox in the store of "+cmp.Or(change.Table, "the write")+". Start its relay in main, with a function that "+sender,
+		p.step("Keep an outbox in the store of "+cmp.Or(change.Table, "the write")+". "+relay,
 			annotate("", when(lib.recipe != "", "docs/recipes.md of deliverylint has an outbox for "+lib.recipe+".")))
 		return ""
 	}
@@ -159,7 +160,7 @@ func (p *planner) newOutbox(change, send *facts.Operation) (enqueue string) {
 	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
 		topic = strconv.Quote(p.f.Topic)
 	}
-	p.step("Generate an outbox, apply its migration, and start its relay in main, with a function that "+sender,
+	p.step("Generate an outbox, unless the service has one, and apply its migration. "+relay,
 		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.driver, "sql"))
 	return "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic + ", Key: <the message's key, or the entity's ID>, Payload: <what " + p.call().Callee + " sends>})"
 }
@@ -174,17 +175,18 @@ func (p *planner) mendRelay() {
 	case mark == nil:
 	case p.f.Category == category.NoRelay:
 		p.step("A relay will also send the old rows of "+tableName(mark)+", so first mark those that are obsolete or were sent in another way.", "")
-		p.stepAt(mark.Statement.Pos, "Start the relay in main, and let its query select the rows as this statement stores them. It replaces any direct publish of these events.", statement(mark))
+		p.stepAt(mark.Statement.Pos, "Unless another program sends these rows, start a relay, and let its query select the rows as this statement stores them. It replaces any direct publish of these events.", statement(mark))
 		p.step("Let it mark a row only after the broker has confirmed it."+retry, "")
 	case p.f.Category != category.MarkBeforeConfirm:
 	case mark.FollowsFinding():
 		p.stepAt(mark.Statement.Pos, "Run this only for the ID of a row that the broker has confirmed in "+p.cite(p.call())+"."+retry, statement(mark))
 	default: // the mark takes an event or a job before its work
+		p.step("First make the work safe to repeat. Stop here if you cannot, if other code already recovers interrupted work, or if this write records a result and does not take a job.", "")
 		p.changeStatement(mark, "Make this a lease: count the attempt, and set lease_until. Mark the row as sent, delete it or move its due time only after the work.", statement(mark),
 			"lease_until is <now plus the longest time that a batch takes>; add the column unless the row has one like it.")
-		query := cmp.Or(p.ops.Of(facts.TableRead).Where(mark.HasTableOf).Where(func(r *facts.Operation) bool { return r.Precedes(mark) }).Last(), mark)
-		p.stepAt(query.Statement.Pos, "Also take the rows of "+tableName(mark)+" whose lease has ended. Their work then runs again, so first make it safe to repeat, with the row's ID and due time as an idempotency key.",
-			annotate(when(usesSQL(mark), "WHERE (<today's condition> AND lease_until IS NULL) OR (<the row is still in the state that its claim set> AND lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>)"),
+		p.step("Where the rows of "+tableName(mark)+" are taken for this work, also take those whose lease has ended. Keep the query's other filters.",
+			annotate(when(usesSQL(mark), "WHERE <other filters> AND ((<today's test for a waiting row> AND lease_until IS NULL)\n"+
+				"\tOR (<the row is still in the state that its claim set> AND lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>))"),
 				"If the column exists, first clear it in finished rows, or they are taken again."))
 		p.step("After a success, finish the row, and clear its lease and attempts. Also clear the lease wherever a row is cancelled or rescheduled. After a failure, let it run out. Alert on rows at the limit.", "")
 	}

@@ -4,6 +4,7 @@
 // edits that type-check. Other operations of the flow may decide which repair is proposed, but are not
 // named: too little is known of them, such as whether a request only reads.
 // What only the user knows, such as the order of two states, is a blank in angle brackets.
+// A step that could do harm in some code states its precondition, since the analysis has not checked it.
 //
 // No plan retries without a limit, takes a field of a stored row for the ID of a message, changes a
 // statement that other code runs too, or sends a message after the commit of the change that it
@@ -99,6 +100,7 @@ func (p *planner) repairByHand() {
 	case p.f.Category == category.BeforeEffect:
 		p.step(safeToRepeat, "")
 		p.stepAt(p.f.Pos, "The message is only in memory from here on. Do its work here instead, by calling the code that takes it today, and acknowledge it only if that returns no error.", "")
+		p.note("That code may then run concurrently, so lock any state that it shares. Callers that handle no message keep today's way.")
 		p.step(keepBatches, "")
 		p.step(limitAttempts, "")
 	case o != nil:

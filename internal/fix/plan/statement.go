@@ -26,7 +26,9 @@ type library struct {
 	noRow string
 	// recipe is set for a store without SQL, and names its outbox among the recipes.
 	recipe string
-	// confirm is set for a broker, and ends a sentence with the way to wait for it.
+	// transaction is set for a store without SQL, and says how it makes several writes atomic.
+	transaction string
+	// confirm is set for a broker, and names what it takes to wait for it.
 	confirm string
 }
 
@@ -37,7 +39,11 @@ const (
 	mongo = "mongo-driver"
 )
 
-var dynamo = library{noRow: "the error is a ConditionalCheckFailedException", recipe: "DynamoDB"}
+var dynamo = library{
+	noRow:       "the error is a ConditionalCheckFailedException",
+	recipe:      "DynamoDB",
+	transaction: "In DynamoDB, a transaction is one call of TransactWriteItems, with at most 100 items.",
+}
 
 var libraries = map[string]library{
 	"database/sql": {driver: "sql", noRow: "RowsAffected() is 0"},
@@ -46,17 +52,24 @@ var libraries = map[string]library{
 	gorm:           {driver: "gorm", noRow: "RowsAffected is 0"},
 	"gorm-gen":     {driver: "gorm", noRow: "RowsAffected is 0"},
 	bun:            {driver: "bun", noRow: "RowsAffected() is 0"},
-	mongo:          {noRow: "MatchedCount is 0", recipe: "MongoDB"},
+	mongo:          {noRow: "MatchedCount is 0", recipe: "MongoDB", transaction: "Use WithTransaction, which needs a replica set."},
 	"dynamodb":     dynamo, "guregu-dynamo": dynamo, "ddb": dynamo,
-	"amqp091":  {confirm: "; call Confirm on the channel, and wait for the confirmation of each message"},
-	"kafka-go": {confirm: "; give the Writer RequiredAcks: kafka.RequireAll, and no Async"},
-	"sarama":   {confirm: "; use SendMessage of a SyncProducer, with WaitForAll"},
-	"nats.go":  {confirm: "; publish through JetStream, to a stream that holds the subject"},
+	"go-redis": {transaction: "In Redis, use one script. It has no rollback, so make all tests before the first write."},
+	"amqp091":  {confirm: "a channel of its own, in confirm mode"},
+	"kafka-go": {confirm: "a Writer with RequiredAcks: kafka.RequireAll, and without Async"},
+	"sarama":   {confirm: "a SyncProducer with WaitForAll"},
+	"nats.go":  {confirm: "JetStream, and a stream that holds the subject"},
 }
 
-// usesSQL reports whether op writes to a relational database.
+// usesSQL reports whether op runs an SQL statement.
 func usesSQL(op *facts.Operation) bool {
 	return op.Kind != facts.KeyWrite && !op.IsIndex() && (libraries[op.Library].driver != "" || op.SQL() != "")
+}
+
+// isRelational reports whether the store of op appears to have transactions and unique indexes.
+// SQL alone does not show that: ClickHouse and Cassandra have neither.
+func (p *planner) isRelational(op *facts.Operation) bool {
+	return libraries[op.Library].driver != "" && len(facts.Databases(p.pkg.Module)) > 0
 }
 
 func (p *planner) isMySQL(op *facts.Operation) bool {
@@ -121,6 +134,9 @@ func (p *planner) withCondition(op *facts.Operation, c condition) string {
 	test := func(table string) string { return fmt.Sprintf(c.sql, strings.TrimPrefix(table+"."+c.column, ".")) }
 	body, tail := splitSQL(op)
 	alsoSet := when(c.value != "", "\n// and also set "+c.column+" to "+c.value)
+	if p.hasAlternative(op) {
+		return "// In each statement that may make this write, require that " + test("") + alsoSet
+	}
 	const marker = "new_value_" // a blank is no SQL, so it is filled in last
 	if assigned, _, ok := sqltext.Assign(body, c.column, marker); ok && c.value != "" {
 		body, alsoSet = assigned, ""
@@ -129,13 +145,18 @@ func (p *planner) withCondition(op *facts.Operation, c condition) string {
 		return strings.ReplaceAll(in.Apply(body), marker, c.value) + tail + alsoSet
 	}
 
+	const needsKey = "\n// First make sure that the row's key is not empty: with this Where, gorm would update all rows."
 	where := "Where(" + strconv.Quote(test("")) + ")."
 	switch s, method := methodCall(op); {
 	case body != "", method == nil:
 	case op.Library == gorm && method.Sel.Name == "Save" && len(s.Call.Args) == 1:
 		row := s.Source(s.Call.Args[0])
-		return fmt.Sprintf("// Save would overwrite the row even if the condition fails.\n%s.Model(%s).%sSelect(\"*\").Updates(%[2]s)", s.Source(method.X), row, where) + alsoSet
-	case op.Library == gorm && strings.HasPrefix(method.Sel.Name, "Update"), op.Library == bun:
+		return fmt.Sprintf("// Save would overwrite the row even if the condition fails.\n%s.Model(%s).%sSelect(\"*\").Updates(%[2]s)", s.Source(method.X), row, where) +
+			alsoSet + needsKey + "\n// Unlike Save, this inserts no row, so use Create for a new one."
+	case op.Library == gorm && strings.HasPrefix(method.Sel.Name, "Update"):
+		hasWhere := edit.Contains(method.X, func(x *ast.SelectorExpr) bool { return x.Sel.Name == "Where" })
+		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, where) }) + alsoSet + when(!hasWhere, needsKey)
+	case op.Library == bun:
 		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, where) }) + alsoSet
 	case op.Library == mongo && len(s.Call.Args) > 2:
 		filter := s.Source(s.Call.Args[1])
@@ -145,7 +166,7 @@ func (p *planner) withCondition(op *facts.Operation, c condition) string {
 				filter = `bson.M{"_id": ` + filter + "}"
 			}
 			e.Replace(s.Call.Args[1], fmt.Sprintf(`bson.M{"$and": bson.A{%s, bson.M{%q: %s}}}`, filter, c.column, c.document))
-		}) + alsoSet + when(len(s.Call.Args) > 3, "\n// An upsert needs a unique index on its key. A duplicate key error then means that nothing matched.")
+		}) + alsoSet + when(len(s.Call.Args) > 3, "\n// If this is an upsert, first give its key a unique index, or it adds a second document. A duplicate key error then means that nothing matched.")
 	}
 	return statement(op) + "\n// on condition that, in the stored row, " + test("") + alsoSet
 }
@@ -160,7 +181,7 @@ func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 		return conflictTarget.ReplaceAllString(statement(op), "ON CONFLICT")
 	case !p.ignoresConflict(op), op.Claims():
 	case body != "":
-		return body + "\nON CONFLICT (" + key + ") DO NOTHING" + tail
+		return annotate(body+"\nON CONFLICT ("+key+") DO NOTHING"+tail, "The unique index must exist first. Repeat any expression or WHERE of it in this clause.")
 	default:
 		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") }) +
 			"\n// If the row has associations, Omit them here, and create them only for a new row, in the same transaction."
@@ -222,15 +243,31 @@ func (p *planner) changeStatement(op *facts.Operation, text, code string, notes 
 	} else if op.Statement.IsGenerated() {
 		notes = append(notes, "The file is generated, so edit its source.")
 	}
-	caller, isShared := p.sharedBy(op)
-	if !isShared {
-		p.stepAt(op.Statement.Pos, text, annotate(code, notes...))
-		p.note(when(op.Statement != op.At, "If other code runs this statement too, change a copy of it."))
-		return
+	pos, where := op.Statement.Pos, "The statement is at "+p.place(op.Statement.Pos)+"."
+	if p.hasAlternative(op) {
+		pos, where = p.f.Pos, ""
+		notes = append(notes, p.call().Callee+" has several statements for this table. Change those that this call can reach, and keep the columns of each.")
 	}
-	// The trace may show another branch of the method than this caller takes.
-	notes = append(notes, "Start from a copy of the whole method. If it chooses between statements, change each in this way, and keep its columns.")
-	p.stepAt(caller.Pos, "Call a new method here, and leave "+p.cite(op.Statement)+" unchanged. "+text, annotate(code, notes...))
+	if caller, isShared := p.sharedBy(op); isShared {
+		pos, text = caller.Pos, "Call a new method here, and leave "+caller.Callee+" unchanged. "+text
+		notes = append(notes, "Start from a copy of the whole method, and of its helpers that you change.", where)
+	} else if len(op.Frames()) > 1 {
+		notes = append(notes, "If other code runs this statement too, change a copy of it.")
+	}
+	p.stepAt(pos, text, annotate(code, notes...))
+}
+
+// hasAlternative reports whether the call of the finding may run another statement in place of op.
+// The trace then shows one of them, which need not be the one that the call's arguments select:
+//
+//	if plan == nil { db.Exec(setStatus, ...) } else { db.Exec(setStatusAndPlan, ...) }
+func (p *planner) hasAlternative(op *facts.Operation) bool {
+	replaces := func(other *facts.Operation) bool {
+		isAlike := other.HasTableOf(op) && other.Inserts() == op.Inserts()
+		excludes := !other.Precedes(op) && !op.Precedes(other)
+		return isAlike && excludes && other.Statement.Pos != op.Statement.Pos
+	}
+	return p.isAtFinding(op) && slices.ContainsFunc(p.atFinding(), replaces)
 }
 
 // sharedBy reports whether other code may run the statement of op. It returns the last call on the way
@@ -239,8 +276,11 @@ func (p *planner) sharedBy(op *facts.Operation) (caller facts.Frame, isShared bo
 	frames := upTo(op.Frames(), op.Statement)
 	// The function of the statement counts even if the finding is in it.
 	from := max(min(slices.Index(frames, op.At), len(frames)-2), 0)
+	if i := slices.Index(frames, p.call()); i >= 0 {
+		from = min(from, i)
+	}
 	for i := from; i+1 < len(frames); i++ {
-		if len(frames[i+1].OtherCallers(frames[i])) > 0 || isGeneric(frames[i+1]) {
+		if frames[i+1].HasOtherCaller(frames[i]) || isGeneric(frames[i+1]) {
 			return frames[i], true
 		}
 	}

@@ -11,6 +11,9 @@ import (
 // A plan has at most five steps of about 40 words each: up to three that make the repair, one for the
 // code around it, and the check. Details go into notes below a step's code.
 
+// otherCallers is the note for a step that changes functions which other code may call too.
+const otherCallers = "Any other caller of a function that you change must behave as today."
+
 func (p *planner) step(text, code string) { p.stepAt(token.Position{}, text, code) }
 
 func (p *planner) stepAt(pos token.Position, text, code string) {
