@@ -11,9 +11,7 @@ import (
 	"crypto/sha256"
 	"encoding/gob"
 	"fmt"
-	"io"
 	"os"
-	"sync"
 	"sync/atomic"
 
 	storage "github.com/rogpeppe/go-internal/cache"
@@ -43,23 +41,6 @@ func Open(dir string) *Cache {
 	}
 	return &Cache{dir: dir, tool: tool, store: store}
 }
-
-// ToolID returns the hash of the running executable. Unlike a version number, it
-// distinguishes development builds.
-var ToolID = sync.OnceValues(func() ([]byte, error) {
-	name, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	h := sha256.New()
-	_, err = io.Copy(h, f)
-	return h.Sum(nil), err
-})
 
 func id[T any](c *Cache, key string) storage.ActionID {
 	return sha256.Sum256(fmt.Appendf(nil, "%x %T %s", c.tool, (*T)(nil), key))
