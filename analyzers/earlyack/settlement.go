@@ -107,7 +107,7 @@ func pathKey(path []ir.Call) string {
 }
 
 // runsStep reports whether a call has a library run a function as one step of a job.
-func runsStep(at ir.Call) bool { return catalog.StepRunners.Has(at.Node.Static) }
+func runsStep(at ir.Call) bool { return at.Node.Callback().Result == catalog.ToJob }
 
 // callsInbox reports whether a call runs a function through the generated inbox.
 func (c *checker) callsInbox(at ir.Call) bool {

@@ -76,6 +76,8 @@ func (c *checker) leavesTask(at ir.Call) bool {
 	switch callback := at.Node.Callback(); {
 	case at.Node.StartsGoroutine():
 		return true
+	case callback.Result == catalog.ToJob: // it has the same effect as an error of the handler
+		return false
 	case callback.InPlace():
 		seemsToReturnError := callback.ByName && at.Node.ErrResult // the library is not in the catalog
 		return callback.Result != catalog.ToCaller && !seemsToReturnError

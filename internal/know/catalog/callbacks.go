@@ -76,6 +76,7 @@ const (
 	ToCaller Destination = "returned" // the call returns it
 	ToGroup  Destination = "group"    // the wait for the receiver returns it
 	ToTask   Destination = "task"     // the wait for the first result returns it
+	ToJob    Destination = "job"      // the running job fails with it, whatever its handler returns
 )
 
 // InPlace reports whether the call runs its task before it returns.
@@ -149,7 +150,7 @@ var callbackFields = []field[callbackGroup]{
 		func(g *callbackGroup) *Timing { return &g.Runs }),
 	wordField("until", "", []string{"accepted", "refused"}, func(g *callbackGroup) *Stop { return &g.Until }),
 	wordField("skips", "", []string{"when-busy", "same-key", "after-first", "sometimes"}, func(g *callbackGroup) *Skipping { return &g.Skips }),
-	wordField("result", "", []string{"returned", "group", "task"}, func(g *callbackGroup) *Destination { return &g.Result }),
+	wordField("result", "", []string{"returned", "group", "task", "job"}, func(g *callbackGroup) *Destination { return &g.Result }),
 	textField("refusal", "", func(g *callbackGroup) *string { return &g.Refusal }),
 	truthField("parallel", "", func(g *callbackGroup) *bool { return &g.Parallel }),
 	truthField("recovers", "", func(g *callbackGroup) *bool { return &g.Recovers }),

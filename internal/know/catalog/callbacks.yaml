@@ -191,6 +191,7 @@ github.com/hibiken/asynq:
   - {runs: scheduled, funcs: [Scheduler.Register]}
   - {starts: true, funcs: [Scheduler.Run, Scheduler.Start]}
 github.com/jackc/pgx/pgxpool: [{runs: once, result: returned, funcs: [Pool.AcquireFunc]}]
+github.com/riverqueue/river: [{runs: once, result: job, funcs: [ResumableStep, ResumableStepCursor]}]
 github.com/twmb/franz-go/pkg/kgo:
   - runs: each
     funcs: [FetchPartition.EachRecord, FetchTopic.EachPartition, FetchTopic.EachRecord, FetchTopicPartition.EachRecord,

@@ -69,11 +69,10 @@ const (
 	GroupHandlers   List = "group-handlers"    // register one of several handlers that share a subscription
 	ChangeStreams   List = "change-streams"    // are the messages that hold the changes of a table, in order for each item
 	IndirectTopics  List = "indirect-topics"   // are the libraries and options whose topics the setting "{?}" also stands for
-	RecordIterators List = "record-iterators"  // run their callback, or the body of a loop, for each part of a poll
+	RecordIterators List = "record-iterators"  // go through the records of a poll, rather than another collection
 	OffsetMarks     List = "offset-marks"      // acknowledge in memory; as library.Method
 	OffsetSenders   List = "offset-senders"    // send those marks to the broker
 	ResumeOptions   List = "resume-options"    // make a stream start at a stored position
-	StepRunners     List = "step-runners"      // run a callback, and fail the job if that returns an error
 	InertMethods    List = "inert-methods"     // neither send nor settle a message; as Method or library.Method
 	QueueCommands   List = "queue-commands"    // are the methods of Redis clients that may do so without an entry
 )

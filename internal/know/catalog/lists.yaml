@@ -21,7 +21,6 @@ record-iterators: ["...kgo.Fetches).EachRecord", "...kgo.Fetches).EachPartition"
 offset-marks: [sarama.MarkMessage, sarama.MarkOffset, confluent-kafka-go.Store...]
 offset-senders: [sarama.Commit, confluent-kafka-go.Commit]
 resume-options: [SetResumeAfter, SetStartAfter, SetStartAtOperationTime]
-step-runners: [github.com/riverqueue/river.ResumableStep...]
 # A method without parameters and without an error is a getter, and need not be listed.
 inert-methods: [
   # The life of a client. What a close does to unsettled messages follows from their not being settled.

@@ -150,8 +150,7 @@ func Jobs(workers *river.Workers) {
 		}
 		return nil
 	}))
-	// The walk does not enter a step, so it cannot show that this job is safe.
-	river.AddWorker(workers, river.WorkFunc(func(ctx context.Context, j *river.Job[Order]) error { // earlyack: callee-unresolved
+	river.AddWorker(workers, river.WorkFunc(func(ctx context.Context, j *river.Job[Order]) error { // earlyack: ack-after-effects
 		river.ResumableStep(ctx, "save", nil, func(context.Context) error { return save(j.Args.ID) })
 		return nil
 	}))
