@@ -21,6 +21,8 @@ func Functions() map[string]lambda.Handler {
 		"gatewayError":       lambda.NewHandler(gatewayError),
 		"gatewayMapAccepted": lambda.NewHandler(gatewayMapAccepted),
 		"gatewayMapRefused":  lambda.NewHandler(gatewayMapRefused),
+		"gatewayOwnAccepted": lambda.NewHandler(gatewayOwnAccepted),
+		"gatewayOwnRefused":  lambda.NewHandler(gatewayOwnRefused),
 		"eventText":          lambda.NewHandler(eventText),
 		"eventError":         lambda.NewHandler(eventError),
 		"batchListed":        lambda.NewHandler(batchListed),
@@ -78,6 +80,27 @@ func gatewayMapRefused(in events.LambdaFunctionURLRequest) (map[string]any, erro
 		return map[string]any{"statusCode": 500}, nil
 	}
 	return map[string]any{"statusCode": 200}, nil
+}
+
+// An ownResponse is encoded like a response, but its status is not an int.
+type ownResponse struct {
+	Code int32 `json:"statusCode"`
+}
+
+// gatewayOwnAccepted loses the request: it answers a failure with a success of its own type.
+func gatewayOwnAccepted(in request) (ownResponse, error) {
+	if err := save(in.Headers["svix-id"]); err != nil {
+		return ownResponse{Code: 202}, nil
+	}
+	return ownResponse{Code: 200}, nil
+}
+
+// gatewayOwnRefused answers a failure with an error status of that type.
+func gatewayOwnRefused(in request) (ownResponse, error) {
+	if err := save(in.Headers["svix-id"]); err != nil {
+		return ownResponse{Code: 500}, nil
+	}
+	return ownResponse{Code: 200}, nil
 }
 
 // eventText loses the event: it reports the failure in a result that nothing reads.
