@@ -11,43 +11,68 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
+// This file recognizes a publish after a commit that the sender of a webhook repeats:
+//
+//	upsert(order)
+//	if err := publish(order); err != nil {
+//		w.WriteHeader(500) // Stripe sends the request again
+//	}
+
 // senderRetries reports whether the publish of s runs only in webhooks whose senders are known to
 // retry, and each answers its failure with an error status. Their retry is then a redelivery.
 func (s candidate) senderRetries() bool {
 	if !mayLoseMessage(s.Candidate) {
 		return false
 	}
-	// Extend the path to the publish by each caller, until it starts in a handler.
-	var complete [][]ir.Call
-	open := [][]ir.Call{s.Site().Path}
-	for i := 0; i < len(open); i++ {
-		path := open[i]
-		f := path[0].Func
-		h, isRoot := s.prog.Handlers.Root(f.Symbol)
-		callers := s.prog.Calls.Edges().Callers[f]
-		switch {
-		case isRoot && h.Sender().Retries == catalog.RetriesAutomatically:
-			complete = append(complete, path)
-		case f.Synthetic && !isRoot && len(callers) == 0: // a wrapper that nothing uses
-		case isRoot, len(callers) == 0, !f.Synthetic && !s.prog.Handlers.Reaches(f.Symbol):
+	publish := s.Site().Path
+	fromWebhooks := s.pathsFromRetriedWebhooks(publish)
+	for _, path := range fromWebhooks {
+		callers := path[:len(path)-len(publish)]
+		if slices.ContainsFunc(callers, s.mayStopRetry) {
 			return false
-		case len(open) > limit.CallChains.Max(): // as with recursion; the finding stands
+		}
+		if s.afterFailure()(path) != earlyack.Kept { // the sender may be told of a success
 			return false
-		default:
-			for _, caller := range callers {
-				open = append(open, slices.Concat([]ir.Call{caller}, path))
-			}
 		}
 	}
-	mayLose := func(path []ir.Call) bool {
-		callers := path[:len(path)-len(s.Site().Path)]
-		return slices.ContainsFunc(callers, s.mayStopRetry) || s.afterFailure()(path) != earlyack.Kept
-	}
-	return len(complete) > 0 && !slices.ContainsFunc(complete, mayLose)
+	return len(fromWebhooks) > 0
 }
 
-// mayStopRetry reports whether the function of a call first writes something, by which it may take
-// the retry for a duplicate.
+// pathsFromRetriedWebhooks extends a call path by each of its callers, until it starts in a webhook
+// whose sender retries. It returns nil if the path can also be reached in another way, which
+// paths.Chains would not show: that search skips callers outside handlers.
+func (s candidate) pathsFromRetriedWebhooks(tail []ir.Call) (complete [][]ir.Call) {
+	queue := [][]ir.Call{tail}
+	for i := 0; i < len(queue); i++ {
+		path := queue[i]
+		f := path[0].Func
+		if h, isRoot := s.prog.Handlers.Root(f.Symbol); isRoot {
+			if h.Sender().Retries != catalog.RetriesAutomatically {
+				return nil
+			}
+			complete = append(complete, path)
+			continue
+		}
+		callers := s.prog.Calls.Edges().Callers[f]
+		switch {
+		case len(callers) == 0 && f.Synthetic: // a wrapper of a method that nothing uses
+			continue
+		case len(callers) == 0: // another entry point
+			return nil
+		case !f.Synthetic && !s.prog.Handlers.Reaches(f.Symbol): // no caller can lead to a webhook
+			return nil
+		case len(queue) > limit.CallChains.Max(): // too many paths, as with recursion
+			return nil
+		}
+		for _, caller := range callers {
+			queue = append(queue, slices.Concat([]ir.Call{caller}, path))
+		}
+	}
+	return complete
+}
+
+// mayStopRetry reports whether the caller stores something before it makes the call at.
+// It may find that record in the retry, take the request for a duplicate, and skip the call.
 func (s candidate) mayStopRetry(at ir.Call) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
 		setsKey := n.KeyAccess != nil && n.KeyAccess.Op != ir.KeyGet

@@ -8,6 +8,12 @@ import (
 	"sync"
 )
 
+// This file reads callbacks.yaml, which describes the library calls that take a function:
+//
+//	golang.org/x/sync/errgroup:
+//	  - {runs: concurrently, result: group, funcs: [Group.Go]}
+//	  - {waits: true, funcs: [Group.Wait]}
+
 // A Callback says what a library does with a function that it is given, which is called its task.
 // It also describes the calls that wait for tasks or start them. The zero value means that nothing is known.
 type Callback struct {
@@ -68,7 +74,8 @@ const (
 	SkipsSometimes  Skipping = "sometimes"   // for other reasons
 )
 
-// A Destination says where the error or bool of a task goes. Without one, any result of the call may depend on it.
+// A Destination says where the error or bool result of a task goes.
+// If it is empty, any result of the call may depend on that of the task.
 type Destination string
 
 // The destinations.
@@ -101,7 +108,7 @@ func (s Symbol) Unversioned() Symbol {
 // CallbackOf returns the description of a function or method, which is zero if there is none.
 func CallbackOf(fn Symbol) Callback {
 	key := fn.Unversioned()
-	key.Name = strings.TrimRight(key.Name, "0123456789")
+	key.Name = strings.TrimRight(key.Name, "0123456789") // the entry of lo.Try also covers lo.Try2
 	c := callbacks()[key]
 	if c.Refusal != "" {
 		c.Refusal = fn.Package + "." + c.Refusal
@@ -120,6 +127,7 @@ var callbacks = sync.OnceValue(func() map[Symbol]Callback {
 	return all
 })
 
+// readCallbacks parses callbacks.yaml, which maps each import path to a list of groups.
 func readCallbacks() (map[Symbol]Callback, error) {
 	p, all := &problems{file: "callbacks.yaml"}, map[Symbol]Callback{}
 	for _, pkg := range p.mapping(p.parseDocument(callbacksFile), "the file") {
@@ -128,9 +136,13 @@ func readCallbacks() (map[Symbol]Callback, error) {
 			readFields(p, item, &group, callbackFields)
 			for _, name := range group.funcs {
 				fn, err := parseLocal(name)
+				if err != nil {
+					p.add(item.line, "%s: %v", name, err)
+					continue
+				}
 				fn.Package = pkg.key
-				if _, isListed := all[fn]; isListed || err != nil {
-					p.add(item.line, "%s is malformed or listed twice", name)
+				if _, isListed := all[fn]; isListed {
+					p.add(item.line, "%s is listed twice", name)
 				}
 				all[fn] = group.Callback
 			}
@@ -139,18 +151,22 @@ func readCallbacks() (map[Symbol]Callback, error) {
 	return all, p.err()
 }
 
-// A callbackGroup is an item of callbacks.yaml.
+// A callbackGroup is an item of callbacks.yaml: a description, and the functions that share it.
 type callbackGroup struct {
 	Callback
 	funcs []string
 }
 
+// callbackFields are the keys of a group. They have no help text, since users do not write them.
 var callbackFields = []field[callbackGroup]{
-	wordField("runs", "", []string{"once", "each", "retried", "concurrently", "periodically", "scheduled", "on-demand", "later"},
+	wordField("runs", "",
+		[]string{"once", "each", "retried", "concurrently", "periodically", "scheduled", "on-demand", "later"},
 		func(g *callbackGroup) *Timing { return &g.Runs }),
 	wordField("until", "", []string{"accepted", "refused"}, func(g *callbackGroup) *Stop { return &g.Until }),
-	wordField("skips", "", []string{"when-busy", "same-key", "after-first", "sometimes"}, func(g *callbackGroup) *Skipping { return &g.Skips }),
-	wordField("result", "", []string{"returned", "group", "task", "job"}, func(g *callbackGroup) *Destination { return &g.Result }),
+	wordField("skips", "", []string{"when-busy", "same-key", "after-first", "sometimes"},
+		func(g *callbackGroup) *Skipping { return &g.Skips }),
+	wordField("result", "", []string{"returned", "group", "task", "job"},
+		func(g *callbackGroup) *Destination { return &g.Result }),
 	textField("refusal", "", func(g *callbackGroup) *string { return &g.Refusal }),
 	truthField("parallel", "", func(g *callbackGroup) *bool { return &g.Parallel }),
 	truthField("recovers", "", func(g *callbackGroup) *bool { return &g.Recovers }),

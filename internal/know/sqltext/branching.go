@@ -4,7 +4,9 @@ package sqltext
 //
 //	SET stock = CASE WHEN stock < $2 THEN 0 ELSE stock - $2 END
 type Branching struct {
-	Name    string
+	// Name is the assigned column.
+	Name string
+	// Results are the values that the branches spell out. A missing ELSE adds none.
 	Results []Column
 	// Inputs are what the tests read: placeholders, proposed values and columns.
 	Inputs []Column
@@ -12,7 +14,8 @@ type Branching struct {
 	Compared []Column
 }
 
-// branching reads the value s of the column own. It fails if a test reads more than its Inputs.
+// branching reads s, the value that is assigned to the column own. It reports false if s has
+// no branches, or if a test depends on something that Inputs cannot hold.
 func (r *reader) branching(s span, own string) (Branching, bool) {
 	b := Branching{Name: own}
 	tests, results := r.branches(r.trim(s))
@@ -23,7 +26,10 @@ func (r *reader) branching(s span, own string) (Branching, bool) {
 	}
 	for _, test := range tests {
 		l := r.leaves(test)
-		if l.query || l.gap || l.now || l.impure != "" {
+		switch {
+		case l.query, l.gap: // a subquery, or text that is not known
+			return b, false
+		case l.now, l.impure != "": // a value that differs in each execution
 			return b, false
 		}
 		for _, p := range l.params {

@@ -9,23 +9,30 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// This file finds the sums in one branch of a CASE. Its tests may be a guard, so a sum counts only
-// if a redelivery can take the same branch.
+// This file finds a sum in one branch of a CASE, which a redelivery would add again:
+//
+//	SET stock = CASE WHEN stock >= $2 THEN stock - $2 ELSE 0 END
+//
+// The tests may be a guard against duplicates. So the sum counts only if each value that they read is
+// shown to let a redelivery take the same branch.
 
 // branchRepeat returns a Repeat if the assignment c of s is such a CASE, and otherwise nil.
-func branchRepeat(e *ir.Effect, s *sqltext.Statement, c sqltext.Column, a Resolver) *Repeat {
+func branchRepeat(e *ir.Effect, s *sqltext.Statement, c sqltext.Column, values Resolver) *Repeat {
 	i := slices.IndexFunc(s.Branchings, func(b sqltext.Branching) bool { return b.Name == c.Name })
-	if i < 0 || e.Statement == nil { // the clauses of a builder number their placeholders separately
+	if i < 0 {
 		return nil
 	}
-	b := branching{s.Branchings[i], e, a}
+	if e.Statement == nil { // the clauses of a builder number their placeholders separately
+		return nil
+	}
+	b := branching{s.Branchings[i], e, values}
 	for _, result := range b.Results {
 		var sum *Repeat
 		switch result.From {
 		case sqltext.FromDelta:
-			sum = addition(e, result, a)
+			sum = addition(e, result, values)
 		case sqltext.FromParam:
-			sum = sumRepeat(e, result, a)
+			sum = sumRepeat(e, result, values)
 		}
 		mayStop := func(input sqltext.Column) bool { return b.mayStopRepeat(input, result) }
 		if sum != nil && !slices.ContainsFunc(b.Inputs, mayStop) {
@@ -50,14 +57,18 @@ func (b branching) mayStopRepeat(input, sum sqltext.Column) bool {
 	}
 	input.Name = b.Name
 	switch from := b.sources(input); {
-	case from.IsOnlyMessage():
+	case from.IsOnlyMessage(): // it is the same in each delivery
 		return false
-	case from == ir.FromConst: // a flag may turn the branch off, but its caller would then compute no sum
+	case from == ir.FromConst:
+		// A constant may turn the branch off. Go code would not compute a sum for a branch that it turns off.
 		return sum.From != sqltext.FromParam
 	}
-	return sumRepeat(b.e, input, b.values) == nil // as opposed to WHEN $2 >= 0 THEN $2
+	// Any other value may differ in a redelivery. If it is a sum itself, the test only bounds it:
+	// WHEN $2 >= 0 THEN $2.
+	return sumRepeat(b.e, input, b.values) == nil
 }
 
+// valueOf returns the Go value behind c, which is a placeholder or refers to the row that an upsert proposes.
 func (b branching) valueOf(c sqltext.Column) *ir.Lineage {
 	return proposed(b.e, Comparison{Column: c, Value: b.e.LineageOf(c)}).Value
 }
@@ -68,20 +79,30 @@ func (b branching) sources(c sqltext.Column) ir.Sources { return b.values.Source
 //
 //	stock = CASE WHEN stock >= $2 THEN stock - $2 ELSE stock END
 func (b branching) onlyBounds(column string) bool {
-	return column == b.Name && !heuristic.VersionColumn.Matches(column) && b.comparesOnlyBy(column, "<", "<=", ">", ">=", "is", "is not")
+	if column != b.Name || heuristic.VersionColumn.Matches(column) { // a test of a version is a guard
+		return false
+	}
+	return b.comparesOnlyBy(column, "<", "<=", ">", ">=", "is", "is not")
 }
 
-// holdsLastMessage reports whether column tells only the latest message from the others. The
+// holdsLastMessage reports whether column only remembers the latest message. The
 // deliveries A, B, A then add A twice:
 //
 //	points = CASE WHEN last_event = $2 THEN points ELSE points + 1 END, last_event = $2
 func (b branching) holdsLastMessage(column string) bool {
 	stored, isAssigned := newValue(b.e, column)
 	hasOtherOperand := func(test sqltext.Column) bool {
-		return test.Name == column && (test.Offset != 0 || !reflect.DeepEqual(b.valueOf(test), b.valueOf(stored.Column)))
+		if test.Name != column {
+			return false
+		}
+		return test.Offset != 0 || !reflect.DeepEqual(b.valueOf(test), b.valueOf(stored.Column))
 	}
 	switch {
-	case !isAssigned, isComputed(stored.Column), stored.AddsParams, !b.sources(stored.Column).IsOnlyMessage():
+	case !isAssigned:
+		return false
+	case isComputed(stored.Column), stored.AddsParams: // it may accumulate earlier messages
+		return false
+	case !b.sources(stored.Column).IsOnlyMessage(): // it is not known what the column holds
 		return false
 	case heuristic.StateColumn.Matches(column), heuristic.PeriodColumn.Matches(column): // it counts changes or days
 		return false
@@ -94,11 +115,13 @@ func (b branching) holdsLastMessage(column string) bool {
 // comparesOnlyBy reports whether the tests compare column, and use no other operators for that.
 func (b branching) comparesOnlyBy(column string, operators ...string) (found bool) {
 	for _, c := range b.Compared {
-		if c.Name == column {
-			if found = slices.Contains(operators, c.Op); !found {
-				break
-			}
+		if c.Name != column {
+			continue
 		}
+		if !slices.Contains(operators, c.Op) {
+			return false
+		}
+		found = true
 	}
 	return found
 }
