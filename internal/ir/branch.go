@@ -56,6 +56,9 @@ type Predicate struct {
 	Excludes        []Key
 	CaseSide, Param int
 	Equals          *Argument
+
+	// Jump is set if the branch follows a range over a function. Side 0 is taken if its body has ended that way.
+	Jump Jump
 }
 
 // An Order is an inequality between two variables, such as a < b, b >= a or a.Before(b).

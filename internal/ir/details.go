@@ -15,6 +15,8 @@ type Details struct {
 	MediatorRequest string
 	// Callback is nil unless the call takes a function or waits for one.
 	Callback *Callback
+	// Jump is set for a return from the body of a range over a function.
+	Jump Jump
 	// BufferOwner is the lineage of the struct parameter to whose field a NodeBuffer
 	// appends, or nil.
 	BufferOwner *Lineage

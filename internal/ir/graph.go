@@ -199,6 +199,8 @@ const (
 	KeyLocal             // a local variable
 	KeyPhi               // a phi
 	KeyResults           // the call node whose other results are meant; used only for liveness
+	KeyJump              // a [Jump] of a loop body; used only by the walker
+	KeyCarried           // a variable that a loop body captures; used only by the walker
 )
 
 // Key identifies an error or bool value whose Outcome is tracked along a path.

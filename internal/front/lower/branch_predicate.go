@@ -138,7 +138,7 @@ func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Pre
 	}
 	b.outcomes.setSubject(out, p)
 	b.setCase(out, p)
-	out.Calls = b.callTests(p)
+	out.Calls, out.Jump = b.callTests(p), testedJump(cond)
 	if out.TestsError() {
 		out.Selects = selectedConsts(block)
 	}

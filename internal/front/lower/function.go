@@ -258,6 +258,9 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 	if n.Bool.Const == ir.Unknown {
 		n.Edit().Answer = b.branches.answer(i)
 	}
+	if b.out.LoopBody {
+		n.Edit().Jump = storedJump(i.Block())
+	}
 	b.setSettlement(n, i)
 	return n
 }

@@ -58,6 +58,9 @@ func (w *Walker) hasEvents(f *ir.Func) bool {
 	if w.recorder != nil && f.Any(runsNextHandler) { // see noteEscape
 		return true
 	}
+	if f.LoopBody { // it decides where the path goes on
+		return true
+	}
 	return f == w.opts.Watch || w.Prog.Summary.IsRelevant(f.Symbol) ||
 		w.opts.KeyAccesses && w.Prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
 }
@@ -76,6 +79,7 @@ func (w *Walker) callWithEvents(act *activation, s *State, n *ir.Node) []*State 
 		states = w.goCall(act, s, n)
 	default:
 		states = w.call(act, s, n)
+		w.resumeAfterLoop(n, states)
 	}
 	if w.opts.Control && n.Response != ir.NoResponse {
 		w.emitAll(act, states, n, Responded)

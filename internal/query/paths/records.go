@@ -7,6 +7,8 @@ type funcRecord struct {
 	// isRelevant is the result of [Walker.relevant], and tree the internalTree of the package.
 	isRelevant bool
 	tree       string
+	// body is set for the body of a range over a function.
+	body bodyID
 	// code is nil until the function is walked.
 	code *funcSlice
 
@@ -29,6 +31,10 @@ func (w *Walker) recordOf(f *ir.Func) *funcRecord {
 	r := w.records[f]
 	if r == nil {
 		r = &funcRecord{isRelevant: w.hasEvents(f) && (w.opts.Ignore == nil || !w.opts.Ignore(f)), tree: internalTree(f.Package)}
+		if f.LoopBody {
+			w.lastBody++
+			r.body = w.lastBody
+		}
 		w.records[f] = r
 	}
 	return r

@@ -290,7 +290,7 @@ func (s *State) setOutcome(k ir.Key, o ir.Outcome) { s.outcomes.set(k, o) }
 
 // dropDead drops the outcomes and call results that are not live.
 func (s *State) dropDead(live cfg.KeySet) {
-	s.outcomes.keep(func(k ir.Key) bool { return live.Has(k) })
+	s.outcomes.keep(func(k ir.Key) bool { return isCarried(k) || live.Has(k) })
 	if len(s.vals) > 0 {
 		s.vals = slices.DeleteFunc(s.vals, func(v nodeVals) bool { return !live.Has(cfg.ResultsKey(v.node)) })
 	}

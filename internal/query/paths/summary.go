@@ -265,8 +265,11 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	e.vals = evalAll(n.Results, func(v *ir.Value) value { return w.widenResult(act, w.eval(act, s, v)) })
 	s.vals, s.defers, s.loops = s.vals[:0], 0, s.loops[:0]
 	w.closeLeaks(act, &e)
+	if act.f.LoopBody {
+		s.leaveBody(act, n)
+	}
 	// The function that created a closure reads its captured variables.
-	s.outcomes.keep(func(k ir.Key) bool { return k.Kind == ir.KeyFree })
+	s.outcomes.keep(func(k ir.Key) bool { return k.Kind == ir.KeyFree || isCarried(k) })
 	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
 	case !grown:
 		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
@@ -414,6 +417,7 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, cells []*ir.Va
 	out.setOutcome(n.ErrKey(), e.err)
 	out.setOutcome(n.BoolKey(), e.bool)
 	returnCells(out, cells, e.cells)
+	out.carryJumps(e.cells)
 	return out
 }
 
