@@ -73,11 +73,18 @@ func (c *checker) flightKey(w paths.Witness, level int) keyScope {
 		}
 	}
 
+	if scope == untracedKey {
+		return scope
+	}
+
 	// Any other key is too wide if the work uses a field of the same parameter that the key lacks.
 	for _, operand := range w.Leaf().ArgLineage {
 		for _, written := range c.tracer.InputsAt(w.Path[level:], operand).Params {
-			isSiblingField := written.Index == key.Params[0].Index && written.Field != ""
-			if scope == ownKey && isSiblingField && !slices.Contains(key.Params, written) {
+			switch {
+			case written.Index != key.Params[0].Index, slices.Contains(key.Params, written):
+			case written.Field == "": // it is stored whole, and may or may not have other fields
+				scope = untracedKey
+			default:
 				return sharedKey
 			}
 		}

@@ -74,6 +74,9 @@ func (w *Walker) runTask(act *activation, s *State, n *ir.Node, t target) (out [
 	if mayPassUnseenTx(n, t.f) {
 		w.seesAllTxs = false
 	}
+	if runs := n.Callback().Runs; runs == catalog.ForEach || runs == catalog.UntilSuccess {
+		s = w.inAnyRound(s, t)
+	}
 	for _, after := range w.invoke(act, s, n, t, w.taskArgs(act, s, n, t.f)) {
 		if !returnsTaskOutcome(n) {
 			if hasFailed := t.f.ErrResult >= 0 && after.outcomeOf(n.ErrKey()) == ir.Yes; hasFailed {
@@ -104,6 +107,25 @@ func returnsTaskOutcome(n *ir.Node) bool {
 	callback := n.Callback()
 	isAssumed := callback.ByName && n.ErrResult
 	return callback.Result == catalog.ToCaller || isAssumed
+}
+
+// inAnyRound returns s without the captured variables by which one round of t steers the next.
+// The single walk of t then stands for all of its rounds:
+//
+//	isHeader := true
+//	lo.ForEach(rows, func(r Row, _ int) { if isHeader { isHeader = false; return }; save(r) })
+func (w *Walker) inAnyRound(s *State, t target) *State {
+	for _, b := range t.f.Blocks {
+		if b.If == nil || b.If.Key.Kind != ir.KeyFree || b.If.Key.Index >= len(t.cells) {
+			continue
+		}
+		tested := b.If.Key
+		if t.f.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeStore && n.Key == tested }) {
+			s = w.pool.clone(s)
+			s.setOutcome(t.cells[tested.Index].VariableKey(tested.Bool), ir.Unknown)
+		}
+	}
+	return s
 }
 
 // taskArgs returns the arguments with which n calls task. They are unknown, except that a library
