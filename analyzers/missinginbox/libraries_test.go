@@ -63,6 +63,34 @@ func TestUnlistedCode(t *testing.T) {
 	}
 }
 
+func TestAppendAfterSearch(t *testing.T) {
+	const (
+		tag  = `o.Tags = append(o.Tags, "gold")`
+		line = `o.Lines = append(o.Lines, Line{Kind: "fee"})`
+	)
+	for change, want := range map[string]verdict.Code{
+		`if !Contains(o.Tags, "gold") {` + tag + `}`:        verdict.Idempotent,
+		`if Contains(o.Tags, "gold") {` + tag + `}`:         verdict.ReadModifyWrite,
+		`if !Contains(o.Tags, "vip") {` + tag + `}`:         verdict.ReadModifyWrite,
+		`if !Contains(o.Tags, "vip") {` + tag + `};` + line: verdict.Finding,
+
+		`for _, x := range o.Tags { if x == "gold" { return nil } };` + tag:       verdict.Idempotent,
+		`for _, x := range o.Tags { if x != "gold" { return nil } };` + tag:       verdict.ReadModifyWrite,
+		`for _, x := range o.Tags { if x == "" { return nil } };` + tag:           verdict.ReadModifyWrite,
+		`for _, x := range o.Lines { if x.Kind == "fee" { return nil } };` + line: verdict.Idempotent,
+		`for _, x := range o.Lines { if x.Note == "fee" { return nil } };` + line: verdict.ReadModifyWrite,
+	} {
+		src := `type Line struct{ Kind, Note string }
+type Cart struct{ ID int; Tags []string; Lines []Line "gorm:\"serializer:json\"" }
+func Contains([]string, string) bool
+func save(o *Cart) error { return new(gorm.DB).Save(o).Error }
+func apply(id string, n int) error { o := &Cart{}; new(gorm.DB).First(o, id); ` + change + `; return save(o) }`
+		if got := firstReason(t, src+receiver); got.Code != want {
+			t.Errorf("%s: got %v, want %v", change, got, want)
+		}
+	}
+}
+
 func TestModelWithoutMigrations(t *testing.T) {
 	for tags, want := range map[[2]string]verdict.Code{
 		{"primaryKey", ""}:             verdict.Finding,

@@ -3,14 +3,12 @@ package lower
 import (
 	"go/token"
 	"go/types"
-	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file decides which calls may update a stored value. See lineage_deltas.go.
@@ -23,8 +21,8 @@ import (
 func (lb *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 	c := v.Common()
 	if builtin, ok := c.Value.(*ssa.Builtin); ok {
-		if builtin.Name() == "append" && len(c.Args) == 2 && !appendsIfAbsent(v) {
-			return lb.delta(v, c.Args...)
+		if builtin.Name() == "append" && len(c.Args) == 2 {
+			return lb.appendDelta(v)
 		}
 		return nil
 	}
@@ -134,62 +132,4 @@ func combinesValues(method *types.Signature) bool {
 	return method.Results().Len() > 0 &&
 		types.Identical(method.Params().At(0).Type(), t) &&
 		types.Identical(method.Results().At(0).Type(), t)
-}
-
-// appendsIfAbsent reports whether the append v is guarded by a membership test such
-// as slices.Contains, which makes it idempotent.
-func appendsIfAbsent(v *ssa.Call) bool {
-	list, base := ssax.LoadedField(v.Common().Args[0])
-	if base == nil {
-		return false
-	}
-	return searchesBefore(v, list, base) || testsMembershipBefore(v, list)
-}
-
-// testsMembershipBefore reports whether v is on either branch of a membership test of the field named list:
-//
-//	if !slices.Contains(order.Items, item) { ... }
-func testsMembershipBefore(v *ssa.Call, list string) bool {
-	for b := v.Block(); b != nil && b.Idom() != nil; b = b.Idom() {
-		cond := ssax.Cond(b.Idom())
-		if not, ok := cond.(*ssa.UnOp); ok && not.Op == token.NOT {
-			cond = not.X
-		}
-		test, ok := cond.(*ssa.Call)
-		if !ok || len(b.Preds) != 1 || len(test.Common().Args) == 0 {
-			continue
-		}
-		fn := test.Common().StaticCallee()
-		searched, _ := ssax.LoadedField(test.Common().Args[0])
-		if searched == list && fn != nil && heuristic.MembershipFunc.Matches(fn.Name()) {
-			return true
-		}
-	}
-	return false
-}
-
-// searchesBefore reports whether a loop over a list field of base precedes v, and can be left early:
-//
-//	for _, id := range order.Items { if id == item { return nil } }
-func searchesBefore(v *ssa.Call, list string, base ssa.Value) bool {
-	readsElement := func(instr ssa.Instruction) bool {
-		element, ok := instr.(*ssa.IndexAddr)
-		if !ok {
-			return false
-		}
-		name, owner := ssax.LoadedField(element.X)
-		return name == list && owner == base
-	}
-	for _, body := range v.Parent().Blocks {
-		// Every path to v passes the head of an earlier loop, but need not enter its body.
-		head := body.Idom()
-		if head == nil || !head.Dominates(v.Block()) || body.Dominates(v.Block()) {
-			continue
-		}
-		leavesFunc := func(next *ssa.BasicBlock) bool { return next != head && len(next.Succs) == 0 }
-		if slices.ContainsFunc(body.Instrs, readsElement) && slices.ContainsFunc(body.Succs, leavesFunc) {
-			return true
-		}
-	}
-	return false
 }

@@ -19,7 +19,8 @@ import (
 //	account.Balance += e.Amount // a delta with the base account and the field Balance
 //	save(account)
 //
-// The expressions that qualify are recognized in lineage_deltaoperators.go and lineage_deltacalls.go.
+// The expressions that qualify are recognized in lineage_deltaoperators.go, lineage_deltacalls.go and
+// lineage_deltaappends.go.
 // Recording takes two steps. While the function is lowered, delta picks the operands that may be the
 // old value, and adds an [ir.Delta] without lineages. Afterwards, resolveDeltas traces those operands.
 // Whether one of them really comes from a store is decided by later stages.

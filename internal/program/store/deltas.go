@@ -13,6 +13,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
+// certainSums is a Resolver that omits the appends which a second run may skip.
+type certainSums struct{ Resolver }
+
+func (c certainSums) Sums(o *ir.Lineage) []*ir.Delta {
+	return slices.DeleteFunc(slices.Clone(c.Resolver.Sums(o)), func(d *ir.Delta) bool { return d.AfterSearch })
+}
+
 // addsToColumn reports whether d is computed from the column of the table that e writes.
 func addsToColumn(d *ir.Delta, e *ir.Effect, column string) bool {
 	if heuristic.Normalize(d.Field) != heuristic.Normalize(column) {

@@ -111,6 +111,10 @@ func (m *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 		return nil, cmp.Or(why, verdict.Idempotent.Reason())
 	}
 	out, why := m.classifyRepeat(e, a)
+	if out != nil && out.Kind == RepeatAdd { // an append that may skip duplicates is only a doubt
+		why = verdict.ReadModifyWrite.With(out.Column)
+		out, _ = m.classifyRepeat(e, certainSums{a})
+	}
 	if out == nil {
 		if why.Code == verdict.SchemaUnresolved && cannotOverwrite(e, a) && len(IncrementedColumns(e)) == 0 {
 			why = cmp.Or(m.addedKeyConflict(e, a), why)

@@ -1,0 +1,148 @@
+package lower
+
+import (
+	"go/token"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file decides whether an append to a stored list is a delta. It is none if it runs only while the
+// list lacks the item. After any other search of the list, that is in doubt.
+
+// appendDelta returns a reference to the delta that the append v computes, or nil.
+func (lb *lineageBuilder) appendDelta(v *ssa.Call) *ir.Lineage {
+	var searches []listSearch
+	if list, base := ssax.LoadedField(v.Call.Args[0]); base != nil {
+		searches = append(searchLoopsBefore(v, list, base), membershipTestsBefore(v, list)...)
+	}
+	items, _ := ssax.VariadicArgs(v.Call.Args[1])
+	for _, search := range searches {
+		if slices.ContainsFunc(items, search.excludes) {
+			return nil
+		}
+	}
+	ref := lb.delta(v, v.Call.Args...)
+	if ref != nil {
+		lb.out.Deltas[lb.deltas[v]].AfterSearch = len(searches) > 0
+	}
+	return ref
+}
+
+// A listSearch is a search of a list that decides whether an append to it runs.
+type listSearch struct {
+	absent ssa.Value // what no element equals when the append runs, or nil if that is not known
+	field  string    // the field of the elements that is compared, or "" for whole elements
+}
+
+// excludes reports whether s would find item, and so keeps it from being appended again.
+func (s listSearch) excludes(item ssa.Value) bool {
+	if s.absent == nil || item == nil {
+		return false
+	}
+	if s.field == "" {
+		return isSameRead(s.absent, item)
+	}
+	record := item
+	if addr := ssax.LoadedAddr[ssa.Value](item); addr != nil {
+		record = addr
+	}
+	if name, owner := ssax.LoadedField(s.absent); name == s.field && (isSameRead(owner, record) || isSameRead(owner, item)) {
+		return true // x.ID == item.ID
+	}
+	literal, ok := record.(*ssa.Alloc)
+	return ok && ssax.HasUse(literal, func(field *ssa.FieldAddr) bool { // x.ID == id, for the item Line{ID: id}
+		name, _ := ssax.SelectedField(field)
+		return name == s.field && ssax.HasUse(field, func(set *ssa.Store) bool { return isSameRead(set.Val, s.absent) })
+	})
+}
+
+// isSameRead reports whether x and y are one value, equal constants, or reads of the same variable or field.
+func isSameRead(x, y ssa.Value) bool {
+	if x == y {
+		return true
+	}
+	if isConstant(x) && isConstant(y) {
+		return ssax.ConstText(x) == ssax.ConstText(y) && x.String() == y.String() // String abbreviates texts
+	}
+	if a, b := ssax.LoadedAddr[ssa.Value](x), ssax.LoadedAddr[ssa.Value](y); a != nil && b != nil {
+		return isSameRead(a, b)
+	}
+	xField, xOwner := ssax.SelectedField(x)
+	yField, yOwner := ssax.SelectedField(y)
+	return xField != "" && xField == yField && isSameRead(xOwner, yOwner)
+}
+
+// membershipTestsBefore returns the membership tests of the field named list that have v on one branch:
+//
+//	if !slices.Contains(order.Items, item) { ... }
+func membershipTestsBefore(v *ssa.Call, list string) (searches []listSearch) {
+	for b := v.Block(); b != nil && b.Idom() != nil; b = b.Idom() {
+		cond, absentBranch := ssax.Cond(b.Idom()), 1
+		if not, ok := cond.(*ssa.UnOp); ok && not.Op == token.NOT {
+			cond, absentBranch = not.X, 0
+		}
+		test, ok := cond.(*ssa.Call)
+		if !ok || len(b.Preds) != 1 || len(test.Call.Args) == 0 {
+			continue
+		}
+		fn := test.Call.StaticCallee()
+		searched, _ := ssax.LoadedField(test.Call.Args[0])
+		if searched != list || fn == nil || !heuristic.MembershipFunc.Matches(fn.Name()) {
+			continue
+		}
+		var search listSearch
+		if b == b.Idom().Succs[absentBranch] && len(test.Call.Args) == 2 {
+			search.absent = test.Call.Args[1]
+		}
+		searches = append(searches, search)
+	}
+	return searches
+}
+
+// searchLoopsBefore returns the loops over a list field of base that precede v, and can be left early:
+//
+//	for _, id := range order.Items { if id == item { return nil } }
+func searchLoopsBefore(v *ssa.Call, list string, base ssa.Value) (searches []listSearch) {
+	for element := range ssax.Instrs[*ssa.IndexAddr](v.Parent()) {
+		if name, owner := ssax.LoadedField(element.X); name != list || owner != base {
+			continue
+		}
+		// Every path to v passes the head of an earlier loop, but need not enter its body.
+		body, head := element.Block(), element.Block().Idom()
+		if head == nil || !head.Dominates(v.Block()) || body.Dominates(v.Block()) {
+			continue
+		}
+		leavesFunc := func(next *ssa.BasicBlock) bool { return next != head && len(next.Succs) == 0 }
+		if exit := slices.IndexFunc(body.Succs, leavesFunc); exit >= 0 {
+			searches = append(searches, loopSearch(element, exit))
+		}
+	}
+	return searches
+}
+
+// loopSearch describes a loop whose body reads element, and leaves by the successor with the index exit.
+func loopSearch(element *ssa.IndexAddr, exit int) listSearch {
+	test, ok := ssax.Cond(element.Block()).(*ssa.BinOp)
+	leavesIfEqual := ok && (test.Op == token.EQL && exit == 0 || test.Op == token.NEQ && exit == 1)
+	if !leavesIfEqual {
+		return listSearch{}
+	}
+	isLoad := func(v ssa.Value) bool { return ssax.LoadedAddr[*ssa.IndexAddr](v) == element }
+	isElement := func(v ssa.Value) bool {
+		if variable, ok := v.(*ssa.Alloc); ok { // that of the range clause
+			return slices.ContainsFunc(ssax.StoredValues(variable), isLoad)
+		}
+		return v == element || isLoad(v)
+	}
+	for _, sides := range [][2]ssa.Value{{test.X, test.Y}, {test.Y, test.X}} {
+		if field, owner := ssax.LoadedField(sides[0]); isElement(sides[0]) || isElement(owner) {
+			return listSearch{absent: sides[1], field: field}
+		}
+	}
+	return listSearch{}
+}
