@@ -37,6 +37,9 @@ func (r *reader) merge(i int) {
 	r.st.Compared = append(r.st.Compared, r.st.ConflictCompared...)
 	if r.st.Conflict == ConflictNone && r.st.Set != nil { // it inserts, but never updates
 		r.st.Conflict = ConflictNothing
+		if branches.deletes { // as with REPLACE, the old row goes and counts as affected
+			r.st.Conflict = ConflictReplace
+		}
 	}
 }
 
@@ -63,6 +66,7 @@ func (r *reader) sourceAlias(i int) string {
 type mergeBranches struct {
 	notSkipped []Column   // what holds for a matched row that has passed each DO NOTHING
 	updates    [][]Column // the condition of each UPDATE
+	deletes    bool       // whether a matched row may be deleted
 }
 
 // mergeBranch reads what follows one WHEN:
@@ -81,6 +85,8 @@ func (r *reader) mergeBranch(s span, branches *mergeBranches) {
 			negated.terms(test, true, 0)
 			branches.notSkipped = append(branches.notSkipped, negated.out...)
 		}
+	case "DELETE":
+		branches.deletes = branches.deletes || isMatched
 	case "INSERT":
 		cols, at := r.insertColumns(body.lo + 1)
 		if r.at(at).up == "VALUES" {

@@ -194,6 +194,9 @@ func postgresCases() []sqlCase {
 		{`MERGE INTO t USING s ON t.id = s.id WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN DO NOTHING`, []string{
 			"merge t | tables s,t | where id = excluded(id) | key id",
 		}},
+		{`MERGE INTO t USING s ON t.id = s.id WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT (id) VALUES ($1)`, []string{
+			"merge t | tables s,t | set id := $1 | where id = excluded(id) | conflict replace | key id",
+		}},
 		{`SELECT pg_notify('orders', $1)`, []string{
 			"select | notifies",
 		}},

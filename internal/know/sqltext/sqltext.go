@@ -117,7 +117,7 @@ type Conflict string
 const (
 	ConflictNone    Conflict = ""        // the statement fails
 	ConflictNothing Conflict = "nothing" // ON CONFLICT DO NOTHING, INSERT IGNORE, INSERT OR IGNORE
-	ConflictReplace Conflict = "replace" // REPLACE, INSERT OR REPLACE
+	ConflictReplace Conflict = "replace" // REPLACE, INSERT OR REPLACE, a MERGE that deletes the row
 	ConflictUpdate  Conflict = "update"  // ON CONFLICT DO UPDATE, ON DUPLICATE KEY UPDATE, UPSERT
 )
 
