@@ -11,6 +11,8 @@ type Request struct {
 	Update, Condition *Lineage
 	// Values holds the values of those placeholders in the expressions whose names are known.
 	Values []RequestValue
+	// Aliases holds the known entries of ExpressionAttributeNames.
+	Aliases []RequestAlias
 	// Entries is the lineage of a map whose entries the update assigns in a loop, or nil:
 	//
 	//	for name, v := range entries { u = u.Set(expression.Name(name), expression.Value(v)) }
@@ -29,6 +31,9 @@ type Request struct {
 	// FailuresUse says what the caller does with that field.
 	FailuresUse ResultUse
 }
+
+// A RequestAlias is a name such as "#t", and the attribute that it stands for.
+type RequestAlias struct{ Name, Attribute string }
 
 // A RequestValue is the value of a placeholder such as ":n".
 type RequestValue struct {

@@ -35,6 +35,23 @@ func (q *queryReader) readRequest(request defs.Value, v *ir.Operands) {
 			}
 		}
 	}
+	for _, names := range fields[catalog.RequestNames] {
+		v.Request.Aliases = append(v.Request.Aliases, q.requestAliases(names)...)
+	}
+}
+
+// requestAliases returns the constant entries of the map names.
+func (q *queryReader) requestAliases(names defs.Value) (aliases []ir.RequestAlias) {
+	for _, m := range q.tracer.Contents(names).Members {
+		if m.Key.SSA == nil {
+			continue
+		}
+		name, hasName := q.constant(m.Key)
+		if attribute, ok := q.constant(m.Value); ok && hasName {
+			aliases = append(aliases, ir.RequestAlias{Name: name, Attribute: attribute})
+		}
+	}
+	return aliases
 }
 
 // requestFields returns the values that each field of a request is given.

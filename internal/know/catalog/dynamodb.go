@@ -11,6 +11,7 @@ const (
 	RequestItem      = "Item"
 	RequestUpdate    = "UpdateExpression"
 	RequestCondition = "ConditionExpression"
+	RequestNames     = "ExpressionAttributeNames"
 	RequestValues    = "ExpressionAttributeValues"
 	// RequestToken makes DynamoDB ignore a repeated transaction for ten minutes.
 	RequestToken = "ClientRequestToken"

@@ -64,6 +64,14 @@ func (x action) placeholder() string {
 	return ""
 }
 
+// readAttributes returns the attributes in the value of x, as written.
+func (x action) readAttributes() []string {
+	return slices.DeleteFunc(slices.Clone(x.value), func(word string) bool {
+		isFunction := word == "list_append" || word == "if_not_exists"
+		return isFunction || strings.ContainsAny(word, ":(),+-")
+	})
+}
+
 // operandWords returns the words of the value that starts an assignment's right side.
 func operandWords(words []string) []string {
 	depth := 0

@@ -32,10 +32,21 @@ func requestConditions(e *ir.Effect, values Resolver) []string {
 	request := &e.Data.Request
 	mayStop := func(condition *ir.Lineage) bool { return mayHaveCondition(condition, values, mayStopLateMessage) }
 	partMayStop := func(part ir.RequestPart) bool { return mayStop(part.Condition) }
-	if mayStop(request.Condition) || slices.ContainsFunc(request.Beside, partMayStop) {
+	expectsVersion := mayHaveCondition(request.Condition, values, func(text string) bool {
+		return isVersionEquality(text) && comparesWithMessage(e, text, values)
+	})
+	if expectsVersion || mayStop(request.Condition) || slices.ContainsFunc(request.Beside, partMayStop) {
 		return []string{RequestCondition}
 	}
 	return nil
+}
+
+// comparesWithMessage reports whether the message alone supplies a placeholder in a condition of e.
+// Unlike a version that the handler has just read, such a value is out of date in a late message.
+func comparesWithMessage(e *ir.Effect, condition string, values Resolver) bool {
+	return slices.ContainsFunc(expressionWords(condition), func(word string) bool {
+		return strings.HasPrefix(word, ":") && values.Sources(requestValue(e, word)).IsOnlyMessage()
+	})
 }
 
 // mayStopLateMessage reports whether a condition may fail because a newer message has been applied.
@@ -45,7 +56,7 @@ func mayStopLateMessage(condition string) bool {
 }
 
 // isVersionEquality reports whether a condition is an optimistic lock such as "version = :v".
-// A late message passes it, because its handler reads the current version first.
+// A late message passes it if its handler reads the current version first.
 func isVersionEquality(condition string) bool {
 	left, right, ok := strings.Cut(condition, "=")
 	if !ok {
@@ -105,12 +116,15 @@ func ClaimsInTransaction(e *ir.Effect, values Resolver) bool {
 	return absentKey(e.Data.Request.Condition, item, values) != nil && values.Sources(item).IsOnlyMessage()
 }
 
+// lowerBound matches the operator of "stock >= :n" up to the colon, but not that of ":seq > seq".
+var lowerBound = regexp.MustCompile(`>=?\s*:`)
+
 // mayRejectRepeat reports whether a condition expression may fail for the second run of its
 // update. A test that the item exists does not, nor does a lower bound such as stock >= :n.
 func mayRejectRepeat(condition *ir.Lineage, values Resolver) bool {
 	return mayHaveCondition(condition, values, func(text string) bool {
-		text = strings.ReplaceAll(strings.ToLower(text), ">=", ">")
-		return strings.ContainsAny(text, "=<") || hasKeyword(text, "not", "attribute_not_exists", "in", "between")
+		text = lowerBound.ReplaceAllString(text, " :")
+		return strings.ContainsAny(text, "=<>") || hasKeyword(text, "not", "attribute_not_exists", "in", "between")
 	})
 }
 

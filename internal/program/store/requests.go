@@ -82,7 +82,7 @@ func actionRepeat(e *ir.Effect, act action, values Resolver) (repeat *Repeat, do
 		if act.placeholder() != "" {
 			return setPlaceholderRepeat(e, act, values)
 		}
-		return setFormulaRepeat(act), verdict.Reason{}
+		return setFormulaRepeat(act, e.Data.Request.Aliases)
 	case verbRemove:
 		// After REMOVE queue[0], the next element takes the place, and a second run may remove it too.
 		if strings.HasSuffix(act.attribute(), "]") {
@@ -128,18 +128,39 @@ func setPlaceholderRepeat(e *ir.Effect, act action, values Resolver) (repeat *Re
 	return nil, verdict.Reason{}
 }
 
-// setFormulaRepeat classifies a SET whose value the server computes. It returns nil if the action is idempotent.
-func setFormulaRepeat(act action) *Repeat {
+// setFormulaRepeat classifies a SET whose value the server computes.
+func setFormulaRepeat(act action, aliases []ir.RequestAlias) (repeat *Repeat, doubt verdict.Reason) {
 	uses := func(word string) bool { return slices.Contains(act.value, word) }
+	var kind RepeatKind
 	switch {
-	case !uses(act.target): // SET total = price + :tax
-		return nil
 	case uses("list_append"): // SET tags = list_append(tags, :t)
-		return &Repeat{Kind: RepeatAppend, Column: act.attribute()}
+		kind = RepeatAppend
 	case uses("+"), uses("-"): // SET stock = stock - :n
-		return &Repeat{Kind: RepeatAdd, Column: act.attribute()}
+		kind = RepeatAdd
+	default: // SET created = if_not_exists(created, :now)
+		return nil, verdict.Reason{}
 	}
-	return nil // SET created = if_not_exists(created, :now)
+	target := expandAliases(act.target, aliases)
+	for _, operand := range act.readAttributes() {
+		switch operand = expandAliases(operand, aliases); {
+		case operand == target:
+			return &Repeat{Kind: kind, Column: act.attribute()}, verdict.Reason{}
+		case strings.Contains(operand, "#") != strings.Contains(target, "#"): // an unknown alias may stand for the other
+			doubt = verdict.ValueUnresolved.With(act.attribute())
+		}
+	}
+	return nil, doubt // SET total = price + :tax
+}
+
+// expandAliases replaces the known aliases in a path such as #order.#total.
+func expandAliases(path string, aliases []ir.RequestAlias) string {
+	names := strings.Split(path, ".")
+	for i, name := range names {
+		if j := slices.IndexFunc(aliases, func(a ir.RequestAlias) bool { return a.Name == name }); j >= 0 {
+			names[i] = aliases[j].Attribute
+		}
+	}
+	return strings.Join(names, ".")
 }
 
 // requestValue returns the value of a placeholder of the update e. If the values of the request

@@ -32,6 +32,8 @@ func testItems(t *testing.T, tool linter) {
 	})
 	checkRows(t, of(sites, duplicateRules...), []row[itemHandler]{
 		{items.AddNumber, unsafe, true},
+		{items.AddByAlias, unsafe, true},
+		{items.AddIfNewer, unknown, false},
 		{items.AddToSet, safe, false},
 		{items.AddNewMember, unknown, true},
 		{items.BuiltAdd, unsafe, true},
@@ -46,6 +48,7 @@ func testItems(t *testing.T, tool linter) {
 	checkRows(t, of(sites, "assignstate"), []row[itemHandler]{
 		{items.BuiltOverwrite, unsafe, true},
 		{items.BuiltIfNewer, safe, false},
+		{items.SetIfNext, safe, false},
 		{items.BuiltInLoop, unsafe, true},
 	}, redeliverToItems)
 	checkRows(t, of(sites, "earlyack"), []row[itemHandler]{
@@ -97,6 +100,7 @@ func createItemTables(t *testing.T) {
 	}
 	_, err := items.DB.PutItem(t.Context(), &dynamodb.PutItemInput{TableName: aws.String("accounts"), Item: map[string]types.AttributeValue{
 		"id": &types.AttributeValueMemberS{Value: first.Account}, "balance": &types.AttributeValueMemberN{Value: "100"},
+		"version": &types.AttributeValueMemberN{Value: "0"},
 	}})
 	check(t, err)
 }

@@ -44,6 +44,42 @@ func AddNumber(ctx context.Context, e Event) error {
 	return err
 }
 
+// AddByAlias adds the amount twice: both names stand for one attribute.
+//
+//deliverylint:handler
+func AddByAlias(ctx context.Context, e Event) error {
+	_, err := DB.UpdateItem(ctx, &dynamodb.UpdateItemInput{
+		TableName: aws.String("accounts"), Key: key(e.Account), UpdateExpression: aws.String("SET #b = balance + :v"),
+		ExpressionAttributeNames:  map[string]string{"#b": "balance"},
+		ExpressionAttributeValues: item{":v": number(e.Amount)},
+	})
+	return err
+}
+
+// AddIfNewer is safe to repeat. Its condition has the placeholder on the left.
+//
+//deliverylint:handler
+func AddIfNewer(ctx context.Context, e Event) error {
+	_, err := DB.UpdateItem(ctx, &dynamodb.UpdateItemInput{
+		TableName: aws.String("accounts"), Key: key(e.Account), UpdateExpression: aws.String("SET version = :seq ADD balance :v"),
+		ConditionExpression:       aws.String(":seq > version"),
+		ExpressionAttributeValues: item{":v": number(e.Amount), ":seq": number(e.Version)},
+	})
+	return err
+}
+
+// SetIfNext is safe: a late event does not follow the stored version.
+//
+//deliverylint:handler
+func SetIfNext(ctx context.Context, e Event) error {
+	_, err := DB.UpdateItem(ctx, &dynamodb.UpdateItemInput{
+		TableName: aws.String("accounts"), Key: key(e.Account), UpdateExpression: aws.String("SET #status = :s, version = :seq"),
+		ConditionExpression: aws.String("version = :prev"), ExpressionAttributeNames: map[string]string{"#status": "status"},
+		ExpressionAttributeValues: item{":s": text(e.Status), ":seq": number(e.Version), ":prev": number(e.Version - 1)},
+	})
+	return err
+}
+
 // AddToSet is safe to repeat: adding the same member to a set again changes nothing.
 //
 //deliverylint:handler
