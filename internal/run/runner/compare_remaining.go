@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -114,19 +113,13 @@ func (cfg Config) checkRequired() error {
 
 // requiredFindings returns the fingerprints of the findings of r that Config.RequireRepaired names.
 func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error) {
+	repairable := slices.DeleteFunc(slices.Clone(r.Findings), func(f finding.Finding) bool { return f.Rule == finding.DirectiveRule })
 	for _, name := range cfg.RequireRepaired {
-		known, place := len(fingerprints), fileAndLine.FindStringSubmatch(name)
-		for i, f := range r.Findings {
-			isThere := place != nil && f.Pos.Filename == cfg.Abs(place[1]) && strconv.Itoa(f.Pos.Line) == place[2]
-			if f.Rule != finding.DirectiveRule && (isThere || strings.HasPrefix(f.Fingerprint, name)) {
-				for _, j := range sameCause(r.Findings, i) { // the report showed them as one
-					fingerprints = append(fingerprints, r.Findings[j].Fingerprint)
-				}
-			}
-		}
-		if len(fingerprints) == known {
+		found := cfg.findNamed(repairable, name)
+		if len(found) == 0 {
 			return nil, fmt.Errorf("-require-repaired %s: %s has no such finding; give its path from the working directory, and a commit that has it", name, r.title())
 		}
+		fingerprints = append(fingerprints, found...)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(fingerprints))), nil
 }
