@@ -44,13 +44,29 @@ func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs
 		funcs = append(funcs, funcArgs(c)...)
 		router, _ := ssax.ReceiverAndArgs(c)
 		for _, use := range useCalls(router) {
-			prefix := ssax.ConstText(argAt(use, 0)) // Fiber's Use may take a path; otherwise this is ""
-			if use.Pos() < c.Pos() && strings.Contains(route.Path, prefix) {
+			if use.Pos() < c.Pos() && strings.HasPrefix(b.pathInRouter(route, c), usePrefix(use)) {
 				funcs = append(funcs, funcArgs(use)...)
 			}
 		}
 	}
 	return funcs
+}
+
+// usePrefix returns the path to which Fiber's Use limits its middleware, without a leading slash, or "".
+func usePrefix(use *ssa.CallCommon) string {
+	if args := flatArgs(use); len(args) > 0 {
+		return strings.TrimLeft(ssax.ConstText(args[0]), "/")
+	}
+	return ""
+}
+
+// pathInRouter returns the path of route relative to the router on which c is called, without a leading slash.
+func (b *funcBuilder) pathInRouter(route *ir.Route, c *ssa.CallCommon) string {
+	var router ir.Route
+	if group := b.groupOf(c); group != nil {
+		b.readRoute(&router, group, map[*ssa.CallCommon]bool{})
+	}
+	return strings.TrimLeft(strings.TrimPrefix(route.Path, router.Path), "/")
 }
 
 // funcArgs returns the functions among the arguments of c, including the variadic ones.

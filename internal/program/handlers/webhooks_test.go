@@ -59,6 +59,11 @@ func refusing(c webkit.Context) error {
 	return nil
 }
 func start(r *webkit.Router) { r.Post("/kiosk/callback", refusing) }`,
+		"p.prefixed": `
+func headersOf(webkit.Context) http.Header
+func verify(c webkit.Context) error { println(headersOf(c)["svix-id"]); return nil }
+func prefixed(c webkit.Context) error { return credit(c.Body()) }
+func start(r *webkit.Router) { api := r.Group("/api"); api.Use("/in", verify); api.Post("/<<in~shop/in>>/bank", prefixed) }`,
 		"p.mounted": `
 func mounted(c webkit.Context) error { return credit(c.Body()) }
 func mount(r *webkit.Router) { r.Post("/bank", mounted) }
