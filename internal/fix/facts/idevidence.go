@@ -126,14 +126,34 @@ func generatesID(o origin.Origin) bool {
 	if edit.Contains(o.Expr, func(s *ast.SliceExpr) bool { return s.Low != nil || s.High != nil }) {
 		return false // a part of a random ID may repeat
 	}
-	return edit.Contains(o.Expr, func(call *ast.CallExpr) bool {
+	isGenerator := func(call *ast.CallExpr) bool {
 		fn, _ := typeutil.Callee(o.Pkg.Info, call).(*types.Func)
 		if !ssax.IsNondeterministic(fn) || o.Pkg.Module.Declares(fn) {
 			return false
 		}
 		isClock := fn.Pkg().Path() == "time" || fn.Name() == "Now"
 		return !isClock && !strings.HasPrefix(fn.Pkg().Path(), "math/")
-	})
+	}
+	mayDropID := func(call *ast.CallExpr) bool {
+		return !isGenerator(call) && edit.Contains(call, isGenerator) && mayChoose(o.Pkg, call)
+	}
+	return edit.Contains(o.Expr, isGenerator) && !edit.Contains(o.Expr, mayDropID)
+}
+
+// mayChoose reports whether call may return another value in place of an operand, as
+// cmp.Or(req.OrderID, uuid.NewString()) does.
+func mayChoose(p *edit.Package, call *ast.CallExpr) bool {
+	switch fn := typeutil.StaticCallee(p.Info, call); {
+	case p.Info.Types[call.Fun].IsType(): // a conversion
+		return false
+	case fn == nil, p.Module.Declares(fn): // its body is not examined
+		return true
+	case fn.Pkg().Path() == "fmt": // it prints all operands
+		return false
+	}
+	// The first argument is the subject, as in strings.ReplaceAll(id, "-", ""). A later one may be a fallback.
+	isVariable := func(arg ast.Expr) bool { return p.Info.Types[arg].Value == nil }
+	return len(call.Args) > 1 && slices.ContainsFunc(call.Args[1:], isVariable)
 }
 
 // isReused reports whether a message may be changed and sent again with the ID that id has generated.

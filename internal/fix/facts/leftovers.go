@@ -197,7 +197,7 @@ func isOwnMemory(fn *edit.Func, x ast.Expr) bool {
 }
 
 // mayReferOutside reports whether v is a pointer or a collection that may refer to memory which fn has
-// not allocated. Composite literals and calls of builtins, such as make, count as allocations.
+// not allocated. Composite literals and calls of make and new count as allocations.
 func mayReferOutside(fn *edit.Func, v *types.Var) bool {
 	if _, isReference := v.Type().Underlying().(interface{ Elem() types.Type }); !isReference {
 		return false
@@ -207,8 +207,18 @@ func mayReferOutside(fn *edit.Func, v *types.Var) bool {
 		if address, ok := x.(*ast.UnaryExpr); ok {
 			x = address.X
 		}
-		call, isCall := x.(*ast.CallExpr)
-		return !edit.Is[*ast.CompositeLit](x) && !(isCall && fn.Info.Types[call.Fun].IsBuiltin())
+		for {
+			call, isCall := x.(*ast.CallExpr)
+			switch {
+			case !isCall || !fn.Info.Types[call.Fun].IsBuiltin():
+				return !edit.Is[*ast.CompositeLit](x)
+			case types.ExprString(call.Fun) != "append":
+				return false
+			case fn.Var(call.Args[0]) == v: // the other assignments to v decide
+				return false
+			}
+			x = call.Args[0] // append may return the array that it is given
+		}
 	}
 	return v.Kind() != types.LocalVar || slices.ContainsFunc(origin.Assignments(fn.Module, v), mayExistAlready)
 }

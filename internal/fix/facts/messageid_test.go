@@ -45,6 +45,7 @@ func TestMessageID(t *testing.T) {
 		{"request", "Adjusted struct{ RequestID, UserID string }", credit, "", "? e.RequestID"},
 		{"counter", "Posted struct{ EventID int; UserID string }", credit, "", "? e.EventID"},
 		{"nested entity", "Attended struct{ Show Event; UserID string }", credit, "type Event struct{ ID string }", "?"},
+		{"only a fallback", ticket, credit, produce + "func sell(id string) { send(TicketPurchased{EventID: cmp.Or(id, uuid.NewString())}) }", "? e.EventID"},
 		{"cut short", ticket, credit, produce + "func sell() { send(TicketPurchased{EventID: uuid.NewString()[:4]}) }", "? e.EventID"},
 		{"shared by a producer", ticket, credit, produce + "func sell() { id := uuid.NewString(); for range 2 { send(TicketPurchased{EventID: id}) } }", "? e.EventID"},
 		{"sent again", ticket, credit, produce + `func sell() { m := TicketPurchased{EventID: uuid.NewString()}; send(m); m.UserID = "b"; send(m) }`, "? e.EventID"},

@@ -18,7 +18,7 @@ import (
 const retriedJob = `
 const schema = "CREATE TABLE seats (id text PRIMARY KEY); CREATE TABLE fees (id text); CREATE TABLE processed_events (id text PRIMARY KEY)"
 type Event struct{ ID, Note string; Cents int }
-var (seen map[string]bool; ledger interface{ Write([]byte) (int, error) }; last string; total int; mails chan string; hook func(Event) error; _ = fmt.Errorf)
+var (seen map[string]bool; ledger interface{ Write([]byte) (int, error) }; last string; total int; counts []struct{ n int }; mails chan string; hook func(Event) error; _ = fmt.Errorf)
 var ErrA, ErrB, ErrC = errors.New("a"), errors.New("b"), errors.New("c")
 func load(e Event) (n int, err error) { err = db.QueryRow("SELECT cents FROM accounts WHERE id = $1", e.ID).Scan(&n); return n, err }
 func store(e Event, n int) error { _, err := db.Exec("UPDATE accounts SET cents = $2 WHERE id = $1", e.ID, n); return err }
@@ -43,6 +43,7 @@ func TestMayRepeat(t *testing.T) {
 		{"increment in another branch", `if e.Note == "" { return add(e) }; work(e)`, "", ""},
 		{"insert after a success", `if work(e) != nil { return nil }; db.Exec("INSERT INTO fees (id) VALUES ($1)", e.ID)`, "", ""},
 		{"pointer field of a local value", `var c struct{ note *string }; c.note = &e.Note; work(e)`, "", ""},
+		{"own list", `l := []struct{ n int }{}; l = append(l, counts[0]); l[0].n++; work(e)`, "", ""},
 		{"field of a new value", `c := &struct{ notes []string }{}; c.notes = nil; work(e)`, "", ""},
 
 		{"target of a pointer field", `var c struct{ note *string }; c.note = &last; *c.note = e.Note; work(e)`, "", "*c.note"},
@@ -61,6 +62,7 @@ func TestMayRepeat(t *testing.T) {
 		{"total in memory", "", `total += e.Cents; return free(e)`, "total"},
 		{"total behind a pointer", `func(n *int) { *n += e.Cents }(&total); work(e)`, "", "*n"},
 		{"getter", `get := func() *int { return &total }; *get() += e.Cents; work(e)`, "", "get()"},
+		{"extended list", `l := append(counts, counts[0]); l[0].n++; work(e)`, "", "l[0]"},
 		{"alias", `p := &last; *p = e.ID; work(e)`, "", "*p"},
 		{"total of the failures", `if work(e) != nil { func() { total++ }() }`, "", "total"},
 		{"value from a channel", `e.Note = <-mails; work(e)`, "", "mails"},
