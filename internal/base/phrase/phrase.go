@@ -1,9 +1,10 @@
-// Package phrase formats lists for messages.
+// Package phrase formats lists and words for messages and generated names.
 package phrase
 
 import (
 	"fmt"
 	"strings"
+	"unicode/utf8"
 )
 
 // Abbreviate joins the first few names and counts the rest.
@@ -13,4 +14,22 @@ func Abbreviate(names []string) string {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 	}
 	return strings.Join(names, ", ")
+}
+
+// Initial returns the first character of s, which may have several bytes.
+func Initial(s string) string {
+	_, size := utf8.DecodeRuneInString(s)
+	return s[:size]
+}
+
+// UpperFirst returns s with its first character in upper case.
+func UpperFirst(s string) string {
+	first := Initial(s)
+	return strings.ToUpper(first) + s[len(first):]
+}
+
+// LowerFirst returns s with its first character in lower case.
+func LowerFirst(s string) string {
+	first := Initial(s)
+	return strings.ToLower(first) + s[len(first):]
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
@@ -49,7 +50,7 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 	inner := outer
 	if !token.IsIdentifier(outer) {
 		for inner = "ctx"; edit.Mentions(s.Function(), inner); {
-			inner = "tx" + strings.ToUpper(inner[:1]) + inner[1:]
+			inner = "tx" + phrase.UpperFirst(inner)
 		}
 	}
 	if outer == "" {

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
@@ -150,7 +151,7 @@ func (id *messageID) load(e *edit.Edits, s *edit.Site, stmt ast.Stmt) *messageID
 		}
 	}
 	for edit.Mentions(s.Function(), name) {
-		name = "inbox" + strings.ToUpper(name[:1]) + name[1:]
+		name = "inbox" + phrase.UpperFirst(name)
 	}
 	text := name + " := " + id.expr(e, nil)
 	if len(conditions) > 0 {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -94,7 +95,7 @@ func (c *storedCall) encodeStmts(e *edit.Edits) string {
 	operand := values[0].name
 	if len(values) > 1 {
 		pairs := slicex.Map(values, func(v *value) string {
-			return strconv.Quote(exported(v.name)) + ": " + convert(e, v.name, v.typ, c.encoding().typeOf(v))
+			return strconv.Quote(phrase.UpperFirst(v.name)) + ": " + convert(e, v.name, v.typ, c.encoding().typeOf(v))
 		})
 		operand = "map[string]interface{}{" + strings.Join(pairs, ", ") + "}"
 	}
@@ -119,7 +120,7 @@ func (c *storedCall) setRestored(e *edit.Edits, enc encoding) {
 		case v.field != "":
 			v.restored = convert(e, "m."+v.field, fieldType(v.field), v.typ)
 		case isObject:
-			v.restored = convert(e, "args."+exported(v.name), enc.typeOf(v), v.typ)
+			v.restored = convert(e, "args."+phrase.UpperFirst(v.name), enc.typeOf(v), v.typ)
 		case v.isRaw:
 			v.restored = e.Import("encoding/json") + ".RawMessage(m.Payload)"
 		default:
@@ -189,13 +190,11 @@ func argsType(e *edit.Edits, values []*value, enc encoding) string {
 		if names[typ] == nil {
 			order = append(order, typ)
 		}
-		names[typ] = append(names[typ], exported(v.name))
+		names[typ] = append(names[typ], phrase.UpperFirst(v.name))
 	}
 	fields := slicex.Map(order, func(typ string) string { return strings.Join(names[typ], ", ") + " " + typ })
 	return "struct " + edit.Braced(fields...)
 }
-
-func exported(name string) string { return strings.ToUpper(name[:1]) + name[1:] }
 
 // fieldType returns the type of a field of the outbox's message.
 func fieldType(field string) types.Type {

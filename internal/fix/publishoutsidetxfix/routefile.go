@@ -16,6 +16,7 @@ import (
 	"sync"
 	"text/template"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -45,7 +46,7 @@ var publishWords = regexp.MustCompile(
 // nameFor returns the name of the store function for c, and whether the route still lacks that function.
 // Calls for which the same code is generated get the same name.
 func (rt *route) nameFor(c *storedCall, way facts.TxSource) (name string, isNew bool) {
-	base := storePrefix + exported(rt.subjectOf(c))
+	base := storePrefix + phrase.UpperFirst(rt.subjectOf(c))
 	for _, name := range rt.Types.Scope().Names() {
 		if strings.HasPrefix(name, base) && rt.has(name, c, way) {
 			return name, false

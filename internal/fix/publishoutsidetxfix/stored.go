@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
@@ -293,13 +294,13 @@ func (c *storedCall) assignFields() {
 // paramName returns name as that of a parameter which hides nothing.
 func (c *storedCall) paramName(name string, taken map[string]bool) string {
 	// The name is also that of a field, which JSON restores only if it can be exported.
-	if !token.IsIdentifier(name) || !token.IsExported(exported(name)) {
+	if !token.IsIdentifier(name) || !token.IsExported(phrase.UpperFirst(name)) {
 		name = "value"
 	}
 	if name == strings.ToUpper(name) {
 		name = strings.ToLower(name)
 	}
-	name = strings.ToLower(name[:1]) + name[1:]
+	name = phrase.LowerFirst(name)
 	isImport := func(spec *ast.ImportSpec) bool {
 		return c.Info.PkgNameOf(spec) != nil && c.Info.PkgNameOf(spec).Name() == name
 	}

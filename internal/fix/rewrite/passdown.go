@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
@@ -125,7 +126,7 @@ func (t *Tx) addBegin(c *edit.Change) error {
 	if err != nil {
 		return err
 	}
-	recv, star := strings.ToLower(owner.Name()[:1]), "*"
+	recv, star := strings.ToLower(phrase.Initial(owner.Name())), "*"
 	for decl := range edit.All[*ast.FuncDecl](file.Syntax) { // follow the other methods
 		if decl.Recv != nil && len(decl.Recv.List[0].Names) == 1 && edit.NameOf(file.Info.TypeOf(decl.Recv.List[0].Type)) == owner {
 			if recv = decl.Recv.List[0].Names[0].Name; !edit.Is[*ast.StarExpr](decl.Recv.List[0].Type) {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // A Method is a publishing method for which there is no template. Its only result is an error.
@@ -120,4 +122,4 @@ func (m Method) TypeArgs() string {
 func (m Method) TypeParams() string { return strings.Replace(m.TypeArgs(), "]", " any]", 1) }
 
 // Properties is the name of the type that holds the stored arguments.
-func (m Method) Properties() string { return strings.ToLower(m.Title[:1]) + m.Title[1:] + "Properties" }
+func (m Method) Properties() string { return phrase.LowerFirst(m.Title) + "Properties" }

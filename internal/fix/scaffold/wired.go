@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"golang.org/x/mod/semver"
+
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // A ClientName identifies the template that wraps a broker client.
@@ -209,7 +211,7 @@ func (v view) Setting(field string) string {
 	case field == "RetryDelay":
 		return "firstBackoff"
 	}
-	return strings.ToLower(field[:1]) + field[1:]
+	return phrase.LowerFirst(field)
 }
 
 // Client is the client whose file is being rendered.

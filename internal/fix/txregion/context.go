@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
@@ -265,9 +266,9 @@ func (f *frame) addDispatcher(user *edit.Edits, call *ast.CallExpr, method *type
 		f.fail(call, "has no context parameter, and its interface cannot be edited")
 		return ""
 	}
-	name := iface.Name() + strings.ToUpper(method.Name()[:1]) + method.Name()[1:] + suffix
+	name := iface.Name() + phrase.UpperFirst(method.Name()) + suffix
 	if method.Exported() { // other packages may call it through an interface that embeds iface
-		name = strings.ToUpper(name[:1]) + name[1:]
+		name = phrase.UpperFirst(name)
 	}
 	if file.Types.Scope().Lookup(name) == nil {
 		e := f.change.In(file)

@@ -5,10 +5,10 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
@@ -150,7 +150,7 @@ func StoreIn(c *edit.Change, call *edit.Site, withTx *types.Func, tx string) (as
 
 func unusedName(site *edit.Site, name string) string {
 	for edit.Mentions(site.Function(), name) || site.Object(name, site.Around[0].Pos()) != nil {
-		name = "tx" + strings.ToUpper(name[:1]) + name[1:]
+		name = "tx" + phrase.UpperFirst(name)
 	}
 	return name
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -41,7 +42,7 @@ func (m *module) ownClient(call *ast.CallExpr) *client {
 		return nil
 	}
 	holder := edit.NameOf(m.typeOf(sel.X)).Name()
-	c := clientFor(strings.ToUpper(holder[:1])+holder[1:]+fn.Name(), fn.Name(), m.typeOf(sel).(*types.Signature))
+	c := clientFor(phrase.UpperFirst(holder)+fn.Name(), fn.Name(), m.typeOf(sel).(*types.Signature))
 	switch {
 	case c == nil:
 	case c.method.HasEncoded() && !m.declares(fn): // a library may fill in or keep its argument

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -36,7 +37,7 @@ func isConstructor(fn *ssa.Function) bool {
 
 // namesAccess reports whether a function is named like an operation of a store, inbox or broker.
 func namesAccess(name string) bool {
-	name = strings.ToUpper(name[:1]) + name[1:]
+	name = phrase.UpperFirst(name)
 	verbs := []*heuristic.Rule{
 		heuristic.WriteMethod, heuristic.DeltaVerb, heuristic.InboxRole, heuristic.PublishMethod, heuristic.AckMethod,
 	}
