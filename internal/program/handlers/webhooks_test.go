@@ -60,8 +60,8 @@ func refusing(c webkit.Context) error {
 }
 func start(r *webkit.Router) { r.Post("/kiosk/callback", refusing) }`,
 		"p.prefixed": `
-func headersOf(webkit.Context) http.Header
-func verify(c webkit.Context) error { println(headersOf(c)["svix-id"]); return nil }
+func requestOf(webkit.Context) *struct{ Headers map[string]string }
+func verify(c webkit.Context) error { println(requestOf(c).Headers["svix-id"]); return nil }
 func prefixed(c webkit.Context) error { return credit(c.Body()) }
 func start(r *webkit.Router) { api := r.Group("/api"); api.Use("/in", verify); api.Post("/<<in~shop/in>>/bank", prefixed) }`,
 		"p.mounted": `
