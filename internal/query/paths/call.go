@@ -116,6 +116,9 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 		}
 		return w.runTasks(act, s, n)
 	}
+	if w.opts.Handoffs && w.callsWaitingHelper(n) {
+		w.emit(act, s, n, Event{Kind: Waited})
+	}
 	var out []*State
 	for _, t := range targets {
 		if !w.isFallback(act, n, t) {

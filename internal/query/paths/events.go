@@ -127,7 +127,7 @@ func (w *Walker) emitSend(act *activation, s *State, n *ir.Node) {
 	if !w.opts.Handoffs {
 		return
 	}
-	if n.Delivery || len(n.Consumed()) > 0 { // a select that also receives
+	if n.Delivery || len(n.Consumed()) > 0 || selectsOwnSignal(n) { // a select that also receives
 		w.emitReceive(act, s, n)
 	}
 	handsOver := func(n *ir.Node) bool {

@@ -38,6 +38,28 @@ func isAwaited(f *ir.Func, n *ir.Node) bool {
 	})
 }
 
+// callsWaitingHelper reports whether n calls a function that waits for a group, and that the walk does
+// not enter because it has no effects:
+//
+//	defer func() { err = group.Wait() }()
+func (w *Walker) callsWaitingHelper(n *ir.Node) bool {
+	f := w.Prog.IR.Funcs[n.Static]
+	if f == nil || w.Prog.Summary.IsRelevant(f.Symbol) {
+		return false
+	}
+	return f.Any(func(wait *ir.Node) bool { return wait.Kind != ir.NodeGo && wait.Callback().Waits })
+}
+
+// selectsOwnSignal reports whether n is a select that sends nothing, and waits for a channel that is
+// neither given to its function nor returned by a call:
+//
+//	go func() { group.Wait(); close(done) }()
+//	select { case <-done: case <-ctx.Done(): return ctx.Err() }
+func selectsOwnSignal(n *ir.Node) bool {
+	isOwn := func(channel *ir.Value) bool { return channel.Unwrap().Kind == ir.ValueUnknown }
+	return len(n.Sent()) == 0 && slices.ContainsFunc(n.Received(), isOwn)
+}
+
 // startsTask reports whether n is a library call that the walk treats as a go statement.
 func (w *Walker) startsTask(act *activation, s *State, n *ir.Node) bool {
 	return n.StartsGoroutine() && (!n.Callback().ByName || n.Entry == nil && len(w.targets(act, s, n)) == 0)
