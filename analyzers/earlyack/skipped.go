@@ -36,6 +36,8 @@ func isPrecondition(at ir.Call) bool {
 		return false
 	case !n.ErrResult && !n.BoolResult: // it cannot refuse
 		return false
+	case n.ErrIgnored && n.StartsGoroutine(): // the code would wait in vain for a refused task, and not acknowledge
+		return false
 	case n.Callback().Skips == catalog.SkipsWhenBusy, catalog.Gates.Has(n.Static):
 		return true
 	}

@@ -147,10 +147,12 @@ github.com/alitto/pond:
     funcs: [BasePool.StopAndWait, Result.Wait, ResultTask.Wait, ResultTaskGroup.Wait, Task.Wait, TaskGroup.Wait,
       TaskGroupWithContext.Wait, WorkerPool.StopAndWait]
 github.com/panjf2000/ants:
-  - {runs: concurrently, recovers: true, funcs: [MultiPool.Submit, Pool.Submit, Submit]}
+  - {runs: concurrently, recovers: true, funcs: [Submit]} # the default pool has no limit
+  - {runs: concurrently, recovers: true, skips: when-busy, funcs: [MultiPool.Submit, Pool.Submit]}
   - runs: concurrently
     recovers: true
     stored: true
+    skips: when-busy
     funcs: [MultiPoolWithFunc.Invoke, MultiPoolWithFuncGeneric.Invoke, PoolWithFunc.Invoke, PoolWithFuncGeneric.Invoke]
   - {runs: later, stored: true, funcs: [NewMultiPoolWithFunc, NewMultiPoolWithFuncGeneric, NewPoolWithFunc, NewPoolWithFuncGeneric]}
   - {runs: later, funcs: [NewMultiPool, NewPool, WithPanicHandler]}
