@@ -170,7 +170,7 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	}
 	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
 	c.steps = map[ir.Call]int{}
-	c.unchecked = pass.NewSearch(c.awaitedWorker, c.uncheckedEffect)
+	c.unchecked = pass.NewSearch(c.uncheckedFunc, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewProbe(writesKey)
 	c.preconditions = pass.NewProbe(isPrecondition)

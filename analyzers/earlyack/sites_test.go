@@ -33,6 +33,7 @@ func TestSiteCases(t *testing.T) {
 
 		"untracedHandoff":  strings.Replace(consume(`<<out <- m.Body~println(m.Body)>>; `+saveAndAck), "ctx context.Context", "out chan []byte", 1),
 		"unresolvedOption": strings.Replace(consume(saveAndAck), `"", false`, `"", <<opts.Fast~false>>`, 1),
+		"ackInEachRound":   consume(`for range len(id) { if save(id) != nil { return }; <<m.Ack(false) }~}; m.Ack(false)>>`),
 		"withoutEffects":   subscribe(`<<println(id); return nil~return save(id)>>`),
 		"unknownMode":      listen + `{kind: handler, func: 0<<~, ack: return, on-error: redeliver>>}`,
 		"neverRedelivered": listen + `{kind: handler, func: 0, ack: <<none~return, on-error: redeliver>>}`,

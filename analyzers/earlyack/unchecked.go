@@ -2,6 +2,7 @@ package earlyack
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -29,6 +30,11 @@ func (c *checker) uncheckedEffect(at ir.Call) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return cmp.Or(c.pass.UnlistedMethod(at.Node), verdict.FirstCase(call{c, at}, recoveredPanic, skippedCommit, ungatedEffect))
+}
+
+// uncheckedFunc returns a reason if f may lose a message in a way that the evaluator does not see.
+func (c *checker) uncheckedFunc(f *ir.Func) verdict.Reason {
+	return cmp.Or(c.awaitedWorker(f), c.shedLoad(f))
 }
 
 // awaitedWorker returns a reason if f waits for the answer of a goroutine that it has not started.
@@ -123,12 +129,24 @@ func unfollowedCall(c call) verdict.Reason {
 	f, n := c.Func, c.Node
 	switch {
 	case n.Dynamic == nil, n.Static != "", n.CallsParameter(): // not a stored function
+	case mayBeRewrapped(n.Dynamic) && c.doesWork(c.Call):
+		return verdict.CalleeUnresolved.With(n.Text)
 	case paths.IsHandlerCallback(c.p.Program, f, n) && c.passesMessage(f, n): // the walk treats it as an effect
 	case c.p.Summary.Reach(f.Symbol)&durableKinds != 0:
 	case c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, n), durableKinds):
 		return verdict.CalleeUnresolved.With(n.Text)
 	}
 	return verdict.Reason{}
+}
+
+// mayBeRewrapped reports whether the function v is one of several, of which some are made by a call. The
+// call graph then knows only the others, and misses middleware that may drop their error:
+//
+//	h := save; for _, wrap := range middleware { h = wrap(h) }
+func mayBeRewrapped(v *ir.Value) bool {
+	isMade := func(option *ir.Value) bool { return option.Kind == ir.ValueCall || mayBeRewrapped(option) }
+	v = v.Unwrap()
+	return v.Kind == ir.ValueChoice && slices.ContainsFunc(v.Of, isMade)
 }
 
 // claimsKey reports whether n claims a key outside the process. A handler that takes a

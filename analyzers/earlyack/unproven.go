@@ -15,7 +15,7 @@ import (
 // This file holds the proof that an acknowledgement needs in order to be safe: for each call whose failure
 // matters (subjects.go), the evaluation of that failure (settlement.go) must show that the message is kept.
 //
-// A call that only prepares the work, such as a read, is exempt unless its failure skips a write:
+// A call that only prepares the work, such as a read, is exempt unless its failure skips a write or publish:
 //
 //	user, err := load(id); if err != nil { user = guest }; return save(user) // exempt
 //	user, err := load(id); if err != nil { return nil }; return save(user)   // the write is lost
@@ -48,7 +48,7 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 		return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
 	case s.lost == outcome.Never && !c.mayDiscard(f, s): // the message is kept
 		return verdict.Reason{}
-	case onlyPrepares && !c.skipsWrite(w): // no write depends on the call
+	case onlyPrepares && !c.skipsWork(w): // no work depends on the call
 		return verdict.Reason{}
 	}
 	code := verdict.ErrorUnfollowed
@@ -97,26 +97,30 @@ func (c *checker) dropLevel(w paths.Witness) int {
 	return 0
 }
 
-// skipsWrite reports whether the failure of a read prevents a write in any function on its path.
-func (c *checker) skipsWrite(read paths.Witness) bool {
+// skipsWork reports whether the failure of a read prevents a write or publish in any function on its path.
+func (c *checker) skipsWork(read paths.Witness) bool {
+	isWork := func(w paths.Witness) bool {
+		sends := hasKind(w, catalog.Publish) || hasKind(w, catalog.OutboxWrite)
+		return isWrite(w) || sends
+	}
 	for level := range slices.Backward(read.Path) {
-		if c.skippedWrite(read, level).Effect != nil {
+		if c.skippedSubject(read, level, isWork).Effect != nil {
 			return true
 		}
 	}
 	return false
 }
 
-// skippedWrite returns a write that the failure of a read prevents, in the function at the given
-// level of its path. It returns a zero Witness if there is none.
-func (c *checker) skippedWrite(read paths.Witness, level int) paths.Witness {
+// skippedSubject returns a matching subject that the failure of a read prevents, in the function at the
+// given level of its path. It returns a zero Witness if there is none.
+func (c *checker) skippedSubject(read paths.Witness, level int, match func(paths.Witness) bool) paths.Witness {
 	if read.Effect == precondition {
 		return c.skippedWork(read, level)
 	}
 	at := read.Path[level]
 	for _, w := range c.subjectsOf(at.Func) {
 		follows := w.Node() != at.Node && cfg.GraphOf(at.Func).Precedes(at.Node, w.Node())
-		if !follows || cfg.OnErrorPath(w.Path) || !isWrite(w) {
+		if !follows || cfg.OnErrorPath(w.Path) || !match(w) {
 			continue
 		}
 		if c.p.Outcomes.After(read.Path[level:], outcome.Fails).Runs(w.Path) == outcome.Never {

@@ -79,9 +79,13 @@ func (p *Pass) hasUnwalkedArg(at ir.Call) bool {
 	isEntryPoint := func(f *ir.Func) bool {
 		return slices.ContainsFunc(p.Prog.IR.Lookup(p.Prog.Handlers.UnwrapMethodValue(f.Symbol)...), p.Prog.IsEntry)
 	}
+	kinds := ir.Writes | ir.WritesOutbox | ir.Publishes
+	if n.Callback().Runs == catalog.Later { // as with iter.Pull, a failed read turns up at another call
+		kinds |= ir.Reads
+	}
 	for _, arg := range args {
 		for _, f := range p.Prog.IR.Lookup(p.funcsIn(arg, at.Func)...) {
-			if p.Prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.Publishes) == 0 {
+			if p.Prog.Summary.Reach(f.Symbol)&kinds == 0 {
 				continue
 			}
 			isTask := slices.Contains(n.Tasks(), arg) && paths.RunsAsTask(n, f)

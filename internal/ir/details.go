@@ -17,6 +17,10 @@ type Details struct {
 	Callback *Callback
 	// Jump is set for a return from the body of a range over a function.
 	Jump Jump
+	// TriesSend reports whether the node is a select that may go on without making one of its sends.
+	TriesSend bool
+	// AcksInEachRound reports whether the call is an ack in a loop that changes none of its operands.
+	AcksInEachRound bool
 	// BufferOwner is the lineage of the struct parameter to whose field a NodeBuffer
 	// appends, or nil.
 	BufferOwner *Lineage
@@ -224,3 +228,9 @@ func (n *Node) NewJob() string {
 	}
 	return ""
 }
+
+// TriesSend returns [Details.TriesSend].
+func (n *Node) TriesSend() bool { return n.details().TriesSend }
+
+// AcksInEachRound returns [Details.AcksInEachRound].
+func (n *Node) AcksInEachRound() bool { return n.details().AcksInEachRound }

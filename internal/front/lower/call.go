@@ -104,6 +104,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	b.setClientCall(n, i)
 	n.Edit().Routing = b.routing(n.Entry, i)
 	b.setCallback(n, i)
+	b.markAckInEachRound(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		asFuncCall(n)
 	}

@@ -28,6 +28,7 @@ func (b *funcBuilder) selectNode(i *ssa.Select) *ir.Node {
 	for _, s := range i.States {
 		if s.Dir == types.SendOnly {
 			n.Pos, n.Text = b.syntax.position(s.Pos), b.syntax.sendText(s.Pos)
+			n.Edit().TriesSend = true // a select with a single case is built as a plain send
 			if !isSignalChan(s.Chan) {
 				n.Args = append(n.Args, b.values.of(s.Chan))
 				n.ArgLineage = append(n.ArgLineage, b.deps.lineages([]ssa.Value{s.Send})...)

@@ -240,6 +240,7 @@ gates: ["(*golang.org/x/time/rate.Limiter).Allow...", "(*golang.org/x/time/rate.
   "(*golang.org/x/sync/semaphore.Weighted)....", "(*sync.Mutex).TryLock", "(*sync.RWMutex).Try...",
   "...redsync/v4.Mutex).Lock...", "...redsync/v4.Mutex).TryLock...", "...bsm/redislock.Client).Obtain", github.com/bsm/redislock.Obtain,
   "...gobreaker.TwoStepCircuitBreaker).Allow", "...gobreaker/v2.TwoStepCircuitBreaker..."]
+gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens..."]
 provider-clients: ["...github.com/stripe/stripe-go...", "...github.com/PaddleHQ/paddle-go-sdk...", "...github.com/plutov/paypal...",
   "...github.com/bold-commerce/go-shopify...", "...github.com/google/go-github...", "...gitlab.com/gitlab-org/api/client-go...",
   "...github.com/xanzy/go-gitlab..."]

@@ -1,0 +1,66 @@
+package earlyack
+
+import (
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file doubts a handler that sheds load at a gate which has no error or bool result:
+//
+//	select { case slots <- struct{}{}: default: return nil }
+//	if breaker.State() == gobreaker.StateOpen { return nil }
+//
+// The evaluator cannot assume that such a gate is closed, as it does for those of skipped.go. So only
+// the control flow of one function is read, and the result is never a finding.
+
+// shedLoad returns a reason if f may report a success without its work, depending on such a gate.
+func (c *checker) shedLoad(f *ir.Func) verdict.Reason {
+	for gate := range f.All() {
+		if c.isSilentGate(gate) && c.bypassesWork(f, gate) {
+			return verdict.OptionalStep.With("the work depends on " + gate.Text).At(gate.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
+}
+
+// isSilentGate reports whether n tries to take a slot of a channel, or asks for the state of a gate.
+func (c *checker) isSilentGate(n *ir.Node) bool {
+	if n.TriesSend() {
+		return !c.feedsWork(n) // that would be a handoff
+	}
+	return n.DataResult && !n.ErrResult && catalog.GateStates.Has(n.Static)
+}
+
+// bypassesWork reports whether only one side of the branch after gate leads to work, and the other may succeed.
+func (c *checker) bypassesWork(f *ir.Func, gate *ir.Node) bool {
+	g := cfg.GraphOf(f)
+	branch := g.BlockOf(gate)
+	if f.Blocks[branch].If == nil {
+		return false
+	}
+	leadsTo := func(side int, match func(ir.Call) bool) bool {
+		return f.Any(func(n *ir.Node) bool {
+			return g.LeadsTo(branch, side, g.BlockOf(n)) && match(ir.Call{Func: f, Node: n})
+		})
+	}
+	works := func(at ir.Call) bool { return at.Node.IsCall() && c.doesWork(at) }
+	for closed := range 2 {
+		if leadsTo(1-closed, works) && !leadsTo(closed, works) {
+			return leadsTo(closed, c.reportsSuccess)
+		}
+	}
+	return false
+}
+
+// reportsSuccess reports whether a node acknowledges a message, or lets its caller do so.
+func (c *checker) reportsSuccess(at ir.Call) bool {
+	if at.Node.Kind != ir.NodeReturn {
+		return at.Node.HasEffect(acks)
+	}
+	if at.Func.Any(receivesMessage) { // the consumer stops, and leaves its message with the broker
+		return false
+	}
+	return at.Func.ErrResult >= 0 && !cfg.MayReturnError(at.Func, at.Node)
+}

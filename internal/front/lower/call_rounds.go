@@ -1,0 +1,77 @@
+package lower
+
+import (
+	"go/token"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file tells a loop that acknowledges one message again and again from a loop over a batch:
+//
+//	for range items { d.Ack(false) }
+//	for _, d := range batch { d.Ack(false) }
+
+// markAckInEachRound sets [ir.Details.AcksInEachRound] for n, the node of call.
+func (b *funcBuilder) markAckInEachRound(n *ir.Node, call ssa.CallInstruction) {
+	if n.Entry == nil || n.Entry.Kind != catalog.Ack {
+		return
+	}
+	r := round{funcIndex: b.funcIndex, heads: b.loops[call.Block()], seen: map[ssa.Value]bool{}}
+	isInLoop := len(r.heads) > 0 || ssax.IsLoopBody(b.fn)
+	if isInLoop && !r.changesOperandOf(call) {
+		n.Edit().AcksInEachRound = true
+	}
+}
+
+// A round is the body of a loop, which is searched for the values that it changes.
+type round struct {
+	*funcIndex
+	// heads are the first blocks of the loop and of those around it. If there are none, the whole
+	// function is the body of a range over a function.
+	heads []int
+	seen  map[ssa.Value]bool
+}
+
+func (r round) contains(instr ssa.Instruction) bool {
+	isOutside := func(head int) bool { return !slices.Contains(r.loops[instr.Block()], head) }
+	return !slices.ContainsFunc(r.heads, isOutside)
+}
+
+func (r round) changesOperandOf(instr ssa.Instruction) bool {
+	return slices.ContainsFunc(instr.Operands(nil), func(operand *ssa.Value) bool { return r.changes(*operand) })
+}
+
+// changes reports whether v, or what it points to, may differ from one round to the next.
+// It disregards what callees store.
+func (r round) changes(v ssa.Value) bool {
+	if r.seen[v] {
+		return false // the search would have ended if it did
+	}
+	r.seen[v] = true
+	for store := range ssax.Instrs[*ssa.Store](r.fn) {
+		if baseOf(store.Addr) == v && r.contains(store) && r.changes(store.Val) {
+			return true
+		}
+	}
+	if _, isParam := v.(*ssa.Parameter); isParam {
+		return len(r.heads) == 0 // the parameters of a loop body are its items
+	}
+	instr, isComputed := v.(ssa.Instruction)
+	if !isComputed || !r.contains(instr) {
+		return false
+	}
+	switch v := v.(type) {
+	case *ssa.Phi, *ssa.Call, *ssa.Next, *ssa.Select:
+		return true
+	case *ssa.UnOp:
+		if v.Op == token.ARROW {
+			return true
+		}
+	}
+	return r.changesOperandOf(instr)
+}
