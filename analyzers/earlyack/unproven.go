@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -97,14 +98,18 @@ func (c *checker) dropLevel(w paths.Witness) int {
 	return 0
 }
 
-// skipsWork reports whether the failure of a read prevents a write or publish in any function on its path.
+// skipsWork reports whether the failure of a read may prevent a write or publish in any function on its path.
 func (c *checker) skipsWork(read paths.Witness) bool {
 	isWork := func(w paths.Witness) bool {
 		sends := hasKind(w, catalog.Publish) || hasKind(w, catalog.OutboxWrite)
 		return isWrite(w) || sends
 	}
-	for level := range slices.Backward(read.Path) {
+	for level, at := range slices.Backward(read.Path) {
 		if c.skippedSubject(read, level, isWork).Effect != nil {
+			return true
+		}
+		mayMissItem := func(w paths.Witness) bool { return isWork(w) && guard.MayFilterFor(at, w.Node()) }
+		if slices.ContainsFunc(c.subjectsOf(at.Func), mayMissItem) {
 			return true
 		}
 	}

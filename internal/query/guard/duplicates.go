@@ -722,7 +722,8 @@ func (c *guardedCall) claimInEarlierLoop() Evidence {
 		case c.isBrokenClaim(n):
 		case c.fd.createsMissingRow(c.graph, n, c.Node): // a redelivery finds the row and goes on
 		case c.fd.isReleasedLock(c.Func, n): // a redelivery gets the lock too
-		case c.fd.reactionTo(n, claim.by, c.Call, claim.below()...) == stops:
+		case c.fd.reactionTo(n, claim.by, c.Call, claim.below()...) == stops,
+			MayFilterFor(ir.Call{Func: c.Func, Node: n}, c.Node):
 			return suspected(atCall(verdict.PossibleGuard, n))
 		}
 	}

@@ -272,6 +272,8 @@ func (c *lostClaim) skips(o outcome.Outcome, work []ir.Call) reaction {
 		return mayStop
 	case len(work) == 1 && len(work[0].Node.Effects) == 0 && work[0].Node.UsesResultOf(c.path[0].Node):
 		return mayStop // the callee may decide
+	case MayFilterFor(c.path[0], work[0].Node):
+		return mayStop
 	}
 	return proceeds
 }
