@@ -95,15 +95,20 @@ func writeBesideGoroutine(o observation) verdict.Reason {
 // writeInOtherTask applies if one call runs several tasks, of which one publishes and another writes:
 //
 //	all(func() error { return save(o) }, func() error { return publish(o) })
+//	for _, step := range []func(Order) error{save, publish} { step(o) }
 //
 // The walk takes them for alternatives, so it has not paired them.
 func writeInOtherTask(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.NoPriorWrite {
 		return verdict.Reason{}
 	}
-	for _, at := range o.Path {
-		for _, start := range o.prog.Calls.Edges().Callers[at.Func] {
-			for _, task := range o.prog.IR.Lookup(o.prog.Calls.TasksOf(start.Func, start.Node)...) {
+	callers := o.prog.Calls.Edges().Callers
+	wrappers := func(at ir.Call) []ir.Call { // such as that of the method value s.publish
+		return slices.DeleteFunc(slices.Clone(callers[at.Func]), func(c ir.Call) bool { return !c.Func.Synthetic })
+	}
+	for at := range cfg.Reachable(wrappers, o.Path...) {
+		for _, start := range callers[at.Func] {
+			for _, task := range o.prog.IR.Lookup(o.tasksRunBy(start)...) {
 				if why := o.writes.Within(task); task != at.Func && why.IsValid() {
 					return why
 				}
@@ -111,6 +116,17 @@ func writeInOtherTask(o observation) verdict.Reason {
 		}
 	}
 	return verdict.Reason{}
+}
+
+// tasksRunBy returns the functions of which a call may run several for the same input.
+func (c *checker) tasksRunBy(at ir.Call) []string {
+	n := at.Node
+	callsValuesInLoop := n.InLoop && n.Static == "" && n.Dynamic != nil
+	dispatchesMessages := c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) // each round has another one
+	if callsValuesInLoop && !dispatchesMessages && !n.Callback().RunsTask() {
+		return c.prog.Calls.PossibleCallees(at.Func, n)
+	}
+	return c.prog.Calls.TasksOf(at.Func, n)
 }
 
 // logAfterPublish applies if the function goes on to store the same data, and only a name suggests that

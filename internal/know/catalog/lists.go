@@ -162,7 +162,7 @@ const (
 	RPCOptions         List = "rpc-options"         // are the variadic parameters that mark a remote call
 	OAuthFuncs         List = "oauth-funcs"         // are part of an OAuth login
 	InterfaceProviders List = "interface-providers" // make a container convert a constructor's results to an interface
-	ContainerClones    List = "container-clones"    // return a slice or map with the elements of their argument
+	ContainerClones    List = "container-clones"    // return a slice, map or iterator with the elements of their arguments
 	ContainerCopies    List = "container-copies"    // add the elements of their second argument to the first
 	StartupFrameworks  List = "startup-frameworks"  // run the functions that they are given once, as the program starts; as package.Name
 	MustFuncs          List = "must-funcs"          // panic if the argument before their message is an error or false

@@ -272,7 +272,8 @@ request-wrappers: [Context, Ctx, Request, RequestContext, RequestEvent, Controll
 rpc-options: ["...googleapi.CallOption", "...google.golang.org/grpc.CallOption"]
 oauth-funcs: [golang.org/x/oauth2....]
 interface-providers: [go.uber.org/dig.As, go.uber.org/fx.As]
-container-clones: ["slices.Clone[...", "maps.Clone[..."]
+container-clones: ["slices.Clone[...", "maps.Clone[...", "slices.Concat[...", "slices.Collect[...",
+  "slices.All[...", "slices.Backward[...", "slices.Values[...", "maps.All[...", "maps.Values[..."]
 container-copies: ["maps.Copy[..."]
 startup-frameworks:
   - go.uber.org/fx....
