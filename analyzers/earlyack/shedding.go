@@ -5,12 +5,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
-// This file doubts a handler that sheds load at a gate which has no error or bool result:
+// This file doubts a handler that sheds load at a gate whose refusal is neither an error nor a bool result:
 //
 //	select { case slots <- struct{}{}: default: return nil }
 //	if breaker.State() == gobreaker.StateOpen { return nil }
+//	tx.QueryRow("SELECT pg_try_advisory_xact_lock($1)", id).Scan(&locked); if !locked { return nil }
 //
 // The evaluator cannot assume that such a gate is closed, as it does for those of skipped.go. So only
 // the control flow of one function is read, and the result is never a finding.
@@ -18,28 +20,42 @@ import (
 // shedLoad returns a reason if f may report a success without its work, depending on such a gate.
 func (c *checker) shedLoad(f *ir.Func) verdict.Reason {
 	for gate := range f.All() {
-		if c.isSilentGate(gate) && c.bypassesWork(f, gate) {
-			return verdict.OptionalStep.With("the work depends on " + gate.Text).At(gate.Pos.Start())
+		if !c.isSilentGate(gate) {
+			continue
+		}
+		for branch := range f.Blocks {
+			if testsGate(f, branch, gate) && c.bypassesWork(f, branch) {
+				return verdict.OptionalStep.With("the work depends on " + gate.Text).At(gate.Pos.Start())
+			}
 		}
 	}
 	return verdict.Reason{}
 }
 
-// isSilentGate reports whether n tries to take a slot of a channel, or asks for the state of a gate.
+// isSilentGate reports whether n tries to take a lock or a slot of a channel, or asks for the state of a gate.
 func (c *checker) isSilentGate(n *ir.Node) bool {
 	if n.TriesSend() {
 		return !c.feedsWork(n) // that would be a handoff
 	}
+	triesLock := func(e *ir.Effect) bool { return e.Statement != nil && e.Statement.TriesLock() }
+	if n.HasEffect(triesLock) {
+		return true
+	}
 	return n.DataResult && !n.ErrResult && catalog.GateStates.Has(n.Static)
 }
 
-// bypassesWork reports whether only one side of the branch after gate leads to work, and the other may succeed.
-func (c *checker) bypassesWork(f *ir.Func, gate *ir.Node) bool {
-	g := cfg.GraphOf(f)
-	branch := g.BlockOf(gate)
-	if f.Blocks[branch].If == nil {
+// testsGate reports whether a block of f branches on the answer of gate.
+func testsGate(f *ir.Func, block int, gate *ir.Node) bool {
+	b := &f.Blocks[block]
+	if b.If == nil || b.If.TestsError() {
 		return false
 	}
+	return block == f.BlockOf(gate) || guard.TestsResult(b, gate) // the first is how a select picks its case
+}
+
+// bypassesWork reports whether only one side of a branch leads to work, and the other may succeed.
+func (c *checker) bypassesWork(f *ir.Func, branch int) bool {
+	g := cfg.GraphOf(f)
 	leadsTo := func(side int, match func(ir.Call) bool) bool {
 		return f.Any(func(n *ir.Node) bool {
 			return g.LeadsTo(branch, side, g.BlockOf(n)) && match(ir.Call{Func: f, Node: n})

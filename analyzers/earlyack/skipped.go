@@ -57,7 +57,7 @@ func failureOf(w paths.Witness) outcome.Outcome {
 // from the function at the given level of its path. It returns a zero Witness if there is none.
 func (c *checker) skippedWork(w paths.Witness, level int) paths.Witness {
 	path := w.Path[level:]
-	for _, work := range c.subjectsOf(path[0].Func) {
+	for _, work := range slices.Concat(c.subjectsOf(path[0].Func), c.subjectsOfCallbacks(path[0].Func)) {
 		leaf := work.Path[len(work.Path)-1]
 		switch {
 		case work.Effect == nil, !requestedEffect(leaf): // nothing durable, or only a log or cache
@@ -79,6 +79,25 @@ func (c *checker) skippedWork(w paths.Witness, level int) paths.Witness {
 		}
 	}
 	return paths.Witness{}
+}
+
+// subjectsOfCallbacks returns the paths from f to the subjects of the functions that it is given.
+// subjectsOf lists those under the callers that pass them.
+//
+//	func limited(work func() error) error { if !limiter.Allow() { return nil }; return work() }
+func (c *checker) subjectsOfCallbacks(f *ir.Func) (subjects []paths.Witness) {
+	for _, at := range f.CallSites() {
+		if !at.Node.CallsParameter() {
+			continue
+		}
+		for _, callback := range c.p.IR.Lookup(c.p.Calls.PossibleCallees(f, at.Node)...) {
+			for _, w := range c.subjectsOf(callback) {
+				w.Path = slices.Concat([]ir.Call{at}, w.Path)
+				subjects = append(subjects, w)
+			}
+		}
+	}
+	return subjects
 }
 
 // carriesMessage reports whether data of the message gets to a call on the path of w.

@@ -168,7 +168,7 @@ const (
 	MustFuncs          List = "must-funcs"          // panic if the argument before their message is an error or false
 	Gates              List = "gates"               // ask a limiter, semaphore, lock or breaker for permission to go on
 	GateStates         List = "gate-states"         // only tell whether it would refuse, unless they take a function
-	ProviderClients    List = "provider-clients"    // call the services that send webhooks
+	ProviderClients    List = "provider-clients"    // call other services, such as those that send webhooks
 	FetchMethods       List = "fetch-methods"       // are their methods that only fetch data
 	MemoryCaches       List = "memory-caches"       // are packages that keep values by key in the process
 	CacheClaims        List = "cache-claims"        // are their methods that set a key unless it is set

@@ -240,10 +240,11 @@ gates: ["(*golang.org/x/time/rate.Limiter).Allow...", "(*golang.org/x/time/rate.
   "(*golang.org/x/sync/semaphore.Weighted)....", "(*sync.Mutex).TryLock", "(*sync.RWMutex).Try...",
   "...redsync/v4.Mutex).Lock...", "...redsync/v4.Mutex).TryLock...", "...bsm/redislock.Client).Obtain", github.com/bsm/redislock.Obtain,
   "...gobreaker.TwoStepCircuitBreaker).Allow", "...gobreaker/v2.TwoStepCircuitBreaker..."]
-gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens..."]
+gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens...",
+  "(*golang.org/x/time/rate.Reservation).Delay..."]
 provider-clients: ["...github.com/stripe/stripe-go...", "...github.com/PaddleHQ/paddle-go-sdk...", "...github.com/plutov/paypal...",
   "...github.com/bold-commerce/go-shopify...", "...github.com/google/go-github...", "...gitlab.com/gitlab-org/api/client-go...",
-  "...github.com/xanzy/go-gitlab..."]
+  "...github.com/xanzy/go-gitlab...", net/http.Get, "(*net/http.Client).Get"]
 fetch-methods: [Get..., Retrieve..., Fetch..., List...]
 memory-caches: [sync, github.com/hashicorp/golang-lru..., github.com/patrickmn/go-cache, github.com/dgraph-io/ristretto, github.com/jellydator/ttlcache]
 cache-claims: ["....LoadOrStore", "....CompareAndSwap", "....ContainsOrAdd", "....PeekOrAdd", "....GetOrSet", "...go-cache.cache.Add"]

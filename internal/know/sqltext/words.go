@@ -67,6 +67,9 @@ func isConversion(up string) bool {
 		"JSON_ARRAY_ELEMENTS", "JSONB_ARRAY_ELEMENTS", "JSON_EXTRACT", "JSON_UNQUOTE", "JSON_VALUE")
 }
 
+// TriesLock reports whether s takes an advisory lock only if that is free, and returns whether it has.
+func (s *Statement) TriesLock() bool { return strings.HasPrefix(s.LockFunc, "PG_TRY_ADVISORY_") }
+
 // isAdvisoryLock reports whether a function locks a number or a name.
 func isAdvisoryLock(up string) bool {
 	if strings.HasPrefix(up, "PG_ADVISORY_") || strings.HasPrefix(up, "PG_TRY_ADVISORY_") {
