@@ -56,7 +56,8 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 	case autoAck:
 		why = verdict.FirstCase(s, caughtUpAfterCrash)
 	case beforeEffect:
-		why = verdict.FirstCase(s, queuedAck, ackedByFlush, readOnlyGoroutine, backgroundHelper, handoffBesideWork, inProcessAlternative, caughtUpAfterCrash)
+		why = verdict.FirstCase(s, queuedAck, ackedByFlush, readOnlyGoroutine, awaitedInLoop,
+			backgroundHelper, handoffBesideWork, inProcessAlternative, caughtUpAfterCrash)
 	case outOfOrder:
 		why = verdict.FirstCase(s, sequentialAck)
 	case onFailure, givenUp:

@@ -231,6 +231,27 @@ func acksWhileFlushing(buffer *ir.Node, ack paths.Witness) bool {
 	return false
 }
 
+// awaitedInLoop applies if a later loop waits for the goroutine, before any ack of its function:
+//
+//	go save(); go ship(); for range 2 { if err := <-results; err != nil { return err } }
+//
+// The walk does not count rounds, so it has taken a path on which the loop has none.
+func awaitedInLoop(s candidate) verdict.Reason {
+	spawn := s.First.Path[len(s.First.Path)-1]
+	f, g := spawn.Func, cfg.GraphOf(spawn.Func)
+	awaits := func(wait *ir.Node) bool {
+		inOtherLoop := wait.InLoop && !cfg.InLoop(f, f.BlockOf(spawn.Node), cfg.InnermostLoop(f, f.BlockOf(wait)))
+		if !inOtherLoop || !waits(wait) || !g.Before(spawn.Node, wait) {
+			return false
+		}
+		return !f.Any(func(ack *ir.Node) bool { return ack.HasEffect(acks) && g.Before(ack, wait) })
+	}
+	if spawn.Node.StartsGoroutine() && f.Any(awaits) {
+		return verdict.OptionalStep.With("a loop may wait for the goroutine")
+	}
+	return verdict.Reason{}
+}
+
 // readOnlyGoroutine applies if the goroutine that takes the message only reads:
 //
 //	go show(load(m.ID)); m.Ack()

@@ -68,6 +68,7 @@ func TestExemptions(t *testing.T) {
 			func (b *batch) settle(m amqp.Delivery) { <<for _, id := range b.ids { println(id) }~>>; m.Ack(false) }
 			func (b *batch) Flush() { for _, id := range b.ids { save(id) } }`,
 		"readOnlyGoroutine": consume(`go <<load~save>>(id)` + ack),
+		"awaitedInLoop":     consume(`done := make(chan error); go func() { done <- save(id) }(); for range 1 { <<_ = <-done~println()>> }` + ack),
 		"sequentialAck": `func Run() { go func() { in, _ := ch.Consume("in", "", false, false, false, false, nil)
 			for m := range in { <<go load(m.MessageId); if save(m.MessageId) == nil { m.Ack(true) }~go func() { if save(m.MessageId) == nil { m.Ack(true) } }()>> } }() }`,
 		"triggerOnly/logged": `func Setup() { Subscribe(func(id string) error { slog.Info(id); if save(<<"all"~id>>) != nil { println() }; return nil }) }`,
