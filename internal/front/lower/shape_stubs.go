@@ -20,12 +20,22 @@ func (ix *abstractIndex) isStub(fn *ssa.Function) bool {
 	switch {
 	case fn == nil, !ix.p.out.Whole, fn.Object() == nil, !ix.p.out.Own[ssax.PackageOf(fn)]:
 		return false
+	case ix.returnsLibraryOptions(fn):
+		return false
 	case fn.Signature.Recv() != nil:
 		return ix.isStubType(fn.Signature.Recv().Type())
 	case isConstructor(fn):
 		return false
 	}
 	return isBlank(fn) && namesAccess(fn.Name())
+}
+
+// returnsLibraryOptions reports whether fn takes no argument and returns a struct of another module.
+// Libraries ask for such methods, and a literal is their whole body:
+//
+//	func (MailArgs) InsertOpts() river.InsertOpts { return river.InsertOpts{MaxAttempts: 5} }
+func (ix *abstractIndex) returnsLibraryOptions(fn *ssa.Function) bool {
+	return fn.Signature.Params().Len() == 0 && isConstructor(fn) && !ix.isOwn(fn.Signature.Results().At(0).Type())
 }
 
 // isConstructor reports whether the only result of fn is a struct, or a pointer to one. Returning

@@ -2,6 +2,7 @@ package stubs
 
 import (
 	"fmt"
+	"io"
 )
 
 type Payment struct{ ID, Status string }
@@ -38,4 +39,15 @@ func Schedule(db *DB, p *Payment) (Date, error) {
 		return Date{}, err
 	}
 	return PublishDate(p.ID), nil
+}
+
+type MailArgs struct{ To string }
+
+// InsertOpts returns the options of a library, and is no stub of a write.
+func (MailArgs) InsertOpts() io.LimitedReader { return io.LimitedReader{N: 5} }
+
+func Mail(q *Queue, to string) error {
+	args := MailArgs{To: to}
+	opts := args.InsertOpts()
+	return q.Publish("mail", fmt.Sprint(args, opts))
 }
