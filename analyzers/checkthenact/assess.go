@@ -29,9 +29,11 @@ type assessment struct {
 	store      guard.Access // the first access of the check
 }
 
+// A violation is a candidate that no doubt excuses.
 type violation struct {
 	*paths.Candidate
-	category string
+	// reportedAs is the category of the finding. That of the candidate may be finer; see rule.go.
+	reportedAs string
 	// intermediate reports whether the mark is a status that the handler later replaces.
 	intermediate bool
 }
@@ -63,12 +65,16 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 			outcome.Add(why)
 			continue
 		}
-		v := violation{s, a.category(s), s.Category == stateBefore && a.isIntermediate(s.First)}
-		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
+		v := violation{
+			Candidate:    s,
+			reportedAs:   a.category(s),
+			intermediate: s.Category == stateBefore && a.isIntermediate(s.First),
+		}
+		if at := slices.IndexFunc(out, func(o violation) bool { return o.reportedAs == v.reportedAs }); at < 0 {
 			out = append(out, v)
 		} else {
 			switch {
-			case v.category == recordOutside, // the last late record is the one to report
+			case v.reportedAs == recordOutside, // the last late record is the one to report
 				out[at].Category == soleGuard,   // any later candidate of the category replaces it
 				a.isWorseAtSameSite(v, out[at]): // the message cites the worst effect
 				out[at] = v
@@ -82,11 +88,11 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		outcome.Add(verdict.CallerTransaction.With(a.check.Node.Text))
 	}
 	if len(out) > 1 { // the transaction that closes the crash window also ends the race
-		out = slices.DeleteFunc(out, func(v violation) bool { return v.category == checkOutside })
+		out = slices.DeleteFunc(out, func(v violation) bool { return v.reportedAs == checkOutside })
 	}
 	// A site has one finding. A record between two writes repeats the first and may lose the second.
-	late := slices.IndexFunc(out, func(v violation) bool { return v.category == recordOutside })
-	early := slices.IndexFunc(out, func(v violation) bool { return v.category == markBefore })
+	late := slices.IndexFunc(out, func(v violation) bool { return v.reportedAs == recordOutside })
+	early := slices.IndexFunc(out, func(v violation) bool { return v.reportedAs == markBefore })
 	if early >= 0 && late >= 0 && a.stopsRepeat(out[early], out[late]) {
 		return slices.Delete(out, late, late+1)
 	}
@@ -104,7 +110,7 @@ func (a *assessment) stopsRepeat(early, late violation) bool {
 
 // isWorseAtSameSite reports whether v and other are reported at one call, and the effect of v does more harm.
 func (a *assessment) isWorseAtSameSite(v, other violation) bool {
-	return site(a.p, a.check, v.Candidate, v.category) == site(a.p, a.check, other.Candidate, other.category) && a.harmOf(v) > a.harmOf(other)
+	return a.reportedCall(a.check, v) == a.reportedCall(a.check, other) && a.harmOf(v) > a.harmOf(other)
 }
 
 // isClaimed reports whether an inbox transaction closes the window of s. It must hold

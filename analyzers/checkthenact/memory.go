@@ -34,7 +34,7 @@ func marksMessageID(s *paths.Candidate) bool {
 func (c *checker) losesOnlyRetry(g *guard.Check, v violation) bool {
 	work := v.Second
 	switch {
-	case v.category != volatile, v.Category != markBefore: // not a volatile mark before the work
+	case v.reportedAs != volatile, v.Category != markBefore: // not a volatile mark before the work
 		return false
 	case work.Effect == nil: // the work is unknown
 		return false

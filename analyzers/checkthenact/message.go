@@ -60,7 +60,7 @@ func message(g *guard.Check, v violation, reported, effect ir.Call) string {
 
 // formatOf selects the format of that message.
 func formatOf(g *guard.Check, v violation) string {
-	switch v.category {
+	switch v.reportedAs {
 	case checkOutside:
 		return raceFormat(v.Candidate)
 	case recordOutside:
@@ -98,11 +98,11 @@ func steps(g *guard.Check, v violation, work *ir.Node) []finding.Step {
 	if w := effectOf(v.Candidate); w.ReportedFrame().Node == work {
 		workEffect = w.Effect
 	}
-	if v.category == checkOutside {
+	if v.reportedAs == checkOutside {
 		return []finding.Step{lookup, raceStep(work, workEffect)}
 	}
 	// The candidate's own category gives the order of events, even if v is reported as volatile.
-	if v.Candidate.Category == recordOutside {
+	if v.Category == recordOutside {
 		record := v.Second.ReportedFrame().Node
 		return []finding.Step{
 			lookup,
@@ -122,14 +122,6 @@ func steps(g *guard.Check, v violation, work *ir.Node) []finding.Step {
 func checkEffect(g *guard.Check) *ir.Effect {
 	if accesses := slices.Concat(g.Lookups, g.Claims); len(accesses) > 0 {
 		return accesses[0].Effect
-	}
-	return nil
-}
-
-// lastEffect returns the effect of the library call at the end of chain, or nil.
-func lastEffect(chain *paths.Chain) *ir.Effect {
-	if effects := chain.Path[len(chain.Path)-1].Node.Effects; len(effects) > 0 {
-		return &effects[0]
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -17,36 +16,41 @@ import (
 
 // This file turns a violation of a duplicate check into a report: it chooses the call that the
 // finding points at, and adds what ranking and fixes need to know. message.go supplies the text.
-//
-// A violation v has two categories. v.category is the one that the user sees. v.Category is that of
-// the underlying candidate, and may be finer, such as racyUpdate for checkOutside; see rule.go.
 
-// report records a finding for the violation v of the check g.
-func (c *checker) report(g *guard.Check, v violation) {
-	at := site(c.p, g, v.Candidate, v.category)
+// newReport returns a report of f at the given call. calls are those that the finding accounts for.
+func newReport(f finding.Finding, at ir.Call, calls []ir.Call) *report {
+	return &report{site: check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, finding: f}
+}
+
+// addViolation records a report for the violation v of the check g.
+func (c *checker) addViolation(g *guard.Check, v violation) {
+	at := c.reportedCall(g, v)
 	if at.Node == nil {
 		return
 	}
-	var inHelper *finding.Finding
-	if inner := withinCallback(g, v, at); inner != nil {
-		inHelper = new(check.NewFinding(at, Name, v.category, ""))
-		v.Candidate, at = inner, inner.First.ReportedFrame()
+	if inner, ok := withinCallback(g, v, at); ok {
+		r := c.violationReport(g, inner, inner.First.ReportedFrame())
+		// A comment or baseline entry for the place in the helper also covers this finding.
+		r.finding.InHelper = new(check.NewFinding(at, Name, v.reportedAs, ""))
+		c.add(g.Func, r)
+		return
 	}
+	c.add(g.Func, c.violationReport(g, v, at))
+}
+
+// violationReport returns the report for v, positioned at the given call.
+func (c *checker) violationReport(g *guard.Check, v violation, at ir.Call) *report {
 	calls := slices.Concat([]ir.Call{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
-	r := &report{
-		site:    check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls},
-		finding: c.violationFinding(g, v, at),
-		harm:    c.harmOf(v),
-	}
-	r.finding.InHelper = inHelper
+	r := newReport(c.violationFinding(g, v, at), at, calls)
+	r.harm = c.harmOf(v)
 	r.cite = func(_ *paths.Chain, found guard.Evidence) bool { return r.citeWrite(g, v, found) }
-	c.add(g.Func, r)
+	return r
 }
 
 // violationFinding returns the finding for v, positioned at the given call.
 func (c *checker) violationFinding(g *guard.Check, v violation, at ir.Call) finding.Finding {
 	effect := effectOf(v.Candidate).ReportedFrame()
-	f := check.NewFinding(at, Name, v.category, message(g, v, at, effect), steps(g, v, effect.Node)...)
+	f := check.NewFinding(at, Name, v.reportedAs, message(g, v, at, effect), steps(g, v, effect.Node)...)
 	seesMessages := c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0
 	if !seesMessages && !hasExternalClaim(g) {
 		f.Evidence = finding.ByName // only a name suggests that g filters messages
@@ -56,29 +60,31 @@ func (c *checker) violationFinding(g *guard.Check, v violation, at ir.Call) find
 		f.Remedy = "mark the message only after its work has succeeded"
 	}
 	f.Check = describeCheck(g, v)
-	if v.category == markBefore && at.Node == g.Node {
+	if v.reportedAs == markBefore && at.Node == g.Node {
 		f.Cause = c.faultyHelper(at)
 	}
 	return f
 }
 
-// site returns the call that the finding points at: the check, the mark or the late
+// reportedCall returns the call that the finding for v points at: the check, the mark or the late
 // record. If the effect is a callback, it is the call that passes it.
-func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string) ir.Call {
+func (c *checker) reportedCall(g *guard.Check, v violation) ir.Call {
 	at := ir.Call{Func: g.Func, Node: g.Node}
-	switch category {
+	switch v.reportedAs {
 	case recordOutside:
-		at = s.Second.ReportedFrame()
+		at = v.Second.ReportedFrame()
 	case markBefore:
-		at = s.First.ReportedFrame()
+		at = v.First.ReportedFrame()
 	}
-	effect := effectOf(s)
+	effect := effectOf(v.Candidate)
 	if len(effect.Path) < 2 || !effect.Path[0].Node.CallsFuncValue() {
 		return at
 	}
 	callback := effect.Path[1].Func
-	isCallback := func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueClosure && v.Name == callback.Symbol }
-	for _, call := range p.IR.Funcs[callback.Parent].CallSites() {
+	isCallback := func(arg *ir.Value) bool {
+		return arg != nil && arg.Kind == ir.ValueClosure && arg.Name == callback.Symbol
+	}
+	for _, call := range c.p.IR.Funcs[callback.Parent].CallSites() {
 		if slices.ContainsFunc(call.Node.Args, isCallback) {
 			return call
 		}
@@ -98,20 +104,20 @@ func effectOf(s *paths.Candidate) paths.Witness {
 //
 //	inTx(func(tx *sql.Tx) error { claim(db, id); return credit(tx) })
 //
-// The walk pairs the claim with the commit, so the site, at, is the call of the callback within inTx.
-// But the mistake is in the callback. withinCallback returns a copy of the candidate whose path to the
-// claim starts there, or nil if v does not have this form.
-func withinCallback(g *guard.Check, v violation, at ir.Call) *paths.Candidate {
-	if v.category != markBefore || !at.Node.CallsParameter() {
-		return nil
+// The walk pairs the claim with the commit, so the reported call, at, is that of the callback in inTx.
+// But the mistake is in the callback. withinCallback returns a copy of v whose path to the
+// claim starts there. ok is false if v does not have this form.
+func withinCallback(g *guard.Check, v violation, at ir.Call) (inner violation, ok bool) {
+	if v.reportedAs != markBefore || !at.Node.CallsParameter() {
+		return violation{}, false
 	}
 	level := slices.Index(v.First.Path, callInCheckFunc(g, v.First))
 	if level <= slices.Index(v.First.Path, at) {
-		return nil
+		return violation{}, false
 	}
-	inner := *v.Candidate
-	inner.First.Path = inner.First.Path[level:]
-	return &inner
+	candidate := *v.Candidate
+	candidate.First.Path = v.First.Path[level:]
+	return violation{Candidate: &candidate, reportedAs: v.reportedAs, intermediate: v.intermediate}, true
 }
 
 // faultyHelper returns the function that claim calls, such as dup below, if that function is to blame
@@ -155,7 +161,7 @@ func (r *report) citeWrite(g *guard.Check, v violation, found guard.Evidence) bo
 // endsInCommit reports whether v is a race whose effect is the commit of a transaction.
 func (v violation) endsInCommit() bool {
 	e := effectOf(v.Candidate).Effect
-	return v.category == checkOutside && e != nil && e.Kind == catalog.Commit
+	return v.reportedAs == checkOutside && e != nil && e.Kind == catalog.Commit
 }
 
 // isTestOf reports whether found is the call or the branch of g.
@@ -171,9 +177,9 @@ func (v violation) alsoAffects(record, other ir.Call) bool {
 	switch graph := cfg.GraphOf(record.Func); {
 	case other.Func != record.Func:
 		return false
-	case v.category == markBefore:
+	case v.reportedAs == markBefore:
 		return graph.Before(record.Node, other.Node)
-	case v.category == recordOutside:
+	case v.reportedAs == recordOutside:
 		return graph.Before(other.Node, record.Node)
 	}
 	return false

@@ -16,33 +16,27 @@ import (
 //	credit(db); claim(db, id)              // the write comes first: a crash in between applies it twice
 //	claim(db, id); credit(db)              // the claim comes first: a crash in between loses the write
 
-// The last step of a finding, which says what happens to the write.
-const (
-	committedFirstStep = "is committed before the claim, which may still be rolled back"
-	skippedWorkStep    = "does the work: after a failure or crash here, a redelivery finds the mark and skips the work"
-)
-
 // splitTransaction returns a report for the first write that is repeated or lost because it commits
 // apart from the claim, or nil.
 func (w claimedWork) splitTransaction() *report {
 	txs := paths.TransactionsOf(w.p.Program)
 	for _, e := range w.effects {
 		switch {
-		case e.Sharing != paths.Apart: // they may commit together
+		case e.protection.Sharing != paths.Apart: // they may commit together
 		case !paths.IsWrite(e.effect), e.effect.Autocommit: // no transaction could cover it
 		case w.claim.KeyDefect() != guard.NoDefect: // the claim stops no duplicate anyway
-		case w.escapesClaim(e):
+		case w.escapesClaim(e.protection, e.chain):
 			if w.repeatsAfterRollback(e) {
-				return e.escapeReport()
+				return writeEscapes.at(e.site())
 			}
-		case !e.Precedes: // the write comes first
+		case !e.protection.Precedes: // the write comes first
 			if w.repeatsAfterRollback(e) {
-				return e.report(recordOutside, recordsApart, committedFirstStep)
+				return writeCommitsFirst.at(e.site())
 			}
 		case w.losesAfterClaim(txs, e) && w.redeliverySkips(e):
-			r := e.report(markBefore, marksFirst, skippedWorkStep)
+			r := claimCommitsFirst.at(e.site())
 			if w.claim.IsInbox {
-				r.finding.Cause = w.faultyHelper(e.At)
+				r.finding.Cause = w.faultyHelper(e.protection.At)
 			}
 			return r
 		}
@@ -53,18 +47,14 @@ func (w claimedWork) splitTransaction() *report {
 // redeliverySkips reports whether a delivery that finds the claim skips e. For an inbox, that is
 // assumed unless the code shows otherwise.
 func (w claimedWork) redeliverySkips(e claimedEffect) bool {
-	return e.Outcome() == guard.NoDefect && (w.claim.IsInbox || e.Stops())
+	return e.protection.Outcome() == guard.NoDefect && (w.claim.IsInbox || e.protection.Stops())
 }
 
-// escapesClaim reports whether e commits on its own while the transaction of the claim is open.
-func (c *checker) escapesClaim(e claimedEffect) bool {
+// escapesClaim reports whether the statement that ends write commits on its own, while the transaction
+// of the claim of p is open.
+func (c *checker) escapesClaim(p guard.Protection, write *paths.Chain) bool {
 	txs := paths.TransactionsOf(c.p.Program)
-	return e.Precedes && txs.Place(e.Chain.Path) == paths.Inside && isBesideTransaction(txs, e.chain)
-}
-
-// escapeReport returns the report for a write that satisfies escapesClaim.
-func (e claimedEffect) escapeReport() *report {
-	return e.report(markBefore, besideClaim, committedFirstStep)
+	return p.Precedes && txs.Place(p.Chain.Path) == paths.Inside && isBesideTransaction(txs, write)
 }
 
 // isBesideTransaction reports whether the statement that ends chain stays out of an open transaction.
@@ -75,11 +65,11 @@ func isBesideTransaction(txs *paths.Transactions, chain *paths.Chain) bool {
 // repeatsAfterRollback reports whether a redelivery applies e again if e has committed and the claim has not.
 func (w claimedWork) repeatsAfterRollback(e claimedEffect) bool {
 	// An inbox is meant to protect the writes after it, and those before it unless it commits with others.
-	if w.claim.IsInbox && (e.Precedes || !w.commitsWithWork()) {
+	if w.claim.IsInbox && (e.protection.Precedes || !w.commitsWithWork()) {
 		return w.mayRepeat(e) && !w.hasOtherGuard(e) && !w.hasOwnInbox(e)
 	}
 	// Otherwise the code must show that the claim protects e, and that e is not idempotent.
-	if !e.isGated() {
+	if !e.reliesOnClaim() {
 		return false
 	}
 	repeat, _ := w.p.Store.RepeatOf(e.effect, e.chain)
@@ -113,7 +103,8 @@ func (w claimedWork) losesAfterClaim(txs *paths.Transactions, e claimedEffect) b
 	case w.mayReopen(e):
 		return false
 	case w.commitsWithWork(): // a later step belongs to the work if its failure asks for a redelivery
-		return w.isRequired(paths.Witness{Path: e.chain.Path[max(slices.Index(e.chain.Path, e.Work), 0):]})
+		level := max(slices.Index(e.chain.Path, e.protection.Work), 0)
+		return w.isRequired(paths.Witness{Path: e.chain.Path[level:]})
 	}
 	return true
 }
@@ -121,7 +112,7 @@ func (w claimedWork) losesAfterClaim(txs *paths.Transactions, e claimedEffect) b
 // commitsWithWork reports whether the transaction of the claim may hold another write.
 func (w claimedWork) commitsWithWork() bool {
 	return slices.ContainsFunc(w.effects, func(e claimedEffect) bool {
-		return paths.IsWrite(e.effect) && e.Sharing != paths.Apart
+		return paths.IsWrite(e.effect) && e.protection.Sharing != paths.Apart
 	})
 }
 
@@ -135,5 +126,6 @@ func (w claimedWork) mayReopen(e claimedEffect) bool {
 		return x.Effect.Op == catalog.Update || x.Op == ir.KeySet
 	}
 	isUpdated := func(table string) bool { return slices.ContainsFunc(w.accessesByStore()[table], updates) }
-	return slices.ContainsFunc(w.claim.Effect.TableNames(), isUpdated) || w.mayTakeClaimBack(e.chain, e.At)
+	return slices.ContainsFunc(w.claim.Effect.TableNames(), isUpdated) ||
+		w.mayTakeClaimBack(e.chain, e.protection.At)
 }
