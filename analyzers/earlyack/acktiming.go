@@ -35,14 +35,15 @@ func (c *checker) ackInEachRound(ack ir.Call) verdict.Reason {
 		return verdict.Reason{}
 	}
 	f := ack.Func
-	head := cfg.InnermostLoop(f, f.BlockOf(ack.Node)) // -1 if f is the body of a range over a function
+	head := cfg.InnermostLoop(f, f.BlockOf(ack.Node))
+	isLoopBody := head < 0 // all of f is the body of a range over a function
 	inRound := func(match func(*ir.Node) bool) bool {
-		return f.Any(func(n *ir.Node) bool { return (head < 0 || cfg.InLoop(f, f.BlockOf(n), head)) && match(n) })
+		return f.Any(func(n *ir.Node) bool { return (isLoopBody || cfg.InLoop(f, f.BlockOf(n), head)) && match(n) })
 	}
 	goesOn := func(n *ir.Node) bool { return n.Jump() == ir.NextRound && cfg.GraphOf(f).Before(ack.Node, n) }
 	works := func(n *ir.Node) bool { return n.IsCall() && c.doesWork(ir.Call{Func: f, Node: n}) }
 	switch {
-	case head < 0 && !inRound(goesOn): // the body leaves the loop after the ack
+	case isLoopBody && !inRound(goesOn): // the body leaves the loop after the ack
 	case inRound(receivesMessage): // the ack is for whatever the consumer has received last
 	case inRound(works):
 		return verdict.AtMostOnce.With("the first round of the loop acknowledges the message")

@@ -86,7 +86,8 @@ func mayGiveUp(at ir.Call) bool {
 	f := at.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
 	leaves := func(to int) bool {
-		return !cfg.InLoop(f, to, head) && len(f.Blocks[to].Nodes)+len(f.Blocks[to].Succs) > 0
+		isDeadEnd := len(f.Blocks[to].Nodes) == 0 && len(f.Blocks[to].Succs) == 0
+		return !cfg.InLoop(f, to, head) && !isDeadEnd
 	}
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		if !slices.Contains(b.Loops, head) || !slices.ContainsFunc(b.Succs, leaves) {

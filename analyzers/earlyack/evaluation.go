@@ -49,7 +49,7 @@ func (c *checker) settle(sc scenario) settlement {
 		return outOfReach
 	}
 	if d.abandonsBatch(result) {
-		return settlement{acked: outcome.Always, lost: outcome.Always, unanswered: true, abandonsBatch: true}
+		return settlement{acked: outcome.Always, lost: outcome.Always, acksRegardless: true, abandonsBatch: true}
 	}
 	returnsResponse := d.root.Exchange.Result != ir.NoResult && c.p.Handlers.RespondsToWebhook(d.root)
 	d.answersAsUsual = returnsResponse && !result.IsVisible()
@@ -63,7 +63,7 @@ func (c *checker) sumUp(d delivery, result *outcome.Result) settlement {
 		return slices.ContainsFunc(endings, func(e outcome.Ending) bool { return e.Marks&marks != 0 })
 	}
 	s := settlement{
-		isHeard:          result.HearsRejection(),
+		hearsRefusal:     result.HearsRejection(),
 		mayDependOnError: !result.IsComplete() || result.IsExamined(),
 		rejected:         anyMarked(givenBack),
 		requeued:         anyMarked(refused),
@@ -86,8 +86,8 @@ func (c *checker) sumUp(d delivery, result *outcome.Result) settlement {
 	}
 
 	// The message may be acknowledged. Look for signs that the code still deals with the failure.
-	s.answered = anyMarked(copied | repaired)
-	s.unanswered = slices.ContainsFunc(endings, func(e outcome.Ending) bool {
+	s.hasFallback = anyMarked(copied | repaired)
+	s.acksRegardless = slices.ContainsFunc(endings, func(e outcome.Ending) bool {
 		return e.Marks&diverted == 0 && d.acks(e) != ir.No
 	})
 	isLossCertain := s.lost == outcome.Always && loss.IsUnconditional()

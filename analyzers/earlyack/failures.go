@@ -37,7 +37,7 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 		return verdict.AckAfterEffects.Reason()
 	case after.kept, after.lost == outcome.Unknown && c.keepsSomeErrors(s):
 		return verdict.OptionalStep.With("another path requeues the message")
-	case after.answered && !after.unanswered:
+	case after.hasFallback && !after.acksRegardless:
 		return verdict.OptionalStep.With("another write or message follows, and may make up for the failure")
 	case after.isOutOfReach && c.returnsFailure(s.ReportedFrame()):
 		return verdict.FailureUnproven.With(s.ReportedFrame().Func.Name + " returns the error")

@@ -41,7 +41,7 @@ func (s step) isMainWork() bool {
 	isMark := s.write.Effect.SetsConstants || s.write.Effect.Op == classify.OutboxMark
 	isDone := func(g *cfg.Graph, work, _ *ir.Node) bool {
 		publishes := work.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Publish })
-		return g.Precedes(work, s.Node) && (!publishes || isMark) && !isQueued(work)
+		return g.Precedes(work, s.Node) && (!publishes || isMark) && !addsToBatch(work)
 	}
 	switch {
 	case slices.ContainsFunc(s.callers(), s.isSideCall):

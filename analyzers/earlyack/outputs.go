@@ -59,7 +59,7 @@ func (c *checker) outputOf(w paths.Witness) output {
 	p := producer.Find(c.p.Program).At(w.Leaf())
 	switch {
 	case isBatchWrite(w.Effect):
-		return output{doubt: c.partialWrite(w)}
+		return output{doubt: c.doubtPartialWrite(w)}
 	case p == nil, w.Leaf().Mode().Buffers: // the walk follows the latter
 		return output{}
 	case !p.IsAnsweredLater() && p.Confirmation() != producer.FailuresUnread:
@@ -124,7 +124,7 @@ func (c *checker) assessOutput(w paths.Witness, p *producer.Publish) output {
 		// The transaction may fail with the publish.
 	case p.DiscardsAnswer(), confirmation == producer.FailuresUnread:
 		o.isLost = true
-	case confirmation == producer.Confirmed && after.isHeard: // it gets the refusal, and goes on
+	case confirmation == producer.Confirmed && after.hearsRefusal: // it gets the refusal, and goes on
 		o.isLost = true
 	case confirmation == producer.Deferred && answersElsewhere(p): // which is too late unless something waits
 		o.isLost = !slices.ContainsFunc(between, c.mayWait)
@@ -257,4 +257,9 @@ func (c *checker) reportOutput(handler *ir.Func, o output) {
 		check.Crash(ackPos, "the message is acked without the broker's answer, so it is not delivered again"))
 	f.Remedy = "wait for the result of the publish, and acknowledge the message only if the broker has accepted it"
 	c.pass.Report(check.Site{Kind: verdict.Ack, At: at, Calls: slices.Concat(o.publish, o.ack)}, f)
+}
+
+// isOnlyQueued reports whether w is a publish that only its broker can make fail.
+func isOnlyQueued(w paths.Witness) bool {
+	return w.Effect != nil && (w.Effect.Kind == catalog.PublishChannel || cannotFail(w.Leaf()))
 }

@@ -30,8 +30,8 @@ func (c *checker) afterPartialWrite(w paths.Witness) settlement {
 	return c.settle(scenario{path: c.fromSettler(w.Path), outcome: outcome.Rejected})
 }
 
-// partialWrite returns a reason for doubt, unless the message is shown to survive a partial failure of the batch w.
-func (c *checker) partialWrite(w paths.Witness) verdict.Reason {
+// doubtPartialWrite returns a reason unless the message is shown to survive a partial failure of the batch w.
+func (c *checker) doubtPartialWrite(w paths.Witness) verdict.Reason {
 	if c.afterPartialWrite(w).lost == outcome.Never {
 		return verdict.Reason{}
 	}

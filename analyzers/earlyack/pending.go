@@ -139,4 +139,5 @@ func (c *checker) reportStream(read ir.Call, stream ir.Text) {
 	c.pass.Report(check.Site{Kind: verdict.Ack, At: read}, f)
 }
 
+// reclaimRemedy is the advice for a consumer that never gets its pending entries again.
 const reclaimRemedy = `claim idle entries with XAutoClaim, or read with the ID "0" before ">"`

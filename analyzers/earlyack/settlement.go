@@ -36,12 +36,12 @@ type settlement struct {
 	rejected       bool // some path makes a call that rejects the message for good
 	requeued       bool // some path asks for a redelivery
 	alwaysGivesUp  bool // every path rejects it or returns a final error, and leaves it to no other work
-	isHeard        bool // the code receives the broker's refusal of an asynchronous publish
+	hearsRefusal   bool // the code receives the broker's refusal of an asynchronous publish
 
 	// These are set only if the message may be acknowledged.
-	kept       bool // the failure causes a redelivery on some path
-	answered   bool // the failure may cause other work, such as a dead letter
-	unanswered bool // some path may acknowledge without relying on such work
+	kept           bool // the failure causes a redelivery on some path
+	hasFallback    bool // the failure may cause other work, such as a dead letter
+	acksRegardless bool // some path may acknowledge without relying on such work
 
 	// These limit what the settlement shows.
 	isOutOfReach     bool // the evaluation ran out of steps, or did not get to the call
@@ -50,7 +50,7 @@ type settlement struct {
 
 // isLoss reports whether the message is certainly acknowledged with nothing done about the failure.
 func (s settlement) isLoss() bool {
-	return s.lost == outcome.Always && !s.kept && !s.answered && !s.rejected
+	return s.lost == outcome.Always && !s.kept && !s.hasFallback && !s.rejected
 }
 
 // settlementOf returns what becomes of the message if the last call of w fails.
@@ -116,7 +116,8 @@ func (c *checker) callsInbox(at ir.Call) bool {
 
 // holdsFor reports whether s, the settlement for the path of w without its last call, can be reused for w.
 func (c *checker) holdsFor(s settlement, w paths.Witness) bool {
-	switch last := len(w.Path) - 1; {
+	last := len(w.Path) - 1
+	switch {
 	case s.isOutOfReach: // so is the longer path
 		return true
 	case !c.onlyReturnsError(w.Path[last-1], w.Path[last]):
@@ -128,7 +129,7 @@ func (c *checker) holdsFor(s settlement, w paths.Witness) bool {
 	case c.abortsOpenTx(w): // the commit fails too, even if the error is dropped
 		return false
 	}
-	return !c.p.Outcomes.After(w.Path[len(w.Path)-1:], outcome.Fails).Reacts(c.doesWork)
+	return !c.p.Outcomes.After(w.Path[last:], outcome.Fails).Reacts(c.doesWork)
 }
 
 // onlyReturnsError reports whether at.Func, when called by caller, reports a failure of at.Node by
@@ -169,7 +170,7 @@ func (c *checker) abortsOpenTx(w paths.Witness) bool {
 }
 
 // fromSettler extends path upwards to the function that decides whether the message is acknowledged.
-// Of several callers, it follows the first.
+// Of several callers, it follows only the first, so it misses a loss that only another one causes.
 func (c *checker) fromSettler(path []ir.Call) []ir.Call {
 	for {
 		callers := c.settlingCallers(path[0].Func)

@@ -45,14 +45,6 @@ func isPrecondition(at ir.Call) bool {
 	return fetchesData && catalog.ProviderClients.Has(cmp.Or(n.Static, n.Iface))
 }
 
-// failureOf returns the way in which the last call of w is assumed to fail.
-func failureOf(w paths.Witness) outcome.Outcome {
-	if w.Effect == precondition {
-		return outcome.Declined
-	}
-	return outcome.Fails
-}
-
 // skippedWork returns the work for a message that does not run if the precondition w fails, as seen
 // from the function at the given level of its path. It returns a zero Witness if there is none.
 func (c *checker) skippedWork(w paths.Witness, level int) paths.Witness {

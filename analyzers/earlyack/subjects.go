@@ -42,7 +42,9 @@ func (s *subjectSearch) visit(f *ir.Func, callers []ir.Call) {
 	if below, seen := s.below[f]; seen {
 		if len(below) > 0 && len(s.found) > limit.OutcomeSubjects.Max() {
 			// The number of paths can grow exponentially. Past the limit, keep only one, preferably to a write.
-			below = below[max(slices.IndexFunc(below, isWrite), 0):][:1]
+			// A failure that only the other paths drop is then missed.
+			kept := max(slices.IndexFunc(below, isWrite), 0)
+			below = below[kept : kept+1]
 		}
 		for _, w := range below {
 			s.found = append(s.found, paths.Witness{Path: slices.Concat(callers, w.Path), Effect: w.Effect})
@@ -52,9 +54,11 @@ func (s *subjectSearch) visit(f *ir.Func, callers []ir.Call) {
 	s.below[f] = nil
 	start := len(s.found)
 	for n := range f.Calls() {
-		if at := (ir.Call{Func: f, Node: n}); len(callers) > 0 || !isSetup(at) {
-			s.visitCall(at, callers)
+		at := ir.Call{Func: f, Node: n}
+		if len(callers) == 0 && isSetup(at) { // no message has arrived yet
+			continue
 		}
+		s.visitCall(at, callers)
 	}
 	for _, w := range s.found[start:] {
 		s.below[f] = append(s.below[f], paths.Witness{Path: w.Path[len(callers):], Effect: w.Effect})
@@ -217,7 +221,7 @@ func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 			return e // it connects, or prepares a statement
 		case e.Kind == catalog.Commit, e.Kind == catalog.Read:
 			return e
-		case ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() && !isQueued(n):
+		case ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() && !addsToBatch(n):
 			return e // it makes a change that matters, outside a batch
 		}
 	}
@@ -227,13 +231,8 @@ func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 // cannotFail reports whether the call n has no result that could tell of a failure.
 func cannotFail(n *ir.Node) bool { return !n.ErrResult && !n.DataResult && !n.BoolResult }
 
-// isOnlyQueued reports whether w is a publish that only its broker can make fail; see outputs.go.
-func isOnlyQueued(w paths.Witness) bool {
-	return w.Effect != nil && (w.Effect.Kind == catalog.PublishChannel || cannotFail(w.Leaf()))
-}
-
-// isQueued reports whether n only adds a statement to a batch, which reports its failure later.
-func isQueued(n *ir.Node) bool { return n.Entry != nil && n.Entry.Symbol.Name == "Queue" }
+// addsToBatch reports whether n only adds a statement to a batch, which reports its failure later.
+func addsToBatch(n *ir.Node) bool { return n.Entry != nil && n.Entry.Symbol.Name == "Queue" }
 
 // isWrite reports whether w is a write to the database that may be the work of a message.
 func isWrite(w paths.Witness) bool {

@@ -117,7 +117,8 @@ func (c *checker) skipsWork(read paths.Witness) bool {
 }
 
 // skippedSubject returns a matching subject that the failure of a read prevents, in the function at the
-// given level of its path. It returns a zero Witness if there is none.
+// given level of its path. It returns a zero Witness if there is none. If read is a precondition,
+// skippedWork decides what counts, and match is not used.
 func (c *checker) skippedSubject(read paths.Witness, level int, match func(paths.Witness) bool) paths.Witness {
 	if read.Effect == precondition {
 		return c.skippedWork(read, level)
@@ -133,4 +134,12 @@ func (c *checker) skippedSubject(read paths.Witness, level int, match func(paths
 		}
 	}
 	return paths.Witness{}
+}
+
+// failureOf returns the way in which the last call of w is assumed to fail.
+func failureOf(w paths.Witness) outcome.Outcome {
+	if w.Effect == precondition {
+		return outcome.Declined
+	}
+	return outcome.Fails
 }

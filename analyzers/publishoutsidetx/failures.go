@@ -27,13 +27,13 @@ func (s candidate) hidesFailedEffect() bool {
 	switch {
 	case s.rejectsOnFailure(s.Candidate):
 		return true
-	case s.Category == insideTx: // see redeliveryRepeats
+	case s.Category == insideTx: // redeliveryRepeats decides this category alone
 		return false
 	case s.Category == beforeWrite: // the later effect is the write
-		return s.Other().Dropped || s.hidesFailure(s.Func, published|writeFailed)
+		return s.Other().Dropped || s.mayAckAfter(s.Func, published|writeFailed)
 	case s.Site().Dropped: // the error of the publish is discarded
 		return true
-	case s.keepsFailureToItself(): // the callers succeed despite the failure
+	case s.callersAlwaysSucceed():
 		return true
 	}
 	for f := s.Func; f != nil; f = s.prog.IR.Funcs[f.Parent] {
@@ -55,17 +55,17 @@ func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
 	return after.IsComplete() && !after.Causes(requeues) && after.Causes(dropsMessage)
 }
 
-// keepsFailureToItself reports whether the function of s has no result, and each caller goes on to
+// callersAlwaysSucceed reports whether the function of s has no result, and each caller goes on to
 // succeed although the publish fails:
 //
 //	func alert(id string) { save(id); if err := publish(id); err != nil { log.Print(err) } }
-func (s candidate) keepsFailureToItself() bool {
+func (s candidate) callersAlwaysSucceed() bool {
 	site := s.Site().Path
 	if len(s.Func.Results) > 0 || s.Func.Parent != "" {
 		return false
 	}
 	mayNotice := func(caller ir.Call) bool {
-		return s.endsAfterFailure(append([]ir.Call{caller}, site...)) != outcome.Always
+		return s.lossAfterFailure(append([]ir.Call{caller}, site...)) != outcome.Always
 	}
 	callers := s.callersInHandler(site[0])
 	return len(callers) > 0 && !slices.ContainsFunc(callers, mayNotice)
@@ -80,12 +80,12 @@ func (s candidate) hidesFailedPublish(f *ir.Func) bool {
 	if f == s.Func && s.Site().PropagatesError(s.prog.Program) {
 		return s.walker.MayReturnWith(f.Symbol, ackedAfterFailure) // any hidden error is that of another publish
 	}
-	return s.hidesFailure(f, publishFailed)
+	return s.mayAckAfter(f, publishFailed)
 }
 
-// hidesFailure reports whether f may return nil or acknowledge the message after
+// mayAckAfter reports whether f may return nil or acknowledge the message after
 // the given failure.
-func (c *checker) hidesFailure(f *ir.Func, failure paths.Bits) bool {
+func (c *checker) mayAckAfter(f *ir.Func, failure paths.Bits) bool {
 	if c.walker.MayReturnWith(f.Symbol, ackedAfterFailure) {
 		return true
 	}

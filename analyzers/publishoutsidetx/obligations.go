@@ -278,3 +278,11 @@ func (c *checker) dropsError(at ir.Call) bool {
 		return cfg.ContinuesAfterError(f, n) || c.pass.SucceedsWithout(f, n)
 	}
 }
+
+// areConcurrent reports whether the first event of s is in a goroutine that may still run at the second.
+func areConcurrent(s paths.Candidate) bool {
+	start, g := s.First.Node(), cfg.GraphOf(s.Func)
+	return start.StartsGoroutine() && !s.Func.Any(func(n *ir.Node) bool {
+		return n.MayWait() && g.Precedes(start, n) && g.Precedes(n, s.Second.Node())
+	})
+}

@@ -93,11 +93,12 @@ func foundByPoller(s candidate) verdict.Reason {
 //
 //	charge(owner); insertFax(id, "queued"); publish("fax.requested", id)
 func laterRowPolled(s candidate) (why verdict.Reason) {
-	graph, commits := cfg.GraphOf(s.Func), s.Other().Effect.Kind != catalog.Write
+	graph := cfg.GraphOf(s.Func)
+	changeIsCommit := s.Other().Effect.Kind != catalog.Write
 	for query := range s.prog.Recovery.EffectsBefore(s.Candidate) {
 		switch call := query.Path[0].Node; {
 		case query.Effect.Kind != catalog.Write, query.Effect.Op == catalog.Delete: // it leaves no row to find
-		case !commits && !graph.Before(s.Other().Node(), call): // it does not follow the change
+		case !changeIsCommit && !graph.Before(s.Other().Node(), call): // it does not follow the change
 		case graph.Dominates(graph.BlockOf(call), graph.BlockOf(s.Site().Node())): // every path to the publish has it
 			write := paths.Witness{Path: query.Path, Effect: query.Effect}
 			if why = cmp.Or(s.prog.Recovery.Resending(write, s.Site().Path), why); why.IsSafe() {

@@ -179,6 +179,8 @@ func (c *checker) alwaysPublishes(s *paths.Candidate) bool {
 // call runs even if the publish fails, so the second delivery may miss its input:
 //
 //	f, err := files.Get(id); ...; defer files.Delete(id); return publish(f)
+//
+// The store and the deletion are recognized by the text of the calls, so an alias of the store is missed.
 func (s candidate) deferredDelete() *ir.Node {
 	deletesSource := func(del *ir.Node) bool {
 		source, method, ok := strings.Cut(del.Text, ".")

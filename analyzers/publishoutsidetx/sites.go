@@ -35,7 +35,6 @@ func (c *checker) isSite(at ir.Call) bool {
 // Each caller of emit is a site, since only the caller shows whether tx also holds the change.
 func (c *checker) isObservedSite(at ir.Call) bool {
 	f := at.Func
-	isGivenWork := func(caller ir.Call) bool { return f.Parent == "" && runsClosure(caller.Node) }
 	switch {
 	case !c.isSite(at):
 		return false
@@ -48,7 +47,9 @@ func (c *checker) isObservedSite(at ir.Call) bool {
 	case alwaysBegins(at): // the transaction is its own
 		return true
 	}
-	return slices.ContainsFunc(c.prog.Calls.Edges().Callers[f], isGivenWork)
+	// A named helper that is given a closure may make the change by running it.
+	passesClosure := func(caller ir.Call) bool { return runsClosure(caller.Node) }
+	return f.Parent == "" && slices.ContainsFunc(c.prog.Calls.Edges().Callers[f], passesClosure)
 }
 
 // alwaysBegins reports whether the function of a call begins a transaction on every path to it.
@@ -70,7 +71,7 @@ func (c *checker) isWrapper(f *ir.Func) bool {
 		return true // the user cannot edit it
 	}
 	usesDatabase := c.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Transacts) != 0
-	return !usesDatabase && !c.pass.Prog.IsEntry(f)
+	return !usesDatabase && !c.prog.IsEntry(f)
 }
 
 // addObservedSites gives a verdict to each observed publish that has none yet.
@@ -81,14 +82,14 @@ func (c *checker) addObservedSites() {
 	paired, hasOutbox := map[publish]bool{}, map[publish]bool{}
 	all := slices.DeleteFunc(c.walker.Observations(), c.isUnusedFallback)
 	for _, o := range all {
-		key := publish{o.Node(), o.Leaf()}
+		key := publish{site: o.Node(), leaf: o.Leaf()}
 		paired[key] = c.pass.Covers(o.Node()) || c.pass.Covers(o.ReportedFrame().Node)
 		if o.Reason.Code == verdict.Relay || o.Reason.Code == verdict.OutboxWakeUp {
 			hasOutbox[key] = true
 		}
 	}
 	for _, o := range all {
-		switch key := (publish{o.Node(), o.Leaf()}); {
+		switch key := (publish{site: o.Node(), leaf: o.Leaf()}); {
 		case paired[key]: // a candidate has given it a verdict
 			c.pass.Cover(o.Path)
 		case hasOutbox[key] && o.Reason.Code == verdict.NoPriorWrite: // this path misses the outbox in a caller
@@ -112,7 +113,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	if o.Effect.ByName {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
-	doubt := verdict.FirstCase(observation{o, c},
+	doubt := verdict.FirstCase(observation{Observation: o, checker: c},
 		// An outbox or its relay may not work as it appears to (mostly outboxdoubts.go).
 		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit,
 		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites,

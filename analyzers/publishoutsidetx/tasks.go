@@ -4,11 +4,9 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file decides whether a failure within a task causes a redelivery. A task is a function whose error
@@ -52,7 +50,7 @@ func (t *taskSearch) ascend(route errorRoute) {
 	}
 	hasOpenTask := route.hasOpenTask || t.leavesTask(top)
 	if hasOpenTask && (len(callers) == 0 || canReturnTaskError(route.calls)) {
-		t.loss = max(t.loss, t.endsAfterFailure(route.calls))
+		t.loss = max(t.loss, t.lossAfterFailure(route.calls))
 		t.foundTask = true
 		hasOpenTask = false
 	}
@@ -92,9 +90,9 @@ func isDetached(path []ir.Call) bool {
 	return i >= 0 && !slices.ContainsFunc(path[:i+1], func(at ir.Call) bool { return at.Func.Any(waits) })
 }
 
-// endsAfterFailure returns whether the first function of path gives up the message, so that no redelivery
+// lossAfterFailure returns whether the first function of path gives up the message, so that no redelivery
 // follows, if the last call fails.
-func (c *checker) endsAfterFailure(path []ir.Call) outcome.Answer {
+func (c *checker) lossAfterFailure(path []ir.Call) outcome.Answer {
 	// Follow each path until it publishes again, or acknowledges, rejects or receives a message.
 	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) {
 		triesAgain := c.publishes(e.Node) && !e.ForOtherItem && e.IsReaction()
@@ -116,12 +114,4 @@ func (c *checker) endsAfterFailure(path []ir.Call) outcome.Answer {
 		return outcome.Always
 	}
 	return answer
-}
-
-// areConcurrent reports whether the first event of s is in a goroutine that may still run at the second.
-func areConcurrent(s paths.Candidate) bool {
-	start, g := s.First.Node(), cfg.GraphOf(s.Func)
-	return start.StartsGoroutine() && !s.Func.Any(func(n *ir.Node) bool {
-		return n.MayWait() && g.Precedes(start, n) && g.Precedes(n, s.Second.Node())
-	})
 }

@@ -97,9 +97,9 @@ func (p *Pass) hasUnwalkedArg(at ir.Call) bool {
 	return false
 }
 
-// funcsIn returns the symbols of the functions that f has put in v, including the fields of a struct literal.
-func (p *Pass) funcsIn(v *ir.Value, f *ir.Func) (funcs []string) {
-	v = v.Unwrap()
+// funcsIn returns the symbols of the functions that f has put in arg, including the fields of a struct literal.
+func (p *Pass) funcsIn(arg *ir.Value, f *ir.Func) (funcs []string) {
+	v := arg.Unwrap()
 	hasParts := v != nil && (v.Kind == ir.ValueStruct || v.Kind == ir.ValueChoice)
 	if !hasParts {
 		return p.Prog.Calls.SuppliedFuncs(v, f)
