@@ -59,7 +59,7 @@ func writeAfterPublish(o observation) verdict.Reason {
 	}
 	g := cfg.GraphOf(at.Func)
 	for n := range at.Func.Calls() {
-		if g.Before(at.Node, n) && summary.CallReaches(o.prog.Summary, n, ir.Writes) {
+		if g.Precedes(at.Node, n) && summary.CallReaches(o.prog.Summary, n, ir.Writes) {
 			if why := o.writes.At(ir.Call{Func: at.Func, Node: n}); why.IsValid() {
 				return why
 			}
@@ -83,7 +83,7 @@ func writeBesideGoroutine(o observation) verdict.Reason {
 	calls := slices.Concat(o.Path, o.prog.Calls.Edges().Callers[o.Path[0].Func])
 	starts := slices.DeleteFunc(calls, func(at ir.Call) bool { return !at.Node.StartsGoroutine() })
 	for start, n := range o.siblingWrites(starts) {
-		if cfg.GraphOf(start.Func).Before(start.Node, n) {
+		if cfg.GraphOf(start.Func).Precedes(start.Node, n) {
 			if why := o.writes.At(ir.Call{Func: start.Func, Node: n}); why.IsValid() {
 				return why
 			}
@@ -138,7 +138,7 @@ func logAfterPublish(o observation) verdict.Reason {
 		return verdict.Reason{}
 	}
 	for at, n := range o.siblingWrites(o.Path[:1]) {
-		if !cfg.GraphOf(at.Func).Before(at.Node, n) || !at.Node.SharesOrigin(n) {
+		if !cfg.GraphOf(at.Func).Precedes(at.Node, n) || !at.Node.SharesOrigin(n) {
 			continue
 		}
 		for q := range o.prog.Recovery.EffectsUnder(at.Func, n) {

@@ -48,6 +48,16 @@ func TestSiteCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "publishoutsidetx."+name, src, answered)
 	}
+	for name, publishInLoop := range map[string]string{
+		"writeAfterPublish": `func Do(r *http.Request, id string) {
+			db.QueryRow("SELECT id FROM orders LIMIT 1").Scan(&id); for range id { send(id) }; <<save(id)~>> }`,
+		"writeBesideGoroutine": `func Do(id string, parts []string) {
+			for _, p := range parts { go func() { send(p) }() }; <<save(id)~>> }`,
+		"logAfterPublish": `func Do(id string, parts []string) {
+			for range parts { send(id) }; <<db.Exec("INSERT INTO lot_logs (id) VALUES ($1)", id)~>> }`,
+	} {
+		enginetest.NearMiss(t, "publishoutsidetx."+name, publishInLoop, answered)
+	}
 	for _, bus := range []string{
 		`var listeners []any
 			func on(f func(string)) { <<listeners = append(listeners, f)~f("")>> }
