@@ -78,10 +78,15 @@ func (c *checker) flightKey(w paths.Witness, level int) keyScope {
 	}
 
 	// Any other key is too wide if the work uses a field of the same parameter that the key lacks.
+	writer := w.Path[len(w.Path)-1].Func
 	for _, operand := range w.Leaf().ArgLineage {
 		for _, written := range c.tracer.InputsAt(w.Path[level:], operand).Params {
 			switch {
-			case written.Index != key.Params[0].Index, slices.Contains(key.Params, written):
+			case slices.Contains(key.Params, written):
+			case written.Index != key.Params[0].Index: // another parameter, which the key may or may not determine
+				if c.tracer.Of(writer, operand).Has(ir.FromMessage) {
+					scope = untracedKey
+				}
 			case written.Field == "": // it is stored whole, and may or may not have other fields
 				scope = untracedKey
 			default:
