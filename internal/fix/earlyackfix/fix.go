@@ -33,7 +33,8 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 		return fix.Decline("the queue needs a dead-letter exchange, "+
 			"and the broker refuses to declare an existing queue with other arguments", "")
 	case f.Category != category.OnFailure:
-		return fix.Decline("no fix delays an acknowledgement, since that needs work that is safe to repeat and a limit for retries", "")
+		return fix.Decline("no fix delays an acknowledgement, "+
+			"since that needs work that is safe to repeat and a limit for retries", "")
 	}
 	s := p.CallAt(f.Pos)
 	if s == nil || s.Call == nil {
@@ -64,7 +65,7 @@ func retryFix(s *edit.Site, how facts.Retries, mayRepeat func(*edit.Site) error)
 	if err := mayRepeat(s); err != nil {
 		return fix.Declined(err)
 	}
-	r := &repair{change: s.Change(), mayRepeat: mayRepeat, how: how, reported: map[*ast.CallExpr]bool{}}
+	r := &repair{change: s.Change(), mayRepeat: mayRepeat, how: how, visited: map[*ast.CallExpr]bool{}}
 	if err := r.report(s); err != nil {
 		return fix.Declined(err)
 	}
@@ -93,17 +94,17 @@ type repair struct {
 	mayRepeat func(*edit.Site) error
 	// how says who retries a message whose handler reports a failure.
 	how facts.Retries
-	// reported holds the calls that report has visited.
-	reported map[*ast.CallExpr]bool
+	// visited holds the calls that report has seen.
+	visited map[*ast.CallExpr]bool
 }
 
 // report makes a failure of the call at s lead to another attempt. If the function of s cannot start
 // that attempt itself, it must return the error, and report goes on with its callers.
 func (r *repair) report(s *edit.Site) error {
-	if r.reported[s.Call] {
+	if r.visited[s.Call] {
 		return nil
 	}
-	r.reported[s.Call] = true
+	r.visited[s.Call] = true
 	if rewrite.DropsError(s) {
 		return r.reportDropped(s)
 	}

@@ -47,18 +47,26 @@ func (x step) precedes(y step) bool {
 	return forks && cfg.GraphOf(x.path[i].Func).Precedes(x.path[i].Node, y.path[i].Node)
 }
 
+// chainOf returns the chain from the handler of a to one of its steps.
+func (a attempt) chainOf(st step) *paths.Chain {
+	return &paths.Chain{Handler: a.Handler, Path: st.path, Tracer: a.Tracer}
+}
+
 // attemptsAt returns an attempt for each chain to the call at s.
 func (p *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
 	chains, err := p.chainsTo(s)
+	if err != nil {
+		return nil, err
+	}
 	for _, chain := range chains {
 		w := p.newStepWalker()
 		w.visitAround(chain)
 		if w.entered > limit.FixCallees.Max() {
 			return nil, edit.Decline("the handler is too large for the fix to verify that a retry is harmless", "")
 		}
-		list = append(list, attempt{chain, w.steps})
+		list = append(list, attempt{Chain: chain, steps: w.steps})
 	}
-	return list, err
+	return list, nil
 }
 
 // A stepWalker collects steps by a depth-first walk into callees.
@@ -112,9 +120,9 @@ func (w *stepWalker) visitAround(chain paths.Chain) {
 // visit adds the last operation of path as a step, followed by the operations of its callees.
 func (w *stepWalker) visit(path []ir.Call, when phase) {
 	at := path[len(path)-1]
-	w.steps = append(w.steps, step{at, path, when})
+	w.steps = append(w.steps, step{Call: at, path: path, phase: when})
 	for _, f := range w.calleesAt(path) {
-		callee := phasedFunc{f, when}
+		callee := phasedFunc{f: f, when: when}
 		isInert := w.prog.Summary.Reach(f.Symbol) == 0
 		switch {
 		case isInert && w.cited != nil: // a plan shows only effects

@@ -152,8 +152,8 @@ func (w claimWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Mar
 	if answer == 0 {
 		marks |= w.reactionToNoRow(e)
 	}
-	isComplete := marks&committed != 0 && marks&anyAnswer != 0
-	return marks, marks&rolledBack != 0 || isComplete || takesMessage(e)
+	isDecided := marks&committed != 0 && marks&anyAnswer != 0
+	return marks, marks&rolledBack != 0 || isDecided || takesMessage(e)
 }
 
 // followTx adds the mark committed or rolledBack if e shows that the transaction has ended.
@@ -181,7 +181,7 @@ func (w claimWatcher) followTx(e outcome.Event, marks outcome.Marks) outcome.Mar
 		}
 	case CommitOnReturn:
 		if leaves {
-			return marks | rolledBackIf(fails)
+			return marks | endOfTx(fails)
 		}
 	case CommitAtEnd:
 		switch {
@@ -189,14 +189,14 @@ func (w claimWatcher) followTx(e outcome.Event, marks outcome.Marks) outcome.Mar
 			return marks | committed
 		case leaves: // the commit takes the place of a final "return nil", and any other return skips it
 			mayBeFinal := !fails && marks&anyAnswer == 0 && w.fn.ErrResult >= 0
-			return marks | rolledBackIf(!mayBeFinal)
+			return marks | endOfTx(!mayBeFinal)
 		}
 	case CommitByDo:
 		switch {
 		case isPastCode:
-			return marks | rolledBackIf(marks&calleeFailed != 0)
+			return marks | endOfTx(marks&calleeFailed != 0)
 		case leaves:
-			return marks | rolledBackIf(fails)
+			return marks | endOfTx(fails)
 		case isInCallee && fails:
 			return marks | calleeFailed
 		case isInCallee && returnsNilError(e):
@@ -211,8 +211,8 @@ func (w claimWatcher) helperMayCommit(e outcome.Event) bool {
 	return e.Node.IsCall() && w.ownEffects(e.Call) == 0 && w.reachable([]ir.Call{e.Call}).Any(Transacts)
 }
 
-// rolledBackIf returns the mark for the end of a transaction, which commits unless it fails.
-func rolledBackIf(fails bool) outcome.Marks {
+// endOfTx returns the mark for the end of a transaction, which commits unless it fails.
+func endOfTx(fails bool) outcome.Marks {
 	if fails {
 		return rolledBack
 	}

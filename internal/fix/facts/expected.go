@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file finds the errors that a fix must not retry.
@@ -115,18 +113,17 @@ func (ec *errorCollector) addAttempt(a attempt) error {
 // addStep adds the errors that the call returns if st, which is a step inside it, fails.
 func (ec *errorCollector) addStep(a attempt, st step, missingRow Sentinel) error {
 	path := st.path[len(a.Path)-1:] // from the call down to st
-	var firstErr error
 	for _, cause := range ec.causesAt(a, st, missingRow) {
-		if errs, known := ec.prog.Outcomes.ErrorsOf(path, cause.outcome); known {
-			firstErr = cmp.Or(firstErr, ec.expect(errs, cause))
-		} else {
-			firstErr = cmp.Or(firstErr, ec.incomplete())
+		errs, known := ec.prog.Outcomes.ErrorsOf(path, cause.outcome)
+		if !known {
+			return ec.incomplete()
+		}
+		if err := ec.expect(errs, cause); err != nil {
+			return err
 		}
 	}
-	if firstErr != nil {
-		return firstErr
-	}
 	if ec.ownEffects(st.Call).Any(Durable | ReadsStore) {
+		// The list may be incomplete. At worst an outage is then exempted, and is dropped as before the fix.
 		errs, _ := ec.prog.Outcomes.ErrorsOf(path, outcome.Fails)
 		for _, e := range errs {
 			ec.outages = append(ec.outages, e.Sentinels...)
@@ -191,12 +188,12 @@ func (ec *errorCollector) indistinct(cause errorCause) error {
 
 // mayConflict reports whether st is an insert that a duplicate of the message makes fail.
 func (ec *errorCollector) mayConflict(a attempt, st step) bool {
-	chain := paths.Chain{Handler: a.Handler, Path: st.path, Tracer: a.Tracer}
+	chain := a.chainOf(st)
 	conflicts := func(e ir.Effect) bool {
 		if e.Op != catalog.Insert || e.Data.OnConflict || classify.IgnoresDuplicates(&e) {
 			return false
 		}
-		secondRow, _ := ec.prog.Store.RepeatOf(&e, &chain)
+		secondRow, _ := ec.prog.Store.RepeatOf(&e, chain)
 		return secondRow == nil // unless it is shown to add a second row, it may violate a key
 	}
 	return st.Node.HasEffect(func(e *ir.Effect) bool {
@@ -224,7 +221,7 @@ func (ec *errorCollector) mayLackParent(a attempt, st step) bool {
 // writesBack reports whether st sets each of the columns to a value that was read from the same column,
 // as when a row is loaded and saved again. A foreign key has accepted such a value before.
 func writesBack(a attempt, st step, columns []string) bool {
-	chain := &paths.Chain{Handler: a.Handler, Path: st.path, Tracer: a.Tracer}
+	chain := a.chainOf(st)
 	return len(columns) > 0 && st.Node.HasEffect(func(e *ir.Effect) bool {
 		if e.Statement == nil {
 			return false

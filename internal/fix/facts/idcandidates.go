@@ -47,7 +47,8 @@ func idFieldsOf(s *edit.Site, message *types.Var, sender catalog.Sender) (ids []
 			return // the message's ID is in a header, so this one belongs to an entity, such as an order
 		}
 		if evidence := evidenceFor(s, owner, field, use); evidence >= minEvidence {
-			ids = append(ids, ID{message, catalog.MessageType{ID: []string{path}}, evidence})
+			entry := catalog.MessageType{ID: []string{path}}
+			ids = append(ids, ID{Message: message, MessageType: entry, Evidence: evidence})
 		}
 	}
 	for _, field := range edit.FieldsOf(message.Type()) {
@@ -87,9 +88,9 @@ func ZeroID(t types.Type) string {
 // fieldUseOf returns which fields of the message v reach database statements, in the function that
 // declares v and in the callers that pass it. seen holds the functions that were visited already.
 func fieldUseOf(s *edit.Site, v *types.Var, seen map[ast.Node]bool) guard.FieldUse {
-	for !edit.Declares(s.Function(), v) { // leave the function literals that capture v
+	if !edit.Declares(s.Function(), v) { // s is in a function literal that captures v
 		parent := s.Enclosing(s.Function()).Around[1]
-		s = s.Enclosing(parent)
+		return fieldUseOf(s.Enclosing(parent), v, seen)
 	}
 	fn := funcOf(s)
 	if fn == nil { // the function was not analyzed, so it may store any field
@@ -101,7 +102,7 @@ func fieldUseOf(s *edit.Site, v *types.Var, seen map[ast.Node]bool) guard.FieldU
 	seen[s.Function()] = true
 
 	p := Of(s.Package)
-	scope := lineRange{fn, s.Fset.Position(v.Parent().Pos()).Line, s.Fset.Position(v.Parent().End()).Line}
+	scope := lineRange{f: fn, from: s.Fset.Position(v.Parent().Pos()).Line, to: s.Fset.Position(v.Parent().End()).Line}
 	use := p.fieldUses.Get(scope, p.fieldUseIn) // its slices are shared, and must not be appended to
 	if s.Call == nil {
 		return use

@@ -21,14 +21,14 @@ type rowLibrary struct {
 }
 
 var rowLibraries = []rowLibrary{
-	{"database/sql", "database/sql.ErrNoRows", nil},
-	{"github.com/jmoiron/sqlx", "database/sql.ErrNoRows", nil},
-	{"github.com/uptrace/bun", "database/sql.ErrNoRows", []string{"Scan"}},
-	{"github.com/jackc/pgx/v4", "github.com/jackc/pgx/v4.ErrNoRows", nil},
-	{"github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5.ErrNoRows", nil},
-	{"gorm.io/gorm", "gorm.io/gorm.ErrRecordNotFound", []string{"First", "Last", "Take"}},
-	{"go.mongodb.org/mongo-driver/mongo", "go.mongodb.org/mongo-driver/mongo.ErrNoDocuments", nil},
-	{"go.mongodb.org/mongo-driver/v2/mongo", "go.mongodb.org/mongo-driver/v2/mongo.ErrNoDocuments", nil},
+	{path: "database/sql", missingRow: "database/sql.ErrNoRows"},
+	{path: "github.com/jmoiron/sqlx", missingRow: "database/sql.ErrNoRows"},
+	{path: "github.com/uptrace/bun", missingRow: "database/sql.ErrNoRows", finders: []string{"Scan"}},
+	{path: "github.com/jackc/pgx/v4", missingRow: "github.com/jackc/pgx/v4.ErrNoRows"},
+	{path: "github.com/jackc/pgx/v5", missingRow: "github.com/jackc/pgx/v5.ErrNoRows"},
+	{path: "gorm.io/gorm", missingRow: "gorm.io/gorm.ErrRecordNotFound", finders: []string{"First", "Last", "Take"}},
+	{path: "go.mongodb.org/mongo-driver/mongo", missingRow: "go.mongodb.org/mongo-driver/mongo.ErrNoDocuments"},
+	{path: "go.mongodb.org/mongo-driver/v2/mongo", missingRow: "go.mongodb.org/mongo-driver/v2/mongo.ErrNoDocuments"},
 }
 
 // calleeSymbol returns the qualified name of the function or interface method that n calls,

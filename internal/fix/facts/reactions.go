@@ -33,23 +33,23 @@ import (
 type reaction uint8
 
 const (
-	unclear       reaction = iota // the results may report the failure, but are not known to be an error
-	ignores                       // the error causes no call
-	logsAndGoesOn                 // the path notes the error, and then works as after a success
-	logsAndLeaves                 // the path notes the error, and ends like a success without further work
-	discards                      // the path rejects the message for good
-	acts                          // a function without an error result makes a call that may report the failure
-	answers                       // the path refuses the request, or has the message delivered again
-	returnsError                  // the function fails too
-	exits                         // the path panics, ends the program or blocks
-	isHandled                     // the path reaches code that the fixer examines itself; see view.handled
+	unclear        reaction = iota // the results may report the failure, but are not known to be an error
+	ignores                        // the error causes no call
+	logsAndGoesOn                  // the path notes the error, and then works as after a success
+	logsAndLeaves                  // the path notes the error, and ends like a success without further work
+	discards                       // the path rejects the message for good
+	acts                           // a function without an error result makes a call that may report the failure
+	answers                        // the path refuses the request, or has the message delivered again
+	returnsError                   // the function fails too
+	exits                          // the path panics, ends the program or blocks
+	reachesHandled                 // the path reaches code that the fixer examines itself; see view.handled
 )
 
 // A view maps evaluated events to the source of the function that makes the failed call, and says which
 // paths are of interest. The zero view records no steps, and leaves out no path.
 type view struct {
 	file *token.File
-	// handled holds the code at which a path ends, with the reaction isHandled.
+	// handled holds the code at which a path ends, with the reaction reachesHandled.
 	handled []ast.Node
 	// omitsAbsorbed leaves out the paths on which the callee deals with the failure and returns no error.
 	omitsAbsorbed bool
@@ -68,22 +68,22 @@ func (v view) posOf(n *ir.Node) token.Pos {
 	return v.file.LineStart(n.Pos.Line) + token.Pos(n.Pos.Col-1)
 }
 
-func (v view) isHandled(pos token.Pos) bool {
+func (v view) inHandledCode(pos token.Pos) bool {
 	return slices.ContainsFunc(v.handled, func(n ast.Node) bool { return n.Pos() <= pos && pos < n.End() })
 }
 
 // The marks that a failureWatcher sets. Each records something that the path has done.
 const (
-	hasLogged    outcome.Marks = 1 << iota // it has written to a log because of the error
-	hasActed                               // it has made some other call because of the error
-	hasGoneOn                              // it has done work that also follows a success
-	hasAnswered                            // it has sent an error status, or handed the message back
-	hasDiscarded                           // it has rejected the message for good
-	hasAccepted                            // it has acknowledged the message, or answered with a success
-	hasRefused                             // it has entered a helper that was given an error status
-	carriesError                           // its results were computed from the error
-	gotToHandler                           // it has reached the handled code of its view
-	wasAbsorbed                            // the callee has dealt with the failure, and returned no error
+	hasLogged     outcome.Marks = 1 << iota // it has written to a log because of the error
+	hasActed                                // it has made some other call because of the error
+	hasGoneOn                               // it has done work that also follows a success
+	hasAnswered                             // it has sent an error status, or handed the message back
+	hasDiscarded                            // it has rejected the message for good
+	hasAccepted                             // it has acknowledged the message, or answered with a success
+	hasRefused                              // it has entered a helper that was given an error status
+	carriesError                            // its results were computed from the error
+	hasMetHandled                           // it has reached the handled code of its view
+	wasAbsorbed                             // the callee has dealt with the failure, and returned no error
 )
 
 // A failureWatcher marks the paths after a failure of call or of one of its callees, and records their
@@ -108,8 +108,8 @@ func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.M
 			return wasAbsorbed, true
 		}
 		return marks, false
-	case w.isHandled(pos):
-		return gotToHandler, true
+	case w.inHandledCode(pos):
+		return hasMetHandled, true
 	case takesMessage(e):
 		return marks, true
 	}
@@ -205,8 +205,8 @@ func reactionOf(f *ir.Func, end outcome.Ending) reaction {
 	// Once a loop has gone on to another item, the results count only if they are computed from the error.
 	returns := end.How == outcome.Returns && (!end.HasMovedOn || has(carriesError))
 	switch {
-	case has(gotToHandler):
-		return isHandled
+	case has(hasMetHandled):
+		return reachesHandled
 	case returns && end.Err == ir.Yes:
 		return returnsError
 	case has(hasDiscarded):

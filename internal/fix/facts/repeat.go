@@ -146,7 +146,7 @@ func (r retry) firesTriggerAgain(st step) bool {
 	if table == nil {
 		return false
 	}
-	chain := &paths.Chain{Handler: r.Handler, Path: st.path, Tracer: r.Tracer}
+	chain := r.chainOf(st)
 	mayMatchAgain := func(e *ir.Effect) bool { return !store.ChangesRowOnce(e, chain) }
 	return slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool {
 		return t.Accumulates && (!t.PerRow || st.Node.HasEffect(mayMatchAgain))
@@ -233,6 +233,7 @@ func (r retry) checkKnown(st step) error {
 }
 
 // usesSystem reports whether st may change a file or start a process, on which no rule has a verdict.
+// It goes by the name of the callee, so it counts os.Stat, and misses an io.Copy to a file that is open already.
 func (p *Program) usesSystem(st step) bool {
 	n, symbol := st.Node, strings.TrimLeft(calleeSymbol(st.Node), "(*")
 	switch name := heuristic.Unqualified(symbol); {

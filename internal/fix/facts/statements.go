@@ -73,7 +73,7 @@ func (p *Program) textStatements(effects []ir.Effect) []Statement {
 func (p *Program) statementsWith(effects []ir.Effect) (list []Statement) {
 	for i := range effects {
 		e := &effects[i]
-		writes := e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite
+		writes := isRowWrite(e)
 		if e.Statement == nil && !writes && e.Kind != catalog.Read {
 			continue
 		}
@@ -107,20 +107,22 @@ func formOf(e *ir.Effect) StatementForm {
 
 // defers reports whether e writes to a table with a constraint that is checked at the commit.
 func (p *Program) defers(e *ir.Effect) bool {
-	return (e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite) && p.prog.Store.Schema().Defers(e.Table)
+	return isRowWrite(e) && p.prog.Store.Schema().Defers(e.Table)
 }
 
-// StoresMessage reports whether the call of s adds a row to an outbox. An insert counts if a relay reads
-// its table, or if the table is named like an outbox.
+func isRowWrite(e *ir.Effect) bool { return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite }
+
+// StoresMessage reports whether the call of s adds a row to an outbox. Any action that publishes counts.
+// So does an insert if a relay reads its table, or if the table is named like an outbox.
 func StoresMessage(s *edit.Site) bool {
 	actions, _ := actionsIn(s, s.Call)
 	return slices.ContainsFunc(actions, func(a action) bool {
-		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool {
-			return r.Table == a.effect.Table
-		})
 		if a.kind == publishes {
 			return true
 		}
+		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool {
+			return r.Table == a.effect.Table
+		})
 		isInsert := a.kind == writesRows && a.onlyInserts()
 		return isInsert && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
 	})

@@ -58,7 +58,7 @@ func (p *Program) observe(rule func(*check.Pass)) observations {
 			s.Calls = []ir.Call{s.At}
 		}
 		if leaf := s.Calls[len(s.Calls)-1].Node; why.IsValid() {
-			all[leaf] = append(all[leaf], observation{s, why})
+			all[leaf] = append(all[leaf], observation{Site: s, Reason: why})
 		}
 	}
 	rule(pass)

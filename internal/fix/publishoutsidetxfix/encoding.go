@@ -26,8 +26,8 @@ const (
 	asBase64 encoding = "/base64"
 )
 
-// encoding returns the encoding of the new rows of c.
-func (c *storedCall) encoding() encoding {
+// rowEncoding returns the encoding of the new rows of c.
+func (c *storedCall) rowEncoding() encoding {
 	values := c.encoded()
 	if len(values) > 1 && slices.ContainsFunc(values, func(v *value) bool { return ssax.IsString(v.typ) }) {
 		return asBase64
@@ -49,8 +49,8 @@ func (enc encoding) typeOf(v *value) types.Type {
 // A text such as "plan" is also valid base64. A row that does not name its encoding therefore fails,
 // and stays, until the user has completed its type.
 func (rt *route) sendCases(e *edit.Edits, name string, c *storedCall) string {
-	current := rt.sendCase(e, name, c, c.encoding())
-	if c.encoding() == unnamed {
+	current := rt.sendCase(e, name, c, c.rowEncoding())
+	if c.rowEncoding() == unnamed {
 		return current
 	}
 	advice := fmt.Sprintf("say which deliverylint wrote this row: "+

@@ -199,7 +199,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	if carriers != nil {
 		r.way, r.tx = facts.ByContext, nil
 	}
-	name, isNew := rt.nameFor(stored, r.way)
+	name, isNew := rt.storeFuncName(stored, r.way)
 	r.call = func(e *edit.Edits, at *place) string {
 		args := []string{at.anyContext(e)}
 		if r.way == facts.ByParam {
@@ -226,7 +226,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		}
 		var err error
 		if isNew {
-			err = rt.add(change, name, stored, r.way)
+			err = rt.addCall(change, name, stored, r.way)
 		}
 		if !out.runsInOrder() {
 			err = cmp.Or(err, out.addOrdered(change, job))

@@ -41,14 +41,14 @@ type route struct {
 	// isGlobal reports whether the relay can name the publisher. If not, it takes it as a parameter.
 	isGlobal bool
 	client   client
-	// program names the variable that tells apart the programs which contain the route, or is "".
-	program string
+	// programVar names the variable that tells apart the programs which contain the route, or is "".
+	programVar string
 	// prefix starts the Type of the route's rows.
 	prefix string
 	// number ends the generated names, as in outboxRoute2. It is "" for the first route of a package.
 	number string
-	// file holds the generated code. For a new route, it is nil until add creates it.
-	file *edit.File
+	// relayFile holds the generated code. For a new route, it is nil until addCall creates it.
+	relayFile *edit.File
 	// exists reports whether an earlier fix has written and started the route.
 	exists bool
 }
@@ -68,7 +68,7 @@ func routeOf(publish *edit.Site, out *calledOutbox) (*route, error) {
 	programVar := "OutboxProgram" + rt.number
 	needsVar := !rt.exists && len(programsOf(publish)) > 1
 	if needsVar || rt.Types.Scope().Lookup(programVar) != nil {
-		rt.program = programVar
+		rt.programVar = programVar
 	}
 	return rt, cmp.Or(rt.checkChannel(), rt.checkState(publish.File, publish.Body().List), rt.checkSetters())
 }
@@ -114,7 +114,7 @@ func (rt *route) findPublisher() (label string, err error) {
 }
 
 // findExisting looks for the constant with which an earlier fix has declared rt.prefix.
-// If there is one, it sets rt.exists, rt.number and rt.file.
+// If there is one, it sets rt.exists, rt.number and rt.relayFile.
 func (rt *route) findExisting() {
 	scope := rt.Types.Scope()
 	for _, name := range scope.Names() {
@@ -122,7 +122,7 @@ func (rt *route) findExisting() {
 		number, isRoute := strings.CutPrefix(name, routeConst)
 		if isConst && isRoute && constant.Val().ExactString() == strconv.Quote(rt.prefix) {
 			rt.exists, rt.number = true, number
-			rt.file = rt.Package.File(rt.Fset.Position(constant.Pos()).Filename)
+			rt.relayFile = rt.Package.File(rt.Fset.Position(constant.Pos()).Filename)
 		}
 	}
 }

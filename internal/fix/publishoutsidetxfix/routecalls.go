@@ -42,11 +42,11 @@ const (
 // messageType returns the expression for the Type of the rows that the named store function writes.
 func (rt *route) messageType(name string, enc encoding) string {
 	prefix := routeConst + rt.number + " + "
-	name = strings.TrimPrefix(name, storePrefix) + string(enc)
-	if rt.program != "" {
-		return prefix + rt.program + " + " + strconv.Quote(":"+name)
+	suffix := strings.TrimPrefix(name, storePrefix) + string(enc)
+	if rt.programVar != "" {
+		return prefix + rt.programVar + " + " + strconv.Quote(":"+suffix)
 	}
-	return prefix + strconv.Quote(name)
+	return prefix + strconv.Quote(suffix)
 }
 
 // storeFunc returns the declaration of the store function for c. way says how it gets its transaction.
@@ -60,7 +60,7 @@ func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.
 		findTx = "tx, ok := ctx.Value(" + outbox + ".TxKey{}).(" + txType + ")\nif !ok " +
 			edit.Braced(`return fmt.Errorf("the context carries no %T", tx)`)
 	}
-	fields := []string{"Type: " + rt.messageType(name, c.encoding())}
+	fields := []string{"Type: " + rt.messageType(name, c.rowEncoding())}
 	for _, v := range c.values {
 		params = append(params, v.name+" "+e.Type(v.typ))
 		if v.field != "" {
@@ -95,7 +95,7 @@ func (c *storedCall) encodeStmts(e *edit.Edits) string {
 	operand := values[0].name
 	if len(values) > 1 {
 		pairs := slicex.Map(values, func(v *value) string {
-			return strconv.Quote(phrase.UpperFirst(v.name)) + ": " + convert(e, v.name, v.typ, c.encoding().typeOf(v))
+			return strconv.Quote(phrase.UpperFirst(v.name)) + ": " + convert(e, v.name, v.typ, c.rowEncoding().typeOf(v))
 		})
 		operand = "map[string]interface{}{" + strings.Join(pairs, ", ") + "}"
 	}

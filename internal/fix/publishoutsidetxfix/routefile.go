@@ -43,17 +43,18 @@ const storePrefix = "enqueue"
 var publishWords = regexp.MustCompile(
 	`^(?i:publish|enqueue|send|write|emit|produce)(Messages?|Msg)?([A-Z].*?)??(?:WithContext|Context)?$`)
 
-// nameFor returns the name of the store function for c, and whether the route still lacks that function.
+// storeFuncName returns the name of the store function for c, and whether the route still lacks that function.
 // Calls for which the same code is generated get the same name.
-func (rt *route) nameFor(c *storedCall, way facts.TxSource) (name string, isNew bool) {
+func (rt *route) storeFuncName(c *storedCall, way facts.TxSource) (name string, isNew bool) {
 	base := storePrefix + phrase.UpperFirst(rt.subjectOf(c))
-	for _, name := range rt.Types.Scope().Names() {
-		if strings.HasPrefix(name, base) && rt.has(name, c, way) {
-			return name, false
+	for _, declared := range rt.Types.Scope().Names() {
+		if strings.HasPrefix(declared, base) && rt.hasCall(declared, c, way) {
+			return declared, false
 		}
 	}
 	scratch := rt.Edits()
-	purpose := fmt.Sprint(rt.prefix, way, rt.storeFunc(scratch, "", c, way), rt.sendCase(scratch, "", c, c.encoding()))
+	store, send := rt.storeFunc(scratch, "", c, way), rt.sendCase(scratch, "", c, c.rowEncoding())
+	purpose := fmt.Sprint(rt.prefix, way, store, send)
 	return rt.NameFor(base, purpose), true
 }
 
@@ -69,39 +70,39 @@ func (rt *route) subjectOf(c *storedCall) string {
 	return cmp.Or(publishWords.ReplaceAllString(callee, "$2"), "Message")
 }
 
-// has reports whether the route's file already has the named store function for c, and the case that sends
+// hasCall reports whether the route's file already has the named store function for c, and the case that sends
 // its rows. It compares the code, apart from white space, since the user may have edited the file.
-func (rt *route) has(name string, c *storedCall, way facts.TxSource) bool {
-	if rt.file == nil || !rt.exists {
+func (rt *route) hasCall(name string, c *storedCall, way facts.TxSource) bool {
+	if rt.relayFile == nil || !rt.exists {
 		return false
 	}
 	squeeze := func(code string) string { return strings.Join(strings.Fields(code), "") }
-	text, scratch := squeeze(string(rt.file.Text)), rt.file.Edits()
+	text, scratch := squeeze(string(rt.relayFile.Text)), rt.relayFile.Edits()
 	_, store, _ := strings.Cut(rt.storeFunc(scratch, name, c, way), "\nfunc ") // without its comment
 	return strings.Contains(text, squeeze(store)) &&
-		strings.Contains(text, squeeze(rt.sendCase(scratch, name, c, c.encoding())))
+		strings.Contains(text, squeeze(rt.sendCase(scratch, name, c, c.rowEncoding())))
 }
 
-// add adds to the route's file the named store function for c, and the cases that send its rows.
-func (rt *route) add(change *edit.Change, name string, c *storedCall, way facts.TxSource) error {
+// addCall adds to the route's file the named store function for c, and the cases that send its rows.
+func (rt *route) addCall(change *edit.Change, name string, c *storedCall, way facts.TxSource) error {
 	if err := rt.ensureFile(); err != nil {
 		return err
 	}
 	const caseOrder, funcOrder = 1, 2 // see [edit.Edits.Insert]
-	for dispatch := range edit.All[*ast.SwitchStmt](rt.file.Syntax) {
-		if dispatch.Tag != nil && rt.file.Source(dispatch.Tag) == "m.Type" {
-			e := change.In(rt.file)
+	for dispatch := range edit.All[*ast.SwitchStmt](rt.relayFile.Syntax) {
+		if dispatch.Tag != nil && rt.relayFile.Source(dispatch.Tag) == "m.Type" {
+			e := change.In(rt.relayFile)
 			e.Insert(dispatch.Body.Rbrace, caseOrder, rt.sendCases(e, name, c)+"\n")
-			e.Insert(rt.file.Syntax.FileEnd, funcOrder, "\n"+rt.storeFunc(e, name, c, way)+"\n")
+			e.Insert(rt.relayFile.Syntax.FileEnd, funcOrder, "\n"+rt.storeFunc(e, name, c, way)+"\n")
 			return nil
 		}
 	}
 	return errors.New("outboxSender" + rt.number + " no longer switches on the type of a message")
 }
 
-// ensureFile creates rt.file if the route is new.
+// ensureFile creates rt.relayFile if the route is new.
 func (rt *route) ensureFile() error {
-	if rt.file != nil {
+	if rt.relayFile != nil {
 		return nil
 	}
 	if rt.exists {
@@ -112,7 +113,7 @@ func (rt *route) ensureFile() error {
 		return err
 	}
 	for _, base := range []string{"relay", "outbox_relay"} {
-		if rt.file = rt.Create(base+rt.number+".go", text); rt.file != nil {
+		if rt.relayFile = rt.Create(base+rt.number+".go", text); rt.relayFile != nil {
 			return nil
 		}
 	}
@@ -154,7 +155,7 @@ type routeData struct {
 	Imports  string // the import specs, one on each line
 	N        string // route.number
 	Prefix   string // route.prefix
-	Program  string // route.program
+	Program  string // route.programVar
 	Start    string // the name of the start function
 	Outbox   string // the name of the outbox package
 	Driver   string // the name of the database library
@@ -196,7 +197,7 @@ func (rt *route) templateData() routeData {
 		Package:  rt.Types.Name(),
 		N:        rt.number,
 		Prefix:   rt.prefix,
-		Program:  rt.program,
+		Program:  rt.programVar,
 		Start:    rt.startFunc(),
 		Outbox:   qualify(rt.outbox.Package),
 		Driver:   rt.outbox.driver.Name,

@@ -118,7 +118,7 @@ func (rt *route) mainOf(p *edit.Package) *edit.Func {
 
 // nameProgram gives the messages of the program p their own type, if others contain the route too.
 func (rt *route) nameProgram(change *edit.Change, p *edit.Package) error {
-	if rt.program == "" {
+	if rt.programVar == "" {
 		return nil
 	}
 	main := rt.mainOf(p)
@@ -130,7 +130,7 @@ func (rt *route) nameProgram(change *edit.Change, p *edit.Package) error {
 		name = strings.SplitN(name, "/", n+1)[n] // the route has the rest, and the type is limited to 255 characters
 	}
 	e := change.In(main.File)
-	e.Insert(main.Node.(*ast.FuncDecl).Body.Lbrace+1, 1, fmt.Sprintf("\n\t%s.%s = %q", e.Import(rt.Types.Path()), rt.program, name))
+	e.Insert(main.Node.(*ast.FuncDecl).Body.Lbrace+1, 1, fmt.Sprintf("\n\t%s.%s = %q", e.Import(rt.Types.Path()), rt.programVar, name))
 	return nil
 }
 

@@ -35,7 +35,8 @@ func (p *planner) startingCalls(findings []token.Position) []ir.Call {
 }
 
 // withLaterPublishes adds the publishing calls that follow each reported one in its
-// function. Some are reported only after the first has been fixed.
+// function. Some are reported only after the first has been fixed. It goes by source lines, so it may
+// add a call from another branch, and leaves unwired one that follows only in the next round of a loop.
 func (p *planner) withLaterPublishes(reported []ir.Call) []ir.Call {
 	calls := slices.Clone(reported)
 	for _, first := range reported {

@@ -301,7 +301,7 @@ func (p *planner) refuse(at token.Position, name string, reason error, calls ...
 
 // note adds a line for the user to the plan, unless the plan has that line already.
 func (p *planner) note(at token.Position, text string) {
-	if text = at.String() + ": " + text; !slices.Contains(p.plan.Notes, text) {
-		p.plan.Notes = append(p.plan.Notes, text)
+	if line := at.String() + ": " + text; !slices.Contains(p.plan.Notes, line) {
+		p.plan.Notes = append(p.plan.Notes, line)
 	}
 }
