@@ -110,10 +110,6 @@ func (p *Program) describedActions(x step) (list []action) {
 	return list
 }
 
-func (p *Program) newStepWalker() *stepWalker {
-	return &stepWalker{Program: p, inert: map[phasedFunc]bool{}, extra: map[phasedFunc]bool{}}
-}
-
 // mayUseTableOf reports whether the statement a may read or write the table that other writes.
 func (p *Program) mayUseTableOf(a, other action) bool {
 	tables, written := []string{a.effect.Table}, p.Table(other.effect.Table)

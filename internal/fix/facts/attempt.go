@@ -88,6 +88,10 @@ type stepWalker struct {
 	extra map[phasedFunc]bool
 }
 
+func (p *Program) newStepWalker() *stepWalker {
+	return &stepWalker{Program: p, inert: map[phasedFunc]bool{}, extra: map[phasedFunc]bool{}}
+}
+
 // A phasedFunc is a function with the phase in which it is called.
 type phasedFunc struct {
 	f    *ir.Func
@@ -197,15 +201,4 @@ func (p *Program) ownEffects(c ir.Call) (effects Effects) {
 		effects |= p.classify(c.Node, &e)
 	}
 	return effects
-}
-
-// passesThrough reports whether path includes one of the calls.
-func passesThrough(path, calls []ir.Call) bool {
-	return slices.ContainsFunc(path, func(c ir.Call) bool { return slices.Contains(calls, c) })
-}
-
-// sharedCalls returns the number of calls with which both paths begin.
-func sharedCalls(a, b []ir.Call) int {
-	n, _ := ir.CommonPrefix(a, b)
-	return n
 }

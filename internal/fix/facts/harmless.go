@@ -250,3 +250,14 @@ func MayRollBack(s *edit.Site) error {
 		return nil
 	})
 }
+
+// passesThrough reports whether path includes one of the calls.
+func passesThrough(path, calls []ir.Call) bool {
+	return slices.ContainsFunc(path, func(c ir.Call) bool { return slices.Contains(calls, c) })
+}
+
+// sharedCalls returns the number of calls with which both paths begin.
+func sharedCalls(a, b []ir.Call) int {
+	n, _ := ir.CommonPrefix(a, b)
+	return n
+}
