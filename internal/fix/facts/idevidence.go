@@ -32,7 +32,7 @@ import (
 func evidenceFor(s *edit.Site, owner, field *types.Var, use guard.FieldUse) IDEvidence {
 	typeName := typeWords(heuristic.Words(heuristic.Unqualified(edit.TypeName(owner.Type()))))
 	subject := subjectOf(field)
-	table := cmp.Or(subject, strings.Join(typeName, "_")) + "s" // "events" for EventID and for Event.ID
+	entity := cmp.Or(subject, strings.Join(typeName, "")) // "event" for EventID and for Event.ID
 	supply := idSupplyOf(s.Module, owner, field)
 	switch {
 	case namesOtherEntity(owner, field):
@@ -41,7 +41,7 @@ func evidenceFor(s *edit.Site, owner, field *types.Var, use guard.FieldUse) IDEv
 		return ByNameOnly
 	case len(origin.OmittedIn(s.Module, field)) > 0:
 		return ByNameOnly // a producer leaves the field empty
-	case len(Of(s.Package).Writes(table)) > 0:
+	case Of(s.Package).writesTableOf(entity):
 		return ByNameOnly // the ID may be that of a row, as in a service that sells tickets for events
 	case supply == freshPerMessage && (typeName.isEvent() || subject != ""):
 		return ByProducer // but not for Order.ID, which is generated once for all messages about the order
@@ -53,6 +53,18 @@ func evidenceFor(s *edit.Site, owner, field *types.Var, use guard.FieldUse) IDEv
 		return OfEnvelope
 	}
 	return ByNameOnly // BetSettled.EventID, for example, may identify a sports event
+}
+
+// writesTableOf reports whether a SQL statement changes a table that is named after the entity, in the
+// singular or the plural. It misses a table that only an ORM writes, whose IDs may then rank too high.
+func (p *Program) writesTableOf(entity string) bool {
+	names := []string{entity, heuristic.EntityName(entity)} // an EventRecord may be in event_records or events
+	for table := range p.writesByTable() {
+		if slices.Contains(names, heuristic.EntityName(table)) {
+			return true
+		}
+	}
+	return false
 }
 
 // subjectOf returns what the name of a field says that it identifies: "order" for OrderID, and "" for ID.
