@@ -131,17 +131,15 @@ func (ls leftoverSearch) outlivesMessage(v *types.Var, stmt ast.Stmt) bool {
 // containerPackages lists the packages whose methods are assumed to change their receiver.
 var containerPackages = []string{"bytes", "strings", "container/list"}
 
-// changedContainers returns the channels that a simple statement receives from, and the maps, buffers
-// and lists that its calls may change.
+// changedContainers returns the channels that stmt receives from, and the maps, buffers and lists that
+// its calls may change. A range over a channel, and any receive in the function of a receive loop, are
+// assumed to get messages, and are left out.
 func (ls leftoverSearch) changedContainers(stmt ast.Stmt) (list []ast.Expr) {
-	if !edit.IsSimpleStmt(stmt) {
-		return nil
-	}
 	file := ls.fn.File
-	for x := range edit.All[ast.Expr](stmt) {
+	for _, x := range exprsOf(stmt) {
 		switch x := x.(type) {
 		case *ast.UnaryExpr:
-			if x.Op == token.ARROW && !ls.hasReceiveLoop { // a receive loop gets its messages that way
+			if x.Op == token.ARROW && !ls.hasReceiveLoop {
 				list = append(list, x.X)
 			}
 		case *ast.CallExpr:
@@ -155,6 +153,19 @@ func (ls leftoverSearch) changedContainers(stmt ast.Stmt) (list []ast.Expr) {
 			}
 		}
 	}
+	return list
+}
+
+// exprsOf returns the expressions of stmt and all their parts. For an if, a loop or a switch, it leaves
+// out the nested statements.
+func exprsOf(stmt ast.Stmt) (list []ast.Expr) {
+	ast.Inspect(stmt, func(n ast.Node) bool {
+		if x, ok := n.(ast.Expr); ok {
+			list = slices.AppendSeq(list, edit.All[ast.Expr](x))
+			return false
+		}
+		return n == stmt || !edit.Is[ast.Stmt](n)
+	})
 	return list
 }
 

@@ -66,6 +66,8 @@ func TestMayRepeat(t *testing.T) {
 		{"alias", `p := &last; *p = e.ID; work(e)`, "", "*p"},
 		{"total of the failures", `if work(e) != nil { func() { total++ }() }`, "", "total"},
 		{"value from a channel", `e.Note = <-mails; work(e)`, "", "mails"},
+		{"channel in a condition", `if <-mails == "" { return nil }; work(e)`, "", "mails"},
+		{"channel in a return", `next := func() string { return <-mails }; e.Note = next(); work(e)`, "", "mails"},
 		{"all rows of an owner", `if e.Note == "" { return insert(e) }; work(e)`,
 			`_, err := db.Exec("UPDATE seats SET status = 'free' WHERE owner = $1 AND status = 'held'", e.ID); return err`, "newer than"},
 		{"only a final state is protected", "", `_, err := db.Exec("UPDATE orders SET status = $2 WHERE id = $1 AND status <> 'cancelled'", e.ID, e.Note); return err`, "newer"},
