@@ -4,9 +4,11 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -32,7 +34,8 @@ type step struct {
 	phase phase
 }
 
-// A phase says when a step runs, relative to the call of its attempt.
+// A phase says when a step runs, relative to the call of its attempt. In a loop, it describes a single
+// round; see [attempt.sharesItemLoop].
 type phase uint8
 
 const (
@@ -50,6 +53,48 @@ func (x step) precedes(y step) bool {
 // chainOf returns the chain from the handler of a to one of its steps.
 func (a attempt) chainOf(st step) *paths.Chain {
 	return &paths.Chain{Handler: a.Handler, Path: st.path, Tracer: a.Tracer}
+}
+
+// sharesItemLoop reports whether the step at path is in a loop that may run the attempt's call several
+// times for one message. The step may then have run before that call fails, whatever its phase:
+//
+//	for _, item := range m.Items { save(item); count(item) }
+func (a attempt) sharesItemLoop(path []ir.Call) bool {
+	for level, at := range a.Path {
+		if block := at.Func.BlockOf(at.Node); block >= 0 {
+			for _, head := range at.Func.Blocks[block].Loops {
+				if l := (irLoop{f: at.Func, head: head}); l.contains(path[level].Node) && !a.isMessageLoop(l) {
+					return true
+				}
+			}
+		}
+		if path[level] != at { // the paths have forked
+			break
+		}
+	}
+	return false
+}
+
+// isMessageLoop reports whether l receives or acknowledges a message. Such a loop is assumed to handle
+// another message in each round.
+func (a attempt) isMessageLoop(l irLoop) bool {
+	isInside := func(c ir.Call) bool { return l.contains(c.Node) }
+	acks := func(st step) bool {
+		return check.HasEffect(catalog.Ack)(st.Call) && slices.ContainsFunc(st.path, isInside)
+	}
+	return l.contains(a.Handler.Loop) || slices.ContainsFunc(a.steps, acks)
+}
+
+// An irLoop is the loop of f that starts at the block head.
+type irLoop struct {
+	f    *ir.Func
+	head int
+}
+
+// contains reports whether n, which may be nil, is an operation of l.
+func (l irLoop) contains(n *ir.Node) bool {
+	block := l.f.BlockOf(n)
+	return block >= 0 && cfg.InLoop(l.f, block, l.head)
 }
 
 // attemptsAt returns an attempt for each chain to the call at s.

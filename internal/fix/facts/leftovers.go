@@ -49,6 +49,9 @@ func (r retry) changedVariable(m *edit.Module) string {
 // failureSkips reports whether st follows the attempt's call in or below the function of that call,
 // and never runs if the call fails.
 func (r retry) failureSkips(st step) bool {
+	if r.sharesItemLoop(st.path) { // it may have run for an earlier item
+		return false
+	}
 	last := len(r.Path) - 1
 	follows := st.phase == afterCall && paths.OnPath(st.path, r.Path[last].Func)
 	return follows && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(st.path[:last+1]) == outcome.Never
@@ -60,7 +63,8 @@ func isAtomicWrite(n *ir.Node) bool {
 }
 
 // leftoverIn returns the first expression that f changes and that outlives the message, or nil.
-// syntax is the source of f. The function of the attempt's call is read only down to that call.
+// syntax is the source of f. The function of the attempt's call is read only down to the line of that
+// call, unless a loop may have run the rest for an earlier item of the message.
 func (a attempt) leftoverIn(m *edit.Module, f *ir.Func, syntax *edit.Func) ast.Expr {
 	level := slices.IndexFunc(a.Path, func(c ir.Call) bool { return c.Func == f })
 	search := leftoverSearch{
@@ -73,8 +77,9 @@ func (a attempt) leftoverIn(m *edit.Module, f *ir.Func, syntax *edit.Func) ast.E
 	if call := syntax.CallAt(a.Path[0].Node.Pos.Start()); search.hasReceiveLoop && call != nil {
 		search.perMessage = call.Innermost()
 	}
+	stopsAtCall := level == len(a.Path)-1 && !a.sharesItemLoop(a.Path)
 	for stmt := range edit.Own[ast.Stmt](syntax.Enclosing(syntax.Node).Body()) {
-		if level == len(a.Path)-1 && syntax.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
+		if stopsAtCall && syntax.Fset.Position(stmt.Pos()).Line > a.Path[level].Node.Pos.Line {
 			break
 		}
 		if target := search.changedBy(stmt); target != nil {
@@ -92,6 +97,8 @@ type leftoverSearch struct {
 	// hasReceiveLoop is set if fn receives its messages itself.
 	hasReceiveLoop bool
 	// perMessage is the code that runs anew for each message: the receive loop, or else all of fn.
+	// The innermost loop around the call is taken for the receive loop, so a local that only an outer one
+	// changes is missed.
 	perMessage ast.Node
 }
 

@@ -99,7 +99,7 @@ func (r retry) writes(st step) bool {
 func (r retry) checkTwice(st step) error {
 	effects, access := r.ownEffects(st.Call), st.Node.KeyAccess
 	switch {
-	case st.phase == afterCall: // the failed attempt does not get that far
+	case st.phase == afterCall && !r.sharesItemLoop(st.path): // the failed attempt does not get that far
 		return nil
 	case r.writes(st):
 		return r.checkWriteTwice(st)

@@ -43,6 +43,7 @@ func TestMayRepeat(t *testing.T) {
 		{"increment in another branch", `if e.Note == "" { return add(e) }; work(e)`, "", ""},
 		{"insert after a success", `if work(e) != nil { return nil }; db.Exec("INSERT INTO fees (id) VALUES ($1)", e.ID)`, "", ""},
 		{"pointer field of a local value", `var c struct{ note *string }; c.note = &e.Note; work(e)`, "", ""},
+		{"total after a success", "if work(e) != nil { return nil }\ntotal++", "", ""},
 		{"own list", `l := []struct{ n int }{}; l = append(l, counts[0]); l[0].n++; work(e)`, "", ""},
 		{"field of a new value", `c := &struct{ notes []string }{}; c.notes = nil; work(e)`, "", ""},
 
@@ -60,6 +61,8 @@ func TestMayRepeat(t *testing.T) {
 		{"map", `if seen[e.ID] { return nil }; seen[e.ID] = true; work(e)`, "", "map"},
 		{"variable", `if last == e.ID { return nil }; last = e.ID; work(e)`, "", "last"},
 		{"total in memory", "", `total += e.Cents; return free(e)`, "total"},
+		{"total of earlier items", "for range 2 { if work(e) != nil { return nil }\ntotal++ }", "", "total"},
+		{"increment for earlier items", `for range 2 { if work(e) != nil { return nil }; add(e) }`, "", "safe to repeat"},
 		{"total behind a pointer", `func(n *int) { *n += e.Cents }(&total); work(e)`, "", "*n"},
 		{"getter", `get := func() *int { return &total }; *get() += e.Cents; work(e)`, "", "get()"},
 		{"extended list", `l := append(counts, counts[0]); l[0].n++; work(e)`, "", "l[0]"},
