@@ -25,18 +25,18 @@ func (r *reader) branching(s span, own string) (Branching, bool) {
 		b.Results = append(b.Results, value)
 	}
 	for _, test := range tests {
-		l := r.leaves(test)
+		read := r.leaves(test)
 		switch {
-		case l.query, l.gap: // a subquery, or text that is not known
-			return b, false
-		case l.now, l.impure != "": // a value that differs in each execution
-			return b, false
+		case read.query, read.gap: // a subquery, or text that is not known
+			return Branching{}, false
+		case read.now, read.impure != "": // a value that differs in each execution
+			return Branching{}, false
 		}
-		for _, p := range l.params {
+		for _, p := range read.params {
 			b.Inputs = append(b.Inputs, Column{From: FromParam, Param: p.ord, ParamName: p.text})
 		}
-		for _, p := range l.cols {
-			b.Inputs = append(b.Inputs, r.reference(p, 0))
+		for _, column := range read.cols {
+			b.Inputs = append(b.Inputs, r.reference(column, 0))
 		}
 		b.Compared = append(b.Compared, r.compared(test)...)
 	}

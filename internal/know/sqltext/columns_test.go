@@ -72,18 +72,18 @@ func TestTriggers(t *testing.T) {
 		return "CREATE OR REPLACE FUNCTION f() RETURNS trigger AS $$ BEGIN " + body + "; RETURN NEW; END $$ LANGUAGE plpgsql;"
 	}
 	const trigger = "CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION f();"
-	touch, sets := function("NEW.c := now()"), &Trigger{Sets: []string{"c"}}
-	unread := &Trigger{Writes: true, Accumulates: true, Rejects: true, Unread: true}
+	touch, sets := function("NEW.c := now()"), &TriggerEffects{Sets: []string{"c"}}
+	unread := &TriggerEffects{Writes: true, Accumulates: true, Rejects: true, Unread: true}
 	for _, c := range []struct {
 		script string
-		want   *Trigger
+		want   *TriggerEffects
 	}{
 		{touch + trigger, sets},
 		{" | " + trigger + " | " + touch, sets},
 		{trigger, unread},
 		{function("PERFORM other()") + trigger, unread},
-		{touch + trigger + function("INSERT INTO log VALUES (NEW.c)"), &Trigger{Writes: true, Accumulates: true}},
-		{function("IF NEW.c = 0 THEN RAISE EXCEPTION 'no'; END IF") + trigger, &Trigger{Rejects: true}},
+		{touch + trigger + function("INSERT INTO log VALUES (NEW.c)"), &TriggerEffects{Writes: true, Accumulates: true}},
+		{function("IF NEW.c = 0 THEN RAISE EXCEPTION 'no'; END IF") + trigger, &TriggerEffects{Rejects: true}},
 		{touch + trigger + "DROP TRIGGER IF EXISTS g ON t", nil},
 		{touch + trigger + "DROP TRIGGER IF EXISTS g ON other", sets},
 		{touch + trigger + "ALTER TABLE t RENAME TO old; CREATE TABLE t (c int)", nil},
@@ -91,13 +91,12 @@ func TestTriggers(t *testing.T) {
 		{"CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW EXECUTE PROCEDURE moddatetime(c)", sets},
 		{"CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.c = now()", sets},
 		{"/*!50003 CREATE*/ /*!50003 TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.c = now() */;", sets},
-		{"CREATE TRIGGER g AFTER UPDATE ON t BEGIN UPDATE t SET c = 1; END", &Trigger{Sets: sets.Sets, Writes: true, Accumulates: true}},
+		{"CREATE TRIGGER g AFTER UPDATE ON t BEGIN UPDATE t SET c = 1; END", &TriggerEffects{Sets: sets.Sets, Writes: true, Accumulates: true}},
 		{"CREATE RULE g AS ON UPDATE TO t DO INSTEAD NOTHING", unread},
 	} {
-		var got *Trigger
+		var got *TriggerEffects
 		if all := tableT("CREATE TABLE t (c int);" + c.script).Triggers; len(all) > 0 {
-			got = &all[0]
-			got.Name, got.Verbs, got.PerRow = "", nil, false
+			got = &all[0].TriggerEffects
 		}
 		if !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s\n got %+v\nwant %+v", c.script, got, c.want)

@@ -60,7 +60,7 @@ func (r *ddlReader) alter() {
 		}
 	case r.accept("INDEX"):
 		if t, name := r.index(); t != nil && r.accept("RENAME") && r.accept("TO") {
-			t.renameKey(rename{name, r.word()})
+			t.renameKey(rename{from: name, to: r.word()})
 		}
 	case r.accept("TYPE"):
 		r.alterType()
@@ -108,7 +108,7 @@ func (r *ddlReader) alterTable(t *tableDef) {
 		}
 	case "CHANGE": // MySQL: CHANGE old new type
 		from := r.word()
-		t.renameColumn(rename{from, strings.ToLower(r.peek(0).text)})
+		t.renameColumn(rename{from: from, to: strings.ToLower(r.peek(0).text)})
 		r.column(t)
 	case "DROP":
 		if isColumn {
@@ -166,9 +166,9 @@ func (r *ddlReader) renameInTable(t *tableDef) {
 	from := r.word()
 	r.accept("TO")
 	if isKey {
-		t.renameKey(rename{from, r.word()})
+		t.renameKey(rename{from: from, to: r.word()})
 	} else {
-		t.renameColumn(rename{from, r.word()})
+		t.renameColumn(rename{from: from, to: r.word()})
 	}
 }
 
@@ -199,9 +199,9 @@ func (r *ddlReader) spRename() {
 	oldName, parent, grandparent := path[0], path[1], path[2]
 
 	change := rename{from: oldName, to: newName}
-	switch table := r.db.lookup(objectName{schemaName(parent), oldName}); {
+	switch table := r.db.lookup(objectName{schema: schemaName(parent), name: oldName}); {
 	case objectType == "column":
-		r.db.table(objectName{schemaName(grandparent), parent}).renameColumn(change)
+		r.db.table(objectName{schema: schemaName(grandparent), name: parent}).renameColumn(change)
 	case table != nil:
 		r.db.move(table, objectName{name: newName})
 	default:

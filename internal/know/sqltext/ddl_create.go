@@ -23,7 +23,7 @@ func (r *ddlReader) create() {
 	case r.accept("FUNCTION", "PROCEDURE", "PROC", "EVENT"):
 		name := r.objectName().name
 		r.db.definitions[name] = r.toks
-		r.db.routines[name] = r.toks
+		r.db.uncalled[name] = r.toks
 		r.toks = nil // the body takes effect only when the routine is called
 	}
 }

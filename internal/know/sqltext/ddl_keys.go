@@ -52,17 +52,17 @@ func (r *ddlReader) skipToClause(words ...string) {
 //	UNIQUE KEY by_a (a)     -- MySQL names the key here
 //	UNIQUE USING INDEX by_a -- PostgreSQL takes over an index, and renames it
 func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
-	nulls := r.nullTreatment()
+	keyName, nulls := name, r.nullTreatment()
 	r.skip("KEY", "INDEX", "CLUSTERED", "NONCLUSTERED", "IF", "NOT", "EXISTS")
 	if !r.accept("USING") {
-		name = cmp.Or(r.word(), name)
+		keyName = cmp.Or(r.word(), name)
 	} else if r.accept("INDEX") {
 		index := r.word()
 		t.open = t.open || t.keyIndex(index) < 0
-		t.renameKey(rename{index, cmp.Or(name, index)})
+		t.renameKey(rename{from: index, to: cmp.Or(name, index)})
 		return
 	}
-	if k := r.key(t, kind, name); k != nil {
+	if k := r.key(t, kind, keyName); k != nil {
 		k.traits |= nulls
 	}
 }

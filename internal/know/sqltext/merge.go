@@ -82,7 +82,7 @@ func (r *reader) mergeBranch(s span, branches *mergeBranches) {
 	case "DO": // DO NOTHING: later branches see only the rows that fail the test
 		if isMatched {
 			negated := conditions{reader: r}
-			negated.terms(test, true, 0)
+			negated.terms(test, true /* not */, 0)
 			branches.notSkipped = append(branches.notSkipped, negated.out...)
 		}
 	case "DELETE":

@@ -191,7 +191,7 @@ type database struct {
 	computedDrops int         // the calls of dropFromAny
 
 	definitions    map[string][]token // of the routines
-	routines       map[string][]token // those that were not yet called
+	uncalled       map[string][]token // those that were not yet called
 	enums          map[string]enum
 	triggers       []*triggerDef
 	triggersByName map[triggerKey]*triggerDef
@@ -203,7 +203,7 @@ type database struct {
 func newDatabase() *database {
 	return &database{
 		tables: map[objectName][]*tableDef{}, namesakes: map[string]tableSet{}, owners: map[objectName]tableSet{},
-		definitions: map[string][]token{}, routines: map[string][]token{},
+		definitions: map[string][]token{}, uncalled: map[string][]token{},
 		enums: map[string]enum{}, triggersByName: map[triggerKey]*triggerDef{},
 	}
 }

@@ -166,8 +166,8 @@ func DeferringNames(script string) (names []string) {
 
 // call applies the body of a routine the first time it is called.
 func (db *database) call(name string, depth int) {
-	body := db.routines[name]
-	delete(db.routines, name)
+	body := db.uncalled[name]
+	delete(db.uncalled, name)
 	if as := slices.IndexFunc(body, func(t token) bool { return t.up == "AS" }); as >= 0 && as+1 < len(body) && body[as+1].kind == isString {
 		db.runScript(body[as+1].text, depth)
 	} else {

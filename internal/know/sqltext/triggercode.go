@@ -1,16 +1,17 @@
 package sqltext
 
-// A triggerCode finds the effects of the code that triggers run, and returns them as a [Trigger] without
-// a name or verbs. It does not parse the procedural languages. It scans the tokens for assignments, writes,
-// errors and calls, and assumes that each of them may run. Calls are not followed, but set Trigger.Unread.
+// A triggerCode finds the effects of the code that triggers run. It does not parse the procedural languages.
+// It scans the tokens for assignments, writes, errors and calls, and assumes that each of them may run.
+// Calls are not followed, but make the effects Unread. In an expression, a function that no script
+// defines is taken for a built-in one without effects.
 type triggerCode struct {
-	definitions map[string][][]token // of each routine, in all histories
-	effects     map[string]Trigger   // of the functions that were read
+	definitions map[string][][]token      // of each routine, in all histories
+	effects     map[string]TriggerEffects // of the functions that were read
 }
 
 // newTriggerCode returns a triggerCode that knows the routines of all the databases.
 func newTriggerCode(all []*database) triggerCode {
-	code := triggerCode{definitions: map[string][][]token{}, effects: map[string]Trigger{}}
+	code := triggerCode{definitions: map[string][][]token{}, effects: map[string]TriggerEffects{}}
 	for _, db := range all {
 		for name, definition := range db.definitions {
 			code.definitions[name] = append(code.definitions[name], definition)
@@ -20,7 +21,7 @@ func newTriggerCode(all []*database) triggerCode {
 }
 
 // ofFunction returns the combined effects of all definitions of the named function.
-func (c triggerCode) ofFunction(name string) Trigger {
+func (c triggerCode) ofFunction(name string) TriggerEffects {
 	effects, ok := c.effects[name]
 	if ok {
 		return effects
@@ -37,7 +38,7 @@ func (c triggerCode) ofFunction(name string) Trigger {
 }
 
 // ofBody returns the effects of the statements in body.
-func (c triggerCode) ofBody(body []token) (effects Trigger) {
+func (c triggerCode) ofBody(body []token) (effects TriggerEffects) {
 	t := &text{toks: body}
 	for i, tok := range body {
 		before, after := t.at(i-1).up, t.at(i+1).up

@@ -17,14 +17,20 @@ type Trigger struct {
 	Name string
 	// Verbs are the statements that fire it.
 	Verbs []Verb
+	// PerRow reports whether it is known to run only for the rows that a statement changes.
+	PerRow bool
+	TriggerEffects
+}
+
+// TriggerEffects describes what the code of a trigger may do.
+type TriggerEffects struct {
 	// Sets lists the columns that it may assign.
 	Sets []string
 	// Writes reports whether it may change other rows, or notify.
 	Writes bool
 	// Accumulates is like Writes, but leaves out an UPDATE that only stores the time.
+	// Neither covers an assignment to the row itself, even one such as NEW.version := OLD.version + 1.
 	Accumulates bool
-	// PerRow reports whether it is known to run only for the rows that a statement changes.
-	PerRow bool
 	// Rejects reports whether it may raise an error.
 	Rejects bool
 	// Unread reports whether it runs code that is not known, and so may set any column.
@@ -36,8 +42,9 @@ type Trigger struct {
 func (t Trigger) MaySet(column string) bool { return t.Unread || slices.Contains(t.Sets, column) }
 
 // include adds the effects of other code.
-func (t *Trigger) include(other Trigger) {
-	t.Sets, t.Unread = append(t.Sets, other.Sets...), t.Unread || other.Unread
+func (t *TriggerEffects) include(other TriggerEffects) {
+	t.Sets = append(t.Sets, other.Sets...)
+	t.Unread = t.Unread || other.Unread
 	t.Writes = t.Writes || other.Writes || t.Unread
 	t.Accumulates = t.Accumulates || other.Accumulates || t.Unread
 	t.Rejects = t.Rejects || other.Rejects || t.Unread
@@ -86,7 +93,7 @@ func (r *ddlReader) createTrigger() {
 
 // createRule applies what follows CREATE RULE. A rule can replace the statement.
 func (r *ddlReader) createRule() {
-	def := &triggerDef{Trigger: Trigger{Name: r.word(), Unread: true}}
+	def := &triggerDef{Trigger: Trigger{Name: r.word(), TriggerEffects: TriggerEffects{Unread: true}}}
 	if r.skipTo("TO"); r.accept("TO") {
 		r.db.addTrigger(def, r.objectName())
 	}
@@ -98,9 +105,10 @@ func (db *database) addTrigger(def *triggerDef, on objectName) {
 		def.Verbs = []Verb{VerbInsert, VerbUpdate, VerbDelete}
 	}
 	def.table = cmp.Or(db.lookup(on), &tableDef{objectName: on}) // another history may create it
-	db.dropTrigger(triggerKey{def.Name, def.table})
+	key := triggerKey{name: def.Name, table: def.table}
+	db.dropTrigger(key)
 	db.triggers = append(db.triggers, def)
-	db.triggersByName[triggerKey{def.Name, def.table}] = def
+	db.triggersByName[key] = def
 	db.triggersByName[triggerKey{name: def.Name}] = def
 }
 
@@ -138,7 +146,7 @@ func attachTriggers(tables map[string]*Table, all []*database) {
 				def.include(code.ofFunction(def.function))
 			}
 			if isComputedName(def.table.name) {
-				anywhere.include(def.Trigger)
+				anywhere.include(def.TriggerEffects)
 				anywhere.Verbs = append(anywhere.Verbs, def.Verbs...)
 			} else if t := tables[def.table.name]; t != nil {
 				t.Triggers = append(t.Triggers, def.Trigger)
