@@ -173,7 +173,7 @@ func writeSenders(t *testing.T, page *bytes.Buffer) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cell := func(part catalog.RequestPart) string {
+	cell := func(part catalog.WebhookPart) string {
 		if part.Header != "" {
 			return "header " + codeList([]string{part.Header})
 		}

@@ -97,14 +97,6 @@ func (c *Callback) RunsTask() bool { return c.InPlace() || c.Runs == Concurrentl
 // Recurs reports whether the task runs again and again.
 func (c *Callback) Recurs() bool { return c.Runs == Periodically || c.Runs == OnSchedule }
 
-// Unversioned returns s without the major version in its import path.
-func (s Symbol) Unversioned() Symbol {
-	if strings.Contains(s.Package, "/v") { // much cheaper than the search
-		s.Package, _ = splitMajor(s.Package)
-	}
-	return s
-}
-
 // CallbackOf returns the description of a function or method, which is zero if there is none.
 func CallbackOf(fn Symbol) Callback {
 	key := fn.Unversioned()
@@ -160,12 +152,12 @@ type callbackGroup struct {
 // callbackFields are the keys of a group. They have no help text, since users do not write them.
 var callbackFields = []field[callbackGroup]{
 	wordField("runs", "",
-		[]string{"once", "each", "retried", "concurrently", "periodically", "scheduled", "on-demand", "later"},
+		spellings(Once, ForEach, UntilSuccess, Concurrently, Periodically, OnSchedule, OnDemand, Later),
 		func(g *callbackGroup) *Timing { return &g.Runs }),
-	wordField("until", "", []string{"accepted", "refused"}, func(g *callbackGroup) *Stop { return &g.Until }),
-	wordField("skips", "", []string{"when-busy", "same-key", "after-first", "sometimes"},
+	wordField("until", "", spellings(UntilAccepted, UntilRefused), func(g *callbackGroup) *Stop { return &g.Until }),
+	wordField("skips", "", spellings(SkipsWhenBusy, SkipsSameKey, SkipsAfterFirst, SkipsSometimes),
 		func(g *callbackGroup) *Skipping { return &g.Skips }),
-	wordField("result", "", []string{"returned", "group", "task", "job"},
+	wordField("result", "", spellings(ToCaller, ToGroup, ToTask, ToJob),
 		func(g *callbackGroup) *Destination { return &g.Result }),
 	textField("refusal", "", func(g *callbackGroup) *string { return &g.Refusal }),
 	truthField("parallel", "", func(g *callbackGroup) *bool { return &g.Parallel }),
@@ -175,4 +167,13 @@ var callbackFields = []field[callbackGroup]{
 	truthField("waits", "", func(g *callbackGroup) *bool { return &g.Waits }),
 	truthField("starts", "", func(g *callbackGroup) *bool { return &g.Starts }),
 	{key: "funcs", put: func(p *problems, g *callbackGroup, v pair) { g.funcs = p.texts(v) }},
+}
+
+// spellings returns the words that stand for the values in a file.
+func spellings[S ~string](values ...S) []string {
+	words := make([]string, len(values))
+	for i, v := range values {
+		words[i] = string(v)
+	}
+	return words
 }

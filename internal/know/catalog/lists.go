@@ -30,7 +30,7 @@ const (
 // Web frameworks and Lambda.
 const (
 	PendingStatuses   List = "pending-statuses"   // set a status that a later call replaces
-	FinalStatuses     List = "final-statuses"     // send their status at once, unless they are among those
+	FinalStatuses     List = "final-statuses"     // send their status at once, unless they are PendingStatuses
 	StatusReaders     List = "status-readers"     // are named like a response, but only inspect it
 	ErrorNotes        List = "error-notes"        // set no status, and leave a failure to middleware
 	NotingHandlers    List = "noting-handlers"    // are the types of that middleware
@@ -240,13 +240,15 @@ type listItem struct {
 	anyStart, anyEnd bool
 }
 
+// lists returns the contents of lists.yaml. A test checks that it has exactly the lists above.
 var lists = sync.OnceValue(func() map[List][]listItem {
 	p, all := &problems{file: "lists.yaml"}, map[List][]listItem{}
 	for _, list := range p.mapping(p.parseDocument(listsFile), "the file") {
-		for _, text := range p.texts(list) {
-			text, anyStart := strings.CutPrefix(text, "...")
+		name := List(list.key)
+		for _, pattern := range p.texts(list) {
+			text, anyStart := strings.CutPrefix(pattern, "...")
 			text, anyEnd := strings.CutSuffix(text, "...")
-			all[List(list.key)] = append(all[List(list.key)], listItem{text, anyStart, anyEnd})
+			all[name] = append(all[name], listItem{text: text, anyStart: anyStart, anyEnd: anyEnd})
 		}
 	}
 	return all

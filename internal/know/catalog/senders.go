@@ -32,9 +32,9 @@ type Sender struct {
 	// Retries says whether a failed request is sent again.
 	Retries SenderRetries
 	// ID locates the value that is the same in each attempt, and differs between events.
-	ID RequestPart
+	ID WebhookPart
 	// Time locates the time at which the event happened.
-	Time RequestPart
+	Time WebhookPart
 	// PerAttempt holds the headers whose values are computed anew for each attempt.
 	PerAttempt []string
 }
@@ -48,38 +48,38 @@ const (
 	RetriesOnRequest     SenderRetries = "on-request" // only if a person or a script asks for it
 )
 
-// A RequestPart is a header, or a combination of the fields of an event.
-type RequestPart struct {
+// A WebhookPart is a header, or a combination of the fields of an event.
+type WebhookPart struct {
 	Header string
 	Fields []string
 }
 
 // String returns a phrase such as "the header svix-id", or "" for the zero value.
-func (r RequestPart) String() string {
+func (w WebhookPart) String() string {
 	switch {
-	case r.Header != "":
-		return "the header " + r.Header
-	case len(r.Fields) > 0:
-		return "the event's " + strings.Join(r.Fields, " and ")
+	case w.Header != "":
+		return "the header " + w.Header
+	case len(w.Fields) > 0:
+		return "the event's " + strings.Join(w.Fields, " and ")
 	}
 	return ""
 }
 
-var requestPartFields = []field[RequestPart]{
-	textField("header", "", func(r *RequestPart) *string { return &r.Header }),
-	{key: "fields", put: func(p *problems, r *RequestPart, v pair) { r.Fields = p.texts(v) }},
+var webhookPartFields = []field[WebhookPart]{
+	textField("header", "", func(w *WebhookPart) *string { return &w.Header }),
+	{key: "fields", put: func(p *problems, w *WebhookPart, v pair) { w.Fields = p.texts(v) }},
 }
 
 var senderFields = []field[Sender]{
 	textField("name", "", func(s *Sender) *string { return &s.Name }),
 	textField("source", "", func(s *Sender) *string { return &s.Source }),
-	wordField("retries", "", []string{string(RetriesAutomatically), string(RetriesOnRequest)},
+	wordField("retries", "", spellings(RetriesAutomatically, RetriesOnRequest),
 		func(s *Sender) *SenderRetries { return &s.Retries }),
 	{key: "headers", put: func(p *problems, s *Sender, v pair) { s.Headers = p.texts(v) }},
 	{key: "calls", put: func(p *problems, s *Sender, v pair) { s.Calls = p.texts(v) }},
 	{key: "per-attempt", put: func(p *problems, s *Sender, v pair) { s.PerAttempt = p.texts(v) }},
-	{key: "id", put: func(p *problems, s *Sender, v pair) { readFields(p, v, &s.ID, requestPartFields) }},
-	{key: "time", put: func(p *problems, s *Sender, v pair) { readFields(p, v, &s.Time, requestPartFields) }},
+	{key: "id", put: func(p *problems, s *Sender, v pair) { readFields(p, v, &s.ID, webhookPartFields) }},
+	{key: "time", put: func(p *problems, s *Sender, v pair) { readFields(p, v, &s.Time, webhookPartFields) }},
 }
 
 // A senderTable is the parsed form of senders.yaml.

@@ -23,6 +23,14 @@ type majorVersion struct {
 
 var versionElement = regexp.MustCompile(`[/.]v([0-9]{1,4})(/|$)`)
 
+// Unversioned returns s without the major version in its import path.
+func (s Symbol) Unversioned() Symbol {
+	if strings.Contains(s.Package, "/v") { // much cheaper than the search
+		s.Package, _ = splitMajor(s.Package)
+	}
+	return s
+}
+
 // splitMajor removes the major version from an import path. A path without one is
 // version 1.
 func splitMajor(path string) (unversioned string, major int) {
