@@ -35,7 +35,7 @@ func (l *liveness) conditionalUses(info *types.Info, call *ast.CallExpr) (uses [
 	case catalog.OnSchedule:
 		isStarted := func() bool { return l.startsScheduler(callee.Pkg()) }
 		for _, arg := range call.Args {
-			uses = append(uses, conditionalUse{declaration{arg, info}, isStarted})
+			uses = append(uses, conditionalUse{declaration: declaration{node: arg, info: info}, runs: isStarted})
 		}
 	case catalog.OnDemand:
 		for _, arg := range call.Args {
@@ -44,7 +44,7 @@ func (l *liveness) conditionalUses(info *types.Info, call *ast.CallExpr) (uses [
 				return nil
 			}
 			isNeeded := func() bool { return l.mayNeedResult(constructor) }
-			uses = append(uses, conditionalUse{declaration{arg, info}, isNeeded})
+			uses = append(uses, conditionalUse{declaration: declaration{node: arg, info: info}, runs: isNeeded})
 		}
 	}
 	return uses

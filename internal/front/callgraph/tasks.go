@@ -28,7 +28,7 @@ func (g *Graph) TasksOf(f *ir.Func, n *ir.Node) (tasks []string) {
 			continue
 		}
 		receivesFuncs := len(g.indirectFuncs[ir.ParamKey(helper.Symbol, i)]) > 0
-		if receivesFuncs && g.runsAsTask(parameter{helper, i}) {
+		if receivesFuncs && g.runsAsTask(parameter{f: helper, index: i}) {
 			tasks = append(tasks, g.SuppliedFuncs(v, f)...)
 		}
 	}
@@ -65,8 +65,10 @@ func (g *Graph) SuppliedFuncs(v *ir.Value, f *ir.Func) (funcs []string) {
 // if f is nil, or neither calls, passes nor returns that closure.
 func closureIn(f *ir.Func, symbol string) (closure *ir.Value) {
 	matches := func(v *ir.Value) bool {
-		closure = v // the search stops at the first match
-		return v.Kind == ir.ValueClosure && v.Name == symbol
+		if v.Kind == ir.ValueClosure && v.Name == symbol {
+			closure = v
+		}
+		return closure != nil
 	}
 	holds := func(v *ir.Value) bool { return v.Contains(matches) }
 	usesClosure := func(n *ir.Node) bool {
@@ -104,7 +106,7 @@ func (g *Graph) runsAsTask(p parameter) bool {
 		for n := range p.f.Calls() {
 			for i, arg := range n.Args {
 				if callee := g.prog.Funcs[n.Static]; callee != nil && p.isIn(arg) {
-					next = append(next, parameter{callee, i})
+					next = append(next, parameter{f: callee, index: i})
 				}
 			}
 		}

@@ -32,7 +32,8 @@ func (b *funcBuilder) setCallback(n *ir.Node, instr ssa.CallInstruction) {
 func describeCallback(n *ir.Node, c *ssa.CallCommon) ir.Callback {
 	callee, funcs := calleeSymbol(c), funcOperands(c)
 	if known := catalog.CallbackOf(callee); known != (catalog.Callback{}) {
-		// A sync.Once in a local variable is new, so this call is its first.
+		// A sync.Once in a local variable is new, so this call is taken for its first.
+		// If a loop or an earlier call has used it, the skipped task is overlooked.
 		if known.Skips == catalog.SkipsAfterFirst && allocOf(c.Args[0]) == c.Args[0] {
 			known.Skips = ""
 		}
@@ -109,5 +110,6 @@ func (b *funcBuilder) asStoredTaskCall(n *ir.Node, id int, pool ssa.Value) {
 	key := ir.RegisteredKey(b.symbol, id)
 	b.later(func() { b.p.observer.Assign(key, tasks...) })
 	asFuncCall(n)
-	n.Static, n.Dynamic, n.Details.Callback.Tasks = "", &ir.Value{Kind: ir.ValueGlobal, Name: key}, nil
+	n.Static, n.Dynamic = "", &ir.Value{Kind: ir.ValueGlobal, Name: key}
+	n.Details.Callback.Tasks = nil // the task is now the callee
 }

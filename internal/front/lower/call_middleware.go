@@ -37,6 +37,9 @@ func (b *funcBuilder) recordMiddleware(n *ir.Node, call ssa.CallInstruction) {
 // funcsOnRoute returns the middleware and the endpoint of the route that call adds. It goes outwards
 // from call through the enclosing groups, and takes the functions that are passed to each of
 // these calls, or to an earlier Use on the same router.
+//
+// "Earlier" is by position in the source, so a Use in a branch counts as if it always ran.
+// A Use in another function is missed.
 func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs []ssa.Value) {
 	seen := map[*ssa.CallCommon]bool{}
 	for c := call; c != nil && !seen[c]; c = b.groupOf(c) {

@@ -21,15 +21,15 @@ func (b *funcBuilder) markAckInEachRound(n *ir.Node, call ssa.CallInstruction) {
 	if n.Entry == nil || n.Entry.Kind != catalog.Ack {
 		return
 	}
-	r := round{funcIndex: b.funcIndex, heads: b.loops[call.Block()], seen: map[ssa.Value]bool{}}
-	isInLoop := len(r.heads) > 0 || ssax.IsLoopBody(b.fn)
-	if isInLoop && !r.changesOperandOf(call) {
+	body := loopBody{funcIndex: b.funcIndex, heads: b.loops[call.Block()], seen: map[ssa.Value]bool{}}
+	isInLoop := len(body.heads) > 0 || ssax.IsLoopBody(b.fn)
+	if isInLoop && !body.changesOperandOf(call) {
 		n.Edit().AcksInEachRound = true
 	}
 }
 
-// A round is the body of a loop, which is searched for the values that it changes.
-type round struct {
+// A loopBody is the body of a loop, which is searched for the values that it changes.
+type loopBody struct {
 	*funcIndex
 	// heads are the first blocks of the loop and of those around it. If there are none, the whole
 	// function is the body of a range over a function.
@@ -37,32 +37,34 @@ type round struct {
 	seen  map[ssa.Value]bool
 }
 
-func (r round) contains(instr ssa.Instruction) bool {
-	isOutside := func(head int) bool { return !slices.Contains(r.loops[instr.Block()], head) }
-	return !slices.ContainsFunc(r.heads, isOutside)
+// contains reports whether instr is in the body of the loop.
+func (body loopBody) contains(instr ssa.Instruction) bool {
+	isOutside := func(head int) bool { return !slices.Contains(body.loops[instr.Block()], head) }
+	return !slices.ContainsFunc(body.heads, isOutside)
 }
 
-func (r round) changesOperandOf(instr ssa.Instruction) bool {
-	return slices.ContainsFunc(instr.Operands(nil), func(operand *ssa.Value) bool { return r.changes(*operand) })
+// changesOperandOf reports whether an operand of instr may differ from one round to the next.
+func (body loopBody) changesOperandOf(instr ssa.Instruction) bool {
+	return slices.ContainsFunc(instr.Operands(nil), func(operand *ssa.Value) bool { return body.changes(*operand) })
 }
 
 // changes reports whether v, or what it points to, may differ from one round to the next.
-// It disregards what callees store.
-func (r round) changes(v ssa.Value) bool {
-	if r.seen[v] {
+// It disregards what callees store, so a variable that only next(&d) fills seems unchanged.
+func (body loopBody) changes(v ssa.Value) bool {
+	if body.seen[v] {
 		return false // the search would have ended if it did
 	}
-	r.seen[v] = true
-	for store := range ssax.Instrs[*ssa.Store](r.fn) {
-		if baseOf(store.Addr) == v && r.contains(store) && r.changes(store.Val) {
+	body.seen[v] = true
+	for store := range ssax.Instrs[*ssa.Store](body.fn) {
+		if baseOf(store.Addr) == v && body.contains(store) && body.changes(store.Val) {
 			return true
 		}
 	}
 	if _, isParam := v.(*ssa.Parameter); isParam {
-		return len(r.heads) == 0 // the parameters of a loop body are its items
+		return len(body.heads) == 0 // the parameters of a loop body are its items
 	}
 	instr, isComputed := v.(ssa.Instruction)
-	if !isComputed || !r.contains(instr) {
+	if !isComputed || !body.contains(instr) {
 		return false
 	}
 	switch v := v.(type) {
@@ -73,5 +75,5 @@ func (r round) changes(v ssa.Value) bool {
 			return true
 		}
 	}
-	return r.changesOperandOf(instr)
+	return body.changesOperandOf(instr)
 }

@@ -204,7 +204,7 @@ func (lb *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 			return &ir.Lineage{Sources: ir.FromMessage}
 		}
 		if v.Op == token.NOT {
-			if o := lb.possibleDelta(v, v.X); o != nil {
+			if o := lb.productDelta(v, v.X); o != nil {
 				return o
 			}
 		}

@@ -51,7 +51,8 @@ func (s listSearch) excludes(item ssa.Value) bool {
 	if addr := ssax.LoadedAddr[ssa.Value](item); addr != nil {
 		record = addr
 	}
-	if name, owner := ssax.LoadedField(s.absent); name == s.field && (isSameRead(owner, record) || isSameRead(owner, item)) {
+	sought, owner := ssax.LoadedField(s.absent)
+	if sought == s.field && (isSameRead(owner, record) || isSameRead(owner, item)) {
 		return true // x.ID == item.ID
 	}
 	literal, ok := record.(*ssa.Alloc)
@@ -62,6 +63,7 @@ func (s listSearch) excludes(item ssa.Value) bool {
 }
 
 // isSameRead reports whether x and y are one value, equal constants, or reads of the same variable or field.
+// It assumes that nothing is assigned between the reads.
 func isSameRead(x, y ssa.Value) bool {
 	if x == y {
 		return true

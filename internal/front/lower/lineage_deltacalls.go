@@ -75,7 +75,7 @@ func (lb *lineageBuilder) libraryDelta(v *ssa.Call) *ir.Lineage {
 	case catalog.SumFuncs.Has(symbol):
 		return lb.delta(v, flatArgs(c)...)
 	case catalog.ProductFuncs.Has(symbol):
-		return lb.possibleDelta(v, c.Args...)
+		return lb.productDelta(v, c.Args...)
 	case catalog.FoldFuncs.Has(symbol) && len(c.Args) == 3 && accumulates(ssax.FuncOf(c.Args[1])):
 		items, initial := c.Args[0], c.Args[2]
 		return lb.delta(v, initial, items)

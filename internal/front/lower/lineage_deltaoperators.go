@@ -4,7 +4,6 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strconv"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -37,7 +36,7 @@ func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 		if isCompoundAssignment(v) {
 			return lb.delta(v, v.X, v.Y)
 		}
-		return lb.possibleDelta(v, v.X, v.Y) // it may only convert a unit
+		return lb.productDelta(v, v.X, v.Y) // it may only convert a unit
 	}
 	return nil
 }
@@ -89,21 +88,4 @@ func startsCounter(v *ssa.BinOp) bool {
 		step, ok := next.(*ssa.BinOp)
 		return ok && step.X == counter && isConstant(step.Y)
 	})
-}
-
-// addedConstant returns k if v is x + k, -k if it is x - k, and otherwise 0.
-func addedConstant(v ssa.Value) int {
-	integer := func(operand ssa.Value) (n int) {
-		if k, ok := operand.(*ssa.Const); ok && k.Value != nil {
-			n, _ = strconv.Atoi(k.Value.ExactString())
-		}
-		return n
-	}
-	switch sum, ok := v.(*ssa.BinOp); {
-	case ok && sum.Op == token.ADD:
-		return integer(sum.X) + integer(sum.Y)
-	case ok && sum.Op == token.SUB:
-		return -integer(sum.Y)
-	}
-	return 0
 }

@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strconv"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -69,6 +70,23 @@ func (lb *lineageBuilder) delta(v ssa.Value, operands ...ssa.Value) *ir.Lineage 
 		return nil
 	}
 	return lb.addDelta(v, delta, pending)
+}
+
+// addedConstant returns k if v is x + k, -k if it is x - k, and otherwise 0.
+func addedConstant(v ssa.Value) int {
+	integer := func(operand ssa.Value) (n int) {
+		if k, ok := operand.(*ssa.Const); ok && k.Value != nil {
+			n, _ = strconv.Atoi(k.Value.ExactString())
+		}
+		return n
+	}
+	switch sum, ok := v.(*ssa.BinOp); {
+	case ok && sum.Op == token.ADD:
+		return integer(sum.X) + integer(sum.Y)
+	case ok && sum.Op == token.SUB:
+		return -integer(sum.Y)
+	}
+	return 0
 }
 
 // addDelta adds a new delta for v to the function, and returns a reference to it.
@@ -167,13 +185,13 @@ func alwaysPrecedes(a, b ssa.Instruction) bool {
 	return a.Block().Dominates(b.Block())
 }
 
-// possibleDelta is like delta for a product or negation, which is less often an update than a sum is.
+// productDelta is like delta for a product or negation, which is less often an update than a sum is.
 // It returns nil unless an operand looks like the result of a query. The operands count as old values
 // only if there are several and none is a constant:
 //
 //	balance * e.Rate // may update the balance
 //	balance * 100    // may only convert a unit
-func (lb *lineageBuilder) possibleDelta(v ssa.Value, operands ...ssa.Value) *ir.Lineage {
+func (lb *lineageBuilder) productDelta(v ssa.Value, operands ...ssa.Value) *ir.Lineage {
 	hasVariableFactor := len(operands) > 1 && !slices.ContainsFunc(operands, isFixedFactor)
 	switch {
 	case slices.ContainsFunc(operands, isScanned): // row.Scan(&balance)
@@ -237,7 +255,8 @@ func containerOf(v ssa.Value) (name string, owner ssa.Value) {
 	return ssax.LoadedField(entry.X)
 }
 
-// returningWrite returns the write that fills row by a RETURNING clause before pos, or nil:
+// returningWrite returns the write that fills row by a RETURNING clause before pos, or nil. It goes by
+// the order in the source, and so misses a write further down that an earlier round of a loop has made.
 //
 //	db.Model(row).Clauses(clause.Returning{}).Update(column, value)
 func (lb *lineageBuilder) returningWrite(row ssa.Value, pos token.Pos) *ssa.Call {

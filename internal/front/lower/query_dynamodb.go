@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/front/defs"
@@ -26,32 +27,31 @@ func (q *queryReader) readRequest(request defs.Value, v *ir.Operands) {
 	v.Request.Update = r.expression(fields[catalog.RequestUpdate], v.Whole.Field(catalog.RequestUpdate))
 	v.Request.Condition = r.expression(fields[catalog.RequestCondition], v.Whole.Field(catalog.RequestCondition))
 	for _, values := range fields[catalog.RequestValues] {
-		for _, m := range q.tracer.Contents(values).Members {
-			if m.Key.SSA == nil {
-				continue
-			}
-			if placeholder, ok := q.constant(m.Key); ok {
-				r.bind(placeholder, m.Value)
-			}
+		for placeholder, value := range q.namedEntries(values) {
+			r.bind(placeholder, value)
 		}
 	}
 	for _, names := range fields[catalog.RequestNames] {
-		v.Request.Aliases = append(v.Request.Aliases, q.requestAliases(names)...)
+		for name, value := range q.namedEntries(names) {
+			if attribute, ok := q.constant(value); ok {
+				v.Request.Aliases = append(v.Request.Aliases, ir.RequestAlias{Name: name, Attribute: attribute})
+			}
+		}
 	}
 }
 
-// requestAliases returns the constant entries of the map names.
-func (q *queryReader) requestAliases(names defs.Value) (aliases []ir.RequestAlias) {
-	for _, m := range q.tracer.Contents(names).Members {
-		if m.Key.SSA == nil {
-			continue
-		}
-		name, hasName := q.constant(m.Key)
-		if attribute, ok := q.constant(m.Value); ok && hasName {
-			aliases = append(aliases, ir.RequestAlias{Name: name, Attribute: attribute})
+// namedEntries yields those entries of the map v whose keys are constant.
+func (q *queryReader) namedEntries(v defs.Value) iter.Seq2[string, defs.Value] {
+	return func(yield func(string, defs.Value) bool) {
+		for _, m := range q.tracer.Contents(v).Members {
+			if m.Key.SSA == nil {
+				continue
+			}
+			if name, ok := q.constant(m.Key); ok && !yield(name, m.Value) {
+				return
+			}
 		}
 	}
-	return aliases
 }
 
 // requestFields returns the values that each field of a request is given.
@@ -86,7 +86,7 @@ func isUntraced(lineage *ir.Lineage) bool {
 }
 
 // bind records v as a value of a placeholder. If the placeholder has a value already, the lineages are
-// merged, and the result is unknown (nil) if either is.
+// merged, and the result is unknown (nil) if either is. The first value decides whether it is a set.
 func (r *expressionReader) bind(placeholder string, v defs.Value) {
 	value := ir.RequestValue{Placeholder: placeholder, Of: &ir.Lineage{}, IsSet: r.isSet(v)}
 	value.Of.Add(r.lineage(v).Flatten())

@@ -46,7 +46,7 @@ func (r *expressionReader) expression(values []defs.Value, fallback *ir.Lineage)
 			return fallback
 		}
 		r.failed = false
-		if text = r.built(getter); r.failed {
+		if text = r.builtText(getter); r.failed {
 			return &ir.Lineage{Sources: ir.FromUnknown}
 		}
 	}
@@ -84,15 +84,15 @@ func (r *expressionReader) soleCall(v defs.Value) (link, bool) {
 	return builderCall(calls[0])
 }
 
-// built returns the text that x.Update() or x.Condition() yields, which is "" if x has none.
-func (r *expressionReader) built(getter link) string {
+// builtText returns the text that x.Update() or x.Condition() yields, which is "" if x has none.
+func (r *expressionReader) builtText(getter link) string {
 	setter, l := "With"+ssax.CalleeName(getter.call), getter
 	for range limit.QueryChain.Max() {
 		switch name := ssax.CalleeName(l.call); {
 		case name == setter && name == "WithUpdate":
-			return r.update(l.arg(0))
+			return r.updateText(l.arg(0))
 		case name == setter:
-			return r.operand(l.arg(0))
+			return r.operandText(l.arg(0))
 		case len(l.call.Args) == 0: // NewBuilder
 			return ""
 		}
@@ -104,12 +104,12 @@ func (r *expressionReader) built(getter link) string {
 	return r.fail()
 }
 
-// update returns the text of the actions of the UpdateBuilder v.
+// updateText returns the text of the actions of the UpdateBuilder v.
 //
 // The copies of a builder share their actions, so u.Set(...) counts even if its result is unused.
 // The search therefore goes both ways from each builder: back to the calls that define it, and
 // forward to the calls that have it as their receiver.
-func (r *expressionReader) update(v defs.Value) string {
+func (r *expressionReader) updateText(v defs.Value) string {
 	var actions []string
 	seen := map[defs.Value]bool{}
 	for queue := []defs.Value{v}; len(queue) > 0; queue = queue[1:] {
@@ -211,8 +211,8 @@ func (r *expressionReader) iterationOf(operand defs.Value, index int) *ssa.Next 
 	return next
 }
 
-// operand returns the text of a name, value, function or condition.
-func (r *expressionReader) operand(v defs.Value) string {
+// operandText returns the text of a name, value, function or condition.
+func (r *expressionReader) operandText(v defs.Value) string {
 	if ssax.IsString(ssax.Unbox(v.SSA).Type()) { // as in Contains(name, "x")
 		return r.placeholder(v)
 	}
@@ -224,7 +224,7 @@ func (r *expressionReader) operand(v defs.Value) string {
 	defer func() { r.depth-- }()
 	switch name, args := ssax.CalleeName(l.call), l.call.Args; {
 	case name == "Name", name == "NameNoDotSplit":
-		return r.name(l.arg(0))
+		return r.attributeText(l.arg(0))
 	case name == "Value", name == "ValueWithOptions":
 		return r.placeholder(l.arg(0))
 	case catalog.BuilderSeparators[name] != "": // And(left, right, more...)
@@ -240,7 +240,7 @@ func (r *expressionReader) operand(v defs.Value) string {
 
 // operandsAt returns the texts of args, which are arguments of the call at.
 func (r *expressionReader) operandsAt(at defs.Value, args []ssa.Value) []string {
-	return slicex.Map(args, func(arg ssa.Value) string { return r.operand(at.With(arg)) })
+	return slicex.Map(args, func(arg ssa.Value) string { return r.operandText(at.With(arg)) })
 }
 
 // fill returns form with the operands in place of its question marks.
@@ -248,17 +248,18 @@ func (r *expressionReader) fill(form string, operands []string) string {
 	if form == "" || strings.Count(form, "?") != len(operands) {
 		return r.fail()
 	}
+	text := form
 	for _, operand := range operands {
-		form = strings.Replace(form, "?", operand, 1)
+		text = strings.Replace(text, "?", operand, 1)
 	}
-	return form
+	return text
 }
 
 // notInName matches a character that would end a name in an expression.
 var notInName = regexp.MustCompile(`[^\pL\d_.\[\]]`)
 
-// name returns the text for the attribute that the string v names.
-func (r *expressionReader) name(v defs.Value) string {
+// attributeText returns the text for the attribute that the string v names.
+func (r *expressionReader) attributeText(v defs.Value) string {
 	parts := r.sqlText(v)
 	if len(parts) != 1 || !parts[0].Known {
 		return r.fail()

@@ -26,8 +26,8 @@ import (
 // each effect also lists the other parts, because a failed condition of one part cancels them all.
 // If a part may be missing, the call keeps a single effect for the whole request.
 
-// A requestPart is the literal of a part or, during the search, a value that contains parts.
-type requestPart struct {
+// A partValue is the literal of a part or, during the search, a value that contains parts.
+type partValue struct {
 	defs.Value
 	optional bool // the call may be made without it
 }
@@ -43,7 +43,7 @@ func (q *queryReader) compoundEffects(base ir.Effect, l link, compound catalog.C
 		base.Data.Request.Token = base.Data.Whole.Field(catalog.RequestToken)
 	}
 	finder := partFinder{queryReader: q, callBlock: call.Block(), seen: map[defs.Value]bool{}}
-	if isComplete := finder.collect(requestPart{Value: request}); !isComplete || len(finder.parts) == 0 {
+	if isComplete := finder.collect(partValue{Value: request}); !isComplete || len(finder.parts) == 0 {
 		return []ir.Effect{base}
 	}
 	return q.partEffects(base, finder.parts, compound)
@@ -66,7 +66,7 @@ func describeCompound(e *ir.Effect, call ssa.CallInstruction, compound catalog.C
 }
 
 // partEffects returns a completed copy of base for each part that is not a condition check.
-func (q *queryReader) partEffects(base ir.Effect, parts []requestPart, compound catalog.CompoundRequest) []ir.Effect {
+func (q *queryReader) partEffects(base ir.Effect, parts []partValue, compound catalog.CompoundRequest) []ir.Effect {
 	read := q.itemEffect
 	if compound.PartiQL {
 		read = q.partiQLEffect
@@ -101,11 +101,11 @@ type partFinder struct {
 	*queryReader
 	callBlock *ssa.BasicBlock // of the call that sends the request
 	seen      map[defs.Value]bool
-	parts     []requestPart
+	parts     []partValue
 }
 
 // collect adds the parts in v, and reports whether it has found all of them.
-func (f *partFinder) collect(v requestPart) bool {
+func (f *partFinder) collect(v partValue) bool {
 	if f.seen[v.Value] {
 		return true
 	}
@@ -120,7 +120,7 @@ func (f *partFinder) collect(v requestPart) bool {
 		dependsOnPath := len(contents.Defs) > 1 || slices.ContainsFunc(contents.Members, isConditional)
 		for _, def := range contents.Defs {
 			if !ssax.IsNil(def.SSA) {
-				f.parts = append(f.parts, requestPart{Value: def, optional: v.optional || dependsOnPath})
+				f.parts = append(f.parts, partValue{Value: def, optional: v.optional || dependsOnPath})
 			}
 		}
 		return true
@@ -129,7 +129,7 @@ func (f *partFinder) collect(v requestPart) bool {
 		if !leadsToParts(m.Value.SSA.Type()) {
 			continue
 		}
-		if !f.collect(requestPart{Value: m.Value, optional: v.optional || isConditional(m)}) {
+		if !f.collect(partValue{Value: m.Value, optional: v.optional || isConditional(m)}) {
 			return false
 		}
 		if m.Value.Shared { // a list in a field may hold the parts of other calls
@@ -193,7 +193,8 @@ func (q *queryReader) partiQLEffect(e ir.Effect, part defs.Value) (ir.Effect, ir
 //
 //	[]types.AttributeValue{fee, id}
 //	attributevalue.MarshalList([]any{fee, id})
-func (q *queryReader) partiQLParams(list defs.Value) (params []*ir.Lineage) {
+func (q *queryReader) partiQLParams(given defs.Value) (params []*ir.Lineage) {
+	list := given
 	call, _ := ssax.CallOf(list.SSA)
 	if call != nil && ssax.CalleeName(&call.Call) == "MarshalList" && len(call.Call.Args) == 1 {
 		list = list.With(ssax.Unbox(call.Call.Args[0]))

@@ -32,10 +32,10 @@ func IsReplyAddress(to ...ssa.Value) bool {
 
 // IsRequest reports whether values of a type are a request to a server, embed one, or are
 // a framework's wrapper of one.
-func IsRequest(t types.Type) bool { return embedsRequest(t, nil) }
+func IsRequest(t types.Type) bool { return isRequestWithin(t, nil) }
 
-// embedsRequest implements [IsRequest].
-func embedsRequest(t types.Type, outer []*types.Named) bool {
+// isRequestWithin implements [IsRequest].
+func isRequestWithin(t types.Type, outer []*types.Named) bool {
 	n := NamedOf(t)
 	if n == nil || n.Obj().Pkg() == nil {
 		return false
@@ -43,10 +43,10 @@ func embedsRequest(t types.Type, outer []*types.Named) bool {
 	hasWrapperName := catalog.RequestWrappers.Has(n.Obj().Name())
 	if s, ok := n.Underlying().(*types.Struct); ok && !slices.Contains(outer, n.Origin()) {
 		for f := range s.Fields() {
-			if f.Embedded() && embedsRequest(f.Type(), append(outer, n.Origin())) {
+			if f.Embedded() && isRequestWithin(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
-			if hasWrapperName && canRespond(f.Type(), append(outer, n.Origin())) {
+			if hasWrapperName && isResponderWithin(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
 		}
@@ -89,17 +89,17 @@ func LambdaEvent(t types.Type) string {
 }
 
 // IsController reports whether t embeds the controller of a web framework.
-func IsController(t types.Type) bool { return embedsController(t, nil) }
+func IsController(t types.Type) bool { return isControllerWithin(t, nil) }
 
-// embedsController implements [IsController].
-func embedsController(t types.Type, outer []*types.Named) bool {
+// isControllerWithin implements [IsController].
+func isControllerWithin(t types.Type, outer []*types.Named) bool {
 	n := NamedOf(t)
 	if n == nil || slices.Contains(outer, n.Origin()) {
 		return false
 	}
 	if s, ok := n.Underlying().(*types.Struct); ok {
 		for f := range s.Fields() {
-			if f.Embedded() && embedsController(f.Type(), append(outer, n.Origin())) {
+			if f.Embedded() && isControllerWithin(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
 		}
@@ -141,16 +141,16 @@ func memberTypes(n *types.Named) (members []types.Type) {
 }
 
 // IsResponder reports whether a value of type t can send an HTTP response.
-func IsResponder(t types.Type) bool { return canRespond(t, nil) }
+func IsResponder(t types.Type) bool { return isResponderWithin(t, nil) }
 
-// canRespond implements [IsResponder].
-func canRespond(t types.Type, outer []*types.Named) bool {
+// isResponderWithin implements [IsResponder].
+func isResponderWithin(t types.Type, outer []*types.Named) bool {
 	s := TypeSymbol(t)
 	isBareRequest := strings.HasSuffix(s.Name, "Request") && catalog.IsRequestType(s.Package, s.Name)
 	if isBareRequest || isGatewayRequest(t) {
 		return false // the response is a separate value
 	}
-	return s.Name == "ResponseWriter" || embedsRequest(t, outer)
+	return s.Name == "ResponseWriter" || isRequestWithin(t, outer)
 }
 
 // IsHTTPHandler reports whether t is the interface http.Handler.
