@@ -79,6 +79,8 @@ func TestAppendAfterSearch(t *testing.T) {
 		`for _, x := range o.Tags { if x == "" { return nil } };` + tag:           verdict.ReadModifyWrite,
 		`for _, x := range o.Lines { if x.Kind == "fee" { return nil } };` + line: verdict.Idempotent,
 		`for _, x := range o.Lines { if x.Note == "fee" { return nil } };` + line: verdict.ReadModifyWrite,
+
+		`if !Contains(new(Cart).Tags, "gold") {` + tag + `}`: verdict.ReadModifyWrite,
 	} {
 		src := `type Line struct{ Kind, Note string }
 type Cart struct{ ID int; Tags []string; Lines []Line "gorm:\"serializer:json\"" }

@@ -18,7 +18,7 @@ import (
 func (lb *lineageBuilder) appendDelta(v *ssa.Call) *ir.Lineage {
 	var searches []listSearch
 	if list, base := ssax.LoadedField(v.Call.Args[0]); base != nil {
-		searches = append(searchLoopsBefore(v, list, base), membershipTestsBefore(v, list)...)
+		searches = append(searchLoopsBefore(v, list, base), membershipTestsBefore(v, list, base)...)
 	}
 	items, _ := ssax.VariadicArgs(v.Call.Args[1])
 	for _, search := range searches {
@@ -82,7 +82,7 @@ func isSameRead(x, y ssa.Value) bool {
 // membershipTestsBefore returns the membership tests of the field named list that have v on one branch:
 //
 //	if !slices.Contains(order.Items, item) { ... }
-func membershipTestsBefore(v *ssa.Call, list string) (searches []listSearch) {
+func membershipTestsBefore(v *ssa.Call, list string, base ssa.Value) (searches []listSearch) {
 	for b := v.Block(); b != nil && b.Idom() != nil; b = b.Idom() {
 		cond, absentBranch := ssax.Cond(b.Idom()), 1
 		if not, ok := cond.(*ssa.UnOp); ok && not.Op == token.NOT {
@@ -93,12 +93,13 @@ func membershipTestsBefore(v *ssa.Call, list string) (searches []listSearch) {
 			continue
 		}
 		fn := test.Call.StaticCallee()
-		searched, _ := ssax.LoadedField(test.Call.Args[0])
+		searched, owner := ssax.LoadedField(test.Call.Args[0])
 		if searched != list || fn == nil || !heuristic.MembershipFunc.Matches(fn.Name()) {
 			continue
 		}
 		var search listSearch
-		if b == b.Idom().Succs[absentBranch] && len(test.Call.Args) == 2 {
+		isAbsent := b == b.Idom().Succs[absentBranch] && len(test.Call.Args) == 2
+		if isAbsent && isSameRead(owner, base) { // the list of another struct proves nothing
 			search.absent = test.Call.Args[1]
 		}
 		searches = append(searches, search)
