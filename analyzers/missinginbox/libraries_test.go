@@ -63,7 +63,7 @@ func TestUnlistedCode(t *testing.T) {
 	}
 }
 
-func TestAppendAfterSearch(t *testing.T) {
+func TestChangeOfLoadedRow(t *testing.T) {
 	const (
 		tag  = `o.Tags = append(o.Tags, "gold")`
 		line = `o.Lines = append(o.Lines, Line{Kind: "fee"})`
@@ -81,9 +81,11 @@ func TestAppendAfterSearch(t *testing.T) {
 		`for _, x := range o.Lines { if x.Note == "fee" { return nil } };` + line: verdict.ReadModifyWrite,
 
 		`if !Contains(new(Cart).Tags, "gold") {` + tag + `}`: verdict.ReadModifyWrite,
+
+		`o.Balance = int(float64(o.Balance+5) * 1.5)`: verdict.Finding,
 	} {
 		src := `type Line struct{ Kind, Note string }
-type Cart struct{ ID int; Tags []string; Lines []Line "gorm:\"serializer:json\"" }
+type Cart struct{ ID, Balance int; Remarks string; Tags []string; Lines []Line "gorm:\"serializer:json\"" }
 func Contains([]string, string) bool
 func save(o *Cart) error { return new(gorm.DB).Save(o).Error }
 func apply(id string, n int) error { o := &Cart{}; new(gorm.DB).First(o, id); ` + change + `; return save(o) }`

@@ -180,7 +180,8 @@ func isResetBefore(v ssa.Value) bool {
 // alwaysPrecedes reports whether a runs before b on every path to b.
 func alwaysPrecedes(a, b ssa.Instruction) bool {
 	if a.Block() == b.Block() {
-		return a.Pos() < b.Pos()
+		instrs := a.Block().Instrs
+		return slices.Index(instrs, a) < slices.Index(instrs, b)
 	}
 	return a.Block().Dominates(b.Block())
 }
