@@ -83,6 +83,10 @@ func TestChangeOfLoadedRow(t *testing.T) {
 		`if !Contains(new(Cart).Tags, "gold") {` + tag + `}`: verdict.ReadModifyWrite,
 
 		`o.Balance = int(float64(o.Balance+5) * 1.5)`: verdict.Finding,
+
+		`o.Remarks += "x"; println(o.Remarks)`: verdict.ReadModifyWrite,
+		`o.Remarks = o.Remarks + "," + id`:     verdict.ReadModifyWrite,
+		`o.Remarks = id + o.Remarks`:           verdict.ReadModifyWrite,
 	} {
 		src := `type Line struct{ Kind, Note string }
 type Cart struct{ ID, Balance int; Remarks string; Tags []string; Lines []Line "gorm:\"serializer:json\"" }

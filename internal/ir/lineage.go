@@ -325,8 +325,8 @@ type Delta struct {
 	Pos      Position
 	// Offset is the integer constant that is added, or 0 if there is none.
 	Offset int
-	// AfterSearch reports whether an append depends on a search of its list, which may be a duplicate check.
-	AfterSearch bool
+	// Doubtful reports whether a second run may change nothing, as when an append follows a search of its list.
+	Doubtful bool
 }
 
 func Btoi(b bool) int {

@@ -28,7 +28,7 @@ func (lb *lineageBuilder) appendDelta(v *ssa.Call) *ir.Lineage {
 	}
 	ref := lb.delta(v, v.Call.Args...)
 	if ref != nil {
-		lb.out.Deltas[lb.deltas[v]].AfterSearch = len(searches) > 0
+		lb.out.Deltas[lb.deltas[v]].Doubtful = len(searches) > 0
 	}
 	return ref
 }

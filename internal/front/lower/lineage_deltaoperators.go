@@ -28,6 +28,9 @@ func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 		if isCompoundAssignment(v) && isOnlyLoad(v.X) {
 			return lb.delta(v, v.X, v.Y)
 		}
+		if old := extendedField(v); old != nil && lb.mayBeOldValue(old, v) {
+			return lb.doubtfulDelta(v, old)
+		}
 	case v.Op == token.ADD, v.Op == token.SUB:
 		if !startsCounter(v) {
 			return lb.delta(v, v.X, v.Y)
@@ -50,11 +53,30 @@ func isCompoundAssignment(v ssa.Value) bool {
 	if entry, ok := op.X.(*ssa.Lookup); ok {
 		return ssax.HasUse(op, func(u *ssa.MapUpdate) bool { return u.Map == entry.X && u.Key == entry.Index })
 	}
-	field := ssax.LoadedAddr[*ssa.FieldAddr](op.X)
-	return field != nil && ssax.HasUse(op, func(s *ssa.Store) bool {
+	return replacesField(op, op.X)
+}
+
+// replacesField reports whether v is stored in the field that old is loaded from.
+func replacesField(v, old ssa.Value) bool {
+	field := ssax.LoadedAddr[*ssa.FieldAddr](old)
+	return field != nil && ssax.HasUse(v, func(s *ssa.Store) bool {
 		target, ok := s.Addr.(*ssa.FieldAddr)
 		return ok && target.X == field.X && target.Field == field.Field
 	})
+}
+
+// extendedField returns the part of the concatenation v that loads the field in which v is stored, or nil:
+//
+//	x.Log = x.Log + "," + line
+func extendedField(v *ssa.BinOp) ssa.Value {
+	for sum := v; sum != nil; sum, _ = sum.X.(*ssa.BinOp) {
+		for _, part := range []ssa.Value{sum.X, sum.Y} {
+			if replacesField(v, part) {
+				return part
+			}
+		}
+	}
+	return nil
 }
 
 // isOnlyLoad reports whether v loads a field that its function does not load again.

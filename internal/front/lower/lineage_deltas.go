@@ -89,6 +89,17 @@ func addedConstant(v ssa.Value) int {
 	return 0
 }
 
+// doubtfulDelta records v as a delta that is no ground for a finding, and returns a reference to it.
+// old is the load of the field that v may build on.
+func (lb *lineageBuilder) doubtfulDelta(v *ssa.BinOp, old ssa.Value) *ir.Lineage {
+	if index, ok := lb.deltas[v]; ok {
+		return deltaRef(index)
+	}
+	field, base := ssax.LoadedField(old)
+	pending := pendingDelta{base: base, operands: []ssa.Value{v.X, v.Y}, pos: v.Pos()}
+	return lb.addDelta(v, ir.Delta{Field: field, Offset: addedConstant(v), Doubtful: true}, pending)
+}
+
 // addDelta adds a new delta for v to the function, and returns a reference to it.
 func (lb *lineageBuilder) addDelta(v ssa.Value, delta ir.Delta, pending pendingDelta) *ir.Lineage {
 	delta.Pos = lb.syntax.position(v.Pos())

@@ -17,7 +17,7 @@ import (
 type certainSums struct{ Resolver }
 
 func (c certainSums) Sums(o *ir.Lineage) []*ir.Delta {
-	return slices.DeleteFunc(slices.Clone(c.Resolver.Sums(o)), func(d *ir.Delta) bool { return d.AfterSearch })
+	return slices.DeleteFunc(slices.Clone(c.Resolver.Sums(o)), func(d *ir.Delta) bool { return d.Doubtful })
 }
 
 // addsToColumn reports whether d is computed from the column of the table that e writes.
