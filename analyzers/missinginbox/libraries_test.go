@@ -87,6 +87,10 @@ func TestChangeOfLoadedRow(t *testing.T) {
 		`o.Remarks += "x"; println(o.Remarks)`: verdict.ReadModifyWrite,
 		`o.Remarks = o.Remarks + "," + id`:     verdict.ReadModifyWrite,
 		`o.Remarks = id + o.Remarks`:           verdict.ReadModifyWrite,
+
+		`o = &Cart{Balance: 1}; new(gorm.DB).First(o, id); o.Balance++`: verdict.ReadModifyWrite,
+		`o = &Cart{ID: o.ID, Balance: o.Balance}; o.Balance++`:          verdict.ReadModifyWrite,
+		`o.Balance = 1; o.Balance++`:                                    verdict.Idempotent,
 	} {
 		src := `type Line struct{ Kind, Note string }
 type Cart struct{ ID, Balance int; Remarks string; Tags []string; Lines []Line "gorm:\"serializer:json\"" }

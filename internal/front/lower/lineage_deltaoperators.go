@@ -32,9 +32,14 @@ func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 			return lb.doubtfulDelta(v, old)
 		}
 	case v.Op == token.ADD, v.Op == token.SUB:
-		if !startsCounter(v) {
-			return lb.delta(v, v.X, v.Y)
+		if startsCounter(v) {
+			return nil
 		}
+		ref := lb.delta(v, v.X, v.Y)
+		if ref == nil && isOnlyInitialized(v.X) {
+			return lb.doubtfulDelta(v, v.X)
+		}
+		return ref
 	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR:
 		if isCompoundAssignment(v) {
 			return lb.delta(v, v.X, v.Y)
@@ -88,6 +93,29 @@ func isOnlyLoad(v ssa.Value) bool {
 	for load := range ssax.Instrs[*ssa.UnOp](v.Parent()) {
 		other, owner := ssax.LoadedField(load)
 		if load != v && other == name && types.Identical(owner.Type(), row.Type()) {
+			return false
+		}
+	}
+	return true
+}
+
+// isOnlyInitialized reports whether v loads a field of a new struct, and that field was reset only before
+// the first use of the struct. It may hold a stored value all the same:
+//
+//	row := &Row{Count: 1}; db.First(row)
+//	row := &Row{Count: old.Count}
+func isOnlyInitialized(v ssa.Value) bool {
+	_, owner := ssax.LoadedField(v)
+	row, resets := allocOf(owner), resetsBefore(v)
+	if row == nil || len(resets) == 0 {
+		return false
+	}
+	for _, reset := range resets {
+		isEarlierUse := func(use ssa.Instruction) bool {
+			_, selectsField := use.(*ssa.FieldAddr)
+			return !selectsField && alwaysPrecedes(use, reset)
+		}
+		if isScannedBefore(row, reset.Pos()) || slices.ContainsFunc(*row.Referrers(), isEarlierUse) {
 			return false
 		}
 	}

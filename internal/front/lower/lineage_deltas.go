@@ -123,7 +123,7 @@ func (lb *lineageBuilder) mayBeOldValue(operand, sum ssa.Value) bool {
 		isLoopCounter := len(lb.loops[operand.Block()]) > 0 && ssax.IsIncrement(sum)
 		return !isLoopCounter
 	}
-	return !isResetBefore(operand)
+	return len(resetsBefore(operand)) == 0
 }
 
 // isNullWrapper reports whether t holds one nullable column, as sql.NullInt64 does.
@@ -166,12 +166,12 @@ func (lb *lineageBuilder) addTaggedColumn(v ssa.Value, out *ir.Lineage) {
 	}
 }
 
-// isResetBefore reports whether the field that v loads is overwritten on every path
+// resetsBefore returns the stores that overwrite the field that v loads on every path
 // to the load, as in x.Fee = a; x.Fee += b.
-func isResetBefore(v ssa.Value) bool {
+func resetsBefore(v ssa.Value) (resets []*ssa.Store) {
 	field := ssax.LoadedAddr[*ssa.FieldAddr](v)
 	if field == nil {
-		return false
+		return nil
 	}
 	for _, same := range sameAddresses(field) {
 		for store := range ssax.Uses[*ssa.Store](same) {
@@ -181,11 +181,11 @@ func isResetBefore(v ssa.Value) bool {
 			switch store.Val.(type) {
 			case *ssa.BinOp, *ssa.Call: // may itself be a delta
 			default:
-				return true
+				resets = append(resets, store)
 			}
 		}
 	}
-	return false
+	return resets
 }
 
 // alwaysPrecedes reports whether a runs before b on every path to b.
