@@ -138,6 +138,16 @@ func (w *Walker) emitSend(act *activation, s *State, n *ir.Node) {
 	}
 }
 
+// selectsOwnSignal reports whether n is a select that sends nothing, and waits for a channel that is
+// neither given to its function nor returned by a call:
+//
+//	go func() { group.Wait(); close(done) }()
+//	select { case <-done: case <-ctx.Done(): return ctx.Err() }
+func selectsOwnSignal(n *ir.Node) bool {
+	isOwn := func(channel *ir.Value) bool { return channel.Unwrap().Kind == ir.ValueUnknown }
+	return len(n.Sent()) == 0 && slices.ContainsFunc(n.Received(), isOwn)
+}
+
 // isSharedChannel reports whether v is a channel stored in a field or variable,
 // which outlives the call.
 func isSharedChannel(v *ir.Value) bool { return summary.ChannelKey(v) != "" }

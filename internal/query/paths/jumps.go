@@ -122,7 +122,8 @@ func (s *State) resume(body bodyID, captured []*ir.Value) {
 	s.setOutcome(resumed.jumpKey(jump), ir.Yes)
 }
 
-// assumeJump reports whether s may take the given side of a test for a jump.
+// assumeJump reports whether s may take the given side of a test for a jump. Side 0 is for a body that
+// has made the tested jump. Once a test matches, s no longer carries the jump.
 func (s *State) assumeJump(tested ir.Jump, side int) bool {
 	switch s.jumpOf(resumed) {
 	case ir.NoJump: // it is not known

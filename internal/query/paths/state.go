@@ -211,6 +211,20 @@ func (s *State) resetPath() {
 	}
 }
 
+// resetAll clears the bits and witnesses of the path and of all its transactions.
+func (s *State) resetAll() {
+	s.resetPath()
+	for i := range s.Txs {
+		s.Txs[i].Local, s.Txs[i].Inherited = 0, 0
+	}
+	s.witness.drop(func(scopedBit) bool { return true })
+	for i := range s.ownLoops() {
+		for k := range s.loops[i].txs {
+			s.loops[i].txs[k].before, s.loops[i].txs[k].earlier = 0, 0
+		}
+	}
+}
+
 func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
 	id := -1
 	if tx >= 0 {

@@ -18,6 +18,7 @@ import (
 // later, such as an HTTP route, is no task, and gets a walk of its own.
 
 // tasksOf returns the functions with effects that the library call n runs or starts on this path.
+// Only the first argument that has such functions counts, so the effects of later ones are missed.
 func (w *Walker) tasksOf(act *activation, s *State, n *ir.Node) []target {
 	isSkipped := func(t target) bool { return !w.relevant(t.f) || !RunsAsTask(n, t.f) }
 	for _, arg := range n.Tasks() {
