@@ -114,7 +114,7 @@ func declaredSignal(n *ir.Node) signal {
 	case n.ErrResult, n.DataResult:
 		return byAnyResult
 	}
-	return byState
+	return byUnseenTest
 }
 
 // callNamedDedupe recognizes a call such as markProcessed(id) whose code cannot be read. It is only
@@ -157,6 +157,10 @@ func (c claimCall) mayHideClaim() bool {
 
 // classifiesError reports whether n calls a predicate on an error, such as isDuplicateKey(err).
 func classifiesError(n *ir.Node) bool { return n.BoolResult && takesError(n) }
+
+func takesError(n *ir.Node) bool {
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "error" })
+}
 
 // claimingEffect applies the cases of claimFinder.claim to the effects of the call.
 func (c claimCall) claimingEffect() Evidence {
@@ -269,13 +273,13 @@ func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal
 	case returnsRow && f.BoolResult < 0 && fd.createsMissingRow(g, n, nil): // get or create
 		return 0
 	case returnsRow && fd.createsMissingRow(g, n, nil): // the same, with a flag for a new row
-		return byValue | byRow
+		return byValue | rowEitherWay
 	}
 	readsRow := func(x Access) bool {
 		return isLookup(x) && fd.checks.callAccesses(f, n).has(func(y Access) bool { return y.SameStore(&x) })
 	}
 	if returnsRow && fd.checks.funcAccesses(f.Symbol).has(readsRow) { // create or get
-		return by | byRow
+		return by | rowEitherWay
 	}
 	return by
 }

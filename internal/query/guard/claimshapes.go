@@ -33,9 +33,9 @@ func (t storeTest) claimByDelete() (_ Check, skipsDuplicate bool) {
 	return t.Check, t.skipsLoser()
 }
 
-// setsKeyItTests reports whether the call is a predicate that begins with a lookup in a cache or
+// isCachePredicate reports whether the call is a predicate that begins with a lookup in a cache or
 // map, and touches nothing else.
-func (t storeTest) setsKeyItTests() bool {
+func (t storeTest) isCachePredicate() bool {
 	if t.Form != ir.TestsBool || t.Node.DataResult || len(t.accesses) < 2 {
 		return false
 	}
@@ -121,7 +121,8 @@ func (t storeTest) firstGuardedWork() (work ir.Call, ok bool) {
 }
 
 // isOfOtherCaller reports whether x is in a callback that the tested call does not pass. The accesses
-// of a transaction helper include those of all its callers.
+// of a transaction helper include those of all its callers. claimBelow enters the callbacks of the tested
+// call directly, so a path through the call of a parameter is taken to lead to another one.
 func (t storeTest) isOfOtherCaller(x Access) bool {
 	below := t.cs.claimBelow(t.Func, t.Node, &x).path[1:]
 	return slices.ContainsFunc(below, func(at ir.Call) bool { return at.Node.CallsParameter() })
@@ -186,4 +187,13 @@ func (t storeTest) skipsLoser() bool {
 		return !t.skipsOnYes || t.Node.KeyAccess == nil || t.Node.KeyAccess.Memory
 	}
 	return false
+}
+
+// testsAnswer reports whether a test of the given kind is about the bool that n returns or, if it
+// has none, about its count.
+func testsAnswer(n *ir.Node, kind ir.TestKind) bool {
+	if n.BoolResult {
+		return kind == ir.TestsBool
+	}
+	return kind == ir.TestsPresence
 }

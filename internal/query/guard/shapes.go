@@ -37,7 +37,7 @@ func (cs *Checks) classify(check Check, skipsOnYes bool) (_ Check, skipsDuplicat
 	switch {
 	case t.countsDeletedRows():
 		return t.claimByDelete()
-	case t.setsKeyItTests() && slices.ContainsFunc(t.accesses, isPlainSet):
+	case t.isCachePredicate() && slices.ContainsFunc(t.accesses, isPlainSet):
 		return t.testAndSet()
 	case slices.ContainsFunc(t.accesses, isAtomicClaim):
 		return t.atomicClaim()

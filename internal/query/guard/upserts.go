@@ -26,22 +26,22 @@ func isPlainUpsert(e *ir.Effect) bool {
 }
 
 // upsertSignal returns how the results of e show an existing row, on a connection without clientFoundRows.
-// It returns the empty set, 0, if that is not known or e is no plain upsert.
+// It returns noSignal if that is not known or e is no plain upsert.
 func upsertSignal(e *ir.Effect) signal {
 	switch s := e.Statement; {
 	case !isPlainUpsert(e):
-		return 0
+		return noSignal
 	case len(s.OtherRows) > 0: // the results are about several rows
-		return 0
+		return noSignal
 	case s.InsertFlag != nil:
 		return byInsertFlag
 	case s.OnDuplicateKey && !s.Returning:
 		return rowCountSignal(s)
 	}
-	return 0
+	return noSignal
 }
 
-// rowCountSignal returns the count that MySQL reports if the upsert s meets an existing row, or 0 if it is not known.
+// rowCountSignal returns the count that MySQL reports if the upsert s meets an existing row, or noSignal.
 func rowCountSignal(s *sqltext.Statement) signal {
 	keepsValue := func(c sqltext.Column) bool {
 		// If only one column is inserted, it is taken to be the key, so VALUES(id) equals the stored id.
@@ -59,18 +59,18 @@ func rowCountSignal(s *sqltext.Statement) signal {
 	case slices.ContainsFunc(s.ConflictSet, setsTime): // seen = NOW(), which a prompt duplicate leaves unchanged
 		return byTwoRows | orNoRow
 	}
-	return 0
+	return noSignal
 }
 
 // isClaimingUpsert reports whether e, the effect of the call at, is an upsert that records a message
 // and tells the program whether the message is new.
 func (fd *claimFinder) isClaimingUpsert(at ir.Call, e *ir.Effect) bool {
 	switch by := upsertSignal(e); {
-	case by == 0, at.Node.ResultsIgnored:
+	case by == noSignal, at.Node.ResultsIgnored:
 		return false
 	case !fd.isInboxRow(e) && !fd.checks.IsKeyedByMessage(e): // it stores business data, and records no message
 		return false
-	case by&(byNoRow|orNoRow) != 0: // clientFoundRows would turn that count into 1
+	case by.hasAny(byNoRow | orNoRow): // clientFoundRows would turn that count into 1
 		return fd.countsFoundRows(at.Func) == ir.No
 	}
 	return true
