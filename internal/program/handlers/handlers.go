@@ -372,3 +372,11 @@ func (set *Set) IsDeadCode(f *ir.Func) bool {
 func (set *Set) IsStarted(f *ir.Func) bool {
 	return !set.IsDeadCode(f) && (set.Reaches(f.Symbol) || !set.calls.IsNeverCalled(f))
 }
+
+// isSynchronous reports whether the caller of the registered function f waits for its answer. Such
+// a request is no message, unless it is found to be a webhook.
+func isSynchronous(f *ir.Func) bool {
+	exchange := f.Exchange
+	answersGateway := exchange.Result == ir.GatewayResult && exchange.LambdaEvent == "" && f.Message < 0
+	return takesRequest(f) || catalog.SyncEvents.Has(exchange.LambdaEvent) || answersGateway
+}

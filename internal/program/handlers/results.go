@@ -69,11 +69,3 @@ func lambdaResultUse(exchange ir.Exchange) ResultUse {
 	}
 	return ResultIgnored
 }
-
-// isSynchronous reports whether the caller of the registered function f waits for its answer. Such
-// a request is no message, unless it is found to be a webhook.
-func isSynchronous(f *ir.Func) bool {
-	exchange := f.Exchange
-	answersGateway := exchange.Result == ir.GatewayResult && exchange.LambdaEvent == "" && f.Message < 0
-	return takesRequest(f) || catalog.SyncEvents.Has(exchange.LambdaEvent) || answersGateway
-}

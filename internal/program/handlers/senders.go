@@ -134,3 +134,15 @@ func genericCheck(f *ir.Func) (check senderCheck, ok bool) {
 	}
 	return check, ok
 }
+
+// checksSignature reports whether n is named like the verification of a signature. A
+// method that is only called Verify counts if an interface declares it. A call that returns
+// only data cannot report a failed check.
+func checksSignature(n *ir.Node) bool {
+	mayFail := n.ErrResult || n.BoolResult || !n.DataResult
+	if !mayFail || !heuristic.SignatureCheckFunc.Matches(n.Text) {
+		return false
+	}
+	isPlainVerify := n.Static != "" && calleeName(n) == "Verify"
+	return !isPlainVerify || heuristic.SignatureName.Matches(n.Text)
+}

@@ -37,8 +37,8 @@ type Set struct {
 	routes routeTable
 	// endpointsBehind holds the endpoints of the routes that have each middleware.
 	endpointsBehind map[string][]string
-	// webhookNames holds the endpoints whose name or route suggests a webhook.
-	webhookNames map[string]bool
+	// hasWebhookName holds the endpoints whose name or route suggests a webhook.
+	hasWebhookName map[string]bool
 
 	// startup holds the calls that run before the receive loop of their function.
 	startup      map[*ir.Node]bool
@@ -65,21 +65,21 @@ type Set struct {
 // the libraries that the program imports.
 func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, outcomes *outcome.Evaluator, types []catalog.HandlerType) *Set {
 	p := &Set{
-		prog:         prog,
-		calls:        calls,
-		summary:      effects,
-		outcomes:     outcomes,
-		roots:        map[string]Handler{},
-		dispatched:   map[string]Handler{},
-		declared:     map[string]Handler{},
-		delegates:    map[string]Handler{},
-		viewers:      map[string]Handler{},
-		dead:         map[string]Handler{},
-		webhookNames: map[string]bool{},
-		startup:      map[*ir.Node]bool{},
-		feeding:      map[string]bool{},
-		reached:      map[string]bool{},
-		contexts:     map[string]Context{},
+		prog:           prog,
+		calls:          calls,
+		summary:        effects,
+		outcomes:       outcomes,
+		roots:          map[string]Handler{},
+		dispatched:     map[string]Handler{},
+		declared:       map[string]Handler{},
+		delegates:      map[string]Handler{},
+		viewers:        map[string]Handler{},
+		dead:           map[string]Handler{},
+		hasWebhookName: map[string]bool{},
+		startup:        map[*ir.Node]bool{},
+		feeding:        map[string]bool{},
+		reached:        map[string]bool{},
+		contexts:       map[string]Context{},
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
 	p.workers = worker.Find(prog, calls, effects, p.values.Resolver)

@@ -88,18 +88,6 @@ func answersWithData(n *ir.Node) bool {
 	return n.Args[bodyArg].Type != "ResponseWriter" && !isReceiver
 }
 
-// checksSignature reports whether n is named like the verification of a signature. A
-// method that is only called Verify counts if an interface declares it. A call that returns
-// only data cannot report a failed check.
-func checksSignature(n *ir.Node) bool {
-	mayFail := n.ErrResult || n.BoolResult || !n.DataResult
-	if !mayFail || !heuristic.SignatureCheckFunc.Matches(n.Text) {
-		return false
-	}
-	isPlainVerify := n.Static != "" && calleeName(n) == "Verify"
-	return !isPlainVerify || heuristic.SignatureName.Matches(n.Text)
-}
-
 // signsBody reports whether verifier computes an HMAC and endpoint, which may be
 // the same function, feeds it the bytes that it read from the request.
 func (set *Set) signsBody(endpoint, verifier *ir.Func) bool {

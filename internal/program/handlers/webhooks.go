@@ -36,7 +36,7 @@ func (set *Set) findWebhooks() {
 	}
 	for _, f := range set.namedWebhooks() {
 		set.addWebhook(f, catalog.AnySender, basisName)
-		set.webhookNames[f.Symbol] = true
+		set.hasWebhookName[f.Symbol] = true
 	}
 }
 
@@ -61,9 +61,9 @@ func (set *Set) addWebhook(f *ir.Func, broker string, basis webhookBasis) {
 		h.Ack, h.Messages = ir.AckReturn, messageParams(f, ByRegistration)
 	}
 	set.addHandler(f.Symbol, h)
-	if h := set.roots[f.Symbol]; h.Discovery == ByWebhook { // another check may have added it first
-		h.addSender(broker)
-		set.roots[f.Symbol] = h
+	if stored := set.roots[f.Symbol]; stored.Discovery == ByWebhook { // another check may have added it first
+		stored.addSender(broker)
+		set.roots[f.Symbol] = stored
 	}
 }
 
@@ -71,10 +71,10 @@ func (set *Set) addWebhook(f *ir.Func, broker string, basis webhookBasis) {
 func (set *Set) addCheckedWebhooks(check senderCheck) {
 	endpoints := set.enclosingEndpoints(check.in)
 	for _, endpoint := range endpoints {
-		set.addRoutedEndpoints(endpoint, check)
+		set.addWebhooksRoutedThrough(endpoint, check)
 		switch {
 		case isMiddleware(endpoint):
-			set.addProtectedEndpoints(endpoint, check)
+			set.addWebhooksWrappedBy(endpoint, check)
 		case set.isWebhook(endpoint, check):
 			set.addWebhook(endpoint, check.broker, basisCode)
 		}
@@ -85,10 +85,10 @@ func (set *Set) addCheckedWebhooks(check senderCheck) {
 	}
 }
 
-// addRoutedEndpoints adds the endpoints whose routes have a middleware that runs check:
+// addWebhooksRoutedThrough adds the endpoints whose routes have a middleware that runs check:
 //
 //	r.POST("/billing", verify, apply)
-func (set *Set) addRoutedEndpoints(middleware *ir.Func, check senderCheck) {
+func (set *Set) addWebhooksRoutedThrough(middleware *ir.Func, check senderCheck) {
 	endpoints := set.endpointsBehind[middleware.Symbol]
 	// Providers send POST requests. A middleware that is also on other routes serves other clients too,
 	// so its check does not show which of its endpoints are webhooks.
@@ -103,15 +103,15 @@ func (set *Set) addRoutedEndpoints(middleware *ir.Func, check senderCheck) {
 			set.addWebhook(endpoint, check.broker, basisCode)
 		case isNamed && set.readsBody(middleware): // the route may be that of another sender
 			set.addWebhook(endpoint, catalog.AnySender, basisCode)
-			set.webhookNames[endpoint.Symbol] = true
+			set.hasWebhookName[endpoint.Symbol] = true
 		}
 	}
 }
 
-// addProtectedEndpoints adds the endpoints that are passed to a middleware that runs a provider's check:
+// addWebhooksWrappedBy adds the endpoints that are passed to a middleware that runs a provider's check:
 //
 //	mux.Handle("/billing", verify(apply))
-func (set *Set) addProtectedEndpoints(middleware *ir.Func, check senderCheck) {
+func (set *Set) addWebhooksWrappedBy(middleware *ir.Func, check senderCheck) {
 	if !check.provider {
 		return
 	}
@@ -182,7 +182,7 @@ func (set *Set) RespondsToWebhook(f *ir.Func) bool {
 	if !ok || h.Discovery != ByWebhook || !set.choosesResponse(f, h) {
 		return false
 	}
-	isNamed := set.webhookNames[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol)
+	isNamed := set.hasWebhookName[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol)
 	return h.Declared || h.Broker != catalog.AnySender || isNamed
 }
 

@@ -66,7 +66,8 @@ func (c *call) testContext(ctx *value) *value {
 func (c *call) cancel() *value {
 	switch s := c.state; {
 	case c.callee.kind == canceller:
-		if cause := c.receiver(); s.stored(c.callee.root) == zero { // only the first call counts
+		if s.stored(c.callee.root) == zero { // only the first call counts
+			cause := c.receiver() // the argument of a CancelCauseFunc, or else zero
 			if cause == zero {
 				cause = errCanceled
 			}

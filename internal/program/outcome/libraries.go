@@ -93,7 +93,7 @@ func (c *call) skip() []*state {
 		s.learn(resultHolder, s.result)
 	case !s.struck:
 	case catalog.PartialRollbacks.Has(c.in.Name):
-		s.result, s.aborted = c.replyWith(replyOf(Succeeds)), false
+		s.result, s.aborted = c.resultsOfReply(replyOf(Succeeds)), false
 	case c.run.does(c.node, catalog.Rollback):
 		s.learn(rolledBack, one)
 		s.aborted = false

@@ -17,26 +17,29 @@ type Range struct{ Min, Max int64 }
 // Within reports whether the number is certainly at least lo and at most hi.
 func (r Range) Within(lo, hi int64) bool { return lo <= r.Min && r.Max <= hi }
 
-// rangeOf returns the values of a part of what fn has returned. That of a nil result is 0.
+// rangeOf returns the range of the given part of what fn has returned. Each part of a nil result is 0.
 func (s *state) rangeOf(part Part, fn *function) Range {
-	v, key := s.result, numberOf(part.Field)
+	result := s.result
 	if len(fn.Results) > 1 {
-		v = s.part(v, zero)
+		result = s.part(result, zero) // the first of the tuple
 	}
-	if v.kind == pointer { // or a map
-		v = s.load(v)
+	if result.kind == pointer { // a map is a pointer too
+		result = s.load(result)
 	}
+	key := numberOf(part.Field)
 	if part.Key != "" {
 		key = textOf(part.Key)
 	}
-	if v = s.part(v, key); v.kind == boxed {
-		v = v.elems[0]
+	selected := s.part(result, key)
+	if selected.kind == boxed { // as in a map[string]any
+		selected = selected.elems[0]
 	}
-	if v = s.refined(v); part.IsList {
-		v = s.length(v, code.Ref)
+	n := s.refined(selected)
+	if part.IsList {
+		n = s.length(n, code.Ref)
 	}
-	if v.kind != symbol && !v.isInteger() {
-		v = newSymbol(0, 0)
+	if n.kind != symbol && !n.isInteger() {
+		n = newSymbol(0, 0) // it has no bounds, so it may be any number
 	}
-	return Range{v.lo, v.hi}
+	return Range{Min: n.lo, Max: n.hi}
 }

@@ -38,11 +38,11 @@ func (c *call) readReply() *value {
 		return nil
 	}
 	c.run.heard = c.run.heard || outcome == Rejected
-	return c.replyWith(c.args[i])
+	return c.resultsOfReply(c.args[i])
 }
 
-// replyWith returns the results of c, which makes or examines the reply r, and fills its destinations.
-func (c *call) replyWith(r *value) *value {
+// resultsOfReply returns the results of c, which makes or examines the reply r, and fills its destinations.
+func (c *call) resultsOfReply(r *value) *value {
 	s, outcome := c.state, Outcome(r.lo)
 	if outcome == Succeeds || outcome == OneRow {
 		r = newValue(value{kind: reply, root: c.fresh(), lo: r.lo})
@@ -92,9 +92,9 @@ func replyError(outcome Outcome) *value {
 	switch outcome {
 	case Fails, Rejected, Declined:
 		return faultOf(outage)
-	case failsAnyhow:
+	case failsWithAnyError:
 		return faultOf(anyCause)
-	case isRefused:
+	case failsWithRefusal:
 		return faultOf(refusal)
 	case Conflicts:
 		return faultOf(conflict)

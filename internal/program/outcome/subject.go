@@ -38,10 +38,10 @@ const (
 	// false, and there is an error.
 	Declined
 
-	// failsAnyhow stands for Fails in a reply if the [ErrorKind] is AnyError.
-	failsAnyhow
-	// isRefused stands for Fails in a reply if the [ErrorKind] is Refusal.
-	isRefused
+	// failsWithAnyError stands for Fails in a reply if the [ErrorKind] is AnyError.
+	failsWithAnyError
+	// failsWithRefusal stands for Fails in a reply if the [ErrorKind] is Refusal.
+	failsWithRefusal
 )
 
 // An ErrorKind says with which errors a subject fails.
@@ -59,10 +59,13 @@ const (
 	Outage
 )
 
-// replyTo returns the reply of a subject that has the outcome o.
-func (r *run) replyTo(o Outcome) *value {
-	if o == Fails {
-		o = [...]Outcome{UsualError: Fails, AnyError: failsAnyhow, Refusal: isRefused, Outage: Fails}[r.Error]
+// subjectReply returns the reply of a subject that has the outcome o, with the kind of error that r asks about.
+func (r *run) subjectReply(o Outcome) *value {
+	switch {
+	case o == Fails && r.Error == AnyError:
+		return replyOf(failsWithAnyError)
+	case o == Fails && r.Error == Refusal:
+		return replyOf(failsWithRefusal)
 	}
 	return replyOf(o)
 }
@@ -88,7 +91,7 @@ func (c *call) failPipeline() {
 func (c *call) callSubject() []*state {
 	s, outcome := c.state, c.run.Outcome
 	if c.run.when == atSecondCall && !s.passed { // this is the first call, which succeeds
-		s.passed, s.result = true, c.replyWith(replyOf(c.run.success))
+		s.passed, s.result = true, c.resultsOfReply(replyOf(c.run.success))
 		return []*state{s}
 	}
 	if s.isAtOtherItem() { // only one item of a batch has the assumed outcome
@@ -109,11 +112,11 @@ func (c *call) recordSubjectCall() {
 		r.stays = r.stays || usesFirstItem
 		r.batches[s.batch] = r.batches[s.batch] || !s.erred
 	}
-	if !r.struck {
+	if !r.struck { // no path has called the subject yet
 		r.struck = true
 		r.struckAt, r.firstOperands = r.steps, operands
 	}
-	r.repeated = r.repeated || s.struck
+	r.repeated = r.repeated || s.struck // this path has called it before
 	r.mayFailLate = r.Outcome == Fails && catalog.LateFailers.Has(c.in.Name)
 }
 
@@ -127,9 +130,9 @@ func (c *call) applyOutcome(outcome Outcome) {
 	if r.Aborts && outcome != r.success {
 		s.aborted = true
 	}
-	s.result = c.replyWith(r.replyTo(outcome))
+	s.result = c.resultsOfReply(r.subjectReply(outcome))
 	if holder := s.fact(resultHolder); holder != nil {
-		s.learn(holder.id, r.replyTo(outcome))
+		s.learn(holder.id, r.subjectReply(outcome))
 	}
 	if outcome == Fails && catalog.Pipelines.Has(c.node.Iface) {
 		s.learn(queuedFailure, one)

@@ -84,10 +84,11 @@ func (c *call) findTask(nextLevel int) (t task, ok bool) {
 	default:
 		return task{}, false
 	}
+	soughtLevel := nextLevel
 	if nextLevel == 0 && c.leadsOn { // c is in a helper between two functions of the path
-		nextLevel = c.level + 1
+		soughtLevel = c.level + 1
 	}
-	t.placement = c.place(t.function, nextLevel)
+	t.placement = c.place(t.function, soughtLevel)
 	return t, true
 }
 
@@ -110,7 +111,7 @@ func (c *call) taskArgument(nextLevel int) (found *value) {
 }
 
 // possibleTasks returns the argument of c that the catalog names as the task, or its elements if it
-// is a list. If the catalog names none, it returns all arguments.
+// is a list. If the catalog names none, it returns all arguments. If it names several, only the first counts.
 func (c *call) possibleTasks() []*value {
 	callback := c.node.Callback()
 	if callback.Library == "" || len(callback.Tasks) == 0 {

@@ -47,7 +47,7 @@ func parseActions(expression string) (actions []action) {
 			if len(value) > 0 && value[0] == "=" {
 				value = value[1:]
 			}
-			actions = append(actions, action{verb, word, value})
+			actions = append(actions, action{verb: verb, target: word, value: value})
 		}
 	}
 	return actions
@@ -72,7 +72,7 @@ func (x action) readAttributes() []string {
 	})
 }
 
-// operandWords returns the words of the value that starts an assignment's right side.
+// operandWords returns the words up to the end of the current action: a comma or verb outside parentheses.
 func operandWords(words []string) []string {
 	depth := 0
 	for i, word := range words {

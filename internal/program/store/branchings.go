@@ -25,7 +25,7 @@ func branchRepeat(e *ir.Effect, s *sqltext.Statement, c sqltext.Column, values R
 	if e.Statement == nil { // the clauses of a builder number their placeholders separately
 		return nil
 	}
-	b := branching{s.Branchings[i], e, values}
+	b := caseAssignment{Branching: s.Branchings[i], e: e, values: values}
 	for _, result := range b.Results {
 		var sum *Repeat
 		switch result.From {
@@ -42,21 +42,23 @@ func branchRepeat(e *ir.Effect, s *sqltext.Statement, c sqltext.Column, values R
 	return nil
 }
 
-// A branching is a CASE in the statement of e.
-type branching struct {
+// A caseAssignment is the assignment of a CASE in the statement of e.
+type caseAssignment struct {
 	sqltext.Branching
 	e      *ir.Effect
 	values Resolver
 }
 
 // mayStopRepeat reports whether an input of the tests may keep a redelivery from the branch with the sum.
-func (b branching) mayStopRepeat(input, sum sqltext.Column) bool {
+func (b caseAssignment) mayStopRepeat(input, sum sqltext.Column) bool {
 	if input.From == sqltext.FromColumnRef {
 		column := heuristic.Unqualified(input.Ref)
 		return !b.onlyBounds(column) && !b.holdsLastMessage(column)
 	}
-	input.Name = b.Name
-	switch from := b.sources(input); {
+	// Treat the operand as a value for the assigned column, so that sumRepeat looks for a sum of that column.
+	operand := input
+	operand.Name = b.Name
+	switch from := b.sources(operand); {
 	case from.IsOnlyMessage(): // it is the same in each delivery
 		return false
 	case from == ir.FromConst:
@@ -65,20 +67,20 @@ func (b branching) mayStopRepeat(input, sum sqltext.Column) bool {
 	}
 	// Any other value may differ in a redelivery. If it is a sum itself, the test only bounds it:
 	// WHEN $2 >= 0 THEN $2.
-	return sumRepeat(b.e, input, b.values) == nil
+	return sumRepeat(b.e, operand, b.values) == nil
 }
 
 // valueOf returns the Go value behind c, which is a placeholder or refers to the row that an upsert proposes.
-func (b branching) valueOf(c sqltext.Column) *ir.Lineage {
+func (b caseAssignment) valueOf(c sqltext.Column) *ir.Lineage {
 	return proposed(b.e, Comparison{Column: c, Value: b.e.LineageOf(c)}).Value
 }
 
-func (b branching) sources(c sqltext.Column) ir.Sources { return b.values.Sources(b.valueOf(c)) }
+func (b caseAssignment) sources(c sqltext.Column) ir.Sources { return b.values.Sources(b.valueOf(c)) }
 
 // onlyBounds reports whether column is the total itself, and the tests only keep it within a range:
 //
 //	stock = CASE WHEN stock >= $2 THEN stock - $2 ELSE stock END
-func (b branching) onlyBounds(column string) bool {
+func (b caseAssignment) onlyBounds(column string) bool {
 	if column != b.Name || heuristic.VersionColumn.Matches(column) { // a test of a version is a guard
 		return false
 	}
@@ -89,7 +91,7 @@ func (b branching) onlyBounds(column string) bool {
 // deliveries A, B, A then add A twice:
 //
 //	points = CASE WHEN last_event = $2 THEN points ELSE points + 1 END, last_event = $2
-func (b branching) holdsLastMessage(column string) bool {
+func (b caseAssignment) holdsLastMessage(column string) bool {
 	stored, isAssigned := newValue(b.e, column)
 	hasOtherOperand := func(test sqltext.Column) bool {
 		if test.Name != column {
@@ -113,7 +115,7 @@ func (b branching) holdsLastMessage(column string) bool {
 }
 
 // comparesOnlyBy reports whether the tests compare column, and use no other operators for that.
-func (b branching) comparesOnlyBy(column string, operators ...string) (found bool) {
+func (b caseAssignment) comparesOnlyBy(column string, operators ...string) (found bool) {
 	for _, c := range b.Compared {
 		if c.Name != column {
 			continue

@@ -24,7 +24,7 @@ func (m *Model) mayIndex(collection string) bool {
 //
 //	db.Collection("orders").Indexes().CreateOne(ctx, model)
 func (m *Model) findIndexedCollections() (names []string) {
-	if m.scriptsIndex() {
+	if m.mayIndexInScript() {
 		return []string{unknownCollection}
 	}
 	if !m.hasCallNamed(catalog.UniqueIndexOption) {
@@ -43,12 +43,12 @@ func (m *Model) findIndexedCollections() (names []string) {
 	return names
 }
 
-// scriptsIndex reports whether a script in the work trees may create a unique index:
+// mayIndexInScript reports whether a script in the work trees may create a unique index:
 //
 //	db.orders.createIndex({order: 1}, {unique: true})
 //
 // It also reports true if some scripts could not be read.
-func (m *Model) scriptsIndex() bool {
+func (m *Model) mayIndexInScript() bool {
 	found := false
 	for _, root := range m.workTrees() {
 		incomplete := m.readTree(root, []string{"*.js", "*.ts", "*.sh", "*.mongodb"}, func(text string) {

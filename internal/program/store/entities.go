@@ -87,7 +87,7 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		return updateExpressionOverwrite(e, a)
 	}
 	if e.Data.InRequest {
-		keys = requestConditions(e, a)
+		keys = requestConditionKeys(e, a)
 		value = value.Field(catalog.RequestItem)
 	}
 	parts, whole := a.Parts(value)

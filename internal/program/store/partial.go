@@ -20,7 +20,7 @@ import (
 
 // coverage returns whether an index on key covers the row that e inserts into t, for as long as a
 // duplicate may come: keySame if one does, keyMissing if none does, and otherwise keyUnknown. t may be nil.
-func coverage(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) keyStability {
+func coverage(e *ir.Effect, t *sqltext.Table, key []string, values Resolver) keyStability {
 	if t == nil {
 		return keySame
 	}
@@ -28,9 +28,9 @@ func coverage(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) keyStabi
 	if predicates == nil { // the index is not partial
 		return keySame
 	}
-	out := keyMissing
+	out := keyMissing // the best index decides, and keySame < keyUnknown < keyMissing
 	for _, where := range predicates {
-		out = min(out, indexCoverage(e, t, key, where, a))
+		out = min(out, indexCoverage(e, t, key, where, values))
 	}
 	return out
 }
@@ -50,11 +50,11 @@ func keyName(t *sqltext.Table, key []string) string {
 }
 
 // entityCoverage is like coverage for a key that consists of fields. t may be nil.
-func entityCoverage(e *ir.Effect, t *sqltext.Table, fields []string, a Resolver) keyStability {
+func entityCoverage(e *ir.Effect, t *sqltext.Table, fields []string, values Resolver) keyStability {
 	if t != nil {
 		for _, key := range t.Keys {
 			if slices.Equal(entityFields(e.Entity, key), fields) {
-				return coverage(e, t, key, a)
+				return coverage(e, t, key, values)
 			}
 		}
 	}
@@ -62,7 +62,7 @@ func entityCoverage(e *ir.Effect, t *sqltext.Table, fields []string, a Resolver)
 }
 
 // indexCoverage is like coverage for one partial index, whose predicate is where.
-func indexCoverage(e *ir.Effect, t *sqltext.Table, key []string, where []sqltext.Column, a Resolver) keyStability {
+func indexCoverage(e *ir.Effect, t *sqltext.Table, key []string, where []sqltext.Column, values Resolver) keyStability {
 	if len(where) == 0 { // the predicate was not understood
 		return keyUnknown
 	}
@@ -71,7 +71,7 @@ func indexCoverage(e *ir.Effect, t *sqltext.Table, key []string, where []sqltext
 		testsNull := test.From == sqltext.FromNull
 		requiresNullKey := testsNull && test.Op == "is" && slices.Contains(key, test.Name)
 		excludesEmpty := test.From == sqltext.FromLiteral && test.Op == "<>" && test.Literal == ""
-		switch admitted := admits(where, test, insertedValue(e, t, test.Name, a)); {
+		switch admitted := admits(where, test, insertedValue(e, t, test.Name, values)); {
 		case admitted == ir.No:
 			return keyMissing
 		case requiresNullKey: // null conflicts with nothing
@@ -126,10 +126,10 @@ func admits(where []sqltext.Column, test, value sqltext.Column) ir.Outcome {
 }
 
 // escapesKey reports whether the schema shows that two runs of the insert e do not conflict on key.
-func escapesKey(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) bool {
+func escapesKey(e *ir.Effect, t *sqltext.Table, key []string, values Resolver) bool {
 	traits := t.Traits[keyName(t, key)]
 	differs := func(column string) bool {
-		switch insertedValue(e, t, column, a).From {
+		switch insertedValue(e, t, column, values).From {
 		case sqltext.FromNull: // nulls differ, except under NULLS NOT DISTINCT or an expression such as coalesce
 			return traits == 0
 		case sqltext.FromNow: // the time differs, unless the column or the index rounds it, as to a date
@@ -138,16 +138,16 @@ func escapesKey(e *ir.Effect, t *sqltext.Table, key []string, a Resolver) bool {
 		}
 		return false
 	}
-	return coverage(e, t, key, a) == keyMissing || slices.ContainsFunc(key, differs)
+	return coverage(e, t, key, values) == keyMissing || slices.ContainsFunc(key, differs)
 }
 
 // stabilityOfMissing returns the stability of a column of key for which e has no value, or null. t may be nil.
-func stabilityOfMissing(e *ir.Effect, t *sqltext.Table, key []string, column string, a Resolver) keyStability {
+func stabilityOfMissing(e *ir.Effect, t *sqltext.Table, key []string, column string, values Resolver) keyStability {
 	if t == nil {
 		return keyMissing
 	}
 	switch traits := t.Traits[keyName(t, key)]; {
-	case traits&sqltext.NullsConflict != 0 && insertedValue(e, t, column, a).From == sqltext.FromNull:
+	case traits&sqltext.NullsConflict != 0 && insertedValue(e, t, column, values).From == sqltext.FromNull:
 		return keySame // UNIQUE NULLS NOT DISTINCT
 	case traits&sqltext.HasExpression != 0 && len(key) > 1:
 		return keyUnknown // the index may replace the null, as in (order_id, coalesce(line, 0))
@@ -156,6 +156,7 @@ func stabilityOfMissing(e *ir.Effect, t *sqltext.Table, key []string, column str
 }
 
 // Uncovers reports whether update takes the row of insert out of every index on which a second insert would conflict.
+// It assumes that update selects that row. inserted and updated trace the values of the two statements.
 func (m *Model) Uncovers(insert, update *ir.Effect, inserted, updated Resolver) bool {
 	t := m.TableOf(insert)
 	if t == nil || len(t.Predicates) == 0 { // no partial index is known
@@ -184,7 +185,7 @@ func (m *Model) Uncovers(insert, update *ir.Effect, inserted, updated Resolver) 
 }
 
 // insertedValue returns what the new row of e has in a column of t, which may be its default.
-func insertedValue(e *ir.Effect, t *sqltext.Table, column string, a Resolver) sqltext.Column {
+func insertedValue(e *ir.Effect, t *sqltext.Table, column string, values Resolver) sqltext.Column {
 	unknown := sqltext.Column{From: sqltext.FromUnknown}
 	for _, trigger := range t.Triggers {
 		if slices.Contains(trigger.Verbs, sqltext.VerbInsert) && trigger.MaySet(column) {
@@ -193,8 +194,8 @@ func insertedValue(e *ir.Effect, t *sqltext.Table, column string, a Resolver) sq
 	}
 	if e.Statement == nil { // an ORM inserts an entity
 		value := fieldFor(e, column)
-		if values := a.Consts(value); len(values) == 1 && a.Sources(value) == ir.FromConst {
-			return sqltext.Column{From: sqltext.FromLiteral, Literal: values[0]}
+		if consts := values.Consts(value); len(consts) == 1 && values.Sources(value) == ir.FromConst {
+			return sqltext.Column{From: sqltext.FromLiteral, Literal: consts[0]}
 		}
 		return unknown
 	}
@@ -203,7 +204,7 @@ func insertedValue(e *ir.Effect, t *sqltext.Table, column string, a Resolver) sq
 		case c.Name == "": // the statement lists no columns
 			return unknown
 		case c.Name == column && c.Ref != "default":
-			return withConstants(e, []sqltext.Column{c}, a)[0]
+			return withConstants(e, []sqltext.Column{c}, values)[0]
 		}
 	}
 	switch def, isDefined := t.Defs[column]; {

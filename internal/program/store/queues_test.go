@@ -47,7 +47,7 @@ func TestScriptsIndex(t *testing.T) {
 		"unique": {map[string]string{"svc/main.go": main, "deploy/init.js": "db.orders.createIndex({ order: 1 }, { unique: true })"}, true},
 		"text":   {map[string]string{"svc/main.go": main, "NOTES.md": "createIndex({ order: 1 }, { unique: true })"}, false},
 	} {
-		if got := programIn(t, test.files).scriptsIndex(); got != test.want {
+		if got := programIn(t, test.files).mayIndexInScript(); got != test.want {
 			t.Errorf("%s: %v, want %v", name, got, test.want)
 		}
 	}

@@ -19,6 +19,10 @@ import (
 //
 // A condition is not parsed, but searched for operators and keywords. One whose text is computed at run
 // time may stop anything. In a transaction, a condition that fails for one part cancels all parts.
+//
+// The key of a table is not known, so the attribute in a test of existence is taken to be the key. For
+// another attribute, that can be wrong both ways: attribute_not_exists stops nothing if the put omits the
+// attribute, and attribute_exists does stop a duplicate if the update removes it.
 
 // RequestCondition stands for a condition expression among the Keys of an [Overwrite].
 const RequestCondition = "condition"
@@ -27,8 +31,9 @@ const RequestCondition = "condition"
 // Its first group is "not_" or "", and its second is the attribute.
 var testsExistence = regexp.MustCompile(`^\s*attribute_(not_)?exists\s*\(\s*#?(\w+)\s*\)\s*$`)
 
-// requestConditions returns RequestCondition if a condition of e or of its transaction may stop a late message.
-func requestConditions(e *ir.Effect, values Resolver) []string {
+// requestConditionKeys returns the Keys of the [Overwrite] of e: RequestCondition if a condition of e or
+// of its transaction may stop a late message, and otherwise none.
+func requestConditionKeys(e *ir.Effect, values Resolver) []string {
 	request := &e.Data.Request
 	mayStop := func(condition *ir.Lineage) bool { return mayHaveCondition(condition, values, mayStopLateMessage) }
 	partMayStop := func(part ir.RequestPart) bool { return mayStop(part.Condition) }
@@ -66,7 +71,8 @@ func isVersionEquality(condition string) bool {
 	return !hasOtherTest && strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version")
 }
 
-// mayHaveCondition reports whether condition is not known, or has a text that satisfies match.
+// mayHaveCondition reports whether condition has a text that satisfies match, or is computed at run time.
+// It reports false for a request without a condition.
 func mayHaveCondition(condition *ir.Lineage, values Resolver, match func(text string) bool) bool {
 	if texts := values.Consts(condition); len(texts) > 0 {
 		return slices.ContainsFunc(texts, match)

@@ -28,7 +28,7 @@ func updateExpressionOverwrite(e *ir.Effect, values FieldResolver) *Overwrite {
 	}
 	hasFormula := slices.ContainsFunc(actions, action.setsFormula)
 
-	out := &Overwrite{Keys: requestConditions(e, values), placeholders: map[string]string{}}
+	out := &Overwrite{Keys: requestConditionKeys(e, values), placeholders: map[string]string{}}
 	for _, act := range actions {
 		if act.verb != verbSet || act.setsFormula() {
 			continue

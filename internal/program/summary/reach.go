@@ -38,7 +38,7 @@ func (tab *Table) computeReach() {
 	tab.propagate()
 
 	for _, symbol := range tab.prog.Order {
-		if tab.reach[symbol]&^(ir.AccessesKeys|ir.AccessesDurableKeys) != 0 {
+		if tab.reach[symbol]&^(ir.AccessesKeys|ir.AccessesDurableKeys) != 0 { // key accesses alone are not enough
 			tab.relevant[symbol] = true
 		}
 	}
@@ -156,6 +156,7 @@ func (tab *Table) propagate() {
 }
 
 // CallReaches reports whether n or its callees have an effect of kind k.
+// Unlike for [Table.AnyReaches], several kinds in k must all occur in one effect or callee.
 func CallReaches(tab *Table, n *ir.Node, k ir.Kinds) bool {
 	if n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e).Has(k) }) {
 		return true

@@ -17,6 +17,16 @@ func (tr *Tracer) At(path []ir.Call, lineage *ir.Lineage) ir.Sources {
 	return tr.traceAt(path, lineage, allCallers).sources
 }
 
+// SourcesWithin returns the sources of lineage at the end of path, without following the
+// parameters of the path's first function to their callers.
+func (tr *Tracer) SourcesWithin(path []ir.Call, lineage *ir.Lineage) ir.Sources {
+	v := tr.traceAt(path, lineage, withinChain)
+	if len(v.inputs) > 0 {
+		return v.sources | ir.FromUnknown
+	}
+	return v.sources
+}
+
 // find returns the innermost frame of the named function among fr and its callers, or nil.
 func (fr *frame) find(symbol string) *frame {
 	for fr != nil && fr.f.Symbol != symbol {
@@ -106,14 +116,4 @@ func (fr *frame) binding(v *ir.Value) (*ir.Value, *frame) {
 		return nil, nil
 	}
 	return capturedValue(parent.f, fr.f, v.Index), parent
-}
-
-// SourcesWithin returns the sources of lineage at the end of path, without following the
-// parameters of the path's first function to their callers.
-func (tr *Tracer) SourcesWithin(path []ir.Call, lineage *ir.Lineage) ir.Sources {
-	v := tr.traceAt(path, lineage, withinChain)
-	if len(v.inputs) > 0 {
-		return v.sources | ir.FromUnknown
-	}
-	return v.sources
 }

@@ -29,7 +29,7 @@ type framedLineage struct {
 func (tr *Tracer) resolveRef(fr *frame, ref ir.LineageRef) []framedLineage {
 	switch ref.Kind {
 	case ir.RefParam, ir.RefFree:
-		return tr.resolveInput(fr, input{fr.f, ref})
+		return tr.resolveInput(fr, input{f: fr.f, ref: ref})
 	case ir.RefCall, ir.RefMutation:
 		return tr.resolveCall(fr, ref)
 	case ir.RefCapture:
@@ -66,7 +66,7 @@ func (tr *Tracer) bind(fr *frame, in input) (framedLineage, bool) {
 		if parent := fr.find(in.f.Parent); parent != nil {
 			return captured(parent, in), true
 		}
-		if in.f == fr.f && fr.caller != nil && fr.caller.bindsOnce(in.f) {
+		if in.f == fr.f && fr.caller != nil && fr.caller.createsOnce(in.f) { // the receiver of a method value
 			return captured(fr.caller, in), true
 		}
 	} else if in.f == fr.f {
@@ -85,7 +85,7 @@ func (tr *Tracer) argument(fr *frame, ref ir.LineageRef) (framedLineage, bool) {
 	if !isCertain && !tr.graph.calls.MayCall(fr.caller.f, fr.node, fr.f.Symbol) {
 		return framedLineage{}, false
 	}
-	return framedLineage{fr.caller, argumentOf(fr.node, ref)}, true
+	return framedLineage{frame: fr.caller, lineage: argumentOf(fr.node, ref)}, true
 }
 
 // argumentsOfCallers returns what each caller passes for param.
@@ -95,7 +95,7 @@ func (tr *Tracer) argumentsOfCallers(param input) (args []framedLineage) {
 		if ref.Field != "" && tr.graph.descends(call, param) {
 			ref.Field = "" // in a recursion such as walk(node.Left), the field path would grow with each call
 		}
-		args = append(args, framedLineage{&frame{f: call.Func}, argumentOf(call.Node, ref)})
+		args = append(args, framedLineage{frame: &frame{f: call.Func}, lineage: argumentOf(call.Node, ref)})
 	}
 	return args
 }
@@ -117,7 +117,7 @@ func (tr *Tracer) iteratedValues(body *ir.Func) (out []framedLineage) {
 		default:
 			collection = source.ArgLineage[0].Flatten()
 		}
-		out = append(out, framedLineage{&frame{f: at.Func}, collection})
+		out = append(out, framedLineage{frame: &frame{f: at.Func}, lineage: collection})
 	}
 	return out
 }
@@ -141,9 +141,9 @@ func iterationSource(handover ir.Call) *ir.Node {
 	return nil
 }
 
-// bindsOnce reports whether the function of fr creates the method value f, such as s.handle, exactly once.
+// createsOnce reports whether the function of fr creates the method value f, such as s.handle, exactly once.
 // A method value captures its receiver like a closure, but has no enclosing function.
-func (fr *frame) bindsOnce(f *ir.Func) bool {
+func (fr *frame) createsOnce(f *ir.Func) bool {
 	count := 0
 	for _, closure := range fr.f.Closures {
 		count += ir.Btoi(closure.Symbol == f.Symbol)
@@ -155,18 +155,18 @@ func (fr *frame) bindsOnce(f *ir.Func) bool {
 func captured(parent *frame, in input) framedLineage {
 	for _, closure := range parent.f.Closures {
 		if closure.Symbol == in.f.Symbol {
-			variable := ir.LineageRef{Result: in.ref.Index, Field: in.ref.Field}
-			return framedLineage{parent, selectRef(closure.Captures, variable)}
+			variable := ir.LineageRef{Result: in.ref.Index, Field: in.ref.Field} // selectRef indexes by Result
+			return framedLineage{frame: parent, lineage: selectRef(closure.Captures, variable)}
 		}
 	}
-	return framedLineage{parent, nil}
+	return framedLineage{frame: parent}
 }
 
 // closureWrite returns the data that a closure stores in a captured variable, if the closure is known.
 func (tr *Tracer) closureWrite(fr *frame, ref ir.LineageRef) []framedLineage {
 	if ref.Index < len(fr.f.Closures) {
 		if g := tr.graph.prog.Funcs[fr.f.Closures[ref.Index].Symbol]; g != nil {
-			return []framedLineage{{&frame{f: g, caller: fr}, selectRef(g.FreeWrites, ref)}}
+			return []framedLineage{{frame: &frame{f: g, caller: fr}, lineage: selectRef(g.FreeWrites, ref)}}
 		}
 	}
 	return nil
@@ -186,7 +186,7 @@ func (tr *Tracer) resolveCall(fr *frame, ref ir.LineageRef) []framedLineage {
 	var out []framedLineage
 	if ref.Kind == ir.RefCall && readsMessage(n) {
 		// The library implements the interface too, and its method returns a part of the message.
-		out = append(out, framedLineage{fr, n.ArgLineage[0]})
+		out = append(out, framedLineage{frame: fr, lineage: n.ArgLineage[0]})
 	}
 	for _, callee := range callees {
 		outputs := callee.ResultLineage
@@ -194,14 +194,14 @@ func (tr *Tracer) resolveCall(fr *frame, ref ir.LineageRef) []framedLineage {
 			outputs = callee.ParamWrites
 		}
 		output := selectRef(outputs, ref)
-		out = append(out, framedLineage{&frame{f: callee, node: n, caller: fr}, output})
+		out = append(out, framedLineage{frame: &frame{f: callee, node: n, caller: fr}, lineage: output})
 		if ref.Kind != ir.RefCall {
 			continue
 		}
 		// A callee that returns one of several constants is assumed to choose by its arguments.
 		if len(output.Constants()) > 1 && output.IsConstant() {
 			for _, arg := range n.ArgLineage {
-				out = append(out, framedLineage{fr, arg})
+				out = append(out, framedLineage{frame: fr, lineage: arg})
 			}
 		}
 		if tr.controlDeps && ref.Result == callee.BoolResult { // a predicate depends on what it tests
@@ -239,7 +239,7 @@ func (tr *Tracer) branchInputs(fr *frame) []framedLineage {
 	var out []framedLineage
 	for i := range fr.f.Blocks {
 		if fork := fr.f.Blocks[i].DataTest(); fork != nil && fork.Found == ir.SideEither {
-			out = append(out, framedLineage{fr, fork.From})
+			out = append(out, framedLineage{frame: fr, lineage: fork.From})
 		}
 	}
 	return out

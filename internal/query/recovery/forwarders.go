@@ -157,7 +157,8 @@ func (ff *forwarderFinder) addIfForwarder(w *Relay, scan Query) {
 	}
 }
 
-// nodesFollowing returns the nodes of f that come after first.
+// nodesFollowing returns the nodes of f that may run after first without another round of a loop. That may
+// leave out the code after a loop around first, so a forwarder that sends only there is not found.
 func nodesFollowing(f *ir.Func, first *ir.Node) (later []*ir.Node) {
 	graph := cfg.GraphOf(f)
 	for _, n := range f.Nodes {

@@ -37,6 +37,7 @@ func (ix *Index) JobClaims() (claims []JobClaim) {
 			continue
 		}
 		for _, call := range w.Func.CallSites() {
+			// The handler has no single effect, so it poses as a call of another service.
 			work := Query{Path: []ir.Call{call}, Effect: &ir.Effect{Kind: catalog.SideEffect}, Library: call.Node}
 			if !ix.runsJobOf(call, w.Table) || !Precedes(w.Reads[0].Query, work) {
 				continue
