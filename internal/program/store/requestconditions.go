@@ -60,15 +60,23 @@ func mayStopLateMessage(condition string) bool {
 	return !onlyRequiresItem && !isVersionEquality(condition)
 }
 
-// isVersionEquality reports whether a condition is an optimistic lock such as "version = :v".
-// A late message passes it if its handler reads the current version first.
+// isVersionEquality reports whether a condition is only an optimistic lock, which a late message
+// passes if its handler reads the current version first:
+//
+//	version = :v
+//	attribute_not_exists(id) OR version = :v
 func isVersionEquality(condition string) bool {
-	left, right, ok := strings.Cut(condition, "=")
-	if !ok {
+	left, right, ok := strings.Cut(absentAttribute.ReplaceAllString(condition, ""), "=")
+	if !ok || testsContents(left) || testsContents(right) {
 		return false
 	}
-	hasOtherTest := strings.ContainsAny(left+right, "<>=") || hasKeyword(condition, "not", "in", "between")
-	return !hasOtherTest && strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version")
+	return strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version")
+}
+
+// testsContents reports whether a piece of a condition has any test other than attribute_exists.
+func testsContents(text string) bool {
+	return strings.ContainsAny(text, "=<>") ||
+		hasKeyword(text, "not", "in", "between", "contains", "begins_with", "attribute_type", catalog.AttributeAbsent)
 }
 
 // mayHaveCondition reports whether condition has a text that satisfies match, or is computed at run time.
@@ -129,8 +137,7 @@ var lowerBound = regexp.MustCompile(`>=?\s*:`)
 // update. A test that the item exists does not, nor does a lower bound such as stock >= :n.
 func mayRejectRepeat(condition *ir.Lineage, values Resolver) bool {
 	return mayHaveCondition(condition, values, func(text string) bool {
-		text = lowerBound.ReplaceAllString(text, " :")
-		return strings.ContainsAny(text, "=<>") || hasKeyword(text, "not", "attribute_not_exists", "in", "between")
+		return testsContents(lowerBound.ReplaceAllString(text, " :"))
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 )
 
@@ -15,6 +16,8 @@ type conditionText struct {
 
 func (c conditionText) Consts(*ir.Lineage) []string { return []string{c.text} }
 
+func (conditionText) Sources(value *ir.Lineage) ir.Sources { return value.Flatten().Sources }
+
 func TestHasAlternative(t *testing.T) {
 	for text, want := range map[string]bool{
 		"attribute_not_exists(order_id)":            false,
@@ -23,6 +26,29 @@ func TestHasAlternative(t *testing.T) {
 		"(attribute_not_exists(id))or(ttl < :now)":  true,
 	} {
 		if got := store.HasAlternative(&ir.Effect{}, conditionText{text: text}); got != want {
+			t.Errorf("%s: got %t, want %t", text, got, want)
+		}
+	}
+}
+
+// receipt returns an item whose pk comes from the message, and whose id has the given sources.
+func receipt(id ir.Sources) *ir.Lineage {
+	return &ir.Lineage{Fields: []ir.FieldLineage{
+		{Name: "pk", Of: &ir.Lineage{Sources: ir.FromMessage}},
+		{Name: "id", Of: &ir.Lineage{Sources: id}},
+	}}
+}
+
+func TestMayCancelRepeat(t *testing.T) {
+	put := ir.RequestPart{Op: catalog.Save, Item: receipt(ir.FromNondeterministic)}
+	e := &ir.Effect{Data: ir.Operands{Request: ir.Request{Beside: []ir.RequestPart{put}}}}
+	for text, want := range map[string]bool{
+		"attribute_exists(pk) AND stock >= :n": false,
+		"contains(pending, :id)":               true,
+		"attribute_not_exists(pk)":             true,
+		"attribute_not_exists(id)":             false,
+	} {
+		if got := store.MayCancelRepeat(e, conditionText{text: text}); got != want {
 			t.Errorf("%s: got %t, want %t", text, got, want)
 		}
 	}
