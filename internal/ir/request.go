@@ -48,6 +48,7 @@ type RequestValue struct {
 type RequestPart struct {
 	Op              catalog.Op
 	Condition, Item *Lineage
+	Aliases         []RequestAlias
 }
 
 // Value returns the value of a placeholder, and whether that is known.

@@ -163,7 +163,7 @@ func (q *queryReader) itemEffect(e ir.Effect, part defs.Value) (ir.Effect, ir.Re
 	if e.Op == catalog.Save && !part.In(q.fn) && isUntraced(item) {
 		e.Data.Unread = "the item"
 	}
-	return e, ir.RequestPart{Op: e.Op, Condition: e.Data.Request.Condition, Item: item}
+	return e, ir.RequestPart{Op: e.Op, Condition: e.Data.Request.Condition, Item: item, Aliases: e.Data.Request.Aliases}
 }
 
 // partiQLEffect is like itemEffect for a statement. It leaves e as it is if the text is not known.

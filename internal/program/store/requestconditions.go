@@ -28,8 +28,8 @@ import (
 const RequestCondition = "condition"
 
 // testsExistence matches a condition that only asks whether an attribute exists.
-// Its first group is "not_" or "", and its second is the attribute.
-var testsExistence = regexp.MustCompile(`^\s*attribute_(not_)?exists\s*\(\s*#?(\w+)\s*\)\s*$`)
+// Its first group is "not_" or "", and its second is the attribute or its alias.
+var testsExistence = regexp.MustCompile(`^\s*attribute_(not_)?exists\s*\(\s*(#?\w+)\s*\)\s*$`)
 
 // requestConditionKeys returns the Keys of the [Overwrite] of e: RequestCondition if a condition of e or
 // of its transaction may stop a late message, and otherwise none.
@@ -96,28 +96,31 @@ func MayCancelRepeat(e *ir.Effect, values Resolver) bool {
 		return true
 	}
 	return slices.ContainsFunc(e.Data.Request.Beside, func(part ir.RequestPart) bool {
-		switch key := absentKey(part.Condition, part.Item, values); {
+		key, requiresAbsence := absentKey(part.Condition, part.Aliases, values)
+		putsNewItem := part.Op == catalog.Save && part.Item != nil && requiresAbsence
+		switch {
 		case part.Op == catalog.Delete: // the first run has deleted the item, so any condition may fail
 			return mayHaveCondition(part.Condition, values, func(string) bool { return true })
-		case part.Op == catalog.Save && key != nil && isNewEachRun(key): // a new key is always absent
+		case putsNewItem && isNewEachRun(part.Item.Column(key)): // a new key is always absent
 			return false
 		}
 		return mayRejectRepeat(part.Condition, values)
 	})
 }
 
-// absentKey returns the value of the attribute id of item if condition is attribute_not_exists(id), or else nil.
-func absentKey(condition, item *ir.Lineage, values Resolver) *ir.Lineage {
+// absentKey returns "id" if condition is just attribute_not_exists(id), or the same with an alias of id.
+// An alias that is not listed is taken to spell its attribute, as those in the text of a builder do.
+func absentKey(condition *ir.Lineage, aliases []ir.RequestAlias, values Resolver) (name string, ok bool) {
 	texts := values.Consts(condition)
 	if len(texts) != 1 {
-		return nil
+		return "", false
 	}
 	const negation, attribute = 1, 2 // the groups of testsExistence
 	groups := testsExistence.FindStringSubmatch(texts[0])
 	if groups == nil || groups[negation] == "" {
-		return nil
+		return "", false
 	}
-	return item.Column(groups[attribute])
+	return strings.TrimPrefix(expandAliases(groups[attribute], aliases), "#"), true
 }
 
 // ClaimsInTransaction reports whether e is a put that cancels its transaction for a duplicate. The
@@ -127,7 +130,8 @@ func ClaimsInTransaction(e *ir.Effect, values Resolver) bool {
 		return false
 	}
 	item := e.Data.Whole.Field(catalog.RequestItem)
-	return absentKey(e.Data.Request.Condition, item, values) != nil && values.Sources(item).IsOnlyMessage()
+	_, requiresAbsence := absentKey(e.Data.Request.Condition, e.Data.Request.Aliases, values)
+	return requiresAbsence && item != nil && values.Sources(item).IsOnlyMessage()
 }
 
 // lowerBound matches the operator of "stock >= :n" up to the colon, but not that of ":seq > seq".

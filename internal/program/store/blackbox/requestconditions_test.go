@@ -41,10 +41,13 @@ func receipt(id ir.Sources) *ir.Lineage {
 
 func TestMayCancelRepeat(t *testing.T) {
 	put := ir.RequestPart{Op: catalog.Save, Item: receipt(ir.FromNondeterministic)}
+	put.Aliases = []ir.RequestAlias{{Name: "#id", Attribute: "pk"}, {Name: "#k", Attribute: "id"}}
 	e := &ir.Effect{Data: ir.Operands{Request: ir.Request{Beside: []ir.RequestPart{put}}}}
 	for text, want := range map[string]bool{
 		"attribute_exists(pk) AND stock >= :n": false,
 		"contains(pending, :id)":               true,
+		"attribute_not_exists(#id)":            true,
+		"attribute_not_exists(#k)":             false,
 		"attribute_not_exists(pk)":             true,
 		"attribute_not_exists(id)":             false,
 	} {
