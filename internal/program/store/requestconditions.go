@@ -130,8 +130,17 @@ func ClaimsInTransaction(e *ir.Effect, values Resolver) bool {
 		return false
 	}
 	item := e.Data.Whole.Field(catalog.RequestItem)
-	_, requiresAbsence := absentKey(e.Data.Request.Condition, e.Data.Request.Aliases, values)
-	return requiresAbsence && item != nil && values.Sources(item).IsOnlyMessage()
+	key, requiresAbsence := absentKey(e.Data.Request.Condition, e.Data.Request.Aliases, values)
+	return requiresAbsence && item != nil && !seemsToOmit(item, key) && values.Sources(item).IsOnlyMessage()
+}
+
+// seemsToOmit reports whether attributes of item are known by name, and attribute is not among them.
+func seemsToOmit(item *ir.Lineage, attribute string) bool {
+	isAttribute := func(f ir.FieldLineage) bool {
+		name, _, _ := strings.Cut(f.Name, ".")
+		return heuristic.Normalize(name) == heuristic.Normalize(attribute)
+	}
+	return len(item.Fields) > 0 && !slices.ContainsFunc(item.Fields, isAttribute)
 }
 
 // lowerBound matches the operator of "stock >= :n" up to the colon, but not that of ":seq > seq".

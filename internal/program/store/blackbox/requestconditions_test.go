@@ -56,3 +56,16 @@ func TestMayCancelRepeat(t *testing.T) {
 		}
 	}
 }
+
+func TestClaimsInTransaction(t *testing.T) {
+	request := &ir.Lineage{}
+	for _, f := range receipt(ir.FromMessage).Fields {
+		request.AddField(catalog.RequestItem+"."+f.Name, f.Of, f.At)
+	}
+	put := &ir.Effect{Op: catalog.Save, Atomic: true, Data: ir.Operands{Whole: request}}
+	for text, want := range map[string]bool{"attribute_not_exists(pk)": true, "attribute_not_exists(done)": false} {
+		if got := store.ClaimsInTransaction(put, conditionText{text: text}); got != want {
+			t.Errorf("%s: got %t, want %t", text, got, want)
+		}
+	}
+}
