@@ -47,11 +47,19 @@ const (
 
 // newGap converts g to the public type, whose Advice includes the command.
 func newGap(g gaps.Gap) Gap {
+	advice := g.Advice
 	if g.Command != "" {
-		g.Advice += " in `" + g.Command + "`"
+		advice += " in `" + g.Command + "`"
 	}
 	return Gap{
-		Kind: GapKind(g.Kind), Subject: g.Subject, Message: g.Message, Advice: g.Advice,
-		Pos: g.Pos, Sites: len(g.Sites), Settings: g.YAML(), Command: g.Command, Major: g.Major,
+		Kind:     GapKind(g.Kind),
+		Subject:  g.Subject,
+		Message:  g.Message,
+		Advice:   advice,
+		Command:  g.Command,
+		Major:    g.Major,
+		Pos:      g.Pos,
+		Sites:    len(g.Sites),
+		Settings: g.YAML(),
 	}
 }

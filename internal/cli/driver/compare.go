@@ -44,7 +44,7 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 	case required >= 0: // a line names all of its findings, so say which one is left
 		f := out.Remaining[required]
 		place := relpath.Argument(fmt.Sprintf("%s:%d", opts.Paths().Show(f.Pos.Filename), f.Pos.Line))
-		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.rerun() + " -plan " + place + "` shows how")
+		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.commandPrefix() + " -plan " + place + "` shows how")
 	case report.CountOpenPlaces(out).NotChecked() > 0 && !opts.unknown:
 		return "add -unknown to see the new code that was not checked"
 	}

@@ -104,7 +104,7 @@ func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
 		return exitFailed, err
 	}
 	if opts.outputs.standard() != "json" {
-		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown, Command: opts.rerun()})
+		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown, Command: opts.commandPrefix()})
 		printWarnings(env.Stderr, out.Warnings)
 	}
 	if opts.stats {
@@ -118,7 +118,7 @@ func exitCode(opts options, out *deliverylint.Report) int {
 	switch {
 	case len(out.Errors) > 0:
 		return exitFailed
-	case len(out.Findings) > 0, len(out.Unrepaired) > 0, opts.strict && (unresolved(out.Sites) > 0 || isInconclusive(out)):
+	case len(out.Findings) > 0, len(out.Unrepaired) > 0, opts.failsStrict(out), opts.strict && isInconclusive(out):
 		return exitFindings
 	}
 	return exitClean

@@ -114,7 +114,7 @@ func reportOptions(env Env, opts options, o output, out *deliverylint.Report) re
 		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(), Compared: opts.Compare != "",
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
-		Command: opts.rerun(), EntryCommand: opts.entryCommand(), Patterns: opts.rerunPatterns(out),
+		Command: opts.commandPrefix(), EntryCommand: opts.entryCommandPrefix(), Patterns: opts.rerunPatterns(out),
 	}
 	if o.file == standard {
 		options.Width = opts.columns

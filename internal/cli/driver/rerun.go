@@ -19,12 +19,12 @@ import (
 
 // command returns a command line for the packages of this run, with a subcommand or flag such as "review".
 func (o *options) command(action string) string {
-	words := append([]string{o.rerun(), action}, o.packageArguments()...)
+	words := append([]string{o.commandPrefix(), action}, o.packageArguments()...)
 	return report.Printable(strings.Join(words, " "))
 }
 
-// rerun returns the program's name, followed by those flags of this run that affect its findings.
-func (o *options) rerun() string {
+// commandPrefix returns the program's name, followed by those flags of this run that affect its findings.
+func (o *options) commandPrefix() string {
 	words := []string{"deliverylint"}
 	add := func(flag, value string) {
 		if value != "" {
@@ -44,15 +44,15 @@ func (o *options) rerun() string {
 	return strings.Join(words, " ")
 }
 
-// entryCommand is like rerun but leaves out -disable. It returns "" if the run does not have that flag.
+// entryCommandPrefix is like commandPrefix but leaves out -disable. It returns "" if the run lacks that flag.
 // See [report.Options.EntryCommand] for the reason.
-func (o *options) entryCommand() string {
+func (o *options) entryCommandPrefix() string {
 	if len(o.Disable) == 0 {
 		return ""
 	}
 	enabled := *o
 	enabled.Disable = nil
-	return enabled.rerun()
+	return enabled.commandPrefix()
 }
 
 // rerunPatterns returns the patterns that a command needs to see the findings of out again.

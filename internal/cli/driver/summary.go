@@ -3,6 +3,7 @@ package driver
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
@@ -33,7 +34,7 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 	if opts.wantsTotals() || opts.strict {
 		printTotals(w, opts, out)
 	}
-	opts.say(w, summary(out)+coverage(opts, out))
+	opts.say(w, summary(out)+describeOmissions(opts, out))
 	printNextStep(w, opts, out)
 	printIgnoreHint(w, opts, out)
 	printBaselineHint(w, opts, out)
@@ -44,19 +45,16 @@ func (o *options) wantsTotals() bool { return o.unknown || o.sites || o.stats }
 
 // failsStrict reports whether -strict makes the run fail because of unresolved sites.
 func (o *options) failsStrict(out *deliverylint.Report) bool {
-	return o.strict && unresolved(out.Sites) > 0
+	return o.strict && slices.ContainsFunc(out.Sites, isUnresolved)
 }
-
-// unresolved counts the unresolved sites.
-func unresolved(sites []deliverylint.Site) int { return slicex.Count(sites, isUnresolved) }
 
 // isUnresolved reports whether the verdict on s is unknown, and the user has not suppressed it.
 func isUnresolved(s deliverylint.Site) bool {
 	return s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed
 }
 
-// coverage returns the clauses of the summary about findings that are not shown and code that was not checked.
-func coverage(opts options, out *deliverylint.Report) string {
+// describeOmissions returns the clauses of the summary about withheld findings and unchecked code.
+func describeOmissions(opts options, out *deliverylint.Report) string {
 	text := report.Withheld(out, opts.Paths())
 	if n := report.CountOpenPlaces(out).NotChecked(); n > 0 {
 		text += "; " + count(n, "place") + " not checked"
@@ -70,29 +68,35 @@ func coverage(opts options, out *deliverylint.Report) string {
 // printTotals prints the number of sites with each verdict, and the reasons for the unknown ones.
 // If no flag asks for the totals, it prints only why -strict fails, if it does.
 func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
-	open, failsStrict := describeOpen(report.CountOpenPlaces(out)), opts.failsStrict(out)
+	open := describeOpen(report.CountOpenPlaces(out))
+	failsStrict := opts.failsStrict(out)
 	if !opts.wantsTotals() {
 		if failsStrict {
 			opts.say(w, "-strict fails on "+open+"; see -unknown")
 		}
 		return
 	}
-	publishes := fmt.Sprintf("%d publishes", out.Publishes)
-	if out.Publishes == 1 {
-		publishes = "1 publish"
-	}
-	fmt.Fprintf(w, "%s, %s; sites: %s", publishes, count(out.Handlers, "handler"), deliverylint.Count(out.Sites))
-	isHidden := func(s deliverylint.Site) bool { return s.Suppressed && s.Verdict != deliverylint.VerdictSafe }
-	if n := slicex.Count(out.Sites, isHidden); n > 0 {
-		fmt.Fprintf(w, "; %d suppressed", n)
-	}
-	fmt.Fprintln(w)
+	fmt.Fprintln(w, describeTotals(out))
 	switch {
 	case failsStrict:
 		opts.say(w, "-strict fails on "+open)
 	case open != "":
 		opts.say(w, open)
 	}
+}
+
+// describeTotals says how many publishes and handlers were found, and how many sites have each verdict.
+func describeTotals(out *deliverylint.Report) string {
+	publishes := fmt.Sprintf("%d publishes", out.Publishes) // count would only add an s
+	if out.Publishes == 1 {
+		publishes = "1 publish"
+	}
+	text := fmt.Sprintf("%s, %s; sites: %s", publishes, count(out.Handlers, "handler"), deliverylint.Count(out.Sites))
+	isHidden := func(s deliverylint.Site) bool { return s.Suppressed && s.Verdict != deliverylint.VerdictSafe }
+	if n := slicex.Count(out.Sites, isHidden); n > 0 {
+		text += fmt.Sprintf("; %d suppressed", n)
+	}
+	return text
 }
 
 // describeOpen lists the places that are neither safe nor a finding, or returns "". For example:

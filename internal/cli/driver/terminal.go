@@ -6,14 +6,14 @@ import (
 	"io"
 	"os"
 	"strconv"
-	"sync"
-	"time"
 
 	"golang.org/x/term"
 
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
+
+// This file adapts the output to the width and the abilities of the terminal.
 
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
 
@@ -30,8 +30,8 @@ func (e Env) width() int { return cmp.Or(e.knownWidth(), report.DefaultWidth) }
 
 // knownWidth is like width, but returns 0 if there is no terminal and COLUMNS is not set.
 func (e Env) knownWidth() int {
-	set, _ := strconv.Atoi(runner.Getenv(e.Environ, "COLUMNS"))
-	if width := cmp.Or(e.Columns, set); width != 0 {
+	fromEnv, _ := strconv.Atoi(runner.Getenv(e.Environ, "COLUMNS")) // 0 unless it is a number
+	if width := cmp.Or(e.Columns, fromEnv); width != 0 {
 		return max(width, minWidth)
 	}
 	return 0
@@ -52,66 +52,11 @@ func (o *options) sayWithCode(w io.Writer, prose, code string) {
 	fmt.Fprintln(w, "    "+code)
 }
 
-// color reports whether the report is coloured: on a terminal, unless NO_COLOR
+// color reports whether the report is colored: on a terminal, unless NO_COLOR
 // is set or the terminal is a dumb one.
 func (e Env) color() bool {
-	return e.StdoutTerminal && runner.Getenv(e.Environ, "NO_COLOR") == "" && runner.Getenv(e.Environ, "TERM") != "dumb"
+	return e.StdoutTerminal && runner.Getenv(e.Environ, "NO_COLOR") == "" && !e.isDumbTerminal()
 }
 
-// patience is how long a run stays silent before it says what it is doing.
-const patience = time.Second
-
-// progress is one line on the terminal that says what a long run is doing. It
-// is gone when the work ends.
-type progress struct {
-	env   Env
-	start time.Time
-	mu    sync.Mutex
-	text  string      // the current work, or ""
-	tick  *time.Timer // redraws the line during a long phase
-	shown bool
-}
-
-func newProgress(env Env) *progress { return &progress{env: env, start: env.Now()} }
-
-func (p *progress) show(text string) {
-	if text == "" {
-		p.stop()
-		return
-	}
-	if !p.env.StderrTerminal || runner.Getenv(p.env.Environ, "TERM") == "dumb" {
-		return
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.text = text
-	if p.tick == nil {
-		p.tick = time.AfterFunc(time.Second, func() {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			p.draw()
-		})
-	}
-	p.draw()
-}
-
-// draw prints the line. The caller holds p.mu.
-func (p *progress) draw() {
-	if p.text == "" {
-		return
-	}
-	p.tick.Reset(time.Second)
-	if elapsed := p.env.Now().Sub(p.start); elapsed >= patience {
-		p.shown = true
-		fmt.Fprintf(p.env.Stderr, "\r\x1b[Kdeliverylint: %s (%s)", p.text, elapsed.Truncate(time.Second))
-	}
-}
-
-func (p *progress) stop() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.shown {
-		fmt.Fprint(p.env.Stderr, "\r\x1b[K")
-	}
-	p.text, p.shown = "", false
-}
+// isDumbTerminal reports whether TERM rules out escape sequences.
+func (e Env) isDumbTerminal() bool { return runner.Getenv(e.Environ, "TERM") == "dumb" }

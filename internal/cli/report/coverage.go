@@ -105,7 +105,8 @@ func Withheld(r *deliverylint.Report, paths relpath.Paths) (text string) {
 		text += "; " + plural(r.BelowTier, "warning") + " hidden by -tier"
 	}
 	if n := len(r.Unreached); n > 0 {
-		places := slices.Compact(slicex.Map(r.Unreached, textWriter{Options{Paths: paths}}.line))
+		fileAndLine := textWriter{opts: Options{Paths: paths}}.line
+		places := slices.Compact(slicex.Map(r.Unreached, fileAndLine))
 		text += fmt.Sprintf("; %s in code that no main reaches (%s)", plural(n, "finding"), phrase.Abbreviate(places))
 	}
 	if n := len(r.Unbuilt); n > 0 {

@@ -173,19 +173,24 @@ func (j jsonWriter) group(findings []deliverylint.Finding) jsonGroup {
 }
 
 func (j jsonWriter) acceptance(a deliverylint.Acceptance) *jsonAcceptance {
-	return &jsonAcceptance{a.Condition, a.Text, slicex.Map(a.Places, j.line), a.Findings}
+	return &jsonAcceptance{
+		Condition: a.Condition,
+		Text:      a.Text,
+		Places:    slicex.Map(a.Places, j.line),
+		Findings:  a.Findings,
+	}
 }
 
 func (j jsonWriter) problem(p deliverylint.Error) jsonMessage {
-	return jsonMessage{j.opts.Paths.Show(p.File), p.Line, p.Message}
+	return jsonMessage{File: j.opts.Paths.Show(p.File), Line: p.Line, Message: p.Message}
 }
 
 func (j jsonWriter) unbuilt(f deliverylint.UnbuiltFile) jsonUnbuilt {
-	return jsonUnbuilt{j.opts.Paths.Show(f.File), f.Constraint}
+	return jsonUnbuilt{File: j.opts.Paths.Show(f.File), Constraint: f.Constraint}
 }
 
 func (j jsonWriter) line(pos token.Position) jsonLine {
-	return jsonLine{j.opts.Paths.Show(pos.Filename), pos.Line}
+	return jsonLine{File: j.opts.Paths.Show(pos.Filename), Line: pos.Line}
 }
 
 func (j jsonWriter) finding(f deliverylint.Finding) jsonFinding {
@@ -222,7 +227,12 @@ func (j jsonWriter) finding(f deliverylint.Finding) jsonFinding {
 		out.Consumers = slicex.Map(f.Consumers, j.consumer)
 	}
 	if s := f.FixSetting; s != nil {
-		out.FixSetting = &jsonFixSetting{s.Condition, s.Risk, s.Text, j.opts.Paths.Show(s.File)}
+		out.FixSetting = &jsonFixSetting{
+			Condition: s.Condition,
+			Risk:      s.Risk,
+			Text:      s.Text,
+			File:      j.opts.Paths.Show(s.File),
+		}
 	}
 	if f.NoFix != nil {
 		out.NoFix = &jsonNoFix{Reason: f.NoFix.Reason, Next: f.NoFix.Next}
@@ -235,7 +245,12 @@ func (j jsonWriter) flowStep(s deliverylint.Step) jsonMessage {
 }
 
 func (j jsonWriter) consumer(c deliverylint.Consumer) jsonConsumer {
-	return jsonConsumer{c.Function, j.line(c.Pos), append([]string{}, c.Effects...), c.Possible}
+	return jsonConsumer{
+		Function: c.Function,
+		jsonLine: j.line(c.Pos),
+		Effects:  append([]string{}, c.Effects...),
+		Possible: c.Possible,
+	}
 }
 
 func (j jsonWriter) fix(fix deliverylint.Fix) jsonFix {

@@ -17,8 +17,11 @@ import (
 
 // preferredFix returns the fix that -fix would choose: the first safe one, or else the first, or nil.
 func preferredFix(f *deliverylint.Finding) *deliverylint.Fix {
-	if fixes := append(f.FixesOf(deliverylint.ApplicabilitySafe), f.Fixes...); len(fixes) > 0 {
-		return &fixes[0]
+	if safe := f.FixesOf(deliverylint.ApplicabilitySafe); len(safe) > 0 {
+		return &safe[0]
+	}
+	if len(f.Fixes) > 0 {
+		return &f.Fixes[0]
 	}
 	return nil
 }
@@ -37,11 +40,11 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 	case e.opts.Plans:
 		e.lines = append(e.lines, e.planNotes(f)...)
 	case preferredFix(f) != nil:
-		e.addEdit(group)
+		e.addFixCommand(group)
 	case f.Rule == finding.DirectiveRule, f.Category == finding.RemovedCategory: // these have no plan
 		e.add("repair", repair(f))
 	default:
-		e.addRepairWith("(steps: " + e.command("-plan", e.arguments(group[:1])) + ")")
+		e.addRepairLine("(steps: " + e.command("-plan", e.arguments(group[:1])) + ")")
 		e.addFixSetting(group)
 	}
 	if !e.isShort {
@@ -49,9 +52,9 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 	}
 }
 
-// addEdit adds the repair with a -fix command. The command names the findings of the group that have the
+// addFixCommand adds the repair with a -fix command, which names the findings of the group that have the
 // rule of the first, and whose fixes need the same flags.
-func (e *entry) addEdit(group []deliverylint.Finding) {
+func (e *entry) addFixCommand(group []deliverylint.Finding) {
 	shown := preferredFix(e.f)
 	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
 		fix := preferredFix(&f)
@@ -62,7 +65,7 @@ func (e *entry) addEdit(group []deliverylint.Finding) {
 		flags += " -unsafe-fixes"
 	}
 	needed := neededIDs(alike)
-	e.addRepairWith("(edit: " + e.command(flags, append(e.arguments(alike), needed...)) + ")")
+	e.addRepairLine("(edit: " + e.command(flags, append(e.arguments(alike), needed...)) + ")")
 
 	scope := describeFixScope(len(alike), len(group), len(needed))
 	if scope == "" {
@@ -124,8 +127,8 @@ func (e *entry) addContinuation(text string) {
 	e.lines = append(e.lines, Wrap(Printable(text), indent, indent, e.opts.width())...)
 }
 
-// addRepairWith adds the repair and a command, which stays on one line so that it can be copied.
-func (e *entry) addRepairWith(command string) {
+// addRepairLine adds the repair and a command, which stays on one line so that it can be copied.
+func (e *entry) addRepairLine(command string) {
 	if e.repeatsRepair {
 		e.add("repair", "as above")
 	} else {
