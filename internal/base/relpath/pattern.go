@@ -28,7 +28,7 @@ func NewPattern(text string) Pattern {
 }
 
 // Matches reports whether p matches file relative to one of the roots. Empty roots are ignored,
-// and a root itself never matches.
+// and a root itself never matches. A file outside a root is matched by its path with .., which ** matches too.
 func (p Pattern) Matches(file string, roots ...string) bool {
 	return slices.ContainsFunc(roots, func(root string) bool {
 		if root == "" {

@@ -21,7 +21,7 @@ type Flaws struct {
 	// These list the values of state columns, from which a misspelled or unreachable state is found.
 	// Each may hold unknownState.
 	Stored   []string // written by the step, as in SET status = 'paid'
-	Required []string // named by any of its conditions, as in WHERE status <> 'closed'
+	Tested   []string // named by any of its conditions, as in WHERE status <> 'closed'
 	Admitted []string // named by a condition with = or IN, as in WHERE status = 'open'
 }
 

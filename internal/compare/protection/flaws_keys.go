@@ -89,7 +89,7 @@ func (b *builder) missesKey(o *occurrence) bool {
 		return false
 	case len(statement.ConflictColumns) == 0: // there is no target
 		return false
-	case len(o.Keys) == 0:
+	case len(o.Keys) == 0: // for SQL text, o.Keys has only the keys that match the target
 		return true
 	}
 	// A partial index matches only a target that has a WHERE clause too.
@@ -116,6 +116,7 @@ func (b *builder) failsForDuplicate(o *occurrence) bool {
 }
 
 // mayStopDuplicateBefore reports whether an earlier lookup or claim may keep a duplicate from the insert o.
+// It does not check that the result of that step is used, and so errs toward finding no flaw.
 func (b *builder) mayStopDuplicateBefore(o *occurrence) bool {
 	return slices.ContainsFunc(b.steps, func(s *occurrence) bool {
 		isLookup := s.Role == read && sameTable(s.Target, o.Target)

@@ -51,10 +51,10 @@ func (b *builder) flawInSettlement(o *occurrence) string {
 	}
 	mayDrop := func(step int) bool { return b.steps[step].mayDropMessage() }
 	ackLevel, _ := ir.CommonPrefix(o.path, ackCall.path)
-	switch acked := o.ackOnFailure(); {
-	case o.IsRetried && (acked == runs || slices.ContainsFunc(b.ends, isDeferredAck)):
+	switch ackOnFailure := o.ackOnFailure(); {
+	case o.IsRetried && (ackOnFailure == runs || slices.ContainsFunc(b.ends, isDeferredAck)):
 		return fmt.Sprintf("the delivery is both rejected and acknowledged when %s fails", o)
-	case acked != skipped: // the rule earlyack judges a failure that may be acknowledged
+	case ackOnFailure != skipped: // the rule earlyack judges a failure that may be acknowledged
 		return ""
 	case slices.ContainsFunc(o.Rejections, mayDrop) && !o.IsRetried:
 		return fmt.Sprintf("the delivery may be rejected for good when %s fails", o)
@@ -86,7 +86,8 @@ func (o *occurrence) mayDropMessage() bool {
 // goesOnAfterFailure reports whether the first function of path turns to the next delivery if the
 // last call of path fails.
 func (b *builder) goesOnAfterFailure(path []ir.Call) bool {
-	after, c := b.Outcomes.After(path, outcome.Fails), path[0]
+	c := path[0]
+	after := b.Outcomes.After(path, outcome.Fails)
 	if c.Node.InLoop {
 		// The loop over the deliveries continues. An inner loop may be over something else.
 		isOnlyLoop := len(c.Func.Blocks[c.Func.BlockOf(c.Node)].Loops) == 1

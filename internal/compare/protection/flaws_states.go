@@ -21,18 +21,22 @@ import (
 //
 // setStates records the states that each statement stores and tests. [MisspelledState] and
 // [UnreachedState] then compare the two over all flows of the program.
+//
+// States are pooled by table, so a state of one column can hide a mistake in another. In the other
+// direction, a correct repair may be doubted if the comparison is one side of an OR, or if only another
+// program stores the state.
 
 // unknownState stands for a state that is not a known constant.
 const unknownState = ""
 
-// setStates sets Stored, Required and Admitted for the database statement o.
+// setStates sets Stored, Tested and Admitted for the database statement o.
 func (b *builder) setStates(o *occurrence) {
 	for _, c := range store.FilterOf(o.effect).Comparisons {
 		if !heuristic.StateColumn.Matches(c.Name) {
 			continue
 		}
-		o.Required = append(o.Required, c.Literal)
-		o.Required = append(o.Required, b.values.ConstsAt(o.data, c.Value)...)
+		o.Tested = append(o.Tested, c.Literal)
+		o.Tested = append(o.Tested, b.values.ConstsAt(o.data, c.Value)...)
 		if c.Op == "=" || c.Op == "in" {
 			o.Admitted = append(o.Admitted, c.Literal)
 		}
@@ -40,7 +44,7 @@ func (b *builder) setStates(o *occurrence) {
 	if o.Role.writes() {
 		o.Stored = append(b.defaultStates(o), b.assignedStates(o)...)
 	}
-	spellFlags(o.Stored, o.Required, o.Admitted)
+	normalizeBools(o.Stored, o.Tested, o.Admitted)
 }
 
 // defaultStates returns the schema's defaults for the state columns that o leaves out, if o is an insert.
@@ -74,8 +78,8 @@ func (b *builder) assignedStates(o *occurrence) (states []string) {
 	return states
 }
 
-// spellFlags rewrites each boolean in the lists as "true" or "false". SQL accepts TRUE, 't' and 1 alike.
-func spellFlags(lists ...[]string) {
+// normalizeBools rewrites each boolean in the lists as "true" or "false". SQL accepts TRUE, 't' and 1 alike.
+func normalizeBools(lists ...[]string) {
 	for _, states := range lists {
 		for i, state := range states {
 			if flag, err := strconv.ParseBool(state); err == nil {
@@ -90,10 +94,10 @@ func spellFlags(lists ...[]string) {
 // there is no such state.
 func MisspelledState(old, now []Flow, pos token.Position) string {
 	for _, table := range tablesWrittenWith(now, pos) {
-		stored, required := statesOf(now, table)
-		_, requiredBefore := statesOf(old, table)
-		for _, state := range required {
-			if slices.Contains(stored, state) || slices.Contains(requiredBefore, state) {
+		stored, tested := statesOf(now, table)
+		_, testedBefore := statesOf(old, table)
+		for _, state := range tested {
+			if slices.Contains(stored, state) || slices.Contains(testedBefore, state) {
 				continue
 			}
 			if i := slices.IndexFunc(stored, func(s string) bool { return strings.EqualFold(s, state) }); i >= 0 {
@@ -148,11 +152,11 @@ func neverStores(flows []Flow, table string, states []string) bool {
 }
 
 // statesOf returns the states that the flows store in table, and those that their conditions on it name.
-func statesOf(flows []Flow, table string) (stored, required []string) {
-	usesStates := func(s *Step) bool { return len(s.Stored)+len(s.Required) > 0 && sameTable(s.Target, table) }
+func statesOf(flows []Flow, table string) (stored, tested []string) {
+	usesStates := func(s *Step) bool { return len(s.Stored)+len(s.Tested) > 0 && sameTable(s.Target, table) }
 	for _, l := range find(flows, usesStates) {
 		stored = append(stored, l.step.Stored...)
-		required = append(required, l.step.Required...)
+		tested = append(tested, l.step.Tested...)
 	}
-	return stored, required
+	return stored, tested
 }

@@ -38,7 +38,7 @@ type Hazards struct {
 func (b *builder) setHazards() {
 	cumulative := b.cumulativeSteps()
 	for _, o := range b.steps {
-		if !o.mayBeRetried() {
+		if !o.mayFailUnacked() {
 			continue
 		}
 		for _, i := range cumulative {
@@ -50,8 +50,8 @@ func (b *builder) setHazards() {
 	}
 }
 
-// mayBeRetried reports whether a failure of o may lead to another attempt at the message.
-func (o *occurrence) mayBeRetried() bool {
+// mayFailUnacked reports whether a failure of o may leave the message unacknowledged, and so lead to a retry.
+func (o *occurrence) mayFailUnacked() bool {
 	isHandlerWork := o.Handled && o.Role != reject
 	return isHandlerWork && o.ackOnFailure() != runs
 }
@@ -149,7 +149,9 @@ func (x *extractor) runsForEachItem(path []ir.Call) bool {
 	return false
 }
 
-// loopsForever reports whether some path repeats the failing call without a limit.
+// loopsForever reports whether some path repeats the failing call without a limit. It concludes this
+// from a path that repeats the call and one that never returns, so it also holds for a bounded loop
+// after which the process exits.
 func loopsForever(after *outcome.Result) bool {
 	neverReturns := func(e outcome.Ending) bool { return e.How == outcome.Exits }
 	return after.Repeats() && slices.ContainsFunc(after.Endings(), neverReturns)

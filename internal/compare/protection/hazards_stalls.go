@@ -23,7 +23,7 @@ import (
 
 // setStall sets [Hazards.Poison] and [Hazards.IsEndless] if a failure of o stalls a partition.
 func (b *builder) setStall(o *occurrence) {
-	path := b.fromPartition(o.path)
+	path := b.pathFromOffsetConsumer(o.path)
 	if path == nil {
 		return
 	}
@@ -33,7 +33,7 @@ func (b *builder) setStall(o *occurrence) {
 		return
 	}
 	afterFailure := b.untilProgress(path, outcome.Fails)
-	if !stalls(afterFailure) {
+	if !neverProgresses(afterFailure) {
 		return
 	}
 	if b.stallsAfter(path, outcome.Succeeds) { // the failure is not what prevents progress
@@ -43,8 +43,8 @@ func (b *builder) setStall(o *occurrence) {
 	o.Poison = b.permanentError(o, path)
 }
 
-// fromPartition returns the part of path that starts in a consumer which commits offsets, or nil.
-func (x *extractor) fromPartition(path []ir.Call) []ir.Call {
+// pathFromOffsetConsumer returns the part of path that starts in a consumer which commits offsets, or nil.
+func (x *extractor) pathFromOffsetConsumer(path []ir.Call) []ir.Call {
 	for level, c := range path {
 		if h, ok := x.Handlers.Root(c.Func.Symbol); ok && catalog.OffsetBrokers.Has(h.Broker) {
 			return path[level:]
@@ -98,21 +98,22 @@ func (x *extractor) decodesMessage(c ir.Call) bool {
 
 // stallsAfter reports whether the consumer stalls if the last call of path has the given outcome.
 func (x *extractor) stallsAfter(path []ir.Call, given outcome.Outcome) bool {
-	return stalls(x.untilProgress(path, given))
+	return neverProgresses(x.untilProgress(path, given))
 }
 
 // untilProgress evaluates the code that follows the given outcome of the last call of path.
 // An execution that makes progress ends there, with [outcome.Stops].
 func (x *extractor) untilProgress(path []ir.Call, given outcome.Outcome) *outcome.Result {
 	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
-		return 0, e.Node.Delivery || e.Does(catalog.Receive) || e.Does(catalog.Ack)
+		isProgress := e.Node.Delivery || e.Does(catalog.Receive) || e.Does(catalog.Ack)
+		return 0, isProgress
 	}
 	return x.Outcomes.Ask(outcome.Question{Path: path, Outcome: given, Watch: watch})
 }
 
-// stalls reports whether no execution in a result of untilProgress makes progress. Returning
+// neverProgresses reports whether no execution in a result of untilProgress makes progress. Returning
 // or exiting is no progress, because the restarted consumer reads the same message.
-func stalls(after *outcome.Result) bool {
+func neverProgresses(after *outcome.Result) bool {
 	makesProgress := func(e outcome.Ending) bool { return e.How == outcome.Stops }
 	return after.IsComplete() && !slices.ContainsFunc(after.Endings(), makesProgress)
 }

@@ -28,8 +28,8 @@ func RetryOf(old, now []Flow, pos token.Position) Retry {
 		}
 		oldFlow, newFlow := &old[i], &now[j]
 		for oldStep, newStep := range matchSteps(oldFlow, newFlow).forward {
-			if newStep >= 0 && slices.Contains(lost, located{oldFlow, &oldFlow.Steps[oldStep]}) {
-				r.steps = append(r.steps, located{newFlow, &newFlow.Steps[newStep]})
+			if newStep >= 0 && slices.Contains(lost, located{flow: oldFlow, step: &oldFlow.Steps[oldStep]}) {
+				r.steps = append(r.steps, located{flow: newFlow, step: &newFlow.Steps[newStep]})
 			}
 		}
 	}

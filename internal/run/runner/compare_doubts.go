@@ -87,7 +87,7 @@ func writtenTables(s *verdict.Result) (tables []string) {
 // doubtGuard returns a doubt about the condition or key of the write at pos. reason is why it is safe.
 func (res *Result) doubtGuard(base *revision, old *verdict.Result, reason verdict.Code, pos token.Position) string {
 	flows := res.facts.Flows
-	if why := protection.UnheededCondition(flows, pos, res.mustBeSkipped(old, reason)); why != "" {
+	if why := protection.UnheededCondition(flows, pos, res.workToSkip(old, reason)); why != "" {
 		return why
 	}
 	if isAboutDuplicates(old) && reason != verdict.StoredStateCheck { // a check of the state relies on no key
@@ -106,9 +106,12 @@ func (res *Result) doubtGuard(base *revision, old *verdict.Result, reason verdic
 	return ""
 }
 
-// mustBeSkipped returns a predicate for the work that a repair of old must skip when its conditional
+// A workFilter selects work by the calls that lead to it, and by whether it is a database write.
+type workFilter func(path []protection.Call, isWrite bool) bool
+
+// workToSkip returns a filter for the work that a repair of old must skip when its conditional
 // write rejects the message.
-func (res *Result) mustBeSkipped(old *verdict.Result, reason verdict.Code) func([]protection.Call, bool) bool {
+func (res *Result) workToSkip(old *verdict.Result, reason verdict.Code) workFilter {
 	return func(path []protection.Call, isWrite bool) bool {
 		switch {
 		case old.Rule == rulename.AssignState: // a late message must cause no work at all

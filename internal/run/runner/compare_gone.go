@@ -38,7 +38,7 @@ func (res *Result) addGone(base *revision, pairs match.Pairing) {
 		if fate.Status == match.Repaired && f.Rule == rulename.EarlyAck {
 			fate = res.weighRetry(protection.RetryOf(base.facts.Flows, res.facts.Flows, f.Pos), fate)
 		}
-		res.Gone = append(res.Gone, Gone{f, fate})
+		res.Gone = append(res.Gone, Gone{Finding: f, Fate: fate})
 	}
 	slices.SortStableFunc(res.Gone, func(a, b Gone) int { return cmp.Compare(a.Status, b.Status) })
 }
@@ -51,7 +51,7 @@ func (res *Result) correctFate(base *revision, f *finding.Finding, site *verdict
 	switch {
 	case res.turnsOff(f):
 		return match.Fate{Status: match.Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
-	case fate.Status == match.Removed && res.omits(base.Lines.Rename(f.Pos.Filename)):
+	case fate.Status == match.Removed && res.leftUnloaded(base.Lines.Rename(f.Pos.Filename)):
 		return match.Fate{Status: match.NotProven, Evidence: "its file is no longer analyzed"}
 	case fate.Code == verdict.Unreachable && homeIsLive && site.Kind == verdict.Publish:
 		// The publish has moved into dead code, such as a relay that nothing starts.
@@ -72,8 +72,8 @@ func (res *Result) correctFate(base *revision, f *finding.Finding, site *verdict
 	return fate
 }
 
-// omits reports whether a file that should be linted was not loaded.
-func (res *Result) omits(file string) bool {
+// leftUnloaded reports whether a file that should be linted was not loaded.
+func (res *Result) leftUnloaded(file string) bool {
 	return exists(file) && res.facts.Files[file] == notLoaded && res.Account.omits(file)
 }
 

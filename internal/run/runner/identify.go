@@ -24,12 +24,13 @@ func markSharedLines(list []finding.Finding) {
 func setFingerprints(list []finding.Finding) {
 	distinct := finding.Dedup(slices.Clone(list))
 	finding.Fingerprint(distinct)
-	known := map[string]string{}
-	key := func(f *finding.Finding) string { return f.Pos.String() + " " + f.Name() }
+	type key struct{ place, name string }
+	keyOf := func(f *finding.Finding) key { return key{place: f.Pos.String(), name: f.Name()} }
+	fingerprints := map[key]string{}
 	for i := range distinct {
-		known[key(&distinct[i])] = distinct[i].Fingerprint
+		fingerprints[keyOf(&distinct[i])] = distinct[i].Fingerprint
 	}
 	for i := range list {
-		list[i].Fingerprint = known[key(&list[i])]
+		list[i].Fingerprint = fingerprints[keyOf(&list[i])]
 	}
 }

@@ -102,8 +102,10 @@ func (cfg Config) rootWithID(ctx context.Context, id string) string {
 	last := len(roots) - 1
 	for _, root := range roots[:last] {
 		trial := cfg
-		trial.named, trial.namedRoots = []string{id}, []string{root}
-		trial.KeepSources, trial.Repairs = false, NoRepairs // only the fingerprints are needed
+		trial.named = []string{id}
+		trial.namedRoots = []string{root}
+		trial.KeepSources = false // only the fingerprints are needed
+		trial.Repairs = NoRepairs
 		// A module that cannot be analyzed has no findings.
 		if res, err := Analyze(ctx, trial); err == nil && len(cfg.findNamed(res.Findings, id)) > 0 {
 			return root
@@ -122,7 +124,9 @@ func (cfg Config) analysisRoot(module string) string {
 }
 
 // namedJobs replaces [jobs] in a run for which [Config.ResolveNames] has found the roots.
-func namedJobs(ctx context.Context, cfg Config) (list []job, _ []load.Error, _ error) {
+// It reports no unreadable folders, because such a run is not meant to cover every module.
+func namedJobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
+	var list []job
 	for _, dir := range cfg.namedRoots {
 		inner := cfg
 		inner.Dir = dir

@@ -16,8 +16,8 @@ import (
 //	go.mod
 //	worker/go.mod
 
-// nestedModules returns a warning about the nested modules that no job has read, or "" if there are none.
-func (res *Result) nestedModules(cfg Config, list []job) string {
+// nestedModulesWarning describes the nested modules that no job has read, or returns "" if there are none.
+func (res *Result) nestedModulesWarning(cfg Config, list []job) string {
 	if cfg.Changed || cfg.Compare != "" || cfg.named != nil { // such a run is not meant to cover every module
 		return ""
 	}

@@ -27,7 +27,8 @@ var (
 		gc gccgo race`)
 )
 
-// unbuiltFiles returns the files that the jobs would have read with other tags.
+// unbuiltFiles returns the files that the jobs would have read with other tags. It goes by the tags
+// that a constraint mentions, negated or not, and so misses a file with "kafka && !wireinject".
 func (res *Result) unbuiltFiles(cfg Config, list []job) (unbuilt []UnbuiltFile) {
 	if cfg.Changed || cfg.Compare != "" { // these runs are only about changed files
 		return nil
@@ -43,7 +44,7 @@ func (res *Result) unbuiltFiles(cfg Config, list []job) (unbuilt []UnbuiltFile) 
 		case hasTag(expr, isToolTag): // the file is no part of the service
 		case len(siblings) > 0 && !hasTag(expr, isUserTag): // the package's variant for this platform was read
 		default:
-			unbuilt = append(unbuilt, UnbuiltFile{file, expr.String()})
+			unbuilt = append(unbuilt, UnbuiltFile{File: file, Constraint: expr.String()})
 		}
 	}
 	return unbuilt

@@ -71,7 +71,11 @@ func inputWarnings(cfg Config, j job, s *settings.Settings, loaded *load.Result,
 // idleModule describes an analyzed module to package idle.
 func (cfg Config) idleModule(s *settings.Settings, loaded *load.Result, program *engine.Result) idle.Module {
 	return idle.Module{
-		Settings: s, Loaded: loaded, Program: program, IsFullyRead: isFullyRead(loaded, program), Show: cfg.show,
+		Settings:    s,
+		Loaded:      loaded,
+		Program:     program,
+		IsFullyRead: isFullyRead(loaded, program),
+		Show:        cfg.show,
 	}
 }
 
