@@ -66,7 +66,7 @@ func (c *conn) selectInOrder(query string) (out result) {
 		rows = ready
 	case strings.Contains(query, "GROUP BY"): // selectRetries
 		rows = dueRetries(held, now)
-	default:
+	default: // fromFailing, which the relay only asks about with EXISTS
 		rows = held
 	}
 	if strings.Contains(query, "SELECT EXISTS") {
