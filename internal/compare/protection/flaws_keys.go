@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"go/token"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -93,8 +92,7 @@ func (b *builder) missesKey(o *occurrence) bool {
 		return true
 	}
 	// A partial index matches only a target that has a WHERE clause too.
-	isPartial := table.Predicates[strings.Join(statement.ConflictColumns, ",")] != nil
-	return isPartial && !statement.ConflictFiltered
+	return store.IsPartialKey(table, statement.ConflictColumns) && !statement.ConflictFiltered
 }
 
 // failsForDuplicate reports whether each delivery that finds the row of the insert o is rejected:

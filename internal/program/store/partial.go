@@ -35,6 +35,9 @@ func coverage(e *ir.Effect, t *sqltext.Table, key []string, values Resolver) key
 	return out
 }
 
+// IsPartialKey reports whether t has only partial indexes on key, whose columns may be in any order.
+func IsPartialKey(t *sqltext.Table, key []string) bool { return t.Predicates[keyName(t, key)] != nil }
+
 // keyName returns the name under which t describes a key. A conflict target may list its columns in any order.
 func keyName(t *sqltext.Table, key []string) string {
 	name := strings.Join(key, ",")
