@@ -2,82 +2,17 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
-	"go/ast"
 	"go/token"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file shows the user's own statement with a clause added, in its dialect and library.
-
-// A library says how to spell the parts of a repair. The zero value stands for one that is not listed.
-type library struct {
-	// driver is the value for scaffold's -driver flag.
-	driver string
-	// noRow tests that a write has matched nothing.
-	noRow string
-	// recipe is set for a store without SQL, and names its outbox among the recipes.
-	recipe string
-	// transaction is set for a store without SQL, and says how it makes several writes atomic.
-	transaction string
-	// confirm is set for a broker, and names what it takes to wait for it.
-	confirm string
-}
-
-// The names in the catalog of the libraries whose calls a plan rewrites.
-const (
-	gorm  = "gorm"
-	bun   = "bun"
-	mongo = "mongo-driver"
-)
-
-var dynamo = library{
-	noRow:       "the error is a ConditionalCheckFailedException",
-	recipe:      "DynamoDB",
-	transaction: "In DynamoDB, a transaction is one call of TransactWriteItems, with at most 100 items.",
-}
-
-var libraries = map[string]library{
-	"database/sql": {driver: "sql", noRow: "RowsAffected() is 0"},
-	"sqlx":         {driver: "sqlx", noRow: "RowsAffected() is 0"},
-	"pgx":          {driver: "pgx", noRow: "RowsAffected() is 0"},
-	gorm:           {driver: "gorm", noRow: "RowsAffected is 0"},
-	"gorm-gen":     {driver: "gorm", noRow: "RowsAffected is 0"},
-	bun:            {driver: "bun", noRow: "RowsAffected() is 0"},
-	mongo:          {noRow: "MatchedCount is 0", recipe: "MongoDB", transaction: "Use WithTransaction, which needs a replica set."},
-	"dynamodb":     dynamo, "guregu-dynamo": dynamo, "ddb": dynamo,
-	"go-redis": {transaction: "In Redis, use one script. It has no rollback, so make all tests before the first write."},
-	"amqp091":  {confirm: "a channel of its own, in confirm mode"},
-	"kafka-go": {confirm: "a Writer with RequiredAcks: kafka.RequireAll, and without Async"},
-	"sarama":   {confirm: "a SyncProducer with WaitForAll"},
-	"nats.go":  {confirm: "JetStream, and a stream that holds the subject"},
-}
-
-// usesSQL reports whether op runs an SQL statement.
-func usesSQL(op *facts.Operation) bool {
-	return op.Kind != facts.KeyWrite && !op.IsIndex() && (libraries[op.Library].driver != "" || op.SQL() != "")
-}
-
-// isRelational reports whether the store of op appears to have transactions and unique indexes.
-// SQL alone does not show that: ClickHouse and Cassandra have neither.
-func (p *planner) isRelational(op *facts.Operation) bool {
-	return libraries[op.Library].driver != "" && len(facts.Databases(p.pkg.Module)) > 0
-}
-
-func (p *planner) isMySQL(op *facts.Operation) bool {
-	if sign, _ := sqltext.Placeholders(op.SQL()); sign == "$" || op.Library == "pgx" || !usesSQL(op) {
-		return false
-	}
-	return slices.Contains(facts.Databases(p.pkg.Module), "mysql")
-}
 
 // tableName returns the table of op for a statement. An ORM's operation may only know the type of its rows.
 func tableName(op *facts.Operation) string {
@@ -95,6 +30,7 @@ func columnName(name string) string {
 	return name
 }
 
+// keyBlank stands for the columns of a key that the user must choose.
 const keyBlank = "<key>"
 
 var (
@@ -116,61 +52,6 @@ func statement(op *facts.Operation) string {
 	return cmp.Or(body+tail, quote(op.Statement))
 }
 
-func upTo(frames []facts.Frame, last facts.Frame) []facts.Frame {
-	return frames[:slices.Index(frames, last)+1]
-}
-
-// A condition is a test of a stored column.
-type condition struct {
-	column string
-	// sql has %[1]s for the column, and document is the operand of the column in a MongoDB filter.
-	sql, document string
-	// value is what the write must also store in the column, or "".
-	value string
-}
-
-// withCondition returns the update op with a condition added.
-func (p *planner) withCondition(op *facts.Operation, c condition) string {
-	test := func(table string) string { return fmt.Sprintf(c.sql, strings.TrimPrefix(table+"."+c.column, ".")) }
-	body, tail := splitSQL(op)
-	alsoSet := when(c.value != "", "\n// and also set "+c.column+" to "+c.value)
-	if p.hasAlternative(op) {
-		return "// In each statement that may make this write, require that " + test("") + alsoSet
-	}
-	const marker = "new_value_" // a blank is no SQL, so it is filled in last
-	if assigned, _, ok := sqltext.Assign(body, c.column, marker); ok && c.value != "" {
-		body, alsoSet = assigned, ""
-	}
-	if in, ok := sqltext.AndWhere(body, test); ok {
-		return strings.ReplaceAll(in.Apply(body), marker, c.value) + tail + alsoSet
-	}
-
-	const needsKey = "\n// First make sure that the row's key is not empty: with this Where, gorm would update all rows."
-	where := "Where(" + strconv.Quote(test("")) + ")."
-	switch s, method := methodCall(op); {
-	case body != "", method == nil:
-	case op.Library == gorm && method.Sel.Name == "Save" && len(s.Call.Args) == 1:
-		row := s.Source(s.Call.Args[0])
-		return fmt.Sprintf("// Save would overwrite the row even if the condition fails.\n%s.Model(%s).%sSelect(\"*\").Updates(%[2]s)", s.Source(method.X), row, where) +
-			alsoSet + needsKey + "\n// Unlike Save, this inserts no row, so use Create for a new one."
-	case op.Library == gorm && strings.HasPrefix(method.Sel.Name, "Update"):
-		hasWhere := edit.Contains(method.X, func(x *ast.SelectorExpr) bool { return x.Sel.Name == "Where" })
-		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, where) }) + alsoSet + when(!hasWhere, needsKey)
-	case op.Library == bun:
-		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, where) }) + alsoSet
-	case op.Library == mongo && len(s.Call.Args) > 2:
-		filter := s.Source(s.Call.Args[1])
-		return rewritten(s, func(e *edit.Edits) {
-			if method.Sel.Name == "UpdateByID" {
-				e.Replace(method.Sel, "UpdateOne")
-				filter = `bson.M{"_id": ` + filter + "}"
-			}
-			e.Replace(s.Call.Args[1], fmt.Sprintf(`bson.M{"$and": bson.A{%s, bson.M{%q: %s}}}`, filter, c.column, c.document))
-		}) + alsoSet + when(len(s.Call.Args) > 3, "\n// If this is an upsert, first give its key a unique index, or it adds a second document. A duplicate key error then means that nothing matched.")
-	}
-	return statement(op) + "\n// on condition that, in the stored row, " + test("") + alsoSet
-}
-
 // withConflictClause returns the insert op such that it adds no row if one with the key exists.
 func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 	body, tail := splitSQL(op)
@@ -179,9 +60,10 @@ func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 		return annotate(statement(op), "Keep what it does on a conflict, and let it name this key.")
 	case op.Claims() && key == keyBlank: // today's clause may name another key
 		return conflictTarget.ReplaceAllString(statement(op), "ON CONFLICT")
-	case !p.ignoresConflict(op), op.Claims():
+	case !p.ignoresConflict(op), op.Claims(): // no clause can be added, or it has one
 	case body != "":
-		return annotate(body+"\nON CONFLICT ("+key+") DO NOTHING"+tail, "The unique index must exist first. Repeat any expression or WHERE of it in this clause.")
+		return annotate(body+"\nON CONFLICT ("+key+") DO NOTHING"+tail,
+			"The unique index must exist first. Repeat any expression or WHERE of it in this clause.")
 	default:
 		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") }) +
 			"\n// If the row has associations, Omit them here, and create them only for a new row, in the same transaction."
@@ -226,35 +108,30 @@ func onNoRow(op *facts.Operation) string {
 	return cmp.Or(libraries[op.Library].noRow, "it changes no row")
 }
 
-// methodCall returns the library call of op. Its selector is nil if it is not a method's.
-func methodCall(op *facts.Operation) (s *edit.Site, method *ast.SelectorExpr) {
-	if s = op.Statement.Site(); s != nil && !op.IsWrapped() {
-		_, method = s.Method(s.Call)
-	}
-	return s, method
-}
-
 // changeStatement adds the step that replaces the statement of op by code. If other code runs that
 // statement too, the step is at its caller, and adds a method: a condition that is right for this
 // message would break the other callers, and in a generic repository every other table.
 func (p *planner) changeStatement(op *facts.Operation, text, code string, notes ...string) {
 	if header := sqlcHeader.FindStringSubmatch(op.SQL()); header != nil {
-		notes = append(notes, "This is sqlc's query "+header[1]+": edit its .sql file"+when(header[2] == ":exec", ", make it :execrows")+", and run sqlc generate.")
+		notes = append(notes, "This is sqlc's query "+header[1]+": edit its .sql file"+
+			when(header[2] == ":exec", ", make it :execrows")+", and run sqlc generate.")
 	} else if op.Statement.IsGenerated() {
 		notes = append(notes, "The file is generated, so edit its source.")
 	}
+	var preface string
 	pos, where := op.Statement.Pos, "The statement is at "+p.place(op.Statement.Pos)+"."
 	if p.hasAlternative(op) {
 		pos, where = p.f.Pos, ""
-		notes = append(notes, p.call().Callee+" has several statements for this table. Change those that this call can reach, and keep the columns of each.")
+		notes = append(notes, p.call().Callee+" has several statements for this table. "+
+			"Change those that this call can reach, and keep the columns of each.")
 	}
 	if caller, isShared := p.sharedBy(op); isShared {
-		pos, text = caller.Pos, "Call a new method here, and leave "+caller.Callee+" unchanged. "+text
+		pos, preface = caller.Pos, "Call a new method here, and leave "+caller.Callee+" unchanged. "
 		notes = append(notes, "Start from a copy of the whole method, and of its helpers that you change.", where)
 	} else if len(op.Frames()) > 1 {
 		notes = append(notes, "If other code runs this statement too, change a copy of it.")
 	}
-	p.stepAt(pos, text, annotate(code, notes...))
+	p.stepAt(pos, preface+text, annotate(code, notes...))
 }
 
 // hasAlternative reports whether the call of the finding may run another statement in place of op.
@@ -293,3 +170,31 @@ func isGeneric(f facts.Frame) bool {
 	s := f.Site()
 	return s != nil && s.Signature().TypeParams().Len()+s.Signature().RecvTypeParams().Len() > 0
 }
+
+// uniqueIndex returns the definition of an index for the table of insert, or "" for an unknown store.
+// where is the clause of a partial SQL index, or "".
+func uniqueIndex(insert *facts.Operation, key, where string) string {
+	if insert.Library == mongo {
+		return "mongo.IndexModel{Keys: bson.D{<" + strings.Trim(key, "<>") + ">}, Options: " +
+			"options.Index().SetUnique(true).SetPartialFilterExpression(<the documents that have the whole key>)}"
+	}
+	return when(usesSQL(insert), "CREATE UNIQUE INDEX <name> ON "+tableName(insert)+" ("+key+")"+where+";")
+}
+
+// withLock returns the query of lookup such that it locks its rows, or unchanged if its library is not known.
+func withLock(lookup *facts.Operation) string {
+	if body, _ := splitSQL(lookup); body != "" {
+		return body + "\nFOR UPDATE"
+	}
+	if s, method := methodCall(lookup); method != nil && lookup.Library == gorm {
+		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, `Clauses(clause.Locking{Strength: "UPDATE"}).`) })
+	}
+	return quote(lookup.Statement)
+}
+
+// inboxSQL creates an inbox and records a message. Its operands are the type of the ID, the consumer and the ID.
+const inboxSQL = `CREATE TABLE inbox_messages (
+	consumer VARCHAR(100), message_id %s(255), received_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP,
+	PRIMARY KEY (consumer, message_id)
+);
+INSERT INTO inbox_messages (consumer, message_id) VALUES ('%s', %s)`

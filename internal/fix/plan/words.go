@@ -126,5 +126,23 @@ func unindent(text string) string {
 
 // signature returns the name and the parameters of a function of the module.
 func signature(fn *types.Func) string {
-	return finding.ShortSymbol(fn.FullName()) + strings.TrimPrefix(types.TypeString(fn.Signature(), (*types.Package).Name), "func")
+	return finding.ShortSymbol(fn.FullName()) + strings.TrimPrefix(types.TypeString(fn.Signature(),
+		(*types.Package).Name), "func")
+}
+
+// qualified names a column of op with its table, as far as they are known.
+func qualified(op *facts.Operation, c facts.SetColumn) string {
+	return cmp.Or(strings.Trim(op.Table+"."+c.Name, "."), "the row")
+}
+
+func statesNote(states []string) string {
+	return when(len(states) > 0, "States seen in the code or the schema include "+literals(states)+".")
+}
+
+// either returns text if a condition holds, and otherwise the alternative.
+func either(holds bool, text, alternative string) string {
+	if holds {
+		return text
+	}
+	return alternative
 }

@@ -1,0 +1,59 @@
+package plan
+
+import (
+	"go/ast"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+)
+
+// This file selects operations of the finding's flow.
+
+// call returns the call of the finding.
+func (p *planner) call() facts.Frame { return p.flow.Frames[len(p.flow.Frames)-1] }
+
+// atFinding returns the work that the call of the finding does.
+func (p *planner) atFinding() facts.Operations {
+	return p.ops.Of(facts.Work).Where(p.isAtFinding)
+}
+
+func (p *planner) isAtFinding(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) }
+
+// beside returns op and the operations that run together with it.
+func (p *planner) beside(op *facts.Operation) facts.Operations {
+	return p.ops.Where(func(other *facts.Operation) bool { return other.Accompanies(op) })
+}
+
+// regularWork returns the work that is done while nothing fails.
+func (p *planner) regularWork() facts.Operations {
+	return p.ops.Of(facts.Work).Where(func(op *facts.Operation) bool { return !followsError(op) })
+}
+
+// followsError reports whether op runs in a branch that handles an error.
+func followsError(op *facts.Operation) bool {
+	return slices.ContainsFunc(op.Frames(), facts.Frame.HandlesError)
+}
+
+// isBackground reports whether op runs in a goroutine that the flow starts.
+func isBackground(op *facts.Operation) bool {
+	return slices.ContainsFunc(op.Frames(), facts.Frame.IsGo)
+}
+
+// isRepeated reports whether a second delivery has the effect of op again.
+func isRepeated(op *facts.Operation) bool {
+	return op.Kind&(facts.Publish|facts.Request) != 0 || op.Kind&facts.Work != 0 && !op.IsAuxiliary() && op.Accumulates()
+}
+
+// upTo returns the frames up to and including last, or none if last is not among them.
+func upTo(frames []facts.Frame, last facts.Frame) []facts.Frame {
+	return frames[:slices.Index(frames, last)+1]
+}
+
+// methodCall returns the library call of op. Its selector is nil if it is not a method's.
+func methodCall(op *facts.Operation) (s *edit.Site, method *ast.SelectorExpr) {
+	if s = op.Statement.Site(); s != nil && !op.IsWrapped() {
+		_, method = s.Method(s.Call)
+	}
+	return s, method
+}
