@@ -143,7 +143,7 @@ var hazards = []hazard{
 		cancel()
 	}
 	`},
-	{reason: "rows of an earlier query are open", code: `{
+	{reason: "rows of an earlier query are closed", code: `{
 		rows, err := ROWS("SELECT id FROM accounts WHERE id = ?", e.Flow)
 		` + returnErr + "for rows.Next() {\n" + record + "}\n}\n"},
 	{reason: "may retry or poll", code: `for {

@@ -48,14 +48,14 @@ func proposeField(versions []facts.Version) []finding.Fix {
 
 // proposeOrder returns the settings that might order the messages for w, which show no version.
 func (w *write) proposeOrder() (results []finding.Fix) {
-	const reason = "the message has no field that is known to be a version or an event time"
+	const reason = "the fix recognized no field of the message as a version or an event time"
 	for _, name := range w.Copied {
 		if name = heuristic.Unqualified(name); heuristic.RowVersionColumn.Matches(name) && !catalog.SameName(name, w.Column) {
 			results = append(results, w.proposeColumn(reason, name, "the message's "+name)...)
 		}
 	}
 	if results = append(results, w.proposeStates(reason+", and no setting says which states may follow which")...); results == nil {
-		return fix.Decline(reason, "have the producer add one, or name the field in the settings; see `deliverylint explain -full assignstate`")
+		return fix.Decline(reason, "name the field in the settings, or have the producer add one if there is none; see `deliverylint explain -full assignstate`")
 	}
 	return results
 }

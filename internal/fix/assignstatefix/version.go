@@ -39,8 +39,8 @@ func (w *write) guardVersion() []finding.Fix {
 		versions[0].Doubt = "" // the declared column is named after it
 	}
 	if len(versions) == 0 {
-		return fix.Decline("the write does not store "+column+" from the message, which has no field that is known to be a version or an event time",
-			"have the producer add one, or name the field in the settings; see `deliverylint explain -full assignstate`")
+		return fix.Decline("the write does not store "+column+" from the message, in which the fix recognized no field as a version or an event time",
+			"name the field in the settings, or have the producer add one if there is none; see `deliverylint explain -full assignstate`")
 	}
 	v := versions[0]
 	if v.Doubt != "" {

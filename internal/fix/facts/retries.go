@@ -97,9 +97,10 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 		return 0, edit.Decline("no MaxDeliver could be traced to this handler, so a message that always fails might come back forever",
 			"if the consumer has none, set one where it is created, and run the fix again")
 	case policy.Broker == "amqp":
-		return 0, edit.Decline("no dead-letter exchange was traced to this queue", "declare the queue with x-dead-letter-exchange, and run the fix again")
+		return 0, edit.Decline("the fix could not tell whether this queue has a dead-letter exchange",
+			"if it has none, add x-dead-letter-exchange where it is declared, and run the fix again")
 	}
-	return 0, edit.Decline("the code does not show both a limit for retries and a place for a message that always fails", "")
+	return 0, edit.Decline("the fix could not find both a limit for retries and a place for a message that always fails", "")
 }
 
 // HandsBack reports whether the function of s reacts to a failure of that call by starting the

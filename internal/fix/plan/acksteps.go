@@ -15,7 +15,7 @@ import (
 
 // The sentences that several plans share.
 const (
-	safeToRepeat  = "First make the work safe to repeat, since a message can now come twice."
+	safeToRepeat  = "first make the work safe to repeat, since a message can now come twice."
 	limitAttempts = "Limit the attempts, and keep a message that still fails."
 	keepBatches   = "If that is too slow, pass each message's acknowledgement along with it, " +
 		"and acknowledge only after its own work or batch, in order where offsets are committed. " +
@@ -28,12 +28,19 @@ const (
 	lateJob = "A job may run late, so it must not overwrite newer state with what it has stored."
 )
 
+// unlessRedone adds the first step of a plan that retries or keeps a message. action completes "Otherwise".
+// For periodic work such a plan does harm: ticks often share a task ID, which a kept task holds.
+func (p *planner) unlessRedone(action, code string) {
+	p.step("Stop and accept the finding if a later message or tick redoes this work. Otherwise "+action, code)
+	p.note("A task that is retried or kept can block others with its unique ID. Stop too if later tasks reuse that ID.")
+}
+
 // prepareForRetries adds the step that must precede any redelivery.
 func (p *planner) prepareForRetries() {
-	p.step(safeToRepeat+" No mark of a failed attempt may make the next one skip its work, "+
-		"and a late retry must not overwrite newer state.", "")
+	p.unlessRedone(safeToRepeat, "")
 	p.note("That includes any mail, notification or payment. "+
 		"If you cannot, keep acknowledging, and store only the unfinished work as a job.",
+		"No mark of a failed attempt may make the next one skip its work, and a late retry must not overwrite newer state.",
 		"If the code stores a failure and replays it, do not retry that failure as well.")
 	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
 		p.note("If the list at " + p.place(pos) + " collects several messages, acknowledge each only after its flush.")
@@ -42,13 +49,13 @@ func (p *planner) prepareForRetries() {
 
 // commitInOrder keeps concurrent workers from committing past an unfinished message.
 func (p *planner) commitInOrder() {
-	p.step(safeToRepeat, "")
+	p.unlessRedone(safeToRepeat, "")
 	p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. "+onePerPartition, quote(p.call()))
 }
 
 // retryAsJob retries only the call of the finding, and not the whole message.
 func (p *planner) retryAsJob() {
-	p.step("Do not fail the whole message. A redelivery may repeat the earlier work, or stop because that is done.", "")
+	p.unlessRedone("retry only this call, in case a redelivery would repeat earlier work, or stop because that is done.", "")
 	p.stepAt(p.f.Pos,
 		"Store this call as a job or an outbox row instead, in the transaction of that work if there is one:",
 		quote(p.call()))
@@ -61,11 +68,11 @@ func (p *planner) retryAsJob() {
 func (p *planner) replaceGoroutine(late *facts.Operation) {
 	frames := late.Frames()
 	start := frames[slices.IndexFunc(frames, facts.Frame.IsGo)]
+	p.unlessRedone("store it. Waiting for it is not enough if a redelivery finds the earlier work done, and stops.", "")
 	p.stepAt(start.Pos, "Replace this goroutine by a job or an outbox row. "+
-		"Waiting for it is not enough if a redelivery finds the earlier work done, and stops.",
-		annotate("go "+quote(start), "If it stores a row that a worker retries, use that row and that worker."))
-	p.step("Insert that row in one transaction with the change that it is about, "+
-		"under the conditions on which the goroutine starts today.", "")
+		"Insert that row in one transaction with the change that it is about, "+
+		"under the conditions on which the goroutine starts today.", "go "+quote(start))
+	p.note("If it stores a row that a worker retries, use that row and that worker.")
 	p.step("Let a worker do what the goroutine does, and make that safe to repeat. "+limitAttempts, "")
 	p.note(lateJob)
 }
@@ -97,12 +104,13 @@ func (p *planner) applyRemedy() {
 
 // keepDeadLetter keeps a message that the code gives up.
 func (p *planner) keepDeadLetter() {
-	create := "Create a dead-letter queue or table, unless there is one."
+	var how string
 	keep := "store the message there first, and leave it unacknowledged if that fails."
 	if broker, _ := p.flow.Receiver(); broker == "amqp" {
-		create, keep = deadLetters, "reject the message, which then goes there."
+		how = deadLetters
+		keep = "reject the message, which then goes there."
 	}
-	p.step(create, "")
+	p.unlessRedone("create a dead-letter queue or table, unless there is one.", annotate("", how))
 	p.stepAt(p.f.Pos, "If this call fails, "+keep+" Replay it only once its work is safe to repeat.", quote(p.call()))
 }
 

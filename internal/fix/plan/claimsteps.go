@@ -35,8 +35,8 @@ func (p *planner) claimByScript(write *facts.Operation) {
 
 // claimInHandlers is for a check in a middleware, which does not see the work.
 func (p *planner) claimInHandlers() {
-	p.stepAt(p.f.Check.Effect, "The work is in the handlers behind this call, "+
-		"so only they can record the message atomically. Pass them the key of today's check.", "")
+	p.stepAt(p.f.Check.Effect, "If the work is in handlers behind this call, only they can record the message atomically. "+
+		"Pass them the key of today's check.", "")
 	p.step("In each of them, insert that key under a unique constraint, "+
 		"in the transaction of its writes, and skip those writes for a duplicate.", "")
 	p.stepAt(p.f.Pos, "Keep today's check as a shortcut, but set its mark only after a success.", "")
@@ -69,7 +69,7 @@ const checkKey = "First check that existing rows and other writers satisfy the k
 // askForKey lets the user choose the unique key of an insert.
 func (p *planner) askForKey(insert *facts.Operation) {
 	_, idNotes := p.messageID(insert)
-	p.step("Choose a unique key for the row that "+p.cite(insert.At)+" inserts: the same in each delivery, "+
+	p.step("If "+p.cite(p.shownCall(insert))+" inserts a row, choose a unique key: the same in each delivery, "+
 		"and different for rows that may coexist. If no columns are like that, add a nullable one for the message's ID.",
 		uniqueIndex(insert, keyBlank, ""))
 	p.note("Set a new column in the insert, and leave it NULL, not empty, if there is no ID.",
@@ -118,7 +118,7 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 
 	guard := oneOf(columnName(state.Name), "<states in which the work is still to do>")
 	test, pos := statusTest(mark, state)
-	p.changeStatement(mark, "Change "+qualified(mark, state)+" first, and only from a state in which the work is due. "+
+	p.changeStatement(mark, "Change "+guard.column+" first, and only from a state in which the work is due. "+
 		"Never list the new state, or a later one.", p.withCondition(mark, guard),
 		when(test != "", "Today's tests include "+test+" ("+p.place(pos)+"). List the states that get past all of them."),
 		statesNote(states),
@@ -159,8 +159,8 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 	const consumer = "<a name that no other handler or transaction uses>"
 	if own := facts.OwnInboxes(p.pkg); len(own) > 0 {
 		in := own[0]
-		text = "Record the message first, in the inbox " + in.Table + " (" + p.place(in.Pos) +
-			"), if that is in the same database. Use a key of this handler's own. If it is there already, " + skip
+		text = "Record the message first, in " + in.Table + " (" + p.place(in.Pos) +
+			"), if that is an inbox in the same database. Use this handler's own key. If it is there already, " + skip
 		if in.Claim != nil {
 			return text, signature(in.Claim)
 		}
@@ -180,7 +180,7 @@ func (p *planner) recordMessage(write *facts.Operation, id string) (text, code s
 		return "Record the message first, under a key of this handler's own, on condition that the key is absent. " +
 			"If it exists, " + skip, ""
 	}
-	text = "No inbox table was recognized. Unless the service has one, add this, and record the message first. If that "
+	text = "Unless the service has an inbox table, add this, and record the message first. If that "
 	if p.isMySQL(write) {
 		return text + "fails with MySQL's error 1062, " + skip, fmt.Sprintf(inboxSQL, "VARBINARY", consumer, id)
 	}

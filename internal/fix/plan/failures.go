@@ -87,7 +87,7 @@ if err != nil {
 
 func keepBranch(work facts.Frame) handling {
 	return handling{
-		text: work.Func + " hands a failed message back already, so keep that branch." +
+		text: "If " + work.Func + " hands a failed message back, keep that branch." +
 			incurable + "must not reach it. " + limitAttempts,
 	}
 }

@@ -86,8 +86,8 @@ func (p *planner) passVersion(v facts.Version, at facts.Frame) string {
 	if sender := p.flow.Sender(); sender.Time.String() != "" {
 		return goal + ". Pass " + sender.Time.String() + " to the write, which is when the event happened at " + sender.Name + "."
 	}
-	return goal + ", but no version or event time was traced to this write. " +
-		"Pass one from the message, or have its producer add one; the time of arrival will not do."
+	return goal + ". Pass a version or an event time from the message, " +
+		"or have its producer add one; the time of arrival will not do."
 }
 
 // acknowledgeLate says what to do with a message that the guard rejects.

@@ -3,36 +3,47 @@ package plan
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
+
+// beginTransaction does not say whether there is one: a caller that the trace does not show, such as
+// a middleware, may have begun it.
+const beginTransaction = "Begin one unless the code has one, and pass it to each query on the way:"
+
+// otherChange is the note for a step that holds only if a call stores the change that a message describes.
+const otherChange = "If the message describes another write, take that one. If it describes none, stop and accept the finding."
 
 // join adds the step that puts one or more writes into one transaction. with names a new statement that
 // belongs there too, or is "".
 func (p *planner) join(with string, ops ...*facts.Operation) {
 	writes := p.ops.Where(func(op *facts.Operation) bool { return slices.Contains(ops, op) })
-	first, owner := writes[0], writes.Owner()
-	apart := writes[1:].Where(func(w *facts.Operation) bool { return !w.CommitsWith(first) })
-	if first.InTx() && len(apart) == 0 {
-		p.stepAt(first.Statement.Pos, first.Statement.Func+" writes to "+cmp.Or(first.Table, "the database")+" in a transaction already. Run "+
-			cmp.Or(with, "the statement of the next step")+" in that transaction, before the commit.", "")
-		p.note(otherCallers)
-		return
-	}
-	// A caller that the trace does not show, such as a middleware, may have begun one.
-	p.stepAt(owner.Pos, "Run "+when(with != "", with+" and ")+cmp.Or(when(len(writes) == 1, "this write"), "these writes")+
-		" in one transaction. Begin one unless the code has one, and pass it to each query on the way:", listing(p.describeAll(writes)))
-	p.note("Include any other write that must commit with it, and any statement on its rows. Move no cache update, goroutine or call to another service into it.",
-		"If the code tolerates a failure of such another statement today, that must not roll back the rest.",
-		otherCallers,
-		when(len(writes) > 1, "This needs the writes to be in one database."),
-		p.transactionNote(first))
+	calls := p.listCalls(writes)
+	subject := when(with != "", with+" and ") + "any writes of " + either(strings.Contains(calls, "\n"),
+		"these calls", "this call")
+	p.stepAt(p.shownCall(writes[0]).Pos, "Run "+subject+" in one transaction. "+beginTransaction, calls)
+	p.noteTransaction(writes[0])
+	p.note(when(len(writes) > 1, "This needs the writes to be in one database."))
 }
 
-// transactionNote says what a transaction takes in the store of op, or returns "" for a usual SQL database.
-func (p *planner) transactionNote(op *facts.Operation) string {
-	if p.isRelational(op) {
-		return ""
+// joinChange is like join for the change that a message describes. The finding may have paired the wrong two.
+func (p *planner) joinChange(with string, change *facts.Operation) {
+	call := p.shownCall(change)
+	p.stepAt(call.Pos, "If this call stores the change that the message describes, "+
+		"run that write and "+with+" in one transaction. "+beginTransaction, p.cite(call))
+	p.note(otherChange)
+	p.noteTransaction(change)
+}
+
+// noteTransaction notes what belongs in the transaction of write, and what its store needs for one.
+func (p *planner) noteTransaction(write *facts.Operation) {
+	p.note("Include any other write that must commit with it, and any statement on its rows. "+
+		"Move no cache update, goroutine or call to another service into it.",
+		"If the code tolerates a failure of such another statement today, that must not roll back the rest.",
+		otherCallers)
+	if !p.isRelational(write) {
+		p.note(cmp.Or(libraries[write.Library].transaction, "If this store has no transactions, "+
+			"stop here: these steps do not apply."))
 	}
-	return cmp.Or(libraries[op.Library].transaction, "If this store has no transactions, stop here: these steps do not apply.")
 }

@@ -57,3 +57,23 @@ func methodCall(op *facts.Operation) (s *edit.Site, method *ast.SelectorExpr) {
 	}
 	return s, method
 }
+
+// shownCall returns the call that stands for op in a plan: the one at which the way to op leaves the
+// functions of the finding. It goes deeper only if op is certain, since the arguments may select another branch.
+func (p *planner) shownCall(op *facts.Operation) facts.Frame {
+	callers := p.flow.Frames[:len(p.flow.Frames)-1]
+	for _, frame := range upTo(op.Frames(), op.At) {
+		if slices.Contains(callers, frame) {
+			continue
+		}
+		isRival := func(other *facts.Operation) bool { return other != op && other.IsBelow(frame.Pos) }
+		if isGuessed(op) || slices.ContainsFunc(p.ops.Of(op.Kind), isRival) {
+			return frame
+		}
+		break
+	}
+	return op.At
+}
+
+// isGuessed reports whether neither a known library nor an SQL text shows what op does.
+func isGuessed(op *facts.Operation) bool { return op.Library == "" && op.SQL() == "" }

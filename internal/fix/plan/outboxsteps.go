@@ -17,10 +17,11 @@ import (
 
 // appendToStream uses a stream as the outbox of a change to a key.
 func (p *planner) appendToStream(key, send *facts.Operation) {
-	p.stepAt(key.Statement.Pos, "Append the message to a stream, atomically with the write that it describes, "+
-		"which may be this one. In Redis, that is XADD in one MULTI or script:", statement(key))
-	p.note("First move all that builds the message, or can still call it off, before that write. "+
-		"If you cannot, stop here.", otherCallers)
+	call := p.shownCall(key)
+	p.stepAt(call.Pos, "If this call stores the change that the message describes, "+
+		"append the message to a stream atomically with it. In Redis, that is XADD in one MULTI or script:", quote(call))
+	p.note("First move all that builds the message, or can still call it off, before that write. If you cannot, stop here.",
+		otherChange, otherCallers)
 	p.stepAt(p.f.Pos, "Move this call to a relay that reads the stream in order, "+
 		"and removes an entry only after the broker has confirmed it. After <limit> attempts, it sets the entry aside:",
 		quote(p.call()))
@@ -30,19 +31,23 @@ func (p *planner) appendToStream(key, send *facts.Operation) {
 // commitBoth is for an outbox row that may be lost although it is in the transaction.
 func (p *planner) commitBoth(change, send *facts.Operation) {
 	p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Both of these must be stored, or neither:",
-		listing(p.describeAll(facts.Operations{change, send})))
+		p.listCalls(facts.Operations{change, send}))
 }
 
 // joinOutboxRow moves the insert of an outbox row into the transaction of its change.
 func (p *planner) joinOutboxRow(change, send *facts.Operation) {
-	p.join("", change, send)
-	p.step("If the event cannot be stored, roll the change back, and return the error.", "")
+	p.joinChange("the outbox insert", change)
+	call := p.shownCall(send)
+	p.stepAt(call.Pos, "Pass that transaction to this call. "+
+		"If the event cannot be stored, roll the change back, and return the error.", quote(call))
 }
 
 // storeJob stores a job with the write w, so that it can be resumed.
 func (p *planner) storeJob(w *facts.Operation) {
-	p.stepAt(w.Statement.Pos, "In one transaction with this write, insert the job into a new table, "+
-		"with all that it needs, a count of attempts, and the time at which to try again.", statement(w))
+	call := p.shownCall(w)
+	p.stepAt(call.Pos,
+		"If this call stores the change that needs the job, insert the job into a new table in the same transaction, "+
+			"with all that it needs, a count of attempts, and the time at which to try again.", quote(call))
 	p.note("Do so only under the conditions on which the job starts today.", otherCallers)
 	p.stepAt(p.f.Pos, "Keep this call, and let a periodic job repeat it for overdue jobs, up to <limit> times.", quote(p.call()))
 	p.step("Let the worker first delete the job's row in the transaction of its work, and roll back if it is gone. "+
@@ -52,7 +57,7 @@ func (p *planner) storeJob(w *facts.Operation) {
 // useWiredOutbox stores the message through the client calls that scaffold has wrapped.
 func (p *planner) useWiredOutbox(change, send *facts.Operation) {
 	wired := p.wiredOutbox()
-	p.join("the publish", change)
+	p.joinChange("the publish", change)
 	p.stepAt(send.At.Pos,
 		"The module has a wired outbox. A client call that it wraps stores its message if it gets the context "+wired+
 			".WithTx(ctx, tx). A call that it does not wrap is still sent at once, and needs a table and a relay of its own.",
@@ -61,7 +66,7 @@ func (p *planner) useWiredOutbox(change, send *facts.Operation) {
 
 // insertJob plans how a job, whose queue is in the same database, commits with its change.
 func (p *planner) insertJob(change, send *facts.Operation) {
-	p.join("the job's insert", change)
+	p.joinChange("the job's insert", change)
 	how, code := "Give that transaction to the statement that inserts the job", quote(p.call())
 	hasTxVariant := send.Library == "river" || send.Library == "gue"
 	if send.Kind == facts.Publish && hasTxVariant {
@@ -78,7 +83,7 @@ func (p *planner) insertJob(change, send *facts.Operation) {
 
 // replacePublish stores the message in the service's outbox, or in a new one.
 func (p *planner) replacePublish(change, send *facts.Operation) {
-	p.join("the insert of the message into an outbox", change)
+	p.joinChange("an outbox insert", change)
 	if p.hasWorkBetween(change, send) {
 		p.note("If the message depends on later work that cannot join, mark the row as unfinished instead.",
 			"After that work, clear the mark and insert the message in one transaction. Report rows that stay unfinished.")
@@ -86,7 +91,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	code := quote(p.call())
 	if own := p.ownOutbox(change, send); own != nil {
 		p.stepAt(own.Pos, own.Text, own.Code)
-	} else if enqueue := p.newOutbox(change, send); enqueue != "" {
+	} else if enqueue := p.newOutbox(change); enqueue != "" {
 		code = enqueue
 	}
 	p.stepAt(p.f.Pos, "Replace this publish by an insert in that transaction, "+
@@ -97,8 +102,8 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	inGoroutine := slices.ContainsFunc(send.FramesFrom(facts.Operations{change, send}.Owner()), facts.Frame.IsGo)
 	isWrapped := send.Statement != p.call()
 	precedesCommit := p.f.Category == category.InsideTx || p.f.Category == category.BeforeWrite
-	p.note(when(maySkipChange, "Any path that publishes without "+change.At.Callee+" must store the message too."),
-		when(inGoroutine, "The publish runs in a goroutine today, but the insert must not."),
+	p.note(when(maySkipChange, "Any path that publishes without that write must store the message too."),
+		when(inGoroutine, "Do not start a goroutine for the insert."),
 		when(isWrapped, "Store each message as "+p.call().Callee+" builds it, and keep any other work of that call."),
 		"Run any fallback for a failed publish only for a message that will never be sent. "+
 			"If the code waits for a reply, commit first.",
@@ -109,17 +114,17 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 // sendReliably notes what a relay needs of today's publisher.
 func (p *planner) sendReliably(send *facts.Operation) {
 	confirm := libraries[send.Library].confirm
-	p.note("The relay must get the error of each send, and wait for any confirmation." +
-		when(confirm != "", " That takes "+confirm+"."))
+	p.note("The relay must get the error of each send, and wait for any confirmation."+
+		when(confirm != "", " That takes "+confirm+"."),
+		"If the broker refuses a message as a duplicate, as for a task ID that exists, count it as sent.")
 }
 
 // ownOutbox returns the step that names an outbox which the service has for a change, or nil.
 func (p *planner) ownOutbox(change, send *facts.Operation) *finding.PlanStep {
 	if relay, writers, ok := p.flow.OwnOutbox(); ok {
-		step := &finding.PlanStep{Pos: relay.Pos, Text: "This relay sends the rows of " +
-			relay.Table + ". Use that table, provided that it is in the database of " +
-			cmp.Or(change.Table, "the write") +
-			", and make sure that the relay sends the message to the same place in the same form."}
+		text := "If this code sends the rows of " + relay.Table + ", in the database of that write, use that table. " +
+			"It must send the message to the same place in the same form. Otherwise add an outbox."
+		step := &finding.PlanStep{Pos: relay.Pos, Text: text}
 		if len(writers) > 0 {
 			isGenerated := writers[0].Pkg().Scope().Lookup("RunInOrder") != nil
 			step.Code = annotate(listing(slicex.Map(writers, signature)),
@@ -140,12 +145,12 @@ func (p *planner) ownOutbox(change, send *facts.Operation) *finding.PlanStep {
 }
 
 // newOutbox adds the step that creates an outbox. It returns the call that stores the message there, or "".
-func (p *planner) newOutbox(change, send *facts.Operation) (enqueue string) {
+func (p *planner) newOutbox(change *facts.Operation) (enqueue string) {
 	lib := libraries[change.Library]
-	relay := "Run its relay in a long-lived process. It must send each message with the destination, " +
-		"headers and options that " + p.cite(send.Statement) + " uses today."
+	const relay = "Run its relay in a long-lived process. " +
+		"It must send each message with the destination, headers and options that it has today."
 	if !usesSQL(change) {
-		p.step("Keep an outbox in the store of "+cmp.Or(change.Table, "the write")+". "+relay,
+		p.step("Keep an outbox in the store of that write. "+relay,
 			annotate("", when(lib.recipe != "", "docs/recipes.md of deliverylint has an outbox for "+lib.recipe+".")))
 		return ""
 	}

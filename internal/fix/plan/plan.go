@@ -3,6 +3,7 @@
 // A plan speaks only of the calls on the finding's own trace, of the service's outbox or inbox, and of
 // edits that type-check. Other operations of the flow may decide which repair is proposed, but are not
 // named: too little is known of them, such as whether a request only reads.
+// The finding may itself be wrong, so a plan quotes a call without asserting what it does.
 // What only the user knows, such as the order of two states, is a blank in angle brackets.
 // A step that could do harm in some code states its precondition, since the analysis has not checked it.
 //
@@ -36,7 +37,8 @@ func Add(pkg *edit.Package, f *finding.Finding) (err error) {
 	case len(f.Fixes) > 0:
 		p.applyFix()
 	case f.NoFix != nil && f.NoFix.LacksStartup:
-		p.step("Add the lines that scaffold printed to the program's startup. It must call outbox.Start with its pool, defer outbox.Stop, "+
+		p.step("Add the lines that scaffold printed to the program's startup. "+
+			"It must call outbox.Start with its pool, defer outbox.Stop, "+
 			"and pass its client and the route of the wrapped call to the outbox's Use function for that client.", "")
 		p.applyFix()
 	case f.NoFix != nil && f.NoFix.AfterGuard != "":
@@ -59,14 +61,16 @@ func Completed(f *finding.Finding) *finding.Plan {
 	if f.IsDatabaseJob { // there is no broker to stop
 		g.test = "Make the job's insert fail: the change must not be stored either."
 	}
-	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: "Test it. " + g.test + " Before you commit, check the repair by the finding's ID:", Code: check})
+	steps := append(slices.Clip(f.Plan.Steps), finding.PlanStep{Text: "Test it. " +
+		g.test + " Before you commit, check the repair by the finding's ID:", Code: check})
 	enable := f.Rule
 	if f.Optional || f.OnRequest {
 		enable = f.Name()
 	}
 	// Unlike the check, this command needs no git revision. Scripts rely on that.
 	sites := "go build ./... && deliverylint -sites -enable " + enable + " ./..."
-	return &finding.Plan{Steps: steps, Automatic: f.Plan.Automatic, Command: sites, Expect: "If the repair is not proven, this command gives the reason for each site."}
+	return &finding.Plan{Steps: steps, Automatic: f.Plan.Automatic, Command: sites,
+		Expect: "If the repair is not proven, this command gives the reason for each site."}
 }
 
 type planner struct {
@@ -98,18 +102,20 @@ func (p *planner) repairByHand() {
 	case len(p.steps) > 0:
 		p.referToChecklist()
 	case p.f.Category == category.BeforeEffect:
-		p.step(safeToRepeat, "")
-		p.stepAt(p.f.Pos, "The message is only in memory from here on. Do its work here instead, by calling the code that takes it today, and acknowledge it only if that returns no error.", "")
-		p.note("That code may then run concurrently, so lock any state that it shares. Callers that handle no message keep today's way.")
+		p.unlessRedone(safeToRepeat, "")
+		p.stepAt(p.f.Pos, "If the message is only in memory from here on, do its work here instead, "+
+			"by calling the code that takes it today, and acknowledge it only if that returns no error.", "")
+		p.note("That code may then run concurrently, so lock any state that it shares. " +
+			"Callers that handle no message keep today's way.")
 		p.step(keepBatches, "")
 		p.step(limitAttempts, "")
 	case o != nil:
 		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Set this option, in which pkg is "+o.Package+":", o.Name+" = "+o.Value)
 	default:
-		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" The rule's page has examples:", "deliverylint explain -full "+p.f.Rule)
 		if p.f.Rule == rulename.EarlyAck {
-			p.step(safeToRepeat+" "+limitAttempts, "")
+			p.unlessRedone(safeToRepeat+" "+limitAttempts, "")
 		}
+		p.stepAt(p.f.Pos, sentence(p.f.Advice())+" The rule's page has examples:", "deliverylint explain -full "+p.f.Rule)
 	}
 }
 

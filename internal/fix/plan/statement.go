@@ -16,6 +16,9 @@ import (
 
 // tableName returns the table of op for a statement. An ORM's operation may only know the type of its rows.
 func tableName(op *facts.Operation) string {
+	if isGuessed(op) {
+		return "<table>"
+	}
 	if op.Table == "" || token.IsExported(op.Table) {
 		return cmp.Or(op.EntityTable(), "<table of "+cmp.Or(op.Table, op.At.Callee)+">")
 	}
@@ -118,12 +121,14 @@ func (p *planner) changeStatement(op *facts.Operation, text, code string, notes 
 	} else if op.Statement.IsGenerated() {
 		notes = append(notes, "The file is generated, so edit its source.")
 	}
+	if isGuessed(op) {
+		notes = append(notes, "If this call does not reach a store, stop and accept the finding.")
+	}
 	var preface string
-	pos, where := op.Statement.Pos, "The statement is at "+p.place(op.Statement.Pos)+"."
+	pos, where := op.Statement.Pos, "The trace ends at "+p.place(op.Statement.Pos)+"."
 	if p.hasAlternative(op) {
 		pos, where = p.f.Pos, ""
-		notes = append(notes, p.call().Callee+" has several statements for this table. "+
-			"Change those that this call can reach, and keep the columns of each.")
+		notes = append(notes, "Change each statement for this row that the call can reach, and keep the columns of each.")
 	}
 	if caller, isShared := p.sharedBy(op); isShared {
 		pos, preface = caller.Pos, "Call a new method here, and leave "+caller.Callee+" unchanged. "

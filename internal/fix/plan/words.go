@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -51,25 +50,10 @@ func (p *planner) place(pos token.Position) string {
 // cite names a call and its place.
 func (p *planner) cite(f facts.Frame) string { return f.Callee + " (" + p.place(f.Pos) + ")" }
 
-// describe returns the line for an operation in a list.
-func (p *planner) describe(op *facts.Operation) string {
-	action, table := "writes to", cmp.Or(op.Table, "the database")
-	switch {
-	case op.Kind == facts.Publish:
-		action, table = "publishes", "a message"
-	case op.Kind == facts.Request:
-		action, table = "calls", "another service"
-	case op.Kind == facts.KeyWrite:
-		table = "a cache"
-	case op.Library == "go-redis":
-		table = "Redis"
-	case op.Inserts():
-		action = "inserts into"
-	}
-	return fmt.Sprintf("%s: %s %s %s", p.place(op.At.Pos), op.At.Callee, action, table)
+// listCalls lists the calls that stand for ops, without saying what they do.
+func (p *planner) listCalls(ops facts.Operations) string {
+	return listing(slicex.Map(ops, func(op *facts.Operation) string { return p.cite(p.shownCall(op)) }))
 }
-
-func (p *planner) describeAll(ops facts.Operations) []string { return slicex.Map(ops, p.describe) }
 
 func sentence(clause string) string {
 	first := min(1, len(clause))
@@ -128,11 +112,6 @@ func unindent(text string) string {
 func signature(fn *types.Func) string {
 	return finding.ShortSymbol(fn.FullName()) + strings.TrimPrefix(types.TypeString(fn.Signature(),
 		(*types.Package).Name), "func")
-}
-
-// qualified names a column of op with its table, as far as they are known.
-func qualified(op *facts.Operation, c facts.SetColumn) string {
-	return cmp.Or(strings.Trim(op.Table+"."+c.Name, "."), "the row")
 }
 
 func statesNote(states []string) string {

@@ -13,7 +13,7 @@ import (
 
 // A transaction has one connection, which is busy while a result is being read.
 
-const whileReading = "may run while the rows of an earlier query are open, which keep the connection busy"
+const whileReading = "was not shown to run only after the rows of an earlier query are closed, which frees the connection"
 
 // hasOpenCursor reports whether a variable in scope at n may hold unread rows.
 func (f *frame) hasOpenCursor(n ast.Node) bool {

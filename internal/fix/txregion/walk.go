@@ -293,7 +293,7 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 	return false
 }
 
-const awaitsReply = "may wait for a reply, but the message is sent only after the commit"
+const awaitsReply = "could not be ruled out as a wait for a reply, and the message is sent only after the commit"
 
 // mayBeReply reports whether t is a channel of data, rather than of signals, times or a
 // client's confirmations.
@@ -694,7 +694,7 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 		case f.isUnknownLibraryFunc(fn, info) && !f.mayFail(call) && facts.EffectsOf(f.Package, lit).Any(unitEffects):
 			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
 		case f.goal&joinStatements != 0 && facts.EffectsOf(f.Package, lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
-			f.fail(call, "may repeat its argument or ignore its error, but the transaction cannot go on after a failed statement")
+			f.fail(call, "was not shown to call its argument once and return its error, and the transaction cannot go on after a failed statement")
 		case beginsTx && !(f.isRegion && f.ownsUnit) && f.ignoresTx(lit):
 			f.assume("the statements in the callback of " + f.label(call) + " are meant to roll back with its transaction, which they do not use")
 			f.literal(lit)

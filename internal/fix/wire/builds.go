@@ -58,7 +58,7 @@ func (p *planner) buildsOf(c *client, constructors []ast.Expr) ([]build, error) 
 
 func (s *buildSearch) fail(b build, format string, args ...any) {
 	if s.err == nil {
-		s.err = fmt.Errorf("the client at %s may be built more than once (%s), so the relay could send through the wrong one",
+		s.err = fmt.Errorf("the client at %s was not shown to be built only once (%s), which the relay needs",
 			s.place(b.path[0]), fmt.Sprintf(format, args...))
 	}
 }
@@ -66,7 +66,7 @@ func (s *buildSearch) fail(b build, format string, args ...any) {
 // evaluate follows the ways in which n comes to be evaluated.
 func (s *buildSearch) evaluate(n ast.Node, b build) {
 	if slices.Contains(b.path, n) {
-		s.fail(b, "by the recursion at %s", s.place(n))
+		s.fail(b, "see the recursion at %s", s.place(n))
 	}
 	if s.err != nil || s.barren[n] || s.programs(n).IsEmpty() {
 		return
@@ -82,7 +82,7 @@ func (s *buildSearch) evaluate(n ast.Node, b build) {
 		switch outer := at.Node().(type) {
 		case *ast.ForStmt, *ast.RangeStmt:
 			if !s.isRetry(outer, n) && !s.dialsOneAddress(outer, n) {
-				s.fail(b, "in the loop at %s", s.place(outer))
+				s.fail(b, "see the loop at %s", s.place(outer))
 			}
 		case *ast.FuncLit:
 			s.followFunc(outer, b)
@@ -125,7 +125,7 @@ func (s *buildSearch) add(b build) {
 			for i < min(len(b.path), len(other.path))-1 && b.path[i] == other.path[i] {
 				i++
 			}
-			s.fail(b, "at %s and %s", s.place(other.path[i]), s.place(b.path[i]))
+			s.fail(b, "see %s and %s", s.place(other.path[i]), s.place(b.path[i]))
 		}
 	}
 	s.builds = append(s.builds, b)
