@@ -135,6 +135,8 @@ const (
 	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent
 	BatchBeginners        List = "batch-beginners"        // make a batch begin a transaction that outlasts it
 	PanickingWrites       List = "panicking-writes"       // panic if they fail
+	BoolClaims            List = "bool-claims"            // are the methods that claim a key, and whose reply holds a bool
+	IfAbsentCalls         List = "if-absent-calls"        // are the claims, as written, that answer false if their key exists
 	SessionScopes         List = "session-scopes"         // run a callback in a new session
 	TableSetters          List = "table-setters"          // replace the table of the model
 	RowReturners          List = "row-returners"          // are the writes that return the stored document

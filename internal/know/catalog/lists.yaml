@@ -180,6 +180,8 @@ row-scanners: [QueryRow..., Get, GetContext, Scan, ScanContext]
 batch-queuers: [pgx.Queue, pgx.SendQuery...]
 batch-beginners: [pgx.BeginTx]
 panicking-writes: [sqlx.Must..., ent-builders.ExecX, ent-builders.SaveX]
+bool-claims: [SetNX] # https://redis.io/commands/setnx
+if-absent-calls: ["...NX"]
 session-scopes: [mongo-driver.UseSession...]
 table-setters: [gorm.Table, bun.ModelTableExpr]
 row-returners: [mongo-driver.FindOneAnd...]

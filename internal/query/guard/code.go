@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -110,3 +111,13 @@ func (cd *code) unreadName(f *ir.Func, n *ir.Node) string {
 	field := cmp.Or(n.Dynamic, n.Arg(catalog.ReceiverArg)).FieldKey()
 	return ir.JoinNonEmpty(heuristic.Unqualified(field), n.Method, ".")
 }
+
+// anyCaller returns a resolver for the values of f across all of its callers. It traces no sums.
+func anyCaller(tracer *valueflow.Tracer, f *ir.Func) store.Resolver {
+	return withoutSums{&paths.Chain{Path: []ir.Call{{Func: f}}, Tracer: tracer}}
+}
+
+// withoutSums is a Resolver that finds no sums.
+type withoutSums struct{ store.Resolver }
+
+func (withoutSums) Sums(*ir.Lineage) []*ir.Delta { return nil }

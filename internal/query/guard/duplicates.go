@@ -111,7 +111,7 @@ func (q *duplicateQuery) searchFrame(path []ir.Call, yield func(Evidence) bool) 
 		if at.isBrokenClaim(n) {
 			continue
 		}
-		other.first = q.fd.findClaim(claimQuery{at.Func, q.table, Suspected}, n)
+		other.first = q.fd.claimOfCall(claimQuery{f: at.Func, table: q.table, least: Suspected}, n)
 		if !offer(yield, other, (*otherCall).firstClaim, (*otherCall).provenClaim, (*otherCall).rejectingCall) {
 			return false
 		}
@@ -716,7 +716,7 @@ func (c *guardedCall) claimInEarlierLoop() Evidence {
 		case !c.graph.Precedes(n, c.Node):
 			continue
 		}
-		switch claim := c.fd.findClaim(claimQuery{c.Func, c.table, Unlocked}, n); {
+		switch claim := c.fd.claimOfCall(claimQuery{f: c.Func, table: c.table, least: Unlocked}, n); {
 		case !claim.IsValid():
 		case claim.clearsTable: // see clearsInLoop
 		case c.isBrokenClaim(n):
@@ -818,7 +818,7 @@ func (c *otherCall) provenClaim() Evidence {
 	if !c.first.IsValid() || c.first.Strength == Proven {
 		return Evidence{}
 	}
-	return c.regrade(c.fd.findClaim(claimQuery{c.Func, c.table, Proven}, c.n))
+	return c.regrade(c.fd.claimOfCall(claimQuery{f: c.Func, table: c.table, least: Proven}, c.n))
 }
 
 // regrade returns what a claim by the call is worth to the write.

@@ -155,6 +155,12 @@ func isPlainInsert(e *ir.Effect) bool {
 	return e.Op == catalog.Insert && !IsClaimingInsert(e) && !handlesConflict(e)
 }
 
+// handlesConflict reports whether the insert e says what to do with an existing row, and so
+// does not fail for one.
+func handlesConflict(e *ir.Effect) bool {
+	return e.Data.OnConflict || e.Statement != nil && e.Statement.Conflict != sqltext.ConflictNone
+}
+
 // A Protection is what a claim does for one effect of the same delivery.
 type Protection struct {
 	*Claim

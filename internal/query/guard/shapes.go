@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file decides whether a branch on the result of a store access is a duplicate check:
@@ -69,4 +70,9 @@ func preferDurable(n *ir.Node, accesses []Access) []Access {
 		return accesses
 	}
 	return slices.DeleteFunc(slices.Clone(accesses), func(x Access) bool { return x.Memory })
+}
+
+// isInboxAccess reports whether x uses a table that is named like an inbox.
+func isInboxAccess(x Access) bool {
+	return x.Effect != nil && heuristic.InboxTable.Find(x.Effect.TableNames()...).OK()
 }

@@ -1,6 +1,8 @@
 package guard
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -121,4 +123,42 @@ func (s signal) outcomesOf(n *ir.Node) (all []outcome.Outcome) {
 		all = append(all, outcome.TwoRows)
 	}
 	return all
+}
+
+// declaredSignal returns how a function that is declared to deduplicate tells of a duplicate.
+func declaredSignal(n *ir.Node) signal {
+	switch {
+	case n.BoolResult:
+		return byValue
+	case n.ErrResult, n.DataResult:
+		return byAnyResult
+	}
+	return byUnseenTest
+}
+
+// dedupeSignal returns the signal of the call n of f, which has an effect of kind dedupe.
+func dedupeSignal(f *ir.Func, n *ir.Node) signal {
+	key := n.KeyAccess
+	setsRemoteKey := key != nil && !key.Memory && key.Op == ir.KeySetIfAbsent
+	if setsRemoteKey && catalog.IfAbsentCalls.Has(n.Text) {
+		return byNoRow
+	}
+	isAnswer := func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind == ir.TestsBool }
+	returnsAnswer := func(ret *ir.Node) bool { return slices.ContainsFunc(ret.Answer().Calls, isAnswer) }
+	isListed := n.Entry != nil && catalog.BoolClaims.Has(n.Entry.Symbol.Name)
+	if isListed || f.Any(returnsAnswer) || isTested(f, n, ir.TestsBool) {
+		return byValue // a call that answers with a bool does not also fail
+	}
+	return byAnyResult
+}
+
+// conflictSignal returns the signal of the plain insert n.
+func conflictSignal(n *ir.Node) signal {
+	if n.Entry.IsIn(catalog.PanickingWrites) || n.Entry.IsIn(catalog.BatchQueuers) {
+		return byItself
+	}
+	if n.Entry != nil && n.Entry.AbortsTxOnError() {
+		return byError | byAbort
+	}
+	return byError
 }
