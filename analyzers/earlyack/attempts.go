@@ -81,11 +81,17 @@ func loopsWhileFailing(work ir.Call, n *ir.Node) bool {
 	return success >= 0 && !cfg.InLoop(f, f.Blocks[head].Succs[success], head)
 }
 
-// mayGiveUp reports whether the loop around a call can end other than by the outcome of a call or a shutdown.
+// mayGiveUp reports whether the innermost loop around a call can end other than by a test of an error,
+// the answer of that call or a shutdown.
+//
+// The error may be that of any call, since sleep(ctx) tells of a shutdown in the same way as
+// budget.Take() does of a limit. The evaluation still follows such an exit. If it loses the message,
+// the verdict is unknown, whereas a count of attempts gives a finding.
 func mayGiveUp(at ir.Call) bool {
 	f := at.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
 	leaves := func(to int) bool {
+		// A select without a default ends in an empty block that panics, and that no run reaches.
 		isDeadEnd := len(f.Blocks[to].Nodes) == 0 && len(f.Blocks[to].Succs) == 0
 		return !cfg.InLoop(f, to, head) && !isDeadEnd
 	}

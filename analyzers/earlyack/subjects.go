@@ -123,57 +123,6 @@ func (s *subjectSearch) mayHaveSubjects(f *ir.Func) bool {
 	return s.p.Summary.Reach(f.Symbol)&kinds != 0 || s.givenHandlers.Within(f) || s.preconditions.Within(f)
 }
 
-// isMiddleware reports whether f passes a message on to a function that it wraps, and is not assessed
-// as a handler. It may still drop the error of that function.
-func (c *checker) isMiddleware(f *ir.Func) bool {
-	wraps := func(at ir.Call) bool {
-		runsWrappedWork := guard.CallsWrappedHandler(at.Node) && c.doesWork(at)
-		return runsWrappedWork || c.givenHandlers.At(at)
-	}
-	return slices.ContainsFunc(c.p.IR.Lookup(c.p.Handlers.UnwrapMethodValue(f.Symbol)...), func(g *ir.Func) bool {
-		return !c.p.IsHandler(g) && c.p.IR.Own[g.Package] && slices.ContainsFunc(g.CallSites(), wraps)
-	})
-}
-
-// callsGivenHandler reports whether a call runs a handler that its function was given, and which may fail.
-func (r rule) callsGivenHandler(at ir.Call) bool {
-	if r.callsDecorated(at) {
-		return true
-	}
-	n := at.Node
-	isHandler := func(symbol string) bool {
-		return slices.ContainsFunc(r.p.IR.Lookup(r.p.Handlers.UnwrapMethodValue(symbol)...), r.p.IsHandler)
-	}
-	takesInput := n.ErrResult && n.CallsParameter() && len(n.Args) > 0
-	return takesInput && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, n), isHandler)
-}
-
-// callsDecorated reports whether a call runs the handler for which an enclosing function returns a replacement:
-//
-//	func logged(next Handler) Handler { return func(m Message) error { return next(m) } }
-func (r rule) callsDecorated(at ir.Call) bool {
-	n, callee := at.Node, at.Node.Dynamic
-	if n.Iface != "" && n.Recv {
-		callee = n.Args[0]
-	}
-	for callee != nil && callee.Kind == ir.ValueCell {
-		callee = callee.Of[0]
-	}
-	hasHandlerResult := n.ErrResult && !n.DataResult
-	isCaptured := callee != nil && callee.Kind == ir.ValueFree
-	if !hasHandlerResult || !isCaptured {
-		return false
-	}
-	for f := r.p.IR.Funcs[at.Func.Parent]; f != nil; f = r.p.IR.Funcs[f.Parent] {
-		for _, param := range f.Params {
-			if param.Name == at.Func.Free[callee.Index].Name {
-				return slices.Contains(f.Results, param.Type)
-			}
-		}
-	}
-	return false
-}
-
 // testsShutdown reports whether a call asks if a context has ended, while a message is being handled.
 func testsShutdown(at ir.Call) bool {
 	n := at.Node

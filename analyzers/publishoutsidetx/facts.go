@@ -299,7 +299,7 @@ func (s candidate) dropsFailure() bool {
 	switch {
 	case site.Dropped, site.Async(), site.StopsRedelivery(s.prog.Program), s.Bits&acked != 0:
 		return true
-	case s.Func.ErrResult < 0, s.hidesFailedPublish(s.Func):
+	case s.Func.ErrResult < 0, s.mayAckFailedPublish(s.Func):
 		return true
 	case s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError: // a caller discards the error
 		return true

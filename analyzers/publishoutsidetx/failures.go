@@ -24,20 +24,33 @@ import (
 
 // hidesFailedEffect reports whether the delivery may end although the later effect of s has failed.
 func (s candidate) hidesFailedEffect() bool {
-	switch {
-	case s.rejectsOnFailure(s.Candidate):
-		return true
-	case s.Category == insideTx: // redeliveryRepeats decides this category alone
+	switch s.Category {
+	case insideTx: // redeliveryRepeats decides this category alone
 		return false
-	case s.Category == beforeWrite: // the later effect is the write
-		return s.Other().Dropped || s.mayAckAfter(s.Func, published|writeFailed)
+	case beforeWrite:
+		return s.hidesFailedWrite()
+	default: // afterCommit, dualWrite and outsideTx; redeliveryRepeats rejects a job that precedes its write
+		return s.hidesFailedPublish()
+	}
+}
+
+// hidesFailedWrite is hidesFailedEffect for a write that follows the publish.
+func (s candidate) hidesFailedWrite() bool {
+	return s.Other().Dropped || s.mayAckAnyFailure(s.Func) || s.mayAckByReturn(s.Func, published|writeFailed)
+}
+
+// hidesFailedPublish is hidesFailedEffect for a publish that follows the write.
+func (s candidate) hidesFailedPublish() bool {
+	switch {
+	case s.rejectsOnFailure():
+		return true
 	case s.Site().Dropped: // the error of the publish is discarded
 		return true
 	case s.callersAlwaysSucceed():
 		return true
 	}
 	for f := s.Func; f != nil; f = s.prog.IR.Funcs[f.Parent] {
-		if s.hidesFailedPublish(f) {
+		if s.mayAckFailedPublish(f) {
 			return true
 		}
 	}
@@ -46,12 +59,12 @@ func (s candidate) hidesFailedEffect() bool {
 
 // rejectsOnFailure reports whether the function of s answers a failed publish by rejecting
 // the delivery, and never by requeueing it.
-func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
+func (s candidate) rejectsOnFailure() bool {
 	at := s.Site().Path[0]
-	if !mayLoseMessage(s) || !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) {
+	if !mayLoseMessage(s.Candidate) || !s.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) {
 		return false
 	}
-	after := c.prog.Outcomes.FailureOf(at.Func, at.Node)
+	after := s.prog.Outcomes.FailureOf(at.Func, at.Node)
 	return after.IsComplete() && !after.Causes(requeues) && after.Causes(dropsMessage)
 }
 
@@ -71,24 +84,27 @@ func (s candidate) callersAlwaysSucceed() bool {
 	return len(callers) > 0 && !slices.ContainsFunc(callers, mayNotice)
 }
 
-// hidesFailedPublish reports whether f, which is or encloses the function of s, may
+// mayAckFailedPublish reports whether f, which is or encloses the function of s, may
 // acknowledge the message after this publish fails.
-func (s candidate) hidesFailedPublish(f *ir.Func) bool {
+func (s candidate) mayAckFailedPublish(f *ir.Func) bool {
 	if f == s.Func && s.requeuesOnFailure() { // whatever it does after another failure
 		return false
 	}
 	if f == s.Func && s.Site().PropagatesError(s.prog.Program) {
-		return s.walker.MayReturnWith(f.Symbol, ackedAfterFailure) // any hidden error is that of another publish
+		return s.mayAckAnyFailure(f) // any hidden error is that of another publish
 	}
-	return s.mayAckAfter(f, publishFailed)
+	return s.mayAckAnyFailure(f) || s.mayAckByReturn(f, publishFailed)
 }
 
-// mayAckAfter reports whether f may return nil or acknowledge the message after
-// the given failure.
-func (c *checker) mayAckAfter(f *ir.Func, failure paths.Bits) bool {
-	if c.walker.MayReturnWith(f.Symbol, ackedAfterFailure) {
-		return true
-	}
+// mayAckAnyFailure reports whether f may acknowledge the message, or read past its offset, after a
+// failed write or publish. The walk does not record which one failed, so this counts against
+// every candidate in f.
+func (c *checker) mayAckAnyFailure(f *ir.Func) bool {
+	return c.walker.MayReturnWith(f.Symbol, ackedAfterFailure)
+}
+
+// mayAckByReturn reports whether f may acknowledge the message by returning nil after the given failure.
+func (c *checker) mayAckByReturn(f *ir.Func, failure paths.Bits) bool {
 	h, isHandler := c.prog.Handlers.Root(f.Symbol)
 	if (isHandler && h.Ack == ir.AckExplicit) || f.ErrResult < 0 {
 		return false // an unacknowledged message is redelivered
@@ -102,6 +118,7 @@ func (s candidate) requeuesOnFailure() bool {
 	if !s.Func.Any(func(n *ir.Node) bool { return n.HasEffect(requeues) }) {
 		return false
 	}
+	// Stop at the next delivery, or at the first call that may settle or receive a message.
 	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) {
 		return 0, e.Node.Delivery || summary.CallReaches(s.prog.Summary, e.Node, ir.Receives)
 	}
@@ -133,6 +150,8 @@ func (c *checker) givesUpDelivery(at ir.Call) bool {
 	if !at.Node.ErrResult {
 		return false
 	}
+	// Stop at the first call that may settle or receive a message. Also stop at a publish in reaction
+	// to the failure: it may keep a copy, so that a later ack gives nothing up.
 	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) {
 		sendsCopy := c.publishes(e.Node) && e.IsReaction()
 		return 0, sendsCopy || summary.CallReaches(c.prog.Summary, e.Node, ir.Receives)
