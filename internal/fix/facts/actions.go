@@ -69,7 +69,7 @@ func (p *Program) onlyComputes(pass *check.Pass, x step) bool {
 	switch {
 	case p.usesSystem(x), cmp.Or(pass.Unresolved(x.Call), pass.UnreadLibrary(n), pass.UnreadService(n)).IsValid():
 		return false
-	case len(p.calleesAt(x.path)) > 0: // their steps follow
+	case len(p.calleesAndCallbacks(x.path)) > 0: // their steps follow
 		return true
 	case err != nil, catalog.HasStdlibForm(callee.Package), p.catalog.HasPackage(callee.Package): // the catalog would list an effect
 		return true

@@ -126,15 +126,25 @@ type stepWalker struct {
 	entered int
 	// inert holds the inert functions that the walk has entered.
 	inert map[phasedFunc]bool
-	// cited holds the calls that a finding mentions, if the steps are only shown to the user in a repair
-	// plan. Such a walk skips all inert functions, and follows the cited calls even beyond the limit.
+	// skipsInert makes the walk enter no inert function.
+	skipsInert bool
+	// cited holds the calls that the walk follows even beyond the limit.
 	cited citations
 	// extra holds the functions that the walk has entered beyond the limit.
 	extra map[phasedFunc]bool
 }
 
+// newStepWalker returns a walker for a fix, which needs all steps and must decline beyond the limit.
 func (p *Program) newStepWalker() *stepWalker {
 	return &stepWalker{Program: p, inert: map[phasedFunc]bool{}, extra: map[phasedFunc]bool{}}
+}
+
+// newPlanWalker returns a walker for a repair plan, which shows only effects, and must include the
+// calls that its finding cites.
+func (p *Program) newPlanWalker(cited citations) *stepWalker {
+	w := p.newStepWalker()
+	w.skipsInert, w.cited = true, cited
+	return w
 }
 
 // A phasedFunc is a function with the phase in which it is called.
@@ -170,11 +180,11 @@ func (w *stepWalker) visitAround(chain paths.Chain) {
 func (w *stepWalker) visit(path []ir.Call, when phase) {
 	at := path[len(path)-1]
 	w.steps = append(w.steps, step{Call: at, path: path, phase: when})
-	for _, f := range w.calleesAt(path) {
+	for _, f := range w.calleesAndCallbacks(path) {
 		callee := phasedFunc{f: f, when: when}
 		isInert := w.prog.Summary.Reach(f.Symbol) == 0
 		switch {
-		case isInert && w.cited != nil: // a plan shows only effects
+		case isInert && w.skipsInert:
 			continue
 		case paths.OnPath(path, f): // recursion
 			continue
@@ -198,52 +208,12 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 	}
 }
 
-// isDetour reports whether path gets to f through a wrapper, although the call of that wrapper may
-// run f directly. If n types embed one interface, each of their promoted methods may call all the
-// others, which makes n! paths to the same code.
-func (p *Program) isDetour(path []ir.Call, f *ir.Func) bool {
-	last := len(path) - 1
-	return last > 0 && path[last].Func.Synthetic && slices.Contains(p.calleesAt(path[:last]), f)
-}
-
 // admitExtra reports whether the walk may enter a callee of the call at although it is beyond its limit,
 // and records it if so. The call must be cited, and each callee is admitted only once.
 func (w *stepWalker) admitExtra(at ir.Call, callee phasedFunc) bool {
-	if w.cited == nil || w.extra[callee] || !w.cited.cover([]ir.Call{at}) {
+	if len(w.cited) == 0 || w.extra[callee] || !w.cited.cover([]ir.Call{at}) {
 		return false
 	}
 	w.extra[callee] = true
 	return true
-}
-
-// calleesAt returns the functions that the last call of path runs or passes on.
-func (p *Program) calleesAt(path []ir.Call) []*ir.Func {
-	at := path[len(path)-1]
-	if !at.Node.IsCall() {
-		return nil
-	}
-	var symbols []string
-	if len(at.Node.Effects) == 0 { // known effects take the place of the callee's body
-		symbols = slices.Clone(p.from.CalleesAt(path))
-	}
-	for _, arg := range at.Node.Args {
-		symbols = append(symbols, p.prog.Calls.DirectFuncs(arg, at.Func.Symbol)...)
-	}
-	for _, task := range p.prog.Calls.TasksOf(at.Func, at.Node) {
-		if !slices.Contains(symbols, task) {
-			symbols = append(symbols, task)
-		}
-	}
-	return p.prog.IR.Lookup(symbols...)
-}
-
-// ownEffects returns what a call does itself, without its callees.
-func (p *Program) ownEffects(c ir.Call) (effects Effects) {
-	if !c.Node.IsCall() {
-		return 0
-	}
-	for _, e := range p.prog.Recovery.EffectsOf(c) {
-		effects |= p.classify(c.Node, &e)
-	}
-	return effects
 }

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"go/ast"
+	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -208,4 +209,15 @@ func PrivateHelper(s *edit.Site) (*ast.FuncDecl, *types.Signature) {
 		return nil, nil
 	}
 	return decl, s.Info.Defs[decl.Name].Type().(*types.Signature)
+}
+
+// FirstText returns the first constant string argument of a call, and the arguments after it. For
+// db.ExecContext(ctx, query, id), they are the SQL text and its parameters. Without one, it returns "", nil.
+func FirstText(p *edit.Package, call *ast.CallExpr) (text string, rest []ast.Expr) {
+	for i, arg := range call.Args {
+		if v := p.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
+			return constant.StringVal(v), call.Args[i+1:]
+		}
+	}
+	return "", nil
 }

@@ -77,8 +77,8 @@ func (p *Program) claimedStatements(s *edit.Site, code ast.Node) ([][]ir.Call, e
 		if c.Func != funcOf(s) || !p.reachable([]ir.Call{c}).Any(ReadsStore|WritesStore) {
 			continue
 		}
-		below := p.pathsTo(c, ReadsStore|WritesStore)
-		if below == nil {
+		below, complete := p.pathsTo(c, ReadsStore|WritesStore)
+		if !complete || len(below) == 0 {
 			return nil, edit.Decline("not all statements below "+describeCall(c)+" could be listed", "")
 		}
 		statements = append(statements, below...)

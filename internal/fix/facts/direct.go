@@ -119,7 +119,10 @@ func BuildsTopic(s *edit.Site) bool {
 		return !isConst && len(topic) > 1
 	}
 	return slices.ContainsFunc(operationOf(s), func(c ir.Call) bool {
-		return slices.ContainsFunc(q.pathsTo(c, Publishes), func(path []ir.Call) bool { return slices.ContainsFunc(model.Topics(q.from, path), isBuilt) })
+		sends, _ := q.pathsTo(c, Publishes)
+		return slices.ContainsFunc(sends, func(path []ir.Call) bool {
+			return slices.ContainsFunc(model.Topics(q.from, path), isBuilt)
+		})
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"go/token"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -64,4 +65,16 @@ func EffectsOf(p *edit.Package, n ast.Node) Effects {
 // CallersOf returns how handlers reach the call of the site.
 func CallersOf(s *edit.Site) Callers {
 	return Of(s.Package).Callers(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+}
+
+// ownEffects returns the kinds of the effects that the rules see at a call, without its callees.
+// Unlike [Program.expand], it adds nothing for a key access or for the kind of a write.
+func (p *Program) ownEffects(c ir.Call) (effects Effects) {
+	if !c.Node.IsCall() {
+		return 0
+	}
+	for _, e := range p.prog.Recovery.EffectsOf(c) {
+		effects |= p.classify(c.Node, &e)
+	}
+	return effects
 }

@@ -246,7 +246,7 @@ func (ec *errorCollector) examinesMessage(st step) bool {
 		return false
 	case ec.ownEffects(st.Call) != 0: // its failure counts as an outage
 		return false
-	case len(ec.calleesAt(st.path)) > 0: // the steps of the callee are examined instead
+	case len(ec.calleesAndCallbacks(st.path)) > 0: // the steps of the callee are examined instead
 		return false
 	case n.Static == "encoding/json.Marshal", n.Static == "encoding/json/v2.Marshal": // it validates no input
 		return false

@@ -46,8 +46,7 @@ func FlowOf(p *edit.Package, f *finding.Finding) *Flow {
 	fl := &Flow{pkg: p, handler: chain.Handler, path: chain.Path}
 	fl.Frames = fl.frames(chain.Path)
 
-	w := q.newStepWalker()
-	w.cited = cited
+	w := q.newPlanWalker(cited)
 	w.visitAround(chain)
 	for _, x := range w.steps {
 		fork := min(sharedCalls(x.path, chain.Path), len(x.path)-1)
@@ -149,7 +148,7 @@ func (p *Program) chainThrough(at ir.Call, cited citations) paths.Chain {
 		callers := slices.DeleteFunc(slices.Clone(p.prog.Calls.Edges().Callers[f]), func(c ir.Call) bool { return !cited.has(c) })
 		// A callback runs for the function that passes it, unless that only subscribes it.
 		if parent := p.prog.IR.Funcs[f.Parent]; parent != nil && (p.prog.Handlers.Reaches(f.Parent) || !p.prog.Handlers.Reaches(f.Symbol)) {
-			skips := func(c ir.Call) bool { return !slices.Contains(p.calleesAt([]ir.Call{c}), f) }
+			skips := func(c ir.Call) bool { return !slices.Contains(p.calleesAndCallbacks([]ir.Call{c}), f) }
 			callers = append(slices.DeleteFunc(parent.CallSites(), skips), callers...)
 		}
 		if len(callers) == 0 || paths.OnPath(path, callers[0].Func) {

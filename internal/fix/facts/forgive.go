@@ -172,7 +172,8 @@ func (p *Program) treatsLightly(path []ir.Call, general *Failure) bool {
 	last := len(path) - 1
 	statements, kind := p.statements.Get(path[last], p.statementsBelow), outcome.Refusal
 	if effects := p.reachable(path[last:]); effects.Any(Publishes) && !effects.Any(WritesStore) {
-		statements, kind = p.pathsTo(path[last], Publishes), outcome.UsualError
+		statements, _ = p.pathsTo(path[last], Publishes)
+		kind = outcome.UsualError
 	}
 	refused := &Failure{IsKnown: statements != nil}
 	for _, rest := range statements {

@@ -94,8 +94,9 @@ func mayFollowFailure(s *edit.Site) bool {
 		if c.Func != call.Func || !p.reachable([]ir.Call{c}).Any(ReadsStore|WritesStore) {
 			continue
 		}
-		statements := p.pathsTo(c, ReadsStore|WritesStore)
-		if areUnknown := statements == nil; areUnknown || slices.ContainsFunc(statements, failureReachesCall) {
+		statements, complete := p.pathsTo(c, ReadsStore|WritesStore)
+		areUnknown := !complete || len(statements) == 0
+		if areUnknown || slices.ContainsFunc(statements, failureReachesCall) {
 			return true
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
@@ -85,4 +86,20 @@ func OmitsOutboxKey(writer *edit.Func) bool {
 func hasConcurrentRelay(pkg *types.Package) bool {
 	relay := pkg.Scope().Lookup("Relay")
 	return relay != nil && ssax.HasMember(relay.Type(), "Workers") && pkg.Scope().Lookup("Enqueue") != nil && !ssax.IsWiredOutbox(pkg)
+}
+
+// StoresMessage reports whether the call of s adds a row to an outbox. Any action that publishes counts.
+// So does an insert if a relay reads its table, or if the table is named like an outbox.
+func StoresMessage(s *edit.Site) bool {
+	actions, _ := actionsIn(s, s.Call)
+	return slices.ContainsFunc(actions, func(a action) bool {
+		if a.kind == publishes {
+			return true
+		}
+		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool {
+			return r.Table == a.effect.Table
+		})
+		isInsert := a.kind == writesRows && a.onlyInserts()
+		return isInsert && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
+	})
 }

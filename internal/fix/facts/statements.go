@@ -1,16 +1,11 @@
 package facts
 
 import (
-	"go/ast"
-	"go/constant"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -111,70 +106,3 @@ func (p *Program) defers(e *ir.Effect) bool {
 }
 
 func isRowWrite(e *ir.Effect) bool { return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite }
-
-// StoresMessage reports whether the call of s adds a row to an outbox. Any action that publishes counts.
-// So does an insert if a relay reads its table, or if the table is named like an outbox.
-func StoresMessage(s *edit.Site) bool {
-	actions, _ := actionsIn(s, s.Call)
-	return slices.ContainsFunc(actions, func(a action) bool {
-		if a.kind == publishes {
-			return true
-		}
-		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool {
-			return r.Table == a.effect.Table
-		})
-		isInsert := a.kind == writesRows && a.onlyInserts()
-		return isInsert && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
-	})
-}
-
-// FirstText returns the first constant string argument of a call, and the arguments after it. For
-// db.ExecContext(ctx, query, id), they are the SQL text and its parameters. Without one, it returns "", nil.
-func FirstText(p *edit.Package, call *ast.CallExpr) (text string, rest []ast.Expr) {
-	for i, arg := range call.Args {
-		if v := p.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
-			return constant.StringVal(v), call.Args[i+1:]
-		}
-	}
-	return "", nil
-}
-
-// statementsBelow returns the call paths from c to the reads, writes and transaction calls that it may run.
-// As for pathsTo, nil means that they are not known.
-func (p *Program) statementsBelow(c ir.Call) [][]ir.Call {
-	return p.pathsTo(c, ReadsStore|WritesStore|Transacts)
-}
-
-// pathsTo returns the call paths from c to the calls that have one of the effects themselves. It searches
-// depth-first, and enters only calls that lead to such an effect. It returns nil if it finds no path,
-// or would have to visit more than [limit.FixCallees] calls.
-func (p *Program) pathsTo(c ir.Call, effects Effects) (found [][]ir.Call) {
-	budget := limit.FixCallees.Max()
-	var visit func(path []ir.Call)
-	visit = func(path []ir.Call) {
-		last := path[len(path)-1:]
-		if budget < 0 || !p.reachable(last).Any(effects) {
-			return
-		}
-		budget--
-		own := p.directEffects(last)
-		if own.effects.Any(effects) && last[0].Node.Kind == ir.NodeCall {
-			found = append(found, path)
-		}
-		for _, callee := range own.callees {
-			if callee == nil || p.isDetour(path, callee) {
-				continue
-			}
-			for _, inner := range callee.CallSites() {
-				if !slices.Contains(path, inner) {
-					visit(append(slices.Clip(path), inner))
-				}
-			}
-		}
-	}
-	visit([]ir.Call{c})
-	if budget < 0 {
-		return nil
-	}
-	return found
-}
