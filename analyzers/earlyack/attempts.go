@@ -17,6 +17,9 @@ import (
 
 // endlessAttempts takes the path to a possible fallback, and returns the calls of work that are repeated
 // without a limit if the fallback fails. It descends the path, because the loop may be in a caller.
+//
+// The work may be in another loop than the fallback, such as an outer one with a limit. The fallback
+// is then what is repeated, and an attempt counts only where the evaluation of its failure reaches it.
 func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 	callerRepeats := false // whether a loop further up the path runs this function again after the failure
 	for level, at := range path {
