@@ -104,7 +104,7 @@ func (p *Program) constantTopics(path []ir.Call) (topics []string) {
 
 // BuildsTopic reports whether the publish s sends to a topic that is put together at run time,
 // as "projects." + name is. A topic that is one variable is taken to be a setting, and so is a
-// prefix that the publisher adds to a constant.
+// prefix that the publisher adds to a constant. It also reports true if the sends are too many to list.
 func BuildsTopic(s *edit.Site) bool {
 	isVariableText := func(arg ast.Expr) bool {
 		basic, ok := s.Info.TypeOf(arg).Underlying().(*types.Basic)
@@ -119,8 +119,8 @@ func BuildsTopic(s *edit.Site) bool {
 		return !isConst && len(topic) > 1
 	}
 	return slices.ContainsFunc(operationOf(s), func(c ir.Call) bool {
-		sends, _ := q.pathsTo(c, Publishes)
-		return slices.ContainsFunc(sends, func(path []ir.Call) bool {
+		sends, complete := q.pathsTo(c, Publishes)
+		return !complete || slices.ContainsFunc(sends, func(path []ir.Call) bool {
 			return slices.ContainsFunc(model.Topics(q.from, path), isBuilt)
 		})
 	})

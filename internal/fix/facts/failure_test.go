@@ -3,8 +3,10 @@ package facts_test
 import (
 	"go/ast"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
@@ -142,6 +144,24 @@ func TestCachedFailures(t *testing.T) {
 		}
 		if facts.AfterError(s).ReturnsError() {
 			t.Error("a missing row is returned")
+		}
+	}
+}
+
+// TestToleratedFailure checks that a logged error counts, however many writes come with it.
+func TestToleratedFailure(t *testing.T) {
+	const (
+		logged   = "if err := other(); err != nil { logError(err) };"
+		returned = "if err := other(); err != nil { return err };"
+	)
+	for body, want := range map[string]bool{
+		returned:          false,
+		logged + returned: true,
+		logged + strings.Repeat(returned, limit.FixCallees.Max()): true,
+	} {
+		f := fixtest.Build(t, "func F() error { return all() }; func all() error { "+body+" return nil }"+failurePrelude)
+		if got := facts.MayTolerateFailure(fixtest.Call(t, f, "all")); got != want {
+			t.Errorf("%.120s: got %v", body, got)
 		}
 	}
 }
