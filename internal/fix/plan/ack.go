@@ -142,7 +142,7 @@ func (p *planner) failureHandling(work facts.Frame) handling {
 	case how == facts.ByOffset, how == facts.ByReturn:
 		return retryInPlace(work, how)
 	case isOnFailure && work != p.call() && work.RefusesOnError(): // other handlers may rely on that branch
-		return keepBranch(work)
+		return keepBranch(work, broker)
 	case how == facts.ByResult:
 		return returnError(work)
 	case broker == "amqp":

@@ -57,10 +57,12 @@ func (p *planner) commitInOrder() {
 func (p *planner) retryAsJob() {
 	p.unlessRedone("retry only this call, in case a redelivery would repeat earlier work, or stop because that is done.", "")
 	p.stepAt(p.f.Pos,
-		"Store this call as a job or an outbox row instead, in the transaction of that work if there is one:",
+		"If this call only inserts a job into your database, make it in the transaction of that work. "+
+			"Otherwise store it as a job or an outbox row, in that transaction if there is one:",
 		quote(p.call()))
-	p.note("Move any code that needs its result into the job too.", when(len(p.flow.Frames) > 1, otherCallers))
-	p.step("Let a worker make the call. If a repeat does harm, prevent that, as with an idempotency key. "+limitAttempts, "")
+	p.note("If that insert fails, roll back and fail the message. Without a transaction, retry the insert a few times, then alert.",
+		"Move any code that needs its result into the job too.", when(len(p.flow.Frames) > 1, otherCallers))
+	p.step("Let a worker run the job. If a repeat does harm, prevent that, as with an idempotency key. "+limitAttempts, "")
 	p.note(lateJob)
 }
 

@@ -85,10 +85,12 @@ if err != nil {
 	}
 }
 
-func keepBranch(work facts.Frame) handling {
+func keepBranch(work facts.Frame, broker string) handling {
 	return handling{
 		text: "If " + work.Func + " hands a failed message back, keep that branch." +
 			incurable + "must not reach it. " + limitAttempts,
+		code: annotate("", "If that branch discards the message, first make it keep a dead letter.",
+			when(broker == "amqp", "A Nack or Reject without requeueing discards it. "+deadLetters)),
 	}
 }
 

@@ -59,6 +59,8 @@ func statement(op *facts.Operation) string {
 func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 	body, tail := splitSQL(op)
 	switch s, method := methodCall(op); {
+	case p.hasAlternative(op):
+		return annotate("", when(p.ignoresConflict(op), "Let each insert do nothing on a conflict, unless it handles one today."))
 	case op.Upserts(): // a second clause would be invalid, or take the place of its update
 		return annotate(statement(op), "Keep what it does on a conflict, and let it name this key.")
 	case op.Claims() && key == keyBlank: // today's clause may name another key
@@ -112,7 +114,7 @@ func onNoRow(op *facts.Operation) string {
 }
 
 // changeStatement adds the step that replaces the statement of op by code. If other code runs that
-// statement too, the step is at its caller, and adds a method: a condition that is right for this
+// statement too, the step asks for a copy of its method: a condition that is right for this
 // message would break the other callers, and in a generic repository every other table.
 func (p *planner) changeStatement(op *facts.Operation, text, code string, notes ...string) {
 	if header := sqlcHeader.FindStringSubmatch(op.SQL()); header != nil {
@@ -130,10 +132,15 @@ func (p *planner) changeStatement(op *facts.Operation, text, code string, notes 
 		pos, where = p.f.Pos, ""
 		notes = append(notes, "Change each statement for this row that the call can reach, and keep the columns of each.")
 	}
-	if caller, isShared := p.sharedBy(op); isShared {
+	switch caller, isShared := p.sharedBy(op); {
+	case isShared && op.Statement == p.call() && op.SQL() != "":
+		// The trace of a finding at its statement shows any one caller, whose arguments may select another branch.
+		notes = append(notes, "Change a copy of "+op.Statement.Func+", and call that wherever this handler reaches this statement.",
+			otherCallers)
+	case isShared:
 		pos, preface = caller.Pos, "Call a new method here, and leave "+caller.Callee+" unchanged. "
 		notes = append(notes, "Start from a copy of the whole method, and of its helpers that you change.", where)
-	} else if len(op.Frames()) > 1 {
+	case len(op.Frames()) > 1:
 		notes = append(notes, "If other code runs this statement too, change a copy of it.")
 	}
 	p.stepAt(pos, preface+text, annotate(code, notes...))
