@@ -56,7 +56,7 @@ func TestSharedPublisher(t *testing.T) {
 	// The calls of the declared Send are not followed, so it appears to send at once through the same client.
 	write(t, filepath.Join(dir, ".deliverylint.yml"), read(t, filepath.Join(dir, ".deliverylint.yml"))+unordered)
 	install(t, filepath.Join(dir, "platform"), "own/vendor.go", "// A hazard goes here.", `n.Subject, _ = n.Details["subject"].(string)`)
-	wantAll(t, lint(tool, dir, "-plan", "./..."), "cannot be sent through a generated outbox: client.Notify takes a value of any type")
+	wantAll(t, lint(tool, dir, "-plan", "./..."), "cannot be sent through a generated outbox: client.Notify has a parameter that the fix cannot store as plain data")
 	install(t, filepath.Join(dir, "platform"), "own/vendor.go")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", "postgres")
 	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")

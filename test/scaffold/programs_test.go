@@ -146,14 +146,14 @@ var hazards = []hazard{
 	{reason: "rows of an earlier query are closed", code: `{
 		rows, err := ROWS("SELECT id FROM accounts WHERE id = ?", e.Flow)
 		` + returnErr + "for rows.Next() {\n" + record + "}\n}\n"},
-	{reason: "may retry or poll", code: `for {
+	{reason: "retry or poll", code: `for {
 		EXEC("INSERT INTO entries (id) VALUES (?)", e.ID)
 		if err == nil {
 			break
 		}
 	}
 	`},
-	{reason: "may retry or poll", code: `for range 50 {
+	{reason: "retry or poll", code: `for range 50 {
 		var n int
 		if err := ROW("SELECT n FROM accounts WHERE id = ?", e.Flow).Scan(&n); err != nil {
 			return err

@@ -85,8 +85,8 @@ func checkAbsolute(relativeColumn string) error {
 }
 
 var (
-	errShared  = edit.Decline("code that handles no message makes the same write, and a guard would block it too", "give the handlers their own write")
-	errCounted = edit.Decline("the code uses the result of the statement, so a late message would look like a missing row",
+	errShared  = edit.Decline("code that handles no message may make the same write, and a guard would block it too", "give the handlers their own write")
+	errCounted = edit.Decline("the code uses the result of the statement, so a late message could look like a missing row",
 		"add the guard, and tell the two cases apart")
 )
 

@@ -66,7 +66,7 @@ func (w *write) loadedRow() (*loadedRow, error) {
 	}
 	r.block, r.rest = list[first:], slices.Concat(list[first:i+1], s.Behind())
 	if slices.ContainsFunc(s.Enclosing(list[first]).Ahead(), func(stmt ast.Stmt) bool { return edit.Contains(stmt, r.changes) }) {
-		return nil, errors.New(r.root.Name + " is changed in memory before the place where a guard would return")
+		return nil, errors.New(r.root.Name + " may be changed in memory before the place where a guard would return")
 	}
 	return r, nil
 }

@@ -229,7 +229,7 @@ func (w *write) versionValue(column string, added *facts.Version) (value facts.O
 		return value, nil, errors.New(column + " is not set from a plain Go value that a guard could compare")
 	case added == nil:
 	case !added.InScope:
-		return value, nil, edit.Decline(added.Name()+" is not passed to the function that makes the write", "pass it, and store it in the same write")
+		return value, nil, edit.Decline(added.Name()+" was not traced to the function that makes the write", "pass it, and store it in the same write")
 	case value.Type != nil, w.Changes(column):
 		return value, nil, edit.Decline("the write sets "+column+" to a value that is not from the message", "store "+added.Text+" in a column of its own")
 	default:

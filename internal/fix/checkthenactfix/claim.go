@@ -29,7 +29,7 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case f.Category != category.ClaimIgnored, f.Check != nil, s == nil:
 		return nil, errNoForm
 	case f.Flow[0].Pos != f.Pos:
-		return nil, edit.Decline("only a unique key keeps two messages from inserting the same row",
+		return nil, edit.Decline("the repair needs a unique key, which the fix does not add",
 			"remove the existing duplicates, add the key, and insert with ON CONFLICT DO NOTHING; RETURNING yields no row after a conflict, so read the existing row if the code needs it")
 	}
 	insert, keys := insertOf(s)

@@ -86,7 +86,7 @@ const work = facts.WritesStore | facts.Publishes | facts.CallsOut
 func checkInside(call *edit.Site, list []ast.Stmt) error {
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, work) {
 		if c.Call != call.Call && (!facts.RunsInOpenTx(c) || facts.EffectsOf(c.Package, c.Call).Any(facts.Publishes|facts.CallsOut)) {
-			return edit.Decline("a rollback would not undo "+c.CalleeName(c.Call)+", which a redelivery may repeat", "run all writes in the transaction, and store a publish in an outbox")
+			return edit.Decline("a rollback was not shown to undo "+c.CalleeName(c.Call)+", which a redelivery may repeat", "run all writes in the transaction, and store a publish in an outbox")
 		}
 	}
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, facts.ReadsStore) {

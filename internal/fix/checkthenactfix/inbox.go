@@ -27,7 +27,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case d.Record == finding.BrokenClaim:
 		return nil, edit.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
-		return nil, edit.Decline("the code does not show which write makes the test fail for a duplicate", "keep the test, and add a conditional UPDATE, or an INSERT under a unique key, to the transaction of the work")
+		return nil, edit.Decline("the fix cannot tell which write makes the test fail for a duplicate", "keep the test, and add a conditional UPDATE, or an INSERT under a unique key, to the transaction of the work")
 	case d.Record == finding.Status:
 		return nil, edit.Decline("the row of the duplicate check may mean more than that, and other code may read or change it", fix.FollowPlan)
 	case d.Record == finding.CacheEntry && d.MarksFirst:
@@ -37,7 +37,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
-		return nil, edit.Decline("the check, the work and the record are not called from one function", joinByHand)
+		return nil, edit.Decline("the fix did not find the check, the work and the record in one function", joinByHand)
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return nil, edit.Decline("the status may also keep a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let a redelivery resume work whose status is old")
 	case d.Record == finding.CacheEntry:

@@ -61,7 +61,7 @@ func newMarker(p *fix.Package, f *finding.Finding) (*marker, error) {
 	case m.isRepeated():
 		return nil, errors.New("the message is checked once, but marked in a loop")
 	case m.counts && m.Statement == nil:
-		return nil, edit.Decline("the statement behind "+m.Call.CalleeName(m.Call.Call)+" also serves other calls, or is generated",
+		return nil, edit.Decline("the statement behind "+m.Call.CalleeName(m.Call.Call)+" was not found as editable SQL that serves no other calls",
 			"give this handler a statement that changes a row only for the first delivery, and test its row count in the transaction of the work")
 	}
 	if m.Inserts {

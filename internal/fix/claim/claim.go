@@ -192,9 +192,9 @@ type outOfReach struct {
 func (o outOfReach) Error() string {
 	callee := o.write.CalleeName(o.write.Call)
 	if facts.EffectsOf(o.write.Package, o.write.Call).Any(facts.Transacts) {
-		return callee + " has the transaction, but cannot record " + o.id.String() + " in it"
+		return callee + " uses a transaction, but the fix cannot record " + o.id.String() + " in it"
 	}
-	return callee + " takes no transaction in which " + o.id.String() + " could be recorded too"
+	return "the fix found no transaction at " + callee + " in which " + o.id.String() + " could be recorded too"
 }
 
 // placeHere plans a claim in the function of r.Write.
@@ -249,7 +249,7 @@ func (p *planner) chooseID(r Request) (*messageID, error) {
 	case facts.Of(s.Package).Class(found.Message.Type()) != catalog.Message: // a sender such as Stripe gives each event one
 	case len(r.Include) > 0: // the code's own check stops the second event
 	case p.hasPayloadID:
-		return nil, errors.New("a field is named like the ID of the message, but nothing shows that it is unique to each")
+		return nil, errors.New("a field is named like the ID of the message, but the fix cannot show that it is unique to each")
 	default:
 		if header := likelyIDHeader(s.Package, found.Message.Type()); header != "" {
 			return nil, edit.Decline("the header "+header+" seems to hold an ID, and that of the broker would not stop an event that is published twice",

@@ -45,7 +45,7 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 		return fix.Declined(err)
 	}
 	if !canFail(s) {
-		return fix.Decline(s.CalleeName(s.Call)+" returns no error", "return the error of its work, and handle it here")
+		return fix.Decline(s.CalleeName(s.Call)+" has no error as its last result", "return the error of its work, and handle it here")
 	}
 	results := retryFix(s, how, func(at *edit.Site) error { return facts.MayRepeat(at, rules) })
 	if declined := results[0].Declined; declined != nil {
@@ -198,7 +198,7 @@ func (r *repair) reportToCallers(s *edit.Site) error {
 // exit returns the statements that leave, given the expression for the error.
 func (r *repair) failWith(s *edit.Site, exit func(err string) string) (replaced ast.Stmt, err error) {
 	if isIntended(s) {
-		return nil, edit.Decline("a comment says that the error is ignored on purpose",
+		return nil, edit.Decline("a comment suggests that the error is ignored on purpose",
 			"if so, add `//deliverylint:ignore earlyack <reason>`")
 	}
 	failure := rewrite.Failure{Exit: exit}

@@ -201,7 +201,7 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 	fields := edit.FieldsOf(row)
 	i := slices.IndexFunc(fields, func(v *types.Var) bool { return sameColumn(v.Name(), column) && IsOrdered(v.Type()) })
 	if i < 0 {
-		return nil, edit.Decline("the row's type has no integer or time field that matches the message's "+column, "add one, and store the message's version in it")
+		return nil, edit.Decline("the row's type has no integer or time field named like the message's "+column, "add one, and store the message's version in it")
 	}
 	field, tag := fields[i], strings.ToLower(ssax.StructOf(row).Tag(i))
 	isStamped := w.own[0].effect.Statement == nil && (field.Name() == "UpdatedAt" || field.Name() == "CreatedAt")

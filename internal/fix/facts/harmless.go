@@ -244,7 +244,7 @@ func MayRollBack(s *edit.Site) error {
 			case a.kind == writesRows && !kindOfWrite(a.effect).Any(Adds|Inserts): // it stores the same values again
 			case a.kind != unknownAction && !precedesWrite: // a rollback comes before it
 			default:
-				return edit.Decline("a rollback would not undo "+a.describe()+", which a redelivery may repeat", oneTransaction)
+				return edit.Decline("a rollback was not shown to undo "+a.describe()+", which a redelivery may repeat", oneTransaction)
 			}
 		}
 		return nil

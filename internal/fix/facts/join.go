@@ -97,7 +97,7 @@ func MayJoin(s *edit.Site, code ast.Node) error {
 		return edit.Decline("the code recovers from a panic, which would hide the rollback of the earlier writes", "return the panic as an error")
 	}
 	if v := rememberedIn(s, code); v != nil {
-		return errors.New("a rollback would not undo the change to " + v.Name() + ", which a redelivery would find")
+		return errors.New("a rollback would not undo the change to " + v.Name() + ", which a redelivery may find")
 	}
 	_, delays, _ := delaysIn(s, code)
 	for _, d := range delays {

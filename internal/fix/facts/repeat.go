@@ -111,7 +111,7 @@ func (r retry) checkTwice(st step) error {
 				"if a repeat does harm, prevent that first, as with an idempotency key")
 		}
 	case effects.Any(Publishes):
-		return edit.Decline("a retry may send the message of "+st.describe()+" twice", "")
+		return edit.Decline("the fix cannot rule out that a retry would send the message of "+st.describe()+" twice", "")
 	case r.usesSystem(st):
 		return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat", "")
 	case st.Node.Kind == ir.NodeSend, st.Node.Kind == ir.NodeBuffer:

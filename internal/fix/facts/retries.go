@@ -67,13 +67,13 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	isLimited, isKept := policy.Limit.IsSafe(), policy.DeadLetter.IsSafe()
 	switch {
 	case catalog.OffsetBrokers.Has(h.Broker):
-		return 0, edit.Decline("a retry would hold up the partition, and a message that always fails needs a dead-letter topic", "")
+		return 0, edit.Decline("no fix adds a retry that would hold up the partition, since a message that always fails needs a dead-letter topic", "")
 	case h.Cumulative:
 		return 0, edit.Decline("the ack of a later message would also cover the failed one", "")
 	case h.Sender().Retries == catalog.RetriesOnRequest:
 		return 0, edit.Decline("the sender does not repeat a failed request by itself", "store the request, and handle it in a job")
 	case h.AcksEarly, h.MayAckEarly, h.Detached:
-		return 0, edit.Decline("the message may be acknowledged before the handler ends", "")
+		return 0, edit.Decline("the fix cannot show that the acknowledgement waits until the handler ends", "")
 	case h.Ack == ir.AckResponse && broker.AfterNack == "": // a broker that pushes needs a limit like any other
 		return BySender, nil
 	case h.IsWebhook() && h.Ack == ir.AckReturn:

@@ -73,7 +73,7 @@ func (s *search) withOutbox(dir string) supposition {
 	in.Findings = s.publishes
 	plan, err := wire.Survey(in)
 	if err != nil {
-		return supposition{err: errors.New("no new outbox is generated, because the module has a relay already")}
+		return supposition{err: errors.New("no new outbox is generated, because the module appears to have a relay already")}
 	}
 	// A fixer uses only the part of the package that is the same for all clients.
 	o := scaffold.Options{Spec: scaffold.Spec{Kind: "outbox", DB: plan.DB, Driver: plan.Driver, Parts: plan.Parts}, Dir: dir, Clients: []scaffold.Client{{Name: scaffold.CoreNATS}}}

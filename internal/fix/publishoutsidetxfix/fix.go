@@ -152,7 +152,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	case len(results) > 0:
 		results = byEvidence(f, results)
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
-		results = fix.Decline("no transaction that can store the event is available here", passTx)
+		results = fix.Decline("the fix found no transaction that can store the event here", passTx)
 	case len(generated) > 0 && generated[0].Declined.Reason == onlyMail: // wiring would add even more
 		results = generated
 	default:
@@ -168,7 +168,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
 		noTx    = "the fix found no transaction and outbox that it can use at the publish"
-		noMatch = "no outbox function takes the same arguments as this publish"
+		noMatch = "the fix found no outbox function that it can call with the arguments of this publish"
 		wire    = "`deliverylint scaffold outbox -wire`"
 	)
 	writers, wired := facts.Of(p).Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}

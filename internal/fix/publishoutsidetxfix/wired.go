@@ -78,7 +78,7 @@ func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) (resul
 		}
 		publish, candidates, given = helper, checkedStatement(helper), []string{unwantedOnRollback}
 	}
-	reason := errors.New("the write and the publish are not in one sequence of statements")
+	reason := errors.New("the fix did not find the write and the publish in one sequence of statements")
 	for i, stmts := range candidates {
 		change := publish.Change()
 		unit, err := txregion.Enclose(change, publish.File, stmts, withTx.Pkg())

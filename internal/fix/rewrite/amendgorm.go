@@ -54,7 +54,7 @@ func AmendGorm(s *edit.Site) (*Gorm, error) {
 		}
 	}
 	if !hasKey {
-		return nil, errors.New("the update has no Where, so with a guard gorm would no longer refuse to change all rows for an empty key")
+		return nil, errors.New("the update's call chain has no Where, so with a guard gorm might no longer refuse to change all rows for an empty key")
 	}
 	pairs := []ast.Expr{&ast.KeyValueExpr{Key: s.Call.Args[0], Value: edit.Final(s.Call.Args)}}
 	if lit, ok := s.Call.Args[0].(*ast.CompositeLit); ok && len(lit.Elts) > 0 {
@@ -63,7 +63,7 @@ func AmendGorm(s *edit.Site) (*Gorm, error) {
 	for _, x := range pairs {
 		pair, ok := x.(*ast.KeyValueExpr)
 		if !ok || s.Info.Types[pair.Key].Value == nil {
-			return nil, errors.New("the update does not name its columns, and gorm leaves out the empty fields of a struct")
+			return nil, errors.New("the update does not name its columns as constants in the call, so the fix cannot tell which ones gorm sets")
 		}
 		value := facts.Operand{Type: s.Info.TypeOf(pair.Value)}
 		if edit.Plain(pair.Value) {

@@ -188,7 +188,7 @@ func readHelper(fn *edit.Func, reading []ast.Node) (*helper, error) {
 		return nil, h.errorf("has a transaction of its own")
 	}
 	if facts.EffectsOf(h.Package, decl).Any(facts.Publishes|facts.CallsOut|facts.Settles) || edit.Contains(decl.Body, h.isMoreThanStatements) {
-		return nil, h.errorf("does more than run SQL, and a rollback would not undo the rest")
+		return nil, h.errorf("may do more than run SQL statements in sequence, so the fix does not move it into a transaction")
 	}
 	for _, c := range facts.OuterCalls(h.File, decl.Body, ^facts.Effects(0)) {
 		r, err := routeOf(c, reading)
@@ -198,7 +198,7 @@ func readHelper(fn *edit.Func, reading []ast.Node) (*helper, error) {
 		case len(h.routes) > 0 && !slices.Equal(r.pool, h.routes[0].pool):
 			return nil, h.errorf("uses both %s and %s", h.routes[0].pool, r.pool)
 		case !facts.AfterFailure(c).ReturnsError():
-			return nil, h.errorf("may go on after %s has failed, which aborts a transaction", c.CalleeName(c.Call))
+			return nil, h.errorf("was not shown to return an error after %s has failed, which aborts a transaction", c.CalleeName(c.Call))
 		case slices.ContainsFunc(h.routes, func(earlier *Route) bool { return followsFailure(c, earlier.site) }):
 			return nil, h.errorf("runs %s after a statement has failed, which aborts a transaction", c.CalleeName(c.Call))
 		}

@@ -133,7 +133,7 @@ func (t *Tx) addCalls(stmt ast.Stmt) error {
 				return err
 			}
 		case effects&^(facts.Settles|facts.Requeues) != 0 || !leavesAfter(c):
-			return errors.New(s.CalleeName(c.Call) + " would run inside the transaction without being part of it")
+			return errors.New(s.CalleeName(c.Call) + " would run inside the transaction, perhaps without being part of it")
 		}
 	}
 	for call := range edit.All[*ast.CallExpr](stmt) {
@@ -257,7 +257,7 @@ func (t *Tx) checkHandling(c *edit.Site, readsRow, writesTwice bool) error {
 	}
 	isTail := h != nil && h.Return != nil && h.Return == edit.Final(t.stmts) && !h.Distant
 	if !isTail && (h == nil || h.Narrowed || !h.Returns()) {
-		return errors.New("the code may go on after " + name + " has failed, which aborts the transaction")
+		return errors.New("the fix cannot rule out that the code goes on after " + name + " has failed, which aborts the transaction")
 	}
 	// A later write may be expected to fail. Its failure must not undo what the code means to keep.
 	followsWrite := t.claim != nil || writesTwice || t.followsWrite(c)

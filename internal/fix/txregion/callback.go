@@ -303,7 +303,7 @@ func (r Work) checkEffects(n ast.Node) error {
 	case effects.Any(facts.Settles):
 		return edit.Decline("the message would be settled before the commit", NextExtract)
 	case effects.Any(facts.Publishes) && !r.StoresMessages:
-		return edit.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox")
+		return edit.Decline("the statements that the fix would wrap include a publish, which would run before the commit", "store the event in an outbox, in one transaction with the inbox")
 	}
 	return nil
 }

@@ -154,6 +154,6 @@ func (f *frame) checkAbandoned(exit ast.Stmt) {
 	case returns && slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return f.isHandle(f.Info.TypeOf(x)) }):
 	case returns && len(ret.Results) > 0 && f.commits(edit.Final(ret.Results)): // a helper ends it
 	default:
-		f.tolerate(exit, "leaves its transaction without a commit or an error, which would roll back all statements", false)
+		f.tolerate(exit, "leaves its transaction without a commit or an error that the fix recognizes, which could roll back all statements", false)
 	}
 }

@@ -354,7 +354,7 @@ func (f *frame) isDerived(x ast.Expr) bool {
 // would behave differently inside it.
 func (f *frame) checkBesideTx(x ast.Expr) {
 	if f.txWrote || !f.onlyReads(x) {
-		f.fail(x, "may run a statement beside an open transaction, which would become part of it")
+		f.fail(x, "could not be ruled out as running a statement beside an open transaction, which would become part of it")
 	}
 }
 

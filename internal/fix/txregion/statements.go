@@ -31,7 +31,7 @@ func (w *walker) tableSetOf(name string) tableSet {
 
 const (
 	notOrdinary = "is not an ordinary read or write: like an advisory lock or SET, it may depend on its session or transaction"
-	locksTwice  = "locks rows of a table that an earlier statement may have locked, so with both in one transaction two requests could deadlock"
+	locksTwice  = "may lock rows of a table that an earlier statement may have locked, so the fix cannot rule out that two requests could deadlock"
 )
 
 // checkStatements accepts the ordinary reads and writes that call runs.
@@ -161,7 +161,7 @@ func (f *frame) checkPlugins(handle types.Type) {
 			if call, _ := site.Call(); len(call.Args) == 1 && isObserver(origin.OriginOf(f.module, site.Pkg, call.Args[0])) {
 				continue
 			}
-			f.regionFrame(&edit.File{Package: site.Pkg}, site.Expr, "").fail(site.Expr, "installs a gorm plugin, which may move statements out of the transaction")
+			f.regionFrame(&edit.File{Package: site.Pkg}, site.Expr, "").fail(site.Expr, "installs a gorm plugin or callback, which was not shown to keep statements in the transaction")
 		}
 	}
 }

@@ -606,7 +606,7 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info facts.Call) {
 			f.assume("the transaction may hold its connection during " + f.label(call))
 		}
 	case connects(f.Package, fn):
-		f.fail(call, "would connect inside the transaction after a fix, so an outage of the broker would still fail the change")
+		f.fail(call, "would connect inside the transaction if it is reached, so an outage of the broker could still fail the change")
 	case info.Responds || info.Effects.Any(facts.WritesStore|facts.CallsOut|facts.Settles):
 		f.fail(call, early)
 	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun) || isScan(fn):
@@ -787,7 +787,7 @@ func (f *frame) function(call *ast.CallExpr, callee *edit.Func) bool {
 	if sum != nil {
 		if !sum.done && facts.EffectsOf(callee.Package, callee.Node).Any(unitEffects) {
 			if !f.delegates(call, callee) {
-				f.fail(call, "is recursive")
+				f.fail(call, "may be recursive")
 			}
 			return true // the walk in progress covers its body
 		}
@@ -817,7 +817,7 @@ func (f *frame) function(call *ast.CallExpr, callee *edit.Func) bool {
 	case sum.writes > 0 && g.unlock != nil:
 		g.fail(g.unlock, "would release the mutex before the change is committed")
 	case sum.writes > 0 && sum.messages > 0:
-		f.fail(call, "both writes and publishes, so it needs a transaction of its own")
+		f.fail(call, "leads to both writes and publishes, so the fix cannot wrap it from here")
 	case g.needsCtx:
 		g.nameContext()
 	}

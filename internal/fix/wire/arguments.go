@@ -73,7 +73,7 @@ func (p *planner) checkArguments(c *client, call *ast.CallExpr) error {
 		holdsAny := param == scaffold.Marshaled || param == scaffold.Typed && !isData(declared, false, nil)
 		switch {
 		case holdsAny && !p.onlyMarshals(call, i, map[*types.Var]bool{}):
-			return fmt.Errorf("%s takes a value of any type, and is not known to use it only for json.Marshal", name)
+			return fmt.Errorf("%s has a parameter that the fix cannot store as plain data, and is not known to use it only for json.Marshal", name)
 		case param == scaffold.Typed:
 			if change := p.fieldAssignment(call, p.typeOf(arg)); change != nil {
 				return fmt.Errorf("%s changes %s (%s), which its caller would no longer see", name, types.ExprString(arg), p.place(change))

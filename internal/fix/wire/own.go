@@ -29,7 +29,7 @@ const ownCaveat = "the publisher is safe for concurrent use, reconnects after an
 const notListed = "it is not one of the client methods that `deliverylint scaffold -h` lists, "
 
 var (
-	errUnsupported = errors.New(notListed + "and no method that leads to it returns only an error and takes only data that can be stored: no interface, function or unexported field")
+	errUnsupported = errors.New(notListed + "and the fix found no method on the way to it that returns only an error and takes only data that can be stored: no interface, function or unexported field")
 	errNoFinding   = errors.New(notListed + "and a method that leads to it is wrapped only for a publishoutsidetx finding, of which there is none")
 )
 

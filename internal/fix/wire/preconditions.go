@@ -39,7 +39,7 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 		return m.checkRecordUse(c, call, function) // its results carry the errors
 	case scaffold.Asynq:
 		if m.mayBeUnique(c, call) {
-			return errors.New("the call relies on asynq to reject duplicate tasks, which a caller that only stores its task would not learn of")
+			return errors.New("the fix cannot rule out that the call relies on asynq to reject duplicate tasks, which a caller that only stores its task would not learn of")
 		}
 	case scaffold.Redis:
 		method := call.Fun.(*ast.SelectorExpr)
@@ -61,7 +61,7 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 			return errors.New("the module handles returned messages, which would go to the relay instead")
 		}
 		if m.awaitsBroker(c, call, function) {
-			return errors.New("the code may rely on a confirmation that a stored message would not get")
+			return errors.New("the fix cannot rule out that the code relies on a confirmation that a stored message would not get")
 		}
 	}
 	if use := m.resultUse(call, map[*ast.CallExpr]bool{}); use != nil {
@@ -282,7 +282,7 @@ func (m *module) checkWatermill(pkg string) error {
 	case "sqs", "sns", "googlecloud", "redisstream", "jetstream":
 	case "kafka":
 		if sarama := saramaPaths; !m.mentions(sarama, "WaitForAll") || m.mentions(sarama, "WaitForLocal", "NoResponse") {
-			return errors.New("watermill-kafka waits only for the leader: set Producer.RequiredAcks to sarama.WaitForAll in OverwriteSaramaConfig")
+			return errors.New("by default watermill-kafka waits only for the leader: set Producer.RequiredAcks to sarama.WaitForAll in OverwriteSaramaConfig")
 		}
 	case "amqp":
 		if !m.mentions([]string{pkg}, "ConfirmDelivery") {

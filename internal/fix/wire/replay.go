@@ -26,7 +26,7 @@ func (m *module) checkReplay(c *client, call *ast.CallExpr) error {
 	}
 	for _, to := range m.copies.Get("Nats-Msg-Id", m.headerCopies) {
 		if edit.TypeName(m.typeOf(to)) == natsPath+".Msg" {
-			return fmt.Errorf("the headers of a received message are passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", m.place(to))
+			return fmt.Errorf("the headers of a received message may be passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", m.place(to))
 		}
 	}
 	return nil
