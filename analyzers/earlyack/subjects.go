@@ -181,7 +181,7 @@ func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 func cannotFail(n *ir.Node) bool { return !n.ErrResult && !n.DataResult && !n.BoolResult }
 
 // addsToBatch reports whether n only adds a statement to a batch, which reports its failure later.
-func addsToBatch(n *ir.Node) bool { return n.Entry != nil && n.Entry.Symbol.Name == "Queue" }
+func addsToBatch(n *ir.Node) bool { return n.Entry.IsIn(catalog.BatchQueuers) }
 
 // isWrite reports whether w is a write to the database that may be the work of a message.
 func isWrite(w paths.Witness) bool {
