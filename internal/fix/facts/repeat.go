@@ -82,7 +82,7 @@ func mayRepeat(s *edit.Site, rules Rules, checkOrder stepCheck) error {
 			}
 		}
 		if name := r.changedVariable(s.Module); name != "" {
-			return edit.Decline("a retry may find "+name+" changed by the first attempt, "+
+			return edit.Decline("the fix cannot rule out that a retry finds "+name+" changed by the first attempt, "+
 				"and may be skipped or counted twice", "")
 		}
 	}

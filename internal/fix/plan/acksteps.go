@@ -38,12 +38,13 @@ func (p *planner) unlessRedone(action, code string) {
 // prepareForRetries adds the step that must precede any redelivery.
 func (p *planner) prepareForRetries() {
 	p.unlessRedone(safeToRepeat, "")
-	p.note("That includes any mail, notification or payment. "+
+	p.note("Make any mail, notification or payment safe to repeat too. "+
 		"If you cannot, keep acknowledging, and store only the unfinished work as a job.",
 		"No mark of a failed attempt may make the next one skip its work, and a late retry must not overwrite newer state.",
 		"If the code stores a failure and replays it, do not retry that failure as well.")
 	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
-		p.note("If the list at " + p.place(pos) + " collects several messages, acknowledge each only after its flush.")
+		p.note("If the list at " + p.place(pos) + " holds messages until a flush stores them, " +
+			"acknowledge each only after its flush.")
 	}
 }
 

@@ -61,7 +61,7 @@ func (f *frame) contextArg(call *ast.CallExpr) ast.Expr {
 func (f *frame) context(n ast.Node) string {
 	f.needsCtx = true
 	if v, ok := f.Object(f.ctx, n.Pos()).(*types.Var); ok && !f.varCarries(v, nil) {
-		f.fail(n, "needs the transaction, but "+f.ctx+" was not shown to carry it rather than another context")
+		f.fail(n, "needs the transaction, but the name "+f.ctx+", which the fix would use, may stand for another context")
 	}
 	return f.ctx
 }

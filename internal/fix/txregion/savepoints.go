@@ -9,7 +9,7 @@ import "go/ast"
 
 const (
 	useSavepoints = "UseSavepoints"
-	rollsBack     = "may be rolled back without a failed statement, which would undo the whole transaction"
+	rollsBack     = "was not shown to be rolled back only after a failed statement, and a rollback would undo the whole transaction"
 	goesOn        = "may fail without ending the transaction, as far as the fix can tell, and that cannot go on after a failed statement"
 )
 
