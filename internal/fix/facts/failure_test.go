@@ -156,8 +156,8 @@ func TestToleratedFailure(t *testing.T) {
 	)
 	for body, want := range map[string]bool{
 		returned:          false,
-		logged + returned: true,
-		logged + strings.Repeat(returned, limit.FixCallees.Max()): true,
+		returned + logged: true,
+		strings.Repeat(returned, limit.FixCallees.Max()) + logged: true,
 	} {
 		f := fixtest.Build(t, "func F() error { return all() }; func all() error { "+body+" return nil }"+failurePrelude)
 		if got := facts.MayTolerateFailure(fixtest.Call(t, f, "all")); got != want {
