@@ -120,6 +120,8 @@ func publishAndRestart(t *testing.T, publishers ...program) {
 	for _, publish := range publishers {
 		check(t, publish(t.Context()))
 	}
+	// A confirmation covers the message, but not the declaration of its queue, which may still be in a buffer.
+	time.Sleep(5 * time.Second)
 	node.Kill()
 	node.Start()
 	connect()
