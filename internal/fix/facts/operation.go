@@ -65,9 +65,13 @@ var operationKinds = map[catalog.Kind]OperationKind{
 // operation returns nil if x is none.
 func (fl *Flow) operation(x step) *Operation {
 	q, level := Of(fl.pkg), len(x.path)-1
+	effects := q.prog.Recovery.EffectsOf(x.Call)
+	if len(effects) == 0 && x.Node.KeyAccess == nil {
+		return nil
+	}
 	chain := &paths.Chain{Handler: fl.handler, Path: x.path, Tracer: q.from}
 	op := &Operation{step: x, flow: fl, effect: new(ir.Effect), data: chain}
-	if effects := q.prog.Recovery.EffectsOf(x.Call); len(effects) > 0 {
+	if len(effects) > 0 {
 		op.effect = &effects[0]
 		if resolved, _, data := chain.Statements(op.effect); len(resolved) > 0 {
 			op.effect, level, op.data = &resolved[0], chain.TextLevel(op.effect), data

@@ -14,7 +14,7 @@ import (
 // Query is an effect with the calls that lead to it.
 type Query struct {
 	Path   []ir.Call
-	Effect *ir.Effect
+	Effect *ir.Effect // shared, so it must not be modified
 	// Library is the library call. It lies below Path if a caller supplies the SQL text.
 	Library *ir.Node
 }
@@ -41,18 +41,29 @@ func (set *Set) queriesAt(path []ir.Call) []Query {
 	if v, _ := ir.VariantOn(path); v != nil && len(effects) > 0 && effects[0].SQLParam == nil {
 		effects = v.Effects
 	}
-	for _, e := range effects {
-		resolved, at := []ir.Effect{e}, len(path)-1
-		if text, level := set.values.SQLText(path, &e); level >= 0 {
-			e.Data = ir.Operands{Params: path[level].Node.SQLArgs()}
-			resolved, at = classify.EffectsOfSQL(path[at].Node, &e, text), level
+	library := path[len(path)-1].Node
+	for i := range effects {
+		text, level := set.values.SQLText(path, &effects[i])
+		if level < 0 {
+			out = append(out, Query{path, set.labelled.Get(&effects[i], set.withRole), library})
+			continue
 		}
-		for i := range resolved {
-			set.summary.ApplyRole(&resolved[i])
-			out = append(out, Query{path[:at+1], &resolved[i], path[len(path)-1].Node})
+		bound := effects[i]
+		bound.Data = ir.Operands{Params: path[level].Node.SQLArgs()}
+		resolved := classify.EffectsOfSQL(library, &bound, text)
+		for j := range resolved {
+			set.summary.ApplyRole(&resolved[j])
+			out = append(out, Query{path[:level+1], &resolved[j], library})
 		}
 	}
 	return out
+}
+
+// withRole returns a copy of e that is labelled with the role of its table.
+func (set *Set) withRole(e *ir.Effect) *ir.Effect {
+	e = new(*e)
+	set.summary.ApplyRole(e)
+	return e
 }
 
 // EffectsUnder yields the effects of the given calls of f, and of their callees and

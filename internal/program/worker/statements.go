@@ -244,14 +244,17 @@ func (set *Set) buildGraph() *Graph {
 // EffectsOf returns the direct effects of a call, including that of a library client
 // behind an interface.
 func (set *Set) EffectsOf(c ir.Call) []ir.Effect {
-	if len(c.Node.Effects) == 0 && c.Node.Iface != "" {
+	if len(c.Node.Effects) > 0 || c.Node.Iface == "" {
+		return c.Node.Effects
+	}
+	return set.clientEffects.Get(c, func(c ir.Call) []ir.Effect {
 		if entry := set.calls.Resolve(c.Node).Entry; entry != nil {
 			if e := summary.EffectAs(c.Node, entry, c.Func); e != nil {
 				return []ir.Effect{*e}
 			}
 		}
-	}
-	return c.Node.Effects
+		return nil
+	})
 }
 
 // resolve returns the queries of the last call of path: those of each caller if the callers

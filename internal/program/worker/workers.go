@@ -28,9 +28,11 @@ type Set struct {
 	Graph   func() *Graph
 	workers func() *workerIndex
 
-	calleeLists memo.Map[*ir.Node, []*ir.Func] // see Callees
-	rowPassers  memo.Map[ir.Call, bool]        // see passesRows
-	marks       memo.Map[tableID, Targets]     // see marksOf
+	calleeLists   memo.Map[*ir.Node, []*ir.Func]   // see Callees
+	labelled      memo.Map[*ir.Effect, *ir.Effect] // see withRole
+	clientEffects memo.Map[ir.Call, []ir.Effect]   // see EffectsOf
+	rowPassers    memo.Map[ir.Call, bool]          // see passesRows
+	marks         memo.Map[tableID, Targets]       // see marksOf
 }
 
 // Find returns the set of a linked program.

@@ -38,11 +38,12 @@ func (ix *Index) selectPollers() map[string][]Poller {
 		if !w.HasPublish || !ix.IsStarted(w.Func) {
 			continue
 		}
+		publishes := slices.DeleteFunc(slices.Collect(w.Func.Calls()), func(n *ir.Node) bool { return !ix.Reaches(ir.Publishes)(n) })
 		for _, read := range w.Reads {
 			marks := ix.workerOf(w.Func, read, read.JoinedTables()...).Marks
-			for n := range w.Func.Calls() {
+			for _, n := range publishes {
 				c := ir.Call{Func: w.Func, Node: n}
-				if !ix.Reaches(ir.Publishes)(n) || !ix.RunsPerRow(read, c) {
+				if !ix.RunsPerRow(read, c) {
 					continue
 				}
 				for _, table := range stemsOf(read.Query) {
