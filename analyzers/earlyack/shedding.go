@@ -17,8 +17,8 @@ import (
 // The evaluator cannot assume that such a gate is closed, as it does for those of skipped.go. So only
 // the control flow of one function is read, and the result is never a finding.
 
-// shedLoad returns a reason if f may report a success without its work, depending on such a gate.
-func (c *checker) shedLoad(f *ir.Func) verdict.Reason {
+// loadSheddingDoubt returns a reason if f may report a success without its work, depending on such a gate.
+func (c *checker) loadSheddingDoubt(f *ir.Func) verdict.Reason {
 	for gate := range f.All() {
 		if !c.isSilentGate(gate) {
 			continue

@@ -45,9 +45,9 @@ func isPrecondition(at ir.Call) bool {
 	return fetchesData && catalog.ProviderClients.Has(cmp.Or(n.Static, n.Iface))
 }
 
-// skippedWork returns the work for a message that does not run if the precondition w fails, as seen
+// workBehindPrecondition returns the work for a message that does not run if the precondition w fails, as seen
 // from the function at the given level of its path. It returns a zero Witness if there is none.
-func (c *checker) skippedWork(w paths.Witness, level int) paths.Witness {
+func (c *checker) workBehindPrecondition(w paths.Witness, level int) paths.Witness {
 	path := w.Path[level:]
 	for _, work := range slices.Concat(c.subjectsOf(path[0].Func), c.subjectsOfCallbacks(path[0].Func)) {
 		leaf := work.Path[len(work.Path)-1]

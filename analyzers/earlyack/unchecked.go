@@ -34,7 +34,7 @@ func (c *checker) uncheckedEffect(at ir.Call) verdict.Reason {
 
 // uncheckedFunc returns a reason if f may lose a message in a way that the evaluator does not see.
 func (c *checker) uncheckedFunc(f *ir.Func) verdict.Reason {
-	return cmp.Or(c.awaitedWorker(f), c.shedLoad(f))
+	return cmp.Or(c.awaitedWorker(f), c.loadSheddingDoubt(f))
 }
 
 // awaitedWorker returns a reason if f waits for the answer of a goroutine that it has not started.

@@ -49,7 +49,7 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 		return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
 	case s.lost == outcome.Never && !c.mayDiscard(f, s): // the message is kept
 		return verdict.Reason{}
-	case onlyPrepares && !c.skipsWork(w): // no work depends on the call
+	case onlyPrepares && !c.mayPreventWork(w): // no work depends on the call
 		return verdict.Reason{}
 	}
 	code := verdict.ErrorUnfollowed
@@ -98,14 +98,21 @@ func (c *checker) dropLevel(w paths.Witness) int {
 	return 0
 }
 
-// skipsWork reports whether the failure of a read may prevent a write or publish in any function on its path.
-func (c *checker) skipsWork(read paths.Witness) bool {
+// mayPreventWork reports whether the failure of a read or precondition may prevent work in any function
+// on its path.
+func (c *checker) mayPreventWork(read paths.Witness) bool {
 	isWork := func(w paths.Witness) bool {
 		sends := hasKind(w, catalog.Publish) || hasKind(w, catalog.OutboxWrite)
 		return isWrite(w) || sends
 	}
 	for level, at := range slices.Backward(read.Path) {
-		if c.skippedSubject(read, level, isWork).Effect != nil {
+		var prevented paths.Witness
+		if read.Effect == precondition {
+			prevented = c.workBehindPrecondition(read, level)
+		} else {
+			prevented = c.subjectBehindRead(read, level, isWork)
+		}
+		if prevented.Effect != nil {
 			return true
 		}
 		mayMissItem := func(w paths.Witness) bool { return isWork(w) && guard.MayFilterFor(at, w.Node()) }
@@ -116,13 +123,9 @@ func (c *checker) skipsWork(read paths.Witness) bool {
 	return false
 }
 
-// skippedSubject returns a matching subject that the failure of a read prevents, in the function at the
-// given level of its path. It returns a zero Witness if there is none. If read is a precondition,
-// skippedWork decides what counts, and match is not used.
-func (c *checker) skippedSubject(read paths.Witness, level int, match func(paths.Witness) bool) paths.Witness {
-	if read.Effect == precondition {
-		return c.skippedWork(read, level)
-	}
+// subjectBehindRead returns a matching subject that the failure of a read prevents, in the function at the
+// given level of its path. It returns a zero Witness if there is none.
+func (c *checker) subjectBehindRead(read paths.Witness, level int, match func(paths.Witness) bool) paths.Witness {
 	at := read.Path[level]
 	for _, w := range c.subjectsOf(at.Func) {
 		follows := w.Node() != at.Node && cfg.GraphOf(at.Func).Precedes(at.Node, w.Node())
