@@ -156,6 +156,7 @@ type checker struct {
 	commits                 *check.Commits
 	cacheFills              *check.CacheFills
 	subjects                memo.Map[*ir.Func, []paths.Witness]
+	callbackSubjects        memo.Map[*ir.Func, []paths.Witness]
 	settlements             memo.Map[string, settlement] // by path
 	returnedErrors          memo.Map[ir.Call, bool]
 	// steps counts the work of the evaluator below each call of a handler.

@@ -77,19 +77,21 @@ func (c *checker) workBehindPrecondition(w paths.Witness, level int) paths.Witne
 // subjectsOf lists those under the callers that pass them.
 //
 //	func limited(work func() error) error { if !limiter.Allow() { return nil }; return work() }
-func (c *checker) subjectsOfCallbacks(f *ir.Func) (subjects []paths.Witness) {
-	for _, at := range f.CallSites() {
-		if !at.Node.CallsParameter() {
-			continue
-		}
-		for _, callback := range c.p.IR.Lookup(c.p.Calls.PossibleCallees(f, at.Node)...) {
-			for _, w := range c.subjectsOf(callback) {
-				w.Path = slices.Concat([]ir.Call{at}, w.Path)
-				subjects = append(subjects, w)
+func (c *checker) subjectsOfCallbacks(f *ir.Func) []paths.Witness {
+	return c.callbackSubjects.Get(f, func(f *ir.Func) (subjects []paths.Witness) {
+		for _, at := range f.CallSites() {
+			if !at.Node.CallsParameter() {
+				continue
+			}
+			for _, callback := range c.p.IR.Lookup(c.p.Calls.PossibleCallees(f, at.Node)...) {
+				for _, w := range c.subjectsOf(callback) {
+					w.Path = slices.Concat([]ir.Call{at}, w.Path)
+					subjects = append(subjects, w)
+				}
 			}
 		}
-	}
-	return subjects
+		return subjects
+	})
 }
 
 // carriesMessage reports whether data of the message gets to a call on the path of w.

@@ -19,6 +19,7 @@ type codeCache struct {
 	choosers        memo.Map[*ir.Func, bool]
 	setters         setterIndex
 	workers         memo.Map[*ir.Func, bool]
+	groupWaits      memo.Map[*ir.Node, bool]
 	sharedSends     memo.Map[*ir.Node, bool]
 	publishingSends memo.Map[*ir.Node, bool]
 	resolved        memo.Map[*ir.Node, []*ir.Func]

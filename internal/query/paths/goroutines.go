@@ -63,11 +63,13 @@ func isAwaited(f *ir.Func, n *ir.Node) bool {
 //
 //	defer func() { err = group.Wait() }()
 func (w *Walker) callsWaitingHelper(n *ir.Node) bool {
-	f := w.Prog.IR.Funcs[n.Static]
-	if f == nil || w.Prog.Summary.IsRelevant(f.Symbol) {
-		return false
-	}
-	return f.Any(func(wait *ir.Node) bool { return wait.Kind != ir.NodeGo && wait.Callback().Waits })
+	return w.cache.groupWaits.Get(n, func(n *ir.Node) bool {
+		f := w.Prog.IR.Funcs[n.Static]
+		if f == nil || w.Prog.Summary.IsRelevant(f.Symbol) {
+			return false
+		}
+		return f.Any(func(wait *ir.Node) bool { return wait.Kind != ir.NodeGo && wait.Callback().Waits })
+	})
 }
 
 // spawnWorker walks the worker t, which n passes to a library.
