@@ -46,7 +46,7 @@ func acksWhileFlushing(buffer *ir.Node, ack paths.Witness) bool {
 	return false
 }
 
-// awaitedInLoop applies if a later loop waits for the goroutine, before any ack of its function:
+// awaitedInLoop applies if a later loop may wait for the goroutine, before any ack of its function:
 //
 //	go save(); go ship(); for range 2 { if err := <-results; err != nil { return err } }
 //
@@ -56,7 +56,7 @@ func awaitedInLoop(s candidate) verdict.Reason {
 	f, g := spawn.Func, cfg.GraphOf(spawn.Func)
 	awaits := func(wait *ir.Node) bool {
 		inOtherLoop := wait.InLoop && !cfg.InLoop(f, f.BlockOf(spawn.Node), cfg.InnermostLoop(f, f.BlockOf(wait)))
-		if !inOtherLoop || !waits(wait) || !g.Before(spawn.Node, wait) {
+		if !inOtherLoop || !wait.MayAwaitTask() || !g.Before(spawn.Node, wait) {
 			return false
 		}
 		return !f.Any(func(ack *ir.Node) bool { return ack.HasEffect(acks) && g.Before(ack, wait) })

@@ -31,7 +31,7 @@ func (c *checker) reportFanOuts() {
 		case !c.passesMessage(f, n), !c.doesWork(at): // the goroutine does no work for the message
 		case c.loggingName(paths.Witness{Path: []ir.Call{at}}).OK(): // it is named like a log
 		case c.hasCheckedWork(at, (*cfg.Graph).OnSamePath): // another call is likely the main work
-		case f.Any(waits): // the handler may wait for it
+		case f.Any((*ir.Node).MayAwaitTask): // the handler may wait for it
 		default:
 			c.hasCandidate[f] = true
 			message := check.CallName(n) + " may still handle the message when the handler returns, which acks it: a crash loses it"
@@ -57,7 +57,7 @@ func (c *checker) reportForwarders() {
 			// The walk follows this channel.
 		case !c.p.Handlers.Reaches(f.Symbol) && !acked[f], !c.passesMessage(f, n): // it sends no message
 		case c.declaredLoss(f).IsValid(): // the settings accept the loss
-		case waitsAfter(at), c.helperAwaitsReply(f, n): // it may wait for the reader
+		case mayAwaitTaskAfter(at), c.helperReceivesReply(f, n): // it may wait for the reader
 		case acked[f], c.returnAcks(f), ackAfter(at) != nil:
 			c.hasCandidate[f] = true
 			message := "the message is acked once it is in this channel, before its reader has handled it: a crash loses it"
@@ -120,7 +120,7 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 			if n.Kind != ir.NodeCall || !n.CallsFuncValue() || !c.passesMessage(f, n) {
 				continue
 			}
-			if at := (ir.Call{Func: f, Node: n}); !waitsAfter(at) && (c.returnAcks(f) || ackAfter(at) != nil) {
+			if at := (ir.Call{Func: f, Node: n}); !mayAwaitTaskAfter(at) && (c.returnAcks(f) || ackAfter(at) != nil) {
 				for _, callback := range c.possibleCallees(f, n) {
 					acked[callback] = true
 				}
@@ -145,16 +145,11 @@ func ackAfter(at ir.Call) *ir.Node {
 	return nil
 }
 
-// waitsAfter reports whether the function of a node may go on to wait for another goroutine.
-func waitsAfter(at ir.Call) bool {
+// mayAwaitTaskAfter reports whether the function of a node may go on to wait for another goroutine.
+func mayAwaitTaskAfter(at ir.Call) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
-		return n != at.Node && waits(n) && cfg.GraphOf(at.Func).Precedes(at.Node, n)
+		return n != at.Node && n.MayAwaitTask() && cfg.GraphOf(at.Func).Precedes(at.Node, n)
 	})
-}
-
-// waits reports whether n may wait for a goroutine, as opposed to the next delivery.
-func waits(n *ir.Node) bool {
-	return !n.Delivery && n.MayWait()
 }
 
 func handoffFinding(at ir.Call, message, remedy string) finding.Finding {

@@ -205,7 +205,7 @@ func (o output) nodesBetween() (between []ir.Call) {
 func (c *checker) mayWait(at ir.Call) bool {
 	n := at.Node
 	switch entry := cmp.Or(n.Entry, c.p.Calls.Resolve(n).Entry); {
-	case waits(n):
+	case n.MayAwaitTask():
 		return !waitsOnlyForShutdown(at)
 	case !n.IsCall(), n.StartsGoroutine():
 		return false

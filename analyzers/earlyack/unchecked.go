@@ -42,12 +42,12 @@ func (c *checker) uncheckedFunc(f *ir.Func) verdict.Reason {
 //
 //	pool.tasks <- t; return <-t.done
 func (c *checker) awaitedWorker(f *ir.Func) verdict.Reason {
-	isAwaited := func(send *ir.Node) bool {
+	getsReply := func(send *ir.Node) bool {
 		return len(send.Sent()) > 0 && c.p.Summary.HasDurableReader(send) && f.Any(func(n *ir.Node) bool {
-			return !n.Delivery && len(n.Consumed()) > 0 && cfg.GraphOf(f).Before(send, n)
+			return n.MayReceiveReply() && cfg.GraphOf(f).Before(send, n)
 		})
 	}
-	if c.p.IR.Own[f.Package] && f.Any(isAwaited) && !c.p.IR.Outermost(f).Any((*ir.Node).StartsGoroutine) {
+	if c.p.IR.Own[f.Package] && f.Any(getsReply) && !c.p.IR.Outermost(f).Any((*ir.Node).StartsGoroutine) {
 		return verdict.OptionalStep.With("the handler passes work to another goroutine")
 	}
 	return verdict.Reason{}

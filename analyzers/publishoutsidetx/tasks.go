@@ -83,11 +83,11 @@ func (c *checker) leavesTask(at ir.Call) bool {
 	return len(c.prog.Calls.TasksOf(at.Func, at.Node)) > 0
 }
 
-// isDetached reports whether path starts a goroutine, and no function above that waits.
+// isDetached reports whether path starts a goroutine, and no function above that has a wait anywhere.
 func isDetached(path []ir.Call) bool {
-	waits := func(n *ir.Node) bool { return n.MayWait() && !n.Delivery }
+	waits := func(at ir.Call) bool { return at.Func.Any((*ir.Node).MayAwaitTask) }
 	i := slices.IndexFunc(path, func(at ir.Call) bool { return at.Node.StartsGoroutine() })
-	return i >= 0 && !slices.ContainsFunc(path[:i+1], func(at ir.Call) bool { return at.Func.Any(waits) })
+	return i >= 0 && !slices.ContainsFunc(path[:i+1], waits)
 }
 
 // lossAfterFailure returns whether the first function of path gives up the message, so that no redelivery

@@ -143,12 +143,12 @@ func predecessors(at ir.Call) []*ir.Node {
 			}
 		}
 	}
-	joins := slices.ContainsFunc(out, awaits)
+	joins := slices.ContainsFunc(out, waitsForGroupOrLocalChannel)
 	return slices.DeleteFunc(out, func(n *ir.Node) bool { return n.Kind != ir.NodeCall && !(n.Kind == ir.NodeGo && joins) })
 }
 
-// awaits reports whether n may wait for a goroutine that its function has started.
-func awaits(n *ir.Node) bool {
+// waitsForGroupOrLocalChannel reports whether n may wait for a goroutine that its function has started.
+func waitsForGroupOrLocalChannel(n *ir.Node) bool {
 	isLocal := func(channel *ir.Value) bool { return summary.ChannelKey(channel) == "" && channel.Kind != ir.ValueCall }
 	return n.Callback().Waits || !n.Delivery && !n.WaitsOnTimer &&
 		(n.Kind == ir.NodeReceive && isLocal(n.Args[0]) || slices.ContainsFunc(n.Received(), isLocal))

@@ -39,3 +39,9 @@ func (n *Node) StartsGoroutine() bool {
 
 // MayWait reports whether n may wait for another goroutine.
 func (n *Node) MayWait() bool { return n.ReceivesFromChannel() || n.Callback().Waits }
+
+// MayAwaitTask is like MayWait, but does not count the wait for the next delivery.
+func (n *Node) MayAwaitTask() bool { return !n.Delivery && n.MayWait() }
+
+// MayReceiveReply reports whether n receives a value other than a delivery from a channel, and uses it.
+func (n *Node) MayReceiveReply() bool { return !n.Delivery && len(n.Consumed()) > 0 }

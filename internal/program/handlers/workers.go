@@ -64,7 +64,7 @@ func (set *Set) findNextWorkers() (found []string) {
 
 // awaitsReply reports whether send is a send after which f receives a value other than a delivery.
 func awaitsReply(f *ir.Func, send *ir.Node) bool {
-	isReply := func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed()) > 0 }
+	isReply := func(n *ir.Node) bool { return n != nil && n.MayReceiveReply() }
 	return send.Kind == ir.NodeSend && slices.ContainsFunc(f.Nodes[send.ID+1:], isReply)
 }
 

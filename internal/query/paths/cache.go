@@ -104,7 +104,7 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 		return true
 	case n.Entry != nil:
 		return false
-	case n.Callback().RunsTask(), n.Callback().Waits, w.callsWaitingHelper(n):
+	case n.Callback().RunsTask(), n.Callback().Waits, w.helperWaitsForGroup(n):
 		return true
 	case n.Dynamic != nil:
 		return !n.IsBuiltin()

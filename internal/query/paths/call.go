@@ -116,7 +116,7 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 		}
 		return w.runTasks(act, s, n)
 	}
-	if w.opts.Handoffs && w.callsWaitingHelper(n) {
+	if w.opts.Handoffs && w.helperWaitsForGroup(n) {
 		w.emit(act, s, n, Event{Kind: Waited})
 	}
 	var out []*State

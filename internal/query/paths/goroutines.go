@@ -32,7 +32,7 @@ func (w *Walker) goCall(act *activation, s *State, n *ir.Node) []*State {
 		act.asGoroutine(func() { w.call(act, w.workerState(s), n) })
 		return w.lists.of(s)
 	}
-	if !w.opts.Handoffs && isAwaited(act.f, n) {
+	if !w.opts.Handoffs && precedesGroupWait(act.f, n) {
 		if after := w.call(act, w.pool.clone(s), n); len(after) > 0 { // unless it never ends
 			return after
 		}
@@ -50,19 +50,19 @@ func (act *activation) asGoroutine(walk func()) {
 	act.async = was
 }
 
-// isAwaited reports whether f goes on from n, which starts a goroutine, to wait for a group.
+// precedesGroupWait reports whether f goes on from n, which starts a goroutine, to wait for a group.
 // Groups are not told apart, and a wait on one path is enough, so it errs toward true.
-func isAwaited(f *ir.Func, n *ir.Node) bool {
+func precedesGroupWait(f *ir.Func, n *ir.Node) bool {
 	return f.Any(func(wait *ir.Node) bool {
 		return wait.Callback().Waits && (wait.Kind == ir.NodeDefer || cfg.GraphOf(f).Precedes(n, wait))
 	})
 }
 
-// callsWaitingHelper reports whether n calls a function that waits for a group, and that the walk does
+// helperWaitsForGroup reports whether n calls a function that waits for a group, and that the walk does
 // not enter because it has no effects:
 //
 //	defer func() { err = group.Wait() }()
-func (w *Walker) callsWaitingHelper(n *ir.Node) bool {
+func (w *Walker) helperWaitsForGroup(n *ir.Node) bool {
 	return w.cache.groupWaits.Get(n, func(n *ir.Node) bool {
 		f := w.Prog.IR.Funcs[n.Static]
 		if f == nil || w.Prog.Summary.IsRelevant(f.Symbol) {

@@ -313,7 +313,7 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 		if s.onErrorPath() && !p.always {
 			continue
 		}
-		if n.StartsGoroutine() && p.atFirst && !w.opts.Handoffs && !isAwaited(act.f, n) {
+		if n.StartsGoroutine() && p.atFirst && !w.opts.Handoffs && !precedesGroupWait(act.f, n) {
 			continue // the goroutine's later effects do not belong to this path
 		}
 		if p.atFirst && w.privateBits(t.f, 0, r)&w.opts.Durable != 0 {

@@ -134,7 +134,7 @@ func (s *Steps) checkMark(send Query, mark Statement) Marking {
 	if !Precedes(send, mark.Query) {
 		return Marking{}
 	}
-	if below := send.Path[Fork(send, mark.Query):]; isDetached(below) {
+	if below := send.Path[Fork(send, mark.Query):]; outlivesCallers(below) {
 		if !s.completes(mark) || s.runsJob(below[0]) {
 			return unresolvedMarking("the row is updated while it is being sent")
 		}
@@ -393,20 +393,21 @@ func (ix *Index) idleRelayOf(m *Mailbox) string {
 // isLaunched reports whether a program of the module runs r, or some code starts it in a goroutine.
 func (ix *Index) isLaunched(r *Relay) bool {
 	launches := func(c ir.Call) bool {
-		isOwnWorker := c.Func.Package == r.Func.Package && waitsAfter(c) // of a relay that is already running
+		isOwnWorker := c.Func.Package == r.Func.Package && waitsBeforeReturn(c) // of a relay that is already running
 		return c.Node.StartsGoroutine() && !isOwnWorker
 	}
 	return ix.IsStarted(r.Func) && (ix.IsLinked(r.Func) || slices.ContainsFunc(ix.Callers(r.Func), launches))
 }
 
-// isDetached reports whether path starts a goroutine for which none of its callers waits.
-func isDetached(path []ir.Call) bool {
+// outlivesCallers reports whether path starts a goroutine after which none of its callers waits.
+func outlivesCallers(path []ir.Call) bool {
 	i := slices.IndexFunc(path, func(c ir.Call) bool { return c.Node.StartsGoroutine() })
-	return i >= 0 && !slices.ContainsFunc(path[:i+1], waitsAfter)
+	return i >= 0 && !slices.ContainsFunc(path[:i+1], waitsBeforeReturn)
 }
 
-// waitsAfter reports whether the function of c goes on to wait for a goroutine.
-func waitsAfter(c ir.Call) bool {
+// waitsBeforeReturn reports whether the function of c may wait for a goroutine in c, after c,
+// or in a deferred call.
+func waitsBeforeReturn(c ir.Call) bool {
 	graph := cfg.GraphOf(c.Func)
 	return c.Func.Any(func(n *ir.Node) bool {
 		return n.MayWait() && (n == c.Node || n.Kind == ir.NodeDefer || graph.Precedes(c.Node, n))
