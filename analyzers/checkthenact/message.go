@@ -69,7 +69,7 @@ func formatOf(g *guard.Check, v violation) string {
 		return marksFirst
 	}
 	// The remaining category is volatile.
-	inMemory := func(accesses []guard.Access) bool { return accesses != nil && accesses[0].Memory }
+	inMemory := func(accesses []guard.Access) bool { return len(accesses) > 0 && accesses[0].Memory }
 	if inMemory(g.Lookups) || inMemory(g.Claims) {
 		return checksMemory
 	}

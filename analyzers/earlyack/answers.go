@@ -39,7 +39,7 @@ func (d delivery) respond(e outcome.Event, marks outcome.Marks) (_ outcome.Marks
 	}
 	marks &^= refused | mayBeForgotten // n replaces any pending status
 	if isIn(catalog.PendingStatuses, n) {
-		return marks | response(e)&^forgotten, false // a success takes effect when the handler returns
+		return marks | (response(e) &^ forgotten), false // a success takes effect when the handler returns
 	}
 	return marks | response(e), true
 }

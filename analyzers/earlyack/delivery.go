@@ -299,9 +299,9 @@ func response(e outcome.Event) outcome.Marks {
 		return forgotten
 	}
 	for _, status := range e.Numbers() {
-		if status >= 300 && status < 600 {
+		if status >= minFailureStatus && status <= maxFailureStatus {
 			return refused
-		} else if status >= 200 && status < 300 {
+		} else if status >= minSuccessStatus && status <= maxSuccessStatus {
 			return forgotten
 		}
 	}

@@ -53,7 +53,7 @@ func (r rule) callsDecorated(at ir.Call) bool {
 	}
 	for f := r.p.IR.Funcs[at.Func.Parent]; f != nil; f = r.p.IR.Funcs[f.Parent] {
 		for _, param := range f.Params {
-			if param.Name == at.Func.Free[callee.Index].Name {
+			if param.Name == at.Func.Free[callee.Index].Name { // the capture is matched by name
 				return slices.Contains(f.Results, param.Type)
 			}
 		}

@@ -106,11 +106,11 @@ func (s *subjectSearch) visitCallee(callee *ir.Func, path []ir.Call) {
 	switch {
 	case !isRoot && isDynamic && s.isMiddleware(callee):
 		s.visit(callee, path)
-	case !s.mayHaveSubjects(callee):
+	case !s.mayHaveSubjects(callee): // no failure in it matters
 	case isRoot && callee.Any(receivesMessage): // it has messages of its own
 	case isRoot && isDynamic && at.Node.ErrResult: // it is assessed on its own, so only its error matters here
 		s.found = append(s.found, paths.Witness{Path: path})
-	case !paths.SameService(at.Func.Package, callee.Package):
+	case !paths.SameService(at.Func.Package, callee.Package): // it runs in another program
 	case guard.IsInboxDo(callee): // it discards only the errors of a duplicate
 	default:
 		s.visit(callee, path)
