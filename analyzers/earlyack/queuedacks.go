@@ -94,7 +94,7 @@ func (r rule) commitsManually(mark ir.Call) bool {
 //	group, err := sarama.NewConsumerGroup(brokers, name, config)
 //	group.Consume(ctx, topics, &handler{})
 //
-// If there is none, or one cannot be traced to a call, it returns all consumers of the library of ack.
+// If there is none, or one cannot be traced to its constructor, it returns all consumers of the library of ack.
 func (r rule) consumersRunning(ack ir.Call) []ir.Call {
 	all := r.callsBeside(ack, catalog.Consumer)
 	isHandlerType := func(name string) bool {
@@ -109,7 +109,11 @@ func (r rule) consumersRunning(ack ir.Call) []ir.Call {
 		if group == nil || group.Kind != ir.ValueCall {
 			return all
 		}
-		traced = append(traced, ir.Call{Func: consume.Func, Node: consume.Func.Node(group.Index)})
+		source := ir.Call{Func: consume.Func, Node: consume.Func.Node(group.Index)}
+		if !slices.Contains(all, source) { // a helper returns the consumer
+			return all
+		}
+		traced = append(traced, source)
 	}
 	if len(traced) == 0 {
 		return all
