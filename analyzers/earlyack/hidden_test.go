@@ -6,9 +6,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/earlyack"
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
@@ -63,6 +65,10 @@ var hiddenFailures = map[string]string{
 	"secondCall": `if err := both(id); err != nil { return err }; return both(id + "-copy") }
 		func both(id string) error { if err := save(id); err != nil { return err }
 			if err := ship(id); err != nil { return <<err~nil>> }; return nil }`,
+	"secondCallPastLimit": `if err := both(id, true); err != nil { return err };` +
+		strings.Repeat(`if err := save(id); err != nil { return err };`, limit.OutcomeSubjects.Max()) + `return both(id, <<true~false>>) }
+		func both(id string, strict bool) error { if err := save(id); err != nil { return err }
+			if err := ship(id); err != nil && strict { return err }; return nil }`,
 	"flagToHelper": `return finish(id, save(id) == nil) }
 		func finish(id string, ok bool) error { if !ok { return <<sql.ErrConnDone~nil>> }; return ship(id) }`,
 	"flagInGlobal": `last = save(id); return finish(id) }

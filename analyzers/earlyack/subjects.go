@@ -23,15 +23,17 @@ import (
 // A subjectSearch collects the paths to the subjects from one function.
 type subjectSearch struct {
 	*checker
+	root  *ir.Func
 	found []paths.Witness
 	// below holds the paths from each visited function. The entry is nil during the visit, which ends recursion.
 	below map[*ir.Func][]paths.Witness
 }
 
 // subjectsOf returns the paths from f to the calls that do or decide the work of a message.
+// If it leaves some out, it records that f has reached [limit.OutcomeSubjects].
 func (c *checker) subjectsOf(f *ir.Func) []paths.Witness {
 	return c.subjects.Get(f, func(f *ir.Func) []paths.Witness {
-		search := subjectSearch{checker: c, below: map[*ir.Func][]paths.Witness{}}
+		search := subjectSearch{checker: c, root: f, below: map[*ir.Func][]paths.Witness{}}
 		search.visit(f, nil)
 		return search.found
 	})
@@ -40,9 +42,9 @@ func (c *checker) subjectsOf(f *ir.Func) []paths.Witness {
 // visit adds the subjects in and below f, to which the path callers leads.
 func (s *subjectSearch) visit(f *ir.Func, callers []ir.Call) {
 	if below, seen := s.below[f]; seen {
-		if len(below) > 0 && len(s.found) > limit.OutcomeSubjects.Max() {
+		if len(below) > 1 && s.p.IR.Limits.Exceeds(limit.OutcomeSubjects, len(s.found), s.root.Symbol) {
 			// The number of paths can grow exponentially. Past the limit, keep only one, preferably to a write.
-			// A failure that only the other paths drop is then missed.
+			// That can still show a loss, but unprovenFailure no longer accepts the list as a proof.
 			kept := max(slices.IndexFunc(below, isWrite), 0)
 			below = below[kept : kept+1]
 		}

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -28,6 +30,9 @@ func (c *checker) unprovenFailure(f *ir.Func) verdict.Reason {
 		if why := c.unprovenSubject(f, w); why.IsValid() {
 			return why
 		}
+	}
+	if c.p.IR.Limits.Has(limit.OutcomeSubjects, f.Symbol) { // some failures were not evaluated
+		return verdict.Reached(limit.OutcomeSubjects, explain.Title(c.p.Program, f)).At(f.Pos.Start())
 	}
 	return verdict.Reason{}
 }

@@ -259,7 +259,7 @@ var table = [count]struct {
 	OutcomeExactSteps:   {"outcome-exact-steps", 1500, NarrowsSearch, "of those, before it joins most paths"},
 	OutcomeHelperSteps:  {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
 	OutcomeHandlerSteps: {"outcome-handler-steps", 25000, NarrowsSearch, "of those, for all failures below one call of a handler"},
-	OutcomeSubjects:     {"outcome-subjects", 40, NarrowsSearch, "failures in a handler, before it tries only one for each further call of a helper"},
+	OutcomeSubjects:     {"outcome-subjects", 40, NarrowsSearch, "paths to calls that may fail, in a handler that calls a helper again"},
 	OutcomeDepth:        {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
 	OutcomeStates:       {"outcome-states", 5, NarrowsSearch, "paths that it keeps apart at one block"},
 	OutcomeTurns:        {"outcome-turns", 12, NarrowsSearch, "iterations of a loop, or elements of a list, that it follows one by one"},
