@@ -30,6 +30,7 @@ var wantedForBreak = map[string]string{
 	"untested":  "gets past|does not keep a duplicate|row count|both pass|no duplicate check",
 	"record":    "no duplicate check",
 	"reversed":  "reversed",
+	"aborted":   "Postgres has aborted it",
 	"claimPool": "marks the message before",
 	"workPool":  "in a transaction that .* does not use",
 }
@@ -141,6 +142,12 @@ func other() { run("DELETE FROM drafts_#") }
 func apply(ctx context.Context, id string) error {
 return run("WITH c AS (INSERT INTO processed_m#s (event_id) VALUES ($1) ON CONFLICT DO NOTHING RETURNING 1) " +
 "UPDATE cards_# SET cents = cents + 5 WHERE id = $1 <<untested:AND EXISTS (SELECT 1 FROM c)~>>", id) }`,
+	"conflict after an unguarded write": withBreak(inboxDDL, "") + `var db *sql.DB
+func record(tx *sql.Tx, id string) error { _, err := tx.Exec("INSERT INTO processed_m#s (event_id) VALUES ($1)<<aborted: ON CONFLICT DO NOTHING~>>", id)
+var pg *pgconn.PgError; if errors.As(err, &pg) && pg.Code == "23505" { return nil }; return err }
+func apply(ctx context.Context, id string) error { <<aborted:~db.Exec(` + creditSQL + `)>>
+tx, err := db.Begin()` + orFail + `defer tx.Rollback()
+err = record(tx, id)` + orFail + `return tx.Commit() }`,
 	"link to an event": sqlTx + `_, err = tx.Exec("INSERT INTO notes_# (body) VALUES ($1)", id)` + orFail + `
 _, err = tx.Exec("INSERT INTO guests_# (room_id, event_id) VALUES ($1, $1) ON CONFLICT DO NOTHING", id)` + orFail + `return tx.Commit() }`,
 	"difference of sets": sqlTx + `var old string; added := map[string]bool{id: true}
