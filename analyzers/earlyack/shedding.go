@@ -1,6 +1,8 @@
 package earlyack
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -47,10 +49,18 @@ func (c *checker) isSilentGate(n *ir.Node) bool {
 // testsGate reports whether a block of f branches on the answer of gate.
 func testsGate(f *ir.Func, block int, gate *ir.Node) bool {
 	b := &f.Blocks[block]
-	if b.If == nil || b.If.TestsError() {
+	switch {
+	case b.If == nil, b.If.TestsError():
 		return false
+	case guard.TestsResult(b, gate):
+		return true
+	case block != f.BlockOf(gate):
+		return false
+	case gate.TriesSend(): // a select picks its case at the end of its block
+		return true
 	}
-	return block == f.BlockOf(gate) || guard.TestsResult(b, gate) // the first is how a select picks its case
+	// A later call may be given the answer, as in isOpen(breaker.State()).
+	return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node > gate.ID })
 }
 
 // bypassesWork reports whether only one side of a branch leads to work, and the other may succeed.

@@ -104,5 +104,14 @@ func (a *callTestFinder) testedNode(instr ssa.Instruction) (int, defs.Edges) {
 	if isDescribed || a.keys.cacheAccess(&c.Call) != nil || hasBody(c) || isDynamic {
 		return id, 0
 	}
+	if a.readsGateState(c) {
+		return id, defs.Operands
+	}
 	return -1, defs.Operands
+}
+
+// readsGateState reports whether c only asks a limiter or circuit breaker if it would refuse work.
+func (a *callTestFinder) readsGateState(c *ssa.Call) bool {
+	fn := c.Call.StaticCallee()
+	return fn != nil && fn.Signature.Results().Len() == 1 && catalog.GateStates.Has(a.symbolOf(fn))
 }
