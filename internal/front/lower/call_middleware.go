@@ -36,10 +36,7 @@ func (b *funcBuilder) recordMiddleware(n *ir.Node, call ssa.CallInstruction) {
 
 // funcsOnRoute returns the middleware and the endpoint of the route that call adds. It goes outwards
 // from call through the enclosing groups, and takes the functions that are passed to each of
-// these calls, or to an earlier Use on the same router.
-//
-// "Earlier" is by position in the source, so a Use in a branch counts as if it always ran.
-// A Use in another function is missed.
+// these calls, or to a Use on the same router. A Use in another function is missed.
 func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs []ssa.Value) {
 	seen := map[*ssa.CallCommon]bool{}
 	for c := call; c != nil && !seen[c]; c = b.groupOf(c) {
@@ -47,12 +44,19 @@ func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs
 		funcs = append(funcs, funcArgs(c)...)
 		router, _ := ssax.ReceiverAndArgs(c)
 		for _, use := range useCalls(router) {
-			if use.Pos() < c.Pos() && strings.HasPrefix(b.pathInRouter(route, c), usePrefix(use)) {
+			if isInEffectFor(use, c) && strings.HasPrefix(b.pathInRouter(route, c), usePrefix(use)) {
 				funcs = append(funcs, funcArgs(use)...)
 			}
 		}
 	}
 	return funcs
+}
+
+// isInEffectFor reports whether use comes in time for the route or group that c adds to the same router.
+// It goes by position in the source, so a Use in a branch counts as if it always ran.
+func isInEffectFor(use, c *ssa.CallCommon) bool {
+	method := calleeSymbol(use).Unversioned()
+	return use.Pos() < c.Pos() || catalog.LateUseRouters.Has(method.Package+"."+method.Type)
 }
 
 // usePrefix returns the path to which Fiber's Use limits its middleware, without a leading slash, or "".

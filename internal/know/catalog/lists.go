@@ -36,6 +36,7 @@ const (
 	NotingHandlers    List = "noting-handlers"    // are the types of that middleware
 	NotingRouters     List = "noting-routers"     // create a router that has none which answers such a failure
 	PassiveMiddleware List = "passive-middleware" // are the packages whose middleware does not answer it
+	LateUseRouters    List = "late-use-routers"   // apply the middleware of Use to earlier routes too
 	StatusRouters     List = "status-routers"     // answer a nil error with 2xx, unless the result has a Status
 	RPCRouters        List = "rpc-routers"        // answer a nil error with 200
 	HeaderMaps        List = "header-maps"        // are the names of the maps that hold the headers of a request

@@ -82,6 +82,9 @@ header-maps: [Header, Headers, MultiValueHeaders, header, headers]
 status-routers: [github.com/danielgtaylor/huma/v2....]
 rpc-routers: [connectrpc.com/connect...]
 
+# These add their middleware as they serve a request: see Router.Match and Echo.ServeHTTP. A Group of Echo does not.
+late-use-routers: [github.com/gorilla/mux.Router, github.com/labstack/echo.Echo]
+
 # The types of github.com/aws/aws-lambda-go/events, by the way in which their service invokes a function.
 gateway-fields: [QueryStringParameters, PathParameters, RawQueryString]
 sync-events: [APIGateway..., AppSync..., CognitoEventUserPools..., ...AuthorizerRequest, ClientVPNConnectionHandlerRequest, ConnectEvent, LexEvent, S3ObjectLambdaEvent]

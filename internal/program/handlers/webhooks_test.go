@@ -64,6 +64,11 @@ func requestOf(webkit.Context) *struct{ Headers map[string]string }
 func verify(c webkit.Context) error { println(requestOf(c).Headers["svix-id"]); return nil }
 func prefixed(c webkit.Context) error { return credit(c.Body()) }
 func start(r *webkit.Router) { api := r.Group("/api"); api.Use("/in", verify); api.Post("/<<in~shop/in>>/bank", prefixed) }`,
+		"p.earlier": `
+func requestOf(webkit.Context) *struct{ Headers map[string]string }
+func verify(c webkit.Context) error { println(requestOf(c).Headers["svix-id"]); return nil }
+func earlier(c webkit.Context) error { return credit(c.Body()) }
+func start(r *echo.<<Echo~Group>>) { r.POST("/in/bank", earlier); r.Use(verify) }`,
 		"p.mounted": `
 func mounted(c webkit.Context) error { return credit(c.Body()) }
 func mount(r *webkit.Router) { r.Post("/bank", mounted) }
