@@ -39,10 +39,16 @@ func (b *funcBuilder) recordMiddleware(n *ir.Node, call ssa.CallInstruction) {
 // these calls, or to a Use on the same router. A Use in another function is missed.
 func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs []ssa.Value) {
 	seen := map[*ssa.CallCommon]bool{}
+	var inner ssa.Value // the router of the group that c creates
 	for c := call; c != nil && !seen[c]; c = b.groupOf(c) {
 		seen[c] = true
-		funcs = append(funcs, funcArgs(c)...)
 		router, _ := ssax.ReceiverAndArgs(c)
+		for _, fn := range funcArgs(c) {
+			if !setsUp(fn, inner) {
+				funcs = append(funcs, fn)
+			}
+		}
+		inner = router
 		for _, use := range useCalls(router) {
 			if isInEffectFor(use, c) && strings.HasPrefix(b.pathInRouter(route, c), usePrefix(use)) {
 				funcs = append(funcs, funcArgs(use)...)
@@ -50,6 +56,15 @@ func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs
 		}
 	}
 	return funcs
+}
+
+// setsUp reports whether fn takes router, which may be nil. Such a function adds routes, and serves no request:
+//
+//	r.Route("/hooks", func(r chi.Router) { ... })
+func setsUp(fn, router ssa.Value) bool {
+	sig, ok := fn.Type().Underlying().(*types.Signature)
+	isRouter := func(t types.Type) bool { return types.Identical(t, router.Type()) }
+	return ok && router != nil && ssax.Param(sig, isRouter) >= 0
 }
 
 // isInEffectFor reports whether use comes in time for the route or group that c adds to the same router.
@@ -100,7 +115,8 @@ func useCalls(router ssa.Value) (uses []*ssa.CallCommon) {
 		return nil
 	}
 	for call := range ssax.Uses[*ssa.Call](router) {
-		if ssax.CalleeName(&call.Call) == "Use" && argAt(&call.Call, 0) != nil {
+		recv, args := ssax.ReceiverAndArgs(&call.Call)
+		if ssax.CalleeName(&call.Call) == "Use" && recv == router && len(args) > 0 {
 			uses = append(uses, &call.Call)
 		}
 	}
