@@ -2,9 +2,7 @@ package lower
 
 import (
 	"go/types"
-	"reflect"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -81,7 +79,7 @@ func versionFields(s *types.Struct) (names []string) {
 		if !field.Exported() || !isBasic || basic.Info()&types.IsInteger == 0 {
 			continue
 		}
-		key, _, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get("json"), ",")
+		key := taggedName(s, i, "json")
 		if m := heuristic.VersionColumn.Find(field.Name(), key); m.OK() && !heuristic.EventTimeField.Matches(m.Name) {
 			names = append(names, m.Name)
 		}

@@ -3,7 +3,6 @@ package lower
 import (
 	"cmp"
 	"go/types"
-	"reflect"
 	"strings"
 
 	"honnef.co/go/tools/go/types/typeutil"
@@ -62,6 +61,6 @@ func structResultForm(s *types.Struct) (form ir.ResultForm, field int) {
 
 // isEncodedAs reports whether field i of s has the given key in JSON, ignoring case.
 func isEncodedAs(s *types.Struct, i int, key string) bool {
-	tagged, _, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get("json"), ",")
+	tagged := taggedName(s, i, "json")
 	return strings.EqualFold(cmp.Or(tagged, s.Field(i).Name()), key)
 }

@@ -347,6 +347,12 @@ func keyFields(fn *ssa.Function, key []string) []string {
 	return slices.Compact(fields)
 }
 
+// taggedName returns the name that the tag with the given key gives to field i of s, without its options.
+func taggedName(s *types.Struct, i int, key string) string {
+	name, _, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get(key), ",")
+	return name
+}
+
 // tagOf returns the tag of a field of the struct t.
 func tagOf(t types.Type, field string) reflect.StructTag {
 	s := ssax.StructOf(t)

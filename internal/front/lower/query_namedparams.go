@@ -2,9 +2,7 @@ package lower
 
 import (
 	"go/types"
-	"reflect"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -50,7 +48,7 @@ func fieldForPlaceholder(t types.Type, name string) string {
 	}
 	for i := range s.NumFields() {
 		f := s.Field(i)
-		tag, _, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get(catalog.ColumnTag), ",")
+		tag := taggedName(s, i, catalog.ColumnTag)
 		if tag == name || tag == "" && catalog.SameName(f.Name(), name) {
 			return f.Name()
 		}
