@@ -2,7 +2,6 @@ package lower
 
 import (
 	"go/types"
-	"reflect"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -14,6 +13,7 @@ import (
 // webhook, and which values change when that service retries.
 
 // headerReadBy returns the constant name of the request header that v reads, or "".
+// It does not tell requests from responses, so resp.Header.Get counts too.
 //
 //	r.Header.Get("svix-id")
 //	req.Headers["svix-id"]
@@ -61,7 +61,9 @@ func holdsHeaders(v ssa.Value) bool {
 // taggedHeader returns the header that a struct tag binds to the given field of owner, or "".
 func taggedHeader(owner types.Type, field int) string {
 	if s := ssax.StructOf(owner); s != nil {
-		return reflect.StructTag(s.Tag(field)).Get("header")
+		if name := taggedName(s, field, "header"); name != "-" {
+			return name
+		}
 	}
 	return ""
 }

@@ -69,6 +69,11 @@ func requestOf(webkit.Context) *struct{ Headers map[string]string }
 func verify(c webkit.Context) error { println(requestOf(c).Headers["svix-id"]); return nil }
 func earlier(c webkit.Context) error { return credit(c.Body()) }
 func start(r *echo.<<Echo~Group>>) { r.POST("/in/bank", earlier); r.Use(verify) }`,
+		"p.bound": `
+func inputOf(webkit.Context) *struct{ ID string "header:\"<<svix-id~accept>>,optional\"" }
+func verify(c webkit.Context) error { println(inputOf(c).ID); return nil }
+func bound(c webkit.Context) error { return credit(c.Body()) }
+func start(r *webkit.Router) { r.Use(verify); r.Post("/in/bank", bound) }`,
 		"p.mounted": `
 func mounted(c webkit.Context) error { return credit(c.Body()) }
 func mount(r *webkit.Router) { r.Post("/bank", mounted) }
