@@ -50,6 +50,12 @@ func TestSiteCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "earlyack."+name, src, answered)
 	}
+	// A loop that advances through a batch in memory acknowledges another message in each round.
+	for _, advance := range []string{`b.next++`, `b.pending = b.pending[1:]`} {
+		src := consume(`b := &struct{ pending []amqp.Delivery; next int }{pending: []amqp.Delivery{m}}
+			for range len(id) { if save(id) != nil { return }; <<m~b.pending[b.next]>>.Ack(false); ` + advance + ` }`)
+		enginetest.NearMiss(t, "earlyack.ackInEachRound", src, answered)
+	}
 }
 
 // The first program of each pair acknowledges after a failure, and the second is safe.

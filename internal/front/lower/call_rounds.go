@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -29,6 +30,7 @@ func (b *funcBuilder) markAckInEachRound(n *ir.Node, call ssa.CallInstruction) {
 }
 
 // A loopBody is the body of a loop, which is searched for the values that it changes.
+// [defs.Slice] cannot do that: it also follows the stores outside the loop, and none through a parameter.
 type loopBody struct {
 	*funcIndex
 	// heads are the first blocks of the loop and of those around it. If there are none, the whole
@@ -52,11 +54,11 @@ func (body loopBody) changesOperandOf(instr ssa.Instruction) bool {
 // It disregards what callees store, so a variable that only next(&d) fills seems unchanged.
 func (body loopBody) changes(v ssa.Value) bool {
 	if body.seen[v] {
-		return false // the search would have ended if it did
+		return false // the first visit decides
 	}
 	body.seen[v] = true
-	for store := range ssax.Instrs[*ssa.Store](body.fn) {
-		if baseOf(store.Addr) == v && body.contains(store) && body.changes(store.Val) {
+	for instr := range ssax.AllInstrs(body.fn) {
+		if body.contains(instr) && body.storesChange(instr, v) {
 			return true
 		}
 	}
@@ -76,4 +78,23 @@ func (body loopBody) changes(v ssa.Value) bool {
 		}
 	}
 	return body.changesOperandOf(instr)
+}
+
+// storesChange reports whether instr stores something in place, an address or map, that may differ in each round.
+func (body loopBody) storesChange(instr ssa.Instruction, place ssa.Value) bool {
+	isPlace := func(v ssa.Value) bool { return isSameRead(v, place) }
+	differs := func(stored ssa.Value) bool {
+		buildsOnLastRound := defs.Find(stored, defs.AllEdges&^defs.Writers, isPlace) != nil
+		return buildsOnLastRound || body.changes(stored)
+	}
+	switch instr := instr.(type) {
+	case *ssa.MapUpdate: // queues[k] = queues[k][1:]
+		return isPlace(instr.Map) && differs(instr.Value)
+	case *ssa.Store:
+		if isPlace(instr.Addr) { // b.next++
+			return differs(instr.Val)
+		}
+		return baseOf(instr.Addr) == place && body.changes(instr.Val) // a part of it: input.Handle = m.Handle
+	}
+	return false
 }

@@ -62,7 +62,7 @@ func (s listSearch) excludes(item ssa.Value) bool {
 	})
 }
 
-// isSameRead reports whether x and y are one value, equal constants, or reads of the same variable or field.
+// isSameRead reports whether x and y are one value, equal constants, or reads of the same variable, field or element.
 // It assumes that nothing is assigned between the reads.
 func isSameRead(x, y ssa.Value) bool {
 	if x == y {
@@ -73,6 +73,10 @@ func isSameRead(x, y ssa.Value) bool {
 	}
 	if a, b := ssax.LoadedAddr[ssa.Value](x), ssax.LoadedAddr[ssa.Value](y); a != nil && b != nil {
 		return isSameRead(a, b)
+	}
+	if a, ok := x.(*ssa.IndexAddr); ok {
+		b, ok := y.(*ssa.IndexAddr)
+		return ok && isSameRead(a.X, b.X) && isSameRead(a.Index, b.Index)
 	}
 	xField, xOwner := ssax.SelectedField(x)
 	yField, yOwner := ssax.SelectedField(y)
