@@ -49,6 +49,20 @@ func (c command) op() catalog.Op {
 	return catalog.CommandNamed(c.name).Op
 }
 
+// addsScored reports whether c adds members to a sorted set, each with a score or position.
+func (c command) addsScored() bool {
+	name := strings.ToUpper(c.name)
+	return strings.HasPrefix(name, "ZADD") || strings.HasPrefix(name, "GEOADD")
+}
+
+// member returns a field or member that c names. c must have an operand after its key.
+func (c command) member() ssa.Value {
+	if c.addsScored() { // ZADD key NX score member
+		return c.operands[len(c.operands)-1]
+	}
+	return c.operands[1]
+}
+
 // subtracts reports whether c, an increment, counts down.
 func (c command) subtracts() bool { return strings.Contains(strings.ToUpper(c.name), "DECR") }
 

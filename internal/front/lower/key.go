@@ -96,10 +96,15 @@ func (r *keyReader) describeCommand(sent command, access *ir.KeyAccess) {
 // describeMember completes an access to a field of a hash or a member of a set.
 // The Redis key and the member together identify the entry, so access.Key derives from both.
 func (r *keyReader) describeMember(sent command, access *ir.KeyAccess) {
-	key, member := sent.operands[0], sent.operands[1]
+	key, member := sent.operands[0], sent.member()
 	identity := r.deps.lineage(member)
-	if slices.Contains(identity.FieldNames(), "Member") { // redis.Z{Score: score, Member: id}
-		identity = identity.Field("Member")
+	t := ssax.Unbox(member).Type()
+	isText := ssax.IsString(t) || isBytes(t) // an encoded struct is a member as a whole
+	if sent.addsScored() && !isText {        // redis.Z{Score: score, Member: id}
+		fields := identity.FieldNames()
+		if i := slices.IndexFunc(fields, catalog.MemberFields.Has); i >= 0 {
+			identity = identity.Field(fields[i])
+		}
 	}
 	access.Key = &ir.Lineage{}
 	access.Key.Add(r.deps.lineage(key))
@@ -195,9 +200,9 @@ func (r *keyReader) mapAccess(op ir.KeyOp, m, key ssa.Value) *ir.KeyAccess {
 func (r *keyReader) expiry(c *ssa.CallCommon) *ir.Lineage {
 	for _, arg := range c.Args {
 		switch ssax.TypeName(arg.Type()) {
-		case "Duration":
+		case "Duration": // rdb.Set(ctx, key, 1, time.Hour)
 			return r.deps.lineage(arg)
-		case "SetArgs":
+		case "SetArgs": // rdb.SetArgs(ctx, key, 1, redis.SetArgs{TTL: time.Hour})
 			return r.deps.lineage(arg).Field("TTL")
 		}
 	}
