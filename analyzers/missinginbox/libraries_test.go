@@ -88,6 +88,13 @@ func TestChangeOfLoadedRow(t *testing.T) {
 		`o.Remarks = o.Remarks + "," + id`:     verdict.ReadModifyWrite,
 		`o.Remarks = id + o.Remarks`:           verdict.ReadModifyWrite,
 
+		`found := false; for _, x := range o.Tags { if x == "gold" { found = true; break } }; if !found {` + tag + `}`: verdict.ReadModifyWrite,
+
+		`for _, x := range o.Lines { if x.Kind == "fee" && x.Note == "" { return nil } };` + line: verdict.ReadModifyWrite,
+
+		`if Index(o.Tags, "gold") < 0 {` + tag + `}`:     verdict.ReadModifyWrite,
+		`for _, x := range o.Tags { println(x) };` + tag: verdict.Finding,
+
 		`o = &Cart{Balance: 1}; new(gorm.DB).First(o, id); o.Balance++`: verdict.ReadModifyWrite,
 		`o = &Cart{ID: o.ID, Balance: o.Balance}; o.Balance++`:          verdict.ReadModifyWrite,
 		`o.Balance = 1; o.Balance++`:                                    verdict.Idempotent,
@@ -95,6 +102,7 @@ func TestChangeOfLoadedRow(t *testing.T) {
 		src := `type Line struct{ Kind, Note string }
 type Cart struct{ ID, Balance int; Remarks string; Tags []string; Lines []Line "gorm:\"serializer:json\"" }
 func Contains([]string, string) bool
+func Index([]string, string) int
 func save(o *Cart) error { return new(gorm.DB).Save(o).Error }
 func apply(id string, n int) error { o := &Cart{}; new(gorm.DB).First(o, id); ` + change + `; return save(o) }`
 		if got := firstReason(t, src+receiver); got.Code != want {

@@ -6,13 +6,16 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file decides whether an append to a stored list is a delta. It is none if it runs only while the
-// list lacks the item. After any other search of the list, that is in doubt.
+// list lacks the item. It is in doubt after any other branch of its function on the elements of the list.
+// A search in a callee that is given the whole struct, as in order.Has(item), is not seen here.
 
 // appendDelta returns a reference to the delta that the append v computes, or nil.
 func (lb *lineageBuilder) appendDelta(v *ssa.Call) *ir.Lineage {
@@ -28,9 +31,40 @@ func (lb *lineageBuilder) appendDelta(v *ssa.Call) *ir.Lineage {
 	}
 	ref := lb.delta(v, v.Call.Args...)
 	if ref != nil {
-		lb.out.Deltas[lb.deltas[v]].Doubtful = len(searches) > 0
+		lb.out.Deltas[lb.deltas[v]].Doubtful = len(searches) > 0 || followsTestOfElements(v)
 	}
 	return ref
+}
+
+// followsTestOfElements reports whether a branch on the way to the append v depends on the elements of its list:
+//
+//	for _, id := range order.Items { if id == item { found = true } }
+//	if slices.Index(order.Items, item) < 0 { ... }
+func followsTestOfElements(v *ssa.Call) (isTested bool) {
+	list := v.Call.Args[0]
+	_, owner := ssax.LoadedField(list)
+	isList := func(x ssa.Value) bool { return isSameRead(x, list) }
+	visit := func(x ssa.Value) defs.Edges {
+		call, isCall := x.(*ssa.Call)
+		isBuiltin := isCall && ssax.BuiltinName(&call.Call) != ""
+		switch {
+		case isList(x):
+			isTested = true
+		case isSameRead(x, owner): // the test is of another field
+		case isBuiltin && slices.ContainsFunc(call.Call.Args, isList): // len and append compare nothing
+		default:
+			return defs.AllEdges &^ defs.Writers
+		}
+		return 0
+	}
+	var conds []ssa.Value
+	for b := range cfg.Reachable(func(b *ssa.BasicBlock) []*ssa.BasicBlock { return b.Preds }, v.Block()) {
+		if !v.Block().Dominates(b) {
+			conds = append(conds, ssax.Cond(b))
+		}
+	}
+	defs.Slice(visit, conds...)
+	return isTested
 }
 
 // A listSearch is a search of a list that decides whether an append to it runs.
@@ -111,7 +145,7 @@ func membershipTestsBefore(v *ssa.Call, list string, base ssa.Value) (searches [
 	return searches
 }
 
-// searchLoopsBefore returns the loops over a list field of base that precede v, and can be left early:
+// searchLoopsBefore returns the loops over a list field of base that precede v, and whose first test can leave the function:
 //
 //	for _, id := range order.Items { if id == item { return nil } }
 func searchLoopsBefore(v *ssa.Call, list string, base ssa.Value) (searches []listSearch) {
