@@ -86,6 +86,7 @@ func TestChangeOfLoadedRow(t *testing.T) {
 
 		`o.Remarks += "x"; println(o.Remarks)`: verdict.ReadModifyWrite,
 		`o.Remarks = o.Remarks + "," + id`:     verdict.ReadModifyWrite,
+		`o.Log = o.Log + "," + id`:             verdict.ReadModifyWrite,
 		`o.Remarks = id + o.Remarks`:           verdict.ReadModifyWrite,
 
 		`found := false; for _, x := range o.Tags { if x == "gold" { found = true; break } }; if !found {` + tag + `}`: verdict.ReadModifyWrite,
@@ -100,7 +101,8 @@ func TestChangeOfLoadedRow(t *testing.T) {
 		`o.Balance = 1; o.Balance++`:                                    verdict.Idempotent,
 	} {
 		src := `type Line struct{ Kind, Note string }
-type Cart struct{ ID, Balance int; Remarks string; Tags []string; Lines []Line "gorm:\"serializer:json\"" }
+type Audit struct{ Log string }
+type Cart struct{ Audit; ID, Balance int; Remarks string; Tags []string; Lines []Line "gorm:\"serializer:json\"" }
 func Contains([]string, string) bool
 func Index([]string, string) int
 func save(o *Cart) error { return new(gorm.DB).Save(o).Error }

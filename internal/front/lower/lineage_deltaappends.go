@@ -150,7 +150,7 @@ func membershipTestsBefore(v *ssa.Call, list string, base ssa.Value) (searches [
 //	for _, id := range order.Items { if id == item { return nil } }
 func searchLoopsBefore(v *ssa.Call, list string, base ssa.Value) (searches []listSearch) {
 	for element := range ssax.Instrs[*ssa.IndexAddr](v.Parent()) {
-		if name, owner := ssax.LoadedField(element.X); name != list || owner != base {
+		if name, owner := ssax.LoadedField(element.X); name != list || !isSameRead(owner, base) {
 			continue
 		}
 		// Every path to v passes the head of an earlier loop, but need not enter its body.

@@ -24,7 +24,7 @@ func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 	}
 	switch {
 	case ssax.IsString(v.Type()):
-		// Another load of the field may test whether the text is there already.
+		// Another load of the field may test whether the text is there already, which leaves the delta in doubt.
 		if isCompoundAssignment(v) && isOnlyLoad(v.X) {
 			return lb.delta(v, v.X, v.Y)
 		}
@@ -40,11 +40,15 @@ func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 			return lb.doubtfulDelta(v, v.X)
 		}
 		return ref
-	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR:
+	case v.Op == token.MUL, v.Op == token.QUO, v.Op == token.XOR: // unlike & and |, a second ^ changes the value again
 		if isCompoundAssignment(v) {
 			return lb.delta(v, v.X, v.Y)
 		}
-		return lb.productDelta(v, v.X, v.Y) // it may only convert a unit
+		ref := lb.productDelta(v, v.X, v.Y) // it may only convert a unit
+		if ref == nil && replacesField(v, v.X) {
+			return lb.doubtfulDelta(v, v.X)
+		}
+		return ref
 	}
 	return nil
 }
@@ -56,18 +60,20 @@ func isCompoundAssignment(v ssa.Value) bool {
 		return false
 	}
 	if entry, ok := op.X.(*ssa.Lookup); ok {
-		return ssax.HasUse(op, func(u *ssa.MapUpdate) bool { return u.Map == entry.X && u.Key == entry.Index })
+		return ssax.HasUse(op, func(u *ssa.MapUpdate) bool { return isSameRead(u.Map, entry.X) && isSameRead(u.Key, entry.Index) })
 	}
-	return replacesField(op, op.X)
-}
-
-// replacesField reports whether v is stored in the field that old is loaded from.
-func replacesField(v, old ssa.Value) bool {
-	field := ssax.LoadedAddr[*ssa.FieldAddr](old)
+	// Unlike replacesField, this needs one SSA value for the owner, as resetsBefore does to rule out a finding.
+	field := ssax.LoadedAddr[*ssa.FieldAddr](op.X)
 	return field != nil && ssax.HasUse(v, func(s *ssa.Store) bool {
 		target, ok := s.Addr.(*ssa.FieldAddr)
 		return ok && target.X == field.X && target.Field == field.Field
 	})
+}
+
+// replacesField reports whether v is stored in the field that old is loaded from, however deeply that is nested.
+func replacesField(v, old ssa.Value) bool {
+	field := ssax.LoadedAddr[*ssa.FieldAddr](old)
+	return field != nil && ssax.HasUse(v, func(s *ssa.Store) bool { return isSameRead(s.Addr, field) })
 }
 
 // extendedField returns the part of the concatenation v that loads the field in which v is stored, or nil:
