@@ -96,6 +96,9 @@ func TestChangeOfLoadedRow(t *testing.T) {
 		`if Index(o.Tags, "gold") < 0 {` + tag + `}`:     verdict.ReadModifyWrite,
 		`for _, x := range o.Tags { println(x) };` + tag: verdict.Finding,
 
+		`o.Balance = lo.Sum([]int{o.Balance, 5})`:                                                verdict.Finding,
+		`o.Balance = lo.Reduce([]int{5}, func(sum, x, _ int) int { return sum + x }, o.Balance)`: verdict.Finding,
+
 		`o = &Cart{Balance: 1}; new(gorm.DB).First(o, id); o.Balance++`: verdict.ReadModifyWrite,
 		`o = &Cart{ID: o.ID, Balance: o.Balance}; o.Balance++`:          verdict.ReadModifyWrite,
 		`o.Balance = 1; o.Balance++`:                                    verdict.Idempotent,

@@ -71,8 +71,11 @@ func (lb *lineageBuilder) libraryDelta(v *ssa.Call) *ir.Lineage {
 	if !isLibraryCall(c) {
 		return nil
 	}
-	switch symbol := lb.symbolOf(c.StaticCallee()); {
+	switch symbol := ir.WithoutTypeArgs(lb.symbolOf(c.StaticCallee())); {
 	case catalog.SumFuncs.Has(symbol):
+		if terms, _ := sliceLiteral(c.Args[0]); len(terms) > 0 { // lo.Sum([]int{balance, amount})
+			return lb.delta(v, terms...)
+		}
 		return lb.delta(v, flatArgs(c)...)
 	case catalog.ProductFuncs.Has(symbol):
 		return lb.productDelta(v, c.Args...)
@@ -97,7 +100,7 @@ func accumulates(fn *ssa.Function) bool {
 	return ssax.HasUse(fn.Params[0], byOperator) || ssax.HasUse(fn.Params[0], byMethod)
 }
 
-// isSumMethod reports whether fn is named like a sum or difference, or computes one from its receiver and argument.
+// isSumMethod reports whether fn is named like a sum or difference, or computes one of two fields with the same name.
 func isSumMethod(fn *ssa.Function) bool {
 	for instr := range ssax.AllInstrs(fn) {
 		if op, ok := instr.(*ssa.BinOp); ok && (op.Op == token.ADD || op.Op == token.SUB) {
