@@ -99,6 +99,8 @@ func TestChangeOfLoadedRow(t *testing.T) {
 		`o.Balance = lo.Sum([]int{o.Balance, 5})`:                                                verdict.Finding,
 		`o.Balance = lo.Reduce([]int{5}, func(sum, x, _ int) int { return sum + x }, o.Balance)`: verdict.Finding,
 
+		`for range n { b := o.Balance; if id == "" { b = 0 }; o.Balance = b + 1 }`: verdict.Finding,
+
 		`o = &Cart{Balance: 1}; new(gorm.DB).First(o, id); o.Balance++`: verdict.ReadModifyWrite,
 		`o = &Cart{ID: o.ID, Balance: o.Balance}; o.Balance++`:          verdict.ReadModifyWrite,
 		`o.Balance = 1; o.Balance++`:                                    verdict.Idempotent,

@@ -28,7 +28,7 @@ func (lb *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 		if isCompoundAssignment(v) && isOnlyLoad(v.X) {
 			return lb.delta(v, v.X, v.Y)
 		}
-		if old := extendedField(v); old != nil && lb.mayBeOldValue(old, v) {
+		if old := extendedField(v); old != nil && mayBeOldValue(old, v) {
 			return lb.doubtfulDelta(v, old)
 		}
 	case v.Op == token.ADD, v.Op == token.SUB:

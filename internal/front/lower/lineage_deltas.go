@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -43,7 +44,7 @@ func (lb *lineageBuilder) delta(v ssa.Value, operands ...ssa.Value) *ir.Lineage 
 	delta := ir.Delta{Offset: addedConstant(v)}
 	pending := pendingDelta{operands: operands, pos: v.Pos()}
 	for i, operand := range operands {
-		if !lb.mayBeOldValue(operand, v) {
+		if !mayBeOldValue(operand, v) {
 			continue
 		}
 		field, base := ssax.LoadedField(operand)
@@ -115,15 +116,23 @@ func deltaRef(index int) *ir.Lineage {
 }
 
 // mayBeOldValue reports whether an operand of sum may still hold what was read from a store.
-func (lb *lineageBuilder) mayBeOldValue(operand, sum ssa.Value) bool {
+func mayBeOldValue(operand, sum ssa.Value) bool {
 	switch operand := operand.(type) {
 	case *ssa.Const:
 		return false
 	case *ssa.Phi:
-		isLoopCounter := len(lb.loops[operand.Block()]) > 0 && ssax.IsIncrement(sum)
-		return !isLoopCounter
+		return !ssax.IsIncrement(sum) || !isLoopCounter(operand)
 	}
 	return len(resetsBefore(operand)) == 0
+}
+
+// isLoopCounter reports whether an increment of variable flows back into it.
+func isLoopCounter(variable *ssa.Phi) bool {
+	isVariable := func(v ssa.Value) bool { return v == variable }
+	isStep := func(v ssa.Value) bool {
+		return ssax.IsIncrement(v) && defs.Find(v.(*ssa.BinOp).X, defs.Assignments, isVariable) != nil
+	}
+	return defs.Find(variable, defs.Assignments, isStep) != nil
 }
 
 // isNullWrapper reports whether t holds one nullable column, as sql.NullInt64 does.
