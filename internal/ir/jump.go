@@ -12,7 +12,7 @@ package ir
 // Each break, goto or return statement has a value of its own, above [NextRound].
 type Jump int
 
-// The jumps that are not those of a statement.
+// The jumps that are not those of a statement. Lowering relies on their order, which is that of SSA's numbers.
 const (
 	NoJump     Jump = iota // the node or branch is no part of such a loop
 	Unfinished             // the body has panicked

@@ -60,6 +60,7 @@ func lambdaEventParam(sig *types.Signature) string {
 }
 
 // selectsNotedErrors reports whether v is the address of the noted errors of a request, as in c.Errors.
+// It does not tell a read from a write.
 func (b *funcBuilder) selectsNotedErrors(v ssa.Value) bool {
 	addr, ok := v.(*ssa.FieldAddr)
 	if !ok {

@@ -46,7 +46,7 @@ func (lb *lineageBuilder) withAttemptFields(load *ssa.UnOp) *ir.Lineage {
 	if !isLocal || !isStruct {
 		return nil
 	}
-	if !slices.ContainsFunc(lb.out.Exchange.Headers, catalog.ChangesPerAttempt) {
+	if !slices.ContainsFunc(lb.out.Exchange.Headers, catalog.ChangesPerAttempt) { // recordExchange must have run
 		return nil
 	}
 	whole := lb.of(variable)
@@ -72,7 +72,8 @@ func isOnlyNondeterministic(lineage *ir.Lineage) bool {
 }
 
 // lastAssigned returns the value that the block of load has assigned to a field of the variable,
-// or nil if there is none or a call may have changed it since.
+// or nil if there is none or a call has taken the whole variable since. It misses a change by a
+// closure, or through the address of the field.
 func lastAssigned(variable *ssa.Alloc, field int, load ssa.Instruction) ssa.Value {
 	instrs := load.Block().Instrs
 	for _, instr := range slices.Backward(instrs[:slices.Index(instrs, load)]) {

@@ -177,6 +177,9 @@ func (lb *lineageBuilder) addTaggedColumn(v ssa.Value, out *ir.Lineage) {
 
 // resetsBefore returns the stores that overwrite the field that v loads on every path
 // to the load, as in x.Fee = a; x.Fee += b.
+//
+// It omits the store of an operation or of the only result of a call, since those are the forms of a
+// delta: x.Fee = x.Fee.Add(a). One of several results, as in x.Fee, err = baseFee(e), counts as a reset.
 func resetsBefore(v ssa.Value) (resets []*ssa.Store) {
 	field := ssax.LoadedAddr[*ssa.FieldAddr](v)
 	if field == nil {

@@ -22,6 +22,8 @@ import (
 //
 //	for _, id := range strings.Split(ids, ",") { ... }
 //	for id := range strings.SplitSeq(ids, ",") { ... } // as over a map[string]bool
+//
+// The SSA form of such a call is ill-typed, so it must not be built with sanity checks.
 func withPlainLoops(u *Unit) *types.Info {
 	info := u.Info
 	for node := range u.Info.Scopes { // cheaper than a walk of the syntax; each range statement has a scope
