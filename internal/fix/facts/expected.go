@@ -250,7 +250,7 @@ func (ec *errorCollector) examinesMessage(st step) bool {
 		return false
 	case n.Static == "encoding/json.Marshal", n.Static == "encoding/json/v2.Marshal": // it validates no input
 		return false
-	case catalog.ErrorPackages.Has(n.Static), n.Static == "fmt.Errorf": // it wraps another error
+	case catalog.ErrorFuncs.Has(n.Static), n.Static == "fmt.Errorf": // it wraps another error
 		return false
 	}
 	return ec.from.OfArgs(st.Func, st.Node).Has(ir.FromMessage)

@@ -69,7 +69,7 @@ const (
 	PeriodicJobs    List = "periodic-jobs"     // do the same for the job that their function argument returns
 	GroupHandlers   List = "group-handlers"    // register one of several handlers that share a subscription
 	ChangeStreams   List = "change-streams"    // are the messages that hold the changes of a table, in order for each item
-	IndirectTopics  List = "indirect-topics"   // are the libraries and options whose topics the setting "{?}" also stands for
+	IndirectTopics  List = "indirect-topics"   // are the libraries and options that name a consumer's topics apart from its subscription call
 	RecordIterators List = "record-iterators"  // go through the records of a poll, rather than another collection
 	OffsetMarks     List = "offset-marks"      // acknowledge in memory; as library.Method
 	OffsetSenders   List = "offset-senders"    // send those marks to the broker
@@ -190,7 +190,7 @@ const (
 	MissingRowErrors List = "missing-row-errors" // are those of a row that was not found
 	OutageErrors     List = "outage-errors"      // are those of a passing failure
 	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns
-	ErrorPackages    List = "error-packages"     // are the functions of package errors and its replacements
+	ErrorFuncs       List = "error-funcs"        // are the functions of package errors and its replacements
 	SingleRowReaders List = "single-row-readers" // fail if there is no row
 	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure
 	CursorErrors     List = "cursor-errors"      // return the failure of their query, and no error of their own
@@ -210,7 +210,7 @@ const (
 	Repliers         List = "repliers"           // answer the sender of a request
 )
 
-// The standard library.
+// The standard library, and general-purpose libraries that extend it.
 const (
 	MemoryQueues       List = "memory-queues"       // keep a value for other code to take
 	ReflectiveCalls    List = "reflective-calls"    // call the function that their receiver holds
@@ -253,6 +253,9 @@ var lists = sync.OnceValue(func() map[List][]listItem {
 			text, anyEnd := strings.CutSuffix(text, "...")
 			all[name] = append(all[name], listItem{text: text, anyStart: anyStart, anyEnd: anyEnd})
 		}
+	}
+	if err := p.err(); err != nil {
+		panic(err) // the file is embedded, so any test finds this
 	}
 	return all
 })

@@ -222,7 +222,7 @@ server-errors: ["...pgconn.PgError", "...pq.Error", "...pgdriver.Error", "...mys
   "...mssql.Error", "...mongo.WriteException", "...mongo.BulkWriteException", "...mongo.CommandError", "...kafka.Error", "...kafka-go.Error",
   "...kafka-go.WriteErrors", "...sarama.ProducerErrors", "...amqp.Error", "...amqp091-go.Error", "*net.OpError", "*net/url.Error",
   "...SQLState...", "...ErrorCode...", "...IntegrityViolation...", "...OrigErr..."]
-error-packages: [errors...., github.com/pkg/errors...., github.com/cockroachdb/errors...., github.com/friendsofgo/errors....,
+error-funcs: [errors...., github.com/pkg/errors...., github.com/cockroachdb/errors...., github.com/friendsofgo/errors....,
   emperror.dev/errors...., golang.org/x/xerrors....]
 single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
   "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
@@ -295,7 +295,7 @@ call-generators: [github.com/google/wire]
 state-machines: ["...looplab/fsm....", "...qmuntal/stateless...."]
 metric-name-parts: [Namespace, Subsystem, Name]
 
-# The standard library.
+# The standard library, and general-purpose libraries that extend it.
 plain-iterators: [bytes, maps, reflect, slices, strings]
 memory-queues: ["(*container/list.List).PushBack", "(*container/list.List).PushFront", container/heap.Push]
 reflective-calls: ["(reflect.Value).Call"]
