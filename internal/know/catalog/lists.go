@@ -9,12 +9,24 @@ import (
 
 // A List is a set of names in lists.yaml. It states a property of whole brokers and libraries,
 // or of functions that have no entry.
+//
+// A name matches only in the form that its list takes. That is a bare name, as of a broker, library,
+// type, field or method, unless the comment of the list ends with one of these:
+//
+//	(package)   database/sql        an import path
+//	(qualified) sync.Map.Load       an import path, any type, and a name
+//	(func)      (*sync.Mutex).Lock  a function as SSA prints it
+//	(origin)    slices.Clone        the same without type arguments
+//	(library)   sarama.MarkMessage  a library of the catalog, and a function or method
+//	(text)      ch.QueueBind        a callee as it is written in the source
+//
+// SSA prints type arguments, so a generic item of a (func) list needs an open end: "slices.Clone[...".
 type List string
 
 // Brokers.
 const (
 	PartitionedLogs     List = "partitioned-logs"     // keep the order of the messages of one key, even in a replay
-	JobRunners          List = "job-runners"          // are the brokers and subscribers whose messages ask for work
+	JobRunners          List = "job-runners"          // are the brokers and subscribers whose messages ask for work (bare or func)
 	WorkflowEngines     List = "workflow-engines"     // run activities in the order of a workflow
 	OffsetBrokers       List = "offset-brokers"       // have no acknowledgement but the commit of an offset
 	SessionBrokers      List = "session-brokers"      // pass the messages of any subscription to the handlers of the client
@@ -29,16 +41,16 @@ const (
 
 // Web frameworks and Lambda.
 const (
-	PendingStatuses   List = "pending-statuses"   // set a status that a later call replaces
-	FinalStatuses     List = "final-statuses"     // send their status at once, unless they are PendingStatuses
-	StatusReaders     List = "status-readers"     // are named like a response, but only inspect it
-	ErrorNotes        List = "error-notes"        // set no status, and leave a failure to middleware
-	NotingHandlers    List = "noting-handlers"    // are the types of that middleware
-	NotingRouters     List = "noting-routers"     // create a router that has none which answers such a failure
-	PassiveMiddleware List = "passive-middleware" // are the packages whose middleware does not answer it
-	LateUseRouters    List = "late-use-routers"   // apply the middleware of Use to earlier routes too
-	StatusRouters     List = "status-routers"     // answer a nil error with 2xx, unless the result has a Status
-	RPCRouters        List = "rpc-routers"        // answer a nil error with 200
+	PendingStatuses   List = "pending-statuses"   // set a status that a later call replaces (func)
+	FinalStatuses     List = "final-statuses"     // send their status at once, unless they are PendingStatuses (func)
+	StatusReaders     List = "status-readers"     // are named like a response, but only inspect it (func)
+	ErrorNotes        List = "error-notes"        // set no status, and leave a failure to middleware (func)
+	NotingHandlers    List = "noting-handlers"    // are the types of that middleware (qualified)
+	NotingRouters     List = "noting-routers"     // create a router that has none which answers such a failure (func)
+	PassiveMiddleware List = "passive-middleware" // are the packages whose middleware does not answer it (package)
+	LateUseRouters    List = "late-use-routers"   // apply the middleware of Use to earlier routes too (qualified)
+	StatusRouters     List = "status-routers"     // answer a nil error with 2xx, unless the result has a Status (func)
+	RPCRouters        List = "rpc-routers"        // answer a nil error with 200 (func)
 	HeaderMaps        List = "header-maps"        // are the names of the maps that hold the headers of a request
 	GatewayFields     List = "gateway-fields"     // mark a struct with a Body as a gateway's request to Lambda
 	SyncEvents        List = "sync-events"        // are the other events of Lambda whose caller waits for the answer
@@ -52,7 +64,7 @@ const (
 	BodyFields      List = "body-fields"       // expose the body of a message
 	KeyFields       List = "key-fields"        // expose its ordering key
 	HeaderFields    List = "header-fields"     // expose its headers
-	ReceivedTypes   List = "received-types"    // are the types that hold a received message
+	ReceivedTypes   List = "received-types"    // are the types that hold a received message (qualified)
 	SourceFields    List = "source-fields"     // name the topic or exchange on which it arrived
 	TopicOptions    List = "topic-options"     // are the paths of the options that are a whole destination
 	OptionLists     List = "option-lists"      // hold a struct of further options for each topic
@@ -64,29 +76,29 @@ const (
 	ConsumedTopics  List = "consumed-topics"   // are the options that name what a client consumes
 	ProducedTopics  List = "produced-topics"   // are the options that name where a client publishes
 	QueueNamers     List = "queue-namers"      // let the broker name a queue that is declared without a name
-	RouteDeclarers  List = "route-declarers"   // are the calls, as written, that declare an exchange or binding
-	TaskSchedulers  List = "task-schedulers"   // make a job library publish periodically
-	PeriodicJobs    List = "periodic-jobs"     // do the same for the job that their function argument returns
-	GroupHandlers   List = "group-handlers"    // register one of several handlers that share a subscription
+	RouteDeclarers  List = "route-declarers"   // are the calls, as written, that declare an exchange or binding (text)
+	TaskSchedulers  List = "task-schedulers"   // make a job library publish periodically (func)
+	PeriodicJobs    List = "periodic-jobs"     // do the same for the job that their function argument returns (func)
+	GroupHandlers   List = "group-handlers"    // register one of several handlers that share a subscription (func)
 	ChangeStreams   List = "change-streams"    // are the messages that hold the changes of a table, in order for each item
 	IndirectTopics  List = "indirect-topics"   // are the libraries and options that name a consumer's topics apart from its subscription call
-	RecordIterators List = "record-iterators"  // go through the records of a poll, rather than another collection
-	OffsetMarks     List = "offset-marks"      // acknowledge in memory; as library.Method
-	OffsetSenders   List = "offset-senders"    // send those marks to the broker
+	RecordIterators List = "record-iterators"  // go through the records of a poll, rather than another collection (func)
+	OffsetMarks     List = "offset-marks"      // acknowledge in memory (library)
+	OffsetSenders   List = "offset-senders"    // send those marks to the broker (library)
 	ResumeOptions   List = "resume-options"    // make a stream start at a stored position
-	InertMethods    List = "inert-methods"     // neither send nor settle a message; as Method or library.Method
+	InertMethods    List = "inert-methods"     // neither send nor settle a message (bare or library)
 	QueueCommands   List = "queue-commands"    // are the methods of Redis clients that may do so without an entry
 )
 
 // Job queues that give each job a new ID.
 const (
-	JobIDs           List = "job-ids"            // are the fields and functions that yield the ID of the running job
-	jobQueues        List = "job-queues"         // are the packages in which every publish adds a job
-	jobEnqueuers     List = "job-enqueuers"      // are the methods that do so in others
+	JobIDs           List = "job-ids"            // are the fields and functions that yield the ID of the running job (qualified)
+	jobQueues        List = "job-queues"         // are the packages in which every publish adds a job (package)
+	jobEnqueuers     List = "job-enqueuers"      // are the methods that do so in others (qualified)
 	UniqueJobOptions List = "unique-job-options" // make a queue reject a duplicate
-	JobConstructors  List = "job-constructors"   // take the kind of a job first and its options last
-	TypedJobs        List = "typed-jobs"         // are generic types whose type argument is the kind of the job
-	JobHolders       List = "job-holders"        // are the types that hold a job that is to be enqueued
+	JobConstructors  List = "job-constructors"   // take the kind of a job first and its options last (qualified)
+	TypedJobs        List = "typed-jobs"         // are generic types whose type argument is the kind of the job (qualified)
+	JobHolders       List = "job-holders"        // are the types that hold a job that is to be enqueued (qualified)
 	DatabaseQueues   List = "database-queues"    // are the brokers that keep their jobs in the service's own database
 )
 
@@ -94,36 +106,36 @@ const (
 const (
 	conflictDetectors     List = "conflict-detectors"     // abort one of two transactions that update what both have read
 	abortingDrivers       List = "aborting-drivers"       // are for PostgreSQL, where a failed statement aborts the transaction
-	PostgresDrivers       List = "postgres-drivers"       // are the packages that connect database/sql or an ORM to PostgreSQL
-	OtherSQLDrivers       List = "other-sql-drivers"      // are those for the servers whose transactions outlast a failed statement
+	PostgresDrivers       List = "postgres-drivers"       // are the packages that connect database/sql or an ORM to PostgreSQL (package)
+	OtherSQLDrivers       List = "other-sql-drivers"      // are those for the servers whose transactions outlast a failed statement (package)
 	Connections           List = "connections"            // are the names of the types whose statements join the transaction begun on them
 	SerializableLibraries List = "serializable-libraries" // start only serializable transactions
 	ReplacingLibraries    List = "replacing-libraries"    // are for stores in which INSERT replaces the row
-	RowCopiers            List = "row-copiers"            // load rows in bulk, given a table, columns and rows; as library.Method
-	CopyRenderers         List = "copy-renderers"         // return a COPY statement for the table and columns that they take last
+	RowCopiers            List = "row-copiers"            // load rows in bulk, given a table, columns and rows (library)
+	CopyRenderers         List = "copy-renderers"         // return a COPY statement for the table and columns that they take last (func)
 	SQLRenderers          List = "sql-renderers"          // return the text and operands of a query builder
 	SquirrelDataMethods   List = "squirrel-data-methods"  // only add assignments or rows
 	PreparedStatements    List = "prepared-statements"    // are the names of the drivers' types
 	LockingClauses        List = "locking-clauses"        // are the types of clause that stand for FOR UPDATE
 	GormHooks             List = "gorm-hooks"             // receive the transaction of a write
 	BunHooks              List = "bun-hooks"              // may change the row of any write
-	GormObservers         List = "gorm-observers"         // are the plugins that only trace or measure statements
+	GormObservers         List = "gorm-observers"         // are the plugins that only trace or measure statements (package)
 	DocumentKeys          List = "document-keys"          // are the names under which a document holds its key
 	DocumentPairFields    List = "document-pair-fields"   // belong to a MongoDB key-value pair, not to its document
 	ExcludingOperators    List = "excluding-operators"    // are the MongoDB operators that exclude values by order or inequality
 	NegatingOperators     List = "negating-operators"     // are those that negate a test
-	ExpressionTypes       List = "expression-types"       // hold SQL rather than data
+	ExpressionTypes       List = "expression-types"       // hold SQL rather than data (qualified)
 	ExpressionMethods     List = "expression-methods"     // let a type of the module render SQL
 	ExpressionFuncs       List = "expression-funcs"       // make an expression of a text and its arguments
 	MutableBuilders       List = "mutable-builders"       // are the libraries whose builders change in place
-	ColumnSetters         List = "column-setters"         // take a column, and then the SQL of its value
-	ClauseTakers          List = "clause-takers"          // take clauses or assignments as values
-	EntityLoaders         List = "entity-loaders"         // load their entity, although they are no reads
-	RowInitializers       List = "row-initializers"       // fill their entity from the query if there is no row
-	ForcingSaves          List = "forcing-saves"          // ignore their condition, unless columns are selected
-	ColumnQualifiers      List = "column-qualifiers"      // put the name of the table before a column
+	ColumnSetters         List = "column-setters"         // take a column, and then the SQL of its value (library)
+	ClauseTakers          List = "clause-takers"          // take clauses or assignments as values (library)
+	EntityLoaders         List = "entity-loaders"         // load their entity, although they are no reads (library)
+	RowInitializers       List = "row-initializers"       // fill their entity from the query if there is no row (library)
+	ForcingSaves          List = "forcing-saves"          // ignore their condition, unless columns are selected (qualified)
+	ColumnQualifiers      List = "column-qualifiers"      // put the name of the table before a column (func)
 	QueryOptions          List = "query-options"          // may precede the arguments of a statement
-	NameBinders           List = "name-binders"           // resolve named placeholders before a statement runs
+	NameBinders           List = "name-binders"           // resolve named placeholders before a statement runs (library)
 	AddingOperators       List = "adding-operators"       // are the MongoDB updates that compute from the old value
 	AddingExpressions     List = "adding-expressions"     // do so in a pipeline
 	ChoosingExpressions   List = "choosing-expressions"   // let a pipeline keep the old value
@@ -131,56 +143,56 @@ const (
 	FieldTransforms       List = "field-transforms"       // merge a value into a field of a Firestore document
 	WritingCommands       List = "writing-commands"       // make a MongoDB command or aggregation write
 	WritingBuilders       List = "writing-builders"       // are the types of query that write within a WITH clause
-	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction
+	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction (library)
 	RowScanners           List = "row-scanners"           // are the methods that fail if their statement returns no row
-	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent
-	BatchBeginners        List = "batch-beginners"        // make a batch begin a transaction that outlasts it
-	PanickingWrites       List = "panicking-writes"       // panic if they fail
+	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent (library)
+	BatchBeginners        List = "batch-beginners"        // make a batch begin a transaction that outlasts it (library)
+	PanickingWrites       List = "panicking-writes"       // panic if they fail (library)
 	BoolClaims            List = "bool-claims"            // are the methods that claim a key, and whose reply holds a bool
-	IfAbsentCalls         List = "if-absent-calls"        // are the claims, as written, that answer false if their key exists
-	SessionScopes         List = "session-scopes"         // run a callback in a new session
-	TableSetters          List = "table-setters"          // replace the table of the model
-	RowReturners          List = "row-returners"          // are the writes that return the stored document
-	PoolBorrowers         List = "pool-borrowers"         // run a callback outside any transaction
-	SessionStarters       List = "session-starters"       // return a new session
+	IfAbsentCalls         List = "if-absent-calls"        // are the claims, as written, that answer false if their key exists (text)
+	SessionScopes         List = "session-scopes"         // run a callback in a new session (library)
+	TableSetters          List = "table-setters"          // replace the table of the model (library)
+	RowReturners          List = "row-returners"          // are the writes that return the stored document (library)
+	PoolBorrowers         List = "pool-borrowers"         // run a callback outside any transaction (library)
+	SessionStarters       List = "session-starters"       // return a new session (library)
 	AtomicPipelines       List = "atomic-pipelines"       // wrap Redis commands in MULTI/EXEC
 	ReplyTypes            List = "reply-types"            // hold the reply to a Redis command
 	MemberFields          List = "member-fields"          // hold the member of a sorted set
-	GoMigrations          List = "go-migrations"          // take the up and down functions of a migration last
+	GoMigrations          List = "go-migrations"          // take the up and down functions of a migration last (origin)
 	CommandSenders        List = "command-senders"        // are the methods of Redis clients that take a command as an argument
 )
 
 // Libraries without an effect on a database or broker.
 const (
-	ErrorConstructors  List = "error-constructors"  // return a new error
-	ErrorJoiners       List = "error-joiners"       // return an error if any argument is one
-	Servers            List = "servers"             // serve requests until the program ends
-	TimerStarts        List = "timer-starts"        // start a wait for the time
-	MembershipTests    List = "membership-tests"    // report whether a value is one of the given ones
-	LogFuncs           List = "log-funcs"           // only write a log
-	LogEntries         List = "log-entries"         // are the entries of chaining loggers, as in log.Fatal().Msg(text)
+	ErrorConstructors  List = "error-constructors"  // return a new error (origin)
+	ErrorJoiners       List = "error-joiners"       // return an error if any argument is one (origin)
+	Servers            List = "servers"             // serve requests until the program ends (func)
+	TimerStarts        List = "timer-starts"        // start a wait for the time (func)
+	MembershipTests    List = "membership-tests"    // report whether a value is one of the given ones (func)
+	LogFuncs           List = "log-funcs"           // only write a log (func)
+	LogEntries         List = "log-entries"         // are the entries of chaining loggers, as in log.Fatal().Msg(text) (qualified)
 	FatalLevels        List = "fatal-levels"        // start an entry that ends the goroutine
-	ExitFuncs          List = "exit-funcs"          // end the program or goroutine
+	ExitFuncs          List = "exit-funcs"          // end the program or goroutine (qualified)
 	RequestWrappers    List = "request-wrappers"    // are the names of types that hold a request and its response
-	RPCOptions         List = "rpc-options"         // are the variadic parameters that mark a remote call
-	OAuthFuncs         List = "oauth-funcs"         // are part of an OAuth login
-	InterfaceProviders List = "interface-providers" // make a container convert a constructor's results to an interface
-	ContainerClones    List = "container-clones"    // return a slice, map or iterator with the elements of their arguments
-	ContainerCopies    List = "container-copies"    // add the elements of their second argument to the first
-	StartupFrameworks  List = "startup-frameworks"  // run the functions that they are given once, as the program starts; as package.Name
-	MustFuncs          List = "must-funcs"          // panic if the argument before their message is an error or false
-	Gates              List = "gates"               // ask a limiter, semaphore, lock or breaker for permission to go on
-	GateStates         List = "gate-states"         // only tell whether it would refuse, unless they take a function
-	ProviderClients    List = "provider-clients"    // call other services, such as those that send webhooks
+	RPCOptions         List = "rpc-options"         // are the variadic parameters that mark a remote call (qualified)
+	OAuthFuncs         List = "oauth-funcs"         // are part of an OAuth login (func)
+	InterfaceProviders List = "interface-providers" // make a container convert a constructor's results to an interface (func)
+	ContainerClones    List = "container-clones"    // return a slice, map or iterator with the elements of their arguments (func)
+	ContainerCopies    List = "container-copies"    // add the elements of their second argument to the first (func)
+	StartupFrameworks  List = "startup-frameworks"  // run the functions that they are given once, as the program starts (qualified)
+	MustFuncs          List = "must-funcs"          // panic if the argument before their message is an error or false (origin)
+	Gates              List = "gates"               // ask a limiter, semaphore, lock or breaker for permission to go on (func)
+	GateStates         List = "gate-states"         // only tell whether it would refuse, unless they take a function (func)
+	ProviderClients    List = "provider-clients"    // call other services, such as those that send webhooks (func or qualified)
 	FetchMethods       List = "fetch-methods"       // are their methods that only fetch data
-	MemoryCaches       List = "memory-caches"       // are packages that keep values by key in the process
-	CacheClaims        List = "cache-claims"        // are their methods that set a key unless it is set
-	CacheReads         List = "cache-reads"         // are those that look a key up
-	CacheWrites        List = "cache-writes"        // are those that set it
-	CacheDeletes       List = "cache-deletes"       // are those that remove it
-	PlainIterators     List = "plain-iterators"     // are packages whose iterators only go through their operands
-	CallGenerators     List = "call-generators"     // generate calls of the functions that they are given
-	StateMachines      List = "state-machines"      // validate state transitions
+	MemoryCaches       List = "memory-caches"       // are packages that keep values by key in the process (package)
+	CacheClaims        List = "cache-claims"        // are their methods that set a key unless it is set (qualified)
+	CacheReads         List = "cache-reads"         // are those that look a key up (qualified)
+	CacheWrites        List = "cache-writes"        // are those that set it (qualified)
+	CacheDeletes       List = "cache-deletes"       // are those that remove it (qualified)
+	PlainIterators     List = "plain-iterators"     // are packages whose iterators only go through their operands (package)
+	CallGenerators     List = "call-generators"     // generate calls of the functions that they are given (package)
+	StateMachines      List = "state-machines"      // validate state transitions (func)
 	MetricNameParts    List = "metric-name-parts"   // are the options that form a metric's name
 )
 
@@ -189,48 +201,48 @@ const (
 	ConflictErrors   List = "conflict-errors"    // are the names, codes and texts, in lower case, of a violated key or condition
 	MissingRowErrors List = "missing-row-errors" // are those of a row that was not found
 	OutageErrors     List = "outage-errors"      // are those of a passing failure
-	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns
-	ErrorFuncs       List = "error-funcs"        // are the functions of package errors and its replacements
-	SingleRowReaders List = "single-row-readers" // fail if there is no row
-	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure
-	CursorErrors     List = "cursor-errors"      // return the failure of their query, and no error of their own
-	NextOffsetAcks   List = "next-offset-acks"   // take the offset of the next message to read
-	RowCounters      List = "row-counters"       // store a number of rows through their last argument
-	PartialRollbacks List = "partial-rollbacks"  // return to a savepoint, after which the transaction goes on
-	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command
-	PipelineRunners  List = "pipeline-runners"   // send the queued commands and return their error
-	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count
+	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns (bare or qualified)
+	ErrorFuncs       List = "error-funcs"        // are the functions of package errors and its replacements (func)
+	SingleRowReaders List = "single-row-readers" // fail if there is no row (origin)
+	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure (origin)
+	CursorErrors     List = "cursor-errors"      // return the failure of their query, and no error of their own (origin)
+	NextOffsetAcks   List = "next-offset-acks"   // take the offset of the next message to read (library)
+	RowCounters      List = "row-counters"       // store a number of rows through their last argument (origin)
+	PartialRollbacks List = "partial-rollbacks"  // return to a savepoint, after which the transaction goes on (origin)
+	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command (qualified)
+	PipelineRunners  List = "pipeline-runners"   // send the queued commands and return their error (qualified)
+	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count (origin)
 	UnrelatedAnswers List = "unrelated-answers"  // are the bools and numbers of a result that do not tell its outcome
 	AttemptFields    List = "attempt-fields"     // are the parts of an envelope that differ in a redelivery
-	DeliveryReports  List = "delivery-reports"   // are the types in which a channel tells that a publish was refused
-	SuccessReports   List = "success-reports"    // are those that it yields only for an accepted one
-	PureFuncs        List = "pure-funcs"         // do not change their arguments
-	RequeuingClosers List = "requeuing-closers"  // return the unacknowledged messages to their queue
-	ConsumerResets   List = "consumer-resets"    // make a consumer read a message again
-	Repliers         List = "repliers"           // answer the sender of a request
+	DeliveryReports  List = "delivery-reports"   // are the types in which a channel tells that a publish was refused (qualified)
+	SuccessReports   List = "success-reports"    // are those that it yields only for an accepted one (qualified)
+	PureFuncs        List = "pure-funcs"         // do not change their arguments (origin)
+	RequeuingClosers List = "requeuing-closers"  // return the unacknowledged messages to their queue (func)
+	ConsumerResets   List = "consumer-resets"    // make a consumer read a message again (text)
+	Repliers         List = "repliers"           // answer the sender of a request (func)
 )
 
 // The standard library, and general-purpose libraries that extend it.
 const (
-	MemoryQueues       List = "memory-queues"       // keep a value for other code to take
-	ReflectiveCalls    List = "reflective-calls"    // call the function that their receiver holds
-	ValueReflectors    List = "value-reflectors"    // return the reflection of their argument
-	JSONEncoders       List = "json-encoders"       // write their second operand to a stream
-	CryptoFuncs        List = "crypto-funcs"        // belong to the crypto packages
-	SecretComparers    List = "secret-comparers"    // compare two values in constant time
-	HMACFuncs          List = "hmac-funcs"          // start the computation of a signature
-	RandomReaders      List = "random-readers"      // are the variables that yield random bytes
-	ProcessLocks       List = "process-locks"       // do not exclude other processes
-	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it
+	MemoryQueues       List = "memory-queues"       // keep a value for other code to take (func)
+	ReflectiveCalls    List = "reflective-calls"    // call the function that their receiver holds (func)
+	ValueReflectors    List = "value-reflectors"    // return the reflection of their argument (qualified)
+	JSONEncoders       List = "json-encoders"       // write their second operand to a stream (func)
+	CryptoFuncs        List = "crypto-funcs"        // belong to the crypto packages (func)
+	SecretComparers    List = "secret-comparers"    // compare two values in constant time (func)
+	HMACFuncs          List = "hmac-funcs"          // start the computation of a signature (func)
+	RandomReaders      List = "random-readers"      // are the variables that yield random bytes (qualified)
+	ProcessLocks       List = "process-locks"       // do not exclude other processes (func)
+	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it (func)
 	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver
-	SocketWrites       List = "socket-writes"       // send data on a network connection
+	SocketWrites       List = "socket-writes"       // send data on a network connection (func or qualified)
 	TimeRounders       List = "time-rounders"       // are the methods of package time that lower the precision
-	SumFuncs           List = "sum-funcs"           // add up their arguments, or the elements of a list
-	ProductFuncs       List = "product-funcs"       // multiply or divide their receiver by their argument
-	FoldFuncs          List = "fold-funcs"          // take a list, a function that combines a value with an element, and the first value
-	ExtremumFuncs      List = "extremum-funcs"      // return the greatest or least of their arguments, or of a list
-	DurationFuncs      List = "duration-funcs"      // compute a time or number from the duration that they take last
-	ConnectingPackages List = "connecting-packages" // reach the network or a SQL database
+	SumFuncs           List = "sum-funcs"           // add up their arguments, or the elements of a list (origin)
+	ProductFuncs       List = "product-funcs"       // multiply or divide their receiver by their argument (origin)
+	FoldFuncs          List = "fold-funcs"          // take a list, a function that combines a value with an element, and the first value (origin)
+	ExtremumFuncs      List = "extremum-funcs"      // return the greatest or least of their arguments, or of a list (func)
+	DurationFuncs      List = "duration-funcs"      // compute a time or number from the duration that they take last (func)
+	ConnectingPackages List = "connecting-packages" // reach the network or a SQL database (package)
 	CommonStdRoots     List = "common-std-roots"    // are the packages whose interface calls are not resolved
 )
 
