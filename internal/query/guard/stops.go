@@ -20,7 +20,7 @@ import (
 //     mayDetectRepeat for a column), and
 //  4. its outcome skips the write or rolls it back (reactionTo).
 //
-// The cases in duplicates.go, claims.go and ordering.go only say what a guard looks like.
+// The cases that duplicates.go, claims.go and ordering.go apply only say what a guard looks like.
 
 // isAvoidable reports whether the contents of a message can lead it past the given block to
 // the call at:

@@ -20,7 +20,7 @@ import (
 //
 // Such a branch may detect a duplicate if it consults a store, and if the first delivery may
 // change its answer (mayDetectRepeat). Where the handler's changes are unknown, any answer may
-// change. A match is thus only a candidate, which the cases in duplicates.go grade.
+// change. A match is thus only a candidate, which the cases in duplicatebranches.go grade.
 
 // A stateFinder answers how stored state decides a branch or an error.
 type stateFinder struct {

@@ -1,0 +1,227 @@
+package guard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the duplicate guards that are a branch on a stored value:
+//
+//	if order.Status == "paid" { return nil }
+//
+// Such a branch stops a later duplicate if the handler changes the value, and a concurrent one only if
+// the value is read under a lock (duplicatelocks.go). The search in duplicates.go applies the cases.
+
+// branchOnOwnChange recognizes a branch on state that the handler is known to change:
+//
+//	if order.Status == "paid" { return nil }
+//
+// It is sound if a lock precedes it; without one, two deliveries can both pass.
+func (c *guardedCall) branchOnOwnChange() Evidence {
+	if c.floor >= Racy && !c.locked() { // without a lock, the result is at best Racy
+		return Evidence{}
+	}
+	detects := func(branch *ir.Predicate) bool {
+		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch) && c.stopsEvery(branch)
+	}
+	// Under a lock, the test is proven unless a duplicate may pass it again or miss the record.
+	if branch := c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return c.readsUnderLock(b) && detects(b) }); branch != nil {
+		isSound := func(b *ir.Predicate) bool {
+			return detects(b) && !c.mayPassAgain(b) && c.seesRecord(b, c.upper.Reads(b.From))
+		}
+		if c.graph.SkippingBranch(c.block, isSound) == nil {
+			return suspected(c.atBranch(verdict.PossibleGuard, branch))
+		}
+		return proven(c.atBranch(verdict.StoredStateCheck, branch))
+	}
+	// Any other test is racy. What remains is to choose the branch to show.
+	if branch := c.graph.SkippingBranch(c.block, detects); branch != nil {
+		repeatsUnderLock := func(b *ir.Predicate) bool {
+			n := c.testedCall(b)
+			return b != branch && n != c.Node && detects(b) && (c.fd.keepsLock(c.upper, n) || c.fd.EnclosingLock(endingIn(c.upper, n)).IsValid())
+		}
+		hasRecord := func(b *ir.Predicate) bool {
+			return detects(b) && slices.ContainsFunc(c.upper.Reads(b.From), c.changes.writesOwnTable)
+		}
+		// Before a test under a lock, the first one is only a shortcut.
+		branch = cmp.Or(c.graph.SkippingBranch(c.block, repeatsUnderLock), c.graph.SkippingBranch(c.block, hasRecord), branch)
+		found := c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
+		found.LacksRecord = !hasRecord(branch)
+		return found
+	}
+	return Evidence{}
+}
+
+// mayPassAgain reports whether a duplicate may pass branch although the first delivery has changed what it compares.
+func (c *guardedCall) mayPassAgain(branch *ir.Predicate) bool {
+	hasMessage := func(value *ir.Lineage) bool { return c.fd.tracer.At(c.upper.Path, value).Has(ir.FromMessage) }
+	switch {
+	case branch.Order != nil: // it must require a message that is strictly newer
+		order := c.requiredOrder(branch)
+		return !order.Strict || hasMessage(order.Less) && !hasMessage(order.Greater)
+	case branch.Kind != ir.TestsState:
+		return false
+	case len(branch.Consts) == 1 && !isBound(branch):
+		return c.leavesPassingState(branch)
+	case len(branch.Consts) > 0: // a limit may not be reached yet
+		return isBound(branch) && !slices.ContainsFunc(c.upper.Reads(branch.From), c.changes.setsConstant)
+	}
+	// A row that remembers only its last message forgets it when another comes in between.
+	return !isBound(branch) && c.graph.SkipsIfEqual(branch, c.block) && hasMessage(branch.From)
+}
+
+// leavesPassingState reports whether branch lets each state pass that the function stores together with
+// the call. A state that it stores instead of making the call does not stop a duplicate:
+//
+//	if status == "failed" { return nil }
+//	if soldOut { return setStatus("failed") }
+//	reserve(); setStatus("done")
+func (c *guardedCall) leavesPassingState(branch *ir.Predicate) bool {
+	reads := c.upper.Reads(branch.From)
+	if len(reads) != 1 || reads[0].Field == "" {
+		return false
+	}
+	accompanies := func(at ir.Call) bool {
+		if at.Func != c.Func || cfg.OnErrorPath([]ir.Call{at}) {
+			return false
+		}
+		return at.Node == c.Node || c.graph.Precedes(at.Node, c.Node) || c.graph.Precedes(c.Node, at.Node)
+	}
+	mayRunToo := func(chain paths.Chain) bool {
+		return !paths.OnPath(chain.Path, c.Func) || slices.ContainsFunc(chain.Path, accompanies)
+	}
+	states := c.changes.collectValues(reads[0], func(w statement) (sets []valueflow.Assignment) {
+		chains := c.changes.chainsTo(w.Call)
+		if !slices.ContainsFunc(chains, mayRunToo) { // an empty result would stand for an unknown value
+			return []valueflow.Assignment{{Unchanged: true}}
+		}
+		for _, chain := range chains {
+			if slices.ContainsFunc(chain.Path, accompanies) {
+				sets = append(sets, setsOf(w.effect, &chain)...)
+			}
+		}
+		return sets
+	})
+	skips := func(value string) bool { return (value == branch.Consts[0]) == c.graph.SkipsIfEqual(branch, c.block) }
+	return noneSkips(states, skips)
+}
+
+// requiredOrder returns the inequality that holds if branch leads to the call.
+func (c *guardedCall) requiredOrder(branch *ir.Predicate) *ir.Order {
+	return branch.Order.HoldsIf(c.graph.RequiredSide(c.graph.BlockOfBranch(branch), c.block) == 0)
+}
+
+// stopsEvery reports whether branch, once it detects duplicates, does so for every message that
+// reaches the call.
+func (c *guardedCall) stopsEvery(branch *ir.Predicate) bool {
+	// A message that names no row is not covered by the state of one.
+	selects := func(test *ir.Predicate) bool {
+		return selectsKind(test) || test.Kind == ir.TestsPresence && branch.Kind == ir.TestsState
+	}
+	switch {
+	case c.fd.checks.isCap(c.Func, branch): // below the limit, a duplicate passes
+		return false
+	case c.testsBrokenClaim(branch): // the test is no better than its claim
+		return false
+	}
+	return !c.fd.isAvoidable(c.upper, c.graph.BlockOfBranch(branch), selects)
+}
+
+// testsOwnChange reports whether the work behind branch is known to change its outcome. A
+// test for a row must skip the work if there is one, not if there is none.
+func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
+	reads := c.upper.Reads(branch.From)
+	isCheck := func(g Check) bool { return c.Func.Blocks[g.Block].If == branch }
+	switch {
+	case branch.Op != "" && isBound(branch) && c.changes.accumulatesAny(reads): // as in stock < quantity
+		return false
+	case c.testsOwner(branch, reads):
+		return false
+	case slices.ContainsFunc(c.fd.checks.WithTentative(c.Func), isCheck):
+	case testsLookupError(branch): // the work stops if the lookup fails, not if it finds a row
+		return false
+	case branch.Found == ir.SideEither && branch.Op == "": // nothing shows which side has the row
+		reads = slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool { return r.Field == "" })
+	}
+	reads = slices.DeleteFunc(slices.Clone(reads), c.changes.leaves)
+	detects := func(t *footprint) bool { return t.detectsRepeat(reads) }
+	return detects(c.changes) && c.fd.changesAfter(c.upper.Path, c.graph.BlockOfBranch(branch), detects)
+}
+
+// testsOwner reports whether branch requires a stored reference to equal a variable, which it does for
+// a duplicate too:
+//
+//	if image.UserID != e.UserID { return errForbidden }
+func (c *guardedCall) testsOwner(branch *ir.Predicate, reads []valueflow.Read) bool {
+	requiresEqual := (branch.Op == "==" || branch.Op == "!=") && !c.graph.SkipsIfEqual(branch, c.block)
+	isOther := func(r valueflow.Read) bool { return !heuristic.ReferenceColumn.Matches(r.Field) }
+	return requiresEqual && len(branch.Consts) == 0 && !slices.ContainsFunc(reads, isOther)
+}
+
+// testsKeyStore reports whether branch tests a key in a store such as Redis, or in a map
+// that the same function fills. A map that it only reads is a table of handlers or settings.
+func (c *guardedCall) testsKeyStore(branch *ir.Predicate) bool {
+	isRecord := func(x Access) bool {
+		if k := x.Node.KeyAccess; k != nil && c.fd.hasNoIdentity(x.Func, k.Key) {
+			return false
+		}
+		fills := func(y Access) bool { return y.Op != ir.KeyGet && y.SameStore(&x) }
+		return x.External && (!x.Memory || c.fd.checks.funcAccesses(c.Func.Symbol).has(fills))
+	}
+	return slices.ContainsFunc(branch.Calls, func(t ir.CallTest) bool {
+		accesses := c.fd.checks.Accesses(c.Func, c.Func.Nodes[t.Node])
+		cachesTable := slices.ContainsFunc(accesses, func(x Access) bool { return !x.External })
+		return !cachesTable && slices.ContainsFunc(accesses, isRecord)
+	})
+}
+
+// branchOnStoredState recognizes any other branch on a lookup, unless the handler is known
+// not to change its outcome:
+//
+//	if job.Stopped { return nil }
+//
+// A key in a cache or map is likely to record the message, and a lock suggests that the
+// author thought of duplicates. Otherwise the branch is no evidence.
+func (c *guardedCall) branchOnStoredState() Evidence {
+	if c.floor >= Suspected {
+		return Evidence{}
+	}
+	branch := c.fd.storedStateBranch(c.upper, c.graph, c.block, c.changes)
+	if branch == nil || c.testsBrokenClaim(branch) {
+		return Evidence{}
+	}
+	why := c.atBranch(verdict.PossibleGuard, branch)
+	switch {
+	case !c.stopsEvery(branch): // some duplicates get past it
+		return c.tested(c.testedCall(branch), Incidental, why)
+	case c.testsKeyStore(branch):
+		return suspected(why)
+	case c.testsOwnChange(branch): // see branchOnOwnChange
+		return Evidence{}
+	case !c.readsUnderLock(branch): // nothing suggests that it is meant for duplicates
+		return c.tested(c.testedCall(branch), Incidental, why)
+	}
+	return suspected(why)
+}
+
+func (c *guardedCall) atBranch(code verdict.Code, branch *ir.Predicate) verdict.Reason {
+	return code.With("in " + c.Func.Name).At(branch.Pos.Start())
+}
+
+// testedCall returns a call whose result branch tests. If the value comes from elsewhere,
+// such as a parameter, it returns the guarded call.
+func (c *guardedCall) testedCall(branch *ir.Predicate) *ir.Node {
+	for _, test := range branch.Calls {
+		if n := c.Func.Nodes[test.Node]; n != nil && n.Pos.Line > 0 {
+			return n
+		}
+	}
+	return c.Node
+}

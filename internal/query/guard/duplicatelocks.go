@@ -1,0 +1,63 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// This file decides whether a duplicate guard reads under a lock, so that a concurrent delivery waits
+// and then sees what the first one has committed. The lock must come no later than the read, and have a
+// row to hold.
+
+// readsUnderLock reports whether a lock is taken before the last store access that branch tests.
+func (c *guardedCall) readsUnderLock(branch *ir.Predicate) bool {
+	var read *ir.Node
+	for _, test := range branch.Calls {
+		if n := c.Func.Nodes[test.Node]; len(c.fd.checks.callAccesses(c.Func, n)) > 0 && (read == nil || n.ID > read.ID) {
+			read = n
+		}
+	}
+	isOwn := func(r ir.LineageRef) bool { return r.Kind != ir.RefFree && r.Kind != ir.RefParam }
+	if read == nil && len(branch.Calls) == 0 && branch.From != nil && !slices.ContainsFunc(branch.From.Refs, isOwn) {
+		return c.locked() && c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) // a caller has read the value
+	}
+	if read == nil {
+		return c.isLockedAt(c.graph.BlockOfBranch(branch))
+	}
+	return c.isLockedAt(c.graph.BlockOf(read))
+}
+
+// isLockedAt reports whether the write runs in a transaction, and a lock is taken before
+// the end of the given block. A later lock does not refresh what a test has read.
+func (c *guardedCall) isLockedAt(block int) bool {
+	if !c.locked() {
+		return false
+	}
+	locksInTime := func(n *ir.Node) bool {
+		if n.Kind != ir.NodeCall || n == c.Node {
+			return false
+		}
+		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.keepsLock(c.upper, n) && !c.locksMissingRow(n)
+	}
+	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || c.Func.Any(locksInTime)
+}
+
+// locksMissingRow reports whether n only looks the message up in an inbox. FOR UPDATE finds no row
+// to lock there for a new message.
+func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
+	accesses := c.fd.checks.callAccesses(c.Func, n)
+	if len(accesses) != 1 || !isLookup(*accesses[0]) || len(c.chain.Path) == 0 {
+		return false
+	}
+	isInbox := func(claim *Claim) bool { return claim.IsInbox && accesses[0].hasTableOf(claim.Effect) }
+	if !slices.ContainsFunc(c.fd.Claims(), isInbox) {
+		return false
+	}
+	for p := range c.fd.Protections(c.chain) {
+		if insertsFirst := p.At.Func != c.Func || c.graph.Before(p.At.Node, n); isInbox(p.Claim) && !insertsFirst {
+			return true
+		}
+	}
+	return false
+}
