@@ -28,35 +28,56 @@ func (c *guardedCall) branchOnOwnChange() Evidence {
 	if c.floor >= Racy && !c.locked() { // without a lock, the result is at best Racy
 		return Evidence{}
 	}
-	detects := func(branch *ir.Predicate) bool {
-		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch) && c.stopsEvery(branch)
-	}
-	// Under a lock, the test is proven unless a duplicate may pass it again or miss the record.
-	if branch := c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return c.readsUnderLock(b) && detects(b) }); branch != nil {
-		isSound := func(b *ir.Predicate) bool {
-			return detects(b) && !c.mayPassAgain(b) && c.seesRecord(b, c.upper.Reads(b.From))
-		}
-		if c.graph.SkippingBranch(c.block, isSound) == nil {
-			return suspected(c.atBranch(verdict.PossibleGuard, branch))
-		}
-		return proven(c.atBranch(verdict.StoredStateCheck, branch))
-	}
-	// Any other test is racy. What remains is to choose the branch to show.
-	if branch := c.graph.SkippingBranch(c.block, detects); branch != nil {
-		repeatsUnderLock := func(b *ir.Predicate) bool {
-			n := c.testedCall(b)
-			return b != branch && n != c.Node && detects(b) && (c.fd.keepsLock(c.upper, n) || c.fd.EnclosingLock(endingIn(c.upper, n)).IsValid())
-		}
-		hasRecord := func(b *ir.Predicate) bool {
-			return detects(b) && slices.ContainsFunc(c.upper.Reads(b.From), c.changes.writesOwnTable)
-		}
-		// Before a test under a lock, the first one is only a shortcut.
-		branch = cmp.Or(c.graph.SkippingBranch(c.block, repeatsUnderLock), c.graph.SkippingBranch(c.block, hasRecord), branch)
-		found := c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
-		found.LacksRecord = !hasRecord(branch)
+	if found := c.lockedBranch(); found.IsValid() {
 		return found
 	}
-	return Evidence{}
+	return c.racyBranch()
+}
+
+// detectsDuplicate reports whether branch tests what the first delivery changes, for every message.
+func (c *guardedCall) detectsDuplicate(branch *ir.Predicate) bool {
+	return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch) && c.stopsEvery(branch)
+}
+
+// lockedBranch returns evidence for a branch that detects a duplicate under a lock. It is proven
+// unless a duplicate may pass it again or miss the record.
+func (c *guardedCall) lockedBranch() Evidence {
+	detectsUnderLock := func(b *ir.Predicate) bool { return c.readsUnderLock(b) && c.detectsDuplicate(b) }
+	first := c.graph.SkippingBranch(c.block, detectsUnderLock)
+	if first == nil {
+		return Evidence{}
+	}
+	isSound := func(b *ir.Predicate) bool {
+		return c.detectsDuplicate(b) && !c.mayPassAgain(b) && c.seesRecord(b, c.upper.Reads(b.From))
+	}
+	if sound := c.graph.SkippingBranch(c.block, isSound); sound != nil {
+		return proven(c.atBranch(verdict.StoredStateCheck, first))
+	}
+	return suspected(c.atBranch(verdict.PossibleGuard, first))
+}
+
+// racyBranch returns evidence for a branch that detects a duplicate, but that two deliveries can pass
+// at once. Of several, it prefers one under some lock, for which the first is only a shortcut, and then
+// one that reads a table which the handler writes.
+func (c *guardedCall) racyBranch() Evidence {
+	first := c.graph.SkippingBranch(c.block, c.detectsDuplicate)
+	if first == nil {
+		return Evidence{}
+	}
+	repeatsUnderLock := func(b *ir.Predicate) bool {
+		n := c.testedCall(b)
+		if b == first || n == c.Node || !c.detectsDuplicate(b) {
+			return false
+		}
+		return c.fd.keepsLock(c.upper, n) || c.fd.EnclosingLock(endingIn(c.upper, n)).IsValid()
+	}
+	hasRecord := func(b *ir.Predicate) bool {
+		return c.detectsDuplicate(b) && slices.ContainsFunc(c.upper.Reads(b.From), c.changes.writesOwnTable)
+	}
+	branch := cmp.Or(c.graph.SkippingBranch(c.block, repeatsUnderLock), c.graph.SkippingBranch(c.block, hasRecord), first)
+	found := c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
+	found.LacksRecord = !hasRecord(branch)
+	return found
 }
 
 // mayPassAgain reports whether a duplicate may pass branch although the first delivery has changed what it compares.
@@ -145,6 +166,7 @@ func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
 	case c.testsOwner(branch, reads):
 		return false
 	case slices.ContainsFunc(c.fd.checks.WithTentative(c.Func), isCheck):
+		// A check is known to skip the work if it finds its row, so the two doubts below do not arise.
 	case testsLookupError(branch): // the work stops if the lookup fails, not if it finds a row
 		return false
 	case branch.Found == ir.SideEither && branch.Op == "": // nothing shows which side has the row

@@ -17,14 +17,10 @@ import (
 // See isAtomicCheck for when it is sound.
 func (c *guardedCall) checkForOwnRow() Evidence {
 	check := c.checkBefore(func(check *Check) bool {
-		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnOwnChange
-		if test := c.Func.Blocks[check.Block].If; check.Form == ir.TestsBool && len(check.Claims) == 0 && len(c.upper.Reads(test.From)) == 0 {
-			testsValue = false // a helper only says whether its query has found a row, as by err == nil
-		}
 		records := func(t *footprint) bool {
 			return slices.ContainsFunc(check.Lookups, t.writes) || slices.ContainsFunc(check.Claims, t.writes)
 		}
-		if testsValue || len(check.Lookups) == 0 || !records(c.changes) {
+		if c.testsValue(check) || len(check.Lookups) == 0 || !records(c.changes) {
 			return false
 		}
 		// A record that only other kinds of message get does not count.
@@ -41,6 +37,17 @@ func (c *guardedCall) checkForOwnRow() Evidence {
 		return suspected(atCall(verdict.PossibleGuard, check.Node))
 	}
 	return c.claimedBy(check.Node, c.isAtomicCheck(check), why)
+}
+
+// testsValue reports whether check tests a value and not just whether a row exists.
+// Such a check is left to branchOnOwnChange.
+func (c *guardedCall) testsValue(check *Check) bool {
+	if check.Form != ir.TestsBool {
+		return check.Form == ir.TestsState
+	}
+	// A bool that comes from no claim and no column only says whether a query has found a row, as err == nil does.
+	test := c.Func.Blocks[check.Block].If
+	return len(check.Claims) > 0 || len(c.upper.Reads(test.From)) > 0
 }
 
 // checkBefore returns a check that satisfies match and stops every duplicate before the call, or nil.

@@ -49,18 +49,9 @@ func (c *otherCall) provenClaim() Evidence {
 	return c.regrade(c.fd.claimOfCall(claimQuery{f: c.Func, table: c.table, least: Proven}, c.n))
 }
 
-// regrade returns what a claim by the call is worth to the write.
+// regrade returns what a claim by the call is worth to the write. Each step can only weaken it.
 func (c *otherCall) regrade(claim Evidence) Evidence {
-	if !claim.IsValid() {
-		return claim
-	}
-	precedes := runsBefore(c.n, c.Call)
-	switch {
-	case claim.Strength <= c.floor: // it can only get weaker
-		return Evidence{}
-	case !precedes && (c.autocommit || !c.maySpan(c.n)): // a later claim only helps by a rollback
-		return Evidence{}
-	case isUnknownKey(claim) && c.bypasses(c.n): // an optional insert is business data
+	if !claim.IsValid() || !c.mayProtectWrite(claim) {
 		return Evidence{}
 	}
 	if claim.clearsTable {
@@ -72,48 +63,80 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 			return Evidence{}
 		}
 	}
+	claim = c.gradeByReaction(claim)
+	if claim.Strength < Unlocked { // no transaction makes a doubtful claim certain
+		return claim
+	}
+	return c.gradeByAtomicity(claim)
+}
+
+// mayProtectWrite reports whether claim is worth grading, given its strength and where it is made.
+func (c *otherCall) mayProtectWrite(claim Evidence) bool {
+	switch {
+	case claim.Strength <= c.floor: // it can only get weaker
+		return false
+	case !runsBefore(c.n, c.Call) && (c.autocommit || !c.maySpan(c.n)): // a later claim only helps by a rollback
+		return false
+	case isUnknownKey(claim) && c.bypasses(c.n): // an optional insert is business data
+		return false
+	}
+	return true
+}
+
+// gradeByReaction weakens claim unless every duplicate makes it, and stops when it is refused.
+func (c *otherCall) gradeByReaction(claim Evidence) Evidence {
 	r := c.fd.checks.lostClaim(c.Func, c.n, claim.by, claim.below()...).reactionTo(onward(c.Call, c.chain)...)
-	if claim.by&byAbort != 0 && !c.autocommit {
+	if claim.by.hasAny(byAbort) && !c.autocommit { // the write may fail with the aborted transaction
 		r = max(r, mayStop)
 	}
 	switch {
 	case r == proceeds: // a duplicate goes on to the write, whatever the claim says
 		return Evidence{}
-	case precedes && c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind): // some kinds of message skip the claim
+	case runsBefore(c.n, c.Call) && c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind): // some kinds of message skip the claim
 		return c.tested(c.n, Incidental, atCall(verdict.PossibleGuard, c.n))
 	case r == mayStop && claim.IsSafe(): // the claim is sound, but is not known to be heeded
 		claim.Code = verdict.PossibleGuard
 		return suspected(claim.Reason)
-	case claim.Strength < Unlocked: // no transaction makes a doubtful claim certain
-		return claim
 	}
+	return claim
+}
+
+// gradeByAtomicity weakens claim unless it commits together with the write, and then stays in force.
+func (c *otherCall) gradeByAtomicity(claim Evidence) Evidence {
 	p, inTable := c.intactClaim(c.n)
 	if claim.Code == verdict.DeclaredGuard && (!inTable || p.Sharing != paths.Apart) { // its transaction may be out of sight
 		return claim
 	}
 	isAtomic := claim.Strength == Proven && !c.bypasses(c.n) && c.commitsWith(c.n)
-	// An atomic claim in a table is still in doubt if its unique key is not in the schema, its
-	// value is not traced, its row may be taken back, or its transaction may have been aborted.
-	if isAtomic && inTable && (IsClaimingInsert(p.Effect) || upsertSignal(p.Effect) != 0) && p.key() == store.KeyUnlisted {
-		claim.Code = verdict.SchemaUnresolved
-		return suspected(claim.Reason)
-	}
-	if isAtomic && inTable && c.fd.HasUntracedKey(p.Claim) {
-		claim.Code = verdict.ValueUnresolved
-		return suspected(claim.Reason)
-	}
-	if isAtomic && inTable && (c.fd.isTakenBack(p.Claim) || c.fd.leavesIndex(p.Chain, p.Effect) != ir.No) {
-		claim.Code = verdict.PossibleGuard
-		return suspected(claim.Reason)
-	}
 	if isAtomic && inTable {
-		if why := HiddenAbort(c.fd.prog, p.Chain.Path, p.Effect); why.IsValid() {
-			return suspected(why)
+		if doubt := c.doubtAboutClaim(p.Claim, claim.Reason); doubt.IsValid() {
+			return suspected(doubt)
 		}
 	}
 	found := c.claimedBy(c.n, isAtomic, claim.Reason)
-	found.CommitsFirst = found.CommitsFirst && claim.by&byItself == 0
+	// A guard that needs no test, such as a delete of the write's own rows, may leave nothing behind
+	// that would turn away the retry of a failed write.
+	if claim.by.hasAny(byItself) {
+		found.CommitsFirst = false
+	}
 	return found
+}
+
+// doubtAboutClaim returns why claim may let a duplicate pass although it is atomic with the write, or
+// no reason. why is the evidence for the claim, and supplies the position and detail.
+func (c *otherCall) doubtAboutClaim(claim *Claim, why verdict.Reason) verdict.Reason {
+	needsUniqueKey := IsClaimingInsert(claim.Effect) || upsertSignal(claim.Effect) != noSignal
+	switch {
+	case needsUniqueKey && claim.key() == store.KeyUnlisted: // the schema does not show the key
+		why.Code = verdict.SchemaUnresolved
+	case c.fd.HasUntracedKey(claim): // the key may differ between deliveries
+		why.Code = verdict.ValueUnresolved
+	case c.fd.isTakenBack(claim), c.fd.leavesIndex(claim.Chain, claim.Effect) != ir.No: // the row may no longer conflict
+		why.Code = verdict.PossibleGuard
+	default: // the transaction may have been aborted
+		return HiddenAbort(c.fd.prog, claim.Chain.Path, claim.Effect)
+	}
+	return why
 }
 
 // commitsWith reports whether the claim that n makes is known to be in the transaction of the write.
@@ -141,28 +164,44 @@ func (c *guardedCall) bypasses(guard *ir.Node) bool {
 //
 //	if e.ID != "" { first, err := inbox.Once(ctx, tx, consumer, e.ID) ... }
 //
-// No guard can tell whether such a message is a duplicate, and Do lets it through too.
+// No guard can tell whether such a message is a duplicate, and the generated inbox.Do lets it through too.
 func (c *guardedCall) claimsIfIDIsSet(n *ir.Node) bool {
-	own := slices.DeleteFunc(c.graph.Decisions(n), func(d cfg.Decision) bool { return c.graph.RequiredSide(d.Index, c.block) >= 0 })
-	if len(own) != 1 || !c.graph.Dominates(own[0].Index, c.block) {
+	alsoDecidesCall := func(d cfg.Decision) bool { return c.graph.RequiredSide(d.Index, c.block) >= 0 }
+	own := slices.DeleteFunc(c.graph.Decisions(n), alsoDecidesCall)
+	if len(own) != 1 || !c.graph.Dominates(own[0].Index, c.block) || !requiresNonEmpty(own[0]) {
 		return false
 	}
-	test := own[0].If
-	if test == nil || test.From == nil {
-		return false
-	}
-	isSetOnTrue := test.Kind == ir.TestsPresence && test.OnTrue || test.Op == "!="
-	if !test.Is(ir.TestsPresence, ir.TestsState) || len(test.Consts) > 0 || isSetOnTrue != (own[0].Side == 0) {
-		return false
-	}
-	id := operand{c.upper.Path, test.From}
+	id := operand{c.upper.Path, own[0].If.From}
 	isID := func(column rowColumn) bool { return c.fd.carries(column.operand, id) }
 	recordsID := func(claim *Claim) bool {
+		switch {
+		case !claim.IsInbox:
+			return false
+		case slices.ContainsFunc(step(claim.Chain.Path).row(), isID):
+			return true
+		}
 		// An ID that is put together from several parts of the message has no name to compare.
-		return claim.IsInbox && (slices.ContainsFunc(step(claim.Chain.Path).row(), isID) || !c.fd.carries(id, id) && strings.HasSuffix(n.Static, "/inbox.Once"))
+		return !c.fd.hasNamedInputs(id) && callsInboxOnce(n)
 	}
 	return slices.ContainsFunc(c.fd.claimIndex().byCall[n], recordsID) && c.fd.sourcesOf(id).Has(ir.FromMessage)
 }
+
+// requiresNonEmpty reports whether d takes the side on which a traced value is set, as in id != "".
+func requiresNonEmpty(d cfg.Decision) bool {
+	test := d.If
+	if test == nil || test.From == nil {
+		return false
+	}
+	if !test.Is(ir.TestsPresence, ir.TestsState) || len(test.Consts) > 0 {
+		return false
+	}
+	isSetOnTrue := test.Kind == ir.TestsPresence && test.OnTrue || test.Op == "!="
+	takesTrueSide := d.Side == 0
+	return isSetOnTrue == takesTrueSide
+}
+
+// callsInboxOnce reports whether n calls Once of the generated package inbox, which may be in any module.
+func callsInboxOnce(n *ir.Node) bool { return strings.HasSuffix(n.Static, "/inbox.Once") }
 
 // claimedBy returns evidence for a claim that the call n makes.
 func (c *guardedCall) claimedBy(n *ir.Node, isAtomic bool, why verdict.Reason) Evidence {

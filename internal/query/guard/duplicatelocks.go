@@ -47,7 +47,7 @@ func (c *guardedCall) isLockedAt(block int) bool {
 // to lock there for a new message.
 func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
 	accesses := c.fd.checks.callAccesses(c.Func, n)
-	if len(accesses) != 1 || !isLookup(*accesses[0]) || len(c.chain.Path) == 0 {
+	if len(accesses) != 1 || !isLookup(*accesses[0]) || !c.hasWrite() {
 		return false
 	}
 	isInbox := func(claim *Claim) bool { return claim.IsInbox && accesses[0].hasTableOf(claim.Effect) }

@@ -157,7 +157,8 @@ func (fd *Finder) ProvenGuard(chain *paths.Chain) Evidence {
 }
 
 // GuardedByCallers reports whether any function between a handler and f may contain
-// a duplicate guard, for any table.
+// a duplicate guard, for any table. It passes over the calls toward f that are named like a duplicate
+// check: there f is a part of the guard itself, and not work that the guard protects.
 func (fd *Finder) GuardedByCallers(f *ir.Func) bool {
 	unknown := func() bool { return false }
 	q := &duplicateQuery{fd: fd, chain: &paths.Chain{}, atomic: unknown, locked: unknown}
@@ -172,6 +173,9 @@ func (fd *Finder) GuardedByCallers(f *ir.Func) bool {
 }
 
 // A duplicateQuery is the search for the duplicate guards of the write that ends a chain.
+//
+// [Finder.GuardedByCallers] asks about no particular write. Its query has an empty chain, no table and
+// no footprint, and supports only searchFrame.
 type duplicateQuery struct {
 	fd    *Finder
 	chain *paths.Chain
@@ -193,6 +197,10 @@ type duplicateQuery struct {
 	atomic, locked func() bool
 }
 
+// hasWrite reports whether q is about a particular write.
+func (q *duplicateQuery) hasWrite() bool { return len(q.chain.Path) > 0 }
+
+// write returns the last call of the chain. It requires hasWrite.
 func (q *duplicateQuery) write() *ir.Node { return q.chain.Path[len(q.chain.Path)-1].Node }
 
 // describeWrite sets the fields of q that follow from its chain.
@@ -360,7 +368,7 @@ func (c *guardedCall) mayBeGuardedBy(n *ir.Node) bool {
 	default:
 		return false
 	}
-	if field, _ := c.fd.prog.Calls.UnwiredBy(c.Func, n); field != "" {
+	if field, _ := c.fd.prog.Calls.UnwiredBy(c.Func, n); field != "" { // n never runs, given how the program sets that field
 		return false
 	}
 	// A redelivery gets past both of these.

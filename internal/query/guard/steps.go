@@ -205,6 +205,9 @@ func (cd *code) carries(whole, part operand) bool {
 	return false
 }
 
+// hasNamedInputs reports whether the inputs of x are known by name. Otherwise nothing carries x, not even x.
+func (cd *code) hasNamedInputs(x operand) bool { return cd.carries(x, x) }
+
 // haveSameInputs reports whether x and y carry each other.
 func (cd *code) haveSameInputs(x, y operand) bool { return cd.carries(x, y) && cd.carries(y, x) }
 
@@ -226,7 +229,7 @@ func (cd *code) differ(x, y operand) bool {
 	if !fromX.IsOnlyMessage() || !fromY.IsOnlyMessage() {
 		return isClock(fromX) != isClock(fromY)
 	}
-	areNamed := x.path[0].Func == y.path[0].Func && cd.carries(x, x) && cd.carries(y, y)
+	areNamed := x.path[0].Func == y.path[0].Func && cd.hasNamedInputs(x) && cd.hasNamedInputs(y)
 	return areNamed && !cd.carries(x, y) && !cd.carries(y, x)
 }
 
