@@ -109,12 +109,7 @@ func (c claimEffect) hidesConflict() bool {
 	if c.n.Entry != nil && catalog.ForcingSaves.Has(c.n.Entry.Symbol.String()) && c.e.Entity != nil {
 		return len(c.e.Entity.Columns) == len(c.e.Entity.Primary) // another column may be unique
 	}
-	s := c.e.Statement
-	if s == nil || s.Partial || s.Conflict != sqltext.ConflictUpdate || s.Filtered {
-		return false
-	}
-	mayTell := func(column string) bool { return !slices.Contains(s.ConflictColumns, column) }
-	return len(s.Origins) > 0 && !slices.ContainsFunc(s.Origins, mayTell)
+	return isPlainUpsert(c.e) && c.e.Statement.ReturnsOnlyKey
 }
 
 // deleteOfOwnRows recognizes a delete from the table of the guarded write:
