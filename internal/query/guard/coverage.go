@@ -78,19 +78,26 @@ func decisionConcerns(f *ir.Func, d cfg.Decision, call *ir.Node) bool {
 	return graph.RequiredSide(d.Index, graph.BlockOf(call)) == d.Side
 }
 
-// selectsRowOf reports whether the condition of update requires nothing but values that insert has stored.
+// selectsRowOf reports whether update compares its row with nothing but values that insert has stored.
 func (fd *claimFinder) selectsRowOf(update, insert step) bool {
-	for _, test := range update.row() {
+	e, equalities := update.effect(), update.row()
+	switch filter := store.FilterOf(e); {
+	case filter.Unread > 0, len(filter.Comparisons) > len(equalities): // as in AND attempts > 5
+		return false
+	case e.Statement != nil && len(e.Statement.Consulted) > 0: // it also depends on another table
+		return false
+	}
+	for _, test := range equalities {
 		isStored := func(stored rowColumn) bool {
 			return stored.Name == test.Name &&
 				stored.Literal == test.Literal &&
 				slices.Equal(fd.fieldsOf(stored.operand), fd.fieldsOf(test.operand))
 		}
-		if test.Op != "=" || !slices.ContainsFunc(insert.row(), isStored) {
+		if !slices.ContainsFunc(insert.row(), isStored) {
 			return false
 		}
 	}
-	return len(update.row()) > 0
+	return len(equalities) > 0
 }
 
 // onlyMovesRow reports whether c is an update whose results are ignored, and that assigns a column that a

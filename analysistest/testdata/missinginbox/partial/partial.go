@@ -73,3 +73,25 @@ func Purses(mux *asynq.ServeMux, db *bun.DB) {
 		return err
 	})
 }
+
+// Fees takes only old rows out of the index, so a new one still stops a duplicate.
+func Fees(mux *asynq.ServeMux, db *bun.DB) {
+	mux.HandleFunc("fee", func(_ context.Context, t *asynq.Task) error {
+		reference := string(t.Payload())
+		tx, err := db.DB.Begin()
+		if err != nil {
+			return err
+		}
+		defer tx.Rollback()
+		if _, err := tx.Exec("INSERT INTO movements (reference, kind) VALUES ($1, 'fee')", reference); err != nil {
+			return err
+		}
+		if _, err := tx.Exec("UPDATE movements SET deleted_at = now() WHERE reference = $1 AND id < 1000", reference); err != nil {
+			return err
+		}
+		if _, err := tx.Exec("UPDATE purses SET balance = balance - 5 WHERE id = $1", reference); err != nil {
+			return err
+		}
+		return tx.Commit()
+	})
+}
