@@ -8,7 +8,8 @@ import "cmp"
 //	err := group.Wait()
 //
 // A goroutine is evaluated to its end where it is started. Its results are stored under names that are
-// derived from the identity of the group, and Wait reads them from there.
+// derived from the identity of the group, and Wait reads them from there. The goroutine of the subject
+// is assumed to belong to any group that the code waits for.
 
 // groupError returns the place in which a group of goroutines holds its first error.
 func groupError(group *value) *value { return newSymbol(group.id.named("error"), 0) }
@@ -23,7 +24,8 @@ func groupContext(group *value) hash { return group.id.named("context") }
 // the subject was called. Its value is the goroutineDepth of that call.
 func groupChange(group *value) hash { return group.id.named("change") }
 
-// failGroup records that a goroutine of a group has returned err.
+// failGroup records that a goroutine of a group has returned err. From the subject on, that also cancels
+// the context of the group, which can thus carry the outcome before Wait is called.
 func (s *state) failGroup(group, err *value) {
 	// Either of two errors may be the first.
 	if other := s.stored(groupError(group).id); other != nil && other.isSet() == yes && other.id != err.id {
@@ -31,6 +33,9 @@ func (s *state) failGroup(group, err *value) {
 		err.nonzero = true
 	}
 	s.store(groupError(group), err)
+	if cause := cmp.Or(s.stored(groupContext(group)), zero); s.struck && cause.isSet() != yes { // the first cause stays
+		s.alloc(groupContext(group), err)
+	}
 }
 
 // waitForGroup executes group.Wait(). It cancels the context of the group, and returns what the
