@@ -84,6 +84,8 @@ func closureIn(f *ir.Func, symbol string) (closure *ir.Value) {
 type parameter struct {
 	f     *ir.Func
 	index int
+	// inGoroutine reports whether the argument has passed through a go statement on its way to f.
+	inGoroutine bool
 }
 
 // isIn reports whether v is made from p, as an element of it is, or a closure that captures it.
@@ -99,6 +101,9 @@ func (g *Graph) runsAsTask(p parameter) bool {
 			if slices.ContainsFunc(n.Tasks(), p.isIn) { // g.Go(p)
 				return true
 			}
+			if callee := n.Dynamic.Unwrap(); p.inGoroutine && p.isIn(callee) && callee.Kind != ir.ValueField {
+				return true // go run(p), where run calls p. A field of p may hold any other function.
+			}
 			return n.Kind == ir.NodeGo && p.isIn(n.Dynamic) // go p()
 		})
 	}
@@ -106,7 +111,7 @@ func (g *Graph) runsAsTask(p parameter) bool {
 		for n := range p.f.Calls() {
 			for i, arg := range n.Args {
 				if callee := g.prog.Funcs[n.Static]; callee != nil && p.isIn(arg) {
-					next = append(next, parameter{f: callee, index: i})
+					next = append(next, parameter{f: callee, index: i, inGoroutine: p.inGoroutine || n.Kind == ir.NodeGo})
 				}
 			}
 		}

@@ -29,6 +29,24 @@ func f(i I) { i.M() }
 	}
 }
 
+func TestTasksOfHelper(t *testing.T) {
+	for start, want := range map[string]bool{
+		"go fn()":                       true,
+		"go func(f func()) { f() }(fn)": true,
+		"go run(fn)":                    true,
+		"run(fn)":                       false,
+		"go drop(fn)":                   false,
+	} {
+		p := enginetest.Build(t, `func run(f func()) { f() }; func drop(func()) {}; func reserve() {}; func charge() {}
+func all(fns ...func()) { for _, fn := range fns { `+start+` } }
+func f() { all(reserve, charge) }`)
+		call := p.Call("p.f", "all")
+		if got := slices.Contains(p.Calls.TasksOf(call.Func, call.Node), "p.charge"); got != want {
+			t.Errorf("%s: charge is a task = %v, want %v", start, got, want)
+		}
+	}
+}
+
 func TestFunctionValues(t *testing.T) {
 	for route, src := range map[string]string{
 		"parameter":     "func f(run func()) { run() }; func g() { f(target) }",
