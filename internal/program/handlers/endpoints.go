@@ -2,7 +2,6 @@ package handlers
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -128,4 +127,4 @@ func (set *Set) readsBody(f *ir.Func) bool {
 }
 
 // calleeName returns the callee of n as written, without its qualifier.
-func calleeName(n *ir.Node) string { return n.Text[strings.LastIndexByte(n.Text, '.')+1:] }
+func calleeName(n *ir.Node) string { return heuristic.Unqualified(n.Text) }

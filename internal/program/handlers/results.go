@@ -9,7 +9,7 @@ import (
 
 // This file says what a framework makes of the data that a handler returns.
 
-// A ResultUse is the meaning of the first result of a handler that returns no error.
+// A ResultUse is the meaning of the first result of a handler when its error is nil.
 type ResultUse uint8
 
 // The uses.

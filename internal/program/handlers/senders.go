@@ -42,6 +42,7 @@ func (set *Set) HasKnownSender() bool {
 }
 
 // addSender records that the webhook h is called by the sender with the given broker name.
+// It sets OnError to Skip if the senders of h repeat a request only when asked to.
 func (h *Handler) addSender(broker string) {
 	switch {
 	case broker == catalog.AnySender, broker == h.Broker: // nothing new
@@ -136,8 +137,8 @@ func genericCheck(f *ir.Func) (check senderCheck, ok bool) {
 }
 
 // checksSignature reports whether n is named like the verification of a signature. A
-// method that is only called Verify counts if an interface declares it. A call that returns
-// only data cannot report a failed check.
+// method that is only called Verify counts if an interface declares it, or its receiver is named
+// like a signature. A call that returns only data cannot report a failed check.
 func checksSignature(n *ir.Node) bool {
 	mayFail := n.ErrResult || n.BoolResult || !n.DataResult
 	if !mayFail || !heuristic.SignatureCheckFunc.Matches(n.Text) {

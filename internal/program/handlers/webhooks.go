@@ -133,6 +133,7 @@ func (set *Set) addWebhooksWrappedBy(middleware *ir.Func, check senderCheck) {
 // addVerifyingWebhooks adds the nearest functions that run a provider's verifier and have an
 // effect. It finds the endpoints of a framework whose requests and routes are not recognized.
 func (set *Set) addVerifyingWebhooks(check senderCheck) {
+	// A function that an earlier check has made a webhook must still get the sender of this one.
 	_, isInHandler := set.handlerAbove(check.in.Symbol)
 	if isInHandler && set.roots[check.in.Symbol].Discovery != ByWebhook {
 		return // the check is a part of a handler that is already known
