@@ -48,7 +48,9 @@ func isServiceMethod(f *ir.Func) bool {
 // isMiddleware reports whether f passes the request to a next handler.
 func isMiddleware(f *ir.Func) bool {
 	return f.Any(func(n *ir.Node) bool {
-		return n.Kind == ir.NodeCall && heuristic.NextHandler.Matches(calleeName(n))
+		// An iterator tells whether there is an item, as rows.Next() does, or has a method that returns it.
+		iterates := n.BoolResult || n.Recv && n.DataResult
+		return n.Kind == ir.NodeCall && !iterates && heuristic.NextHandler.Matches(calleeName(n))
 	})
 }
 

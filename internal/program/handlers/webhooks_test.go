@@ -31,6 +31,10 @@ func insert(url string) (id string) { db.Exec("INSERT INTO <<payments~webhooks>>
 func webhooks(c webkit.Context) error { return c.JSON(200, insert(c.Body())) }`,
 		"p.webhook": `
 func webhook(w http.ResponseWriter, r *http.Request) { if r.Method == "<<POST~DELETE>>" { credit(r.FormValue("id")) } }`,
+		"p.iterating": `
+var ( rows *sql.Rows; next http.Handler )
+func iterating(w http.ResponseWriter, r *http.Request) { credit(r.FormValue("id")); <<for rows.Next() {}~next.ServeHTTP(w, r)>> }
+func start() { http.HandleFunc("/webhook", iterating) }`,
 		"p.typed": `
 type input struct{ ID string }
 func typed(ctx context.Context, in *input) error { return credit(in.ID) }
