@@ -35,8 +35,8 @@ var SecretHeader = define("secret-header", Rule{
 // SessionCall recognizes a redirect or the start of a browser session.
 var SessionCall = define("session-call", Rule{
 	fold:     strings.ToLower,
-	match:    patterns{prefix("redirect"), substring("setupsession setsession newsession login signin")},
-	examples: "Redirect NewSession", counterexamples: "WriteHeader",
+	match:    patterns{prefix("redirect"), substring("setupsession setsession newsession"), word("login signin")},
+	examples: "Redirect NewSession LoginUser SignIn", counterexamples: "WriteHeader logInfo SigningSecret",
 })
 
 // NextHandler recognizes the next handler of a middleware.
