@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"path"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -183,7 +184,7 @@ func (set *Set) RespondsToWebhook(f *ir.Func) bool {
 	if !ok || h.Discovery != ByWebhook || !set.choosesResponse(f, h) {
 		return false
 	}
-	isNamed := set.hasWebhookName[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol)
+	isNamed := set.hasWebhookName[f.Symbol] || heuristic.CallbackName.Find(f.Name, path.Base(f.Package)).OK()
 	return h.Declared || h.Broker != catalog.AnySender || isNamed
 }
 
