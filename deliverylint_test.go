@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
 func must(t *testing.T, err error) {
@@ -117,4 +118,19 @@ func TestRunConcurrently(t *testing.T) {
 		})
 	}
 	wg.Wait()
+}
+
+func TestEachSiteKindHasAConstant(t *testing.T) {
+	kinds := []deliverylint.SiteKind{
+		deliverylint.SitePublish, deliverylint.SiteProducer, deliverylint.SiteAck, deliverylint.SiteWrite,
+		deliverylint.SiteDuplicateCheck, deliverylint.SiteReceive, deliverylint.SiteCall, deliverylint.SiteRelay,
+		deliverylint.SiteTable, deliverylint.SiteExternalCall, deliverylint.SiteRetry,
+	}
+	for i, kind := range kinds {
+		if want := verdict.Kind(i).String(); string(kind) != want {
+			t.Errorf("kind %d = %q, want %q", i, kind, want)
+		}
+	}
+	defer func() { _ = recover() }() // String panics beyond the last kind
+	t.Errorf("kind %q has no constant", verdict.Kind(len(kinds)).String())
 }

@@ -39,6 +39,10 @@ const (
 	SiteDuplicateCheck SiteKind = "duplicate-check" // a lookup or claim that skips duplicates
 	SiteReceive        SiteKind = "receive"         // a receive without a handler
 	SiteCall           SiteKind = "call"            // a call that may publish but was not analyzed
+	SiteRelay          SiteKind = "relay"           // the query or publish of an outbox relay
+	SiteTable          SiteKind = "table"           // a write that fills, marks or prunes an outbox or inbox
+	SiteExternalCall   SiteKind = "external-call"   // a call to another service that may be repeated
+	SiteRetry          SiteKind = "retry"           // a requeue, a retry loop, or the publish of a failed message
 )
 
 // A Verdict is a rule's conclusion about a site.
