@@ -162,6 +162,14 @@ func IsConditionalPut(e *ir.Effect, values Resolver) bool {
 	})
 }
 
+// PutsFreshKey reports whether the put e only asks for the absence of a key that is new in each run,
+// so that it never fails.
+func PutsFreshKey(e *ir.Effect, values Resolver) bool {
+	item := e.Data.Whole.Field(catalog.RequestItem)
+	key, requiresAbsence := absentKey(e.Data.Request.Condition, e.Data.Request.Aliases, values)
+	return requiresAbsence && item != nil && stabilityOfSources(values.Sources(item.Column(key))) == keyFresh
+}
+
 // HasAlternative reports whether the condition of the request e has an OR, by which a
 // conditional put may succeed although its item exists.
 func HasAlternative(e *ir.Effect, values Resolver) bool {

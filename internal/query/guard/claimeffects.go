@@ -210,6 +210,8 @@ func (c claimEffect) conditionalPut() Evidence {
 	switch resolver := anyCaller(c.fd.tracer, c.f); {
 	case !store.IsConditionalPut(c.e, resolver):
 		return Evidence{}
+	case store.PutsFreshKey(c.e, resolver): // each delivery puts an item of its own
+		return Evidence{}
 	case store.HasAlternative(c.e, resolver): // a duplicate passes "OR version <= :v"
 		return suspected(verdict.PossibleGuard.With(c.e.Table)).signalling(byError)
 	}

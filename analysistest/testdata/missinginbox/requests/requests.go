@@ -4,6 +4,7 @@ package requests
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/dynamodb"
@@ -76,6 +77,20 @@ func (w *Worker) CreditClaimed(ctx context.Context, t *asynq.Task) error {
 	return err
 }
 
+// CreditUnclaimed puts a new key in each delivery, which stops none.
+func (w *Worker) CreditUnclaimed(ctx context.Context, t *asynq.Task) error {
+	item := map[string]types.AttributeValue{"id": &types.AttributeValueMemberS{Value: rand.Text()}}
+	_, err := w.db.PutItem(ctx, &dynamodb.PutItemInput{Item: item, ConditionExpression: aws.String("attribute_not_exists(id)")})
+	if err != nil {
+		return err
+	}
+	_, err = w.db.UpdateItem(ctx, &dynamodb.UpdateItemInput{ // want no-dedupe "adds to balance"
+		Key:              key(t),
+		UpdateExpression: aws.String("ADD balance :amount"),
+	})
+	return err
+}
+
 func (w *Worker) Index(ctx context.Context, t *asynq.Task) error {
 	req := esapi.IndexRequest{Index: "chats", Body: bytes.NewReader(t.Payload())}
 	_, err := req.Do(ctx, w.search) // want no-dedupe "inserts"
@@ -97,6 +112,7 @@ func Mux(w *Worker) *asynq.ServeMux {
 	m.HandleFunc("rename", w.Rename)
 	m.HandleFunc("once", w.CreditOnce)
 	m.HandleFunc("claimed", w.CreditClaimed)
+	m.HandleFunc("unclaimed", w.CreditUnclaimed)
 	m.HandleFunc("index", w.Index)
 	m.HandleFunc("index-by-id", w.IndexByID)
 	return m
