@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -61,13 +62,28 @@ func isBrowserEndpoint(f *ir.Func) bool {
 // that waits for the result. The sender of a webhook reads only the status.
 func (set *Set) isSignedAPI(f *ir.Func) bool {
 	namesOperation := func(route string) bool { return heuristic.ResourceOperation.Matches(path.Base(route)) }
-	return slices.ContainsFunc(set.routes.posts(f.Symbol), namesOperation) || f.Any(answersWithData)
+	sendsResult := func(n *ir.Node) bool { return answersWithData(n) && !describesFailure(f, n) }
+	return slices.ContainsFunc(set.routes.posts(f.Symbol), namesOperation) || f.Any(sendsResult)
+}
+
+// describesFailure reports whether the answer n of f comes only after an error or a failure status:
+//
+//	w.WriteHeader(http.StatusBadRequest)
+//	json.NewEncoder(w).Encode(problem)
+func describesFailure(f *ir.Func, n *ir.Node) bool {
+	graph := cfg.GraphOf(f)
+	failsFirst := func(status *ir.Node) bool {
+		return status.Response == ir.ResponseError && graph.Before(status, n) && graph.Dominates(graph.BlockOf(status), graph.BlockOf(n))
+	}
+	return graph.OnErrorPath(n) || f.Any(failsFirst)
 }
 
 // answersWithData reports whether n encodes or responds with a body that is not constant:
 //
 //	json.NewEncoder(w).Encode(order)
 //	c.JSON(http.StatusOK, order)
+//
+// An encoder counts whatever it writes to, since a buffer may become the response.
 func answersWithData(n *ir.Node) bool {
 	var bodyArg int
 	switch {

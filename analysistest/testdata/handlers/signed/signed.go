@@ -39,6 +39,17 @@ func Pay(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// Settled answers with data only if it fails.
+func Settled(w http.ResponseWriter, r *http.Request) { // handler http response redeliver
+	body, _ := io.ReadAll(r.Body)
+	if !authentic(r.Header) {
+		w.WriteHeader(http.StatusUnauthorized)
+		json.NewEncoder(w).Encode(map[string]string{"refused": string(body)})
+	} else if err := credit(string(body)); err != nil {
+		json.NewEncoder(w).Encode(map[string]string{"error": err.Error()})
+	}
+}
+
 func Upload(_ http.ResponseWriter, r *http.Request) { // handler http response redeliver
 	if body, _ := io.ReadAll(r.Body); authentic(r.Header) {
 		credit(string(body))
