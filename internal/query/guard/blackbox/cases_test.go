@@ -90,6 +90,9 @@ func TestStrength(t *testing.T) {
 		{"claim for one kind", begin + `if value == "refund" {` + claim + `}`, guard.Incidental},
 		{"delete of a token", begin + `res, _ := db.Exec("DELETE FROM holds WHERE id = $1", id)` + counted, guard.Proven},
 		{"locked check", begin + fmt.Sprintf(load, "FOR UPDATE"), guard.Proven},
+		{"sound check before a weak locked one", begin + fmt.Sprintf(load, "") + `
+			var last string; db.QueryRow("SELECT note FROM orders WHERE id = $1 FOR UPDATE", id).Scan(&last); if last == value { return nil }
+			--- UPDATE orders SET total = total + 1, note = $2, status = 'paid' WHERE id = $1`, guard.Suspected},
 		{"check without a lock", begin + fmt.Sprintf(load, ""), guard.Racy},
 		{"lock after the check", begin + fmt.Sprintf(load, "") + `; db.QueryRow("SELECT 1 FROM orders WHERE id = $1 FOR UPDATE", id).Scan(new(int))`, guard.Racy},
 		{"delete in an earlier loop", begin + `for range []byte(id) { db.Exec("DELETE FROM orders WHERE id = $1", id) }`, guard.Proven},
