@@ -47,10 +47,11 @@ func (c *guardedCall) lockedBranch() Evidence {
 	if first == nil {
 		return Evidence{}
 	}
+	// The sound branch need not be the first. It too reads under a lock, since seesRecord requires one.
 	isSound := func(b *ir.Predicate) bool {
 		return c.detectsDuplicate(b) && !c.mayPassAgain(b) && c.seesRecord(b, c.upper.Reads(b.From))
 	}
-	if sound := c.graph.SkippingBranch(c.block, isSound); sound != nil {
+	if c.graph.SkippingBranch(c.block, isSound) != nil {
 		return proven(c.atBranch(verdict.StoredStateCheck, first))
 	}
 	return suspected(c.atBranch(verdict.PossibleGuard, first))
