@@ -105,7 +105,7 @@ func (tr *Tracer) sumsIn(v *flow) (out sums) {
 			}
 			seen[key] = true
 			if d := p.delta; d != nil {
-				if d.Base != nil && !slices.Contains(out.ofStored, d) && tr.query(c, d.Base).Has(ir.FromStored) {
+				if !slices.Contains(out.ofStored, d) && tr.addsToStoredField(c, d) {
 					out.ofStored = append(out.ofStored, d)
 				}
 				if !d.Others.IsEmpty() {
@@ -117,6 +117,18 @@ func (tr *Tracer) sumsIn(v *flow) (out sums) {
 	}
 	visit(v, nil, 0)
 	return out
+}
+
+// addsToStoredField reports whether d, a delta in frame c, builds on a field of stored data.
+// It is not enough that another field of the struct was loaded:
+//
+//	row := Row{ID: loaded.ID, N: 1}; row.N++
+func (tr *Tracer) addsToStoredField(c *frame, d *ir.Delta) bool {
+	if d.Base == nil || !tr.query(c, d.Base).Has(ir.FromStored) {
+		return false
+	}
+	operands := tr.query(c, d.All)
+	return operands.Has(ir.FromStored) || operands.Has(ir.FromUnknown)
 }
 
 // below returns fr with its outermost frame replaced by base, unless that is nil.
