@@ -3,7 +3,9 @@ package publishoutsidetx
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -21,16 +23,18 @@ import (
 // lossInTask returns whether the message is given up although the later effect of s has failed. inTask is
 // false if there is no task between the handler and that effect; hidesFailedEffect then has the answer.
 func (s candidate) lossInTask() (loss outcome.Answer, inTask bool) {
-	search := taskSearch{checker: s.checker, seen: map[ir.Call]bool{}}
+	search := taskSearch{checker: s.checker}
 	search.ascend(errorRoute{calls: s.Second.Path, hasOpenTask: slices.ContainsFunc(s.Second.Path, s.leavesTask)})
 	return search.loss, search.foundTask
 }
 
 // A taskSearch climbs from a failing call to the handlers that reach it. Once it has passed a task, it
 // evaluates the first function that could return the task's error, or else the outermost one.
+//
+// It follows every route, because two routes through the same caller may treat the error differently.
 type taskSearch struct {
 	*checker
-	seen      map[ir.Call]bool
+	routes    int            // how many it has followed
 	loss      outcome.Answer // the worst result of any evaluation
 	foundTask bool
 }
@@ -44,10 +48,17 @@ type errorRoute struct {
 // ascend evaluates route if that is due, and continues with the callers of its first function.
 func (t *taskSearch) ascend(route errorRoute) {
 	top := route.calls[0]
-	var callers []ir.Call
-	if !t.prog.Summary.Reach(top.Func.Symbol).Has(ir.Receives) { // otherwise it acknowledges the message itself
-		callers = t.callersInHandler(top)
+	switch {
+	case t.loss == outcome.Always: // no route can be worse
+		return
+	case !route.hasOpenTask && !cfg.Reaches(t.leavesTask, t.callersBeforeAck, top): // no task is left to evaluate
+		return
+	case t.routes >= limit.CallChains.Max(): // a route that is left out may lose the error
+		t.loss, t.foundTask = outcome.Unknown, true
+		return
 	}
+	t.routes++
+	callers := t.callersBeforeAck(top)
 	hasOpenTask := route.hasOpenTask || t.leavesTask(top)
 	if hasOpenTask && (len(callers) == 0 || canReturnTaskError(route.calls)) {
 		t.loss = max(t.loss, t.lossAfterFailure(route.calls))
@@ -55,11 +66,18 @@ func (t *taskSearch) ascend(route errorRoute) {
 		hasOpenTask = false
 	}
 	for _, caller := range callers {
-		if !t.seen[caller] {
-			t.seen[caller] = true
+		if !slices.Contains(route.calls, caller) { // a recursive call is followed once
 			t.ascend(errorRoute{calls: slices.Concat([]ir.Call{caller}, route.calls), hasOpenTask: hasOpenTask})
 		}
 	}
+}
+
+// callersBeforeAck is like callersInHandler, but returns nil if at.Func acknowledges the message itself.
+func (c *checker) callersBeforeAck(at ir.Call) []ir.Call {
+	if c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) {
+		return nil
+	}
+	return c.callersInHandler(at)
 }
 
 // canReturnTaskError reports whether the first function of path is in a position to return the error of a
