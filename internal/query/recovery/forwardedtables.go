@@ -106,7 +106,7 @@ func (ff *forwarderFinder) isAnnouncedDirectly(insert Statement) bool {
 		for _, send := range graph.PathsFrom(write.Func, graph.Publishes) {
 			publish := send.Path[0].Node
 			sharesData := publish.SharesOrigin(write.Node) || publish.UsesResultOf(write.Node)
-			if sharesData && cfg.GraphOf(write.Func).Before(write.Node, publish) && !ff.mayForward(insert, send) {
+			if sharesData && cfg.GraphOf(write.Func).Precedes(write.Node, publish) && !ff.mayForward(insert, send) {
 				return true
 			}
 		}
