@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/pacer"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -86,6 +87,7 @@ func (lw *Lowerer) buildBodies(batch []*task) {
 }
 
 func (lw *Lowerer) buildFamily(family []*task) {
+	pacer.Yield()
 	built := map[string]*ir.Func{}
 	for _, t := range family {
 		f := t.builder.out
