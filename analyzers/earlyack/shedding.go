@@ -54,13 +54,14 @@ func testsGate(f *ir.Func, block int, gate *ir.Node) bool {
 		return false
 	case guard.TestsResult(b, gate):
 		return true
-	case block != f.BlockOf(gate):
-		return false
 	case gate.TriesSend(): // a select picks its case at the end of its block
-		return true
+		return block == f.BlockOf(gate)
 	}
 	// A later call may be given the answer, as in isOpen(breaker.State()).
-	return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node > gate.ID })
+	return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool {
+		n := f.Node(t.Node)
+		return n != nil && n.UsesResultOf(gate)
+	})
 }
 
 // bypassesWork reports whether only one side of a branch leads to work, and the other may succeed.
