@@ -103,6 +103,8 @@ func TestChangeOfLoadedRow(t *testing.T) {
 
 		`o = &Cart{Balance: 1}; new(gorm.DB).First(o, id); o.Balance++`: verdict.ReadModifyWrite,
 		`o = &Cart{ID: o.ID, Balance: o.Balance}; o.Balance++`:          verdict.ReadModifyWrite,
+		`o.Balance = Index(nil, id); o.Balance += n`:                    verdict.ReadModifyWrite,
+		`o.Balance += 2; o.Balance += n`:                                verdict.Finding,
 		`o.Balance = 1; o.Balance++`:                                    verdict.Idempotent,
 	} {
 		src := `type Line struct{ Kind, Note string }
