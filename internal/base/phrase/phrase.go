@@ -16,6 +16,14 @@ func Abbreviate(names []string) string {
 	return strings.Join(names, ", ")
 }
 
+// Count returns n with a noun whose plural is regular: "1 file", "2 files".
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
 // Initial returns the first character of s, which may have several bytes.
 func Initial(s string) string {
 	_, size := utf8.DecodeRuneInString(s)

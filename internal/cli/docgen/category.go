@@ -6,6 +6,8 @@ import (
 	"go/doc/comment"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // Help documents one category, for report formats that embed help.
@@ -30,7 +32,7 @@ func (p *Page) Help(category string) (Help, error) {
 	text := printer().Text(part)
 	_, story, _ := strings.Cut(string(text), ": ")
 	return Help{
-		Summary:  capitalised(new(doc.Package).Synopsis(story)),
+		Summary:  phrase.UpperFirst(new(doc.Package).Synopsis(story)),
 		Text:     string(text),
 		Markdown: string((&Page{Name: p.Name, doc: part}).sections()),
 	}, nil
@@ -44,7 +46,7 @@ func (p *Page) Brief(category string) string {
 		return string(printer().Text(&comment.Doc{Content: introduction}))
 	}
 	_, story, _ := strings.Cut(plain(own[0].(*comment.Paragraph).Text), ": ")
-	opening := &comment.Paragraph{Text: []comment.Text{comment.Plain(capitalised(story))}}
+	opening := &comment.Paragraph{Text: []comment.Text{comment.Plain(phrase.UpperFirst(story))}}
 	blocks := slices.Concat([]comment.Block{opening}, withCode(own)[1:], correction(slices.Concat(own, introduction)))
 	return string(printer().Text(&comment.Doc{Content: blocks}))
 }

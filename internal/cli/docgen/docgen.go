@@ -11,8 +11,8 @@ import (
 	"go/token"
 	"regexp"
 	"strings"
-	"unicode"
-	"unicode/utf8"
+
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // Page is a rule's documentation.
@@ -34,7 +34,7 @@ func Parse(source string) (*Page, error) {
 		return nil, fmt.Errorf("the page of %s doesn't begin with %q", name, "Package "+name)
 	}
 	var p comment.Parser
-	return &Page{Name: name, doc: p.Parse(capitalised(text))}, nil
+	return &Page{Name: name, doc: p.Parse(phrase.UpperFirst(text))}, nil
 }
 
 // Text is the page for a terminal.
@@ -74,7 +74,7 @@ func (p *Page) sections() []byte {
 			text := string(markdown(block))
 			if name, rest, ok := strings.Cut(text, ": "); ok && section == categories && isCategory(name) {
 				fmt.Fprintf(&out, "### %s\n\n", name)
-				text = capitalised(rest)
+				text = phrase.UpperFirst(rest)
 			}
 			out.WriteString(text)
 		default:
@@ -115,9 +115,4 @@ func language(code string) string {
 
 func isCategory(name string) bool {
 	return name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz-") == ""
-}
-
-func capitalised(text string) string {
-	first, size := utf8.DecodeRuneInString(text)
-	return string(unicode.ToUpper(first)) + text[size:]
 }

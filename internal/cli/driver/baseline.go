@@ -9,6 +9,7 @@ import (
 	"io/fs"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -109,6 +110,6 @@ func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) err
 		return fmt.Errorf("-o %s: %w", b.file, err)
 	}
 	added := len(next.Entries) - (len(old.Entries) - len(gone))
-	fmt.Fprintf(env.Stderr, "%s: %s (%d new, %d gone)\n", b.file, count(len(next.Entries), "finding"), added, len(gone))
+	fmt.Fprintf(env.Stderr, "%s: %s (%d new, %d gone)\n", b.file, phrase.Count(len(next.Entries), "finding"), added, len(gone))
 	return nil
 }

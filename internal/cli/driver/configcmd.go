@@ -130,7 +130,7 @@ func (o *options) printEffect(w io.Writer, e runner.EntryEffect) {
 	case e.Required:
 		outcome = fmt.Sprintf("%d of %d places comply", e.Complying, len(e.Matches))
 	case len(e.Changes) > 0:
-		outcome = "changes " + count(len(e.Changes), "verdict")
+		outcome = "changes " + phrase.Count(len(e.Changes), "verdict")
 	case len(e.Matches) > 0:
 		outcome = "no effect on a verdict"
 	}

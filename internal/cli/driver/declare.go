@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -77,7 +78,7 @@ func runDeclare(ctx context.Context, env Env, args []string) (int, error) {
 		d.print(env.Stdout, o.options)
 	}
 	if o.check && len(list) > 0 {
-		fmt.Fprintf(env.Stderr, "deliverylint: %s; deliverylint declare -w writes them\n", count(len(list), "missing or stale declaration"))
+		fmt.Fprintf(env.Stderr, "deliverylint: %s; deliverylint declare -w writes them\n", phrase.Count(len(list), "missing or stale declaration"))
 		return exitFindings, nil
 	}
 	return exitClean, nil
@@ -146,7 +147,7 @@ func writeDeclarations(env Env, list []declaration) error {
 	if err := atomicfile.WriteAll(changed); err != nil {
 		return err
 	}
-	fmt.Fprintf(env.Stderr, "%s changed in %s\n", count(len(list), "declaration"), count(len(changed), "file"))
+	fmt.Fprintf(env.Stderr, "%s changed in %s\n", phrase.Count(len(list), "declaration"), phrase.Count(len(changed), "file"))
 	return nil
 }
 

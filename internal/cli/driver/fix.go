@@ -12,6 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 )
@@ -111,14 +112,14 @@ func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) 
 
 // printFixTotals counts a finding as fixed only if its operation is now safe.
 func printFixTotals(w io.Writer, patch *deliverylint.Patch) {
-	unproven, files := len(patch.Unproven), count(len(patch.New), "file")
+	unproven, files := len(patch.Unproven), phrase.Count(len(patch.New), "file")
 	switch fixed := len(patch.Fixed) - unproven; {
 	case fixed > 0 && unproven > 0:
-		fmt.Fprintf(w, "%s fixed and %d edited but not proven in %s\n", count(fixed, "finding"), unproven, files)
+		fmt.Fprintf(w, "%s fixed and %d edited but not proven in %s\n", phrase.Count(fixed, "finding"), unproven, files)
 	case fixed > 0:
-		fmt.Fprintf(w, "%s fixed in %s\n", count(fixed, "finding"), files)
+		fmt.Fprintf(w, "%s fixed in %s\n", phrase.Count(fixed, "finding"), files)
 	case unproven > 0:
-		fmt.Fprintf(w, "%s edited but not proven in %s\n", count(unproven, "finding"), files)
+		fmt.Fprintf(w, "%s edited but not proven in %s\n", phrase.Count(unproven, "finding"), files)
 	}
 }
 

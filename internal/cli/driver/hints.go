@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
@@ -49,13 +50,13 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	case opts.plan && onlyManual:
 		opts.say(w, "next: follow the numbered steps under each finding")
 	case repairs.safe > 0 && opts.diff:
-		opts.say(w, "next: run without -diff to fix "+count(repairs.safe, "finding"))
+		opts.say(w, "next: run without -diff to fix "+phrase.Count(repairs.safe, "finding"))
 	case repairs.safe > 0:
-		opts.say(w, "next: run with -fix to fix "+count(repairs.safe, "finding"))
+		opts.say(w, "next: run with -fix to fix "+phrase.Count(repairs.safe, "finding"))
 	case repairs.unsafe > 0:
-		opts.say(w, "next: run with -fix -unsafe-fixes -diff to preview a fix for "+count(repairs.unsafe, "finding"))
+		opts.say(w, "next: run with -fix -unsafe-fixes -diff to preview a fix for "+phrase.Count(repairs.unsafe, "finding"))
 	case repairs.manual > 0 && !opts.plan:
-		opts.say(w, "next: run with -plan to see how to repair "+count(repairs.manual, "finding"))
+		opts.say(w, "next: run with -plan to see how to repair "+phrase.Count(repairs.manual, "finding"))
 	case len(out.Findings) > 0:
 		opts.say(w, "next: follow the advice under each finding")
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
@@ -128,18 +129,18 @@ func summary(out *deliverylint.Report) string {
 	text := "no findings"
 	if n := len(out.Findings); n > 0 {
 		failures := slicex.Count(out.Findings, func(f deliverylint.Finding) bool { return f.Tier == deliverylint.TierError })
-		text = fmt.Sprintf("%s (%s, %s)", count(n, "finding"), count(failures, "error"), count(n-failures, "warning"))
+		text = fmt.Sprintf("%s (%s, %s)", phrase.Count(n, "finding"), phrase.Count(failures, "error"), phrase.Count(n-failures, "warning"))
 	}
 	switch broken := brokenPackages(out); {
 	case len(out.Errors) == 0:
-		text += " in " + count(out.Packages, "package")
+		text += " in " + phrase.Count(out.Packages, "package")
 	case broken > 0:
-		text = fmt.Sprintf("incomplete: %d of %s checked in full; %s", max(out.Packages-broken, 0), count(out.Packages, "package"), text)
+		text = fmt.Sprintf("incomplete: %d of %s checked in full; %s", max(out.Packages-broken, 0), phrase.Count(out.Packages, "package"), text)
 	default: // the problem concerns a rule, a module or the settings
 		text = "incomplete: " + text + " so far"
 	}
 	if len(out.Findings) > 1 {
-		text += ", " + count(len(out.Groups()), "decision")
+		text += ", " + phrase.Count(len(out.Groups()), "decision")
 	}
 	if out.Baselined > 0 {
 		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
@@ -148,10 +149,10 @@ func summary(out *deliverylint.Report) string {
 		text += fmt.Sprintf("; %d in unchanged code", out.Unchanged)
 	}
 	if out.Unnamed > 0 {
-		text += "; " + count(out.Unnamed, "other finding") + " not shown"
+		text += "; " + phrase.Count(out.Unnamed, "other finding") + " not shown"
 	}
 	if n := len(out.Errors); n > 0 {
-		text += fmt.Sprintf("; %s that kept code from being checked", count(n, "problem"))
+		text += fmt.Sprintf("; %s that kept code from being checked", phrase.Count(n, "problem"))
 	}
 	return text
 }
@@ -165,11 +166,4 @@ func brokenPackages(out *deliverylint.Report) int {
 		}
 	}
 	return len(dirs)
-}
-
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

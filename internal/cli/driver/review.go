@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/cli/dialog"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/reviewreport"
@@ -83,7 +84,7 @@ func runReview(ctx context.Context, env Env, args []string) (int, error) {
 	printer := reviewreport.Printer{Paths: r.Paths(), Color: env.color(), Width: env.width(), Full: r.full}
 	switch {
 	case r.prune:
-		err = r.store(env, out.Prune, count(out.Obsolete, "obsolete answer")+" deleted")
+		err = r.store(env, out.Prune, phrase.Count(out.Obsolete, "obsolete answer")+" deleted")
 	case r.given != nil:
 		var replies []review.Reply
 		if replies, err = review.Resolve(out.Questions, out.Placed, r.given); err == nil {
@@ -192,14 +193,14 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 	}
 	text := "no questions"
 	if len(out.Questions) > 0 {
-		text = count(len(out.Questions), "question")
+		text = phrase.Count(len(out.Questions), "question")
 	}
 	if out.Unread+out.Assumed > 0 {
-		text += fmt.Sprintf("; not asked: %s in code that was not understood, %d assumed harmless", count(out.Unread, "site"), out.Assumed)
+		text += fmt.Sprintf("; not asked: %s in code that was not understood, %d assumed harmless", phrase.Count(out.Unread, "site"), out.Assumed)
 	}
 	fmt.Fprintln(env.Stderr, text)
 	if out.Obsolete > 0 {
-		fmt.Fprintf(env.Stderr, "%s: deliverylint review -prune deletes those whose sites are gone or safe\n", count(out.Obsolete, "obsolete answer"))
+		fmt.Fprintf(env.Stderr, "%s: deliverylint review -prune deletes those whose sites are gone or safe\n", phrase.Count(out.Obsolete, "obsolete answer"))
 	}
 	if len(out.Questions) == 0 {
 		return nil
@@ -244,7 +245,7 @@ func (r *reviewRun) record(env Env, asked []review.Question, replies []review.Re
 	if err != nil {
 		return err
 	}
-	if err := r.store(env, edits, count(len(replies), "answer")+" stored"); err != nil || len(replies) == 0 {
+	if err := r.store(env, edits, phrase.Count(len(replies), "answer")+" stored"); err != nil || len(replies) == 0 {
 		return err
 	}
 	open, split := review.Remaining(asked, replies)

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/review"
 )
@@ -22,7 +23,7 @@ func (r *reviewRun) offerSettings(env Env, offers []review.Offer) error {
 		input = bufio.NewScanner(env.Terminal)
 	}
 	for _, o := range offers {
-		fmt.Fprintln(env.Stderr, report.Printable("for the fix of "+count(o.Findings, "finding")+", "+o.Next()))
+		fmt.Fprintln(env.Stderr, report.Printable("for the fix of "+phrase.Count(o.Findings, "finding")+", "+o.Next()))
 		if input == nil || !o.IsChoice() {
 			continue
 		}

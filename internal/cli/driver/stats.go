@@ -33,7 +33,7 @@ func printStats(w io.Writer, s deliverylint.Stats, sites []deliverylint.Site) {
 	if len(skipped) == 0 {
 		fmt.Fprintln(w, "given up on:        no function")
 	} else {
-		fmt.Fprintf(w, "given up on:        %s on some paths\n", count(len(skipped), "function"))
+		fmt.Fprintf(w, "given up on:        %s on some paths\n", phrase.Count(len(skipped), "function"))
 	}
 	for _, l := range s.Limits {
 		fmt.Fprintf(w, "limit reached:      %s (%d) in %s\n", l.Name, l.Max, phrase.Abbreviate(l.Functions))

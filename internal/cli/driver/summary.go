@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 )
@@ -57,7 +58,7 @@ func isUnresolved(s deliverylint.Site) bool {
 func describeOmissions(opts options, out *deliverylint.Report) string {
 	text := report.Withheld(out, opts.Paths())
 	if n := report.CountOpenPlaces(out).NotChecked(); n > 0 {
-		text += "; " + count(n, "place") + " not checked"
+		text += "; " + phrase.Count(n, "place") + " not checked"
 		if !opts.unknown {
 			text += " (see -unknown)"
 		}
@@ -91,7 +92,7 @@ func describeTotals(out *deliverylint.Report) string {
 	if out.Publishes == 1 {
 		publishes = "1 publish"
 	}
-	text := fmt.Sprintf("%s, %s; sites: %s", publishes, count(out.Handlers, "handler"), deliverylint.Count(out.Sites))
+	text := fmt.Sprintf("%s, %s; sites: %s", publishes, phrase.Count(out.Handlers, "handler"), deliverylint.Count(out.Sites))
 	isHidden := func(s deliverylint.Site) bool { return s.Suppressed && s.Verdict != deliverylint.VerdictSafe }
 	if n := slicex.Count(out.Sites, isHidden); n > 0 {
 		text += fmt.Sprintf("; %d suppressed", n)
@@ -106,7 +107,7 @@ func describeOpen(places report.OpenPlaces) string {
 	var parts []string
 	add := func(n int, text string) {
 		if n > 0 {
-			parts = append(parts, count(n, "place")+" "+text)
+			parts = append(parts, phrase.Count(n, "place")+" "+text)
 		}
 	}
 	notChecked := "not checked"

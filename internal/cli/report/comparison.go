@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
@@ -36,7 +37,7 @@ func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) string {
 		text = "nothing analyzed: no module changed since " + base
 	}
 	if n := len(r.Unrepaired); n > 0 {
-		text = plural(n, "named finding") + " not repaired; " + text
+		text = phrase.Count(n, "named finding") + " not repaired; " + text
 	}
 	if len(r.Errors) > 0 { // it must not begin like a pass
 		text = "incomplete: " + text

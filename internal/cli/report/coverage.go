@@ -102,19 +102,19 @@ func shownPlaces(r *deliverylint.Report) map[token.Position]bool {
 // Each starts with a semicolon, as in "; 2 warnings hidden by -tier".
 func Withheld(r *deliverylint.Report, paths relpath.Paths) (text string) {
 	if r.BelowTier > 0 {
-		text += "; " + plural(r.BelowTier, "warning") + " hidden by -tier"
+		text += "; " + phrase.Count(r.BelowTier, "warning") + " hidden by -tier"
 	}
 	if n := len(r.Unreached); n > 0 {
 		fileAndLine := textWriter{opts: Options{Paths: paths}}.line
 		places := slices.Compact(slicex.Map(r.Unreached, fileAndLine))
-		text += fmt.Sprintf("; %s in code that no main reaches (%s)", plural(n, "finding"), phrase.Abbreviate(places))
+		text += fmt.Sprintf("; %s in code that no main reaches (%s)", phrase.Count(n, "finding"), phrase.Abbreviate(places))
 	}
 	if n := len(r.Unbuilt); n > 0 {
 		files := slicex.Map(r.Unbuilt, func(f deliverylint.UnbuiltFile) string {
 			return paths.Show(f.File) + " needs " + f.Constraint
 		})
 		text += fmt.Sprintf("; %s behind build tags not read (%s)",
-			plural(n, "file"), Printable(phrase.Abbreviate(files)))
+			phrase.Count(n, "file"), Printable(phrase.Abbreviate(files)))
 	}
 	return text
 }

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -144,7 +145,7 @@ func (t textWriter) receivers(f *deliverylint.Finding) []string {
 			break
 		}
 		if i == maxConsumers && !t.opts.Full {
-			parts = append(parts, plural(len(f.Consumers)-i, "more handler"))
+			parts = append(parts, phrase.Count(len(f.Consumers)-i, "more handler"))
 			break
 		}
 		part := fmt.Sprintf("%s (%s)", closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
@@ -164,13 +165,6 @@ var (
 // hasConstantText reports whether a topic has a word outside its unknown parts.
 func hasConstantText(topic string) bool {
 	return strings.ContainsFunc(unknownPart.ReplaceAllString(topic, ""), unicode.IsLetter)
-}
-
-func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // addOthers lists the further findings of a group. Those of another rule are another bug,
@@ -234,7 +228,7 @@ func (e *entry) addAcceptance(withWider bool) {
 func (t textWriter) instruction(a deliverylint.Acceptance) string {
 	count := ""
 	if a.Findings > 1 {
-		count = " (" + plural(a.Findings, "finding") + ")"
+		count = " (" + phrase.Count(a.Findings, "finding") + ")"
 	}
 	return fmt.Sprintf("if %s%s, %s:", a.Condition, count, t.whereToPaste(a.Places))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // maxErrors bounds the errors that follow the findings, which they would otherwise bury.
@@ -34,7 +35,7 @@ func (t textWriter) writeErrors(w io.Writer, list []deliverylint.Error) {
 		}
 		text := t.problem(g[0])
 		if len(g) > 1 {
-			text += "; the same for " + plural(len(g)-1, "more import") + " of that module"
+			text += "; the same for " + phrase.Count(len(g)-1, "more import") + " of that module"
 		}
 		fmt.Fprintln(w, printableLines(text))
 	}

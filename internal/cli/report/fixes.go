@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -25,7 +26,7 @@ func (t textWriter) preview(f *deliverylint.Finding) []string {
 	}
 	p := fix.Preview
 	if p.Added+p.Removed > maxPreview || len(fix.Creates) > 0 {
-		size := fmt.Sprintf("the edit adds %s and removes %d in %s", plural(p.Added, "line"), p.Removed, plural(p.Files, "file"))
+		size := fmt.Sprintf("the edit adds %s and removes %d in %s", phrase.Count(p.Added, "line"), p.Removed, phrase.Count(p.Files, "file"))
 		if p.NeedsMigration {
 			size += ", and adds a migration"
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -184,7 +185,7 @@ func escapeProperty(s string) string {
 
 // others counts the findings of a group after the first, and says what they have in common with it.
 func others(group []deliverylint.Finding) string {
-	return plural(len(group)-1, "more finding") + " " + Printable(shared(group[0].Group))
+	return phrase.Count(len(group)-1, "more finding") + " " + Printable(shared(group[0].Group))
 }
 
 func shared(g deliverylint.Group) string {

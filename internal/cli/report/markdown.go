@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // markdownWriter writes a short summary for a pull request. Text from the user's code
@@ -28,7 +29,7 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		items = append(items, remark{pos: token.Position{Filename: p.File, Line: p.Line}, label: "not checked", message: p.Message})
 	}
 	items = slices.Concat(items, omissions(r), remarks(r))
-	summary := "Result: " + plural(len(r.Findings), "finding")
+	summary := "Result: " + phrase.Count(len(r.Findings), "finding")
 	if old := oldFindings(r); len(old) > 0 {
 		summary += " (not listed: " + strings.Join(old, ", ") + ")"
 	}

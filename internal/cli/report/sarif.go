@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
@@ -67,7 +68,7 @@ func numeric(version string) string {
 func camel(name string) string {
 	var b strings.Builder
 	for _, word := range strings.FieldsFunc(name, func(r rune) bool { return r == '/' || r == '-' }) {
-		b.WriteString(strings.ToUpper(word[:1]) + word[1:])
+		b.WriteString(phrase.UpperFirst(word))
 	}
 	return b.String()
 }

@@ -3,6 +3,8 @@ package finding
 import (
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // A FixRoute leads to the fix of a finding that lacks only scaffolds and settings.
@@ -61,7 +63,7 @@ func (f *Fact) Hint() string {
 		text = "Candidates: " + strings.Join(f.Candidates, ", ") + ". " + text
 	}
 	if f.Cost != "" {
-		text = strings.TrimSpace(text) + " " + strings.ToUpper(f.Cost[:1]) + f.Cost[1:] + "."
+		text = strings.TrimSpace(text) + " " + phrase.UpperFirst(f.Cost) + "."
 	}
 	return strings.TrimSpace(text)
 }
