@@ -143,16 +143,7 @@ func (p *Package) mayImport(pkg *types.Package) bool {
 
 // IsPartOf reports whether pkg is p, or imports it directly or indirectly.
 func (p *Package) IsPartOf(pkg *types.Package) bool {
-	seen := map[*types.Package]bool{}
-	var needs func(from *types.Package) bool
-	needs = func(from *types.Package) bool {
-		if seen[from] {
-			return false
-		}
-		seen[from] = true
-		return from.Path() == p.Types.Path() || slices.ContainsFunc(from.Imports(), needs)
-	}
-	return needs(pkg)
+	return pkg.Path() == p.Types.Path() || findDependency(pkg, p.Types.Path(), map[*types.Package]bool{}) != nil
 }
 
 // IsHidden reports whether importPath is internal to a tree that does not contain p.
