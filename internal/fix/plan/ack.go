@@ -52,7 +52,8 @@ func (p *planner) redeliver() {
 }
 
 // settlingCall returns the index of the innermost call whose function decides about a failure. That function
-// settles the message, or is a goroutine, which must do so unless it takes a response.
+// settles the message, or runs as a goroutine and so cannot return an error. The goroutine of an HTTP handler
+// does not count, since only the handler can answer the request.
 func settlingCall(calls []facts.Frame, how facts.Settling) int {
 	for i := len(calls) - 1; i > 0; i-- {
 		settlesInGoroutine := calls[i-1].IsGo() && how != facts.ByResponse
@@ -105,27 +106,32 @@ func (p *planner) isDetachedAfterChange(late *facts.Operation) bool {
 	})
 }
 
-// mayHideRetry reports whether op leaves a mark that the handler looks for, and later work can fail without undoing it.
+// mayHideRetry reports whether op leaves a mark that outlasts a failure of the finding's call, and at which
+// a redelivery may stop.
 func (p *planner) mayHideRetry(op *facts.Operation) bool {
+	// The last operation of the call stands for all: a return that skips an earlier one skips it too,
+	// and it is the most likely to follow the commit of op.
+	lastFailing := p.ops.Of(facts.Work | facts.TableRead).Where(func(other *facts.Operation) bool {
+		return op.Precedes(other) && other.IsBelow(p.f.Pos)
+	}).Last()
+	// Of the earlier reads of its table, the nearest is taken to be about the row of op.
 	reads := p.ops.Of(facts.TableRead).Where(op.HasTableOf)
 	lookup := reads.Where(func(read *facts.Operation) bool { return read.Precedes(op) }).Last()
-	later := p.ops.Of(facts.Work | facts.TableRead).Where(func(later *facts.Operation) bool {
-		return op.Precedes(later) && (p.f.Category != category.OnFailure || later.IsBelow(p.f.Pos))
-	}).Last()
 	switch {
-	case later == nil, op.CommitsWith(later):
-		return false
+	case lastFailing == nil, op.CommitsWith(lastFailing):
+		return false // no failure leaves the mark behind
 	case op.Inserts() && slices.ContainsFunc(reads.Where(op.Precedes), followsError):
-		return true // it asks whether the insert has met a duplicate
-	case op.GatesByRowCount(later):
-		return true
-	case op.Claims() && op.Stops(later):
-		return true
+		return true // if insert(id) != nil && exists(id) { return nil }
+	case op.GatesByRowCount(lastFailing):
+		return true // if rows := markPaidIfOpen(id); rows == 0 { return nil }
+	case op.Claims() && op.Stops(lastFailing):
+		return true // if !insertIfAbsent(id) { return nil }
 	case lookup == nil:
-		return false
+		return false // the other shapes start with a read
+	case op.Inserts() && lookup.Stops(lastFailing):
+		return true // if exists(id) { return nil }; insert(id)
 	}
-	stopsAtOwnRow := op.Inserts() && lookup.Stops(later)
-	return stopsAtOwnRow || isTestedState(op)
+	return isTestedState(op) // if order.Status == "paid" { return nil }; markPaid(order)
 }
 
 // failureHandling chooses what the handler does when work fails.

@@ -69,7 +69,7 @@ func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 	case body != "":
 		return annotate(body+"\nON CONFLICT ("+key+") DO NOTHING"+tail,
 			"The unique index must exist first. Repeat any expression or WHERE of it in this clause.")
-	default:
+	default: // a Create of gorm
 		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") }) +
 			"\n// If the row has associations, Omit them here, and create them only for a new row, in the same transaction."
 	}
