@@ -70,14 +70,14 @@ func (p *planner) overwritten(write *facts.Operation) facts.SetColumn {
 	return facts.SetColumn{Name: o.Column}
 }
 
-// storedVersion returns the column in which the write stores v today, if any.
+// storedVersion returns the column in which the write stores v today, if any. It must have the name of v:
+// another copied column, such as updated_at or schema_version, may hold another field of the message.
 func (p *planner) storedVersion(v facts.Version) (string, bool) {
 	if p.f.Overwrite == nil || v.Text == "" || p.f.Category != category.Unguarded {
 		return "", false
 	}
 	for _, column := range p.f.Overwrite.Copied {
-		hasSameName := heuristic.NormalizeColumn(column) == heuristic.NormalizeColumn(heuristic.Unqualified(v.Text))
-		if hasSameName || !edit.IsTime(v.Type) && heuristic.VersionColumn.Matches(column) {
+		if heuristic.NormalizeColumn(column) == heuristic.NormalizeColumn(heuristic.Unqualified(v.Text)) {
 			return columnName(column), true
 		}
 	}
