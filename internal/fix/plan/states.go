@@ -91,7 +91,7 @@ func statusTest(op *facts.Operation, state facts.SetColumn) (source string, pos 
 			return row != nil && columnName(x.Sel.Name) == columnName(state.Name) &&
 				heuristic.EntityName(heuristic.Unqualified(edit.TypeName(row))) == heuristic.EntityName(op.Table)
 		}
-		for _, stmt := range s.Ahead() {
+		for _, stmt := range slices.Backward(s.Ahead()) {
 			if test, ok := stmt.(*ast.IfStmt); ok &&
 				edit.FinalReturn(test.Body.List) != nil && edit.Contains(test.Cond, readsState) {
 				return types.ExprString(test.Cond), s.Fset.Position(test.Pos())
