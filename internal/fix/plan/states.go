@@ -53,7 +53,7 @@ func (p *planner) definition(op *facts.Operation, column string) (def sqltext.Co
 func (p *planner) statesOf(op *facts.Operation, c facts.SetColumn) (states []string) {
 	def, _ := p.definition(op, c.Name)
 	states = slices.Concat([]string{def.Literal}, def.Values, c.Values, op.OtherValues(c))
-	if o := p.f.Overwrite; o != nil {
+	if o := p.f.Overwrite; o != nil && c.Name == p.overwritten(op).Name {
 		states = append(states, o.Known...)
 	}
 	return distinct(states)
