@@ -110,5 +110,6 @@ func (p *planner) mayBeNull(op *facts.Operation, column string) bool {
 // setsRunning reports whether op sets one constant state, which says that work is in progress.
 func setsRunning(op *facts.Operation) bool {
 	state, _ := stateOf(op)
-	return len(state.Values) == 1 && heuristic.StageOf(state.Values[0]) == heuristic.StageRunning
+	values := distinct(state.Values)
+	return len(values) == 1 && heuristic.StageOf(values[0]) == heuristic.StageRunning
 }
