@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -246,11 +247,34 @@ func (p *Program) usesSystem(st step) bool {
 	case strings.HasPrefix(symbol, "os."), strings.HasPrefix(symbol, "os/exec."):
 		return !strings.HasPrefix(name, "Read")
 	case strings.HasPrefix(name, "Write"), strings.HasPrefix(name, "Fprint"), name == "Encode":
-		// A buffer or a hash that the function has made ends with the message.
-		isOwn := len(n.Args) > 0 && n.Args[0] != nil && n.Args[0].Unwrap().Kind == ir.ValueCall
-		return !isOwn && !strings.HasPrefix(symbol, "bytes.") && !strings.HasPrefix(symbol, "strings.")
+		isBuffer := strings.HasPrefix(symbol, "bytes.") || strings.HasPrefix(symbol, "strings.")
+		return !isBuffer && !p.hasOwnWriter(st.Call)
 	}
 	return false
+}
+
+// memoryWriter matches the constructors of buffers and hashes in the standard library.
+var memoryWriter = regexp.MustCompile(`^(bytes|hash/\w+|crypto/(hmac|md5|sha\d+))\.New`)
+
+// hasOwnWriter reports whether the receiver or first argument of c is a writer that its function has made,
+// and that leaves nothing for the next attempt. A wrapper is judged by what it wraps:
+//
+//	sha256.New().Write(body)            // true
+//	json.NewEncoder(s.ledger).Encode(e) // false
+func (p *Program) hasOwnWriter(c ir.Call) bool {
+	if len(c.Node.Args) == 0 {
+		return false
+	}
+	writer := c.Node.Args[0].Unwrap()
+	if writer == nil || writer.Kind != ir.ValueCall {
+		return false
+	}
+	constructor := ir.Call{Func: c.Func, Node: c.Func.Nodes[writer.Index]}
+	symbol := calleeSymbol(constructor.Node)
+	if name := heuristic.Unqualified(symbol); name == "NewEncoder" || name == "NewWriter" {
+		return p.printsHarmlessly(constructor) || p.hasOwnWriter(constructor)
+	}
+	return memoryWriter.MatchString(symbol)
 }
 
 // printsHarmlessly reports whether the first argument of c is standard output or error, or the address

@@ -25,6 +25,7 @@ func store(e Event, n int) error { _, err := db.Exec("UPDATE accounts SET cents 
 func add(e Event) error { _, err := db.Exec("UPDATE accounts SET cents = cents + $2 WHERE id = $1", e.ID, e.Cents); return err }
 func free(e Event) error { _, err := db.Exec("DELETE FROM holds WHERE id = $1", e.ID); return err }
 func insert(e Event) error { _, err := db.Exec("INSERT INTO seats (id) VALUES ($1)", e.ID); return err }
+func NewWriter(w any) interface{ Write([]byte) (int, error) }
 func migrate() { db.Exec(schema) }
 
 //deliverylint:handler broker=river ack=return on-error=redeliver message=0
@@ -82,6 +83,7 @@ func TestMayRepeat(t *testing.T) {
 		{"equal versions", "", `_, err := db.Exec("UPDATE orders SET note = $2, version = $3 WHERE id = $1 AND version <= $3", e.ID, e.Note, e.Cents); return err`, "newer"},
 		{"oldest row", "", `_, err := db.Exec("DELETE FROM holds WHERE id = (SELECT min(id) FROM holds WHERE owner = $1)", e.ID); return err`, "safe to repeat"},
 		{"writer", `ledger.Write(nil); work(e)`, "", "ledger"},
+		{"wrapped writer", `NewWriter(ledger).Write(nil); work(e)`, "", "safe to repeat"},
 		{"unknown callee", `hook(e); work(e)`, "", "not known"},
 		{"overwrite", "", `return store(e, e.Cents)`, "newer"},
 		{"later overwrite", `if work(e) != nil { return nil }; store(e, e.Cents)`, "", "newer"},
