@@ -56,12 +56,12 @@ type route struct {
 // routeOf returns the new or existing route for a publish. It fails if a relay could not make that call.
 func routeOf(publish *edit.Site, out *calledOutbox) (*route, error) {
 	rt := &route{Site: publish, outbox: out, client: clientOf(publish)}
-	label, err := rt.findPublisher()
-	if err != nil {
+	if err := rt.findPublisher(); err != nil {
 		return nil, err
 	}
-	rt.prefix = "outbox-call://" + rt.Types.Path() + "." + rt.sharedLabel(label) + "/"
-	rt.findExisting()
+	if err := rt.choosePrefix(); err != nil {
+		return nil, err
+	}
 	if !rt.exists {
 		rt.number = strings.TrimPrefix(rt.NameFor(routeConst, rt.prefix), routeConst)
 	}
@@ -73,55 +73,127 @@ func routeOf(publish *edit.Site, out *calledOutbox) (*route, error) {
 	return rt, cmp.Or(rt.checkChannel(), rt.checkState(publish.File, publish.Body().List), rt.checkSetters())
 }
 
-// findPublisher sets rt.publisher and rt.isGlobal, and returns the label of the publisher in the prefix:
-//
-//	events.Publish(m)   "events"      a function: its package
-//	s.bus.Publish(m)    "Service.bus" a field: with its struct type
-//	bus.Publish(m)      "Place.bus"   a local variable: with its function
-//	bus.Publish(m)      "bus"         a global variable
-func (rt *route) findPublisher() (label string, err error) {
+// findPublisher sets rt.publisher and rt.isGlobal.
+func (rt *route) findPublisher() error {
 	method, sel := rt.Method(rt.Call)
 	if method == nil {
-		fn := typeutil.StaticCallee(rt.Info, rt.Call)
-		if fn == nil {
-			return "", errors.New("the publish calls a function value, which the fix cannot pass to a relay")
+		if typeutil.StaticCallee(rt.Info, rt.Call) == nil {
+			return errors.New("the publish calls a function value, which the fix cannot pass to a relay")
 		}
 		rt.isGlobal = true
-		return fn.Pkg().Name(), nil
+		return nil
 	}
 	if inner, ok := sel.X.(*ast.CallExpr); ok { // rdb.XAdd(...).Err(), or app.Bus().Publish(...)
-		return "", errors.New(method.Name() + " is called on the result of " + rt.CalleeName(inner) +
+		return errors.New(method.Name() + " is called on the result of " + rt.CalleeName(inner) +
 			", and the fix stores only a single call")
 	}
 	if !edit.Plain(sel.X) || rt.VarOf(sel.X) == nil {
-		return "", errors.New("the publisher is not a variable or a field, so a relay could not be given it")
+		return errors.New("the publisher is not a variable or a field, so a relay could not be given it")
 	}
 	rt.publisher = sel.X
 	root := rt.Info.Uses[edit.Root(sel.X)]
 	_, isImported := root.(*types.PkgName)
 	rt.isGlobal = isImported || root.Parent() == rt.Types.Scope()
+	return nil
+}
 
-	name := rt.VarOf(sel.X).Name()
-	if field, ok := sel.X.(*ast.SelectorExpr); ok {
+// choosePrefix sets rt.prefix, and finds the route if it exists. It fails if that route may belong
+// to another publisher, which would then send the messages of this one.
+func (rt *route) choosePrefix() error {
+	if rt.publisher == nil { // the relay calls each function by name, so those of a package can share a route
+		rt.prefix = rt.prefixFor(typeutil.StaticCallee(rt.Info, rt.Call).Pkg().Name())
+		rt.findExisting(rt.prefix)
+		return nil
+	}
+	label, short := rt.label(), rt.shortLabel()
+	from := origin.OriginOf(rt.Module, rt.Package, rt.publisher)
+	rt.prefix = rt.prefixFor(rt.sharedLabel(label, from))
+	rt.findExisting(rt.prefix)
+
+	// Two blocks of a function may each declare a publisher of the same name.
+	first := edit.Shared[routeOwners](rt.Module).Get(rt.prefix, func(string) origin.Origin { return from })
+	isAmbiguous := first.Distinct(from)
+	if !isAmbiguous && !rt.exists && short != label {
+		// A new route beside one with the short label could reorder the messages of one publisher.
+		rt.findExisting(rt.prefixFor(short))
+		isAmbiguous = rt.exists && !rt.relayNamesPublisher()
+	}
+	if isAmbiguous {
+		return errors.New("the fix cannot tell " + types.ExprString(rt.publisher) + " from the publisher of another relay")
+	}
+	return nil
+}
+
+// routeOwners maps a prefix to the first publisher that has got it in this run.
+type routeOwners struct {
+	memo.Map[string, origin.Origin]
+}
+
+// label returns the name of the publisher in the prefix:
+//
+//	app.mail.w.Publish(m)  "app.mail.w"       from a global variable
+//	s.mail.w.Publish(m)    "Service.mail.w"   from the only variable of a struct type
+//	bus.Publish(m)         "Orders.Place.bus" from any other local variable: with its function
+func (rt *route) label() string {
+	root := rt.Info.Uses[edit.Root(rt.publisher)]
+	var fields string
+	for field := range edit.All[*ast.SelectorExpr](rt.publisher) { // the last field comes first
+		fields = "." + field.Sel.Name + fields
+	}
+	path := root.Name() + fields
+	owner := edit.NameOf(root.Type())
+	isTwin := func(v *types.Var) bool { return v != root && edit.NameOf(v.Type()) == owner }
+	decl, isInFunc := rt.TopLevel().(*ast.FuncDecl)
+	switch {
+	case rt.isGlobal:
+		return path
+	case fields != "" && owner != nil && !slices.ContainsFunc(rt.Vars(rt.Call.Pos()), isTwin):
+		return owner.Name() + fields
+	case !isInFunc:
+		return path
+	case decl.Recv != nil:
+		receiver := rt.Info.Defs[decl.Name].(*types.Func).Signature().Recv()
+		return edit.NameOf(receiver.Type()).Name() + "." + decl.Name.Name + "." + path
+	}
+	return decl.Name.Name + "." + path
+}
+
+// shortLabel returns the label that releases before 0.10 gave the publisher: its last name, after that of
+// its struct type or function. Different publishers may have the same one.
+func (rt *route) shortLabel() string {
+	name := rt.VarOf(rt.publisher).Name()
+	if field, ok := rt.publisher.(*ast.SelectorExpr); ok {
 		if owner := edit.NameOf(rt.Info.TypeOf(field.X)); owner != nil {
-			return owner.Name() + "." + name, nil
+			return owner.Name() + "." + name
 		}
 	}
 	if decl, ok := rt.TopLevel().(*ast.FuncDecl); ok && !rt.isGlobal {
-		return decl.Name.Name + "." + name, nil
+		return decl.Name.Name + "." + name
 	}
-	return name, nil
+	return name
 }
 
-// findExisting looks for the constant with which an earlier fix has declared rt.prefix.
-// If there is one, it sets rt.exists, rt.number and rt.relayFile.
-func (rt *route) findExisting() {
+// relayNamesPublisher reports whether the publisher is a global that the existing relay uses.
+func (rt *route) relayNamesPublisher() bool {
+	return rt.isGlobal && rt.relayFile != nil && edit.Contains(rt.relayFile.Syntax, func(x *ast.SelectorExpr) bool {
+		return types.ExprString(x.X) == types.ExprString(rt.publisher)
+	})
+}
+
+// prefixFor returns the prefix of the route with the given label.
+func (rt *route) prefixFor(label string) string {
+	return "outbox-call://" + rt.Types.Path() + "." + label + "/"
+}
+
+// findExisting looks for the constant with which an earlier fix has declared a prefix.
+// If there is one, it sets rt.exists, rt.prefix, rt.number and rt.relayFile.
+func (rt *route) findExisting(prefix string) {
 	scope := rt.Types.Scope()
 	for _, name := range scope.Names() {
 		constant, isConst := scope.Lookup(name).(*types.Const)
 		number, isRoute := strings.CutPrefix(name, routeConst)
-		if isConst && isRoute && constant.Val().ExactString() == strconv.Quote(rt.prefix) {
-			rt.exists, rt.number = true, number
+		if isConst && isRoute && constant.Val().ExactString() == strconv.Quote(prefix) {
+			rt.exists, rt.prefix, rt.number = true, prefix, number
 			rt.relayFile = rt.Package.File(rt.Fset.Position(constant.Pos()).Filename)
 		}
 	}
@@ -136,8 +208,7 @@ type publisherID struct {
 
 // sharedLabel returns the label that the first fix in the package has given the same publisher, or else label.
 // Publishes that reach one publisher through different variables thus share a route, which keeps their order.
-func (rt *route) sharedLabel(label string) string {
-	from := origin.OriginOf(rt.Module, rt.Package, rt.publisher)
+func (rt *route) sharedLabel(label string, from origin.Origin) string {
 	if from == (origin.Origin{}) {
 		return label
 	}
@@ -170,7 +241,7 @@ func (rt *route) errChangedState() error {
 		"and a relay would see another value")
 }
 
-// setsUp reports whether the code at s, in the top-level function fn, changes x only before the publisher
+// setsUp reports whether the code at s, in the function fn, changes x only before the publisher
 // is in use. That holds in a constructor, an option, main and init, and in a function that only such
 // code calls. What main does once the relay runs is left to checkState.
 //
