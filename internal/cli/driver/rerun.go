@@ -24,6 +24,7 @@ func (o *options) command(action string) string {
 }
 
 // commandPrefix returns the program's name, followed by those flags of this run that affect its findings.
+// That leaves out -baseline, which only hides findings, and -test, which loads tests but does not analyze them.
 func (o *options) commandPrefix() string {
 	words := []string{"deliverylint"}
 	add := func(flag, value string) {
@@ -58,7 +59,7 @@ func (o *options) entryCommandPrefix() string {
 // rerunPatterns returns the patterns that a command needs to see the findings of out again.
 // It returns nil if the default pattern ./... is enough.
 func (o *options) rerunPatterns(out *deliverylint.Report) []string {
-	if !slices.ContainsFunc(out.Findings, needsPattern) {
+	if !slices.ContainsFunc(out.Findings, o.needsPattern) {
 		return nil
 	}
 	return o.packageArguments()
@@ -68,11 +69,13 @@ func (o *options) rerunPatterns(out *deliverylint.Report) []string {
 const adHocPackage = "command-line-arguments"
 
 // needsPattern reports whether a command about f needs a pattern, because ./... does not match its file.
-func needsPattern(f deliverylint.Finding) bool {
+func (o *options) needsPattern(f deliverylint.Finding) bool {
 	switch {
 	case f.Rule == finding.DirectiveRule: // it is about a comment or the baseline, and not about code
 		return false
 	case f.Package == adHocPackage:
+		return true
+	case !relpath.Within(runner.ModuleRoot(o.Dir), f.Pos.Filename): // as in ../billing, of the same workspace
 		return true
 	}
 	// Look for a directory such as testdata or _examples below the module's root.
