@@ -266,17 +266,24 @@ func (x *extractor) addKeys(s *Statement, o *occurrence) {
 		}
 	}
 	for _, key := range keys {
-		repeats := true
 		for _, column := range key {
-			from := x.inserted(o, column)
-			s.Inputs = append(s.Inputs, Input{column, from})
-			hasDefault := table != nil && slices.Contains(table.Fixed, column)
-			repeats = repeats && (from != 0 || hasDefault) && from&^ir.FromConst != ir.FromNondeterministic
+			s.Inputs = append(s.Inputs, Input{column, x.inserted(o, column)})
 		}
-		if repeats {
+		if x.repeatsKey(o, table, key) {
 			s.Keys = append(s.Keys, sorted(key))
 		}
 	}
+}
+
+// repeatsKey reports whether a second run of the insert o may store the same values in key. table may be nil.
+func (x *extractor) repeatsKey(o *occurrence, table *sqltext.Table, key []string) bool {
+	return !slices.ContainsFunc(key, func(column string) bool {
+		from := x.inserted(o, column)
+		if from == 0 { // the database supplies the value
+			return table == nil || !slices.Contains(table.Fixed, column)
+		}
+		return from&^ir.FromConst == ir.FromNondeterministic
+	})
 }
 
 // setColumns sets o.Columns and o.RejectsNull.
