@@ -71,7 +71,7 @@ func (b *builder) flawInInsert(o *occurrence) string {
 	return guard.HiddenAbort(b.Program, o.path, o.effect).Detail
 }
 
-// missesKey reports whether the conflict target of the insert o matches no key on which it may conflict:
+// missesKey reports whether the insert o fails because its conflict target is the wrong key, or no key:
 //
 //	CREATE TABLE inbox (id text, tenant text, UNIQUE (id, tenant))
 //	INSERT INTO inbox ... ON CONFLICT (id) DO NOTHING
@@ -88,11 +88,17 @@ func (b *builder) missesKey(o *occurrence) bool {
 		return false
 	case len(statement.ConflictColumns) == 0: // there is no target
 		return false
-	case len(o.Keys) == 0: // for SQL text, o.Keys has only the keys that match the target
-		return true
 	}
-	// A partial index matches only a target that has a WHERE clause too.
-	return store.IsPartialKey(table, statement.ConflictColumns) && !statement.ConflictFiltered
+	isTarget := func(key []string) bool { return slices.Equal(key, sorted(statement.ConflictColumns)) }
+	repeats := func(key []string) bool { return b.repeatsKey(o, table, key) }
+	switch {
+	case !slices.ContainsFunc(o.Declared, isTarget): // the database rejects the statement
+		return true
+	case store.IsPartialKey(table, statement.ConflictColumns) && !statement.ConflictFiltered:
+		return true // a partial index matches only a target that has a WHERE clause too
+	}
+	// If the target gets a new value each time, such as a random ID, a duplicate fails on any key that repeats.
+	return !repeats(statement.ConflictColumns) && slices.ContainsFunc(o.Declared, repeats)
 }
 
 // failsForDuplicate reports whether each delivery that finds the row of the insert o is rejected:
