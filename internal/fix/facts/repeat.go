@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"go/ast"
 	"regexp"
 	"slices"
 	"strings"
@@ -281,13 +282,20 @@ func (p *Program) hasOwnWriter(c ir.Call) bool {
 // of a local buffer. The IR records neither.
 func (p *Program) printsHarmlessly(c ir.Call) bool {
 	s := p.module.Site(c.Node.Pos.Start())
-	if s == nil || len(s.Call.Args) == 0 {
+	if s == nil {
 		return false
 	}
-	if buffer := s.Var(addressedBuffer(s.File, s.Call.Args[0])); buffer != nil {
+	call := s.Call
+	if inner, ok := edit.ReceiverOf(call).(*ast.CallExpr); ok { // both calls of NewEncoder(&b).Encode(v) start there
+		call = inner
+	}
+	if len(call.Args) == 0 {
+		return false
+	}
+	if buffer := s.Var(addressedBuffer(s.File, call.Args[0])); buffer != nil {
 		return edit.Declares(s.Body(), buffer)
 	}
-	writer := s.VarOf(s.Call.Args[0])
+	writer := s.VarOf(call.Args[0])
 	return writer != nil && writer.Pkg().Path() == "os"
 }
 
