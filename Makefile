@@ -19,7 +19,22 @@ export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 
 # Debug information only slows the compiler and the linker here. With
 # -trimpath, the modules that tests create in temporary directories share the build cache.
-export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+export GOFLAGS += -trimpath -ldflags=-w
+FAST_CODE := -dwarf=false
+
+# Client libraries and test programs take far longer to compile than to run. Without
+# inlining, and on one thread each, they compile in two thirds of the CPU time.
+FAST_COMPILE := -dwarf=false -l -c=1
+
+# The code in which tests spend their time: the linter, its requirements (staticcheck is one) and
+# SQLite. .ci/release and the command's scripts use the same flag, and so reuse the compiled packages.
+LINTER := github.com/deliverylint/deliverylint/...
+REQUIRED := $(shell awk '$$2 ~ /^v[0-9]/ { print $$1 "/..." }' go.mod)
+HOT := std $(LINTER) $(REQUIRED) modernc.org/...
+GOFLAGS += '-gcflags=all=$(FAST_COMPILE)' $(HOT:%=-gcflags=%=$(FAST_CODE))
+
+# Measurements need all code compiled as users compile it.
+bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
 
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
