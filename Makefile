@@ -113,7 +113,8 @@ test-all test-rest:
 	done; \
 	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
 	$(main-$@); \
-	($(call gotest,.,race) -race -skip '$(MANUAL)|$(SLOW)|$(NOT_RACED)' $(CONCURRENT)) || status=1; \
+	($(call gotest,.,race) -race -gcflags='$(LINTER)=$(FAST_COMPILE)' \
+		-skip '$(MANUAL)|$(SLOW)|$(NOT_RACED)' $(CONCURRENT)) || status=1; \
 	for job in $$busy; do wait $$job || status=1; done; \
 	cat bin/test/*.log; \
 	if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; status=1; fi; \
