@@ -65,6 +65,15 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 # The quick suite tries the fixes of the rules that call that test TestFixesSample.
 SLOW := ^TestSlow|^TestFixes$$
 
+# The target that runs the slow tests of the quick packages. With SLOW_IN=test for both targets,
+# they share the binary, the loaded cases and the analysis of the quick tests.
+SLOW_IN := test-rest
+ifeq ($(SLOW_IN),test)
+SKIPPED_BY_TEST := $(MANUAL)
+else
+SKIPPED_BY_TEST := $(MANUAL)|$(SLOW)
+endif
+
 # The compiler and the analyses are faster with fewer collections.
 build test test-all test-rest test-modules test-windows test-latest-go release lint: export GOGC ?= 800
 build test test-all test-rest test-modules test-windows test-latest-go release lint: export GOMEMLIMIT ?= 3GiB
@@ -83,7 +92,7 @@ gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$
 
 # The quick suite needs only Go.
 test:
-	$(GO) test -vet=off -timeout 60m -skip '$(MANUAL)|$(SLOW)' $(ARGS) $(QUICK)
+	$(GO) test -vet=off -timeout 60m -skip '$(SKIPPED_BY_TEST)' $(ARGS) $(QUICK)
 	@echo "make test-rest runs the other tests: those of the front end, the command and its fixes, and those with servers."
 
 .NOTPARALLEL:
@@ -94,8 +103,10 @@ BUSY := test/catalog test/compat test/golangci
 
 # What each target runs in the main module. Of the quick packages, only those with slow tests are linked again.
 main-test-all = ($(call gotest,.,main) -skip '$(MANUAL)' ./...) || status=1
-main-test-rest = ($(call gotest,.,main) -skip '$(MANUAL)' $(NOT_QUICK)) || status=1; \
-	($(call gotest,.,slow) -run '$(SLOW)' $(QUICK_WITH_SLOW)) || status=1
+main-test-rest = ($(call gotest,.,main) -skip '$(MANUAL)' $(NOT_QUICK)) || status=1
+ifneq ($(SLOW_IN),test)
+main-test-rest += ; ($(call gotest,.,slow) -run '$(SLOW)' $(QUICK_WITH_SLOW)) || status=1
+endif
 NOT_QUICK = $(filter-out $(shell $(GO) list $(QUICK)),$(shell $(GO) list ./...))
 QUICK_WITH_SLOW = $(shell $(GO) list -f '{{.Dir}}' $(QUICK) | while read -r dir; do \
 	grep -qsE '^func Test(Slow|Fixes\b)' "$$dir"/*_test.go && $(GO) list "$$dir"; done)
