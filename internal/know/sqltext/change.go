@@ -42,7 +42,7 @@ func (r *reader) delete(i int) {
 }
 
 // assignments returns the columns that the list a = x, b = y of a SET clause assigns.
-// It also adds the conditional values among them to Statement.Choices and Statement.Branchings.
+// It also adds the conditional values of the form a = x to Statement.Choices and Statement.Branchings.
 func (r *reader) assignments(s span) []Column {
 	var out []Column
 	for _, item := range r.commas(s) {
@@ -59,11 +59,11 @@ func (r *reader) assignments(s span) []Column {
 		if !ok {
 			continue
 		}
-		v := r.value(right, c.name)
-		isCompound := !oneOf(r.at(eq).up, "=", ":=") // col += x
-		if isCompound && v.From != FromUnknown {
-			v.From = FromDelta
+		if op := r.at(eq).up; !oneOf(op, "=", ":=") {
+			out = append(out, r.compoundAssignment(c.name, op, right))
+			continue
 		}
+		v := r.value(right, c.name)
 		v.Name = c.name
 		if choice, ok := r.choice(right, c.name, out); ok {
 			r.st.Choices = append(r.st.Choices, choice)
@@ -74,6 +74,25 @@ func (r *reader) assignments(s span) []Column {
 		out = append(out, v)
 	}
 	return out
+}
+
+// compoundAssignment describes an assignment of T-SQL such as stock -= @n.
+func (r *reader) compoundAssignment(name, op string, operand span) Column {
+	l := r.leaves(operand)
+	source := l.source()
+	c := Column{Name: name, Param: source.Param, ParamName: source.ParamName}
+	switch {
+	case source.From == FromUnknown:
+		c.From = FromUnknown
+	case oneOf(op, "|=", "%="): // these do not accumulate
+		c.From = FromExpr
+	default:
+		c.From, c.Literal = FromDelta, l.only()
+		c.Successor = op == "+=" && source.Literal == "1" && !r.subtracts(operand)
+		c.Subtracts = op == "-="
+		c.Scales = oneOf(op, "*=", "/=")
+	}
+	return c
 }
 
 // assignOp returns the index of the assignment operator in s, or s.hi.

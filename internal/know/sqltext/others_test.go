@@ -1,5 +1,21 @@
 package sqltext
 
+import "testing"
+
+func TestCompoundAssignments(t *testing.T) {
+	for short, long := range map[string]string{
+		"n += 1":  "n = n + 1",
+		"n -= @n": "n = n - @n",
+		"n *= 2":  "n = n * 2",
+		"n |= 4":  "n = n | 4",
+	} {
+		got, want := ParseText("UPDATE t SET " + short)[0].Set, ParseText("UPDATE t SET " + long)[0].Set
+		if len(got) != 1 || got[0] != want[0] {
+			t.Errorf("%s: got %+v, want %+v", short, got, want)
+		}
+	}
+}
+
 func othersCases() []sqlCase {
 	return []sqlCase{
 		{`MERGE INTO [dbo].[Orders] AS t USING (VALUES (@p1, @p2, @p3)) AS s (Id, Status, Version) ON t.Id = s.Id WHEN MATCHED AND s.Version > t.Version THEN UPDATE SET t.Status = s.Status, Version = s.Version WHEN NOT MATCHED THEN INSERT (Id, Status, Version) VALUES (s.Id, s.Status, s.Version) OUTPUT $action, inserted.Id;`, []string{
