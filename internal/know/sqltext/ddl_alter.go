@@ -52,7 +52,7 @@ func (r *ddlReader) alter() {
 	case r.accept("TABLE"):
 		t := r.db.table(r.objectName())
 		r.skip("WITH", "CHECK", "NOCHECK")
-		for _, item := range r.list() {
+		for _, item := range r.actions() {
 			if isComputedName(t.name) && item.at("DROP") {
 				item.dropFromAny(t.name)
 			}
@@ -67,6 +67,38 @@ func (r *ddlReader) alter() {
 	case r.accept("PUBLICATION", "EXTENSION", "FUNCTION", "ROLE", "USER", "DATABASE"):
 		r.toks = nil // their DROP TABLE and SET search_path clauses are not statements
 	}
+}
+
+// actions consumes the actions of ALTER TABLE. In T-SQL one ADD or DROP covers a list, whose
+// later items are given the keywords that they omit:
+//
+//	ADD a int, b int UNIQUE             -- ADD b int UNIQUE
+//	DROP CONSTRAINT c, d, COLUMN a      -- DROP CONSTRAINT d, DROP COLUMN a
+func (r *ddlReader) actions() []*ddlReader {
+	items := r.list()
+	for i, item := range items[1:] {
+		switch previous := items[i]; {
+		case item.atAction():
+		case previous.at("ADD"), previous.at("DROP") && item.at("CONSTRAINT", "COLUMN"):
+			item.toks = slices.Concat(previous.toks[:1], item.toks)
+		case previous.at("DROP") && oneOf(previous.peek(1).up, "CONSTRAINT", "COLUMN"):
+			item.toks = slices.Concat(previous.toks[:2], item.toks)
+		}
+	}
+	return items
+}
+
+// atAction reports whether an action of ALTER TABLE or a table option of MySQL is next.
+func (r *ddlReader) atAction() bool {
+	second := r.peek(1)
+	switch {
+	case second.up == "=", second.kind == isString, second.kind == isNumber: // ROW_FORMAT = DYNAMIC, COMMENT 'x'
+		return true
+	case oneOf(second.up, "TO", "ON", "BY", "SET", "IDENTITY"): // OWNER TO, CLUSTER ON, ORDER BY, CHARACTER SET, REPLICA IDENTITY
+		return true
+	}
+	return r.at("ADD", "DROP", "ALTER", "MODIFY", "CHANGE", "RENAME", "SET", "RESET", "VALIDATE", "ENABLE", "DISABLE",
+		"FORCE", "NO", "INHERIT", "ENGINE", "ALGORITHM", "LOCK", "CHARSET", "COLLATE", "ROW_FORMAT", "WITH", "WITHOUT")
 }
 
 // dropFromAny accounts for a DROP action on a table with a computed name. The keys of a table become
@@ -93,10 +125,6 @@ func (r *ddlReader) dropFromAny(computed string) {
 
 // alterTable applies one action of ALTER TABLE.
 func (r *ddlReader) alterTable(t *tableDef) {
-	if r.at("CONSTRAINT") { // T-SQL: ADD a int, CONSTRAINT ...
-		r.definition(t)
-		return
-	}
 	action := r.next().up
 	isColumn := r.accept("COLUMN")
 	r.skipModifiers()
