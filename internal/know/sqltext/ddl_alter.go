@@ -227,9 +227,12 @@ func (r *ddlReader) spRename() {
 	oldName, parent, grandparent := path[0], path[1], path[2]
 
 	change := rename{from: oldName, to: newName}
+	ownerName := objectName{schema: schemaName(grandparent), name: parent}
+	owner := r.db.lookup(ownerName)
+	namesColumn := owner != nil && owner.byName[oldName] != nil
 	switch table := r.db.lookup(objectName{schema: schemaName(parent), name: oldName}); {
-	case objectType == "column":
-		r.db.table(objectName{schema: schemaName(grandparent), name: parent}).renameColumn(change)
+	case objectType == "column", objectType == "" && namesColumn:
+		r.db.table(ownerName).renameColumn(change)
 	case table != nil:
 		r.db.move(table, objectName{name: newName})
 	default:

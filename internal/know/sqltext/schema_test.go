@@ -97,6 +97,7 @@ func TestSchemaAppliesChangesInOrder(t *testing.T) {
 		{unique + "ALTER TABLE t DROP CONSTRAINT x, y, t_a_key", "[]"},
 		{unique + "ALTER TABLE t DROP CONSTRAINT x, COLUMN b, a", "[]"},
 		{"CREATE TABLE t (owner int UNIQUE, b int); ALTER TABLE t DROP COLUMN b, OWNER TO app", "[[owner]]"},
+		{unique + "EXEC sp_rename 't.a', 'c'", "[[c]]"},
 		{unique + "DROP TABLE x, t CASCADE", "unknown"},
 		{unique + "DROP TABLE IF EXISTS archive.t", "[[a]]"},
 		{unique + "ALTER PUBLICATION p DROP TABLE t", "[[a]]"},
