@@ -125,6 +125,10 @@ func (r *ddlReader) dropFromAny(computed string) {
 
 // alterTable applies one action of ALTER TABLE.
 func (r *ddlReader) alterTable(t *tableDef) {
+	if isOption := r.at("ENGINE", "DEFAULT") || r.peek(1).up == "="; isOption {
+		r.engine(t)
+		return
+	}
 	action := r.next().up
 	isColumn := r.accept("COLUMN")
 	r.skipModifiers()

@@ -52,12 +52,7 @@ func (r *ddlReader) tableOptions(t *tableDef) {
 	if r.contains("INHERITS", "SELECT") { // a part of the definition comes from another table
 		t.open = true
 	}
-	if r.contains("ENGINE") {
-		t.mysql = true
-		if r.contains("MYISAM", "ARIA", "MEMORY", "ARCHIVE", "CSV") { // engines without transactions
-			t.noRollback = true
-		}
-	}
+	r.engine(t)
 	if r.contains("PARTITION") {
 		t.partitioned = true
 	}
@@ -65,6 +60,16 @@ func (r *ddlReader) tableOptions(t *tableDef) {
 		r.definition(t)
 	}
 	r.replacingKey(t)
+}
+
+// engine applies the option ENGINE [=] name, if it is among the remaining table options. It consumes nothing.
+func (r *ddlReader) engine(t *tableDef) {
+	option := *r
+	if option.skipTo("ENGINE"); option.accept("ENGINE") {
+		option.accept("=")
+		t.mysql = true
+		t.noRollback = oneOf(option.word(), "myisam", "aria", "memory", "archive", "csv")
+	}
 }
 
 // definition applies the definition of a column or a constraint.

@@ -157,3 +157,15 @@ func TestColumnTypes(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestNoRollback(t *testing.T) {
+	for script, want := range map[string]bool{
+		"CREATE TABLE t (a int) ENGINE=MyISAM; ALTER TABLE t ENGINE=InnoDB":   false,
+		"CREATE TABLE t (a int) ENGINE=MyISAM; ALTER TABLE t ADD engine text": true,
+		"CREATE TABLE t (a int); ALTER TABLE t ADD b int, ENGINE MyISAM":      true,
+	} {
+		if got := Schema([]string{script})["t"].NoRollback; got != want {
+			t.Errorf("%s: got %t, want %t", script, got, want)
+		}
+	}
+}
