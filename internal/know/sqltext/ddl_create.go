@@ -108,9 +108,10 @@ func (r *ddlReader) atPlainIndex() bool {
 	if !r.at("KEY", "INDEX") {
 		return r.at("FULLTEXT", "SPATIAL")
 	}
-	isUnnamed := r.peek(1).up == "("                             // KEY (a)
-	isNamed := r.peek(2).up == "(" && r.peek(3).kind != isNumber // KEY by_a (a), but not the column key varchar(64)
-	return isUnnamed || isNamed
+	isUnnamed := r.peek(1).up == "("                                // KEY (a)
+	isNamed := r.peek(2).up == "(" && r.peek(3).kind != isNumber    // KEY by_a (a), but not the column key varchar(64)
+	hasMethod := r.peek(1).up == "USING" || r.peek(2).up == "USING" // KEY by_a USING BTREE (a)
+	return isUnnamed || isNamed || hasMethod
 }
 
 // like applies the clause LIKE other of a table's definition. PostgreSQL copies the keys only

@@ -21,7 +21,7 @@ func TestSchema(t *testing.T) {
 		{"constraints", `create table a (x int, y int, n serial, constraint pk primary key (x, y), constraint u unique (n), foreign key (x) references b (id))`,
 			[]Table{{Name: "a", Created: true, Keys: [][]string{{"x", "y"}, {"n"}}, Columns: []string{"x", "y", "n"},
 				Filled: []string{"n"}}}},
-		{"mysql", "CREATE TABLE `t` (`id` bigint unsigned NOT NULL AUTO_INCREMENT, `sn` char(25) NOT NULL DEFAULT '', PRIMARY KEY (`id`), UNIQUE KEY `idx_sn` (`sn`(10)), KEY `k` (`id`)) ENGINE=InnoDB;",
+		{"mysql", "CREATE TABLE `t` (`id` bigint unsigned NOT NULL AUTO_INCREMENT, `sn` char(25) NOT NULL DEFAULT '', PRIMARY KEY (`id`), UNIQUE KEY `idx_sn` (`sn`(10)), KEY `k` (`id`), KEY m USING BTREE (sn)) ENGINE=InnoDB;",
 			[]Table{{Name: "t", Created: true, Keys: [][]string{{"id"}, {"sn"}}, Columns: []string{"id", "sn"}, Fixed: []string{"sn"},
 				Filled: []string{"id", "sn"}}}},
 		{"index", `CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS u ON s.orders USING btree (lower(email), org_id DESC) WHERE deleted_at IS NULL; CREATE INDEX v ON orders (x)`,
