@@ -108,21 +108,40 @@ func (r *ddlReader) keyColumns() []string {
 	r.accept("(")
 	var columns []string
 	for _, item := range r.list() {
-		for previous := (token{}); len(item.toks) > 0; {
-			t := item.next()
-			isCall := item.at("(") && item.peek(1).kind != isNumber // name(10) is a prefix of a column
-			// A word that follows an operand or a cast is no column, but DESC, a collation or a type.
-			isModifier := previous.name() || previous.up == ")" || previous.up == "::"
-			if t.name() && !isCall && !isModifier && t.up != "CASE" {
-				columns = append(columns, strings.ToLower(t.text))
-			}
-			previous = t
-		}
+		columns = append(columns, item.keyPartColumns()...)
 	}
 	if !r.accept(")") {
 		return nil
 	}
 	return columns
+}
+
+// keyPartColumns consumes one part of a key, which may be an expression, and returns the columns in it.
+// A word that follows an operand is no column, but an operator, DESC, an operator class or the like.
+func (r *ddlReader) keyPartColumns() (columns []string) {
+	for afterOperand := false; len(r.toks) > 0; {
+		switch t := r.next(); {
+		case oneOf(t.up, "COLLATE", "::", "AS"): // a collation or type follows
+			r.objectName()
+		case t.up == ".": // the name continues
+		case oneOf(t.up, "CASE", "WHEN", "THEN", "ELSE", "AND", "OR", "NOT", "FROM"): // an operand follows
+			afterOperand = false
+		case t.name():
+			isCall := r.at("(") && !r.atPrefixLength()
+			if !afterOperand && !isCall && !constant(t.up) {
+				columns = append(columns, strings.ToLower(t.text))
+			}
+			afterOperand = true
+		default:
+			afterOperand = t.kind != isOp && !oneOf(t.up, "(", "[", ",")
+		}
+	}
+	return columns
+}
+
+// atPrefixLength reports whether the (10) of name(10) is next, by which MySQL indexes the start of a column.
+func (r *ddlReader) atPrefixLength() bool {
+	return r.at("(") && r.peek(1).kind == isNumber && r.peek(2).up == ")"
 }
 
 // nullTreatment consumes the clause NULLS [NOT] DISTINCT, if it is next.
