@@ -95,8 +95,10 @@ func (r *ddlReader) key(t *tableDef, kind keyKind, name string) *uniqueKey {
 	}
 	k := &t.keys[index]
 	consumed := start[:len(start)-len(r.toks)]
-	if inner := (ddlReader{toks: consumed[1:]}); inner.contains("(") { // (id, lower(email))
-		k.traits = HasExpression
+	for inner := (ddlReader{toks: consumed[1:]}); len(inner.toks) > 0; inner.next() {
+		if inner.at("(") && !inner.atPrefixLength() { // (id, lower(email))
+			k.traits = HasExpression
+		}
 	}
 	return k
 }

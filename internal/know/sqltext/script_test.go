@@ -72,6 +72,7 @@ func TestKeyTraits(t *testing.T) {
 		"ALTER TABLE t ADD UNIQUE (a, b)":                                        0,
 		"ALTER TABLE t ADD UNIQUE NULLS DISTINCT (a, b)":                         0,
 		"ALTER TABLE t ADD CONSTRAINT k UNIQUE NULLS NOT DISTINCT (a, b)":        NullsConflict,
+		"ALTER TABLE t ADD UNIQUE KEY (a, b(191))":                               0,
 		"CREATE UNIQUE INDEX ON t (a, b NULLS FIRST)":                            0,
 		"CREATE UNIQUE INDEX ON t (a, b) INCLUDE (c) NULLS NOT DISTINCT WHERE c": NullsConflict,
 		"CREATE UNIQUE INDEX ON t (a, COALESCE(b, 0))":                           HasExpression,
