@@ -71,7 +71,9 @@ type mergeBranches struct {
 
 // mergeBranch reads what follows one WHEN:
 //
-//	[NOT] MATCHED [AND test] THEN body
+//	MATCHED [AND test] THEN body                  -- the proposed row exists
+//	NOT MATCHED [BY TARGET] [AND test] THEN body  -- it is new
+//	NOT MATCHED BY SOURCE [AND test] THEN body    -- a stored row that is not proposed
 func (r *reader) mergeBranch(s span, branches *mergeBranches) {
 	isMatched := r.is(s.lo, "MATCHED")
 	then := r.find(s, "THEN")
@@ -93,11 +95,11 @@ func (r *reader) mergeBranch(s span, branches *mergeBranches) {
 			r.st.Set = append(r.st.Set, r.mergeValues(cols, r.row(at+1))...)
 		}
 	case "UPDATE":
-		condition := r.compared(test)
-		if isMatched {
-			condition = append(condition, branches.notSkipped...)
+		if !isMatched { // BY SOURCE: no field describes the assignments to other rows
+			r.st.Partial = true
+			return
 		}
-		branches.updates = append(branches.updates, condition)
+		branches.updates = append(branches.updates, append(r.compared(test), branches.notSkipped...))
 		r.st.Conflict = ConflictUpdate
 		set := r.clause(span{min(body.lo+2, s.hi), s.hi}) // after UPDATE SET
 		r.st.ConflictSet = append(r.st.ConflictSet, r.assignments(set)...)

@@ -21,6 +21,9 @@ func othersCases() []sqlCase {
 		{`MERGE INTO [dbo].[Orders] AS t USING (VALUES (@p1, @p2, @p3)) AS s (Id, Status, Version) ON t.Id = s.Id WHEN MATCHED AND s.Version > t.Version THEN UPDATE SET t.Status = s.Status, Version = s.Version WHEN NOT MATCHED THEN INSERT (Id, Status, Version) VALUES (s.Id, s.Status, s.Version) OUTPUT $action, inserted.Id;`, []string{
 			"merge dbo.orders | set id := $1, status := $2, version := $3 | where id = excluded(id), version < excluded(version) | conflict update | key id | becomes status := excluded(status), version := excluded(version) | if version < excluded(version) | returning",
 		}},
+		{`MERGE t USING s ON t.id = s.id WHEN MATCHED AND t.v < s.v THEN UPDATE SET n = s.n WHEN NOT MATCHED BY SOURCE THEN UPDATE SET active = 0`, []string{
+			"merge t | tables s,t | where id = excluded(id), v < excluded(v) | conflict update | key id | becomes n := excluded(n) | if v < excluded(v) | partial",
+		}},
 		{`UPDATE TOP (10) dbo.Outbox WITH (UPDLOCK, READPAST) SET LockedUntil = DATEADD(second, 30, SYSUTCDATETIME()) OUTPUT inserted.Id WHERE LockedUntil < SYSUTCDATETIME()`, []string{
 			"update dbo.outbox | set lockeduntil := now | where lockeduntil < now | lock update | skip | returning",
 		}},

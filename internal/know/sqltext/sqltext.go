@@ -225,6 +225,7 @@ type Statement struct {
 	Stateful bool
 	// Partial reports whether a gap may hide a clause, so that its absence proves
 	// nothing. A gap in place of a name, a number or a list element hides none.
+	// It is also set if the statement makes assignments that the other fields cannot describe.
 	Partial bool
 }
 
