@@ -81,6 +81,8 @@ func TestTriggers(t *testing.T) {
 		{touch + trigger, sets},
 		{" | " + trigger + " | " + touch, sets},
 		{trigger, unread},
+		{function("SELECT 1, 2, 3 INTO STRICT NEW.b, n, NEW.c") + trigger, &TriggerEffects{Sets: []string{"b", "c"}}},
+		{function("SELECT * INTO STRICT NEW FROM u") + trigger, unread},
 		{function("PERFORM other()") + trigger, unread},
 		{touch + trigger + function("INSERT INTO log VALUES (NEW.c)"), &TriggerEffects{Writes: true, Accumulates: true}},
 		{function("IF NEW.c = 0 THEN RAISE EXCEPTION 'no'; END IF") + trigger, &TriggerEffects{Rejects: true}},

@@ -40,16 +40,17 @@ func (c triggerCode) ofFunction(name string) TriggerEffects {
 // ofBody returns the effects of the statements in body.
 func (c triggerCode) ofBody(body []token) (effects TriggerEffects) {
 	t := &text{toks: body}
+	isTarget := t.intoTargets()
 	for i, tok := range body {
 		before, after := t.at(i-1).up, t.at(i+1).up
 		isAssigned := oneOf(after, "=", ":=")
 		isWrite := isWriteVerb(tok.up) && after != "(" // not a function such as INSERT(s, 1, 2, 'x')
 		switch {
 		case t.is(i, "NEW", "."):
-			if t.assignsNewColumn(i) {
+			if isTarget[i] || t.assignsNewColumn(i) {
 				effects.Sets = append(effects.Sets, t.ident(i+2))
 			}
-		case tok.up == "NEW" && (isAssigned || before == "INTO"): // the whole row is replaced
+		case tok.up == "NEW" && (isAssigned || isTarget[i]): // the whole row is replaced
 			effects.Unread = true
 		case isAssigned && oneOf(before, "SET", ","): // SQLite changes the row with an UPDATE
 			effects.Sets = append(effects.Sets, t.ident(i))
@@ -70,13 +71,31 @@ func (c triggerCode) ofBody(body []token) (effects TriggerEffects) {
 
 // assignsNewColumn reports whether the three tokens NEW . column at i are the target of an assignment.
 func (t *text) assignsNewColumn(i int) bool {
-	switch t.at(i - 1).up {
-	case "INTO": // SELECT ... INTO NEW.total
-		return true
-	case "IF", "ELSIF", "ELSEIF", "WHEN", "AND", "OR", "NOT", "WHERE", "(": // IF NEW.total = 0 only compares
-		return false
+	onlyCompares := oneOf(t.at(i-1).up, "IF", "ELSIF", "ELSEIF", "WHEN", "AND", "OR", "NOT", "WHERE", "(") // IF NEW.total = 0
+	return !onlyCompares && oneOf(t.at(i+3).up, "=", ":=")
+}
+
+// intoTargets returns the tokens at which a target of INTO starts:
+//
+//	SELECT a, b INTO [STRICT] total, NEW.version FROM ...
+func (t *text) intoTargets() map[int]bool {
+	targets := map[int]bool{}
+	for i := 0; i < len(t.toks); i++ {
+		if !t.is(i, "INTO") {
+			continue
+		}
+		if t.is(i+1, "STRICT") {
+			i++
+		}
+		for more := true; more; more = t.is(i, ",") {
+			targets[i+1] = true
+			i += 2
+			for t.is(i, ".") {
+				i += 2
+			}
+		}
 	}
-	return oneOf(t.at(i+3).up, "=", ":=")
+	return targets
 }
 
 // storesTime reports whether the statement at i only sets one column to the time, which is how a
