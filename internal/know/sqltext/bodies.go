@@ -135,9 +135,7 @@ func writesIn(toks []token) (writes []Statement, ok bool) {
 		if i > 0 {
 			before = toks[i-1].up
 		}
-		locks := before == "FOR" || before == "KEY"
-		isFuncCall := i+1 < len(toks) && toks[i+1].up == "("
-		isVerb := (isWriteVerb(t.up) || t.up == "TRUNCATE") && !locks && !isFuncCall
+		isVerb := startsWrite(toks, i)
 		mayWrite = mayWrite || isVerb
 		startsStatement := isVerb || t.up == "WITH" || t.up == "SELECT"
 		if startsStatement && slices.Contains([]string{"BEGIN", "ATOMIC", "THEN", "ELSE", "LOOP", "QUERY"}, before) {
@@ -147,6 +145,13 @@ func writesIn(toks []token) (writes []Statement, ok bool) {
 		}
 	}
 	return nil, !mayWrite
+}
+
+// startsWrite reports whether token i is the verb of a statement that changes rows.
+func startsWrite(toks []token, i int) bool {
+	locks := i > 0 && oneOf(toks[i-1].up, "FOR", "KEY")  // FOR [NO KEY] UPDATE
+	isFuncCall := i+1 < len(toks) && toks[i+1].up == "(" // INSERT(s, 1, 2, 'x')
+	return (isWriteVerb(toks[i].up) || toks[i].up == "TRUNCATE") && !locks && !isFuncCall
 }
 
 // Writes returns the writes of r in terms of the placeholders of a statement that calls it.

@@ -81,6 +81,7 @@ func TestTriggers(t *testing.T) {
 		{touch + trigger, sets},
 		{" | " + trigger + " | " + touch, sets},
 		{trigger, unread},
+		{function("SELECT n INTO NEW.c FROM u FOR UPDATE") + trigger, sets},
 		{function("SELECT 1, 2, 3 INTO STRICT NEW.b, n, NEW.c") + trigger, &TriggerEffects{Sets: []string{"b", "c"}}},
 		{function("SELECT * INTO STRICT NEW FROM u") + trigger, unread},
 		{function("PERFORM other()") + trigger, unread},

@@ -44,7 +44,6 @@ func (c triggerCode) ofBody(body []token) (effects TriggerEffects) {
 	for i, tok := range body {
 		before, after := t.at(i-1).up, t.at(i+1).up
 		isAssigned := oneOf(after, "=", ":=")
-		isWrite := isWriteVerb(tok.up) && after != "(" // not a function such as INSERT(s, 1, 2, 'x')
 		switch {
 		case t.is(i, "NEW", "."):
 			if isTarget[i] || t.assignsNewColumn(i) {
@@ -54,7 +53,7 @@ func (c triggerCode) ofBody(body []token) (effects TriggerEffects) {
 			effects.Unread = true
 		case isAssigned && oneOf(before, "SET", ","): // SQLite changes the row with an UPDATE
 			effects.Sets = append(effects.Sets, t.ident(i))
-		case isWrite, oneOf(tok.up, "NOTIFY", "PG_NOTIFY", "TRUNCATE"):
+		case startsWrite(body, i), oneOf(tok.up, "NOTIFY", "PG_NOTIFY"):
 			effects.Writes = true
 			effects.Accumulates = effects.Accumulates || !t.storesTime(i)
 		case oneOf(tok.up, "RAISE", "SIGNAL", "ASSERT", "THROW", "RAISERROR"):
