@@ -104,7 +104,7 @@ func (t *text) intoTargets() map[int]bool {
 func (t *text) storesTime(i int) bool {
 	set, column, equals, value := i+2, i+3, i+4, i+5
 	isUpdate := t.is(i, "UPDATE") && t.is(set, "SET") && t.is(equals, "=")
-	isClock := oneOf(t.at(value).up, "CURRENT_TIMESTAMP", "NOW", "DATETIME", "STRFTIME", "UNIXEPOCH")
+	isClock := isClockFunc(t.at(value).up) || isTimeFunc(t.at(value).up)
 	if !isUpdate || !isClock {
 		return false
 	}
@@ -112,6 +112,8 @@ func (t *text) storesTime(i int) bool {
 		switch {
 		case t.is(j, "WHERE"):
 			return true
+		case t.is(j, ";"): // it changes every row
+			return false
 		case t.is(j, "="): // it sets another column too
 			return false
 		case t.ident(j) == t.ident(column): // it builds on the old time
