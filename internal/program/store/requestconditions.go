@@ -56,8 +56,7 @@ func comparesWithMessage(e *ir.Effect, condition string, values Resolver) bool {
 
 // mayStopLateMessage reports whether a condition may fail because a newer message has been applied.
 func mayStopLateMessage(condition string) bool {
-	onlyRequiresItem := testsExistence.MatchString(condition) && !strings.Contains(condition, catalog.AttributeAbsent)
-	return !onlyRequiresItem && !isVersionEquality(condition)
+	return testsContents(condition) && !isVersionEquality(condition)
 }
 
 // isVersionEquality reports whether a condition is only an optimistic lock, which a late message

@@ -10,6 +10,7 @@ func TestMayStopLateMessage(t *testing.T) {
 		"(#version = :v0 OR attribute_not_exists(#id))": false,
 		"version = :v AND attribute_not_exists(done)":   true,
 		"begins_with(stage, :open) AND version = :v":    true,
+		"attribute_exists(pk) AND attribute_exists(sk)": false,
 		"version <= :v":                                 true,
 	} {
 		if got := mayStopLateMessage(condition); got != want {
