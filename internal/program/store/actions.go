@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // This file parses the update expressions of DynamoDB.
@@ -13,7 +15,7 @@ import (
 //	SET stock = stock - :n, tags = list_append(tags, :t) ADD total :amount
 type action struct {
 	verb actionVerb
-	// target is the attribute as written, such as "stock" or "#s".
+	// target is the attribute, such as "stock", or an alias such as "#s" whose attribute is not known.
 	target string
 	// value holds the words after the target and any "=", such as "stock", "-" and ":n".
 	value []string
@@ -34,7 +36,7 @@ func isActionVerb(word string) bool {
 }
 
 // parseActions returns the actions of an update expression in order. It does not check the syntax.
-func parseActions(expression string) (actions []action) {
+func parseActions(expression string, aliases []ir.RequestAlias) (actions []action) {
 	var verb actionVerb
 	for words := expressionWords(expression); len(words) > 0; {
 		word := words[0]
@@ -47,14 +49,14 @@ func parseActions(expression string) (actions []action) {
 			if len(value) > 0 && value[0] == "=" {
 				value = value[1:]
 			}
-			actions = append(actions, action{verb: verb, target: word, value: value})
+			actions = append(actions, action{verb: verb, target: expandAliases(word, aliases), value: value})
 		}
 	}
 	return actions
 }
 
-// attribute returns the name of the attribute that x changes. An alias such as #stock is taken to spell it.
-func (x action) attribute() string { return strings.TrimPrefix(x.target, "#") }
+// attribute returns the name of the attribute that x changes. An unknown alias such as #stock is taken to spell it.
+func (x action) attribute() string { return strings.ReplaceAll(x.target, "#", "") }
 
 // placeholder returns the value of x if that is a lone placeholder, and otherwise "".
 func (x action) placeholder() string {

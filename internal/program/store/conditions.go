@@ -146,8 +146,7 @@ func (o *Overwrite) Conditions() (out []Condition) {
 	}
 	if data.InRequest && slices.Contains(o.Keys, RequestCondition) {
 		for _, text := range o.resolver.Consts(data.Request.Condition) {
-			text = absentAttribute.ReplaceAllString(strings.ReplaceAll(text, "#", ""), "")
-			for _, c := range parseCondition(text) {
+			for _, c := range requestComparisons(text, data.Request.Aliases) {
 				out = append(out, o.condition(c, requestValue(o.effect, ":"+c.ParamName)))
 			}
 		}
@@ -248,7 +247,7 @@ func (o *Overwrite) ValueOf(column string) *ir.Lineage {
 			return o.lineage(c)
 		}
 	}
-	if name, ok := o.placeholders[column]; ok {
+	if name, ok := o.placeholders[strings.ToLower(column)]; ok {
 		return requestValue(o.effect, name)
 	}
 	return fieldFor(o.effect, column)

@@ -40,7 +40,7 @@ type Overwrite struct {
 	// effect is the write, and resolver traces its operands.
 	effect   *ir.Effect
 	resolver FieldResolver
-	// placeholders maps each attribute of an update expression to its value, such as ":v".
+	// placeholders maps each attribute of an update expression, in lower case, to its value, such as ":v".
 	placeholders map[string]string
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file reads the condition expressions of DynamoDB requests, to decide whether one may stop a
@@ -17,7 +18,7 @@ import (
 //	updated < :sent             stops both
 //	attribute_exists(id)        stops neither
 //
-// A condition is not parsed, but searched for operators and keywords. One whose text is computed at run
+// For that, a condition is only searched for operators and keywords. One whose text is computed at run
 // time may stop anything. In a transaction, a condition that fails for one part cancels all parts.
 //
 // The key of a table is not known, so the attribute in a test of existence is taken to be the key. For
@@ -35,15 +36,31 @@ var testsExistence = regexp.MustCompile(`^\s*attribute_(not_)?exists\s*\(\s*(#?\
 // of its transaction may stop a late message, and otherwise none.
 func requestConditionKeys(e *ir.Effect, values Resolver) []string {
 	request := &e.Data.Request
-	mayStop := func(condition *ir.Lineage) bool { return mayHaveCondition(condition, values, mayStopLateMessage) }
-	partMayStop := func(part ir.RequestPart) bool { return mayStop(part.Condition) }
-	expectsVersion := mayHaveCondition(request.Condition, values, func(text string) bool {
-		return isVersionEquality(text) && comparesWithMessage(e, text, values)
-	})
-	if expectsVersion || mayStop(request.Condition) || slices.ContainsFunc(request.Beside, partMayStop) {
+	mayStop := func(text string) bool {
+		text = expandAliases(text, request.Aliases)
+		return mayStopLateMessage(text) || isVersionEquality(text) && comparesWithMessage(e, text, values)
+	}
+	// The values of another part are not known, so the version that it expects may come from the message.
+	partMayStop := func(part ir.RequestPart) bool { return mayHaveCondition(part.Condition, values, testsContents) }
+	if mayHaveCondition(request.Condition, values, mayStop) || slices.ContainsFunc(request.Beside, partMayStop) {
 		return []string{RequestCondition}
 	}
 	return nil
+}
+
+// requestComparisons returns the comparisons of a condition, which it reads as SQL. Aliases are
+// resolved afterwards, since an attribute such as "order" is no name in SQL.
+func requestComparisons(condition string, aliases []ir.RequestAlias) []sqltext.Column {
+	used := aliasName.FindAllString(condition, -1)
+	comparisons := slices.Clone(parseCondition(absentAttribute.ReplaceAllString(strings.ReplaceAll(condition, "#", ""), "")))
+	for i, c := range comparisons {
+		for _, alias := range aliases {
+			if strings.EqualFold(alias.Name, "#"+c.Name) && slices.Contains(used, alias.Name) {
+				comparisons[i].Name = strings.ToLower(alias.Attribute)
+			}
+		}
+	}
+	return comparisons
 }
 
 // comparesWithMessage reports whether the message alone supplies a placeholder in a condition of e.

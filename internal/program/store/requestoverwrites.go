@@ -2,6 +2,7 @@ package store
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -24,7 +25,7 @@ func updateExpressionOverwrite(e *ir.Effect, values FieldResolver) *Overwrite {
 	}
 	var actions []action
 	if len(expressions) == 1 {
-		actions = parseActions(expressions[0])
+		actions = parseActions(expressions[0], request.Aliases)
 	}
 	hasFormula := slices.ContainsFunc(actions, action.setsFormula)
 
@@ -37,7 +38,7 @@ func updateExpressionOverwrite(e *ir.Effect, values FieldResolver) *Overwrite {
 		if !isExact && hasFormula {
 			return nil // data from the message may be an operand of the formula, and overwrite nothing
 		}
-		out.placeholders[act.attribute()] = act.placeholder()
+		out.placeholders[strings.ToLower(act.attribute())] = act.placeholder()
 		if set != nil {
 			out.Sets = append(out.Sets, *set)
 		}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -61,7 +62,7 @@ func unboundValuesRepeat(e *ir.Effect, values Resolver) (repeat *Repeat, why ver
 // It returns the first Repeat and the first doubt.
 func expressionsRepeat(e *ir.Effect, expressions []string, values Resolver) (repeat *Repeat, doubt verdict.Reason) {
 	for _, expression := range expressions {
-		for _, act := range parseActions(expression) {
+		for _, act := range parseActions(expression, e.Data.Request.Aliases) {
 			found, why := actionRepeat(e, act, values)
 			if counter := heuristic.CounterColumn.Find(act.attribute()); found != nil && counter.OK() {
 				// An attribute such as "attempts" may be meant to count every run.
@@ -140,27 +141,27 @@ func setFormulaRepeat(act action, aliases []ir.RequestAlias) (repeat *Repeat, do
 	default: // SET created = if_not_exists(created, :now)
 		return nil, verdict.Reason{}
 	}
-	target := expandAliases(act.target, aliases)
 	for _, operand := range act.readAttributes() {
 		switch operand = expandAliases(operand, aliases); {
-		case operand == target:
+		case operand == act.target:
 			return &Repeat{Kind: kind, Column: act.attribute()}, verdict.Reason{}
-		case strings.Contains(operand, "#") != strings.Contains(target, "#"): // an unknown alias may stand for the other
+		case strings.Contains(operand, "#") != strings.Contains(act.target, "#"): // an unknown alias may stand for the other
 			doubt = verdict.ValueUnresolved.With(act.attribute())
 		}
 	}
 	return nil, doubt // SET total = price + :tax
 }
 
-// expandAliases replaces the known aliases in a path such as #order.#total.
-func expandAliases(path string, aliases []ir.RequestAlias) string {
-	names := strings.Split(path, ".")
-	for i, name := range names {
-		if j := slices.IndexFunc(aliases, func(a ir.RequestAlias) bool { return a.Name == name }); j >= 0 {
-			names[i] = aliases[j].Attribute
+var aliasName = regexp.MustCompile(`#\w+`)
+
+// expandAliases replaces the known aliases in a condition, or in a path such as #order.#total.
+func expandAliases(text string, aliases []ir.RequestAlias) string {
+	return aliasName.ReplaceAllStringFunc(text, func(name string) string {
+		if i := slices.IndexFunc(aliases, func(a ir.RequestAlias) bool { return a.Name == name }); i >= 0 {
+			return aliases[i].Attribute
 		}
-	}
-	return strings.Join(names, ".")
+		return name
+	})
 }
 
 // requestValue returns the value of a placeholder of the update e. If the values of the request

@@ -72,8 +72,8 @@ func (s *Store) wrongNamed(ctx context.Context, e Device) error {
 	_, err := s.api.UpdateItem(ctx, &dynamodb.UpdateItemInput{ // want unguarded "status"
 		TableName:                 &s.table,
 		Key:                       map[string]types.AttributeValue{"id": str(e.ID)},
-		UpdateExpression:          aws.String("SET #status = :s"),
-		ExpressionAttributeNames:  map[string]string{"#status": "status"},
+		UpdateExpression:          aws.String("SET #s = :s"),
+		ExpressionAttributeNames:  map[string]string{"#s": "status"},
 		ExpressionAttributeValues: map[string]types.AttributeValue{":s": str(e.Status)},
 	})
 	return err
@@ -89,7 +89,8 @@ func (s *Store) wrongOptimistic(ctx context.Context, e Device) error {
 		TableName:                 &s.table,
 		Key:                       map[string]types.AttributeValue{"id": str(e.ID)},
 		UpdateExpression:          aws.String("SET status = :s, version = :next"),
-		ConditionExpression:       aws.String("version = :loaded"),
+		ConditionExpression:       aws.String("#v = :loaded"),
+		ExpressionAttributeNames:  map[string]string{"#v": "version"},
 		ExpressionAttributeValues: map[string]types.AttributeValue{":s": str(e.Status), ":loaded": num(old.Version), ":next": num(old.Version + 1)},
 	})
 	return err
@@ -115,8 +116,9 @@ func (s *Store) rightUpdate(ctx context.Context, e Device) error {
 	_, err := s.api.UpdateItem(ctx, &dynamodb.UpdateItemInput{
 		TableName:                 &s.table,
 		Key:                       map[string]types.AttributeValue{"id": str(e.ID)},
-		UpdateExpression:          aws.String("SET status = :s, version = :v"),
-		ConditionExpression:       aws.String("version < :v"),
+		UpdateExpression:          aws.String("SET status = :s, #v = :v"),
+		ConditionExpression:       aws.String("#v < :v"),
+		ExpressionAttributeNames:  map[string]string{"#v": "version"},
 		ExpressionAttributeValues: map[string]types.AttributeValue{":s": str(e.Status), ":v": num(e.Version)},
 	})
 	return err
