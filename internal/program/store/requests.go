@@ -104,8 +104,8 @@ func addActionRepeat(e *ir.Effect, act action, values Resolver) (repeat *Repeat,
 		}
 		return nil, verdict.ValueUnresolved.With(act.attribute())
 	}
-	if act.placeholder() == "" {
-		return nil, verdict.Reason{}
+	if act.placeholder() == "" { // the operand was not understood
+		return nil, verdict.ValueUnresolved.With(act.attribute())
 	}
 	// A value that was not found may still be a set. It is treated as a count, which is the milder finding.
 	counts := added.Of == nil || values.Sources(added.Of) == ir.FromConst
