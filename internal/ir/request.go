@@ -40,7 +40,7 @@ type RequestValue struct {
 	Placeholder string
 	// Of is the lineage of the value, or nil if it is computed in another function and could not be traced.
 	Of *Lineage
-	// IsSet is Yes for a set, and Unknown for a value whose type may marshal itself as one.
+	// IsSet is Yes for a set, No for a number, and otherwise Unknown.
 	IsSet Outcome
 }
 

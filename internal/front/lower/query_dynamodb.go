@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"go/types"
 	"iter"
 	"slices"
 
@@ -104,25 +105,43 @@ func (r *expressionReader) bind(placeholder string, v defs.Value) {
 	}
 }
 
-// isSet reports whether v is a DynamoDB set. ADD is idempotent for a set, but not for a number.
+// isSet returns Yes if v is seen to be a DynamoDB set, and No if it is seen to be a number.
+// ADD accepts only these, and is idempotent only for a set.
 func (r *expressionReader) isSet(v defs.Value) ir.Outcome {
 	contents := r.tracer.Contents(v)
+	var makers []string // the fields, types and methods by which v is made
 	for _, m := range contents.Members {
-		if catalog.IsAttributeSet(m.Field) { // &dynamodb.AttributeValue{SS: tags}
-			return ir.Yes
-		}
+		makers = append(makers, m.Field) // &dynamodb.AttributeValue{SS: tags}
 	}
+	marshaled := []defs.Value{v} // expression.Value(amount)
 	for _, def := range contents.Defs {
-		if catalog.IsAttributeSet(ssax.TypeName(def.SSA.Type())) { // &types.AttributeValueMemberSS{Value: tags}
-			return ir.Yes
-		}
-		call, _ := ssax.CallOf(def.SSA)
-		if call != nil && catalog.IsAttributeSet(ssax.CalleeName(&call.Call)) { // value.SetSS(tags)
-			return ir.Yes
+		makers = append(makers, ssax.TypeName(def.SSA.Type())) // &types.AttributeValueMemberSS{Value: tags}
+		if call, _ := ssax.CallOf(def.SSA); call != nil {
+			name := ssax.CalleeName(&call.Call)
+			makers = append(makers, name) // value.SetSS(tags)
+			if name == "Marshal" && len(call.Call.Args) == 1 {
+				marshaled = append(marshaled, def.With(call.Call.Args[0])) // attributevalue.Marshal(amount)
+			}
 		}
 	}
-	if t := ssax.Unbox(v.SSA).Type(); ssax.IsSlice(t) || ssax.HasMember(t, "MarshalDynamoDBAttributeValue") {
-		return ir.Unknown // it may be marshaled as a set
+	switch {
+	case slices.ContainsFunc(makers, catalog.IsAttributeSet):
+		return ir.Yes
+	case slices.ContainsFunc(makers, catalog.IsAttributeNumber), slices.ContainsFunc(marshaled, r.marshalsAsNumber):
+		return ir.No
 	}
-	return ir.No
+	return ir.Unknown
+}
+
+// marshalsAsNumber reports whether the interface value v is seen to hold a number without a marshaler of its own.
+func (r *expressionReader) marshalsAsNumber(v defs.Value) bool {
+	isNumber := func(box defs.Value) bool {
+		t := ssax.Unbox(box.SSA).Type()
+		if pointer, ok := t.(*types.Pointer); ok {
+			t = pointer.Elem()
+		}
+		basic, ok := t.Underlying().(*types.Basic)
+		return ok && basic.Info()&types.IsNumeric != 0 && !ssax.HasMember(t, "MarshalDynamoDBAttributeValue")
+	}
+	return isNumber(v) || slices.ContainsFunc(r.tracer.Boxes(v).Defs, isNumber)
 }

@@ -73,6 +73,9 @@ func IsAttributeSet(name string) bool {
 	return oneOf(name, "SS", "NS", "BS")
 }
 
+// IsAttributeNumber reports whether the named type, field or method makes a number.
+func IsAttributeNumber(name string) bool { return oneOf(name, "AttributeValueMemberN", "N", "SetN") }
+
 // IsExpressionBuilder reports whether a package builds the expressions of DynamoDB requests.
 func IsExpressionBuilder(path string) bool {
 	return oneOf(path,

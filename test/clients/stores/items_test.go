@@ -35,6 +35,7 @@ func testItems(t *testing.T, tool linter) {
 		{items.AddByAlias, unsafe, true},
 		{items.AddIfNewer, unknown, false},
 		{items.AddToSet, safe, false},
+		{items.AddMarshaledSet, unknown, false},
 		{items.AddNewMember, unknown, true},
 		{items.BuiltAdd, unsafe, true},
 		{items.BuiltInPlace, unsafe, true},

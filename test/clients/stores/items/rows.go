@@ -91,6 +91,23 @@ func AddToSet(ctx context.Context, e Event) error {
 	return err
 }
 
+// AddMarshaledSet is safe to repeat, but only a struct tag shows that it adds to a set.
+//
+//deliverylint:handler
+func AddMarshaledSet(ctx context.Context, e Event) error {
+	fields, err := attributevalue.MarshalMap(struct {
+		Labels []string `dynamodbav:"labels,stringset"`
+	}{[]string{e.Status}})
+	if err != nil {
+		return err
+	}
+	_, err = DB.UpdateItem(ctx, &dynamodb.UpdateItemInput{
+		TableName: aws.String("accounts"), Key: key(e.Account), UpdateExpression: aws.String("ADD labels :v"),
+		ExpressionAttributeValues: item{":v": fields["labels"]},
+	})
+	return err
+}
+
 // AddNewMember adds a random member to a set, so a redelivery adds another.
 //
 //deliverylint:handler
