@@ -131,7 +131,12 @@ func (l *lexer) scan() {
 		l.number(v)
 	case sqllexer.POSITIONAL_PARAMETER, sqllexer.BIND_PARAMETER:
 		l.param(v[0], v[1:], len(v))
-	case sqllexer.OPERATOR, sqllexer.JSON_OP, sqllexer.WILDCARD, sqllexer.UNKNOWN:
+	case sqllexer.WILDCARD:
+		if strings.HasPrefix(l.src[l.pos:], "*=") { // the library splits this operator
+			v = "*="
+		}
+		l.operators(v)
+	case sqllexer.OPERATOR, sqllexer.JSON_OP, sqllexer.UNKNOWN:
 		l.operators(v)
 	case sqllexer.PUNCTUATION:
 		l.add(isPunct, v, len(v))
