@@ -135,3 +135,15 @@ func othersCases() []sqlCase {
 		}},
 	}
 }
+
+func TestScalar(t *testing.T) {
+	for query, want := range map[string]Scalar{
+		"SELECT EXISTS(SELECT 1 FROM t) AS seen": ScalarExists,
+		"SELECT NOT EXISTS(SELECT 1 FROM t)":     ScalarNotExists,
+		"SELECT EXISTS(SELECT 1 FROM t) FROM u":  ScalarOther,
+	} {
+		if got := ParseText(query)[0].Scalar; got != want {
+			t.Errorf("%s: got %d, want %d", query, got, want)
+		}
+	}
+}

@@ -193,6 +193,9 @@ func (r *reader) verb(i int) {
 		r.st.Origins = r.origins(i)
 		r.st.Operands = r.operands(items)
 		r.st.Counts = len(items) == 1 && r.at(i+1).up == "COUNT" && r.at(i+2).up == "("
+		if len(items) == 1 {
+			r.st.Scalar = r.scalar(r.trim(items[0]))
+		}
 		for list, at := r.selectList(i), i; at < list.hi; at++ {
 			r.st.Sums = r.st.Sums || r.at(at).up == "SUM" && r.at(at+1).up == "("
 			r.st.Numbers = r.st.Numbers || r.is(at, "MAX", "(") || r.is(at, "COUNT", "(")
@@ -216,6 +219,19 @@ func (r *reader) verb(i int) {
 	case VerbInsert, VerbUpdate, VerbDelete, VerbMerge, VerbTruncate:
 		r.st.Writes = true
 	}
+}
+
+// scalar classifies the only item of a select list.
+func (r *reader) scalar(item span) Scalar {
+	_, hasFrom := r.from[r.paren] // then the query may return no row
+	isExists := func(s span) bool { return !hasFrom && r.is(s.lo, "EXISTS") && r.isCall(s) }
+	switch {
+	case isExists(item):
+		return ScalarExists
+	case r.is(item.lo, "NOT") && isExists(span{item.lo + 1, item.hi}):
+		return ScalarNotExists
+	}
+	return ScalarOther
 }
 
 func (r *reader) setTarget(to ref) {

@@ -134,6 +134,16 @@ const (
 	LockAdvisory    Lock = "advisory" // pg_advisory_xact_lock, GET_LOCK, sp_getapplock
 )
 
+// A Scalar says what the only column of a query holds.
+type Scalar uint8
+
+// The kinds of Scalar.
+const (
+	ScalarOther     Scalar = iota // anything else, such as a constant or a count, or several columns
+	ScalarExists                  // SELECT EXISTS (...)
+	ScalarNotExists               // SELECT NOT EXISTS (...)
+)
+
 // Statement is what one statement does.
 type Statement struct {
 	Verb   Verb
@@ -153,6 +163,8 @@ type Statement struct {
 	PicksFromGroups bool
 	// Counts reports whether it returns nothing but a number of rows.
 	Counts bool
+	// Scalar describes its result if that is one column.
+	Scalar Scalar
 	// Sums reports whether one of them is computed with SUM.
 	Sums bool
 	// Numbers reports whether one is computed with MAX or COUNT, as the number of the next row is.

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file models the objects in which libraries report the outcome of the subject:
@@ -48,12 +49,11 @@ func (c *call) resultsOfReply(r *value) *value {
 		r = newValue(value{kind: reply, root: c.fresh(), lo: r.lo})
 	}
 	c.forgetDestinations(outcome)
+	hasRow := c.scanOnlyColumn(outcome)
 	c.scanInsertFlag(outcome)
 	result := c.results(func(_ int, class code.Class) *value { return r.answer(c.method(), class) })
 	switch {
-	case outcome == NoRow && c.onlyDestination() != nil && c.run.subjectCounts(): // SELECT count(*) yields 0
-		s.store(c.onlyDestination(), zero)
-	case outcome == NoRow && catalog.SingleRowReaders.Has(c.in.Name): // row.Scan returns sql.ErrNoRows
+	case outcome == NoRow && !hasRow && catalog.SingleRowReaders.Has(c.in.Name): // row.Scan returns sql.ErrNoRows
 		return c.withError(result, faultOf(missingRow))
 	case outcome == Rejected && slices.Contains(c.in.Results, code.Bool): // acked, err := confirmation.WaitContext(ctx)
 		return c.withError(result, zero)
@@ -140,12 +140,31 @@ func (c *call) forgetDestinations(outcome Outcome) {
 			s.forget(arg, newSymbol(c.fresh(), 0).ofItem(s.summarize(0, arg).tags))
 		}
 	}
-	// The only column of a row that exists is a key, a count or the result of EXISTS.
-	if to := c.onlyDestination(); outcome == OneRow && to != nil {
-		column := newSymbol(c.fresh(), 0)
-		column.lo = 1
-		s.store(to, column)
+}
+
+// scanOnlyColumn stores what the outcome implies for the column, if c reads just one, and reports whether it did.
+// A count and EXISTS yield a row even if nothing matches.
+func (c *call) scanOnlyColumn(outcome Outcome) bool {
+	if outcome != OneRow && outcome != NoRow {
+		return false
 	}
+	to := c.onlyDestination()
+	if to == nil {
+		return false
+	}
+	switch query := c.run.subjectStatement(); {
+	case query.Scalar == sqltext.ScalarNotExists:
+		c.state.store(to, boolOf(outcome == NoRow))
+	case outcome == OneRow: // a key, constant, count or EXISTS; so is assumed of an unknown query
+		positive := newSymbol(c.fresh(), 0)
+		positive.lo = 1
+		c.state.store(to, positive)
+	case query.Counts, query.Scalar == sqltext.ScalarExists:
+		c.state.store(to, zero)
+	default:
+		return false
+	}
+	return true
 }
 
 // scanInsertFlag stores the column by which an upsert tells a new row from an old one, if c reads it:
@@ -213,8 +232,12 @@ func (c *call) variadicDestination(i, count int) *value {
 	return destinations[i].elems[0]
 }
 
-// subjectCounts reports whether the subject selects a count, which is a row even if nothing matches.
-func (r *run) subjectCounts() bool {
-	subject := r.Path[len(r.Path)-1].Node
-	return subject.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil && e.Statement.Counts })
+// subjectStatement returns the first SQL statement of the subject, or an empty one.
+func (r *run) subjectStatement() *sqltext.Statement {
+	for _, e := range r.Path[len(r.Path)-1].Node.Effects {
+		if e.Statement != nil {
+			return e.Statement
+		}
+	}
+	return new(sqltext.Statement)
 }

@@ -64,3 +64,25 @@ var classify func(error) bool
 		})
 	}
 }
+
+// TestOnlyColumn asks whether a write that requires a false column may follow each query.
+func TestOnlyColumn(t *testing.T) {
+	for _, tc := range []struct {
+		query  string
+		given  outcome.Outcome
+		writes bool
+	}{
+		{"SELECT EXISTS(SELECT 1 FROM t WHERE id = $1)", outcome.NoRow, true},
+		{"SELECT EXISTS(SELECT 1 FROM t WHERE id = $1)", outcome.OneRow, false},
+		{"SELECT NOT EXISTS(SELECT 1 FROM t WHERE id = $1)", outcome.OneRow, true},
+	} {
+		p := enginetest.Build(t, `func f(id string) {
+	var is bool
+	if db.QueryRow("`+tc.query+`", id).Scan(&is) == nil && !is { db.Exec("DELETE FROM u") }
+}`)
+		runs := p.Outcomes.After([]ir.Call{p.Call("p.f", "QueryRow")}, tc.given).Runs([]ir.Call{p.Call("p.f", "Exec")})
+		if writes := runs != outcome.Never; writes != tc.writes {
+			t.Errorf("%s with outcome %d: writes = %t, want %t", tc.query, tc.given, writes, tc.writes)
+		}
+	}
+}
