@@ -139,6 +139,9 @@ func othersCases() []sqlCase {
 func TestScalar(t *testing.T) {
 	for query, want := range map[string]Scalar{
 		"SELECT EXISTS(SELECT 1 FROM t) AS seen": ScalarExists,
+		"SELECT COUNT(id) FROM t":                ScalarOther,
+		"SELECT true FROM t":                     ScalarOther,
+		"SELECT status = 'done' FROM t":          ScalarStored,
 		"SELECT NOT EXISTS(SELECT 1 FROM t)":     ScalarNotExists,
 		"SELECT EXISTS(SELECT 1 FROM t) FROM u":  ScalarOther,
 	} {

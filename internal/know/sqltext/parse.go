@@ -225,11 +225,13 @@ func (r *reader) verb(i int) {
 func (r *reader) scalar(item span) Scalar {
 	_, hasFrom := r.from[r.paren] // then the query may return no row
 	isExists := func(s span) bool { return !hasFrom && r.is(s.lo, "EXISTS") && r.isCall(s) }
-	switch {
+	switch read := r.leaves(item); {
 	case isExists(item):
 		return ScalarExists
 	case r.is(item.lo, "NOT") && isExists(span{item.lo + 1, item.hi}):
 		return ScalarNotExists
+	case len(read.cols) > 0 && !read.query && read.impure == "":
+		return ScalarStored
 	}
 	return ScalarOther
 }

@@ -142,6 +142,7 @@ const (
 	ScalarOther     Scalar = iota // anything else, such as a constant or a count, or several columns
 	ScalarExists                  // SELECT EXISTS (...)
 	ScalarNotExists               // SELECT NOT EXISTS (...)
+	ScalarStored                  // SELECT done, SELECT status = 'done'
 )
 
 // Statement is what one statement does.

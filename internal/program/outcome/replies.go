@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -155,7 +156,9 @@ func (c *call) scanOnlyColumn(outcome Outcome) bool {
 	switch query := c.run.subjectStatement(); {
 	case query.Scalar == sqltext.ScalarNotExists:
 		c.state.store(to, boolOf(outcome == NoRow))
-	case outcome == OneRow: // a key, constant, count or EXISTS; so is assumed of an unknown query
+	case query.Scalar == sqltext.ScalarStored && !selectsKey(query): // it may be false or zero
+		return false
+	case outcome == OneRow: // any other column is taken for a key, a constant, a count or EXISTS
 		positive := newSymbol(c.fresh(), 0)
 		positive.lo = 1
 		c.state.store(to, positive)
@@ -165,6 +168,13 @@ func (c *call) scanOnlyColumn(outcome Outcome) bool {
 		return false
 	}
 	return true
+}
+
+// selectsKey reports whether the only column of query is an ID, or one by which it looks the row up.
+func selectsKey(query *sqltext.Statement) bool {
+	name := query.Origins[0]
+	isLookedUp := func(c sqltext.Column) bool { return c.Name == name && c.Op == "=" && c.From == sqltext.FromParam }
+	return name == "id" || heuristic.ReferenceColumn.Matches(name) || slices.ContainsFunc(query.Compared, isLookedUp)
 }
 
 // scanInsertFlag stores the column by which an upsert tells a new row from an old one, if c reads it:

@@ -74,6 +74,7 @@ func TestOnlyColumn(t *testing.T) {
 	}{
 		{"SELECT EXISTS(SELECT 1 FROM t WHERE id = $1)", outcome.NoRow, true},
 		{"SELECT EXISTS(SELECT 1 FROM t WHERE id = $1)", outcome.OneRow, false},
+		{"SELECT done FROM t WHERE id = $1", outcome.OneRow, true},
 		{"SELECT NOT EXISTS(SELECT 1 FROM t WHERE id = $1)", outcome.OneRow, true},
 	} {
 		p := enginetest.Build(t, `func f(id string) {
