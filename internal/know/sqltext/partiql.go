@@ -20,6 +20,7 @@ func ParsePartiQL(parts ...Part) Statement {
 	}
 	for i, c := range s.Set {
 		// These functions keep the other members of a set, and a second run changes nothing.
+		// Their first argument is assumed to be the assigned attribute.
 		if oneOf(c.Ref, "set_add", "set_delete") {
 			s.Set[i].Ref, s.Set[i].Settles = Appends, true
 		}

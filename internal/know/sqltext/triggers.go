@@ -15,7 +15,7 @@ import (
 // A Trigger is code that the database runs when a statement changes a table.
 type Trigger struct {
 	Name string
-	// Verbs are the statements that fire it.
+	// Verbs are the statements that may fire it.
 	Verbs []Verb
 	// PerRow reports whether it is known to run only for the rows that a statement changes.
 	PerRow bool

@@ -17,7 +17,7 @@ import (
 //	res.RowsAffected()    row.Scan(&id)    cmd.Err()    tx.Error
 //
 // There are too many to describe one by one. So any result of the subject that is not a plain value is a
-// reply, a value that holds only the [Outcome], in its field lo. The fields and methods of a reply answer
+// reply, a value that stands for the [Outcome] in its field lo. The fields and methods of a reply answer
 // by their type: for NoRow, an integer is 0 and a bool is false.
 //
 // A destination is an argument through which a call stores what it has read, such as &id above.
@@ -47,6 +47,8 @@ func (c *call) readReply() *value {
 func (c *call) resultsOfReply(r *value) *value {
 	s, outcome := c.state, Outcome(r.lo)
 	if outcome == Succeeds || outcome == OneRow {
+		// A success carries data, which the outcome does not decide. So the reply loses the tag told,
+		// and gets a root that tells its data from that of other calls.
 		r = newValue(value{kind: reply, root: c.fresh(), lo: r.lo})
 	}
 	c.forgetDestinations(outcome)
