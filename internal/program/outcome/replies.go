@@ -176,7 +176,7 @@ func (c *call) scanOnlyColumn(outcome Outcome) bool {
 func selectsKey(query *sqltext.Statement) bool {
 	name := query.Origins[0]
 	isLookedUp := func(c sqltext.Column) bool { return c.Name == name && c.Op == "=" && c.From == sqltext.FromParam }
-	return name == "id" || heuristic.ReferenceColumn.Matches(name) || slices.ContainsFunc(query.Compared, isLookedUp)
+	return heuristic.PrimaryKeyColumn.Matches(name) || strings.HasSuffix(name, "_id") || slices.ContainsFunc(query.Compared, isLookedUp)
 }
 
 // scanInsertFlag stores the column by which an upsert tells a new row from an old one, if c reads it:
