@@ -180,20 +180,29 @@ func (p *Program) checkRetried(h *handlers.Handler, path []ir.Call) error {
 	case slices.ContainsFunc(p.untilAnswer(path, outcome.AnyError).Endings(), mayBeRetried):
 		return edit.Decline("the code retries only certain errors of "+subject+
 			", and would give up after a failure of the added statements", advice)
-	case keepsForReplay(h, ends):
+	case allHaveMark(ends, forwarded): // the code itself keeps the message for a replay
 		return nil
+	case catalog.ExchangeBrokers.Has(h.Broker) && allHaveMark(ends, forwarded|discarded):
+		return p.checkDeadLettered(path[0].Func, subject)
 	}
 	return notShown
 }
 
-// keepsForReplay reports whether there are paths, and each sets the failed message aside. A path does so
-// by publishing the message, or by rejecting it to an AMQP broker, which can dead-letter it.
-func keepsForReplay(h *handlers.Handler, ends []outcome.Ending) bool {
-	isLost := func(end outcome.Ending) bool {
-		isDeadLetter := end.Marks&discarded != 0 && h.Broker == "amqp"
-		return !isDeadLetter && end.Marks&forwarded == 0
+// allHaveMark reports whether there are paths, and each has one of the marks.
+func allHaveMark(ends []outcome.Ending, marks outcome.Marks) bool {
+	lacksMark := func(end outcome.Ending) bool { return end.Marks&marks == 0 }
+	return len(ends) > 0 && !slices.ContainsFunc(ends, lacksMark)
+}
+
+// checkDeadLettered returns nil if the queue of a handler is shown to keep the messages that it
+// rejects. subject describes the call whose failure leads to the rejection.
+func (p *Program) checkDeadLettered(handler *ir.Func, subject string) error {
+	if p.prog.Recovery.RetryPolicy(handler).DeadLetter.IsSafe() {
+		return nil
 	}
-	return len(ends) > 0 && !slices.ContainsFunc(ends, isLost)
+	return edit.Decline("a failure of "+subject+" rejects the message, and no dead-letter exchange was found "+
+		"for its queue, so one of the added statements could lose it",
+		"if the queue has none, add x-dead-letter-exchange where it is declared, and run the fix again")
 }
 
 // lastInSource returns the last call of path that is not in a synthetic wrapper.

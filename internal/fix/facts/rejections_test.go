@@ -30,14 +30,19 @@ func TestAddedErrorsOfConsumer(t *testing.T) {
 	choose := func(cond, then, otherwise string) string {
 		return "if " + cond + " { " + then + " } else { " + otherwise + " }"
 	}
+	deadLetters := func(queue string) string {
+		return fmt.Sprintf(`ch.QueueDeclare(%q, true, false, false, false, amqp.Table{"x-dead-letter-exchange": "failed"});`, queue)
+	}
 	for _, test := range []struct{ name, reaction, obstacle string }{
 		{"all retried", retry, ""},
 		{"all left unacknowledged", "", ""},
-		{"all dead-lettered", discard, ""},
+		{"all dead-lettered", deadLetters("q") + discard, ""},
 		{"all forwarded", `ch.Publish("", "failed", false, false, amqp.Publishing{Body: d.Body});` + ack, ""},
 		{"invalid ones discarded", choose("errors.Is(err, errInvalid)", discard, retry), ""},
 		{"limited attempts", choose("attempts > 3", discard, retry), ""},
 
+		{"all discarded", discard, "no dead-letter exchange"},
+		{"dead letters of another queue", deadLetters("other") + discard, "no dead-letter exchange"},
 		{"all acknowledged", ack, "not shown"},
 		{"unmarked ones discarded", choose("errors.Is(err, errBusy)", retry, discard), "only certain"},
 		{"unmarked ones acknowledged", choose("errors.Is(err, errBusy)", retry, ack), "only certain"},
