@@ -134,8 +134,8 @@ func InsertsGivenValues(s *edit.Site) bool {
 		return false
 	}
 	table := Of(s.Package).Table(insert.Table)
-	if table == nil { // the table is unknown, and is assumed to have no trigger or default
-		return true
+	if table == nil { // an unknown table may have a trigger or a default
+		return false
 	}
 	// DEFAULT now() would become the start of the transaction, and a relay may order its events by that column.
 	isTimed := func(column string) bool { return table.Defs[column].Default == sqltext.FromNow }

@@ -31,6 +31,7 @@ func Pay(pool *sql.DB, id string) error {
 		{"later refusal", "return tx.Commit()", "n := len(id)\n\tif n > 9 {\n\t\treturn errors.New(id)\n\t}\n\treturn tx.Commit()", "unsafe"},
 		{"event of a failed change", "return err // change", `id = "failed"`, "unsafe"},
 		{"time of the transaction", "topic text", "topic text, at timestamptz DEFAULT now()", "unsafe"},
+		{"unknown table", "CREATE TABLE outbox", "CREATE TABLE other", "unsafe"},
 		{"setting of the transaction", "defer tx.Rollback()", "defer tx.Rollback()\n\ttx.Exec(`SET LOCAL timezone = 'UTC'`)", "unsafe"},
 		{"conflict clause", "VALUES ($1)", "VALUES ($1) ON CONFLICT DO NOTHING", "unsafe"},
 		{"logged failure", "return err // event", "println(err)", "declined"},
