@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -25,6 +26,12 @@ import (
 // To find such a path, the handler is evaluated once for each statement in the transaction, and each
 // outcome of that statement. The fix has not been applied yet, so a claimWatcher works out where on a
 // path the transaction would end. Each path that commits must accept the message.
+//
+// That evaluation starts at the statement, so it misses an answer that was given before:
+//
+//	if !ready { m.Nak() } // and goes on
+//
+// Each such refusal is therefore evaluated too, and must not lead to a statement of the transaction.
 
 // A Commit says how the transaction of a claim commits.
 type Commit uint8
@@ -55,16 +62,64 @@ func MayClaim(s *edit.Site, code ast.Node, commit Commit) error {
 	}
 	for _, chain := range chains {
 		callers := chain.Path[:len(chain.Path)-1]
+		refusals, err := p.refusalsAround(chain)
+		if err != nil {
+			return err
+		}
 		for _, statement := range statements {
+			path := slices.Concat(callers, statement)
 			for _, given := range outcomesUnder(commit) {
 				w := claimWatcher{
 					Program: p, view: viewOf(s, nil), fn: funcOf(s), code: code, commit: commit,
-					path: slices.Concat(callers, statement), given: given,
+					path: path, given: given,
 				}
 				if err := w.check(&chain.Handler); err != nil {
 					return err
 				}
 			}
+			if err := p.checkNotRefusedBefore(path, refusals); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// refusalsAround returns the steps around the last call of chain that may nack the message or send an
+// error status. It omits deferred calls, which a claimWatcher sees when they run.
+func (p *Program) refusalsAround(chain paths.Chain) ([]step, error) {
+	w := p.newStepWalker()
+	w.visitAround(chain)
+	if w.entered > limit.FixCallees.Max() {
+		return nil, edit.Decline("the handler is too large for the fix to verify that it needs no redelivery", "")
+	}
+	isNack := func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
+	isDeferred := func(c ir.Call) bool { return c.Node.Kind == ir.NodeDefer }
+	var refusals []step
+	for _, st := range w.steps {
+		maySendError := st.Node.Response == ir.ResponseError || st.Node.Response == ir.ResponseUnknown
+		refuses := maySendError || st.Node.HasEffect(isNack)
+		if refuses && !slices.ContainsFunc(st.path, isDeferred) {
+			refusals = append(refusals, st)
+		}
+	}
+	return refusals, nil
+}
+
+// checkNotRefusedBefore returns an error if the last call of path may follow one of the refusals of its message.
+func (p *Program) checkNotRefusedBefore(path []ir.Call, refusals []step) error {
+	untilNextMessage := func(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
+		return marks, takesMessage(e)
+	}
+	for _, refusal := range refusals {
+		if !refusal.precedes(step{path: path}) {
+			continue
+		}
+		after := p.prog.Outcomes.Ask(outcome.Question{Path: refusal.path, Outcome: outcome.Succeeds, Watch: untilNextMessage})
+		if after.Runs(path) != outcome.Never {
+			return edit.Decline("the code may refuse the message with "+describeCall(refusal.Call)+
+				" and go on to commit, but a redelivery would skip the work",
+				"stop handling a message once it is refused")
 		}
 	}
 	return nil

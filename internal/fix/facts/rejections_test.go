@@ -110,3 +110,31 @@ func credit(id []byte) (bool, error) {
 		})
 	}
 }
+
+func TestMayClaimAfterRefusal(t *testing.T) {
+	const src = `
+var w http.ResponseWriter
+func credit(id []byte) error { _, err := db.Exec("UPDATE a SET n = n + 1 WHERE id = $1", id); return err }
+func admit(d amqp.Delivery) bool { if len(d.Body) > 9 { d.Nack(false, true); return false }; return true }
+func allow(id []byte) bool { if len(id) > 9 { w.WriteHeader(503); return false }; return true }
+` + receiveLoop
+	const work = "; if err := credit(d.Body); err != nil { d.Nack(false, true) } else { d.Ack(false) }"
+	for _, test := range []struct{ name, before, obstacle string }{
+		{"nack that skips the work", "if len(d.Body) > 9 { d.Nack(false, true); continue }", ""},
+		{"helper's nack that skips the work", "if !admit(d) { continue }", ""},
+		{"helper's status that skips the work", "if !allow(d.Body) { continue }", ""},
+
+		{"nack", "if len(d.Body) > 9 { d.Nack(false, true) }", "go on to commit"},
+		{"dead letter", "if len(d.Body) > 9 { d.Nack(false, false) }", "go on to commit"},
+		{"helper's nack", "admit(d)", "go on to commit"},
+		{"helper's status", "allow(d.Body)", "go on to commit"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			write := fixtest.Call(t, fixtest.Build(t, fmt.Sprintf(src, test.before+work)), "db.Exec")
+			err := facts.MayClaim(write, write.Body(), facts.CommitAtEnd)
+			if !strings.Contains(fmt.Sprint(err), cmp.Or(test.obstacle, "<nil>")) {
+				t.Errorf("got %v, want %q", err, test.obstacle)
+			}
+		})
+	}
+}
