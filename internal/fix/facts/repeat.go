@@ -97,6 +97,11 @@ func (r retry) writes(st step) bool {
 	return r.ownEffects(st.Call).Any(WritesStore) || r.duplicates.on(st) != nil
 }
 
+// isWork reports whether st has an effect outside the handler.
+func (r retry) isWork(st step) bool {
+	return r.writes(st) || r.ownEffects(st.Call).Any(Durable) || r.usesSystem(st) || st.Node.Kind == ir.NodeSend
+}
+
 // checkTwice requires that a step has no further effect when it runs again.
 func (r retry) checkTwice(st step) error {
 	effects, access := r.ownEffects(st.Call), st.Node.KeyAccess
@@ -158,8 +163,7 @@ func (r retry) firesTriggerAgain(st step) bool {
 // checkSkipped requires that st is not work that runs after the failure today. With the fix,
 // such work would never be done for a message whose call fails each time.
 func (r retry) checkSkipped(st step) error {
-	isWork := r.writes(st) || r.ownEffects(st.Call).Any(Durable) || r.usesSystem(st) || st.Node.Kind == ir.NodeSend
-	if st.phase == afterCall && isWork && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(st.path) != outcome.Never {
+	if st.phase == afterCall && r.isWork(st) && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(st.path) != outcome.Never {
 		return edit.Decline(st.describe()+" may run although "+r.name+" has failed, and the fix would skip it", "")
 	}
 	return nil
@@ -208,8 +212,12 @@ func (r retry) checkRecorded(st step) error {
 		}
 		return paths.TransactionsOf(r.prog.Program).Share(st.path, other.path) != paths.Together
 	}
-	// A retry notices the write through an earlier read of its table, or the duplicate check of a later write.
+	// A retry notices the write through its result, an earlier read of its table, or the duplicate check
+	// of a later write.
 	mayNotice := func(other step) bool {
+		if r.dependsOnResult(other, st) {
+			return true
+		}
 		if r.ownEffects(other.Call).Any(ReadsStore) {
 			return other.precedes(st) && (other.table() == st.table() || other.table() == "")
 		}
@@ -221,6 +229,25 @@ func (r retry) checkRecorded(st step) error {
 			"so a retry may skip the rest or do it differently", next)
 	}
 	return nil
+}
+
+// dependsOnResult reports whether st is work that may depend on the row count or the returned row of an
+// earlier write. A write that has changed a row may find none in a retry:
+//
+//	if deleteCart(id) == 0 { return nil }
+//	err := ship(id)
+func (r retry) dependsOnResult(st, write step) bool {
+	if write.Node.ResultsIgnored || !r.isWork(st) || !write.precedes(st) {
+		return false
+	}
+	after := func(o outcome.Outcome) *outcome.Result { return r.prog.Outcomes.After(write.path, o) }
+	switch {
+	case after(outcome.NoRow).Runs(st.path) == outcome.Never: // a retry would skip st, unless it only handles errors
+		return after(outcome.Succeeds).Runs(st.path) != outcome.Never
+	case after(outcome.OneRow).Runs(st.path) == outcome.Never: // only a retry would run st
+		return true
+	}
+	return after(outcome.NoRow).RunsUnchanged(st.path) != outcome.Always
 }
 
 // checkKnown requires that the analysis knows what a step does.

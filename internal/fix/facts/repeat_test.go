@@ -35,6 +35,7 @@ func work(e Event) error { %s }`
 var rules = facts.Rules{MissingInbox: missinginbox.Run, CheckThenAct: checkthenact.Run, AssignState: assignstate.Run, EffectUnkeyed: effectunkeyed.Run}
 
 func TestMayRepeat(t *testing.T) {
+	const count = `res, err := db.Exec("DELETE FROM carts WHERE id = $1", e.ID); if err != nil { return err }; n, _ := res.RowsAffected();`
 	move := func(from, to string) string {
 		return fmt.Sprintf(`_, err := db.Exec("UPDATE orders SET status = '%s' WHERE id = $1 AND status = '%s'", e.ID); return err`, to, from)
 	}
@@ -45,6 +46,7 @@ func TestMayRepeat(t *testing.T) {
 		{"insert after a success", `if work(e) != nil { return nil }; db.Exec("INSERT INTO fees (id) VALUES ($1)", e.ID)`, "", ""},
 		{"pointer field of a local value", `var c struct{ note *string }; c.note = &e.Note; work(e)`, "", ""},
 		{"total after a success", "if work(e) != nil { return nil }\ntotal++", "", ""},
+		{"row count that is only logged", "", count + `if n == 0 { println("no cart") }; return free(e)`, ""},
 		{"own list", `l := []struct{ n int }{}; l = append(l, counts[0]); l[0].n++; work(e)`, "", ""},
 		{"field of a new value", `c := &struct{ notes []string }{}; c.notes = nil; work(e)`, "", ""},
 
@@ -88,6 +90,12 @@ func TestMayRepeat(t *testing.T) {
 		{"overwrite", "", `return store(e, e.Cents)`, "newer"},
 		{"later overwrite", `if work(e) != nil { return nil }; store(e, e.Cents)`, "", "newer"},
 		{"work after the failure", `work(e); db.Exec("INSERT INTO fees (id) VALUES ($1)", e.ID)`, "", "would skip"},
+		{"row count as a gate", "", count + `if n == 0 { return nil }; return free(e)`, "may skip"},
+		{"row count as a part of a gate", "", count + `if n == 0 && e.Cents > 0 { return nil }; return free(e)`, "may skip"},
+		{"fallback for a missing row", "", count + `if n > 0 { return nil }; return free(e)`, "may skip"},
+		{"row count as an operand", "", count + `_, err = db.Exec("DELETE FROM holds WHERE id = $1 AND n = $2", e.ID, n); return err`, "may skip"},
+		{"returned row", "", `var id string; db.QueryRow("DELETE FROM carts WHERE id = $1 RETURNING hold", e.ID).Scan(&id)
+			_, err := db.Exec("DELETE FROM holds WHERE id = $1", id); return err`, "may skip"},
 		{"input is deleted", `if _, err := load(e); err != nil { return nil }; db.Exec("DELETE FROM accounts WHERE id = $1", e.ID); work(e)`, "", "may skip"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
