@@ -30,7 +30,7 @@ func (l *Ledger) Run(ctx context.Context, r *kafka.Reader) error {
 		if err := json.Unmarshal(m.Value, &e); err != nil {
 			return err
 		}
-		for _, handle := range []func(context.Context, Credited) error{l.wrongGiven, l.wrongBegun, l.wrongKept, l.wrongGivenOn} {
+		for _, handle := range []func(context.Context, Credited) error{l.wrongGiven, l.wrongBegun, l.wrongKept, l.wrongGivenOn, l.wrongGebühr} {
 			if err := handle(ctx, e); err != nil {
 				return err
 			}
@@ -83,4 +83,17 @@ func (l *Ledger) wrongGivenOn(ctx context.Context, e Credited) error {
 func (l *Ledger) add(ctx context.Context, tx pgx.Tx, e Credited) error {
 	_, err := tx.Exec(ctx, `UPDATE sums SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents) // want no-dedupe
 	return err
+}
+
+// wrongGebühr has names whose letters take several bytes.
+func (帳簿 *Ledger) wrongGebühr(контекст context.Context, événement Credited) error {
+	取引, err := 帳簿.pool.Begin(контекст)
+	if err != nil {
+		return err
+	}
+	defer 取引.Rollback(контекст)
+	if _, err := 取引.Exec(контекст, `UPDATE fees SET cents = cents + $2 WHERE id = $1`, événement.Account, événement.Cents); err != nil { // want no-dedupe
+		return err
+	}
+	return 取引.Commit(контекст)
 }
