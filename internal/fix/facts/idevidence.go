@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
@@ -143,8 +144,8 @@ func generatesID(o origin.Origin) bool {
 		if !ssax.IsNondeterministic(fn) || o.Pkg.Module.Declares(fn) {
 			return false
 		}
-		isClock := fn.Pkg().Path() == "time" || fn.Name() == "Now"
-		return !isClock && !strings.HasPrefix(fn.Pkg().Path(), "math/")
+		isClock := fn.Name() == "Now"
+		return !isClock && !catalog.RepeatingSources.Has(fn.Pkg().Path())
 	}
 	mayDropID := func(call *ast.CallExpr) bool {
 		return !isGenerator(call) && edit.Contains(call, isGenerator) && mayChoose(o.Pkg, call)
@@ -160,7 +161,7 @@ func mayChoose(p *edit.Package, call *ast.CallExpr) bool {
 		return false
 	case fn == nil, p.Module.Declares(fn): // its body is not examined
 		return true
-	case fn.Pkg().Path() == "fmt": // it prints all operands
+	case catalog.FormattingPackages.Has(fn.Pkg().Path()):
 		return false
 	}
 	// The first argument is the subject, as in strings.ReplaceAll(id, "-", ""). A later one may be a fallback.

@@ -232,6 +232,8 @@ const (
 	SecretComparers    List = "secret-comparers"    // compare two values in constant time (func)
 	HMACFuncs          List = "hmac-funcs"          // start the computation of a signature (func)
 	RandomReaders      List = "random-readers"      // are the variables that yield random bytes (qualified)
+	RepeatingSources   List = "repeating-sources"   // have times and random numbers that may repeat (package)
+	FormattingPackages List = "formatting-packages" // print all of their operands (package)
 	ProcessLocks       List = "process-locks"       // do not exclude other processes (func)
 	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it (func)
 	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver

@@ -305,6 +305,8 @@ crypto-funcs: [crypto/...]
 secret-comparers: [crypto/hmac.Equal, crypto/subtle.ConstantTimeCompare]
 hmac-funcs: [crypto/hmac.New]
 random-readers: [crypto/rand.Reader]
+repeating-sources: [time, math/...]
+formatting-packages: [fmt]
 process-locks: ["(*sync...."]
 network-probes: [net.Lookup..., net.Dial..., "(*net.Resolver).Lookup...", "(*net.Dialer).Dial...", crypto/tls.Dial...,
   "(*crypto/tls.Dialer).Dial...", net/smtp.Dial, net/textproto.Dial]
