@@ -88,10 +88,10 @@ func (c *guardedCall) mayPassAgain(branch *ir.Predicate) bool {
 	case branch.Order != nil: // it must require a message that is strictly newer
 		order := c.requiredOrder(branch)
 		return !order.Strict || hasMessage(order.Less) && !hasMessage(order.Greater)
+	case c.leavesPassingState(branch):
+		return true
 	case branch.Kind != ir.TestsState:
 		return false
-	case len(branch.Consts) == 1 && !isBound(branch):
-		return c.leavesPassingState(branch)
 	case len(branch.Consts) > 0: // a limit may not be reached yet
 		return isBound(branch) && !slices.ContainsFunc(c.upper.Reads(branch.From), c.changes.setsConstant)
 	}
@@ -107,7 +107,8 @@ func (c *guardedCall) mayPassAgain(branch *ir.Predicate) bool {
 //	reserve(); setStatus("done")
 func (c *guardedCall) leavesPassingState(branch *ir.Predicate) bool {
 	reads := c.upper.Reads(branch.From)
-	if len(reads) != 1 || reads[0].Field == "" {
+	skips := skipTest(c.graph, c.block, branch, reads)
+	if skips == nil {
 		return false
 	}
 	accompanies := func(at ir.Call) bool {
@@ -127,12 +128,26 @@ func (c *guardedCall) leavesPassingState(branch *ir.Predicate) bool {
 		for _, chain := range chains {
 			if slices.ContainsFunc(chain.Path, accompanies) {
 				sets = append(sets, setsOf(w.effect, &chain)...)
+				if isPlainInsert(w.effect) {
+					sets = append(sets, c.fd.insertedValues(chain.Path)...)
+				}
 			}
 		}
 		return sets
 	})
-	skips := func(value string) bool { return (value == branch.Consts[0]) == c.graph.SkipsIfEqual(branch, c.block) }
 	return noneSkips(states, skips)
+}
+
+// insertedValues returns the columns that insert fills. Only those with constant values have a source.
+func (cd *code) insertedValues(insert step) (sets []valueflow.Assignment) {
+	for _, column := range insert.insertedRow() {
+		set := valueflow.Assignment{Name: column.Name, Consts: cd.constsOf(column)}
+		if len(set.Consts) > 0 {
+			set.From = ir.FromConst
+		}
+		sets = append(sets, set)
+	}
+	return sets
 }
 
 // requiredOrder returns the inequality that holds if branch leads to the call.

@@ -158,20 +158,26 @@ func (t *footprint) onlyAccumulates(table string) bool {
 // that the handler stores there makes it skip block at. A handler that refuses cancelled
 // orders and marks them as paid still applies a duplicate.
 func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Predicate, reads []valueflow.Read) bool {
-	if t == nil || len(reads) != 1 || reads[0].Field == "" {
+	if t == nil {
 		return false
 	}
-	var skips func(value string) bool
+	skips := skipTest(g, at, branch, reads)
+	return skips != nil && noneSkips(t.ownValues(reads[0]), skips)
+}
+
+// skipTest returns a function that reports whether a value of the only column in reads makes branch
+// skip block at. It returns nil unless branch compares that column with a constant, or tests it as a flag.
+func skipTest(g *cfg.Graph, at int, branch *ir.Predicate, reads []valueflow.Read) func(value string) bool {
 	switch {
+	case len(reads) != 1, reads[0].Field == "":
+		return nil
 	case len(branch.Consts) == 1 && !isBound(branch):
-		skips = func(value string) bool { return (value == branch.Consts[0]) == g.SkipsIfEqual(branch, at) }
+		return func(value string) bool { return (value == branch.Consts[0]) == g.SkipsIfEqual(branch, at) }
 	case testsFlag(branch, reads[0]):
 		required := branch.OnTrue == (g.RequiredSide(g.BlockOfBranch(branch), at) == 0)
-		skips = func(value string) bool { return value != strconv.FormatBool(required) }
-	default:
-		return false
+		return func(value string) bool { return value != strconv.FormatBool(required) }
 	}
-	return noneSkips(t.ownValues(reads[0]), skips)
+	return nil
 }
 
 // noneSkips reports whether there are values, and each new one is a constant that does not satisfy skips.
