@@ -6,7 +6,8 @@ package heuristic
 var ReferenceColumn = define("reference-column", Rule{
 	fold:     NormalizeColumn,
 	match:    patterns{suffix("id")},
-	examples: "_id OrderID", counterexamples: "status",
+	except:   patterns{lastWord("paid unpaid prepaid valid invalid void")},
+	examples: "_id OrderID userid spa_id", counterexamples: "status amount_paid IsValid",
 })
 
 // PrimaryKeyColumn recognizes a primary key.
