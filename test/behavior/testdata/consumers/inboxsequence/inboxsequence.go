@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"log"
+	"reflect"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -20,8 +21,8 @@ func Run(ctx context.Context, db *sql.DB) error {
 			_ = m.Term()
 			return
 		}
-		if deliveries++; deliveries == 1 { // as if its deadline had passed; the client then ignores the ack
-			_ = m.NakWithDelay(10 * time.Millisecond)
+		if deliveries++; deliveries == 1 {
+			expire(m)
 		}
 		if err := apply(ctx, db, e); err != nil {
 			log.Print(err)
@@ -39,6 +40,12 @@ type credit struct {
 }
 
 var deliveries int
+
+// expire has m delivered again, as if its deadline had passed; the client then ignores the ack.
+// It stands for the broker, so it uses reflection: a handler that nacks and goes on gets no fix.
+func expire(m jetstream.Msg) {
+	reflect.ValueOf(m).MethodByName("NakWithDelay").Call([]reflect.Value{reflect.ValueOf(10 * time.Millisecond)})
+}
 
 func apply(ctx context.Context, db *sql.DB, e credit) error {
 	_, err := db.ExecContext(ctx, "UPDATE accounts SET balance = balance + $2 WHERE id = $1", e.ID, e.Amount)
