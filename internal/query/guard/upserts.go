@@ -19,10 +19,14 @@ import (
 // For ON DUPLICATE KEY UPDATE, MySQL counts 1 for an insert, 2 for a changed row, and 0 for an unchanged
 // row. With the connection option clientFoundRows, an unchanged row counts 1, like an insert.
 
-// isPlainUpsert reports whether e updates any row with which it conflicts.
+// isPlainUpsert reports whether e is known to update any row with which it conflicts. A MERGE is not,
+// since its source, its join and each of its branches may hold a condition.
 func isPlainUpsert(e *ir.Effect) bool {
 	s := e.Statement
-	return s != nil && !s.Partial && s.Conflict == sqltext.ConflictUpdate && !s.Filtered
+	if s == nil || s.Partial || s.Verb == sqltext.VerbMerge {
+		return false
+	}
+	return s.Conflict == sqltext.ConflictUpdate && !s.Filtered
 }
 
 // upsertSignal returns how the results of e show an existing row, on a connection without clientFoundRows.
