@@ -90,8 +90,8 @@ func (fd *claimFinder) hidesDuplicate(f *ir.Func, e *ir.Effect) bool {
 	case s.Returning:
 		// RETURNING id yields the key either way. Outside an inbox, the program may just need that key.
 		return s.ReturnsOnlyKey && fd.isInboxRow(e)
-	default: // ON CONFLICT (id) DO UPDATE counts one row either way
-		return len(s.ConflictColumns) > 0
+	default: // ON CONFLICT DO UPDATE, UPSERT and INSERT OR UPDATE count one row either way
+		return true
 	}
 }
 
