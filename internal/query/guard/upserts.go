@@ -56,6 +56,8 @@ func rowCountSignal(s *sqltext.Statement) signal {
 	increments := func(c sqltext.Column) bool { return c.Successor }
 	setsTime := func(c sqltext.Column) bool { return c.From == sqltext.FromNow }
 	switch {
+	case len(s.ConflictSet) == 0: // the assignments were not understood
+		return noSignal
 	case slicex.Count(s.ConflictSet, keepsValue) == len(s.ConflictSet): // id = id
 		return byNoRow
 	case slices.ContainsFunc(s.ConflictSet, increments): // attempts = attempts + 1
