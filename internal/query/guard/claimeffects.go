@@ -49,7 +49,7 @@ func (fd *claimFinder) claimOfEffect(q claimQuery, n *ir.Node, e *ir.Effect) Evi
 // StopsDuplicate reports whether the write e of call n fails for a duplicate, or
 // reports that it changed nothing.
 func (fd *claimFinder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
-	if e.Op != catalog.Delete && fd.claimOfEffect(claimQuery{f: f, least: Suspected}, n, e).IsSafe() {
+	if e.Op != catalog.Delete && fd.claimOfEffect(claimQuery{f: f, least: Unlocked}, n, e).IsSafe() {
 		return true
 	}
 	return store.IsStateTransition(e) && !n.ResultsIgnored

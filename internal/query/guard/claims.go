@@ -163,7 +163,7 @@ func (c claimCall) claimPassedToHelper() Evidence {
 	if len(c.n.Effects) > 0 || c.n.Entry != nil {
 		return Evidence{}
 	}
-	q := claimQuery{f: c.f, table: c.table, least: Suspected}
+	q := claimQuery{f: c.f, table: c.table, least: Unlocked}
 	claims := func(e ir.Effect) bool { return c.fd.claimOfEffect(q, c.n, &e).IsSafe() }
 	if slices.ContainsFunc(classify.PassedEffects(c.n), claims) {
 		return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byAnyResult)

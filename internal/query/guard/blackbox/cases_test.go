@@ -85,6 +85,8 @@ func TestStrength(t *testing.T) {
 		{"claim on one path", begin + `if value != "" {` + claim + `}`, guard.Unlocked},
 		{"claim of a new key", begin + strings.Replace(claim, `", id)`, `", time.Now())`, 1), 0},
 		{"claim behind a name", begin + strings.Replace(claim, "receipts", "inbox", 1), guard.Proven},
+		{"claim behind a name, passed to a helper", `if exec("INSERT INTO inbox (id) VALUES ($1)", id) != nil { return nil }; exec("DELETE FROM carts") --- ---
+			func exec(q string, args ...any) error { _, err := db.Exec(q, args...); return err };` + strings.Replace(schema, "receipts", "inbox", 1), guard.Suspected},
 		{"name of unread code", `if dedupe(id) { return nil } --- --- var dedupe func(string) bool`, guard.Suspected},
 		{"name without an outcome", `dedupe(id) --- --- var dedupe func(string) bool`, 0},
 		{"claim for one kind", begin + `if value == "refund" {` + claim + `}`, guard.Incidental},
@@ -112,6 +114,14 @@ func TestStrength(t *testing.T) {
 		if got != test.want {
 			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
 		}
+	}
+}
+
+// TestClaimInListedInbox checks that listing a table as an inbox does not hide the proof of a claim.
+func TestClaimInListedInbox(t *testing.T) {
+	c := newConsumerWith(t, "inbox: {tables: [receipts]}", begin+claim, credit, schema)
+	if at := c.Call("p.apply", "Exec"); !c.finder.StopsDuplicate(at.Func, at.Node, &at.Node.Effects[0]) {
+		t.Error("the insert does not stop a duplicate")
 	}
 }
 
