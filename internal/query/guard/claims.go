@@ -184,22 +184,29 @@ func (c claimCall) claimInCallee() Evidence {
 	return Evidence{}
 }
 
+// proofBehind returns a proven claim by the call at if first, its first claim, is a weaker one.
+func (fd *claimFinder) proofBehind(first Evidence, at ir.Call, table string) Evidence {
+	if !first.IsValid() || first.Strength == Proven {
+		return Evidence{}
+	}
+	return fd.claimOfCall(claimQuery{f: at.Func, table: table, least: Proven}, at.Node)
+}
+
 // stoppingClaim returns a claim by n that may keep a duplicate from making the call at.
+// It prefers a proven one.
 func (fd *claimFinder) stoppingClaim(at ir.Call, n *ir.Node, table string) Evidence {
-	found := fd.claimOfCall(claimQuery{f: at.Func, table: table, least: Suspected}, n)
-	if found.Code == verdict.DedupeName { // a name must not hide the claim behind it
-		if proof := fd.claimOfCall(claimQuery{f: at.Func, table: table, least: Proven}, n); proof.IsValid() {
-			found = proof
+	first := fd.claimOfCall(claimQuery{f: at.Func, table: table, least: Suspected}, n)
+	proof := fd.proofBehind(first, ir.Call{Func: at.Func, Node: n}, table)
+	for _, found := range []Evidence{proof, first} {
+		switch {
+		case !found.IsValid():
+		case found.by.hasAny(byAbort): // it aborts the transaction, whatever the caller does
+			return found
+		case fd.reactionTo(n, found.by, at, found.below()...) != proceeds: // the caller may heed it
+			return found
 		}
 	}
-	switch {
-	case !found.IsValid():
-		return Evidence{}
-	case found.by.hasAny(byAbort): // it aborts the transaction, whatever the caller does
-	case fd.reactionTo(n, found.by, at, found.below()...) == proceeds: // the caller does not heed it
-		return Evidence{}
-	}
-	return found
+	return Evidence{}
 }
 
 // UnheededClaim returns a claim before the end of the chain whose outcome does not stop a

@@ -43,10 +43,7 @@ func (c *otherCall) firstClaim() Evidence { return c.regrade(c.first) }
 // provenClaim recognizes a sound claim behind a weaker one, such as the insert within a
 // function that is named markProcessed.
 func (c *otherCall) provenClaim() Evidence {
-	if !c.first.IsValid() || c.first.Strength == Proven {
-		return Evidence{}
-	}
-	return c.regrade(c.fd.claimOfCall(claimQuery{f: c.Func, table: c.table, least: Proven}, c.n))
+	return c.regrade(c.fd.proofBehind(c.first, ir.Call{Func: c.Func, Node: c.n}, c.table))
 }
 
 // regrade returns what a claim by the call is worth to the write. Each step can only weaken it.

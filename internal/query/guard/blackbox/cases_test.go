@@ -123,6 +123,9 @@ func TestClaimInListedInbox(t *testing.T) {
 	if at := c.Call("p.apply", "Exec"); !c.finder.StopsDuplicate(at.Func, at.Node, &at.Node.Effects[0]) {
 		t.Error("the insert does not stop a duplicate")
 	}
+	if !c.finder.EnclosingLock(c.chain).IsValid() {
+		t.Error("the claim does not separate concurrent deliveries")
+	}
 }
 
 func TestLookupUnderLock(t *testing.T) {
