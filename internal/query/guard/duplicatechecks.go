@@ -30,7 +30,7 @@ func (c *guardedCall) checkForOwnRow() Evidence {
 		return Evidence{}
 	}
 	why := atCall(verdict.StoredStateCheck, check.Node)
-	if len(check.Claims) == 0 && !c.isLockedAt(c.graph.BlockOf(check.Node)) {
+	if len(check.Claims) == 0 && !c.isLockedAt(check.Node) {
 		return c.tested(check.Node, Racy, why)
 	}
 	if len(check.Claims) == 0 && !c.seesRecord(c.Func.Blocks[check.Block].If, check.reads()) {

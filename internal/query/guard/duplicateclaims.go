@@ -242,7 +242,7 @@ func (c *otherCall) rejectingCall() Evidence {
 		return c.tested(c.n, Incidental, why)
 	case c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind):
 		return c.tested(c.n, Incidental, why)
-	case c.isLockedAt(c.graph.BlockOf(c.n)):
+	case c.isLockedAt(c.n): // the lock suggests that the test is meant for duplicates
 		return suspected(why)
 	case !c.fd.changesAfter(c.upper.Path, c.graph.BlockOf(c.n), rejects): // only another event changes the state
 		return c.tested(c.n, Incidental, why)

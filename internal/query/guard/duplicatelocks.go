@@ -23,14 +23,21 @@ func (c *guardedCall) readsUnderLock(branch *ir.Predicate) bool {
 		return c.locked() && c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) // a caller has read the value
 	}
 	if read == nil {
-		return c.isLockedAt(c.graph.BlockOfBranch(branch))
+		block := c.graph.BlockOfBranch(branch)
+		return c.hasLock(func(lock *ir.Node) bool { return c.graph.Dominates(c.graph.BlockOf(lock), block) })
 	}
-	return c.isLockedAt(c.graph.BlockOf(read))
+	return c.isLockedAt(read)
 }
 
-// isLockedAt reports whether the write runs in a transaction, and a lock is taken before
-// the end of the given block. A later lock does not refresh what a test has read.
-func (c *guardedCall) isLockedAt(block int) bool {
+// isLockedAt reports whether the write runs in a transaction, and a lock is taken by the
+// call read or before it. A later lock does not refresh what a test has read.
+func (c *guardedCall) isLockedAt(read *ir.Node) bool {
+	return c.hasLock(func(lock *ir.Node) bool { return lock == read || c.graph.AlwaysPrecedes(lock, read) })
+}
+
+// hasLock reports whether the write runs in a transaction, and a lock is taken by a caller
+// or by a call of this function that satisfies isInTime.
+func (c *guardedCall) hasLock(isInTime func(lock *ir.Node) bool) bool {
 	if !c.locked() {
 		return false
 	}
@@ -38,7 +45,7 @@ func (c *guardedCall) isLockedAt(block int) bool {
 		if n.Kind != ir.NodeCall || n == c.Node {
 			return false
 		}
-		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.keepsLock(c.upper, n) && !c.locksMissingRow(n)
+		return isInTime(n) && c.fd.keepsLock(c.upper, n) && !c.locksMissingRow(n)
 	}
 	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || c.Func.Any(locksInTime)
 }

@@ -97,6 +97,7 @@ func TestStrength(t *testing.T) {
 			--- UPDATE orders SET total = total + 1, note = $2, status = 'paid' WHERE id = $1`, guard.Suspected},
 		{"check without a lock", begin + fmt.Sprintf(load, ""), guard.Racy},
 		{"lock after the check", begin + fmt.Sprintf(load, "") + `; db.QueryRow("SELECT 1 FROM orders WHERE id = $1 FOR UPDATE", id).Scan(new(int))`, guard.Racy},
+		{"lock between the read and the check", begin + strings.Replace(fmt.Sprintf(load, ""), "if v", `db.Exec("SELECT 1 FROM carts WHERE id = $1 FOR UPDATE", id); if v`, 1), guard.Racy},
 		{"delete in an earlier loop", begin + `for range []byte(id) { db.Exec("DELETE FROM orders WHERE id = $1", id) }`, guard.Proven},
 		{"key of a new row", begin + `var row int; db.QueryRow("INSERT INTO carts (note) VALUES ($1) RETURNING id", value).Scan(&row)
 			if _, err := db.Exec("INSERT INTO receipts (id) VALUES ($1)", row); err != nil { return err } --- --- ` + schema, 0},
