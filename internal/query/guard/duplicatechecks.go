@@ -62,11 +62,14 @@ func (c *guardedCall) isAtomicCheck(check *Check) bool {
 	switch {
 	case c.bypasses(check.Node): // some path reaches the write unchecked
 		return false
-	case c.locked(): // the other delivery waits
+	case len(check.Claims) > 0 && !c.commitsWith(check.Node): // the claim may outlast a failed write
+		return false
+	case c.isLockedAt(check.Node): // the other delivery waits
 		return true
 	}
-	// Without a lock, the check must make a claim in the transaction of the write.
-	return len(check.Claims) > 0 && c.commitsWith(check.Node)
+	// Without a lock, only a claim can stop the other delivery.
+	_, isIntact := c.intactClaim(check.Node)
+	return isIntact
 }
 
 // checkInHelper recognizes a branch on a helper that looks the message up in an inbox and also does

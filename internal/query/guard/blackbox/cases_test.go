@@ -76,12 +76,20 @@ func TestDuplicateCases(t *testing.T) {
 
 func TestStrength(t *testing.T) {
 	const load = `var v string; db.QueryRow("SELECT status FROM orders WHERE id = $1 %s", id).Scan(&v); if v == "paid" { return nil }`
+	const record = `func record(id string) error {
+		var old bool
+		if err := db.QueryRow("SELECT EXISTS (SELECT 1 FROM receipts WHERE id = $1)", id).Scan(&old); err != nil { return err }
+		if old { return errSeen }
+		_, err := db.Exec("INSERT INTO receipts (id) VALUES ($1)", id); return err }
+		type seen struct{}; func (seen) Error() string { return "" }; var errSeen error = seen{};`
 	for _, test := range []struct {
 		name, src string
 		want      guard.Strength
 	}{
 		{"claim in the transaction", begin + claim, guard.Proven},
 		{"claim before the transaction", claim + ";" + begin, guard.Unlocked},
+		{"lookup and claim before a locking transaction", `if err := record(id); err == errSeen { return nil } else if err != nil { return err };` +
+			begin + `db.Exec("SELECT 1 FROM orders WHERE id = $1 FOR UPDATE", id) --- --- ` + record + schema, guard.Unlocked},
 		{"claim on one path", begin + `if value != "" {` + claim + `}`, guard.Unlocked},
 		{"claim of a new key", begin + strings.Replace(claim, `", id)`, `", time.Now())`, 1), 0},
 		{"claim behind a name", begin + strings.Replace(claim, "receipts", "inbox", 1), guard.Proven},
