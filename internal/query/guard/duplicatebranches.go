@@ -51,8 +51,8 @@ func (c *guardedCall) lockedBranch() Evidence {
 	isSound := func(b *ir.Predicate) bool {
 		return c.detectsDuplicate(b) && !c.mayPassAgain(b) && c.seesRecord(b, c.upper.Reads(b.From))
 	}
-	if c.graph.SkippingBranch(c.block, isSound) != nil {
-		return proven(c.atBranch(verdict.StoredStateCheck, first))
+	if sound := c.graph.SkippingBranch(c.block, isSound); sound != nil {
+		return proven(c.atBranch(verdict.StoredStateCheck, sound))
 	}
 	return suspected(c.atBranch(verdict.PossibleGuard, first))
 }
