@@ -52,7 +52,8 @@ func requestConditionKeys(e *ir.Effect, values Resolver) []string {
 // resolved afterwards, since an attribute such as "order" is no name in SQL.
 func requestComparisons(condition string, aliases []ir.RequestAlias) []sqltext.Column {
 	used := aliasName.FindAllString(condition, -1)
-	comparisons := slices.Clone(parseCondition(absentAttribute.ReplaceAllString(strings.ReplaceAll(condition, "#", ""), "")))
+	asSQL := absentAttribute.ReplaceAllString(strings.ReplaceAll(condition, "#", ""), "")
+	comparisons := slices.Clone(parseCondition(asSQL))
 	for i, c := range comparisons {
 		for _, alias := range aliases {
 			if strings.EqualFold(alias.Name, "#"+c.Name) && slices.Contains(used, alias.Name) {

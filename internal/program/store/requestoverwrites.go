@@ -54,9 +54,9 @@ func updateExpressionOverwrite(e *ir.Effect, values FieldResolver) *Overwrite {
 // setsFormula reports whether x is a SET of anything but a lone placeholder.
 func (x action) setsFormula() bool { return x.verb == verbSet && x.placeholder() == "" }
 
-// placeholderAssignment describes an action of the update e such as "SET status = :s". set is nil if the
-// program computes the value as a sum. isExact is false if the value of the placeholder could not be told
-// from the other values of the request, so that set may have their sources too.
+// placeholderAssignment describes an action of the update e such as "SET status = :s". isExact is false if
+// the value of the placeholder could not be told from the other values of the request, so that set may have
+// their sources too. Otherwise set is nil if the program computes the value as a sum.
 func placeholderAssignment(e *ir.Effect, act action, values FieldResolver) (set *valueflow.Assignment, isExact bool) {
 	value := requestValue(e, act.placeholder())
 	sources := values.Sources(value)

@@ -62,7 +62,7 @@ func (c claimEffect) dedupeFunction() Evidence {
 	switch {
 	case c.e.Kind != catalog.Dedupe:
 		return Evidence{}
-	case c.n.Entry != nil && c.n.Entry.Library == "":
+	case c.n.Entry != nil && c.n.Entry.Library == "": // the entry comes from the settings
 		return proven(verdict.DeclaredGuard.Reason()).signalling(declaredSignal(c.n))
 	case c.n.KeyAccess != nil && c.fd.hasNoIdentity(c.f, c.n.KeyAccess.Key):
 		return Evidence{}

@@ -111,31 +111,39 @@ func (c *guardedCall) leavesPassingState(branch *ir.Predicate) bool {
 	if skips == nil {
 		return false
 	}
+	return noneSkips(c.changes.collectValues(reads[0], c.assignedWithCall), skips)
+}
+
+// assignedWithCall returns what w assigns in a delivery that makes the call. There are three cases:
+//
+//   - The function runs w before, in or after the call. The result is the assignments of w.
+//   - It runs w only instead of the call, or after an error. The result is one that changes nothing.
+//   - Otherwise w runs outside the function, perhaps in the same delivery. The result is empty,
+//     which collectValues takes for an unknown value.
+func (c *guardedCall) assignedWithCall(w statement) (sets []valueflow.Assignment) {
 	accompanies := func(at ir.Call) bool {
 		if at.Func != c.Func || cfg.OnErrorPath([]ir.Call{at}) {
 			return false
 		}
 		return at.Node == c.Node || c.graph.Precedes(at.Node, c.Node) || c.graph.Precedes(c.Node, at.Node)
 	}
-	mayRunToo := func(chain paths.Chain) bool {
-		return !paths.OnPath(chain.Path, c.Func) || slices.ContainsFunc(chain.Path, accompanies)
-	}
-	states := c.changes.collectValues(reads[0], func(w statement) (sets []valueflow.Assignment) {
-		chains := c.changes.chainsTo(w.Call)
-		if !slices.ContainsFunc(chains, mayRunToo) { // an empty result would stand for an unknown value
-			return []valueflow.Assignment{{Unchanged: true}}
-		}
-		for _, chain := range chains {
-			if slices.ContainsFunc(chain.Path, accompanies) {
-				sets = append(sets, setsOf(w.effect, &chain)...)
-				if isPlainInsert(w.effect) {
-					sets = append(sets, c.fd.insertedValues(chain.Path)...)
-				}
+	runsInstead := true
+	for _, chain := range c.changes.chainsTo(w.Call) {
+		switch {
+		case slices.ContainsFunc(chain.Path, accompanies):
+			runsInstead = false
+			sets = append(sets, setsOf(w.effect, &chain)...)
+			if isPlainInsert(w.effect) {
+				sets = append(sets, c.fd.insertedValues(chain.Path)...)
 			}
+		case !paths.OnPath(chain.Path, c.Func):
+			runsInstead = false
 		}
-		return sets
-	})
-	return noneSkips(states, skips)
+	}
+	if runsInstead {
+		return []valueflow.Assignment{{Unchanged: true}}
+	}
+	return sets
 }
 
 // insertedValues returns the columns that insert fills. Only those with constant values have a source.

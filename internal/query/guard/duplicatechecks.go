@@ -77,7 +77,7 @@ func (c *guardedCall) isAtomicCheck(check *Check) bool {
 //
 //	if proceed, err := admit(msg); !proceed { return err }
 //
-// It is only likely, because the record is not known to be atomic with the write.
+// It is only suspected, because the record is not known to be atomic with the write.
 func (c *guardedCall) checkInHelper() Evidence {
 	isRecorded := func(x Access) bool {
 		return c.fd.changesOnPath(c.chain.Path, func(t *footprint) bool { return t.writes(x) })

@@ -100,12 +100,12 @@ func (c *otherCall) gradeByReaction(claim Evidence) Evidence {
 
 // gradeByAtomicity weakens claim unless it commits together with the write, and then stays in force.
 func (c *otherCall) gradeByAtomicity(claim Evidence) Evidence {
-	p, inTable := c.intactClaim(c.n)
-	if claim.Code == verdict.DeclaredGuard && (!inTable || p.Sharing != paths.Apart) { // its transaction may be out of sight
+	p, isIntact := c.intactClaim(c.n)
+	if claim.Code == verdict.DeclaredGuard && (!isIntact || p.Sharing != paths.Apart) { // its transaction may be out of sight
 		return claim
 	}
 	isAtomic := claim.Strength == Proven && !c.bypasses(c.n) && c.commitsWith(c.n)
-	if isAtomic && inTable {
+	if isAtomic && isIntact {
 		if doubt := c.doubtAboutClaim(p.Claim, claim.Reason); doubt.IsValid() {
 			return suspected(doubt)
 		}
@@ -240,7 +240,7 @@ func (c *otherCall) rejectingCall() Evidence {
 	switch {
 	case !rejects(c.changes): // such as a failure for a missing row
 		return c.tested(c.n, Incidental, why)
-	case c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind):
+	case c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind): // some kinds of message skip the call
 		return c.tested(c.n, Incidental, why)
 	case c.isLockedAt(c.n): // the lock suggests that the test is meant for duplicates
 		return suspected(why)
@@ -256,7 +256,7 @@ func (c *otherCall) rejectingCall() Evidence {
 //
 //	for _, part := range e.Parts { if !claim(part.ID) { return nil } }
 //
-// It is only likely, because the loop may not run at all.
+// It is only suspected, because the loop may not run at all.
 func (c *guardedCall) claimInEarlierLoop() Evidence {
 	for n := range c.Func.Calls() {
 		switch {

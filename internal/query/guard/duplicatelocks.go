@@ -19,8 +19,9 @@ func (c *guardedCall) readsUnderLock(branch *ir.Predicate) bool {
 		}
 	}
 	isOwn := func(r ir.LineageRef) bool { return r.Kind != ir.RefFree && r.Kind != ir.RefParam }
-	if read == nil && len(branch.Calls) == 0 && branch.From != nil && !slices.ContainsFunc(branch.From.Refs, isOwn) {
-		return c.locked() && c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) // a caller has read the value
+	isReadByCaller := len(branch.Calls) == 0 && branch.From != nil && !slices.ContainsFunc(branch.From.Refs, isOwn)
+	if isReadByCaller {
+		return c.locked() && c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1)
 	}
 	if read == nil {
 		block := c.graph.BlockOfBranch(branch)
@@ -50,8 +51,9 @@ func (c *guardedCall) hasLock(isInTime func(lock *ir.Node) bool) bool {
 	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || c.Func.Any(locksInTime)
 }
 
-// locksMissingRow reports whether n only looks the message up in an inbox. FOR UPDATE finds no row
-// to lock there for a new message.
+// locksMissingRow reports whether n only looks the message up in an inbox whose row this function
+// inserts later. FOR UPDATE then finds no row to lock for a new message. An insert by another
+// function on the chain is assumed to come first, so that the lock counts.
 func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
 	accesses := c.fd.checks.callAccesses(c.Func, n)
 	if len(accesses) != 1 || !isLookup(*accesses[0]) || !c.hasWrite() {

@@ -258,7 +258,7 @@ func (q *duplicateQuery) inboxTransaction() Evidence {
 //	UPDATE orders SET total = total + $2 WHERE id = $1 AND status = 'open'
 //	UPDATE orders SET status = 'closed' WHERE id = $1
 //
-// It is only likely: the other statement may not run, or may change another row.
+// It is only suspected: the other statement may not run, or may change another row.
 func (q *duplicateQuery) conditionChangedElsewhere() Evidence {
 	for _, c := range q.condition {
 		isState := c.From == sqltext.FromLiteral || c.From == sqltext.FromNull || c.Op == "<" && heuristic.VersionColumn.Matches(c.Name)
@@ -300,7 +300,7 @@ func (q *duplicateQuery) claimInStatement() Evidence {
 //
 //	{Put: {Item: id, ConditionExpression: "attribute_not_exists(id)"}}, {Update: ...}
 //
-// Any other condition, and a request token, is only likely to do so.
+// Any other condition, and a request token, is only suspected to do so.
 func (q *duplicateQuery) claimInRequest() (found Evidence) {
 	for _, e := range q.statements {
 		if store.ClaimsInTransaction(&e, q.chain) {
