@@ -23,7 +23,7 @@ import (
 //
 // The key of a table is not known, so the attribute in a test of existence is taken to be the key. For
 // another attribute, that can be wrong both ways: attribute_not_exists stops nothing if the put omits the
-// attribute, and attribute_exists does stop a duplicate if the update removes it.
+// attribute, and attribute_exists does stop a duplicate if another part of a transaction tests and removes it.
 
 // RequestCondition stands for a condition expression among the Keys of an [Overwrite].
 const RequestCondition = "condition"
@@ -120,8 +120,10 @@ func MayCancelRepeat(e *ir.Effect, values Resolver) bool {
 			return mayHaveCondition(part.Condition, values, func(string) bool { return true })
 		case putsNewItem && isNewEachRun(part.Item.Column(key)): // a new key is always absent
 			return false
+		case part.Op != "": // what the part writes is not examined, and may fall below a lower bound
+			return mayHaveCondition(part.Condition, values, testsContents)
 		}
-		return mayRejectRepeat(part.Condition, values)
+		return mayHaveCondition(part.Condition, values, func(text string) bool { return mayRejectRepeat(text, nil) })
 	})
 }
 
@@ -163,11 +165,37 @@ func seemsToOmit(item *ir.Lineage, attribute string) bool {
 // lowerBound matches the operator of "stock >= :n" up to the colon, but not that of ":seq > seq".
 var lowerBound = regexp.MustCompile(`>=?\s*:`)
 
-// mayRejectRepeat reports whether a condition expression may fail for the second run of its
-// update. A test that the item exists does not, nor does a lower bound such as stock >= :n.
-func mayRejectRepeat(condition *ir.Lineage, values Resolver) bool {
-	return mayHaveCondition(condition, values, func(text string) bool {
-		return testsContents(lowerBound.ReplaceAllString(text, " :"))
+// mayRejectRepeat reports whether a condition may fail for the second run of a request with the given
+// actions. A test of existence does not, nor does a lower bound such as stock >= :n, unless an action
+// takes away what it requires:
+//
+//	attribute_exists(hold)    REMOVE hold
+//	pending > :zero           SET pending = :zero
+func mayRejectRepeat(condition string, actions []action) bool {
+	if testsContents(lowerBound.ReplaceAllString(condition, " :")) {
+		return true
+	}
+	words := expressionWords(strings.ReplaceAll(condition, "#", ""))
+	return slices.ContainsFunc(actions, func(act action) bool {
+		isTested := func(path string) bool { return path == act.attribute() || strings.HasPrefix(path, act.attribute()+".") }
+		switch {
+		case !slices.ContainsFunc(words, isTested):
+			return false
+		case act.verb == verbSet:
+			return !act.setsFormula() && lowerBound.MatchString(condition)
+		}
+		return act.verb == verbRemove || act.verb == verbDelete
+	})
+}
+
+// mayRejectOwnRepeat applies mayRejectRepeat to the conditions and actions that an update may have.
+func mayRejectOwnRepeat(request *ir.Request, values Resolver) bool {
+	var actions []action
+	for _, expression := range values.Consts(request.Update) {
+		actions = append(actions, parseActions(expression, request.Aliases)...)
+	}
+	return mayHaveCondition(request.Condition, values, func(text string) bool {
+		return mayRejectRepeat(expandAliases(text, request.Aliases), actions)
 	})
 }
 

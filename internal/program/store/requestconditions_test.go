@@ -18,3 +18,22 @@ func TestMayStopLateMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestMayRejectRepeat(t *testing.T) {
+	for _, test := range []struct {
+		condition, update string
+		want              bool
+	}{
+		{"stock >= :n", "", false},
+		{"stock >= :n", "SET stock = stock - :n, note = :note", false},
+		{"stock >= :n", "ADD stock :minus", false},
+		{"#pending > :zero", "SET #pending = :zero ADD balance :n", true},
+		{"hold.cents > :zero", "REMOVE hold ADD balance :n", true},
+		{"attribute_exists(hold)", "REMOVE hold ADD balance :n", true},
+		{"attribute_exists(note)", "SET note = :note ADD balance :n", false},
+	} {
+		if got := mayRejectRepeat(test.condition, parseActions(test.update, nil)); got != test.want {
+			t.Errorf("%s if %s: got %t, want %t", test.update, test.condition, got, test.want)
+		}
+	}
+}

@@ -40,7 +40,7 @@ func updateRequestRepeat(e *ir.Effect, values Resolver) (repeat *Repeat, why ver
 	if repeat == nil {
 		return nil, cmp.Or(doubt, why)
 	}
-	if mayRejectRepeat(request.Condition, values) {
+	if mayRejectOwnRepeat(request, values) {
 		return nil, verdict.PossibleGuard.With("the condition of the request")
 	}
 	return repeat, verdict.Reason{}

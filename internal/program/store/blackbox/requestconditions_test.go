@@ -44,7 +44,8 @@ func TestMayCancelRepeat(t *testing.T) {
 	put.Aliases = []ir.RequestAlias{{Name: "#id", Attribute: "pk"}, {Name: "#k", Attribute: "id"}}
 	e := &ir.Effect{Data: ir.Operands{Request: ir.Request{Beside: []ir.RequestPart{put}}}}
 	for text, want := range map[string]bool{
-		"attribute_exists(pk) AND stock >= :n": false,
+		"attribute_exists(pk) AND stock >= :n": true,
+		"attribute_exists(pk)":                 false,
 		"contains(pending, :id)":               true,
 		"attribute_not_exists(#id)":            true,
 		"attribute_not_exists(#k)":             false,
