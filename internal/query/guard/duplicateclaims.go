@@ -192,6 +192,10 @@ func requiresNonEmpty(d cfg.Decision) bool {
 	if !test.Is(ir.TestsPresence, ir.TestsState) || len(test.Consts) > 0 {
 		return false
 	}
+	// A named string type that is compared with "" appears as a test of state without constants.
+	if test.Kind == ir.TestsState && test.Op != "==" && test.Op != "!=" {
+		return false
+	}
 	isSetOnTrue := test.Kind == ir.TestsPresence && test.OnTrue || test.Op == "!="
 	takesTrueSide := d.Side == 0
 	return isSetOnTrue == takesTrueSide
