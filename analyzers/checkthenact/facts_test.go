@@ -3,6 +3,7 @@ package checkthenact
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -120,6 +121,32 @@ func TestIncrementBesideTest(t *testing.T) {
 		if got := len(found) > 0; got != want {
 			t.Errorf("increment if %s: reported = %v, want %v", conditions[0], got, want)
 		}
+	}
+}
+
+// A restart erases a mark in memory, but an inbox still keeps the work from being applied twice.
+func TestMemoryMarkBeforeInbox(t *testing.T) {
+	const src = `
+		var seen = map[string]bool{}
+		func handle(m amqp.Delivery) error {
+			if seen[m.MessageId] { return nil }
+			seen[m.MessageId] = true
+			tx, err := db.Begin()
+			if err != nil { return err }
+			defer tx.Rollback()
+			res, err := tx.Exec("INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING", m.MessageId)
+			if err != nil { return err }
+			if n, _ := res.RowsAffected(); n == 0 { return nil }
+			if _, err := tx.Exec("UPDATE totals SET n = n + 1 WHERE id = $1", m.MessageId); err != nil { return err }
+			return tx.Commit()
+		}
+		func Run() {
+			in, _ := ch.Consume("in", "", false, false, false, false, nil)
+			for m := range in { if handle(m) != nil { m.Nack(false, true); continue }; m.Ack(false) }
+		}`
+	got := Check(enginetest.Build(t, src).Result, nil)
+	if len(got) != 1 || !strings.Contains(got[0].Message, "the redelivery is skipped") {
+		t.Errorf("got %v, want one finding about a skipped redelivery", got)
 	}
 }
 

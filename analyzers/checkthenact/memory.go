@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -40,7 +41,7 @@ func (c *checker) losesOnlyRetry(g *guard.Check, v violation) bool {
 		return false
 	case c.hasAccess(g, ir.KeyDelete): // the mark may be removed after a failure
 		return false
-	case v.endsInCommit():
+	case work.Effect.Kind == catalog.Commit:
 		return work.ReportedFrame().Func.Any(func(n *ir.Node) bool { return n.HasEffect(guard.IsClaimingInsert) })
 	case !paths.IsWrite(work.Effect):
 		return false
