@@ -145,7 +145,7 @@ func (c *checker) faultyHelper(claim ir.Call) finding.Helper {
 func (r *report) citeWrite(g *guard.Check, v violation, found guard.Evidence) bool {
 	at, write := r.site.At, found.Guarded
 	switch {
-	case v.endsInCommit() && isTestOf(g, found): // the message keeps naming the commit
+	case v.isRaceToCommit() && isTestOf(g, found): // the message keeps naming the commit
 		commit := effectOf(v.Candidate).ReportedFrame().Node
 		repeated := check.Step(write.Node, "makes the write that is repeated")
 		r.finding.Flow = slices.Insert(steps(g, v, commit), 1, repeated)
@@ -158,8 +158,8 @@ func (r *report) citeWrite(g *guard.Check, v violation, found guard.Evidence) bo
 	return false
 }
 
-// endsInCommit reports whether v is a race whose effect is the commit of a transaction.
-func (v violation) endsInCommit() bool {
+// isRaceToCommit reports whether v is a race whose effect is the commit of a transaction.
+func (v violation) isRaceToCommit() bool {
 	e := effectOf(v.Candidate).Effect
 	return v.reportedAs == checkOutside && e != nil && e.Kind == catalog.Commit
 }
