@@ -1,6 +1,7 @@
 package earlyack
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -75,13 +76,36 @@ func (c *checker) bypassesWork(f *ir.Func, branch int) bool {
 	works := func(at ir.Call) bool { return at.Node.IsCall() && c.doesWork(at) }
 	for closed := range 2 {
 		if leadsTo(1-closed, works) && !leadsTo(closed, works) {
-			return leadsTo(closed, c.reportsSuccess)
+			return leadsTo(closed, c.reportsSuccess) || c.readsPast(f, branch, closed)
 		}
 	}
 	return false
 }
 
-// reportsSuccess reports whether a node acknowledges a message, or lets its caller do so.
+// readsPast reports whether a side of a branch abandons a message and goes on to receive the next
+// one, whose acknowledgement covers both:
+//
+//	if breaker.State() == gobreaker.StateOpen { continue }
+func (c *checker) readsPast(f *ir.Func, branch, side int) bool {
+	h, _ := c.p.Handlers.Root(f.Symbol)
+	coversEarlier := func(n *ir.Node) bool {
+		return receivesMessage(n) && (acksOnReceipt(h) || isCumulative(h, cmp.Or(h.Broker, brokerOf(n))))
+	}
+	receivesNext := func(block int) bool {
+		// A gate that comes before the receive has no message to abandon.
+		return cfg.HasNode(f, block, coversEarlier) && cfg.GraphOf(f).Follows(block, branch)
+	}
+	next := func(block int) []int {
+		triesAgain := block == branch
+		if triesAgain || cfg.HasNode(f, block, func(n *ir.Node) bool { return n.HasEffect(rejects) }) {
+			return nil
+		}
+		return f.Blocks[block].Succs
+	}
+	return cfg.Reaches(receivesNext, next, f.Blocks[branch].Succs[side])
+}
+
+// reportsSuccess reports whether a node acknowledges a message, or returns a nil error so that its caller does.
 func (c *checker) reportsSuccess(at ir.Call) bool {
 	if at.Node.Kind != ir.NodeReturn {
 		return at.Node.HasEffect(acks)
