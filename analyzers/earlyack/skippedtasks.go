@@ -72,18 +72,22 @@ func (c *checker) flightKey(w paths.Witness, level int) keyScope {
 			scope = untracedKey
 		}
 	}
-
 	if scope == untracedKey {
 		return scope
 	}
+	return c.scopeByWork(w, level, key.Params)
+}
 
-	// Any other key is too wide if the work uses a field of the same parameter that the key lacks.
+// scopeByWork is flightKey for a key that is made of the given fields, none of which is an ID.
+// Such a key is too wide if the work uses another field of the same message.
+func (c *checker) scopeByWork(w paths.Witness, level int, key []ir.LineageRef) keyScope {
+	scope := ownKey
 	writer := w.Path[len(w.Path)-1].Func
 	for _, operand := range w.Leaf().ArgLineage {
 		for _, written := range c.tracer.InputsAt(w.Path[level:], operand).Params {
 			switch {
-			case slices.Contains(key.Params, written):
-			case written.Index != key.Params[0].Index: // another parameter, which the key may or may not determine
+			case slices.Contains(key, written):
+			case written.Index != key[0].Index: // another parameter, which the key may or may not determine
 				if c.tracer.Of(writer, operand).Has(ir.FromMessage) {
 					scope = untracedKey
 				}
