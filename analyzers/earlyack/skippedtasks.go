@@ -83,15 +83,21 @@ func (c *checker) flightKey(w paths.Witness, level int) keyScope {
 func (c *checker) scopeByWork(w paths.Witness, level int, key []ir.LineageRef) keyScope {
 	scope := ownKey
 	writer := w.Path[len(w.Path)-1].Func
+	isFromMessage := func(field ir.LineageRef) bool {
+		return c.tracer.Of(w.Path[level].Func, &ir.Lineage{Refs: []ir.LineageRef{field}}).Has(ir.FromMessage)
+	}
 	for _, operand := range w.Leaf().ArgLineage {
 		for _, written := range c.tracer.InputsAt(w.Path[level:], operand).Params {
+			sharesParam := func(part ir.LineageRef) bool { return part.Index == written.Index }
 			switch {
 			case slices.Contains(key, written):
-			case written.Index != key[0].Index: // another parameter, which the key may or may not determine
+			case !slices.ContainsFunc(key, sharesParam): // another parameter, which the key may or may not determine
 				if c.tracer.Of(writer, operand).Has(ir.FromMessage) {
 					scope = untracedKey
 				}
 			case written.Field == "": // it is stored whole, and may or may not have other fields
+				scope = untracedKey
+			case !isFromMessage(written): // such as a setting of the receiver
 				scope = untracedKey
 			default:
 				return sharedKey
