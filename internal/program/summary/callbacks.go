@@ -22,11 +22,12 @@ func isGiven(v *ir.Value) bool {
 }
 
 // callsGivenFunc reports whether n calls a given function, or passes one to a library that is known to call it.
+//
+// A call of an element, as in steps[i](), is left out: the call graph gives it edges to its possible
+// callees, as for any stored function, and [Table.dispatches] covers it.
 func callsGivenFunc(n *ir.Node) bool {
-	if callee := n.Dynamic; callee != nil && n.Static == "" {
-		if callee.Kind == ir.ValueParam || callee.Kind == ir.ValueFree {
-			return true
-		}
+	if n.CallsParameter() {
+		return true
 	}
 	return slices.ContainsFunc(n.Tasks(), isGiven) && !n.Callback().ByName
 }
