@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -13,6 +14,9 @@ import (
 
 // writesOrSends are the kinds of effect that write to a database or send a message.
 const writesOrSends = ir.Writes | ir.WritesOutbox | ir.Publishes
+
+// keyAccesses are the kinds of effect on a key-value store. They alone do not make a function relevant.
+const keyAccesses = ir.AccessesKeys | ir.AccessesDurableKeys
 
 // AnyReaches reports whether one of the functions may have an effect of one of the
 // kinds.
@@ -38,7 +42,7 @@ func (tab *Table) computeReach() {
 	tab.propagate()
 
 	for _, symbol := range tab.prog.Order {
-		if tab.reach[symbol]&^(ir.AccessesKeys|ir.AccessesDurableKeys) != 0 { // key accesses alone are not enough
+		if tab.reach[symbol]&^keyAccesses != 0 {
 			tab.relevant[symbol] = true
 		}
 	}
@@ -58,23 +62,21 @@ func (tab *Table) markChannelSenders() {
 // markDispatchers makes relevant the functions that dispatch work, and their transitive callers.
 // The reach of such a function does not show the effects of the work.
 func (tab *Table) markDispatchers() {
-	var queue []string
-	mark := func(symbol string) {
-		tab.relevant[symbol] = true
-		queue = append(queue, tab.calls.Callers(symbol)...)
-	}
+	var dispatchers []string
 	for f := range tab.prog.All() {
-		// CallsParam is not propagated, so it has not made the callers of f relevant.
-		needsMark := !tab.relevant[f.Symbol] || tab.reach[f.Symbol] == ir.CallsParam
-		if needsMark && f.Any(func(n *ir.Node) bool { return tab.dispatches(f, n) }) {
-			mark(f.Symbol)
+		if !tab.makesCallersRelevant(f.Symbol) && f.Any(func(n *ir.Node) bool { return tab.dispatches(f, n) }) {
+			dispatchers = append(dispatchers, f.Symbol)
 		}
 	}
-	for i := 0; i < len(queue); i++ {
-		if !tab.relevant[queue[i]] {
-			mark(queue[i])
-		}
+	for symbol := range cfg.Reachable(tab.calls.Callers, dispatchers...) {
+		tab.relevant[symbol] = true
 	}
+}
+
+// makesCallersRelevant reports whether the reach of fn is enough to make it and all its callers relevant.
+// CallsParam is not, because it is not propagated.
+func (tab *Table) makesCallersRelevant(fn string) bool {
+	return tab.reach[fn]&^(keyAccesses|ir.CallsParam) != 0
 }
 
 // dispatches reports whether the node n of f passes on work with lasting effects through a channel,
@@ -134,7 +136,7 @@ func (tab *Table) nodeKinds(f *ir.Func, n *ir.Node) (kinds ir.Kinds) {
 func entryKinds(entry *catalog.Entry) ir.Kinds {
 	kinds := ir.KindOf(&ir.Effect{Kind: entry.Kind})
 	if classify.KeyOpOf(entry.Kind) != 0 {
-		kinds |= ir.AccessesKeys | ir.AccessesDurableKeys
+		kinds |= keyAccesses
 	}
 	if entry.Kind == catalog.SQL { // the statement may be a write
 		kinds |= ir.Writes

@@ -25,6 +25,12 @@ func forward() {
 func sends(body []byte) { queue <- body }
 func wakes() { wake <- struct{}{} }
 
+var jobs = make(chan string)
+func work() { for id := range jobs { db.Exec("DELETE FROM orders WHERE id = $1", id) } }
+func enqueue(id string) { jobs <- id }
+func submit(id string, ok func() bool) { if ok() { enqueue(id) } }
+func submits(id string) { submit(id, func() bool { return true }) }
+
 type Remote interface {
 	//deliverylint:publish
 	Do() error
@@ -43,6 +49,9 @@ func annotated(r Remote) { r.Do() }
 		if got := p.Summary.Reach(p.Func(fn).Symbol); got != want {
 			t.Errorf("Reach(%s) = %b, want %b", fn, got, want)
 		}
+	}
+	if !p.Summary.IsRelevant("p.submits") {
+		t.Error("an indirect caller of a dispatcher must be relevant")
 	}
 	if all := p.Summary.WithAllRoots(); !all.IsRoot("p.pure") || all.IsRelevant("p.pure") || p.Summary.IsRoot("p.pure") {
 		t.Error("WithAllRoots must change only the roots, and only in the copy")
