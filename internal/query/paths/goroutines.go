@@ -11,7 +11,7 @@ import (
 //
 //   - A worker loops over a channel or polls. What it does is unrelated to the code that started it,
 //     so it is walked with no bits set.
-//   - A goroutine that its starter waits for is walked like a call, which is one of its schedules.
+//   - A goroutine that its starter waits for through a group is walked like a call, which is one of its schedules.
 //     A rule with Options.Handoffs follows the wait itself, and gets the next case.
 //   - Any other goroutine is walked on a copy of the state, and does not change the starter's path.
 
@@ -118,6 +118,7 @@ func passesData(n *ir.Node) bool {
 }
 
 // hasWorkerLoop reports whether f receives from a channel in a loop, or sleeps in an infinite loop.
+// The backoff of a retry does not count, nor does a check for cancellation between the items of a list.
 func hasWorkerLoop(f *ir.Func) bool {
 	for block := range f.Blocks {
 		for _, id := range f.Blocks[block].Nodes {
@@ -125,7 +126,10 @@ func hasWorkerLoop(f *ir.Func) bool {
 			case n == nil:
 				continue
 			case n.InLoop && n.ReceivesFromChannel():
-				if isBackoff := n.WaitsOnTimer && inRetryLoop(f, block); !isBackoff {
+				isBackoff := n.WaitsOnTimer && inRetryLoop(f, block)
+				onlyCancels := len(n.Received()) == 1 && f.Blocks[block].If.Is(ir.TestsContextDone)
+				cancelsBatch := onlyCancels && inCountedLoops(f, block)
+				if !isBackoff && !cancelsBatch {
 					return true
 				}
 			case n.Static == "time.Sleep" && cfg.InInfiniteLoop(f, block):
@@ -134,6 +138,23 @@ func hasWorkerLoop(f *ir.Func) bool {
 		}
 	}
 	return false
+}
+
+// inCountedLoops reports whether each loop around block ends by a counter, as a range over a slice does.
+// The IR has no counters, so the sign is a condition that depends on no data, flag or call.
+// Other finite loops, such as a range over a map, may be missed.
+func inCountedLoops(f *ir.Func, block int) bool {
+	for _, head := range f.Blocks[block].Loops {
+		switch b := &f.Blocks[head]; {
+		case b.If == nil, cfg.InLoop(f, b.Succs[1], head): // the loop has no condition
+			return false
+		case b.If.From != nil, b.If.Key.IsTracked(): // for w.running { ... }
+			return false
+		case cfg.HasNode(f, head, func(n *ir.Node) bool { return !n.IsBuiltin() }): // for poll() { ... }
+			return false
+		}
+	}
+	return true
 }
 
 // inRetryLoop reports whether the innermost loop around block repeats a call until it succeeds.
