@@ -86,7 +86,7 @@ func (w *Walker) workerState(s *State) *State {
 
 // startsWorker reports whether the callee of n, or a task that n passes to a library, is a worker.
 func (w *Walker) startsWorker(act *activation, s *State, n *ir.Node) bool {
-	if slices.ContainsFunc(w.resolve(n), w.isWorker) {
+	if w.anyCallee(n, w.isWorker) {
 		return true
 	}
 	return slices.ContainsFunc(w.tasksOf(act, s, n), func(t target) bool { return w.isWorker(t.f) })
@@ -103,7 +103,7 @@ func (w *Walker) isWorker(f *ir.Func) bool {
 				out = append(out, w.resolve(n)...)
 			}
 		}
-		return out
+		return slices.DeleteFunc(out, func(callee *ir.Func) bool { return callee == nil })
 	}
 	return w.cache.workers.Get(f, func(f *ir.Func) bool { return cfg.Reaches(hasWorkerLoop, callees, f) })
 }
