@@ -28,6 +28,11 @@ func TestFindings(t *testing.T) {
 	for _, test := range []struct{ name, message, src string }{
 		{"stream read for new entries", pending, stream(`<<\x3e~0>>`, "continue")},
 		{"stream without a claim", pending, stream(">", "continue") + `<<~func Claim(ctx context.Context, c redis.StreamCmdable) { c.XAutoClaim(ctx, nil) }>>`},
+		{"stream whose claim is switched off", pending, stream(">", "continue") + `type reader struct{ stream string; reclaims bool }
+			func (r *reader) claim(ctx context.Context, c redis.StreamCmdable) { if r.reclaims { c.XAutoClaim(ctx, &redis.XAutoClaimArgs{Stream: r.stream}) } }
+			func Claim(ctx context.Context, c redis.StreamCmdable) {
+				(&reader{stream: "orders"}).claim(ctx, c)
+				(&reader{stream: "<<refunds~orders>>", reclaims: true}).claim(ctx, c) }`},
 		{"stream with a fallback", pending, stream(">", "<<continue~if ship(m.ID) != nil { continue }>>")},
 
 		{"foreign auto-ack", "save runs after Early of example.com/acme/teamqueue has acked", `

@@ -72,6 +72,7 @@ func requiredField(block *ssa.BasicBlock) (field string, owner ssa.Value) {
 }
 
 // streamsWithout returns the values of the field stream in those literals of consumer that lack the field option.
+// It leaves out a stream that a literal with the option may serve too.
 func (b *funcBuilder) streamsWithout(consumer ssa.Value, stream, option string) (texts []ir.Text) {
 	contents := b.tracer.Contents(defs.InAnyCall(consumer))
 	if !isInSight(contents) {
@@ -88,6 +89,7 @@ func (b *funcBuilder) streamsWithout(consumer ssa.Value, stream, option string) 
 			return m.Field == field && literalOf(m) == literal
 		})
 	}
+	var served []ir.Text
 	for _, m := range contents.Members {
 		switch {
 		case m.Field == option && !hasField(literalOf(m), stream):
@@ -95,7 +97,9 @@ func (b *funcBuilder) streamsWithout(consumer ssa.Value, stream, option string) 
 			return nil
 		case m.Field == stream && !hasField(literalOf(m), option):
 			texts = append(texts, b.texts(m.Value)...)
+		case m.Field == stream:
+			served = append(served, b.texts(m.Value)...)
 		}
 	}
-	return texts
+	return slices.DeleteFunc(texts, func(t ir.Text) bool { return slices.ContainsFunc(served, t.MayEqual) })
 }
