@@ -37,6 +37,7 @@ func (b *funcBuilder) recordMiddleware(n *ir.Node, call ssa.CallInstruction) {
 // funcsOnRoute returns the middleware and the endpoint of the route that call adds. It goes outwards
 // from call through the enclosing groups, and takes the functions that are passed to each of
 // these calls, or to a Use on the same router. A Use in another function is missed.
+// The result is not in the order of execution.
 func (b *funcBuilder) funcsOnRoute(route *ir.Route, call *ssa.CallCommon) (funcs []ssa.Value) {
 	seen := map[*ssa.CallCommon]bool{}
 	var inner ssa.Value // the router of the group that c creates
@@ -107,6 +108,8 @@ func funcArgs(c *ssa.CallCommon) (funcs []ssa.Value) {
 }
 
 // useCalls returns the calls router.Use(...) in the function that router belongs to. router may be nil.
+// All loads of one variable or field count as the same router, even if it is assigned in between.
+// A Use through another variable that holds the router is missed.
 func useCalls(router ssa.Value) (uses []*ssa.CallCommon) {
 	if embedded, ok := router.(*ssa.FieldAddr); ok {
 		router = embedded.X
@@ -114,9 +117,13 @@ func useCalls(router ssa.Value) (uses []*ssa.CallCommon) {
 	if router == nil || router.Referrers() == nil {
 		return nil
 	}
-	for call := range ssax.Uses[*ssa.Call](router) {
+	calls := ssax.Uses[*ssa.Call](router)
+	if ssax.LoadedAddr[ssa.Value](router) != nil { // each load is a value of its own
+		calls = ssax.Instrs[*ssa.Call](router.Parent())
+	}
+	for call := range calls {
 		recv, args := ssax.ReceiverAndArgs(&call.Call)
-		if ssax.CalleeName(&call.Call) == "Use" && recv == router && len(args) > 0 {
+		if ssax.CalleeName(&call.Call) == "Use" && len(args) > 0 && isSameRead(recv, router) {
 			uses = append(uses, &call.Call)
 		}
 	}

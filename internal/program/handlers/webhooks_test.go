@@ -78,6 +78,11 @@ func inputOf(webkit.Context) *struct{ ID string "header:\"<<svix-id~accept>>,opt
 func verify(c webkit.Context) error { println(inputOf(c).ID); return nil }
 func bound(c webkit.Context) error { return credit(c.Body()) }
 func start(r *webkit.Router) { r.Use(verify); r.Post("/in/bank", bound) }`,
+		"p.inField": `
+func requestOf(webkit.Context) *struct{ Headers map[string]string }
+func verify(c webkit.Context) error { println(requestOf(c).Headers["svix-id"]); return nil }
+func inField(c webkit.Context) error { return credit(c.Body()) }
+func start(s *struct{ public, admin *webkit.Router }) { s.<<public~admin>>.Use(verify); s.public.Post("/in/bank", inField) }`,
 		"p.mounted": `
 func mounted(c webkit.Context) error { return credit(c.Body()) }
 func mount(r *webkit.Router) { r.Post("/bank", mounted) }
