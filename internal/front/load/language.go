@@ -38,6 +38,9 @@ func installCommand(goVersion string) string {
 	if i := strings.IndexAny(goVersion, " -"); i >= 0 { // as in "go1.26.0 X:jsonv2", or with a vendor's suffix
 		toolchain = goVersion[:i]
 	}
+	if !version.IsValid(toolchain) { // a development build has no release to ask for
+		return install
+	}
 	if runtime.GOOS == "windows" { // this works in PowerShell too
 		return fmt.Sprintf(`cmd /c "set GOTOOLCHAIN=%s&& %s"`, toolchain, install)
 	}
