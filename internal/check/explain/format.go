@@ -16,7 +16,7 @@ import (
 )
 
 // Title returns the display name of f, such as (*Service).Pay. A closure is named
-// by its line and enclosing function.
+// by its line and enclosing function, in a form that the packages report and review match.
 func Title(p *model.Program, f *ir.Func) string {
 	if outer := p.IR.Outermost(f); outer != f {
 		return fmt.Sprintf("func at line %d in %s", f.Pos.Line, outer.Name)

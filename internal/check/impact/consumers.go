@@ -47,7 +47,7 @@ func Consumers(p *engine.Result) []finding.Consumer {
 			listed[f.Pos.Start()] = true
 			c := finding.Consumer{Function: explain.Title(p.Program, f), Pos: f.Pos.Start(), Effects: effects}
 			if c.Stores = len(tables) > 0; c.Stores {
-				c.Effects = slices.Insert(effects, 0, "writes "+tableList(tables))
+				c.Effects = slices.Insert(effects, 0, "writes "+tableList(tables)) // package report matches the verb
 			}
 			if chooses {
 				c.Effects = []string{fmt.Sprintf("dispatches to %d handlers", len(targets))}

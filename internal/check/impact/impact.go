@@ -107,7 +107,7 @@ func Redelivery(h *handlers.Handler) string {
 	case h.Ack == "":
 		return "at times that are not known for this client library"
 	case !guard.MayBeRedelivered(h):
-		return "never"
+		return "never" // package report matches this word
 	case h.Queue != "":
 		return "after a crash, and after a failure unless the worker gives the job up"
 	case h.Sender().Retries == catalog.RetriesOnRequest:

@@ -20,7 +20,7 @@ import (
 // first finding of a group, the places of the others, the repair, and the line that accepts them.
 
 const (
-	// lineBudget is the length after which further entries are printed without their source.
+	// lineBudget is the number of lines after which further entries are printed without their source.
 	lineBudget = 160
 	// maxPlaceLines and maxConsumers bound the lists in an entry.
 	maxPlaceLines = 3
@@ -29,29 +29,45 @@ const (
 	indent = "          "
 )
 
-// writeEntries prints the groups in their order.
+// writeEntries prints the groups in their order, with an entry for each group or for each finding.
 func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
-	src := newSource(t.opts.ReadFile)
 	if t.opts.Full || t.opts.Plans || t.opts.Compared {
-		for _, group := range groups {
-			for i := range group {
-				e := t.newEntry(&group[i])
-				e.addStory(src)
-				e.addRepair(group[i : i+1])
-				if i == 0 && !t.opts.Plans || t.opts.Compared {
-					e.addAcceptance(true)
-				}
-				fmt.Fprintln(w, e.String())
-			}
-		}
-		return
+		t.writeEachFinding(w, groups)
+	} else {
+		t.writeGroups(w, groups)
 	}
-	length := 0
+}
+
+// writeEachFinding prints a whole entry for every finding.
+func (t textWriter) writeEachFinding(w io.Writer, groups [][]deliverylint.Finding) {
+	src := newSource(t.opts.ReadFile)
+	for _, group := range groups {
+		for i := range group {
+			e := t.newEntry(&group[i])
+			e.addStory(src)
+			e.addRepair(group[i : i+1])
+			switch {
+			case t.opts.Compared: // each finding has an acceptance of its own
+				e.addAcceptance(true)
+			case t.opts.Plans: // the reader has chosen to repair it
+			case i == 0: // the group shares its acceptance
+				e.addAcceptance(true)
+			}
+			fmt.Fprintln(w, e.String())
+		}
+	}
+}
+
+// writeGroups prints one entry for each group. An entry is short if it is a sequel, which shows the bug
+// of the entry above with another topic or function, or if the report has used up lineBudget.
+func (t textWriter) writeGroups(w io.Writer, groups [][]deliverylint.Finding) {
+	src := newSource(t.opts.ReadFile)
+	printed := 0
 	for i, group := range groups {
 		e := t.newEntry(&group[0])
-		// Entries with one wider line are the same bug with other topics or functions.
-		isSequel := i > 0 && shareWiderLine(&groups[i-1][0], e.f)
-		e.isShort = isSequel || length > lineBudget
+		// Report.Groups puts the groups that share a wider acceptance side by side.
+		isSequel := i > 0 && shareWiderAcceptance(&groups[i-1][0], e.f)
+		e.isShort = isSequel || printed > lineBudget
 		e.repeatsRepair = isSequel && repair(e.f) == repair(&groups[i-1][0])
 		if !e.isShort {
 			e.addStory(src)
@@ -60,11 +76,12 @@ func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
 		e.addRepair(group)
 		e.addAcceptance(!isSequel)
 		fmt.Fprintln(w, e.String())
-		length += len(e.lines) + 1
+		printed += len(e.lines) + 1
 	}
 }
 
-func shareWiderLine(a, b *deliverylint.Finding) bool {
+// shareWiderAcceptance reports whether a and b have the same Accept[1], which removes the groups of both.
+func shareWiderAcceptance(a, b *deliverylint.Finding) bool {
 	if len(a.Accept) < 2 || len(b.Accept) < 2 {
 		return false
 	}
@@ -75,7 +92,7 @@ func shareWiderLine(a, b *deliverylint.Finding) bool {
 type entry struct {
 	textWriter
 	f *deliverylint.Finding
-	// isShort leaves out the diff of a fix.
+	// isShort leaves out the story, and the diff of a fix.
 	isShort bool
 	// repeatsRepair reports whether the entry above has the same repair.
 	repeatsRepair bool
@@ -123,7 +140,7 @@ func redelivery(f *deliverylint.Finding) []string {
 	switch {
 	case f.Rule != rulename.MissingInbox && f.Rule != rulename.CheckThenAct, f.Redelivery == "":
 		return nil
-	case f.Redelivery == "never":
+	case f.Redelivery == "never": // the one result of impact.Redelivery that does not fit the sentence below
 		return []string{"this handler's messages are never redelivered"}
 	default:
 		return []string{"a message is redelivered " + f.Redelivery}
@@ -148,13 +165,20 @@ func (t textWriter) receivers(f *deliverylint.Finding) []string {
 			parts = append(parts, phrase.Count(len(f.Consumers)-i, "more handler"))
 			break
 		}
-		part := fmt.Sprintf("%s (%s)", closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
-		if len(c.Effects) > 0 {
-			part += ", which " + strings.Replace(strings.Join(c.Effects, ", and "), "writes ", "writes to ", 1)
-		}
-		parts = append(parts, part)
+		parts = append(parts, t.describeConsumer(c))
 	}
 	return []string{lead + strings.Join(parts, "; and to ")}
+}
+
+// describeConsumer words c for a sentence, as in "a handler inside Run (a.go:7), which writes to orders".
+// It rewrites two terse forms of the API: the title that explain.Title gives a closure, and the
+// effect "writes orders" of impact.Consumers. Any other text is printed as it is.
+func (t textWriter) describeConsumer(c deliverylint.Consumer) string {
+	text := fmt.Sprintf("%s (%s)", closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
+	if len(c.Effects) > 0 {
+		text += ", which " + strings.Replace(strings.Join(c.Effects, ", and "), "writes ", "writes to ", 1)
+	}
+	return text
 }
 
 var (
@@ -197,7 +221,7 @@ func (t textWriter) placeList(list []token.Position) (places []string) {
 	return places
 }
 
-// abbreviate joins as many places as fit into a length, and counts the rest.
+// abbreviate joins as many places as fit into length columns, and counts the rest.
 func abbreviate(places []string, length int) string {
 	const roomForCount = 40
 	text := places[0]
@@ -212,15 +236,15 @@ func abbreviate(places []string, length int) string {
 
 // addAcceptance shows the line that accepts the group of the finding, and if asked, a wider one.
 func (e *entry) addAcceptance(withWider bool) {
-	for i, a := range e.f.Accept {
-		label := "accept"
-		if i > 0 {
-			if label = "or"; !withWider {
-				break
-			}
-		}
+	show := func(label string, a deliverylint.Acceptance) {
 		e.add(label, e.instruction(a))
 		e.lines = append(e.lines, indent+Printable(a.Text)) // not wrapped, so that it can be copied
+	}
+	if len(e.f.Accept) > 0 {
+		show("accept", e.f.Accept[0])
+	}
+	if len(e.f.Accept) > 1 && withWider {
+		show("or", e.f.Accept[1])
 	}
 }
 

@@ -166,8 +166,8 @@ func (j jsonWriter) group(findings []deliverylint.Finding) jsonGroup {
 	if len(first.Accept) > 0 {
 		out.Accept = j.acceptance(first.Accept[0])
 	}
-	if n := len(first.Accept); n > 1 {
-		out.AcceptWider = j.acceptance(first.Accept[n-1])
+	if len(first.Accept) > 1 {
+		out.AcceptWider = j.acceptance(first.Accept[1])
 	}
 	return out
 }
