@@ -71,6 +71,7 @@ func isForWork(callback *ir.Callback) bool {
 
 // hasUnwalkedArg reports whether an argument of a call holds a function that writes or publishes, and
 // that is walked neither as the task of the call nor as an entry point.
+// If the function runs later, a read counts too.
 func (p *Pass) hasUnwalkedArg(at ir.Call) bool {
 	n, args := at.Node, at.Node.Args
 	if n.Recv && len(args) > 0 {

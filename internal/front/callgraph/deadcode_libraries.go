@@ -26,6 +26,7 @@ type conditionalUse struct {
 }
 
 // conditionalUses returns the arguments of call if it registers jobs or constructors, and otherwise nil.
+// It also returns nil for constructors that come with an option.
 func (l *liveness) conditionalUses(info *types.Info, call *ast.CallExpr) (uses []conditionalUse) {
 	callee, ok := typeutil.Callee(info, call).(*types.Func)
 	if !ok || l.own[callee.Pkg()] {
