@@ -28,11 +28,6 @@ func TestFindings(t *testing.T) {
 	for _, test := range []struct{ name, message, src string }{
 		{"stream read for new entries", pending, stream(`<<\x3e~0>>`, "continue")},
 		{"stream without a claim", pending, stream(">", "continue") + `<<~func Claim(ctx context.Context, c redis.StreamCmdable) { c.XAutoClaim(ctx, nil) }>>`},
-		{"stream whose claim is switched off", pending, stream(">", "continue") + `type reader struct{ stream string; reclaims bool }
-			func (r *reader) claim(ctx context.Context, c redis.StreamCmdable) { if r.reclaims { c.XAutoClaim(ctx, &redis.XAutoClaimArgs{Stream: r.stream}) } }
-			func Claim(ctx context.Context, c redis.StreamCmdable) {
-				(&reader{stream: "orders"}).claim(ctx, c)
-				(&reader{stream: "<<refunds~orders>>", reclaims: true}).claim(ctx, c) }`},
 		{"stream with a fallback", pending, stream(">", "<<continue~if ship(m.ID) != nil { continue }>>")},
 
 		{"foreign auto-ack", "save runs after Early of example.com/acme/teamqueue has acked", `
@@ -154,5 +149,23 @@ func TestFindings(t *testing.T) {
 			}
 			return slices.Compact(names)
 		})
+	}
+}
+
+// A claim is switched off for a stream only if none of its consumers enables it.
+func TestIdleStreams(t *testing.T) {
+	for reclaimed, want := range map[string]bool{"refunds": true, "orders": false} {
+		p := enginetest.Build(t, `type reader struct{ stream string; reclaims bool }
+			func (r *reader) claim(ctx context.Context, c redis.StreamCmdable) {
+				if r.reclaims { c.XAutoClaim(ctx, &redis.XAutoClaimArgs{Stream: r.stream}) }
+			}
+			func Claim(ctx context.Context, c redis.StreamCmdable) {
+				(&reader{stream: "orders"}).claim(ctx, c)
+				(&reader{stream: "`+reclaimed+`", reclaims: true}).claim(ctx, c)
+			}`)
+		idle := p.Func("(*p.reader).claim").CallSites()[0].Node.IdleStreams()
+		if got := len(idle) > 0; got != want {
+			t.Errorf("with a claim of %s: has an idle stream = %v, want %v", reclaimed, got, want)
+		}
 	}
 }
