@@ -35,10 +35,14 @@ func (b *builder) setStates(o *occurrence) {
 		if !heuristic.StateColumn.Matches(c.Name) {
 			continue
 		}
-		o.Tested = append(o.Tested, c.Literal)
-		o.Tested = append(o.Tested, b.values.ConstsAt(o.data, c.Value)...)
+		state := unknownState
+		if !c.InCall { // LOWER(status) = 'new' does not tell which state the row has
+			state = c.Literal
+			o.Tested = append(o.Tested, b.values.ConstsAt(o.data, c.Value)...)
+		}
+		o.Tested = append(o.Tested, state)
 		if c.Op == "=" || c.Op == "in" {
-			o.Admitted = append(o.Admitted, c.Literal)
+			o.Admitted = append(o.Admitted, state)
 		}
 	}
 	if o.Role.writes() {
