@@ -48,7 +48,6 @@ func (b *builder) setStates(o *occurrence) {
 	if o.Role.writes() {
 		o.Stored = append(b.defaultStates(o), b.assignedStates(o)...)
 	}
-	normalizeBools(o.Stored, o.Tested, o.Admitted)
 }
 
 // defaultStates returns the schema's defaults for the state columns that o leaves out, if o is an insert.
@@ -82,15 +81,17 @@ func (b *builder) assignedStates(o *occurrence) (states []string) {
 	return states
 }
 
-// normalizeBools rewrites each boolean in the lists as "true" or "false". SQL accepts TRUE, 't' and 1 alike.
-func normalizeBools(lists ...[]string) {
-	for _, states := range lists {
-		for i, state := range states {
-			if flag, err := strconv.ParseBool(state); err == nil {
-				states[i] = strconv.FormatBool(flag)
-			}
-		}
+// hasState reports whether list holds state. All spellings of a boolean are one state, since SQL
+// accepts TRUE, 't' and 1 alike.
+func hasState(list []string, state string) bool {
+	flag, err := strconv.ParseBool(state)
+	if err != nil {
+		return slices.Contains(list, state)
 	}
+	return slices.ContainsFunc(list, func(s string) bool {
+		other, err := strconv.ParseBool(s)
+		return err == nil && other == flag
+	})
 }
 
 // MisspelledState describes a state that a new condition names, although the program stores it only
@@ -101,7 +102,7 @@ func MisspelledState(old, now []Flow, pos token.Position) string {
 		stored, tested := statesOf(now, table)
 		_, testedBefore := statesOf(old, table)
 		for _, state := range tested {
-			if slices.Contains(stored, state) || slices.Contains(testedBefore, state) {
+			if hasState(stored, state) || hasState(testedBefore, state) {
 				continue
 			}
 			if i := slices.IndexFunc(stored, func(s string) bool { return strings.EqualFold(s, state) }); i >= 0 {
@@ -152,7 +153,7 @@ func neverStores(flows []Flow, table string, states []string) bool {
 	case slices.Contains(stored, unknownState), slices.Contains(states, unknownState):
 		return false
 	}
-	return !slices.ContainsFunc(states, func(state string) bool { return slices.Contains(stored, state) })
+	return !slices.ContainsFunc(states, func(state string) bool { return hasState(stored, state) })
 }
 
 // statesOf returns the states that the flows store in table, and those that their conditions on it name.
