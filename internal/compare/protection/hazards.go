@@ -110,10 +110,8 @@ func (x *extractor) findUnkeyed() (found [][]ir.Call) {
 func (x *extractor) redoes(failed, done *occurrence) bool {
 	level, _ := ir.CommonPrefix(failed.path, done.path)
 	switch {
-	case done.Tx > 0 && done.Tx == failed.Tx: // the failure rolls both back
-		return false
-	case done == failed:
-		return x.runsForEachItem(done.path)
+	case done == failed, done.Tx > 0 && done.Tx == failed.Tx: // only the work for earlier items can remain
+		return x.keepsEarlierItems(failed)
 	case level < x.unitOf(failed.path): // the steps belong to different consumers
 		return false
 	case precedes(failed, done): // as in: err := failed(); done(); return err
@@ -131,19 +129,39 @@ func (x *extractor) redoes(failed, done *occurrence) bool {
 	return !loopsForever(after) || after.Runs(done.path[level:]) != outcome.Never
 }
 
-// runsForEachItem reports whether one delivery makes the last call of path for several items, so
-// that the retry after a failure for one item repeats the call for the earlier items:
+// keepsEarlierItems reports whether one delivery runs o for several items, and a failure for one of them
+// leaves the work for the earlier ones in place, so that the retry repeats it:
 //
 //	for _, line := range order.Lines {
 //		if err := reserve(line); err != nil { return err }
 //	}
-func (x *extractor) runsForEachItem(path []ir.Call) bool {
+func (x *extractor) keepsEarlierItems(o *occurrence) bool {
+	path := o.path
 	for level, c := range slices.Backward(path) {
 		if x.Summary.Reach(c.Func.Symbol).Has(ir.Receives) { // the loops of a consumer may be over messages
 			return false
 		}
-		if c.Node.InLoop && x.Outcomes.After(path[level:], outcome.Succeeds).TakesNextItem() {
+		switch {
+		case !c.Node.InLoop:
+		case o.Tx > 0 && !hasTxPerRound(path[level:]): // the failure rolls back all rounds of this loop
+		case x.Outcomes.After(path[level:], outcome.Succeeds).TakesNextItem():
 			return !loopsForever(x.Outcomes.After(path[level:], outcome.Fails))
+		}
+	}
+	return false
+}
+
+// hasTxPerRound reports whether a transaction begins or commits in a loop of the first function of path,
+// or in one of its other functions. Each round of that loop is then assumed to have its own.
+func hasTxPerRound(path []ir.Call) bool {
+	boundsTx := func(e *ir.Effect) bool {
+		return e.Kind == catalog.Begin || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
+	}
+	for level, at := range path {
+		for n := range at.Func.All() {
+			if isPerRound := level > 0 || n.InLoop; isPerRound && n.HasEffect(boundsTx) {
+				return true
+			}
 		}
 	}
 	return false
