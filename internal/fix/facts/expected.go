@@ -82,8 +82,6 @@ type errorCause struct {
 	sentinel Sentinel
 }
 
-var duplicateKey = errorCause{outcome: outcome.Conflicts, text: "a duplicate key"}
-
 // addAttempt adds the errors that the call may return in the attempt a.
 func (ec *errorCollector) addAttempt(a attempt) error {
 	var missingRow Sentinel // of the latest statement's library, since a later step may scan its row
@@ -98,8 +96,10 @@ func (ec *errorCollector) addAttempt(a attempt) error {
 			if err := ec.addStep(a, st, missingRow); err != nil {
 				return err
 			}
-		} else if slices.Contains(ec.operands, st.Call) && ec.mayConflict(a, st) { // db.QueryRow(insert).Scan(&id)
-			return ec.indistinct(duplicateKey)
+		} else if slices.Contains(ec.operands, st.Call) { // db.QueryRow(insert).Scan(&id)
+			if causes := ec.violationsAt(a, st); len(causes) > 0 {
+				return ec.indistinct(causes[0])
+			}
 		}
 	}
 	// The callee may also make errors of its own, as when it validates the message.
@@ -133,23 +133,30 @@ func (ec *errorCollector) addStep(a attempt, st step, missingRow Sentinel) error
 }
 
 // causesAt returns the causes for which st may fail although its server works.
-func (ec *errorCollector) causesAt(a attempt, st step, missingRow Sentinel) (causes []errorCause) {
-	library := ec.libraryOf(st.Node)
-	if ec.mayConflict(a, st) {
-		causes = append(causes, duplicateKey)
-	}
+func (ec *errorCollector) causesAt(a attempt, st step, missingRow Sentinel) []errorCause {
+	library, causes := ec.libraryOf(st.Node), ec.violationsAt(a, st)
 	if mayFindNoRow(st.Node, library) {
 		causes = append(causes, errorCause{outcome: outcome.NotFound, text: "a missing row", sentinel: missingRow})
 	}
-	// An invalid message matters only for a webhook. A queue sets it aside after some retries,
-	// whereas the sender of a webhook may turn off an endpoint that keeps failing.
-	if a.Handler.Ack != ir.AckResponse {
+	if !a.mayRetryInvalid() && library == nil && ec.examinesMessage(st) {
+		causes = append(causes, errorCause{outcome: outcome.Fails, text: "a message that " + st.Node.Text + " rejects"})
+	}
+	return causes
+}
+
+// mayRetryInvalid reports whether it is harmless to retry an invalid message. A queue sets it aside after
+// some retries, whereas the sender of a webhook may turn off an endpoint that keeps failing.
+func (a attempt) mayRetryInvalid() bool { return a.Handler.Ack != ir.AckResponse }
+
+// violationsAt returns those causes of st that are constraints of the database.
+func (ec *errorCollector) violationsAt(a attempt, st step) (causes []errorCause) {
+	if ec.mayConflict(a, st) {
+		causes = append(causes, errorCause{outcome: outcome.Conflicts, text: "a duplicate key"})
+	}
+	if a.mayRetryInvalid() {
 		return causes
 	}
 	addFailure := func(text string) { causes = append(causes, errorCause{outcome: outcome.Fails, text: text}) }
-	if library == nil && ec.examinesMessage(st) {
-		addFailure("a message that " + st.Node.Text + " rejects")
-	}
 	if ec.mayLackParent(a, st) {
 		addFailure("a foreign key that finds no row")
 	}

@@ -152,9 +152,13 @@ func Handle(e Event) {
 	db.Exec("INSERT INTO plans (id, club, name) VALUES ($1, $2, $3) ON CONFLICT (id) DO UPDATE SET name = $3", e.ID, %s, e.Name)
 }`
 	for key, want := range map[string]string{"club": "<nil>", "e.Club": "foreign key"} {
-		_, err := facts.ExpectedErrors(fixtest.Call(t, fixtest.Build(t, fmt.Sprintf(webhook, key)), "db.Exec"))
-		if !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%s: got %v, want %q", key, err, want)
+		src := fmt.Sprintf(webhook, key)
+		chained := strings.NewReplacer("db.Exec", "db.QueryRow", `$3"`, `$3 RETURNING id"`, "e.Name)", "e.Name).Scan(new(string))")
+		for call, src := range map[string]string{"db.Exec": src, `db.QueryRow("INSERT`: chained.Replace(src)} {
+			_, err := facts.ExpectedErrors(fixtest.Call(t, fixtest.Build(t, src), call))
+			if !strings.Contains(fmt.Sprint(err), want) {
+				t.Errorf("%s in %s: got %v, want %q", key, call, err, want)
+			}
 		}
 	}
 }
