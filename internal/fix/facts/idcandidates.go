@@ -46,7 +46,7 @@ func idFieldsOf(s *edit.Site, message *types.Var, sender catalog.Sender) (ids []
 		case sender.ID.Header != "" && !heuristic.MessageIDColumn.Matches(field.Name()):
 			return // the message's ID is in a header, so this one belongs to an entity, such as an order
 		}
-		if evidence := evidenceFor(s, owner, field, use); evidence >= minEvidence {
+		if evidence := evidenceFor(s, message, owner, field, use); evidence >= minEvidence {
 			entry := catalog.MessageType{ID: []string{path}}
 			ids = append(ids, ID{Message: message, MessageType: entry, Evidence: evidence})
 		}

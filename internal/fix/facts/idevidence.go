@@ -28,13 +28,13 @@ import (
 //
 //	type Event struct { ID, Type string; Data []byte }
 
-// evidenceFor ranks a field of the struct in owner. The owner is the variable that holds the message, or
-// a field of that message. use says what the handler does with the message's fields.
-func evidenceFor(s *edit.Site, owner, field *types.Var, use guard.FieldUse) IDEvidence {
+// evidenceFor ranks a field of the struct in owner. The owner is the variable message itself, or
+// one of its fields. use says what the handler does with the message's fields.
+func evidenceFor(s *edit.Site, message, owner, field *types.Var, use guard.FieldUse) IDEvidence {
 	typeName := typeWords(heuristic.Words(heuristic.Unqualified(edit.TypeName(owner.Type()))))
 	subject := subjectOf(field)
 	entity := cmp.Or(subject, strings.Join(typeName, "")) // "event" for EventID and for Event.ID
-	supply := idSupplyOf(s.Module, owner, field)
+	supply := idSupplyOf(s.Module, message, owner, field)
 	switch {
 	case namesOtherEntity(owner, field):
 		return AnyReference
@@ -113,8 +113,8 @@ const (
 	mayBeShared                       // some assignment may give one value to several messages
 )
 
-// idSupplyOf examines all assignments in m to a field of the struct in owner.
-func idSupplyOf(m *edit.Module, owner, field *types.Var) idSupply {
+// idSupplyOf examines all assignments in m to field. The variables are those of evidenceFor.
+func idSupplyOf(m *edit.Module, message, owner, field *types.Var) idSupply {
 	values := origin.Assignments(m, field)
 	if len(values) == 0 {
 		return suppliedElsewhere
@@ -126,11 +126,22 @@ func idSupplyOf(m *edit.Module, owner, field *types.Var) idSupply {
 			supply = suppliedElsewhere
 		case value.Expr == nil: // the value is unknown
 			return mayBeShared
-		case !generatesID(value), isReused(m, value, owner.Type()):
+		case !generatesID(value), isReused(m, value, message.Type()):
+			return mayBeShared
+		case owner != message && (isReused(m, value, owner.Type()) || getsCopy(m, owner)):
 			return mayBeShared
 		}
 	}
 	return supply
+}
+
+// getsCopy reports whether field may be given an existing struct, which other messages may get too:
+//
+//	for _, item := range items { publish(Shipped{Meta: meta, Item: item}) }
+func getsCopy(m *edit.Module, field *types.Var) bool {
+	return slices.ContainsFunc(origin.Assignments(m, field), func(value origin.Origin) bool {
+		return !edit.Is[*ast.CompositeLit](value.Expr) && !edit.Is[*ast.CallExpr](value.Expr)
+	})
 }
 
 // generatesID reports whether the expression of o calls a library for a value that does not repeat, as
@@ -170,16 +181,30 @@ func mayChoose(p *edit.Package, call *ast.CallExpr) bool {
 }
 
 // isReused reports whether a message may be changed and sent again with the ID that id has generated.
-// That is assumed if any other assignment statement in m sets a field of the message's type:
+// That is assumed if any other assignment statement in m sets a field of the message's type, or if the
+// function of id sets a part of such a field:
 //
 //	e := Event{ID: uuid.NewString()}
 //	for _, item := range items { e.Item = item; publish(e) }
 func isReused(m *edit.Module, id origin.Origin, message types.Type) bool {
+	fields := edit.FieldsOf(message)
+	if fn := m.FuncAt(id.Pkg.Fset.Position(id.Expr.Pos())); fn != nil {
+		isPart := func(target ast.Expr) bool { // e.Item.Name
+			part, ok := target.(*ast.SelectorExpr)
+			return ok && fn.UsesVar(part.X, func(v *types.Var) bool { return slices.Contains(fields, v) })
+		}
+		setsPart := func(stmt ast.Stmt) bool {
+			return !edit.Encloses(stmt, id.Expr) && slices.ContainsFunc(edit.Targets(stmt), isPart)
+		}
+		if edit.Contains(fn.Node, setsPart) {
+			return true
+		}
+	}
 	changesMessage := func(value origin.Origin) bool {
 		switch {
 		case value.Expr == nil: // the assignment is unknown
 			return true
-		case value.Expr == id.Expr:
+		case edit.Encloses(value.Expr, id.Expr): // it sets the ID
 			return false
 		case value.Out: // a call such as Scan fills in the field
 			return false
@@ -187,7 +212,7 @@ func isReused(m *edit.Module, id origin.Origin, message types.Type) bool {
 		fn := m.FuncAt(value.Pkg.Fset.Position(value.Expr.Pos()))
 		return fn != nil && edit.Is[*ast.AssignStmt](fn.Enclosing(value.Expr).Around[1])
 	}
-	return slices.ContainsFunc(edit.FieldsOf(message), func(field *types.Var) bool {
+	return slices.ContainsFunc(fields, func(field *types.Var) bool {
 		return slices.ContainsFunc(origin.Assignments(m, field), changesMessage)
 	})
 }

@@ -17,6 +17,8 @@ func TestMessageID(t *testing.T) {
 		store   = `db.Exec("INSERT INTO tickets (event_id, seat) VALUES ($1, $2)", e.EventID, e.UserID)`
 		ticket  = "TicketPurchased struct{ EventID, UserID string }"
 		produce = "func send(any)\n"
+		nested  = "Shipped struct{ Meta Meta; Item struct{ Name string }; UserID string }"
+		ship    = produce + "type Meta struct{ EventID string }\nfunc ship() { m := Shipped{Meta: Meta{EventID: uuid.NewString()}}; send(m);"
 	)
 	for _, test := range []struct {
 		name, message, body, more string
@@ -27,6 +29,7 @@ func TestMessageID(t *testing.T) {
 		{"embedded", "Paid struct{ Event; UserID string }", credit, "type Event struct{ ID string }", "e.Event.ID"},
 		{"logged", "Envelope struct{ ID, UserID string }", "println(e.ID); " + credit, "", "e.ID"},
 		{"generated", ticket, store, produce + "func sell() { send(TicketPurchased{EventID: uuid.NewString()}) }", "e.EventID"},
+		{"nested", nested, credit, ship + "}", "e.Meta.EventID"},
 
 		{"only named so", ticket, credit, "", "? e.EventID"},
 		{"beside that of its subject", "OrderPlaced struct{ ID, OrderID, UserID string }", credit, "", "? e.ID e.OrderID"},
@@ -52,6 +55,9 @@ func TestMessageID(t *testing.T) {
 		{"cut short", ticket, credit, produce + "func sell() { send(TicketPurchased{EventID: uuid.NewString()[:4]}) }", "? e.EventID"},
 		{"shared by a producer", ticket, credit, produce + "func sell() { id := uuid.NewString(); for range 2 { send(TicketPurchased{EventID: id}) } }", "? e.EventID"},
 		{"sent again", ticket, credit, produce + `func sell() { m := TicketPurchased{EventID: uuid.NewString()}; send(m); m.UserID = "b"; send(m) }`, "? e.EventID"},
+		{"nested and sent again", nested, credit, ship + `m.UserID = "b"; send(m) }`, "? e.Meta.EventID"},
+		{"sent again with another part", nested, credit, ship + `m.Item.Name = "b"; send(m) }`, "? e.Meta.EventID"},
+		{"nested and copied", nested, credit, ship + `send(Shipped{Meta: m.Meta}) }`, "? e.Meta.EventID"},
 		{"left out by a producer", ticket, credit, produce + `func sell() { send(TicketPurchased{UserID: "a"}) }`, "? e.EventID"},
 	} {
 		name, _, _ := strings.Cut(test.message, " ")
