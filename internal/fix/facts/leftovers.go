@@ -72,10 +72,7 @@ func (a attempt) leftoverIn(m *edit.Module, f *ir.Func, syntax *edit.Func) ast.E
 		module:         m,
 		fn:             syntax,
 		hasReceiveLoop: level == 0 && a.Handler.Loop != nil,
-		perMessage:     syntax.Node,
-	}
-	if call := syntax.CallAt(a.Path[0].Node.Pos.Start()); search.hasReceiveLoop && call != nil {
-		search.perMessage = call.Innermost()
+		perMessage:     a.perMessageCode(f, syntax),
 	}
 	stopsAtCall := level == len(a.Path)-1 && !a.sharesItemLoop(a.Path)
 	for stmt := range edit.Own[ast.Stmt](syntax.Enclosing(syntax.Node).Body()) {
@@ -89,6 +86,18 @@ func (a attempt) leftoverIn(m *edit.Module, f *ir.Func, syntax *edit.Func) ast.E
 	return nil
 }
 
+// perMessageCode returns the part of f that runs anew for each message: the receive loop, or else all of f.
+// The innermost loop around the call is taken for the receive loop, so a local that only an outer one
+// changes is missed.
+func (a attempt) perMessageCode(f *ir.Func, syntax *edit.Func) ast.Node {
+	if f == a.Path[0].Func && a.Handler.Loop != nil {
+		if call := syntax.CallAt(a.Path[0].Node.Pos.Start()); call != nil {
+			return call.Innermost()
+		}
+	}
+	return syntax.Node
+}
+
 // A leftoverSearch examines the statements of fn, which is one of the functions of an attempt.
 type leftoverSearch struct {
 	attempt attempt
@@ -96,9 +105,7 @@ type leftoverSearch struct {
 	fn      *edit.Func
 	// hasReceiveLoop is set if fn receives its messages itself.
 	hasReceiveLoop bool
-	// perMessage is the code that runs anew for each message: the receive loop, or else all of fn.
-	// The innermost loop around the call is taken for the receive loop, so a local that only an outer one
-	// changes is missed.
+	// perMessage is the result of [attempt.perMessageCode] for fn.
 	perMessage ast.Node
 }
 
@@ -241,10 +248,14 @@ func mayReferOutside(fn *edit.Func, v *types.Var) bool {
 	return v.Kind() != types.LocalVar || slices.ContainsFunc(origin.Assignments(fn.Module, v), mayExistAlready)
 }
 
-// declares reports whether v belongs to a function that the attempt runs.
+// declares reports whether v belongs to code that the attempt runs anew. An error variable around the
+// receive loop counts too, since it is only reused.
 func (a attempt) declares(m *edit.Module, v *types.Var) bool {
 	return slices.ContainsFunc(a.steps, func(x step) bool {
 		fn := m.FuncAt(x.Func.Pos.Start())
-		return fn != nil && edit.Declares(fn.Node, v)
+		if fn == nil || !edit.Declares(fn.Node, v) {
+			return false
+		}
+		return edit.IsError(v.Type()) || edit.Declares(a.perMessageCode(x.Func, fn), v)
 	})
 }

@@ -164,7 +164,10 @@ func Handle(e Event) {
 }
 
 func TestMayRepeatInLoop(t *testing.T) {
-	for stmt, want := range map[string]bool{`n := total; n++`: true, `err = nil`: true, `total++`: false} {
+	for stmt, want := range map[string]bool{
+		`n := total; n++`: true, `err = nil`: true, `n := 0; func() { n++ }()`: true,
+		`total++`: false, `func() { total++ }()`: false,
+	} {
 		f := fixtest.Build(t, `func Run() (total int, err error) {
 	in, err := ch.Consume("q", "", false, false, false, false, nil)
 	total = 1
