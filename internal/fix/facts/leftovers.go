@@ -222,30 +222,33 @@ func isOwnMemory(fn *edit.Func, x ast.Expr) bool {
 }
 
 // mayReferOutside reports whether v is a pointer or a collection that may refer to memory which fn has
-// not allocated. Composite literals and calls of make and new count as allocations.
+// not allocated. That is assumed once an element is stored in v, since the element may refer to anything.
 func mayReferOutside(fn *edit.Func, v *types.Var) bool {
 	if _, isReference := v.Type().Underlying().(interface{ Elem() types.Type }); !isReference {
 		return false
 	}
-	mayExistAlready := func(value origin.Origin) bool {
-		x := value.Expr
-		if address, ok := x.(*ast.UnaryExpr); ok {
-			x = address.X
-		}
-		for {
-			call, isCall := x.(*ast.CallExpr)
-			switch {
-			case !isCall || !fn.Info.Types[call.Fun].IsBuiltin():
-				return !edit.Is[*ast.CompositeLit](x)
-			case types.ExprString(call.Fun) != "append":
-				return false
-			case fn.Var(call.Args[0]) == v: // the other assignments to v decide
-				return false
-			}
-			x = call.Args[0] // append may return the array that it is given
-		}
+	isOld := func(value origin.Origin) bool { return mayExistAlready(fn, v, value.Expr) }
+	return v.Kind() != types.LocalVar || slices.ContainsFunc(origin.Assignments(fn.Module, v), isOld)
+}
+
+// mayExistAlready reports whether x, which is assigned to v, may be no allocation. It is nil if it is unknown.
+// Composite literals and calls of make and new count as allocations.
+func mayExistAlready(fn *edit.Func, v *types.Var, x ast.Expr) bool {
+	if address, ok := x.(*ast.UnaryExpr); ok {
+		x = address.X
 	}
-	return v.Kind() != types.LocalVar || slices.ContainsFunc(origin.Assignments(fn.Module, v), mayExistAlready)
+	for {
+		call, isCall := x.(*ast.CallExpr)
+		switch {
+		case !isCall || !fn.Info.Types[call.Fun].IsBuiltin():
+			return !edit.Is[*ast.CompositeLit](x)
+		case types.ExprString(call.Fun) != "append":
+			return false
+		case fn.Var(call.Args[0]) == v: // the other assignments to v decide
+			return false
+		}
+		x = call.Args[0] // append may return the array that it is given
+	}
 }
 
 // declares reports whether v belongs to code that the attempt runs anew. An error variable around the
