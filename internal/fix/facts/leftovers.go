@@ -200,11 +200,14 @@ func isRequestField(fn *edit.Func, x ast.Expr) bool {
 }
 
 // isOwnMemory reports whether an assignment to x changes only a variable, or a value that fn has
-// allocated. A field that is replaced may have any type, since what it referred to stays as it is:
+// allocated. A field or element that is replaced may have any type, since what it referred to stays as it is:
 //
 //	c := club{}
 //	c.Plan = &plan
 func isOwnMemory(fn *edit.Func, x ast.Expr) bool {
+	if element, ok := x.(*ast.IndexExpr); ok {
+		return keepsAllocation(fn, fn.Var(element.X))
+	}
 	field, ok := x.(*ast.SelectorExpr)
 	if !ok {
 		return edit.Is[*ast.Ident](x)
@@ -219,6 +222,22 @@ func isOwnMemory(fn *edit.Func, x ast.Expr) bool {
 	}
 	owner := fn.Var(field.X)
 	return owner != nil && !mayReferOutside(fn, owner)
+}
+
+// keepsAllocation reports whether fn declares v, which may be nil, with an allocation, and never replaces that:
+//
+//	ids := make([]string, n)
+func keepsAllocation(fn *edit.Func, v *types.Var) bool {
+	if v == nil || v.Kind() != types.LocalVar || !edit.Declares(fn.Node, v) {
+		return false
+	}
+	isVar := func(x ast.Expr) bool { return fn.Var(ast.Unparen(x)) == v }
+	isAddress := func(x *ast.UnaryExpr) bool { return x.Op == token.AND && isVar(x.X) }
+	if edit.Assigns(fn.Node, isVar) || edit.Contains(fn.Node, isAddress) {
+		return false
+	}
+	values := origin.Assignments(fn.Module, v) // all but the declaration are stores to elements
+	return len(values) > 0 && !mayExistAlready(fn, v, values[0].Expr)
 }
 
 // mayReferOutside reports whether v is a pointer or a collection that may refer to memory which fn has

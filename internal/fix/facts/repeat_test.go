@@ -48,6 +48,7 @@ func TestMayRepeat(t *testing.T) {
 		{"total after a success", "if work(e) != nil { return nil }\ntotal++", "", ""},
 		{"row count that is only logged", "", count + `if n == 0 { println("no cart") }; return free(e)`, ""},
 		{"own list", `l := []struct{ n int }{}; l = append(l, counts[0]); l[0].n++; work(e)`, "", ""},
+		{"element of a new list", `l := make([]string, 1); l[0] = e.ID; work(e)`, "", ""},
 		{"field of a new value", `c := &struct{ notes []string }{}; c.notes = nil; work(e)`, "", ""},
 
 		{"target of a pointer field", `var c struct{ note *string }; c.note = &last; *c.note = e.Note; work(e)`, "", "*c.note"},
@@ -69,6 +70,8 @@ func TestMayRepeat(t *testing.T) {
 		{"total behind a pointer", `func(n *int) { *n += e.Cents }(&total); work(e)`, "", "*n"},
 		{"getter", `get := func() *int { return &total }; *get() += e.Cents; work(e)`, "", "get()"},
 		{"extended list", `l := append(counts, counts[0]); l[0].n++; work(e)`, "", "l[0]"},
+		{"replaced list", `l := make([]struct{ n int }, 1); l = counts; l[0] = l[1]; work(e)`, "", "l[0]"},
+		{"target of an element", `l := make([]*int, 1); l[0] = &total; *l[0]++; work(e)`, "", "*l[0]"},
 		{"alias", `p := &last; *p = e.ID; work(e)`, "", "*p"},
 		{"total of the failures", `if work(e) != nil { func() { total++ }() }`, "", "total"},
 		{"value from a channel", `e.Note = <-mails; work(e)`, "", "mails"},
