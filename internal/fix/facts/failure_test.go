@@ -67,6 +67,19 @@ func TestAfterFailure(t *testing.T) {
 	}
 }
 
+func TestIsReported(t *testing.T) {
+	for reaction, want := range map[string]bool{
+		"w.WriteHeader(500); w.WriteHeader(200)":  true,
+		"w.WriteHeader(200); w.WriteHeader(500)":  false,
+		"defer d.Nack(false, true); d.Ack(false)": false,
+	} {
+		f := fixtest.Build(t, "func F(w http.ResponseWriter, d amqp.Delivery) { if save() != nil { "+reaction+" } }"+failurePrelude)
+		if got := facts.AfterError(fixtest.Call(t, f, "save(")).IsReported(); got != want {
+			t.Errorf("%s: got %v", reaction, got)
+		}
+	}
+}
+
 func TestForgivenAt(t *testing.T) {
 	for _, test := range []struct {
 		name, callers string

@@ -84,6 +84,9 @@ const (
 	carriesError                            // its results were computed from the error
 	hasMetHandled                           // it has reached the handled code of its view
 	wasAbsorbed                             // the callee has dealt with the failure, and returned no error
+
+	// answerMarks holds the marks that say what the sender is told.
+	answerMarks = hasAnswered | hasDiscarded | hasAccepted
 )
 
 // A failureWatcher marks the paths after a failure of call or of one of its callees, and records their
@@ -127,7 +130,11 @@ func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.M
 	if slices.ContainsFunc(stack[:len(stack)-1], sendsErrorStatus) {
 		marks |= hasRefused
 	}
-	return marks | markOf(e, step.Effects), false
+	mark := markOf(e, step.Effects)
+	if marks&answerMarks != 0 { // only the first answer counts
+		mark &^= answerMarks
+	}
+	return marks | mark, false
 }
 
 // takesMessage reports whether e receives the next message, which ends the handling of the current one.
