@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -130,7 +131,7 @@ func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.M
 	if slices.ContainsFunc(stack[:len(stack)-1], sendsErrorStatus) {
 		marks |= hasRefused
 	}
-	mark := markOf(e, step.Effects)
+	mark := w.markOf(e, step.Effects)
 	if marks&answerMarks != 0 { // only the first answer counts
 		mark &^= answerMarks
 	}
@@ -175,23 +176,21 @@ func dependsOnKind(f *ir.Func, end outcome.Ending) bool {
 }
 
 // markOf returns what an event with the given effects says about the treatment of the error.
-func markOf(e outcome.Event, effects Effects) outcome.Marks {
-	isFailureStatus := func(n int) bool { return 400 <= n && n < 600 }
-	returnsOnlyValues := !e.Node.ErrResult && (e.Node.BoolResult || e.Node.DataResult)
-	switch response := e.Node.Response; {
-	case !e.Node.IsCall(), e.ForOtherItem:
+func (p *Program) markOf(e outcome.Event, effects Effects) outcome.Marks {
+	if !e.Node.IsCall() || e.ForOtherItem { // reactionOf judges the results
 		return 0
-	case response == ir.ResponseError: // w.WriteHeader(500)
+	}
+	returnsOnlyValues := !e.Node.ErrResult && (e.Node.BoolResult || e.Node.DataResult)
+	switch answer := p.answerOf(e); {
+	case answer == retried, answer == blamed:
 		return hasAnswered
-	case response == ir.ResponseUnknown && slices.ContainsFunc(e.Numbers(), isFailureStatus): // w.WriteHeader(code)
+	case sendsErrorStatus(e.Call): // some refusals have no 4xx or 5xx operand, such as a redirect
 		return hasAnswered
-	case e.Does(catalog.Ack):
+	case answer == accepted:
 		return hasAccepted
-	case response != ir.NoResponse && response != ir.ResponseUnknown: // w.WriteHeader(200)
-		return hasAccepted
-	case e.Node.HasEffect(func(e *ir.Effect) bool { return e.Drops }): // m.Term()
+	case answer == discarded:
 		return hasDiscarded
-	case effects.Any(Settles): // m.Nak()
+	case effects.Any(Settles) && !p.onlyAcks(e.Call): // the answer is unknown; a call that can reject is assumed to
 		return hasAnswered
 	case !e.Told && !e.IsNew(): // a success makes the same call
 		if effects&^Transacts != 0 {
@@ -204,6 +203,13 @@ func markOf(e outcome.Event, effects Effects) outcome.Marks {
 		return hasLogged
 	}
 	return hasActed
+}
+
+// onlyAcks reports whether all calls at or below c that settle a message are known to acknowledge it.
+func (p *Program) onlyAcks(c ir.Call) bool {
+	below, _ := p.pathsTo(c, Settles)
+	rejects := func(path []ir.Call) bool { return !check.HasEffect(catalog.Ack)(path[len(path)-1]) }
+	return len(below) > 0 && !slices.ContainsFunc(below, rejects)
 }
 
 // reactionOf returns how a path through f that has the given end treats the error.
