@@ -214,14 +214,17 @@ func commitOf(tx *facts.Tx) facts.Commit {
 
 func (c *onceClaim) edit(change *edit.Change) ([]string, error) {
 	e := change.In(c.site.File)
-	if c.ctx = contextFor(c.site, c.at); c.ctx == "" {
-		c.ctx = e.Import("context") + ".Background()"
-	}
+	// The service's own inbox may take no context, so e gets the import only once the claim has used it.
+	background := c.site.File.Edits().Import("context") + ".Background()"
+	c.ctx = cmp.Or(contextFor(c.site, c.at), background)
 	id := c.message.load(e, c.site, c.at)
 	c.id, c.OnError = id.expr(e, nil), c.exit.Text(e, "err", "record message")
 	text, err := c.inbox.claim(change, c.call)
 	if err != nil {
 		return nil, err
+	}
+	if strings.Contains(text, background) {
+		e.Import("context")
 	}
 	// Messages without an ID are not duplicates of each other; they are handled as before.
 	if isSet := id.isSet(); isSet != "" {
