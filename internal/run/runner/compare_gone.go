@@ -66,7 +66,10 @@ func (res *Result) correctFate(base *revision, f *finding.Finding, site *verdict
 		}
 		if f.Rule == rulename.EarlyAck && res.retriesNow(base, f, fate) {
 			fate.Status, fate.Evidence = match.Repaired, "a failure of the work now leaves the message with its sender"
-			fate.Pos = site.Site // instead of the unrelated step that was in doubt
+			fate.Pos = base.renumber(site.Site) // instead of the unrelated step that was in doubt
+			if !fate.Pos.IsValid() {            // the repair has changed that line
+				fate.Pos = token.Position{}
+			}
 		}
 	}
 	return fate
