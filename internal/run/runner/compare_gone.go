@@ -48,10 +48,12 @@ func (res *Result) correctFate(base *revision, f *finding.Finding, site *verdict
 	// home is the function that had the finding. The code may have moved from there to fate.Function.
 	home := match.Function(f.Package, f.Function)
 	homeIsLive := res.facts.Functions[home].IsLive
+	moved := *f
+	moved.Pos = base.renumber(f.Pos)
 	switch {
-	case res.turnsOff(f):
+	case res.turnsOff(&moved):
 		return match.Fate{Status: match.Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
-	case fate.Status == match.Removed && res.leftUnloaded(base.Lines.Rename(f.Pos.Filename)):
+	case fate.Status == match.Removed && res.leftUnloaded(moved.Pos.Filename):
 		return match.Fate{Status: match.NotProven, Evidence: "its file is no longer analyzed"}
 	case fate.Code == verdict.Unreachable && homeIsLive && site.Kind == verdict.Publish:
 		// The publish has moved into dead code, such as a relay that nothing starts.
