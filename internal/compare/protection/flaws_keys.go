@@ -61,27 +61,31 @@ func (b *builder) flawInInsert(o *occurrence) string {
 	if key := b.guards.CoarseKey(o.data, o.effect); key != "" {
 		return fmt.Sprintf("different messages may have the same key (%s), and %s stores only the first", key, o)
 	}
-	if b.missesKey(o) {
+	if missesKeyInORM(o) || b.missesKeyInSQL(o) {
 		return fmt.Sprintf("the conflict clause of %s does not match the key that a duplicate violates, "+
 			"so the statement fails", o)
 	}
 	if b.failsForDuplicate(o) {
 		return fmt.Sprintf("a duplicate makes the handler fail at %s, so it is delivered again and again", o)
 	}
+	// The handler may forgive a duplicate key although that error has aborted its transaction.
 	return guard.HiddenAbort(b.Program, o.path, o.effect).Detail
 }
 
-// missesKey reports whether the insert o fails because its conflict target is the wrong key, or no key:
+// missesKeyInORM reports whether the conflict clause of an ORM names none of the keys that a duplicate of
+// the insert o violates. Those may come from the tags of a model, so names are normalized, and a
+// lack of keys proves nothing: a migration may add them.
+func missesKeyInORM(o *occurrence) bool {
+	target := sorted(slicex.Map(o.effect.Data.ConflictColumns, normalize))
+	isTarget := func(key []string) bool { return slices.Equal(sorted(slicex.Map(key, normalize)), target) }
+	return len(target) > 0 && len(o.Keys) > 0 && !slices.ContainsFunc(o.Keys, isTarget)
+}
+
+// missesKeyInSQL reports whether the insert o fails because its conflict target is the wrong key, or no key:
 //
 //	CREATE TABLE inbox (id text, tenant text, UNIQUE (id, tenant))
 //	INSERT INTO inbox ... ON CONFLICT (id) DO NOTHING
-func (b *builder) missesKey(o *occurrence) bool {
-	if target := o.effect.Data.ConflictColumns; len(target) > 0 { // the conflict clause of an ORM
-		isTarget := func(key []string) bool {
-			return slices.Equal(sorted(slicex.Map(key, normalize)), sorted(slicex.Map(target, normalize)))
-		}
-		return len(o.Keys) > 0 && !slices.ContainsFunc(o.Keys, isTarget)
-	}
+func (b *builder) missesKeyInSQL(o *occurrence) bool {
 	statement, table := o.effect.Statement, b.Store.Schema().Table(o.Table)
 	switch {
 	case statement == nil, table == nil: // the SQL or the schema is not known
