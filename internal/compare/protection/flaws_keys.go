@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/token"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -96,13 +97,25 @@ func (b *builder) missesKeyInSQL(o *occurrence) bool {
 	isTarget := func(key []string) bool { return slices.Equal(key, sorted(statement.ConflictColumns)) }
 	repeats := func(key []string) bool { return b.repeatsKey(o, table, key) }
 	switch {
-	case !slices.ContainsFunc(o.Declared, isTarget): // the database rejects the statement
-		return true
+	case !slices.ContainsFunc(o.Declared, isTarget): // the database requires exactly the columns of a key
+		return !mayNameExpressionKey(table, statement.ConflictColumns)
 	case store.IsPartialKey(table, statement.ConflictColumns) && !statement.ConflictFiltered:
 		return true // a partial index matches only a target that has a WHERE clause too
 	}
 	// If the target gets a new value each time, such as a random ID, a duplicate fails on any key that repeats.
 	return !repeats(statement.ConflictColumns) && slices.ContainsFunc(o.Declared, repeats)
+}
+
+// mayNameExpressionKey reports whether target may be what was read of a key of table that has an expression.
+// Of ON CONFLICT (tenant, COALESCE(id, old_id)), only tenant is read.
+func mayNameExpressionKey(table *sqltext.Table, target []string) bool {
+	for name, traits := range table.Traits {
+		isOutside := func(column string) bool { return !slices.Contains(strings.Split(name, ","), column) }
+		if traits&sqltext.HasExpression != 0 && !slices.ContainsFunc(target, isOutside) {
+			return true
+		}
+	}
+	return false
 }
 
 // failsForDuplicate reports whether each delivery that finds the row of the insert o is rejected:
