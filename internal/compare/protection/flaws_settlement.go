@@ -111,7 +111,7 @@ func (b *builder) flawInCommit(o *occurrence) string {
 }
 
 // commitsNothing reports whether the acknowledgement n takes a context and a list of messages,
-// and that list is empty:
+// and that list is nil or left out:
 //
 //	reader.CommitMessages(ctx)
 func commitsNothing(n *ir.Node) bool {

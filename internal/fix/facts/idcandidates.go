@@ -35,6 +35,7 @@ func IDCandidates(s *edit.Site) (ids []ID) {
 }
 
 // idFieldsOf returns the candidates among the fields of message, and of the structs directly inside it.
+// It follows no pointer, which may be nil.
 func idFieldsOf(s *edit.Site, message *types.Var, sender catalog.Sender) (ids []ID) {
 	use := fieldUseOf(s, message, map[ast.Node]bool{})
 	add := func(owner, field *types.Var, path string, minEvidence IDEvidence) {
