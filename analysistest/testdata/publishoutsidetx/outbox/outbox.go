@@ -30,7 +30,7 @@ func (p *Parcels) Pack(ctx context.Context, id string) error {
 	if _, err := tx.ExecContext(ctx, setState, id, "packed"); err != nil {
 		return err
 	}
-	if _, err := p.db.ExecContext(ctx, addEvent, id, "packed", "{}"); err != nil { // want outbox-outside-tx
+	if _, err := p.db.ExecContext(ctx, "INSERT INTO packing_outbox (parcel) VALUES ($1)", id); err != nil { // want outbox-outside-tx
 		return err
 	}
 	return tx.Commit()
