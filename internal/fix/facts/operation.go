@@ -296,8 +296,8 @@ func (op *Operation) SQL() string {
 	return ""
 }
 
-// Filter returns the columns by which op selects rows.
-func (op *Operation) Filter() []string { return store.FilterOf(op.effect).Names }
+// Filter returns the condition by which op selects rows.
+func (op *Operation) Filter() store.Filter { return store.FilterOf(op.effect) }
 
 // A SetColumn is a column or field that an operation sets.
 type SetColumn struct {

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -91,11 +91,14 @@ func (p *planner) markOf(lookup, effect *facts.Operation) *facts.Operation {
 // addKey adds the step that creates a unique key for an insert, unless the table has it, and returns its columns.
 // They are those by which lookup finds the row, or else a blank. lookup may be nil.
 func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
-	if lookup == nil || !lookup.HasTableOf(insert) || len(lookup.Filter()) == 0 {
+	var columns []string
+	if lookup != nil && lookup.HasTableOf(insert) {
+		columns = identifyingColumns(lookup)
+	}
+	if len(columns) == 0 {
 		p.askForKey(insert)
 		return keyBlank
 	}
-	columns := distinct(slicex.Map(lookup.Filter(), columnName))
 	var state string
 	if i := slices.IndexFunc(columns, heuristic.StateColumn.Matches); i >= 0 && len(columns) > 1 {
 		state = columns[i] // finished rows may share a key
@@ -107,6 +110,23 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		p.makeLookupUnique(insert, lookup, key, state)
 	}
 	return key
+}
+
+// identifyingColumns returns the columns by which lookup finds a row, including any state that it tests.
+// It returns nil if no unique key can stand for its condition.
+func identifyingColumns(lookup *facts.Operation) (columns []string) {
+	for _, c := range lookup.Filter().Comparisons {
+		switch name := columnName(c.Name); {
+		case heuristic.StateColumn.Matches(name):
+			columns = append(columns, name)
+		case c.From == sqltext.FromNull: // deleted_at IS NULL: rows with a NULL in their key never conflict
+		case c.Op == "=", c.Op == "in":
+			columns = append(columns, name)
+		default: // created_at > $2: a duplicate may have another value
+			return nil
+		}
+	}
+	return distinct(columns)
 }
 
 // leaseOutsideWork plans the check around an effect that no transaction covers. mark may be nil.
