@@ -105,7 +105,8 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		columns = slices.Delete(columns, i, i+1)
 	}
 	key = strings.Join(columns, ", ")
-	isSame := func(k []string) bool { return slices.Equal(k, columns) }
+	slices.Sort(columns)
+	isSame := func(k []string) bool { return slices.Equal(slices.Sorted(slices.Values(k)), columns) }
 	if t := facts.Of(p.pkg).Table(insert.Table); t == nil || !slices.ContainsFunc(t.Keys, isSame) {
 		p.makeLookupUnique(insert, lookup, key, state)
 	}
