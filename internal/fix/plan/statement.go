@@ -9,7 +9,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file shows the user's own statement with a clause added, in its dialect and library.
@@ -25,10 +24,17 @@ func tableName(op *facts.Operation) string {
 	return op.Table
 }
 
+// These match around the start of a word within the name of a field.
+var (
+	afterWord    = regexp.MustCompile(`([\p{Ll}\d])(\p{Lu})`)      // S3Key
+	afterAcronym = regexp.MustCompile(`(\p{Lu})(\p{Lu}\p{Ll}{2})`) // APIKey, but not IDs
+)
+
 // columnName returns the column for a name that may be that of a field, by the convention of ORMs.
 func columnName(name string) string {
 	if token.IsExported(name) {
-		return strings.Join(heuristic.Words(name), "_")
+		name = afterAcronym.ReplaceAllString(name, "${1}_$2")
+		return strings.ToLower(afterWord.ReplaceAllString(name, "${1}_$2"))
 	}
 	return name
 }
