@@ -103,9 +103,14 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 		key = p.addKey(mark, lookup)
 	}
 	p.join("", mark, effect)
+	onDuplicate, code := p.onDuplicate(mark), p.withConflictClause(mark, key)
+	if mark.Upserts() { // its update would make a duplicate look like the first delivery
+		onDuplicate = "it neither inserts nor updates a row"
+		code = annotate(statement(mark), "On a conflict, it must do nothing, or update only a row whose work is still due.")
+	}
 	p.changeStatement(mark,
-		"Run this first in that transaction. If "+p.onDuplicate(mark)+", roll back, and answer as for a duplicate today.",
-		p.withConflictClause(mark, key), when(mark.Library == mongo, passOnDuplicate))
+		"Run this first in that transaction. If "+onDuplicate+", roll back, and answer as for a duplicate today.",
+		code, when(mark.Library == mongo, passOnDuplicate))
 	p.note("Any other branch that this record covers needs the transaction too. " +
 		"If the record holds a result of the work, set that before the commit.")
 }
