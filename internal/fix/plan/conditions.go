@@ -3,11 +3,15 @@ package plan
 import (
 	"fmt"
 	"go/ast"
+	"go/types"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -100,7 +104,7 @@ const (
 // addToCall returns the library call of op with c added, if it knows how.
 func (c condition) addToCall(op *facts.Operation) (code string, ok bool) {
 	s, method := methodCall(op)
-	if method == nil {
+	if method == nil || mayHaveOr(s, method.X) {
 		return "", false
 	}
 	where := "Where(" + strconv.Quote(c.sql("")) + ")."
@@ -119,6 +123,21 @@ func (c condition) addToCall(op *facts.Operation) (code string, ok bool) {
 		return c.addToFilter(s, method) + c.assignmentNote() + when(hasOptions, mongoMayUpsert), true
 	}
 	return "", false
+}
+
+// mayHaveOr reports whether a chain of builder calls, or a value assigned to a builder in it, may have
+// an alternative. A further Where would then restrict only the last one: a OR b AND c.
+func mayHaveOr(s *edit.Site, chain ast.Expr) bool {
+	isOr := func(x *ast.SelectorExpr) bool {
+		return catalog.IsOrMethod(x.Sel.Name) || x.Sel.Name == "WhereGroup" // bun passes its operator as an argument
+	}
+	hasOr := func(value origin.Origin) bool { return value.Expr != nil && edit.Contains(value.Expr, isOr) }
+	holdsOr := func(id *ast.Ident) bool {
+		v := s.Var(id)
+		isBuilder := v != nil && types.Identical(v.Type(), s.Info.TypeOf(chain))
+		return isBuilder && slices.ContainsFunc(origin.Assignments(s.Module, v), hasOr)
+	}
+	return edit.Contains(chain, isOr) || edit.Contains(chain, holdsOr)
 }
 
 // addToFilter returns a MongoDB update with c added to its filter.
