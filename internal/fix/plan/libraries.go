@@ -53,15 +53,26 @@ var libraries = map[string]library{
 	"nats.go":  {confirm: "JetStream, and a stream that holds the subject"},
 }
 
+// otherSQLLibraries lists the ORMs and query builders for which scaffold has no driver.
+var otherSQLLibraries = []string{
+	"bob", "dbresolver", "ent", "go-jet", "go-pg", "go-sqlbuilder", "go-zero", "goqu", "gorp", "pop", "scany",
+	"sqlboiler", "squirrel", "upper-db", "xorm",
+}
+
+// isSQLLibrary reports whether the library with a name in the catalog is one for SQL databases.
+func isSQLLibrary(name string) bool {
+	return libraries[name].driver != "" || slices.Contains(otherSQLLibraries, name)
+}
+
 // usesSQL reports whether op runs an SQL statement.
 func usesSQL(op *facts.Operation) bool {
-	return op.Kind != facts.KeyWrite && !op.IsIndex() && (libraries[op.Library].driver != "" || op.SQL() != "")
+	return op.Kind != facts.KeyWrite && !op.IsIndex() && (isSQLLibrary(op.Library) || op.SQL() != "")
 }
 
 // isRelational reports whether the store of op appears to have transactions and unique indexes.
 // SQL alone does not show that: ClickHouse and Cassandra have neither.
 func (p *planner) isRelational(op *facts.Operation) bool {
-	return libraries[op.Library].driver != "" && len(facts.Databases(p.pkg.Module)) > 0
+	return isSQLLibrary(op.Library) && len(facts.Databases(p.pkg.Module)) > 0
 }
 
 // isMySQL reports whether the module uses MySQL, and nothing shows that op runs on another database.

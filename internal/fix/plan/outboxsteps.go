@@ -160,6 +160,8 @@ func (p *planner) newOutbox(change *facts.Operation) (enqueue string) {
 	}
 	p.step("Generate an outbox, unless the service has one, and apply its migration. "+relay,
 		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.driver, "sql"))
+	p.note(when(lib.driver == "", "Enqueue takes a transaction of database/sql. "+
+		"If your library exposes none, run the INSERT of Enqueue in the library's transaction."))
 	return "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic +
 		", Key: <the message's key, or the entity's ID>, Payload: <what " + p.call().Callee + " sends>})"
 }
