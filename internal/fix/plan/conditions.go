@@ -110,7 +110,7 @@ func (c condition) addToCall(op *facts.Operation) (code string, ok bool) {
 	where := "Where(" + strconv.Quote(c.sql("")) + ")."
 	addWhere := func(e *edit.Edits) { e.Before(method.Sel, where) }
 	switch {
-	case op.Library == gorm && method.Sel.Name == "Save" && len(s.Call.Args) == 1:
+	case callsGormV2(op) && method.Sel.Name == "Save" && len(s.Call.Args) == 1:
 		update := fmt.Sprintf(`%s.Model(%s).%sSelect("*").Updates(%[2]s)`, s.Source(method.X), s.Source(s.Call.Args[0]), where)
 		return gormSaveOverwrites + update + c.assignmentNote() + gormNeedsKey + gormNeedsCreate, true
 	case op.Library == gorm && strings.HasPrefix(method.Sel.Name, "Update"):

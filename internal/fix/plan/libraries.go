@@ -69,6 +69,16 @@ func usesSQL(op *facts.Operation) bool {
 	return op.Kind != facts.KeyWrite && !op.IsIndex() && (isSQLLibrary(op.Library) || op.SQL() != "")
 }
 
+// gormV2 is the package of today's gorm. The catalog gives the same name to github.com/jinzhu/gorm,
+// which has no Clauses and no Select("*") for updates.
+const gormV2 = "gorm.io/gorm"
+
+// callsGormV2 reports whether the statement of op is a call of a method of DB in [gormV2].
+func callsGormV2(op *facts.Operation) bool {
+	s, method := methodCall(op)
+	return method != nil && s.Is(s.Call, gormV2, "DB", method.Sel.Name)
+}
+
 // isRelational reports whether the store of op appears to have transactions and unique indexes.
 // SQL alone does not show that: ClickHouse and Cassandra have neither.
 func (p *planner) isRelational(op *facts.Operation) bool {

@@ -154,6 +154,9 @@ func (p *planner) newOutbox(change *facts.Operation) (enqueue string) {
 			annotate("", when(lib.recipe != "", "docs/recipes.md of deliverylint has an outbox for "+lib.recipe+".")))
 		return ""
 	}
+	if change.Library == gorm && !p.pkg.Module.Imports(gormV2) { // scaffold has no driver for the old gorm
+		lib.driver = ""
+	}
 	topic := "<topic>"
 	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
 		topic = strconv.Quote(p.f.Topic)

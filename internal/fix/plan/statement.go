@@ -75,7 +75,7 @@ func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 	case body != "":
 		return annotate(body+"\nON CONFLICT ("+key+") DO NOTHING"+tail,
 			"The unique index must exist first. Repeat any expression or WHERE of it in this clause.")
-	default: // a Create of gorm
+	default: // ignoresConflict has found a Create of gorm
 		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") }) +
 			"\n// If the row has associations, Omit them here, and create them only for a new row, in the same transaction."
 	}
@@ -92,7 +92,7 @@ func (p *planner) ignoresConflict(op *facts.Operation) bool {
 	case op.SQL() != "": // MySQL has no ON CONFLICT
 		return !p.isMySQL(op)
 	}
-	return op.Library == gorm && method != nil && strings.HasPrefix(method.Sel.Name, "Create")
+	return callsGormV2(op) && strings.HasPrefix(method.Sel.Name, "Create")
 }
 
 // onDuplicate completes "If", for a duplicate in the result of withConflictClause.
@@ -204,7 +204,7 @@ func withLock(lookup *facts.Operation) string {
 	if body, _ := splitSQL(lookup); body != "" {
 		return body + "\nFOR UPDATE"
 	}
-	if s, method := methodCall(lookup); method != nil && lookup.Library == gorm {
+	if s, method := methodCall(lookup); callsGormV2(lookup) {
 		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, `Clauses(clause.Locking{Strength: "UPDATE"}).`) })
 	}
 	return quote(lookup.Statement)
