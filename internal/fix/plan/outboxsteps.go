@@ -2,12 +2,14 @@ package plan
 
 import (
 	"cmp"
+	"go/types"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -126,7 +128,7 @@ func (p *planner) ownOutbox(change, send *facts.Operation) *finding.PlanStep {
 			"It must send the message to the same place in the same form. Otherwise add an outbox."
 		step := &finding.PlanStep{Pos: relay.Pos, Text: text}
 		if len(writers) > 0 {
-			isGenerated := writers[0].Pkg().Scope().Lookup("RunInOrder") != nil
+			isGenerated := slices.ContainsFunc(writers, hasOrderedRelay)
 			step.Code = annotate(listing(slicex.Map(writers, signature)),
 				when(isGenerated, "If -fix has generated the outbox, run deliverylint scaffold outbox first."))
 		}
@@ -142,6 +144,13 @@ func (p *planner) ownOutbox(change, send *facts.Operation) *finding.PlanStep {
 			"publish through watermill-sql on the transaction, and run its forwarder."}
 	}
 	return nil
+}
+
+// hasOrderedRelay reports whether the package of writer has Relay.RunInOrder. That is the only relay of
+// the small outbox that -fix generates, which lacks headers until scaffold completes it.
+func hasOrderedRelay(writer *types.Func) bool {
+	relay := writer.Pkg().Scope().Lookup("Relay")
+	return relay != nil && ssax.HasMember(relay.Type(), "RunInOrder")
 }
 
 // newOutbox adds the step that creates an outbox. It returns the call that stores the message there, or "".
