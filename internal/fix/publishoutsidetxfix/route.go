@@ -249,13 +249,18 @@ func (rt *route) errChangedState() error {
 func setsUp(fn *edit.Func, s *edit.Site, x ast.Expr, seen map[ast.Node]bool) bool {
 	decl, isDeclared := fn.Node.(*ast.FuncDecl)
 	lit, isLiteral := s.Function().(*ast.FuncLit)
+	isOwn := x != nil && (&plainBody{Func: fn}).isOwn(x)
+	root := s.Var(edit.Root(x))
 	switch {
-	case x != nil && (&plainBody{Func: fn}).isOwn(x): // a constructor
+	case edit.Is[*ast.GoStmt](s.Around[1]): // go b.watch() outlasts the set-up
+		return false
+	case isLiteral && (root == nil || !edit.Declares(lit, root)): // it may change what it captures at any time
+		return false
+	case isLiteral && edit.Declares(lit.Type, root): // an option, unless it is a goroutine: func(b *Bus) { b.topic = t }
+		return !slices.ContainsFunc(s.Around, edit.Is[*ast.GoStmt])
+	case isOwn: // a constructor
 		return true
-	case isLiteral: // it may run at any time, unless it is an option: func(p *Publisher) { p.topic = topic }
-		v := s.Var(edit.Root(x))
-		return v != nil && edit.Declares(lit.Type, v)
-	case !isDeclared:
+	case isLiteral, !isDeclared:
 		return false
 	case seen[decl]: // the first visit decides
 		return true
