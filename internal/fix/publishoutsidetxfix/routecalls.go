@@ -151,7 +151,7 @@ func (rt *route) publishStmts(e *edit.Edits, c *storedCall) []string {
 	if rt.publisher == nil {
 		callee = c.qualified(rt.Call.Fun, nil)(e)
 	} else {
-		callee = rt.receiver(e) + "." + rt.Call.Fun.(*ast.SelectorExpr).Sel.Name
+		callee = rt.receiver(e) + "." + ast.Unparen(rt.Call.Fun).(*ast.SelectorExpr).Sel.Name
 	}
 	call := callee + "(" + args + ")"
 	switch otherResults := rt.ResultsOf(rt.Call).Len() - 1; {
