@@ -17,7 +17,7 @@ func (p *planner) ackAfterWork() {
 	background := p.regularWork().Where(p.isAtFinding).Where(isBackground).First()
 	switch kind := p.f.Category; {
 	case kind == category.BeforeEffect && p.call().Pos != p.f.Pos:
-	// The finding is at a buffer or a channel, whose reader is not in the flow. The general plan applies.
+		// The finding is at a buffer or a channel, whose reader is not in the flow. The general plan applies.
 	case kind == category.OutOfOrder:
 		p.commitInOrder()
 	case p.f.Remedy != "":

@@ -14,7 +14,7 @@ import (
 
 // This file chooses the claim that lets only one delivery of a message do the work. It prefers
 // what the work has already: a key of the inserted row, or a status. An inbox comes last.
-// claimsteps.go words it.
+// claimsteps.go words it. A mark is the write by which today's check knows that the work is done.
 
 // addClaim plans the repair of a write that has no duplicate check.
 func (p *planner) addClaim() {

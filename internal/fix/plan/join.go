@@ -18,7 +18,7 @@ const otherChange = "If the message describes another write, take that one. If i
 // join adds the step that puts one or more writes into one transaction. with names a new statement that
 // belongs there too, or is "".
 func (p *planner) join(with string, ops ...*facts.Operation) {
-	writes := p.ops.Where(func(op *facts.Operation) bool { return slices.Contains(ops, op) })
+	writes := p.ops.Where(func(op *facts.Operation) bool { return slices.Contains(ops, op) }) // in order, each once
 	calls := p.listCalls(writes)
 	subject := when(with != "", with+" and ") + "any writes of " + either(strings.Contains(calls, "\n"),
 		"these calls", "this call")
