@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -115,19 +116,22 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 
 // identifyingColumns returns the columns by which lookup finds a row, including any state that it tests.
 // It returns nil if no unique key can stand for its condition.
-func identifyingColumns(lookup *facts.Operation) (columns []string) {
-	for _, c := range lookup.Filter().Comparisons {
-		switch name := columnName(c.Name); {
-		case heuristic.StateColumn.Matches(name):
-			columns = append(columns, name)
+func identifyingColumns(lookup *facts.Operation) []string {
+	filter := lookup.Filter()
+	names := filter.Names
+	for _, c := range filter.Comparisons {
+		switch {
+		case c.Op == "=", c.Op == "in", heuristic.StateColumn.Matches(columnName(c.Name)):
+			continue
 		case c.From == sqltext.FromNull: // deleted_at IS NULL: rows with a NULL in their key never conflict
-		case c.Op == "=", c.Op == "in":
-			columns = append(columns, name)
+			if i := slices.Index(names, c.Name); i >= 0 { // another test of the column has its own entry
+				names = slices.Delete(names, i, i+1)
+			}
 		default: // created_at > $2: a duplicate may have another value
 			return nil
 		}
 	}
-	return distinct(columns)
+	return distinct(slicex.Map(names, columnName))
 }
 
 // leaseOutsideWork plans the check around an effect that no transaction covers. mark may be nil.
