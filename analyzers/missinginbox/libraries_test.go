@@ -103,7 +103,7 @@ func TestChangeOfLoadedRow(t *testing.T) {
 
 		`o = &Cart{Balance: 1}; new(gorm.DB).First(o, id); o.Balance++`: verdict.ReadModifyWrite,
 		`o = &Cart{ID: o.ID, Balance: o.Balance}; o.Balance++`:          verdict.ReadModifyWrite,
-		`o.Balance = Index(nil, id); o.Balance += n`:                    verdict.ReadModifyWrite,
+		`o.Balance = Index(nil, id); o.Balance += n`:                    verdict.Idempotent,
 		`o.Balance += 2; o.Balance += n`:                                verdict.Finding,
 		`o.Balance = 1; o.Balance++`:                                    verdict.Idempotent,
 	} {

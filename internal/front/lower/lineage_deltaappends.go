@@ -30,8 +30,8 @@ func (lb *lineageBuilder) appendDelta(v *ssa.Call) *ir.Lineage {
 		}
 	}
 	ref := lb.delta(v, v.Call.Args...)
-	if ref != nil && (len(searches) > 0 || followsTestOfElements(v)) {
-		lb.out.Deltas[lb.deltas[v]].Doubtful = true
+	if ref != nil {
+		lb.out.Deltas[lb.deltas[v]].Doubtful = len(searches) > 0 || followsTestOfElements(v)
 	}
 	return ref
 }

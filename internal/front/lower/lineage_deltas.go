@@ -59,7 +59,6 @@ func (lb *lineageBuilder) delta(v ssa.Value, operands ...ssa.Value) *ir.Lineage 
 			pending.others = append(pending.others, base)
 		case base != nil && pending.base == nil: // the first operand that is a field
 			delta.Field, pending.base = field, base
-			delta.Doubtful = isRecomputed(operand)
 			pending.others = append(pending.others, operand) // it may be scanned from a column with another name
 		default:
 			pending.others = append(pending.others, operand)
@@ -176,46 +175,29 @@ func (lb *lineageBuilder) addTaggedColumn(v ssa.Value, out *ir.Lineage) {
 	}
 }
 
-// assignmentsBefore returns the stores that overwrite the field that v loads on every path
+// resetsBefore returns the stores that overwrite the field that v loads on every path
 // to the load, as in x.Fee = a; x.Fee += b.
-func assignmentsBefore(v ssa.Value) (stores []*ssa.Store) {
+//
+// It omits the store of an operation or of the only result of a call, since those are the forms of a
+// delta: x.Fee = x.Fee.Add(a). One of several results, as in x.Fee, err = baseFee(e), counts as a reset.
+func resetsBefore(v ssa.Value) (resets []*ssa.Store) {
 	field := ssax.LoadedAddr[*ssa.FieldAddr](v)
 	if field == nil {
 		return nil
 	}
 	for _, same := range sameAddresses(field) {
 		for store := range ssax.Uses[*ssa.Store](same) {
-			if store.Addr == same && alwaysPrecedes(store, v.(ssa.Instruction)) {
-				stores = append(stores, store)
+			if store.Addr != same || !alwaysPrecedes(store, v.(ssa.Instruction)) {
+				continue
+			}
+			switch store.Val.(type) {
+			case *ssa.BinOp, *ssa.Call: // may itself be a delta
+			default:
+				resets = append(resets, store)
 			}
 		}
 	}
-	return stores
-}
-
-// resetsBefore is like assignmentsBefore, but omits the store of an operation or of the only
-// result of a call, since those are the forms of a delta: x.Fee = x.Fee.Add(a).
-func resetsBefore(v ssa.Value) []*ssa.Store {
-	return slices.DeleteFunc(assignmentsBefore(v), func(store *ssa.Store) bool {
-		switch store.Val.(type) {
-		case *ssa.BinOp, *ssa.Call:
-			return true
-		}
-		return false
-	})
-}
-
-// isRecomputed reports whether the field that v loads was assigned a value that does not come from its struct:
-//
-//	x.Fee = baseFee(e); x.Fee += b
-//
-// The callee may have read the stored value, so that is no proof of a reset.
-func isRecomputed(v ssa.Value) bool {
-	_, owner := ssax.LoadedField(v)
-	isOwner := func(x ssa.Value) bool { return isSameRead(x, owner) }
-	return slices.ContainsFunc(assignmentsBefore(v), func(store *ssa.Store) bool {
-		return defs.Find(store.Val, defs.AllEdges&^defs.Writers, isOwner) == nil
-	})
+	return resets
 }
 
 // alwaysPrecedes reports whether a runs before b on every path to b.

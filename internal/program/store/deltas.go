@@ -13,7 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// certainSums is a Resolver that omits the sums which a second run may skip, or start afresh.
+// certainSums is a Resolver that omits the appends which a second run may skip.
 type certainSums struct{ Resolver }
 
 func (c certainSums) Sums(o *ir.Lineage) []*ir.Delta {
