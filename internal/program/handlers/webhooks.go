@@ -1,7 +1,6 @@
 package handlers
 
 import (
-	"path"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -178,13 +177,14 @@ func (set *Set) nearestCallers(f *ir.Func, match func(*ir.Func) bool) []*ir.Func
 
 // RespondsToWebhook reports whether f is a webhook whose answer goes to a provider. That requires that the
 // sender is recognized, or that f is declared or named as a webhook. A signature check alone is not enough,
-// since internal services sign requests too.
+// since internal services sign requests too. Any element of the import path counts as a name, as in
+// webhooks/billing; that includes the name of the module.
 func (set *Set) RespondsToWebhook(f *ir.Func) bool {
 	h, ok := set.roots[f.Symbol]
 	if !ok || h.Discovery != ByWebhook || !set.choosesResponse(f, h) {
 		return false
 	}
-	isNamed := set.hasWebhookName[f.Symbol] || heuristic.CallbackName.Find(f.Name, path.Base(f.Package)).OK()
+	isNamed := set.hasWebhookName[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol)
 	return h.Declared || h.Broker != catalog.AnySender || isNamed
 }
 
