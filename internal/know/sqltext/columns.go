@@ -97,9 +97,9 @@ func (r *ddlReader) column(t *tableDef) {
 			c.NotNull = r.accept("NULL") || c.NotNull
 		case "PRIMARY":
 			c.NotNull = true
-			t.addKey(primaryKey, constraint, []string{name})
+			t.addKey(constraint, uniqueKey{kind: primaryKey, columns: []string{name}})
 		case "UNIQUE":
-			t.addKey(uniqueConstraint, constraint, []string{name})
+			t.addKey(constraint, uniqueKey{kind: uniqueConstraint, columns: []string{name}})
 		case "REFERENCES":
 			r.references(t, constraint, []string{name})
 		case "CHECK":

@@ -152,7 +152,7 @@ func (r *ddlReader) alterTable(t *tableDef) {
 		r.renameInTable(t)
 	case "ALTER":
 		if r.at("PRIMARY") { // CockroachDB keeps the old key as a unique index
-			t.addKey(primaryKey, "", r.keyColumns())
+			t.addKey("", r.key(primaryKey))
 		} else {
 			r.alterColumn(t.column(r.word()))
 		}

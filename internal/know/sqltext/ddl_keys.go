@@ -22,16 +22,14 @@ func (r *ddlReader) createIndex() {
 		return
 	}
 	t := r.db.table(r.objectName())
-	k := r.key(t, uniqueIndex, name)
-	if k == nil {
-		return
-	}
+	k := r.key(uniqueIndex)
 	r.skipToClause("NULLS", "WHERE")
 	k.traits |= r.nullTreatment()
 	r.skipToClause("WHERE")
 	if r.at("WHERE") {
 		k.where, k.partial = r.predicate(), true
 	}
+	t.addKey(name, k)
 }
 
 // atIndexEnd reports whether the definition of an index ends here. T-SQL needs no semicolon.
@@ -62,9 +60,9 @@ func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
 		t.renameKey(rename{from: index, to: cmp.Or(name, index)})
 		return
 	}
-	if k := r.key(t, kind, keyName); k != nil {
-		k.traits |= nulls
-	}
+	k := r.key(kind)
+	k.traits |= nulls
+	t.addKey(keyName, k)
 }
 
 // replacingKey records the sorting key of a ClickHouse ReplacingMergeTree, which
@@ -78,22 +76,20 @@ func (r *ddlReader) replacingKey(t *tableDef) {
 	case !r.accept("ORDER") || !r.accept("BY"):
 		t.open = true
 	case r.at("(") || r.peek(1).up == "(":
-		t.addKey(uniqueIndex, "", r.keyColumns())
+		t.addKey("", uniqueKey{kind: uniqueIndex, columns: r.keyColumns()})
 	default:
-		t.addKey(uniqueIndex, "", []string{r.word()})
+		t.addKey("", uniqueKey{kind: uniqueIndex, columns: []string{r.word()}})
 	}
 }
 
-// key consumes a list of columns and adds their key to t. It returns that key, or nil if none was added.
-func (r *ddlReader) key(t *tableDef, kind keyKind, name string) *uniqueKey {
+// key consumes a list of columns and returns their key. It has no columns if the list is incomplete.
+func (r *ddlReader) key(kind keyKind) uniqueKey {
 	r.skipTo("(", ";")
 	start := r.toks
-	index := len(t.keys)
-	t.addKey(kind, name, r.keyColumns())
-	if len(t.keys) == index {
-		return nil
+	k := uniqueKey{kind: kind, columns: r.keyColumns()}
+	if len(k.columns) == 0 {
+		return k
 	}
-	k := &t.keys[index]
 	consumed := start[:len(start)-len(r.toks)]
 	for inner := (ddlReader{toks: consumed[1:]}); len(inner.toks) > 0; inner.next() {
 		if inner.at("(") && !inner.atPrefixLength() { // (id, lower(email))

@@ -2,6 +2,7 @@ package sqltext
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -358,30 +359,48 @@ const (
 	uniqueIndex      keyKind = "idx"
 )
 
-func (t *tableDef) addKey(kind keyKind, name string, columns []string) {
-	if len(columns) == 0 || slices.ContainsFunc(columns, hasGap) || len(t.keys) >= limit.TableKeys.Max() {
+// addKey adds k under its declared name, which may be "". It ignores a repeated declaration.
+func (t *tableDef) addKey(name string, k uniqueKey) {
+	if len(k.columns) == 0 || slices.ContainsFunc(k.columns, hasGap) || len(t.keys) >= limit.TableKeys.Max() {
 		t.open = true
 		return
 	}
-	k := uniqueKey{kind: kind, columns: columns}
 	switch {
 	case name != "":
 		k.names = []string{name}
-	case kind == primaryKey:
-		k.names = []string{t.name + "_" + string(kind)}
+	case k.kind == primaryKey:
+		k.names = []string{t.name + "_" + string(k.kind)}
 	default:
-		k.names = []string{t.name + "_" + strings.Join(columns, "_") + "_" + string(kind), columns[0]}
+		k.names = []string{t.generatedName(k), k.columns[0]}
 	}
-	if kind == primaryKey {
+	if k.kind == primaryKey {
 		k.names = append(k.names, primaryName)
 	}
-	if i := t.keyIndex(k.names[0]); i < 0 || !slices.Equal(t.keys[i].columns, columns) {
+	if i := t.keyIndex(k.names[0]); i < 0 || !slices.Equal(t.keys[i].columns, k.columns) {
 		t.keys = append(t.keys, k)
 		t.own(k.names...)
 	}
-	if kind == uniqueIndex {
+	if k.kind == uniqueIndex {
 		t.db.indexed = append(t.db.indexed, t)
 	}
+}
+
+// generatedName returns the name that PostgreSQL gives to k: t_a_idx, or t_a_idx1 if a different key has that.
+func (t *tableDef) generatedName(k uniqueKey) string {
+	base := t.name + "_" + strings.Join(k.columns, "_") + "_" + string(k.kind)
+	name := base
+	for n := 1; ; n++ {
+		if i := t.keyIndex(name); i < 0 || t.keys[i].sameDefinition(k) {
+			return name
+		}
+		name = base + strconv.Itoa(n)
+	}
+}
+
+// sameDefinition reports whether two keys have the same columns, traits and predicate.
+func (k uniqueKey) sameDefinition(other uniqueKey) bool {
+	samePredicate := k.partial == other.partial && slices.Equal(k.where, other.where)
+	return samePredicate && k.traits == other.traits && slices.Equal(k.columns, other.columns)
 }
 
 func (t *tableDef) keyIndex(name string) int {

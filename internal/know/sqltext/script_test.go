@@ -67,6 +67,21 @@ func TestWholeRowRoutines(t *testing.T) {
 	}
 }
 
+func TestUnnamedIndexes(t *testing.T) {
+	const index = "CREATE UNIQUE INDEX ON t (a)"
+	const charges, refunds = index + " WHERE kind = 'charge';", index + " WHERE kind = 'refund';"
+	for script, want := range map[string]int{
+		charges + refunds: 2,
+		charges + charges: 1,
+		charges + index:   0,
+		charges + refunds + "DROP INDEX t_a_idx1": 1,
+	} {
+		if table := Schema([]string{script})["t"]; len(table.Keys) != 1 || len(table.Predicates["a"]) != want {
+			t.Errorf("%s: got %v with %v, want %d predicates", script, table.Keys, table.Predicates, want)
+		}
+	}
+}
+
 func TestKeyTraits(t *testing.T) {
 	for script, want := range map[string]KeyTraits{
 		"ALTER TABLE t ADD UNIQUE (a, b)":                                        0,
