@@ -27,23 +27,31 @@ func (fd *claimFinder) claimOfFunc(q claimQuery) Evidence {
 			if isUnknownKey(found) && !cfg.MustCall(q.f, n) {
 				continue // an optional insert is business data
 			}
-			// A success of the helper may not mean that it has made the claim.
-			if found.IsSafe() && found.Code != verdict.DeclaredGuard && fd.isOptional(q.f, n) {
-				found.Strength, found.Code = Suspected, verdict.PossibleGuard
-			}
-			if found.Code == verdict.UniqueKey && fd.mayFindInstead(q.f, n) {
+			if fd.maySucceedWithout(q.f, n, found) {
 				found.Strength, found.Code = Suspected, verdict.PossibleGuard
 			}
 			if found.Strength < q.least {
 				continue
 			}
-			if lost := fd.checks.lostClaim(q.f, n, fd.signalToCallers(q.f, n, found.by), found.below()...); lost.isPassedOn() {
+			by := fd.signalToCallers(q.f, n, found.by)
+			if lost := fd.checks.lostClaim(q.f, n, by, found.below()...); lost.isPassedOn() {
 				found.by, found.inHelper = lost.by, lost
 				return found
 			}
 		}
 		return Evidence{}
 	})
+}
+
+// maySucceedWithout reports whether a success of f may not mean that its call n has made the claim.
+func (fd *claimFinder) maySucceedWithout(f *ir.Func, n *ir.Node, claim Evidence) bool {
+	switch {
+	case claim.Code == verdict.DeclaredGuard: // the user vouches for it
+		return false
+	case claim.IsSafe() && fd.isOptional(f, n):
+		return true
+	}
+	return claim.Code == verdict.UniqueKey && fd.mayFindInstead(f, n)
 }
 
 // isOptional reports whether f succeeds without its claim n for some kinds of message or row.
