@@ -54,6 +54,14 @@ func TestConsumers(t *testing.T) {
 					if _, err := db.Exec("INSERT INTO stock (id, n) VALUES ($1, 0)", id); err != nil { return err }
 				}
 				err = take(id, n)`},
+		{name: "get or create without an error result", rule: "missinginbox", want: "no-dedupe",
+			body: `if ensure(id) == nil { return errors.New(id) }; err = take(id, n)`,
+			decls: `func ensure(id string) *int {
+				have := new(int)
+				if db.QueryRow("SELECT n FROM stock WHERE id = $1", id).Scan(have) == nil { return have }
+				if _, err := db.Exec("INSERT INTO stock (id, n) VALUES ($1, 0)", id); err != nil { return nil }
+				return have
+			}`},
 		{name: "subquery on a table of the handler", rule: "missinginbox",
 			body: `db.Exec("UPDATE stock SET n = n + $1 WHERE NOT EXISTS (SELECT 1 FROM moves WHERE ref = $2)", n, id)
 				_, err = db.Exec("INSERT INTO moves (ref) VALUES ($1) ON CONFLICT DO NOTHING", id)`},

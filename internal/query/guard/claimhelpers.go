@@ -71,7 +71,7 @@ func (fd *claimFinder) isOptional(f *ir.Func, n *ir.Node) bool {
 // signalToCallers returns what f tells its callers when its claim n gives a signal.
 func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal {
 	g := cfg.GraphOf(f)
-	returnsRow := len(f.Results) > 1+ir.Btoi(f.BoolResult >= 0)
+	returnsRow := len(f.Results) > ir.Btoi(f.ErrResult >= 0)+ir.Btoi(f.BoolResult >= 0)
 	switch {
 	case by.hasAny(byItself):
 		return by
