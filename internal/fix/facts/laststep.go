@@ -84,6 +84,7 @@ func endsCallback(s *edit.Site) bool {
 }
 
 // mayFollowFailure reports whether the call of s may run after an earlier statement of its function has failed.
+// The call must be known to the engine, as it is if its failure is reported.
 func mayFollowFailure(s *edit.Site) bool {
 	p, call := Of(s.Package), operationOf(s)[0]
 	failureReachesCall := func(path []ir.Call) bool {
@@ -137,7 +138,13 @@ func InsertsGivenValues(s *edit.Site) bool {
 	if table == nil { // an unknown table may have a trigger or a default
 		return false
 	}
-	// DEFAULT now() would become the start of the transaction, and a relay may order its events by that column.
-	isTimed := func(column string) bool { return table.Defs[column].Default == sqltext.FromNow }
-	return len(table.Triggers) == 0 && !slices.ContainsFunc(table.Columns, isTimed)
+	// Any expression may contain now(), and a relay may order its events by that column.
+	hasComputedDefault := func(column string) bool {
+		def := table.Defs[column]
+		if def.Generated { // a sequence ignores transactions
+			return false
+		}
+		return def.Default != "" && def.Default != sqltext.FromLiteral
+	}
+	return len(table.Triggers) == 0 && !slices.ContainsFunc(table.Columns, hasComputedDefault)
 }

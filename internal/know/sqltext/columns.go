@@ -148,13 +148,23 @@ func (r *ddlReader) setDefault(c *column) {
 		c.Default = ""
 	case r.at("TRUE", "FALSE"): // spelled as in a condition
 		c.Default, c.Literal = FromLiteral, strings.ToLower(first.text)
-	case c.fixed:
+	case c.fixed && !r.atLeftOperand():
 		c.Default, c.Literal = FromLiteral, first.text
 	case isClockFunc(first.up), r.at("(") && isClockFunc(r.peek(1).up):
 		c.Default = FromNow
 	default:
 		c.Default = FromExpr
 	}
+}
+
+// atLeftOperand reports whether the next token only starts an expression, as in '1h'::interval + now().
+func (r *ddlReader) atLeftOperand() bool {
+	after := 1
+	for r.peek(after).up == "::" {
+		after += 2
+	}
+	op := r.peek(after).up
+	return isArithmetic(op) || op == "||"
 }
 
 // alterColumn applies what follows ALTER COLUMN name.

@@ -27,6 +27,8 @@ func TestColumnDefs(t *testing.T) {
 		{"timestamp", "", ColumnDef{Precision: none}},
 		{"timestamp(0) with time zone NOT NULL", "", ColumnDef{Zoned: true, NotNull: true}},
 		{"timestamp(3) without time zone", "", ColumnDef{Precision: 3}},
+		{"bigint DEFAULT 1000 * extract(epoch from now())", "", ColumnDef{Precision: none, Default: FromExpr}},
+		{"text DEFAULT 'at '::text || now()", "", ColumnDef{Precision: none, Default: FromExpr}},
 		{"timestamptz DEFAULT now()", "", ColumnDef{Precision: none, Zoned: true, Default: FromNow}},
 		{"datetime(6) ON UPDATE CURRENT_TIMESTAMP(6)", "", ColumnDef{Precision: 6, OnUpdate: true}},
 		{"datetime(6) ON UPDATE now(6)", "ALTER TABLE t MODIFY c datetime(3)", ColumnDef{Precision: 3}},
