@@ -1,6 +1,8 @@
 package facts
 
 import (
+	"math/bits"
+
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -15,7 +17,6 @@ import (
 // for which the consumer's library answers. rejections.go and commits.go build on both.
 
 // The answers. They are bits, so that the evaluator can carry them along a path as its marks.
-// Only the first answer on a path counts, since brokers and HTTP ignore later ones.
 const (
 	accepted      outcome.Marks = 1 << iota // an ack or a 2xx status
 	retried                                 // a nack, a 5xx status or a missing ack: the message comes again
@@ -23,11 +24,38 @@ const (
 	blamed                                  // a 4xx status, which blames the sender: it does not try again
 	unknownAnswer                           // one of the above, but it is not known which
 
+	// replaceable marks a path whose status is set but not sent yet, as by Fiber or by Gin's Status.
+	replaceable
 	// firstFreeMark is the lowest bit that is left for other marks.
 	firstFreeMark
 	// anyAnswer is the mask of all answers.
-	anyAnswer = firstFreeMark - 1
+	anyAnswer = replaceable - 1
 )
+
+// isAnswered reports whether a path has an answer that no later call can change.
+func isAnswered(marks outcome.Marks) bool { return marks&anyAnswer != 0 && marks&replaceable == 0 }
+
+// withAnswer adds the answer of the node n, which may be 0, to the marks of a path. Only the first answer
+// counts, unless it is replaceable. The path then collects the later statuses too, since any may be sent:
+//
+//	if err != nil { c.Status(500) }; c.JSON(200, body) // retried | accepted
+func withAnswer(marks, answer outcome.Marks, n *ir.Node) outcome.Marks {
+	switch {
+	case answer == 0, isAnswered(marks):
+		return marks
+	case marks&replaceable != 0 && !maySetStatus(n):
+		return marks
+	case catalog.PendingStatuses.Has(calleeSymbol(n)):
+		return marks | answer | replaceable
+	}
+	return marks&^replaceable | answer
+}
+
+// maySetStatus reports whether n may set an HTTP status.
+func maySetStatus(n *ir.Node) bool {
+	callee := calleeSymbol(n)
+	return n.Response != ir.NoResponse && !catalog.ErrorNotes.Has(callee) && !catalog.StatusReaders.Has(callee)
+}
 
 // answerOf returns the answer that e gives, or 0.
 func (p *Program) answerOf(e outcome.Event) outcome.Marks {
@@ -67,7 +95,7 @@ func answerOfResult(ret *ir.Node) outcome.Marks {
 // broker requeues the message, as in d.Nack(false, requeue).
 func answerOfNack(e outcome.Event) outcome.Marks {
 	switch n := e.Node; {
-	case n.HasEffect(func(e *ir.Effect) bool { return e.Drops }): // m.Term()
+	case n.HasEffect(func(effect *ir.Effect) bool { return effect.Drops }): // m.Term()
 		return discarded
 	case n.Entry == nil, n.Entry.Requeue < 0: // m.Nak(), which has no such argument
 		return retried
@@ -110,10 +138,13 @@ func answerOfStatus(e outcome.Event) outcome.Marks {
 // finalAnswer returns the answer of a path through the handler h. If no event on the path has given one,
 // the answer follows from how the path ends, and from how h acknowledges its messages.
 func (p *Program) finalAnswer(h *handlers.Handler, end outcome.Ending) outcome.Marks {
-	if given := end.Marks & anyAnswer; given != 0 {
+	switch given := end.Marks & anyAnswer; {
+	case bits.OnesCount(uint(given)) > 1: // one status may have replaced another
+		return unknownAnswer
+	case given == accepted && end.Marks&replaceable != 0 && end.Err == ir.Yes: // Fiber answers for the error instead
+		return unknownAnswer
+	case given != 0:
 		return given
-	}
-	switch {
 	case end.How == outcome.Exits: // the program ends before any ack
 		return retried
 	case p.acksEachMessage(h): // the path lacks the ack that the message needs

@@ -201,13 +201,11 @@ func (w claimWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Mar
 		marks = w.followTx(e, marks)
 	}
 	answer := w.answerOf(e)
-	if marks&anyAnswer == 0 {
-		marks |= answer
-	}
+	marks = withAnswer(marks, answer, e.Node)
 	if answer == 0 {
 		marks |= w.reactionToNoRow(e)
 	}
-	isDecided := marks&committed != 0 && marks&anyAnswer != 0
+	isDecided := marks&committed != 0 && isAnswered(marks)
 	return marks, marks&rolledBack != 0 || isDecided || takesMessage(e)
 }
 

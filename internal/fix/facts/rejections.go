@@ -134,7 +134,8 @@ func (p *Program) untilAnswer(path []ir.Call, kind outcome.ErrorKind) *outcome.R
 	watch := func(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
 		switch answer := p.answerOf(e); {
 		case answer != 0, takesMessage(e):
-			return marks | answer, true
+			marks = withAnswer(marks, answer, e.Node)
+			return marks, isAnswered(marks) || takesMessage(e)
 		case e.Func == path[0].Func && yieldsClientError(e):
 			return marks | blamed, true
 		case e.Does(catalog.Publish) && e.IsNew() && !e.LacksOwnItem():

@@ -40,7 +40,9 @@ func TestAddedErrorsOfConsumer(t *testing.T) {
 		{"all forwarded", `ch.Publish("", "failed", false, false, amqp.Publishing{Body: d.Body});` + ack, ""},
 		{"invalid ones discarded", choose("errors.Is(err, errInvalid)", discard, retry), ""},
 		{"limited attempts", choose("attempts > 3", discard, retry), ""},
+		{"pending status", "new(fiber.Ctx).Status(500)", ""},
 
+		{"replaced status", "c := new(fiber.Ctx); c.Status(500); c.Status(200)", "not shown"},
 		{"all discarded", discard, "no dead-letter exchange"},
 		{"dead letters of another queue", deadLetters("other") + discard, "no dead-letter exchange"},
 		{"all acknowledged", ack, "not shown"},
