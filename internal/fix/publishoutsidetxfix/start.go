@@ -37,12 +37,16 @@ type meeting struct {
 	isSamePool bool
 }
 
+var errSeveralPublishers = errors.New("the publisher differs between calls, so a relay would not know which one to use")
+
 // start adds the statements that start rt, and returns what they assume. db is the pool of the
 // transaction that stores the message.
 func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []string, err error) {
 	programs := programsOf(rt.Site)
 	switch {
-	case rt.exists:
+	case len(programs) == 0 && !rt.isGlobal && rt.hasSeveralPublishers():
+		return nil, errSeveralPublishers
+	case rt.exists && (rt.isGlobal || len(programs) == 0):
 		return nil, nil
 	case len(programs) == 0:
 		change.Leaves("Call " + rt.Types.Name() + "." + rt.startFunc() + " in each program that uses the package. Nothing is sent until it runs.")
@@ -54,7 +58,7 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 	} else {
 		meetings = rt.trace(rt.Enclosing(rt.publisher), db, map[ast.Node]bool{})
 	}
-	if len(meetings) == 0 {
+	if len(meetings) == 0 && !rt.exists {
 		return nil, errors.New("a relay needs a place to start and stop: main, or a function that defers closing the pool, with the pool and the publisher at hand")
 	}
 	slices.SortStableFunc(meetings, func(a, b meeting) int { return cmp.Compare(a.stmt.Pos(), b.stmt.Pos()) })
@@ -65,7 +69,10 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 		}
 		m := own[0]
 		if slices.ContainsFunc(own[1:], func(other meeting) bool { return !m.covers(other) }) {
-			return nil, errors.New("the publisher differs between calls, so a relay would not know which one to use")
+			return nil, errSeveralPublishers
+		}
+		if rt.exists { // its relay is started already
+			continue
 		}
 		if !m.isSamePool {
 			if !rt.hasOnePool(p) {
@@ -82,6 +89,42 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 		}
 	}
 	return assumptions, nil
+}
+
+// hasSeveralPublishers reports whether the module puts different values in the field or parameter that
+// holds the publisher, as in two instances of a struct. It serves where there is no program to trace.
+func (rt *route) hasSeveralPublishers() bool {
+	values, seen := map[origin.Origin]bool{}, map[*types.Var]bool{}
+	var visit func(p *edit.Package, x ast.Expr)
+	visit = func(p *edit.Package, x ast.Expr) {
+		v := p.VarOf(x)
+		switch sources := sourcesOf(rt.Module, v); {
+		case len(sources) == 0:
+			values[origin.OriginOf(rt.Module, p, x)] = true
+		case !seen[v]:
+			seen[v] = true
+			for _, source := range sources {
+				if source.Expr != nil && !source.Pkg.Info.Types[source.Expr].IsNil() {
+					visit(source.Pkg, source.Expr)
+				}
+			}
+		}
+	}
+	visit(rt.Package, rt.publisher)
+	return len(values) > 1
+}
+
+// sourcesOf returns the arguments for a parameter, or the values assigned to a field. v may be nil.
+func sourcesOf(m *edit.Module, v *types.Var) []origin.Origin {
+	switch {
+	case v == nil:
+		return nil
+	case v.Kind() == types.ParamVar:
+		return origin.Arguments(m, v)
+	case v.IsField():
+		return origin.Assignments(m, v)
+	}
+	return nil
 }
 
 // hasOnePool reports whether a program opens at most one pool, and does so once.
@@ -155,14 +198,8 @@ func (rt *route) trace(s *edit.Site, db origin.Origin, seen map[ast.Node]bool) [
 			return []meeting{m}
 		}
 	}
-	var sources []origin.Origin
-	if isParam {
-		sources = origin.Arguments(s.Module, v)
-	} else if v != nil && v.IsField() {
-		sources = origin.Assignments(s.Module, v)
-	}
 	var all []meeting
-	for _, source := range sources {
+	for _, source := range sourcesOf(s.Module, v) {
 		if source.Expr == nil || source.Out || source.Index > 0 {
 			return nil
 		}
