@@ -135,8 +135,8 @@ func InsertsGivenValues(s *edit.Site) bool {
 		return false
 	}
 	table := Of(s.Package).Table(insert.Table)
-	if table == nil { // an unknown table may have a trigger or a default
-		return false
+	if table == nil { // the table is unknown, and is assumed to have no trigger or default
+		return true
 	}
 	// Any expression may contain now(), and a relay may order its events by that column.
 	hasComputedDefault := func(column string) bool {
