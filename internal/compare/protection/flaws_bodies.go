@@ -11,8 +11,9 @@ import (
 //
 //	writer.WriteMessages(ctx, kafka.Message{Key: row.Key, Value: []byte("{}")})
 
-// hasFixedBody reports whether the publish at the end of path is known to send no data in its body.
+// hasFixedBody reports whether the publish at the end of path appears to send no data in its body.
 // A struct that sets only other fields does not count, since one of them may be a body of an unknown name.
+// A constant default for the body of a message from elsewhere does count, and leaves a repair unproven.
 func hasFixedBody(path []ir.Call) bool {
 	message := payloadLineage(last(path).Node)
 	if message == nil {
@@ -22,7 +23,7 @@ func hasFixedBody(path []ir.Call) bool {
 		return isLiteral(path, message)
 	}
 	isBody := func(f ir.FieldLineage) bool { return catalog.BodyFields.Has(f.Name) }
-	hasData := func(f ir.FieldLineage) bool { return isBody(f) && !isLiteral(path, message.Field(f.Name)) }
+	hasData := func(f ir.FieldLineage) bool { return isBody(f) && !isLiteral(path, f.Of) }
 	return slices.ContainsFunc(message.Fields, isBody) && !slices.ContainsFunc(message.Fields, hasData)
 }
 
