@@ -39,6 +39,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v7", func(t *testing.T) { runScripts(t, "testdata/v7", "testdata/v7", vars) })
 	t.Run("v8", func(t *testing.T) { runScripts(t, "testdata/v8", "testdata/v8", vars) })
 	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
+	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
 
@@ -92,6 +93,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v7/action.yml": "action.yml", "v7/hooks.yml": ".pre-commit-hooks.yaml",
 		"v8/action.yml": "action.yml", "v8/hooks.yml": ".pre-commit-hooks.yaml",
 		"v9/action.yml": "action.yml", "v9/hooks.yml": ".pre-commit-hooks.yaml",
+		"v10/action.yml": "action.yml", "v10/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

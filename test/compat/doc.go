@@ -57,6 +57,10 @@
 // The fixtures in testdata/v9 belong to commit eaf74528, which fixed claimed and calls/service. Its
 // reports add the lines that accept findings, and repeated.yml has a section twice.
 //
+// The fixtures in testdata/v10 belong to commit 93458549, which fixed the same two services. Its
+// settings add paths.schema. The types of its rows with several strings end in "/base64", and
+// called/rows.sql has the rows of v8.sql after the update to "/text" that its relay asks for.
+//
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once
 // that release has fixed it. A changed encoding needs a new type of row, and a new file.

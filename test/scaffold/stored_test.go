@@ -69,6 +69,8 @@ func TestStoredCalls(t *testing.T) {
 	execute(regexp.MustCompile(`UPDATE outbox SET type = [^;]*`).FindString(logged))
 	execute("UPDATE outbox SET retry_at = NULL; UPDATE outbox SET type = type || '/text' WHERE type ~ '/(Moved|Noted)$'")
 	expectAllSent("0.8")
+	load("v10/called/rows.sql")
+	expectAllSent("0.8, as updated for 0.10")
 
 	load("v9/called/rows.sql")
 	execute("UPDATE outbox SET type = type || '/base64'" + ambiguous)

@@ -1,0 +1,2 @@
+-- deliverylint:ignore missinginbox/removed closures may repeat
+DROP INDEX closures_id;

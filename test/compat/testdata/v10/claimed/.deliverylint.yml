@@ -1,0 +1,2 @@
+messages:
+  example.org/claimed.Credited: {id: EventID}

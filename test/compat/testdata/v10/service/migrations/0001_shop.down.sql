@@ -1,0 +1,1 @@
+DROP TABLE orders, accounts, page_views, parcels;
