@@ -100,6 +100,7 @@ const (
 	AutoAckReplay
 	SchemaUnresolved
 	ValueUnresolved
+	ColumnsUnresolved
 	ReadModifyWrite
 	NoCallChain
 	DuplicateEvent
@@ -255,27 +256,28 @@ var codes = [numCodes]struct {
 	AckOption:       {"ack-option", Unknown, Name, "a consumer option appears to select early acknowledgement", review},
 	Rejected:        {"rejected", Unknown, Source, "the message is rejected, and the broker's configuration decides whether it is kept", review},
 
-	Idempotent:       {"idempotent", Safe, Source, "repeating the write does not change the result", ""},
-	UniqueKey:        {"unique-key", Safe, Source, "a repeated insert conflicts with a unique key", ""},
-	ConditionalWrite: {"conditional-write", Safe, Source, "the write is conditional on the stored version or state", ""},
-	StoredStateCheck: {"stored-state-check", Safe, Source, "a branch on stored state can skip the write", ""},
-	Claimed:          {"claimed", Safe, Source, "the handler records or claims the message", ""},
-	DeclaredGuard:    {"declared-guard", Safe, Annotation, "a comment or setting declares that the messages are deduplicated or ordered", ""},
-	NotRedelivered:   {"not-redelivered", Safe, Catalog, "the consumer never receives a message twice", ""},
-	AtomicCheck:      {"atomic-check", Safe, Source, "no path separates the duplicate check from a non-idempotent effect", ""},
-	AutoAckReplay:    {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and a consumer that acknowledges automatically may still see duplicates", review},
-	SchemaUnresolved: {"schema-unresolved", Unknown, Source, "the unique keys of the table are not known", "add the table's `CREATE TABLE` migration to the repository"},
-	ValueUnresolved:  {"value-unresolved", Unknown, Source, "a key or value could not be traced to the message", review},
-	ReadModifyWrite:  {"read-modify-write", Unknown, Source, "the new value derives from stored data, which the first delivery may have changed", "compute the value in SQL, or " + review},
-	NoCallChain:      {"no-call-chain", Unknown, Source, "a handler may reach the write, but no call chain was found", "add `//deliverylint:handler` to the function that is called with the message"},
-	DuplicateEvent:   {"duplicate-event", Unknown, Source, "a redelivery may add a second event to the outbox", review},
-	DedupeName:       {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that records the message as handled with `kind: dedupe` under `functions` in the settings"},
-	GuardName:        {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
-	PossibleGuard:    {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
-	UnlockedGuard:    {"unlocked-guard", Unknown, Source, "a duplicate check precedes the write, but no transaction or lock was found that covers both", "make the write conditional, or lock the row in its transaction"},
-	MessageIDUnset:   {"message-id-unset", Unknown, Source, "the handler records a message ID that the producer in this module never sets", "set the ID in the producer, or declare another under `messages` in the settings"},
-	CheckPurpose:     {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
-	RateLimitName:    {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
+	Idempotent:        {"idempotent", Safe, Source, "repeating the write does not change the result", ""},
+	UniqueKey:         {"unique-key", Safe, Source, "a repeated insert conflicts with a unique key", ""},
+	ConditionalWrite:  {"conditional-write", Safe, Source, "the write is conditional on the stored version or state", ""},
+	StoredStateCheck:  {"stored-state-check", Safe, Source, "a branch on stored state can skip the write", ""},
+	Claimed:           {"claimed", Safe, Source, "the handler records or claims the message", ""},
+	DeclaredGuard:     {"declared-guard", Safe, Annotation, "a comment or setting declares that the messages are deduplicated or ordered", ""},
+	NotRedelivered:    {"not-redelivered", Safe, Catalog, "the consumer never receives a message twice", ""},
+	AtomicCheck:       {"atomic-check", Safe, Source, "no path separates the duplicate check from a non-idempotent effect", ""},
+	AutoAckReplay:     {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and a consumer that acknowledges automatically may still see duplicates", review},
+	SchemaUnresolved:  {"schema-unresolved", Unknown, Source, "the unique keys of the table are not known", "add the table's `CREATE TABLE` migration to the repository"},
+	ValueUnresolved:   {"value-unresolved", Unknown, Source, "a key or value could not be traced to the message", review},
+	ColumnsUnresolved: {"columns-unresolved", Unknown, Source, "it could not be read which columns the write sets, or how", "declare the function with `{sql: STATEMENT}` under `functions` in the settings, or " + review},
+	ReadModifyWrite:   {"read-modify-write", Unknown, Source, "the new value derives from stored data, which the first delivery may have changed", "compute the value in SQL, or " + review},
+	NoCallChain:       {"no-call-chain", Unknown, Source, "a handler may reach the write, but no call chain was found", "add `//deliverylint:handler` to the function that is called with the message"},
+	DuplicateEvent:    {"duplicate-event", Unknown, Source, "a redelivery may add a second event to the outbox", review},
+	DedupeName:        {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that records the message as handled with `kind: dedupe` under `functions` in the settings"},
+	GuardName:         {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
+	PossibleGuard:     {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
+	UnlockedGuard:     {"unlocked-guard", Unknown, Source, "a duplicate check precedes the write, but no transaction or lock was found that covers both", "make the write conditional, or lock the row in its transaction"},
+	MessageIDUnset:    {"message-id-unset", Unknown, Source, "the handler records a message ID that the producer in this module never sets", "set the ID in the producer, or declare another under `messages` in the settings"},
+	CheckPurpose:      {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
+	RateLimitName:     {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
 
 	NoOverwrite:     {"no-overwrite", Safe, Source, "the write does not replace a stored value with one that the message determines", ""},
 	OrderedDelivery: {"ordered-delivery", Safe, Catalog, "the broker delivers the messages in order, and no other code sets the column", ""},

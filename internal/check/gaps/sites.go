@@ -132,6 +132,8 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 		c = f.unknownKeys(s, why)
 	case verdict.ValueUnresolved:
 		c = f.untracedValue(s)
+	case verdict.ColumnsUnresolved:
+		c = f.unreadColumns(s)
 	case verdict.LimitReached:
 		c = f.reachedLimit(s, why)
 	}
@@ -177,6 +179,13 @@ func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 func (f *finder) untracedValue(s *verdict.Result) *cause {
 	return f.undecidedWrite(s, Gap{Kind: Value, Advice: "no setting helps here", Command: reviewCommand}, func(names, sites string) string {
 		return "the keys or values of " + names + " could not be traced to the message at " + sites
+	})
+}
+
+func (f *finder) unreadColumns(s *verdict.Result) *cause {
+	g := Gap{Kind: Value, Subject: "columns", Advice: "check these places by reading them", Command: reviewCommand}
+	return f.undecidedWrite(s, g, func(names, sites string) string {
+		return "the columns that " + names + " writes could not be read at " + sites
 	})
 }
 

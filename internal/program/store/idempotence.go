@@ -159,7 +159,7 @@ func (m *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 // A name or op tells an update from an insert, but not whether the update adds to the old value.
 func doubtInferred(e *ir.Effect, why verdict.Reason) verdict.Reason {
 	if e.Data.Unread != "" && (why.IsSafe() || why.Code == verdict.SQLUnresolved) {
-		return verdict.ValueUnresolved.With(e.Data.Unread)
+		return verdict.ColumnsUnresolved.With(e.Data.Unread)
 	}
 	if e.Incomplete && (why.IsSafe() || why.Code == verdict.SQLUnresolved) {
 		return verdict.DeclaredPartly.With(e.Table)

@@ -66,7 +66,7 @@ func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) 
 	if s := e.Statement; s != nil && (s.Partial || s.Verb == sqltext.VerbUnknown) {
 		return nil, verdict.SQLUnresolved.Reason()
 	}
-	return nil, cmp.Or(opaqueWrite(e), auxiliary, verdict.ValueUnresolved.With(e.Table))
+	return nil, cmp.Or(opaqueWrite(e), auxiliary, verdict.ColumnsUnresolved.With(e.Table))
 }
 
 // copiesState reports whether o updates a state with one that the message reports,

@@ -174,7 +174,7 @@ func (c claimEffect) mayMissConflict() bool {
 		return false
 	}
 	_, why := c.fd.prog.Store.RepeatOf(c.e, anyCaller(c.fd.tracer, c.f))
-	return why.Code == verdict.ValueUnresolved
+	return why.Code == verdict.ValueUnresolved || why.Code == verdict.ColumnsUnresolved
 }
 
 // mayTransitionAgain reports whether a redelivery may find a row for e, a conditional update or a delete.

@@ -84,7 +84,7 @@ func (r *Run) forPublish(d decision, s *subject) decision {
 // forDoubt returns the decision about an undecided site in a handler.
 func (r *Run) forDoubt(d decision, s *subject) decision {
 	o, guard, mode := s.mainOperation(), s.suspectedGuard(), s.reason(verdict.AckModeUnresolved)
-	dependsOnKeys := s.reason(verdict.SchemaUnresolved).IsValid() || s.Rule == rulename.MissingInbox && s.reason(verdict.ValueUnresolved).IsValid()
+	dependsOnKeys := s.reason(verdict.SchemaUnresolved).IsValid() || s.Rule == rulename.MissingInbox && s.reason(verdict.ValueUnresolved, verdict.ColumnsUnresolved).IsValid()
 	switch {
 	case guard.Pos.IsValid(): // one check may protect many writes
 		if calls := r.code().callsAt(guard.Pos); len(calls) > 0 {

@@ -215,7 +215,7 @@ func (r *Run) guardHint(s *subject) string {
 func (s *subject) keyHint() string {
 	o := s.mainOperation()
 	onlyAddsRow := o != nil && (o.verb == verbInsert || o.verb == verbUpsert) && len(o.adds) == 0
-	if onlyAddsRow && s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved).IsValid() {
+	if onlyAddsRow && s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved, verdict.ColumnsUnresolved).IsValid() {
 		return " The code is fine if a unique key gets the same value in each delivery."
 	}
 	return ""
