@@ -21,8 +21,8 @@ import (
 // facts.go, and no exemption applies. Any other acknowledgement is safe only if package outcome
 // shows that no failure of the work leads to it, and sites.go finds no other doubt.
 func Run(pass *check.Pass) {
-	c, candidates := newChecker(pass)
-	c.assessCandidates(candidates)
+	c := newChecker(pass)
+	c.assessCandidates(c.walk())
 
 	// The losses that the walk does not see.
 	c.assessSteps()
@@ -136,7 +136,8 @@ func (c *checker) noteLoss(s *paths.Candidate) {
 
 type checker struct {
 	rule
-	walker *paths.Walker
+	// observations holds the acknowledgements that the walk has passed.
+	observations []paths.Observation
 	// hasCandidate holds the functions in which a candidate has become a site.
 	hasCandidate map[*ir.Func]bool
 	// reported holds the functions that have a finding.
@@ -163,14 +164,9 @@ type checker struct {
 	steps map[ir.Call]int
 }
 
-// newChecker walks the program and returns the candidates.
-func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
+func newChecker(pass *check.Pass) *checker {
 	r := newRule(pass)
-	w, candidates := pass.WalkAll(r)
-	if t := pass.Trace; t != nil {
-		t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !r.p.Handlers.Reaches(s.Path[0].Func.Symbol) })
-	}
-	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
+	c := &checker{rule: r, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
 	c.steps = map[ir.Call]int{}
 	c.unchecked = pass.NewSearch(c.uncheckedFunc, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
@@ -181,5 +177,15 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	c.receives, c.brokerCommits = pass.NewProbe(check.HasEffect(catalog.Receive)), pass.NewProbe(commitsTransaction)
 	c.workedChannels = sync.OnceValue(c.channelsWithWork)
 	c.commits, c.cacheFills = pass.NewCommits(), pass.NewCacheFills()
-	return c, candidates
+	return c
+}
+
+// walk runs the state machine over the program and returns the candidates.
+func (c *checker) walk() []paths.Candidate {
+	w, candidates := c.pass.WalkAll(c.rule)
+	if t := c.pass.Trace; t != nil {
+		t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !c.p.Handlers.Reaches(s.Path[0].Func.Symbol) })
+	}
+	c.observations = w.Observations()
+	return candidates
 }

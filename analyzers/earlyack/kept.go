@@ -30,7 +30,7 @@ const (
 // A comparison needs this answer for a single step, whereas the verdict of an acknowledgement
 // covers all the steps before it.
 func AfterFailure(prog *engine.Result) func(path []ir.Call) Fate {
-	c := &checker{rule: newRule(check.NewPass(Name, prog)), steps: map[ir.Call]int{}}
+	c := newChecker(check.NewPass(Name, prog))
 	return func(path []ir.Call) Fate {
 		level := slices.IndexFunc(path, func(at ir.Call) bool { return prog.IsHandler(at.Func) || at.Func.Any(acceptsRequest) })
 		if level < 0 || slices.ContainsFunc(path[level:], func(at ir.Call) bool { return at.Node.Kind != ir.NodeCall }) {

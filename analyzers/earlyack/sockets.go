@@ -21,7 +21,7 @@ import (
 //
 //	m.Ack(); conn.Write(m.Body)
 func (c *checker) reportSocketForwarders() {
-	for _, o := range c.walker.Observations() {
+	for _, o := range c.observations {
 		ack := o.ReportedFrame()
 		if o.Effect == nil || !acks(o.Effect) || c.pass.Covers(o.Node()) || c.declaredLoss(ack.Func).IsValid() {
 			continue

@@ -24,7 +24,7 @@ const Name = "effectunkeyed"
 
 // Run gives a verdict to every external call that a handler or a transaction may repeat.
 func Run(pass *check.Pass) {
-	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), checks: guard.NewChecks(pass.Prog.Program)}
+	c := newChecker(pass)
 	c.checkTransactions()
 	for f := range c.prog.IR.All() {
 		if !c.prog.Handlers.Reaches(f.Symbol) {
@@ -45,6 +45,10 @@ type checker struct {
 	prog   *engine.Result
 	guards *guard.Finder
 	checks *guard.Checks
+}
+
+func newChecker(pass *check.Pass) *checker {
+	return &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), checks: guard.NewChecks(pass.Prog.Program)}
 }
 
 func (c *checker) isExternal(at ir.Call) bool {

@@ -23,8 +23,7 @@ const Name = "outboxrelay"
 // Run gives a verdict to the query and the publishes of every relay, to every query that
 // follows a cursor, and to every outbox and inbox table.
 func Run(pass *check.Pass) {
-	c := &checker{pass: pass, index: pass.Prog.Recovery, guards: guard.NewFinder(pass.Prog.Program), commits: pass.NewCommits()}
-	c.election = sync.OnceValue(c.guards.ElectionLibrary)
+	c := newChecker(pass)
 	if !pass.SkipOptional {
 		for _, s := range c.index.Statements() {
 			c.checkCursor(s)
@@ -56,6 +55,12 @@ type checker struct {
 	guards   *guard.Finder
 	commits  *check.Commits
 	election func() verdict.Reason
+}
+
+func newChecker(pass *check.Pass) *checker {
+	c := &checker{pass: pass, index: pass.Prog.Recovery, guards: guard.NewFinder(pass.Prog.Program), commits: pass.NewCommits()}
+	c.election = sync.OnceValue(c.guards.ElectionLibrary)
+	return c
 }
 
 // siteOf returns the site of q: its call in the outermost function or in a closure of it.

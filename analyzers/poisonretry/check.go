@@ -22,7 +22,7 @@ const Name = "poisonretry"
 
 // Run gives a verdict to every requeue, retry loop and republished message in a handler.
 func Run(pass *check.Pass) {
-	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), terminations: pass.NewProbe(termination)}
+	c := newChecker(pass)
 	for f := range c.prog.IR.All() {
 		if !c.prog.Handlers.Reaches(f.Symbol) && f.Message < 0 {
 			continue
@@ -47,6 +47,10 @@ type checker struct {
 	guards *guard.Finder
 	// terminations finds the calls that reject a message for good.
 	terminations *check.Probe
+}
+
+func newChecker(pass *check.Pass) *checker {
+	return &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), terminations: pass.NewProbe(termination)}
 }
 
 // eachChain visits the chains from handlers to at, or at alone if there are none.
