@@ -52,6 +52,21 @@ func Pay(p Publisher) error {
 	}
 }
 
+// A finding in the wrapper of a method value moves to the first call that has a position.
+func TestReportInWrapper(t *testing.T) {
+	p := enginetest.Build(t, `type T struct{}
+func (*T) Save() { db.Exec("DELETE FROM t") }
+func Bind(t *T) func() { return t.Save }`)
+	wrapper, write := p.Func("(*p.T).Save$bound").CallSites()[0], p.Call("(*p.T).Save", "Exec")
+	for _, calls := range [][]ir.Call{{wrapper}, {wrapper, write}} {
+		pass := check.NewPass("", p.Result)
+		f := pass.Warn(check.Site{Kind: verdict.Write, At: wrapper, Calls: calls}, "", "")
+		if isPlaced := f != nil && f.Pos == write.Node.Pos.Start(); isPlaced != (len(calls) > 1) || !isPlaced && f != nil {
+			t.Errorf("with %d calls: got %+v", len(calls), f)
+		}
+	}
+}
+
 func TestSearchBefore(t *testing.T) {
 	const decls = `
 func mark() {}

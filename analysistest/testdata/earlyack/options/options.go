@@ -174,6 +174,18 @@ func Revoked(mux *asynq.ServeMux) {
 	})
 }
 
+type Permits struct{}
+
+// Register passes a method value, whose synthetic wrapper has no finding of its own.
+func (p *Permits) Register(mux *asynq.ServeMux) { mux.HandleFunc("renewal", p.renew) }
+
+func (p *Permits) renew(ctx context.Context, t *asynq.Task) error {
+	if _, err := db.ExecContext(ctx, "DELETE FROM permits WHERE body = $1", t.Payload()); err != nil { // want on-failure "discards the message"
+		return asynq.RevokeTask
+	}
+	return nil
+}
+
 // Routers adds InstantAck to one router, and to one handler of another.
 func Routers(sub message.Subscriber) {
 	instant, _ := message.NewRouter(message.RouterConfig{}, nil)
