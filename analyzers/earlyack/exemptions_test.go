@@ -39,7 +39,8 @@ func Consume(ctx context.Context, opts struct{ AutoAck, Fast bool }) {
 
 // answers returns the case that exempts each candidate of src, or "" for a violation.
 func answers(t *testing.T, src string) []string {
-	c, candidates := newChecker(check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+src).Result))
+	c := newChecker(check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+src).Result))
+	candidates := c.walk()
 	calls := c.compensatedCalls(candidates)
 	var cases []string
 	for _, s := range candidates {

@@ -26,7 +26,7 @@ func afterWork(body string) string {
 
 // stepAnswers returns "lost" for each step of src that loses a write.
 func stepAnswers(t *testing.T, src string) (answers []string) {
-	c, _ := newChecker(check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+stepDeclarations+src).Result))
+	c := newChecker(check.NewPass(Name, enginetest.BuildWith(t, settings, declarations+stepDeclarations+src).Result))
 	for _, f := range c.redeliverable() {
 		for _, w := range c.subjectsOf(f) {
 			if s, ok := c.lostStep(w); ok && s.droppedWrite().Effect != nil {
