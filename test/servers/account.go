@@ -20,14 +20,21 @@ import (
 type account struct{ credential *syscall.Credential }
 
 // newAccount takes the first of the users that there is, and makes a folder of its
-// own.
+// own, which lasts until the test is over.
 func newAccount(t *testing.T, users ...string) (account, string) {
+	t.Helper()
+	as, dir := accountAndFolder(t, users...)
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return as, dir
+}
+
+// accountAndFolder is like newAccount, but the caller removes the folder.
+func accountAndFolder(t *testing.T, users ...string) (account, string) {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "server")
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { os.RemoveAll(dir) })
 	if os.Getuid() != 0 {
 		return account{}, dir
 	}
@@ -74,11 +81,22 @@ func (a account) run(t *testing.T, env []string, program string, args ...string)
 	}
 }
 
-// serve starts a program and waits until it listens on port. The program is killed
-// by the returned function or when the test ends.
-func (a account) serve(t *testing.T, port int, env []string, program string, args ...string) (kill func()) {
+// serve starts a program and waits until it listens on port. It is killed when the test ends.
+func (a account) serve(t *testing.T, port int, env []string, program string, args ...string) {
 	t.Helper()
 	cmd, log := a.command(t, env, program, args...)
+	t.Cleanup(start(t, filepath.Base(program), cmd, log, func() error {
+		conn, err := net.Dial("tcp", address(port))
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	}))
+}
+
+// start starts a server that writes to the file log, and waits until ready succeeds.
+func start(t *testing.T, name string, cmd *exec.Cmd, log string, ready func() error) (kill func()) {
+	t.Helper()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -88,16 +106,15 @@ func (a account) serve(t *testing.T, port int, env []string, program string, arg
 		}
 		_ = cmd.Wait() // it was killed
 	})
-	t.Cleanup(kill)
+	var err error
 	for end := time.Now().Add(3 * time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		conn, err := net.Dial("tcp", address(port))
-		if err == nil {
-			conn.Close()
+		if err = ready(); err == nil {
 			return kill
 		}
 	}
+	kill()
 	text, _ := os.ReadFile(log)
-	t.Fatalf("%s does not start\n%s", filepath.Base(program), text)
+	t.Fatalf("%s does not start: %v\n%s", name, err, text)
 	return nil
 }
 

@@ -1,23 +1,56 @@
 package servers
 
 import (
+	"encoding/json"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"testing"
-	"time"
 )
 
-// RabbitMQ starts a server, or takes the one of AMQP_URL.
+// rabbitServer is the server's own script. What stands in PATH is a wrapper that changes the user.
+const rabbitServer = "/usr/lib/rabbitmq/bin/rabbitmq-server"
+
+// hostsPerNode is the number of virtual hosts that a shared server starts with. Adding
+// one later would take rabbitmqctl, which starts almost as slowly as a server.
+const hostsPerNode = 8
+
+// shared is the state of the servers that the tests of this process share.
+var shared struct {
+	sync.Mutex
+	unused    []string    // the URLs of the virtual hosts that no test has taken
+	lifelines []io.Closer // kept from the garbage collector, which would close them
+}
+
+// RabbitMQ returns the URL of an empty virtual host, on a server that runs until the test
+// binary ends. If AMQP_URL is set, it returns that instead.
 func RabbitMQ(t *testing.T) string {
 	t.Helper()
 	if url := os.Getenv("AMQP_URL"); url != "" {
 		return url
 	}
-	if node := StartRabbitMQ(t, ""); node != nil {
-		return node.URL
+	if _, err := os.Stat(rabbitServer); err != nil {
+		return missing(t, "RabbitMQ")
 	}
-	return missing(t, "RabbitMQ")
+	shared.Lock()
+	defer shared.Unlock()
+	if len(shared.unused) == 0 {
+		var hosts []string
+		for i := range hostsPerNode {
+			hosts = append(hosts, "test"+strconv.Itoa(i))
+		}
+		r := newRabbit(t, "", hosts)
+		lifeline, _ := r.start(t)
+		shared.lifelines = append(shared.lifelines, lifeline)
+		for _, host := range hosts {
+			shared.unused = append(shared.unused, r.url()+host)
+		}
+	}
+	url := shared.unused[0]
+	shared.unused = shared.unused[1:]
+	return url
 }
 
 // A RabbitNode is a RabbitMQ server that belongs to one test.
@@ -27,50 +60,106 @@ type RabbitNode struct {
 	Kill, Start func()
 }
 
-// StartRabbitMQ starts a server with the given rabbitmq.conf. It returns nil if
-// RabbitMQ is not installed.
+// StartRabbitMQ starts a server with the given rabbitmq.conf, for a test that needs its own
+// settings or restarts it. It returns nil if RabbitMQ is not installed.
 func StartRabbitMQ(t *testing.T, config string) *RabbitNode {
 	t.Helper()
-	// What stands in PATH is a wrapper that changes the user.
-	server := "/usr/lib/rabbitmq/bin/rabbitmq-server"
-	if _, err := os.Stat(server); err != nil {
+	if _, err := os.Stat(rabbitServer); err != nil {
 		return nil
 	}
-	as, dir := newAccount(t, "rabbitmq")
-	port, names := freePort(t), strconv.Itoa(freePort(t))
-	env := []string{
-		"HOME=" + dir, "RABBITMQ_NODENAME=test" + names + "@localhost", "RABBITMQ_NODE_IP_ADDRESS=127.0.0.1",
-		"RABBITMQ_NODE_PORT=" + strconv.Itoa(port), "RABBITMQ_DIST_PORT=" + strconv.Itoa(freePort(t)),
-		"RABBITMQ_MNESIA_BASE=" + filepath.Join(dir, "data"), "RABBITMQ_LOG_BASE=" + filepath.Join(dir, "log"),
-		"RABBITMQ_CONFIG_FILE=" + filepath.Join(dir, "rabbitmq.conf"), "RABBITMQ_ENABLED_PLUGINS_FILE=" + filepath.Join(dir, "plugins"),
-		"RABBITMQ_CONF_ENV_FILE=" + filepath.Join(dir, "env"), "ERL_EPMD_PORT=" + names, "ERL_EPMD_ADDRESS=127.0.0.1",
-	}
-	for name, text := range map[string]string{"plugins": "[].", "env": "", "rabbitmq.conf": config + "\n"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	// Cleanups run in reverse: the node is killed first.
-	t.Cleanup(func() { stopNames(t, as, env) })
+	r := newRabbit(t, config, nil)
+	t.Cleanup(func() { os.RemoveAll(r.dir) })
 	var kill func()
 	node := &RabbitNode{
-		URL:   "amqp://guest:guest@" + address(port) + "/",
-		Kill:  func() { kill() },
-		Start: func() { kill = as.serve(t, port, env, server) },
+		URL:  r.url(),
+		Kill: func() { kill() },
+		Start: func() {
+			_, kill = r.start(t)
+			t.Cleanup(kill)
+		},
 	}
 	node.Start()
 	return node
 }
 
-// stopNames ends the name server that Erlang leaves behind, once it has noticed that
-// the node is gone.
-func stopNames(t *testing.T, as account, env []string) {
+// A rabbit is the folder and the settings of a server.
+type rabbit struct {
+	as    account
+	dir   string
+	port  int
+	env   []string
+	hosts []string // the virtual hosts
+}
+
+// newRabbit prepares a server that has the given virtual hosts, or else the default one.
+func newRabbit(t *testing.T, config string, hosts []string) *rabbit {
 	t.Helper()
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		cmd, _ := as.command(t, env, "epmd", "-kill")
-		if cmd.Run() == nil {
-			return
+	r := &rabbit{port: freePort(t), hosts: []string{"/"}}
+	r.as, r.dir = accountAndFolder(t, "rabbitmq")
+	file := func(name, text string) string {
+		path := filepath.Join(r.dir, name)
+		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
 		}
+		return path
 	}
-	t.Error("epmd does not end")
+	if len(hosts) > 0 {
+		r.hosts = hosts
+		config += "\nload_definitions = " + file("definitions.json", definitions(t, hosts))
+	}
+	names := strconv.Itoa(freePort(t))
+	r.env = []string{
+		"HOME=" + r.dir, "RABBITMQ_NODENAME=test" + names + "@localhost", "RABBITMQ_NODE_IP_ADDRESS=127.0.0.1",
+		"RABBITMQ_NODE_PORT=" + strconv.Itoa(r.port), "RABBITMQ_DIST_PORT=" + strconv.Itoa(freePort(t)),
+		"RABBITMQ_MNESIA_BASE=" + filepath.Join(r.dir, "data"), "RABBITMQ_LOG_BASE=" + filepath.Join(r.dir, "log"),
+		"RABBITMQ_CONFIG_FILE=" + file("rabbitmq.conf", config+"\n"), "RABBITMQ_ENABLED_PLUGINS_FILE=" + file("plugins", "[]."),
+		"RABBITMQ_CONF_ENV_FILE=" + file("env", ""), "ERL_EPMD_PORT=" + names, "ERL_EPMD_ADDRESS=127.0.0.1",
+	}
+	return r
+}
+
+// definitions returns the JSON that creates the virtual hosts, and the user guest with all permissions in them.
+func definitions(t *testing.T, hosts []string) string {
+	type object = map[string]string
+	lists := map[string][]object{"users": {{"name": "guest", "password": "guest", "tags": ""}}}
+	for _, host := range hosts {
+		lists["vhosts"] = append(lists["vhosts"], object{"name": host})
+		lists["permissions"] = append(lists["permissions"], object{"user": "guest", "vhost": host, "configure": ".*", "read": ".*", "write": ".*"})
+	}
+	text, err := json.Marshal(lists)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func (r *rabbit) url() string { return "amqp://guest:guest@" + address(r.port) + "/" }
+
+// supervise runs the server $0 until its own input ends, as it does with the test binary, even
+// after a panic. It then removes the folder $1 and kills its process group. It starts Erlang's
+// name server too, because the one that Erlang would start leaves the group.
+const supervise = `
+until epmd -names >/dev/null 2>&1; do epmd & sleep 0.2; done
+"$0" &
+read -r line
+rm -rf "$1"
+kill -s KILL 0`
+
+// start starts the server, and waits until a client can use each virtual host. The server
+// ends when lifeline is closed, or when kill is called, which leaves its data.
+func (r *rabbit) start(t *testing.T) (lifeline io.Closer, kill func()) {
+	t.Helper()
+	cmd, log := r.as.command(t, r.env, "sh", "-c", supervise, rabbitServer, r.dir)
+	lifeline, err := cmd.StdinPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return lifeline, start(t, "RabbitMQ", cmd, log, func() error {
+		for _, host := range r.hosts {
+			if err := openAMQP(address(r.port), host); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }

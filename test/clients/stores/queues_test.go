@@ -106,10 +106,6 @@ func publishAndRestart(t *testing.T, publishers ...program) {
 	}
 	connect := func() {
 		conn, err := amqp.Dial(node.URL)
-		for tries := 0; err != nil && tries < 600; tries++ { // the port is open before the server is ready
-			time.Sleep(200 * time.Millisecond)
-			conn, err = amqp.Dial(node.URL)
-		}
 		check(t, err)
 		t.Cleanup(func() { conn.Close() })
 		queues.Channel, err = conn.Channel()
