@@ -13,19 +13,34 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/deliverylint/deliverylint/internal/base/slowtest"
 )
 
 func TestMain(m *testing.M) {
 	if strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") == "git" {
 		os.Exit(replayGit())
 	}
-	testscript.Main(m, map[string]func(){"deliverylint": main, "cacheprog": cacheprog})
+	testscript.Main(shortAware{m}, map[string]func(){"deliverylint": main, "cacheprog": cacheprog})
+}
+
+// shortAware reads the flags of go test only when the binary runs tests, and not as a command of a script.
+type shortAware struct{ *testing.M }
+
+func (m shortAware) Run() int {
+	slowtest.SkipIfShort()
+	return m.M.Run()
 }
 
 // TestScripts runs the command as a user would, in a folder that holds the
 // files of the script. The go command in it works offline on the caches of the
 // machine.
-func TestScripts(t *testing.T) { runScripts(t, "testdata", false) }
+func TestScripts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the command hundreds of times")
+	}
+	runScripts(t, "testdata", false)
+}
 
 // TestSlowScripts runs the scripts that call go vet, which analyzes
 // the standard library again for each build of the command.

@@ -6,6 +6,8 @@ import (
 	"log"
 	"os"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/slowtest"
 )
 
 // TestMain runs the tests in the root of the repository.
@@ -13,5 +15,6 @@ func TestMain(m *testing.M) {
 	if err := os.Chdir("../.."); err != nil {
 		log.Fatal(err)
 	}
+	slowtest.SkipIfShort()
 	m.Run()
 }
