@@ -13,12 +13,13 @@
 // limits reached, and then the unknown sites by cause. It also says whether the module is blind:
 // no write of a handler was found, or a third of them could not be read. The totals count the
 // blind modules by the gaps that their reports name. If -old is given, that build gets rows too.
+// The new build then runs each of its commands, such as -compare and -fix, on a copy of the module.
 //
 //	make survey REPOS=~/checkouts
 //
 // The exit code is 0 if the builds agree, 1 if they differ, and 2 if a module
-// could not be compared or, in a survey, gave no complete report or has a write that
-// missinginbox leaves to checkthenact and that rule does not examine.
+// could not be compared or, in a survey, gave no complete report, an internal error or a finding
+// without a position, or has a write that missinginbox leaves to checkthenact and that rule does not examine.
 package main
 
 import (
@@ -50,6 +51,7 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 		names    = flags.String("parts", "findings,fingerprints,messages,fixes,verdicts,handlers,effects", "comma-separated `list` of parts to compare; add vet to run go vet too")
 		repos    = flags.String("repos", "", "compare every module of the checkouts in `folder`")
 		isSurvey = flags.Bool("survey", false, "print the cost, limits and unknown sites of each checkout instead of differences")
+		isSweep  = flags.Bool("sweep", true, "with -survey, also run each command on a copy of each checkout, and report the crashes")
 		testdata = flags.Bool("testdata", true, "compare the test data and the example")
 		save     = flags.String("save", "", "save the results of the new build in `folder` (default below bin/builds)")
 	)
@@ -76,7 +78,12 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 				specs = []string{*oldSpec, *newSpec}
 			}
 		})
-		return false, survey(w, specs, *save, outermost(modules))
+		modules = outermost(modules)
+		err := survey(w, specs, *save, modules)
+		if *isSweep {
+			err = errors.Join(err, sweep(w, *newSpec, modules))
+		}
+		return false, err
 	}
 	if *testdata {
 		modules = append(modules, build.Module{Checkout: "analysistest/testdata"}, build.Module{Checkout: "examples/shop"})
