@@ -1,5 +1,5 @@
 # The checks and tools of the project. Only make services, which the slow tests
-# depend on, installs anything outside bin/ and Go's own caches.
+# depend on, installs anything outside bin/ and the user's cache directory.
 
 GO          ?= go
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
@@ -7,9 +7,6 @@ GOTESTSUM   ?= gotest.tools/gotestsum@v1.13.0
 
 # Builds the releases. The linter cannot read a newer language than that of the Go that built it.
 LATEST_GO ?= go1.27.3
-
-# Side modules have requirements that the linter itself must not have.
-MODULES := $(patsubst %/go.mod,%,$(sort $(wildcard recipes/go.mod test/*/go.mod examples/*/go.mod)))
 
 # Measured by make bench, beside staticcheck.
 TREE ?= examples/shop
@@ -39,7 +36,7 @@ bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-rest test-modules test-windows test-latest-go services lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
+.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
 
 all: build
 
@@ -61,22 +58,10 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 	./internal/fix ./internal/fix/edit ./internal/fix/facts ./internal/fix/origin ./internal/fix/rewrite \
 	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/compare/match ./internal/run/settings ./internal/cli/report
 
-# Tests that repeat an analysis, analyze fixed code, run go vet or compile the linter again.
-# The quick suite tries the fixes of the rules that call that test TestFixesSample.
-SLOW := ^TestSlow|^TestFixes$$
-
-# The target that runs the slow tests of the quick packages. With SLOW_IN=test for both targets,
-# they share the binary, the loaded cases and the analysis of the quick tests.
-SLOW_IN := test-rest
-ifeq ($(SLOW_IN),test)
-SKIPPED_BY_TEST := $(MANUAL)
-else
-SKIPPED_BY_TEST := $(MANUAL)|$(SLOW)
-endif
-
 # The compiler and the analyses are faster with fewer collections.
-build test test-all test-rest test-modules test-windows test-latest-go release lint: export GOGC ?= 800
-build test test-all test-rest test-modules test-windows test-latest-go release lint: export GOMEMLIMIT ?= 3GiB
+CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint
+$(CHECKS): export GOGC ?= 800
+$(CHECKS): export GOMEMLIMIT ?= 3GiB
 
 # The packages that start goroutines or are called from several.
 CONCURRENT := . ./test/compare ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/front/lower/blackbox ./internal/run/runner ./plugin
@@ -85,60 +70,58 @@ CONCURRENT := . ./test/compare ./internal/base/atomicfile ./internal/base/cache 
 # and TestCompareUsesCache start the same goroutines.
 NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestRepairs$$|^TestRegionCalleesAreBounded$$|^TestCacheChangesNoReport$$
 
-# $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
-# reasons, and writes the results and durations to bin/test/LOG.jsonl.
-gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$(CURDIR)/bin/test/$(2).jsonl" \
-	--raw-command -- $(GO) test -json -vet=off -timeout 60m
-
 # The quick suite needs only Go.
 test:
-	$(GO) test -vet=off -timeout 60m -skip '$(SKIPPED_BY_TEST)' $(ARGS) $(QUICK)
-	@echo "make test-rest runs the other tests: those of the front end, the command and its fixes, and those with servers."
+	$(GO) test -vet=off -timeout 60m -short -skip '$(MANUAL)' $(ARGS) $(QUICK)
+	@echo "make test-all also runs the other tests: those of the front end, the command and its fixes, and those with servers."
+
+test-all:
+	.ci/run -all
 
 .NOTPARALLEL:
 
-# These modules only compute and have no deadlines, so they run while the others wait for servers.
-# They run side by side, because each mostly uses one core.
-BUSY := test/catalog test/compat test/golangci
+# The next targets are the commands of .ci/suites.
 
-# What each target runs in the main module. Of the quick packages, only those with slow tests are linked again.
-main-test-all = ($(call gotest,.,main) -skip '$(MANUAL)' ./...) || status=1
-main-test-rest = ($(call gotest,.,main) -skip '$(MANUAL)' $(NOT_QUICK)) || status=1
-ifneq ($(SLOW_IN),test)
-main-test-rest += ; ($(call gotest,.,slow) -run '$(SLOW)' $(QUICK_WITH_SLOW)) || status=1
-endif
-NOT_QUICK = $(filter-out $(shell $(GO) list $(QUICK)),$(shell $(GO) list ./...))
-QUICK_WITH_SLOW = $(shell $(GO) list -f '{{.Dir}}' $(QUICK) | while read -r dir; do \
-	grep -qsE '^func Test(Slow|Fixes\b)' "$$dir"/*_test.go && $(GO) list "$$dir"; done)
+# Installing the servers and fetching the libraries of the rules' cases mostly waits for the network,
+# so the compiler runs meanwhile. If the fetch fails, the tests try again and report it.
+setup:
+	@.ci/services & services=$$!; \
+	$(GO) -C analysistest/testdata list -deps ./... >/dev/null 2>&1 & \
+	$(MAKE) build staticcheck; status=$$?; \
+	wait $$services && exit $$status
 
-# test-all runs every test, and test-rest those that make test leaves out. A missing server or tool
-# and a skipped test are failures.
-test-all: services build
-test-rest: services build
+# $(call summarize,LOG,COMMAND) runs a command that prints the output of go test -json, and writes that
+# to bin/test/LOG.jsonl. A skipped test is a failure.
+summarize = mkdir -p bin/test && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --ignore-non-json-output-lines \
+	--jsonfile bin/test/$(1).jsonl --raw-command -- $(2) && \
+	if grep '"Action":"skip".*"Test":' bin/test/$(1).jsonl; then echo "FAIL: the tests above were skipped"; false; fi
+TEST_FLAGS := -json -vet=off -timeout 60m
+
+# The slow tests of the quick packages run with the others, and share their binary and their analysis.
+test-quick:
+	@$(call summarize,quick,$(MAKE) -s test ARGS='-json -short=false')
+
 # Tests that run the command take this one, and do not link their own.
-test-all test-rest: export DELIVERYLINT := $(CURDIR)/bin/deliverylint
-test-all test-rest:
-	@rm -rf bin/test && mkdir -p bin/test
-	@status=0 busy=; for dir in $(BUSY); do \
-		nice -n 19 $(MAKE) -s test-modules DIRS=$$dir >bin/test/$$(basename $$dir).log 2>&1 & busy="$$busy $$!"; \
-	done; \
-	$(MAKE) -s test-modules DIRS='$(filter-out $(BUSY),$(MODULES))' || status=1; \
-	$(main-$@); \
-	($(call gotest,.,race) -race -gcflags='$(LINTER)=$(FAST_COMPILE)' \
-		-skip '$(MANUAL)|$(SLOW)|$(NOT_RACED)' $(CONCURRENT)) || status=1; \
-	for job in $$busy; do wait $$job || status=1; done; \
-	cat bin/test/*.log; \
-	if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; status=1; fi; \
-	exit $$status
+test-main test-module: export DELIVERYLINT := $(CURDIR)/bin/deliverylint
 
-# Tests the side modules in DIRS. They run with -count=1 because the test cache does not
-# see the files of the main module that they build.
-test-modules:
-	@failed=; for dir in $(DIRS); do \
-		echo "== $$dir"; \
-		($(call gotest,$$dir,$$(basename $$dir)) -count=1 -skip '$(MANUAL)' ./...) || failed="$$failed $$dir"; \
-	done; \
-	if [ -n "$$failed" ]; then echo "FAIL:$$failed"; exit 1; fi
+# The other packages, except for two that are suites of their own.
+NOT_QUICK = $(filter-out $(shell $(GO) list $(QUICK) ./test/servers ./test/sweep),$(shell $(GO) list ./...))
+test-main: build
+	@$(call summarize,main,$(GO) test $(TEST_FLAGS) -skip '$(MANUAL)' $(NOT_QUICK))
+
+test-race:
+	@$(call summarize,race,$(GO) test $(TEST_FLAGS) -race -gcflags='$(LINTER)=$(FAST_COMPILE)' \
+		-skip '$(MANUAL)|^TestSlow|$(NOT_RACED)' $(CONCURRENT))
+
+# Runs the tests in DIR that match the pattern RUN and not SKIP, and with LINT=1 lints that module. The test
+# cache is off, because it does not see the files of the main module that the tests build.
+unexport NAME DIR RUN SKIP LINT
+test-module: build $(if $(LINT),staticcheck)
+	@status=0; \
+	$(call summarize,$(NAME),$(GO) -C $(DIR) test $(TEST_FLAGS) -count=1 \
+		-run '$(value RUN)' -skip '$(MANUAL)$(if $(value SKIP),|$(value SKIP))' ./...) || status=1; \
+	$(if $(LINT),GO=$(GO) .ci/lint $(DIR) || status=1;) \
+	exit $$status
 
 # These two each compile the linter again, so only make release runs them.
 test-windows:
@@ -147,13 +130,24 @@ test-windows:
 test-latest-go:
 	GOTOOLCHAIN=$(LATEST_GO) $(GO) test -vet=off -run 'TestGo127|TestPortable' $(ARGS) ./cmd/deliverylint
 
+# Checks the catalog against the newest version of each library. What it finds depends on the
+# day, so only make release runs it.
+catalog-newest:
+	cd test/catalog && $(GO) test -count=1 -vet=off -timeout 60m -run '^TestLibraries$$|^TestCallbacks$$' . -newest
+
 services:
 	.ci/services
 
-lint: build
-	GO=$(GO) STATICCHECK=$(STATICCHECK) .ci/lint . $(MODULES)
-	bin/deliverylint ./...
-	actionlint
+staticcheck:
+	GOBIN="$(CURDIR)/bin" $(GO) install $(STATICCHECK)
+
+# Lints the main module. Each side module is linted with its tests.
+lint: build staticcheck
+	@status=0; \
+	GO=$(GO) .ci/lint . || status=1; \
+	bin/deliverylint ./... || status=1; \
+	actionlint || status=1; \
+	exit $$status
 
 # $(call tool,NAME) builds a command of the side module test/tools, and runs it in the root.
 tool = $(GO) -C test/tools build -o "$(CURDIR)/bin/tools/$(1)" ./$(1) && bin/tools/$(1)
@@ -166,7 +160,7 @@ snapshot:
 	$(call tool,snapshot) -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # Time, memory, limits, unknown sites and gaps of each checkout in REPOS. ARGS='-old main'
-# adds the same for another build.
+# adds the same for another build. Then runs each command on each checkout, and reports the crashes.
 survey:
 	$(call tool,snapshot) -survey -new $(NEW) -repos $(REPOS) $(ARGS)
 
@@ -189,8 +183,7 @@ score:
 # CPU time, wall time and peak memory beside staticcheck: make bench TREE='path/to/module ...'.
 # ARGS=-h lists the flags.
 BENCH = $(GO) -C test/tools run ./bench -deliverylint $(abspath bin/deliverylint) $(ARGS)
-bench: build
-	GOBIN=$(abspath bin) $(GO) install $(STATICCHECK)
+bench: build staticcheck
 	$(BENCH) -staticcheck $(abspath bin/staticcheck) $(abspath $(TREE))
 
 # The cost of -compare HEAD in plain runs. TREE must be committed.
@@ -236,7 +229,7 @@ site:
 
 # Static binaries for each platform, and their checksums, below dist/. The version in
 # them is the tag of the commit, or says that there is none.
-release: test-latest-go test-windows
+release: test-all catalog-newest test-latest-go test-windows
 	GOTOOLCHAIN=$(LATEST_GO) .ci/release dist
 
 clean:

@@ -16,7 +16,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     # .ci/services installs the servers only as root on Debian.
     container:
       image: golang:1.26-bookworm
@@ -31,7 +31,24 @@ jobs:
           init-shell: none
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The caches of Go and staticcheck, the servers from conda-forge, and the record of passed suites.
+      - id: cache
+        uses: actions/cache/restore@v5
+        with:
+          path: |
+            ~/.cache
+            /go/pkg/mod
+          key: ci-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ci-
       - run: .ci/run
+      - name: Save the caches, also after a failure
+        if: ${{ !cancelled() }}
+        uses: actions/cache/save@v5
+        with:
+          path: |
+            ~/.cache
+            /go/pkg/mod
+          key: ${{ steps.cache.outputs.cache-primary-key }}
 
   # With the Go that builds the releases. Unlike make test-windows, these have git.
   portable:
