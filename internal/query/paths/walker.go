@@ -1,0 +1,159 @@
+package paths
+
+import (
+	"math/big"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+)
+
+// A Walker runs one rule over the paths of a program. It is not safe for
+// concurrent use.
+type Walker struct {
+	Prog *model.Program
+	// Limits records where the walk stopped at a limit. It may be nil.
+	Limits *limit.Log
+
+	rule Rule
+	opts Options
+
+	summaries summaryTable
+	budget    budget
+	stack     stack[value]
+	lists     stack[*State]
+	pool      *statePool // that of the current workspace
+	// used, keys, event, callee and aging are scratch space for block, mergeWith, emit, evalReturns and withAge.
+	used   []*State
+	keys   []digest
+	event  Path
+	callee activation
+	aging  ageQuery
+	// workspaces is indexed by the depth of the call.
+	workspaces []*workspace
+	records    map[*ir.Func]*funcRecord
+	lastBody   bodyID // the highest in records
+	// watching reports whether a walk of Options.Watch is in progress.
+	watching bool
+	// seesAllTxs reports whether the path started where no transaction can be open, and has seen
+	// every Begin since. Only the walk of [Transactions] sets it.
+	seesAllTxs bool
+	// recorder is nil in other walks.
+	recorder *recorder
+	// derivedResults caches the results of returnsInputs.
+	derivedResults map[*ir.Value]bool
+	// latestValues holds the latest result of valueOf for each expression.
+	latestValues map[*ir.Value]value
+	cache        *codeCache
+
+	candidates  candidateSet
+	reported    map[eachKey]*big.Int // the sites that reportEach has paired
+	siteNumbers map[*ir.Node]int
+	roots       map[string][]ending // of each function walked as a root
+	observed    observationSet
+	trace       *Trace // nil unless recording
+}
+
+// NewWalker returns a walker that runs r over p.
+func NewWalker(p *model.Program, r Rule) *Walker {
+	opts := r.Options()
+	return &Walker{
+		Prog:           p,
+		rule:           r,
+		opts:           opts,
+		cache:          model.Shared[codeCache](p),
+		candidates:     candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+		reported:       map[eachKey]*big.Int{},
+		siteNumbers:    map[*ir.Node]int{},
+		records:        map[*ir.Func]*funcRecord{},
+		derivedResults: map[*ir.Value]bool{},
+		latestValues:   map[*ir.Value]value{},
+		roots:          map[string][]ending{},
+	}
+}
+
+// WalkAll walks every function that may have an effect and returns the candidates
+// in source order. Closures come last, and are roots only if no walk has entered them.
+func (w *Walker) WalkAll() []Candidate {
+	var closures []*ir.Func
+	for f := range w.Prog.IR.All() {
+		switch {
+		case f.Parent != "":
+			closures = append(closures, f)
+		case w.isRoot(f):
+			w.walkRoot(f, nil)
+		}
+	}
+	for _, f := range closures {
+		if !w.isVisited(f) && w.isRoot(f) {
+			w.walkRoot(f, nil)
+		}
+	}
+	// The rule keeps w for its queries, which need none of this memory.
+	w.workspaces = nil
+	for _, r := range w.records {
+		r.summaries = nil
+	}
+	return w.candidates.sorted()
+}
+
+func (w *Walker) isRoot(f *ir.Func) bool {
+	return w.Prog.Summary.IsRoot(f.Symbol) && (w.opts.IsRoot == nil || w.opts.IsRoot(f))
+}
+
+// WalkFunc walks the given functions as roots and returns the candidates found so far.
+// Captured variables are inferred from their types.
+func (w *Walker) WalkFunc(symbols ...string) []Candidate {
+	for _, symbol := range symbols {
+		f := w.Prog.IR.Funcs[symbol]
+		if f == nil {
+			continue
+		}
+		free := make([]value, len(f.Free))
+		for i := range f.Free {
+			if f.Free[i].Class == catalog.Pool {
+				free[i] = value{kind: pool}
+			}
+		}
+		w.walkRoot(f, free)
+	}
+	return w.candidates.sorted()
+}
+
+// walkRoot walks f without a caller. Its handles are inferred from their types.
+func (w *Walker) walkRoot(f *ir.Func, free []value) {
+	w.budget.startRoot()
+	s := &State{}
+	entry := &ir.Node{Pos: f.Pos, Text: f.Name}
+	if f.ORMHook && w.opts.HookTx != 0 {
+		s.set(s.open(true), w.opts.HookTx, Witness{Path: []ir.Call{{Func: f, Node: entry}}}, w.opts.LatestWitness)
+	}
+	if w.opts.Control {
+		w.emit(&activation{f: f, root: true}, s, entry, Event{Kind: Entered})
+	}
+	params := make([]value, len(f.Params))
+	outer := -1
+	for i, p := range f.Params {
+		switch p.Class {
+		case catalog.Pool:
+			params[i] = value{kind: pool}
+		case catalog.Either:
+			params[i] = value{kind: param}
+			if h, _ := w.Prog.Handlers.Root(f.Symbol); f.Method && i == 0 {
+				params[i] = value{}
+			} else if h.Loop != nil { // no transaction lasts as long as a consumer
+				params[i] = value{kind: pool}
+			}
+		case catalog.Tx:
+			if outer < 0 {
+				outer = s.Txs[s.open(true)].id
+			}
+			params[i] = value{kind: txHandle, tx: outer}
+		}
+	}
+	record := w.recordOf(f)
+	r := w.walk(target{f: f}, record, s, params, free, true, false, record.tree)
+	w.roots[f.Symbol] = r.endings
+	w.observed.addRoot(f, r)
+}
