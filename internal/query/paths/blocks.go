@@ -43,6 +43,7 @@ func (w *Walker) blocks(space *workspace, s *State) *funcSummary {
 	for i, steps := 0, 1; i >= 0 && !w.Limits.Exceeds(limit.FunctionSteps, steps, f.Symbol); steps++ {
 		at := code.order[i]
 		states := w.block(space, w.dequeue(space, at), code.blocks[at].Nodes, r)
+		// Send each state along the edges that it may take, with what they imply.
 		bySide := w.split(space, states, at)
 		for side, to := range slices.Backward(f.Blocks[at].Succs) {
 			next := &queues[to].bySide[side]
@@ -54,7 +55,7 @@ func (w *Walker) blocks(space *workspace, s *State) *funcSummary {
 					w.pool.discard(s)
 				}
 			}
-			if cfg.InnermostLoop(f, to) == at {
+			if cfg.InnermostLoop(f, to) == at { // from the head of a loop into its body
 				w.widen(act, *next)
 			}
 		}
@@ -98,6 +99,8 @@ func (w *Walker) dequeue(space *workspace, block int) []*State {
 		states = w.mergeWith(states, 0)
 		w.pool.release(w.used, states)
 	}
+	// A state can only come again at the head of a loop, or where paths meet for a second time.
+	// Dropping those that were seen there is what ends the sweep.
 	if cfg.InLoop(act.f, block, block) || q.visited && len(b.Preds) > 1 {
 		if q.seen == nil {
 			q.seen = new(stateSet)
@@ -144,6 +147,7 @@ func (w *Walker) block(space *workspace, states []*State, nodes []cfg.LiveNode, 
 			}
 			w.lists.cut(height)
 		}
+		// Swap the buffers, merge the new states, and recycle all that did not survive.
 		space.states, space.next = next, space.states
 		w.used = append(append(w.used[:0], states...), next...)
 		states = w.truncate(act, w.spend(act, next))

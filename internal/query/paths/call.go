@@ -312,7 +312,10 @@ func (w *Walker) walkCall(act *activation, t target, record *funcRecord, entry *
 	defer w.stack.cut(len(w.stack))
 	params := w.stack.push(len(t.f.Params))
 	w.bindParams(params, t.f, args, ids)
-	return w.walk(t, record, entry, params, renameAll(t.free, ids), false, act.async, narrowTree(act.tree, record.tree))
+	return w.walk(&walkRequest{
+		callee: t, record: record, entry: entry, params: params, free: renameAll(t.free, ids),
+		async: act.async, tree: narrowTree(act.tree, record.tree),
+	})
 }
 
 // bindParams sets out, the parameters of f, to args.

@@ -57,6 +57,9 @@ type summaryEntry struct {
 	known map[digest]bool
 }
 
+// isSolved reports whether there is an entry, and its value is final.
+func (e *summaryEntry) isSolved() bool { return e != nil && e.solved }
+
 // recordExits reports whether r has an exit that no earlier value of e had.
 func (e *summaryEntry) recordExits(r *funcSummary) (grown bool) {
 	if e.known == nil {

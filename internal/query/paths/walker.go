@@ -16,60 +16,79 @@ type Walker struct {
 	// Limits records where the walk stopped at a limit. It may be nil.
 	Limits *limit.Log
 
-	rule Rule
-	opts Options
+	rule  Rule
+	opts  Options
+	cache *codeCache
 
+	progress
+	ambient
+	scratch
+	output
+}
+
+// progress is what a walker has learned of the code, and what that has cost.
+type progress struct {
+	records   map[*ir.Func]*funcRecord
+	lastBody  bodyID // the highest in records
 	summaries summaryTable
 	budget    budget
-	stack     stack[value]
-	lists     stack[*State]
-	pool      *statePool // that of the current workspace
-	// used, keys, event, callee and aging are scratch space for block, mergeWith, emit, evalReturns and withAge.
-	used   []*State
-	keys   []digest
-	event  Path
-	callee activation
-	aging  ageQuery
-	// workspaces is indexed by the depth of the call.
-	workspaces []*workspace
-	records    map[*ir.Func]*funcRecord
-	lastBody   bodyID // the highest in records
+	// derivedResults caches the results of returnsInputs.
+	derivedResults map[*ir.Value]bool
+}
+
+// ambient holds the facts that a callee takes from the calls in progress, and not from its
+// arguments or entry state. They are part of the key of its summary.
+type ambient struct {
 	// watching reports whether a walk of Options.Watch is in progress.
 	watching bool
 	// seesAllTxs reports whether the path started where no transaction can be open, and has seen
 	// every Begin since. Only the walk of [Transactions] sets it.
 	seesAllTxs bool
-	// recorder is nil in other walks.
-	recorder *recorder
-	// derivedResults caches the results of returnsInputs.
-	derivedResults map[*ir.Value]bool
+}
+
+// scratch is memory that is reused to save allocations. No result depends on what it holds.
+type scratch struct {
+	workspaces []*workspace // by the depth of the call
+	pool       *statePool   // that of the current workspace
+	stack      stack[value]
+	lists      stack[*State]
+
+	used   []*State   // for block
+	keys   []digest   // for mergeWith
+	event  Path       // for emit
+	callee activation // for evalReturns
+	aging  ageQuery   // for withAge
 	// latestValues holds the latest result of valueOf for each expression.
 	latestValues map[*ir.Value]value
-	cache        *codeCache
+}
 
+// output collects what the walks have found.
+type output struct {
 	candidates  candidateSet
 	reported    map[eachKey]*big.Int // the sites that reportEach has paired
-	siteNumbers map[*ir.Node]int
-	roots       map[string][]ending // of each function walked as a root
+	siteNumbers map[*ir.Node]int     // their indexes in those sets
+	roots       map[string][]ending  // of each function walked as a root
 	observed    observationSet
-	trace       *Trace // nil unless recording
+	trace       *Trace    // nil unless recording
+	recorder    *recorder // nil except in the walk of [Transactions]
 }
 
 // NewWalker returns a walker that runs r over p.
 func NewWalker(p *model.Program, r Rule) *Walker {
 	opts := r.Options()
 	return &Walker{
-		Prog:           p,
-		rule:           r,
-		opts:           opts,
-		cache:          model.Shared[codeCache](p),
-		candidates:     candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
-		reported:       map[eachKey]*big.Int{},
-		siteNumbers:    map[*ir.Node]int{},
-		records:        map[*ir.Func]*funcRecord{},
-		derivedResults: map[*ir.Value]bool{},
-		latestValues:   map[*ir.Value]value{},
-		roots:          map[string][]ending{},
+		Prog:     p,
+		rule:     r,
+		opts:     opts,
+		cache:    model.Shared[codeCache](p),
+		progress: progress{records: map[*ir.Func]*funcRecord{}, derivedResults: map[*ir.Value]bool{}},
+		scratch:  scratch{latestValues: map[*ir.Value]value{}},
+		output: output{
+			candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+			reported:    map[eachKey]*big.Int{},
+			siteNumbers: map[*ir.Node]int{},
+			roots:       map[string][]ending{},
+		},
 	}
 }
 
@@ -132,6 +151,14 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 	if w.opts.Control {
 		w.emit(&activation{f: f, root: true}, s, entry, Event{Kind: Entered})
 	}
+	params, record := w.rootParams(f, s), w.recordOf(f)
+	r := w.walk(&walkRequest{callee: target{f: f}, record: record, entry: s, params: params, free: free, root: true, tree: record.tree})
+	w.roots[f.Symbol] = r.endings
+	w.observed.addRoot(f, r)
+}
+
+// rootParams returns the values of the parameters of the root f. If one is a transaction, it opens that in s.
+func (w *Walker) rootParams(f *ir.Func, s *State) []value {
 	params := make([]value, len(f.Params))
 	outer := -1
 	for i, p := range f.Params {
@@ -145,15 +172,12 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 			} else if h.Loop != nil { // no transaction lasts as long as a consumer
 				params[i] = value{kind: pool}
 			}
-		case catalog.Tx:
+		case catalog.Tx: // all of them are taken for the same transaction
 			if outer < 0 {
 				outer = s.Txs[s.open(true)].id
 			}
 			params[i] = value{kind: txHandle, tx: outer}
 		}
 	}
-	record := w.recordOf(f)
-	r := w.walk(target{f: f}, record, s, params, free, true, false, record.tree)
-	w.roots[f.Symbol] = r.endings
-	w.observed.addRoot(f, r)
+	return params
 }
