@@ -163,9 +163,6 @@ type CallTest struct {
 	Kind TestKind
 	// OnTrue reports whether the tested property holds on the true branch.
 	OnTrue bool
-	// OnZero is the side that 0 takes if a TestsState compares the result with an integer constant.
-	// It is SideEither for a test such as n < 0 or n > 1, which does not ask whether there are rows.
-	OnZero Side
 }
 
 // Side identifies a successor of a conditional branch.

@@ -7,15 +7,15 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // cacheDir returns the cache directory for a value of -cache, or "" for no cache.
 func (e Env) cacheDir(flag string) (string, error) {
 	switch flag {
 	case "on", "":
-		return cache.Dir(runner.Getenv(e.Environ, cache.Variable), e.UserCacheDir)
+		return cache.Dir(envvar.Get(e.Environ, cache.Variable), e.UserCacheDir)
 	case "off":
 		return "", nil
 	}

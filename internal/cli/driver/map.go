@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 	"github.com/deliverylint/deliverylint/internal/flowmap/mapreport"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -40,7 +41,8 @@ func runMap(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, err
 	}
 	write := map[string]func(io.Writer, *flowmap.Map) error{
-		"text": mapreport.Text, "json": mapreport.JSON, "markdown": mapreport.Markdown, "html": mapreport.HTML,
+		"text": mapreport.Text, "markdown": mapreport.Markdown, "html": mapreport.HTML,
+		"json": func(w io.Writer, m *flowmap.Map) error { return report.WriteJSON(w, m) },
 	}[opts.format]
 	if write == nil {
 		return exitFailed, fmt.Errorf("unknown format %q (known: text, json, markdown, html)", opts.format)

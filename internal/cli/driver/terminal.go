@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // This file adapts the output to the width and the abilities of the terminal.
@@ -30,7 +30,7 @@ func (e Env) width() int { return cmp.Or(e.knownWidth(), report.DefaultWidth) }
 
 // knownWidth is like width, but returns 0 if there is no terminal and COLUMNS is not set.
 func (e Env) knownWidth() int {
-	fromEnv, _ := strconv.Atoi(runner.Getenv(e.Environ, "COLUMNS")) // 0 unless it is a number
+	fromEnv, _ := strconv.Atoi(envvar.Get(e.Environ, "COLUMNS")) // 0 unless it is a number
 	if width := cmp.Or(e.Columns, fromEnv); width != 0 {
 		return max(width, minWidth)
 	}
@@ -55,8 +55,8 @@ func (o *options) sayWithCode(w io.Writer, prose, code string) {
 // color reports whether the report is colored: on a terminal, unless NO_COLOR
 // is set or the terminal is a dumb one.
 func (e Env) color() bool {
-	return e.StdoutTerminal && runner.Getenv(e.Environ, "NO_COLOR") == "" && !e.isDumbTerminal()
+	return e.StdoutTerminal && envvar.Get(e.Environ, "NO_COLOR") == "" && !e.isDumbTerminal()
 }
 
 // isDumbTerminal reports whether TERM rules out escape sequences.
-func (e Env) isDumbTerminal() bool { return runner.Getenv(e.Environ, "TERM") == "dumb" }
+func (e Env) isDumbTerminal() bool { return envvar.Get(e.Environ, "TERM") == "dumb" }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/unitchecker"
 
+	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
@@ -69,9 +70,9 @@ func isPerPackageFlag(arg string) bool {
 // another module. A version does not show the latter: a module that is replaced by a directory
 // has one too, and the go command would reuse the empty result when that directory is vetted.
 func isIrrelevant(env Env, unit *unitchecker.Config) bool {
-	goroot := runner.Getenv(env.Environ, "GOROOT")
+	goroot := envvar.Get(env.Environ, "GOROOT")
 	isStandard := goroot != "" && relpath.Within(filepath.Join(goroot, "src"), unit.Dir)
-	isDownloaded := relpath.Within(runner.Getenv(env.Environ, "GOMODCACHE"), unit.Dir)
+	isDownloaded := relpath.Within(envvar.Get(env.Environ, "GOMODCACHE"), unit.Dir)
 	isVendored := strings.HasSuffix(filepath.ToSlash(unit.Dir), "/vendor/"+unit.ImportPath)
 	return isStandard || unit.VetxOnly && (isDownloaded || isVendored)
 }

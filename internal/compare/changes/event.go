@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"os"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/envvar"
 )
 
 // This file resolves [MergeBase] from the event that started a CI job.
@@ -27,7 +29,7 @@ type event struct {
 }
 
 func readEvent(environ []string) (event, error) {
-	env := func(name string) string { return lookup(environ, name) }
+	env := func(name string) string { return envvar.Get(environ, name) }
 	switch {
 	case env("GITHUB_EVENT_NAME") != "" && env("GITHUB_EVENT_PATH") != "":
 		return readGitHubEvent(env)
@@ -46,8 +48,8 @@ func readEvent(environ []string) (event, error) {
 // set only if HEAD is a merge with the target, as in merged results and merge trains.
 func mergeRequestBase(environ []string) string {
 	return cmp.Or(
-		lookup(environ, "CI_MERGE_REQUEST_TARGET_BRANCH_SHA"),
-		lookup(environ, "CI_MERGE_REQUEST_DIFF_BASE_SHA"))
+		envvar.Get(environ, "CI_MERGE_REQUEST_TARGET_BRANCH_SHA"),
+		envvar.Get(environ, "CI_MERGE_REQUEST_DIFF_BASE_SHA"))
 }
 
 func readGitHubEvent(env func(string) string) (event, error) {
@@ -154,7 +156,7 @@ func (g git) eventCommit(ctx context.Context, hash string) (string, error) {
 // isMergeRequestTarget reports whether commit is origin's copy of the target of a GitLab merge
 // request whose base is known. In a fork, that copy may be far behind the real target.
 func (g git) isMergeRequestTarget(ctx context.Context, commit string) bool {
-	target := lookup(g.environ, "CI_MERGE_REQUEST_TARGET_BRANCH_NAME")
+	target := envvar.Get(g.environ, "CI_MERGE_REQUEST_TARGET_BRANCH_NAME")
 	return mergeRequestBase(g.environ) != "" && commit == g.resolve(ctx, "refs/remotes/origin/"+target)
 }
 

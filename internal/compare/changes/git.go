@@ -157,13 +157,3 @@ func (g git) isShallow(ctx context.Context) bool {
 	answer, _ := g.word(ctx, "rev-parse", "--is-shallow-repository")
 	return answer == "true"
 }
-
-// lookup reads a variable of an environment; the last setting counts.
-func lookup(environ []string, name string) string {
-	for i := len(environ) - 1; i >= 0; i-- {
-		if value, ok := strings.CutPrefix(environ[i], name+"="); ok {
-			return value
-		}
-	}
-	return ""
-}

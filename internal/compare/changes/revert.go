@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 )
@@ -51,7 +52,7 @@ func (r *Revision) Ignored(ctx context.Context) ([]string, error) {
 
 // InCommitHook reports whether environ is that of a hook which git or pre-commit runs.
 func InCommitHook(environ []string) bool {
-	return lookup(environ, "GIT_INDEX_FILE") != "" || lookup(environ, "PRE_COMMIT") != ""
+	return envvar.Get(environ, "GIT_INDEX_FILE") != "" || envvar.Get(environ, "PRE_COMMIT") != ""
 }
 
 // Revert reads a revision, which is written as for [Since]. Before the first commit, HEAD has no files.

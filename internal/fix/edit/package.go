@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/front/generated"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -78,7 +79,7 @@ func (p *Package) Open(name string) (*File, error) {
 		return nil, errors.New("the file is vendored")
 	case generated.ByOtherTool(p.Files[i]):
 		return nil, errors.New("the file is generated")
-	case slices.ContainsFunc(p.Files, importsC):
+	case slices.ContainsFunc(p.Files, ssax.ImportsC):
 		return nil, errors.New("the package uses cgo")
 	}
 	f, err := p.withText(p.Files[i])
@@ -110,10 +111,6 @@ func (p *Package) forReading(syntax *ast.File) *File {
 	}
 	tokens := p.Fset.File(syntax.FileStart)
 	return &File{Package: p, Name: tokens.Name(), Syntax: syntax, tokens: tokens, Text: bytes.Repeat([]byte(" "), tokens.Size())}
-}
-
-func importsC(f *ast.File) bool {
-	return slices.ContainsFunc(f.Imports, func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"C"` })
 }
 
 // validated returns edits of f.Text as a safe fix, or nil if they change nothing, overlap,

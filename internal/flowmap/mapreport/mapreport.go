@@ -1,11 +1,9 @@
-// Package mapreport writes a delivery map as text, JSON, Markdown or HTML.
+// Package mapreport writes a delivery map as text, Markdown or HTML. Its JSON is that of [flowmap.Map].
 package mapreport
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"io"
 	"path"
 	"slices"
 	"strings"
@@ -13,14 +11,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 )
-
-// JSON writes m in the format of docs/advanced/map.md.
-func JSON(w io.Writer, m *flowmap.Map) error {
-	out := json.NewEncoder(w)
-	out.SetEscapeHTML(false)
-	out.SetIndent("", " ")
-	return out.Encode(m)
-}
 
 // questions names the elements of [flowmap.Flow.Answers].
 var questions = [...]string{"lost", "applied twice", "out of order"}

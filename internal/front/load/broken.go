@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/front/generated"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // checkBodies type-checks a package with its function bodies. If some have errors, it
@@ -72,7 +73,7 @@ func isInstantiationCycle(err error) bool {
 func (n *node) usesC(pos token.Pos) bool {
 	for _, f := range n.files {
 		if f.syntax.FileStart <= pos && pos <= f.syntax.FileEnd {
-			return importsC(f.syntax)
+			return ssax.ImportsC(f.syntax)
 		}
 	}
 	return false

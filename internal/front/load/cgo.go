@@ -4,6 +4,8 @@ import (
 	"go/ast"
 	"go/token"
 	"strconv"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // cNumericTypes maps the numeric types of C to those of Go, for 64-bit systems.
@@ -20,7 +22,7 @@ func cNumericTypes() map[string]string {
 // replaces C constants in constant declarations and array lengths by distinct literals,
 // and numeric C types in type declarations by Go types.
 func replaceCNames(f *ast.File) {
-	if !importsC(f) {
+	if !ssax.ImportsC(f) {
 		return
 	}
 	c := &cReplacer{}
@@ -82,7 +84,7 @@ func (c *cReplacer) replace(e *ast.Expr) {
 // refersToC reports whether the code of n that was kept has a name of C, whose type is unknown.
 func (n *node) refersToC() bool {
 	for _, f := range n.files {
-		if !importsC(f.syntax) {
+		if !ssax.ImportsC(f.syntax) {
 			continue
 		}
 		for x := range ast.Preorder(f.syntax) {

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/front/generated"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // file is a parsed file.
@@ -150,11 +151,7 @@ func parseAt(base int, name string, src []byte, mode parser.Mode) *file {
 }
 
 func (n *node) importsC() bool {
-	return slices.ContainsFunc(n.files, func(f *file) bool { return importsC(f.syntax) })
-}
-
-func importsC(f *ast.File) bool {
-	return slices.ContainsFunc(f.Imports, func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"C"` })
+	return slices.ContainsFunc(n.files, func(f *file) bool { return ssax.ImportsC(f.syntax) })
 }
 
 // nameOf returns the package name behind an import path, "" if unknown.

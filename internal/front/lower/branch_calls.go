@@ -39,12 +39,8 @@ func (a *callTestFinder) test(p predicate) {
 			a.trace(recv, ir.TestsState, p.onTrue)
 		}
 	}
-	first := len(a.out)
 	a.trace(p.x, p.kind, p.onTrue)
 	if p.kind == ir.TestsState {
-		if len(a.out) == first+1 {
-			a.out[first].OnZero = p.sideOfZero()
-		}
 		a.trace(p.y, p.kind, p.onTrue)
 	}
 }

@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -100,17 +99,6 @@ func (p predicate) isEquality() bool { return p.op == token.EQL || p.op == token
 // exactly one row is also a test of presence, but does not.
 func (p predicate) testsZero() bool {
 	return p.kind == ir.TestsPresence && (ssax.IsZero(p.k) || !p.isEquality())
-}
-
-// sideOfZero returns [ir.CallTest.OnZero] for the test of a state p.
-func (p predicate) sideOfZero() ir.Side {
-	switch _, isComputed := p.x.(*ssa.BinOp); {
-	case isComputed, p.k == nil, !isCount(p.x.Type()):
-		return 0
-	case p.k.Int64() <= 1: // those that separate 0 from 1 are tests of presence
-		return ir.SideEither
-	}
-	return side(constant.Compare(constant.MakeInt64(0), p.op, p.k.Value))
 }
 
 // conditionPos returns the position of cond or, if it has none, as for one of several results

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
@@ -14,7 +14,7 @@ import (
 // modules returns dir if it is inside a module, and otherwise the modules below it,
 // with errors for unreadable directories.
 func modules(dir string, environ []string) ([]string, []load.Error, error) {
-	if textfile.ModuleRoot(dir) != "" || Getenv(environ, "GO111MODULE") == "off" {
+	if textfile.ModuleRoot(dir) != "" || envvar.Get(environ, "GO111MODULE") == "off" {
 		return []string{dir}, nil, nil
 	}
 	found, errs := load.Modules(dir)
@@ -50,14 +50,4 @@ func workspaceRoot(dir string) string {
 		return r
 	}
 	return dir
-}
-
-// Getenv returns the last value of a variable in environ.
-func Getenv(environ []string, name string) string {
-	for i := len(environ) - 1; i >= 0; i-- {
-		if value, ok := strings.CutPrefix(environ[i], name+"="); ok {
-			return value
-		}
-	}
-	return ""
 }

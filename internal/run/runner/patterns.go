@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -122,7 +123,7 @@ func isWhole(dir, root string, patterns []string) bool {
 
 // workFile is the go.work file in force, "" if there is none.
 func workFile(dir string, environ []string) string {
-	switch set := Getenv(environ, "GOWORK"); set {
+	switch set := envvar.Get(environ, "GOWORK"); set {
 	case "off":
 		return ""
 	case "":
