@@ -113,14 +113,14 @@ test-race:
 	@$(call summarize,race,$(GO) test $(TEST_FLAGS) -race -gcflags='$(LINTER)=$(FAST_COMPILE)' \
 		-skip '$(MANUAL)|^TestSlow|$(NOT_RACED)' $(CONCURRENT))
 
-# Runs the tests in DIR that match the pattern RUN and not SKIP, and with LINT=1 lints that module. The test
+# Runs the tests in DIR that match the pattern RUN and not SKIP, and with WITH_LINT=1 lints that module. The test
 # cache is off, because it does not see the files of the main module that the tests build.
-unexport NAME DIR RUN SKIP LINT
-test-module: build $(if $(LINT),staticcheck)
+unexport NAME DIR RUN SKIP WITH_LINT
+test-module: build $(if $(WITH_LINT),staticcheck)
 	@status=0; \
 	$(call summarize,$(NAME),$(GO) -C $(DIR) test $(TEST_FLAGS) -count=1 \
 		-run '$(value RUN)' -skip '$(MANUAL)$(if $(value SKIP),|$(value SKIP))' ./...) || status=1; \
-	$(if $(LINT),GO=$(GO) .ci/lint $(DIR) || status=1;) \
+	$(if $(WITH_LINT),GO=$(GO) .ci/lint $(DIR) || status=1;) \
 	exit $$status
 
 # These two each compile the linter again, so only make release runs them.

@@ -131,7 +131,7 @@ func TestEachModuleHasASuite(t *testing.T) {
 	}
 	var linted []string
 	for line := range strings.Lines(string(text)) {
-		if words := strings.Fields(line); slices.Contains(words, "LINT=1") && words[0] == "module" {
+		if words := strings.Fields(line); slices.Contains(words, "WITH_LINT=1") && words[0] == "module" {
 			linted = append(linted, words[3])
 		}
 	}
