@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"log"
@@ -57,18 +58,34 @@ func useNewest(dir string) error {
 		return err
 	}
 	slices.Sort(modules)
-	updates, err := goWords([]string{"list", "-m", "-u", "-f", "{{with .Update}}{{.Path}}@{{.Version}}{{end}}"}, slices.Compact(modules))
+	return requireNewest(slices.Compact(modules))
+}
+
+// requireNewest updates the requirements of modules. It names those whose versions
+// the proxy does not list, which stay as they are.
+func requireNewest(modules []string) error {
+	const format = "{{if .Update}}{{.Path}}@{{.Update.Version}}{{else if .Error}}{{.Path}}{{end}}"
+	words, err := goWords([]string{"list", "-m", "-u", "-e", "-f", format}, modules)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%d libraries have a newer version than go.mod. After a failure, go get it and mend the catalog.\n", len(updates))
-	for _, update := range updates {
-		fmt.Println("\t" + update)
-		if _, err := goWords([]string{"mod", "edit"}, []string{"-require=" + update}); err != nil {
-			return err
+	var flags, unlisted []string
+	for _, word := range words {
+		if strings.Contains(word, "@") {
+			fmt.Println("newer than in go.mod:", word)
+			flags = append(flags, "-require="+word)
+		} else {
+			fmt.Println("not checked, since its versions cannot be listed:", word)
+			unlisted = append(unlisted, word)
 		}
 	}
-	return nil
+	if len(unlisted) == len(modules) {
+		return errors.New("the versions of no library can be listed")
+	}
+	fmt.Printf("Of %d libraries, %d are updated and %d not checked. After a failure, go get the version and mend the catalog.\n",
+		len(modules), len(flags), len(unlisted))
+	_, err = goWords([]string{"mod", "edit", "-fmt"}, flags)
+	return err
 }
 
 // goWords runs the go command, and returns the words of its output.
