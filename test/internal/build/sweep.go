@@ -39,7 +39,8 @@ var internalError = regexp.MustCompile(`.*(internal error (in|while) |runtime er
 
 // Sweep runs each command on a copy of m that has one uncommitted change, and looks for faults
 // of deliverylint itself. Findings, and packages that do not load, are no such faults.
-func (b *Build) Sweep(m Module) ([]SweptRun, error) {
+// Each command gets the flags too.
+func (b *Build) Sweep(m Module, flags ...string) ([]SweptRun, error) {
 	dir, err := os.MkdirTemp("", "deliverylint-sweep-")
 	if err != nil {
 		return nil, err
@@ -54,7 +55,7 @@ func (b *Build) Sweep(m Module) ([]SweptRun, error) {
 	}
 	var runs []SweptRun
 	for _, command := range sweptCommands {
-		run, err := b.sweepOne(copied, command, filepath.Join(dir, "cache"))
+		run, err := b.sweepOne(copied, command, flags, filepath.Join(dir, "cache"))
 		if err != nil {
 			return runs, err
 		}
@@ -63,9 +64,9 @@ func (b *Build) Sweep(m Module) ([]SweptRun, error) {
 	return runs, nil
 }
 
-func (b *Build) sweepOne(m Module, command, cache string) (SweptRun, error) {
+func (b *Build) sweepOne(m Module, command string, flags []string, cache string) (SweptRun, error) {
 	var stderr strings.Builder
-	cmd := m.Command(slices.Concat([]string{b.binary}, strings.Fields(command), []string{"-timeout", "20m", "./..."})...)
+	cmd := m.Command(slices.Concat([]string{b.binary}, strings.Fields(command), flags, []string{"./..."})...)
 	cmd.Env = append(cmd.Env, "DELIVERYLINT_CACHE="+cache)
 	cmd.Stderr = &stderr // standard output quotes the module's source, which may speak of errors too
 	if err := cmd.Run(); cmd.ProcessState == nil {

@@ -17,7 +17,7 @@ func sweep(w io.Writer, spec string, modules []build.Module) error {
 	var errs []error
 	total, faulty := 0, 0
 	for _, m := range modules {
-		runs, err := b.Sweep(m)
+		runs, err := b.Sweep(m, "-timeout", "10m")
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", m.Name(), err))
 		}
