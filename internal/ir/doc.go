@@ -29,7 +29,8 @@
 // "field ID of parameter 1", and the return passes on the Key of the call.
 //
 // Memory that outlives a call is named by a location key. There is one key per
-// global, and one per struct field for all values of the struct type.
+// global, and one per struct field for all values of the struct type. Each instance of a
+// generic type counts as a type of its own.
 //
 // # Soundness
 //

@@ -40,7 +40,7 @@ type Value struct {
 	Index, Result int
 	// Name is a field, global, function or constant, or the key of a value in a context if that is known.
 	Name string
-	// Owner is the qualified name of the struct type of a ValueField or ValueStruct.
+	// Owner is the qualified name of the struct type of a ValueField or ValueStruct, with any type arguments.
 	Owner string
 	// Names are the fields of a struct, in the order of Of.
 	Names []string

@@ -108,7 +108,7 @@ func usesOf(decls Declarations, prog *model.Program) map[string]use {
 		u.delivered = u.delivered || prog.Handlers.Reaches(f.Symbol)
 		uses[method] = u
 
-		field, e := n.Args[0].FieldKey(), summary.EffectByName(n)
+		field, e := ir.WithoutTypeArgs(n.Args[0].FieldKey()), summary.EffectByName(n)
 		if n.Entry != nil || field == "" || e == nil || ir.KindOf(e) != ir.Publishes {
 			continue
 		}

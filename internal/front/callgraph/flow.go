@@ -152,7 +152,7 @@ func (s *flowSearch) visit(v ssa.Value) {
 	case *ssa.FieldAddr, *ssa.Global:
 		s.location(ssax.LocationKey(v))
 	case *ssa.Field:
-		s.location(ssax.QualifiedName(v.X.Type()) + "." + ssax.FieldName(v.X.Type(), v.Field))
+		s.location(ssax.InstanceName(v.X.Type()) + "." + ssax.FieldName(v.X.Type(), v.Field))
 	case *ssa.Parameter:
 		// Methods and function values have callers that are not recorded.
 		fn := v.Parent()

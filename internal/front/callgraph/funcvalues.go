@@ -61,12 +61,27 @@ func (l *Linker) bindSoleAdapters() {
 // bindWrapperArgs records the functions that are passed to function values:
 //
 //	for _, wrap := range middleware { handle = wrap(handle) }
+//
+// An argument may be the callee of another such call, as bus.On is in install(db)(bus.On), so the
+// search repeats until it finds no new pair of a call and a callee.
 func (l *Linker) bindWrapperArgs() {
-	for _, c := range l.wrapperCalls {
-		for _, fn := range l.flow.search(allEdges).callees(c) {
-			for i, arg := range c.Args {
-				if holdsMessageFunc(arg.Type()) && len(fn.Params) == len(c.Args) {
-					l.flow.merge(ir.ParamKey(ssax.FuncSymbol(fn), i), arg)
+	type edge struct {
+		call   *ssa.CallCommon
+		callee *ssa.Function
+	}
+	bound := map[edge]bool{}
+	for changed := true; changed; {
+		changed = false
+		for _, c := range l.wrapperCalls {
+			for _, fn := range l.flow.search(allEdges).callees(c) {
+				if bound[edge{c, fn}] || len(fn.Params) != len(c.Args) {
+					continue
+				}
+				bound[edge{c, fn}], changed = true, true
+				for i, arg := range c.Args {
+					if holdsMessageFunc(arg.Type()) {
+						l.flow.merge(ir.ParamKey(ssax.FuncSymbol(fn), i), arg)
+					}
 				}
 			}
 		}

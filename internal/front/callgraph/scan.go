@@ -38,7 +38,7 @@ func (l *Linker) Scan(fn *ssa.Function) {
 			operands = operands[1:]
 			l.scanSetter(i.Addr)
 			if isCallable(i.Val.Type()) {
-				l.flow.assign(ssax.LocationKey(i.Addr), i.Val)
+				l.scanStore(i)
 			}
 		case *ssa.MapUpdate:
 			l.scanInsertion(i.Map, i.Value)
@@ -234,3 +234,13 @@ func (l *Linker) scanCall(c *ssa.CallCommon) {
 
 // isContainer reports whether t is a slice or map, such as a list of options.
 func isContainer(t types.Type) bool { return ssax.IsSlice(t) || ssax.IsMap(t) }
+
+// scanStore records a callable value in its field or global. If only one package is analyzed, the body
+// of an imported generic function stands for its instances, and reads the key without type arguments.
+func (l *Linker) scanStore(store *ssa.Store) {
+	key := ssax.LocationKey(store.Addr)
+	l.flow.assign(key, store.Val)
+	if generic := ir.WithoutTypeArgs(key); generic != key && !l.out.prog.Whole {
+		l.flow.assign(generic, store.Val)
+	}
+}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -99,7 +100,7 @@ func (ix *abstractIndex) isUndefined(v ssa.Value) bool {
 		return !slices.ContainsFunc(ix.supply().stored[location], func(v ssa.Value) bool { return !ix.isUnbound(v) })
 	}
 	if name, owner := ssax.LoadedField(v); owner != nil {
-		return ix.isOwn(owner.Type()) && isUnset(ssax.QualifiedName(owner.Type())+"."+name)
+		return ix.isOwn(owner.Type()) && isUnset(ssax.InstanceName(owner.Type())+"."+name)
 	}
 	if g := ssax.LoadedGlobal(v); g != nil {
 		return ix.p.out.Own[g.Pkg.Pkg.Path()] && isUnset(g.String())
@@ -212,6 +213,15 @@ func (s *supply) addType(t types.Type, methods *types.MethodSet) {
 	}
 }
 
+// recordStored adds a function to those of its location. The body of a generic function
+// reads the field of every instance, so it is also added to the key without type arguments.
+func (s *supply) recordStored(store *ssa.Store) {
+	key := ssax.LocationKey(store.Addr)
+	for _, key := range slices.Compact([]string{key, ir.WithoutTypeArgs(key)}) {
+		s.stored[key] = append(s.stored[key], store.Val)
+	}
+}
+
 func (ix *abstractIndex) findSupply() *supply {
 	s := &supply{
 		types: ssax.MethodIndex{}, generic: ssax.MethodIndex{}, bySignature: map[ssax.MethodKey][]types.Type{},
@@ -248,7 +258,7 @@ func (ix *abstractIndex) findSupply() *supply {
 			case *ssa.Store:
 				s.recordBuilt(i)
 				if ssax.IsFunc(i.Val.Type()) {
-					s.stored[ssax.LocationKey(i.Addr)] = append(s.stored[ssax.LocationKey(i.Addr)], i.Val)
+					s.recordStored(i)
 				}
 			case *ssa.Send, *ssa.Select:
 				for _, state := range ssax.ChanOps(i) {

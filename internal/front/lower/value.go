@@ -239,7 +239,7 @@ func (b *valueBuilder) field(name string, x ssa.Value) *ir.Value {
 	if i := slices.Index(base.Names, name); i >= 0 && !mayReplaceHandle(x, base, i) {
 		return base.Of[i]
 	}
-	return &ir.Value{Kind: ir.ValueField, Name: name, Owner: ssax.QualifiedName(x.Type()), Of: []*ir.Value{base}}
+	return &ir.Value{Kind: ir.ValueField, Name: name, Owner: ssax.InstanceName(x.Type()), Of: []*ir.Value{base}}
 }
 
 // choice returns a value that may be any of vs.
@@ -328,7 +328,7 @@ func parentContext(v ssa.Value) ssa.Value {
 
 // structValue describes the struct a by the values stored in its fields.
 func (b *valueBuilder) structValue(a *ssa.Alloc) *ir.Value {
-	out := &ir.Value{Kind: ir.ValueStruct, Owner: ssax.QualifiedName(a.Type())}
+	out := &ir.Value{Kind: ir.ValueStruct, Owner: ssax.InstanceName(a.Type())}
 	for _, f := range b.fieldStores[a] {
 		out.Names = append(out.Names, f.name)
 		out.Of = append(out.Of, b.of(f.value))

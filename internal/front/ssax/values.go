@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -30,6 +31,23 @@ func QualifiedName(t types.Type) string {
 		return n.Obj().Pkg().Path() + "." + n.Obj().Name()
 	}
 	return ""
+}
+
+// InstanceName is like [QualifiedName], but adds the type arguments of an instance, as in p.Step[int].
+// Within a generic function, where they are type parameters, it adds none.
+func InstanceName(t types.Type) string {
+	name, n := QualifiedName(t), NamedOf(t)
+	if name == "" || n.TypeArgs() == nil {
+		return name
+	}
+	var args []string
+	for arg := range n.TypeArgs().Types() {
+		if _, isParam := arg.(*types.TypeParam); isParam {
+			return name
+		}
+		args = append(args, types.TypeString(types.Unalias(arg), nil))
+	}
+	return name + "[" + strings.Join(args, ",") + "]"
 }
 
 // FieldName returns the name of a field of the struct that t is or points to, or
@@ -162,11 +180,11 @@ func StoredValues(addr ssa.Value) []ssa.Value {
 }
 
 // LocationKey returns the key of the field or global at addr, or "". A field has
-// one key for all values of its struct type.
+// one key for all values of its struct type. Each instance of a generic type has its own.
 func LocationKey(addr ssa.Value) string {
 	switch a := addr.(type) {
 	case *ssa.FieldAddr:
-		return QualifiedName(a.X.Type()) + "." + FieldName(a.X.Type(), a.Field)
+		return InstanceName(a.X.Type()) + "." + FieldName(a.X.Type(), a.Field)
 	case *ssa.Global:
 		return a.String()
 	}

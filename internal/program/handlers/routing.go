@@ -67,7 +67,7 @@ func (r *router) label(name string, targets ...string) {
 		}
 		r.labels[target] = append(r.labels[target], name)
 		if f := r.prog.Funcs[target]; f != nil && len(f.Returns) > 0 && f.Returns[0] != nil && f.ErrResult != 0 {
-			r.label(name, f.Returns[0].Owner, f.Package+"."+f.Returns[0].Type)
+			r.label(name, ir.WithoutTypeArgs(f.Returns[0].Owner), f.Package+"."+f.Returns[0].Type)
 		}
 	}
 }

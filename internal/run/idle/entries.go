@@ -261,7 +261,7 @@ func usedFunctions(prog *engine.Result) map[catalog.Symbol]bool {
 				used[n.Entry.Symbol] = true
 			}
 			if n.Recv && len(n.Args) > 0 { // a declaration on a field of interface type
-				names[n.Args[0].FieldKey()] = true
+				names[ir.WithoutTypeArgs(n.Args[0].FieldKey())] = true
 			}
 		}
 	}
@@ -314,7 +314,7 @@ func (c *entryChecker) table(entry catalog.Table) string {
 func (c *entryChecker) message(qualified string) string {
 	name := qualified[strings.LastIndexByte(qualified, '.')+1:]
 	hasType := func(v *ir.Value) bool {
-		return v.Contains(func(part *ir.Value) bool { return part.Type == name || part.Owner == qualified })
+		return v.Contains(func(part *ir.Value) bool { return part.Type == name || ir.WithoutTypeArgs(part.Owner) == qualified })
 	}
 	for f := range c.Program.IR.All() {
 		if !c.Program.Handlers.Reaches(f.Symbol) {

@@ -54,7 +54,7 @@ func Matches(p *engine.Result, fact catalog.Fact) (list []token.Position) {
 
 // calleeNames returns the names of the function, method or field that n calls, and of its possible callees.
 func calleeNames(p *engine.Result, f *ir.Func, n *ir.Node) []string {
-	return append([]string{n.Static, "(" + n.Iface + ")." + n.Method, n.Dynamic.FieldKey()}, p.Calls.PossibleCallees(f, n)...)
+	return append([]string{n.Static, "(" + n.Iface + ")." + n.Method, ir.WithoutTypeArgs(n.Dynamic.FieldKey())}, p.Calls.PossibleCallees(f, n)...)
 }
 
 // settingsSymbol returns the declaration that has the given name in the IR, or the zero Symbol.
