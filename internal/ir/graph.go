@@ -99,8 +99,8 @@ type Func struct {
 	// ORMHook reports whether an ORM calls the method inside the transaction of a
 	// write.
 	ORMHook bool
-	// Sibling reports whether the function is in another module of the project, for which no
-	// findings are reported.
+	// Sibling reports whether the function is in another module of the project. Its writes
+	// are reported at the call that enters that module.
 	Sibling bool
 	// Message is the index of the first parameter that is a delivered message, or -1.
 	// MessageBroker names the broker if the type identifies one.

@@ -31,6 +31,9 @@ type Program struct {
 	Targets map[string]bool
 	// Own is the set of packages in the module under analysis.
 	Own map[string]bool
+	// Shared holds those of Own that are in a shared module of its repository. Other services
+	// use them too, so only what this one can run concerns it.
+	Shared map[string]bool
 	// ImportsPostgres and ImportsOtherSQL report for which servers those packages import a driver.
 	ImportsPostgres, ImportsOtherSQL bool
 	// FoundRows is the set of packages with a string that turns on [catalog.FoundRowsOption].
@@ -78,6 +81,7 @@ func NewProgram() *Program {
 		Funcs:     map[string]*Func{},
 		Targets:   map[string]bool{},
 		Own:       map[string]bool{},
+		Shared:    map[string]bool{},
 		FoundRows: map[string]bool{},
 		Broken:    map[string]bool{},
 		Generated: map[string]bool{},

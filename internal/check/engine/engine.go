@@ -45,8 +45,8 @@ func Units(res *load.Result, withTests bool) (units []*Unit) {
 			continue
 		}
 		units = append(units, &Unit{
-			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Sibling: p.Sibling,
-			Generated: p.Generated, Dropped: p.Dropped, Broken: p.Broken,
+			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.IsReported(), Own: p.IsOwn(),
+			Sibling: p.Sibling, Shared: p.Shared, Generated: p.Generated, Dropped: p.Dropped, Broken: p.Broken,
 		})
 	}
 	return units

@@ -52,7 +52,7 @@ func (f *finder) ownFuncs() iter.Seq[*ir.Func] {
 func (f *finder) isReported(fn *ir.Func) bool {
 	hasDoubles := heuristic.TestDoublePackage.Matches(fn.Package) && !f.prog.Calls.IsLinked(fn.Package)
 	isForTests := hasDoubles || heuristic.TestSupportFile.Matches(fn.Pos.File)
-	return f.prog.IR.Targets[fn.Package] && !fn.Synthetic && !f.prog.IR.Generated[fn.Pos.File] && !isForTests
+	return f.prog.IsTarget(fn) && !fn.Synthetic && !f.prog.IR.Generated[fn.Pos.File] && !isForTests
 }
 
 // addDeadHandlers adds a gap for the handlers that write, but that no program starts.

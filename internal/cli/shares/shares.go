@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"go/token"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -54,6 +55,9 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 		m.Packages[p.Dir] = p
 	}
 	for _, f := range res.Findings {
+		if _, isShown := m.Packages[filepath.Dir(f.Pos.Filename)]; !isShown && f.ServiceCall.IsValid() {
+			f = atServiceCall(cfg, f)
+		}
 		file := f.Pos.Filename
 		m.Findings[file] = append(m.Findings[file], finding.Finding{
 			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow,
@@ -65,6 +69,14 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 	}
 	m.Problems, m.Notice, m.Warnings = res.Problems, notice(cfg, res.Problems), res.Warnings
 	return m, nil
+}
+
+// atServiceCall moves a finding in a shared module to the call that leads there, since a driver
+// reports only on its own packages.
+func atServiceCall(cfg runner.Config, f finding.Finding) finding.Finding {
+	f.Message = fmt.Sprintf("at %s:%d, %s", cfg.RepoPaths().Show(f.Pos.Filename), f.Pos.Line, f.Message)
+	f.Pos, f.End, f.Fixes = f.ServiceCall, token.Position{}, nil
+	return f
 }
 
 // FoldHelpers reports each faulty helper once, as the command does. Unless the driver is known to show

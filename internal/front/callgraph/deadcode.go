@@ -63,9 +63,9 @@ func (g *Graph) isBelow(least usage, f *ir.Func, found bool) bool {
 }
 
 // isLibraryPackage reports whether other modules may import pkg and no binary of
-// this module does.
+// this module does. A shared package is analyzed only for the module that imports it.
 func (g *Graph) isLibraryPackage(pkg string) bool {
-	return g.binaries[pkg].IsEmpty() && !strings.Contains(pkg+"/", "/internal/")
+	return g.binaries[pkg].IsEmpty() && !strings.Contains(pkg+"/", "/internal/") && !g.prog.Shared[pkg]
 }
 
 // IsLinked reports whether a binary of the module contains pkg.

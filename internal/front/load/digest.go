@@ -20,7 +20,7 @@ func (g Graph) Digest() string {
 	goMods := map[string]bool{}
 	for _, n := range l.nodes {
 		p := n.meta
-		fmt.Fprintf(h, "package %q %q %v %v %q\n", p.ID, p.Name, n.main, n.target, p.Errors)
+		fmt.Fprintf(h, "package %q %q %v %v %v %q\n", p.ID, p.Name, n.main, n.target, n.shared, p.Errors)
 		for _, path := range slices.Sorted(maps.Keys(p.Imports)) {
 			fmt.Fprintln(h, "import", path, p.Imports[path].ID)
 		}

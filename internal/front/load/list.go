@@ -53,6 +53,7 @@ type node struct {
 	std     bool     // part of the standard library
 	main    bool     // part of the main module or workspace
 	target  bool     // named by the patterns
+	shared  bool     // see Package.Shared
 	bodies  bool     // read with function bodies
 
 	base   int // where the positions of its files begin
@@ -215,9 +216,10 @@ func (l *loader) addNodes(roots []*packages.Package) {
 		}
 	}
 	sort.Slice(l.nodes, func(i, j int) bool { return l.nodes[i].meta.ID < l.nodes[j].meta.ID })
+	l.markShared()
 	for _, n := range l.nodes {
 		// A package rebuilt for another package's test has no code of its own.
-		n.bodies = n.target || n.main && n.meta.ForTest == ""
+		n.bodies = n.target || (n.main || n.shared) && n.meta.ForTest == ""
 		n.imports = make(map[string]*node, len(n.meta.Imports))
 		for path, p := range n.meta.Imports {
 			n.imports[path] = l.byID[p.ID]

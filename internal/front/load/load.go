@@ -40,6 +40,9 @@ type Config struct {
 	// Candidate is a cheap filter that needs no source. If it is not nil, Bodies
 	// is called only for the packages that it accepts.
 	Candidate func(importPath string, imports []string) bool
+	// Shares reports whether a package of a module that the directory dir replaces is the project's
+	// own code, rather than a copy of a library; see [Package.Shared]. If nil, none is.
+	Shares func(dir, importPath string) bool
 	// Cache, if not nil, holds the summaries of dependencies. BodiesKey must differ
 	// between runs whose Bodies functions do.
 	Cache     *cache.Cache
@@ -83,6 +86,11 @@ type Package struct {
 	// Sibling reports whether the package is in a module without targets that belongs to the same
 	// project: one of the workspace, a local replacement, or one with the same owner.
 	Sibling bool
+	// Shared reports whether the package is a Sibling whose source is in the project: its module is in
+	// the workspace, or [Config.Shares] accepts it. It is analyzed as part of the services that import it.
+	Shared bool
+	// Included reports whether the package is Shared, and the patterns name the whole of a module that imports it.
+	Included bool
 	// Broken holds the functions that have type errors, refer to ill-typed code, or
 	// use C. Their bodies are nil, so that the rest is well-typed.
 	Broken map[*ast.FuncDecl]bool
@@ -91,6 +99,12 @@ type Package struct {
 	// Generated holds the names of the files that have the header of generated code.
 	Generated map[string]bool
 }
+
+// IsOwn reports whether p is the user's code rather than a library.
+func (p *Package) IsOwn() bool { return p.Main || p.Shared }
+
+// IsReported reports whether the findings in p are wanted.
+func (p *Package) IsReported() bool { return p.Target || p.Included }
 
 // Error is something that could not be loaded or type-checked.
 type Error struct {

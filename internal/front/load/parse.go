@@ -91,7 +91,7 @@ func (n *node) addFile(name string, src []byte, mode parser.Mode) {
 
 // mayHaveBodies reports whether a dependency's bodies have to be parsed.
 func (l *loader) mayHaveBodies(n *node) bool {
-	if l.cfg.Bodies == nil || n.std || n.main {
+	if l.cfg.Bodies == nil || n.std || n.main || n.shared {
 		return false
 	}
 	return l.cfg.Candidate == nil || l.cfg.Candidate(n.meta.PkgPath, n.metaImports())

@@ -22,13 +22,15 @@ func (l *loader) result() *Result {
 	res.GoVersion = l.env.GOVERSION
 	res.Types = map[string]*types.Package{}
 	res.Partial = map[string]bool{}
-	targeted := l.targetedModules()
+	targeted, concerned := l.targetedModules(), l.reportedPackages()
+	namesModules := l.namesWholeModules(targeted)
 	for _, n := range l.needed {
 		if n.types == nil {
 			continue
 		}
 		if n.pkg != nil {
-			n.pkg.Sibling = l.isSibling(n, targeted)
+			n.pkg.Sibling, n.pkg.Shared = l.isSibling(n, targeted), n.shared
+			n.pkg.Included = n.shared && namesModules && concerned[n]
 			res.Packages = append(res.Packages, n.pkg)
 		}
 		switch {
@@ -51,9 +53,8 @@ func (l *loader) result() *Result {
 			res.UnreadLocal = append(res.UnreadLocal, n.sources...)
 		}
 	}
-	concerned := l.reportedPackages()
 	for _, n := range l.nodes {
-		if concerned[n] && (n.main || n.target) {
+		if concerned[n] && (n.main || n.target || n.shared) {
 			res.Errors = append(res.Errors, n.allErrors(l.cfg.Dir)...)
 		}
 	}

@@ -1,6 +1,41 @@
 package load
 
-import "strings"
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+)
+
+// markShared finds the packages of the project's shared modules.
+func (l *loader) markShared() {
+	targeted, libraries := l.targetedModules(), map[string]bool{}
+	for _, n := range l.nodes {
+		if n.isReplacedLocally() && !l.isSharedReplacement(n) {
+			libraries[n.meta.Module.Path] = true // one package of a library speaks for its module
+		}
+	}
+	for _, n := range l.nodes {
+		if m := n.meta.Module; m != nil && !targeted[m.Path] {
+			n.shared = n.main || n.isReplacedLocally() && !libraries[m.Path]
+		}
+	}
+}
+
+// isSharedReplacement reports whether n is read from the directory that replaces its module, and not from
+// a vendored copy, and [Config.Shares] accepts it.
+func (l *loader) isSharedReplacement(n *node) bool {
+	dir := n.meta.Module.Replace.Dir
+	return dir != "" && relpath.Within(dir, n.meta.Dir) && l.cfg.Shares != nil && l.cfg.Shares(dir, n.meta.PkgPath)
+}
+
+// namesWholeModules reports whether every package of the targeted modules is a target.
+func (l *loader) namesWholeModules(targeted map[string]bool) bool {
+	return !slices.ContainsFunc(l.nodes, func(n *node) bool {
+		m := n.meta.Module
+		return m != nil && targeted[m.Path] && !n.target && n.meta.ForTest == ""
+	})
+}
 
 // markSiblingBodies requests bodies for the packages that import, or are imported by, a broker
 // wrapper in a dependency of the same owner. They hold its interfaces and middleware.

@@ -34,8 +34,9 @@ type Unit struct {
 	// Target reports whether findings are reported for the package. Own reports whether
 	// it belongs to the module being analyzed.
 	Target, Own bool
-	// Sibling reports whether it is in a module of the same project that has no target.
-	Sibling bool
+	// Sibling reports whether it is in a module of the same project that the patterns do not name.
+	// Shared reports whether such a module is read as part of the one being analyzed.
+	Sibling, Shared bool
 	// Generated is the set of generated files.
 	Generated map[string]bool
 	// Dropped is the set of identifiers used by code that the loader had to discard.
@@ -161,6 +162,9 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		if u.Target || u.Own {
 			p.out.Own[u.Path] = true
 			p.recordDrivers(u.Types)
+		}
+		if u.Shared {
+			p.out.Shared[u.Path] = true
 		}
 		p.siblings[u.Path] = u.Sibling
 		maps.Copy(p.out.Generated, u.Generated)

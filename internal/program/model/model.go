@@ -60,3 +60,9 @@ func Shared[T any](p *Program) *T {
 	}
 	return value.(*T)
 }
+
+// IsTarget reports whether results in f are wanted. In a shared module, they are only if this
+// service can run f.
+func (p *Program) IsTarget(f *ir.Func) bool {
+	return p.IR.Targets[f.Package] && !(p.IR.Shared[f.Package] && p.Handlers.IsDeadCode(f))
+}

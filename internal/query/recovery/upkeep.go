@@ -39,7 +39,7 @@ func (ix *Index) Pruning(m Mailbox) verdict.Reason {
 // It returns no reason if nothing in the repository reads them.
 func (ix *Index) Draining(m Mailbox) verdict.Reason {
 	return verdict.FirstCase(mailbox{ix, m},
-		relaysOnce, liveRelay, declaredRole, partialProgram, unrecognizedUse, otherProgram, readInOtherFile)
+		relaysOnce, liveRelay, declaredRole, partialProgram, sharedRelay, unrecognizedUse, otherProgram, readInOtherFile)
 }
 
 // deletedByProgram applies if reachable code deletes old rows:
@@ -117,6 +117,22 @@ func relaysOnce(m mailbox) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.RelayUnresolved.With("nothing was found that runs the relay again and again").At(started[0].Func.Pos.Start())
+}
+
+// sharedRelay applies if the relay is in a shared module, and another service of the repository imports
+// its package. That service may be the one that starts it.
+func sharedRelay(m mailbox) verdict.Reason {
+	for _, r := range m.box.Relays {
+		if !m.prog.IR.Shared[r.Func.Package] {
+			continue
+		}
+		quoted := strconv.Quote(strings.ToLower(r.Func.Package))
+		imports := func(f store.File) bool { return f.IsGo() && !f.Analyzed && strings.Contains(f.Text, quoted) }
+		if why := mentionedIn(m.prog.Store.Repository(), imports); why.IsValid() {
+			return why
+		}
+	}
+	return verdict.Reason{}
 }
 
 // liveRelay applies if a relay is started, and may select the rows.

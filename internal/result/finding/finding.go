@@ -189,6 +189,12 @@ type Finding struct {
 	// Cause is the helper in which the fault lies, if there is one. The command reports the
 	// findings of one category and cause as one.
 	Cause Helper
+	// Services names the other modules of the repository that run the code of the finding, and ServiceCall is
+	// a call by which one of them leads there.
+	Services    []string
+	ServiceCall token.Position
+	// IsIdleComment reports whether the finding is that an ignore comment silences nothing.
+	IsIdleComment bool
 	// Repeats is the table.column that a second delivery changes again, or "".
 	Repeats string
 	// AddsRow reports whether a second delivery inserts another row.

@@ -75,10 +75,22 @@ func (ig *Ignores) Complaints(sure func(name, file string) bool) []Finding {
 			}
 		}
 		if len(idle) > 0 {
-			out = append(out, d.complaint(d.text+" silences nothing: there is no finding of "+strings.Join(idle, ", ")+" here"))
+			f := d.complaint(d.text + " silences nothing: there is no finding of " + strings.Join(idle, ", ") + " here")
+			f.IsIdleComment = true
+			out = append(out, f)
 		}
 	}
 	return out
+}
+
+// Used returns the positions of the comments that have silenced something. Call it after Filter.
+func (ig *Ignores) Used() (places []token.Position) {
+	for _, d := range ig.list {
+		if len(d.used) > 0 {
+			places = append(places, d.pos)
+		}
+	}
+	return places
 }
 
 func (d *directive) complaint(message string) Finding {

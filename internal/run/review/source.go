@@ -32,7 +32,7 @@ type sourceFile struct {
 func NewSource(res *load.Result) *Source {
 	s := &Source{res.Fset, map[string]*sourceFile{}}
 	for _, p := range res.Packages {
-		if p.Main || p.Target {
+		if p.IsOwn() || p.Target {
 			for _, f := range p.Files {
 				s.files[res.Fset.Position(f.Package).Filename] = &sourceFile{syntax: f, info: p.Info}
 			}

@@ -68,7 +68,7 @@ func (j job) affected(res *load.Result) map[string]bool {
 	var changed []string
 	isOwn, imports, importers := map[string]bool{}, map[string][]string{}, map[string][]string{}
 	for _, p := range res.Packages {
-		if !p.Main {
+		if !p.IsOwn() {
 			continue
 		}
 		affects := func(name string) bool {

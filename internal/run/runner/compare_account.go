@@ -209,7 +209,7 @@ func (a accountant) whyNotCompared(file string) string {
 	case slices.Contains(a.now.facts.BelowBroken, file):
 		return "code that compiles in neither revision may use it"
 	case slices.Contains(a.now.facts.UnreadLocal, file):
-		return "a module imports it through a replace directive, without reading its functions; use both in a go.work file"
+		return "it replaces a library, whose functions are not read"
 	case len(a.unreadSQL()) > 0 && a.mayDropKey(file):
 		return a.whyKeysUnknown()
 	case state == fullyRead && slices.ContainsFunc(a.jobs, func(j job) bool { return j.reportsOn(file) }):

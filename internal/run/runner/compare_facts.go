@@ -115,7 +115,7 @@ func fileStates(res *load.Result) map[string]fileState {
 	for _, p := range res.Packages {
 		for _, f := range p.Files {
 			state := dependency
-			if p.Target {
+			if p.IsReported() {
 				state = fullyRead
 			}
 			for decl := range p.Broken {
@@ -157,7 +157,7 @@ func filesBelowBroken(res *load.Result) (files []string) {
 	}
 	for _, p := range res.Packages {
 		for _, f := range p.Files {
-			if p.Main && len(start) > 0 {
+			if p.IsOwn() && len(start) > 0 {
 				ast.Inspect(f, index)
 			}
 		}
@@ -186,7 +186,7 @@ func functionBodies(res *load.Result) map[string][]changes.Place {
 	for _, p := range res.Packages {
 		for _, f := range p.Files {
 			for _, decl := range f.Decls {
-				if _, isFunc := decl.(*ast.FuncDecl); isFunc && p.Target {
+				if _, isFunc := decl.(*ast.FuncDecl); isFunc && p.IsReported() {
 					start, end := res.Fset.Position(decl.Pos()), res.Fset.Position(decl.End())
 					bodies[start.Filename] = append(bodies[start.Filename], changes.Place{From: start.Line, To: end.Line})
 				}

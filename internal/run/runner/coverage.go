@@ -27,6 +27,8 @@ type scope struct {
 	Modules map[string]bool
 	// Roots are the root directories of the modules of Packages.
 	Roots map[string]bool
+	// Dirs holds the root directory of each of those modules, by its path.
+	Dirs map[string]string
 	// Unmatched are the requirements that match nothing in these modules.
 	Unmatched []catalog.Requirement
 	// Idle lists the entries in SettingsFile that have no effect in these modules.
@@ -36,12 +38,12 @@ type scope struct {
 
 // newScope returns the scope of j. If affected is not nil, only those packages count.
 func newScope(j job, res *load.Result, affected map[string]bool) scope {
-	c := scope{Packages: map[string]bool{}, Modules: map[string]bool{}, Roots: map[string]bool{}}
+	c := scope{Packages: map[string]bool{}, Modules: map[string]bool{}, Roots: map[string]bool{}, Dirs: map[string]string{}}
 	for _, p := range res.Packages {
 		if !p.Target || j.files != nil || affected != nil && !affected[p.Path] {
 			continue
 		}
-		c.Packages[p.Path], c.Roots[p.ModuleDir] = true, true
+		c.Packages[p.Path], c.Roots[p.ModuleDir], c.Dirs[p.Module] = true, true, p.ModuleDir
 		if j.whole && affected == nil && p.Module != "" {
 			c.Modules[p.Module] = true
 		}
@@ -50,9 +52,23 @@ func newScope(j job, res *load.Result, affected map[string]bool) scope {
 }
 
 // Covers reports whether the run would have produced the finding of e if it still
-// existed. After any problem, that is unknown.
+// existed. After any problem, that is unknown. So it is in a shared module, unless the run has
+// read each service that uses it.
 func (res *Result) Covers(e baseline.Entry) bool {
-	return len(res.Problems) == 0 && res.reportsOn(e)
+	return len(res.Problems) == 0 && res.reportsOn(e) && res.coversUsers(res.moduleDirOf(e.Package))
+}
+
+// moduleDirOf returns the root of the innermost module of the run that may contain pkg, or "".
+func (res *Result) moduleDirOf(pkg string) (root string) {
+	longest := 0
+	for _, c := range res.covered {
+		for module, dir := range c.Dirs {
+			if len(module) > longest && strings.HasPrefix(pkg+"/", module+"/") {
+				longest, root = len(module), dir
+			}
+		}
+	}
+	return root
 }
 
 // reportsOn reports whether the run includes the rule and package of e.

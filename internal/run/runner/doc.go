@@ -15,6 +15,9 @@
 // becomes a problem in the result, and does not stop the others. What a job could not read
 // or use is reported as well (gaps.go, nested.go, unbuilt.go, warnings.go, and package idle).
 //
+// A job includes the shared modules of its repository, and the results of several jobs for such code
+// are merged (shared.go).
+//
 // [Result.Filter] then removes the findings that the caller did not ask for (filter.go,
 // baseline.go), and [Result.PlanFixes] verifies a set of fixes by analyzing the edited code.
 //

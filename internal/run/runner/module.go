@@ -20,6 +20,7 @@ func loadConfig(cfg Config, j job, s *settings.Settings) load.Config {
 	return cfg.withSiblings(load.Config{
 		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: cfg.Tags, Tests: cfg.Tests,
 		Env: j.environ(cfg), Overlay: cfg.Overlay,
+		Shares:    cfg.shares(j, s.Catalog),
 		Candidate: engine.MayNeedBodies(s.Catalog),
 		Bodies:    engine.NeedsBodies(s.Catalog),
 		BodiesKey: fmt.Sprint(s.Digest()),

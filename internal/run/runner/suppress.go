@@ -18,7 +18,7 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	ignores := finding.NewIgnores(settings.Names(analyzers.All()))
 	files := map[string]*load.Package{}
 	for _, p := range res.Packages {
-		if !p.Target {
+		if !p.IsReported() {
 			continue
 		}
 		ignores.Read(res.Fset, p.Path, p.Files)
@@ -45,8 +45,9 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	found = append(found, ignores.Complaints(func(name, file string) bool {
 		p := files[file]
 		hasNoErrors := p != nil && !broken[p.Path] && len(p.Broken) == 0
-		return complete && s.Whole(name) && hasNoErrors
+		return complete && s.Whole(name) && hasNoErrors && !p.Shared // another service may need the comment
 	})...)
+	a.usedComments = slices.DeleteFunc(ignores.Used(), func(pos token.Position) bool { return !files[pos.Filename].Shared })
 	var kept []finding.Finding
 	for _, f := range found {
 		switch {

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"iter"
@@ -35,7 +36,7 @@ func Handlers(p *engine.Result) []Handler {
 	for i, seq := range []iter.Seq2[string, handlers.Handler]{p.Handlers.AllRoots(), p.Handlers.AllDispatched(), p.Handlers.AllDelegates()} {
 		for symbol, h := range seq {
 			activity := h.Broker == "temporal" || h.Broker == "cadence" // retried, but takes no message
-			if f := p.IR.Funcs[symbol]; f != nil && !f.Synthetic && p.IR.Targets[f.Package] && !activity {
+			if f := p.IR.Funcs[symbol]; f != nil && !f.Synthetic && p.IsTarget(f) && !activity {
 				list = append(list, Handler{h, f, i > 0 && h.Receive == nil && h.Discovery != handlers.ByWebhook})
 			}
 		}
@@ -47,6 +48,7 @@ func Handlers(p *engine.Result) []Handler {
 func (o *outcome) addVerdicts(p *engine.Result, sites []verdict.Result, wanted func(pkg, file string) bool) {
 	for _, r := range sites {
 		if wanted(r.Package, r.Site.Filename) {
+			r.InShared = p.IR.Shared[r.Package]
 			o.Sites = append(o.Sites, r)
 		}
 	}
@@ -89,7 +91,9 @@ const messaging = ir.Publishes | ir.Receives | ir.WritesOutbox | ir.Notifies
 
 // finishVerdicts sorts and counts the sites of all jobs and derives the warnings.
 func (res *Result) finishVerdicts() {
-	slices.SortStableFunc(res.Sites, verdict.Compare)
+	slices.SortStableFunc(res.Sites, func(a, b verdict.Result) int {
+		return cmp.Or(verdict.Compare(a, b), cmp.Compare(precedence(b), precedence(a)))
+	})
 	res.Sites = slices.CompactFunc(res.Sites, func(a, b verdict.Result) bool { return verdict.Compare(a, b) == 0 })
 	for _, r := range res.Sites {
 		if r.Kind == verdict.Publish && r.Rule == rulename.PublishOutsideTx { // other rules have sites at the same publishes
