@@ -47,6 +47,8 @@ type Report struct {
 	Unnamed int
 	// Unreached holds the places that would be findings if a main function reached them.
 	Unreached []token.Position
+	// Unvalidated counts the writes that the optional category assignstate/unvalidated would report.
+	Unvalidated int
 	// Unbuilt lists the files that other build tags would add to the patterns.
 	Unbuilt []UnbuiltFile
 	// Patch is nil if Config.Fix is [FixNone].

@@ -103,7 +103,8 @@ func All() []Rule {
 			Name: assignstate.Name, Doc: assignstate.Doc,
 			Analyzer: assignstate.Analyzer, New: assignstate.New,
 			Run: assignstate.Run, Check: assignstate.Check, Trace: assignstate.Trace, Fix: assignstate.Fix,
-			Tier: map[string]finding.Tier{"unguarded": finding.Warning, "arrival-time": finding.Warning},
+			Tier:     map[string]finding.Tier{"unguarded": finding.Warning, "arrival-time": finding.Warning, "unvalidated": finding.Warning},
+			Optional: []string{"unvalidated"},
 		},
 		{
 			Name: earlyack.Name, Doc: earlyack.Doc,

@@ -37,6 +37,8 @@ type candidate struct {
 	fault *guard.OrderFault
 	// evidence is what has overruled an exemption of the write, or nil.
 	evidence *evidence
+	// bare is the statement if the search for its guard has found nothing, not even a doubtful one.
+	bare *store.Overwrite
 	// replaces reports whether the write is an insert that follows a delete of its key.
 	replaces bool
 	// optimistic reports whether the write has an optimistic lock.

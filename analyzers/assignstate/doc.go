@@ -51,6 +51,17 @@
 // This is reported only if other code compares the column with another time, and the broker
 // can repeat the message.
 //
+// unvalidated: a message sets a column with no guard, and only an assumption excuses it. The
+// finding names the assumption, and does not claim a bug.
+//
+//	_, err := h.db.ExecContext(ctx, `INSERT INTO sensors (id, online) VALUES ($1, $2)
+//		ON CONFLICT (id) DO UPDATE SET online = excluded.online`, e.Sensor, e.Online)
+//
+// The other categories stay silent if names suggest that the value is set once, if Kafka is assumed
+// to keep the order, if the value is mixed with other data, or if no newer value is seen. Turn this
+// one on for an audit, and with -compare for new code. A guard, a topic that is declared as ordered,
+// or an answer in "deliverylint review" silences it.
+//
 // # Correct code
 //
 // If messages have no version, allow only the legal previous states:

@@ -174,6 +174,7 @@ func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why
 		return why
 	}
 	ordering := r.guards.OrderingGuard(&s.chain, o, s.table)
+	s.noteGuard(o, ordering)
 	switch {
 	case ordering.IsSafe() && !why.IsSafe(): // a sound guard ends the doubt
 		return ordering.Reason

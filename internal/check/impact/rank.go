@@ -100,7 +100,7 @@ func (s subject) weighCategory(r *finding.Rank) {
 	switch s.Category {
 	case category.MarkBeforeEffect, category.ClaimIgnored:
 		r.Add(markedEarlyScore, "the duplicate check itself is at fault")
-	case category.ArrivalTime, category.BeforeEffect, category.GivenUp, category.OutOfOrder,
+	case category.ArrivalTime, category.Unvalidated, category.BeforeEffect, category.GivenUp, category.OutOfOrder,
 		category.RecordOutsideTx, category.VolatileStore, category.UnstableKey:
 		r.Add(weakKindScore, "this category is less often worth acting on")
 	}

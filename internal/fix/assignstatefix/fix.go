@@ -35,6 +35,9 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category == category.ArrivalTime {
 		return fix.Decline("the column holds times of arrival, beside which the events that are still waiting would look outdated", "store the event's own time from the message in a new column")
 	}
+	if f.Category == category.Unvalidated {
+		return fix.Decline("it is not known that the order of these messages matters", "if it does, declare the version or the states of the table in the settings")
+	}
 	if f.Overwrite == nil {
 		return nil
 	}

@@ -27,7 +27,7 @@ import (
 // DeliveryOrder requires, in turn:
 //
 //  1. A partitioned log, a change stream, or a declaration of order.
-//  2. A consumer whose goroutines do not share a partition (losesOrder).
+//  2. A consumer whose goroutines do not share a partition (LosesOrder).
 //  3. For a log without a declaration, publishers that set a key (publicationOrder).
 //
 // If a topic has no publisher in the analyzed code, or a key is unknown, the order is at best
@@ -52,7 +52,7 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	switch {
 	case !intent.Ordered && !isChangeStream && !fd.usesPartitionedLog(chain): // the broker keeps no order
 		return verdict.Reason{}
-	case fd.losesOrder(chain): // the consumer gives it up, whatever is declared
+	case fd.LosesOrder(chain): // the consumer gives it up, whatever is declared
 		return verdict.Reason{}
 	case intent.Ordered:
 		return verdict.DeclaredOrder.With(intent.Reason)
@@ -62,8 +62,8 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	return fd.orders.Get(handler, fd.publicationOrder)
 }
 
-// losesOrder reports whether the consumer of the chain handles messages concurrently.
-func (fd *partitionFinder) losesOrder(chain *paths.Chain) bool {
+// LosesOrder reports whether the consumer of the chain handles messages concurrently.
+func (fd *partitionFinder) LosesOrder(chain *paths.Chain) bool {
 	return crossesGoroutine(chain) || !chain.Handler.Awaited && fd.runsConcurrently(chain.Path[0].Func)
 }
 

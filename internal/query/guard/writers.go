@@ -259,7 +259,7 @@ func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home, table string, s
 // HeedsOrder reports whether OrderedByBroker would excuse set if the topics of the chain were declared ordered.
 func (fd *writeFinder) HeedsOrder(chain *paths.Chain, home, table string, set *valueflow.Assignment) bool {
 	_, isDeclared := fd.prog.Handlers.Declared(chain.Handler.Symbol)
-	return !isDeclared && !fd.partitions.losesOrder(chain) && !fd.hasUnorderedWriter(chain, home, table, set)
+	return !isDeclared && !fd.partitions.LosesOrder(chain) && !fd.hasUnorderedWriter(chain, home, table, set)
 }
 
 // hasUnorderedWriter reports whether code that the order of the chain's topic does not bind writes the column of set.

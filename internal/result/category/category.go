@@ -5,6 +5,7 @@ package category
 const (
 	Unguarded   = "unguarded"
 	ArrivalTime = "arrival-time"
+	Unvalidated = "unvalidated"
 )
 
 // The categories of checkthenact.

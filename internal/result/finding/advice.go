@@ -44,6 +44,7 @@ var repairs = map[string]string{
 	category.ClaimIgnored:     "insert the row under a unique key that a duplicate repeats, and skip the work if no row was inserted",
 
 	category.Unguarded:   "add a condition to the write: the message is newer than the row, or the row is in an expected state",
+	category.Unvalidated: "if an older message can arrive later, add a condition to the write that compares a version, a time or the state",
 	category.ArrivalTime: "store the time that the message carries",
 
 	category.DroppedError:  checkResult,

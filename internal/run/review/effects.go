@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
 
@@ -196,6 +197,9 @@ func (c *code) describe(s *verdict.Result, ops []operation) answers.Entry {
 // violation returns rule/category if the rule found a violation at s, even in a
 // category that is off, and otherwise "".
 func violation(s *verdict.Result) string {
+	if s.Category == category.Unvalidated { // it only shows the question, so the answer to that still holds
+		return ""
+	}
 	if s.Verdict == verdict.Unsafe {
 		return s.Rule + "/" + s.Category
 	}

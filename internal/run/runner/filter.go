@@ -9,9 +9,12 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
@@ -97,6 +100,9 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	filtered.Findings = append(filtered.Findings, stale...)
 	finding.Sort(filtered.Findings)
 	filtered.Unreached = filtered.unreached()
+	filtered.Unvalidated = slicex.Count(filtered.Sites, func(s verdict.Result) bool {
+		return s.Offered == category.Unvalidated && s.Verdict == verdict.Unknown && !s.Suppressed
+	})
 	if cfg.ErrorsOnly {
 		all := len(FoldHelpers(filtered.Findings))
 		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return f.Tier != finding.Error })

@@ -123,8 +123,9 @@ func (s *Settings) Rules() []analyzers.Rule {
 	for i, r := range rules {
 		skipsOptional := s.skipsOptional(r)
 		off := slices.DeleteFunc(slices.Clone(r.Optional), func(category string) bool { return s.Runs(r.Name + "/" + category) })
+		on := slices.DeleteFunc(slices.Clone(r.Optional), func(category string) bool { return slices.Contains(off, category) })
 		rules[i].Run = func(pass *check.Pass) {
-			pass.SkipOptional, pass.Off = skipsOptional, off
+			pass.SkipOptional, pass.Off, pass.On = skipsOptional, off, on
 			r.Run(pass)
 		}
 	}
