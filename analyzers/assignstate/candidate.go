@@ -23,6 +23,8 @@ type candidate struct {
 	chain paths.Chain
 	set   valueflow.Assignment
 	table string
+	// tableID identifies the table, which reports call table.
+	tableID ir.TableID
 	// effect is the statement on this chain, or nil if its text is not known.
 	effect *ir.Effect
 	// overwrite is the statement that set is part of.

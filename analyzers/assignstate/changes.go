@@ -68,7 +68,7 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 	}
 	// An upsert may only serve to make a creation idempotent. Together with a delete it
 	// maintains a replica, except over HTTP, where that is also the shape of a plain API.
-	replica := s.chain.Handler.Discovery != handlers.ByWebhook && r.guards.OtherMessageWrites(&s.chain, s.table, catalog.Delete)
+	replica := s.chain.Handler.Discovery != handlers.ByWebhook && r.guards.OtherMessageWrites(&s.chain, s.tableID, catalog.Delete)
 	if r.updatedByOtherMessage(s, set, true) {
 		return true
 	}
@@ -83,7 +83,7 @@ func isMessageVersion(set valueflow.Assignment) bool {
 // stores its own value in the column. A message of unknown frequency counts if mayRecur is set.
 func (r *rule) updatedByOtherMessage(s *candidate, set *valueflow.Assignment, mayRecur bool) bool {
 	statement := s.chain.Path[len(s.chain.Path)-1]
-	return slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.table, set), func(w guard.ColumnWrite) bool {
+	return slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.tableID, set), func(w guard.ColumnWrite) bool {
 		if w.Chain == nil || !fromMessage(&w.Set) || guard.SameDelivery(w.Chain, &s.chain) {
 			return false
 		}

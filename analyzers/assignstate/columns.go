@@ -142,7 +142,7 @@ func (r *rule) generatedValue(c *column) verdict.Reason {
 // reloadedValue recognizes a copy that takes the current value of its source instead of the one in the message.
 // It is sound because the source stays locked until the copy commits.
 func (r *rule) reloadedValue(c *column) verdict.Reason {
-	if !r.guards.CopiesLockedRow(&c.chain, c.o, c.table, c.set) {
+	if !r.guards.CopiesLockedRow(&c.chain, c.o, c.tableID, c.set) {
 		return verdict.Reason{}
 	}
 	return verdict.NoOverwrite.With("it copies a locked row")
@@ -276,7 +276,7 @@ func (r *rule) metadataColumn(c *column) verdict.Reason {
 // orderedByBroker recognizes a column that only the messages of one ordered topic set. It
 // is sound if their key identifies the row.
 func (r *rule) orderedByBroker(c *column) verdict.Reason {
-	return r.guards.OrderedByBroker(&c.chain, c.home(), c.table, c.set)
+	return r.guards.OrderedByBroker(&c.chain, c.home(), c.tableID, c.set)
 }
 
 // unresolved returns the reason for a value that the message may or may not determine.

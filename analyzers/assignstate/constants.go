@@ -27,7 +27,7 @@ func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) v
 	if len(set.Consts) != 1 {
 		return why
 	}
-	writes := r.guards.CompetingWrites(s.home(), s.table, set)
+	writes := r.guards.CompetingWrites(s.home(), s.tableID, set)
 	if s.table == "" { // only the same statement is known to have the same table
 		writes = r.writesOfStatement(s, set)
 	}
@@ -62,7 +62,7 @@ func (r *rule) isSwitched(c *column) bool {
 // writesOfStatement returns what the statement of s stores in the column of set on each chain from a handler.
 func (r *rule) writesOfStatement(s *candidate, set *valueflow.Assignment) []guard.ColumnWrite {
 	statement := s.chain.Path[len(s.chain.Path)-1]
-	return slices.DeleteFunc(slices.Clone(r.guards.CompetingWrites(s.home(), s.table, set)), func(w guard.ColumnWrite) bool {
+	return slices.DeleteFunc(slices.Clone(r.guards.CompetingWrites(s.home(), s.tableID, set)), func(w guard.ColumnWrite) bool {
 		return w.Chain == nil || w.Chain.Path[len(w.Chain.Path)-1] != statement
 	})
 }
@@ -104,7 +104,7 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 		others = r.values().Others(owner, heuristic.Unqualified(set.Name), set.Consts, r.sharesStore(s.home()))
 	}
 	variable := false // whether other code stores a value that is not a constant
-	for _, w := range r.guards.CompetingWrites(s.home(), s.table, set) {
+	for _, w := range r.guards.CompetingWrites(s.home(), s.tableID, set) {
 		others = append(others, slices.DeleteFunc(slices.Clone(w.Set.Consts), func(c string) bool { return c == value })...)
 		variable = variable || len(w.Set.Consts) == 0 && !w.Set.Unchanged
 	}
@@ -118,7 +118,7 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 		return verdict.Reason{}
 	case variable, owner == "": // no other write can be matched with an unknown table
 		return verdict.ValueUnresolved.With("other writes of " + set.Name)
-	case isNumber(value) && r.guards.IsIncremented(s.home(), s.table, set.Name):
+	case isNumber(value) && r.guards.IsIncremented(s.home(), s.tableID, set.Name):
 		return verdict.ContestedValue.With("other code adds to " + set.Name)
 	}
 	return verdict.OnlyValue.With(set.Name)
@@ -154,7 +154,7 @@ func (r *rule) isContestedState(s *candidate, set *valueflow.Assignment) bool {
 	if !mixed || set.From.Has(ir.FromRemote) || !isState(set) {
 		return false
 	}
-	return slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.table, set), func(w guard.ColumnWrite) bool {
+	return slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.tableID, set), func(w guard.ColumnWrite) bool {
 		return !w.Set.Unchanged && (w.Chain == nil || !guard.SameDelivery(w.Chain, &s.chain))
 	})
 }

@@ -47,7 +47,7 @@ func (r *rule) followsDeletion(c *column) bool {
 	if subject == "" {
 		return false
 	}
-	return slices.ContainsFunc(r.guards.MessageKeys(&c.chain, c.table), func(key string) bool {
+	return slices.ContainsFunc(r.guards.MessageKeys(&c.chain, c.tableID), func(key string) bool {
 		named, isID := strings.CutSuffix(heuristic.NormalizeColumn(key), "id")
 		return isID && strings.HasSuffix(heuristic.EntityName(cmp.Or(named, c.table)), subject) // a plain ID is that of the row
 	})

@@ -112,7 +112,7 @@ func (r *rule) isDecidedByMessage(c *column) bool {
 // followsOwnStep reports whether the delivery has stored a constant in c before. A guard
 // belongs on that first step.
 func (r *rule) followsOwnStep(c *column) bool {
-	return slices.ContainsFunc(r.guards.CompetingWrites(c.home(), c.table, c.set), func(w guard.ColumnWrite) bool {
+	return slices.ContainsFunc(r.guards.CompetingWrites(c.home(), c.tableID, c.set), func(w guard.ColumnWrite) bool {
 		return w.Chain != nil && len(w.Set.Consts) > 0 && r.guards.RunsBefore(w.Chain, &c.chain)
 	})
 }
@@ -124,7 +124,7 @@ func (r *rule) rivals(c *column) []guard.ColumnWrite {
 	}
 	var own valueflow.Assignment
 	var others []guard.ColumnWrite
-	for _, w := range r.guards.CompetingWrites(c.home(), c.table, c.set) {
+	for _, w := range r.guards.CompetingWrites(c.home(), c.tableID, c.set) {
 		if w.Chain != nil && guard.SameDelivery(w.Chain, &c.chain) {
 			own.Consts = append(own.Consts, w.Set.Consts...)
 		} else if !w.Set.Unchanged {

@@ -32,8 +32,8 @@ func (r *rule) deleteOfRecreatedRow(w *statement) verdict.Reason {
 	if w.e.Op != catalog.Delete {
 		return verdict.Reason{}
 	}
-	isFilledByOthers := r.guards.OtherMessageWrites(&w.chain, w.e.Table, catalog.Insert, catalog.Upsert, catalog.Save)
-	if !isFilledByOthers && !r.guards.RefillsUnread(&w.chain, w.e.Table) {
+	isFilledByOthers := r.guards.OtherMessageWrites(&w.chain, w.e.TableID(), catalog.Insert, catalog.Upsert, catalog.Save)
+	if !isFilledByOthers && !r.guards.RefillsUnread(&w.chain, w.e.TableID()) {
 		return verdict.Reason{}
 	}
 	return cmp.Or(store.AuxiliaryReason(w.e), verdict.RecreatedRow.With(w.e.Table))
@@ -135,7 +135,7 @@ func (r *rule) recordedOutcome(c *column) verdict.Reason {
 //
 // A late message reads the current data, so it is likely to choose the current state.
 func (r *rule) selectedByStore(c *column) verdict.Reason {
-	for _, other := range r.guards.CompetingWrites(c.home(), c.table, c.set) {
+	for _, other := range r.guards.CompetingWrites(c.home(), c.tableID, c.set) {
 		if other.Chain != nil && other.Differs(c.set) && r.guards.StoredDataSeparates(&c.chain, other.Chain) {
 			return verdict.PossibleGuard.With("the new value of " + c.set.Name + " depends on a test of stored data")
 		}
@@ -158,7 +158,7 @@ func (r *rule) recordedRemoteState(c *column) verdict.Reason {
 // stepOfOneDelivery recognizes a column that one delivery sets to several states, such as
 // "running" and then "done". The row is likely to belong to that delivery.
 func (r *rule) stepOfOneDelivery(c *column) verdict.Reason {
-	for _, other := range r.guards.CompetingWrites(c.home(), c.table, c.set) {
+	for _, other := range r.guards.CompetingWrites(c.home(), c.tableID, c.set) {
 		if other.Chain != nil && other.Differs(c.set) && guard.SameDelivery(other.Chain, &c.chain) {
 			return verdict.OwnProgress.With("one delivery may set " + c.set.Name + " several times")
 		}
@@ -173,7 +173,7 @@ func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why
 	if o == nil {
 		return why
 	}
-	ordering := r.guards.OrderingGuard(&s.chain, o, s.table)
+	ordering := r.guards.OrderingGuard(&s.chain, o, s.tableID)
 	s.noteGuard(o, ordering)
 	switch {
 	case ordering.IsSafe() && !why.IsSafe(): // a sound guard ends the doubt

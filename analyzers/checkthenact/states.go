@@ -30,12 +30,12 @@ func (a *assessment) blocksRedelivery(mark paths.Witness) bool {
 		return len(g.Claims) > 0 && !slices.ContainsFunc(g.Claims, func(x guard.Access) bool {
 			claim := paths.Witness{Path: []ir.Call{{Func: x.Func, Node: x.Node}}, Effect: x.Effect}
 			return x.Effect == nil || !store.IsStateTransition(x.Effect) || slices.ContainsFunc(a.states(claim), func(set valueflow.Assignment) bool {
-				return a.guards.IsStateScanned(x.Effect.Table, set.Name, set.Consts[0])
+				return a.guards.IsStateScanned(x.Effect.TableID(), set.Name, set.Consts[0])
 			})
 		})
 	}
 	return slices.ContainsFunc(a.states(mark), func(set valueflow.Assignment) bool {
-		return a.isSkipped(set) && !a.guards.IsStateScanned(mark.Effect.Table, set.Name, set.Consts[0])
+		return a.isSkipped(set) && !a.guards.IsStateScanned(mark.Effect.TableID(), set.Name, set.Consts[0])
 	})
 }
 

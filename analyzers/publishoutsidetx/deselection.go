@@ -85,9 +85,9 @@ func (s candidate) callsOfRun() []ir.Call {
 
 // changesResult reports whether write may change which rows read finds.
 func (s candidate) changesResult(write, read recovery.Query) bool {
-	isWritten := func(table string) bool { return mayBeTableOf(write, table) }
+	isWritten := func(table ir.TableID) bool { return mayBeTableOf(write, table) }
 	isFiltered := func(column string) bool { return s.mayAssign(write, column) }
-	switch tables := read.Effect.TableNames(); {
+	switch tables := read.Effect.TableIDs(); {
 	case read.Effect.Table != "" && !slices.ContainsFunc(tables, isWritten):
 		return false
 	case read.Effect.Statement == nil && len(tables) > 0 && !slices.ContainsFunc(tables, isWritten): // it loads another entity
@@ -137,7 +137,7 @@ func (s candidate) changesTestedColumn(write recovery.Query) bool {
 				if r.Field == "" && test.Is(ir.TestsPresence) && s.changesToLoadedRow(write) != nil {
 					continue // the row is still there
 				}
-				if mayBeTableOf(write, r.Table) && s.mayAssign(write, r.Field) && !s.passes(write, r.Field, d) {
+				if mayBeTableOf(write, ir.NewTableID(r.Named, r.Table)) && s.mayAssign(write, r.Field) && !s.passes(write, r.Field, d) {
 					return true
 				}
 			}

@@ -1,7 +1,6 @@
 package publishoutsidetx
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -11,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
@@ -133,7 +131,7 @@ func (s candidate) earlierWrites() (writes []recovery.Query) {
 // mayDescribe reports whether the message of s may hold a value that write is given, returns or stores.
 func (s candidate) mayDescribe(write recovery.Query) bool {
 	publish, call := s.Site().Node(), write.Path[0].Node
-	isWritten := func(r valueflow.Read) bool { return mayBeTableOf(write, r.Table) }
+	isWritten := func(r valueflow.Read) bool { return mayBeTableOf(write, ir.NewTableID(r.Named, r.Table)) }
 	loadsRow := func(arg *ir.Lineage) bool { return slices.ContainsFunc(s.tracer.ReadsOf(s.Func, arg), isWritten) }
 	switch {
 	case s.isSeparatePass(write), s.isMigration(write):
@@ -162,7 +160,7 @@ func (s candidate) isSeparatePass(write recovery.Query) bool {
 	for _, arg := range publish.ArgLineage {
 		reads = append(reads, s.tracer.ReadsOf(s.Func, arg)...)
 	}
-	return len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool { return mayBeTableOf(write, cmp.Or(r.Table, r.Entity)) })
+	return len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool { return mayBeTableOf(write, r.TableID()) })
 }
 
 // mayShareValue reports whether the arguments of two calls have a common source, or those of
@@ -218,10 +216,9 @@ func runsClosure(n *ir.Node) bool {
 	return n.Dynamic.IsFunc() || slices.ContainsFunc(n.Args, (*ir.Value).IsFunc)
 }
 
-// mayBeTableOf reports whether table, which is "" if unknown, may be that of q.
-func mayBeTableOf(q recovery.Query, table string) bool {
-	isNamed := func(name string) bool { return worker.Stem(name) == worker.Stem(table) }
-	return table == "" || q.Effect.Table == "" || slices.ContainsFunc(q.Effect.TableNames(), isNamed)
+// mayBeTableOf reports whether table is that of q, or one of them is unknown.
+func mayBeTableOf(q recovery.Query, table ir.TableID) bool {
+	return table.Guess == "" || q.Effect.Table == "" || slices.ContainsFunc(q.Effect.TableIDs(), table.Is)
 }
 
 // isAside reports whether the message of s is also sent without any of the writes, and does not

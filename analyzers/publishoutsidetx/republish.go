@@ -176,9 +176,7 @@ func (c *checker) resendsStored(n, site *ir.Node) bool {
 func (c *checker) detectsDuplicates(s *paths.Candidate) bool {
 	var lookups []recovery.Query
 	for q := range c.prog.Recovery.EffectsBefore(s) {
-		findsRow := func(read recovery.Query) bool {
-			return slices.ContainsFunc(q.Tables(), func(t string) bool { return slices.Contains(read.Tables(), t) })
-		}
+		findsRow := q.SharesTable
 		rejectsRow := func(read recovery.Query) bool { // if exists(id) { return errDuplicate }
 			return findsRow(read) && s.Func.ErrResult >= 0 &&
 				c.prog.Outcomes.After(read.Path, outcome.OneRow).Succeeds() == outcome.Never

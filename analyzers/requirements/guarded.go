@@ -85,7 +85,7 @@ func (c *checker) ordering(r catalog.Requirement, w *write) guard.Ordering {
 	if all == nil {
 		return guard.Ordering{}
 	}
-	if found := c.guards.OrderingGuard(w.chain, all, w.Effect.Table); found.Fault != nil {
+	if found := c.guards.OrderingGuard(w.chain, all, w.Effect.TableID()); found.Fault != nil {
 		return found
 	}
 	own := *all
@@ -93,7 +93,7 @@ func (c *checker) ordering(r catalog.Requirement, w *write) guard.Ordering {
 	if len(own.Sets) == 0 {
 		return guard.Ordering{}
 	}
-	return c.guards.OrderingGuard(w.chain, &own, w.Effect.Table)
+	return c.guards.OrderingGuard(w.chain, &own, w.Effect.TableID())
 }
 
 // advancesWith reports whether proof is about a version of the row that the update only raises.

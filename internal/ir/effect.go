@@ -15,6 +15,8 @@ type Effect struct {
 	Op   catalog.Op
 	// Table is the table, collection or entity, "" if it is not known.
 	Table string
+	// Named is the name of the table if that is not in SQL text; see [Effect.TableID].
+	Named TableName
 	// Hints lists names that may identify the table, such as argument types and string
 	// constants.
 	Hints []string

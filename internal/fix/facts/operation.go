@@ -324,7 +324,7 @@ func (op *Operation) Columns() (list []SetColumn) {
 
 // OtherValues returns the constants that other places in the service store in a column of op.
 func (op *Operation) OtherValues(c SetColumn) (values []string) {
-	for _, x := range op.program().guards().CompetingWrites(op.Statement.call.Func.Package, op.effect.Table, &c.set) {
+	for _, x := range op.program().guards().CompetingWrites(op.Statement.call.Func.Package, op.effect.TableID(), &c.set) {
 		if !slices.Contains(op.path, x.Site()) && !x.Set.Unchanged && op.flow.shows(x.Site()) {
 			values = append(values, x.Set.Consts...)
 		}

@@ -134,7 +134,7 @@ func (r retry) excludesNewer(x step, e *ir.Effect) bool {
 			// A second message for the same state changes nothing, unless it brings other data.
 			state, bringsData := o.Sets[i].Consts[0], slices.ContainsFunc(o.Sets, isFromMessage)
 			passes := func(later string) bool { return (later != state || bringsData) && admits(e, c.Name, later) }
-			return !cfg.Reaches(passes, r.nextStates(x, e.Table, &o.Sets[i]), state)
+			return !cfg.Reaches(passes, r.nextStates(x, e.TableID(), &o.Sets[i]), state)
 		}
 	}
 	return false
@@ -146,7 +146,7 @@ func isFromMessage(set valueflow.Assignment) bool { return set.From.Has(ir.FromM
 const anyState = "\x00"
 
 // nextStates returns a function that lists the states which the program may put in the place of one.
-func (r retry) nextStates(x step, table string, column *valueflow.Assignment) func(string) []string {
+func (r retry) nextStates(x step, table ir.TableID, column *valueflow.Assignment) func(string) []string {
 	writes := r.guards().CompetingWrites(x.Func.Package, table, column)
 	return func(state string) (next []string) {
 		for _, w := range writes {

@@ -46,6 +46,9 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	}
 	base.Data = b.queries.operands(links)
 	base.Hints, base.Guesses = b.queries.hints(links)
+	if e.Kind == catalog.Read || e.Kind == catalog.Write {
+		base.Named = b.queries.tableName(links)
+	}
 	base.Auxiliary = auxiliaryLabel(e, base.Hints)
 	base.Lock = e.Kind == catalog.Read && slices.ContainsFunc(inCatalog(links), locksRows)
 	base.SkipLocked = base.Lock && slices.ContainsFunc(inCatalog(links), b.queries.skipsLocked)
@@ -174,6 +177,7 @@ func (b *funcBuilder) rebind(e *ir.Effect, links []link) {
 // sqlEffects returns the effects of the SQL text passed to c.
 func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	var statements []sqltext.Statement
+	var defaultTable string
 	if v := sqlArg(c, n.Entry.SQL); v != nil {
 		if query := q.squirrelToSQL(v); query != nil {
 			return squirrelEffects(base, query, n.Entry.Symbol.Name)
@@ -185,6 +189,9 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 		statements = sqltext.Parse(q.sqlText(q.preparedAs(v))...)
 		if q.omitsStatement {
 			base.Data.Unread = "the other texts of the statement"
+		}
+		if len(statements) == 1 && statements[0].Table == "" && ssax.IsString(v.Type()) {
+			base.Named, defaultTable = q.tableSetting(v)
 		}
 		base.SQLParam = cmp.Or(q.stringParam(v), q.builderParam(v))
 		if binder := q.nameBinder(v); binder != nil {
@@ -202,9 +209,12 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 	if len(statements) == 0 {
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
 	}
+	if defaultTable != "" {
+		base.Hints = append([]string{defaultTable}, base.Hints...)
+	}
 	out := classify.Statements(base, statements, n.Entry.Symbol.Name)
 	for i := range out {
-		if e := &out[i]; e.Kind == catalog.Write && e.Table == "" && heuristic.OutboxTable.Find(q.recvName(), path.Base(ssax.PackageOf(q.fn))).OK() {
+		if e := &out[i]; e.Kind == catalog.Write && e.Table == "" && heuristic.OutboxTable.Find(defaultTable, q.recvName(), path.Base(ssax.PackageOf(q.fn))).OK() {
 			classify.OutboxWrite(e, q.declaredName())
 		}
 		// The name stands in for a script that was not read. A statement with parameters is none.

@@ -75,6 +75,9 @@ func Statement(e *ir.Effect, s *sqltext.Statement, method string) bool {
 		s = &sqltext.Statement{Verb: sqltext.VerbUnknown, Routine: true, RoutineName: s.RoutineName, Arguments: s.Arguments}
 	}
 	e.Statement, e.Table = s, s.Table
+	if e.Named.By != ir.BySetting { // an ORM only decodes the rows of raw SQL into its model
+		e.Named = ir.TableName{}
+	}
 	LabelByName(e, heuristic.AuxiliaryTable.Find(s.Table))
 	e.Hints = append([]string{s.Table}, e.Hints...)
 	e.Lock, e.SkipLocked = s.Lock != "" && s.Lock != sqltext.LockAdvisory, s.SkipLocked

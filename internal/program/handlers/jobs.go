@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -94,7 +93,7 @@ func tableOf(e *ir.Effect) string {
 	if ir.KindOf(e)&(ir.Reads|ir.Writes|ir.WritesOutbox) == 0 {
 		return ""
 	}
-	return heuristic.TableStem(cmp.Or(e.Table, classify.EntityName(e.Hints)))
+	return e.TableID().Key()
 }
 
 func (q *jobQueue) addStatement(f *ir.Func, e *ir.Effect) {
@@ -205,7 +204,7 @@ func (q *jobQueue) isRow(f *ir.Func, value *ir.Lineage) bool {
 	case slices.ContainsFunc(q.received[f], func(end channelEnd) bool { return end.yields(value) }), slices.ContainsFunc(value.Flatten().Refs, isRowParam):
 		return true
 	}
-	return slices.ContainsFunc(q.tracer.ReadsOf(f, value), func(r valueflow.Read) bool { return heuristic.TableStem(cmp.Or(r.Table, r.Entity)) == q.table })
+	return slices.ContainsFunc(q.tracer.ReadsOf(f, value), func(r valueflow.Read) bool { return r.TableID().Key() == q.table })
 }
 
 func (q *jobQueue) returnsRow(f *ir.Func) bool {

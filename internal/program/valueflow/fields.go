@@ -1,6 +1,7 @@
 package valueflow
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -18,6 +19,8 @@ type Read struct {
 	Table, Field string
 	// Entity is the row type, which identifies the table if Table is empty.
 	Entity string
+	// Named is the name that the code gives the table; see [Read.TableID].
+	Named ir.TableName
 	// Shown is a better name, such as that of a collection, if Entity is only the type of a filter or pipeline.
 	Shown string
 	// Statement is the query, or nil if unknown.
@@ -26,6 +29,14 @@ type Read struct {
 	Keyed bool
 	// Update is the update document of the write that has returned the value, or nil.
 	Update *ir.Lineage
+}
+
+// TableID returns the identity of the table of r.
+func (r Read) TableID() ir.TableID { return ir.NewTableID(r.Named, cmp.Or(r.Table, r.Entity)) }
+
+// ReadOf returns a read of a column of a table.
+func ReadOf(table ir.TableID, column string) Read {
+	return Read{Table: table.Guess, Named: table.Name, Field: column}
 }
 
 // FieldsAt returns the individually assigned fields of the struct o at the end of
@@ -113,7 +124,7 @@ func readOf(n *ir.Node, field string) Read {
 	for i := range n.Effects {
 		if e := &n.Effects[i]; x.Table == "" {
 			x.Table, x.Statement, x.Entity = e.Table, e.Statement, classify.EntityName(e.Hints)
-			x.Shown = e.Shown(x.Entity)
+			x.Shown, x.Named = e.Shown(x.Entity), e.TableName()
 			if e.Kind == catalog.Write && len(e.Data.Operators) > 0 {
 				x.Update = e.Data.Whole
 			}

@@ -3,7 +3,6 @@ package worker
 import (
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -22,15 +21,17 @@ type Query struct {
 // Leaf returns the last call of the path.
 func (q Query) Leaf() ir.Call { return q.Path[len(q.Path)-1] }
 
-// Tables returns the names that may identify the table of q.
-func (q Query) Tables() []string {
+// Tables returns the identities that the table of q may have.
+func (q Query) Tables() []ir.TableID {
 	if table := SQLTable(q.Effect); table != "" {
-		return []string{table}
+		return []ir.TableID{ir.TableNamed(table)}
 	}
-	if model := q.Effect.Entity; model != nil && model.Table != "" {
-		return append(q.Effect.TableNames(), strings.ToLower(model.Table))
-	}
-	return q.Effect.TableNames()
+	return q.Effect.TableIDs()
+}
+
+// SharesTable reports whether q and other use one table, by its name or else by a guess.
+func (q Query) SharesTable(other Query) bool {
+	return ir.CompareTables(q.Tables(), other.Tables()) >= ir.LikelySame
 }
 
 // queriesAt returns the effects of the last call of path, with any SQL text or

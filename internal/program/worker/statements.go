@@ -25,10 +25,10 @@ type Table struct {
 	// IsOutbox reports whether the table is declared as an outbox or named like one.
 	IsOutbox bool
 
-	exact     bool     // Name comes from SQL text
-	documents bool     // it is a collection of a document store
-	stems     []string // the names that may identify the table, normalized
-	owner     string   // the type whose method runs the statement
+	exact     bool         // Name comes from SQL text
+	documents bool         // it is a collection of a document store
+	ids       []ir.TableID // empty if nothing identifies it
+	owner     string       // the type whose method runs the statement
 }
 
 // TableOf returns the table of q.
@@ -46,29 +46,35 @@ func TableOf(q Query) Table {
 	}
 	if t.Name == "" || strings.Contains(t.Name, " ") {
 		t.Name, t.IsOutbox = f.Receiver(), t.IsOutbox || heuristic.OutboxTable.Matches(f.Receiver())
-		return t
+		if e.TableName().By == 0 {
+			return t
+		}
 	}
-	for _, name := range q.Tables() {
-		t.stems = append(t.stems, Stem(name))
-	}
+	t.ids = q.Tables()
 	return t
 }
 
-// Is reports whether t and u may be the same table. A table without a name is
-// identified by its store, and outboxes differ only if SQL text names both.
+// Is reports whether t and u may be the same table. It adds two guesses to those of [ir.TableID.Compare].
 func (t Table) Is(u Table) bool {
 	switch {
-	case t.exact && u.exact:
-		return t.Name == u.Name
-	case t.IsOutbox && u.IsOutbox && (t.exact || u.exact):
-		return !t.documents && !u.documents
-	case t.IsOutbox && u.IsOutbox:
-		return true
-	case len(t.stems) == 0 && len(u.stems) == 0:
+	case t.id().IsNamedLike(u.id()):
+	case t.IsOutbox && u.IsOutbox: // a program seldom has two outboxes
+		isSQLAndDocuments := t.exact && u.documents || u.exact && t.documents
+		return !isSQLAndDocuments
+	case len(t.ids) == 0 && len(u.ids) == 0: // a store type seldom has two tables whose names are unread
 		return t.owner != "" && t.owner == u.owner
 	}
-	return slices.ContainsFunc(t.stems, func(s string) bool { return slices.Contains(u.stems, s) })
+	return ir.CompareTables(t.ids, u.ids) >= ir.LikelySame
 }
+
+// id returns the identity of t with the best guess.
+func (t Table) id() ir.TableID { return cmp.Or(t.ids...) }
+
+// Key returns the [ir.TableID.Key] of t, or else that of its store.
+func (t Table) Key() string { return cmp.Or(t.id().Key(), ir.TableLike(t.Name).Key()) }
+
+// HasNameOf reports whether the code names t and u alike.
+func (t Table) HasNameOf(u Table) bool { return t.Name == u.Name && t.id().Name == u.id().Name }
 
 // HoldsMessages reports whether the rows of t are events, as opposed to business state.
 func (t Table) HoldsMessages() bool { return t.IsOutbox || heuristic.EventLogTable.Matches(t.Name) }
@@ -87,11 +93,15 @@ const (
 )
 
 // nameKeys returns the keys that t shares with tables of the same name or store.
-func (t Table) nameKeys() []string {
-	if len(t.stems) == 0 {
+func (t Table) nameKeys() (keys []string) {
+	if len(t.ids) == 0 {
 		return []string{t.owner}
 	}
-	return slices.Clone(t.stems)
+	for _, id := range t.ids {
+		keys = append(keys, id.Keys()...)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 // indexKeys returns the keys under which t is stored.
@@ -144,9 +154,6 @@ func (x *tableIndex[V]) findFunc(t Table, match func(V) bool) []V {
 	}
 	return out
 }
-
-// Stem returns the part of a name that a table shares with its entity.
-func Stem(name string) string { return strings.TrimSuffix(heuristic.NormalizeColumn(name), "s") }
 
 // SQLTable returns the table that the SQL text of an effect names, or "". The table of an
 // ORM call is only guessed from its entity.
@@ -432,7 +439,7 @@ func (s Statement) JoinedTables() (tables []Table) {
 	if sql := s.Effect.Statement; sql != nil {
 		for _, name := range sql.Tables {
 			if name != sql.Table {
-				tables = append(tables, Table{Name: name, exact: true, stems: []string{Stem(name)}})
+				tables = append(tables, Table{Name: name, exact: true, ids: []ir.TableID{ir.TableNamed(name)}})
 			}
 		}
 	}
@@ -470,9 +477,13 @@ func (s Statement) UsesDocuments() bool {
 	return e != nil && (e.Document || e.Put)
 }
 
-// OutboxNamed returns the outbox table with the given SQL name, which may be unknown.
-func OutboxNamed(name string) Table {
-	return Table{Name: name, exact: name != "", IsOutbox: true, stems: []string{Stem(name)}}
+// OutboxNamed returns the outbox table with the given name, which may be missing.
+func OutboxNamed(name ir.TableName) Table {
+	t := Table{IsOutbox: true, ids: []ir.TableID{ir.NewTableID(name, "")}}
+	if name.By == ir.ByConstant {
+		t.Name, t.exact = name.Text, true
+	}
+	return t
 }
 
 // Words returns the words of the table's name in the singular. For an entity or a store,

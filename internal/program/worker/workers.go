@@ -1,7 +1,6 @@
 package worker
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -105,7 +104,7 @@ func (set *Set) findWorkers() *workerIndex {
 			// A mark counts if f adds something: a send, another call, or the statement that reads.
 			marks := !drives && m.In(f) && (sends || m.beside(path[0]) || len(path) == len(read.Path))
 			if sends || marks || isScan && feeds(path[1:]) {
-				i := slices.IndexFunc(out.in[f], func(w *Worker) bool { return w.Table.Name == read.Table.Name })
+				i := slices.IndexFunc(out.in[f], func(w *Worker) bool { return w.Table.HasNameOf(read.Table) })
 				if i < 0 {
 					i, out.in[f] = len(out.in[f]), append(out.in[f], set.NewWorker(f, read.Table))
 					out.add(read.Table, out.in[f][i])
@@ -146,7 +145,7 @@ func (set *Set) NewWorker(f *ir.Func, tables ...Table) *Worker {
 }
 
 func (set *Set) marksOf(t Table) Targets {
-	id := tableID{t.Name, cmp.Or(strings.Join(t.stems, " "), t.owner), t.exact, t.IsOutbox, t.documents}
+	id := tableID{t.id().Name, t.Name, strings.Join(t.nameKeys(), " "), t.exact, t.IsOutbox, t.documents}
 	return set.marks.Get(id, func(tableID) Targets {
 		var queries []Query
 		for _, s := range set.StatementsOn(t, Statement.Changes) {
@@ -158,7 +157,8 @@ func (set *Set) marksOf(t Table) Targets {
 
 // A tableID is the comparable form of a [Table].
 type tableID struct {
-	name, stems                string
+	given                      ir.TableName
+	name, keys                 string
 	exact, isOutbox, documents bool
 }
 

@@ -28,13 +28,17 @@ type Access struct {
 	Node   *ir.Node
 	Effect *ir.Effect
 
-	merge int // the latest call of mergeAccesses that has included it
+	tables []ir.TableID // of Effect
+	merge  int          // the latest call of mergeAccesses that has included it
 }
 
 // SameStore reports whether t and o access the same store.
 func (t *Access) SameStore(o *Access) bool {
-	if t.External != o.External {
+	switch {
+	case t.External != o.External:
 		return false
+	case len(t.tables) > 0 && len(o.tables) > 0:
+		return ir.CompareTables(t.tables, o.tables) >= ir.LikelySame
 	}
 	return slices.ContainsFunc(t.Names, func(n string) bool { return slices.Contains(o.Names, n) })
 }
@@ -251,6 +255,7 @@ func TableAccess(f *ir.Func, n *ir.Node, e *ir.Effect) (Access, bool) {
 	default:
 		return t, false
 	}
+	t.tables = e.TableIDs()
 	if len(t.Names) == 0 { // the store type stands for the unknown table
 		t.Names = []string{receiverOrPackage(f)}
 	}

@@ -78,7 +78,7 @@ func (g *Check) Uses(a *Access) bool {
 func (g *Check) reads() (rows []valueflow.Read) {
 	for _, x := range g.Lookups {
 		if x.Effect != nil {
-			rows = append(rows, valueflow.Read{Table: tableOf(x.Effect), Statement: x.Effect.Statement})
+			rows = append(rows, valueflow.Read{Table: tableOf(x.Effect), Named: x.Effect.TableName(), Statement: x.Effect.Statement})
 		}
 	}
 	return rows

@@ -1,7 +1,6 @@
 package guard
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -77,7 +76,7 @@ func (q *orderingQuery) skipsOnlyEqual(upper *paths.Chain, d cfg.Decision) bool 
 func (q *orderingQuery) isUnrelated(r valueflow.Read) bool {
 	isMessageID := func(c sqltext.Column) bool { return c.Op == "=" && heuristic.MessageIDColumn.Matches(c.Name) }
 	switch s := r.Statement; {
-	case maySameTable(r.Table, q.table), s != nil && len(s.Tables) > 1:
+	case r.Table == "", r.TableID().MayBe(q.table), s != nil && len(s.Tables) > 1:
 		return false
 	case heuristic.DeliveryTable.Matches(r.Table), s != nil && len(s.Compared) == 1 && isMessageID(s.Compared[0]):
 		return true
@@ -107,7 +106,7 @@ func (q *orderingQuery) testsKey(f *ir.Func, branch *ir.Predicate) bool {
 }
 
 func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
-	return normalizeTable(r.Table) == q.table || r.Table == "" || q.table == ""
+	return r.Table == "" || q.table.Guess == "" || r.TableID().Is(q.table)
 }
 
 // ageReads returns the stored values by which branch f may tell a late message from a new one.
@@ -170,7 +169,7 @@ func (q *orderingQuery) isOtherState(r valueflow.Read) bool {
 		isAlias := r.Statement == nil && store.SameColumn(r.Field, set.Name) // the field Status for the column order_status
 		return q.isState(set.Name) && set.From.Has(ir.FromMessage) && !isAlias
 	}
-	isThisRow := maySameTable(cmp.Or(r.Table, r.Entity), q.tableName)
+	isThisRow := r.TableID().MayBe(q.table)
 	isSuperseded := slices.ContainsFunc(q.o.Sets, isReported) || q.storesVersion()
 	return isThisRow && isSuperseded && !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r)
 }
@@ -248,9 +247,9 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 // readsByState reports whether n or its callees read rows filtered by their state.
 func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
 	return !callsParameter(n) && q.finder.checks.callAccesses(f, n).has(func(x Access) bool {
-		readsTable := isLookup(x) && x.Effect != nil && q.mayReadTable(valueflow.Read{Table: x.Effect.Table})
+		readsTable := isLookup(x) && x.Effect != nil && q.mayReadTable(valueflow.Read{Table: x.Effect.Table, Named: x.Effect.TableName()})
 		return readsTable && slices.ContainsFunc(store.ConditionColumns(x.Effect), func(column string) bool {
-			state := valueflow.Read{Table: tableOf(x.Effect), Field: column}
+			state := valueflow.ReadOf(x.Effect.TableID(), column)
 			return heuristic.StateColumn.Matches(column) && !(q.storesVersion() && q.isOtherState(state))
 		})
 	})

@@ -118,16 +118,16 @@ func isChildTable(name string, r valueflow.Read) bool {
 // changesSelection reports whether the handler changes which rows the read r finds: it
 // inserts or deletes some, or stores a constant in a column of the condition.
 func (t *footprint) changesSelection(r valueflow.Read) bool {
-	table := cmp.Or(r.Table, r.Entity)
+	table := r.TableID()
 	addsOrRemoves := func(e *ir.Effect) bool {
 		inserts := e.Op == catalog.Insert || e.Op == catalog.Upsert || IsClaimingInsert(e)
-		return (inserts || e.Op == catalog.Delete) && sameEntity(table, tableOf(e))
+		return (inserts || e.Op == catalog.Delete) && table.Is(e.TableID())
 	}
 	if slices.ContainsFunc(t.statements, func(at ir.Call) bool { return at.Node.HasEffect(addsOrRemoves) }) {
 		return true
 	}
 	return r.Statement != nil && slices.ContainsFunc(r.Statement.Compared, func(c sqltext.Column) bool {
-		return t.setsConstant(valueflow.Read{Table: table, Field: c.Name})
+		return t.setsConstant(valueflow.ReadOf(table, c.Name))
 	})
 }
 
@@ -141,15 +141,15 @@ func (t *footprint) mayChangeResult(r valueflow.Read, bound bool) bool {
 	case !t.writes(Access{Names: append([]string{r.Table}, s.Tables...)}):
 		return false
 	case bound && s.Verb == sqltext.VerbSelect && len(s.Tables) == 1:
-		return !t.onlyAccumulates(r.Table)
+		return !t.onlyAccumulates(r.TableID())
 	}
 	return true
 }
 
 // onlyAccumulates reports whether the handler changes table only by increments.
-func (t *footprint) onlyAccumulates(table string) bool {
+func (t *footprint) onlyAccumulates(table ir.TableID) bool {
 	assigns := func(e *ir.Effect) bool {
-		return paths.IsWrite(e) && maySameTable(e.Table, table) && !store.OnlyIncrements(e)
+		return paths.IsWrite(e) && e.TableID().MayBe(table) && !store.OnlyIncrements(e)
 	}
 	return !slices.ContainsFunc(t.statements, func(at ir.Call) bool { return at.Node.HasEffect(assigns) })
 }
@@ -234,11 +234,12 @@ type statement struct {
 // collectValues returns those of the assignments of each statement that are to the column of r.
 func (t *footprint) collectValues(r valueflow.Read, assignments func(statement) []valueflow.Assignment) (out []valueflow.Assignment) {
 	isColumn := func(name string) bool { return name == "" || sameField(name, r.Field) }
+	table := r.TableID()
 	for _, at := range t.statements {
 		effects := EffectsOf(at.Node)
 		for i := range effects {
 			e := &effects[i]
-			if !paths.IsWrite(e) || !maySameTable(e.Table, cmp.Or(r.Table, r.Entity)) {
+			if !paths.IsWrite(e) || !e.TableID().MayBe(table) {
 				continue
 			}
 			before := len(out)
@@ -284,13 +285,6 @@ func (t *footprint) chainsTo(at ir.Call) []paths.Chain {
 // setsConstant reports whether the handler stores a constant in the column of r.
 func (t *footprint) setsConstant(r valueflow.Read) bool {
 	return t != nil && r.Field != "" && slices.ContainsFunc(t.values(r), func(set valueflow.Assignment) bool { return len(set.Consts) > 0 })
-}
-
-// maySameTable reports whether two table or type names, either of which may be unknown,
-// can denote one table.
-func maySameTable(a, b string) bool {
-	a, b = heuristic.EntityName(a), heuristic.EntityName(b)
-	return strings.Contains(a, b) || strings.Contains(b, a)
 }
 
 // accumulates reports whether the handler adds to a column that is not a version. Nor does a state
@@ -378,7 +372,7 @@ type footprint struct {
 	stored, ownStored memo.Map[valueflow.Read, []valueflow.Assignment]
 	// filtered lists the reads and deletes, and consumed caches the result of consumes.
 	filtered []*ir.Effect
-	consumed memo.Map[string, bool]
+	consumed memo.Map[ir.TableID, bool]
 	// rejecting and detecting cache the results of mayReject and rejectsDuplicate.
 	rejecting, detecting memo.Search[*ir.Func, bool]
 }

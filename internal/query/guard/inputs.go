@@ -79,7 +79,7 @@ func (w *repeatedWrite) insertAfterUpdate() verdict.Reason {
 		return verdict.Reason{}
 	}
 	updates := func(x Access) bool {
-		return x.Effect != nil && x.Effect.Op == catalog.Update && sameEntity(x.Effect.Table, w.e.Table)
+		return x.Effect != nil && x.Effect.Op == catalog.Update && x.Effect.TableID().Is(w.e.TableID())
 	}
 	for _, at := range w.chain.Path {
 		for n := range at.Func.Calls() {
@@ -102,7 +102,7 @@ func (w *repeatedWrite) followsMove(query *ir.Effect) bool {
 	if i < 0 || tableOf(query) == "" || slices.ContainsFunc(compared, isKey) {
 		return false
 	}
-	state := valueflow.Read{Table: tableOf(query), Field: compared[i].Name}
+	state := valueflow.ReadOf(query.TableID(), compared[i].Name)
 	isNew := func(set valueflow.Assignment) bool { return !set.Unchanged }
 	return slices.ContainsFunc(w.chain.Path, func(at ir.Call) bool {
 		return at.Func.Any(func(n *ir.Node) bool {
@@ -173,8 +173,8 @@ func (w *repeatedWrite) changedJoinedTable() verdict.Reason {
 func (w *repeatedWrite) changedOperand() verdict.Reason {
 	for _, reads := range w.inputs() {
 		for _, r := range reads {
-			table := cmp.Or(r.Table, r.Entity)
-			own := sameEntity(table, w.e.Table)
+			table := r.TableID()
+			own := table.Is(w.e.TableID())
 			writesTable := func(t *footprint) bool { return t.written[normalizeTable(w.e.Table)] }
 			if own && w.e.Op == catalog.Insert && !w.fd.changesOnPath(w.chain.Path, writesTable) {
 				continue // only another kind of message consumes the rows
@@ -183,7 +183,7 @@ func (w *repeatedWrite) changedOperand() verdict.Reason {
 			isNewParent := r.Statement != nil && r.Statement.Verb == sqltext.VerbInsert && w.e.Op == catalog.Insert
 			changesTogether := w.atomic || own || isNewParent
 			if changesTogether && (replaced || w.changes.consumes(table)) {
-				return verdict.PossibleGuard.With("the rows of " + table)
+				return verdict.PossibleGuard.With("the rows of " + table.Guess)
 			}
 		}
 	}
@@ -279,12 +279,12 @@ func isTested(f *ir.Func, n *ir.Node, kinds ...ir.TestKind) bool {
 
 // consumes reports whether the handler deletes rows of a table, or selects them by a
 // column to which it then assigns a constant.
-func (t *footprint) consumes(table string) bool {
-	return t.consumed.Get(table, func(table string) bool {
+func (t *footprint) consumes(table ir.TableID) bool {
+	return t.consumed.Get(table, func(table ir.TableID) bool {
 		return slices.ContainsFunc(t.filtered, func(e *ir.Effect) bool {
-			return sameEntity(table, tableOf(e)) &&
+			return table.Is(e.TableID()) &&
 				(e.Op == catalog.Delete || slices.ContainsFunc(store.ConditionColumns(e), func(column string) bool {
-					return t.setsConstant(valueflow.Read{Table: table, Field: column})
+					return t.setsConstant(valueflow.ReadOf(table, column))
 				}))
 		})
 	})
@@ -293,10 +293,10 @@ func (t *footprint) consumes(table string) bool {
 // emptiesResult reports whether the handler deletes rows of the table that the query e reads, or
 // assigns a constant to a column by which e selects them.
 func (t *footprint) emptiesResult(e *ir.Effect) bool {
-	table := tableOf(e)
-	deletes := func(x *ir.Effect) bool { return x.Op == catalog.Delete && sameEntity(table, tableOf(x)) }
-	changes := func(column string) bool { return t.setsConstant(valueflow.Read{Table: table, Field: column}) }
-	return table != "" && (slices.ContainsFunc(t.filtered, deletes) || slices.ContainsFunc(store.ConditionColumns(e), changes))
+	table := e.TableID()
+	deletes := func(x *ir.Effect) bool { return x.Op == catalog.Delete && table.Is(x.TableID()) }
+	changes := func(column string) bool { return t.setsConstant(valueflow.ReadOf(table, column)) }
+	return table.Guess != "" && (slices.ContainsFunc(t.filtered, deletes) || slices.ContainsFunc(store.ConditionColumns(e), changes))
 }
 
 // replaces reports whether the handler overwrites the column of r with a value of its own.
@@ -304,11 +304,6 @@ func (t *footprint) replaces(r valueflow.Read) bool {
 	return r.Field != "" && cmp.Or(r.Table, r.Entity) != "" && slices.ContainsFunc(t.values(r), func(set valueflow.Assignment) bool {
 		return set.Name != "" && !set.From.Has(ir.FromStored)
 	})
-}
-
-// sameEntity reports whether two table or type names are known to denote one table.
-func sameEntity(a, b string) bool {
-	return a != "" && heuristic.EntityName(a) == heuristic.EntityName(b)
 }
 
 // advancesWatermark reports whether x replaces a column only with a greater or smaller value.

@@ -2,7 +2,6 @@ package guard
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -177,11 +176,10 @@ func (t *Access) hasTableOf(e *ir.Effect) bool {
 	switch {
 	case t.Effect == nil:
 		return false
-	case t.Effect.Table == "" && t.SameStore(&Access{Names: e.TableNames()}): // the entity or store type stands for it
+	case t.Effect.Table == "" && e.Table == "": // neither is known
 		return true
 	}
-	isJoined := slices.Contains(t.Names, strings.ToLower(e.Table))
-	return isJoined || normalizeTable(t.Effect.Table) == normalizeTable(e.Table)
+	return ir.CompareTables(t.tables, e.TableIDs()) >= ir.LikelySame
 }
 
 // skipsIfFound reports whether the call to is skipped when the lookup on finds a

@@ -277,7 +277,7 @@ func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Order
 		return Ordering{}
 	case r == valueflow.Read{}: // the origin of the value is unread
 		return reason(verdict.PossibleGuard)
-	case !c.mayReadTable(r), r.Table == "" && !maySameTable(r.Entity, c.tableName): // another table may or may not order this one
+	case !c.mayReadTable(r), r.Table == "" && !r.TableID().MayBe(c.table): // another table may or may not order this one
 		return reason(verdict.PossibleGuard)
 	case compared.Fault != nil:
 		compared.Fault.Pos = pos

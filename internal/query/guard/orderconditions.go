@@ -199,7 +199,7 @@ func (q *orderingQuery) checkExpectedVersion(c store.Condition) Ordering {
 func (q *orderingQuery) checkStateCondition(c store.Condition) Ordering {
 	set := q.assignmentTo(c.Name)
 	switch {
-	case set == nil && !q.assigns(c.Name) && q.isOtherState(valueflow.Read{Table: q.tableName, Field: c.Name}):
+	case set == nil && !q.assigns(c.Name) && q.isOtherState(valueflow.ReadOf(q.table, c.Name)):
 		return Ordering{}
 	case set == nil:
 		return unreadComparison(c.Name)

@@ -82,7 +82,7 @@ func faulty(kind OrderFaultKind, column string) Ordering {
 // OrderingGuard checks the guards of a write against late messages. The search looks at the write,
 // at each function from the handler down, at the code that computes the values, and at the
 // middleware above the handler. A guard in one implementation of an interface counts.
-func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table string) Ordering {
+func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table ir.TableID) Ordering {
 	q := fd.newOrderingQuery(chain, o, table)
 	if why := verdict.FirstCase(q, (*orderingQuery).ownRow, (*orderingQuery).declaredOrdering); why.IsValid() {
 		return Ordering{Reason: why}
@@ -145,21 +145,20 @@ type orderingQuery struct {
 	chain      *paths.Chain
 	o          *store.Overwrite
 	conditions []store.Condition
-	// tableName is the table as written, and table its normalized form.
-	tableName, table string
-	declared         catalog.Table
+	table      ir.TableID
+	declared   catalog.Table
 	// rejecting is shared by the writes of the same columns of a table.
 	rejecting *funcSearch
 }
 
-func (fd *Finder) newOrderingQuery(chain *paths.Chain, o *store.Overwrite, table string) *orderingQuery {
-	columns := table
+func (fd *Finder) newOrderingQuery(chain *paths.Chain, o *store.Overwrite, table ir.TableID) *orderingQuery {
+	columns := table.Name.Text + " " + table.Guess
 	for _, set := range o.Sets {
 		columns += " " + set.Name
 	}
 	return &orderingQuery{
 		finder: fd, chain: chain, o: o, conditions: o.Conditions(),
-		tableName: table, table: normalizeTable(table), declared: fd.prog.IR.Catalog.Table(table),
+		table: table, declared: fd.prog.IR.Catalog.Table(table.Guess),
 		rejecting: fd.orderings.Get(columns, func(string) *funcSearch { return new(funcSearch) }),
 	}
 }
@@ -179,9 +178,9 @@ func (q *orderingQuery) ownRow() verdict.Reason {
 	}
 	switch {
 	case slices.ContainsFunc(q.o.Compared, isNewKey):
-	case fd.followsOwnInsert(chain, q.o, q.tableName):
+	case fd.followsOwnInsert(chain, q.o, q.table):
 	case fd.updatesCreatedEntity(chain, q.o):
-	case fd.takesKeyFromInsert(chain, q.o, q.tableName):
+	case fd.takesKeyFromInsert(chain, q.o, q.table):
 	default:
 		return verdict.Reason{}
 	}

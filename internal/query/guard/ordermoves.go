@@ -212,7 +212,7 @@ func (c *orderedCall) checkHelper(call *ir.Node, r valueflow.Read, set *valueflo
 
 // rivals returns the writes to the column of set.
 func (q *orderingQuery) rivals(set *valueflow.Assignment) []ColumnWrite {
-	return q.finder.CompetingWrites(q.chain.Path[len(q.chain.Path)-1].Func.Package, q.tableName, set)
+	return q.finder.CompetingWrites(q.chain.Path[len(q.chain.Path)-1].Func.Package, q.table, set)
 }
 
 // doubtCycle returns a reason if the conditions of other writes lead from the new state back to an admitted one:

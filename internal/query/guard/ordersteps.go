@@ -1,7 +1,6 @@
 package guard
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -38,7 +37,7 @@ func (q *orderingQuery) checkClaims() (out []Ordering) {
 		chain := &paths.Chain{Handler: q.chain.Handler, Path: claim, Tracer: q.chain.Tracer}
 		o, signal := store.AnyOverwrite(e, chain), fd.checks.signalOf(claim[len(claim)-1].Func, claim.node(), e)
 		switch {
-		case o == nil, !decisive(fd.newOrderingQuery(chain, o, e.Table).checkConditions()).IsSafe():
+		case o == nil, !decisive(fd.newOrderingQuery(chain, o, e.TableID()).checkConditions()).IsSafe():
 		case paths.TransactionsOf(fd.prog).Share(claim, write) != paths.Together:
 		case fd.checks.lostClaim(claim[fork].Func, claim[fork].Node, signal, claim[fork+1:]...).reactionTo(write[fork:]...) == stops:
 			why := verdict.ConditionalWrite.With("that of " + tableOf(e))
@@ -83,7 +82,7 @@ func (cd *code) sharesKey(s step, chain *paths.Chain, o *store.Overwrite) bool {
 
 // CopiesLockedRow reports whether the write o, which ends chain, takes a column from the row with the same
 // key in another table, and holds the lock of that row. However late the message is, the copy is current.
-func (fd *Finder) CopiesLockedRow(chain *paths.Chain, o *store.Overwrite, table string, set *valueflow.Assignment) bool {
+func (fd *Finder) CopiesLockedRow(chain *paths.Chain, o *store.Overwrite, table ir.TableID, set *valueflow.Assignment) bool {
 	if set.From&^ir.FromConst != ir.FromStored || len(chain.Consts(o.ValueOf(set.Name))) > 0 {
 		return false
 	}
@@ -93,7 +92,7 @@ func (fd *Finder) CopiesLockedRow(chain *paths.Chain, o *store.Overwrite, table 
 	}
 	reads := chain.Reads(o.ValueOf(set.Name))
 	for _, r := range reads {
-		if maySameTable(cmp.Or(r.Table, r.Entity), table) {
+		if r.TableID().MayBe(table) {
 			return false
 		}
 		if queries := fd.queriesOf(chain, r); len(queries) == 0 || slices.ContainsFunc(queries, mayBeStale) {

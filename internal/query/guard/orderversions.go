@@ -27,7 +27,7 @@ func (q *orderingQuery) neverStores(column string) bool {
 		return false
 	}
 	mayStore := func(e *ir.Effect) bool {
-		if !paths.IsWrite(e) || isPlainInsert(e) || !maySameTable(e.Table, q.tableName) {
+		if !paths.IsWrite(e) || isPlainInsert(e) || !e.TableID().MayBe(q.table) {
 			return false
 		}
 		names, all := e.Columns()
@@ -243,6 +243,6 @@ func (cd *code) MayPassOwnVersion(path []ir.Call, e *ir.Effect, test store.Compa
 // then numbers the states of the row, and a test of another column is unlikely to order them.
 func (q *orderingQuery) storesVersion() bool {
 	return slices.ContainsFunc(q.o.Sets, func(set valueflow.Assignment) bool {
-		return set.From.IsOnlyMessage() && heuristic.IsVersionOf(set.Name, q.tableName)
+		return set.From.IsOnlyMessage() && heuristic.IsVersionOf(set.Name, q.table.Guess)
 	})
 }

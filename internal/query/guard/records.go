@@ -34,7 +34,7 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 			hasRow := func(lock step) bool {
 				return slices.ContainsFunc(records, func(record step) bool {
 					e := record.effect()
-					return e.Op != catalog.Insert || !sameEntity(tableOf(e), tableOf(lock.effect()))
+					return e.Op != catalog.Insert || !record.hasTableOf(lock)
 				})
 			}
 			if slices.ContainsFunc(locks, hasRow) {
@@ -48,10 +48,9 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 // recordsFor returns the steps that change what query reads from column, which may be "", and commit
 // whenever the write does.
 func (c *guardedCall) recordsFor(query step, column string) []step {
-	tables := query.effect().TableNames()
+	tables := query.effect().TableIDs()
 	changes := func(e *ir.Effect) bool {
-		isWritten := func(table string) bool { return maySameTable(table, tableOf(e)) }
-		if len(tables) > 0 && !slices.ContainsFunc(tables, isWritten) {
+		if len(tables) > 0 && !slices.ContainsFunc(tables, e.TableID().MayBe) {
 			return false
 		}
 		names, all := e.Columns()

@@ -67,7 +67,7 @@ func (fd *claimFinder) FieldUseIn(f *ir.Func, from, to int) (use FieldUse) {
 }
 
 func (s step) hasTableOf(other step) bool {
-	return sameEntity(tableOf(s.effect()), tableOf(other.effect()))
+	return s.effect().TableID().Is(other.effect().TableID())
 }
 
 // messageFieldsOf is like fieldsOf, but returns the names in all functions, and none unless x depends on the message.
@@ -138,7 +138,7 @@ func (s step) alwaysPrecedes(next step) bool {
 func (cd *code) UsesTable(f *ir.Func, table string) bool {
 	return slices.ContainsFunc(cd.databaseSteps(f), func(s step) bool {
 		e := s.effect()
-		return sameEntity(table, tableOf(e)) || e.Statement != nil && slices.Contains(e.Statement.Tables, table)
+		return e.TableID().Is(ir.TableLike(table)) || e.Statement != nil && slices.Contains(e.Statement.Tables, table)
 	})
 }
 
@@ -208,7 +208,7 @@ func (cd *code) comparedKey(s step, row []rowColumn) (key []string) {
 			return heuristic.Normalize(c.Name) == heuristic.Normalize(other.Name) && cd.areEqual(c, other)
 		}
 		readsColumn := func(r valueflow.Read) bool {
-			return sameField(r.Field, c.Name) && (sameEntity(tableOf(e), r.Table) || sameEntity(tableOf(e), r.Entity))
+			return sameField(r.Field, c.Name) && r.TableID().Is(e.TableID())
 		}
 		reads := cd.tracer.ReadsAt(c.path, c.value)
 		isLoaded := len(reads) == 1 && readsColumn(reads[0])

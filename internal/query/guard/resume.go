@@ -147,9 +147,9 @@ func (s rowState) successor(f *ir.Func, b *ir.Block) int {
 
 // IsStateScanned reports whether a program selects all rows of table whose
 // column has the given value, and so may resume unfinished work.
-func (fd *stateFinder) IsStateScanned(table, column, value string) bool {
+func (fd *stateFinder) IsStateScanned(table ir.TableID, column, value string) bool {
 	return slices.ContainsFunc(fd.prog.Handlers.TableWorkers().Statements(), func(s worker.Statement) bool {
-		mayBeTable := table == "" || s.Effect.Table == "" || normalizeTable(s.Effect.Table) == normalizeTable(table)
+		mayBeTable := table.Guess == "" || s.Effect.Table == "" || s.Effect.TableID().Is(table)
 		return mayBeTable && !s.Effect.OnlyCounts() && fd.scansState(s, column, value) && fd.prog.Handlers.IsStarted(s.Path[0].Func)
 	})
 }

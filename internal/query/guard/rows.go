@@ -26,14 +26,17 @@ type rowWrite struct {
 
 // rowWrites returns the writes with one of the given operations that handlers make
 // in the table that chain writes.
-func (fd *writeFinder) rowWrites(chain *paths.Chain, table string, ops ...catalog.Op) []rowWrite {
+func (fd *writeFinder) rowWrites(chain *paths.Chain, table ir.TableID, ops ...catalog.Op) []rowWrite {
 	home := chain.Path[0].Func.Package
-	indices := fd.writes().rows[heuristic.EntityName(table)].Near(home)
+	var indices []int
+	for _, key := range table.Keys() {
+		indices = append(indices, fd.writes().rows[key].Near(home)...)
+	}
 	slices.Sort(indices)
 	var out []rowWrite
-	for _, i := range indices {
+	for _, i := range slices.Compact(indices) {
 		w := fd.writes().all[i]
-		if table != "" && slices.Contains(ops, w.effect.Op) && fd.SharesStore(home, w.data.Path[0].Func.Package) {
+		if slices.Contains(ops, w.effect.Op) && w.table.Is(table) && fd.SharesStore(home, w.data.Path[0].Func.Package) {
 			out = append(out, rowWrite{w.data, w.effect})
 		}
 	}
@@ -42,13 +45,13 @@ func (fd *writeFinder) rowWrites(chain *paths.Chain, table string, ops ...catalo
 
 // OtherMessageWrites reports whether a different delivery than that of chain applies
 // one of the operations to table.
-func (fd *writeFinder) OtherMessageWrites(chain *paths.Chain, table string, ops ...catalog.Op) bool {
+func (fd *writeFinder) OtherMessageWrites(chain *paths.Chain, table ir.TableID, ops ...catalog.Op) bool {
 	return slices.ContainsFunc(fd.rowWrites(chain, table, ops...), func(w rowWrite) bool { return !SameDelivery(w.chain, chain) })
 }
 
 // RefillsUnread reports whether the delivery of chain goes on to insert rows into table, and it is
 // not known whether they replace those that it has deleted.
-func (fd *writeFinder) RefillsUnread(chain *paths.Chain, table string) bool {
+func (fd *writeFinder) RefillsUnread(chain *paths.Chain, table ir.TableID) bool {
 	return slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Insert), func(w rowWrite) bool {
 		return fd.precedes(chain, w.chain) >= 0 && fd.AsReplacement(w.chain, w.effect) == w.effect
 	})
@@ -60,7 +63,7 @@ func (fd *writeFinder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effec
 	if e.Statement == nil || e.Statement.Verb != sqltext.VerbInsert || len(e.Statement.ConflictSet) > 0 {
 		return e
 	}
-	for _, w := range fd.rowWrites(chain, e.Table, catalog.Delete) {
+	for _, w := range fd.rowWrites(chain, e.TableID(), catalog.Delete) {
 		key, operand := store.Conditions(w.effect)
 		if fd.precedes(w.chain, chain) < 0 || !(rowWrite{chain, e}).insertsKey(w.chain, key, operand) {
 			continue
@@ -75,7 +78,7 @@ func (fd *writeFinder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effec
 
 // followsOwnInsert reports whether o runs only after the delivery has inserted the
 // row that it updates.
-func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
+func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table ir.TableID) bool {
 	return slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Insert, catalog.Upsert, catalog.Conditional), func(w rowWrite) bool {
 		level := fd.precedes(w.chain, chain)
 		if level < 0 || !w.insertsKey(chain, o.Compared, o.ComparedWith) {
@@ -97,7 +100,7 @@ func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, 
 //
 //	run := &Run{}; runs.Create(run); ...; runs.Save(run)
 //	id, err := runs.Add(e); ...; runs.SetStatus(id, e.Status)
-func (fd *writeFinder) takesKeyFromInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
+func (fd *writeFinder) takesKeyFromInsert(chain *paths.Chain, o *store.Overwrite, table ir.TableID) bool {
 	key := o.PrimaryKey()
 	if key == nil {
 		return false
@@ -241,13 +244,13 @@ func (fd *writeFinder) MaySelectRow(chain *paths.Chain, o *store.Overwrite) bool
 
 // MessageKeys returns the columns of table in which the write that ends chain looks for a part of the
 // message. If there are none, it returns those of the delivery's lookups in that table.
-func (fd *writeFinder) MessageKeys(chain *paths.Chain, table string) []string {
+func (fd *writeFinder) MessageKeys(chain *paths.Chain, table ir.TableID) []string {
 	keys := fd.messageKeysOf(chain.Path)
-	if len(keys) > 0 || table == "" {
+	if len(keys) > 0 || table.Guess == "" {
 		return keys
 	}
-	for _, query := range fd.queriesOf(chain, valueflow.Read{Table: table}) {
-		if sameEntity(tableOf(query.effect()), table) {
+	for _, query := range fd.queriesOf(chain, valueflow.ReadOf(table, "")) {
+		if query.effect().TableID().Is(table) {
 			keys = append(keys, fd.messageKeysOf(query)...)
 		}
 	}

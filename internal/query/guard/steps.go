@@ -1,7 +1,6 @@
 package guard
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
@@ -104,7 +103,7 @@ func (cd *code) queriesOf(chain *paths.Chain, r valueflow.Read) []step {
 			return true
 		}
 		isExact := r.Statement != nil && !r.Statement.Partial && x.Effect.Statement != nil && len(x.Node.Variants()) == 0
-		return !isExact && isLookup(x) && maySameTable(tableOf(x.Effect), cmp.Or(r.Table, r.Entity))
+		return !isExact && isLookup(x) && x.Effect.TableID().MayBe(r.TableID())
 	}))
 }
 

@@ -46,7 +46,7 @@ func (fd *Finder) IsGuarded(x *ColumnWrite) bool {
 		if o == nil {
 			return false
 		}
-		code := fd.OrderingGuard(w.data, o, w.effect.Table).Code
+		code := fd.OrderingGuard(w.data, o, w.table).Code
 		return code == verdict.ConditionalWrite || code == verdict.StoredStateCheck || code == verdict.UnlockedGuard
 	})
 }
@@ -97,6 +97,7 @@ func (ix *writeIndex) to(home string, entities []string) []*indexedWrite {
 // An indexedWrite is one statement on one call chain.
 type indexedWrite struct {
 	effect         *ir.Effect
+	table          ir.TableID
 	data, delivery *paths.Chain
 	pkg            string
 	// overwrites caches the traced assignments, by column for a wide statement.
@@ -106,7 +107,10 @@ type indexedWrite struct {
 }
 
 // A columnKey identifies a column of a table or type in the store of a package.
-type columnKey struct{ home, table, owner, column string }
+type columnKey struct {
+	table               ir.TableID
+	home, owner, column string
+}
 
 // assignments returns the assignments of w, or at least those to a normalized column.
 func (fd *writeFinder) assignments(w *indexedWrite, column string) []valueflow.Assignment {
@@ -155,28 +159,30 @@ func (fd *writeFinder) indexWrites() *writeIndex {
 func (fd *writeFinder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, delivery *paths.Chain) {
 	es, level, data := chain.Statements(e)
 	for i := range es {
-		e, entity := &es[i], heuristic.EntityName(es[i].Table)
-		if delivery != nil {
-			rows := ix.rows[entity]
-			rows.Add(data.Path[0].Func.Package, len(ix.all))
-			ix.rows[entity] = rows
+		e, table, pkg := &es[i], es[i].TableID(), chain.Path[level].Func.Package
+		for _, key := range table.Keys() {
+			if delivery != nil {
+				rows := ix.rows[key]
+				rows.Add(data.Path[0].Func.Package, len(ix.all))
+				ix.rows[key] = rows
+			}
+			if e.Statement == nil {
+				key = ""
+			}
+			ofEntity := ix.byEntity[key]
+			ofEntity.Add(pkg, len(ix.all))
+			ix.byEntity[key] = ofEntity
 		}
-		if e.Statement == nil {
-			entity = ""
-		}
-		pkg, ofEntity := chain.Path[level].Func.Package, ix.byEntity[entity]
-		ofEntity.Add(pkg, len(ix.all))
-		ix.byEntity[entity] = ofEntity
 		ix.byService.Add(pkg, len(ix.all))
-		ix.all = append(ix.all, &indexedWrite{effect: e, data: data, delivery: delivery, pkg: pkg})
+		ix.all = append(ix.all, &indexedWrite{effect: e, table: table, data: data, delivery: delivery, pkg: pkg})
 	}
 }
 
-// ownersOf returns the table, and the type whose field is set.
-func ownersOf(table string, set *valueflow.Assignment) []string {
-	out := []string{heuristic.EntityName(table)}
+// ownersOf returns the table, and the same with the type whose field is set as the guess.
+func ownersOf(table ir.TableID, set *valueflow.Assignment) []ir.TableID {
+	out := []ir.TableID{table}
 	if set.At != nil && set.At.Owner != "" {
-		out = append(out, heuristic.EntityName(set.At.Owner))
+		out = append(out, ir.NewTableID(table.Name, set.At.Owner))
 	}
 	return out
 }
@@ -211,20 +217,23 @@ func (fd *writeFinder) findStoreUsers() []callgraph.BinarySet {
 
 // CompetingWrites returns all writes to the same column and entity as set,
 // including set itself, in the store of package home.
-func (fd *writeFinder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
+func (fd *writeFinder) CompetingWrites(home string, table ir.TableID, set *valueflow.Assignment) []ColumnWrite {
 	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
-	isOwner := func(entity string) bool { return slices.Contains(owners, entity) }
-	return fd.writes().competing.Get(columnKey{home, table, owners[len(owners)-1], column}, func(columnKey) (out []ColumnWrite) {
+	isOwner := func(other ir.TableID) bool {
+		bothUnknown := table.Key() == "" && other.Key() == ""
+		return bothUnknown || slices.ContainsFunc(owners, other.Is)
+	}
+	return fd.writes().competing.Get(columnKey{table, home, owners[len(owners)-1].Guess, column}, func(columnKey) (out []ColumnWrite) {
 		var entities []string
-		if table != "" {
-			entities = owners
+		if table.Key() != "" {
+			entities = append(table.Keys(), owners[len(owners)-1].Keys()...)
 		}
 		for _, w := range fd.writes().to(home, entities) {
 			if !fd.SharesStore(home, w.pkg) {
 				continue
 			}
 			for _, x := range fd.assignments(w, column) {
-				if heuristic.NormalizeColumn(x.Name) == column && slices.ContainsFunc(ownersOf(w.effect.Table, &x), isOwner) {
+				if heuristic.NormalizeColumn(x.Name) == column && slices.ContainsFunc(ownersOf(w.table, &x), isOwner) {
 					out = append(out, ColumnWrite{x, w.delivery, w})
 				}
 			}
@@ -234,15 +243,15 @@ func (fd *writeFinder) CompetingWrites(home, table string, set *valueflow.Assign
 }
 
 // IsIncremented reports whether a write in the store of package home adds to a column. CompetingWrites omits those.
-func (fd *writeFinder) IsIncremented(home, table, column string) bool {
-	return slices.ContainsFunc(fd.writes().to(home, []string{heuristic.EntityName(table)}), func(w *indexedWrite) bool {
-		return sameEntity(w.effect.Table, table) && slices.Contains(store.IncrementedColumns(w.effect), column) && fd.SharesStore(home, w.pkg)
+func (fd *writeFinder) IsIncremented(home string, table ir.TableID, column string) bool {
+	return slices.ContainsFunc(fd.writes().to(home, table.Keys()), func(w *indexedWrite) bool {
+		return w.table.Is(table) && slices.Contains(store.IncrementedColumns(w.effect), column) && fd.SharesStore(home, w.pkg)
 	})
 }
 
 // OrderedByBroker explains why no older message can overwrite set: messages arrive
 // in order and no other code writes the column. It returns no reason otherwise.
-func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {
+func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home string, table ir.TableID, set *valueflow.Assignment) verdict.Reason {
 	if _, ok := fd.prog.Handlers.Declared(chain.Handler.Symbol); ok { // per-package analysis cannot see other writers
 		if chain.Handler.Ordered {
 			return verdict.DeclaredGuard.Reason()
@@ -257,13 +266,13 @@ func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home, table string, s
 }
 
 // HeedsOrder reports whether OrderedByBroker would excuse set if the topics of the chain were declared ordered.
-func (fd *writeFinder) HeedsOrder(chain *paths.Chain, home, table string, set *valueflow.Assignment) bool {
+func (fd *writeFinder) HeedsOrder(chain *paths.Chain, home string, table ir.TableID, set *valueflow.Assignment) bool {
 	_, isDeclared := fd.prog.Handlers.Declared(chain.Handler.Symbol)
 	return !isDeclared && !fd.partitions.LosesOrder(chain) && !fd.hasUnorderedWriter(chain, home, table, set)
 }
 
 // hasUnorderedWriter reports whether code that the order of the chain's topic does not bind writes the column of set.
-func (fd *writeFinder) hasUnorderedWriter(chain *paths.Chain, home, table string, set *valueflow.Assignment) bool {
+func (fd *writeFinder) hasUnorderedWriter(chain *paths.Chain, home string, table ir.TableID, set *valueflow.Assignment) bool {
 	constant := set.From == ir.FromConst && len(set.Consts) > 0
 	return slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
 		isUnordered := x.Chain == nil || !SameTopic(x.Chain, chain)
@@ -285,7 +294,7 @@ func (fd *writeFinder) AllWritesOrdered(f *ir.Func) bool {
 				if o, _ := fd.Overwrite(&es[i], data); o != nil {
 					some = true
 					all = all && !slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
-						return !fd.OrderedByBroker(&chain, chain.Path[level].Func.Package, es[i].Table, &set).IsValid()
+						return !fd.OrderedByBroker(&chain, chain.Path[level].Func.Package, es[i].TableID(), &set).IsValid()
 					})
 				}
 			}

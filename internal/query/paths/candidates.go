@@ -138,8 +138,7 @@ func (s *Candidate) recordsOutcomeOf(o Candidate) bool {
 	if a == nil || b == nil {
 		return false
 	}
-	names := a.TableNames()
-	return slices.ContainsFunc(b.TableNames(), func(n string) bool { return slices.Contains(names, n) })
+	return ir.CompareTables(a.TableIDs(), b.TableIDs()) >= ir.LikelySame
 }
 
 // leaf returns the library call that the site leads to.

@@ -123,7 +123,7 @@ func (ix *Index) leavesRowWaiting(loss Loss, read Statement) bool {
 func (ix *Index) finishingWrites(f *ir.Func, read Statement) (writes []Query) {
 	conditions, _ := store.Conditions(read.Effect)
 	for q := range ix.EffectsUnder(f, f.Nodes...) {
-		if q.Effect.Kind != catalog.Write || q.Effect.Op == catalog.Insert || len(commonTables(read.Query, q)) == 0 {
+		if q.Effect.Kind != catalog.Write || q.Effect.Op == catalog.Insert || !read.SharesTable(q) {
 			continue
 		}
 		columns, all := q.Effect.Columns()

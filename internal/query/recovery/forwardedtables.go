@@ -1,13 +1,10 @@
 package recovery
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
 // This file decides which tables of forwarders (see forwarders.go) are outboxes.
@@ -20,6 +17,8 @@ import (
 type forwardedTable struct {
 	// toBroker reports whether some forwarder publishes the rows. If not, they only go to other services.
 	toBroker bool
+	// holdsState reports whether the table has turned out to have another use.
+	holdsState bool
 }
 
 // externalQueue is the broker of an outbox whose rows are sent to another service.
@@ -29,7 +28,7 @@ const externalQueue = "external"
 // AsOutboxWrite returns e as an outbox write if it inserts into an outbox, and
 // otherwise e itself.
 func (fw *Forwarders) AsOutboxWrite(e *ir.Effect) *ir.Effect {
-	if len(fw.outboxes) == 0 || !appends(e) {
+	if fw.outboxes.IsEmpty() || !appends(e) {
 		return e
 	}
 	outbox, ok := fw.outboxOf(e)
@@ -50,14 +49,14 @@ func (fw *Forwarders) isOutbox(q Query) bool {
 	return ok
 }
 
-// outboxOf returns the first outbox among the tables that e accesses.
+// outboxOf returns the outbox that e accesses.
 func (fw *Forwarders) outboxOf(e *ir.Effect) (outbox forwardedTable, ok bool) {
-	for _, table := range (Query{Effect: e}).Tables() {
-		if outbox, ok := fw.outboxes[worker.Stem(table)]; ok {
-			return outbox, true
+	for _, table := range fw.outboxes.Find((Query{Effect: e}).Tables()) {
+		if !table.holdsState {
+			outbox.toBroker, ok = outbox.toBroker || table.toBroker, true
 		}
 	}
-	return forwardedTable{}, false
+	return outbox, ok
 }
 
 // appends reports whether e is an insert that leaves existing rows unchanged.
@@ -135,18 +134,7 @@ func (ff *forwarderFinder) mayForward(insert Statement, send Query) bool {
 
 // dropTablesOf removes the tables of q from the outboxes.
 func (fw *Forwarders) dropTablesOf(q Query) {
-	for _, stem := range stemsOf(q) {
-		delete(fw.outboxes, stem)
+	for _, table := range fw.outboxes.Find(q.Tables()) {
+		table.holdsState = true
 	}
-}
-
-// stemsOf returns the [worker.Stem] of each name that may identify a table of q, in sorted order.
-// The table "orders" and the model Order have the same stem.
-func stemsOf(q Query) []string {
-	names := slices.Concat(q.Effect.TableNames(), q.Tables())
-	for i, name := range names {
-		names[i] = worker.Stem(name)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
 }

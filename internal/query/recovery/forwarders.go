@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -32,8 +31,8 @@ type Forwarders struct {
 	members map[*Relay]bool
 	// marksAfter maps each call that sends rows to the later calls of its function that mark them.
 	marksAfter map[*ir.Node][]*ir.Node
-	// outboxes is keyed by the [worker.Stem] of a table's name.
-	outboxes map[string]forwardedTable
+	// outboxes holds the table of each forwarder.
+	outboxes ir.TableMap[*forwardedTable]
 }
 
 // sendKinds are the kinds of effect that can deliver a row.
@@ -62,7 +61,6 @@ func (ix *Index) selectForwarders() *Forwarders {
 		found: &Forwarders{
 			members:    map[*Relay]bool{},
 			marksAfter: map[*ir.Node][]*ir.Node{},
-			outboxes:   map[string]forwardedTable{},
 		},
 		scansAndMarks: map[ir.Call]bool{},
 	}
@@ -176,7 +174,7 @@ func (ff *forwarderFinder) writesOtherState(f *ir.Func, nodes []*ir.Node, scan Q
 		if q.Effect.Kind != catalog.Write || q.Effect.IsAuxiliary() {
 			continue
 		}
-		isOtherTable := len(q.Tables()) > 0 && len(commonTables(scan, q)) == 0
+		isOtherTable := len(q.Tables()) > 0 && !scan.SharesTable(q)
 		if isOtherTable || !marksRows(q.Effect) {
 			return true
 		}
@@ -192,16 +190,11 @@ func (fw *Forwarders) add(w *Relay, scan, send, mark Query) {
 	sendCall, markCall := send.Path[level].Node, mark.Path[level].Node
 	fw.marksAfter[sendCall] = append(fw.marksAfter[sendCall], markCall)
 
-	publishes := send.Effect.Kind != catalog.SideEffect
-	for _, table := range commonTables(scan, mark) {
-		stem := worker.Stem(table)
-		fw.outboxes[stem] = forwardedTable{toBroker: publishes || fw.outboxes[stem].toBroker}
+	// A hint that only one of the statements has is no evidence of the table.
+	table := slices.DeleteFunc(scan.Tables(), func(t ir.TableID) bool { return !slices.ContainsFunc(mark.Tables(), t.Is) })
+	if len(table) > 0 {
+		fw.outboxes.Add(table, &forwardedTable{toBroker: send.Effect.Kind != catalog.SideEffect})
 	}
-}
-
-// commonTables returns the tables that both a and b access.
-func commonTables(a, b Query) []string {
-	return slices.DeleteFunc(a.Tables(), func(t string) bool { return !slices.Contains(b.Tables(), t) })
 }
 
 // sendsStoredData reports whether the call that starts the path of send is given data from a store,

@@ -34,15 +34,15 @@ type Index struct {
 	faulty       memo.Map[*Relay, bool] // see losesRows
 	abandonments memo.Map[*Relay, string]
 	droppedSends memo.Map[*Relay, *ir.Node]
-	steps        memo.Map[*Relay, *Steps]           // see StepsOf
-	drainerLists memo.Map[string, []*Relay]         // see drainers
-	described    memo.Map[string, []outboxes.Relay] // see describeRelays
-	workers      memo.Map[*ir.Func, []*Relay]       // see workersAt
-	swept        memo.Map[string, []sweeper]        // see selectSweepers
-	sentTopics   memo.Map[*ir.Func, []ir.Text]      // see topicsSentBy
-	onlyResends  memo.Map[*ir.Func, bool]           // see recoversMessages
-	brokenBoxes  memo.Map[*Mailbox, verdict.Reason] // see brokenMailbox
-	idleRelays   memo.Map[*Mailbox, string]         // see idleRelayOf
+	steps        memo.Map[*Relay, *Steps]                 // see StepsOf
+	drainerLists memo.Map[ir.TableName, []*Relay]         // see drainers
+	described    memo.Map[ir.TableName, []outboxes.Relay] // see describeRelays
+	workers      memo.Map[*ir.Func, []*Relay]             // see workersAt
+	swept        memo.Map[string, []sweeper]              // see selectSweepers
+	sentTopics   memo.Map[*ir.Func, []ir.Text]            // see topicsSentBy
+	onlyResends  memo.Map[*ir.Func, bool]                 // see recoversMessages
+	brokenBoxes  memo.Map[*Mailbox, verdict.Reason]       // see brokenMailbox
+	idleRelays   memo.Map[*Mailbox, string]               // see idleRelayOf
 
 	periodic       func() map[string]bool // see IsPeriodic
 	scheduled      func() map[string]bool // see IsScheduled
@@ -53,7 +53,7 @@ type Index struct {
 	// relays, forwarders, pollers and rounds are selected from the workers.
 	relays      func() []*Relay
 	forwarders  func() *Forwarders
-	pollers     func() map[string][]Poller
+	pollers     func() *ir.TableMap[Poller]
 	rounds      func() []round
 	mailboxes   func() []Mailbox
 	mailboxUses func() map[ir.Call][]mailboxUse

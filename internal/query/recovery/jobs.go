@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -79,7 +78,7 @@ func (ix *Index) stepsAround(w *Relay, work Query) *Steps {
 func (ix *Index) runsJobOf(c ir.Call, t Table) bool {
 	return slices.ContainsFunc(ix.Graph().Below(ix.Graph().Callees[c.Node]...), func(below ir.Call) bool {
 		h, _ := ix.prog.Handlers.Root(below.Func.Symbol)
-		return h.Queue != "" && h.Queue == heuristic.TableStem(t.Name)
+		return h.Queue != "" && h.Queue == t.Key()
 	})
 }
 

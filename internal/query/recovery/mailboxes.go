@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
@@ -32,7 +31,7 @@ func (ix *Index) findMailboxes() []Mailbox {
 	var out []Mailbox
 	isComplete := ix.completeOutboxes()
 	isSame := func(t, u Table) bool { // unlike Is, it separates two outboxes that are each complete
-		return t.Is(u) && (!isComplete[worker.Stem(t.Name)] || !isComplete[worker.Stem(u.Name)] || worker.Stem(t.Name) == worker.Stem(u.Name))
+		return t.Is(u) && (!isComplete[t.Key()] || !isComplete[u.Key()] || t.Key() == u.Key())
 	}
 	add := func(t Table) *Mailbox {
 		i := slices.IndexFunc(out, func(m Mailbox) bool { return isSame(m.Table, t) })
@@ -57,16 +56,16 @@ func (ix *Index) findMailboxes() []Mailbox {
 	return out
 }
 
-// completeOutboxes returns the stems of the names under which a table is both filled and relayed.
+// completeOutboxes returns the keys under which a table is both filled and relayed.
 func (ix *Index) completeOutboxes() map[string]bool {
 	isFilled, isComplete := map[string]bool{}, map[string]bool{}
 	for _, s := range ix.Statements() {
 		if s.Inserts() {
-			isFilled[worker.Stem(s.Table.Name)] = true
+			isFilled[s.Table.Key()] = true
 		}
 	}
 	for _, r := range ix.Relays() {
-		name := worker.Stem(r.Table.Name)
+		name := r.Table.Key()
 		isComplete[name] = isFilled[name]
 	}
 	return isComplete

@@ -54,7 +54,7 @@ func (s *Steps) mayMarkOthers(mark Statement) bool {
 	for column := range equals {
 		// The key of an outbox is named like id, outbox_id or event_id. Several rows may share an order_id.
 		prefix, isID := strings.CutSuffix(heuristic.NormalizeColumn(column), "id")
-		isOwnID := isID && strings.HasSuffix(worker.Stem(s.Table.Name), prefix)
+		isOwnID := isID && strings.HasSuffix(strings.TrimSuffix(heuristic.NormalizeColumn(s.Table.Name), "s"), prefix)
 		if (isOwnID || heuristic.MessageIDColumn.Matches(column)) && !isUnbound(column) {
 			return false
 		}

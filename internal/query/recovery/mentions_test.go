@@ -3,6 +3,7 @@ package recovery
 import (
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
@@ -17,7 +18,7 @@ func TestMentionIndex(t *testing.T) {
 		{Path: "/r/later.sql", Text: "delete from sessions; delete from audit_inboxes"},
 	}, heuristic.PruningTargets)
 	for table, want := range map[string]string{"sessions": "first.sql", "order_outbox": "cron.yaml", "audit_inbox": "later.sql", "user_outbox": ""} {
-		if got := x.find(worker.OutboxNamed(table)); got != want {
+		if got := x.find(worker.OutboxNamed(ir.TableNamed(table).Name)); got != want {
 			t.Errorf("%s is pruned in %q, want %q", table, got, want)
 		}
 	}

@@ -31,9 +31,9 @@ type Poller struct {
 	marksRows bool
 }
 
-// selectPollers returns the pollers under the stem of each name that may identify a table of their query.
-func (ix *Index) selectPollers() map[string][]Poller {
-	pollers := map[string][]Poller{}
+// selectPollers returns the pollers by the table of their query.
+func (ix *Index) selectPollers() *ir.TableMap[Poller] {
+	pollers := new(ir.TableMap[Poller])
 	for _, w := range ix.Workers() {
 		if !w.HasPublish || !ix.IsStarted(w.Func) {
 			continue
@@ -46,13 +46,11 @@ func (ix *Index) selectPollers() map[string][]Poller {
 				if !ix.RunsPerRow(read, c) {
 					continue
 				}
-				for _, table := range stemsOf(read.Query) {
-					x := Poller{Worker: ix.workerOf(w.Func, read), publish: c}
-					x.marksRows = slices.ContainsFunc(marks(), func(m Statement) bool {
-						return slices.Contains(stemsOf(m.Query), table) && ix.marksPublished(x, m)
-					})
-					pollers[table] = append(pollers[table], x)
-				}
+				x := Poller{Worker: ix.workerOf(w.Func, read), publish: c}
+				x.marksRows = slices.ContainsFunc(marks(), func(m Statement) bool {
+					return read.SharesTable(m.Query) && ix.marksPublished(x, m)
+				})
+				pollers.Add(read.Tables(), x)
 			}
 		}
 	}
@@ -60,10 +58,9 @@ func (ix *Index) selectPollers() map[string][]Poller {
 	for _, r := range ix.Relays() {
 		sends := slices.DeleteFunc(r.Deliveries(), func(q Query) bool { return q.Effect.Kind != catalog.Publish })
 		hasQuery := func(x Poller) bool { return x.Reads[0].Is(r.Reads[0]) }
-		for _, table := range stemsOf(r.Reads[0].Query) {
-			if len(sends) > 0 && ix.IsStarted(r.Func) && !slices.ContainsFunc(pollers[table], hasQuery) {
-				pollers[table] = append(pollers[table], Poller{r, sends[0].Path[0], true})
-			}
+		table := r.Reads[0].Tables()
+		if len(sends) > 0 && ix.IsStarted(r.Func) && !slices.ContainsFunc(pollers.Find(table), hasQuery) {
+			pollers.Add(table, Poller{r, sends[0].Path[0], true})
 		}
 	}
 	return pollers
@@ -87,7 +84,7 @@ func (ix *Index) marksPublished(x Poller, m Statement) bool {
 
 // Pollers returns the loops that read, publish and mark the rows of table.
 func (ix *Index) Pollers(table string) []Poller {
-	return slices.DeleteFunc(slices.Clone(ix.pollers()[worker.Stem(table)]), func(x Poller) bool { return !x.marksRows })
+	return slices.DeleteFunc(ix.pollers().Find([]ir.TableID{ir.TableLike(table)}), func(x Poller) bool { return !x.marksRows })
 }
 
 // marksRows reports whether e updates or deletes existing rows.
@@ -152,12 +149,9 @@ func (ix *Index) pollsFor(write paths.Witness, lost []ir.Call) (polls []poll) {
 	}
 	e := write.Effect
 	sets := sync.OnceValue(func() []valueflow.Assignment { return ix.rowAfter(Query{Path: write.Path, Effect: e}) })
-	for _, t := range stemsOf(Query{Effect: e}) {
-		for _, poller := range ix.pollers()[t] {
-			x := poll{ix, poller, e, write.Path, sets, lost, topics}
-			if !x.readsOtherTable() && (!x.marksRows || ix.recoversMessages(poller)) {
-				polls = append(polls, x)
-			}
+	for _, poller := range ix.pollers().Find(e.TableIDs()) {
+		if !poller.marksRows || ix.recoversMessages(poller) {
+			polls = append(polls, poll{ix, poller, e, write.Path, sets, lost, topics})
 		}
 	}
 	return polls
@@ -169,14 +163,6 @@ func (x poll) selection() verdict.Reason {
 		return verdict.FirstCase(x, selectsWrittenState, selectsUnmarkedRow)
 	}
 	return verdict.FirstCase(x, resendsSelectedRow, resendsWaitingRow, resendsDueRow)
-}
-
-// readsOtherTable reports whether the SQL of the poller and of the write names different tables.
-// They then share only a hint, such as the name of a helper.
-func (x poll) readsOtherTable() bool {
-	isParsed := func(e *ir.Effect) bool { return e.Statement != nil && e.Table != "" }
-	read := x.Reads[0].Effect
-	return isParsed(x.write) && isParsed(read) && !slices.Contains(read.TableNames(), strings.ToLower(x.write.Table))
 }
 
 // selectsWrittenState applies if the filter requires a constant that the write assigns:
@@ -305,8 +291,17 @@ func (x poll) recoversIf(selects bool) verdict.Reason {
 	if !selects {
 		return verdict.Reason{}
 	}
-	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow, keepsOldMark, flagsAfterChange, writerMovesOn, pollsOnce)
+	doubt := verdict.FirstCase(x, publishesOtherTopics, marksUnsentRow, overlooksRow, keepsOldMark, flagsAfterChange, writerMovesOn, pollsOnce,
+		guessesTable)
 	return cmp.Or(doubt, verdict.Polled.With(x.write.Table))
+}
+
+// guessesTable applies if only a guess says that the poller reads the written table.
+func guessesTable(x poll) verdict.Reason {
+	if ir.CompareTables(x.Reads[0].Tables(), x.write.TableIDs()) == ir.SameTable {
+		return verdict.Reason{}
+	}
+	return verdict.PollerUnresolved.With("the name of its table is not known").At(x.Reads[0].Leaf().Node.Pos.Start())
 }
 
 // overlooksRow applies if the query or the loop has a condition that the row may not meet:
@@ -380,7 +375,7 @@ func flagsAfterChange(x poll) verdict.Reason {
 		}
 		for q := range x.EffectsUnder(at.Func, at.Func.Nodes...) {
 			isEarlierWrite := q.Effect.Kind == catalog.Write && cfg.GraphOf(at.Func).Before(q.Path[0].Node, at.Node)
-			if isEarlierWrite && len(commonTables(x.Reads[0].Query, q)) > 0 && !slices.ContainsFunc(x.rowAfter(q), isFlag) {
+			if isEarlierWrite && x.Reads[0].SharesTable(q) && !slices.ContainsFunc(x.rowAfter(q), isFlag) {
 				return verdict.PollerUnresolved.With("the row is flagged after its change is stored").At(at.Node.Pos.Start())
 			}
 		}

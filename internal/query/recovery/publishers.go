@@ -19,24 +19,24 @@ import (
 
 // describe adds the insert and the relays to the writer w of the function f.
 func (ix *Index) describe(w *outboxes.Writer, f *ir.Func) {
-	var tables []string
+	var tables []ir.TableName
+	var sqlTable string
 	for _, c := range ix.Graph().Below(f) {
 		for _, e := range ix.EffectsOf(c) {
 			if e.Kind == catalog.OutboxWrite || e.Op == catalog.Insert {
 				w.Insert, w.Declared = c.Node.Pos.Start(), w.Declared || e.Outbox
-				tables = append(tables, worker.SQLTable(&e))
+				tables, sqlTable = append(tables, e.TableName()), cmp.Or(sqlTable, worker.SQLTable(&e))
 			}
 		}
 	}
 	if len(tables) != 1 {
 		w.Insert = token.Position{}
 	}
-	table := cmp.Or(tables...)
-	w.Relays = ix.described.Get(table, ix.describeRelays)
-	w.Table = func() *sqltext.Table { return ix.prog.Store.Schema().Table(table) }
+	w.Relays = ix.described.Get(cmp.Or(tables...), ix.describeRelays)
+	w.Table = func() *sqltext.Table { return ix.prog.Store.Schema().Table(sqlTable) }
 }
 
-func (ix *Index) describeRelays(table string) (relays []outboxes.Relay) {
+func (ix *Index) describeRelays(table ir.TableName) (relays []outboxes.Relay) {
 	for _, r := range ix.drainers(table) {
 		relays = append(relays, ix.describeRelay(r))
 	}

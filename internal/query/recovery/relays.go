@@ -18,15 +18,17 @@ import (
 type Relay = worker.Worker
 
 // drainers returns the innermost functions that read and mark the rows of the table with the given
-// SQL name, which may be unknown. That table is already taken to be an outbox, so it does not check
+// name, which may be missing. That table is already taken to be an outbox, so it does not check
 // that the rows reach the publish, as [Index.Relays] does.
-func (ix *Index) drainers(name string) []*Relay { return ix.drainerLists.Get(name, ix.findDrainers) }
+func (ix *Index) drainers(name ir.TableName) []*Relay {
+	return ix.drainerLists.Get(name, ix.findDrainers)
+}
 
-func (ix *Index) findDrainers(name string) []*Relay {
+func (ix *Index) findDrainers(name ir.TableName) []*Relay {
 	t := worker.OutboxNamed(name)
 	marking := slices.DeleteFunc(ix.WorkersOn(t), func(r *Relay) bool { return !r.HasMark })
 	// The others may use another outbox.
-	named := preferred(marking, func(r *Relay) bool { return r.Table.Name == t.Name })
+	named := preferred(marking, func(r *Relay) bool { return r.Reads[0].Effect.TableName() == name })
 	// The others may use an unknown library. main reaches every publish of its program.
 	return ix.innermost(preferred(named, func(r *Relay) bool { return r.HasPublish && !isMain(r.Func) }))
 }
@@ -58,7 +60,7 @@ func (ix *Index) innermost(relays []*Relay) []*Relay {
 func isMain(f *ir.Func) bool { return f.Symbol == f.Package+".main" }
 
 // HasRelay reports whether the program has a relay for the table of an outbox write.
-func (ix *Index) HasRelay(e *ir.Effect) bool { return len(ix.drainers(worker.SQLTable(e))) > 0 }
+func (ix *Index) HasRelay(e *ir.Effect) bool { return len(ix.drainers(e.TableName())) > 0 }
 
 // Relays returns the functions that deliver the waiting rows of an outbox, or of a table
 // that is used like one, and mark them. Their Reads are only those that select the rows.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
@@ -193,7 +194,7 @@ func TestOrderingCases(t *testing.T) {
 	answered := func(t *testing.T, src string) []string {
 		c := parse(t, src, ship)
 		overwrite, _ := store.StateOverwrite(c.write, c.chain)
-		return []string{c.finder.OrderingGuard(c.chain, overwrite, "orders").Case}
+		return []string{c.finder.OrderingGuard(c.chain, overwrite, ir.TableNamed("orders")).Case}
 	}
 	for name, src := range map[string]string{
 		"ownRow":              `if _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); err <<!=~==>> nil { return err }`,
@@ -227,7 +228,7 @@ func apply(id, value string) { o := load(id); change(o, value) }
 		finder, call := guard.NewFinder(p.Program), p.Call("p.save", "Exec")
 		chain := &finder.To(call.Func, call.Node)[0]
 		overwrite, _ := store.StateOverwrite(&call.Node.Effects[0], chain)
-		return []string{finder.OrderingGuard(chain, overwrite, "orders").Case, finder.IndirectGuard(chain).Case}
+		return []string{finder.OrderingGuard(chain, overwrite, ir.TableNamed("orders")).Case, finder.IndirectGuard(chain).Case}
 	}
 	for name, src := range map[string]string{
 		"branchInSetter": `func change(o *order, v string) { o.move(v); save(o) }
@@ -256,7 +257,7 @@ func TestHandlerCases(t *testing.T) {
 		overwrite := store.AnyOverwrite(&call.Node.Effects[0], chain)
 		return []string{
 			finder.DuplicateGuard(chain).Case,
-			finder.OrderingGuard(chain, overwrite, "orders").Case,
+			finder.OrderingGuard(chain, overwrite, ir.TableNamed("orders")).Case,
 			finder.Serialization(chain.Path[0], finder.PartitionOrder).Case,
 		}
 	}
@@ -276,6 +277,6 @@ func TestDocumentFilter(t *testing.T) {
 		c := parse(t, "", `UPDATE orders SET note = $2`)
 		overwrite := store.AnyOverwrite(c.write, c.chain)
 		overwrite.Keys = strings.Fields(keys)
-		return []string{c.finder.OrderingGuard(c.chain, overwrite, "orders").Case}
+		return []string{c.finder.OrderingGuard(c.chain, overwrite, ir.TableNamed("orders")).Case}
 	})
 }

@@ -103,7 +103,7 @@ func TestOrderingGuard(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			c := newConsumer(t, test.prelude, test.statement, "")
 			overwrite, _ := store.StateOverwrite(c.write, c.chain)
-			if got := c.finder.OrderingGuard(c.chain, overwrite, "orders"); got.IsValid() != test.want {
+			if got := c.finder.OrderingGuard(c.chain, overwrite, ir.TableNamed("orders")); got.IsValid() != test.want {
 				t.Errorf("got %v, want found=%t", got, test.want)
 			}
 		})

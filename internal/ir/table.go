@@ -1,0 +1,248 @@
+package ir
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file decides whether two statements use the same table or collection.
+//
+// Code names a table by a constant, by a setting, or by the type that an ORM maps to it. Names of the
+// first kind decide: job is not jobs, and two models that are both called Entity are two tables if their
+// TableName methods say so. Only if such a name is missing is the table guessed, from the type of the
+// rows or another hint. A guess may raise a doubt or support a finding, but no safe verdict rests on one.
+
+// A TableName is the way in which code names a table. The zero value is no name.
+type TableName struct {
+	By Naming
+	// Text is the constant, the key of the setting, or the name of the type.
+	Text string
+}
+
+// A Naming is a kind of [TableName].
+type Naming uint8
+
+// The kinds of name.
+const (
+	// ByConstant is a name in SQL text, in a call, in a tag or in a TableName method.
+	ByConstant Naming = iota + 1
+	// BySetting is a name that is read from one field or variable, or computed by one method.
+	BySetting
+	// ByModel is the type from which an ORM derives the name.
+	ByModel
+)
+
+// A TableID is what is known of the identity of a table.
+type TableID struct {
+	Name TableName
+	// Guess is the type of the rows or another hint, or else the constant name. It may be "".
+	Guess string
+
+	nameStem, guessStem string
+}
+
+// NewTableID returns the identity of a table with the given name and guess. Either may be missing.
+func NewTableID(name TableName, guess string) TableID {
+	t := TableID{Name: name, Guess: guess, guessStem: tableStem(guess)}
+	switch {
+	case name.By == BySetting:
+		t.nameStem = name.Text
+	case name.Text == guess:
+		t.nameStem = t.guessStem
+	default:
+		t.nameStem = tableStem(name.Text)
+	}
+	return t
+}
+
+// TableNamed returns the table that has the given name in SQL text. The name is "" if it is unknown.
+func TableNamed(name string) TableID {
+	if name == "" {
+		return TableID{}
+	}
+	return NewTableID(TableName{ByConstant, name}, name)
+}
+
+// TableLike returns a table of which only a hint is known.
+func TableLike(guess string) TableID { return NewTableID(TableName{}, guess) }
+
+// TableName returns the name of the table of e, if the code gives one.
+func (e *Effect) TableName() TableName {
+	if e.Statement != nil && e.Statement.Table != "" {
+		return TableName{ByConstant, e.Statement.Table}
+	}
+	return e.Named
+}
+
+// TableID returns the identity of the table of e.
+func (e *Effect) TableID() TableID {
+	guess := e.Table
+	if i := slices.IndexFunc(e.Hints, isTableHint); guess == "" && i >= 0 {
+		guess = e.Hints[i]
+	}
+	return NewTableID(e.TableName(), guess)
+}
+
+// isTableHint reports whether a hint is something else than a fragment of SQL.
+func isTableHint(hint string) bool { return !strings.ContainsAny(hint, " ?=") }
+
+// TableIDs is like [Effect.TableID], but has an element for each hint that may identify the table.
+// It is empty if nothing does.
+func (e *Effect) TableIDs() (ids []TableID) {
+	name := e.TableName()
+	for _, hint := range e.TableNames() {
+		if id := NewTableID(name, hint); !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+	}
+	if len(ids) == 0 && name.By != 0 {
+		return []TableID{NewTableID(name, "")}
+	}
+	return ids
+}
+
+// A Sameness says how sure it is that two tables are one. A greater value is surer.
+type Sameness uint8
+
+// The degrees of sameness.
+const (
+	// OtherTable means that the names differ, or nothing that is known of the tables agrees.
+	OtherTable Sameness = iota
+	// PossiblySame means that nothing is known of one table, or that one guess is a part of the other,
+	// as Order is of shop_orders.
+	PossiblySame
+	// LikelySame means that a name is missing, and the guesses agree.
+	LikelySame
+	// SameTable means that the names agree.
+	SameTable
+)
+
+// Compare returns how sure it is that t and u are one table.
+func (t TableID) Compare(u TableID) Sameness {
+	switch {
+	case t.Name.By != 0 && t.Name.By == u.Name.By && strings.EqualFold(t.Name.Text, u.Name.Text):
+		return SameTable
+	case t.Name.By == ByConstant && u.Name.By == ByConstant:
+		return OtherTable
+	case t.isDefaultFor(u), u.isDefaultFor(t):
+		return SameTable
+	case t.isMapped() && u.isMapped(): // the ORM may be set up to derive other names, but other hints add nothing
+		return compareStems(t.nameStem, u.nameStem)
+	}
+	a, b := t.guesses(), u.guesses()
+	return max(compareStems(a[0], b[0]), compareStems(a[0], b[1]), compareStems(a[1], b[0]), compareStems(a[1], b[1]))
+}
+
+// Is reports whether t and u have the same name, or a missing name is guessed to be the same.
+func (t TableID) Is(u TableID) bool { return t.Compare(u) >= LikelySame }
+
+// MayBe reports whether nothing rules out that t and u are one table.
+func (t TableID) MayBe(u TableID) bool { return t.Compare(u) >= PossiblySame }
+
+// IsNamedLike reports whether t and u have names of one kind that settle the question either way.
+func (t TableID) IsNamedLike(u TableID) bool { return t.isMapped() && t.Name.By == u.Name.By }
+
+// CompareTables returns the best result of [TableID.Compare] for an element of a and one of b.
+func CompareTables(a, b []TableID) (best Sameness) {
+	for _, t := range a {
+		for _, u := range b {
+			best = max(best, t.Compare(u))
+		}
+	}
+	return best
+}
+
+// Key returns a string that groups the statements of one table, or "". Tables with similar names share it.
+func (t TableID) Key() string { return cmp.Or(t.nameStem, t.guessStem) }
+
+// Keys returns the keys under which an index finds t. Two tables for which [TableID.Is] holds have one in common.
+func (t TableID) Keys() []string {
+	return slices.Compact([]string{t.Key(), cmp.Or(t.guessStem, t.nameStem)})
+}
+
+// isMapped reports whether the name of t follows from the code alone.
+func (t TableID) isMapped() bool { return t.Name.By == ByConstant || t.Name.By == ByModel }
+
+// isDefaultFor reports whether t has the name that ORMs document for the model of u, which is its plural.
+func (t TableID) isDefaultFor(u TableID) bool {
+	if t.Name.By != ByConstant || u.Name.By != ByModel || t.nameStem != u.nameStem {
+		return false
+	}
+	table, model := heuristic.Normalize(t.Name.Text), heuristic.Normalize(u.Name.Text)
+	return table == model+"s" || table == model+"es" || table == strings.TrimSuffix(model, "y")+"ies"
+}
+
+// guesses returns the stems that stand for t if a name is missing. The key of a setting is none.
+func (t TableID) guesses() [2]string {
+	if !t.isMapped() {
+		return [2]string{t.guessStem, t.guessStem}
+	}
+	return [2]string{t.nameStem, cmp.Or(t.guessStem, t.nameStem)}
+}
+
+func compareStems(a, b string) Sameness {
+	switch {
+	case a == b && a != "":
+		return LikelySame
+	case strings.Contains(a, b), strings.Contains(b, a):
+		return PossiblySame
+	}
+	return OtherTable
+}
+
+// tableStem maps a table and the type of its rows to one string, as it does order_records and OrderRecord.
+func tableStem(name string) string {
+	singular := heuristic.NormalizeColumn(name)
+	if rest, ok := strings.CutSuffix(singular, "ies"); ok {
+		singular = rest + "y"
+	}
+	entity := heuristic.EntityName(strings.TrimSuffix(singular, "s"))
+	return cmp.Or(strings.TrimRight(entity, "iesy"), entity)
+}
+
+// A TableMap holds values by table. The zero value is empty.
+type TableMap[V comparable] struct {
+	entries []tableEntry[V]
+	byKey   map[string][]int
+}
+
+type tableEntry[V comparable] struct {
+	table []TableID
+	value V
+}
+
+// Add adds a value for the table with the given identities.
+func (m *TableMap[V]) Add(table []TableID, value V) {
+	if m.byKey == nil {
+		m.byKey = map[string][]int{}
+	}
+	for _, t := range table {
+		for _, key := range t.Keys() {
+			m.byKey[key] = append(m.byKey[key], len(m.entries))
+		}
+	}
+	m.entries = append(m.entries, tableEntry[V]{table, value})
+}
+
+// Find returns the values of the tables that are at least [LikelySame], in the order in which they were added.
+func (m *TableMap[V]) Find(table []TableID) (values []V) {
+	var indices []int
+	for _, t := range table {
+		for _, key := range t.Keys() {
+			indices = append(indices, m.byKey[key]...)
+		}
+	}
+	slices.Sort(indices)
+	for _, i := range slices.Compact(indices) {
+		if CompareTables(m.entries[i].table, table) >= LikelySame {
+			values = append(values, m.entries[i].value)
+		}
+	}
+	return values
+}
+
+// IsEmpty reports whether m has no values.
+func (m *TableMap[V]) IsEmpty() bool { return len(m.entries) == 0 }
