@@ -29,6 +29,8 @@ const (
 	// ValueSQL is a SQL text passed as an argument. A NUL byte in Name stands for an
 	// unknown part.
 	ValueSQL
+	// ValueTxOf is the handle Of[0] if that is a transaction, and otherwise nil. Only conditions have it.
+	ValueTxOf
 )
 
 // Value is a symbolic expression for a handle, function or channel. Ordinary data

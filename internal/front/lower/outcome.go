@@ -222,6 +222,8 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 		if out.Key = b.kindKey(p.x); out.Key.IsTracked() {
 			out.Kind, out.OnTrue = ir.TestsErrorCode, p.op == token.EQL
 		}
+	case b.assertedTx(p.x) != nil: // tx, _ := db.(*sql.Tx); tx != nil
+		out.Handle = b.assertedTx(p.x)
 	case b.types.MayHoldHandle(p.x.Type()): // tx != nil
 		out.Handle = b.values.of(p.x)
 		if _, isPointer := p.x.Type().Underlying().(*types.Pointer); isPointer { // the call graph knows the interfaces
@@ -274,6 +276,35 @@ func (b *outcomeBuilder) setBoolSubject(out *ir.Predicate, v ssa.Value) {
 			out.Handle = x
 		}
 	}
+	out.Handle = cmp.Or(out.Handle, b.assertedTx(v))
+}
+
+// assertedTx returns an [ir.ValueTxOf] if v is a result of an assertion that asks whether a handle is a
+// transaction, and otherwise nil. GORM keeps the answer in a field of the handle:
+//
+//	tx, ok := db.(*sql.Tx)
+//	_, ok := db.Statement.ConnPool.(gorm.TxCommitter)
+func (b *outcomeBuilder) assertedTx(v ssa.Value) *ir.Value {
+	result, ok := v.(*ssa.Extract)
+	if !ok {
+		return nil
+	}
+	assertion, ok := result.Tuple.(*ssa.TypeAssert)
+	if !ok || !ssax.HasMember(assertion.AssertedType, "Commit") || !ssax.HasMember(assertion.AssertedType, "Rollback") {
+		return nil
+	}
+	handle := assertion.X
+	for {
+		_, owner := ssax.LoadedField(handle)
+		if owner == nil || b.types.isAnalyzedType(owner.Type()) {
+			break
+		}
+		handle = owner
+	}
+	if x := b.values.of(handle); x.Class == catalog.Either && x.Kind != ir.ValueCtxValue {
+		return &ir.Value{Kind: ir.ValueTxOf, Class: catalog.Tx, Of: []*ir.Value{x}}
+	}
+	return nil
 }
 
 // kindKey returns the key of err in an expression such as err.Error() or

@@ -259,6 +259,9 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	s = w.applySetter(s, n, t, args)
 	record := w.recordOf(t.f)
 	if !record.isRelevant {
+		if !w.knowsTxs(s) && w.choosesHandle(t.f) && managesWithoutTx(act.f) {
+			return w.walkWithoutTx(act, s, n, t, args)
+		}
 		if w.isGetter(t.f, args) || w.knowsTxs(s) && w.choosesHandle(t.f) {
 			return w.walkGetter(act, s, n, t, args)
 		}

@@ -73,6 +73,10 @@ func (w *Walker) assumeCond(act *activation, s *State, block, side int) bool {
 // excludes reports whether the abstract value of the handle v contradicts a nil test. The
 // outcome want is Yes on the side where v is present.
 func (w *Walker) excludes(act *activation, s *State, v *ir.Value, want ir.Outcome) bool {
+	if v.Kind == ir.ValueTxOf {
+		is := w.isTx(act, s, v.Of[0])
+		return is != ir.Unknown && want != ir.Unknown && is != want
+	}
 	switch h := w.eval(act, s, v); want {
 	case ir.Yes:
 		return isAbsent(act, s, v, h)
@@ -87,7 +91,7 @@ func isAbsent(act *activation, s *State, v *ir.Value, h value) bool {
 	if isTxLookup(v, h) && len(s.Txs) == 0 {
 		// It finds no transaction if the function is prepared for that, and falls back to
 		// a pool or begins one. Otherwise a caller that the walk did not see has one.
-		return usesPool(act.f) || beginsTx(act.f)
+		return managesWithoutTx(act.f)
 	}
 	return h.kind == nilHandle
 }

@@ -270,13 +270,20 @@ func (w *Walker) valueOf(v *ir.Value, kind valueKind, elems []value) value {
 
 func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value) value {
 	names, of := w.optionFields(act, v.Owner)
+	var olderNames []string
+	var olderValues []value
 	for i, n := range v.Names {
-		if a := w.eval(act, s, v.Of[i]); a.known() && !a.isPool() {
-			names = append(names, n)
-			of = append(of, a)
-		} else if a.isPool() && len(v.Names)+len(of) == 1 && v.Of[i].Class == catalog.Either {
+		switch a := w.eval(act, s, v.Of[i]); {
+		case a.known() && !a.isPool():
+			names, of = append(names, n), append(of, a)
+		case a.isPool() && len(v.Names)+len(of) == 1 && v.Of[i].Class == catalog.Either:
 			return a // a wrapper of one handle, such as sqlc's Queries
+		case a.from == older && v.Of[i].Kind == ir.ValueStruct:
+			olderNames, olderValues = append(olderNames, n), append(olderValues, a)
 		}
+	}
+	if slices.ContainsFunc(of, value.hasTx) { // the age of the struct no longer tells that of these fields
+		names, of = append(names, olderNames...), append(of, olderValues...)
 	}
 	if len(of) == 0 {
 		return orClass(value{}, v.Class, true)

@@ -99,6 +99,29 @@ func (w *Walker) choosesHandle(f *ir.Func) bool {
 	return w.cache.choosers.Get(f, func(f *ir.Func) bool { return cfg.Reaches(testsHandle, deciders, f) })
 }
 
+// isTx returns whether the handle v is a transaction on this path.
+func (w *Walker) isTx(act *activation, s *State, v *ir.Value) ir.Outcome {
+	switch h := w.eval(act, s, v).handle(); {
+	case h.kind == txHandle && h.from != guessed:
+		return ir.Yes
+	case h.kind == pool, len(s.Txs) == 0 && managesWithoutTx(act.f):
+		return ir.No
+	}
+	return ir.Unknown
+}
+
+// managesWithoutTx reports whether f is prepared to find no transaction: it falls back to a pool, or
+// begins one. If the path has none open, the branch of f that joins a transaction is not taken. It is
+// walked from the callers that have one.
+func managesWithoutTx(f *ir.Func) bool { return usesPool(f) || beginsTx(f) }
+
+// walkWithoutTx is like walkGetter for a helper that looks for a transaction, and is to find none.
+func (w *Walker) walkWithoutTx(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
+	defer func(old bool) { w.seesAllTxs = old }(w.seesAllTxs)
+	w.seesAllTxs = true
+	return w.walkGetter(act, s, n, t, args)
+}
+
 // returnedBool returns the outcome of the bool that n returns.
 func (w *Walker) returnedBool(act *activation, s *State, n *ir.Node) ir.Outcome {
 	switch h := n.Answer().Present; {
