@@ -25,7 +25,8 @@ func newReport(r *runner.Result) Report {
 		Warnings: r.Warnings,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
 		Baselined: r.Baselined, Unchanged: r.Unchanged, BelowTier: r.BelowTier, Unnamed: r.Unnamed,
-		Unreached: r.Unreached, Unvalidated: r.Unvalidated, Unbuilt: convert(r.Unbuilt, func(f runner.UnbuiltFile) UnbuiltFile { return UnbuiltFile(f) }),
+		Unreached: r.Unreached, Unvalidated: r.Unvalidated, UnseenRelays: r.UnseenRelays,
+		Unbuilt:   convert(r.Unbuilt, func(f runner.UnbuiltFile) UnbuiltFile { return UnbuiltFile(f) }),
 		Remaining: convert(r.Remaining, newRemaining), Unrepaired: r.Unrepaired,
 		Comparison: newComparison(r.Account), Stats: newStats(r.Stats),
 	}

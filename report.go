@@ -49,6 +49,8 @@ type Report struct {
 	Unreached []token.Position
 	// Unvalidated counts the writes that the optional category assignstate/unvalidated would report.
 	Unvalidated int
+	// UnseenRelays lists the outbox tables whose relay was neither found nor declared.
+	UnseenRelays []string
 	// Unbuilt lists the files that other build tags would add to the patterns.
 	Unbuilt []UnbuiltFile
 	// Patch is nil if Config.Fix is [FixNone].

@@ -113,6 +113,9 @@ func (c *checker) checkOutbox(m recovery.Mailbox) {
 		default:
 			c.reportNoRelay(site, m)
 		}
+		if len(m.Relays) == 0 && !draining.IsSafe() {
+			c.pass.NoteUnseenRelay(c.tableSite(s), m.Table.Name)
+		}
 	}
 	if !draining.IsValid() || c.pass.SkipOptional {
 		return

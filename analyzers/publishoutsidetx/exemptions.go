@@ -96,7 +96,7 @@ func capturedChange(s candidate) verdict.Reason {
 //
 //	save(photo); db.Exec("INSERT INTO outbox_posts ...") // a user's public posts
 //
-// A relay in another repository is not seen, so the user is asked.
+// Neither do its columns show that it holds messages. A relay in another repository is not seen, so the user is asked.
 func undrainedTable(s candidate) verdict.Reason {
 	insert := rowOf(s.Candidate) // the site may be a write that bypasses the transaction
 	why := s.unconfirmedOutbox(insert.Path[len(insert.Path)-1])

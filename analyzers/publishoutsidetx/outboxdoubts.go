@@ -38,7 +38,7 @@ func (c *checker) unconfirmedOutbox(at ir.Call) verdict.Reason {
 	n := at.Node
 	for i := range n.Effects {
 		e := &n.Effects[i]
-		declared := e.Outbox || e.Annotated
+		declared := e.Outbox || e.Annotated || c.prog.Summary.DeclaredTable(e).Role == catalog.RoleCDC
 		ofLibrary := e.Broker != "" || (n.Entry != nil && n.Entry.Kind == catalog.OutboxWrite)
 		if e.Kind != catalog.OutboxWrite || declared || ofLibrary {
 			continue

@@ -142,6 +142,8 @@ type Result struct {
 	// IdleRelay names the relay of the outbox row that the site stores, if nothing in the module starts it.
 	// The site can still be safe, but its event is not yet sent.
 	IdleRelay string
+	// UnrelayedTable is the outbox in which the site stores a row, if no relay of it was found.
+	UnrelayedTable string
 	// Offered is the optional category that would report the unknown site if it were turned on, or "".
 	Offered string
 	// InShared reports whether the site is in a shared module, and was judged for a service that uses it.

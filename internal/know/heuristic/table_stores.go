@@ -89,6 +89,12 @@ var DocumentColumn = define("document-column", Rule{
 	examples: "payload", counterexamples: "payload_size",
 })
 
+// RoutingColumn recognizes the column that tells a relay where to send a row, or as which type of event.
+var RoutingColumn = define("routing-column", Rule{
+	match:    patterns{exact("topic subject destination routingkey eventtype eventname messagetype aggregatetype aggregateid")},
+	examples: "topic event_type aggregatetype", counterexamples: "title type",
+})
+
 // IdentifierColumn recognizes an identifier.
 var IdentifierColumn = define("identifier-column", Rule{
 	match:    patterns{suffix("id"), substring("key uuid ref hash number code token nonce")},

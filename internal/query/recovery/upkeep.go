@@ -294,7 +294,20 @@ func (ix *Index) MayBeDrained(insert paths.Witness) bool {
 		return true
 	case len(ix.StatementsOn(t, Statement.Changes)) > 0: // the mark of a relay whose read was not understood
 		return true
+	case storesEnvelope(insert.Effect): // a log reader or a sidecar needs no code in the repository
+		return true
 	}
 	m := mailbox{ix, Mailbox{Table: t, Inserts: ix.StatementsOn(t, isOwnInsert)}}
 	return cmp.Or(declaredRole(m), partialProgram(m), otherProgram(m), m.mentionAsSource(false)).IsValid()
+}
+
+// storesEnvelope reports whether an insert has the columns of a message: a payload, and one to route it by.
+func storesEnvelope(insert *ir.Effect) bool {
+	columns, _ := insert.Columns()
+	if insert.Entity != nil {
+		for _, c := range insert.Entity.Columns {
+			columns = append(columns, c.Column)
+		}
+	}
+	return heuristic.DocumentColumn.Find(columns...).OK() && heuristic.RoutingColumn.Find(columns...).OK()
 }

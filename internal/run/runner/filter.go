@@ -103,6 +103,7 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	filtered.Unvalidated = slicex.Count(filtered.Sites, func(s verdict.Result) bool {
 		return s.Offered == category.Unvalidated && s.Verdict == verdict.Unknown && !s.Suppressed
 	})
+	filtered.UnseenRelays = unrelayedTables(filtered.Sites)
 	if cfg.ErrorsOnly {
 		all := len(FoldHelpers(filtered.Findings))
 		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return f.Tier != finding.Error })
@@ -157,4 +158,15 @@ func (res *Result) stale(cfg Config, entries []baseline.Entry) []finding.Finding
 	}
 	finding.Fingerprint(list)
 	return list
+}
+
+// unrelayedTables returns the outbox tables of the sites whose relay was neither found nor declared, sorted.
+func unrelayedTables(sites []verdict.Result) (tables []string) {
+	for _, s := range sites {
+		if s.UnrelayedTable != "" && s.Verdict == verdict.Unknown && !s.Suppressed {
+			tables = append(tables, s.UnrelayedTable)
+		}
+	}
+	slices.Sort(tables)
+	return slices.Compact(tables)
 }
