@@ -40,7 +40,7 @@ type violation struct {
 
 // walk finds the candidates behind g on the paths from roots.
 func (c *checker) walk(g *guard.Check, roots []string) *assessment {
-	r := &rule{checker: c, check: g, columns: c.guards.TestedColumns(g), distant: c.pass.Focus(g.Func, roots...)}
+	r := &rule{checker: c, check: g, columns: c.guards.TestedColumns(g), distant: c.pass.Focus(g.Func, roots...), byCaller: map[*ir.Node]bool{}}
 	return &assessment{r, c.pass.NewWalker(r).WalkFunc(roots...), slices.Concat(g.Lookups, g.Claims)[0]}
 }
 
@@ -269,22 +269,25 @@ func (a *assessment) isReleased() bool {
 // expiry counts if the claim is also deleted or replaced.
 func (a *assessment) isLease() bool {
 	return slices.ContainsFunc(a.check.Claims, func(x guard.Access) bool {
-		soon, known := a.expiresWithin(x, time.Duration(limit.LeaseSeconds.Max())*time.Second)
+		soon, known := a.expiresWithin(a.check, x, leaseTime())
 		return soon || x.External && !known && a.hasAccess(a.check, ir.KeyDelete, ir.KeySet)
 	})
 }
 
-// expiresWithin reports whether the claim x may expire within d, and whether its expiry is known.
-func (a *assessment) expiresWithin(x guard.Access, d time.Duration) (soon, known bool) {
-	g, access := a.check, x.Node.KeyAccess
+// leaseTime returns the longest expiry of a key that is taken for a lease.
+func leaseTime() time.Duration { return time.Duration(limit.LeaseSeconds.Max()) * time.Second }
+
+// expiresWithin reports whether the claim x of g may expire within d, and whether its expiry is known.
+func (c *checker) expiresWithin(g *guard.Check, x guard.Access, d time.Duration) (soon, known bool) {
+	access := x.Node.KeyAccess
 	if access == nil || access.TTL == nil {
 		return false, false
 	}
 	path := []ir.Call{{Func: x.Func, Node: x.Node}}
-	if slices.Contains(a.guards.Callees(g.Func, g.Node), x.Func) {
+	if slices.Contains(c.guards.Callees(g.Func, g.Node), x.Func) {
 		path = slices.Insert(path, 0, ir.Call{Func: g.Func, Node: g.Node})
 	}
-	ttls := a.guards.FromFrames(path).Consts(access.TTL)
+	ttls := c.guards.FromFrames(path).Consts(access.TTL)
 	return slices.ContainsFunc(ttls, func(text string) bool {
 		ttl, err := strconv.ParseInt(text, 10, 64)
 		return err == nil && ttl > 0 && time.Duration(ttl) <= d
@@ -303,7 +306,7 @@ func (a *assessment) dropsRetry(s *paths.Candidate) bool {
 	if !isPlainClaim || !a.p.Handlers.Reaches(g.Func.Symbol) || !a.isRequired(s.Second) {
 		return false
 	}
-	if soon, _ := a.expiresWithin(g.Claims[0], firstRetry); soon {
+	if soon, _ := a.expiresWithin(g, g.Claims[0], firstRetry); soon {
 		return false
 	}
 	mayRelease := func(x guard.Access) bool { return x.Op != ir.KeyGet && x.Op != ir.KeySetIfAbsent && g.Uses(&x) }

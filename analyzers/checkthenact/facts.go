@@ -27,8 +27,8 @@ import (
 //  2. its key comes from the message (untracedKey, keyOfOtherOrigin, keyOfAttempt),
 //  3. a record writes what it reads (recordOfOtherKey, unwrittenColumn),
 //  4. in a job, its store has no other use (storeWithOtherUse),
-//  5. if the record comes too late, a redelivery repeats the effect (stoppedByMark, checkedEffect, guardedEffect,
-//     uniqueBehindCache), and
+//  5. if the record comes too late, a redelivery repeats the effect (harmlessForCaller, stoppedByMark,
+//     checkedEffect, guardedEffect, uniqueBehindCache), and
 //  6. if it comes too early, it is durable by then (uncommittedMark).
 //
 // A claim that fails an obligation needs no such facts, since its author has stated its purpose.
@@ -40,7 +40,7 @@ func (a *assessment) missingFact(s *paths.Candidate) verdict.Reason {
 	why := verdict.FirstCase(g, a.keyOfAttempt)
 	switch s.Category {
 	case recordOutside:
-		why = cmp.Or(why, verdict.FirstCase(s, a.stoppedByMark, a.checkedEffect, a.guardedEffect, a.uniqueBehindCache))
+		why = cmp.Or(why, verdict.FirstCase(s, a.harmlessForCaller, a.stoppedByMark, a.checkedEffect, a.guardedEffect, a.uniqueBehindCache))
 	case markBefore, stateBefore, soleGuard:
 		why = cmp.Or(why, verdict.FirstCase(s, a.uncommittedMark))
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -80,6 +81,9 @@ type rule struct {
 	recordsInParam, worksElsewhere bool
 	// unclassified explains why a write behind the check may not be idempotent.
 	unclassified verdict.Reason
+	// callerRepeats holds the results of repeatsForCaller, and byCaller the writes that it has decided.
+	callerRepeats memo.Map[*ir.Node, repeatingCallers]
+	byCaller      map[*ir.Node]bool
 }
 
 // Options implements [paths.Rule].
@@ -418,6 +422,9 @@ func (r *rule) repeats(ev paths.Event) bool {
 	}
 	switch {
 	case repeat != nil:
+		return true
+	case r.repeatsForCaller(ev):
+		r.byCaller[ev.Node] = true
 		return true
 	case why.IsSafe(), r.check.Continues: // a doubt counts only behind a plain duplicate check
 		return false

@@ -75,6 +75,11 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 			return &s.Entry
 		}
 	}
+	if e != nil && catalog.CountingAdds.Has(e.Symbol.Name) && e.Kind == catalog.Remember && comparesCount(c) {
+		claim := *e
+		claim.Kind = catalog.Dedupe
+		return &claim
+	}
 	return e
 }
 

@@ -281,3 +281,28 @@ func convertsTime(fn *ssa.Function) bool {
 	}
 	return false
 }
+
+// comparesCount reports whether the number that the method call c answers with is compared, as in
+// added > 0. SADD counts only the members that are new, so such a call claims its member.
+func comparesCount(c *ssa.CallCommon) bool {
+	receiver, _ := ssax.ReceiverAndArgs(c)
+	if receiver == nil || receiver.Referrers() == nil {
+		return false
+	}
+	var isCompared func(v ssa.Value) bool
+	isCompared = func(v ssa.Value) bool {
+		return slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
+			switch use := use.(type) {
+			case *ssa.BinOp:
+				return isCount(v.Type()) && ssax.IsBool(use.Type())
+			case *ssa.Extract:
+				return isCompared(use)
+			case *ssa.Call: // Result or Val of the reply
+				reply, _ := ssax.ReceiverAndArgs(&use.Call)
+				return reply == v && isCompared(use)
+			}
+			return false
+		})
+	}
+	return ssax.HasUse(receiver, func(call *ssa.Call) bool { return call.Common() == c && isCompared(call) })
+}

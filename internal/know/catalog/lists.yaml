@@ -184,6 +184,7 @@ batch-queuers: [pgx.Queue, pgx.SendQuery...]
 batch-beginners: [pgx.BeginTx]
 panicking-writes: [sqlx.Must..., ent-builders.ExecX, ent-builders.SaveX]
 bool-claims: [SetNX] # https://redis.io/commands/setnx
+counting-adds: [SAdd, Sadd, SaddCtx] # https://redis.io/commands/sadd
 if-absent-calls: ["...NX"]
 session-scopes: [mongo-driver.UseSession...]
 table-setters: [gorm.Table, bun.ModelTableExpr]

@@ -140,7 +140,8 @@ func declaredSignal(n *ir.Node) signal {
 func dedupeSignal(f *ir.Func, n *ir.Node) signal {
 	key := n.KeyAccess
 	setsRemoteKey := key != nil && !key.Memory && key.Op == ir.KeySetIfAbsent
-	if setsRemoteKey && catalog.IfAbsentCalls.Has(n.Text) {
+	countsMembers := n.Entry != nil && catalog.CountingAdds.Has(n.Entry.Symbol.Name)
+	if setsRemoteKey && (countsMembers || catalog.IfAbsentCalls.Has(n.Text)) {
 		return byNoRow
 	}
 	isAnswer := func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind == ir.TestsBool }
