@@ -100,6 +100,7 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 func (r *rule) columnExemption(c *column) verdict.Reason {
 	return verdict.FirstCase(c,
 		r.declaredFinalState,
+		keyOfUpsert,
 		r.generatedValue,
 		r.reloadedValue,
 		writtenBack,
@@ -123,6 +124,15 @@ func (r *rule) declaredFinalState(c *column) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.DeclaredOrder.With(c.set.Consts[0] + " is final")
+}
+
+// keyOfUpsert recognizes a field of the primary key in an upsert of a whole entity. It is sound because
+// that field selects the row, and so has the stored value.
+func keyOfUpsert(c *column) verdict.Reason {
+	if entity := c.effect.Entity; entity == nil || !c.o.Upsert || !entity.Declared || !slices.Contains(entity.Primary, c.set.Name) {
+		return verdict.Reason{}
+	}
+	return verdict.NoOverwrite.Reason()
 }
 
 // generatedValue recognizes a clock or random value, as in touched = now(). It is sound

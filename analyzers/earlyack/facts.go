@@ -19,7 +19,8 @@ import (
 // The message is lost only if also
 //
 //  2. the message can get to that call (otherTopic),
-//  3. the call is its work, and not a step after that (followsWork), or in a job one part of it (partOfJob), and
+//  3. the call is its work, and not the commit of a duplicate (commitOfDuplicate), a step after the work
+//     (followsWork), or in a job one part of it (partOfJob), and
 //  4. no timer has that work done later (caughtUp).
 //
 // The last is also required of an early acknowledgement (caughtUpAfterCrash).
@@ -34,7 +35,7 @@ type failure struct {
 // and never safe.
 func (r rule) missingFact(w paths.Witness) verdict.Reason {
 	f := failure{r, w}
-	if why := verdict.FirstCase(f, otherTopic); why.IsValid() {
+	if why := verdict.FirstCase(f, otherTopic, commitOfDuplicate); why.IsValid() {
 		return why
 	}
 	switch {
@@ -44,6 +45,17 @@ func (r rule) missingFact(w paths.Witness) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.FirstCase(f, followsWork, partOfJob, caughtUp)
+}
+
+// commitOfDuplicate applies if only a duplicate makes the commit that fails. Its transaction is empty,
+// and an earlier delivery has done the work:
+//
+//	if n, _ := claim(tx, id); n == 0 { return tx.Commit() }
+func commitOfDuplicate(f failure) verdict.Reason {
+	if !hasKind(f.Witness, catalog.Commit) || !slices.ContainsFunc(f.Path, f.guards.OnlyFollowsRefusedClaim) {
+		return verdict.Reason{}
+	}
+	return verdict.FailureUnproven.With("only a duplicate makes this commit, and it has written nothing")
 }
 
 // caughtUp applies if the failure leaves a row waiting, and a timer passes such rows to the same work:

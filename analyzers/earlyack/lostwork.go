@@ -130,7 +130,7 @@ func (c *checker) onlyDoes(at ir.Call, kind catalog.Kind) bool {
 
 // commitsWork reports whether a call commits the work of its function.
 func (c *checker) commitsWork(at ir.Call) bool {
-	if !c.onlyDoes(at, catalog.Commit) || onErrorPath(at) {
+	if !c.onlyDoes(at, catalog.Commit) || onErrorPath(at) || c.guards.OnlyFollowsRefusedClaim(at) {
 		return false
 	}
 	if at.Node.Kind == ir.NodeDefer {

@@ -55,7 +55,10 @@ func blocksFrom(f *ir.Func, head int) map[int]bool {
 // mayTakeOverWork reports whether n starts code to which the loop can pass deliveries: a
 // closure, which may share the loop's variables, or the reader of a channel or buffer.
 func (set *Set) mayTakeOverWork(f *ir.Func, n *ir.Node) bool {
-	if n.Dynamic.IsFunc() || slices.ContainsFunc(n.Args, (*ir.Value).IsFunc) {
+	mayGetDeliveries := func(v *ir.Value) bool { // an endpoint gets requests instead
+		return v.IsFunc() && !slices.ContainsFunc(set.prog.Lookup(v.Name), takesRequest)
+	}
+	if n.Dynamic.IsFunc() || slices.ContainsFunc(n.Args, mayGetDeliveries) {
 		return true
 	}
 	callees := func(symbol string) (out []string) {

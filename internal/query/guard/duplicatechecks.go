@@ -5,6 +5,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
 // This file holds the duplicate guards that ask whether a record of the message exists, whatever its
@@ -94,4 +96,17 @@ func (c *guardedCall) checkInHelper() Evidence {
 		}
 	}
 	return Evidence{}
+}
+
+// OnlyFollowsRefusedClaim reports whether only a delivery that has lost a claim makes the call at, and
+// its function has written nothing else by then.
+func (fd *Finder) OnlyFollowsRefusedClaim(at ir.Call) bool {
+	graph := cfg.GraphOf(at.Func)
+	return slices.ContainsFunc(fd.checks.In(at.Func), func(g Check) bool {
+		writesBefore := func(n *ir.Node) bool {
+			return n != g.Node && graph.Before(n, at.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Writes)
+		}
+		isRefused := len(g.Claims) > 0 && graph.RequiredSide(g.Block, graph.BlockOf(at.Node)) == g.Skip
+		return isRefused && len(fd.Changes(ir.Call{Func: at.Func, Node: g.Node})) == len(g.Claims) && !at.Func.Any(writesBefore)
+	})
 }
