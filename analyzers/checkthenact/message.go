@@ -33,6 +33,11 @@ const (
 		"after a failure the redelivery is skipped, so the message is lost"
 	recordsFailure = "%s records the message even if %s fails: the redelivery is skipped and the message is lost"
 
+	// The status of a stored message is wrong. In the last two, the second operand is the table.
+	hidesRowFirst   = "%s hides the stored message from its worker before %s: after a crash in between, it is never applied"
+	hidesWaitingRow = "%s changes the status in %s for a duplicate: if the original is still waiting, it is never applied"
+	reopensRow      = "%s resets the status in %s for a duplicate: a finished message is applied twice"
+
 	// The record is outside the database.
 	checksMemory = "%s checks process memory before %s: " +
 		"after a restart, or in a second replica, the message is applied twice"

@@ -335,3 +335,16 @@ func recomputedField(s statement) verdict.Reason {
 	}
 	return verdict.Reason{}
 }
+
+// storedInbox applies if the worker of a stored inbox makes the write, and marks its row afterwards:
+//
+//	for _, m := range pending() { credit(m); markDone(m.ID) }
+//
+// The status is a duplicate check, although a broken one, and checkthenact reports it.
+func (c *checker) storedInbox(s *candidate) verdict.Reason {
+	mark, ok := c.pass.Prog.Recovery.LateMarkOf(s.effect().Node)
+	if !ok || s.chain.Handler.Queue == "" {
+		return verdict.Reason{}
+	}
+	return verdict.UnlockedGuard.With("the status in " + mark.Table.Name).At(mark.Leaf().Node.Pos.Start())
+}

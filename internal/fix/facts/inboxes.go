@@ -45,6 +45,7 @@ func OwnInboxes(p *edit.Package) []*Inbox {
 	for _, insert := range slices.Concat(Of(p).inboxInserts(), bareRecords(p)) {
 		home := insert.Func.Package
 		switch {
+		case Of(p).prog.Recovery.IsIntake(insert): // a worker would take a new row for a message
 		case home == p.Types.Path(), slices.ContainsFunc(p.Types.Imports(), func(i *types.Package) bool { return i.Path() == home }):
 			near = addInbox(near, describeInbox(p, insert))
 		case paths.SameService(home, p.Types.Path()) && mayShareProgram(p, home):

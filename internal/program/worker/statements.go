@@ -67,6 +67,11 @@ func (t Table) Is(u Table) bool {
 	return ir.CompareTables(t.ids, u.ids) >= ir.LikelySame
 }
 
+// IsOf reports whether e, which may be nil, accesses t.
+func (t Table) IsOf(e *ir.Effect) bool {
+	return e != nil && ir.CompareTables(t.ids, e.TableIDs()) >= ir.LikelySame
+}
+
 // id returns the identity of t with the best guess.
 func (t Table) id() ir.TableID { return cmp.Or(t.ids...) }
 

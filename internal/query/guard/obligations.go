@@ -303,10 +303,12 @@ func (fd *claimFinder) Protections(chain *paths.Chain) iter.Seq[Protection] {
 	}
 }
 
-// BrokenClaim returns a deliberate claim that lets a duplicate repeat the effect that ends chain.
+// BrokenClaim returns a claim that lets a duplicate repeat the effect that ends chain. The claim is
+// deliberate, or has the ID of the message as its unique key.
 func (fd *claimFinder) BrokenClaim(chain *paths.Chain) (Protection, bool) {
 	for p := range fd.Protections(chain) {
-		if p.IsDeliberate() && (p.Precedes || p.Sharing == paths.Together) && p.Defect() != NoDefect {
+		recordsMessage := p.IsDeliberate() || p.key() == store.KeyStable && fd.checks.IsKeyedByMessage(p.Effect)
+		if recordsMessage && (p.Precedes || p.Sharing == paths.Together) && p.Defect() != NoDefect {
 			return p, true
 		}
 	}

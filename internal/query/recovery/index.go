@@ -51,13 +51,14 @@ type Index struct {
 	idleSchedulers memo.Map[string, bool] // see isIdleScheduler
 	valueCallers   func() map[*ir.Func][]ir.Call
 	// relays, forwarders, pollers and rounds are selected from the workers.
-	relays      func() []*Relay
-	forwarders  func() *Forwarders
-	pollers     func() *ir.TableMap[Poller]
-	rounds      func() []round
-	mailboxes   func() []Mailbox
-	mailboxUses func() map[ir.Call][]mailboxUse
-	expiries    func() *worker.Selection // see expiresRows
+	relays        func() []*Relay
+	forwarders    func() *Forwarders
+	pollers       func() *ir.TableMap[Poller]
+	rounds        func() []round
+	mailboxes     func() []Mailbox
+	storedInboxes func() []*StoredInbox
+	mailboxUses   func() map[ir.Call][]mailboxUse
+	expiries      func() *worker.Selection // see expiresRows
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams func() bool
 	// pruners holds what the files of the repository delete or let expire.
@@ -81,6 +82,7 @@ func Find(prog *model.Program) *Index {
 	p.pollers = sync.OnceValue(p.selectPollers)
 	p.rounds = sync.OnceValue(p.findRounds)
 	p.mailboxes = sync.OnceValue(p.findMailboxes)
+	p.storedInboxes = sync.OnceValue(p.findStoredInboxes)
 	p.mailboxUses = sync.OnceValue(p.findMailboxUses)
 	p.expiries = sync.OnceValue(func() *worker.Selection { return p.SelectStatements(p.expiresRows) })
 	p.streams = sync.OnceValue(p.usesJetStream)

@@ -88,7 +88,8 @@ func (ix *Index) runsJobOf(c ir.Call, t Table) bool {
 //	UPDATE jobs SET status = 'done' WHERE id = $1                                -- End
 type StuckJob struct{ Claim, End Statement }
 
-// StuckJobs returns at most one StuckJob for each table that neither [Index.Relays] nor [Index.JobClaims] covers.
+// StuckJobs returns at most one StuckJob for each table that is not checked with [Index.Relays],
+// [Index.JobClaims] or [Index.StoredInboxes].
 func (ix *Index) StuckJobs() (stuck []StuckJob) {
 	var covered []Table
 	for _, r := range ix.Relays() {
@@ -96,6 +97,11 @@ func (ix *Index) StuckJobs() (stuck []StuckJob) {
 	}
 	for _, job := range ix.JobClaims() {
 		covered = append(covered, job.Claim.Table)
+	}
+	for _, in := range ix.StoredInboxes() {
+		if slices.ContainsFunc(in.Works, func(work InboxWork) bool { return len(work.EarlyMark.Path) > 0 }) {
+			covered = append(covered, in.Table)
+		}
 	}
 	if !ix.prog.IR.Whole {
 		return nil // a package that is not analyzed may reset the claims

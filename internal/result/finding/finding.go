@@ -99,6 +99,8 @@ const (
 	CacheEntry                   // a key in memory or in a key-value store
 	// BrokenClaim is a claim in a table that fails one of its obligations.
 	BrokenClaim
+	// StoredMessage is the status of a row that a handler has stored for a worker.
+	StoredMessage
 )
 
 // An Option is a setting of a library and the value that a fix gives it.
