@@ -115,6 +115,7 @@ func (c *checker) checkIntake(in *recovery.StoredInbox, intake recovery.Statemen
 		f := check.NewFinding(at, Name, claimIgnored, fmt.Sprintf(format, check.CallName(at.Node), in.Table.Name),
 			check.Crash(at.Node.Pos, "a duplicate changes the status of the stored message here"), selectionStep(in))
 		f.Remedy = "leave the stored row alone if a message is a duplicate"
+		f.Check = &finding.DuplicateCheck{Effect: at.Node.Pos.Start(), StoredEffect: true, Record: finding.StoredMessage}
 		c.addInboxReport(f, at, calls)
 	}
 	if in.Reopens(intake) && slices.ContainsFunc(in.Works, c.repeatsUnguarded) {

@@ -12,11 +12,12 @@ import (
 
 var heading = regexp.MustCompile(`(?m)^### (\S+)$`)
 
-// sameHarm maps the categories of requirements to those whose stories show their harm.
+// sameHarm maps some categories to those whose stories show their harm.
 var sameHarm = map[string]string{
 	"requirements/pool-write":      "publishoutsidetx/outbox-outside-tx",
 	"requirements/not-with-change": "publishoutsidetx/outbox-outside-tx",
 	"requirements/unguarded-write": "assignstate/unguarded",
+	"assignstate/unvalidated":      "assignstate/unguarded",
 	"requirements/not-idempotent":  "missinginbox/no-dedupe",
 }
 

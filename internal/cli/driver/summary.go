@@ -63,6 +63,13 @@ func describeOmissions(opts options, out *deliverylint.Report) string {
 			text += " (see -unknown)"
 		}
 	}
+	if n := out.Unvalidated; n > 0 {
+		text += "; " + phrase.Count(n, "state write") + " assumed to be in order (see -enable assignstate/unvalidated)"
+	}
+	if tables := out.UnseenRelays; len(tables) > 0 {
+		text += fmt.Sprintf("; no relay was seen for %s (if it runs elsewhere, add `tables: {%s: {role: cdc, reason: ...}}` to the settings)",
+			report.Printable(phrase.Abbreviate(tables)), report.Printable(tables[0]))
+	}
 	return text
 }
 

@@ -26,6 +26,8 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 		return nil, errNoForm
 	case d.Record == finding.BrokenClaim:
 		return nil, edit.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)
+	case d.Record == finding.StoredMessage:
+		return nil, edit.Decline("the status of the stored message is the record, and needs the repair", f.Remedy)
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
 		return nil, edit.Decline("the fix cannot tell which write makes the test fail for a duplicate", "keep the test, and add a conditional UPDATE, or an INSERT under a unique key, to the transaction of the work")
 	case d.Record == finding.Status:

@@ -1,0 +1,44 @@
+package ir_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+func TestCompareTables(t *testing.T) {
+	mapped := func(table, model string) ir.TableID {
+		return ir.NewTableID(ir.TableName{By: ir.ByConstant, Text: table}, model)
+	}
+	model := func(name string) ir.TableID { return ir.NewTableID(ir.TableName{By: ir.ByModel, Text: name}, name) }
+	setting := func(key string) ir.TableID { return ir.NewTableID(ir.TableName{By: ir.BySetting, Text: key}, "Row") }
+	tests := []struct {
+		a, b ir.TableID
+		want ir.Sameness
+	}{
+		{ir.TableNamed("job"), ir.TableNamed("jobs"), ir.OtherTable},
+		{mapped("pets", "Entity"), mapped("outgoing", "Entity"), ir.OtherTable},
+		{mapped("pets", "Entity"), model("Entity"), ir.OtherTable},
+		{mapped("pets", "Entity"), ir.TableNamed("pets"), ir.SameTable},
+		{model("Category"), ir.TableNamed("categories"), ir.SameTable},
+		{model("Job"), ir.TableNamed("job"), ir.LikelySame},
+		{setting("a.table"), setting("a.table"), ir.SameTable},
+		{setting("a.table"), setting("b.table"), ir.LikelySame},
+		{ir.TableLike("OrderRecord"), ir.TableNamed("order_records"), ir.LikelySame},
+		{ir.TableLike("Order"), ir.TableLike("Order"), ir.LikelySame},
+		{ir.TableLike("Order"), ir.TableNamed("shop_orders"), ir.PossiblySame},
+		{ir.TableLike("Order"), ir.TableNamed("users"), ir.OtherTable},
+		{ir.TableID{}, ir.TableNamed("users"), ir.PossiblySame},
+	}
+	for _, test := range tests {
+		if ab, ba := test.a.Compare(test.b), test.b.Compare(test.a); ab != test.want || ba != test.want {
+			t.Errorf("%v and %v: got %d and %d, want %d", test.a, test.b, ab, ba, test.want)
+		}
+		var m ir.TableMap[int]
+		m.Add([]ir.TableID{test.a}, 1)
+		if found := slices.Contains(m.Find([]ir.TableID{test.b}), 1); found != test.a.Is(test.b) {
+			t.Errorf("%v is found under %v: %t", test.a, test.b, found)
+		}
+	}
+}
