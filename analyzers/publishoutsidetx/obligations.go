@@ -197,6 +197,7 @@ func (c *checker) commitsDespite(path []ir.Call) outcome.Answer {
 		for _, caller := range c.prog.Calls.Edges().Callers[f] {
 			switch {
 			case check.HasEffect(catalog.RunInTx)(caller) && !caller.Node.Savepoint(): // the library rolls back
+			case caller.Node.UsesClosure(f.Symbol) && c.rollsBackCallback(caller): // so it does behind a helper
 			case caller.Node.UsesClosure(f.Symbol):
 				answer = max(answer, c.commitsDespite([]ir.Call{caller, path[0]}))
 			case f.ErrResult >= 0:
@@ -206,6 +207,37 @@ func (c *checker) commitsDespite(path []ir.Call) outcome.Answer {
 		c.callersCommit[f] = answer
 	}
 	return c.callersCommit[f]
+}
+
+// rollsBackCallback reports whether a helper has a library run its callback in a transaction, and hands
+// the callback's error to that library:
+//
+//	func atomically(db *gorm.DB, fn func(*gorm.DB) error) error {
+//		if inTx(db) { return fn(db) }
+//		return db.Transaction(fn)
+//	}
+//
+// If the helper may join a transaction instead, the owner of that one decides.
+func (c *checker) rollsBackCallback(call ir.Call) bool {
+	callees := c.pass.Callees(call.Node)
+	callees = slices.DeleteFunc(slices.Clone(callees), func(g *ir.Func) bool { return call.Node.UsesClosure(g.Symbol) })
+	if len(callees) != 1 {
+		return false
+	}
+	helper := callees[0]
+	runsInTx := func(at ir.Call) bool { return check.HasEffect(catalog.RunInTx)(at) && !at.Node.Savepoint() }
+	mayJoin := helper.Any((*ir.Node).CallsParameter) && paths.TransactionsOf(c.prog.Program).MayBeOpen([]ir.Call{call})
+	if mayJoin || !slices.ContainsFunc(helper.CallSites(), runsInTx) {
+		return false
+	}
+	for _, closure := range helper.Closures { // db.Transaction(func(tx *gorm.DB) error { return fn(wrap(tx)) })
+		for _, at := range c.prog.IR.Funcs[closure.Symbol].CallSites() {
+			if at.Node.CallsParameter() && at.Node.ErrResult && c.commitsDespite([]ir.Call{at}) != outcome.Never {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // preparations returns the calls that must succeed for row to run, and whose error is not returned.
