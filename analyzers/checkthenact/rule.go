@@ -371,6 +371,8 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 		}
 		if r.callsUnseenHandler(f, n) || len(p.Txs) == 0 && !p.Has(applied) && r.wrapsRepeatedWrite(f, n) {
 			act(p, paths.InPool, true)
+		} else if r.dispatchesWork(f, n) {
+			r.unclassified = cmp.Or(r.unclassified, verdict.CheckPurpose.With("the handlers behind "+n.Text+" may not be idempotent"))
 		}
 		return
 	}
@@ -389,10 +391,21 @@ func (c *checker) callsUnseenHandler(f *ir.Func, n *ir.Node) bool {
 	return guard.CallsNext(n) && !c.checks.HasEffectfulCallee(f, n) && !c.checks.IsEffectFreeCall(f, n)
 }
 
-// wrapsRepeatedWrite reports whether n calls a handler that the middleware f has captured, and that has no
-// check of its own for a write that is not idempotent. The walk does not enter such a handler.
+// dispatchesWork reports whether n passes the delivery to the handlers of a registry, of which one writes.
+func (c *checker) dispatchesWork(f *ir.Func, n *ir.Node) bool {
+	writes := func(g *ir.Func) bool {
+		return c.p.IsHandler(g) && c.p.Summary.Reach(g.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal) != 0
+	}
+	return n.CallsFuncValue() && !n.CallsParameter() && slices.ContainsFunc(c.guards.Callees(f, n), func(g *ir.Func) bool {
+		return slices.ContainsFunc(c.p.IR.Lookup(c.p.Handlers.UnwrapMethodValue(g.Symbol)...), writes)
+	})
+}
+
+// wrapsRepeatedWrite reports whether n calls a handler that the middleware f has captured, or takes from a
+// registry, and that has no check of its own for a write that is not idempotent. The walk does not enter such a handler.
 func (c *checker) wrapsRepeatedWrite(f *ir.Func, n *ir.Node) bool {
-	if f.Parent == "" || !n.CallsParameter() || !n.ErrResult {
+	isCaptured := f.Parent != "" && n.CallsParameter()
+	if !n.ErrResult || !isCaptured && !c.dispatchesWork(f, n) {
 		return false
 	}
 	return slices.ContainsFunc(c.guards.Callees(f, n), func(handler *ir.Func) bool {
