@@ -124,16 +124,22 @@ func (a *assessment) isClaimed(s *paths.Candidate) bool {
 		return true
 	}
 	if !a.store.External && !a.store.Memory {
-		return a.guards.AlwaysClaimed(ir.Call{Func: a.check.Func, Node: a.check.Node})
+		// A second delivery waits at a claim of the same transaction, and so never gets to the test.
+		test := ir.Call{Func: a.check.Func, Node: a.check.Node}
+		return a.guards.AlwaysClaimed(test) || s.Category == checkOutside && a.isBehindClaim(test)
 	}
 	// A cache that is set after the work only saves the way to a claim in the database.
+	return s.Category == recordOutside && a.isBehindClaim(effect.Path[len(effect.Path)-1])
+}
+
+// isBehindClaim reports whether every handler makes a call in the transaction of a claim that stops a duplicate.
+func (c *checker) isBehindClaim(call ir.Call) bool {
 	isUnclaimed := func(chain paths.Chain) bool {
-		found := a.guards.StrongestGuard(&chain)
+		found := c.guards.StrongestGuard(&chain)
 		return found.Strength != guard.Proven || found.Code != verdict.Claimed
 	}
-	write := effect.Path[len(effect.Path)-1]
-	chains := a.guards.To(write.Func, write.Node)
-	return s.Category == recordOutside && len(chains) > 0 && !slices.ContainsFunc(chains, isUnclaimed)
+	chains := c.guards.To(call.Func, call.Node)
+	return len(chains) > 0 && !slices.ContainsFunc(chains, isUnclaimed)
 }
 
 // category returns the category under which s is reported.

@@ -227,10 +227,15 @@ func (a *assessment) guardedEffect(s *paths.Candidate) verdict.Reason {
 //
 //	if cached(key) { return }; INSERT INTO users (id, email) VALUES (newID(), in.Email)
 //
-// The cache is then likely only to replay the answer.
+// The cache is then likely only to replay the answer. Without a schema, code that expects the conflict shows the key.
 func (a *assessment) uniqueBehindCache(s *paths.Candidate) verdict.Reason {
-	e := s.First.Effect
-	if !a.store.External || e == nil || e.Op != catalog.Insert || e.Statement == nil || e.Statement.Conflict != sqltext.ConflictNone {
+	e, insert := s.First.Effect, s.First.Path[len(s.First.Path)-1]
+	switch {
+	case !a.store.External, e == nil, e.Op != catalog.Insert:
+		return verdict.Reason{}
+	case a.p.Store.TableOf(e) == nil && a.checks.TestsErrorKind(insert.Func, insert.Node):
+		return verdict.PossibleGuard.With("the test of the error of " + insert.Node.Text)
+	case e.Statement == nil, e.Statement.Conflict != sqltext.ConflictNone:
 		return verdict.Reason{}
 	}
 	table, chain := a.p.Store.Schema().Table(e.Table), a.guards.FromFrames(s.First.Path)

@@ -109,6 +109,34 @@ func TestIndirectClaims(t *testing.T) {
 			if err != nil || !hold.Won() { return err }
 			defer func() { if <<true~err != nil>> { hold.Drop() } }()
 			return count(e) }`))
+	test("registry", category.RecordOutsideTx, kafkaConsumer(imports, stores+`
+		func rename(e Event) error { _, err := db.Exec("UPDATE items SET name = $1 WHERE id = $1", e.Item); return err }
+		var registry = map[string]func(Event) error{"a": rename, "b": <<rename~count>>}
+		func handle(e Event) error {
+			var seen bool
+			if err := db.QueryRow("SELECT EXISTS (SELECT 1 FROM processed_events WHERE id = $1)", e.EventID).Scan(&seen); err != nil || seen { return err }
+			if err := registry[e.Item](e); err != nil { return err }
+			_, err := db.Exec("INSERT INTO processed_events (id) VALUES ($1) ON CONFLICT DO NOTHING", e.EventID)
+			return err }`))
+	test("status test behind a claim", category.CheckOutsideTx, kafkaConsumer(imports, stores+`
+		func block(tx *sql.Tx, id string) error {
+			var status string
+			if err := tx.QueryRow("SELECT status FROM cards WHERE id = $1", id).Scan(&status); err != nil || status != "active" { return err }
+			if _, err := tx.Exec("UPDATE cards SET status = 'blocked' WHERE id = $1", id); err != nil { return err }
+			_, err := tx.Exec("UPDATE totals SET blocked = blocked + 1"); return err }
+		func handle(e Event) error {
+			tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback()
+			<<res, err := tx.Exec("INSERT INTO inbox (id) VALUES ($1) ON CONFLICT (id) DO NOTHING", e.EventID); if err != nil { return err }
+			if n, _ := res.RowsAffected(); n == 0 { return nil }~>>
+			if err := block(tx, e.Item); err != nil { return err }
+			return tx.Commit() }`))
+	test("cache before a unique key", category.VolatileStore, kafkaConsumer(`"errors"; "github.com/redis/go-redis/v9"; "gorm.io/gorm"`, `
+		var db *gorm.DB; var rdb *redis.Client; var _ = errors.Is
+		type Run struct{ ID uint; Item string }
+		func handle(e Event) error {
+			if n, err := rdb.Exists(ctx, "processed:"+e.EventID).Result(); err != nil || n > 0 { return err }
+			if err := db.Create(&Run{Item: e.Item}).Error; err != nil <<&& !errors.Is(err, gorm.ErrDuplicatedKey)~>> { return err }
+			return rdb.Set(ctx, "processed:"+e.EventID, 1, 0).Err() }`))
 	test("shared update", category.RecordOutsideTx, kafkaConsumer(`"go.mongodb.org/mongo-driver/v2/bson"; "go.mongodb.org/mongo-driver/v2/mongo"`, `
 		var db *mongo.Database; var items, seen = db.Collection("items"), db.Collection("processed_events")
 		func update(id string, change bson.M) error { _, err := items.UpdateOne(ctx, bson.M{"_id": id}, change); return err }

@@ -1,9 +1,12 @@
 package publishoutsidetx_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 )
@@ -120,5 +123,37 @@ func TestRelayElsewhere(t *testing.T) {
 				return tx.Commit()
 			}
 			func main() { book("a") }`, publishoutsidetx.Name, publishoutsidetx.Run)
+	}
+}
+
+func TestPublisherThatIsNeverSet(t *testing.T) {
+	enginetest.Broken(t, "nil", category.DualWrite, `package main;
+		type Publisher interface{ PublishBooked(id string) error }
+		type broker struct{}
+		func (broker) PublishBooked(id string) error { return ch.Publish("", "q", false, false, amqp.Publishing{Body: []byte(id)}) }
+		type desk struct{ events Publisher }
+		func newDesk(p Publisher) *desk { return &desk{p} }
+		func (d *desk) book(id string) error {
+			if _, err := db.Exec("UPDATE seats SET booked = true WHERE id = $1", id); err != nil || d.events == nil { return err }
+			return d.events.PublishBooked(id)
+		}
+		func main() { newDesk(<<nil~broker{}>>).book("a") }`, publishoutsidetx.Name, publishoutsidetx.Run)
+}
+
+// TestWrappedTransaction checks that a helper around the transaction of an ORM leaves an outbox confirmed.
+func TestWrappedTransaction(t *testing.T) {
+	for returned, want := range map[string]verdict.Verdict{"return fn(tx)": verdict.Safe, "println(fn(tx)); return nil": verdict.Unsafe} {
+		pass := check.NewPass(publishoutsidetx.Name, enginetest.BuildModule(t, "", map[string]string{"app": gormRelay + `
+			func atomically(fn func(*gorm.DB) error) error { return db.Transaction(func(tx *gorm.DB) error { ` + returned + ` }) }
+			func change(id string) error {
+				return atomically(func(tx *gorm.DB) error {
+					if err := tx.Exec("UPDATE seats SET booked = true WHERE id = ?", id).Error; err != nil { return err }
+					return tx.Create(&Row{Body: id}).Error
+				}) }`}))
+		publishoutsidetx.Run(pass)
+		isSafe := !slices.ContainsFunc(pass.Results(), func(r verdict.Result) bool { return r.Verdict != verdict.Safe })
+		if isSafe != (want == verdict.Safe) {
+			t.Errorf("with %q, got %v, want %v", returned, pass.Results(), want)
+		}
 	}
 }

@@ -226,13 +226,13 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 		out.Handle = b.assertedTx(p.x)
 	case b.types.MayHoldHandle(p.x.Type()): // tx != nil
 		out.Handle = b.values.of(p.x)
-		if _, isPointer := p.x.Type().Underlying().(*types.Pointer); isPointer { // the call graph knows the interfaces
+		if _, isPointer := p.x.Type().Underlying().(*types.Pointer); isPointer || types.IsInterface(p.x.Type()) {
 			b.setWired(out, p.x)
 		}
 	}
 }
 
-// setWired sets out.Wired for the bool or pointer v. Exported fields are left out, since reflection
+// setWired sets out.Wired for the bool, pointer or interface v. Exported fields are left out, since reflection
 // can set them.
 func (b *outcomeBuilder) setWired(out *ir.Predicate, v ssa.Value) {
 	field, _ := ssax.LoadedField(v)
@@ -257,6 +257,9 @@ func (b *outcomeBuilder) setWired(out *ir.Predicate, v ssa.Value) {
 			}
 		}
 		states = append(states, state)
+	}
+	if types.IsInterface(v.Type()) && slices.Contains(states, ir.Yes) { // the call graph knows which interfaces are set
+		return
 	}
 	if !traced.Incomplete && !traced.Zero && len(slices.Compact(states)) == 1 {
 		out.Wired, out.Field = states[0], field
