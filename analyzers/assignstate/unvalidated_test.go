@@ -14,7 +14,7 @@ func projection(apply string) string {
 	return `package main
 import ("context"; "encoding/json"; "github.com/segmentio/kafka-go"; "gorm.io/gorm"; "gorm.io/gorm/clause")
 var db *gorm.DB; var _ clause.OnConflict
-type SeatChanged struct{ Seat, Row, Status string; Version int }
+type SeatChanged struct{ Seat, Row, Status string }
 type Seat struct{ RowID string ` + "`gorm:\"primaryKey\"`" + `; SeatID string ` + "`gorm:\"primaryKey\"`" + `; Status string }
 func apply(e SeatChanged) error { return ` + apply + `.Error }
 func main() {
@@ -35,7 +35,6 @@ func TestUnvalidated(t *testing.T) {
 	test := func(name, apply string) {
 		enginetest.Broken(t, name, category.Unvalidated, projection(apply), assignstate.Name, runWithCategory)
 	}
-	test("version", `db.Exec("UPDATE seats SET status = ? WHERE id = ? <<AND version < ?~>>", e.Status, e.Seat<<, e.Version~>>)`)
 	test("transition", `db.Exec("UPDATE seats SET status = ? WHERE id = ? <<AND status = 'held'~>>", e.Status, e.Seat)`)
 	test("key of an upsert", `db.Clauses(clause.OnConflict{UpdateAll: true}).Create(&Seat{RowID: e.Row, SeatID: e.Seat<<~, Status: e.Status>>})`)
 }

@@ -59,9 +59,9 @@ func (c *checker) checkMark(in *recovery.StoredInbox, work recovery.InboxWork) {
 	switch {
 	case work.Sharing == paths.Together && (in.Read.Effect.Lock || c.guards.StopsDuplicate(work.Mark.Leaf().Func, work.Mark.Library, work.Mark.Effect)):
 		c.atomic = append(c.atomic, site)
-	case !c.repeatsUnguarded(work):
-	case work.Sharing == paths.Together:
+	case work.Sharing == paths.Together && c.isRepeatedWork(work):
 		c.pass.Add(site, verdict.CheckPurpose.With("nothing shows that only one worker takes a row of "+in.Table.Name))
+	case !c.repeatsUnguarded(work):
 	case !work.IsMarkedLate():
 		c.pass.Add(site, verdict.CallerTransaction.With(mark.Node.Text))
 	default:
@@ -75,7 +75,12 @@ func (c *checker) checkMark(in *recovery.StoredInbox, work recovery.InboxWork) {
 	}
 }
 
-// repeatsUnguarded reports whether work changes data again if its row is selected again.
+// isRepeatedWork reports whether a second run of work changes data again.
+func (c *checker) isRepeatedWork(work recovery.InboxWork) bool {
+	return paths.IsWrite(work.Effect) && c.repeatsOn(c.guards.FromFrames(work.Path), work.Effect)
+}
+
+// repeatsUnguarded is like isRepeatedWork, but also requires that work has no guard of its own.
 func (c *checker) repeatsUnguarded(work recovery.InboxWork) bool {
 	// If the worker or its callee is known as the handler of the rows, their values count as a message.
 	leaf := work.Leaf()
@@ -118,7 +123,7 @@ func (c *checker) checkIntake(in *recovery.StoredInbox, intake recovery.Statemen
 		f.Check = &finding.DuplicateCheck{Effect: at.Node.Pos.Start(), StoredEffect: true, Record: finding.StoredMessage}
 		c.addInboxReport(f, at, calls)
 	}
-	if in.Reopens(intake) && slices.ContainsFunc(in.Works, c.repeatsUnguarded) {
+	if in.Reopens(intake) && slices.ContainsFunc(in.Works, c.isRepeatedWork) {
 		report(intake.Leaf(), intake.Path, reopensRow)
 	}
 	for _, chain := range c.guards.To(intake.Leaf().Func, intake.Leaf().Node) {

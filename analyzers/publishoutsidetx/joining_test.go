@@ -142,7 +142,7 @@ func TestPublisherThatIsNeverSet(t *testing.T) {
 
 // TestWrappedTransaction checks that a helper around the transaction of an ORM leaves an outbox confirmed.
 func TestWrappedTransaction(t *testing.T) {
-	for returned, want := range map[string]verdict.Verdict{"return fn(tx)": verdict.Safe, "println(fn(tx)); return nil": verdict.Unsafe} {
+	for returned, want := range map[string]bool{"return fn(tx)": true, "println(fn(tx)); return nil": false} {
 		pass := check.NewPass(publishoutsidetx.Name, enginetest.BuildModule(t, "", map[string]string{"app": gormRelay + `
 			func atomically(fn func(*gorm.DB) error) error { return db.Transaction(func(tx *gorm.DB) error { ` + returned + ` }) }
 			func change(id string) error {
@@ -152,8 +152,8 @@ func TestWrappedTransaction(t *testing.T) {
 				}) }`}))
 		publishoutsidetx.Run(pass)
 		isSafe := !slices.ContainsFunc(pass.Results(), func(r verdict.Result) bool { return r.Verdict != verdict.Safe })
-		if isSafe != (want == verdict.Safe) {
-			t.Errorf("with %q, got %v, want %v", returned, pass.Results(), want)
+		if isSafe != want {
+			t.Errorf("with %q, got %v, want all safe: %t", returned, pass.Results(), want)
 		}
 	}
 }

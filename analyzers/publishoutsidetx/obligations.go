@@ -219,8 +219,7 @@ func (c *checker) commitsDespite(path []ir.Call) outcome.Answer {
 //
 // If the helper may join a transaction instead, the owner of that one decides.
 func (c *checker) rollsBackCallback(call ir.Call) bool {
-	callees := c.pass.Callees(call.Node)
-	callees = slices.DeleteFunc(slices.Clone(callees), func(g *ir.Func) bool { return call.Node.UsesClosure(g.Symbol) })
+	callees := c.prog.IR.Lookup(c.prog.Calls.Resolve(call.Node).Symbols...)
 	if len(callees) != 1 {
 		return false
 	}

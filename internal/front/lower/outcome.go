@@ -245,7 +245,9 @@ func (b *outcomeBuilder) setWired(out *ir.Predicate, v ssa.Value) {
 		state := ir.Unknown
 		switch x := def.SSA.(type) {
 		case *ssa.Const:
-			state = b.source(x).Const
+			if !types.IsInterface(v.Type()) || types.IsInterface(x.Type()) { // a zero value in an interface is not nil
+				state = b.source(x).Const
+			}
 		case *ssa.Alloc:
 			if defs.IsStruct(x) {
 				state = ir.Yes

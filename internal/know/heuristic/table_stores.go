@@ -91,6 +91,7 @@ var DocumentColumn = define("document-column", Rule{
 
 // RoutingColumn recognizes the column that tells a relay where to send a row, or as which type of event.
 var RoutingColumn = define("routing-column", Rule{
+	fold:     Normalize,
 	match:    patterns{exact("topic subject destination routingkey eventtype eventname messagetype aggregatetype aggregateid")},
 	examples: "topic event_type aggregatetype", counterexamples: "title type",
 })

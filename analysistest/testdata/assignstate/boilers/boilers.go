@@ -75,7 +75,7 @@ func (f *Fleet) handle(ctx context.Context, e VanChanged) error {
 	case "parked":
 		return f.rightOne(ctx, e)
 	case "later":
-		return f.rightCompared(ctx, e)
+		return f.wrongCompared(ctx, e)
 	}
 	return f.rightText(ctx, e)
 }
@@ -163,12 +163,12 @@ func (f *Fleet) rightOne(ctx context.Context, e VanChanged) error {
 	return err
 }
 
-func (f *Fleet) rightCompared(ctx context.Context, e VanChanged) error {
+func (f *Fleet) wrongCompared(ctx context.Context, e VanChanged) error {
 	van, err := models.Vans(models.VanWhere.ID.EQ(e.ID)).One(ctx, f.db)
 	if err != nil || van.Seq >= e.Seq {
 		return err
 	}
-	van.State, van.Seq = e.State, e.Seq
+	van.State, van.Seq = e.State, e.Seq // want unguarded "without locking"
 	_, err = van.Update(ctx, f.db, boil.Whitelist(models.VanColumns.State, models.VanColumns.Seq))
 	return err
 }
