@@ -131,9 +131,9 @@ test-latest-go:
 	GOTOOLCHAIN=$(LATEST_GO) $(GO) test -vet=off -run 'TestGo127|TestPortable' $(ARGS) ./cmd/deliverylint
 
 # Checks the catalog against the newest version of each library. What it finds depends on the
-# day, so only make release runs it.
+# day, so only make release runs it. Some of these versions need the newest Go.
 catalog-newest:
-	cd test/catalog && $(GO) test -count=1 -vet=off -timeout 60m -run '^TestLibraries$$|^TestCallbacks$$' . -newest
+	cd test/catalog && GOTOOLCHAIN=$(LATEST_GO) $(GO) test -count=1 -vet=off -timeout 60m -run '^TestLibraries$$|^TestCallbacks$$' . -newest
 
 services:
 	.ci/services

@@ -58,7 +58,12 @@ func useNewest(dir string) error {
 		return err
 	}
 	slices.Sort(modules)
-	return requireNewest(slices.Compact(modules))
+	if err := requireNewest(slices.Compact(modules)); err != nil {
+		return err
+	}
+	// If the go command refuses the new requirements, the loader finds no package and does not say why.
+	_, err = goWords([]string{"list", "-find"}, paths)
+	return err
 }
 
 // requireNewest updates the requirements of modules. It names those whose versions
