@@ -84,8 +84,8 @@ type Details struct {
 	AcksPrefix bool
 	// Job describes the job that the call enqueues.
 	Job Job
-	// Unread is the qualified name of the callee if that is in an unlisted library that may write
-	// to a store, and its operation could not be inferred.
+	// Unread is the qualified name of the callee if that may write to a store, and neither the
+	// catalog nor its API shows how.
 	Unread string
 	// CallsService reports whether the callee is in an unlisted client of another service, and may
 	// change something there.

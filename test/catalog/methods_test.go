@@ -17,7 +17,7 @@ var update = flag.Bool("update", false, "rewrite "+unlistedFile)
 
 const unlistedFile = "testdata/unlisted.txt"
 
-// checkMethods compares the exported methods of producers, consumers and messages that have no entry with
+// checkMethods compares the exported methods of producers, consumers, messages and stores that have no entry with
 // a list. A call of one of them is never safe, so a new release of a client shows here what it has added.
 func (s *suite) checkMethods(c *catalog.Catalog) {
 	var got []string
@@ -45,7 +45,7 @@ func (s *suite) checkMethods(c *catalog.Catalog) {
 
 func unlistedMethods(c *catalog.Catalog, obj *types.TypeName) (names []string) {
 	library, t := libraries.BrokerLibrary(c, ssax.ObjectSymbol(obj)), obj.Type()
-	if library == "" {
+	if library == "" && !libraries.IsStoreType(c, ssax.ObjectSymbol(obj)) {
 		return nil
 	}
 	if !types.IsInterface(t) {
@@ -53,11 +53,17 @@ func unlistedMethods(c *catalog.Catalog, obj *types.TypeName) (names []string) {
 	}
 	hasEntry := func(symbol catalog.Symbol) bool {
 		_, ok := c.Function(symbol)
-		return ok
+		return ok && !c.IsLink(symbol)
+	}
+	needsEntry := func(m *types.Func) bool {
+		if library != "" {
+			return libraries.NeedsEntry(library, m)
+		}
+		return libraries.MayRunStatement(m, slices.ContainsFunc(ssax.CatalogSymbols(m, t), c.IsLink))
 	}
 	for selection := range types.NewMethodSet(t).Methods() {
 		m := selection.Obj().(*types.Func)
-		if m.Exported() && m.Pkg() != nil && !slices.ContainsFunc(ssax.CatalogSymbols(m, t), hasEntry) && libraries.NeedsEntry(library, m) {
+		if m.Exported() && m.Pkg() != nil && !slices.ContainsFunc(ssax.CatalogSymbols(m, t), hasEntry) && needsEntry(m) {
 			names = append(names, m.Name())
 		}
 	}

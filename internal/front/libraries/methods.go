@@ -2,14 +2,15 @@ package libraries
 
 import (
 	"go/types"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
-// This file finds the methods of listed brokers that the catalog does not describe. A new release
-// of a client may add another way to acknowledge, so such a call keeps a site from being safe.
+// This file finds the methods of listed brokers and stores that the catalog does not describe. A new release
+// of a client may add another way to acknowledge or to write, so such a call keeps a site from being safe.
 
 // BrokerLibrary returns the library of t if that is a producer, a consumer or a message, or else "".
 func BrokerLibrary(cat *catalog.Catalog, t catalog.Symbol) string {
@@ -38,6 +39,37 @@ func NeedsEntry(library string, method *types.Func) bool {
 		return false
 	case heuristic.RedisLibrary.Matches(method.Pkg().Path()): // its commands are described by their names
 		return catalog.QueueCommands.Has(name)
+	}
+	return true
+}
+
+// IsStoreType reports whether t is a handle or a query builder of a listed store. The clients of
+// Redis count as brokers.
+func IsStoreType(cat *catalog.Catalog, t catalog.Symbol) bool {
+	if BrokerLibrary(cat, t) != "" || heuristic.RedisLibrary.Matches(t.Package) {
+		return false
+	}
+	return slices.ContainsFunc(cat.EntriesOf(t.Package), func(e catalog.Entry) bool {
+		return e.Symbol.Type == t.Name && (e.Kind == catalog.Write || e.Kind == catalog.SQL || e.IsWildcard())
+	})
+}
+
+// MayRunStatement reports whether method, which belongs to a type for which [IsStoreType] holds, may
+// change stored data. isBuilder says whether the catalog takes the other methods of that type for links of a chain.
+func MayRunStatement(method *types.Func, isBuilder bool) bool {
+	sig, name := method.Signature(), method.Name()
+	switch {
+	case ssax.CanFail(sig):
+	case ssax.Param(sig, ssax.IsContext) < 0: // it cannot reach the server
+		return false
+	case sig.Results().Len() == 0, types.Identical(sig.Results().At(0).Type(), sig.Recv().Type()): // it only keeps the context
+		return false
+	}
+	switch {
+	case catalog.InertStoreMethods.Has(name), heuristic.HousekeepingVerb.Matches(name), heuristic.SchemaMethod.Matches(name):
+		return false
+	case heuristic.ReadVerb.Matches(name): // Scan runs whatever was built, which may be INSERT ... RETURNING
+		return isBuilder
 	}
 	return true
 }

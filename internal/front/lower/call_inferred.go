@@ -23,12 +23,32 @@ func (b *funcBuilder) markUnread(n *ir.Node, c *ssa.CallCommon) {
 	callee := b.unlistedCallee(c)
 	switch sent, isCommand := b.entries.sentCommand(c); {
 	case isCommand && sent.name != "": // a known command of Redis
+	case b.callsUnlistedStoreMethod(c):
+		n.Edit().Unread = ssax.CalledFunc(c).Origin().FullName()
 	case callee == nil || !b.p.Libraries.MayChangeState(callee):
 	case b.p.Libraries.MayStoreData(callee):
 		n.Edit().Unread = callee.Origin().FullName()
 	default:
 		n.Edit().CallsService = true
 	}
+}
+
+// callsUnlistedStoreMethod reports whether c, which has no entry, may write through a type of a listed store.
+func (b *funcBuilder) callsUnlistedStoreMethod(c *ssa.CallCommon) bool {
+	method := ssax.CalledFunc(c)
+	if method == nil || method.Signature().Recv() == nil || b.entries.analyzed[method.Pkg()] {
+		return false
+	}
+	recv, _ := ssax.ReceiverAndArgs(c)
+	if recv == nil { // a method value
+		return false
+	}
+	cat := b.entries.cat
+	return slices.ContainsFunc(ssax.CatalogSymbols(method, recv.Type()), func(s catalog.Symbol) bool {
+		owner := catalog.Symbol{Package: s.Package, Name: s.Type}
+		isStore := b.entries.storeTypes.Get(owner, func(t catalog.Symbol) bool { return libraries.IsStoreType(cat, t) })
+		return isStore && libraries.MayRunStatement(method, cat.IsLink(s))
+	})
 }
 
 // markUnlistedMethod sets Details.UnlistedMethod.

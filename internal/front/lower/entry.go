@@ -9,6 +9,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
@@ -41,6 +42,8 @@ type entryResolver struct {
 	clients memo.Map[string, []*catalog.Client]
 	// brokerTypes caches [libraries.BrokerLibrary].
 	brokerTypes memo.Map[catalog.Symbol, string]
+	// storeTypes caches [libraries.IsStoreType].
+	storeTypes memo.Map[catalog.Symbol, bool]
 	// static caches the entries of static callees.
 	static memo.Map[staticCallee, *catalog.Entry]
 	// unknownReceive is [Lowerer.unknownReceive].
@@ -99,7 +102,7 @@ func (r *entryResolver) ofCallee(c *ssa.CallCommon) *catalog.Entry {
 }
 
 func (r *entryResolver) ofInterfaceCall(c *ssa.CallCommon) *catalog.Entry {
-	if e := r.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
+	if e := r.lookupFunc(c.Method, c.Value.Type()); e != nil {
 		return e
 	}
 	if driver := ssax.DriverByResult(c.Signature()); driver != "" {
@@ -180,8 +183,17 @@ func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Ent
 		}
 	}
 	return r.static.Get(staticCallee{obj, ssax.NamedOf(static)}, func(staticCallee) *catalog.Entry {
-		return cmp.Or(r.lookup(ssax.CatalogSymbols(obj, static)), r.entMethod(obj), modelMethod(obj), r.unknownReceive(c))
+		return cmp.Or(r.lookupFunc(obj, static), r.entMethod(obj), modelMethod(obj), r.unknownReceive(c))
 	})
+}
+
+// lookupFunc returns the entry of fn, which is selected through the type static, or nil. The wildcard
+// of a builder does not describe a method that may run the statement, which a later version may have added.
+func (r *entryResolver) lookupFunc(fn *types.Func, static types.Type) *catalog.Entry {
+	const isBuilder = true
+	return r.lookup(slices.DeleteFunc(ssax.CatalogSymbols(fn, static), func(s catalog.Symbol) bool {
+		return s.Type != "" && r.cat.IsLink(s) && libraries.MayRunStatement(fn, isBuilder)
+	}))
 }
 
 func (r *entryResolver) lookup(syms []catalog.Symbol) *catalog.Entry {

@@ -145,6 +145,13 @@ func (c *Catalog) Function(s Symbol) (Entry, bool) {
 	return e, ok
 }
 
+// IsLink reports whether only the wildcard of its type describes the method s.
+func (c *Catalog) IsLink(s Symbol) bool {
+	_, hasOwn := c.lookup(s)
+	_, hasWildcard := c.lookup(Symbol{s.Package, s.Type, anyMethod})
+	return hasWildcard && !hasOwn
+}
+
 func (c *Catalog) lookup(s Symbol) (Entry, bool) {
 	if e, ok := c.own.functions[s]; ok {
 		return e, true
