@@ -120,7 +120,9 @@ github.com/avast/retry-go:
 github.com/cenkalti/backoff:
   - {runs: retried, result: returned, funcs: [Retry, RetryNotify, RetryNotifyWithData, RetryNotifyWithTimer, RetryNotifyWithTimerAndData, RetryWithData]}
   - {runs: later, funcs: [NewExponentialBackOff, WithNotify]}
-github.com/sethvargo/go-retry: [{runs: retried, result: returned, funcs: [Constant, Do, DoValue, Exponential, Fibonacci]}]
+github.com/sethvargo/go-retry: # since version 0.7, a Backoff is a function too
+  - {runs: retried, result: returned, last: true, funcs: [Constant, Do, DoValue, Exponential, Fibonacci]}
+  - {runs: later, funcs: [WithCappedDuration, WithFullJitter, WithJitter, WithJitterPercent, WithMaxRetries]}
 github.com/eapache/go-resiliency/retrier: [{runs: retried, result: returned, funcs: [Retrier.Run, Retrier.RunCtx, Retrier.RunFn]}]
 github.com/sony/gobreaker:
   - {runs: once, result: returned, skips: when-busy, refusal: ErrOpenState, funcs: [CircuitBreaker.Execute, DistributedCircuitBreaker.Execute]}

@@ -228,7 +228,7 @@ error-funcs: [errors...., github.com/pkg/errors...., github.com/cockroachdb/erro
   emperror.dev/errors...., golang.org/x/xerrors....]
 single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
   "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
-  "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...Builder).Scan", "...Builder).ScanContext"]
+  "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...gocql-driver/v2.Query).Scan...", "...Builder).Scan", "...Builder).ScanContext"]
 late-failers: ["...).Query", "...).Queryx", "...).QueryContext", "...).QueryxContext", "...gorm.DB).Rows",
   "...mongo.Collection).Find", "...mongo.Collection).Aggregate", "(*net/http.Client)....", net/http.Post...]
 cursor-errors: ["...Rows).Err", "...mongo.Cursor).Err"]

@@ -1,7 +1,7 @@
 # Cassandra has no transactions: a query or a batch is durable on return. A CAS form applies only if its IF holds.
 library: gocql
-modules: [github.com/gocql/gocql]
-packages: [github.com/gocql/gocql]
+modules: [github.com/gocql/gocql, github.com/apache/cassandra-gocql-driver/v2]
+packages: [github.com/gocql/gocql, github.com/apache/cassandra-gocql-driver/v2]
 types:
   Session: {class: pool}
 functions:

@@ -4,6 +4,7 @@ packages: [github.com/IBM/sarama, github.com/Shopify/sarama]
 broker: kafka
 types:
   SyncProducer: {class: producer}
+  SyncProducerContext: {class: producer, only: [github.com/IBM/sarama]}
   AsyncProducer: {class: producer}
   ConsumerMessage: {class: message}
 messages:
@@ -15,6 +16,8 @@ functions:
   NewConsumerFromClient: {kind: consumer}
   SyncProducer.SendMessage: {kind: publish, confirm: sync, payload: 0}
   SyncProducer.SendMessages: {kind: publish, confirm: sync, payload: 0}
+  SyncProducerContext.SendMessageContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/IBM/sarama]}
+  SyncProducerContext.SendMessagesContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/IBM/sarama]}
   AsyncProducer.Input: {kind: publish-channel, confirm: async}
   AsyncProducer.Close: {kind: flush}
   ConsumerGroupClaim.Messages: {kind: receive, ack: offset, on-error: skip}
@@ -56,7 +59,7 @@ handlers:
   # mark. Reading on instead passes the message with the next mark.
   - {interface: ConsumerGroupHandler, method: ConsumeClaim, ack: offset, on-error: redeliver}
 clients:
-  - publishes: [SendMessage, SendMessages]
+  - publishes: [SendMessage, SendMessages, SendMessageContext, SendMessagesContext]
     create: [NewSyncProducer, NewSyncProducerFromClient]
     key: [Key]
     traits:
