@@ -201,6 +201,7 @@ const (
 // How libraries report and pass on the outcome of a call.
 const (
 	ConflictErrors   List = "conflict-errors"    // are the names, codes and texts, in lower case, of a violated key or condition
+	ContentionErrors List = "contention-errors"  // are those of a clash with another transaction, which a retry overcomes
 	MissingRowErrors List = "missing-row-errors" // are those of a row that was not found
 	OutageErrors     List = "outage-errors"      // are those of a passing failure
 	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns (bare or qualified)
