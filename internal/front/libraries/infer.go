@@ -78,6 +78,9 @@ func (m *method) infer() {
 	if m.owner.name == "" {
 		m.Handle.Arg = ssax.Param(m.sig, func(t types.Type) bool { return m.classOf(t) != "" })
 	}
+	if i := m.handleParam(); i >= 0 {
+		m.Handle.Arg = i
+	}
 	returnsHandle := m.sig.Results().Len() > 0 && m.classOf(m.sig.Results().At(0).Type()) != ""
 	switch {
 	case m.inferTransaction():
@@ -86,6 +89,14 @@ func (m *method) infer() {
 	case ssax.CanFail(m.sig) && m.Handle.Arg != catalog.NoArg:
 		m.inferAccess()
 	}
+}
+
+// handleParam returns the parameter that supplies the transaction in place of the receiver, or [catalog.NoArg].
+func (m *method) handleParam() int {
+	if !catalog.ContextTransactions.Has(m.Symbol.Package) || m.classes[m.Symbol.Package+"."+m.owner.name] != catalog.Either {
+		return catalog.NoArg
+	}
+	return ssax.Param(m.sig, func(t types.Type) bool { return ssax.IsContext(t) || m.classOf(t) == catalog.Tx })
 }
 
 // inferTransaction reports whether m begins, ends or runs a transaction.

@@ -38,6 +38,10 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	}
 	links := b.chain(c)
 	b.rebind(&base, links)
+	if e.Kind == catalog.Bind && catalog.ContextTransactions.Has(e.Symbol.Package) && b.startsInTransaction(links[1:]) {
+		base.Handle = n.Arg(catalog.ReceiverArg) // tx.Model(table).Ctx(ctx) stays in tx
+		base.Class = base.Handle.Class
+	}
 	if e.IsIn(catalog.BatchQueuers) && isUnsent(c.Args[0]) {
 		base.Autocommit = true // no transaction includes it
 	}
@@ -127,6 +131,12 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		return b.queries.mongoEffects(base, links)
 	}
 	return append([]ir.Effect{base}, b.queries.assignEffects(base, links)...)
+}
+
+// startsInTransaction reports whether a call of a chain has a transaction among its operands.
+func (b *funcBuilder) startsInTransaction(links []link) bool {
+	isTx := func(v ssa.Value) bool { return b.types.Of(v.Type()) == catalog.Tx }
+	return slices.ContainsFunc(inCatalog(links), func(l link) bool { return slices.ContainsFunc(ssax.OperandsOf(l.call), isTx) })
 }
 
 // isUnsent reports whether a batch is a local variable that is used only as a receiver.

@@ -109,6 +109,7 @@ const (
 	PostgresDrivers       List = "postgres-drivers"       // are the packages that connect database/sql or an ORM to PostgreSQL (package)
 	OtherSQLDrivers       List = "other-sql-drivers"      // are those for the servers whose transactions outlast a failed statement (package)
 	Connections           List = "connections"            // are the names of the types whose statements join the transaction begun on them
+	ContextTransactions   List = "context-transactions"   // run a statement in the transaction of its context, unless its builder has one (package)
 	InertStoreMethods     List = "inert-store-methods"    // change no stored data, although they can fail or take a context
 	SerializableLibraries List = "serializable-libraries" // start only serializable transactions
 	ReplacingLibraries    List = "replacing-libraries"    // are for stores in which INSERT replaces the row
