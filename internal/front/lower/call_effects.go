@@ -66,6 +66,9 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		if raw := b.queries.rawEffects(base, links); raw != nil {
 			return raw
 		}
+		if prebuilt := b.queries.prebuiltEffects(base, links[0]); prebuilt != nil {
+			return prebuilt
+		}
 	}
 	if e.Op == catalog.Insert && catalog.RowCopiers.Has(e.Library+"."+e.Symbol.Name) && argAt(c, e.Entity+2) != nil {
 		return b.queries.copyEffects(base, links[0])

@@ -118,6 +118,7 @@ const (
 	SQLRenderers          List = "sql-renderers"          // return the text and operands of a query builder
 	SquirrelDataMethods   List = "squirrel-data-methods"  // only add assignments or rows
 	PreparedStatements    List = "prepared-statements"    // are the names of the drivers' types
+	StatementTypes        List = "statement-types"        // hold a whole statement, which may be of any kind (qualified)
 	LockingClauses        List = "locking-clauses"        // are the types of clause that stand for FOR UPDATE
 	GormHooks             List = "gorm-hooks"             // receive the transaction of a write
 	BunHooks              List = "bun-hooks"              // may change the row of any write

@@ -121,6 +121,13 @@ copy-renderers: [github.com/lib/pq.CopyIn, github.com/lib/pq.CopyInSchema]
 sql-renderers: [ToSql, MustSql]
 squirrel-data-methods: [Set, SetMap, Values]
 prepared-statements: [Stmt, NamedStmt]
+statement-types:
+  - cloud.google.com/go/spanner.Statement
+  - github.com/stephenafamo/bob.Query
+  - github.com/stephenafamo/bob.BaseQuery
+  - github.com/stephenafamo/bob.BoundQuery
+  - github.com/stephenafamo/bob/orm.ExecQuery
+  - github.com/stephenafamo/bob/orm.Query
 locking-clauses: [Locking]
 gorm-hooks: [BeforeSave, BeforeCreate, BeforeUpdate, BeforeDelete, AfterSave, AfterCreate, AfterUpdate, AfterDelete]
 bun-hooks: [BeforeAppendModel]

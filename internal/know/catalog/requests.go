@@ -12,6 +12,9 @@ const (
 // IndexRequestVersions are the fields with which such a request demands a version of the document.
 var IndexRequestVersions = []string{"Version", "IfSeqNo"}
 
+// StatementTextField holds the SQL of a statement of Spanner.
+const StatementTextField = "SQL"
+
 // The calls that define a schema without a migration.
 const (
 	// UniqueIndexOption makes a MongoDB index unique.

@@ -29,6 +29,8 @@ functions:
   Tx.StmtContext: {kind: bind}
   Exec: {kind: write, handle: 1, entity: 2}
   BaseQuery.Exec: {kind: write, handle: 1}
+  BoundQuery.Exec: {kind: write, handle: 1}
+  # These also run a write that returns rows; the type of the query tells.
   One: {kind: read, handle: 1, entity: 2}
   All: {kind: read, handle: 1, entity: 2}
   Allx: {kind: read, handle: 1, entity: 2}
