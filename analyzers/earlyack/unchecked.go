@@ -29,7 +29,7 @@ func (c *checker) uncheckedEffect(at ir.Call) verdict.Reason {
 	if guard.IsInboxDo(at.Func) { // it discards only the errors of a duplicate
 		return verdict.Reason{}
 	}
-	return cmp.Or(c.pass.UnlistedMethod(at.Node), verdict.FirstCase(call{c, at}, recoveredPanic, skippedCommit, ungatedEffect))
+	return cmp.Or(c.pass.UnlistedMethod(at.Node), verdict.FirstCase(call{c, at}, recoveredPanic, skippedCommit, unconfirmedWrite, ungatedEffect))
 }
 
 // uncheckedFunc returns a reason if f may lose a message in a way that the evaluator does not see.
@@ -59,6 +59,16 @@ func (c *checker) awaitedWorker(f *ir.Func) verdict.Reason {
 func recoveredPanic(c call) verdict.Reason {
 	if c.hidesPanic(c.Call) {
 		return verdict.ErrorIgnored.With("a recovered panic")
+	}
+	return verdict.Reason{}
+}
+
+// unconfirmedWrite applies if the success of a call does not show that its write is stored:
+//
+//	_, err := bulkWriter.Set(doc, data) // only adds it to a queue
+func unconfirmedWrite(c call) verdict.Reason {
+	if c.Node.MayNotStore() {
+		return verdict.WriteUnconfirmed.With(c.Node.Text)
 	}
 	return verdict.Reason{}
 }

@@ -133,6 +133,9 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 // or did not understand.
 func (c *checker) addUnanalyzedSites() {
 	for at := range c.pass.Nodes() {
+		if table := at.Node.UnreadOutbox(); table != "" { // even if it is the write of another site
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, verdict.OutboxUnresolved.With(table))
+		}
 		if !at.Node.IsCall() || c.pass.Covers(at.Node) {
 			continue
 		}

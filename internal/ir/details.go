@@ -93,6 +93,10 @@ type Details struct {
 	// UnlistedMethod is the qualified name of the callee if that belongs to the client of a broker, may
 	// send or settle a message, and is not described by the catalog.
 	UnlistedMethod string
+	// MayNotStore reports whether the call can succeed although its write is never stored.
+	MayNotStore bool
+	// UnreadOutbox is an outbox table that the operands of the call name, although no effect adds a row to it.
+	UnreadOutbox string
 	// TakesFromSortedSet reports whether the call reads a sorted set of Redis as a queue.
 	TakesFromSortedSet bool
 	// Savepoint reports whether the call sets a savepoint, or returns to one.
@@ -206,6 +210,8 @@ func (n *Node) Subscription() *Subscription        { return n.details().Subscrip
 func (n *Node) CallsService() bool                 { return n.details().CallsService }
 func (n *Node) Unread() string                     { return n.details().Unread }
 func (n *Node) UnlistedMethod() string             { return n.details().UnlistedMethod }
+func (n *Node) MayNotStore() bool                  { return n.details().MayNotStore }
+func (n *Node) UnreadOutbox() string               { return n.details().UnreadOutbox }
 func (n *Node) Streams() []Text                    { return n.details().Streams }
 func (n *Node) IdleStreams() []Text                { return n.details().IdleStreams }
 func (n *Node) Routing() *Routing                  { return n.details().Routing }

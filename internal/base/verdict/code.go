@@ -57,6 +57,7 @@ const (
 	HandleUnresolved
 	CallerUnresolved
 	OutboxName
+	OutboxUnresolved
 	UnrelatedWrite
 	QueryName // unused by the rules; stored reports and answers may contain it
 	NotificationName
@@ -84,6 +85,7 @@ const (
 	RecordFailure
 	AtMostOnce
 	ErrorIgnored
+	WriteUnconfirmed
 	OptionalStep
 	AckOption
 	Rejected
@@ -227,6 +229,7 @@ var codes = [numCodes]struct {
 	CallerTransaction: {"caller-transaction", Unknown, Source, "the transaction comes from a caller that was not analyzed", "analyze the function together with a caller, or give its parameter a concrete transaction or pool type"},
 	CallerUnresolved:  {"caller-unresolved", Unknown, Source, "no caller of the publishing function was found", "add `//deliverylint:publish` to the function or field through which it is called, or " + review},
 	OutboxName:        {"outbox-name", Unknown, Name, "a table is named like an outbox, but no relay was found for it", "add `outbox: {tables: [SYMBOL]}` to the settings"},
+	OutboxUnresolved:  {"outbox-unresolved", Unknown, Source, "a call names an outbox, but is not known to store a row there together with the change", "declare the function with `{sql: STATEMENT}` under `functions` in the settings, or " + review},
 	UnrelatedWrite:    {"unrelated-write", Unknown, Source, "a write and a publish are not atomic, but the message may not describe that write", notify},
 	QueryName:         {"query-name", Unknown, Name, "a preceding call writes, but its name suggests a query", "add `//deliverylint:write` to the called function"},
 	NotificationName:  {"notification-name", Unknown, Name, "a name suggests a notification that is optional or can be requested again", notify},
@@ -245,16 +248,17 @@ var codes = [numCodes]struct {
 	OrderingKeyUnresolved: {"ordering-key-unresolved", Unknown, Source, "the key or partition of the message could not be traced to an entity", review},
 	OrderNotNeeded:        {"order-not-needed", Unknown, Source, "the messages are not ordered, but the code does not show that they must be", "declare `ordered: true` or `ordered: false` for the topic in the settings"},
 
-	AckAfterEffects: {"ack-after-effects", Safe, Source, "the message is acknowledged after its effects on every path", ""},
-	NoEffects:       {"no-effects", Safe, Source, "the handler has no durable effect", ""},
-	StoredBeforeAck: {"stored-before-ack", Safe, Source, "the message is stored before it is acknowledged", ""},
-	ExpectedError:   {"expected-error", Safe, Source, "the code tests for a specific error before it acknowledges", ""},
-	RecordFailure:   {"record-failure", Safe, Source, "the effect is durable, and only the record of the message can fail", ""},
-	AtMostOnce:      {"at-most-once", Unknown, Catalog, "the consumer does not redeliver a message whose handler fails", review},
-	ErrorIgnored:    {"error-ignored", Unknown, Source, "the handler continues after an effect fails, so the effect is assumed to be optional", "handle the error, or " + review},
-	OptionalStep:    {"optional-step", Unknown, Source, "a step can fail without a redelivery, but it appears to be optional or compensated", review},
-	AckOption:       {"ack-option", Unknown, Name, "a consumer option appears to select early acknowledgement", review},
-	Rejected:        {"rejected", Unknown, Source, "the message is rejected, and the broker's configuration decides whether it is kept", review},
+	AckAfterEffects:  {"ack-after-effects", Safe, Source, "the message is acknowledged after its effects on every path", ""},
+	NoEffects:        {"no-effects", Safe, Source, "the handler has no durable effect", ""},
+	StoredBeforeAck:  {"stored-before-ack", Safe, Source, "the message is stored before it is acknowledged", ""},
+	ExpectedError:    {"expected-error", Safe, Source, "the code tests for a specific error before it acknowledges", ""},
+	RecordFailure:    {"record-failure", Safe, Source, "the effect is durable, and only the record of the message can fail", ""},
+	AtMostOnce:       {"at-most-once", Unknown, Catalog, "the consumer does not redeliver a message whose handler fails", review},
+	ErrorIgnored:     {"error-ignored", Unknown, Source, "the handler continues after an effect fails, so the effect is assumed to be optional", "handle the error, or " + review},
+	WriteUnconfirmed: {"write-unconfirmed", Unknown, Catalog, "a call can succeed although its write is only built, buffered or sent in a batch", "run the write and test its own result before the acknowledgement, or " + review},
+	OptionalStep:     {"optional-step", Unknown, Source, "a step can fail without a redelivery, but it appears to be optional or compensated", review},
+	AckOption:        {"ack-option", Unknown, Name, "a consumer option appears to select early acknowledgement", review},
+	Rejected:         {"rejected", Unknown, Source, "the message is rejected, and the broker's configuration decides whether it is kept", review},
 
 	Idempotent:        {"idempotent", Safe, Source, "repeating the write does not change the result", ""},
 	UniqueKey:         {"unique-key", Safe, Source, "a repeated insert conflicts with a unique key", ""},

@@ -67,6 +67,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 			n.ErrField = !n.ErrResult && ssax.HasErrorField(v.Type())
 			n.ErrEscapes = n.ErrEscapes || n.ErrField && errorEscapes(v)
 		}
+		b.markDoubtfulWrite(n, i.Value())
 		n.Edit().Topics, n.Edit().Job = b.topics(n.Entry, c), b.enqueuedJob(n.Entry, c)
 		n.Edit().Streams = b.streams(n.Entry, c)
 		if n.Entry.Kind == catalog.Receive && n.Streams() != nil {

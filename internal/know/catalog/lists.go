@@ -149,7 +149,9 @@ const (
 	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction (library)
 	RowScanners           List = "row-scanners"           // are the methods that fail if their statement returns no row
 	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent (library)
+	BatchSenders          List = "batch-senders"          // send such a batch, whose results are then read one by one (library)
 	BatchBeginners        List = "batch-beginners"        // make a batch begin a transaction that outlasts it (library)
+	BufferedWrites        List = "buffered-writes"        // return while the write is only in memory (qualified)
 	PanickingWrites       List = "panicking-writes"       // panic if they fail (library)
 	BoolClaims            List = "bool-claims"            // are the methods that claim a key, and whose reply holds a bool
 	CountingAdds          List = "counting-adds"          // are the methods that add to a set, and answer with the number of new members

@@ -190,7 +190,9 @@ writing-builders: [InsertQuery, UpdateQuery, MergeQuery, RawQuery]
 savepoint-setters: [gorm.SavePoint, gorm.CreateInBatches]
 row-scanners: [QueryRow..., Get, GetContext, Scan, ScanContext]
 batch-queuers: [pgx.Queue, pgx.SendQuery...]
+batch-senders: [pgx.SendBatch, avito-trm.SendBatch]
 batch-beginners: [pgx.BeginTx]
+buffered-writes: [cloud.google.com/go/firestore.BulkWriter...., ".../sqlx.BulkInserter.Insert"]
 panicking-writes: [sqlx.Must..., ent-builders.ExecX, ent-builders.SaveX]
 bool-claims: [SetNX] # https://redis.io/commands/setnx
 counting-adds: [SAdd, Sadd, SaddCtx] # https://redis.io/commands/sadd
