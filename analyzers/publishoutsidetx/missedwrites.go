@@ -174,17 +174,28 @@ func (c *checker) possibleWrite(at ir.Call) verdict.Reason {
 	return c.pass.UnknownWrite(at)
 }
 
-// callerTransaction returns a reason if f has no caller but takes a parameter that
-// may be a transaction.
+// callerTransaction returns a reason if f takes a parameter that may be a transaction, or the query
+// of an ORM's hook, and the code that supplies it was not analyzed.
 func (c *checker) callerTransaction(f *ir.Func) verdict.Reason {
 	for i, p := range f.Params {
 		isReceiver := f.Method && i == 0
 		mayBeTx := p.Class == catalog.Tx || (p.Class == catalog.Either && !isReceiver)
-		if mayBeTx && !f.Synthetic && !c.pass.HasCaller(f) {
+		if (mayBeTx || catalog.HookOperands.Has(p.Type)) && !f.Synthetic && (!c.pass.HasCaller(f) || c.isLeftToLibrary(f)) {
 			return verdict.CallerTransaction.With("parameter " + p.Name + " of " + f.Name).At(f.Pos.Start())
 		}
 	}
 	return verdict.Reason{}
+}
+
+// isLeftToLibrary reports whether f is only passed to libraries that are not known to run it at once:
+//
+//	db.Callback().Create().After("gorm:create").Register("announce", f)
+func (c *checker) isLeftToLibrary(f *ir.Func) bool {
+	return !slices.ContainsFunc(c.prog.Calls.Edges().Callers[f], func(use ir.Call) bool {
+		n := use.Node
+		isUnread := n.Static != "" && n.Entry == nil && c.prog.IR.Funcs[n.Static] == nil
+		return !isUnread || n.Callback().RunsTask()
+	})
 }
 
 // unresolvedCaller returns a reason if f is a wrapper that only its own package can

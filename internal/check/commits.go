@@ -35,7 +35,7 @@ func (c *Commits) Pending(at ir.Call) *ir.Node {
 			return (n.Kind != ir.NodeCall || inNextIteration) && c.MayCommit(f, n)
 		}
 		hasCommitted := func(n *ir.Node) bool {
-			return g.Before(begin, n) && g.Before(n, at.Node) && c.MayCommit(f, n)
+			return g.Before(begin, n) && g.Before(n, at.Node) && c.mayEnd(f, n, begin)
 		}
 		switch {
 		case !begin.DataResult && begin.Entry == nil, !c.Begins.At(ir.Call{Func: f, Node: begin}):
@@ -51,9 +51,21 @@ func (c *Commits) Pending(at ir.Call) *ir.Node {
 
 // Missing reports whether a transaction is pending at the call, and no commit can follow.
 func (c *Commits) Missing(at ir.Call) bool {
-	return c.Pending(at) != nil && !at.Func.Any(func(n *ir.Node) bool {
-		return c.MayCommit(at.Func, n) && (at.Node.Kind == ir.NodeDefer || cfg.GraphOf(at.Func).Precedes(at.Node, n))
+	f, begin := at.Func, c.Pending(at)
+	return begin != nil && !f.Any(func(n *ir.Node) bool {
+		follows := at.Node.Kind == ir.NodeDefer || cfg.GraphOf(f).Precedes(at.Node, n)
+		return follows && c.mayEnd(f, n, begin)
 	})
+}
+
+// mayEnd reports whether the node n of f may commit the transaction that begin has opened. The commit
+// of a savepoint within that transaction makes nothing durable.
+func (c *Commits) mayEnd(f *ir.Func, n, begin *ir.Node) bool {
+	releasesSavepoint := func(e *ir.Effect) bool {
+		h := e.Handle
+		return e.Kind == catalog.Commit && h != nil && h.Kind == ir.ValueCall && h.Index != begin.ID && f.Node(h.Index).Savepoint()
+	}
+	return c.MayCommit(f, n) && !n.HasEffect(releasesSavepoint)
 }
 
 // MayCommit reports whether the node n of f may lead to a commit.

@@ -122,6 +122,7 @@ const (
 	LockingClauses        List = "locking-clauses"        // are the types of clause that stand for FOR UPDATE
 	GormHooks             List = "gorm-hooks"             // receive the transaction of a write
 	BunHooks              List = "bun-hooks"              // may change the row of any write
+	HookOperands          List = "hook-operands"          // are the names of the types that bun passes to the hooks around a write
 	GormObservers         List = "gorm-observers"         // are the plugins that only trace or measure statements (package)
 	DocumentKeys          List = "document-keys"          // are the names under which a document holds its key
 	DocumentPairFields    List = "document-pair-fields"   // belong to a MongoDB key-value pair, not to its document
@@ -147,6 +148,7 @@ const (
 	WritingCommands       List = "writing-commands"       // make a MongoDB command or aggregation write
 	WritingBuilders       List = "writing-builders"       // are the types of query that write within a WITH clause
 	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction (library)
+	TxPropagators         List = "tx-propagators"         // take options that decide in which transaction their callback runs, if in any (library)
 	RowScanners           List = "row-scanners"           // are the methods that fail if their statement returns no row
 	BatchQueuers          List = "batch-queuers"          // add a statement to a batch, which runs when it is sent (library)
 	BatchSenders          List = "batch-senders"          // send such a batch, whose results are then read one by one (library)

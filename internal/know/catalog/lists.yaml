@@ -131,6 +131,7 @@ statement-types:
 locking-clauses: [Locking]
 gorm-hooks: [BeforeSave, BeforeCreate, BeforeUpdate, BeforeDelete, AfterSave, AfterCreate, AfterUpdate, AfterDelete]
 bun-hooks: [BeforeAppendModel]
+hook-operands: [InsertQuery, UpdateQuery, DeleteQuery, QueryEvent]
 gorm-observers:
   - gorm.io/plugin/opentelemetry/tracing
   - gorm.io/plugin/prometheus
@@ -188,6 +189,7 @@ field-transforms: [ArrayUnion, ArrayRemove, FieldTransformMaximum, FieldTransfor
 writing-commands: [insert, update, findAndModify, bulkWrite, "$merge", "$out"]
 writing-builders: [InsertQuery, UpdateQuery, MergeQuery, RawQuery]
 savepoint-setters: [gorm.SavePoint, gorm.CreateInBatches]
+tx-propagators: [avito-trm.DoWithSettings, ".../gdb.TransactionWithOptions"]
 row-scanners: [QueryRow..., Get, GetContext, Scan, ScanContext]
 batch-queuers: [pgx.Queue, pgx.SendQuery...]
 batch-senders: [pgx.SendBatch, avito-trm.SendBatch]

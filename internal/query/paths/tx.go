@@ -18,10 +18,10 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 		return w.splitOnError(act, s, n)
 	}
 	if h := w.eval(act, s, e.Handle).handle(); h.kind == txHandle && s.txIndex(h.tx) >= 0 {
-		return w.callWithHandle(act, s, n, e, h) // joins the open transaction
+		return w.callWithHandle(act, s, n, e, asOptionsAllow(n, h)) // joins the open transaction
 	}
 	if ctx := w.contextOf(act, s, n); e.TxParam < 0 && ctx.hasTx() {
-		return w.callWithHandle(act, s, n, e, ctx) // a manager joins the transaction of its context
+		return w.callWithHandle(act, s, n, e, asOptionsAllow(n, ctx)) // a manager joins the transaction of its context
 	}
 	if len(s.Txs) == 0 && !isConn(e.Handle) {
 		ts = aged(ts)
@@ -41,7 +41,7 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 func (w *Walker) inTx(act *activation, s *State, n *ir.Node, e *ir.Effect, t target) []*State {
 	i := w.beginTx(act, s, n, e)
 	id := s.Txs[i].id
-	h := value{kind: txHandle, tx: id}
+	h := asOptionsAllow(n, value{kind: txHandle, tx: id})
 	args := make([]value, len(t.f.Params))
 	if e.TxParam >= 0 && e.TxParam < len(args) {
 		args[e.TxParam] = h
@@ -60,6 +60,20 @@ func (w *Walker) inTx(act *activation, s *State, n *ir.Node, e *ir.Effect, t tar
 		out = append(out, w.endTx(act, x, n, e, id)...)
 	}
 	return out
+}
+
+// asOptionsAllow returns what the callback of n gets for the transaction or context v. If n takes options,
+// which are not read, that may as well be a second transaction or none.
+func asOptionsAllow(n *ir.Node, v value) value {
+	if !n.Entry.IsIn(catalog.TxPropagators) {
+		return v
+	}
+	h := v.handle()
+	h.from = guessed
+	if v.isContext() {
+		return newValue(ctxOf, "", nil, []value{h})
+	}
+	return h
 }
 
 // endTx commits the transaction if the callback may have returned nil. It always
