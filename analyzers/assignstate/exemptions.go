@@ -43,11 +43,26 @@ func (r *rule) deleteOfRecreatedRow(w *statement) verdict.Reason {
 // a write to a log or cache or one that was not understood, for which it is not.
 func noStateOverwritten(w *statement) verdict.Reason { return w.noState }
 
+// unreadRest returns a reason if why finds each column of e harmless, but e may set further ones.
+func unreadRest(e *ir.Effect, why verdict.Reason) verdict.Reason {
+	switch {
+	case why.Code != verdict.NoOverwrite && why.Code != verdict.OnlyValue, e.Op == catalog.Delete:
+	case e.Data.Unread != "":
+		return verdict.ColumnsUnresolved.With(e.Data.Unread)
+	case e.Statement != nil && e.Statement.Partial:
+		return verdict.SQLUnresolved.Reason()
+	}
+	return verdict.Reason{}
+}
+
 // triggeredWrite recognizes a handler that does not use its message, such as one that
 // recomputes a total. The order of such messages is irrelevant, unless the choice of
 // handler carries information in the form of a constant.
 func (r *rule) triggeredWrite(w *statement) verdict.Reason {
-	mayInform := func(set valueflow.Assignment) bool { return set.From == ir.FromConst || set.From.Has(ir.FromUnknown) }
+	mayInform := func(set valueflow.Assignment) bool {
+		isUntraced := set.From == 0 || set.From.Has(ir.FromUnknown)
+		return isUntraced || set.From == ir.FromConst
+	}
 	switch {
 	case !r.guards.HandlerIgnoresPayload(w.chain.Path[0].Func):
 		return verdict.Reason{}

@@ -200,8 +200,8 @@ func (lb *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		}
 		return withComparedConsts(v, lb.union([]ssa.Value{v.X, v.Y}).Flatten())
 	case *ssa.UnOp:
-		if v.Op == token.ARROW && lb.carriesMessages(v.X) {
-			return &ir.Lineage{Sources: ir.FromMessage}
+		if v.Op == token.ARROW {
+			return lb.receivedFrom(v.X)
 		}
 		if v.Op == token.NOT {
 			if o := lb.productDelta(v, v.X); o != nil {
@@ -332,11 +332,18 @@ func (lb *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
 	return out
 }
 
+// receivedFrom returns the lineage of the values of the channel ch.
 func (lb *lineageBuilder) receivedFrom(ch ssa.Value) *ir.Lineage {
-	if lb.carriesMessages(ch) {
+	t, isChan := ch.Type().Underlying().(*types.Chan) // it may be a type parameter
+	switch {
+	case lb.carriesMessages(ch):
 		return &ir.Lineage{Sources: ir.FromMessage}
+	case isChan && (isSignalChan(ch) || ssax.IsTime(t.Elem()) || lb.types.hasNoLineage(t.Elem())): // it carries no data
+		return lb.of(ch)
 	}
-	return lb.of(ch)
+	out := &ir.Lineage{Sources: ir.FromUnknown} // the sends are not traced
+	out.Add(lb.of(ch))
+	return out
 }
 
 // selectedChannel returns the channel from which a case of a select statement receives v, or nil.
@@ -498,13 +505,7 @@ func (lb *lineageBuilder) recordOutflows() {
 		switch i := instr.(type) {
 		case *ssa.MakeClosure:
 			at := lb.closureIndex(i)
-			from := lb.lineages(i.Bindings)
-			for k, v := range i.Bindings {
-				if t := typeutil.Dereference(v.Type()); k < len(from) && (ssax.IsError(t) || heuristic.LoggerType.Matches(ssax.TypeName(t))) {
-					from[k] = nil // errors and loggers carry no data
-				}
-			}
-			lb.out.Closures[at].Captures = from
+			lb.out.Closures[at].Captures = lb.captures(i, map[*ssa.MakeClosure]bool{})
 		case *ssa.Return:
 			lb.returnFlow(i.Results)
 		}
@@ -518,6 +519,45 @@ func (lb *lineageBuilder) recordOutflows() {
 		lb.addMutations(v, out)
 		lb.out.FreeWrites = setLineage(lb.out.FreeWrites, i, out)
 	}
+}
+
+// captures returns the lineage of each variable that m captures, or nil if none has any. A variable that
+// holds another closure has the lineage of all that this one captures:
+//
+//	save := func() error { return store(e) }
+//	go func() { log.Print(save()) }() // it takes e along
+func (lb *lineageBuilder) captures(m *ssa.MakeClosure, seen map[*ssa.MakeClosure]bool) []*ir.Lineage {
+	seen[m] = true
+	from := make([]*ir.Lineage, len(m.Bindings))
+	for i, v := range m.Bindings {
+		switch t := typeutil.Dereference(v.Type()); {
+		case ssax.IsError(t), heuristic.LoggerType.Matches(ssax.TypeName(t)): // it carries no data
+		case ssax.IsFunc(t) && allocOf(v) == v:
+			from[i] = lb.capturedBy(ssax.StoredValues(v), seen)
+		default:
+			from[i] = lb.lineage(v)
+		}
+	}
+	if !slices.ContainsFunc(from, func(o *ir.Lineage) bool { return o != nil }) {
+		return nil
+	}
+	return from
+}
+
+// capturedBy returns the lineage of all that the closures among funcs capture, or nil.
+func (lb *lineageBuilder) capturedBy(funcs []ssa.Value, seen map[*ssa.MakeClosure]bool) *ir.Lineage {
+	all := &ir.Lineage{}
+	for _, fn := range funcs {
+		if inner, ok := stripConversions(fn).(*ssa.MakeClosure); ok && !seen[inner] {
+			for _, o := range lb.captures(inner, seen) {
+				all.Add(o.Flatten())
+			}
+		}
+	}
+	if all.IsEmpty() {
+		return nil
+	}
+	return all
 }
 
 func (lb *lineageBuilder) returnFlow(results []ssa.Value) {

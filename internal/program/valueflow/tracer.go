@@ -73,13 +73,17 @@ func (tr *Tracer) OfArgs(f *ir.Func, n *ir.Node) ir.Sources {
 	for _, o := range n.ArgLineage {
 		out |= tr.Of(f, o)
 	}
-	if len(f.Closures) == 0 {
+	if len(f.Closures) == 0 && len(f.Free) == 0 {
 		return out
 	}
 	passed := tr.graph.calls.TasksOf(f, n)
 	for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
-		if v != nil && v.Kind == ir.ValueClosure {
+		switch {
+		case v == nil:
+		case v.Kind == ir.ValueClosure:
 			passed = append(passed, v.Name)
+		case v.Kind == ir.ValueFree && (v == n.Dynamic || slices.Contains(n.Tasks(), v)): // a closure of the enclosing function
+			out |= tr.Of(f, &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefFree, Index: v.Index}}})
 		}
 	}
 	for _, b := range f.Closures {
