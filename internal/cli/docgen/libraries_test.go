@@ -182,9 +182,13 @@ func writeSenders(t *testing.T, page *bytes.Buffer) {
 	page.WriteString(sendersIntro)
 	var others []string
 	for _, s := range senders {
+		eventTime := cell(s.Time)
+		if s.HasCoarseTime {
+			eventTime += ", in whole seconds, which do not order events"
+		}
 		switch {
 		case s.Source != "":
-			fmt.Fprintf(page, "| [%s](%s) | %s | %s | %s | %s |\n", s.Name, s.Source, s.Retries, cell(s.ID), cell(s.Time), codeList(s.PerAttempt))
+			fmt.Fprintf(page, "| [%s](%s) | %s | %s | %s | %s |\n", s.Name, s.Source, s.Retries, cell(s.ID), eventTime, codeList(s.PerAttempt))
 		case cmp.Or(string(s.Retries), cell(s.ID), cell(s.Time), codeList(s.PerAttempt)) != "":
 			t.Errorf("the facts of %s have no source", s.Name)
 		default:

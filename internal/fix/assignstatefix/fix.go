@@ -47,9 +47,15 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	}
 	w := &write{RowWrite: row, table: facts.Of(p).Catalog().Table(row.Table), call: p.CallAt(f.Pos)}
 	w.column = w.table.Column(w.Column)
+	sender, hasNoVersion := facts.CoarseSender(f, w.Versions()...)
 	switch {
 	case w.column.Increasing:
 		return w.keepGreater()
+	case hasNoVersion && w.column.HasStates():
+		return w.guardStates()
+	case hasNoVersion:
+		return w.orProposeStates(fix.Decline("the time of "+sender.Name+"'s events has only whole seconds, so it does not order them",
+			"fetch the object from "+sender.Name+", and store its current state"))
 	case w.column.HasStates() && w.table.Version != "":
 		return firstOffered(w.guardVersion(), w.guardStates())
 	case w.column.HasStates():

@@ -12,8 +12,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file finds the field that orders the messages for a row, and the evidence for it.
@@ -39,6 +41,20 @@ type Version struct {
 
 // Name returns a name such as OrderUpdated.Version.
 func (v Version) Name() string { return heuristic.Unqualified(v.Message) + "." + v.Path }
+
+// CoarseSender returns the sender of the message of f, if the times of its events do not order them.
+// versions, the candidates of that message, show the sender of an event that a queue has relayed.
+func CoarseSender(f *finding.Finding, versions ...Version) (catalog.Sender, bool) {
+	if f.Sender != nil && f.Sender.HasCoarseTime {
+		return *f.Sender, true
+	}
+	for _, v := range versions {
+		if sender := catalog.SenderOf(catalog.BrokerOfEnvelope(v.Message, nil)); sender.HasCoarseTime {
+			return sender, true
+		}
+	}
+	return catalog.Sender{}, false
+}
 
 // IsOrdered reports whether t is an integer or a time.Time.
 func IsOrdered(t types.Type) bool { return isBasic(t, types.IsInteger) || edit.IsTime(t) }

@@ -27,6 +27,10 @@ func (p *planner) guardWrite() {
 		return
 	}
 	version, _ := write.Version()
+	if sender, ok := facts.CoarseSender(p.f, version); ok {
+		p.fetchObject(write, sender)
+		return
+	}
 	if state, ok := p.guardingState(write, version); ok {
 		p.guardByState(write, state)
 	} else if column, ok := p.storedVersion(version); ok {

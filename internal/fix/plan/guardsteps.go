@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -19,6 +20,14 @@ func (p *planner) refreshCopy(write *facts.Operation) {
 		"Handle the messages of one entity one at a time.", quote(write.Statement))
 	p.step("If no owner is in reach, store "+versionBlank(version)+" with the value instead, "+
 		"and compare it in the same operation, as an external version or a script does.", "")
+}
+
+// fetchObject is for a sender whose events show no order.
+func (p *planner) fetchObject(write *facts.Operation, sender catalog.Sender) {
+	p.stepAt(write.At.Pos, "Take only the object's ID from the event, fetch the object from "+sender.Name+", and store its current state. "+
+		"Do not compare "+sender.Time.String()+": it has whole seconds, so two events may share it.", quote(write.Statement))
+	p.step("Lock the row before the fetch and until the commit, so that an older answer cannot be stored last. "+
+		"If the fetch fails, fail the delivery.", "")
 }
 
 // guardByValueRead keeps the test that the code has, and makes the write fail if its outcome may have changed.

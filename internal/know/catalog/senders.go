@@ -35,6 +35,8 @@ type Sender struct {
 	ID WebhookPart
 	// Time locates the time at which the event happened.
 	Time WebhookPart
+	// HasCoarseTime reports whether that time has whole seconds, and so does not order the events of one object.
+	HasCoarseTime bool
 	// PerAttempt holds the headers whose values are computed anew for each attempt.
 	PerAttempt []string
 }
@@ -75,6 +77,7 @@ var senderFields = []field[Sender]{
 	textField("source", "", func(s *Sender) *string { return &s.Source }),
 	wordField("retries", "", spellings(RetriesAutomatically, RetriesOnRequest),
 		func(s *Sender) *SenderRetries { return &s.Retries }),
+	truthField("coarse-time", "", func(s *Sender) *bool { return &s.HasCoarseTime }),
 	{key: "headers", put: func(p *problems, s *Sender, v pair) { s.Headers = p.texts(v) }},
 	{key: "calls", put: func(p *problems, s *Sender, v pair) { s.Calls = p.texts(v) }},
 	{key: "per-attempt", put: func(p *problems, s *Sender, v pair) { s.PerAttempt = p.texts(v) }},

@@ -87,6 +87,7 @@ stripe: # thin events too
   retries: automatic
   id: {fields: [id]}
   time: {fields: [created]}
+  coarse-time: true # see "Event ordering"
   per-attempt: [Stripe-Signature]
 svix:
   name: Svix

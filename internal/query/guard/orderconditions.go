@@ -174,7 +174,7 @@ func (q *orderingQuery) checkInequality(x inequality) Ordering {
 	}
 	found := q.checkOperand(x)
 	if found.IsSafe() {
-		found.Reason = cmp.Or(q.doubtEventTime(column), found.Reason)
+		found.Reason = cmp.Or(q.doubtEventTime(column), q.doubtCoarseTime(column), found.Reason)
 	}
 	return found
 }

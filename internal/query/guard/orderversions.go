@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -69,6 +70,21 @@ func (q *orderingQuery) doubtEventTime(column string) verdict.Reason {
 		if datesObject || heuristic.PeriodBound.Matches(field) && !heuristic.PeriodBound.Matches(column) {
 			return verdict.PossibleGuard.With(field + " may describe the object, and not be the time of the event")
 		}
+	}
+	return verdict.Reason{}
+}
+
+// doubtCoarseTime returns a reason if column holds the time of the event, and its sender gives that in whole
+// seconds. Of two events in one second, the guard then keeps whichever the order of arrival favors.
+func (q *orderingQuery) doubtCoarseTime(column string) verdict.Reason {
+	sender := q.chain.Handler.Sender()
+	if !sender.HasCoarseTime {
+		return verdict.Reason{}
+	}
+	fields := q.finder.fieldsOf(q.newValue(column))
+	isEventTime := func(field string) bool { return catalog.SameName(field, sender.Time.Fields[0]) }
+	if slices.ContainsFunc(fields, isEventTime) || q.isVersion(column) { // such a sender has no other version
+		return verdict.PossibleGuard.With("the time of " + sender.Name + "'s events has only whole seconds")
 	}
 	return verdict.Reason{}
 }

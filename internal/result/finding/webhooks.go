@@ -24,6 +24,8 @@ func (f *Finding) webhookAdvice() string {
 		return "derive the key from " + eventID + ", which " + name + " repeats in every attempt"
 	case f.Category == category.NoDedupe && eventID != "":
 		return "store " + eventID + " in an inbox table in the same transaction as the work, and skip duplicates"
+	case f.Sender.HasCoarseTime && (f.Category == category.Unguarded || f.Category == category.ArrivalTime):
+		return "fetch the object from " + name + " and store its current state, since " + eventTime + " does not order two events"
 	case f.Category == category.ArrivalTime && eventTime != "":
 		return "store the time in " + eventTime
 	}
