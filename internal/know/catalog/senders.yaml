@@ -30,6 +30,7 @@ gitlab:
     - gitlab.com/gitlab-org/api/client-go.ParseWebhook
   retries: on-request # its WebHookService only logs the status
   id: {header: Idempotency-Key}
+  per-attempt: [X-Gitlab-Webhook-UUID] # each run of WebHookService generates it
 gitea:
   name: Gitea
   source: https://github.com/go-gitea/gitea/issues/4589
@@ -69,7 +70,7 @@ shopify:
     - github.com/bold-commerce/go-shopify.App.VerifyWebhookRequest
     - github.com/bold-commerce/go-shopify.App.VerifyWebhookRequestVerbose
   retries: automatic
-  id: {header: X-Shopify-Event-Id}
+  id: {header: X-Shopify-Webhook-Id} # the deliveries of one action to several subscriptions share X-Shopify-Event-Id
   time: {header: X-Shopify-Triggered-At}
 standardwebhooks: # the specification leaves retries to each sender
   name: Standard Webhooks
