@@ -24,7 +24,10 @@ A major version newer than those listed is assumed to behave like its predecesso
 [judged by their API](limits.md#libraries-outside-the-catalog); to describe one, see
 [Adding a library](advanced/adding-a-library.md). The [generated outbox](advanced/wiring.md#clients) supports a shorter list.
 [The catalog](../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
-The text that goqu's ToSQL returns is not read.
+The text that goqu's ToSQL returns is not read. A method that may send, acknowledge or write, and that has no entry, makes its site unknown.
+
+For gorm.io/gen, bob and Spanner, a write is recognized, but its columns and conditions are not read. Duplicates, late messages
+and outbox rows are therefore not checked there.
 `
 
 // A section of docs/libraries.md lists the libraries that have one of its features
@@ -104,6 +107,9 @@ func readLibraries(t *testing.T) map[string]library {
 	return libraries
 }
 
+// unreadQueries lists the modules whose statements the analysis does not read.
+var unreadQueries = []string{"gorm.io/gen", "github.com/stephenafamo/bob", "cloud.google.com/go/spanner"}
+
 // row returns the index of the library's section and its table row.
 func (l library) row() (int, string) {
 	index := len(sections) - 1
@@ -114,6 +120,9 @@ func (l library) row() (int, string) {
 				index, names = min(index, i), append(names, f.name)
 			}
 		}
+	}
+	if i := slices.Index(names, "queries"); i >= 0 && slices.Contains(unreadQueries, l.modules[0]) {
+		names[i] = "that a call writes, but not what"
 	}
 	if len(names) == 0 {
 		names = []string{"helpers"}
