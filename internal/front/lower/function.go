@@ -102,6 +102,19 @@ func (b *funcBuilder) recordStores() {
 	}
 }
 
+// recordStore records library values, and containers of them, that are stored in fields
+// and globals. They connect a consumer's configuration to its receive loop, and show
+// whether a handle that may be a transaction is one.
+func (b *funcBuilder) recordStore(key string, value ssa.Value) {
+	isLibraryValue := b.types.isLibraryType(value.Type()) || b.types.isLibraryType(ssax.ElementType(value.Type()))
+	if key == "" || !isLibraryValue && b.types.Of(value.Type()) != catalog.Either {
+		return
+	}
+	if v := b.values.of(value); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
+		b.later(func() { b.p.out.Kept[key] = append(b.p.out.Kept[key], ir.StoredRef{Func: b.out.Symbol, Value: v}) })
+	}
+}
+
 // header returns the function without its body.
 func (b *funcBuilder) header() *ir.Func {
 	fn := b.fn
