@@ -17,31 +17,46 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// settings returns the options of a call of e, sorted by name. The options of a
-// publish are those of its receiver, if the catalog knows how that is created, and so are
-// those of an acknowledgement without arguments, or of a mark.
+// This file reads the options of a library call, by which the catalog selects a [catalog.Mode].
+// Libraries take options in many forms, and each becomes a name with a value:
+//
+//	ch.Consume(queue, "", true, ...)         // #2=true, for a plain argument
+//	kafka.ReaderConfig{CommitInterval: 0}    // CommitInterval=0
+//	&kafka.ConfigMap{"group.id": "billing"}  // group.id=billing
+//	nats.Durable("billing")                  // Durable=billing
+//	nats.ManualAck()                         // ManualAck, with an empty value
+//
+// An option whose value is not one constant has the value "?". If further options may be set out of
+// sight, [ir.UnknownSettings] is among the names, so that no option is taken to be absent.
+
+// unknownValue is the value of an option that is not one constant.
+const unknownValue = "?"
+
+// settings returns the options of a call of e, sorted by name.
 func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.Setting {
-	if !classify.TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
+	dependsOnOptions := func(m catalog.Mode) bool { return len(m.When) > 0 }
+	if !classify.TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, dependsOnOptions) {
 		return nil
 	}
-	r := settingReader{ix, call.Block(), map[string]string{}}
+	r := settingReader{funcIndex: ix, use: call.Block(), values: map[string]string{}}
 	recv, args := ssax.ReceiverAndArgs(call.Common())
-	if e.Kind == catalog.Publish && recv != nil && e.Client != nil && len(e.Client.Create) > 0 {
+	switch {
+	case recv == nil:
+	case e.Kind == catalog.Publish && e.Client != nil && len(e.Client.Create) > 0:
+		// The options of a publish are those with which its producer was created.
 		args = []ssa.Value{recv}
-	}
-	if e.Kind == catalog.Ack && recv != nil && (len(args) == 0 || e.IsIn(catalog.OffsetMarks)) {
+	case e.Kind == catalog.Ack && (len(args) == 0 || e.IsIn(catalog.OffsetMarks)):
+		// What consumer.Commit() or a mark does depends on the options of the consumer.
 		r.readConsumer(recv)
 	}
-	for i, a := range args {
-		t := ssax.Unbox(a).Type()
-		if _, basic := t.Underlying().(*types.Basic); basic || ssax.IsNil(a) {
-			r.set("#"+strconv.Itoa(i), defs.InAnyCall(a))
-		} else if ix.mayHoldOptions(e, t) {
-			for _, option := range r.read(defs.InAnyCall(a)) {
-				for _, element := range r.read(option) {
-					r.read(element)
-				}
-			}
+	for i, arg := range args {
+		t := ssax.Unbox(arg).Type()
+		_, isBasic := t.Underlying().(*types.Basic)
+		switch {
+		case isBasic, ssax.IsNil(arg):
+			r.set("#"+strconv.Itoa(i), defs.InAnyCall(arg))
+		case ix.mayHoldOptions(e, t):
+			r.readNested(defs.InAnyCall(arg), optionDepth)
 		}
 	}
 	var out []ir.Setting
@@ -64,6 +79,7 @@ func (ix *funcIndex) mayHoldOptions(e *catalog.Entry, t types.Type) bool {
 	return true
 }
 
+// A settingReader collects the options of one call.
 type settingReader struct {
 	*funcIndex
 	use    *ssa.BasicBlock // the block of the call
@@ -80,14 +96,17 @@ func (r settingReader) readConsumer(v ssa.Value) {
 			return
 		}
 	}
-	r.values[ir.UnknownSettings] = "?"
+	r.markIncomplete()
 }
+
+// markIncomplete records that further options may be set.
+func (r settingReader) markIncomplete() { r.values[ir.UnknownSettings] = unknownValue }
 
 // set records an option. One that has several possible values is unknown.
 func (r settingReader) set(name string, v defs.Value) {
 	value, known := r.constant(lastOfList(v))
 	if old, ok := r.values[name]; !known || ok && old != value {
-		value = "?"
+		value = unknownValue
 	}
 	r.values[name] = value
 }
@@ -104,89 +123,149 @@ func lastOfList(v defs.Value) defs.Value {
 	return v
 }
 
+// setKey is like set for an entry of a map.
 func (r settingReader) setKey(key, v defs.Value) {
 	if name, known := r.constant(key); known {
 		r.set(name, v)
 	} else {
-		r.values[ir.UnknownSettings] = "?"
+		r.markIncomplete()
 	}
 }
 
-// read records the options in a struct, map or functional option, and returns the
-// elements of a slice.
-func (r settingReader) read(v defs.Value) (elements []defs.Value) {
+// optionDepth is the number of levels at which options are read, as in a producer, its configuration
+// and a list in that.
+const optionDepth = 3
+
+// readNested records the options in v and, down to the given depth, in the values that it holds.
+func (r settingReader) readNested(v defs.Value, depth int) {
+	if depth == 0 {
+		return
+	}
+	for _, inner := range r.read(v) {
+		r.readNested(inner, depth-1)
+	}
+}
+
+// read records the options in a struct, map or functional option. It returns the values in v that may
+// hold more, such as the elements of a list.
+func (r settingReader) read(v defs.Value) (inner []defs.Value) {
 	contents := r.tracer.Contents(v)
-	_, list := v.SSA.Type().Underlying().(*types.Slice)
-	complete := !contents.Incomplete && (list || len(contents.Defs) == 1 || areOptionCalls(contents.Defs))
+	// Of several structs or maps, only one reaches the call, and each may lack what the others set.
+	hasAlternatives := !ssax.IsSlice(v.SSA.Type()) && len(contents.Defs) != 1 && !areOptionCalls(contents.Defs)
+	if contents.Incomplete || hasAlternatives {
+		r.markIncomplete()
+	}
 	for _, def := range contents.Defs {
-		switch x := def.SSA.(type) {
-		case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
-		case *ssa.Function:
-			if r.types.cat.HasPackage(ssax.PackageOf(x)) {
-				r.values[x.Name()] = ""
-			} else {
-				complete = false
-			}
-		case *ssa.MakeClosure: // a method value is an option by the name Type.Method
-			if method, _ := x.Fn.(*ssa.Function).Object().(*types.Func); method != nil && r.types.cat.HasPackage(method.Pkg().Path()) {
-				r.values[ssax.TypeName(x.Bindings[0].Type())+"."+method.Name()] = ""
-			} else {
-				complete = false
-			}
-		case *ssa.Call:
-			r.readResumeOptions(def)
-			if fn := x.Call.StaticCallee(); fn == nil || !r.types.cat.HasPackage(ssax.PackageOf(fn)) {
-				complete = false
-			} else if len(x.Call.Args) == 1 {
-				r.set(fn.Name(), def.With(x.Call.Args[0]))
-				if r.types.Of(x.Type()) == catalog.Producer {
-					elements = append(elements, def.With(x.Call.Args[0])) // its configuration
-				}
-			} else if last := len(x.Call.Args) - 1; last > 0 && ssax.IsString(x.Call.Args[last].Type()) {
-				r.set(fn.Name(), def.With(x.Call.Args[last]))
-				if first := fn.Name() + "#0"; catalog.StreamOptions.Has(first) {
-					r.set(first, def.With(x.Call.Args[0]))
-				}
-			} else if last > 0 && ssax.IsBool(x.Call.Args[0].Type()) { // a switch and its details
-				r.set(fn.Name(), def.With(x.Call.Args[0]))
-			} else {
-				r.values[fn.Name()] = ""
-			}
-		default:
-			complete = false
-		}
+		inner = append(inner, r.readDefinition(def)...)
 	}
 	for _, m := range r.withNested(contents.Members) {
-		switch optional := r.mayBypass(m.Block, r.use); {
-		case optional && m.Field != "":
-			r.values[m.Field] = "?"
-		case optional && m.Key.SSA != nil:
-			name, _ := r.constant(m.Key)
-			r.values[cmp.Or(name, ir.UnknownSettings)] = "?"
-		case optional && !ssax.IsString(m.Value.SSA.Type()):
-			complete = false
-		case catalog.OptionLists.Has(m.Field):
-			elements = append(elements, m.Value)
-		case m.Field != "":
-			r.set(m.Field, m.Value)
-		case m.Key.SSA != nil:
-			r.setKey(m.Key, m.Value)
-		case !ssax.IsString(m.Value.SSA.Type()):
-			elements = append(elements, m.Value)
-		}
+		inner = append(inner, r.readMember(m)...)
 	}
 	for _, m := range contents.Methods {
-		r.readResumeOptions(m)
-		if c := m.SSA.(*ssa.Call).Common(); ssax.CalleeName(c) == "SetKey" && len(c.Args) == 3 {
-			r.setKey(m.With(c.Args[1]), m.With(c.Args[2]))
-		} else if ssax.CalleeName(c) == "Set" {
-			complete = false
+		r.readSetter(m)
+	}
+	return inner
+}
+
+// readDefinition is like read for one definition of a value.
+func (r settingReader) readDefinition(def defs.Value) (inner []defs.Value) {
+	switch x := def.SSA.(type) {
+	case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
+		// Its options are its members.
+		return nil
+	case *ssa.Function:
+		// A function of the library is itself the option, as rabbitmq.WithConsumerOptionsQueueDurable is.
+		if r.isOfLibrary(x) {
+			r.values[x.Name()] = ""
+			return nil
+		}
+	case *ssa.MakeClosure:
+		// So is a method value, by the name Type.Method.
+		method, _ := x.Fn.(*ssa.Function).Object().(*types.Func)
+		if method != nil && r.types.cat.HasPackage(method.Pkg().Path()) {
+			r.values[ssax.TypeName(x.Bindings[0].Type())+"."+method.Name()] = ""
+			return nil
+		}
+	case *ssa.Call:
+		r.readResumeOptions(def)
+		if fn := x.Call.StaticCallee(); fn != nil && r.isOfLibrary(fn) {
+			return r.readOptionCall(def, x, fn.Name())
 		}
 	}
-	if !complete {
-		r.values[ir.UnknownSettings] = "?"
+	r.markIncomplete() // other code may set anything
+	return nil
+}
+
+func (r settingReader) isOfLibrary(fn *ssa.Function) bool {
+	return r.types.cat.HasPackage(ssax.PackageOf(fn))
+}
+
+// readOptionCall is like read for def, the result of a call of the library's function with the given name.
+// The catalog does not say which argument is the value of an option, so their number and types decide.
+func (r settingReader) readOptionCall(def defs.Value, call *ssa.Call, name string) (inner []defs.Value) {
+	args := call.Call.Args
+	switch {
+	case len(args) == 1:
+		// nats.Durable("billing")
+		r.set(name, def.With(args[0]))
+		if r.types.Of(call.Type()) == catalog.Producer { // kafka.NewWriter(config) has its options in the argument
+			return []defs.Value{def.With(args[0])}
+		}
+	case len(args) > 1 && ssax.IsString(args[len(args)-1].Type()):
+		// nats.Bind("ORDERS", "billing"): the last name is the value, and the first may be a stream.
+		r.set(name, def.With(args[len(args)-1]))
+		if first := name + "#0"; catalog.StreamOptions.Has(first) {
+			r.set(first, def.With(args[0]))
+		}
+	case len(args) > 1 && ssax.IsBool(args[0].Type()):
+		// WithRetry(true, 3): the flag is the value, and the rest only tunes it.
+		r.set(name, def.With(args[0]))
+	default:
+		// nats.ManualAck(): only its presence counts.
+		r.values[name] = ""
 	}
-	return elements
+	return nil
+}
+
+// readMember is like read for a field, a map entry or an element.
+func (r settingReader) readMember(m defs.Member) (inner []defs.Value) {
+	isField, isEntry := m.Field != "", m.Key.SSA != nil
+	isName := ssax.IsString(m.Value.SSA.Type()) // in a list, such as that of the brokers or topics
+	if r.mayBypass(m.Block, r.use) {
+		switch {
+		case isField: // if fast { config.Async = true }
+			r.values[m.Field] = unknownValue
+		case isEntry: // if fast { config["acks"] = 0 }
+			name, _ := r.constant(m.Key)
+			r.values[cmp.Or(name, ir.UnknownSettings)] = unknownValue
+		case !isName: // if fast { options = append(options, nats.AckNone()) }
+			r.markIncomplete()
+		}
+		return nil
+	}
+	switch {
+	case catalog.OptionLists.Has(m.Field): // Subscriptions: []paho.SubscribeOptions{...}
+		return []defs.Value{m.Value}
+	case isField:
+		r.set(m.Field, m.Value)
+	case isEntry:
+		r.setKey(m.Key, m.Value)
+	case !isName: // an option in a list
+		return []defs.Value{m.Value}
+	}
+	return nil
+}
+
+// readSetter records the option that v, a call of a method on a configuration, sets.
+func (r settingReader) readSetter(v defs.Value) {
+	r.readResumeOptions(v)
+	c := v.SSA.(*ssa.Call).Common()
+	switch name := ssax.CalleeName(c); {
+	case name == "SetKey" && len(c.Args) == 3: // config.SetKey("acks", 0)
+		r.setKey(v.With(c.Args[1]), v.With(c.Args[2]))
+	case name == "Set": // config.Set("acks=0"), whose text is not parsed
+		r.markIncomplete()
+	}
 }
 
 // withNested adds to members the fields of those that are literals of a library's struct:

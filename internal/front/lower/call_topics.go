@@ -13,72 +13,119 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// topics returns the topics that a call publishes or subscribes to: its topic
-// argument, or else a field of a message, a configuration or the client. A consumer may also
-// get them from an option or a method of its client. An AMQP publish has the topic exchange/key.
+// This file finds the topics that a call publishes or subscribes to. A client takes them in one of three ways:
+//
+//	nc.Publish("orders", data)                           // as the argument that the catalog names
+//	w.WriteMessages(ctx, kafka.Message{Topic: "orders"}) // in a field of a message, a configuration or the client
+//	kgo.NewClient(kgo.ConsumeTopics("orders"))           // from an option or a method, if it consumes
+
+// topics returns the possible topics of the call c of e. An AMQP publish has the topic exchange/key.
 func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	if e.Kind != catalog.Publish && !classify.TakesConsumerSettings(e) {
 		return nil
 	}
-	var out []ir.Text
-	seen, named := map[defs.Value]bool{}, map[*ssa.Call]bool{}
-	var add func(v defs.Value, isTopic bool)
-	addNamed := func(calls []defs.Value, namers catalog.List) {
-		for _, def := range calls {
-			call, ok := def.SSA.(*ssa.Call)
-			if !ok || e.Kind == catalog.Publish || !namers.Has(ssax.CalleeName(&call.Call)) || named[call] {
+	r := topicReader{funcIndex: ix, consumes: e.Kind != catalog.Publish, seen: map[defs.Value]bool{}, named: map[*ssa.Call]bool{}}
+	if topic := argAt(c, e.Topic); topic != nil {
+		r.addTopics(defs.Local(topic))
+	}
+	if key := argAt(c, e.Key); key != nil && catalog.ExchangeBrokers.Has(e.Broker) {
+		r.appendRoutingKey(key)
+	}
+	// The receiver comes last, since the topic of a message overrides that of its client.
+	for _, operand := range slices.Backward(ssax.OperandsOf(c)) {
+		if len(r.found) == 0 {
+			r.searchOperand(defs.Local(operand))
+		}
+	}
+	return r.found
+}
+
+// A topicReader collects the topics of one call.
+type topicReader struct {
+	*funcIndex
+	consumes bool
+	found    []ir.Text
+	// seen holds the values whose contents were searched, and named the calls whose arguments were added.
+	seen  map[defs.Value]bool
+	named map[*ssa.Call]bool
+}
+
+// addTopics adds v, which is a topic or holds some, as a list or a TopicPartition does.
+func (r *topicReader) addTopics(v defs.Value) {
+	if !ssax.IsString(typeutil.Dereference(v.SSA.Type())) {
+		r.searchContents(v, r.addTopics)
+		return
+	}
+	for _, text := range r.texts(v) {
+		r.found = ir.AddText(r.found, text)
+	}
+}
+
+// searchOperand adds the topics in v if that is a value of a library, such as a message or a client.
+func (r *topicReader) searchOperand(v defs.Value) {
+	if r.types.isLibraryType(v.SSA.Type()) {
+		r.searchContents(v, r.searchOperand)
+	}
+}
+
+// searchContents adds the topics in the fields of v and in the calls that configure it. It passes
+// each element of v to addElement.
+func (r *topicReader) searchContents(v defs.Value, addElement func(defs.Value)) {
+	if r.seen[v] {
+		return
+	}
+	r.seen[v] = true
+	contents := r.tracer.Contents(v)
+	if contents.Unbound { // it depends on the caller, so take those of all callers
+		contents = r.tracer.Contents(defs.InAnyCall(v.SSA))
+	}
+	before := len(r.found)
+	for _, m := range contents.Members {
+		switch {
+		case catalog.TopicOptions.Has(m.Field): // Topic: "orders"
+			r.addTopics(m.Value)
+		case m.Field == "", catalog.TopicOptions.Has(m.Field + ".Topic"): // a message of a batch, or TopicPartition: tp
+			addElement(m.Value)
+		}
+	}
+	if r.consumes {
+		r.addArguments(contents.Defs, catalog.ConsumedTopics) // kgo.ConsumeTopics("orders")
+		r.addArguments(contents.Methods, catalog.TopicAdders) // consumer.Subscribe("orders", nil)
+	}
+	if contents.Incomplete && len(r.found) > before { // there may be others
+		r.found = ir.AddText(r.found, ir.UnknownText())
+	}
+}
+
+// addArguments adds the strings, and the lists of them, that are passed to the functions in namers.
+func (r *topicReader) addArguments(calls []defs.Value, namers catalog.List) {
+	for _, def := range calls {
+		call, ok := def.SSA.(*ssa.Call)
+		if !ok || !namers.Has(ssax.CalleeName(&call.Call)) || r.named[call] {
+			continue
+		}
+		r.named[call] = true
+		for _, arg := range call.Call.Args {
+			if !ssax.IsString(ssax.ItemType(arg.Type())) {
 				continue
 			}
-			named[call] = true
-			for _, arg := range call.Call.Args {
-				if !ssax.IsString(ssax.ItemType(arg.Type())) {
-					continue
-				}
-				before := len(out)
-				if add(defs.InAnyCall(arg), true); len(out) == before { // a list that is computed
-					out = ir.AddText(out, ir.UnknownText())
-				}
+			before := len(r.found)
+			r.addTopics(defs.InAnyCall(arg))
+			if len(r.found) == before { // a list that is computed
+				r.found = ir.AddText(r.found, ir.UnknownText())
 			}
 		}
 	}
-	add = func(v defs.Value, isTopic bool) {
-		if t := v.SSA.Type(); isTopic && ssax.IsString(typeutil.Dereference(t)) {
-			for _, text := range ix.texts(v) {
-				out = ir.AddText(out, text)
-			}
-		} else if !seen[v] && (isTopic || ix.types.isLibraryType(t)) {
-			seen[v] = true
-			contents := ix.tracer.Contents(v)
-			if contents.Unbound {
-				contents = ix.tracer.Contents(defs.InAnyCall(v.SSA))
-			}
-			before := len(out)
-			for _, m := range contents.Members {
-				if isOption := catalog.TopicOptions.Has(m.Field); isOption || m.Field == "" || catalog.TopicOptions.Has(m.Field+".Topic") {
-					add(m.Value, isOption || isTopic)
-				}
-			}
-			addNamed(contents.Defs, catalog.ConsumedTopics)
-			addNamed(contents.Methods, catalog.TopicAdders)
-			if contents.Incomplete && len(out) > before {
-				out = ir.AddText(out, ir.UnknownText())
-			}
-		}
+}
+
+// appendRoutingKey turns the only topic, which is an exchange, into exchange/key for each value of key.
+func (r *topicReader) appendRoutingKey(key ssa.Value) {
+	if len(r.found) != 1 || !ssax.IsString(key.Type()) {
+		return
 	}
-	if topic := argAt(c, e.Topic); topic != nil {
-		add(defs.Local(topic), true)
+	exchange := r.found[0].Concat(ir.ConstText("/"))
+	r.found = nil
+	for _, routingKey := range r.texts(defs.Local(key)) {
+		r.found = append(r.found, exchange.Concat(routingKey))
 	}
-	if key := argAt(c, e.Key); catalog.ExchangeBrokers.Has(e.Broker) && len(out) == 1 && key != nil && ssax.IsString(key.Type()) {
-		exchange := out[0].Concat(ir.ConstText("/"))
-		out = nil
-		for _, routingKey := range ix.texts(defs.Local(key)) {
-			out = append(out, exchange.Concat(routingKey))
-		}
-	}
-	for _, operand := range slices.Backward(ssax.OperandsOf(c)) {
-		if len(out) == 0 {
-			add(defs.Local(operand), false)
-		}
-	}
-	return out
 }
