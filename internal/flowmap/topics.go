@@ -100,7 +100,7 @@ func isTopicArg(c *pointsto.Call, name string, i int) bool {
 	switch param := c.Param(i); {
 	case c.Entry != nil && i == c.Entry.Topic:
 		return true
-	case catalog.IsTopicParam(param.Name()):
+	case catalog.TopicParams.Has(strings.ToLower(param.Name())):
 		return holdsStrings(param.Type())
 	case catalog.TopicFirstFuncs.Has(name): // a context may come first
 		return i < 2 && param.Type() == types.Typ[types.String]

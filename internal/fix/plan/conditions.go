@@ -129,7 +129,7 @@ func (c condition) addToCall(op *facts.Operation) (code string, ok bool) {
 // an alternative. A further Where would then restrict only the last one: a OR b AND c.
 func mayHaveOr(s *edit.Site, chain ast.Expr) bool {
 	isOr := func(x *ast.SelectorExpr) bool {
-		return catalog.IsOrMethod(x.Sel.Name) || x.Sel.Name == "WhereGroup" // bun passes its operator as an argument
+		return catalog.OrMethods.Has(x.Sel.Name) || x.Sel.Name == "WhereGroup" // bun passes its operator as an argument
 	}
 	hasOr := func(value origin.Origin) bool { return value.Expr != nil && edit.Contains(value.Expr, isOr) }
 	holdsOr := func(id *ast.Ident) bool {

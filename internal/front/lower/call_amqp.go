@@ -108,7 +108,7 @@ func (b *funcBuilder) isPlainQueue(args defs.Value) bool {
 		switch {
 		case !isKnown: // it may be either of the following
 			return false
-		case catalog.StatesLifetime(name): // "x-message-ttl": 60000
+		case catalog.LifetimeOptions.Has(name): // "x-message-ttl": 60000
 			return false
 		case name == catalog.QueueTypeArgument && value != catalog.ClassicQueue: // "x-queue-type": "quorum"
 			return false
@@ -140,7 +140,7 @@ func (b *funcBuilder) declaredQueues(name defs.Value) (queues []ir.Text) {
 // be other definitions, or if a field such as DeliveryMode or Expiration is set.
 func (b *funcBuilder) transientLiteral(message defs.Value) *ssa.Alloc {
 	contents := b.tracer.Contents(message)
-	statesLifetime := func(m defs.Member) bool { return catalog.StatesLifetime(m.Field) }
+	statesLifetime := func(m defs.Member) bool { return catalog.LifetimeOptions.Has(m.Field) }
 	if !isInSight(contents) || len(contents.Defs) != 1 || slices.ContainsFunc(contents.Members, statesLifetime) {
 		return nil
 	}

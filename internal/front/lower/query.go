@@ -276,11 +276,11 @@ func (q *queryReader) clause(l link, text, row defs.Value) []ir.Clause {
 	}
 	cl.Text = strings.ReplaceAll(cl.Text, " _data.", " excluded.") // the new rows of bun's bulk update
 	if cl.Kind == "where" {
-		cl.Filter, cl.Or = q.lineage(text), catalog.IsOrMethod(ssax.CalleeName(l.call))
+		cl.Filter, cl.Or = q.lineage(text), catalog.OrMethods.Has(ssax.CalleeName(l.call))
 		if l.entry.Inferred && len(params) > 0 {
 			cl.Text = expandLookup(cl.Text)
 		}
-		if catalog.IsNotMethod(ssax.CalleeName(l.call)) && strings.ContainsAny(cl.Text, "=<> ") {
+		if catalog.NegatingMethods.Has(ssax.CalleeName(l.call)) && strings.ContainsAny(cl.Text, "=<> ") {
 			cl.Text = "NOT (" + cl.Text + ")"
 		}
 	}

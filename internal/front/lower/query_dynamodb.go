@@ -127,7 +127,7 @@ func (r *expressionReader) isSet(v defs.Value) ir.Outcome {
 	switch {
 	case slices.ContainsFunc(makers, catalog.IsAttributeSet):
 		return ir.Yes
-	case slices.ContainsFunc(makers, catalog.IsAttributeNumber), slices.ContainsFunc(marshaled, r.marshalsAsNumber):
+	case slices.ContainsFunc(makers, catalog.AttributeNumbers.Has), slices.ContainsFunc(marshaled, r.marshalsAsNumber):
 		return ir.No
 	}
 	return ir.Unknown

@@ -69,7 +69,7 @@ func builderCall(def defs.Value) (link, bool) {
 	if call == nil || call.Call.IsInvoke() {
 		return link{}, false
 	}
-	return link{call: &call.Call, at: def}, catalog.IsExpressionBuilder(calleeSymbol(&call.Call).Package)
+	return link{call: &call.Call, at: def}, catalog.ExpressionBuilders.Has(calleeSymbol(&call.Call).Package)
 }
 
 // soleCall returns the call of the builder that defines v, and whether that is the only definition.

@@ -144,7 +144,7 @@ func leadsToParts(t types.Type) bool {
 	if byTable, ok := t.Underlying().(*types.Map); ok {
 		t = byTable.Elem()
 	}
-	return isRequestPart(t) || catalog.HoldsRequestParts(ssax.TypeName(t))
+	return isRequestPart(t) || catalog.RequestPartHolders.Has(ssax.TypeName(t))
 }
 
 // isRequestPart reports whether t is the type of a part, or of a list of them.

@@ -94,7 +94,7 @@ func (k *keeper) add(fn *ssa.Function, seen map[*ssa.Function]bool) bool {
 		return true
 	case len(fn.Blocks) == 0:
 		k.stores = k.stores || ssax.FuncSymbol(fn) == "(*sync.Map).Store"
-		return catalog.StaysInMemory(ssax.PackageOf(fn))
+		return catalog.InMemoryPackages.Has(ssax.PackageOf(fn))
 	}
 	seen[fn] = true
 	for instr := range ssax.AllInstrs(fn) {

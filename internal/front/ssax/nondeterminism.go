@@ -4,6 +4,7 @@ import (
 	"go/types"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -14,32 +15,24 @@ func IsNondeterministic(f *types.Func) bool {
 		return false
 	}
 	path, name := f.Pkg().Path(), f.Name()
-	switch path {
-	case "time":
-		return name == "Now" || name == "Since" || name == "Until"
-	case "math/rand", "math/rand/v2", "crypto/rand":
-		return true
+	if catalog.ClockAndRandomPackages.Has(path) {
+		return catalog.ClockAndRandomFuncs.Has(path + "." + name)
 	}
+	switch library := shortName(path); {
+	case catalog.UUIDLibraries.Has(library):
+		return catalog.UUIDGenerators.Has(name) && !catalog.NameBasedUUIDs.Has(name)
+	case catalog.IDLibraries.Has(library):
+		return catalog.IDGenerators.Has(library + "." + name)
+	}
+	return heuristic.RandomFunc.Matches(name)
+}
+
+// shortName returns the last element of an import path, without a major version or the affix "go".
+func shortName(path string) string {
 	base := path[strings.LastIndexByte(path, '/')+1:]
 	if strings.HasPrefix(base, "v") && len(base) <= 3 { // a major version
 		base = strings.TrimSuffix(path, "/"+base)
 		base = base[strings.LastIndexByte(base, '/')+1:]
 	}
-	switch strings.TrimSuffix(strings.TrimPrefix(base, "go-"), "-go") {
-	case "uuid", "go.uuid", "uuid.go":
-		// Name-based UUIDs (versions 3 and 5) are deterministic.
-		return strings.HasPrefix(name, "New") && !strings.Contains(name, "V3") && !strings.Contains(name, "V5") &&
-			!strings.Contains(name, "MD5") && !strings.Contains(name, "SHA1") && !strings.Contains(name, "Hash") || name == "GenerateUUID"
-	case "ulid":
-		return name == "Make" || name == "New" || name == "MustNew" || name == "Now"
-	case "xid", "ksuid", "shortuuid", "cuid", "cuid2", "typeid":
-		return strings.HasPrefix(name, "New") || name == "Generate"
-	case "nanoid", "snowflake", "sonyflake":
-		return name == "New" || name == "Must" || name == "Generate" || name == "NextID"
-	case "primitive", "bson":
-		return strings.HasPrefix(name, "NewObjectID") // one for a given time has a counter too
-	case "watermill":
-		return name == "NewUUID" || name == "NewShortUUID" || name == "NewULID"
-	}
-	return heuristic.RandomFunc.Matches(name)
+	return strings.TrimSuffix(strings.TrimPrefix(base, "go-"), "-go")
 }

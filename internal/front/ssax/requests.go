@@ -74,7 +74,7 @@ func LambdaEvent(t types.Type) string {
 		return ""
 	}
 	pkg := s.Field(0).Pkg() // a defined type shares the fields of its source
-	if pkg == nil || !catalog.IsLambdaEvents(pkg.Path()) {
+	if pkg == nil || !catalog.LambdaEvents.Has(pkg.Path()) {
 		return ""
 	}
 	if n := NamedOf(t); n != nil && n.Obj().Pkg() == pkg {

@@ -15,13 +15,6 @@ const (
 	PersistentMode = "pkg.Persistent"
 )
 
-// StatesLifetime reports whether a field of a message, or an argument of a queue, shows that the author
-// has decided how long a message lasts. ReplyTo counts because it marks a request, which is
-// of use only while its sender waits for the reply.
-func StatesLifetime(name string) bool {
-	return oneOf(name, DeliveryModeField, "Expiration", "ReplyTo", "x-message-ttl", "x-expires")
-}
-
 // The type of a queue is set by an argument, or else by the configuration of the broker. Other
 // types than the classic one store all messages.
 const (

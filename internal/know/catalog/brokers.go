@@ -7,12 +7,6 @@ import (
 
 // This file holds the conventions of brokers and their clients that a [List] cannot state.
 
-// IsTopicParam reports whether a parameter of a client function is a destination.
-func IsTopicParam(name string) bool {
-	return oneOf(strings.ToLower(name), "topic", "topics", "topicname", "topicid", "topicnameorid",
-		"subj", "subject", "queue", "queuename", "queueortopic", "typename", "channels")
-}
-
 // RoutesByType reports whether the library of e selects a handler by the Go type of the message.
 func (e *Entry) RoutesByType() bool {
 	return e.Broker == "river" || strings.HasSuffix(e.Symbol.Package, "/cqrs")

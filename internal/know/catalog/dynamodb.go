@@ -61,26 +61,11 @@ var RequestParts = map[string]Op{
 	"ParameterizedStatement": "",
 }
 
-// HoldsRequestParts reports whether the named type wraps one part, as in TransactWriteItem{Put: put}.
-func HoldsRequestParts(typeName string) bool {
-	return oneOf(typeName, "TransactWriteItem", "WriteRequest")
-}
-
 // IsAttributeSet reports whether the named type, field or method makes a set of strings, numbers or binary values.
 func IsAttributeSet(name string) bool {
 	name = strings.TrimPrefix(name, "AttributeValueMember") // version 2 has the type AttributeValueMemberSS
 	name = strings.TrimPrefix(name, "Set")                  // version 1 has the field SS and the method SetSS
 	return oneOf(name, "SS", "NS", "BS")
-}
-
-// IsAttributeNumber reports whether the named type, field or method makes a number.
-func IsAttributeNumber(name string) bool { return oneOf(name, "AttributeValueMemberN", "N", "SetN") }
-
-// IsExpressionBuilder reports whether a package builds the expressions of DynamoDB requests.
-func IsExpressionBuilder(path string) bool {
-	return oneOf(path,
-		"github.com/aws/aws-sdk-go-v2/feature/dynamodb/expression",
-		"github.com/aws/aws-sdk-go/service/dynamodb/expression")
 }
 
 // BuilderForms maps each function of the expression builder to the text that it builds, with ? for

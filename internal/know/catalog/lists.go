@@ -41,22 +41,28 @@ const (
 
 // Web frameworks and Lambda.
 const (
-	PendingStatuses   List = "pending-statuses"   // set a status that a later call replaces (func)
-	FinalStatuses     List = "final-statuses"     // send their status at once, unless they are PendingStatuses (func)
-	StatusReaders     List = "status-readers"     // are named like a response, but only inspect it (func)
-	ErrorNotes        List = "error-notes"        // set no status, and leave a failure to middleware (func)
-	NotingHandlers    List = "noting-handlers"    // are the types of that middleware (qualified)
-	NotingRouters     List = "noting-routers"     // create a router that has none which answers such a failure (func)
-	PassiveMiddleware List = "passive-middleware" // are the packages whose middleware does not answer it (package)
-	LateUseRouters    List = "late-use-routers"   // apply the middleware of Use to earlier routes too (qualified)
-	StatusRouters     List = "status-routers"     // answer a nil error with 2xx, unless the result has a Status (func)
-	RPCRouters        List = "rpc-routers"        // answer a nil error with 200 (func)
-	HeaderMaps        List = "header-maps"        // are the names of the maps that hold the headers of a request
-	GatewayFields     List = "gateway-fields"     // mark a struct with a Body as a gateway's request to Lambda
-	SyncEvents        List = "sync-events"        // are the other events of Lambda whose caller waits for the answer
-	AsyncEvents       List = "async-events"       // are those for which it discards the result
-	BatchEvents       List = "batch-events"       // are those for which the result may list failures
-	QueueEvents       List = "queue-events"       // are the batches of which only the listed messages come again
+	PendingStatuses      List = "pending-statuses"      // set a status that a later call replaces (func)
+	FinalStatuses        List = "final-statuses"        // send their status at once, unless they are PendingStatuses (func)
+	StatusReaders        List = "status-readers"        // are named like a response, but only inspect it (func)
+	ErrorNotes           List = "error-notes"           // set no status, and leave a failure to middleware (func)
+	NotingHandlers       List = "noting-handlers"       // are the types of that middleware (qualified)
+	NotingRouters        List = "noting-routers"        // create a router that has none which answers such a failure (func)
+	PassiveMiddleware    List = "passive-middleware"    // are the packages whose middleware does not answer it (package)
+	LateUseRouters       List = "late-use-routers"      // apply the middleware of Use to earlier routes too (qualified)
+	StatusRouters        List = "status-routers"        // answer a nil error with 2xx, unless the result has a Status (func)
+	RPCRouters           List = "rpc-routers"           // answer a nil error with 200 (func)
+	HeaderMaps           List = "header-maps"           // are the names of the maps that hold the headers of a request
+	reflectingFrameworks List = "reflecting-frameworks" // look methods up by reflection (package)
+	requestFrameworks    List = "request-frameworks"    // pass it as their Request (package)
+	contextFrameworks    List = "context-frameworks"    // pass a request as their Context (package)
+	controllerFrameworks List = "controller-frameworks" // create a Controller for each request (package)
+	GatewayFields        List = "gateway-fields"        // mark a struct with a Body as a gateway's request to Lambda
+	gatewayRequests      List = "gateway-requests"      // are Lambda's own types for such a request
+	LambdaEvents         List = "lambda-events"         // declare the events and responses of Lambda (package)
+	SyncEvents           List = "sync-events"           // are the other events of Lambda whose caller waits for the answer
+	AsyncEvents          List = "async-events"          // are those for which it discards the result
+	BatchEvents          List = "batch-events"          // are those for which the result may list failures
+	QueueEvents          List = "queue-events"          // are the batches of which only the listed messages come again
 )
 
 // The names that the APIs of broker clients share.
@@ -67,6 +73,7 @@ const (
 	ReceivedTypes   List = "received-types"    // are the types that hold a received message (qualified)
 	SourceFields    List = "source-fields"     // name the topic or exchange on which it arrived
 	TopicOptions    List = "topic-options"     // are the paths of the options that are a whole destination
+	TopicParams     List = "topic-params"      // are the names, in lower case, of the parameters that are a destination
 	OptionLists     List = "option-lists"      // hold a struct of further options for each topic
 	StreamOptions   List = "stream-options"    // name the stream of a subscription; #0 is the first argument of an option
 	AckPolicies     List = "ack-policies"      // make a subscription fail if its consumer has another ack policy
@@ -86,6 +93,7 @@ const (
 	OffsetMarks     List = "offset-marks"      // acknowledge in memory (library)
 	OffsetSenders   List = "offset-senders"    // send those marks to the broker (library)
 	ResumeOptions   List = "resume-options"    // make a stream start at a stored position
+	LifetimeOptions List = "lifetime-options"  // show that the author has decided how long an AMQP message lasts
 	InertMethods    List = "inert-methods"     // neither send nor settle a message (bare or library)
 	QueueCommands   List = "queue-commands"    // are the methods of Redis clients that may do so without an entry
 )
@@ -116,6 +124,9 @@ const (
 	RowCopiers            List = "row-copiers"            // load rows in bulk, given a table, columns and rows (library)
 	CopyRenderers         List = "copy-renderers"         // return a COPY statement for the table and columns that they take last (func)
 	SQLRenderers          List = "sql-renderers"          // return the text and operands of a query builder
+	NullableValues        List = "nullable-values"        // are the fields that hold the value of a type such as sql.NullTime
+	OrMethods             List = "or-methods"             // join a condition to a query with OR
+	NegatingMethods       List = "negating-methods"       // add the negation of a condition to a query
 	SquirrelDataMethods   List = "squirrel-data-methods"  // only add assignments or rows
 	PreparedStatements    List = "prepared-statements"    // are the names of the drivers' types
 	StatementTypes        List = "statement-types"        // hold a whole statement, which may be of any kind (qualified)
@@ -145,6 +156,9 @@ const (
 	ChoosingExpressions   List = "choosing-expressions"   // let a pipeline keep the old value
 	SettlingOperators     List = "settling-operators"     // are the MongoDB updates that can be repeated
 	FieldTransforms       List = "field-transforms"       // merge a value into a field of a Firestore document
+	AttributeNumbers      List = "attribute-numbers"      // are the types, fields and methods that make a number in DynamoDB
+	ExpressionBuilders    List = "expression-builders"    // build the expressions of such a request (package)
+	RequestPartHolders    List = "request-part-holders"   // are the types that wrap one part of a request to DynamoDB
 	WritingCommands       List = "writing-commands"       // make a MongoDB command or aggregation write
 	WritingBuilders       List = "writing-builders"       // are the types of query that write within a WITH clause
 	SavepointSetters      List = "savepoint-setters"      // may set a savepoint, although they begin no transaction (library)
@@ -180,6 +194,7 @@ const (
 	LogFuncs           List = "log-funcs"           // only write a log (func)
 	LogEntries         List = "log-entries"         // are the entries of chaining loggers, as in log.Fatal().Msg(text) (qualified)
 	FatalLevels        List = "fatal-levels"        // start an entry that ends the goroutine
+	exitingLoggers     List = "exiting-loggers"     // exit or panic in the functions that start with Fatal or Panic (package)
 	ExitFuncs          List = "exit-funcs"          // end the program or goroutine (qualified)
 	RequestWrappers    List = "request-wrappers"    // are the names of types that hold a request and its response
 	RPCOptions         List = "rpc-options"         // are the variadic parameters that mark a remote call (qualified)
@@ -215,6 +230,7 @@ const (
 	SingleRowReaders List = "single-row-readers" // fail if there is no row (origin)
 	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure (origin)
 	CursorErrors     List = "cursor-errors"      // return the failure of their query, and no error of their own (origin)
+	CursorAdvancers  List = "cursor-advancers"   // move to the next row of a result, if they return a bool (origin)
 	NextOffsetAcks   List = "next-offset-acks"   // take the offset of the next message to read (library)
 	RowCounters      List = "row-counters"       // store a number of rows through their last argument (origin)
 	PartialRollbacks List = "partial-rollbacks"  // return to a savepoint, after which the transaction goes on (origin)
@@ -243,6 +259,8 @@ const (
 	RandomReaders      List = "random-readers"      // are the variables that yield random bytes (qualified)
 	RepeatingSources   List = "repeating-sources"   // have times and random numbers that may repeat (package)
 	FormattingPackages List = "formatting-packages" // print all of their operands (package)
+	printingPackages   List = "printing-packages"   // at most log, or build a text or an error, except in Fprint (package)
+	InMemoryPackages   List = "in-memory-packages"  // at most compute, wait or log (package)
 	ProcessLocks       List = "process-locks"       // do not exclude other processes (func)
 	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it (func)
 	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver
@@ -254,7 +272,20 @@ const (
 	ExtremumFuncs      List = "extremum-funcs"      // return the greatest or least of their arguments, or of a list (func)
 	DurationFuncs      List = "duration-funcs"      // compute a time or number from the duration that they take last (func)
 	ConnectingPackages List = "connecting-packages" // reach the network or a SQL database (package)
+	connectionTypes    List = "connection-types"    // are their types that are a connection, or make one
 	CommonStdRoots     List = "common-std-roots"    // are the packages whose interface calls are not resolved
+	inertStdPackages   List = "inert-std-packages"  // only compute values or log; a root includes the packages below it (package)
+)
+
+// The sources of values that differ in each call. A library is named by the last element of its import path.
+const (
+	ClockAndRandomPackages List = "clock-and-random-packages" // are those of the standard library (package)
+	ClockAndRandomFuncs    List = "clock-and-random-funcs"    // are their functions and methods that return such a value, as package.Name
+	UUIDLibraries          List = "uuid-libraries"            // make UUIDs
+	UUIDGenerators         List = "uuid-generators"           // are their functions that do so
+	NameBasedUUIDs         List = "name-based-uuids"          // are those among them that only hash their input
+	IDLibraries            List = "id-libraries"              // make other IDs
+	IDGenerators           List = "id-generators"             // are their functions that do so, as library.Name
 )
 
 //go:embed lists.yaml

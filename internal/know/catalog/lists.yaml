@@ -21,6 +21,8 @@ record-iterators: ["...kgo.Fetches).EachRecord", "...kgo.Fetches).EachPartition"
 offset-marks: [sarama.MarkMessage, sarama.MarkOffset, confluent-kafka-go.Store...]
 offset-senders: [sarama.Commit, confluent-kafka-go.Commit]
 resume-options: [SetResumeAfter, SetStartAfter, SetStartAtOperationTime]
+lifetime-options: [DeliveryMode, Expiration, x-message-ttl, x-expires,
+  ReplyTo] # a request is of use only while its sender waits for the reply
 # A method without parameters and without an error is a getter, and need not be listed.
 inert-methods: [
   # The life of a client. What a close does to unsettled messages follows from their not being settled.
@@ -51,6 +53,7 @@ option-lists: [Subscriptions]
 stream-options: [BindStream, "Bind#0"]
 ack-policies: [AckExplicit, AckAll, AckNone]
 topic-options: [Topic, TopicPartition.Topic, GroupTopics, Subject, FilterSubject, FilterSubjects, QueueUrl, TopicArn, Stream]
+topic-params: [topic, topics, topicname, topicid, topicnameorid, subj, subject, queue, queuename, queueortopic, typename, channels]
 topic-holders: [Topic, Topics, GroupTopic, GroupTopics, TopicPartition, TopicArn, Subject, Subjects, FilterSubject,
   FilterSubjects, QueueUrl, QueueName, Stream, Streams, StreamName, DetailType, Entries]
 topic-first-funcs: [Topic, Subscription, Subscriber, OpenTopic, OpenSubscription, OpenQueue, DefaultProduceTopic,
@@ -79,6 +82,10 @@ noting-handlers: [github.com/gin-gonic/gin.HandlerFunc]
 noting-routers: [github.com/gin-gonic/gin.New, github.com/gin-gonic/gin.Default]
 passive-middleware: [github.com/gin-gonic/gin, github.com/gin-contrib/..., .../otelgin, github.com/swaggo/gin-swagger]
 header-maps: [Header, Headers, MultiValueHeaders, header, headers]
+reflecting-frameworks: [net/rpc, ".../beego...", ".../rpcx...", ".../gogf/..."]
+request-frameworks: [net/http, "...go-restful..."]
+context-frameworks: [".../gin...", ".../echo...", ".../iris...", ".../fiber...", ".../beego...", ".../goframe...", ".../ghttp..."]
+controller-frameworks: [".../beego...", ".../revel..."]
 status-routers: [github.com/danielgtaylor/huma/v2....]
 rpc-routers: [connectrpc.com/connect...]
 
@@ -87,6 +94,8 @@ late-use-routers: [github.com/gorilla/mux.Router, github.com/labstack/echo.Echo]
 
 # The types of github.com/aws/aws-lambda-go/events, by the way in which their service invokes a function.
 gateway-fields: [QueryStringParameters, PathParameters, RawQueryString]
+gateway-requests: [APIGatewayProxyRequest, APIGatewayV2HTTPRequest, APIGatewayWebsocketProxyRequest, ALBTargetGroupRequest, LambdaFunctionURLRequest]
+lambda-events: ["...aws-lambda-go/events"]
 sync-events: [APIGateway..., AppSync..., CognitoEventUserPools..., ...AuthorizerRequest, ClientVPNConnectionHandlerRequest, ConnectEvent, LexEvent, S3ObjectLambdaEvent]
 async-events: [CloudWatchEvent, CloudwatchLogsEvent, S3Event, SNSEvent]
 batch-events: [SQSEvent, KinesisEvent, DynamoDBEvent]
@@ -119,6 +128,9 @@ replacing-libraries: [gocql...]
 row-copiers: [pgx.CopyFrom]
 copy-renderers: [github.com/lib/pq.CopyIn, github.com/lib/pq.CopyInSchema]
 sql-renderers: [ToSql, MustSql]
+nullable-values: [Time, Int16, Int32, Int64, String, V]
+or-methods: [Or, WhereOr]
+negating-methods: [Not, Exclude]
 squirrel-data-methods: [Set, SetMap, Values]
 prepared-statements: [Stmt, NamedStmt]
 statement-types:
@@ -186,6 +198,9 @@ settling-operators:
   - "$addToSet"
   - "$pull..."
 field-transforms: [ArrayUnion, ArrayRemove, FieldTransformMaximum, FieldTransformMinimum]
+attribute-numbers: [AttributeValueMemberN, "N", SetN]
+expression-builders: [github.com/aws/aws-sdk-go-v2/feature/dynamodb/expression, github.com/aws/aws-sdk-go/service/dynamodb/expression]
+request-part-holders: [TransactWriteItem, WriteRequest]
 writing-commands: [insert, update, findAndModify, bulkWrite, "$merge", "$out"]
 writing-builders: [InsertQuery, UpdateQuery, MergeQuery, RawQuery]
 savepoint-setters: [gorm.SavePoint, gorm.CreateInBatches]
@@ -246,6 +261,7 @@ single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", ".
 late-failers: ["...).Query", "...).Queryx", "...).QueryContext", "...).QueryxContext", "...gorm.DB).Rows",
   "...mongo.Collection).Find", "...mongo.Collection).Aggregate", "(*net/http.Client)....", net/http.Post...]
 cursor-errors: ["...Rows).Err", "...mongo.Cursor).Err"]
+cursor-advancers: ["...).Next"]
 next-offset-acks: [sarama.MarkOffset, confluent-kafka-go.CommitOffsets, confluent-kafka-go.StoreOffsets]
 row-counters: ["...gorm.DB).Count"]
 partial-rollbacks: ["...gorm.DB).RollbackTo"]
@@ -289,6 +305,10 @@ membership-tests: [slices.Contains, "slices.Contains[...", strings.EqualFold]
 log-funcs: [log.Print..., (*log.Logger).Print..., "...log/slog...", "...go.uber.org/zap...", "...github.com/rs/zerolog...", "...github.com/sirupsen/logrus..."]
 log-entries: [github.com/rs/zerolog.Event, github.com/phuslu/log.Entry]
 fatal-levels: [Fatal, Panic]
+exiting-loggers: [log, testing, go.uber.org/zap, github.com/sirupsen/logrus, github.com/golang/glog, k8s.io/klog, k8s.io/klog/v2,
+  github.com/apex/log, github.com/charmbracelet/log, github.com/labstack/gommon/log, github.com/labstack/echo/v4,
+  github.com/go-kratos/kratos/v2/log, github.com/gofiber/fiber/v2/log, github.com/gogf/gf/v2/os/glog,
+  github.com/cloudwego/kitex/pkg/klog, github.com/cloudwego/hertz/pkg/common/hlog, google.golang.org/grpc/grpclog]
 exit-funcs: [os.Exit, log.Panic, log.Panicf, log.Panicln, runtime.Goexit, syscall.Exit]
 request-wrappers: [Context, Ctx, Request, RequestContext, RequestEvent, Controller]
 rpc-options: ["...googleapi.CallOption", "...google.golang.org/grpc.CallOption"]
@@ -323,6 +343,9 @@ hmac-funcs: [crypto/hmac.New]
 random-readers: [crypto/rand.Reader]
 repeating-sources: [time, math/...]
 formatting-packages: [fmt]
+printing-packages: [fmt, log, log/slog, errors]
+in-memory-packages: [bytes, cmp, context, encoding/json, encoding/json/v2, encoding/json/jsontext, errors, fmt, log, log/slog, maps,
+  slices, sort, strconv, strings, sync, sync/atomic, time, github.com/google/uuid]
 process-locks: ["(*sync...."]
 network-probes: [net.Lookup..., net.Dial..., "(*net.Resolver).Lookup...", "(*net.Dialer).Dial...", crypto/tls.Dial...,
   "(*crypto/tls.Dialer).Dial...", net/smtp.Dial, net/textproto.Dial]
@@ -338,5 +361,26 @@ extremum-funcs: [math.Max, math.Min, "slices.Max...", "slices.Min...", github.co
   "github.com/samber/lo.Latest...", "github.com/samber/lo.Earliest..."]
 duration-funcs: ["(time.Time).Add", "(time.Duration).Seconds"]
 connecting-packages: [net, net/http, database/sql, google.golang.org/grpc]
+connection-types: [Conn, Dialer, Client, RoundTripper, Transport, ClientConn, ClientConnInterface]
 common-std-roots: [io, fmt, context, net, sort, hash, crypto, encoding, reflect, log, os, sync, time, errors, database,
   flag, bufio, image, text, html, expvar, testing]
+inert-std-packages: [bytes, cmp, context, crypto, encoding, errors, fmt, hash, html, log, maps, math, path, regexp, slices, sort,
+  strconv, strings, text, time, unicode, net/mail, net/url]
+
+# The sources of values that differ in each call.
+clock-and-random-packages: [time, math/rand, math/rand/v2, crypto/rand]
+clock-and-random-funcs: [time.Now, time.Since, time.Until, math/rand..., crypto/rand...]
+uuid-libraries: [uuid, go.uuid, uuid.go]
+uuid-generators: [New..., GenerateUUID]
+name-based-uuids: ["...V3...", "...V5...", "...MD5...", "...SHA1...", "...Hash..."]
+id-libraries: [ulid, xid, ksuid, shortuuid, cuid, cuid2, typeid, nanoid, snowflake, sonyflake, primitive, bson, watermill]
+id-generators: [
+  ulid.Make, ulid.New, ulid.MustNew, ulid.Now,
+  xid.New..., xid.Generate, ksuid.New..., ksuid.Generate, shortuuid.New..., shortuuid.Generate,
+  cuid.New..., cuid.Generate, cuid2.New..., cuid2.Generate, typeid.New..., typeid.Generate,
+  nanoid.New, nanoid.Must, nanoid.Generate, nanoid.NextID,
+  snowflake.New, snowflake.Must, snowflake.Generate, snowflake.NextID,
+  sonyflake.New, sonyflake.Must, sonyflake.Generate, sonyflake.NextID,
+  # An ObjectID for a given time has a counter too.
+  primitive.NewObjectID..., bson.NewObjectID...,
+  watermill.NewUUID, watermill.NewShortUUID, watermill.NewULID]

@@ -18,11 +18,6 @@ const (
 	NotedErrorsField = "Errors"            // in Gin's context
 )
 
-// IsLambdaEvents reports whether a package declares the events and responses of Lambda.
-func IsLambdaEvents(importPath string) bool {
-	return strings.HasSuffix(importPath, "aws-lambda-go/events")
-}
-
 // BrokerOfEnvelope returns the broker whose requests decode into the struct with the given
 // qualified name and fields, or "".
 func BrokerOfEnvelope(qualified string, fields []string) string {

@@ -30,21 +30,10 @@ var ComparisonOperators = map[string]string{
 	"$eq": "=", "$ne": "<>", "$lt": "<", "$lte": "<=", "$gt": ">", "$gte": ">=", "$in": "in", "$nin": "not in",
 }
 
-// IsNotMethod reports whether a query builder negates the condition of the named method.
-func IsNotMethod(name string) bool { return name == "Not" || name == "Exclude" }
-
 // FieldLookups maps the suffixes of conditions such as Filter("stage__lt", n), which beego's ORM
 // has from Django, to SQL.
 var FieldLookups = map[string]string{
 	"": "= ?", "exact": "= ?", "in": "IN (?)", "lt": "< ?", "lte": "<= ?", "gt": "> ?", "gte": ">= ?",
-}
-
-// IsOrMethod reports whether a query builder joins the condition of the named method with OR.
-func IsOrMethod(name string) bool { return name == "Or" || name == "WhereOr" }
-
-// IsNullableValue reports whether field holds the value of a type such as sql.NullTime or pgtype.Int8.
-func IsNullableValue(field string) bool {
-	return oneOf(field, "Time", "Int16", "Int32", "Int64", "String", "V")
 }
 
 // PendingCommands are the commands of Redis, in lower case, that find or take the pending entries of a group.

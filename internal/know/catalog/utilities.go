@@ -11,14 +11,10 @@ import (
 
 func oneOf(name string, names ...string) bool { return slices.Contains(names, name) }
 
-func containsAny(s string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(s, part) })
-}
-
 // IsControllerType reports whether the named type is the base of controllers that a framework
 // creates for each request.
 func IsControllerType(importPath, name string) bool {
-	return name == "Controller" && containsAny(importPath, "/beego", "/revel")
+	return name == "Controller" && controllerFrameworks.Has(importPath)
 }
 
 // AbortsRequest reports whether a method sends the status in its first argument, which may be a
@@ -31,19 +27,17 @@ func AbortsRequest(method Symbol) bool {
 func IsRequestType(importPath, name string) bool {
 	switch name {
 	case "Request":
-		return importPath == "net/http" || strings.Contains(importPath, "go-restful")
+		return requestFrameworks.Has(importPath)
 	case "Context":
-		return containsAny(importPath, "/gin", "/echo", "/iris", "/fiber", "/beego", "/goframe", "/ghttp")
+		return contextFrameworks.Has(importPath)
 	case "Ctx":
 		return strings.Contains(importPath, "/fiber")
 	case "RequestCtx":
 		return strings.HasSuffix(importPath, "/fasthttp")
 	case "RequestContext":
 		return strings.Contains(importPath, "/hertz")
-	case "APIGatewayProxyRequest", "APIGatewayV2HTTPRequest", "APIGatewayWebsocketProxyRequest", "ALBTargetGroupRequest", "LambdaFunctionURLRequest":
-		return IsLambdaEvents(importPath)
 	}
-	return false
+	return gatewayRequests.Has(name) && LambdaEvents.Has(importPath)
 }
 
 // ReflectsOnMethods reports whether a function looks up methods by reflection, or belongs
@@ -52,34 +46,17 @@ func ReflectsOnMethods(importPath, name string) bool {
 	if importPath == "reflect" {
 		return oneOf(name, "Method", "MethodByName", "NumMethod")
 	}
-	return importPath == "net/rpc" || containsAny(importPath, "/beego", "/rpcx", "/gogf/")
-}
-
-// AdvancesCursor reports whether the method with the given full name, if it returns a bool, moves to
-// the next row of a result. database/sql, pgx and MongoDB's driver agree on its name.
-func AdvancesCursor(method string) bool { return strings.HasSuffix(method, ").Next") }
-
-// StaysInMemory reports whether the functions of a package at most compute, wait or log.
-func StaysInMemory(importPath string) bool {
-	return oneOf(importPath, "bytes", "cmp", "context", "encoding/json", "encoding/json/v2", "encoding/json/jsontext", "errors", "fmt", "log", "log/slog", "maps",
-		"slices", "sort", "strconv", "strings", "sync", "sync/atomic", "time", "github.com/google/uuid")
+	return reflectingFrameworks.Has(importPath)
 }
 
 // OnlyPrints reports whether a function of the standard library at most logs, or builds a text or an error.
 func OnlyPrints(fn Symbol) bool {
-	return oneOf(fn.Package, "fmt", "log", "log/slog", "errors") && !strings.HasPrefix(fn.Name, "Fprint")
+	return printingPackages.Has(fn.Package) && !strings.HasPrefix(fn.Name, "Fprint")
 }
 
 // LogsAndExits reports whether a function or method of a logging library exits or panics.
 func LogsAndExits(importPath, name string) bool {
-	if !strings.HasPrefix(name, "Fatal") && !strings.HasPrefix(name, "Panic") {
-		return false
-	}
-	return oneOf(importPath, "log", "testing", "go.uber.org/zap", "github.com/sirupsen/logrus", "github.com/golang/glog",
-		"k8s.io/klog", "k8s.io/klog/v2", "github.com/apex/log", "github.com/charmbracelet/log", "github.com/labstack/gommon/log",
-		"github.com/labstack/echo/v4", "github.com/go-kratos/kratos/v2/log", "github.com/gofiber/fiber/v2/log",
-		"github.com/gogf/gf/v2/os/glog", "github.com/cloudwego/kitex/pkg/klog", "github.com/cloudwego/hertz/pkg/common/hlog",
-		"google.golang.org/grpc/grpclog")
+	return (strings.HasPrefix(name, "Fatal") || strings.HasPrefix(name, "Panic")) && exitingLoggers.Has(importPath)
 }
 
 var (

@@ -216,7 +216,7 @@ func (e *Evaluator) CountsRounds(f *ir.Func, head int) bool {
 	fn := e.functions.Get(f, e.unpack)
 	runsOut := func(at int) bool {
 		if in := &fn.instrs[at]; in.Op == code.Call {
-			return catalog.AdvancesCursor(in.Name)
+			return catalog.CursorAdvancers.Has(in.Name)
 		}
 		return fn.isLoopVariable(at, head) && !fn.mayStall(at, head)
 	}

@@ -40,7 +40,7 @@ func (q *orderingQuery) asColumns(reads []valueflow.Read) []valueflow.Read {
 	reads = slices.Clone(reads)
 	for i, r := range reads {
 		column, field, _ := strings.Cut(r.Field, ".")
-		if catalog.IsNullableValue(field) && (q.isVersion(column) || q.assignmentTo(column) != nil) {
+		if catalog.NullableValues.Has(field) && (q.isVersion(column) || q.assignmentTo(column) != nil) {
 			reads[i].Field = column
 		}
 	}
