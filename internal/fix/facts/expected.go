@@ -88,7 +88,7 @@ func (ec *errorCollector) addAttempt(a attempt) error {
 	for _, st := range a.steps {
 		library, effects := ec.libraryOf(st.Node), ec.ownEffects(st.Call)
 		if library != nil {
-			missingRow = library.missingRow
+			missingRow = Sentinel(library.Error)
 		} else if effects.Any(ReadsStore | WritesStore) {
 			missingRow = ""
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // beginTransaction does not say whether there is one: a caller that the trace does not show, such as
@@ -43,7 +44,7 @@ func (p *planner) noteTransaction(write *facts.Operation) {
 		"If the code tolerates a failure of such another statement today, that must not roll back the rest.",
 		otherCallers)
 	if !p.isRelational(write) {
-		p.note(cmp.Or(libraries[write.Library].transaction, "If this store has no transactions, "+
+		p.note(cmp.Or(catalog.TraitsOf(write.Library).Transaction, "If this store has no transactions, "+
 			"stop here: these steps do not apply."))
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -115,7 +116,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 
 // sendReliably notes what a relay needs of today's publisher.
 func (p *planner) sendReliably(send *facts.Operation) {
-	confirm := libraries[send.Library].confirm
+	confirm := catalog.TraitsOf(send.Library).Confirm
 	p.note("The relay must get the error of each send, and wait for any confirmation."+
 		when(confirm != "", " That takes "+confirm+"."),
 		"If the broker refuses a message as a duplicate, as for a task ID that exists, count it as sent.")
@@ -155,24 +156,24 @@ func hasOrderedRelay(writer *types.Func) bool {
 
 // newOutbox adds the step that creates an outbox. It returns the call that stores the message there, or "".
 func (p *planner) newOutbox(change *facts.Operation) (enqueue string) {
-	lib := libraries[change.Library]
+	lib := catalog.TraitsOf(change.Library)
 	const relay = "Run its relay in a long-lived process. " +
 		"It must send each message with the destination, headers and options that it has today."
 	if !usesSQL(change) {
 		p.step("Keep an outbox in the store of that write. "+relay,
-			annotate("", when(lib.recipe != "", "docs/recipes.md of deliverylint has an outbox for "+lib.recipe+".")))
+			annotate("", when(lib.Recipe != "", "docs/recipes.md of deliverylint has an outbox for "+lib.Recipe+".")))
 		return ""
 	}
 	if change.Library == gorm && !p.pkg.Module.Imports(gormV2) { // scaffold has no driver for the old gorm
-		lib.driver = ""
+		lib.Driver = ""
 	}
 	topic := "<topic>"
 	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
 		topic = strconv.Quote(p.f.Topic)
 	}
 	p.step("Generate an outbox, unless the service has one, and apply its migration. "+relay,
-		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.driver, "sql"))
-	p.note(when(lib.driver == "", "Enqueue takes a transaction of database/sql. "+
+		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.Driver, "sql"))
+	p.note(when(lib.Driver == "", "Enqueue takes a transaction of database/sql. "+
 		"If your library exposes none, run the INSERT of Enqueue in the library's transaction."))
 	return "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic +
 		", Key: <the message's key, or the entity's ID>, Payload: <what " + p.call().Callee + " sends>})"

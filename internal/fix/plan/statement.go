@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file shows the user's own statement with a clause added, in its dialect and library.
@@ -116,7 +117,7 @@ func onNoRow(op *facts.Operation) string {
 	if _, method := methodCall(op); method != nil && op.Library == mongo && strings.HasPrefix(method.Sel.Name, "FindOne") {
 		return "it returns mongo.ErrNoDocuments"
 	}
-	return cmp.Or(libraries[op.Library].noRow, "it changes no row")
+	return cmp.Or(catalog.TraitsOf(op.Library).NoRow, "it changes no row")
 }
 
 // changeStatement adds the step that replaces the statement of op by code. If other code runs that

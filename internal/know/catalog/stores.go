@@ -11,21 +11,7 @@ import (
 // single functions do not express.
 
 // StructTag returns the key of the struct tags that the library of e reads, or "".
-func (e *Entry) StructTag() string {
-	switch e.Library {
-	case "gorm", "gorm-gen":
-		return "gorm"
-	case "mongo-driver":
-		return "bson"
-	case "bun", "xorm":
-		return e.Library
-	case "go-pg":
-		return "pg"
-	case SQLBoilerModels:
-		return "boil"
-	}
-	return ""
-}
+func (e *Entry) StructTag() string { return TraitsOf(e.Library).StructTag }
 
 // TableNameMethod is the method by which a model names its table in most ORMs.
 const TableNameMethod = "TableName"
