@@ -34,6 +34,9 @@ func (a *callTestFinder) test(p predicate) {
 		}
 	case *ssa.Call:
 		recv, args := ssax.ReceiverAndArgs(&x.Call)
+		if p.kind == ir.TestsState && p.isEquality() && catalog.ErrorCodeFuncs.Has(calleeSymbol(&x.Call).String()) {
+			a.trace(args[0], ir.TestsErrorKind, p.onTrue) // status.Code(err) == codes.NotFound
+		}
 		testsGetter := p.kind == ir.TestsBool && recv != nil && len(args) == 0 // order.Paid()
 		if testsGetter && !a.entries.has(x) && !a.types.mayBeStore(recv.Type()) {
 			a.trace(recv, ir.TestsState, p.onTrue)

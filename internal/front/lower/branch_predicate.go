@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A predicate is a branch condition in normal form: a test of the value x. Every part
@@ -46,6 +47,10 @@ func parsePredicate(cond ssa.Value) predicate {
 			return parseComparison(v)
 		}
 	case *ssa.Call:
+		if fn := ssax.CalledFunc(&v.Call); fn != nil && catalog.PresenceTests.Has(fn.FullName()) {
+			missing := ssa.NewConst(nil, v.Call.Args[0].Type()) // snapshot.Exists() says what row != nil does
+			return predicate{kind: ir.TestsPresence, x: v.Call.Args[0], onTrue: true, op: token.NEQ, y: missing, k: missing}
+		}
 		if args := v.Call.Args; len(args) > 0 && ssax.IsError(args[0].Type()) && !v.Call.IsInvoke() {
 			p := predicate{kind: ir.TestsErrorKind, x: args[0], onTrue: true, call: v}
 			if len(args) > 1 {

@@ -227,7 +227,9 @@ const (
 	OutageErrors     List = "outage-errors"      // are those of a passing failure
 	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns (bare or qualified)
 	ErrorFuncs       List = "error-funcs"        // are the functions of package errors and its replacements (func)
+	ErrorCodeFuncs   List = "error-code-funcs"   // return the kind of the error that they are given (qualified)
 	SingleRowReaders List = "single-row-readers" // fail if there is no row (origin)
+	PresenceTests    List = "presence-tests"     // report whether a read has found what their receiver stands for (func)
 	LateFailers      List = "late-failers"       // may return no error, and a result that then reports a failure (origin)
 	CursorErrors     List = "cursor-errors"      // return the failure of their query, and no error of their own (origin)
 	CursorAdvancers  List = "cursor-advancers"   // move to the next row of a result, if they return a bool (origin)

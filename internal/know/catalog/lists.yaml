@@ -255,9 +255,11 @@ server-errors: ["...pgconn.PgError", "...pq.Error", "...pgdriver.Error", "...mys
   "...SQLState...", "...ErrorCode...", "...IntegrityViolation...", "...OrigErr..."]
 error-funcs: [errors...., github.com/pkg/errors...., github.com/cockroachdb/errors...., github.com/friendsofgo/errors....,
   emperror.dev/errors...., golang.org/x/xerrors....]
+error-code-funcs: [google.golang.org/grpc/status.Code]
 single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
   "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...gocql-driver/v2.Query).Scan...", "...Builder).Scan", "...Builder).ScanContext"]
+presence-tests: ["(*cloud.google.com/go/firestore.DocumentSnapshot).Exists"]
 late-failers: ["...).Query", "...).Queryx", "...).QueryContext", "...).QueryxContext", "...gorm.DB).Rows",
   "...mongo.Collection).Find", "...mongo.Collection).Aggregate", "(*net/http.Client)....", net/http.Post...]
 cursor-errors: ["...Rows).Err", "...mongo.Cursor).Err"]
