@@ -122,7 +122,13 @@ postgres-drivers: [github.com/jackc/pgx/stdlib, github.com/jackc/pgx/v4/stdlib, 
 other-sql-drivers: ["...mysql...", "...sqlite...", "...libsql...", "...mssql...", "...sqlserver...", "...godror", ".../go-ora..."]
 connections: [Conn]
 context-transactions: [github.com/gogf/gf/database/gdb, github.com/gogf/gf/v2/database/gdb]
-inert-store-methods: [ToSql, ToSQL, AppendQuery, Context]
+inert-store-methods: [
+  # These render a statement without running it.
+  ToSql, ToSQL, AppendQuery, Build..., MustBuild..., WriteQuery, WriteSQL, Serialize, Deserialize, GetRoutingKey,
+  # The life of a client, and its options.
+  Context, Disconnect, Use, Initialize, AfterInitialize, AddError, Deallocate...,
+  # Queries whose names start with no verb for reading.
+  SubscribeTo..., Keys, History, Status, ServerVersion, KeyspaceMetadata, StatementMetadata]
 serializable-libraries: [crdb]
 replacing-libraries: [gocql...]
 row-copiers: [pgx.CopyFrom]
