@@ -20,6 +20,10 @@ const (
 	RequestParameters = "Parameters"
 )
 
+// TransactionCancellation is the type and the code of the error with which DynamoDB refuses a transaction.
+// The reason may be a failed condition, but also throttling or a concurrent write.
+const TransactionCancellation = "TransactionCanceledException"
+
 // A CompoundRequest describes a DynamoDB method that takes a transaction, a batch or a PartiQL statement.
 // What a call writes depends on the parts of its request: the puts, updates, deletes, checks or statements.
 type CompoundRequest struct {

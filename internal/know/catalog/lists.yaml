@@ -247,7 +247,7 @@ error-constructors:
   - "...gue/v6.ErrRescheduleJob..."
 error-joiners: [errors.Join, go.uber.org/multierr.Append, go.uber.org/multierr.Combine, github.com/hashicorp/go-multierror.Append]
 conflict-errors: ["...duplicat...", "...unique...", "...conflict...", "...constraint...", "...exists...", "...conditionalcheck...",
-  "...dup_entry...", "...23505...", "...1062...", "...11000...", "23", "19", "1555", "2067", "2601", "2627"]
+  "...transactioncanceled...", "...dup_entry...", "...23505...", "...1062...", "...11000...", "23", "19", "1555", "2067", "2601", "2627"]
 contention-errors: ["...transactionconflict...", "...writeconflict..."]
 missing-row-errors: ["...norows...", "...no rows...", "...notfound...", "...not found...", "...nodocuments...", "...no documents...",
   "...errnil", "redis: nil", "...isredisnil", "...cachemiss"]
@@ -257,7 +257,6 @@ outage-errors: ["...timeout...", "...timed out...", "...deadline...", "...conn..
 server-errors: ["...pgconn.PgError", "...pq.Error", "...pgdriver.Error", "...mysql.MySQLError", "...sqlite3.Error", "...sqlite.Error",
   "...mssql.Error", "...mongo.WriteException", "...mongo.BulkWriteException", "...mongo.CommandError", "...kafka.Error", "...kafka-go.Error",
   "...kafka-go.WriteErrors", "...sarama.ProducerErrors", "...amqp.Error", "...amqp091-go.Error", "*net.OpError", "*net/url.Error",
-  "...TransactionCanceledException", # its reasons include throttling and a concurrent transaction
   "...SQLState...", "...ErrorCode...", "...IntegrityViolation...", "...OrigErr..."]
 error-funcs: [errors...., github.com/pkg/errors...., github.com/cockroachdb/errors...., github.com/friendsofgo/errors....,
   emperror.dev/errors...., golang.org/x/xerrors....]

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -160,6 +161,9 @@ func (c *call) adjustSubjectError(outcome Outcome) {
 		// The outcome determines the error.
 	case c.run.when == inOutage, c.run.Error != UsualError:
 		// The question asks for a kind of error, which the reply has supplied.
+	case c.run.when != forAnyCause && c.node.HasEffect(func(e *ir.Effect) bool { return e.Atomic }):
+		// A transaction of DynamoDB that is throttled has the same type of error as one whose condition fails.
+		s.result, c.run.hasNamedFault = c.withError(s.result, namedOutage(catalog.TransactionCancellation)), true
 	case !isLibrary, c.run.when == forAnyCause: // the failure need not be an outage
 		s.result = c.withError(s.result, faultOf(anyCause))
 	}
