@@ -14,7 +14,7 @@ import (
 )
 
 func (r rule) newFinding(s *paths.Candidate) finding.Finding {
-	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, r.message(s), steps(s)...)
+	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, r.message(s), r.steps(s)...)
 	if e := s.First.Effect; e != nil && e.ByName {
 		f.Evidence = finding.ByName
 	}
@@ -123,7 +123,7 @@ func callAndLine(s *paths.Candidate, w paths.Witness) string {
 }
 
 // steps returns the two calls of s in execution order.
-func steps(s *paths.Candidate) []finding.Step {
+func (r rule) steps(s *paths.Candidate) []finding.Step {
 	first := failureStep(s.ReportedFrame().Node, s.First.Effect)
 	last := check.Crash(s.Second.Node().Pos, "the message counts as handled here")
 	switch s.Category {
@@ -139,7 +139,30 @@ func steps(s *paths.Candidate) []finding.Step {
 	if last.Pos.Line == 0 { // the return of the wrapper behind a method value
 		last.Pos = first.Pos
 	}
+	if s.Category == beforeEffect && !s.AtFirst && s.First.Leaf().StartsGoroutine() {
+		if work := r.workOfGoroutine(s.First.Path[len(s.First.Path)-1]); work != nil {
+			return []finding.Step{first, check.Step(work, "runs in a goroutine, and may not have finished"), last}
+		}
+	}
 	return []finding.Step{first, last}
+}
+
+// workOfGoroutine returns a call in the module that does the work of the goroutine which spawn starts, or nil.
+func (r rule) workOfGoroutine(spawn ir.Call) *ir.Node {
+	callees := func(f *ir.Func) (inner []*ir.Func) {
+		for n := range f.Calls() {
+			inner = append(inner, r.p.IR.Lookup(r.p.Calls.PossibleCallees(f, n)...)...)
+		}
+		return inner
+	}
+	for f := range cfg.Reachable(callees, r.pass.Callees(spawn.Node)...) {
+		for _, at := range f.CallSites() {
+			if r.p.IR.Own[f.Package] && requestedEffect(at) {
+				return at.Node
+			}
+		}
+	}
+	return nil
 }
 
 // failureStep describes the call n, whose effect e fails. e may be nil.
