@@ -13,7 +13,7 @@
 //	_, err := refund.New(params)
 //
 // All categories are off by default. To turn them on, add
-// "effectunkeyed: warning" under rules in the settings.
+// "effectunkeyed: on" under rules in the settings.
 //
 // # Categories
 //
@@ -48,15 +48,13 @@
 //	}
 //	return tx.Commit()
 //
-// # Correct code
+// # Repair
 //
 // SMTP and many SMS services take no idempotency key, so a crash can always either repeat
 // or lose the mail or SMS. If you prefer a loss, record the message as handled and commit
 // before the call. If you prefer a duplicate, record it after the call and turn off the
 // category before-record. To move a call out of a transaction, store the request in an
 // outbox table and send it from there.
-//
-// # Fixes
 //
 // With -fix -unsafe-fixes, an http.Request or Stripe parameters that the handler builds get
 // a key derived from the ID of the message. The fix assumes that the service honors the
@@ -74,13 +72,11 @@
 //
 // The section "messages" of the settings names the ID field that the fix uses.
 //
-// # Not reported
+// # Limits
 //
 // GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. These are not
 // checked: a PATCH, a POST that appears to be a query, and a request with a field such as
 // Reference, by which the service may detect a duplicate.
-//
-// # Limits
 //
 // The rule does not see gRPC calls, SDKs that are not among the supported libraries, or a
 // key that an http.RoundTripper adds.

@@ -20,7 +20,7 @@
 //	_, err = tx.ExecContext(ctx, `DELETE FROM outbox WHERE id = $1`, id)
 //
 // The categories mark-before-confirm and no-relay are on by default. For the others, add
-// "outboxrelay: warning" under rules in the settings.
+// "outboxrelay: on" under rules in the settings.
 //
 // # Categories
 //
@@ -36,8 +36,8 @@
 //	db.ExecContext(ctx, `UPDATE outbox SET status = 'sending' WHERE id = $1`, id) // never reset
 //	err := writer.WriteMessages(ctx, msg)
 //
-// The mark may come first only if a failed publish rolls it back. A row or job is also lost if
-// reserved with no expiry.
+// The mark may come first only if a failed publish rolls it back. A relay that reserves a row
+// before the publish must let the reservation expire, or a crash loses the event.
 //
 // cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows.
 // IDs and times are assigned before the commit, so row 7 can appear after row 8 has been
@@ -79,6 +79,7 @@
 //
 // no-lease: a worker claims a job by a state that no statement selects or resets. After a crash, the job
 // stays in that state. If the work is a publish or a known handler, this is mark-before-confirm.
+// If the table is an inbox, checkthenact reports it.
 //
 //	db.ExecContext(ctx, `UPDATE jobs SET status = 'running' WHERE id = $1`, id)
 //
@@ -100,13 +101,11 @@
 //		return err
 //	}
 //
-// # Correct code
+// # Repair
 //
 // A relay may reserve rows and commit before it publishes them, if the reservation expires
 // or a job resets stale reservations. "deliverylint scaffold outbox" generates a relay that
 // also keeps the events of each key in order.
-//
-// # Fixes
 //
 // With -fix -unsafe-fixes, a literal query gets FOR UPDATE SKIP LOCKED if the relay already
 // selects, publishes and marks in one transaction. Instances then publish different rows
@@ -120,15 +119,13 @@
 // purpose. If a topic's delivery is declared "best-effort" or "repaired", its rows may be
 // marked before the publish.
 //
-// # Not reported
+// # Limits
 //
 // There is no finding in these cases:
 //
 //   - A caller may hold a lock or be the leader, or another file may read or prune the table.
 //   - A mark after a failed publish may be deliberate, as after the last attempt.
 //   - The table belongs to a job library.
-//
-// # Limits
 //
 // Deployments and other repositories are not read. If only one instance ever runs, or an
 // external job prunes the table, say so in an ignore comment. A mark is safe only if it is

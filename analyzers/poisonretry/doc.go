@@ -16,7 +16,7 @@
 //	})
 //
 // All categories are off by default. To turn them on, add
-// "poisonretry: warning" under rules in the settings.
+// "poisonretry: on" under rules in the settings.
 //
 // # Categories
 //
@@ -68,13 +68,11 @@
 //	}
 //	return d.Ack(false)
 //
-// # Correct code
+// # Repair
 //
 // On a queue with a delivery limit, requeue with d.Reject(true): since RabbitMQ 4.3, a Nack
 // does not count toward the limit. A dead-letter exchange alone does not limit retries,
 // because a requeued message never goes there.
-//
-// # Fixes
 //
 // With -fix -unsafe-fixes, an AMQP or JetStream message that cannot be decoded is rejected
 // instead of requeued. The broker discards it unless a dead letter is configured.
@@ -86,12 +84,10 @@
 // reported. If the topic's delivery is "best-effort" or "repaired", the original may be
 // acknowledged before its copy is confirmed.
 //
-// # Not reported
+// # Limits
 //
 // A retry is not checked if a limit may be set outside the Go code, as with SQS and Pub/Sub,
 // or if only some kinds of error are retried.
-//
-// # Limits
 //
 // Handlers that retry by returning an error or by not acknowledging are not checked. A copy is
 // recognized only if it has the unchanged body of the original.

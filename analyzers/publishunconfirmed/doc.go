@@ -12,7 +12,7 @@
 //	return w.WriteMessages(ctx, msg)
 //
 // Only no-acks is on by default. To turn on the others, add
-// "publishunconfirmed/*: warning" under rules in the settings.
+// "publishunconfirmed/*: on" under rules in the settings.
 //
 // # Categories
 //
@@ -133,12 +133,10 @@
 //
 //	msg := amqp.Publishing{Body: body, DeliveryMode: amqp.Persistent}
 //
-// # Correct code
+// # Repair
 //
 // The publishers that "deliverylint scaffold outbox" generates wait for the broker. A client call
 // that stores its message in such an outbox is safe.
-//
-// # Fixes
 //
 // For no-acks, the fix makes the producer wait for all in-sync replicas. It needs
 // -fix -unsafe-fixes, since a publish then takes longer and has new errors.
@@ -152,18 +150,16 @@
 //
 // A publish is not reported if its topic's delivery is declared "best-effort" or
 // "repaired". A producer's configuration is not reported if that holds for all of its
-// topics. With "delivery: required", a publish is reported even in the cases of the next
-// section.
+// topics. With "delivery: required", a publish is reported even in the cases that the
+// next section lists.
 //
-// # Not reported
+// # Limits
 //
 // These publishes are not checked, and -unknown lists them:
 //
 //   - Core NATS, Redis Pub/Sub, MQTT with QoS 0 and other sends that cannot be confirmed.
 //   - Messages whose names suggest logs or telemetry, or that a relay or a timer sends again.
 //   - A publish after a database write whose error is logged, which publishoutsidetx checks.
-//
-// # Limits
 //
 // A publish is not checked if the results go to a callback or a shared channel, or if the
 // client's options are not constants. The rule does not check the broker's own durability,

@@ -12,7 +12,7 @@
 //	return w.WriteMessages(ctx, kafka.Message{Key: []byte(product.ID), Value: encode(product)})
 //
 // All categories are off by default. To turn them on, add
-// "publishunkeyed: warning" under rules in the settings.
+// "publishunkeyed: on" under rules in the settings.
 //
 // # Categories
 //
@@ -35,12 +35,10 @@
 //
 //	w := &kafka.Writer{Addr: addr, Balancer: &kafka.LeastBytes{}}
 //
-// # Correct code
+// # Repair
 //
 // A topic needs no keys if its handlers do not depend on the order, as the page of
 // assignstate describes. In that case, declare the topic with "ordered: false".
-//
-// # Fixes
 //
 // For key-ignored, an unsafe fix selects the library's hashing balancer. It changes the load on
 // the partitions, and other producers of the topic must use the same hash function.
@@ -54,13 +52,11 @@
 //
 // Every publish to an ordered topic needs a key. With "ordered: false", the publish is safe.
 //
-// # Not reported
+// # Limits
 //
 // A missing or random key is reported only if order seems to matter, for example because the
 // topic is declared as ordered, or the publish follows an update or relays an outbox. Brokers
 // without ordering keys, such as RabbitMQ and NATS, are not checked.
-//
-// # Limits
 //
 // A key that is taken from the program's data is assumed to identify the entity. The rule does
 // not know the number of partitions, or whether handlers tolerate late messages.

@@ -63,7 +63,7 @@
 //	//deliverylint:sql UPDATE orders SET status = 'paid' WHERE status = 'open'
 //	func markPaid(db *sql.DB, id string) error
 //
-// # Fixes
+// # Repair
 //
 // This rule has no fixes.
 //
@@ -72,12 +72,10 @@
 // "deliverylint config init" proposes requirements that fit your code. A requirement that
 // matches no code makes the run fail with exit code 2.
 //
-// # Not reported
+// # Limits
 //
 // Requirements also apply to functions that nothing calls yet. The exception is a helper
 // that takes a transaction, which is checked together with each of its callers.
-//
-// # Limits
 //
 // Tools that analyze one package at a time, such as Bazel's nogo, check no requirement.
 package requirements

@@ -13,7 +13,7 @@ import (
 // Help documents one category, for report formats that embed help.
 type Help struct {
 	// Summary is one sentence. Text and Markdown describe the category and its correction,
-	// followed by the rule's other correct code, fixes and settings.
+	// followed by the rule's sections on the repair and the settings.
 	Summary, Text, Markdown string
 }
 
@@ -27,7 +27,7 @@ func (p *Page) Help(category string) (Help, error) {
 		own = slices.Concat(own, correction(p.section("")))
 	}
 	part := &comment.Doc{
-		Content: slices.Concat(own, p.section("Correct code"), p.section("Fixes"), p.section("Settings")),
+		Content: slices.Concat(own, p.section("Repair"), p.section("Settings")),
 	}
 	text := printer().Text(part)
 	_, story, _ := strings.Cut(string(text), ": ")
@@ -67,6 +67,7 @@ func (p *Page) section(title string) []comment.Block {
 }
 
 // category returns the paragraph that opens a category, and the blocks up to the next one.
+// A category without wrong code of its own gets that of the introduction.
 func (p *Page) category(name string) []comment.Block {
 	var blocks []comment.Block
 	inside := false
@@ -80,7 +81,19 @@ func (p *Page) category(name string) []comment.Block {
 			blocks = append(blocks, block)
 		}
 	}
+	if blocks == nil || len(blocks) > 1 && isCode(blocks[1]) {
+		return blocks
+	}
+	introduction := p.section("")
+	if i := slices.IndexFunc(introduction, isCode); i >= 0 {
+		return slices.Insert(blocks, 1, introduction[i])
+	}
 	return blocks
+}
+
+func isCode(block comment.Block) bool {
+	_, ok := block.(*comment.Code)
+	return ok
 }
 
 // correction returns the first paragraph that begins with "Instead," and its code, or nil.
@@ -95,10 +108,8 @@ func correction(blocks []comment.Block) []comment.Block {
 
 // withCode returns the first block, and the second if it is code.
 func withCode(blocks []comment.Block) []comment.Block {
-	if len(blocks) > 1 {
-		if _, ok := blocks[1].(*comment.Code); ok {
-			return blocks[:2]
-		}
+	if len(blocks) > 1 && isCode(blocks[1]) {
+		return blocks[:2]
 	}
 	return blocks[:1]
 }

@@ -6,7 +6,7 @@ import (
 )
 
 const twoStories = "// Package demo finds things.\n//\n// # Categories\n//\n// first: it is lost. More of it.\n//\n//\tgo first()\n//\n" +
-	"// second: it is doubled.\n//\n// # Correct code\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
+	"// second: it is doubled.\n//\n// # Repair\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
 
 func TestHelp(t *testing.T) {
 	page, err := Parse(twoStories)
@@ -19,8 +19,8 @@ func TestHelp(t *testing.T) {
 	}
 	want := Help{
 		Summary:  "It is lost.",
-		Text:     "first: it is lost. More of it.\n\n    go first()\n\n# Correct code\n\nDo it so.\n",
-		Markdown: "first: it is lost. More of it.\n\n```go\ngo first()\n```\n\n## Correct code\n\nDo it so.\n",
+		Text:     "first: it is lost. More of it.\n\n    go first()\n\n# Repair\n\nDo it so.\n",
+		Markdown: "first: it is lost. More of it.\n\n```go\ngo first()\n```\n\n## Repair\n\nDo it so.\n",
 	}
 	if got != want {
 		t.Errorf("got %+v\nwant %+v", got, want)
@@ -30,5 +30,21 @@ func TestHelp(t *testing.T) {
 	}
 	if _, err := page.Help("third"); err == nil {
 		t.Error("help for a category that the page doesn't have")
+	}
+}
+
+func TestBriefBorrowsExamples(t *testing.T) {
+	const introduction = "// Package demo finds things.\n//\n//\twrong()\n//\n// Instead, do this:\n//\n//\tright()\n"
+	page, err := Parse(strings.Replace(twoStories, "// Package demo finds things.\n", introduction, 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for category, want := range map[string]string{
+		"first":  "It is lost. More of it.\n\n    go first()\n\nInstead, do this:\n\n    right()\n",
+		"second": "It is doubled.\n\n    wrong()\n\nInstead, do this:\n\n    right()\n",
+	} {
+		if got := page.Brief(category); got != want {
+			t.Errorf("%s: got %q, want %q", category, got, want)
+		}
 	}
 }
