@@ -8,11 +8,11 @@ import (
 	"testing"
 )
 
-// TestReadmeExamples lints the README's wrong code, and checks the entry and the three findings that
+// TestReadmeExamples lints the README's wrong code, and checks the entry and the four findings that
 // the README quotes. It then puts each repair in the place of its wrong code, and has -compare confirm it.
 func TestReadmeExamples(t *testing.T) {
 	dir := commitCopy(t, "test/project/testdata/readme")
-	const bugs = 3
+	const bugs = 4
 	quotes, code := samples(t, "README.md", "text"), samples(t, "README.md", "go")
 	if len(quotes) != 1+bugs || len(code) != 2*bugs {
 		t.Fatalf("got %d quotes and %d Go samples, want an entry, and a finding, wrong code and a repair for %d bugs", len(quotes), len(code), bugs)
@@ -26,7 +26,7 @@ func TestReadmeExamples(t *testing.T) {
 	}
 
 	indented := func(code string) string { return strings.ReplaceAll(strings.TrimSpace(code), "\n", "\n\t") }
-	for i, file := range []string{"orders.go", "handlers.go", "handlers.go"} {
+	for i, file := range []string{"receipts.go", "orders.go", "handlers.go", "handlers.go"} {
 		replaceIn(t, filepath.Join(dir, file), indented(code[2*i]), indented(code[2*i+1]))
 	}
 	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD")

@@ -1,4 +1,4 @@
-// Package shop has the three bugs that the README shows.
+// Package shop has the four bugs that the README shows.
 package shop
 
 import (

@@ -2,3 +2,4 @@ CREATE TABLE orders (id text PRIMARY KEY, status text NOT NULL DEFAULT 'placed',
 CREATE TABLE accounts (id text PRIMARY KEY, cents bigint NOT NULL);
 CREATE TABLE inbox (id text PRIMARY KEY);
 CREATE TABLE outbox (id bigserial PRIMARY KEY, topic text NOT NULL, payload bytea NOT NULL);
+CREATE TABLE receipts (order_id text PRIMARY KEY, cents bigint NOT NULL);
