@@ -163,8 +163,30 @@ func TestLibrariesPageIsFresh(t *testing.T) {
 		fmt.Fprintf(page, "\n## %s\n\n| Module | Recognized |\n|---|---|\n%s", s.title, strings.Join(rows[i], ""))
 	}
 	writeSenders(t, page)
+	page.WriteString(libraryLimits)
 	compare(t, "../../../docs/libraries.md", page.Bytes())
 }
+
+const libraryLimits = `
+## Limits
+
+**Callbacks.** deliverylint knows when these libraries run a function, and where its error goes: the standard library, x/sync, samber/lo, cenkalti/backoff,
+avast/retry-go, sethvargo/go-retry, gobreaker, pond, ants, conc, go-multierror, robfig/cron and gocron. For another library it guesses from the name of the call,
+and a handler is not checked if it cannot tell when a function that writes or publishes runs. An error that comes back in a list, as from lo.Map, is not followed.
+A scheduler counts as started if the module starts any scheduler of that library.
+
+**Redis.** A command counts as a database write if the program has no other database, or if its caller is named like a repository.
+Keys that expire or are named like a cache or lock are ignored, unless the command adds an amount. RPUSH, LPUSH and XADD are publishes.
+Reading a stream with XRANGE does not count as receiving, and neither does watching a NATS key-value bucket. They leave no gap, so declare their handlers.
+
+**DynamoDB.** The keys of a table are not known. So a put with attribute_not_exists proves its transaction safe only if the whole item
+comes from the message. If the code reads the failed items of a batch, that batch is not checked.
+
+**Lambda.** A function whose caller waits for the answer, as API Gateway and Cognito do, is no handler unless it is a webhook. One that returns
+batchItemFailures is assumed to have ReportBatchItemFailures turned on.
+
+**Asynq.** A handler is not reported if only unreachable code creates its task, or if the module enqueues other tasks for its requests but never this one.
+`
 
 const sendersIntro = `
 ## Webhook senders
