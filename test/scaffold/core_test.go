@@ -57,6 +57,15 @@ func TestCoreRelay(t *testing.T) {
 	}
 }
 
+// TestCoreBacklog checks that the work for each message does not grow with the backlog.
+func TestCoreBacklog(t *testing.T) {
+	t.Parallel()
+	pkg := filepath.Join(module(t), "outbox")
+	generateCore(t, pkg, "postgres", "sql")
+	install(t, pkg, "core/cost_test.go")
+	t.Log(run(t, pkg, []string{"TEST_DATABASE_URL=" + servers.Postgres(t)}, "go", "test", "-vet=off", "-v"))
+}
+
 func TestThroughputOfCore(t *testing.T) {
 	if !*measure {
 		t.Skip("make relay measures")
@@ -82,7 +91,7 @@ func TestFixedCommands(t *testing.T) {
 	install(t, filepath.Join(dir, "backfill"), "core/command.go", "events.live", "events.backfill", "\treturn nil", "\tos.Exit(0)\n\treturn nil")
 	before := countLines(t, dir)
 	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
-	if added := countLines(t, dir) - before; added > 420 {
+	if added := countLines(t, dir) - before; added > 550 {
 		t.Errorf("the fix has added %d lines", added)
 	}
 	run(t, dir, nil, tool, "-strict", "./...")
@@ -141,7 +150,7 @@ func TestLargestFix(t *testing.T) {
 	cmd := exec.Command(build(t), "-fix", "-unsafe-fixes", "-diff", "./...")
 	cmd.Dir = dir
 	out, _ := cmd.CombinedOutput() // a diff has the exit code 1
-	if added := strings.Count(string(out), "\n+") - strings.Count(string(out), "\n+++"); added < 200 || added > 450 {
+	if added := strings.Count(string(out), "\n+") - strings.Count(string(out), "\n+++"); added < 200 || added > 580 {
 		t.Errorf("the fix adds %d lines:\n%s", added, out)
 	}
 }

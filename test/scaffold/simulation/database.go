@@ -123,7 +123,7 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 	case c.isCutOff():
 		return nil, errConnection
 	case c.relay.InOrder:
-		out = c.selectInOrder(query)
+		out = c.selectInOrder(query, args)
 	case has("max(position)"):
 		out = c.page(number(args[len(args)-2]), number(args[len(args)-1]), has)
 	case has("earlier_bytes"):

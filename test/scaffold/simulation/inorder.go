@@ -1,9 +1,7 @@
 package simulation
 
 import (
-	"cmp"
 	"database/sql/driver"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +13,9 @@ import (
 // The key of a message is its field sequence. A key is held while one of its waiting messages has a failed
 // attempt. The relay retries only the oldest message of a held key, and meanwhile sends those of other
 // keys.
+
+// InOrderType is the type of all its messages.
+const InOrderType = "a type"
 
 // view returns r as the transaction of c sees it, with the updates that c has not committed yet.
 func (c *conn) view(r *row) row {
@@ -53,67 +54,39 @@ func (c *conn) recordInOrder(args []driver.NamedValue) {
 	})
 }
 
-// inOrderLimit is the LIMIT of selectReady and selectRetries.
-const inOrderLimit = 100
-
 // selectInOrder simulates a query, which it identifies by a part of its text.
-func (c *conn) selectInOrder(query string) (out result) {
+func (c *conn) selectInOrder(query string, args []driver.NamedValue) result {
+	if strings.Contains(query, "FOR UPDATE") {
+		return c.selectListed(args[0])
+	}
+	return c.selectWindow(int(number(args[0])))
+}
+
+// selectWindow returns the oldest rows that c sees as unpublished.
+func (c *conn) selectWindow(limit int) (out result) {
 	now := c.now()
-	ready, held := c.waitingInOrder(now)
-	var rows []row
-	switch {
-	case strings.Contains(query, "NOT IN"): // selectReady
-		rows = ready
-	case strings.Contains(query, "GROUP BY"): // selectRetries
-		rows = dueRetries(held, now)
-	default: // fromFailing, which the relay only asks about with EXISTS
-		rows = held
-	}
-	if strings.Contains(query, "SELECT EXISTS") {
-		return result{{len(rows) > 0}}
-	}
-	for _, r := range rows[:min(inOrderLimit, len(rows))] {
-		id := strconv.FormatInt(r.position, 10)
-		age := (now - r.committed).Milliseconds()
-		// The columns are position, id, type, topic, key, payload, attempts and age.
-		out = append(out, []driver.Value{r.position, id, "a type", r.topic, []byte(r.sequence), nil, r.attempts, age})
+	for _, stored := range c.rows {
+		r := c.view(stored)
+		if r.published || r.committed > now || len(out) == limit {
+			continue
+		}
+		overdue := (now - r.retryAt - time.Millisecond + 1).Milliseconds() // never rounded up
+		out = append(out, []driver.Value{r.position, InOrderType, r.topic, []byte(r.sequence), r.parked, r.attempts, overdue})
 	}
 	return out
 }
 
-// waitingInOrder returns the waiting messages that c sees, oldest first, divided by whether their key is held.
-func (c *conn) waitingInOrder(now time.Duration) (ready, held []row) {
-	var waiting []row
-	isHeld := map[string]bool{}
-	for _, stored := range c.rows {
+// selectListed returns the waiting messages among the listed ones.
+func (c *conn) selectListed(positions driver.NamedValue) (out result) {
+	for _, stored := range c.listed(positions) {
 		r := c.view(stored)
-		if r.published || r.parked || r.committed > now {
+		if r.published || r.parked {
 			continue
 		}
-		waiting = append(waiting, r)
-		if r.attempts > 0 {
-			isHeld[r.sequence] = true
-		}
+		id := strconv.FormatInt(r.position, 10)
+		age := (c.now() - r.committed).Milliseconds()
+		// The columns are position, id, type, topic, key, payload, attempts and age.
+		out = append(out, []driver.Value{r.position, id, InOrderType, r.topic, []byte(r.sequence), nil, r.attempts, age})
 	}
-	for _, r := range waiting {
-		if isHeld[r.sequence] {
-			held = append(held, r)
-		} else {
-			ready = append(ready, r)
-		}
-	}
-	return ready, held
-}
-
-// dueRetries returns the first message of each key in held if its retry is due, the most overdue first.
-func dueRetries(held []row, now time.Duration) (due []row) {
-	seen := map[string]bool{}
-	for _, r := range held {
-		if !seen[r.sequence] && r.retryAt <= now {
-			due = append(due, r)
-		}
-		seen[r.sequence] = true
-	}
-	slices.SortStableFunc(due, func(a, b row) int { return cmp.Compare(a.retryAt, b.retryAt) })
-	return due
+	return out
 }

@@ -18,6 +18,7 @@ func InOrderIncidents() map[string]Schedule {
 		"frequent failures":  FrequentFailures().keyedByTopic(),
 		"forbidden subjects": ForbiddenSubjects().keyedByTopic(),
 		"held keys":          heldKeys(),
+		"new failing keys":   newFailingKeys(),
 	}
 }
 
@@ -44,6 +45,23 @@ func heldKeys() Schedule {
 			latency:   time.Second / 3,
 			within:    40 * time.Second,
 		})
+	}
+	return s
+}
+
+// newFailingKeys has two relays, and for four minutes five good messages a second. As many others, each with
+// a new key, are for a topic that takes half a second to fail, so their first attempts alone exceed a relay's
+// time. Now and then a good message fails once, which must not put its topic behind the failing one.
+func newFailingKeys() Schedule {
+	s := Schedule{client: jetStream, processes: make([][]stop, 2)}
+	for i := range 1200 {
+		at := time.Duration(i) * 200 * time.Millisecond
+		good := message{sequence: "good" + strconv.Itoa(i%7), topic: "good", committed: at, within: 10 * time.Second}
+		if i%100 == 99 {
+			good = message{sequence: "unlucky" + strconv.Itoa(i), topic: "good", committed: at, mishaps: []mishap{backPressure}}
+		}
+		bad := message{sequence: strconv.Itoa(i), topic: "nowhere", committed: at, nature: poisonous, latency: 500 * time.Millisecond}
+		s.messages = append(s.messages, good, bad)
 	}
 	return s
 }
