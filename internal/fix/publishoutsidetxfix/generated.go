@@ -231,8 +231,8 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		if !out.runsInOrder() {
 			err = cmp.Or(err, out.addOrdered(change, job))
 			change.Leaves("Deploy this only after any relay from before deliverylint 0.6 has stopped. It would send the stored arguments as a message.")
-		} else if out.Scope().Lookup("selectRetries") == nil {
-			change.Leaves("Run deliverylint scaffold outbox -force, with the -dir of package " + out.Name() + ". Its relay is from an earlier release, and can reorder messages.")
+		} else if out.Scope().Lookup("selectWindow") == nil {
+			change.Leaves("Run deliverylint scaffold outbox -force, with the -dir of package " + out.Name() + ". Its relay is from an earlier release, and can stall or reorder messages.")
 		}
 		if err != nil {
 			return fix.Decline(err.Error(), storeByHand)
@@ -252,6 +252,9 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		}
 		if out.waitForSQLite(change, job) {
 			assumptions = append(assumptions, "each transaction of SQLite may take the write lock when it begins")
+		}
+		if keepReconnecting(change, job) {
+			assumptions = append(assumptions, "the connection to NATS may reconnect for as long as it takes")
 		}
 		if rt.client == otherClient {
 			assumptions = append(assumptions, job.CalleeName(job.Call)+" is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message")
