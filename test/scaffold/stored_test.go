@@ -20,6 +20,8 @@ func TestStoredCalls(t *testing.T) {
 	}
 	dir := copyFixture(t, fixtures+"calls/service")
 	write(t, filepath.Join(dir, "driver.go"), "package main\n"+importDriver)
+	// The migration of the earlier fix has been applied, so it stays.
+	write(t, filepath.Join(dir, "migrations", "0002_create_outbox.up.sql"), read(t, fixtures+"v9/called/outbox/outbox.up.sql"))
 	run(t, dir, nil, build(t), "-fix", "-unsafe-fixes", "./...")
 	run(t, dir, nil, "go", "build", "-o", "service", ".")
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))

@@ -6,8 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file names the encodings of stored calls. Rows outlive the code that wrote them, and replicas of
@@ -43,14 +46,14 @@ func (enc encoding) typeOf(v *value) types.Type {
 	return v.typ
 }
 
-// sendCases returns the cases of the relay function for the rows that any release has stored for c. A module
-// whose earlier fix was undone looks like one that never had any, so each gets them all.
+// sendCases returns the cases of the relay function for the rows of c. Those include the rows of earlier
+// releases if the module has had an outbox, since this fix may replace one that was undone.
 //
 // A text such as "plan" is also valid base64. A row that does not name its encoding therefore fails,
 // and stays, until the user has completed its type.
 func (rt *route) sendCases(e *edit.Edits, name string, c *storedCall) string {
 	current := rt.sendCase(e, name, c, c.rowEncoding())
-	if c.rowEncoding() == unnamed {
+	if c.rowEncoding() == unnamed || !rt.hadOutbox() {
 		return current
 	}
 	advice := fmt.Sprintf("say which deliverylint wrote this row: "+
@@ -64,3 +67,15 @@ func (rt *route) sendCases(e *edit.Edits, name string, c *storedCall) string {
 		rt.sendCase(e, name, c, asText),
 	}, "\n")
 }
+
+// hadOutbox reports whether the module had a generated outbox before this run: its package, or its migration.
+func (rt *route) hadOutbox() bool {
+	if rt.outbox.generated == nil {
+		return true
+	}
+	root, _ := rt.GeneratedDir(finding.Outbox)
+	return edit.Shared[outboxSchemas](rt.Module).Get(root, scaffold.DefinesOutbox)
+}
+
+// outboxSchemas caches scaffold.DefinesOutbox, which reads the whole module.
+type outboxSchemas struct{ memo.Map[string, bool] }

@@ -82,6 +82,13 @@ func (p *Plan) chooseTable() {
 	p.note(fmt.Sprintf("The table is named %s, because %s may use the name %s.", s.table, user, s.Kind))
 }
 
+// DefinesOutbox reports whether the module at root has the schema of a generated outbox's table.
+func DefinesOutbox(root string) bool {
+	m, err := inspect(Target{Root: root})
+	generated := definition(`\w*outbox`, outboxColumns)
+	return err == nil && slices.ContainsFunc(m.excerpts, func(e excerpt) bool { return generated.MatchString(e.text) })
+}
+
 // userOf returns a file that has another use for the name of a table of s, or "".
 func (m *module) userOf(s Spec) string {
 	name, columns := s.Table(), inboxColumns
