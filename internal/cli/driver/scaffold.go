@@ -36,7 +36,8 @@ Other flags:
   -ignore-relays       wire although the module seems to have an outbox already
   -tags list           build tags for -wire
   -dir dir             package directory (default ./outbox or ./inbox, or in
-                       ./internal if a Dockerfile copies that by name)
+                       ./internal if a Dockerfile copies that by name); an
+                       existing outbox is found, and with -force an inbox too
   -tests               also generate the package's tests
   -dry-run             list the files, print the edits and write nothing
   -force               also replace files that are not marked as generated; the
@@ -167,21 +168,25 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 		return o, errors.New("scaffold takes one of outbox, inbox (deliverylint scaffold -h tells more)")
 	}
 	o.Kind = kinds[0]
-	o.place(env)
-	return o, nil
+	err = o.place(env)
+	return o, err
 }
 
 // place makes the folders absolute.
-func (o *scaffoldOptions) place(env Env) {
+func (o *scaffoldOptions) place(env Env) error {
 	o.base = resolve(env.Dir, o.base)
 	if o.Dir == "" {
-		o.Dir = scaffold.DefaultDir(o.base, o.Kind)
-		o.defaultDir = o.Dir == o.Kind
+		dir, err := scaffold.DefaultDir(o.base, o.Kind, o.wire, o.Force)
+		if err != nil {
+			return err
+		}
+		o.Dir, o.defaultDir = dir, dir == o.Kind
 	}
 	o.Dir = filepath.Clean(resolve(o.base, o.Dir))
 	if o.MigrationsDir != "" {
 		o.MigrationsDir = resolve(o.base, o.MigrationsDir)
 	}
+	return nil
 }
 
 // print lists the files that plan writes, which of them are there already, and those that it deletes.

@@ -235,7 +235,7 @@ func (p *Plan) addMigration(o Options) error {
 	case ours && p.spec.hasUpgrade() && !h.defines(table, current):
 		return p.renderMigration(h, "upgrade", "upgrade", "downgrade", o.Now)
 	case ours:
-		p.migration = "the migrations in " + h.dir
+		p.migration, p.keepsTable = "the migrations in "+h.dir, p.previous != ""
 	case h.defines(table, ""):
 		p.note(fmt.Sprintf("No migration is added: %s defines a different table named %s. Rename the table in the generated files.", h.dir, table))
 	case p.isUpgrade(): // the table was created by other means; noteUpgrade names the SQL

@@ -71,6 +71,8 @@ type Plan struct {
 	checksum string
 	// migration names the SQL to apply. It is empty if only the package contains it.
 	migration string
+	// keepsTable is set if the package exists, and the module's migrations create its table as it is needed.
+	keepsTable bool
 }
 
 // NewPlan fits o to its module and renders the files. It writes nothing.
@@ -149,7 +151,7 @@ func (p *Plan) isUnneeded(f File) bool {
 	case name == p.spec.Kind+".upgrade.sql":
 		return !p.isUpgrade()
 	case name == "outbox.up.sql" || name == "outbox.down.sql": // the migration has the same text
-		return p.wired && p.migration != "" && !p.tests
+		return (p.wired || p.spec.Core) && p.migration != "" && !p.tests
 	}
 	return false
 }
@@ -219,6 +221,8 @@ func openWithDSN(pkg string) string {
 func (p *Plan) migrationStep() string {
 	const deadline = " before you deploy, or the repaired writes will fail."
 	switch {
+	case p.keepsTable:
+		return "The table needs no new migration."
 	case p.checksum != "":
 		return "Apply " + p.migration + deadline + p.checksum
 	case len(p.listers) > 0:

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/modfile"
@@ -59,9 +60,64 @@ func Locate(dir string) (Target, error) {
 // copiesInternal matches an instruction of a Dockerfile that has the directory internal as a source.
 var copiesInternal = regexp.MustCompile(`(?m)^(COPY|ADD)\s+(\S+ +)*?(\./)?internal/? +\S`)
 
-// DefaultDir returns the directory for a package of the kind, relative to base. It is in internal
-// if an image is built from named directories, which would not include a new one.
-func DefaultDir(base, kind string) string {
+// DefaultDir returns the directory for a package of the kind, relative to base. That is the directory of
+// the package that an earlier run or a fix has generated, if there is one. With force, which asks to
+// replace that package, it fails rather than leave another one out of date.
+func DefaultDir(base, kind string, wire, force bool) (string, error) {
+	if kind == "inbox" && !force { // a module may want one for each driver, whereas two relays would share a table
+		return newDir(base, kind), nil
+	}
+	existing := generatedDirs(base, kind)
+	if wire { // a wired outbox lacks the API of the other kind, so it replaces none that was not named
+		existing = slices.DeleteFunc(existing, func(dir string) bool {
+			return dir != kind && !Target{Dir: filepath.Join(base, dir)}.IsWired()
+		})
+	}
+	switch {
+	case len(existing) == 1 && filepath.IsLocal(existing[0]):
+		return existing[0], nil
+	case len(existing) > 0 && force:
+		return "", fmt.Errorf("scaffold: name the generated %s to replace with -dir: %s", kind, filepath.ToSlash(list(existing)))
+	}
+	return newDir(base, kind), nil
+}
+
+// generatedDirs returns the generated packages of the kind in the module of base, relative to base.
+func generatedDirs(base, kind string) (dirs []string) {
+	root, err := ModuleRoot(base)
+	if err != nil {
+		return nil // Locate reports it
+	}
+	_ = fs.WalkDir(os.DirFS(root), ".", func(name string, d fs.DirEntry, err error) error {
+		dir := filepath.Join(root, name)
+		switch {
+		case err != nil, name == ".", !d.IsDir():
+		case isExcludedDir(dir):
+			return fs.SkipDir
+		case isOwnPackage(dir, kind):
+			rel, _ := filepath.Rel(base, dir) // both are absolute
+			dirs = append(dirs, rel)
+		}
+		return nil
+	})
+	return dirs
+}
+
+// isOwnPackage reports whether dir holds a generated package of the kind. It asks for more than
+// generatedSource does, since a package that is found by a search may be replaced without being named.
+func isOwnPackage(dir, kind string) bool {
+	return generatedInsert[kind] != nil && generatedInsert[kind].MatchString(generatedSource(dir, kind))
+}
+
+// generatedInsert matches the statement with which each release stores a row.
+var generatedInsert = map[string]*regexp.Regexp{
+	"outbox": regexp.MustCompile(`const insertMessage = .\s*INSERT INTO \S+ \(id, [^)]*aggregatetype, aggregateid`),
+	"inbox":  regexp.MustCompile(`const insertRecord = .\s*INSERT [^(]*\(consumer, message_id`),
+}
+
+// newDir returns the directory for a new package. It is in internal if an image is built from named
+// directories, which would not include a new one.
+func newDir(base, kind string) string {
 	if isScaffolded(filepath.Join(base, kind)) || readText(filepath.Join(base, "dbtx", "dbtx.go")) != "" {
 		return kind
 	}
