@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -85,7 +86,7 @@ func Suggest(p *Package, by Fixer, f *finding.Finding) (err error) {
 	f.Fixes, f.NoFix = nil, nil
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("internal error in the fix for %s: %v", f.Name(), r)
+			err = fmt.Errorf("the fix for %s failed: %w", f.Name(), crash.New(r))
 			f.NoFix = &finding.NoFix{Reason: "the search for one failed", Next: FollowPlan}
 		}
 	}()

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -35,7 +36,8 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 		Name:     name,
 		Doc:      doc,
 		Requires: []*analysis.Analyzer{effects},
-		Run: func(pass *analysis.Pass) (any, error) {
+		Run: func(pass *analysis.Pass) (_ any, err error) {
+			defer crash.Recover(&err)
 			p, ok := pass.ResultOf[effects].(*engine.Result)
 			if !ok {
 				return nil, fmt.Errorf("%s: no summaries", name)

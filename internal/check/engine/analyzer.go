@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check/pkgfacts"
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -35,7 +36,8 @@ func New(cat func() (*catalog.Catalog, error)) *analysis.Analyzer {
 	}
 }
 
-func run(pass *analysis.Pass, load func() (*catalog.Catalog, error)) (*Result, error) {
+func run(pass *analysis.Pass, load func() (*catalog.Catalog, error)) (_ *Result, err error) {
+	defer crash.Recover(&err)
 	cat, err := load()
 	if err != nil {
 		return nil, err

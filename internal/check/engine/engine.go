@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/pkgfacts"
@@ -83,7 +84,7 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *pkgfacts.
 	unit := &lower.Unit{Path: pass.Pkg.Path(), Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Target: true, Generated: map[string]bool{}}
 	defer func() {
 		if x := recover(); x != nil {
-			r = emptyResult(cat, ir.Failure{Package: unit.Path, Message: fmt.Sprint(x)})
+			r = emptyResult(cat, ir.Failure{Package: unit.Path, Message: crash.New(x).Error()})
 		}
 	}()
 	for _, f := range pass.Files {

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -154,7 +155,7 @@ func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
 }
 
 func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
-	if ssax.Try(func() { fn = l.source.SSA.MethodValue(sel) }) != "" {
+	if crash.Try(func() { fn = l.source.SSA.MethodValue(sel) }) != nil {
 		return nil
 	}
 	return fn

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/spell"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
@@ -127,7 +128,8 @@ func nearestCommand(name string) string {
 }
 
 // dispatch runs the command named by the first argument that is not a flag.
-func dispatch(ctx context.Context, env Env, args []string) (int, error) {
+func dispatch(ctx context.Context, env Env, args []string) (_ int, err error) {
+	defer crash.Recover(&err)
 	if isVet(args) {
 		return vet(ctx, env, args)
 	}

@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -28,7 +29,7 @@ import (
 func Add(pkg *edit.Package, f *finding.Finding) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("internal error in the plan for %s: %v", f.Name(), r)
+			err = fmt.Errorf("the plan for %s failed: %w", f.Name(), crash.New(r))
 		}
 	}()
 	p := &planner{pkg: pkg, f: f}

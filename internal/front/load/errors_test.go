@@ -407,7 +407,10 @@ func TestPanic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantStrings(t, "errors", messages(res), "a.go:3: could not import example.com/lib (internal error while parsing example.com/lib: oops)")
+	const want = "a.go:3: could not import example.com/lib (parsing example.com/lib failed: internal error in load.TestPanic.func1: oops; please report"
+	if got := messages(res); len(got) != 1 || !strings.HasPrefix(got[0], want) || !res.Crashed {
+		t.Errorf("errors %q, Crashed %v", got, res.Crashed)
+	}
 	buildSSA(res)
 }
 

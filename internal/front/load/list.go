@@ -69,6 +69,8 @@ type node struct {
 	types  *types.Package
 	failed error // the first type error of a package read without bodies
 	errors []Error
+	// crashed reports whether reading the package has panicked.
+	crashed bool
 	// mayBeIllTyped reports whether the package or one below it has an error or uses C. Only then
 	// can it have code that is ill-typed without an error of its own.
 	mayBeIllTyped bool

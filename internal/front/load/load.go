@@ -137,6 +137,8 @@ type Result struct {
 	UnreadLocal []string
 	// Errors are sorted by position and free of duplicates.
 	Errors []Error
+	// Crashed reports whether reading a package has panicked.
+	Crashed bool
 	// GoVersion is the version of the go command, such as "go1.26.8".
 	GoVersion string
 }

@@ -14,6 +14,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -209,9 +210,9 @@ func (n *node) sortedDeps() []*node {
 // recoverTo turns a panic into an error of the package.
 func (n *node) recoverTo(doing string) {
 	if r := recover(); r != nil {
-		err := fmt.Errorf("internal error while %s %s: %v", doing, n.meta.PkgPath, r)
+		err := fmt.Errorf("%s %s failed: %w", doing, n.meta.PkgPath, crash.New(r))
 		n.recordError(err)
-		n.files, n.decls, n.pkg = nil, nil, nil
+		n.files, n.decls, n.pkg, n.crashed = nil, nil, nil, true
 		n.errors = append(n.errors, Error{Package: n.meta.PkgPath, Message: err.Error()})
 	}
 }

@@ -59,6 +59,7 @@ func (l *loader) result() *Result {
 		}
 	}
 	res.Errors = sortErrors(res.Errors)
+	res.Crashed = slices.ContainsFunc(l.nodes, func(n *node) bool { return n.crashed })
 	return res
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"runtime"
 	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 )
 
 // queue runs work items on a bounded number of goroutines. An item may add
@@ -57,14 +59,16 @@ func (q *queue) done() {
 // run processes the queue until it is empty. Once ctx is done, it discards the remaining
 // items.
 func (q *queue) run(ctx context.Context, work func(*node)) error {
-	var wg sync.WaitGroup
+	var wg crash.Group
 	for range runtime.GOMAXPROCS(0) {
 		wg.Go(func() {
 			for n := q.next(); n != nil; n = q.next() {
-				if ctx.Err() == nil {
-					work(n)
-				}
-				q.done()
+				func() {
+					defer q.done() // after a panic too, or the other goroutines would wait for ever
+					if ctx.Err() == nil {
+						work(n)
+					}
+				}()
 			}
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/tools/go/packages"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 )
@@ -92,10 +93,10 @@ func (l *loader) wholeRoots(ctx context.Context) []*packages.Package {
 	if len(more) == 0 {
 		return nil
 	}
-	named := make(chan map[string]bool, 1)
-	go func() { named <- l.targetPaths(ctx) }()
+	var listing crash.Group
+	listing.Go(func() { l.targets = l.targetPaths(ctx) })
 	roots, err := l.match(ctx, slices.Concat(patterns, more))
-	l.targets = <-named
+	listing.Wait()
 	if err != nil {
 		return nil
 	}

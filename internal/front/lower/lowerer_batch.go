@@ -3,10 +3,10 @@ package lower
 import (
 	"go/types"
 	"runtime"
-	"sync"
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/pacer"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -25,8 +25,8 @@ type task struct {
 	fn *ssa.Function
 	// builder is nil if the function could not be prepared.
 	builder *funcBuilder
-	// panicked is the message of a panic while the body was built.
-	panicked string
+	// panicked is the panic, if any, while the body was built.
+	panicked error
 }
 
 // Drain lowers the scheduled functions and those that they refer to. A function on which
@@ -75,7 +75,7 @@ func (lw *Lowerer) buildBodies(batch []*task) {
 		work <- family
 	}
 	close(work)
-	var wg sync.WaitGroup
+	var wg crash.Group
 	for range min(runtime.GOMAXPROCS(0), len(families)) {
 		wg.Go(func() {
 			for family := range work {
@@ -95,7 +95,7 @@ func (lw *Lowerer) buildFamily(family []*task) {
 		if !inBatch {
 			parent = lw.out.Funcs[f.Parent]
 		}
-		if t.panicked = ssax.Try(func() { t.builder.build(parent) }); t.panicked == "" {
+		if t.panicked = crash.Try(func() { t.builder.build(parent) }); t.panicked == nil {
 			built[f.Symbol] = f
 		}
 	}
@@ -103,15 +103,15 @@ func (lw *Lowerer) buildFamily(family []*task) {
 
 // commit adds the function of t to the program, with the changes that its builder has put off.
 func (lw *Lowerer) commit(t *task) {
-	if t.panicked != "" {
-		lw.failFunc(t.fn, t.panicked)
+	if t.panicked != nil {
+		lw.failFunc(t.fn, t.panicked.Error())
 	}
 	applied := t.builder != nil && lw.inFunc(t.fn, func(*ssa.Function) {
 		for _, change := range t.builder.changes {
 			change()
 		}
 	})
-	if applied && t.panicked == "" {
+	if applied && t.panicked == nil {
 		lw.out.Add(t.builder.out)
 	} else {
 		lw.inFunc(t.fn, lw.addStub)

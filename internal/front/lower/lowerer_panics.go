@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -14,17 +15,17 @@ import (
 
 // inFunc runs a step of lowering for fn. A panic is recorded in the program's Failures.
 func (lw *Lowerer) inFunc(fn *ssa.Function, step func(*ssa.Function)) (ok bool) {
-	msg := ssax.Try(func() { step(fn) })
-	if msg != "" {
-		lw.failFunc(fn, msg)
+	err := crash.Try(func() { step(fn) })
+	if err != nil {
+		lw.failFunc(fn, err.Error())
 	}
-	return msg == ""
+	return err == nil
 }
 
 // inUnit is like inFunc for a package.
 func (lw *Lowerer) inUnit(u *Unit, step func(*Unit)) {
-	if msg := ssax.Try(func() { step(u) }); msg != "" {
-		lw.failUnit(u, msg)
+	if err := crash.Try(func() { step(u) }); err != nil {
+		lw.failUnit(u, err.Error())
 	}
 }
 

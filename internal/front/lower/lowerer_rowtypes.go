@@ -5,6 +5,7 @@ import (
 	"go/constant"
 	"go/types"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -16,7 +17,7 @@ func rowTypes(units []*Unit) catalog.RowTypes {
 		if !u.Own && !u.Target && !u.Sibling {
 			continue
 		}
-		ssax.Try(func() { addRowTypes(rows, u) }) // lowering reports a malformed unit
+		_ = crash.Try(func() { addRowTypes(rows, u) }) // lowering reports a malformed unit
 	}
 	return rows
 }

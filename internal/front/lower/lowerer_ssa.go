@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
@@ -40,16 +41,16 @@ func (lw *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (b
 		for i, f := range u.Files {
 			files[i] = generated.Trim(f)
 		}
-		if msg := ssax.Try(func() { lw.SSA.CreatePackage(u.Types, files, withPlainLoops(u), false) }); msg != "" {
-			return u, msg
+		if err := crash.Try(func() { lw.SSA.CreatePackage(u.Types, files, withPlainLoops(u), false) }); err != nil {
+			return u, err.Error()
 		}
 	}
 	for _, u := range lw.Units {
 		if !own[u.Types] {
 			continue
 		}
-		if msg := ssax.Try(lw.SSA.Package(u.Types).Build); msg != "" {
-			return u, msg
+		if err := crash.Try(lw.SSA.Package(u.Types).Build); err != nil {
+			return u, err.Error()
 		}
 	}
 	return nil, ""

@@ -1,7 +1,6 @@
 package ssax
 
 import (
-	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -172,15 +171,4 @@ func IsLoopBody(fn *ssa.Function) bool {
 	}
 	_, ok := fn.Syntax().(*ast.RangeStmt)
 	return ok
-}
-
-// Try calls f and returns the message of its panic, or "" if it returns normally.
-func Try(f func()) (msg string) {
-	defer func() {
-		if r := recover(); r != nil {
-			msg = fmt.Sprint(r)
-		}
-	}()
-	f()
-	return ""
 }

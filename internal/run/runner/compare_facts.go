@@ -2,14 +2,13 @@ package runner
 
 import (
 	"context"
-	"fmt"
 	"go/ast"
 	"go/token"
 	"maps"
-	"runtime/debug"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
@@ -76,7 +75,7 @@ type functionState struct {
 func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engine.Result, cuts []cut) {
 	defer func() {
 		if x := recover(); x != nil {
-			message := fmt.Sprintf("listing the protections failed: %v\n%s", x, debug.Stack())
+			message := "listing the protections failed: " + crash.New(x).Error()
 			o.Crashed, o.Problems = true, append(o.Problems, Problem{Message: message})
 		}
 	}()

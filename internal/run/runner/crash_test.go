@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +18,9 @@ import (
 
 const crashingSource = `package pay
 
-import "database/sql"
+import (
+	"database/sql"
+)
 
 func Purge(db *sql.DB) error {
 	count := func() { db.Exec("UPDATE totals SET n = 0") }
@@ -60,7 +63,7 @@ func TestPanicInLoweringSkipsOneFunction(t *testing.T) {
 
 	runner.OnLoad(t, spoilLiteral)
 	code, output := lint()
-	for _, want := range []string{"purge.go:5", "analysis failed: function Purge: ", "publishoutsidetx/"} {
+	for _, want := range []string{"purge.go:5", "analysis failed: function Purge: internal error in ", "publishoutsidetx/"} {
 		if code != 2 || !strings.Contains(output, want) {
 			t.Errorf("want exit code 2 and %q, got %d and:\n%s", want, code, output)
 		}
@@ -73,5 +76,37 @@ func TestPanicInLoweringSkipsOneFunction(t *testing.T) {
 		if _, output := lint(); loads != 1 || strings.Contains(output, "analysis failed") {
 			t.Errorf("after %d loads:\n%s", loads, output)
 		}
+	}
+}
+
+// TestPanicIsOneLine checks a panic outside the stages that recover on their own.
+func TestPanicIsOneLine(t *testing.T) {
+	dir := t.TempDir()
+	for _, module := range []string{"a", "b"} {
+		if err := os.CopyFS(filepath.Join(dir, module), os.DirFS("../../../testdata/pay")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	runner.OnLoad(t, func(res *load.Result) {
+		if slices.ContainsFunc(res.Packages, func(p *load.Package) bool { return p.Main && filepath.Base(p.ModuleDir) == "a" }) {
+			panic("oops")
+		}
+	})
+	run := func(now func() time.Time, args ...string) string {
+		var out strings.Builder
+		env := driver.Env{Dir: dir, Stdout: &out, Stderr: &out, Environ: append(os.Environ(), "DELIVERYLINT_CACHE=off"), Now: now}
+		code, output := driver.Main(t.Context(), env, args), out.String()
+		if code != 2 || strings.Count(output, ": oops; please report it at https://") != 1 || strings.Contains(output, "goroutine") {
+			t.Errorf("%q: exit code %d and:\n%s", args, code, output)
+		}
+		return output
+	}
+	if output := run(time.Now, "./..."); !strings.Contains(output, "publishoutsidetx/") {
+		t.Errorf("the other module is not reported:\n%s", output)
+	}
+	run(time.Now, "-C", "a", "-fix", "-diff")
+	run(time.Now, "-C", "a", "baseline")
+	for _, command := range []string{"lint", "map", "review", "handlers"} {
+		run(func() time.Time { panic("oops") }, command)
 	}
 }

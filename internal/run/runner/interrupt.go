@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 )
 
 // A timeoutError is the cause of a context from [WithTimeout] that has expired.
@@ -58,7 +60,8 @@ func (j job) undecided(ctx context.Context, cfg Config, what string) Problem {
 
 // interruptible returns the result of work, or an error as soon as ctx is done.
 // Type checking and SSA construction cannot be canceled, so work may then go on
-// in the background until its current phase ends. It reports no more progress.
+// in the background until its current phase ends. It reports no more progress. A panic of work
+// becomes its error.
 func interruptible[T any](ctx context.Context, cfg Config, work func(Config) (T, error)) (T, error) {
 	var mu sync.Mutex
 	inner := cfg
@@ -76,6 +79,7 @@ func interruptible[T any](ctx context.Context, cfg Config, work func(Config) (T,
 	)
 	go func() {
 		defer close(done)
+		defer crash.Recover(&err)
 		result, err = work(inner)
 	}()
 	select {

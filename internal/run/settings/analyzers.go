@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -33,7 +34,8 @@ func (s *Settings) Analyzers() []*analysis.Analyzer {
 // narrow is the analyzer without the findings that the settings leave out.
 func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 	some := *a
-	some.Run = func(pass *analysis.Pass) (any, error) {
+	some.Run = func(pass *analysis.Pass) (_ any, err error) {
+		defer crash.Recover(&err)
 		quiet := *pass
 		quiet.Report = func(d analysis.Diagnostic) {
 			file := pass.Fset.Position(d.Pos).Filename

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
@@ -74,7 +75,8 @@ func (s *Settings) answered(effects *analysis.Analyzer) *analysis.Analyzer {
 		Doc:        "report the sites that were answered as bugs in " + answers.FileName,
 		Requires:   []*analysis.Analyzer{effects},
 		ResultType: reflect.TypeFor[accepted](),
-		Run: func(pass *analysis.Pass) (any, error) {
+		Run: func(pass *analysis.Pass) (_ any, err error) {
+			defer crash.Recover(&err)
 			program := pass.ResultOf[effects].(*engine.Result)
 			run := s.packageRun(program, pass.Pkg.Path())
 			reported := slices.Clone(run.Findings)

@@ -40,7 +40,7 @@ var (
 	memoryLine = regexp.MustCompile(`(?m)^memory from system: (\d+) MB$`)
 	limitLine  = regexp.MustCompile(`(?m)^limit reached: +(\S+)`)
 	// crash matches the errors of the analysis itself, as opposed to those of loading.
-	crash = regexp.MustCompile(`^timed out|^\w+ failed: |analysis failed: `)
+	crash = regexp.MustCompile(`^timed out|^\w+ failed: |analysis failed: |internal error in `)
 )
 
 func measure(r build.Result) measurement {
