@@ -22,7 +22,7 @@ func newReport(r *runner.Result) Report {
 		Sites:    convert(r.Sites, newSite),
 		Gaps:     convert(r.Gaps, newGap),
 		Errors:   convert(r.Problems, func(p runner.Problem) Error { return Error(p) }),
-		Warnings: r.Warnings,
+		Warnings: r.Warnings, TurnedOff: r.TurnedOff,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
 		Baselined: r.Baselined, Unchanged: r.Unchanged, BelowTier: r.BelowTier, Unnamed: r.Unnamed,
 		Unreached: r.Unreached, Unvalidated: r.Unvalidated, UnseenRelays: r.UnseenRelays,

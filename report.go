@@ -34,6 +34,9 @@ type Report struct {
 	// Warnings describe skipped input and other reasons why findings or fixes
 	// may be missing.
 	Warnings []string
+	// TurnedOff lists the rules and rule/category names that the settings would run, but that
+	// Config.Enable or Config.Disable leave out.
+	TurnedOff []string
 	// Packages is the number of packages reported on. Publishes and Handlers are
 	// the numbers recognized in them.
 	Packages, Publishes, Handlers int

@@ -169,33 +169,23 @@ func (f *finder) isDrained(n *ir.Node) bool {
 	return false
 }
 
-// addWrappedClients adds the libraries through which the module subscribes to a broker for
-// which it has no handler. Their receiving call is in another module, so it is not a site.
+// addWrappedClients adds the libraries through which the module receives messages for which it has
+// no handler. Their receiving call is in another module, so it is not a site.
 func (f *finder) addWrappedClients() {
-	receives := func(symbol string) bool {
-		fn := f.prog.IR.Funcs[symbol]
-		return fn != nil && fn.Any(func(n *ir.Node) bool {
-			return n.Entry != nil && (n.Entry.Kind == catalog.Receive || n.Entry.Kind == catalog.Handler) && !f.handled[n.Entry.Broker]
-		})
+	hasHandler := false
+	for fn := range f.ownFuncs() {
+		hasHandler = hasHandler || f.prog.Handlers.Reaches(fn.Symbol)
 	}
-	libraryCallees := func(fn *ir.Func, n *ir.Node) []string {
-		return slices.DeleteFunc(slices.Clone(f.prog.Calls.PossibleCallees(fn, n)), func(symbol string) bool {
-			callee := f.prog.IR.Funcs[symbol]
-			return callee == nil || f.prog.IR.Own[callee.Package]
-		})
-	}
-	next := func(symbol string) (callees []string) {
-		fn := f.prog.IR.Funcs[symbol]
-		for n := range fn.Calls() {
-			callees = append(callees, libraryCallees(fn, n)...)
-		}
-		return callees
-	}
+	receivers := f.libraryReceivers(func(broker string) bool { return !hasHandler || !f.handled[broker] })
+	receives := func(symbol string) bool { return receivers[f.prog.IR.Funcs[symbol]] }
 	for fn := range f.ownFuncs() {
 		for n := range fn.Calls() {
 			callee := calleeOf(n)
-			if !heuristic.LibrarySubscribe.Matches(spell(callee)) || f.isDrained(n) || !cfg.Reaches(receives, next, libraryCallees(fn, n)...) {
+			switch {
+			case !slices.ContainsFunc(f.prog.Calls.PossibleCallees(fn, n), receives), f.isDrained(n):
 				continue
+			case hasHandler && !heuristic.LibrarySubscribe.Matches(spell(callee)):
+				continue // beside the handlers that were found, it may be a client that waits for its reply
 			}
 			c := f.cause(Gap{Kind: Client, Subject: callee.Package, Pos: n.Pos.Start()}, func(names, _ string) string {
 				return names + " of " + callee.Package + " receives messages, but no handler was found"
@@ -204,6 +194,33 @@ func (f *finder) addWrappedClients() {
 			c.suggest(receiveSetting(callee, n), n.Pos.Start())
 		}
 	}
+}
+
+// libraryReceivers returns the functions of other modules that receive from one of the wanted brokers,
+// themselves or through their callees.
+func (f *finder) libraryReceivers(wanted func(broker string) bool) map[*ir.Func]bool {
+	receives := func(n *ir.Node) bool {
+		return n.Entry != nil && (n.Entry.Kind == catalog.Receive || n.Entry.Kind == catalog.Handler) && wanted(n.Entry.Broker)
+	}
+	var direct []*ir.Func
+	for fn := range f.prog.IR.All() {
+		if !f.prog.IR.Targets[fn.Package] && fn.Any(receives) {
+			direct = append(direct, fn)
+		}
+	}
+	callers := func(fn *ir.Func) (list []*ir.Func) {
+		for _, call := range f.prog.Calls.Edges().Callers[fn] {
+			if !f.prog.IR.Targets[call.Func.Package] {
+				list = append(list, call.Func)
+			}
+		}
+		return list
+	}
+	receivers := map[*ir.Func]bool{}
+	for fn := range cfg.Reachable(callers, direct...) {
+		receivers[fn] = true
+	}
+	return receivers
 }
 
 // addMissingHandlers adds a gap if no write of a handler was checked, although the module

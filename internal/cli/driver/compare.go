@@ -23,7 +23,8 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 	default:
 		report.WriteOmissions(w, out, report.Options{Paths: opts.Paths()})
 	}
-	opts.say(w, report.ComparisonSummary(out, opts.Paths()))
+	opts.sayClauses(w, report.ComparisonSummary(out, opts.Paths()))
+	printTurnedOff(w, opts, out)
 	if step := stepAfterComparison(opts, out); step != "" && format == "text" && opts.context >= 0 {
 		opts.say(w, "next: "+step)
 	}

@@ -55,6 +55,9 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		}
 		printFixNotes(env.Stderr, paths, out.Findings)
 		printUnproven(env.Stderr, paths, patch)
+		if len(patch.New) == 0 && len(out.Findings) > 0 {
+			fmt.Fprintln(env.Stderr, "there is no patch:", whyUnchanged(out))
+		}
 		if !opts.unsafeFixes {
 			printNextStep(env.Stderr, opts, out)
 		}

@@ -48,7 +48,7 @@ type handler struct {
 }
 
 const handlersAdvice = `to add a missing handler, put //deliverylint:handler above it
-a helper that is listed in error needs no action unless it has a finding; answer that in deliverylint review
+if a listed function is no handler and gets a finding, dismiss that finding with deliverylint review
 `
 
 func runHandlers(ctx context.Context, env Env, args []string) (int, error) {

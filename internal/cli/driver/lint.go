@@ -6,12 +6,9 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
-	"github.com/deliverylint/deliverylint/internal/base/phrase"
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -123,47 +120,4 @@ func exitCode(opts options, out *deliverylint.Report) int {
 		return exitFindings
 	}
 	return exitClean
-}
-
-func summary(out *deliverylint.Report) string {
-	text := "no findings"
-	if n := len(out.Findings); n > 0 {
-		failures := slicex.Count(out.Findings, func(f deliverylint.Finding) bool { return f.Tier == deliverylint.TierError })
-		text = fmt.Sprintf("%s (%s, %s)", phrase.Count(n, "finding"), phrase.Count(failures, "error"), phrase.Count(n-failures, "warning"))
-	}
-	switch broken := brokenPackages(out); {
-	case len(out.Errors) == 0:
-		text += " in " + phrase.Count(out.Packages, "package")
-	case broken > 0:
-		text = fmt.Sprintf("incomplete: %d of %s checked in full; %s", max(out.Packages-broken, 0), phrase.Count(out.Packages, "package"), text)
-	default: // the problem concerns a rule, a module or the settings
-		text = "incomplete: " + text + " so far"
-	}
-	if len(out.Findings) > 1 {
-		text += ", " + phrase.Count(len(out.Groups()), "decision")
-	}
-	if out.Baselined > 0 {
-		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
-	}
-	if out.Unchanged > 0 {
-		text += fmt.Sprintf("; %d in unchanged code", out.Unchanged)
-	}
-	if out.Unnamed > 0 {
-		text += "; " + phrase.Count(out.Unnamed, "other finding") + " not shown"
-	}
-	if n := len(out.Errors); n > 0 {
-		text += fmt.Sprintf("; %s that kept code from being checked", phrase.Count(n, "problem"))
-	}
-	return text
-}
-
-// brokenPackages counts the packages in whose Go files there are errors.
-func brokenPackages(out *deliverylint.Report) int {
-	dirs := map[string]bool{}
-	for _, e := range out.Errors {
-		if filepath.Ext(e.File) == ".go" {
-			dirs[filepath.Dir(e.File)] = true
-		}
-	}
-	return len(dirs)
 }

@@ -255,7 +255,7 @@ func (r *reviewRun) record(env Env, asked []review.Question, replies []review.Re
 	if open {
 		fmt.Fprintf(env.Stderr, "next: %s lists the open questions\n", r.command("review"))
 	} else {
-		fmt.Fprintln(env.Stderr, "next: deliverylint")
+		fmt.Fprintf(env.Stderr, "next: no question is open; run %s to see the findings that remain\n", r.commandPrefix())
 	}
 	return nil
 }

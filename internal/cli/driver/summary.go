@@ -3,6 +3,7 @@ package driver
 import (
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -35,10 +36,93 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 	if opts.wantsTotals() || opts.strict {
 		printTotals(w, opts, out)
 	}
-	opts.say(w, summary(out)+describeOmissions(opts, out))
+	opts.sayClauses(w, summary(opts, out)+describeOmissions(opts, out))
+	printTurnedOff(w, opts, out)
 	printNextStep(w, opts, out)
 	printIgnoreHint(w, opts, out)
 	printBaselineHint(w, opts, out)
+}
+
+// summary says how many findings there are, and how many the flags have hidden.
+func summary(opts options, out *deliverylint.Report) string {
+	text := describeFindings(out)
+	switch broken := brokenPackages(out); {
+	case len(out.Errors) == 0:
+		text += " in " + phrase.Count(out.Packages, "package")
+	case broken > 0:
+		text = fmt.Sprintf("incomplete: %d of %s checked in full; %s", max(out.Packages-broken, 0), phrase.Count(out.Packages, "package"), text)
+	default: // the problem concerns a rule, a module or the settings
+		text = "incomplete: " + text + " so far"
+	}
+	if entries := len(out.Groups()); entries < len(out.Findings) && opts.context >= 0 {
+		text += ", shown as " + countEntries(entries)
+	}
+	if out.Baselined > 0 {
+		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
+	}
+	if out.Unchanged > 0 {
+		text += fmt.Sprintf("; %d in unchanged code", out.Unchanged)
+	}
+	if out.Unnamed > 0 && len(out.Findings) > 0 {
+		text += "; " + phrase.Count(out.Unnamed, "other finding") + " not shown"
+	}
+	if n := report.CountProblems(out.Errors); n > 0 {
+		text += fmt.Sprintf("; %s that kept code from being checked", phrase.Count(n, "problem"))
+	}
+	return text
+}
+
+// describeFindings returns the first words of the summary. They are "no findings" only if the
+// arguments hide none.
+func describeFindings(out *deliverylint.Report) string {
+	switch n := len(out.Findings); {
+	case n > 0:
+		failures := slicex.Count(out.Findings, func(f deliverylint.Finding) bool { return f.Tier == deliverylint.TierError })
+		return fmt.Sprintf("%s (%s, %s)", phrase.Count(n, "finding"), phrase.Count(failures, "error"), phrase.Count(n-failures, "warning"))
+	case out.Unnamed == 1: // as after -fix FILE:LINE
+		return "1 other finding remains"
+	case out.Unnamed > 1:
+		return fmt.Sprintf("%d other findings remain", out.Unnamed)
+	}
+	return "no findings"
+}
+
+func countEntries(n int) string {
+	if n == 1 {
+		return "1 entry"
+	}
+	return fmt.Sprintf("%d entries", n)
+}
+
+// brokenPackages counts the packages in whose Go files there are errors.
+func brokenPackages(out *deliverylint.Report) int {
+	dirs := map[string]bool{}
+	for _, e := range out.Errors {
+		if filepath.Ext(e.File) == ".go" {
+			dirs[filepath.Dir(e.File)] = true
+		}
+	}
+	return len(dirs)
+}
+
+// printTurnedOff names the rules that -enable has turned off, since the same flag of other linters only adds some.
+func printTurnedOff(w io.Writer, opts options, out *deliverylint.Report) {
+	if len(opts.Enable) == 0 {
+		return
+	}
+	var names []string
+	for _, name := range out.TurnedOff {
+		switch rule, _, isCategory := strings.Cut(name, "/"); {
+		case slices.Contains(opts.Disable, name), slices.Contains(opts.Disable, rule): // the user has asked for that
+		case isCategory:
+			names = append(names, "the rest of "+rule)
+		default:
+			names = append(names, rule)
+		}
+	}
+	if len(names) > 0 {
+		opts.sayClauses(w, "-enable runs only the rules that it names; not run: "+strings.Join(slices.Compact(names), ", "))
+	}
 }
 
 // wantsTotals reports whether a flag asks for the number of sites with each verdict.
@@ -122,7 +206,7 @@ func describeOpen(places report.OpenPlaces) string {
 		notChecked += fmt.Sprintf(" (%d for you to decide)", n)
 	}
 	add(places.NotChecked(), notChecked)
-	add(places[report.InFinding], "within a finding")
+	add(places[report.InFinding], "already shown in a finding")
 	add(places[report.Unreached], "that no main reaches")
 	add(places[report.OnRequest], "reported only on request")
 	add(places[report.AssumedHarmless], "assumed harmless")

@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"strconv"
+	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/term"
 
@@ -40,6 +42,26 @@ func (e Env) knownWidth() int {
 // say prints a line of prose, which it wraps for a terminal.
 func (o *options) say(w io.Writer, line string) {
 	fmt.Fprintln(w, report.Options{Width: o.columns}.Fit(line, "  "))
+}
+
+// summaryWidth is the most columns that a line of the summary takes, even in a log.
+const summaryWidth = 120
+
+// sayClauses prints clauses that are separated by semicolons. One that does not fit on the line
+// starts the next, so that a search of a log still finds each of them whole.
+func (o *options) sayClauses(w io.Writer, text string) {
+	width := min(cmp.Or(o.columns, summaryWidth), summaryWidth)
+	var lines []string
+	for clause := range strings.SplitSeq(text, "; ") {
+		if last := len(lines) - 1; last >= 0 && utf8.RuneCountInString(lines[last]+"; "+clause) <= width {
+			lines[last] += "; " + clause
+		} else {
+			lines = append(lines, clause)
+		}
+	}
+	for _, line := range lines {
+		fmt.Fprintln(w, report.Options{Width: width}.Fit(line, "  "))
+	}
 }
 
 // sayWithCode is like say, and adds code that must stay on one line to be copied.

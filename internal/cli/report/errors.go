@@ -14,19 +14,30 @@ import (
 // maxErrors bounds the errors that follow the findings, which they would otherwise bury.
 const maxErrors = 10
 
-// writeErrors prints what could not be analyzed, with one line for each missing module.
-func (t textWriter) writeErrors(w io.Writer, list []deliverylint.Error) {
-	isComplete := t.opts.Context < 0
-	var groups [][]deliverylint.Error
+// groupErrors puts the errors that follow from one missing module into one group.
+func groupErrors(list []deliverylint.Error) (groups [][]deliverylint.Error) {
 	for _, e := range list {
 		i := -1
-		if failed, ok := parseImportError(e); ok && !isComplete {
+		if failed, ok := parseImportError(e); ok {
 			i = slices.IndexFunc(groups, func(g []deliverylint.Error) bool { return failed.hasModuleOf(g[0]) })
 		}
 		if i < 0 {
 			i, groups = len(groups), append(groups, nil)
 		}
 		groups[i] = append(groups[i], e)
+	}
+	return groups
+}
+
+// CountProblems counts the errors, and those of one missing module only once.
+func CountProblems(list []deliverylint.Error) int { return len(groupErrors(list)) }
+
+// writeErrors prints what could not be analyzed, with one line for each missing module.
+func (t textWriter) writeErrors(w io.Writer, list []deliverylint.Error) {
+	isComplete := t.opts.Context < 0
+	groups := groupErrors(list)
+	if isComplete {
+		groups = slices.Collect(slices.Chunk(list, 1))
 	}
 	for i, g := range groups {
 		if i == maxErrors && len(groups) > maxErrors+1 && !isComplete {

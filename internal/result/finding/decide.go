@@ -31,9 +31,13 @@ const placeCondition = "this cannot happen or does no harm"
 
 // Decide sets the Group and Accept of each shown finding. A statement that would also remove
 // one of the hidden findings, such as those of a baseline, is not offered.
-func Decide(shown, hidden []Finding) {
+//
+// isPartial says that the run has left out packages or rules of the module. A setting or a declaration
+// could then remove findings that nobody has seen, so only ignore comments are offered: they name
+// their rule, and reach no further than their file.
+func Decide(shown, hidden []Finding, isPartial bool) {
 	d := newDecider(shown, hidden)
-	offers := d.exactOffers()
+	offers := slices.DeleteFunc(d.exactOffers(), func(o *offer) bool { return isPartial && o.Kind != Ignore })
 	for _, o := range offers {
 		if !slices.ContainsFunc(o.findings, isDecided) {
 			d.settle(o)

@@ -29,6 +29,8 @@ type scope struct {
 	Roots map[string]bool
 	// Dirs holds the root directory of each of those modules, by its path.
 	Dirs map[string]string
+	// IsPartial reports whether these modules may have findings that the job has not looked for.
+	IsPartial bool
 	// Unmatched are the requirements that match nothing in these modules.
 	Unmatched []catalog.Requirement
 	// Idle lists the entries in SettingsFile that have no effect in these modules.
@@ -48,6 +50,9 @@ func newScope(j job, res *load.Result, affected map[string]bool) scope {
 			c.Modules[p.Module] = true
 		}
 	}
+	c.IsPartial = j.files != nil || slices.ContainsFunc(res.Packages, func(p *load.Package) bool {
+		return p.Main && p.ForTest == "" && c.Roots[p.ModuleDir] && !c.Packages[p.Path]
+	})
 	return c
 }
 

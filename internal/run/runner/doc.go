@@ -6,6 +6,7 @@
 // [Analyze] turns the patterns of a [Config] into jobs, one for each module or workspace
 // (patterns.go, modules.go, workspace.go). File arguments and changed files select jobs
 // too (files.go, changed.go), and so do arguments that name findings (named.go).
+// A pattern that names none of the user's code is an error (badpatterns.go).
 //
 // # Running a job
 //

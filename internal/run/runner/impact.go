@@ -76,5 +76,7 @@ func (res *Result) decide(cfg Config, all []finding.Finding) {
 			shown[other.Fingerprint] = true
 		}
 	}
-	finding.Decide(res.Findings, slices.DeleteFunc(slices.Clone(all), func(f finding.Finding) bool { return shown[f.Fingerprint] }))
+	hidden := slices.DeleteFunc(slices.Clone(all), func(f finding.Finding) bool { return shown[f.Fingerprint] })
+	isPartial := len(res.TurnedOff) > 0 || slices.ContainsFunc(res.covered, func(c coverage) bool { return c.IsPartial })
+	finding.Decide(res.Findings, hidden, isPartial)
 }

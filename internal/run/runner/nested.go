@@ -2,6 +2,7 @@ package runner
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,42 +11,67 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
 
-// This file finds the modules that a run leaves out because they lie inside another module. The go
-// command stops at module boundaries, so here ./... skips the worker without a word:
+// This file finds the modules that a run leaves out. The go command stops at module boundaries, so
+// here ./... skips the worker without a word:
 //
 //	go.mod
 //	worker/go.mod
+//
+// It also skips a module that the go.work file does not list.
 
-// nestedModulesWarning describes the nested modules that no job has read, or returns "" if there are none.
-func (res *Result) nestedModulesWarning(cfg Config, list []job) string {
+// unreadModulesWarnings describes the modules that the patterns seem to include, but no job has read.
+func (res *Result) unreadModulesWarnings(cfg Config, list []job) (warnings []string) {
 	if cfg.Changed || cfg.Compare != "" || cfg.named != nil { // such a run is not meant to cover every module
-		return ""
+		return nil
 	}
-	const advice = "run deliverylint there, or add to paths.exclude"
-	unread := res.unreadModules(cfg, patternTrees(list))
-	switch len(unread) {
-	case 0:
-		return ""
-	case 1:
-		return fmt.Sprintf("1 nested module not read: %s (%s)", unread[0], advice)
+	var nested, omitted []string
+	for _, module := range res.unreadModules(cfg, list) {
+		if cfg.isOmittedByWorkspace(module) {
+			omitted = append(omitted, cfg.show(module))
+		} else {
+			nested = append(nested, cfg.show(module))
+		}
 	}
-	return fmt.Sprintf("%d nested modules not read: %s (%s)", len(unread), phrase.Abbreviate(unread), advice)
+	if len(nested) > 0 {
+		warnings = append(warnings, fmt.Sprintf("%s not read: %s (run deliverylint there, or add to paths.exclude)",
+			phrase.Count(len(nested), "nested module"), phrase.Abbreviate(nested)))
+	}
+	if len(omitted) > 0 {
+		warnings = append(warnings, fmt.Sprintf("%s not read: %s (add to go.work or to paths.exclude, or run there with GOWORK=off)",
+			phrase.Count(len(omitted), "module"), phrase.Abbreviate(omitted)))
+	}
+	return warnings
 }
 
-// unreadModules returns the roots, formatted for display, of the modules below the directories trees
-// that were neither read nor excluded by the settings.
-func (res *Result) unreadModules(cfg Config, trees []string) (unread []string) {
-	for _, tree := range trees {
-		for _, module := range load.ModulesBelow(tree) {
+// isOmittedByWorkspace reports whether a go.work file is in force in a module that it does not list.
+func (cfg Config) isOmittedByWorkspace(module string) bool {
+	used, err := usedModules(workFile(module, cfg.Env))
+	isModule := func(dir string) bool { return dir == module || isSameFile(dir, module) }
+	return err == nil && !slices.ContainsFunc(used, isModule)
+}
+
+func isSameFile(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
+
+// unreadModules returns the roots of the modules below the patterns that were neither read nor excluded by the settings.
+func (res *Result) unreadModules(cfg Config, list []job) (unread []string) {
+	loaded := patternTrees(list)
+	// In a workspace, the jobs have only the listed modules in place of the user's patterns.
+	for _, tree := range slices.Compact(slices.Concat(cfg.trees(), loaded)) {
+		modules := load.ModulesBelow(tree)
+		if exists(filepath.Join(tree, "go.mod")) && cfg.isOmittedByWorkspace(tree) {
+			modules = slices.Insert(modules, 0, tree)
+		}
+		for _, module := range modules {
 			readsOrExcludes := func(c coverage) bool {
 				return c.Roots[module] || c.settings.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(tree))
 			}
-			hasOwnPattern := slices.Contains(trees, module)
-			if hasOwnPattern || slices.ContainsFunc(res.covered, readsOrExcludes) {
-				continue
-			}
-			if name := cfg.show(module); !slices.Contains(unread, name) {
-				unread = append(unread, name)
+			hasOwnPattern := slices.Contains(loaded, module)
+			if !hasOwnPattern && !slices.ContainsFunc(res.covered, readsOrExcludes) && !slices.Contains(unread, module) {
+				unread = append(unread, module)
 			}
 		}
 	}
@@ -56,8 +82,7 @@ func (res *Result) unreadModules(cfg Config, trees []string) (unread []string) {
 func patternTrees(list []job) (trees []string) {
 	for _, j := range list {
 		for _, pattern := range j.patterns {
-			namesDirectory := isLocal(pattern) || filepath.IsAbs(pattern) // and not an import path
-			if dir, ok := strings.CutSuffix(pattern, "/..."); ok && namesDirectory {
+			if dir, ok := strings.CutSuffix(pattern, "/..."); ok && namesDirectory(pattern) {
 				trees = append(trees, filepath.Clean(Config{Dir: j.dir}.Abs(dir)))
 			}
 		}

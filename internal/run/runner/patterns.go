@@ -76,6 +76,14 @@ func jobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
 	if list := fileJobs(cfg); list != nil {
 		return list, nil, nil
 	}
+	if err := cfg.checkPatterns(); err != nil {
+		return nil, nil, err
+	}
+	return packageJobs(ctx, cfg)
+}
+
+// packageJobs is [jobs] for patterns that name packages.
+func packageJobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
 	patterns := cfg.Patterns
 	if len(patterns) == 0 {
 		patterns = []string{everything}
@@ -103,7 +111,7 @@ func jobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
 		case workFile(root, cfg.Env) == "":
 			list = append(list, job{dir: root, patterns: inner.Patterns, whole: isWhole(root, root, inner.Patterns)})
 		default:
-			more, _, err := jobs(ctx, inner)
+			more, _, err := packageJobs(ctx, inner)
 			if err != nil {
 				errs = append(errs, load.Error{Message: OneLine(err)})
 			}
@@ -229,19 +237,4 @@ func isLocal(pattern string) bool {
 
 func insideAny(dirs []string, name string) bool {
 	return slices.ContainsFunc(dirs, func(dir string) bool { return relpath.Within(dir, name) })
-}
-
-// patternHint rewrites the go command's error for a pattern that it took for a
-// package of the standard library.
-func patternHint(cfg Config, err error) error {
-	for _, pattern := range cfg.Patterns {
-		if !strings.Contains(err.Error(), "package "+pattern+" is not in std") {
-			continue
-		}
-		if CheckDir(cfg.Abs(pattern)) == nil {
-			return fmt.Errorf("no package %s: write ./%[1]s for the directory", pattern)
-		}
-		return fmt.Errorf("no command or package %s (deliverylint help commands lists the commands)", pattern)
-	}
-	return err
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -43,6 +44,8 @@ type Settings struct {
 	optIn   map[string]bool // optional categories that have not been turned on
 	tier    map[string]finding.Tier
 	exclude []pathPattern
+	// unflagged holds the choices from before Enable and Disable, if one of them has named a rule.
+	unflagged *Settings
 	// root is the folder of the user's file.
 	root string
 	// read is the text of all that was taken over.
@@ -141,6 +144,7 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 // notwithstanding.
 func (s *Settings) Enable(names []string) error {
 	for _, name := range names {
+		s.keepUnflagged()
 		name, all := cutWildcard(name)
 		if err := CheckName(s.all, name); err != nil {
 			return err
@@ -168,6 +172,7 @@ func (s *Settings) turnOn(name string, all bool) {
 // Disable leaves rules and categories out.
 func (s *Settings) Disable(names []string) error {
 	for _, name := range names {
+		s.keepUnflagged()
 		name, _ := cutWildcard(name)
 		if err := CheckName(s.all, name); err != nil {
 			return err
@@ -175,4 +180,33 @@ func (s *Settings) Disable(names []string) error {
 		s.off[name] = true
 	}
 	return nil
+}
+
+func (s *Settings) keepUnflagged() {
+	if s.unflagged == nil {
+		before := *s
+		before.off, before.only, before.optIn = maps.Clone(s.off), maps.Clone(s.only), maps.Clone(s.optIn)
+		s.unflagged = &before
+	}
+}
+
+// TurnedOffByFlags returns the rules and categories that would run but for Enable and Disable.
+// It leaves out the findings about comments, baselines and removed protections.
+func (s *Settings) TurnedOffByFlags() []string {
+	if s.unflagged == nil {
+		return nil
+	}
+	var names []string
+	turnedOff := s.TurnedOffSince(s.unflagged)
+	for _, r := range s.all {
+		if r.Name == rulename.Requirements && s.unflagged.givesVerdicts(r) && !s.givesVerdicts(r) {
+			names = append(names, r.Name)
+		}
+		for _, name := range turnedOff {
+			if ruleOf(name) == r.Name {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
