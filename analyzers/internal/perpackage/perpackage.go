@@ -50,7 +50,7 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			}
 			found := check(p, nil)
 			if fixes != nil && len(found) > 0 {
-				sources := edit.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: pass.ReadFile, Inbox: edit.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
+				sources := edit.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: fileReader(pass), Inbox: edit.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
 				sources.Module = &edit.Module{Packages: []*edit.Package{&sources}}
 				facts.Attach(sources.Module, p)
 				edit.SetFindings(sources.Module, found)
@@ -66,4 +66,13 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			return nil, nil
 		},
 	}
+}
+
+// fileReader returns the driver's function for reading source files. nogo has none, but its
+// sandbox holds the files of the package.
+func fileReader(pass *analysis.Pass) func(name string) ([]byte, error) {
+	if pass.ReadFile == nil {
+		return os.ReadFile
+	}
+	return pass.ReadFile
 }

@@ -68,16 +68,6 @@ func onlyTests(pass *analysis.Pass) bool {
 	})
 }
 
-func moduleOf(pass *analysis.Pass) string {
-	if pass.Module == nil {
-		return ""
-	}
-	return pass.Module.Path
-}
-
-// isOwn reports whether the package is in one of the user's modules.
-func isOwn(pass *analysis.Pass) bool { return pass.Module == nil || pass.Module.Version == "" }
-
 // touchesLibrary reports whether the package calls a function that the catalog
 // knows, or, in the user's own modules, calls through an interface or function value whose
 // name may tell something.
@@ -85,7 +75,7 @@ func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
 	if len(cat.Declared()) > 0 {
 		return true
 	}
-	users := isOwn(pass)
+	users, module := isOwn(pass), moduleOf(pass)
 	known := map[*types.Package]bool{}
 	for _, obj := range pass.TypesInfo.Uses {
 		if v, ok := obj.(*types.Var); ok && users && v.Pkg() == pass.Pkg {
@@ -102,7 +92,7 @@ func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
 			is = cat.HasPackage(f.Pkg().Path())
 			known[f.Pkg()] = is
 		}
-		inModule := f.Pkg() == pass.Pkg || strings.HasPrefix(f.Pkg().Path()+"/", moduleOf(pass)+"/")
+		inModule := f.Pkg() == pass.Pkg || strings.HasPrefix(f.Pkg().Path()+"/", module+"/")
 		inCatalog := is && hasMeaning(f, cat, pkgfacts.ExportedKinds(users))
 		if inCatalog || users && inModule && isInterfaceMethod(f) {
 			return true
@@ -134,7 +124,8 @@ func isInterfaceMethod(f *types.Func) bool {
 // nothing of delivery beyond what the catalog does.
 func isStandard(pass *analysis.Pass) bool {
 	first, _, _ := strings.Cut(pass.Pkg.Path(), "/")
-	return moduleOf(pass) == "" && catalog.HasStdlibForm(first) && standardRoot(first)
+	hasModule := pass.Module != nil && pass.Module.Path != ""
+	return !hasModule && catalog.HasStdlibForm(first) && standardRoot(first)
 }
 
 func standardRoot(name string) bool {
