@@ -42,7 +42,7 @@ type Config struct {
 	// SettingsFile replaces each module's .deliverylint.yml.
 	SettingsFile string
 	// Enable, if not empty, lists the only rules or rule/category names to run.
-	// Disable lists names to skip. Both override the settings.
+	// The name "all" stands for every one. Disable lists names to skip. Both override the settings.
 	Enable, Disable []string
 
 	// Baseline is a file of known findings to omit.

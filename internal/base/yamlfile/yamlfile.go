@@ -5,6 +5,7 @@
 package yamlfile
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -68,11 +69,6 @@ func Line(n ast.Node) int {
 // Parse decodes data as [textfile.Decode] does and returns the bodies of its
 // non-empty documents.
 func Parse(data []byte, options ...parser.Option) (bodies []ast.Node, err error) {
-	defer func() {
-		if x := recover(); x != nil { // the parser panics on some malformed input
-			bodies, err = nil, fmt.Errorf("not YAML: %v", x)
-		}
-	}()
 	text, err := textfile.Decode(data)
 	if err != nil {
 		return nil, err
@@ -80,19 +76,10 @@ func Parse(data []byte, options ...parser.Option) (bodies []ast.Node, err error)
 	if before, _, ok := strings.Cut("\n"+text, "\n<<<<<<< "); ok {
 		return nil, &Error{Line: strings.Count(before, "\n") + 1, Message: "unresolved merge conflict"}
 	}
-	indicators := 0
-	for _, c := range "[]{},:-?!&*#|>'\"" {
-		indicators += strings.Count(text, string(c))
-	}
-	if indicators > maxIndicators {
-		return nil, exceeded(1, maxIndicators, "punctuation characters")
-	}
-	tokens := lexer.Tokenize(text)
-	if err := checkLimits(tokens); err != nil {
+	file, err := parse(text, options...)
+	if _, isClear := errors.AsType[*Error](err); isClear {
 		return nil, err
-	}
-	file, err := parser.Parse(tokens, 0, options...)
-	if err != nil {
+	} else if err != nil {
 		return nil, clarify(err, text)
 	}
 	for _, doc := range file.Docs {
@@ -101,6 +88,48 @@ func Parse(data []byte, options ...parser.Option) (bodies []ast.Node, err error)
 		}
 	}
 	return bodies, nil
+}
+
+func parse(text string, options ...parser.Option) (file *ast.File, err error) {
+	defer func() {
+		if x := recover(); x != nil { // the parser panics on some malformed input
+			file, err = nil, fmt.Errorf("not YAML: %v", x)
+		}
+	}()
+	indicators := 0
+	for _, c := range "[]{},:-?!&*#|>'\"" {
+		indicators += strings.Count(text, string(c))
+	}
+	if indicators > maxIndicators {
+		return nil, exceeded(1, maxIndicators, "punctuation characters")
+	}
+	tokens := lexer.Tokenize(text)
+	if err := cmp.Or(checkLimits(tokens), checkPatterns(tokens, text)); err != nil {
+		return nil, err
+	}
+	return parser.Parse(tokens, 0, options...)
+}
+
+// A Comment is a comment of a file.
+type Comment struct {
+	Line, Column int
+	// Text starts with #.
+	Text string
+	// IsTrailing reports whether it follows other text on its line.
+	IsTrailing bool
+}
+
+// Comments returns the comments of a file that [Parse] has accepted.
+func Comments(data []byte) (list []Comment) {
+	text, _ := textfile.Decode(data) // Parse has reported any error
+	lines := strings.Split(text, "\n")
+	for _, t := range lexer.Tokenize(text) {
+		if at := t.Position; t.Type == token.CommentType && 1 <= at.Line && at.Line <= len(lines) {
+			comment := strings.TrimSpace("#" + t.Value)
+			list = append(list, Comment{at.Line, at.Column, comment, strings.TrimSpace(lines[at.Line-1]) != comment})
+		}
+	}
+	return list
 }
 
 func exceeded(line, limit int, unit string) error {

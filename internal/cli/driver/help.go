@@ -74,7 +74,8 @@ Packages:
   -all              also analyze functions that reach no supported library
 
 Rules (deliverylint explain lists them):
-  -enable list      run only these rules or rule/category pairs (rule/* for all)
+  -enable list      run only these rules or rule/category pairs; rule/* includes
+                    the categories that are off by default, and all every rule
   -disable list     skip these rules or rule/category pairs
   -tier tier        lowest severity to report: error or warning (the default)
   -config file      settings file (default: the nearest .deliverylint.yml)
@@ -101,6 +102,7 @@ Output:
   -h                print help
 
 Exit codes: 0 no findings, 1 findings, 2 invalid input or incomplete analysis.
+Set DELIVERYLINT_STACK=1 to print the stack of an internal error.
 `, strings.Join(report.Formats(), ", "))
 }
 

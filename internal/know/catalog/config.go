@@ -1,6 +1,11 @@
 package catalog
 
-import "github.com/deliverylint/deliverylint/internal/base/slicex"
+import (
+	"github.com/goccy/go-yaml/ast"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+)
 
 // Config is what a user's file says beside its entries. The catalog only reads
 // it; what the names mean is the driver's.
@@ -19,11 +24,11 @@ type Config struct {
 	Required []Requirement
 }
 
-// RuleSetting turns a rule off or sets its tier.
+// RuleSetting turns a rule on or off, or sets its tier.
 type RuleSetting struct {
 	// Rule is a rule's or a category's name as written.
 	Rule string
-	// Value is "off", "error" or "warning".
+	// Value is "on", "off", "error" or "warning".
 	Value  string
 	Source string
 }
@@ -60,7 +65,7 @@ func sections(rules []string) []field[userFile] {
 			typesSchema(), func(p *problems, c *userFile, v pair) { p.readTypes(&c.entries, v, parseTypeName) }},
 		{"handlers", "The methods that a library or framework calls with deliveries.",
 			handlersSchema(), func(p *problems, c *userFile, v pair) { p.readHandlers(&c.entries, v) }},
-		{"rules", "The tier of each rule or category, or off.",
+		{"rules", "The tier of each rule or category: error, warning, on for its default tier, or off.",
 			keyedBy(enum(rules...), enum(ruleValues()...)), (*problems).readRules},
 		{"paths", "Which files are read or left out.",
 			objectOf(pathFields), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Config, pathFields) }},
@@ -78,15 +83,9 @@ func sections(rules []string) []field[userFile] {
 			keyedBy(schema{"pattern": symbolPattern}, intentSchema()), func(p *problems, c *userFile, v pair) { p.readPublishers(&c.entries, v) }},
 		{"require", "The rules that all code must follow. What cannot be verified is reported too.",
 			objectOf(requireFields()), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Config, requireFields()) }},
+		{"version", "The version of this format. It may be left out.", schema{"const": 1}, (*problems).readVersion},
 	}
 }
-
-// theFile names the top level of a user's file in errors.
-const theFile = "the file"
-
-// repeatableSections may stand several times in a file, so that the lines which a report offers
-// can be appended as they are.
-var repeatableSections = []string{"topics", "publishers", "tables"}
 
 // readConfig reads a user's file: entries with fully qualified names, and the
 // settings.
@@ -94,7 +93,11 @@ func readConfig(file string, data []byte) (*library, *Config, error) {
 	p := &problems{file: file}
 	cfg := &userFile{Config: Config{File: file}}
 	table := sections(nil)
-	for _, v := range p.mapping(p.parseDocument(data), theFile) {
+	body := p.parseDocument(data)
+	for _, err := range yamlfile.JoinSections(body) {
+		p.add(err.Line, "%s", err.Message)
+	}
+	for _, v := range p.mapping(body, "the file") {
 		readField(p, "", v, cfg, table)
 	}
 	return &cfg.entries, &cfg.Config, p.err()
@@ -114,10 +117,27 @@ var nameFields = []field[Names]{
 }
 
 // ruleValues are what a rule may be set to.
-func ruleValues() []string { return []string{"off", "error", "warning"} }
+func ruleValues() []string { return []string{"on", "off", "error", "warning"} }
+
+// ruleLists holds the keys under which other linters list their rules, with our value for such a rule.
+var ruleLists = map[string]string{"enable": "on", "select": "on", "disable": "off", "ignore": "off"}
+
+func (p *problems) readVersion(_ *userFile, v pair) {
+	if version := p.scalar(v); version != "1" {
+		p.add(v.line, "version %s is not known, only 1 is", version)
+	}
+}
 
 func (p *problems) readRules(cfg *userFile, section pair) {
 	for _, v := range p.mapping(section.value, section.key) {
+		if value, isList := ruleLists[v.key]; isList {
+			example := "RULE"
+			if list, ok := v.value.(*ast.SequenceNode); ok && len(list.Values) > 0 {
+				example = yamlfile.Scalar(list.Values[0])
+			}
+			p.add(v.line, "rules: %s is no rule: give each rule a line of its own, such as %s: %s", v.key, example, value)
+			continue
+		}
 		value := p.oneOf(v, ruleValues()...)
 		cfg.Rules = append(cfg.Rules, RuleSetting{Rule: v.key, Value: value, Source: p.source(v.line)})
 	}

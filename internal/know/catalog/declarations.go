@@ -6,6 +6,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
 )
 
@@ -40,7 +41,7 @@ func (p *problems) marksDeclaration(v pair) bool {
 	case "func":
 		return p.scalar(v) == self
 	case "sql":
-		return v.value.Type() == ast.StringType || v.value.Type() == ast.LiteralType
+		return yamlfile.IsString(v.value)
 	}
 	return slices.Contains(directiveKeys, v.key)
 }
@@ -56,8 +57,8 @@ func (p *problems) readDeclaration(key pair, sym Symbol, props []pair) Declarati
 		}
 	}
 	for _, v := range props {
-		if block, ok := v.value.(*ast.LiteralNode); ok {
-			v.value = block.Value
+		if block, ok := v.value.(*ast.LiteralNode); ok && v.key == "sql" {
+			v.value = block.Value // with its line breaks, which end comments
 		}
 		switch text := p.scalar(v); {
 		case text == "":

@@ -84,8 +84,7 @@ func (p *problems) pairs(values []*ast.MappingValueNode, what string) []pair {
 			continue
 		}
 		key, line := p.scalar(pair{value: v.Key}), lineOf(v.Key)
-		isRepeatable := what == theFile && slices.Contains(repeatableSections, key)
-		if first, dup := seen[key]; dup && !isRepeatable {
+		if first, dup := seen[key]; dup {
 			p.add(line, "%s: %s stands twice, first in line %d", what, key, first)
 			continue
 		}
@@ -97,15 +96,24 @@ func (p *problems) pairs(values []*ast.MappingValueNode, what string) []pair {
 
 // text reads a string.
 func (p *problems) text(v pair) string {
-	n, ok := v.value.(*ast.StringNode)
-	if !ok {
-		p.add(v.line, "%s: a string is wanted", v.key)
+	if !yamlfile.IsString(v.value) {
+		p.add(v.line, "%s: a string is wanted%s", v.key, quotingHint(v.value))
 		return ""
 	}
-	if n.Value == "" {
+	text := p.scalar(v)
+	if text == "" {
 		p.add(v.line, "%s is empty", v.key)
 	}
-	return n.Value
+	return text
+}
+
+// quotingHint returns a clause for a value that is probably a string which YAML has read as something else.
+func quotingHint(n ast.Node) string {
+	switch n.(type) {
+	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.TagNode:
+		return ", so put the value in quotes"
+	}
+	return ""
 }
 
 // oneOf reads a string that must be one of a few words.
@@ -114,20 +122,16 @@ func (p *problems) oneOf(v pair, words ...string) string {
 	if slices.Contains(words, got) {
 		return got
 	}
+	if got == "" && !yamlfile.IsString(v.value) {
+		p.add(v.line, "%s: one word is wanted (known: %s)", v.key, strings.Join(words, ", "))
+		return ""
+	}
 	p.add(v.line, "%s: unknown value %q (known: %s)", v.key, got, strings.Join(words, ", "))
 	return ""
 }
 
 // scalar reads a word as it is written.
-func (p *problems) scalar(v pair) string {
-	if s, ok := v.value.(*ast.StringNode); ok {
-		return s.Value
-	}
-	if s, ok := v.value.(ast.ScalarNode); ok && s.GetToken() != nil {
-		return s.GetToken().Value
-	}
-	return ""
-}
+func (p *problems) scalar(v pair) string { return yamlfile.Scalar(v.value) }
 
 // truth reads a boolean.
 func (p *problems) truth(v pair) bool {

@@ -129,31 +129,12 @@ func (p *problems) readTopics(lib *library, section pair) {
 			p.add(key.line, "topics: %q is not a valid name", key.key)
 			continue
 		}
-		if i := slices.IndexFunc(lib.topics, func(t topic) bool { return t.Name == key.key }); i >= 0 {
-			p.addToTopic(&lib.topics[i], key)
-			continue
-		}
 		t := topic{Named{Name: key.key, Source: p.source(key.line)}, pattern, len(strings.ReplaceAll(key.key, "*", "")), p.readIntent(key)}
 		if strings.Contains(key.key, "*") {
 			lib.topics = append(lib.topics, t)
 		} else { // "orders" wins over "orders*"
 			lib.topics = slices.Insert(lib.topics, 0, t)
 		}
-	}
-}
-
-// addToTopic reads a further entry for t. One line of a report may be about the delivery of
-// a topic and another about its order, so the entries are joined unless they disagree.
-func (p *problems) addToTopic(t *topic, key pair) {
-	more := p.readIntent(key)
-	differsInDelivery := t.Delivery != "" && more.Delivery != "" && t.Delivery != more.Delivery
-	if differsInDelivery || t.Ordered && more.Unordered || t.Unordered && more.Ordered {
-		p.add(key.line, "topics: %s contradicts its entry at %s", key.key, t.Source)
-		return
-	}
-	t.Delivery, t.Ordered, t.Unordered = cmp.Or(t.Delivery, more.Delivery), t.Ordered || more.Ordered, t.Unordered || more.Unordered
-	if more.Reason != t.Reason {
-		t.Reason += "; " + more.Reason
 	}
 }
 

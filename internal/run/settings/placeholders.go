@@ -21,7 +21,7 @@ func placeholders(text []byte, fileName string) (places []string) {
 	for _, body := range bodies {
 		for _, n := range ast.Filter(ast.MappingValueType, body) {
 			pair := n.(*ast.MappingValueNode)
-			if pair.Key.GetToken().Value == "reason" && pair.Value.GetToken().Value == finding.Placeholder {
+			if pair.Key.GetToken().Value == "reason" && yamlfile.Scalar(pair.Value) == finding.Placeholder {
 				places = append(places, fmt.Sprintf("%s:%d", fileName, yamlfile.Line(pair.Value)))
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/parser"
 
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -40,11 +41,12 @@ func (s *Settings) Print(data []byte) (string, error) {
 	for _, name := range append(finding.RemovedNames(), finding.DirectiveName, finding.BaselineName) {
 		add(name, finding.Warning)
 	}
-	bodies, err := yamlfile.Parse(data)
+	bodies, err := yamlfile.Parse(data, parser.AllowDuplicateMapKey())
 	if err != nil {
 		return "", err
 	}
 	for _, body := range bodies {
+		yamlfile.JoinSections(body) // reading the settings has reported any contradiction
 		var sections yaml.MapSlice
 		if err := yaml.NodeToValue(body, &sections, yaml.UseOrderedMap()); err != nil {
 			return "", err

@@ -90,11 +90,10 @@ func (s *Settings) TurnedOffSince(old *Settings) (names []string) {
 
 // Reports is like Runs, for one finding.
 func (s *Settings) Reports(f *finding.Finding) bool {
-	isNamed := func(name string) bool { return s.only[name] || s.tier[name] != "" }
 	if former := f.FormerName(); former != f.Name() && (s.off[former] || s.only[former]) {
 		return s.Runs(former)
 	}
-	return s.Runs(f.Name()) && (!f.OnRequest || isNamed(f.Name()) || isNamed(f.Rule))
+	return s.Runs(f.Name()) && (!f.OnRequest || s.named[f.Name()] || s.named[f.Rule])
 }
 
 // isOptional reports whether every category of r is off by default.

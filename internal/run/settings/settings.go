@@ -42,6 +42,7 @@ type Settings struct {
 	off     map[string]bool
 	only    map[string]bool
 	optIn   map[string]bool // optional categories that have not been turned on
+	named   map[string]bool // what the user has turned on by its name
 	tier    map[string]finding.Tier
 	exclude []pathPattern
 	// unflagged holds the choices from before Enable and Disable, if one of them has named a rule.
@@ -59,7 +60,8 @@ type Settings struct {
 func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
 	s := &Settings{
 		Catalog: cat, all: rules, Answers: &answers.File{Name: answers.FileName},
-		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, tier: map[string]finding.Tier{},
+		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, named: map[string]bool{},
+		tier: map[string]finding.Tier{},
 	}
 	for _, r := range rules {
 		for _, category := range r.Optional {
@@ -122,9 +124,12 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 		if err := CheckName(s.all, name); err != nil {
 			return fmt.Errorf("%s: %w", r.Source, err)
 		}
-		if r.Value == "off" {
+		switch r.Value {
+		case "off":
 			s.off[name] = true
-		} else {
+		case "on":
+			s.turnOn(name, all)
+		default:
 			s.tier[name] = finding.Tier(r.Value)
 			s.turnOn(name, all)
 		}
@@ -141,10 +146,17 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 }
 
 // Enable runs nothing but the named rules and categories, the file's "off"
-// notwithstanding.
+// notwithstanding. The word all, or *, names every one of them.
 func (s *Settings) Enable(names []string) error {
 	for _, name := range names {
 		s.keepUnflagged()
+		if name == "all" || name == "*" {
+			for _, each := range Names(s.all) {
+				s.only[each] = true
+				s.turnOn(each, true)
+			}
+			continue
+		}
 		name, all := cutWildcard(name)
 		if err := CheckName(s.all, name); err != nil {
 			return err
@@ -158,6 +170,7 @@ func (s *Settings) Enable(names []string) error {
 // turnOn turns on a rule or category. An optional category must be named, unless all
 // is set or its rule has no other kind. Released settings select all of outboxrelay by its name.
 func (s *Settings) turnOn(name string, all bool) {
+	s.named[name] = true
 	delete(s.off, name)
 	delete(s.optIn, name)
 	for _, r := range s.all {

@@ -48,7 +48,7 @@ const Template = `## Settings of deliverylint. "deliverylint config check" valid
 # publishers:
 #   (example.com/shop/search.Feed).Send: {delivery: repaired, reason: nightly reindex}
 
-## Rules and categories: off, error or warning.
+## Rules and categories: on (with the default severity), off, error or warning.
 # rules:
 #   earlyack/on-failure: "off"
 
