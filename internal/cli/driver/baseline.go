@@ -29,7 +29,8 @@ Flags:
   -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
 
 Entries do not depend on line numbers. Their state is todo, or accepted with a
-reason. Rewriting the file keeps states, reasons and the entries of other packages.
+reason. Rewriting the file keeps states, reasons, comments and the entries of
+other packages.
 `, baseline.FileName)
 }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/goccy/go-yaml"
 
@@ -35,6 +36,9 @@ type Entry struct {
 	Reason      string `yaml:"reason,omitempty"`
 	// Line is where it stands in the file.
 	Line int `yaml:"-"`
+
+	// comments is nil if the entry has none.
+	comments *comments
 }
 
 // File is a baseline.
@@ -42,6 +46,9 @@ type File struct {
 	// Name is how errors and findings name the file.
 	Name    string
 	Entries []Entry
+
+	// head and tail are the comments before and after the entries.
+	head, tail []string
 }
 
 // Split takes the known findings out of a list, and tells of which entries there
@@ -82,7 +89,16 @@ func (f *File) Without(gone []Entry) *File {
 	for _, e := range gone {
 		isGone[e] = true
 	}
-	return &File{f.Name, slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return isGone[e] })}
+	out := f.Clone()
+	out.Entries = slices.DeleteFunc(out.Entries, func(e Entry) bool { return isGone[e] })
+	return out
+}
+
+// Clone returns a copy of f whose entries may be changed.
+func (f *File) Clone() *File {
+	out := *f
+	out.Entries = slices.Clone(f.Entries)
+	return &out
 }
 
 // With returns the file with an entry for each finding that has none. An entry for
@@ -102,7 +118,7 @@ func (f *File) With(list []finding.Finding) *File {
 		e := Entry{Rule: one.Name(), Package: one.Package, Function: one.Function, Fingerprint: one.Fingerprint, State: Todo}
 		if one.InHelper != nil {
 			if old, ok := known[one.InHelper.Fingerprint]; ok {
-				e.State, e.Reason = old.State, old.Reason
+				e.State, e.Reason, e.comments = old.State, old.Reason, old.comments
 				replaced = append(replaced, old)
 			}
 		}
@@ -113,27 +129,33 @@ func (f *File) With(list []finding.Finding) *File {
 	return out
 }
 
-// head opens a file. Comments of the user's own don't outlast the next writing.
-const head = `# Findings that are known, so that -baseline leaves them out. Written by
+// defaultHead opens a file that has no comment there.
+const defaultHead = `# Findings that are known, so that -baseline leaves them out. Written by
 # deliverylint baseline, which keeps states and reasons; -prune takes out what is
 # gone. The state is todo, or accepted with a reason.
 `
 
 // Bytes is the file as it is written: in the order of packages, functions and
-// rules, whatever the order of the entries.
+// rules, whatever the order of the entries. The comments of an entry move with it.
 func (f *File) Bytes() ([]byte, error) {
 	entries := slices.Clone(f.Entries)
 	slices.SortFunc(entries, func(a, b Entry) int {
 		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Function, b.Function),
 			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Fingerprint, b.Fingerprint))
 	})
-	const start = head + "version: 1\nfindings:"
+	var b strings.Builder
+	b.WriteString(cmp.Or(commentLines("", f.head), defaultHead) + "version: 1\nfindings:")
 	if len(entries) == 0 {
-		return []byte(start + " []\n"), nil
+		b.WriteString(" []")
 	}
-	text, err := yaml.MarshalWithOptions(entries, yaml.IndentSequence(false), yamlfile.ExactStrings())
-	if err != nil {
-		return nil, fmt.Errorf("encoding the baseline: %w", err)
+	b.WriteString("\n")
+	for _, e := range entries {
+		text, err := yaml.MarshalWithOptions([]Entry{e}, yaml.IndentSequence(false), yamlfile.ExactStrings())
+		if err != nil {
+			return nil, fmt.Errorf("encoding the baseline: %w", err)
+		}
+		b.WriteString(e.comments.addTo(string(text)))
 	}
-	return append([]byte(start+"\n"), text...), nil
+	b.WriteString(commentLines("", f.tail))
+	return []byte(b.String()), nil
 }

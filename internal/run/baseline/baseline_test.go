@@ -153,3 +153,55 @@ func entrySet(f *File) map[Entry]bool {
 	}
 	return set
 }
+
+func TestRewritingKeepsComments(t *testing.T) {
+	const before = `# Reviewed each quarter.
+version: 1
+findings:
+  # Billing owns this one.
+  - rule: r/b # since March
+    package: z
+    fingerprint: zz
+    # Asked twice.
+    state: accepted
+    reason: >- # see the ticket
+      one writer,
+      # not a comment
+      for now
+  # This one is repaired.
+  - {rule: r/b, package: m, fingerprint: mm, state: todo} # and goes with its comments
+  - rule: r/a
+    package: a
+    fingerprint: aa
+    state: todo # next sprint
+    # Or the one after.
+# Look again in spring.
+`
+	const want = `# Reviewed each quarter.
+version: 1
+findings:
+- rule: r/a
+  package: a
+  fingerprint: aa
+  state: todo # next sprint
+  # Or the one after.
+# Billing owns this one.
+- rule: r/b # since March
+  package: z
+  fingerprint: zz
+  # Asked twice.
+  state: accepted
+  reason: "one writer, # not a comment for now" # see the ticket
+# Look again in spring.
+`
+	for _, text := range []string{before, strings.ReplaceAll(before, "\n", "\r\n"), want} {
+		f, err := Read("b.yml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		gone := f.Stale(map[string]bool{"aa": true, "zz": true}, func(Entry) bool { return true })
+		if got, err := f.Without(gone).With(nil).Bytes(); err != nil || string(got) != want {
+			t.Errorf("%v\n%s", err, got)
+		}
+	}
+}

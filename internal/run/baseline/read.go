@@ -35,6 +35,7 @@ func Read(name string, data []byte) (*File, error) {
 	if more := len(r.errs) - maxErrors; more > 0 {
 		r.errs = append(r.errs[:maxErrors], fmt.Errorf("and %d more", more))
 	}
+	r.file.placeComments(yamlfile.Comments(data), r.keys, r.listLine)
 	return r.file, errors.Join(r.errs...)
 }
 
@@ -43,6 +44,9 @@ type reader struct {
 	seen      map[string]int
 	versioned bool
 	errs      []error
+	// keys are those of the entries, and listLine is the line of the key findings.
+	keys     []keyLine
+	listLine int
 }
 
 func (r *reader) add(line int, format string, args ...any) {
@@ -73,6 +77,7 @@ func (r *reader) document(body ast.Node) {
 				r.add(yamlfile.Line(p.Key), "version %s is not known, only 1 is", p.Value)
 			}
 		case "findings":
+			r.listLine = cmp.Or(r.listLine, yamlfile.Line(p.Key))
 			r.findings(p.Value)
 		default:
 			r.add(yamlfile.Line(p.Key), "unknown key %s (known: version, findings)", key)
@@ -95,7 +100,9 @@ func (r *reader) findings(n ast.Node) {
 func (r *reader) entry(item ast.Node) {
 	e := Entry{Line: yamlfile.Line(item)}
 	lines := map[string]int{}
+	var keys []keyLine
 	if m, ok := item.(*ast.MappingNode); ok && len(m.Values) > 0 {
+		keys = keysOf(len(r.file.Entries), m)
 		e.Line = yamlfile.Line(m.Values[0].Key)
 		for _, p := range m.Values {
 			lines[p.Key.GetToken().Value] = yamlfile.Line(p.Value)
@@ -110,7 +117,7 @@ func (r *reader) entry(item ast.Node) {
 		return
 	}
 	r.check(e, lines)
-	r.file.Entries = append(r.file.Entries, e)
+	r.file.Entries, r.keys = append(r.file.Entries, e), append(r.keys, keys...)
 }
 
 // check validates an entry. lines holds the line of each value by key.

@@ -21,7 +21,7 @@ func (res *Result) FollowMoves(known *baseline.File) *baseline.File {
 	isMoved := func(e baseline.Entry, f finding.Finding) bool { return e.Function == f.Function && hasSameCall(e, f) }
 	isRenamed := func(e baseline.Entry, f finding.Finding) bool { return e.Package == f.Package && hasSameCall(e, f) }
 
-	file := &baseline.File{Name: known.Name, Entries: slices.Clone(known.Entries)}
+	file := known.Clone()
 	for _, fits := range []refactoring{isInSameFunction, res.isExtracted, isMoved, isRenamed} {
 		res.follow(file, func(e baseline.Entry, f finding.Finding) bool { return f.Name() == e.Rule && fits(e, f) })
 	}
