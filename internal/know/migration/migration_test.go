@@ -126,3 +126,26 @@ func FuzzMigration(f *testing.F) {
 		}
 	})
 }
+
+func TestChangelogMakesKeysUnknown(t *testing.T) {
+	const tables = "CREATE TABLE orders (ref text); CREATE TABLE visits (ref text);"
+	for name, test := range map[string]struct {
+		files   tree
+		isKnown bool
+	}{
+		"XML": {tree{"db/keys.xml": `<databaseChangeLog><addUniqueConstraint tableName="ORDERS" columnNames="ref"/></databaseChangeLog>`}, false},
+		"included YAML": {tree{
+			"liquibase/db.changelog-master.yaml": "databaseChangeLog:\n- includeAll: {path: changes}\n",
+			"liquibase/changes/002.yml":          "databaseChangeLog:\n- changeSet: {changes: [{addUniqueConstraint: {tableName: orders}}]}\n",
+		}, false},
+		"JSON":          {tree{"changelog.json": `{"databaseChangeLog": [{"sql": "ALTER TABLE shop.orders ADD UNIQUE (ref)"}]}`}, false},
+		"only includes": {tree{"db/changelog.xml": `<databaseChangeLog><sqlFile path="001_orders.sql"/></databaseChangeLog>`}, true},
+		"other files":   {tree{"db/rows.xml": "<orders/>", "changelog.yml": "- index the orders\n"}, true},
+	} {
+		test.files["db/001_orders.sql"] = tables
+		s := New(new(textfile.Reader), []string{test.files.write(t)}, nil, nil)
+		if isKnown := s.Table("orders") != nil; isKnown != test.isKnown || s.Table("visits") == nil {
+			t.Errorf("%s: orders is %v, and visits %v", name, s.Table("orders"), s.Table("visits"))
+		}
+	}
+}

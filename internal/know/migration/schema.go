@@ -80,7 +80,9 @@ func (s *Schema) load() {
 	}
 	s.tables, s.deferring = sqltext.Schema(all...), map[string]bool{}
 	s.byStem = map[string][]string{}
+	inChangelog := sync.OnceValue(s.changelogWords) // not searched for if there is no table
 	for _, name := range slices.Sorted(maps.Keys(s.tables)) {
+		s.tables[name].Open = s.tables[name].Open || inChangelog()[name]
 		stem := heuristic.TableStem(name)
 		s.byStem[stem] = append(s.byStem[stem], name)
 	}
