@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/ast"
 	"go/token"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -71,7 +72,26 @@ func parseDirective(text string, rules []string) *directive {
 	if rest, ok := strings.CutPrefix(trimmed, "nolint:"); ok {
 		return parseNolint(rest, rules)
 	}
+	if m := staticcheckIgnore.FindStringSubmatch(body); m != nil {
+		return parseStaticcheck(m[0], m[1], rules)
+	}
 	return nil
+}
+
+var (
+	// nameList matches names that are separated by commas, with or without spaces.
+	nameList = regexp.MustCompile(`^[^\s,]+(\s*,\s*[^\s,/][^\s,]*)*`)
+	// staticcheckIgnore matches an ignore comment of staticcheck up to its reason.
+	staticcheckIgnore = regexp.MustCompile(`^lint:(?:file-)?ignore +(\S+)`)
+)
+
+// parseStaticcheck catches a comment in staticcheck's form that names one of our rules.
+func parseStaticcheck(text, list string, rules []string) *directive {
+	isOurs := func(name string) bool { return name == DirectiveRule || slices.Contains(rules, name) }
+	if !slices.ContainsFunc(strings.Split(list, ","), isOurs) {
+		return nil
+	}
+	return &directive{text: "//" + text, flaw: "has no effect: write //" + prefix + "ignore instead"}
 }
 
 // parseOwn reads what follows //deliverylint: on a line.
@@ -88,15 +108,16 @@ func parseOwn(rest string, rules []string) *directive {
 		d.flaw = "is no directive that deliverylint knows"
 		return d
 	}
-	list, reason, _ := strings.Cut(strings.TrimSpace(rest), " ")
-	d.reason = strings.TrimSpace(strings.TrimLeft(reason, "/ "))
+	rest = strings.TrimSpace(rest)
+	list := nameList.FindString(rest)
+	d.reason = strings.TrimSpace(strings.TrimLeft(rest[len(list):], "/, \t"))
 	if list == "" {
 		d.flaw = "names no rule"
 		return d
 	}
 	d.text += " " + list
 	for _, name := range strings.Split(list, ",") {
-		if !known(rules, name) {
+		if name = strings.TrimSpace(name); !known(rules, name) {
 			d.flaw = "names a rule that doesn't exist: " + name
 			return d
 		}
@@ -126,8 +147,10 @@ func parseSpaced(rest string, rules []string) *directive {
 // linters in the list are not ours.
 func parseNolint(rest string, rules []string) *directive {
 	list, reason, _ := strings.Cut(rest, "//")
+	names := nameList.FindString(strings.TrimSpace(list))
+	hasBareReason := names != strings.TrimRight(strings.TrimSpace(list), ",")
 	d := &directive{reason: strings.TrimSpace(reason)}
-	for _, name := range strings.Split(list, ",") {
+	for _, name := range strings.Split(names, ",") {
 		if name = strings.ToLower(strings.TrimSpace(name)); known(rules, name) {
 			d.names = append(d.names, name)
 		}
@@ -136,10 +159,18 @@ func parseNolint(rest string, rules []string) *directive {
 		return nil
 	}
 	d.text = "//nolint:" + strings.Join(d.names, ",")
-	if d.reason == "" {
+	if hasBareReason && lastName(names) == d.names[len(d.names)-1] {
+		// As in golangci-lint, the words become a part of the last name, which then silences nothing.
+		d.names, d.flaw = d.names[:len(d.names)-1], "runs into its reason: put // before the reason"
+	} else if d.reason == "" {
 		d.flaw = "gives no reason: nobody can tell later whether it still holds"
 	}
 	return d
+}
+
+// lastName returns the last name of a list, in lower case.
+func lastName(list string) string {
+	return strings.ToLower(strings.TrimSpace(list[strings.LastIndexByte(list, ',')+1:]))
 }
 
 // known reports whether a name is that of the linter, of a rule or of a rule's

@@ -48,6 +48,12 @@ func (s *S[T]) Ship() {
 		x.Publish()
 	}
 	x.Publish() //deliverylint:ignore publishoutsidetx/dual-write another category
+	x.Publish() //deliverylint:ignore publishoutsidetx, publishoutsidetx/dual-write a space in the list
+	x.Publish() //nolint:gosec, publishoutsidetx // a space in the list
+	x.Publish() //nolint:gosec,deliverylint one writer, only
+	x.Publish() //nolint:gosec not ours
+	x.Publish() //lint:ignore publishoutsidetx readers poll
+	x.Publish() //lint:ignore SA1019 not ours
 }
 `
 
@@ -100,6 +106,10 @@ func TestIgnores(t *testing.T) {
 		"reported: x.Publish() //deliverylint:ignore",
 		"reported: x.Publish() //deliverylint:ingore publishoutsidetx reason",
 		"reported: x.Publish() //deliverylint:ignore publishoutsidetx/dual-write another category",
+		"reported: x.Publish() //nolint:gosec,deliverylint one writer, only",
+		"reported: x.Publish() //nolint:gosec not ours",
+		"reported: x.Publish() //lint:ignore publishoutsidetx readers poll",
+		"reported: x.Publish() //lint:ignore SA1019 not ours",
 		"(*S).Ship: //deliverylint:ignore publishoutsidetx/after-commit,checkthenact silences nothing: there is no finding of checkthenact here",
 		"(*S).Ship: //deliverylint:ignore publishoutsidetx silences nothing: there is no finding of publishoutsidetx here",
 		"(*S).Ship: //nolint:publishoutsidetx gives no reason: nobody can tell later whether it still holds",
@@ -108,6 +118,8 @@ func TestIgnores(t *testing.T) {
 		"(*S).Ship: //deliverylint:ignore nosuch names a rule that doesn't exist: nosuch",
 		"(*S).Ship: //deliverylint:ignore names no rule",
 		"(*S).Ship: //deliverylint:ingore is no directive that deliverylint knows",
+		"(*S).Ship: //nolint:deliverylint runs into its reason: put // before the reason",
+		"(*S).Ship: //lint:ignore publishoutsidetx has no effect: write //deliverylint:ignore instead",
 	}
 	if g, w := strings.Join(got, "\n"), strings.Join(want, "\n"); g != w {
 		t.Errorf("got:\n%s\n\nwant:\n%s", g, w)
