@@ -169,12 +169,3 @@ func dispatch(ctx context.Context, env Env, args []string) (_ int, err error) {
 	}
 	return c.run(ctx, env, slices.Concat(flags, set.Args()[1:]))
 }
-
-// foreignCommand returns an error if word is a command of other linters, and no package in dir.
-func foreignCommand(word, dir string) error {
-	meant := map[string]string{"run": "./...", "check": "./...", "vet": "./...", "fix": "-fix ./...", "init": "config init"}[word]
-	if meant == "" || word == runner.ModulePath(dir) || runner.CheckDir(resolve(dir, word)) == nil {
-		return nil
-	}
-	return fmt.Errorf("no command %s (did you mean deliverylint %s?)", word, meant)
-}

@@ -1,18 +1,16 @@
 package driver
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
-	"github.com/deliverylint/deliverylint/internal/base/spell"
-	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -131,7 +129,12 @@ func (o *options) register(set *flag.FlagSet) {
 		return nil
 	})
 	set.StringVar(&o.Baseline, "baseline", "", "")
-	set.IntVar(&o.context, "c", 0, "")
+	set.Func("c", "", func(text string) (err error) {
+		if o.context, err = strconv.Atoi(text); err != nil {
+			return errors.New("want a number of lines of context; use -config for a settings file")
+		}
+		return nil
+	})
 	set.BoolVar(&o.quiet, "q", false, "")
 	set.BoolVar(&o.unknown, "unknown", false, "")
 	set.BoolVar(&o.sites, "sites", false, "")
@@ -188,22 +191,6 @@ func (o *options) check() error {
 		return errors.New("-plan needs a text or json report")
 	}
 	return o.outputs.check(o.Dir)
-}
-
-// flagError adds the flag that was probably meant, and where to look, to an error of set.
-func flagError(set *flag.FlagSet, err error) error {
-	if name, ok := strings.CutPrefix(err.Error(), "flag provided but not defined: -"); ok {
-		if slices.Contains(report.Formats(), name) && set.Lookup("f") != nil {
-			return fmt.Errorf("%w (did you mean -f %s?)", err, name)
-		}
-		var known []string
-		set.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })
-		longForms := map[string]string{"format": "f", "output": "o", "context": "c"}
-		if meant := cmp.Or(longForms[name], spell.Nearest(name, known)); set.Lookup(meant) != nil {
-			return fmt.Errorf("%w (did you mean -%s?)", err, meant)
-		}
-	}
-	return fmt.Errorf("%w (%s -h lists the flags)", err, set.Name())
 }
 
 // split reads a comma-separated list.

@@ -38,6 +38,9 @@ func (g git) run(ctx context.Context, args ...string) ([]byte, error) {
 	err := cmd.Run()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
 		text, _, _ := strings.Cut(strings.TrimSpace(errs.String()), "\n")
+		if _, path, ok := strings.Cut(text, "detected dubious ownership in repository at "); ok {
+			text += "; if you trust its owner, run git config --global --add safe.directory " + path
+		}
 		return nil, errors.New(strings.TrimPrefix(text, "fatal: "))
 	}
 	return out.Bytes(), err

@@ -196,6 +196,9 @@ func oneLine(err error) error {
 	if i := strings.Index(text, "stderr: "); i >= 0 {
 		text = text[i+len("stderr: "):]
 	}
+	if strings.Contains(text, "failed to initialize build cache") {
+		text += "; the go command needs one, so set GOCACHE to a directory that you can write"
+	}
 	return errors.New(strings.TrimPrefix(text, "go: "))
 }
 

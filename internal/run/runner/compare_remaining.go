@@ -93,7 +93,7 @@ func (d *diffReader) migrates(work []verdict.Operation) bool {
 // The two ways to name a finding.
 var (
 	fingerprintPrefix = regexp.MustCompile(`^[0-9a-f]{8,}$`)
-	fileAndLine       = regexp.MustCompile(`^(.+?):(\d+)(:\d+)?$`)
+	fileAndLine       = regexp.MustCompile(`^(.+?):(\d+)(:\d+)?:?$`)
 )
 
 // checkRequired validates Config.RequireRepaired before the analysis starts.
@@ -117,11 +117,26 @@ func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error)
 	for _, name := range cfg.RequireRepaired {
 		found := cfg.findNamed(repairable, name)
 		if len(found) == 0 {
-			return nil, fmt.Errorf("-require-repaired %s: %s has no such finding; give its path from the working directory, and a commit that has it", name, r.title())
+			return nil, fmt.Errorf("-require-repaired %s: %s has no such finding; %s", name, r.title(), cfg.requiredAdvice(repairable, name))
 		}
 		fingerprints = append(fingerprints, found...)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(fingerprints))), nil
+}
+
+// requiredAdvice says how to name one of the findings of a revision, given a name that matches none.
+func (cfg Config) requiredAdvice(list []finding.Finding, name string) string {
+	file, _, _ := cfg.splitFileAndLine(name)
+	var places []string
+	for _, f := range list {
+		if filepath.Clean(f.Pos.Filename) == file {
+			places = append(places, fmt.Sprintf("%s:%d (%s in %s)", cfg.Paths().Show(file), f.Pos.Line, f.Name(), f.Function))
+		}
+	}
+	if len(places) == 0 {
+		return "give its path from the working directory, and a commit that has it"
+	}
+	return "the line may have moved since, so give its line in that commit: " + strings.Join(places, ", ")
 }
 
 // requiredSoFar is like requiredFindings for an analysis that was cut short. A name stands for
