@@ -70,6 +70,8 @@ type Error struct {
 	File         string
 	Line, Column int
 	Message      string
+	// Missing is the module or package whose absence causes the error, or "".
+	Missing string
 }
 
 func (e Error) Error() string {

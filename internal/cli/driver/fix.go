@@ -50,7 +50,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 	}
 	if opts.diff {
 		printWarnings(env.Stderr, out.Warnings)
-		for _, p := range out.Errors {
+		for _, p := range report.MergeErrors(out.Errors) {
 			fmt.Fprintf(env.Stderr, "%s:%d: %s (not checked)\n", paths.Show(p.File), p.Line, p.Message)
 		}
 		printFixNotes(env.Stderr, paths, out.Findings)

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"text/tabwriter"
 
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
@@ -133,7 +135,7 @@ func writeHandlers(w io.Writer, list []handler) error {
 // complain prints the problems of a run and returns the exit code.
 func complain(env Env, opts options, problems []runner.Problem) int {
 	paths := opts.Paths()
-	for _, p := range problems {
+	for _, p := range report.MergeErrors(slicex.Map(problems, func(p runner.Problem) deliverylint.Error { return deliverylint.Error(p) })) {
 		text := p.Message
 		if p.File != "" {
 			text = fmt.Sprintf("%s: %s", token.Position{Filename: paths.Show(p.File), Line: p.Line}, text)

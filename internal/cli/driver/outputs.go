@@ -85,6 +85,10 @@ func (o outputs) standard() string {
 // writeOutputs writes the report to all its places. It is rendered in every format
 // first, so that what can't be leaves no file behind.
 func writeOutputs(env Env, opts options, out *deliverylint.Report) error {
+	if opts.context >= 0 { // -c -1 lists every error
+		out = new(*out)
+		out.Errors = report.MergeErrors(out.Errors)
+	}
 	texts := make([]bytes.Buffer, len(opts.outputs))
 	for i, o := range opts.outputs {
 		writer, err := report.New(o.format, reportOptions(env, opts, o, out))

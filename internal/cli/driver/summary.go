@@ -66,7 +66,7 @@ func summary(opts options, out *deliverylint.Report) string {
 	if out.Unnamed > 0 && len(out.Findings) > 0 {
 		text += "; " + phrase.Count(out.Unnamed, "other finding") + " not shown"
 	}
-	if n := report.CountProblems(out.Errors); n > 0 {
+	if n := len(report.MergeErrors(out.Errors)); n > 0 {
 		text += fmt.Sprintf("; %s that kept code from being checked", phrase.Count(n, "problem"))
 	}
 	return text

@@ -109,8 +109,8 @@ func TestVerdicts(t *testing.T) {
 		files[f.Name] = string(f.Data)
 	}
 	before := lintSites(t, files)
-	if got := strings.Join(before.Warnings, "\n"); strings.Count(got, "analysis limit") != 3 || !strings.Contains(got, "path-states reached in limits.States") {
-		t.Errorf("want warnings about three limits, got:\n%s", got)
+	if got := strings.Join(before.Warnings, "\n"); strings.Count(got, "analysis limit") != 1 || !strings.Contains(got, "not all paths were checked in ") {
+		t.Errorf("want one warning about all limits, got:\n%s", got)
 	}
 
 	config := map[string]yaml.MapSlice{}

@@ -150,20 +150,6 @@ func TestManyErrorsAreCut(t *testing.T) {
 	}
 }
 
-func TestMissingModuleIsOneLine(t *testing.T) {
-	var list []deliverylint.Error
-	for _, text := range []string{
-		"a.org/m/x (a.org/m@v1.2.0: not found)", "a.org/m/y (a.org/m@v1.2.0: not found)", "a.org/n (a.org/n@v1.0.0: not found)",
-		"b.org/m (module lookup disabled)", "b.org/m/sub (module lookup disabled)", "b.org/mm (module lookup disabled)",
-	} {
-		list = append(list, deliverylint.Error{Message: "could not import " + text})
-	}
-	out := textWriter{}.render(&deliverylint.Report{Errors: list})
-	if strings.Count(out, "\n") != 4 || strings.Count(out, "the same for 1 more import") != 2 {
-		t.Error(out)
-	}
-}
-
 func TestAnnotationsGoToDifferentGroups(t *testing.T) {
 	var list []deliverylint.Finding
 	for line := 1; line <= 29; line++ { // one group of 20, then nine of one

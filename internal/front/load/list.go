@@ -69,6 +69,8 @@ type node struct {
 	types  *types.Package
 	failed error // the first type error of a package read without bodies
 	errors []Error
+	// missing is the first module or package that n or a package below imports, but that is not there.
+	missing string
 	// crashed reports whether reading the package has panicked.
 	crashed bool
 	// mayBeIllTyped reports whether the package or one below it has an error or uses C. Only then

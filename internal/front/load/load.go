@@ -114,6 +114,8 @@ type Error struct {
 	Package string
 	// Message says what is wrong.
 	Message string
+	// Missing is the module or package whose absence causes the error, or "".
+	Missing string
 }
 
 // Result is what was loaded.

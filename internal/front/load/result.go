@@ -53,6 +53,9 @@ func (l *loader) result() *Result {
 			res.UnreadLocal = append(res.UnreadLocal, n.sources...)
 		}
 	}
+	for _, n := range l.needed {
+		n.findMissing()
+	}
 	for _, n := range l.nodes {
 		if concerned[n] && (n.main || n.target || n.shared) {
 			res.Errors = append(res.Errors, n.allErrors(l.cfg.Dir)...)
@@ -88,7 +91,7 @@ func (n *node) allErrors(dir string) []Error {
 	}
 	for _, e := range n.errors {
 		if len(malformed) == 0 && !told[line{e.Pos.Filename, e.Pos.Line}] {
-			e.Message = clean(dir, e.Message)
+			e.Message, e.Missing = clean(dir, e.Message), n.missingFor(e)
 			all = append(all, e)
 		}
 	}

@@ -100,23 +100,37 @@ func (res *Result) finishVerdicts() {
 			res.Publishes++
 		}
 	}
-	shown := Stats{Limits: slices.DeleteFunc(slices.Clone(res.Stats.Limits), func(hit LimitHit) bool { return hit.InDriver })}
-	for _, l := range limit.All() {
-		if where := phrase.Abbreviate(shown.Reached(l)); where != "" && l.SkipsFunction() { // it may hold the only use of a broker
-			res.warn(fmt.Sprintf("analysis limit %s reached in %s; a function this large is skipped, so split it", l, where))
+	if warning := limitsWarning(res.Stats.Limits, res.usesBroker); warning != "" {
+		res.warn(warning)
+	}
+	if !res.usesBroker && res.Packages > 0 && len(res.Problems) == 0 { // after a problem, the client may be an import that failed
+		res.warn(noBrokerWarning(res.Sites))
+	}
+}
+
+// limitsWarning describes in one line the limits that have left code unchecked, or returns "".
+func limitsWarning(hits []LimitHit, usesBroker bool) string {
+	var skipped, cut []string
+	for _, hit := range hits {
+		switch {
+		case hit.InDriver:
+		case hit.Limit.SkipsFunction(): // it may hold the only use of a broker
+			skipped = append(skipped, hit.Function)
+		case hit.Limit.Impact() == limit.SkipsCode && usesBroker: // otherwise those paths involve no message
+			cut = append(cut, hit.Function)
 		}
 	}
-	if !res.usesBroker && res.Packages > 0 {
-		if len(res.Problems) == 0 { // otherwise the client may be an import that failed
-			res.warn(noBrokerWarning(res.Sites))
-		}
-		return // the unchecked paths cannot involve a message either
+	skipped, cut = slices.Compact(slices.Sorted(slices.Values(skipped))), slices.Compact(slices.Sorted(slices.Values(cut)))
+	switch {
+	case len(skipped) > 0 && len(cut) > 0:
+		return fmt.Sprintf("analysis limits: too large to check, so split it: %s; not all paths were checked in %s (see -stats)",
+			phrase.Abbreviate(skipped), phrase.Count(len(cut), "function"))
+	case len(skipped) > 0:
+		return fmt.Sprintf("analysis limits: too large to check, so split it: %s", phrase.Abbreviate(skipped))
+	case len(cut) > 0:
+		return fmt.Sprintf("analysis limits: not all paths were checked in %s; you need not act (see -stats)", phrase.Count(len(cut), "function"))
 	}
-	for _, l := range limit.All() {
-		if where := phrase.Abbreviate(shown.Reached(l)); where != "" && l.Impact() == limit.SkipsCode && !l.SkipsFunction() {
-			res.warn(fmt.Sprintf("analysis limit %s reached in %s; some paths were not checked, to keep the run short (you need not act)", l, where))
-		}
-	}
+	return ""
 }
 
 // unreached returns the places that would be findings if a main function reached them.
