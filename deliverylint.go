@@ -69,8 +69,8 @@ type Config struct {
 	// Plan may then be nil, and their NoFix may name only the first obstacle.
 	SkipPlans bool
 	// Timeout, if positive, limits the time of the analysis. The report then has the
-	// findings of the rules that finished, errors that name the others, and no patch.
-	// If none finished, Run fails with an error that wraps [context.DeadlineExceeded].
+	// results of the rules that finished, the findings that the others have made so far, errors
+	// that name those, and no patch. If there is none of these, Run fails with an error that wraps [context.DeadlineExceeded].
 	Timeout time.Duration
 	// Progress, if not nil, receives a description of the current work, and ""
 	// after each module. Calls are not concurrent.
@@ -122,7 +122,7 @@ func analyze(ctx, limited context.Context, cfg Config, rc runner.Config) (Report
 	}
 	all, err := runner.Analyze(limited, rc)
 	if err != nil && runner.TimedOut(limited) {
-		return Report{}, fmt.Errorf("%w: no rule finished for any package", context.Cause(limited))
+		return Report{}, fmt.Errorf("%w: no rule finished for any package%s", context.Cause(limited), runner.StoppedAt(err))
 	}
 	if err != nil {
 		return Report{}, err

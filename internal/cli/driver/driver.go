@@ -77,7 +77,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	defer env.cancel(nil)
 	code, err := dispatch(ctx, env, args)
 	if err != nil && ctx.Err() != nil {
-		err = context.Cause(ctx)
+		err = fmt.Errorf("%w%s", context.Cause(ctx), runner.StoppedAt(err))
 	}
 	switch {
 	case errors.Is(err, flag.ErrHelp):

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -158,7 +159,7 @@ func TestProgress(t *testing.T) {
 	} {
 		test.env.Dir, test.env.Now = dir, clock(test.step)
 		_, out, errs := run(t, test.env, "-f", "json")
-		if got := strings.Contains(errs, "reading packages"); got != test.want {
+		if got := strings.Contains(errs, eraseLine+"deliverylint: reading packages"); got != test.want {
 			t.Errorf("%+v: progress is %v", test.env, got)
 		}
 		if test.want && !strings.HasSuffix(errs, "\r\x1b[K") {
@@ -167,6 +168,32 @@ func TestProgress(t *testing.T) {
 		if strings.Contains(out, "reading packages") {
 			t.Error("progress in the report")
 		}
+	}
+}
+
+func TestProgressInLog(t *testing.T) {
+	for isQuiet, want := range map[bool]string{false: "deliverylint: at 40 (40s)\ndeliverylint: at 70 (1m10s)\n", true: ""} {
+		var log strings.Builder
+		var seconds atomic.Int64
+		p := newProgress(Env{Stderr: &log, Now: func() time.Time { return time.Unix(seconds.Load(), 0) }}, isQuiet)
+		for _, now := range []int64{2, 29, 40, 69, 70, 80} {
+			p.show("") // or a tick could print the earlier text at the new time
+			seconds.Store(now)
+			p.show(fmt.Sprint("at ", now))
+		}
+		if p.show(""); log.String() != want {
+			t.Errorf("quiet %v: got %q, want %q", isQuiet, &log, want)
+		}
+	}
+}
+
+func TestSummaryFitsWidth(t *testing.T) {
+	first, second := "no findings in "+strings.Repeat("a", 90), "2 files not read: "+strings.Repeat("name, ", 30)+"last"
+	var out strings.Builder
+	new(options).sayClauses(&out, first+"; short; "+second)
+	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+	if len(lines) != 3 || lines[0] != first+"; short" || len(lines[1]) > summaryWidth || !strings.HasSuffix(lines[2], "last") {
+		t.Errorf("got:\n%s", &out)
 	}
 }
 

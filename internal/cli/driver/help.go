@@ -96,7 +96,7 @@ Output:
   -o format=file    write a report to file, or - for standard output; repeatable
   -full             print every finding in full, not one for each entry
   -c n              lines of source context; -1 prints one line per finding
-  -q                print no summary or warnings on standard error
+  -q                print no summary, warnings or log of progress
   -stats            print counts, timings and the limits reached
   -version          print the version
   -h                print help

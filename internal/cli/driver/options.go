@@ -99,11 +99,12 @@ func resolve(dir, name string) string { return runner.Config{Dir: dir}.Abs(name)
 
 // parse reads the flags of a set and patterns.
 func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io.Writer)) error {
-	o.Env, o.Progress, o.columns = env.Environ, newProgress(env).show, env.knownWidth()
+	o.Env, o.columns = env.Environ, env.knownWidth()
 	var err error
 	if o.Patterns, err = parseFlags(env, set, args, usage); err != nil {
 		return flagError(set, err)
 	}
+	o.Progress = newProgress(env, o.quiet).show
 	o.Patterns = runner.SlashPatterns(o.Patterns)
 	o.Dir, o.startDir = runner.RepoDir(resolve(env.Dir, o.Dir)), runner.RepoDir(env.Dir)
 	if o.timeout < 0 {

@@ -163,7 +163,7 @@ func TestRepeatedSections(t *testing.T) {
 	}
 	for more, want := range map[string]string{
 		"topics: {a: {ordered: false, reason: r}}\n": "u.yml:4: topics: a: ordered contradicts its value in line 2",
-		"rules: {r: on}\nrules: {r: off}\n": "u.yml:5: rules: r contradicts its value in line 4",
+		"rules: {r: on}\nrules: {r: off}\n":          "u.yml:5: rules: r contradicts its value in line 4",
 	} {
 		if _, _, err := builtin.With("u.yml", []byte(first+more)); err == nil || err.Error() != want {
 			t.Errorf("%q: got %v, want %s", more, err, want)

@@ -15,6 +15,8 @@ type Walker struct {
 	Prog *model.Program
 	// Limits records where the walk stopped at a limit. It may be nil.
 	Limits *limit.Log
+	// OnRoot, if not nil, is called with each function before it is walked as a root.
+	OnRoot func(*ir.Func)
 
 	rule  Rule
 	opts  Options
@@ -142,6 +144,9 @@ func (w *Walker) WalkFunc(symbols ...string) []Candidate {
 
 // walkRoot walks f without a caller. Its handles are inferred from their types.
 func (w *Walker) walkRoot(f *ir.Func, free []value) {
+	if w.OnRoot != nil {
+		w.OnRoot(f)
+	}
 	w.budget.startRoot()
 	s := &State{}
 	entry := &ir.Node{Pos: f.Pos, Text: f.Name}

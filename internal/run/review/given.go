@@ -98,7 +98,7 @@ func (g Given) Position(abs func(string) string) (Position, error) {
 	return Position{abs(m[1]), line, g.Rule}, CheckRule(g.Rule)
 }
 
-var fileAndLine = regexp.MustCompile(`^(.+?):(\d{1,9})(:\d+)?$`)
+var fileAndLine = regexp.MustCompile(`^(.+?):(\d{1,9})(:\d+)?:?$`)
 
 // Resolve matches the answers with their questions. placed holds the question for each
 // answer that has a position, in the same order.

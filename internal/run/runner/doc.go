@@ -11,7 +11,7 @@
 // # Running a job
 //
 // A job (job.go) reads the settings and loads the packages (module.go), runs the rules
-// (analyze.go), applies ignore comments (suppress.go) and suggests fixes (fix.go). Its
+// (analyze.go, ruleruns.go), applies ignore comments (suppress.go) and suggests fixes (fix.go). Its
 // outcome holds no syntax, so it can be cached. A job that fails or runs out of time
 // becomes a problem in the result, and does not stop the others. What a job could not read
 // or use is reported as well (gaps.go, nested.go, unbuilt.go, warnings.go, and package idle).

@@ -41,20 +41,38 @@ func Bounded[T any](ctx context.Context, cfg Config, work func(Config) (T, error
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, abandon) })()
 	result, err := interruptible(last, cfg, work)
 	if err != nil && last.Err() != nil {
-		err = context.Cause(ctx)
+		err = fmt.Errorf("%w%s", context.Cause(ctx), StoppedAt(err))
 	}
 	return result, err
 }
 
-// undecided returns the problem that ctx was done before some work on the packages of j.
-func (j job) undecided(ctx context.Context, cfg Config, what string) Problem {
+// A stopError is the error of a context that has stopped some work.
+type stopError struct {
+	error
+	// status describes that work, as for Config.Progress.
+	status string
+}
+
+func (e *stopError) Unwrap() error { return e.error }
+
+// StoppedAt returns a clause that says which work was going on when err stopped it, or "" if that is not known.
+func StoppedAt(err error) string {
+	if e, ok := errors.AsType[*stopError](err); ok && e.status != "" {
+		return "; it stopped while " + e.status
+	}
+	return ""
+}
+
+// undecided returns the problem that ctx was done before some work on the packages of j. err is the
+// error of that work.
+func (j job) undecided(ctx context.Context, cfg Config, what string, err error) Problem {
 	packages := strings.Join(j.patterns, " ")
 	if j.whole || packages == "" {
 		packages = "./..."
 	}
 	return Problem{
 		File: filepath.Join(j.dir, "go.mod"), Line: 1,
-		Message: fmt.Sprintf("%v: %s for %s in %s", context.Cause(ctx), what, packages, cfg.show(j.dir)),
+		Message: fmt.Sprintf("%v: %s for %s in %s%s", context.Cause(ctx), what, packages, cfg.show(j.dir), StoppedAt(err)),
 	}
 }
 
@@ -64,11 +82,13 @@ func (j job) undecided(ctx context.Context, cfg Config, what string) Problem {
 // becomes its error.
 func interruptible[T any](ctx context.Context, cfg Config, work func(Config) (T, error)) (T, error) {
 	var mu sync.Mutex
+	latest := ""
 	inner := cfg
 	inner.Progress = func(status string) {
 		mu.Lock()
 		defer mu.Unlock()
 		if ctx.Err() == nil {
+			latest = status
 			cfg.progress(status)
 		}
 	}
@@ -92,5 +112,5 @@ func interruptible[T any](ctx context.Context, cfg Config, work func(Config) (T,
 	mu.Lock()
 	defer mu.Unlock()
 	cfg.progress("")
-	return *new(T), ctx.Err()
+	return *new(T), &stopError{ctx.Err(), latest}
 }

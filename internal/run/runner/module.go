@@ -143,7 +143,7 @@ type Module struct {
 // Analyze runs the rules and applies ignore comments and settings, as the function
 // Analyze does. If traceAt is not nil, it selects positions to trace.
 func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
-	a := runRules(context.Background(), m.Program, m.Settings.Rules(), traceAt)
+	a := runRules(context.Background(), m.Program, m.Settings.Rules(), traceAt, nil)
 	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
 	a.applyAnswers(m.Settings, m.Program)
 	return a

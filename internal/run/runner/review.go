@@ -16,13 +16,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/run/answers"
 	"github.com/deliverylint/deliverylint/internal/run/review"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // applyAnswers applies the stored answers to the suppressed results of a job.
 func (a *Analysis) applyAnswers(s *settings.Settings, program *engine.Result) {
-	run := &review.Run{Program: program, Sites: a.Sites, Findings: a.Findings, Optional: a.optional, Answers: s.Answers.Entries}
+	// Without the sites of its rule, an answer would confirm a bug that may have been repaired.
+	given := slices.DeleteFunc(slices.Clone(s.Answers.Entries), func(e answers.Entry) bool { return a.isUnfinished(e.Rule) })
+	run := &review.Run{Program: program, Sites: a.Sites, Findings: a.Findings, Optional: a.optional, Answers: given}
 	run.Apply()
 	a.review, a.Sites, a.Findings = run, run.Sites, nil
 	for _, f := range run.Findings {

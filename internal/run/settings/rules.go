@@ -93,7 +93,7 @@ func (s *Settings) Reports(f *finding.Finding) bool {
 	if former := f.FormerName(); former != f.Name() && (s.off[former] || s.only[former]) {
 		return s.Runs(former)
 	}
-	return s.Runs(f.Name()) && (!f.OnRequest || s.named[f.Name()] || s.named[f.Rule])
+	return s.Runs(f.Name()) && (!f.OnRequest || s.wanted[f.Name()] || s.wanted[f.Rule])
 }
 
 // isOptional reports whether every category of r is off by default.

@@ -42,7 +42,7 @@ type Settings struct {
 	off     map[string]bool
 	only    map[string]bool
 	optIn   map[string]bool // optional categories that have not been turned on
-	named   map[string]bool // what the user has turned on by its name
+	wanted  map[string]bool // what the user has turned on by its name
 	tier    map[string]finding.Tier
 	exclude []pathPattern
 	// unflagged holds the choices from before Enable and Disable, if one of them has named a rule.
@@ -60,7 +60,7 @@ type Settings struct {
 func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
 	s := &Settings{
 		Catalog: cat, all: rules, Answers: &answers.File{Name: answers.FileName},
-		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, named: map[string]bool{},
+		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, wanted: map[string]bool{},
 		tier: map[string]finding.Tier{},
 	}
 	for _, r := range rules {
@@ -152,7 +152,7 @@ func (s *Settings) Enable(names []string) error {
 		s.keepUnflagged()
 		if name == "all" || name == "*" {
 			for _, each := range Names(s.all) {
-				s.only[each] = true
+				s.only[ruleOf(each)] = true
 				s.turnOn(each, true)
 			}
 			continue
@@ -170,7 +170,7 @@ func (s *Settings) Enable(names []string) error {
 // turnOn turns on a rule or category. An optional category must be named, unless all
 // is set or its rule has no other kind. Released settings select all of outboxrelay by its name.
 func (s *Settings) turnOn(name string, all bool) {
-	s.named[name] = true
+	s.wanted[name] = true
 	delete(s.off, name)
 	delete(s.optIn, name)
 	for _, r := range s.all {

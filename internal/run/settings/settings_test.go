@@ -50,6 +50,9 @@ func TestRuns(t *testing.T) {
 		{enable: []string{"r"}, disable: []string{"r/a"}, want: "r/b", rules: "r"},
 		{file: "rules:\n  r: off\n", want: "deliverylint/directive s/c", rules: "s"},
 		{file: "rules:\n  r: off\n", enable: []string{"r"}, want: "r/a r/b", rules: "r"},
+		{file: "rules:\n  r/o: on\n", want: "deliverylint/directive r/a r/b r/o s/c", rules: "r s"},
+		{file: "rules:\n  r: off\n", enable: []string{"all"}, want: "deliverylint/directive r/a r/b r/o s/c", rules: "r s"},
+		{enable: []string{"*"}, disable: []string{"r"}, want: "deliverylint/directive s/c", rules: "s"},
 		{enable: []string{"r/o"}, want: "r/o", rules: "r"},
 		{file: "rules:\n  r/o: error\n", want: "deliverylint/directive r/a r/b r/o s/c", rules: "r s"},
 		{file: "rules:\n  r: error\n", want: "deliverylint/directive r/a r/b s/c", rules: "r s"},
@@ -134,7 +137,7 @@ func TestWildcard(t *testing.T) {
 			t.Errorf("%+v: regular %t, optional %t", test, s.Runs("r/a"), s.Runs("r/o"))
 		}
 	}
-	for _, name := range []string{"*", "/*", "missing/*", "r/a/*"} {
+	for _, name := range []string{"/*", "missing/*", "r/a/*"} {
 		if newSettings(t).Enable([]string{name}) == nil {
 			t.Errorf("Enable accepts %s", name)
 		}
