@@ -31,9 +31,10 @@ func mustRead(t *testing.T, text string) *File {
 }
 
 func TestRead(t *testing.T) {
-	want := &File{"b.yml", []Entry{
-		{"r/a", "p", "(*T).M", "aa", Accepted, "it: is so", 4},
-		{"r/b", "p", "", "bb", Todo, "", 10},
+	above := &comments{before: []string{"# a comment"}, above: map[string][]string{}, beside: map[string][]string{}}
+	want := &File{Name: "b.yml", Entries: []Entry{
+		{"r/a", "p", "(*T).M", "aa", Accepted, "it: is so", 4, above},
+		{"r/b", "p", "", "bb", Todo, "", 10, nil},
 	}}
 	if got := mustRead(t, two); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)
@@ -73,10 +74,10 @@ func TestReadRejects(t *testing.T) {
 // TestWrite: what is written is read again, and the order of the entries doesn't
 // matter.
 func TestWrite(t *testing.T) {
-	f := &File{"b.yml", []Entry{
-		{"r/b", "q", "", "03", Todo, "", 0},
-		{"r/b", "p", "(*T[K, V]).M$1", "02", Accepted, "because: \"x\"\nand # y", 0},
-		{"r/a", "p", "- odd: [name", "01", Todo, "", 0},
+	f := &File{Name: "b.yml", Entries: []Entry{
+		{"r/b", "q", "", "03", Todo, "", 0, nil},
+		{"r/b", "p", "(*T[K, V]).M$1", "02", Accepted, "because: \"x\"\nand # y", 0, nil},
+		{"r/a", "p", "- odd: [name", "01", Todo, "", 0, nil},
 	}}
 	text, err := f.Bytes()
 	if err != nil {
@@ -119,7 +120,7 @@ func TestUpdate(t *testing.T) {
 		t.Errorf("stale though the run wasn't sure: %+v", got)
 	}
 	next := f.Without(stale).With(list)
-	if len(next.Entries) != 2 || next.Entries[0].Reason != "it: is so" || next.Entries[1] != (Entry{"r/c", "p", "F", "cc", Todo, "", 0}) {
+	if len(next.Entries) != 2 || next.Entries[0].Reason != "it: is so" || next.Entries[1] != (Entry{"r/c", "p", "F", "cc", Todo, "", 0, nil}) {
 		t.Errorf("updated: %+v", next.Entries)
 	}
 }
@@ -148,7 +149,7 @@ func FuzzRead(f *testing.F) {
 func entrySet(f *File) map[Entry]bool {
 	set := map[Entry]bool{}
 	for _, e := range f.Entries {
-		e.Line = 0
+		e.Line, e.comments = 0, nil
 		set[e] = true
 	}
 	return set
