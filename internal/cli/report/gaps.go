@@ -49,7 +49,6 @@ func writeGapsInFull(w io.Writer, list []deliverylint.Gap, opts Options) {
 	wrap := func(text, indent string) {
 		fmt.Fprintln(w, strings.Join(Wrap(Printable(text), indent, "    ", opts.width()), "\n"))
 	}
-	target := ".deliverylint.yml"
 	for _, g := range list {
 		wrap(gapHeading(g, opts), "")
 		switch {
@@ -59,8 +58,7 @@ func writeGapsInFull(w io.Writer, list []deliverylint.Gap, opts Options) {
 		case g.Settings == "":
 			wrap("to do: "+g.Advice, "    ")
 		default:
-			wrap("to do: merge this into "+target+"; "+g.Advice+":", "    ")
-			target = ".deliverylint.yml, which can have only one `functions:` line"
+			wrap("to do: merge this into .deliverylint.yml; "+g.Advice+":", "    ")
 			for line := range strings.SplitSeq(strings.TrimSuffix(g.Settings, "\n"), "\n") {
 				fmt.Fprintln(w, "      "+Printable(line))
 			}
