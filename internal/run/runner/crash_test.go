@@ -18,9 +18,7 @@ import (
 
 const crashingSource = `package pay
 
-import (
-	"database/sql"
-)
+import "database/sql"
 
 func Purge(db *sql.DB) error {
 	count := func() { db.Exec("UPDATE totals SET n = 0") }
