@@ -30,7 +30,7 @@ func clarify(err error, text string) error {
 	}
 	// A mistake is named only if its correction works. The parser may blame the line before it.
 	for _, n := range []int{number, nextEntry(lines, number)} {
-		for _, correct := range []correction{unindent, quoteValue, quoteFlowValue} {
+		for _, correct := range []correction{unindent, quoteValue} {
 			if corrected, advice := correct(lines[n-1]); advice != "" && parsesThrough(lines, n, corrected) {
 				return &Error{n, advice}
 			}
@@ -62,8 +62,6 @@ var (
 	pastedSection = regexp.MustCompile(`^ +([a-z]+): \{.*\{.*\}`)
 	// blockValue matches a key or a dash, and an unquoted value.
 	blockValue = regexp.MustCompile(`^( *(?:- +)?[^\s:{\["'-][^\s:]*: +| *- +)([^\s"'{|>#].*?)\s*$`)
-	// flowValue matches the last value within braces, if it is unquoted and has a colon.
-	flowValue = regexp.MustCompile(`^(.*[{,] *[\w-]+: +)([^\s"'{}\[,][^{},]*:[^{},]*?)( *\}[ }]*)$`)
 )
 
 func unindent(line string) (corrected, advice string) {
@@ -83,13 +81,6 @@ func quoteValue(line string) (corrected, advice string) {
 		return line, ""
 	}
 	return m[1] + strconv.Quote(value), quotingAdvice(value)
-}
-
-func quoteFlowValue(line string) (corrected, advice string) {
-	if m := flowValue.FindStringSubmatch(line); m != nil {
-		return m[1] + strconv.Quote(m[2]) + m[3], quotingAdvice(m[2])
-	}
-	return line, ""
 }
 
 func quotingAdvice(value string) string {
