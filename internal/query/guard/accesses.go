@@ -29,6 +29,7 @@ type Access struct {
 	Effect *ir.Effect
 
 	tables []ir.TableID // of Effect
+	number int          // counts the accesses that were interned before it
 	merge  int          // the latest call of mergeAccesses that has included it
 }
 
@@ -151,6 +152,7 @@ func (cs *Checks) accessesOnce(symbol string, find func() accessList) accessList
 func (cs *Checks) share(t Access) accessList {
 	key := accessKey{t.Node, t.Effect}
 	if cs.shared[key] == nil {
+		t.number = len(cs.shared)
 		cs.shared[key] = accessList{new(t)}
 	}
 	return cs.shared[key]

@@ -29,6 +29,8 @@ type code struct {
 	tests              memo.Map[cfg.Decision, []Test]
 	releasedLocks      memo.Map[ir.Call, bool]
 	middleware         memo.Map[*ir.Func, middleware]
+	stepIndexes        memo.Map[stepKind, *stepIndex]
+	work               int // see Work
 }
 
 // transitiveCallers yields the calls that lead to f, nearest first, each with its

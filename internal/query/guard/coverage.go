@@ -36,7 +36,7 @@ func (fd *claimFinder) leavesIndex(chain *paths.Chain, e *ir.Effect) ir.Outcome 
 	}
 	insert, answer := step(chain.Path), ir.No
 	updatesTable := func(x Access) bool { return x.Effect != nil && x.Effect.Op == catalog.Update && x.hasTableOf(e) }
-	for _, update := range fd.stepsWith(chain, fd.accessing(updatesTable)) {
+	for _, update := range fd.stepsWith(chain, fd.indexed(tableUpdateSteps.onTableOf(e), updatesTable)) {
 		switch {
 		case !update.mayFollow(insert):
 			continue

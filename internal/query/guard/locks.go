@@ -35,9 +35,7 @@ type lockFinder struct {
 	locking    memo.Search[*ir.Func, bool]
 	namedLocks memo.Search[*ir.Func, bool]
 	ownLocks   nodeMemo[bool] // see locksByItself
-	// lastLocks holds the locks around lastPath. A search asks for them once for each query that it finds.
-	lastPath  []ir.Call
-	lastLocks []step
+	locks      lazy[*stepIndex]
 }
 
 // LocksRows reports whether fn, its closures or their callees contain a locking
@@ -150,10 +148,7 @@ func (fd *lockFinder) locksOutsideTx(path []ir.Call) bool {
 
 // locksOver returns the locks that may be held from query until the write that ends chain commits.
 func (fd *lockFinder) locksOver(query step, chain *paths.Chain) []step {
-	if !slices.Equal(fd.lastPath, chain.Path) {
-		fd.lastPath, fd.lastLocks = slices.Clone(chain.Path), fd.stepsWith(chain, fd.takesLock)
-	}
-	locks := slices.Clone(fd.lastLocks)
+	locks := fd.stepsWith(chain, fd.locks.get(func() *stepIndex { return &stepIndex{selects: fd.takesLock} }))
 	for i, at := range chain.Path {
 		if at.Node.Entry != nil && fd.locksAroundClosure(chain.Path[i:]) { // an isolated transaction
 			locks = append(locks, chain.Path[:i+1])

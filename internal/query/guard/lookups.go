@@ -73,7 +73,7 @@ func (q *duplicateQuery) lookupUnderLock() (found Evidence) {
 		return found
 	}
 	readsTable := func(x Access) bool { return isLookup(x) && x.hasTableOf(write.effect()) }
-	for _, query := range fd.stepsWith(q.chain, fd.accessing(readsTable)) {
+	for _, query := range fd.stepsWith(q.chain, fd.indexed(tableLookupSteps.onTableOf(write.effect()), readsTable)) {
 		if !query.alwaysPrecedes(write) {
 			continue
 		}

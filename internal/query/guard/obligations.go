@@ -120,7 +120,7 @@ func (fd *claimFinder) HasUntracedKey(c *Claim) bool {
 // isUnfitKey reports whether a unique key of the inbox c may be the same for different messages, of which
 // all but the first are lost, or includes a total that the first delivery changes.
 func (fd *claimFinder) isUnfitKey(c *Claim, key []ir.FieldLineage) bool {
-	increments := fd.stepsWith(c.Chain, fd.accessing(func(x Access) bool {
+	increments := fd.stepsWith(c.Chain, fd.indexed(otherIncrementSteps.onTableOf(c.Effect), func(x Access) bool {
 		return x.Effect != nil && !x.hasTableOf(c.Effect) && len(store.IncrementedColumns(x.Effect)) > 0
 	}))
 	key = slices.DeleteFunc(key, func(part ir.FieldLineage) bool { return c.Chain.Sources(part.Of) == ir.FromConst })

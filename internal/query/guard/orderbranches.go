@@ -308,8 +308,11 @@ func (c *orderedCall) isAboutOtherEntity(r valueflow.Read) bool {
 		}
 		return len(query.row()) == 0 || slices.ContainsFunc(query.row(), mayBeKey)
 	}
+	if len(key) == 0 {
+		return false
+	}
 	queries := fd.queriesOf(c.chain, r)
-	return len(key) > 0 && len(queries) > 0 && !slices.ContainsFunc(queries, mayShareKey)
+	return len(queries) > 0 && !slices.ContainsFunc(queries, mayShareKey)
 }
 
 // branchPos returns the position of the condition of d, or of the call whose error it tests.
@@ -392,7 +395,8 @@ func (c *orderedCall) readsOtherRow(r valueflow.Read) bool {
 	if r.Statement == nil || level < 0 {
 		return false
 	}
-	isQuery := c.finder.accessing(func(x Access) bool { return x.Effect != nil && x.Effect.Statement == r.Statement })
+	runsStatement := func(x Access) bool { return x.Effect != nil && x.Effect.Statement == r.Statement }
+	isQuery := c.finder.indexed(stepKind{class: statementSteps, statement: r.Statement}, runsStatement)
 	var queries []step
 	for n := range c.Func.Calls() {
 		queries = append(queries, c.finder.stepsBelow([]ir.Call{{Func: c.Func, Node: n}}, isQuery)...)

@@ -29,7 +29,7 @@ func (q *orderingQuery) checkClaims() (out []Ordering) {
 	if !fd.inTransaction(q.chain) {
 		return nil
 	}
-	for _, claim := range fd.stepsWith(q.chain, fd.accessing(isCounted)) {
+	for _, claim := range fd.stepsWith(q.chain, fd.indexed(stepKind{class: countedUpdateSteps}, isCounted)) {
 		fork, e := ir.Fork(claim, write), claim.effect()
 		if fork < 0 || claim.mayMiss(write) || !fd.sharesKey(claim, q.chain, q.o) && !q.looksUpByKey(claim) {
 			continue

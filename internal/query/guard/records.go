@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -57,9 +56,10 @@ func (c *guardedCall) recordsFor(query step, column string) []step {
 		isColumn := func(name string) bool { return store.SameColumn(column, name) || sameField(column, name) }
 		return column == "" || e.Op != catalog.Update || !all || slices.ContainsFunc(names, isColumn)
 	}
-	var known memo.Map[*ir.Effect, bool] // each caller of a write lists it again
-	changesColumn := func(x Access) bool { return x.Effect != nil && !isLookup(x) && known.Get(x.Effect, changes) }
-	return slices.DeleteFunc(c.fd.stepsWith(c.chain, c.fd.accessing(changesColumn)), func(record step) bool {
+	changesColumn := func(x Access) bool { return x.Effect != nil && !isLookup(x) && changes(x.Effect) }
+	kind := columnChangeSteps.onTableOf(query.effect())
+	kind.column = column
+	return slices.DeleteFunc(c.fd.stepsWith(c.chain, c.fd.indexed(kind, changesColumn)), func(record step) bool {
 		return c.fd.mayHaveOtherRow(query, record) || c.fd.areApart(record, c.chain.Path) || c.isOptional(record)
 	})
 }
@@ -108,7 +108,7 @@ func (cd *code) isTakenBack(c *Claim) bool {
 		return len(states) == 1 && slices.Equal(states, cd.constsOf(required))
 	}
 	hasKey := func(x, y rowColumn) bool { return cd.carries(x.operand, y.operand) }
-	return slices.ContainsFunc(cd.stepsWith(c.Chain, cd.accessing(changesTable)), func(s step) bool {
+	return slices.ContainsFunc(cd.stepsWith(c.Chain, cd.indexed(tableChangeSteps.onTableOf(c.Effect), changesTable)), func(s step) bool {
 		switch {
 		case !s.mayFollow(claim), cfg.OnErrorPath(s), cd.hasOtherRow(claim, s):
 			return false

@@ -19,7 +19,7 @@ import (
 
 // databaseSteps returns the statements that f and its callees run on a database.
 func (cd *code) databaseSteps(f *ir.Func) (steps []step) {
-	inDatabase := cd.accessing(func(x Access) bool { return x.Effect != nil && !x.External })
+	inDatabase := cd.indexed(stepKind{class: databaseSteps}, func(x Access) bool { return x.Effect != nil && !x.External })
 	for _, at := range f.CallSites() {
 		steps = append(steps, cd.stepsBelow([]ir.Call{at}, inDatabase)...)
 	}

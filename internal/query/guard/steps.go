@@ -29,73 +29,19 @@ func (s step) effect() *ir.Effect {
 	return new(ir.Effect)
 }
 
-// A callFilter selects the calls that are steps of some kind, or lead to one.
-type callFilter func(*ir.Func, *ir.Node) bool
-
-// accessing returns a filter for the store accesses that satisfy match.
-func (cd *code) accessing(match func(Access) bool) callFilter {
-	return func(f *ir.Func, n *ir.Node) bool { return cd.checks.callAccesses(f, n).has(match) }
-}
-
-// stepsBelow returns the selected steps that the last call of path makes. It enters each function once.
-func (cd *code) stepsBelow(path []ir.Call, selects callFilter) (found []step) {
-	seen := map[*ir.Func]bool{}
-	var visit func(s step)
-	visit = func(s step) {
-		at, isLast := s[len(s)-1], true
-		for _, g := range cd.Callees(at.Func, at.Node) {
-			if seen[g] {
-				isLast = false
-				continue
-			}
-			for n := range g.All() {
-				if !n.IsCall() && n.Kind != ir.NodeMap || !selects(g, n) {
-					continue
-				}
-				seen[g], isLast = true, false
-				if !callsParameter(n) { // a callback is entered where it is passed
-					visit(append(slices.Clip(s), ir.Call{Func: g, Node: n}))
-				}
-			}
-		}
-		if isLast {
-			found = append(found, s)
-		}
-	}
-	if at := path[len(path)-1]; selects(at.Func, at.Node) {
-		visit(path)
-	}
-	return found
-}
-
 // Changes returns the accesses other than lookups that a call makes. Unlike [Checks.Accesses], it
 // omits the callbacks that other calls pass to the same helper.
 func (cd *code) Changes(at ir.Call) (changes []Access) {
-	for _, s := range cd.stepsBelow([]ir.Call{at}, cd.accessing(func(x Access) bool { return !isLookup(x) })) {
+	for _, s := range cd.stepsBelow([]ir.Call{at}, cd.indexed(stepKind{class: changeSteps}, func(x Access) bool { return !isLookup(x) })) {
 		changes = append(changes, cd.checks.Accesses(s[len(s)-1].Func, s.node())...)
 	}
 	return slices.DeleteFunc(changes, isLookup)
 }
 
-// stepsWith returns the selected steps that may run in one delivery with the last call of chain,
-// including that call.
-func (cd *code) stepsWith(chain *paths.Chain, selects callFilter) []step {
-	found := cd.stepsBelow(chain.Path, selects)
-	for _, path := range cd.withMiddleware(chain) {
-		at := path[len(path)-1]
-		g := cfg.GraphOf(at.Func)
-		for n := range at.Func.Calls() {
-			if n != at.Node && selects(at.Func, n) && (g.Precedes(n, at.Node) || g.Precedes(at.Node, n)) {
-				found = append(found, cd.stepsBelow(endingIn(cd.FromFrames(path), n).Path, selects)...)
-			}
-		}
-	}
-	return found
-}
-
 // queriesOf returns the steps of the delivery of chain that may read r.
 func (cd *code) queriesOf(chain *paths.Chain, r valueflow.Read) []step {
-	return cd.stepsWith(chain, cd.accessing(func(x Access) bool {
+	kind := stepKind{class: querySteps, statement: r.Statement, table: r.TableID()}
+	return cd.stepsWith(chain, cd.indexed(kind, func(x Access) bool {
 		switch {
 		case x.Effect == nil:
 			return false
@@ -103,7 +49,7 @@ func (cd *code) queriesOf(chain *paths.Chain, r valueflow.Read) []step {
 			return true
 		}
 		isExact := r.Statement != nil && !r.Statement.Partial && x.Effect.Statement != nil && len(x.Node.Variants()) == 0
-		return !isExact && isLookup(x) && x.Effect.TableID().MayBe(r.TableID())
+		return !isExact && isLookup(x) && x.Effect.TableID().MayBe(kind.table)
 	}))
 }
 

@@ -1,0 +1,69 @@
+package blackbox
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+)
+
+// deepServices returns a product of n services. Each has a handler, layers of its own and a table. Every
+// layer calls into a part that they all share, which uses the repositories of all services. Before its
+// write, each compares the message with a row of a shared table, so the guards look for that query.
+func deepServices(n int) string {
+	const layers = 6
+	var src, shared strings.Builder
+	for i := range n {
+		fmt.Fprintf(&shared, "count%d(id); ", i)
+		fmt.Fprintf(&src, `
+func count%d(id string) (n int) { db.QueryRow("SELECT n FROM items_%[1]d_x WHERE id = $1", id).Scan(&n); return n }
+
+//deliverylint:handler ack=return on-error=redeliver
+func Handle%[1]d(e Event) error { return layer%[1]d_0(e) }
+
+func layer%[1]d_%[2]d(e Event) error {
+	if e.Version <= versionOf(e.Account) { return nil }
+	_, err := db.Exec("UPDATE items_%[1]d_x SET status = $2 WHERE id = $1", e.ID, e.Status)
+	return err
+}
+`, i, layers)
+		for j := range layers {
+			fmt.Fprintf(&src, "func layer%d_%d(e Event) error { refresh(e.ID); return layer%[1]d_%[3]d(e) }\n", i, j, j+1)
+		}
+	}
+	return src.String() + `
+type Event struct { ID, Account, Status string; Version int }
+
+func versionOf(id string) (v int) { db.QueryRow("SELECT version FROM accounts WHERE id = $1", id).Scan(&v); return v }
+
+func refresh(id string) { ` + shared.String() + ` versionOf(id) }`
+}
+
+func TestWorkGrowsInProportion(t *testing.T) {
+	work := func(services int) int {
+		p := enginetest.Build(t, deepServices(services))
+		finder, searched := guard.NewFinder(p.Program), 0
+		finder.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+			for _, chain := range finder.To(f, n) {
+				searched++
+				if got := finder.OrderingGuard(&chain, store.AnyOverwrite(e, &chain), e.Table); got.IsSafe() {
+					t.Errorf("the version of another table guards the write in %s: %v", f.Name, got)
+				}
+				if got := finder.StrongestGuard(&chain); got.Strength == guard.Proven {
+					t.Errorf("the write in %s has a guard against duplicates: %v", f.Name, got)
+				}
+			}
+		})
+		if searched != services || finder.Work() < services {
+			t.Fatalf("%d services have %d chains, whose search takes %d steps", services, searched, finder.Work())
+		}
+		return finder.Work()
+	}
+	if small, large := work(20), work(200); large > 11*small {
+		t.Errorf("ten times the services take %d steps instead of %d", large, small)
+	}
+}
