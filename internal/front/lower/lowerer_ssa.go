@@ -39,7 +39,7 @@ func (lw *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (b
 		}
 		files := make([]*ast.File, len(u.Files))
 		for i, f := range u.Files {
-			files[i] = generated.Trim(f)
+			files[i] = generated.TrimMocks(u.Path, generated.Trim(f))
 		}
 		if err := crash.Try(func() { lw.SSA.CreatePackage(u.Types, files, withPlainLoops(u), false) }); err != nil {
 			return u, err.Error()
