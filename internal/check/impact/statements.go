@@ -198,7 +198,7 @@ func (s *stated) addLostEvent() {
 	for _, path := range sends {
 		for i := range path {
 			switch isInLibrary := i+1 == len(path) || !path[i+1].Func.Synthetic && !s.prog.IR.Own[path[i+1].Func.Package]; {
-			case i < depth: // a caller is no publisher
+			case i < depth, s.runsArgument(path[i:]): // a caller is no publisher, nor is a function that runs one
 				s.addPublishers(path[i:], sends, "")
 			case i > depth && isInLibrary: // the client below a service's own publisher has no one purpose
 				s.addPublishers(path[i:], sends, "")
@@ -207,6 +207,16 @@ func (s *stated) addLostEvent() {
 			}
 		}
 	}
+}
+
+// runsArgument reports whether the first call of path only leads to its end through a function that
+// it is given, as group.Go(func() error { ... }) and bus.Subscribe(handle) do.
+func (s *stated) runsArgument(path []ir.Call) bool {
+	at := path[0]
+	return slices.ContainsFunc(at.Node.Args, func(arg *ir.Value) bool {
+		passed := s.prog.Calls.DirectFuncs(arg, at.Func.Symbol)
+		return slices.ContainsFunc(path[1:], func(below ir.Call) bool { return slices.Contains(passed, below.Func.Symbol) })
+	})
 }
 
 // addPublishers adds the statements about the function that the first call of path runs. They remove

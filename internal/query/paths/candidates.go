@@ -42,26 +42,73 @@ func (s *Candidate) Depth() int { return s.Site().Depth() }
 // ReportedFrame returns the call that the finding points at.
 func (s *Candidate) ReportedFrame() ir.Call { return s.Site().Path[s.Depth()] }
 
-// MixesCallbacks reports whether the two events need one parameter to hold different functions:
+// MixesCallbacks reports whether the two events need one parameter, or one field of one object, to
+// hold different functions:
 //
 //	func each(fn func(*DB)) { fn(primary); fn(replica) }
 //
-// A walk that does not know the argument tries the callbacks of all callers at each call.
+//	func (j *Job) step() { j.run() }
+//	func (j *Job) loop() { j.step(); j.step() }
+//
+// A walk that does not know the function tries all that the program puts there, at each call.
 func (s *Candidate) MixesCallbacks() bool {
 	a, b := s.First.Path, s.Second.Path
-	if len(a) < 2 || len(b) < 2 || a[0].Func != b[0].Func || a[1].Func == b[1].Func {
+	// Find the function in which the paths part.
+	level := -1
+	for level+1 < min(len(a), len(b)) && a[level+1].Func == b[level+1].Func {
+		level++
+	}
+	if level < 0 || level+1 == min(len(a), len(b)) {
 		return false
 	}
-	param := calledParam(a[0].Node)
-	return param >= 0 && param == calledParam(b[0].Node)
+	x, y := a[level].Node.Dynamic, b[level].Node.Dynamic
+	if x == nil || x.Kind != ir.ValueParam && x.Kind != ir.ValueField {
+		return false
+	}
+	// That function may have been entered twice. Then its callers must have given it the same object.
+	for ; sameValue(x, y); level-- {
+		if level == 0 || holderOf(x).Kind == ir.ValueGlobal {
+			return true
+		}
+		if x, y = supplierOf(x, a[level-1].Node, a[level].Func), supplierOf(y, b[level-1].Node, b[level].Func); x == nil {
+			break
+		}
+	}
+	return false
 }
 
-// calledParam returns the index of the parameter that n calls, or -1.
-func calledParam(n *ir.Node) int {
-	if v := n.Dynamic; v != nil && v.Kind == ir.ValueParam {
-		return v.Index
+// holderOf returns the parameter, variable or result from which v selects fields, or else v.
+func holderOf(v *ir.Value) *ir.Value {
+	for v.Kind == ir.ValueField || v.Kind == ir.ValueCell {
+		v = v.Of[0]
 	}
-	return -1
+	return v
+}
+
+// supplierOf returns the operand of call from which its callee f has v, or nil.
+func supplierOf(v *ir.Value, call *ir.Node, f *ir.Func) *ir.Value {
+	switch holder := holderOf(v); {
+	case call.Static != "" && call.Static != f.Symbol: // a library runs f, with other arguments
+	case holder.Kind == ir.ValueParam && holder.Index < len(call.Args):
+		return call.Args[holder.Index]
+	case holder.Kind == ir.ValueFree: // the closure
+		return call.Dynamic
+	}
+	return nil
+}
+
+// sameValue reports whether two expressions in one function are known to have the same value.
+func sameValue(a, b *ir.Value) bool {
+	if a == nil || b == nil || a.Kind != b.Kind || a.Index != b.Index || a.Result != b.Result || a.Name != b.Name {
+		return false
+	}
+	switch a.Kind {
+	case ir.ValueParam, ir.ValueFree, ir.ValueCall, ir.ValueGlobal, ir.ValueCell, ir.ValueClosure:
+		return true
+	case ir.ValueField:
+		return !a.IsElement() && sameValue(a.Of[0], b.Of[0])
+	}
+	return false
 }
 
 // A candidateSet keeps the preferred candidate for each category and site.
