@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -191,6 +192,8 @@ func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why
 	ordering := r.guards.OrderingGuard(&s.chain, o, s.tableID)
 	s.noteGuard(o, ordering)
 	switch {
+	case ordering.Limit == limit.OrderingValues: // a faulty guard would have overruled the exemption
+		return ordering.Reason
 	case ordering.IsSafe() && !why.IsSafe(): // a sound guard ends the doubt
 		return ordering.Reason
 	case ordering == guard.Ordering{} && yieldsToEvidence(why):

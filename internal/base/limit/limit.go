@@ -144,6 +144,8 @@ const (
 	// Rules.
 	CheckRoots
 	MiddlewareCalls
+	OrderingValues
+	OrderingAllowance
 	FootprintFunctions
 	EffectSearch
 	EffectSearchCallees
@@ -275,6 +277,8 @@ var table = [count]struct {
 	EffectSearchCallees: {"effect-search-callees", 2000, NarrowsSearch, "callees of the calls entered in that search"},
 	StoreAccesses:       {"store-accesses", 2000, NarrowsSearch, "store accesses below a call that may be a duplicate check"},
 	MiddlewareCalls:     {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
+	OrderingValues:      {"ordering-values", 5000, NarrowsSearch, "branches and stored values that may be an ordering guard of one write"},
+	OrderingAllowance:   {"ordering-allowance", 100, NarrowsSearch, "of those on each call chain that do not count"},
 	CheckRoots:          {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 	LeaseSeconds:        {"lease-seconds", 15 * 60, NarrowsSearch, "seconds until a claim expires that counts as a lock on work in progress"},
 

@@ -205,12 +205,14 @@ func testsExistence(f *ir.Predicate, r *valueflow.Read) bool {
 }
 
 func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {
-	for i := range q.o.Sets {
-		if field != "" && !q.o.Sets[i].Unchanged && sameField(q.o.Sets[i].Name, field) {
-			return &q.o.Sets[i]
+	return q.assignments.Get(field, func(string) *valueflow.Assignment {
+		for i := range q.o.Sets {
+			if field != "" && !q.o.Sets[i].Unchanged && sameField(q.o.Sets[i].Name, field) {
+				return &q.o.Sets[i]
+			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // sameField reports whether x and y name the same field, or one is nested in the
@@ -228,9 +230,12 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 	if slices.Equal(set.Consts, []string{"true"}) && heuristic.FinalState.Matches(set.Name) {
 		return false // testing a final flag also rejects every other outcome
 	}
+	tested := func() []string {
+		return q.tested.Get(conditionOn{chain, f}, func(conditionOn) []string { return chain.Consts(f.From) })
+	}
 	consts := f.Consts
 	if f.Op == "" { // the comparison is inside a predicate function
-		consts = chain.Consts(f.From)
+		consts = tested()
 	}
 	if len(consts) > 0 {
 		return len(set.Consts) == 1 && slices.Equal(set.Consts, consts)
@@ -238,7 +243,7 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 	if f.Op != "==" && f.Op != "!=" {
 		return false
 	}
-	if len(set.Consts) > 0 && slices.Equal(set.Consts, chain.Consts(f.From)) { // a parameter holds the constant
+	if len(set.Consts) > 0 && slices.Equal(set.Consts, tested()) { // a parameter holds the constant
 		return true
 	}
 	return set.From.Has(ir.FromMessage) && chain.Sources(f.From).Has(ir.FromMessage) && !heuristic.VersionColumn.Matches(set.Name)

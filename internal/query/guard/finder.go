@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -25,6 +26,7 @@ type Finder struct {
 	*writeFinder
 
 	orderings        memo.Map[string, *funcSearch] // by table and columns
+	orderingWork     memo.Map[*ir.Node, *int]      // by write; see orderingQuery.spend
 	guardedWrites    memo.Map[*indexedWrite, bool]
 	middlewareGuards memo.Map[middlewareQuery, []Evidence]
 }

@@ -36,6 +36,9 @@ type lockFinder struct {
 	namedLocks memo.Search[*ir.Func, bool]
 	ownLocks   nodeMemo[bool] // see locksByItself
 	locks      lazy[*stepIndex]
+	// lastLocks holds the locks around lastPath. A search asks for them once for each query that it finds.
+	lastPath  []ir.Call
+	lastLocks []step
 }
 
 // LocksRows reports whether fn, its closures or their callees contain a locking
@@ -148,7 +151,11 @@ func (fd *lockFinder) locksOutsideTx(path []ir.Call) bool {
 
 // locksOver returns the locks that may be held from query until the write that ends chain commits.
 func (fd *lockFinder) locksOver(query step, chain *paths.Chain) []step {
-	locks := fd.stepsWith(chain, fd.locks.get(func() *stepIndex { return &stepIndex{selects: fd.takesLock} }))
+	if !slices.Equal(fd.lastPath, chain.Path) {
+		index := fd.locks.get(func() *stepIndex { return &stepIndex{selects: fd.takesLock} })
+		fd.lastPath, fd.lastLocks = slices.Clone(chain.Path), fd.stepsWith(chain, index)
+	}
+	locks := slices.Clone(fd.lastLocks)
 	for i, at := range chain.Path {
 		if at.Node.Entry != nil && fd.locksAroundClosure(chain.Path[i:]) { // an isolated transaction
 			locks = append(locks, chain.Path[:i+1])

@@ -41,16 +41,24 @@ func (q *orderingQuery) checkBranches() (out []Ordering) {
 		for i, d := range decisions {
 			required[i] = q.inequalities(c.upper.Path, d)
 		}
+		all := slices.Concat(required...)
 		for i, d := range decisions {
 			for _, x := range required[i] {
 				isUpperBound := func(y inequality) bool { return y.ifLess && y.stored.Field == x.stored.Field }
-				if x.ifLess || !slices.ContainsFunc(slices.Concat(required...), isUpperBound) {
+				if x.ifLess || !slices.ContainsFunc(all, isUpperBound) {
 					out = append(out, c.checkRead(d, x.stored, c.checkRequired(d, x)))
 				}
 			}
-			for _, r := range c.testedAges(d) {
+			ages := c.testedAges(d)
+			if !q.spend(1 + len(ages)) {
+				return out
+			}
+			for _, r := range ages {
 				isChecked := func(x inequality) bool { return x.stored.Field == r.Field }
-				if !slices.ContainsFunc(slices.Concat(required...), isChecked) {
+				switch {
+				case slices.ContainsFunc(all, isChecked):
+				case q.mayBeOtherTable(r) && slices.ContainsFunc(out, Ordering.IsValid): // it could only add a second doubt
+				default:
 					out = append(out, c.checkRead(d, r, c.checkTest(d, r)))
 				}
 			}
@@ -277,7 +285,7 @@ func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Order
 		return Ordering{}
 	case r == valueflow.Read{}: // the origin of the value is unread
 		return reason(verdict.PossibleGuard)
-	case !c.mayReadTable(r), r.Table == "" && !r.TableID().MayBe(c.table): // another table may or may not order this one
+	case c.mayBeOtherTable(r): // another table may or may not order this one
 		return reason(verdict.PossibleGuard)
 	case compared.Fault != nil:
 		compared.Fault.Pos = pos
@@ -292,6 +300,11 @@ func (c *orderedCall) checkRead(d cfg.Decision, r valueflow.Read, compared Order
 		return fault(ComparesUnlocked)
 	}
 	return reason(verdict.UnlockedGuard)
+}
+
+// mayBeOtherTable reports whether r appears not to be read from the table of the write.
+func (q *orderingQuery) mayBeOtherTable(r valueflow.Read) bool {
+	return !q.mayReadTable(r) || r.Table == "" && !r.TableID().MayBe(q.table)
 }
 
 // isAboutOtherEntity reports whether r is read from another table, by another part of the message

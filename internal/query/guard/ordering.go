@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -101,6 +102,9 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table ir
 			}
 			checked = append(checked, found)
 		}
+		if q.isCut { // a reversed comparison may be among those that were left out
+			return Ordering{Reason: verdict.Reached(limit.OrderingValues, chain.Path[len(chain.Path)-1].Func.Name)}
+		}
 	}
 	if found := decisive(checked); found != (Ordering{}) {
 		if found.Fault != nil && found.Fault.Kind == ComparesArrival { // the clock only adds a useless test
@@ -149,6 +153,32 @@ type orderingQuery struct {
 	declared   catalog.Table
 	// rejecting is shared by the writes of the same columns of a table.
 	rejecting *funcSearch
+	// assignments caches assignmentTo, and tested the constants of a condition. A branch on a loaded
+	// entity may depend on hundreds of stored values, and each asks for both.
+	assignments memo.Map[string, *valueflow.Assignment]
+	tested      memo.Map[conditionOn, []string]
+	// values counts the stored values that the search has examined, and isCut reports whether it has ended early.
+	values int
+	isCut  bool
+}
+
+type conditionOn struct {
+	chain *paths.Chain
+	test  *ir.Predicate
+}
+
+// spend counts stored values that the search examines, and reports whether it may go on.
+//
+// The work for a write is the product of its chains, their branches and the values behind each branch.
+// So a chain has an allowance, beyond which it draws on a budget that all chains of the write share.
+func (q *orderingQuery) spend(values int) bool {
+	q.values += values
+	if excess := min(values, q.values-limit.OrderingAllowance.Max()); excess > 0 {
+		spent := q.finder.orderingWork.Get(q.chain.Path[len(q.chain.Path)-1].Node, func(*ir.Node) *int { return new(int) })
+		*spent += excess
+		q.isCut = *spent > limit.OrderingValues.Max()
+	}
+	return !q.isCut
 }
 
 func (fd *Finder) newOrderingQuery(chain *paths.Chain, o *store.Overwrite, table ir.TableID) *orderingQuery {

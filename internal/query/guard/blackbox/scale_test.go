@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -50,7 +51,7 @@ func TestWorkGrowsInProportion(t *testing.T) {
 		finder.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 			for _, chain := range finder.To(f, n) {
 				searched++
-				if got := finder.OrderingGuard(&chain, store.AnyOverwrite(e, &chain), e.Table); got.IsSafe() {
+				if got := finder.OrderingGuard(&chain, store.AnyOverwrite(e, &chain), e.TableID()); got.IsSafe() {
 					t.Errorf("the version of another table guards the write in %s: %v", f.Name, got)
 				}
 				if got := finder.StrongestGuard(&chain); got.Strength == guard.Proven {
@@ -65,5 +66,25 @@ func TestWorkGrowsInProportion(t *testing.T) {
 	}
 	if small, large := work(20), work(200); large > 11*small {
 		t.Errorf("ten times the services take %d steps instead of %d", large, small)
+	}
+}
+
+// A write with very many branches on very many chains ends as unknown, and not as unguarded.
+func TestOrderingSearchIsBounded(t *testing.T) {
+	const branches = 200
+	src := `func save(id string, n int) {` + strings.Repeat("if n++; n == len(id) { return };", branches) +
+		`db.Exec("UPDATE orders SET status = $2 WHERE id = $1", id, n) }`
+	for i := range limit.OrderingValues.Max()/(branches-limit.OrderingAllowance.Max()) + 5 {
+		src += fmt.Sprintf("\n//deliverylint:handler ack=return on-error=redeliver\nfunc Handle%d(id string, n int) error { save(id, n); return nil }", i)
+	}
+	p := enginetest.Build(t, src)
+	finder, write := guard.NewFinder(p.Program), p.Call("p.save", "Exec")
+	var got []guard.Ordering
+	for _, chain := range finder.To(write.Func, write.Node) {
+		e := &write.Node.Effects[0]
+		got = append(got, finder.OrderingGuard(&chain, store.AnyOverwrite(e, &chain), e.TableID()))
+	}
+	if first, last := got[0], got[len(got)-1]; first != (guard.Ordering{}) || last.Limit != limit.OrderingValues || last.IsSafe() {
+		t.Errorf("got %v for the first chain and %v for the last; want no guard, and then the limit", first, last)
 	}
 }
