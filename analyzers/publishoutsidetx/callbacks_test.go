@@ -31,6 +31,17 @@ func (j *Job) step(id string) { j.run(id) }
 	}
 }
 
+// The rounds of a worker are separate, although one publishes and the one before has written.
+func TestRoundsOfField(t *testing.T) {
+	const src = `
+type Job struct{ run func(string) error }
+func New(kind int) *Job { return &Job{run: func(id string) error { if id == "" { return save(id) }; return send(id) }} }
+func (j *Job) Run(id string) { go func() { f := func() { j.run(id) }; f(); for id != "" { f() } }() }`
+	if found := check.Findings(Name, Run, enginetest.BuildWith(t, factSettings, factDeclarations+src).Result, nil); len(found) > 0 {
+		t.Errorf("got %v, want no finding", found)
+	}
+}
+
 // A function that only runs its argument is no publisher that a team could declare as best-effort.
 func TestAcceptNamesPublisher(t *testing.T) {
 	const helpers = `

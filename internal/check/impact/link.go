@@ -117,13 +117,15 @@ func startsAlike(a, b string) bool {
 const openParts = "*+>#{"
 
 func reaches(route finding.Route, c finding.Consumer) match {
-	best := never
+	best, worst := never, surely
 	for _, sent := range route.Topics {
+		m := never
 		for _, taken := range c.Topics {
 			if startsAlike(sent, taken) {
-				best = max(best, matchTopic(sent, taken))
+				m = max(m, matchTopic(sent, taken))
 			}
 		}
+		best, worst = max(best, m), min(worst, m)
 	}
 	switch isOtherBroker := route.Broker != "" && c.Broker != "" && route.Broker != c.Broker; {
 	case isOtherBroker && catalog.Feeds(route.Broker, c.Broker):
@@ -134,10 +136,16 @@ func reaches(route finding.Route, c finding.Consumer) match {
 		return never
 	case best == never && catalog.RoutesByBinding(route.Broker, route.Topics):
 		return perhaps
-	case c.Possible:
+	case c.Possible, worst != surely && isVague(route.Topics):
 		return min(best, perhaps)
 	}
 	return best
+}
+
+// isVague reports whether the topics of a publish look like all that a shared wrapper may be given,
+// rather than a choice among a few constants. That a handler takes some of them then shows nothing.
+func isVague(topics []string) bool {
+	return len(topics) > maxStatedTopics || len(topics) > 1 && slices.ContainsFunc(topics, gap.MatchString)
 }
 
 var (

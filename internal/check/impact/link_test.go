@@ -37,6 +37,25 @@ func TestReaches(t *testing.T) {
 	}
 }
 
+func TestReachesWithSeveralTopics(t *testing.T) {
+	for _, test := range []struct {
+		sent  []string
+		taken string
+		want  match
+	}{
+		{[]string{"orders.new", "orders.paid"}, "orders.paid", surely},
+		{[]string{"orders.paid", "{?}"}, "orders.paid", perhaps},
+		{[]string{"orders.paid", "stock", "mail", "users"}, "orders.paid", perhaps},
+		{[]string{"orders.a", "orders.b", "orders.c", "orders.d"}, "orders.*", surely},
+		{[]string{"orders.paid", "stock", "mail", "users"}, "bills", never},
+	} {
+		c := finding.Consumer{Route: finding.Route{Broker: "nats", Topics: []string{test.taken}}}
+		if got := reaches(finding.Route{Broker: "nats", Topics: test.sent}, c); got != test.want {
+			t.Errorf("%v: got %d", test, got)
+		}
+	}
+}
+
 func TestOnlyPossibleReceiversAreBounded(t *testing.T) {
 	all := make([]finding.Consumer, finding.MaxPossibleConsumers+1)
 	for i := range all {

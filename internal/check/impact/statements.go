@@ -200,6 +200,8 @@ func (s *stated) addLostEvent() {
 			switch isInLibrary := i+1 == len(path) || !path[i+1].Func.Synthetic && !s.prog.IR.Own[path[i+1].Func.Package]; {
 			case i < depth, s.runsArgument(path[i:]): // a caller is no publisher, nor is a function that runs one
 				s.addPublishers(path[i:], sends, "")
+			case i+1 < len(path) && s.isForeignLiteral(path[i+1].Func, path[i].Func): // the function around it has only made it
+				s.addPublishers(path[i:], sends, "")
 			case i > depth && isInLibrary: // the client below a service's own publisher has no one purpose
 				s.addPublishers(path[i:], sends, "")
 			default:
@@ -217,6 +219,11 @@ func (s *stated) runsArgument(path []ir.Call) bool {
 		passed := s.prog.Calls.DirectFuncs(arg, at.Func.Symbol)
 		return slices.ContainsFunc(path[1:], func(below ir.Call) bool { return slices.Contains(passed, below.Func.Symbol) })
 	})
+}
+
+// isForeignLiteral reports whether f is a function literal of another declaration than that of caller.
+func (s *stated) isForeignLiteral(f, caller *ir.Func) bool {
+	return f.Parent != "" && s.prog.IR.Outermost(f) != s.prog.IR.Outermost(caller)
 }
 
 // addPublishers adds the statements about the function that the first call of path runs. They remove

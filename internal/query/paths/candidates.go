@@ -42,30 +42,36 @@ func (s *Candidate) Depth() int { return s.Site().Depth() }
 // ReportedFrame returns the call that the finding points at.
 func (s *Candidate) ReportedFrame() ir.Call { return s.Site().Path[s.Depth()] }
 
-// MixesCallbacks reports whether the two events need one parameter, or one field of one object, to
-// hold different functions:
+// MixesCallbacks reports whether the two events meet only in a function value. Either they need one
+// parameter to hold different functions, or they are in separate calls of one field of one object:
 //
 //	func each(fn func(*DB)) { fn(primary); fn(replica) }
 //
 //	func (j *Job) step() { j.run() }
 //	func (j *Job) loop() { j.step(); j.step() }
 //
-// A walk that does not know the function tries all that the program puts there, at each call.
+// A walk that does not know the function tries all that the program puts there, at each call. Even
+// for one function, the calls of a field are rounds of their own, like the iterations of a loop.
 func (s *Candidate) MixesCallbacks() bool {
 	a, b := s.First.Path, s.Second.Path
-	// Find the function in which the paths part.
-	level := -1
-	for level+1 < min(len(a), len(b)) && a[level+1].Func == b[level+1].Func {
-		level++
+	areSeparate := false // the paths have taken different calls
+	for level := 0; level+1 < min(len(a), len(b)) && a[level].Func == b[level].Func; level++ {
+		x, y := a[level].Node, b[level].Node
+		areSeparate = areSeparate || x != y
+		switch differ := a[level+1].Func != b[level+1].Func; {
+		case x.Dynamic == nil:
+		case x.Dynamic.Kind == ir.ValueParam && differ, x.Dynamic.Kind == ir.ValueField && (differ || areSeparate):
+			return callSameValue(a[:level+1], b[:level+1])
+		}
 	}
-	if level < 0 || level+1 == min(len(a), len(b)) {
-		return false
-	}
+	return false
+}
+
+// callSameValue reports whether two paths through the same functions end in calls of one function value.
+func callSameValue(a, b []ir.Call) bool {
+	level := len(a) - 1
 	x, y := a[level].Node.Dynamic, b[level].Node.Dynamic
-	if x == nil || x.Kind != ir.ValueParam && x.Kind != ir.ValueField {
-		return false
-	}
-	// That function may have been entered twice. Then its callers must have given it the same object.
+	// The last function may have been entered twice. Then its callers must have given it the same object.
 	for ; sameValue(x, y); level-- {
 		if level == 0 || holderOf(x).Kind == ir.ValueGlobal {
 			return true
