@@ -5,6 +5,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
 // This file doubts the acknowledgements that may precede work in an order which the walk does not follow.
@@ -31,7 +32,7 @@ func (c *checker) storedAck(ack ir.Call) verdict.Reason {
 //
 // The walk takes each round for another message, as in a batch, so it does not pair the ack with the next write.
 func (c *checker) ackInEachRound(ack ir.Call) verdict.Reason {
-	if !ack.Node.AcksInEachRound() || !c.passesMessage(ack.Func, ack.Node) {
+	if !ack.Node.AcksInEachRound() || !c.messages.PassesMessage(ack.Func, ack.Node) {
 		return verdict.Reason{}
 	}
 	f := ack.Func
@@ -41,10 +42,10 @@ func (c *checker) ackInEachRound(ack ir.Call) verdict.Reason {
 		return f.Any(func(n *ir.Node) bool { return (isLoopBody || cfg.InLoop(f, f.BlockOf(n), head)) && match(n) })
 	}
 	goesOn := func(n *ir.Node) bool { return n.Jump() == ir.NextRound && cfg.GraphOf(f).Before(ack.Node, n) }
-	works := func(n *ir.Node) bool { return n.IsCall() && c.doesWork(ir.Call{Func: f, Node: n}) }
+	works := func(n *ir.Node) bool { return n.IsCall() && c.messages.DoesWork(ir.Call{Func: f, Node: n}) }
 	switch {
 	case isLoopBody && !inRound(goesOn): // the body leaves the loop after the ack
-	case inRound(receivesMessage): // the ack is for whatever the consumer has received last
+	case inRound(settle.Receives): // the ack is for whatever the consumer has received last
 	case inRound(works):
 		return verdict.AtMostOnce.With("the first round of the loop acknowledges the message")
 	}

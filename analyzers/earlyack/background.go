@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file holds the exemptions for a handoff: a step that passes the message to a goroutine, channel or
@@ -73,7 +74,7 @@ func awaitedInLoop(s candidate) verdict.Reason {
 //
 // Nothing durable is likely to be lost, unless it has an effect outside the catalog.
 func readOnlyGoroutine(s candidate) verdict.Reason {
-	const relevant = ir.Reads | durableKinds | ir.CallsParam | ir.AccessesDurableKeys
+	const relevant = ir.Reads | settlement.DurableKinds | ir.CallsParam | ir.AccessesDurableKeys
 	var reach ir.Kinds
 	for _, f := range s.pass.Callees(s.First.Leaf()) {
 		reach |= s.p.Summary.Reach(f.Symbol)
@@ -98,7 +99,7 @@ func backgroundHelper(s candidate) verdict.Reason {
 	last := len(spawn.Path) - 1
 	f := spawn.Path[last].Func
 	getsMessage := takesMessage(s.p, f) ||
-		s.passesMessage(f, spawn.Leaf()) ||
+		s.messages.PassesMessage(f, spawn.Leaf()) ||
 		slices.ContainsFunc(spawn.Path, s.passesWork)
 	if getsMessage && (s.isResponsible(spawn, last) || s.addsInBackground(spawn)) {
 		return verdict.Reason{}

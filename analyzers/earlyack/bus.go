@@ -42,7 +42,7 @@ func (f failure) subscribesElsewhere(level int) bool {
 	}
 	hasTopics := false
 	for g := range f.p.IR.All() {
-		if !isMethodOfBus(g) || f.work.Within(g) {
+		if !isMethodOfBus(g) || f.messages.WorksWithin(g) {
 			continue
 		}
 		for _, call := range f.p.Calls.Edges().Callers[g] {
@@ -82,7 +82,7 @@ func (f failure) maySubscribeFailure(call ir.Call, level int) bool {
 		subscribers = append(subscribers, f.p.IR.Lookup(symbol)...)
 	}
 	if level == len(f.Path)-1 { // the path ends at the bus, so any subscriber with work may be the one
-		return len(subscribers) == 0 || slices.ContainsFunc(subscribers, f.work.Within)
+		return len(subscribers) == 0 || slices.ContainsFunc(subscribers, f.messages.WorksWithin)
 	}
 	failing := f.Path[level+1].Func
 	if args := call.Node.Arguments(nil); failing.Method && len(args) > last && args[last].Type != "" {

@@ -85,7 +85,7 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 		if s.Category == compensated {
 			continue // it only contributes to calls
 		}
-		if isFailureLoss(&s) && c.reportsError(s.First) {
+		if isFailureLoss(&s) && c.messages.ReportsError(s.First) {
 			continue // the work is the call that failed before, which is assessed on its own
 		}
 		why, provisional := exemption(candidate{&s, c.rule, calls})
@@ -158,16 +158,11 @@ type checker struct {
 	cacheFills              *check.CacheFills
 	subjects                memo.Map[*ir.Func, []paths.Witness]
 	callbackSubjects        memo.Map[*ir.Func, []paths.Witness]
-	settlements             memo.Map[string, settlement] // by path
-	returnedErrors          memo.Map[ir.Call, bool]
-	// steps counts the work of the evaluator below each call of a handler.
-	steps map[ir.Call]int
 }
 
 func newChecker(pass *check.Pass) *checker {
 	r := newRule(pass)
 	c := &checker{rule: r, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
-	c.steps = map[ir.Call]int{}
 	c.unchecked = pass.NewSearch(c.uncheckedFunc, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewProbe(writesKey)

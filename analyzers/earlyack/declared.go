@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file holds the losses that the user has accepted.
@@ -91,7 +92,7 @@ func (r rule) acceptedLoss(path []ir.Call, site ir.Call, lost []ir.Call) verdict
 	case isDeclared(handler), isDeclared(site):
 	case slices.ContainsFunc(path[:depth], isDeclared) && !cfg.Reaches(inSiteFunc, below, handler.Func.CallSites()...):
 		// No other way leads to the site.
-	case slices.ContainsFunc(path[depth:], isDeclared) && !cfg.Reaches(requestedEffect, below, lost...):
+	case slices.ContainsFunc(path[depth:], isDeclared) && !cfg.Reaches(settlement.RequestedEffect, below, lost...):
 		// It has no other work.
 	default:
 		return verdict.Reason{}

@@ -38,7 +38,7 @@ func (r rule) compensatedCalls(candidates []paths.Candidate) map[*ir.Node]bool {
 // mayCompensate reports whether the effect s.Second may make up for the failure s.First.
 func (r rule) mayCompensate(s *paths.Candidate) bool {
 	switch {
-	case r.onlyLogs(s.Second):
+	case r.messages.OnlyLogs(s.Second):
 		return false
 	case republishes(s.First): // a retry or dead letter has a further fallback
 		return true
@@ -68,7 +68,7 @@ func (r rule) rank(c *paths.Candidate) int {
 		return rankAccepted
 	case c.Category == onFailure && !endsInAck && !endsInReturn:
 		return rankIndirect
-	case endsInReturn && r.ackedByDispatcher(c.Second.Path[0].Func):
+	case endsInReturn && r.messages.AckedByDispatcher(c.Second.Path[0].Func):
 		return rankIndirect
 	}
 	return rankDirect
@@ -132,7 +132,7 @@ func (r rule) onlyLogsMessage(f *ir.Func) bool {
 		isInLibrary := n.Static != "" && r.p.IR.Funcs[n.Static] == nil
 		takesOnlyReceiver := n.Recv && len(n.Args) == 1
 		isAccessor := isInLibrary && takesOnlyReceiver && len(n.Effects) == 0
-		return !isAccessor && !catalog.LogFuncs.Has(n.Static) && r.passesMessage(f, n)
+		return !isAccessor && !catalog.LogFuncs.Has(n.Static) && r.messages.PassesMessage(f, n)
 	}
 	testsMessage := func(b ir.Block) bool {
 		return b.DataTest() != nil && r.tracer.Of(f, b.If.From).Has(ir.FromMessage)

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file holds the facts that make an acknowledged failure a finding. The walk or the evaluator
@@ -39,7 +40,7 @@ func (r rule) missingFact(w paths.Witness) verdict.Reason {
 		return why
 	}
 	switch {
-	case isDeadLetter(w), cfg.OnErrorPath(w.Path): // the earlier work has failed, and this is all that tells of it
+	case settlement.IsDeadLetter(w), cfg.OnErrorPath(w.Path): // the earlier work has failed, and this is all that tells of it
 		return verdict.Reason{}
 	case r.mustDeliver(w.Path[0].Func): // the settings make every step count
 		return verdict.Reason{}
@@ -94,17 +95,17 @@ func followsWork(f failure) verdict.Reason {
 
 // hasIdleImplementation reports whether one of the callees of an interface method does no work.
 func (r rule) hasIdleImplementation(at ir.Call) bool {
-	isIdle := func(symbol string) bool { return r.p.Summary.Reach(symbol)&durableKinds == 0 }
+	isIdle := func(symbol string) bool { return r.p.Summary.Reach(symbol)&settlement.DurableKinds == 0 }
 	return at.Node.Iface != "" && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, at.Node), isIdle)
 }
 
 // alwaysWorks reports whether a call cannot succeed without work, in the callees that do any.
 func (r rule) alwaysWorks(at ir.Call, seen map[*ir.Func]bool) bool {
-	if requestedEffect(at) {
+	if settlement.RequestedEffect(at) {
 		return true
 	}
 	for _, g := range r.pass.Callees(at.Node) {
-		if seen[g] || !r.work.Within(g) {
+		if seen[g] || !r.messages.WorksWithin(g) {
 			continue
 		}
 		seen[g] = true
@@ -128,7 +129,7 @@ func (r rule) alwaysWorks(at ir.Call, seen map[*ir.Func]bool) bool {
 func partOfJob(f failure) verdict.Reason {
 	followsWork := func(at ir.Call) bool { return f.hasCheckedWork(at, (*cfg.Graph).Precedes) }
 	takesSelectedRow := func(at ir.Call) bool {
-		return at.Node.InLoop && f.tracer.OfArgs(at.Func, at.Node).Has(ir.FromStored) && !f.passesMessage(at.Func, at.Node)
+		return at.Node.InLoop && f.tracer.OfArgs(at.Func, at.Node).Has(ir.FromStored) && !f.messages.PassesMessage(at.Func, at.Node)
 	}
 	switch calls := f.Path[:f.Depth()+1]; {
 	case f.p.Recovery.StartsOf(calls[0])&recovery.ByOther != 0:

@@ -10,10 +10,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file holds the exemptions for a failure, s.First, that no redelivery follows.
@@ -29,17 +29,17 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	switch after := c.settlementOf(s.First); {
-	case c.expectsRedelivery(s.Second.Path[0].Func): // no way of settling the message has an effect
-	case isNack(s.Second) && after.rejected && !after.requeued:
-	case after.rejected && (after.requeued || after.acked != outcome.Never):
+	case c.messages.ExpectsRedelivery(s.Second.Path[0].Func): // no way of settling the message has an effect
+	case isNack(s.Second) && after.Rejected && !after.Requeued:
+	case after.Rejected && (after.Requeued || after.Acked != outcome.Never):
 		return verdict.OptionalStep.With("another path requeues the message")
-	case after.acked == outcome.Never:
+	case after.Acked == outcome.Never:
 		return verdict.AckAfterEffects.Reason()
-	case after.kept, after.lost == outcome.Unknown && c.keepsSomeErrors(s):
+	case after.Kept, after.Lost == outcome.Unknown && c.keepsSomeErrors(s):
 		return verdict.OptionalStep.With("another path requeues the message")
-	case after.hasFallback && !after.acksRegardless:
+	case after.HasFallback && !after.AcksRegardless:
 		return verdict.OptionalStep.With("another write or message follows, and may make up for the failure")
-	case after.isOutOfReach && c.returnsFailure(s.ReportedFrame()):
+	case after.IsOutOfReach && c.returnsFailure(s.ReportedFrame()):
 		return verdict.FailureUnproven.With(s.ReportedFrame().Func.Name + " returns the error")
 	}
 	return verdict.Reason{}
@@ -55,7 +55,7 @@ func (c *checker) keepsSomeErrors(s *paths.Candidate) bool {
 		return false
 	}
 	after := c.settlementOf(paths.Witness{Path: s.First.Path[:i+1]})
-	return after.kept || after.rejected && after.requeued
+	return after.Kept || after.Rejected && after.Requeued
 }
 
 // returnsFailure reports whether the function that appears to drop the error of a call always fails
@@ -87,7 +87,7 @@ func compensatedFailure(s candidate) verdict.Reason {
 // The contrast makes the step likely to be optional. A retry or dead letter never is.
 func discardedError(s candidate) verdict.Reason {
 	failure := s.First
-	if !failure.Dropped || isDeadLetter(failure) || republishes(failure) {
+	if !failure.Dropped || settlement.IsDeadLetter(failure) || republishes(failure) {
 		return verdict.Reason{}
 	}
 	if s.isOnlyWork(failure) {
@@ -100,7 +100,7 @@ func discardedError(s candidate) verdict.Reason {
 //
 //	func main() { backfill(); consumer.Run(ctx) }
 func failedSetup(s candidate) verdict.Reason {
-	isInDelivery := func(at ir.Call) bool { return s.p.IsHandler(at.Func) || at.Func.Any(receivesMessage) }
+	isInDelivery := func(at ir.Call) bool { return s.p.IsHandler(at.Func) || at.Func.Any(settle.Receives) }
 	switch root := s.First.Path[0]; {
 	case slices.ContainsFunc(s.First.Path, isInDelivery), s.p.Handlers.Reaches(root.Func.Symbol):
 	case slices.ContainsFunc(s.Second.Path, isInDelivery):
@@ -168,7 +168,7 @@ func publishAfterWork(s candidate) verdict.Reason {
 	switch e := s.First.Effect; {
 	case e == nil, e.Kind != catalog.Publish:
 		return verdict.Reason{}
-	case isDeadLetter(s.First), republishes(s.First): // it is what keeps the message
+	case settlement.IsDeadLetter(s.First), republishes(s.First): // it is what keeps the message
 		return verdict.Reason{}
 	case s.First.Depth() == 0: // the function that acknowledges saw the failure
 		return verdict.Reason{}
@@ -204,7 +204,7 @@ func unusedRead(s candidate) verdict.Reason {
 func (r rule) handlesMissingRow(read ir.Call) bool {
 	f := read.Func
 	return r.checks.TestsErrorKind(f, read.Node) && f.Any(func(n *ir.Node) bool {
-		return r.doesWork(ir.Call{Func: f, Node: n}) && handlesErrorOf(read, n)
+		return r.messages.DoesWork(ir.Call{Func: f, Node: n}) && cfg.HandlesErrorOf(read, n)
 	})
 }
 
@@ -215,35 +215,10 @@ func (r rule) handlesMissingRow(read ir.Call) bool {
 //
 // The helper is only likely to be optional. A dead letter never is.
 func optionalHelper(s candidate) verdict.Reason {
-	if !isDeadLetter(s.First) && !s.isResponsible(s.First, s.First.Depth()) {
+	if !settlement.IsDeadLetter(s.First) && !s.isResponsible(s.First, s.First.Depth()) {
 		return verdict.OptionalStep.With("a helper does not return the error")
 	}
 	return verdict.Reason{}
-}
-
-// handlesErrorOf reports whether n runs only if the call has failed, or in a branch that this
-// failure shares with others.
-func handlesErrorOf(call ir.Call, n *ir.Node) bool {
-	f, g := call.Func, cfg.GraphOf(call.Func)
-	requiresError := func(d cfg.Decision) bool { return d.RequiresError() && mayTestErrorOf(d.If, call) }
-	sharesBranch := func(b ir.Block) bool {
-		side := b.If.SideWith(ir.Yes)
-		return side >= 0 && isSharedFailureBranch(f, b.Succs[side]) && g.Dominates(b.Succs[side], g.BlockOf(n)) && mayTestErrorOf(b.If, call)
-	}
-	return slices.ContainsFunc(g.Decisions(n), requiresError) || slices.ContainsFunc(f.Blocks, sharesBranch)
-}
-
-// isSharedFailureBranch reports whether several tests lead to a block, and none because a call
-// has succeeded. The code after an if statement is not such a block, but this body is:
-//
-//	if decode(r) != nil || save(o) != nil { w.WriteHeader(500) }
-func isSharedFailureBranch(f *ir.Func, block int) bool {
-	isOtherEntry := func(pred int) bool {
-		b, side := f.Blocks[pred], cfg.ErrorSide(f, pred)
-		return len(b.Succs) != 2 || side >= 0 && b.Succs[side] != block
-	}
-	preds := f.Blocks[block].Preds
-	return len(preds) > 1 && !cfg.InLoop(f, block, block) && !slices.ContainsFunc(preds, isOtherEntry)
 }
 
 // unconfirmedResponse applies if an endpoint that confirms requests by its body returns
@@ -254,13 +229,11 @@ func isSharedFailureBranch(f *ir.Func, block int) bool {
 // The sender is likely a gateway that resends until it gets that body.
 func unconfirmedResponse(s candidate) verdict.Reason {
 	end := s.Second.Path[0]
-	if end.Node.Kind == ir.NodeReturn && end.Func.Any(confirmsByBody) {
+	if end.Node.Kind == ir.NodeReturn && end.Func.Any(settle.ConfirmsByBody) {
 		return verdict.OptionalStep.With("the sender waits for a body that reports success")
 	}
 	return verdict.Reason{}
 }
-
-func confirmsByBody(n *ir.Node) bool { return n.Response == ir.ResponseConfirmed }
 
 // failureInBody applies if an endpoint of no known provider never sends an error status, and
 // reports the failure in the body:
@@ -298,7 +271,7 @@ func rejectedToDeadLetter(s candidate) verdict.Reason {
 // directly after the failure is the category given-up instead.
 // The clients document that such a call ends redelivery.
 func explicitReject(s candidate) verdict.Reason {
-	if !isNack(s.Second) || isDeadLetter(s.First) {
+	if !isNack(s.Second) || settlement.IsDeadLetter(s.First) {
 		return verdict.Reason{}
 	}
 	if s.Second.Effect.Broker == "amqp" && s.Category == givenUp {
@@ -309,11 +282,6 @@ func explicitReject(s candidate) verdict.Reason {
 
 func rejected(nack paths.Witness) verdict.Reason {
 	return verdict.Rejected.With(nack.Node().Text).At(nack.Node().Pos.Start())
-}
-
-// isDeadLetter reports whether w may send a dead letter. One of several possible topics is enough.
-func isDeadLetter(w paths.Witness) bool {
-	return guard.DeadLetterName(w).OK() || len(w.Path) > 0 && heuristic.DeadLetterName.Find(guard.TopicNames(w.Leaf().Topics())...).OK()
 }
 
 // isFailureLoss reports whether s is a failure that is not followed by a
@@ -329,7 +297,7 @@ func settles(p *engine.Result, f *ir.Func, which func(*ir.Effect) bool) bool {
 	return cfg.Reaches(func(g *ir.Func) bool { return hasEffect(g, which) }, func(g *ir.Func) (wrappers []*ir.Func) {
 		for n := range g.Calls() {
 			for _, s := range p.Calls.Resolve(n).Symbols {
-				if p.Summary.Reach(s)&(durableKinds|ir.Receives) == ir.Receives {
+				if p.Summary.Reach(s)&(settlement.DurableKinds|ir.Receives) == ir.Receives {
 					wrappers = append(wrappers, p.IR.Funcs[s])
 				}
 			}
@@ -340,9 +308,4 @@ func settles(p *engine.Result, f *ir.Func, which func(*ir.Effect) bool) bool {
 
 func hasEffect(f *ir.Func, which func(*ir.Effect) bool) bool {
 	return f.Any(func(n *ir.Node) bool { return n.HasEffect(which) })
-}
-
-// mayTestErrorOf reports whether test is of an error that may come from the call.
-func mayTestErrorOf(test *ir.Predicate, call ir.Call) bool {
-	return test.TestsError() && slices.Contains(cfg.Sources(call.Func, test.Key), call.Node)
 }

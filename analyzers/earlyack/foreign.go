@@ -92,7 +92,7 @@ func (c *checker) readersOf(feeder *ir.Func) (readers []*ir.Func) {
 func (c *checker) firstWork(f *ir.Func) (first ir.Call, ok bool) {
 	for n := range f.Calls() {
 		at := ir.Call{Func: f, Node: n}
-		if c.doesWork(at) && !onErrorPath(at) && (!ok || n.Pos.Line < first.Node.Pos.Line) {
+		if c.messages.DoesWork(at) && !onErrorPath(at) && (!ok || n.Pos.Line < first.Node.Pos.Line) {
 			first, ok = at, true
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -26,9 +26,9 @@ func (c *checker) reportFanOuts() {
 		switch {
 		case !n.StartsGoroutine(), !n.InLoop: // not a fan-out
 		case c.pass.Covers(n): // it already has a site
-		case !c.returnAcks(f): // returning early acknowledges nothing
+		case !c.messages.ReturnAcks(f): // returning early acknowledges nothing
 		case c.declaredLoss(f).IsValid(): // the settings accept the loss
-		case !c.passesMessage(f, n), !c.doesWork(at): // the goroutine does no work for the message
+		case !c.messages.PassesMessage(f, n), !c.messages.DoesWork(at): // the goroutine does no work for the message
 		case c.loggingName(paths.Witness{Path: []ir.Call{at}}).OK(): // it is named like a log
 		case c.hasCheckedWork(at, (*cfg.Graph).OnSamePath): // another call is likely the main work
 		case f.Any((*ir.Node).MayAwaitTask): // the handler may wait for it
@@ -55,10 +55,10 @@ func (c *checker) reportForwarders() {
 		case c.worksOnDelivery(at): // it does work of its own
 		case slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return summary.ChannelKey(v) != "" }) && c.p.Summary.HasDurableReader(n):
 			// The walk follows this channel.
-		case !c.p.Handlers.Reaches(f.Symbol) && !acked[f], !c.passesMessage(f, n): // it sends no message
+		case !c.p.Handlers.Reaches(f.Symbol) && !acked[f], !c.messages.PassesMessage(f, n): // it sends no message
 		case c.declaredLoss(f).IsValid(): // the settings accept the loss
 		case mayAwaitTaskAfter(at), c.helperReceivesReply(f, n): // it may wait for the reader
-		case acked[f], c.returnAcks(f), ackAfter(at) != nil:
+		case acked[f], c.messages.ReturnAcks(f), ackAfter(at) != nil:
 			c.hasCandidate[f] = true
 			message := "the message is acked once it is in this channel, before its reader has handled it: a crash loses it"
 			remedy := "acknowledge the message only after the code that reads the channel has handled it"
@@ -73,16 +73,13 @@ func (c *checker) worksOnDelivery(at ir.Call) bool {
 	f := at.Func
 	for _, head := range f.Blocks[f.BlockOf(at.Node)].Loops {
 		inLoop := func(n *ir.Node) bool { return cfg.InLoop(f, f.BlockOf(n), head) }
-		if f.Any(func(n *ir.Node) bool { return receivesMessage(n) && inLoop(n) }) {
-			return f.Any(func(n *ir.Node) bool { return n.IsCall() && inLoop(n) && c.doesWork(ir.Call{Func: f, Node: n}) })
+		if f.Any(func(n *ir.Node) bool { return settle.Receives(n) && inLoop(n) }) {
+			return f.Any(func(n *ir.Node) bool {
+				return n.IsCall() && inLoop(n) && c.messages.DoesWork(ir.Call{Func: f, Node: n})
+			})
 		}
 	}
-	return c.work.Within(f)
-}
-
-// receivesMessage reports whether n takes a message from a library's channel or call.
-func receivesMessage(n *ir.Node) bool {
-	return n.Delivery || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive })
+	return c.messages.WorksWithin(f)
 }
 
 // feedsWork reports whether n sends on one of the channels of channelsWithWork.
@@ -96,7 +93,7 @@ func (c *checker) channelsWithWork() map[ir.Position]bool {
 	worked := map[ir.Position]bool{}
 	for at := range c.pass.Nodes() {
 		for _, use := range at.Node.Channels() {
-			if !use.Sends && at.Node.InLoop && len(at.Node.Consumed()) > 0 && c.work.Within(at.Func) {
+			if !use.Sends && at.Node.InLoop && len(at.Node.Consumed()) > 0 && c.messages.WorksWithin(at.Func) {
 				worked[use.Made] = true
 			}
 		}
@@ -109,7 +106,7 @@ func (c *checker) channelsWithWork() map[ir.Position]bool {
 func (c *checker) ackedFuncs() map[*ir.Func]bool {
 	acked := map[*ir.Func]bool{}
 	for symbol, h := range c.p.Handlers.AllViewers() {
-		acked[c.p.IR.Funcs[symbol]] = acksOnReceipt(h)
+		acked[c.p.IR.Funcs[symbol]] = h.Mode().OnReceipt
 	}
 	for symbol := range c.p.Handlers.AllRoots() {
 		f := c.p.IR.Funcs[symbol]
@@ -117,10 +114,10 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 			continue
 		}
 		for n := range f.Calls() {
-			if n.Kind != ir.NodeCall || !n.CallsFuncValue() || !c.passesMessage(f, n) {
+			if n.Kind != ir.NodeCall || !n.CallsFuncValue() || !c.messages.PassesMessage(f, n) {
 				continue
 			}
-			if at := (ir.Call{Func: f, Node: n}); !mayAwaitTaskAfter(at) && (c.returnAcks(f) || ackAfter(at) != nil) {
+			if at := (ir.Call{Func: f, Node: n}); !mayAwaitTaskAfter(at) && (c.messages.ReturnAcks(f) || ackAfter(at) != nil) {
 				for _, callback := range c.possibleCallees(f, n) {
 					acked[callback] = true
 				}

@@ -36,7 +36,7 @@ func AfterFailure(prog *engine.Result) func(path []ir.Call) Fate {
 		if level < 0 || slices.ContainsFunc(path[level:], func(at ir.Call) bool { return at.Node.Kind != ir.NodeCall }) {
 			return Undecided
 		}
-		clear(c.steps) // the answer must not depend on earlier questions
+		c.messages.ResetBudget() // the answer must not depend on earlier questions
 		switch {
 		case c.discardsMessage(path[level:]):
 			return Discarded
@@ -49,7 +49,7 @@ func AfterFailure(prog *engine.Result) func(path []ir.Call) Fate {
 
 // discardsMessage is the test for [Discarded]. Only AMQP sends a rejected message to a dead-letter queue.
 func (c *checker) discardsMessage(path []ir.Call) bool {
-	if !c.settlementOf(paths.Witness{Path: path}).alwaysGivesUp {
+	if !c.settlementOf(paths.Witness{Path: path}).AlwaysGivesUp {
 		return false
 	}
 	policy := c.p.Recovery.RetryPolicy(path[0].Func)
@@ -64,12 +64,12 @@ func (c *checker) keepsMessage(path []ir.Call) bool {
 	h, isHandler := c.p.Handlers.HandlerFor(f.Symbol)
 	acceptsFirst := func(n *ir.Node) bool { return acceptsRequest(n) && cfg.GraphOf(f).Precedes(n, path[0].Node) }
 	switch s := c.settlementOf(paths.Witness{Path: path}); {
-	case s.acked != outcome.Never, s.lost != outcome.Never, c.mayDiscard(f, s), f.Any(acceptsFirst):
+	case s.Acked != outcome.Never, s.Lost != outcome.Never, c.messages.MayDiscard(f, s), f.Any(acceptsFirst):
 		return false
 	case !isHandler:
-		return s.requeued || f.ErrResult >= 0
+		return s.Requeued || f.ErrResult >= 0
 	case c.unresolvedOption(path[0]).IsValid(), neverRedelivered(implicitAck{c, f, h}).IsValid():
 		return false
 	}
-	return c.canBeRedelivered(f, h)
+	return c.messages.CanBeRedelivered(f, h)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -32,7 +33,7 @@ type lostRetry struct {
 func (c *checker) reportLostRetries() {
 	report := func(handler, f *ir.Func, retry lostRetry) {
 		for _, at := range f.CallSites() {
-			isCheckedWork := at.Node.ErrResult && !at.Node.ErrIgnored && c.doesWork(at)
+			isCheckedWork := at.Node.ErrResult && !at.Node.ErrIgnored && c.messages.DoesWork(at)
 			if !isCheckedWork || onErrorPath(at) || !retry.asks(at) {
 				continue
 			}
@@ -49,12 +50,12 @@ func (c *checker) reportLostRetries() {
 			continue
 		}
 		h, _ := c.p.Handlers.Root(f.Symbol)
-		switch consumer := c.withoutAcks(f); {
+		switch consumer := c.messages.WithoutAcks(f); {
 		case h.NoRetry != nil && len(h.NoRetry.Ignores) > 0:
 			asks := func(call ir.Call) bool {
-				return c.p.Outcomes.FailureOf(call.Func, call.Node).LeadsTo(isIgnoredBy(h.NoRetry))
+				return c.p.Outcomes.FailureOf(call.Func, call.Node).LeadsTo(settlement.IsIgnoredBy(h.NoRetry))
 			}
-			for _, g := range c.resultFuncs(f) {
+			for _, g := range c.messages.ResultFuncs(f) {
 				report(f, g, lostRetry{asks: asks, cause: h.NoRetry.Cause, remedy: h.NoRetry.Remedy})
 			}
 		case c.losesFailed(f, h):
@@ -86,43 +87,6 @@ func (c *checker) losesFailed(f *ir.Func, h handlers.Handler) bool {
 // failsDelivery reports whether the handler answers a failure of the call with an error or a negative acknowledgement.
 func (c *checker) failsDelivery(call ir.Call) bool {
 	return c.p.Outcomes.PropagatesOutage(call.Func, call.Node) || c.p.Outcomes.FailureOf(call.Func, call.Node).Causes(rejects)
-}
-
-// withoutAcks describes the NATS subscription of the handler f if it has no acknowledgements.
-// Otherwise it returns nil.
-func (r rule) withoutAcks(f *ir.Func) *catalog.NoRetry {
-	switch h, _ := r.p.Handlers.Root(f.Symbol); {
-	case h.Broker != "nats", h.Ack != ir.AckAuto, h.AcksEarly:
-		return nil
-	case h.NoRetry != nil:
-		return h.NoRetry
-	}
-	return &catalog.NoRetry{Cause: "core NATS does not redeliver", Remedy: "subscribe through JetStream, with a stream that holds the subject"}
-}
-
-// resultFuncs returns the handler f and the callees that may choose its first result.
-func (r rule) resultFuncs(f *ir.Func) []*ir.Func {
-	choosers := func(g *ir.Func) (out []*ir.Func) {
-		for n := range g.Calls() {
-			for _, callee := range r.pass.Callees(n) {
-				if len(f.Results) > 0 && len(callee.Results) > 0 && callee.Results[0] == f.Results[0] {
-					out = append(out, callee)
-				}
-			}
-		}
-		return out
-	}
-	return slices.Collect(cfg.Reachable(choosers, f))
-}
-
-// returnsIgnoredResult reports whether the handler f may return a constant that its consumer disregards.
-func (r rule) returnsIgnoredResult(f *ir.Func) bool {
-	h, _ := r.p.Handlers.Root(f.Symbol)
-	return h.NoRetry != nil && slices.ContainsFunc(r.resultFuncs(f), func(g *ir.Func) bool { return g.Any(isIgnoredBy(h.NoRetry)) })
-}
-
-func isIgnoredBy(consumer *catalog.NoRetry) func(*ir.Node) bool {
-	return func(n *ir.Node) bool { return slices.Contains(consumer.Ignores, n.RetryResult()) }
 }
 
 func (c *checker) asksForRequeue(call ir.Call) bool {
@@ -171,13 +135,13 @@ func (c *checker) leavesPending(call ir.Call) bool {
 	f := call.Func
 	acksEntry := func(e *ir.Effect) bool { return acks(e) && e.Broker == "redis" }
 	wrapsAck := func(n *ir.Node) bool {
-		return !c.doesWork(ir.Call{Func: f, Node: n}) && slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) })
+		return !c.messages.DoesWork(ir.Call{Func: f, Node: n}) && slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) })
 	}
 	isAck := func(n *ir.Node) bool { return n != call.Node && (n.HasEffect(acksEntry) || wrapsAck(n)) }
 	follows := func(n *ir.Node) bool { return isAck(n) && cfg.GraphOf(f).Before(call.Node, n) }
 	path := []ir.Call{call}
-	return f.Any(follows) && c.settlementOf(paths.Witness{Path: path}).acked == outcome.Never &&
-		!c.p.Outcomes.After(path, outcome.Fails).Reacts(c.doesWork)
+	return f.Any(follows) && c.settlementOf(paths.Witness{Path: path}).Acked == outcome.Never &&
+		!c.p.Outcomes.After(path, outcome.Fails).Reacts(c.messages.DoesWork)
 }
 
 func (r lostRetry) finding(at ir.Call) finding.Finding {

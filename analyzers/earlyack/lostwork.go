@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file recognizes the steps that are never optional: the main work of a handler, and the begin
@@ -69,13 +70,13 @@ func (s step) goesOnTo(n *ir.Node) bool {
 
 // dropsItemFrom reports whether the call n gets a list, to which an item is added only if s succeeds for it.
 func (s step) dropsItemFrom(n *ir.Node) bool {
-	tests := slices.DeleteFunc(cfg.Selections(s.Func, s.Node, n), func(d cfg.Decision) bool { return !mayTestErrorOf(d.If, s.Call) })
+	tests := slices.DeleteFunc(cfg.Selections(s.Func, s.Node, n), func(d cfg.Decision) bool { return !cfg.MayTestErrorOf(d.If, s.Call) })
 	return len(tests) > 0 && !slices.ContainsFunc(tests, cfg.Decision.RequiresError)
 }
 
 // isSideCall reports whether a function has other work, and succeeds whatever the outcome of the call.
 func (c *checker) isSideCall(at ir.Call) bool {
-	isHeeded := readsOutcome(at.Node) && (!at.Node.ErrResult || !c.settlementOf(paths.Witness{Path: []ir.Call{at}}).isLoss())
+	isHeeded := readsOutcome(at.Node) && (!at.Node.ErrResult || !c.settlementOf(paths.Witness{Path: []ir.Call{at}}).IsLoss())
 	return !isHeeded && (c.hasCheckedWork(at, (*cfg.Graph).Precedes) || c.hasCheckedWork(at, after))
 }
 
@@ -108,7 +109,7 @@ func (s step) lostWork() string {
 		return ""
 	case isTested(at) && !slices.ContainsFunc(s.failure.Path[len(callers):], s.concernsMessage): // the next message is likely to do the same
 		return ""
-	case s.doesWork(s.failure.Path[len(s.failure.Path)-1]) && s.isOnlyWork(paths.Witness{Path: s.path}):
+	case s.messages.DoesWork(s.failure.Path[len(s.failure.Path)-1]) && s.isOnlyWork(paths.Witness{Path: s.path}):
 		return work
 	}
 	return ""
@@ -116,14 +117,14 @@ func (s step) lostWork() string {
 
 // isTested reports whether the function of a call branches on its error.
 func isTested(at ir.Call) bool {
-	return slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool { return mayTestErrorOf(b.If, at) })
+	return slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool { return cfg.MayTestErrorOf(b.If, at) })
 }
 
 // onlyDoes reports whether a call has an effect of the given kind, directly or through a wrapper without work of its own.
 func (c *checker) onlyDoes(at ir.Call, kind catalog.Kind) bool {
 	isKind := func(e *ir.Effect) bool { return e.Kind == kind }
 	wraps := func(g *ir.Func) bool {
-		return hasEffect(g, isKind) && c.p.Summary.Reach(g.Symbol)&(durableKinds|ir.Reads|ir.CallsParam) == 0
+		return hasEffect(g, isKind) && c.p.Summary.Reach(g.Symbol)&(settlement.DurableKinds|ir.Reads|ir.CallsParam) == 0
 	}
 	return at.Node.HasEffect(isKind) || slices.ContainsFunc(c.pass.Callees(at.Node), wraps)
 }

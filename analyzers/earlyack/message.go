@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -90,8 +91,8 @@ func (r rule) message(s *paths.Candidate) string {
 		return fmt.Sprintf("%s handles messages concurrently: acking one also acks earlier, unfinished ones", name)
 	}
 	switch {
-	case r.expectsRedelivery(then.Path[0].Func):
-		return fmt.Sprintf("%s may fail, and %s, with or without an ack: the message is lost", name, r.withoutAcks(then.Path[0].Func).Cause)
+	case r.messages.ExpectsRedelivery(then.Path[0].Func):
+		return fmt.Sprintf("%s may fail, and %s, with or without an ack: the message is lost", name, r.messages.WithoutAcks(then.Path[0].Func).Cause)
 	case returnsAck(then.Node()):
 		return fmt.Sprintf("%s may fail, and the handler's result still acks: the message is lost", name)
 	case then.Node().Response == ir.ResponseAccepted:
@@ -203,7 +204,7 @@ func (s step) describe(loss string) string {
 	case !s.Node.ErrIgnored && (s.Node.ErrEscapes || hasOtherResult):
 	case s.Func.Any(func(n *ir.Node) bool { return isLateRefusal(ir.Call{Func: s.Func, Node: n}) }):
 		treatment = "comes after the status was sent"
-	case s.Func.Any(func(n *ir.Node) bool { return n.Response != ir.NoResponse && handlesErrorOf(s.Call, n) }):
+	case s.Func.Any(func(n *ir.Node) bool { return n.Response != ir.NoResponse && cfg.HandlesErrorOf(s.Call, n) }):
 		// The code answers the failure, though not with an error status.
 	case isTested(s.Call):
 		treatment = "is only logged"
@@ -211,7 +212,7 @@ func (s step) describe(loss string) string {
 		treatment = "is ignored"
 	}
 	fate := "the message is acked"
-	if s.settlementOf(s.failure).byLaterMessage {
+	if s.settlementOf(s.failure).ByLaterMessage {
 		fate = "a later commit skips the message,"
 	}
 	return fmt.Sprintf("%s may fail, and its error %s: %s and %s", check.CallName(s.Node), treatment, fate, loss)
@@ -228,7 +229,7 @@ func (s step) describeWrite() string {
 	if ack := s.ackInLaterLoop(); ack != nil {
 		return fmt.Sprintf("%s may fail, and a later loop still acks that message (line %d): this write is lost", s.Node.Text, ack.Pos.Line)
 	}
-	if h, _ := s.p.Handlers.Root(s.handler().Symbol); acksEarlierDeliveries(h) && len(s.settlementOf(s.failure).at) == 0 {
+	if h, _ := s.p.Handlers.Root(s.handler().Symbol); settlement.AcksEarlierDeliveries(h) && len(s.settlementOf(s.failure).At) == 0 {
 		return s.Node.Text + " may fail, and the ack of the next message covers this one too: this write is lost"
 	}
 	return s.describe("this write is lost")
@@ -238,7 +239,7 @@ func (s step) describeWrite() string {
 // of the same function, and otherwise nil.
 func (s step) ackInLaterLoop() *ir.Node {
 	f := s.Func
-	for _, ack := range s.settlementOf(s.failure).at {
+	for _, ack := range s.settlementOf(s.failure).At {
 		bothInLoops := ack.Func == f && ack.Node.InLoop && s.Node.InLoop
 		if bothInLoops && !cfg.InLoop(f, f.BlockOf(s.Node), cfg.InnermostLoop(f, f.BlockOf(ack.Node))) {
 			return ack.Node

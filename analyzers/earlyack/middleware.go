@@ -14,7 +14,7 @@ import (
 // as a handler. It may still drop the error of that function.
 func (c *checker) isMiddleware(f *ir.Func) bool {
 	wraps := func(at ir.Call) bool {
-		runsWrappedWork := guard.CallsWrappedHandler(at.Node) && c.doesWork(at)
+		runsWrappedWork := guard.CallsWrappedHandler(at.Node) && c.messages.DoesWork(at)
 		return runsWrappedWork || c.givenHandlers.At(at)
 	}
 	return slices.ContainsFunc(c.p.IR.Lookup(c.p.Handlers.UnwrapMethodValue(f.Symbol)...), func(g *ir.Func) bool {
@@ -24,7 +24,7 @@ func (c *checker) isMiddleware(f *ir.Func) bool {
 
 // callsGivenHandler reports whether a call runs a handler that its function was given, and which may fail.
 func (r rule) callsGivenHandler(at ir.Call) bool {
-	if r.callsDecorated(at) {
+	if r.messages.CallsDecorated(at) {
 		return true
 	}
 	n := at.Node
@@ -33,30 +33,4 @@ func (r rule) callsGivenHandler(at ir.Call) bool {
 	}
 	takesInput := n.ErrResult && n.CallsParameter() && len(n.Args) > 0
 	return takesInput && slices.ContainsFunc(r.p.Calls.PossibleCallees(at.Func, n), isHandler)
-}
-
-// callsDecorated reports whether a call runs the handler for which an enclosing function returns a replacement:
-//
-//	func logged(next Handler) Handler { return func(m Message) error { return next(m) } }
-func (r rule) callsDecorated(at ir.Call) bool {
-	n, callee := at.Node, at.Node.Dynamic
-	if n.Iface != "" && n.Recv {
-		callee = n.Args[0]
-	}
-	for callee != nil && callee.Kind == ir.ValueCell {
-		callee = callee.Of[0]
-	}
-	hasHandlerResult := n.ErrResult && !n.DataResult
-	isCaptured := callee != nil && callee.Kind == ir.ValueFree
-	if !hasHandlerResult || !isCaptured {
-		return false
-	}
-	for f := r.p.IR.Funcs[at.Func.Parent]; f != nil; f = r.p.IR.Funcs[f.Parent] {
-		for _, param := range f.Params {
-			if param.Name == at.Func.Free[callee.Index].Name { // the capture is matched by name
-				return slices.Contains(f.Results, param.Type)
-			}
-		}
-	}
-	return false
 }

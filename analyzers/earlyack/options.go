@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -40,13 +41,13 @@ func (c *checker) reportDroppingOptions() {
 			given--
 		}
 		dispatch := path[:given]
-		if shared := c.settlementOf(paths.Witness{Path: dispatch}); shared.lost == outcome.Never || shared.isLoss() {
+		if shared := c.settlementOf(paths.Witness{Path: dispatch}); shared.Lost == outcome.Never || shared.IsLoss() {
 			continue // no option matters
 		}
 		for _, setup := range c.subscriptionsOf(path[given].Func, dispatch[0].Func) {
-			s := c.settle(scenario{setup: setup, path: dispatch, outcome: outcome.Fails})
-			if s.isLoss() && len(s.at) > 0 {
-				c.reportDropped(work, setup[0], s.at[len(s.at)-1])
+			s := c.messages.Evaluate(settlement.Scenario{Setup: setup, Path: dispatch, Outcome: outcome.Fails})
+			if s.IsLoss() && len(s.At) > 0 {
+				c.reportDropped(work, setup[0], s.At[len(s.At)-1])
 			}
 		}
 	}

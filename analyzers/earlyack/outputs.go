@@ -13,7 +13,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file checks the handlers that forward their message with a publish whose success does not
@@ -42,7 +44,7 @@ func (c *checker) reportLostOutputs() {
 		h, ok := c.p.Handlers.HandlerFor(f.Symbol)
 		switch {
 		case !ok, !c.p.Summary.Reach(f.Symbol).Has(ir.Publishes):
-		case !c.canBeRedelivered(f, h) && !commitsAtNextPoll(h): // no acknowledgement could have waited
+		case !c.messages.CanBeRedelivered(f, h) && !commitsAtNextPoll(h): // no acknowledgement could have waited
 		case c.declaredLoss(f).IsValid(), c.isTrigger(f):
 		default:
 			for _, w := range c.subjectsOf(f) {
@@ -65,7 +67,7 @@ func (c *checker) outputOf(w paths.Witness) output {
 	case !p.IsAnsweredLater() && p.Confirmation() != producer.FailuresUnread:
 		return output{doubt: c.unansweredOutput(w, p)}
 	}
-	return c.outputs.Get(pathKey(w.Path), func(string) output { return c.assessOutput(w, p) })
+	return c.outputs.Get(settlement.PathKey(w.Path), func(string) output { return c.assessOutput(w, p) })
 }
 
 // unansweredOutput returns a reason if w is the work of its message, and the broker may never answer it.
@@ -109,22 +111,22 @@ func (c *checker) assessOutput(w paths.Witness, p *producer.Publish) output {
 	if c.p.PublishIntent(c.tracer, w.Path).ToleratesLoss() {
 		return output{}
 	}
-	path := c.fromSettler(w.Path)
-	after := c.settle(scenario{path: path, outcome: outcome.Rejected})
-	if after.lost == outcome.Never {
+	path := c.messages.FromSettler(w.Path)
+	after := c.messages.Evaluate(settlement.Scenario{Path: path, Outcome: outcome.Rejected})
+	if after.Lost == outcome.Never {
 		return output{}
 	}
-	o := output{publish: path, ack: after.at, doubt: verdict.ConfirmedLater.With(p.Node.Text).At(p.Node.Pos.Start())}
+	o := output{publish: path, ack: after.At, doubt: verdict.ConfirmedLater.With(p.Node.Text).At(p.Node.Pos.Start())}
 	h, _ := c.p.Handlers.HandlerFor(path[0].Func.Symbol)
 	between := o.nodesBetween()
 	switch confirmation := p.Confirmation(); {
-	case !after.isLoss(), c.isSideOutput(w):
+	case !after.IsLoss(), c.isSideOutput(w):
 	case o.endsAtReceive() && !commitsAtNextPoll(h): // a callback may commit it
 	case slices.ContainsFunc(between, c.brokerCommits.At), slices.ContainsFunc(o.ack, commitsTransaction):
 		// The transaction may fail with the publish.
 	case p.DiscardsAnswer(), confirmation == producer.FailuresUnread:
 		o.isLost = true
-	case confirmation == producer.Confirmed && after.hearsRefusal: // it gets the refusal, and goes on
+	case confirmation == producer.Confirmed && after.HearsRefusal: // it gets the refusal, and goes on
 		o.isLost = true
 	case confirmation == producer.Deferred && answersElsewhere(p): // which is too late unless something waits
 		o.isLost = !slices.ContainsFunc(between, c.mayWait)
@@ -153,26 +155,11 @@ func (c *checker) isSideOutput(w paths.Witness) bool {
 	return c.loggingName(w).OK() || check.NonEvent(w.Path, model.Topics(c.tracer, w.Path)).IsValid()
 }
 
-// clientChannel returns the call that yields the channel of a producer, if the node sends on one:
-//
-//	producer.Input() <- m
-func clientChannel(at ir.Call) *ir.Node {
-	for _, ch := range at.Node.Args[:len(at.Node.Sent())] {
-		if ch == nil || ch.Kind != ir.ValueCall {
-			continue
-		}
-		if call := at.Func.Node(ch.Index); call.Entry != nil && call.Entry.Kind == catalog.PublishChannel {
-			return call
-		}
-	}
-	return nil
-}
-
 func commitsTransaction(at ir.Call) bool { return at.Node.Mode().Commits }
 
 // endsAtReceive reports whether it is the next receive that acknowledges the message.
 func (o output) endsAtReceive() bool {
-	return len(o.ack) > 0 && receivesMessage(o.ack[len(o.ack)-1].Node)
+	return len(o.ack) > 0 && settle.Receives(o.ack[len(o.ack)-1].Node)
 }
 
 // nodesBetween returns the nodes that may run after the publish and before the acknowledgement.

@@ -3,6 +3,7 @@ package earlyack
 import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file finds recovered panics that look like success. The walk does not model panics.
@@ -15,11 +16,11 @@ func (r rule) hidesPanic(at ir.Call) bool {
 		return false
 	}
 	switch reach := r.p.Summary.Reach(at.Func.Symbol); {
-	case reach&(durableKinds|ir.CallsParam) == 0:
+	case reach&(settlement.DurableKinds|ir.CallsParam) == 0:
 		return false
 	case reach.Has(ir.Receives): // the panic skips the ack
 		return false
-	case r.p.Summary.Reach(g.Symbol)&durableKinds != 0: // it records the failure
+	case r.p.Summary.Reach(g.Symbol)&settlement.DurableKinds != 0: // it records the failure
 		return false
 	case capturesError(g), len(g.FreeWrites) > 0, len(g.ParamWrites) > 0, r.reportsErrorIndirectly(g) && g.Parent == "":
 		return false // it may set a result

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file checks the batches of DynamoDB, which return no error if only some of their writes fail:
@@ -26,13 +27,13 @@ func isUncheckedBatch(e *ir.Effect) bool {
 }
 
 // afterPartialWrite returns what becomes of the message if a part of the batch w fails.
-func (c *checker) afterPartialWrite(w paths.Witness) settlement {
-	return c.settle(scenario{path: c.fromSettler(w.Path), outcome: outcome.Rejected})
+func (c *checker) afterPartialWrite(w paths.Witness) settlement.Settlement {
+	return c.messages.Evaluate(settlement.Scenario{Path: c.messages.FromSettler(w.Path), Outcome: outcome.Rejected})
 }
 
 // doubtPartialWrite returns a reason unless the message is shown to survive a partial failure of the batch w.
 func (c *checker) doubtPartialWrite(w paths.Witness) verdict.Reason {
-	if c.afterPartialWrite(w).lost == outcome.Never {
+	if c.afterPartialWrite(w).Lost == outcome.Never {
 		return verdict.Reason{}
 	}
 	return verdict.ErrorUnfollowed.With(w.Leaf().Text).At(w.Leaf().Pos.Start())
@@ -46,7 +47,7 @@ func (c *checker) reportPartialWrites() {
 		switch {
 		case !isHandler, !batches.Within(f):
 			continue
-		case !c.canBeRedelivered(f, h): // an error would not bring the message back
+		case !c.messages.CanBeRedelivered(f, h): // an error would not bring the message back
 			continue
 		case c.declaredLoss(f).IsValid(), c.isTrigger(f): // the loss is accepted, or the next run makes up for it
 			continue
@@ -54,8 +55,8 @@ func (c *checker) reportPartialWrites() {
 		for _, w := range c.subjectsOf(f) {
 			switch {
 			case !isUncheckedBatch(w.Effect), !isWrite(w):
-			case c.settlementOf(w).lost == outcome.Always: // its error is dropped too, which is assessed on its own
-			case c.afterPartialWrite(w).isLoss():
+			case c.settlementOf(w).Lost == outcome.Always: // its error is dropped too, which is assessed on its own
+			case c.afterPartialWrite(w).IsLoss():
 				c.hasCandidate[f] = true
 				c.reportPartialWrite(w)
 			}

@@ -59,7 +59,7 @@ func (c *checker) needsReclaim(read ir.Call) bool {
 func (c *checker) workAfter(read ir.Call) []ir.Call {
 	return slices.DeleteFunc(read.Func.CallSites(), func(at ir.Call) bool {
 		followsRead := at != read && cfg.GraphOf(at.Func).Precedes(read.Node, at.Node)
-		return !followsRead || onErrorPath(at) || !c.doesWork(at)
+		return !followsRead || onErrorPath(at) || !c.messages.DoesWork(at)
 	})
 }
 

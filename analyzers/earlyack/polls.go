@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -25,15 +26,11 @@ func commitsAtNextPoll(h handlers.Handler) bool {
 	return polls && h.Ack == ir.AckAuto && !h.AcksEarly
 }
 
-func commitsPoll(n *ir.Node) bool {
-	return n.HasEffect(acks) && n.Mode().Covers == catalog.CoversPolled
-}
-
 // assessPollCommits reports the commits of a whole poll that run for each of its records:
 //
 //	for _, r := range fetches.Records() { save(r); client.CommitUncommittedOffsets(ctx) }
 func (c *checker) assessPollCommits() {
-	for _, at := range c.p.IR.Select(commitsPoll) {
+	for _, at := range c.p.IR.Select(settle.CommitsPoll) {
 		if !c.pass.InScope(at.Func) || c.pass.Covers(at.Node) {
 			continue
 		}
@@ -96,7 +93,7 @@ func (c *checker) recordLoopAround(path []ir.Call) (_ []ir.Call, work *ir.Node) 
 	findWork := func(isInLoop func(*ir.Node) bool) *ir.Node {
 		for n := range f.Calls() {
 			isRetried := len(cfg.RetryBlocks(f, n)) > 0
-			if isInLoop(n) && !isRetried && c.doesWork(ir.Call{Func: f, Node: n}) && c.passesMessage(f, n) {
+			if isInLoop(n) && !isRetried && c.messages.DoesWork(ir.Call{Func: f, Node: n}) && c.messages.PassesMessage(f, n) {
 				return n
 			}
 		}
@@ -193,7 +190,7 @@ func batchAckAfter(receive ir.Call, n *ir.Node) *ir.Node {
 		followsLoop := classify.IteratesRecords(f, n) || head >= 0 && !cfg.InLoop(f, f.BlockOf(ack), head)
 		switch {
 		case ack.Kind != ir.NodeCall, !ack.HasEffect(acks), !g.Precedes(n, ack), g.OnErrorPath(ack):
-		case commitsPoll(ack), followsLoop && ack.UsesResultOf(receive.Node):
+		case settle.CommitsPoll(ack), followsLoop && ack.UsesResultOf(receive.Node):
 			return ack
 		}
 	}
@@ -204,11 +201,11 @@ func batchAckAfter(receive ir.Call, n *ir.Node) *ir.Node {
 func (c *checker) onlyHandsOff(at ir.Call, seen map[*ir.Func]bool) bool {
 	var handsOff bool
 	switch n := at.Node; {
-	case n.Kind != ir.NodeSend && n.Kind != ir.NodeGo && n.Kind != ir.NodeCall, !c.passesMessage(at.Func, n):
+	case n.Kind != ir.NodeSend && n.Kind != ir.NodeGo && n.Kind != ir.NodeCall, !c.messages.PassesMessage(at.Func, n):
 	case n.Kind == ir.NodeSend:
 		handsOff = c.feedsWork(n) || c.p.Summary.HasDurableReader(n)
 	case n.StartsGoroutine():
-		handsOff = c.doesWork(at) && !c.loggingName(paths.Witness{Path: []ir.Call{at}}).OK()
+		handsOff = c.messages.DoesWork(at) && !c.loggingName(paths.Witness{Path: []ir.Call{at}}).OK()
 	default:
 		handsOff = slices.ContainsFunc(c.pass.Callees(n), func(f *ir.Func) bool {
 			isNew := !seen[f]

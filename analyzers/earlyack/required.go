@@ -15,7 +15,7 @@ func (a implicitAck) reportRequired() bool {
 	acksFirst := a.handler.Ack == ir.AckAuto || a.handler.Ack == ir.AckNone
 	for n := range a.f.Calls() {
 		// A failure that the handler keeps to itself may be retried or stored.
-		if at := (ir.Call{Func: a.f, Node: n}); a.doesWork(at) && (acksFirst || n.ErrEscapes) {
+		if at := (ir.Call{Func: a.f, Node: n}); a.messages.DoesWork(at) && (acksFirst || n.ErrEscapes) {
 			retry := lostRetry{
 				cause:  "the consumer does not redeliver, although the settings require delivery",
 				remedy: "acknowledge only after the work has succeeded, or declare the topic best-effort",

@@ -6,7 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -27,7 +27,7 @@ func (r rule) onResponded(p *paths.Path, f *ir.Func, n *ir.Node) {
 			p.ReportEach(onFailure, swallowed, false)
 		}
 		p.Clear(failed | swallowed)
-		if sendsSuccess(n) {
+		if settle.SendsSuccess(n) {
 			p.Set(answered)
 		}
 	case p.Has(answered):
@@ -53,7 +53,7 @@ func (r rule) answersWebhook(f *ir.Func) bool {
 
 // mayRefuse reports whether n may send an error status that the walk has not seen.
 func (r rule) mayRefuse(n *ir.Node) bool {
-	isWalked := func(f *ir.Func) bool { return r.work.Within(f) && r.answersWebhook(f) }
+	isWalked := func(f *ir.Func) bool { return r.messages.WorksWithin(f) && r.answersWebhook(f) }
 	return cfg.Reaches(func(n *ir.Node) bool {
 		return n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown && len(r.pass.Callees(n)) == 0
 	}, func(n *ir.Node) (inner []*ir.Node) {
@@ -73,26 +73,14 @@ func (r rule) returnsResponse(f *ir.Func, ret *ir.Node) bool {
 		return false
 	}
 	isOther := func(n *ir.Node) bool {
-		writesBody := n.Response == ir.NoResponse && isCalledOnResponse(f, n) && !r.doesWork(ir.Call{Func: f, Node: n})
+		writesBody := n.Response == ir.NoResponse && settle.IsCalledOnResponse(f, n) && !r.messages.DoesWork(ir.Call{Func: f, Node: n})
 		return !classify.IsSuccess(n.Response) && !writesBody
 	}
 	sources := cfg.Sources(f, ret.Err.Key)
 	return len(sources) > 0 && !slices.ContainsFunc(sources, isOther)
 }
 
-// isCalledOnResponse reports whether the receiver of n is the request of f, or the result of
-// a call that sets its status.
-func isCalledOnResponse(f *ir.Func, n *ir.Node) bool {
-	switch recv := n.Arg(catalog.ReceiverArg).Unwrap(); {
-	case recv == nil:
-		return false
-	case recv.Kind == ir.ValueParam:
-		return f.Params[recv.Index].Request
-	}
-	return f.Any(func(m *ir.Node) bool { return classify.IsSuccess(m.Response) && n.IsCalledOnResult(m.ID) })
-}
-
 // isLateRefusal reports whether a call sends an error status after one of 2xx, so that it has no effect.
 func isLateRefusal(at ir.Call) bool {
-	return at.Node.Response == ir.ResponseError && followsSuccessStatus(at)
+	return at.Node.Response == ir.ResponseError && settle.FollowsSuccessStatus(at)
 }

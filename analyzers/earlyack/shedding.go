@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
@@ -73,7 +74,7 @@ func (c *checker) bypassesWork(f *ir.Func, branch int) bool {
 			return g.LeadsTo(branch, side, g.BlockOf(n)) && match(ir.Call{Func: f, Node: n})
 		})
 	}
-	works := func(at ir.Call) bool { return at.Node.IsCall() && c.doesWork(at) }
+	works := func(at ir.Call) bool { return at.Node.IsCall() && c.messages.DoesWork(at) }
 	for closed := range 2 {
 		if leadsTo(1-closed, works) && !leadsTo(closed, works) {
 			return leadsTo(closed, c.reportsSuccess) || c.readsPast(f, branch, closed)
@@ -89,7 +90,7 @@ func (c *checker) bypassesWork(f *ir.Func, branch int) bool {
 func (c *checker) readsPast(f *ir.Func, branch, side int) bool {
 	h, _ := c.p.Handlers.Root(f.Symbol)
 	coversEarlier := func(n *ir.Node) bool {
-		return receivesMessage(n) && (acksOnReceipt(h) || isCumulative(h, cmp.Or(h.Broker, brokerOf(n))))
+		return settle.Receives(n) && (h.Mode().OnReceipt || h.Mode().IsCumulative(cmp.Or(h.Broker, settle.BrokerOf(n))))
 	}
 	receivesNext := func(block int) bool {
 		// A gate that comes before the receive has no message to abandon.
@@ -110,7 +111,7 @@ func (c *checker) reportsSuccess(at ir.Call) bool {
 	if at.Node.Kind != ir.NodeReturn {
 		return at.Node.HasEffect(acks)
 	}
-	if at.Func.Any(receivesMessage) { // the consumer stops, and leaves its message with the broker
+	if at.Func.Any(settle.Receives) { // the consumer stops, and leaves its message with the broker
 		return false
 	}
 	return at.Func.ErrResult >= 0 && !cfg.MayReturnError(at.Func, at.Node)

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file finds the work that a handler skips although none of it has failed:
@@ -52,7 +53,7 @@ func (c *checker) workBehindPrecondition(w paths.Witness, level int) paths.Witne
 	for _, work := range slices.Concat(c.subjectsOf(path[0].Func), c.subjectsOfCallbacks(path[0].Func)) {
 		leaf := work.Path[len(work.Path)-1]
 		switch {
-		case work.Effect == nil, !requestedEffect(leaf): // nothing durable, or only a log or cache
+		case work.Effect == nil, !settlement.RequestedEffect(leaf): // nothing durable, or only a log or cache
 			continue
 		case cfg.OnErrorPath(work.Path): // it only answers a failure
 			continue
@@ -61,7 +62,7 @@ func (c *checker) workBehindPrecondition(w paths.Witness, level int) paths.Witne
 		}
 		switch fork, forks := ir.CommonPrefix(path, work.Path); {
 		case fork == len(path): // it is the task that the library declines
-			if !c.p.Outcomes.After(path, outcome.Declined).Reacts(c.doesWork) {
+			if !c.p.Outcomes.After(path, outcome.Declined).Reacts(c.messages.DoesWork) {
 				return work
 			}
 		case forks && cfg.GraphOf(path[fork].Func).Precedes(path[fork].Node, work.Path[fork].Node): // it comes later
@@ -96,7 +97,7 @@ func (c *checker) subjectsOfCallbacks(f *ir.Func) []paths.Witness {
 
 // carriesMessage reports whether data of the message gets to a call on the path of w.
 func (c *checker) carriesMessage(w paths.Witness) bool {
-	return slices.ContainsFunc(w.Path, func(at ir.Call) bool { return c.passesMessage(at.Func, at.Node) })
+	return slices.ContainsFunc(w.Path, func(at ir.Call) bool { return c.messages.PassesMessage(at.Func, at.Node) })
 }
 
 // describeSkipped returns the message for a step whose failure is that of a precondition.

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file checks the work in a task, a function that is passed to a library, if the library may skip
@@ -34,7 +35,7 @@ func (c *checker) unrunTask(w paths.Witness) verdict.Reason {
 		case catalog.SkipsAfterFirst, catalog.SkipsSometimes:
 			maySkip = true
 		}
-		if maySkip && requestedEffect(w.Path[len(w.Path)-1]) && c.carriesMessage(paths.Witness{Path: w.Path[i+1:]}) {
+		if maySkip && settlement.RequestedEffect(w.Path[len(w.Path)-1]) && c.carriesMessage(paths.Witness{Path: w.Path[i+1:]}) {
 			return verdict.OptionalStep.With(at.Node.Text + " may not run its function").At(at.Node.Pos.Start())
 		}
 	}

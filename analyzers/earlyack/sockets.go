@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -46,12 +47,12 @@ func (c *checker) reportSocketForwarders() {
 // if their function has no durable effect.
 func (c *checker) soleWrite(at ir.Call) *ir.Node {
 	f := at.Func
-	if c.p.Summary.Reach(f.Symbol)&(durableKinds|ir.CallsParam) != 0 || !c.p.IR.Own[f.Package] {
+	if c.p.Summary.Reach(f.Symbol)&(settlement.DurableKinds|ir.CallsParam) != 0 || !c.p.IR.Own[f.Package] {
 		return nil
 	}
 	for n := range f.Calls() {
 		writes := catalog.SocketWrites.Has(cmp.Or(n.Static, n.Iface+"."+n.Method)) || c.isSoleScript(ir.Call{Func: f, Node: n})
-		if writes && c.passesMessage(f, n) && cfg.GraphOf(f).Precedes(at.Node, n) {
+		if writes && c.messages.PassesMessage(f, n) && cfg.GraphOf(f).Precedes(at.Node, n) {
 			return n
 		}
 	}
@@ -64,7 +65,7 @@ func (c *checker) isSoleScript(at ir.Call) bool {
 	isOtherWrite := func(n *ir.Node) bool {
 		return n != at.Node && n.IsCall() && c.keyWrites.At(ir.Call{Func: at.Func, Node: n})
 	}
-	if at.Node.Kind != ir.NodeCall || c.p.Summary.Reach(at.Func.Symbol)&(durableKinds|ir.CallsParam) != 0 {
+	if at.Node.Kind != ir.NodeCall || c.p.Summary.Reach(at.Func.Symbol)&(settlement.DurableKinds|ir.CallsParam) != 0 {
 		return false
 	}
 	return c.scripts.At(at) && !at.Func.Any(isOtherWrite)

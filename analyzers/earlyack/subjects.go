@@ -7,9 +7,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file lists the subjects of a handler: the calls whose failure must keep its message from being
@@ -89,7 +91,7 @@ func (s *subjectSearch) visitCall(at ir.Call, callers []ir.Call) {
 		for _, callee := range callees {
 			s.visitCallee(callee, path)
 		}
-	case runsHandler, s.doesWork(at) && s.isWorkCallback(at.Func, n):
+	case runsHandler, s.messages.DoesWork(at) && s.isWorkCallback(at.Func, n):
 		// The call runs a handler that was not resolved, so it stands for the work of that handler.
 		s.found = append(s.found, paths.Witness{Path: path})
 		for _, callee := range s.p.IR.Lookup(s.p.Calls.PossibleCallees(at.Func, n)...) {
@@ -109,7 +111,7 @@ func (s *subjectSearch) visitCallee(callee *ir.Func, path []ir.Call) {
 	case !isRoot && isDynamic && s.isMiddleware(callee):
 		s.visit(callee, path)
 	case !s.mayHaveSubjects(callee): // no failure in it matters
-	case isRoot && callee.Any(receivesMessage): // it has messages of its own
+	case isRoot && callee.Any(settle.Receives): // it has messages of its own
 	case isRoot && isDynamic && at.Node.ErrResult: // it is assessed on its own, so only its error matters here
 		s.found = append(s.found, paths.Witness{Path: path})
 	case !paths.SameService(at.Func.Package, callee.Package): // it runs in another program
@@ -121,14 +123,14 @@ func (s *subjectSearch) visitCallee(callee *ir.Func, path []ir.Call) {
 
 // mayHaveSubjects reports whether f is worth visiting.
 func (s *subjectSearch) mayHaveSubjects(f *ir.Func) bool {
-	const kinds = durableKinds | ir.Reads | ir.Transacts | ir.CallsParam | ir.AccessesDurableKeys
+	const kinds = settlement.DurableKinds | ir.Reads | ir.Transacts | ir.CallsParam | ir.AccessesDurableKeys
 	return s.p.Summary.Reach(f.Symbol)&kinds != 0 || s.givenHandlers.Within(f) || s.preconditions.Within(f)
 }
 
 // testsShutdown reports whether a call asks if a context has ended, while a message is being handled.
 func testsShutdown(at ir.Call) bool {
 	n := at.Node
-	receivesLater := func(m *ir.Node) bool { return receivesMessage(m) && !cfg.GraphOf(at.Func).AlwaysPrecedes(m, n) }
+	receivesLater := func(m *ir.Node) bool { return settle.Receives(m) && !cfg.GraphOf(at.Func).AlwaysPrecedes(m, n) }
 	testsContext := n.Iface == "context.Context" && (n.Method == "Err" || n.Method == "Done")
 	return testsContext && !at.Func.Any(receivesLater)
 }
@@ -137,8 +139,8 @@ func testsShutdown(at ir.Call) bool {
 // release of a lock.
 func (c *checker) onlyCleansUp(at ir.Call) bool {
 	n := at.Node
-	return n.Kind == ir.NodeDefer && len(n.Effects) == 0 && !c.doesWork(at) &&
-		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds|ir.Transacts|ir.CallsParam)
+	return n.Kind == ir.NodeDefer && len(n.Effects) == 0 && !c.messages.DoesWork(at) &&
+		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), settlement.DurableKinds|ir.Transacts|ir.CallsParam)
 }
 
 // passesClosure reports whether an argument of a call is a function.
@@ -172,7 +174,7 @@ func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 			return e // it connects, or prepares a statement
 		case e.Kind == catalog.Commit, e.Kind == catalog.Read:
 			return e
-		case ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() && !addsToBatch(n):
+		case ir.KindOf(e)&settlement.DurableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() && !addsToBatch(n):
 			return e // it makes a change that matters, outside a batch
 		}
 	}
@@ -191,7 +193,7 @@ func isWrite(w paths.Witness) bool {
 	if !hasKind(w, catalog.Write) || e.ByName { // only a name suggests a write
 		return false
 	}
-	return !e.IsAuxiliary() && !recordsMessageID(e)
+	return !e.IsAuxiliary() && !settlement.RecordsMessageID(e)
 }
 
 // hasKind reports whether w leads to an effect of the given kind.
@@ -202,7 +204,7 @@ func hasKind(w paths.Witness, kind catalog.Kind) bool {
 // isSetup reports whether a call runs before the receive loop of its function.
 func isSetup(at ir.Call) bool {
 	receivesLater := func(n *ir.Node) bool {
-		return n.InLoop && receivesMessage(n) && cfg.GraphOf(at.Func).Before(at.Node, n)
+		return n.InLoop && settle.Receives(n) && cfg.GraphOf(at.Func).Before(at.Node, n)
 	}
 	return !at.Node.InLoop && at.Func.Message < 0 && at.Func.Any(receivesLater)
 }

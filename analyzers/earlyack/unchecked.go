@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file finds the calls whose loss the walk cannot detect. A handler that reaches one
@@ -110,7 +111,7 @@ func (c call) gatesAck() bool {
 	switch {
 	case n.Kind != ir.NodeCall, !n.ErrResult:
 		return false
-	case c.settlementOf(paths.Witness{Path: []ir.Call{c.Call}}).acked != outcome.Never:
+	case c.settlementOf(paths.Witness{Path: []ir.Call{c.Call}}).Acked != outcome.Never:
 		return false
 	}
 	return !f.Any(func(m *ir.Node) bool { return mayAck(m) && cfg.GraphOf(f).Before(m, n) })
@@ -139,11 +140,11 @@ func unfollowedCall(c call) verdict.Reason {
 	f, n := c.Func, c.Node
 	switch {
 	case n.Dynamic == nil, n.Static != "", n.CallsParameter(): // not a stored function
-	case mayBeRewrapped(n.Dynamic) && c.doesWork(c.Call):
+	case mayBeRewrapped(n.Dynamic) && c.messages.DoesWork(c.Call):
 		return verdict.CalleeUnresolved.With(n.Text)
-	case paths.IsHandlerCallback(c.p.Program, f, n) && c.passesMessage(f, n): // the walk treats it as an effect
-	case c.p.Summary.Reach(f.Symbol)&durableKinds != 0:
-	case c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, n), durableKinds):
+	case paths.IsHandlerCallback(c.p.Program, f, n) && c.messages.PassesMessage(f, n): // the walk treats it as an effect
+	case c.p.Summary.Reach(f.Symbol)&settlement.DurableKinds != 0:
+	case c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, n), settlement.DurableKinds):
 		return verdict.CalleeUnresolved.With(n.Text)
 	}
 	return verdict.Reason{}

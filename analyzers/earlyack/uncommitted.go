@@ -85,7 +85,7 @@ func (s step) skipsCommitOnFailure() bool {
 // A branch on the result of a call does not count, since it may show that there was nothing to change.
 func skippedCommit(c call) verdict.Reason {
 	begin := c.commits.Pending(c.Call)
-	if begin == nil || !c.mayWrite(c.Call) || handlesErrorOf(ir.Call{Func: c.Func, Node: begin}, c.Node) {
+	if begin == nil || !c.mayWrite(c.Call) || cfg.HandlesErrorOf(ir.Call{Func: c.Func, Node: begin}, c.Node) {
 		return verdict.Reason{}
 	}
 	testsInput := func(b *ir.Block) bool {
@@ -102,7 +102,7 @@ func (c *checker) mayWrite(at ir.Call) bool {
 	if at.Node.CallsParameter() {
 		return c.pass.CallbackMayWrite(at.Func, at.Node)
 	}
-	return summary.CallReaches(c.p.Summary, at.Node, ir.Writes) && c.doesWork(at)
+	return summary.CallReaches(c.p.Summary, at.Node, ir.Writes) && c.messages.DoesWork(at)
 }
 
 // succeedsUncommitted reports whether a path without a failure or a commit leads from the call to an

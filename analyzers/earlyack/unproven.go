@@ -13,10 +13,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file holds the proof that an acknowledgement needs in order to be safe: for each call whose failure
-// matters (subjects.go), the evaluation of that failure (settlement.go) must show that the message is kept.
+// matters (subjects.go), the evaluation of that failure (package settlement) must show that the message is kept.
 //
 // A call that only prepares the work, such as a read, is exempt unless its failure skips a write or publish:
 //
@@ -48,17 +49,17 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 	}
 	s := c.settlementOf(w)
 	onlyPrepares := onlyPreparesWork(w)
-	returnsFinalError := s.alwaysGivesUp && !s.rejected // as with river.JobCancel(err)
+	returnsFinalError := s.AlwaysGivesUp && !s.Rejected // as with river.JobCancel(err)
 	switch {
 	case returnsFinalError && !onlyPrepares && !c.p.Recovery.KeepsRejected(f).IsSafe():
 		return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
-	case s.lost == outcome.Never && !c.mayDiscard(f, s): // the message is kept
+	case s.Lost == outcome.Never && !c.messages.MayDiscard(f, s): // the message is kept
 		return verdict.Reason{}
 	case onlyPrepares && !c.mayPreventWork(w): // no work depends on the call
 		return verdict.Reason{}
 	}
 	code := verdict.ErrorUnfollowed
-	if s.lost == outcome.Always {
+	if s.Lost == outcome.Always {
 		code = verdict.ErrorIgnored
 	}
 	dropped := w.Path[c.dropLevel(w)].Node
@@ -71,17 +72,6 @@ func onlyPreparesWork(w paths.Witness) bool {
 		hasKind(w, catalog.Read) ||
 		hasKind(w, catalog.Bind) || // it connects, or prepares a statement
 		testsShutdown(w.Path[len(w.Path)-1])
-}
-
-// mayDiscard reports whether f rejects a message for good, and no dead-letter queue is known to take it.
-func (c *checker) mayDiscard(f *ir.Func, s settlement) bool {
-	switch {
-	case !s.rejected, c.p.Recovery.KeepsRejected(f).IsSafe():
-		return false
-	case s.requeued: // d.Nack(false, !d.Redelivered) gives up only after a retry
-		return c.p.Store.LosesRejected()
-	}
-	return true
 }
 
 // dropLevel returns the index in the path of w of the innermost function that does not return the failure
@@ -142,6 +132,11 @@ func (c *checker) subjectBehindRead(read paths.Witness, level int, match func(pa
 		}
 	}
 	return paths.Witness{}
+}
+
+// settlementOf returns what becomes of the message if the last call of w fails.
+func (c *checker) settlementOf(w paths.Witness) settlement.Settlement {
+	return c.messages.Of(w, failureOf(w))
 }
 
 // failureOf returns the way in which the last call of w is assumed to fail.

@@ -4,22 +4,19 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
-// This file tells the work that a message requests from the steps beside it.
-
-const durableKinds = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.CallsExternal
+// This file tells the main work of a message from the steps beside it.
 
 // isResponsible reports whether the function at the given depth of the path is a
 // handler, is called by one, or does all the work of such a function. Other helpers are
@@ -56,32 +53,17 @@ func (r rule) hasCheckedWork(at ir.Call, related func(g *cfg.Graph, other, at *i
 			continue
 		}
 		other := ir.Call{Func: at.Func, Node: n}
-		if r.doesWork(other) && related(cfg.GraphOf(at.Func), n, at.Node) && !onErrorPath(other) {
+		if r.messages.DoesWork(other) && related(cfg.GraphOf(at.Func), n, at.Node) && !onErrorPath(other) {
 			return true
 		}
 	}
 	return false
 }
 
-// doesWork reports whether a call may do what a message requests.
-func (r rule) doesWork(at ir.Call) bool {
-	if at.Node.Iface != "" && r.callsDecorated(at) {
-		return true
-	}
-	return r.work.At(at) || at.Node.ErrResult && paths.IsHandlerCallback(r.p.Program, at.Func, at.Node)
-}
-
-// requestedEffect reports whether a call has a durable effect other than a log or cache.
-func requestedEffect(at ir.Call) bool {
-	return at.Node.HTTPMethod() != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
-		return ir.KindOf(e)&durableKinds != 0 && !classify.IsExpendable(e) && !recordsMessageID(e)
-	})
-}
-
 // requestedIncrement is like requestedEffect, for a write that adds to a column.
 func requestedIncrement(at ir.Call) bool {
 	adds := func(e *ir.Effect) bool { return e.Kind == catalog.Write && len(store.IncrementedColumns(e)) > 0 }
-	return at.Node.HasEffect(adds) && requestedEffect(at)
+	return at.Node.HasEffect(adds) && settlement.RequestedEffect(at)
 }
 
 // takesMessage reports whether f or an enclosing function receives a message.
@@ -101,7 +83,7 @@ func (r rule) fetchesForCaller(f *ir.Func) bool {
 		return true
 	}
 	h, _ := r.p.Handlers.Root(f.Symbol)
-	if h.Receive == nil || h.Receive.InLoop || r.p.Summary.Reach(f.Symbol)&(durableKinds|ir.CallsParam) != 0 {
+	if h.Receive == nil || h.Receive.InLoop || r.p.Summary.Reach(f.Symbol)&(settlement.DurableKinds|ir.CallsParam) != 0 {
 		return false
 	}
 	hasData := len(f.Results) > 0 && f.ErrResult != 0 && f.BoolResult != 0
@@ -122,98 +104,17 @@ func (r rule) isOnlyWork(w paths.Witness) bool {
 	return true
 }
 
-// recordsMessageID reports whether e only claims or records a message, which is not the work that
-// the message requests.
-func recordsMessageID(e *ir.Effect) bool {
-	if e.Kind != catalog.Write || !guard.InsertsOnlyKeys(e) {
-		return false
-	}
-	columns, _ := e.Columns()
-	claimsByID := guard.IsClaimingInsert(e) && slices.ContainsFunc(columns, heuristic.MessageIDColumn.Matches)
-	return claimsByID || heuristic.InboxTable.Matches(e.Table)
-}
-
 // isExpendable reports whether the loss of the effect of ev is acceptable.
 func (r rule) isExpendable(ev paths.Event) bool {
-	return classify.IsExpendable(ev.Effect) && !r.soleWork[ev.Node]
-}
-
-// findSoleWork returns the inserts with a log-like name that only handlers without any
-// other effect reach. For the consumer of an audit service, the log is the state.
-func findSoleWork(pass *check.Pass) map[*ir.Node]bool {
-	isLog := func(e *ir.Effect) bool {
-		return e.Kind == catalog.Write && e.Op == catalog.Insert && e.Auxiliary.Kind == ir.LabelByName && !heuristic.InboxTable.Matches(e.Table)
-	}
-	otherWork := pass.NewProbe(func(at ir.Call) bool {
-		unresolvedNext := guard.CallsNext(at.Node) && len(pass.Callees(at.Node)) == 0
-		return unresolvedNext || at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&durableKinds != 0 && !isLog(e) })
-	})
-	roots := map[bool][]*ir.Func{} // by whether they only log
-	for f := range pass.Prog.IR.All() {
-		if h, ok := pass.Prog.Handlers.HandlerFor(f.Symbol); ok {
-			onlyLogs := h.Discovery != handlers.ByWebhook && !otherWork.Within(f)
-			roots[onlyLogs] = append(roots[onlyLogs], f)
-		}
-	}
-	callees := func(f *ir.Func) (out []*ir.Func) {
-		for n := range f.All() {
-			out = append(out, pass.Callees(n)...)
-		}
-		return out
-	}
-	sole := map[*ir.Node]bool{}
-	for _, onlyLogs := range []bool{true, false} {
-		for f := range cfg.Reachable(callees, roots[onlyLogs]...) {
-			for n := range f.All() {
-				if n.HasEffect(isLog) {
-					sole[n] = onlyLogs
-				}
-			}
-		}
-	}
-	return sole
+	return classify.IsExpendable(ev.Effect) && !r.messages.IsSoleWork(ev.Node)
 }
 
 // loggingName finds a name that suggests that the effect of w is a log or telemetry.
 func (r rule) loggingName(w paths.Witness) heuristic.Match {
-	if r.soleWork[w.Leaf()] {
+	if r.messages.IsSoleWork(w.Leaf()) {
 		return heuristic.Match{}
 	}
 	return cmp.Or(guard.AuditLogName(w.Path), guard.TelemetryName(w))
-}
-
-// onlyLogs reports whether the last call of w writes a log or an audit record, or reports an error. That
-// tells of a failure, but nothing does the work again from it, as from a dead letter.
-func (r rule) onlyLogs(w paths.Witness) bool {
-	isLogTable := func(e *ir.Effect) bool { return e.Op == catalog.Insert && classify.IsExpendable(e) }
-	switch leaf := w.Leaf(); {
-	case isDeadLetter(w), leaf.HasEffect(func(e *ir.Effect) bool { return e.Republishes }):
-		return false
-	case leaf.HasEffect(isLogTable), r.reportsError(w):
-		return true
-	}
-	return !r.soleWork[w.Leaf()] && guard.AuditLogName(w.Path).OK()
-}
-
-// reportsError reports whether w is a call of another service, such as a chat, in a helper that is
-// told of a failure and has no result:
-//
-//	if err := save(o); err != nil { alerts.Errorf("saving: %v", err); return }
-//
-// A write, or a publish to a known broker, may keep the message and does not count.
-func (r rule) reportsError(w paths.Witness) bool {
-	callsService := func(e *ir.Effect) bool { return e.Kind == catalog.SideEffect || e.Kind == catalog.Publish && e.ByName }
-	isToldOfFailure := func(at ir.Call) bool {
-		switch n := at.Node; {
-		case n.ErrResult, n.BoolResult, n.DataResult, !onErrorPath(at):
-			return false
-		case slices.ContainsFunc(r.pass.Callees(n), takesError), heuristic.LogLevel.Matches(heuristic.Unqualified(n.Text)):
-			return true
-		default: // a helper that is given the message and not the error may be a fallback
-			return !r.passesMessage(at.Func, n)
-		}
-	}
-	return w.Leaf().HasEffect(callsService) && slices.ContainsFunc(w.Path, isToldOfFailure) && !isDeadLetter(w)
 }
 
 // onlyMarksProcessed reports whether the handler's call does nothing but record

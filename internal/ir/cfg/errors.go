@@ -141,3 +141,33 @@ func OutcomesOnEdge(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
 		at = b.Preds[0]
 	}
 }
+
+// HandlesErrorOf reports whether n runs only if the call has failed, or in a branch that this
+// failure shares with others.
+func HandlesErrorOf(call ir.Call, n *ir.Node) bool {
+	f, g := call.Func, GraphOf(call.Func)
+	requiresError := func(d Decision) bool { return d.RequiresError() && MayTestErrorOf(d.If, call) }
+	sharesBranch := func(b ir.Block) bool {
+		side := b.If.SideWith(ir.Yes)
+		return side >= 0 && isSharedFailureBranch(f, b.Succs[side]) && g.Dominates(b.Succs[side], g.BlockOf(n)) && MayTestErrorOf(b.If, call)
+	}
+	return slices.ContainsFunc(g.Decisions(n), requiresError) || slices.ContainsFunc(f.Blocks, sharesBranch)
+}
+
+// isSharedFailureBranch reports whether several tests lead to a block, and none because a call
+// has succeeded. The code after an if statement is not such a block, but this body is:
+//
+//	if decode(r) != nil || save(o) != nil { w.WriteHeader(500) }
+func isSharedFailureBranch(f *ir.Func, block int) bool {
+	isOtherEntry := func(pred int) bool {
+		b, side := f.Blocks[pred], ErrorSide(f, pred)
+		return len(b.Succs) != 2 || side >= 0 && b.Succs[side] != block
+	}
+	preds := f.Blocks[block].Preds
+	return len(preds) > 1 && !InLoop(f, block, block) && !slices.ContainsFunc(preds, isOtherEntry)
+}
+
+// MayTestErrorOf reports whether test is of an error that may come from the call.
+func MayTestErrorOf(test *ir.Predicate, call ir.Call) bool {
+	return test.TestsError() && slices.Contains(Sources(call.Func, test.Key), call.Node)
+}

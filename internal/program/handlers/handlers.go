@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -99,6 +100,11 @@ type Handler struct {
 	// Loop is the node in the handler's loop that obtains the delivery: Receive or the
 	// call that leads to it.
 	Loop *ir.Node
+}
+
+// Mode returns the way in which the messages of h are acknowledged.
+func (h *Handler) Mode() settle.Mode {
+	return settle.Mode{Broker: h.Broker, Ack: h.Ack, Cumulative: h.Cumulative, OnReceipt: h.AcksEarly && h.Ack == ir.AckAuto}
 }
 
 // UnknownMode returns the reason for a site whose verdict depends on the mode of h, if Ack is "".

@@ -1,4 +1,4 @@
-package earlyack
+package settlement
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
 // This file recognizes a loop that repeats the work of a message until the work or its fallback succeeds:
@@ -20,7 +21,7 @@ import (
 //
 // The work may be in another loop than the fallback, such as an outer one with a limit. The fallback
 // is then what is repeated, and an attempt counts only where the evaluation of its failure reaches it.
-func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
+func (c *Evaluator) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 	callerRepeats := false // whether a loop further up the path runs this function again after the failure
 	for level, at := range path {
 		repeats := at.Node.InLoop && !mayGiveUp(at) && !loopReceives(at)
@@ -30,10 +31,10 @@ func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 		}
 		for _, work := range at.Func.CallSites() {
 			isRepeated := callerRepeats || work.Node.InLoop
-			if work == at || !isRepeated || !c.doesWork(work) {
+			if work == at || !isRepeated || !c.DoesWork(work) {
 				continue
 			}
-			isFallback := onErrorPath(at) && handlesErrorOf(work, at.Node)
+			isFallback := cfg.GraphOf(at.Func).OnErrorPath(at.Node) && cfg.HandlesErrorOf(work, at.Node)
 			if isFallback || loopsWhileFailing(work, at.Node) {
 				attempts = append(attempts, work)
 			}
@@ -48,7 +49,7 @@ func (c *checker) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 func loopReceives(at ir.Call) bool {
 	f := at.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
-	return head < 0 || f.Any(func(n *ir.Node) bool { return receivesMessage(n) && cfg.InLoop(f, f.BlockOf(n), head) })
+	return head < 0 || f.Any(func(n *ir.Node) bool { return settle.Receives(n) && cfg.InLoop(f, f.BlockOf(n), head) })
 }
 
 // dependsOnlyOnErrors reports whether a call is outside any loop, and only tests of errors decide
@@ -60,7 +61,7 @@ func dependsOnlyOnErrors(at ir.Call) bool {
 
 // alwaysReportsFailure reports whether the first function of path returns an error or false whenever
 // the last call fails.
-func (c *checker) alwaysReportsFailure(path []ir.Call) bool {
+func (c *Evaluator) alwaysReportsFailure(path []ir.Call) bool {
 	hasBool := path[0].Func.BoolResult >= 0
 	hides, _ := c.p.Outcomes.After(path, outcome.Fails).Ends(func(e outcome.Ending) bool {
 		reports := e.Err == ir.Yes || (hasBool && e.Answer == ir.No)
@@ -73,11 +74,11 @@ func (c *checker) alwaysReportsFailure(path []ir.Call) bool {
 //
 //	for work(m) != nil { n() }
 //
-// handlesErrorOf misses this form, since a loop's condition is not among the decisions for its body.
+// cfg.HandlesErrorOf misses this form, since a loop's condition is not among the decisions for its body.
 func loopsWhileFailing(work ir.Call, n *ir.Node) bool {
 	f := work.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(n))
-	if head < 0 || head == f.BlockOf(n) || !mayTestErrorOf(f.Blocks[head].If, work) {
+	if head < 0 || head == f.BlockOf(n) || !cfg.MayTestErrorOf(f.Blocks[head].If, work) {
 		return false
 	}
 	success := f.Blocks[head].If.SideWith(ir.No)

@@ -1,4 +1,4 @@
-package earlyack
+package settlement
 
 import (
 	"slices"
@@ -7,40 +7,41 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
-// This file computes a [settlement] by evaluating a handler under the assumption that one call fails.
+// This file computes a [Settlement] by evaluating a handler under the assumption that one call fails.
 //
 // Package outcome follows each path after the failure. [delivery.watch] sets marks on the path for what
-// happens to the message, such as refused for a requeue or copied for a dead letter; delivery.go defines
-// them. Each path yields an ending with its marks, and the functions here sum up those endings.
+// happens to the message, such as [settle.Refused] for a requeue or copied for a dead letter.
+// Each path yields an ending with its marks, and the functions here sum up those endings.
 
-// A scenario is a failure to evaluate.
-type scenario struct {
-	// path leads from the function that handles the message to the call that fails.
-	path []ir.Call
-	// setup, if not empty, leads to the start of path from a function that gives the consumer its options.
-	setup []ir.Call
-	// outcome is the way in which the call fails.
-	outcome outcome.Outcome
-	// abortsTx reports whether the failure also makes the commit of the open transaction fail.
-	abortsTx bool
+// A Scenario is a failure to evaluate.
+type Scenario struct {
+	// Path leads from the function that handles the message to the call that fails.
+	Path []ir.Call
+	// Setup, if not empty, leads to the start of Path from a function that gives the consumer its options.
+	Setup []ir.Call
+	// Outcome is the way in which the call fails.
+	Outcome outcome.Outcome
+	// AbortsTx reports whether the failure also makes the commit of the open transaction fail.
+	AbortsTx bool
 }
 
-// settle returns what becomes of the message in the given scenario. All scenarios below one call of
+// Evaluate returns what becomes of the message in the given scenario. All scenarios below one call of
 // a handler share a budget of steps.
-func (c *checker) settle(sc scenario) settlement {
-	outOfReach := settlement{acked: outcome.Unknown, lost: outcome.Unknown, isOutOfReach: true}
-	handler := c.innermostHandler(sc.path)
+func (c *Evaluator) Evaluate(sc Scenario) Settlement {
+	outOfReach := Settlement{Acked: outcome.Unknown, Lost: outcome.Unknown, IsOutOfReach: true}
+	handler := c.innermostHandler(sc.Path)
 	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
 		return outOfReach
 	}
-	d := delivery{rule: c.rule, root: sc.path[0].Func, path: sc.path, attempts: c.endlessAttempts(sc.path)}
+	d := delivery{Evaluator: c, root: sc.Path[0].Func, path: sc.Path, attempts: c.endlessAttempts(sc.Path)}
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
 	result := c.p.Outcomes.Ask(outcome.Question{
-		Path:    slices.Concat(sc.setup, sc.path),
-		Outcome: sc.outcome,
-		Aborts:  sc.abortsTx,
+		Path:    slices.Concat(sc.Setup, sc.Path),
+		Outcome: sc.Outcome,
+		Aborts:  sc.AbortsTx,
 		Part:    c.answerPart(d.root),
 		Watch:   d.watch,
 	})
@@ -49,7 +50,7 @@ func (c *checker) settle(sc scenario) settlement {
 		return outOfReach
 	}
 	if d.abandonsBatch(result) {
-		return settlement{acked: outcome.Always, lost: outcome.Always, acksRegardless: true, abandonsBatch: true}
+		return Settlement{Acked: outcome.Always, Lost: outcome.Always, AcksRegardless: true, AbandonsBatch: true}
 	}
 	returnsResponse := d.root.Exchange.Result != ir.NoResult && c.p.Handlers.RespondsToWebhook(d.root)
 	d.answersAsUsual = returnsResponse && !result.IsVisible()
@@ -57,41 +58,41 @@ func (c *checker) settle(sc scenario) settlement {
 }
 
 // sumUp combines the endings of result into a settlement.
-func (c *checker) sumUp(d delivery, result *outcome.Result) settlement {
+func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 	endings := result.Endings()
 	anyMarked := func(marks outcome.Marks) bool {
 		return slices.ContainsFunc(endings, func(e outcome.Ending) bool { return e.Marks&marks != 0 })
 	}
-	s := settlement{
-		hearsRefusal:     result.HearsRejection(),
+	s := Settlement{
+		HearsRefusal:     result.HearsRejection(),
 		mayDependOnError: !result.IsComplete() || result.IsExamined(),
-		rejected:         anyMarked(givenBack),
-		requeued:         anyMarked(refused),
-		alwaysGivesUp:    result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
+		Rejected:         anyMarked(settle.GivenBack),
+		Requeued:         anyMarked(settle.Refused),
+		AlwaysGivesUp:    result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
 	}
 
 	var loss outcome.Ending
-	s.lost, loss = d.acksWithout(result, copied)
+	s.Lost, loss = d.acksWithout(result, copied)
 	if loss.How == outcome.Stops {
-		s.at = loss.At.Path()
+		s.At = loss.At.Path()
 	}
-	s.byLaterMessage = d.endsWithoutAck(loss)
-	if s.lost == outcome.Never && d.mayLoseOtherwise(result) {
-		s.lost = outcome.Unknown
+	s.ByLaterMessage = d.endsWithoutAck(loss)
+	if s.Lost == outcome.Never && d.mayLoseOtherwise(result) {
+		s.Lost = outcome.Unknown
 	}
 
-	s.acked, _ = d.acksWithout(result, 0)
-	if s.acked == outcome.Never {
+	s.Acked, _ = d.acksWithout(result, 0)
+	if s.Acked == outcome.Never {
 		return s
 	}
 
 	// The message may be acknowledged. Look for signs that the code still deals with the failure.
-	s.hasFallback = anyMarked(copied | repaired)
-	s.acksRegardless = slices.ContainsFunc(endings, func(e outcome.Ending) bool {
+	s.HasFallback = anyMarked(copied | repaired)
+	s.AcksRegardless = slices.ContainsFunc(endings, func(e outcome.Ending) bool {
 		return e.Marks&diverted == 0 && d.acks(e) != ir.No
 	})
-	isLossCertain := s.lost == outcome.Always && loss.IsUnconditional()
-	s.kept = c.mayStall(d, result, loss) || slices.ContainsFunc(endings, func(e outcome.Ending) bool {
+	isLossCertain := s.Lost == outcome.Always && loss.IsUnconditional()
+	s.Kept = c.mayStall(d, result, loss) || slices.ContainsFunc(endings, func(e outcome.Ending) bool {
 		if endsAtCheckpoint(e) {
 			return true
 		}
@@ -118,9 +119,9 @@ func (d delivery) mayLoseOtherwise(result *outcome.Result) bool {
 }
 
 // innermostHandler returns the last call of path that a handler makes, or else the first.
-func (c *checker) innermostHandler(path []ir.Call) ir.Call {
+func (c *Evaluator) innermostHandler(path []ir.Call) ir.Call {
 	for _, at := range slices.Backward(path) {
-		if c.p.IsHandler(at.Func) {
+		if c.isHandler(at.Func) {
 			return at
 		}
 	}
@@ -129,9 +130,9 @@ func (c *checker) innermostHandler(path []ir.Call) ir.Call {
 
 // mayRetry reports whether the message may get another attempt after the path that ends in e.
 func mayRetry(e outcome.Ending) bool {
-	returnsFinalError := e.Marks&failedForGood != 0 && e.Err != ir.No
-	givesUp := e.Marks&givenBack != 0 || returnsFinalError
-	return !givesUp || e.Marks&(refused|diverted) != 0
+	returnsFinalError := e.Marks&settle.FailedForGood != 0 && e.Err != ir.No
+	givesUp := e.Marks&settle.GivenBack != 0 || returnsFinalError
+	return !givesUp || e.Marks&(settle.Refused|diverted) != 0
 }
 
 // endsAtCheckpoint reports whether the path commits only the messages before the failed one, and then ends:
@@ -143,9 +144,9 @@ func endsAtCheckpoint(e outcome.Ending) bool {
 
 // leavesUnacked reports whether the path that ends in e leaves the message with the broker for a redelivery.
 func (d delivery) leavesUnacked(e outcome.Ending) bool {
-	isOutOfMessages := e.How == outcome.Returns && e.HasMovedOn && d.root.Any(receivesMessage)
+	isOutOfMessages := e.How == outcome.Returns && e.HasMovedOn && d.root.Any(settle.Receives)
 	switch {
-	case d.acks(e) != ir.No, e.Marks&givenBack != 0: // the broker may forget it
+	case d.acks(e) != ir.No, e.Marks&settle.GivenBack != 0: // the broker may forget it
 		return false
 	case isOutOfMessages && e.Marks == 0: // the end of the loop says nothing about the message that failed
 		return false
@@ -155,10 +156,10 @@ func (d delivery) leavesUnacked(e outcome.Ending) bool {
 
 // mayStall reports whether the failure may set a variable that stops later commits. The path that ends in
 // loss then goes on to the next message, but no commit covers the one that failed.
-func (c *checker) mayStall(d delivery, result *outcome.Result, loss outcome.Ending) bool {
+func (c *Evaluator) mayStall(d delivery, result *outcome.Result, loss outcome.Ending) bool {
 	switch loss.How {
 	case outcome.Stops:
-		return receivesMessage(loss.At.Node) && result.AssignsOutside() && c.stopsCommitting(d.path)
+		return settle.Receives(loss.At.Node) && result.AssignsOutside() && c.stopsCommitting(d.path)
 	case outcome.Returns: // the next call of the handler may test the variable
 		return d.callerReadsOn() && c.p.Summary.Reach(d.root.Symbol).Has(ir.Receives) && result.AssignsOutside()
 	}
@@ -169,7 +170,7 @@ func (c *checker) mayStall(d delivery, result *outcome.Result, loss outcome.Endi
 // next message:
 //
 //	if save(m) != nil { c.stalled = true }; if !c.stalled { commit(m) }
-func (c *checker) stopsCommitting(path []ir.Call) bool {
+func (c *Evaluator) stopsCommitting(path []ir.Call) bool {
 	commits := func(o outcome.Outcome) outcome.Answer {
 		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, e.Does(catalog.Ack) }
 		after := c.p.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Watch: watch})
@@ -178,3 +179,6 @@ func (c *checker) stopsCommitting(path []ir.Call) bool {
 	}
 	return commits(outcome.Fails) == outcome.Never && commits(outcome.Succeeds) == outcome.Always
 }
+
+// ResetBudget gives each handler its full budget of steps again.
+func (c *Evaluator) ResetBudget() { clear(c.steps) }

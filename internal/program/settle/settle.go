@@ -1,0 +1,145 @@
+package settle
+
+import (
+	"cmp"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+)
+
+// The marks of a path.
+const (
+	// Forgotten means that the sender was told to forget the message.
+	Forgotten outcome.Marks = 1 << iota
+	// MayBeForgotten means that it was told something that is not known.
+	MayBeForgotten
+	// Refused means that it was asked for a redelivery.
+	Refused
+	// Noted means that the failure was left to a middleware, which may answer it.
+	Noted
+	// GivenBack means that the message was rejected for good, which may move it to a dead-letter queue.
+	GivenBack
+	// FailedForGood means that a function has returned an error after which the library does not retry.
+	FailedForGood
+	// Listed means that the message may be kept in a list for later. The caller of [Mode.Watch] sets it.
+	Listed
+
+	// FirstFreeMark is the lowest bit that is left for other marks.
+	FirstFreeMark
+)
+
+// A Mode is the way in which the messages of a handler are acknowledged.
+type Mode struct {
+	// Broker and Ack are "" where they are not known.
+	Broker, Ack string
+	// Cumulative reports whether an option makes an acknowledgement cover the earlier messages.
+	Cumulative bool
+	// OnReceipt reports whether the library acknowledges a message before it is handled.
+	OnReceipt bool
+}
+
+// IsCumulative reports whether each acknowledgement to the given broker covers all earlier messages.
+func (m Mode) IsCumulative(broker string) bool {
+	commitsOffsets := catalog.OffsetBrokers.Has(broker) && m.Ack != ir.AckNone
+	return commitsOffsets || m.Cumulative && m.Ack == ir.AckExplicit
+}
+
+// Watch is an [outcome.Question.Watch] that follows a path until its message is settled, or the next one
+// is taken. It leaves HTTP responses to [Respond].
+func (m Mode) Watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
+	switch {
+	case TakesMessage(e):
+		return m.readsOn(e.Node, marks), true
+	case e.Does(catalog.Ack):
+		return m.ack(e, marks)
+	case e.ForOtherItem:
+	case e.Does(catalog.Nack):
+		return marks | rejection(e), true
+	case e.Does(catalog.Requeue):
+		return marks | Refused, true
+	case e.Node.Kind == ir.NodeReturn:
+		return returned(e.Node, marks), false
+	}
+	return marks, false
+}
+
+// readsOn returns the marks after n has taken the next message. A cumulative ack of that one covers this one.
+func (m Mode) readsOn(n *ir.Node, marks outcome.Marks) outcome.Marks {
+	switch {
+	case m.OnReceipt:
+	case !m.IsCumulative(cmp.Or(m.Broker, BrokerOf(n))), marks&Refused != 0:
+		return marks
+	case marks&Listed != 0:
+		return marks | MayBeForgotten
+	}
+	return marks | Forgotten
+}
+
+// ack is the part of Watch for a call that acknowledges. It stops the path if that may cover the message.
+func (m Mode) ack(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
+	n := e.Node
+	switch commits := e.IsSet(len(n.Args) - 1 - ir.Btoi(n.Recv)); {
+	case n.Mode().MayAbort && commits == ir.No:
+		return marks | Refused, true
+	case n.Mode().MayAbort && commits == ir.Unknown:
+		return marks | MayBeForgotten, true
+	case CommitsPoll(n): // the code cannot pick what it acknowledges
+	case n.Mode().Covers == catalog.CoversMarked: // it commits what other calls have marked
+		return marks, false
+	case n.AcksPrefix() && !e.ForOtherItem: // it covers only the messages before this one
+		return marks, false
+	case e.ForOtherItem && !m.IsCumulative(BrokerOf(n)):
+		return marks, false
+	case e.ForOtherItem && marks&Listed != 0, e.Told: // the code may have picked what it acknowledges
+		return marks | MayBeForgotten, true
+	}
+	return marks | Forgotten, true
+}
+
+// rejection returns the marks for a negative acknowledgement, which may or may not requeue.
+func rejection(e outcome.Event) outcome.Marks {
+	switch n := e.Node; {
+	case n.HasEffect(func(e *ir.Effect) bool { return e.Drops }): // m.Term()
+		return GivenBack
+	case n.Entry == nil, n.Entry.Requeue < 0, e.IsSet(n.Entry.Requeue) == ir.Yes: // m.Nak()
+		return Refused
+	case e.IsSet(n.Entry.Requeue) == ir.No, e.Told: // some error is never retried
+		return GivenBack
+	}
+	return Refused | GivenBack // d.Nack(false, !d.Redelivered)
+}
+
+// returned accounts for a result with which a handler settles its message, such as asynq.SkipRetry.
+func returned(n *ir.Node, marks outcome.Marks) outcome.Marks {
+	switch {
+	case n.RetryResult() != "":
+		return marks&^Forgotten | Refused
+	case n.FinalError() == catalog.Ack:
+		return marks | Forgotten
+	case n.FinalError() == catalog.Nack:
+		return marks | FailedForGood
+	}
+	return marks
+}
+
+// TakesMessage reports whether e takes the next message.
+func TakesMessage(e outcome.Event) bool { return e.Node.Delivery || e.Does(catalog.Receive) }
+
+// Receives reports whether n takes a message from a library or from its channel.
+func Receives(n *ir.Node) bool {
+	return n.Delivery || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive })
+}
+
+// CommitsPoll reports whether n acknowledges all that the last poll has returned.
+func CommitsPoll(n *ir.Node) bool {
+	return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack }) && n.Mode().Covers == catalog.CoversPolled
+}
+
+// BrokerOf returns the broker of a receive or an acknowledgement, or "".
+func BrokerOf(n *ir.Node) string {
+	if n.Entry != nil {
+		return n.Entry.Broker
+	}
+	return n.Broker()
+}

@@ -1,0 +1,16 @@
+// Package settlement answers one question: if this call fails, does the message come again?
+//
+// It evaluates the handler under that assumption with package outcome. Package settle says what each
+// event on a path means for the message, and a [Settlement] sums up the paths.
+//
+// The files follow the steps:
+//
+//	settlement.go    finds the function that settles the message, and reuses earlier results
+//	evaluation.go    runs the evaluator, and sums up the endings of its paths
+//	delivery.go      follows one path, and says whether its ending acknowledges the message
+//	modes.go         says what a library or dispatcher does when the handler returns
+//	results.go       reads a status, or a list of failures, from the handler's result
+//	attempts.go      recognizes a loop that retries in place
+//	compensation.go  guesses whether other work makes up for the failure
+//	work.go          tells the work of a message from logs and records
+package settlement

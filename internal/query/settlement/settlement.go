@@ -1,0 +1,243 @@
+package settlement
+
+import (
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// This file answers the question of what becomes of a message if one call below its handler fails.
+// The answer is called a settlement. Here, the settlement for save is "always lost":
+//
+//	if err := save(m); err != nil { log.Print(err) }
+//	m.Ack()
+//
+// Evaluating a handler (evaluation.go) is costly, so settlements are cached by call path. And since most
+// functions only return their errors, the settlement for handle -> save can usually be reused for
+// handle -> save -> db.Exec.
+
+// A Settlement is what becomes of a message after a failure. It sums up all paths that follow the failure.
+type Settlement struct {
+	// Acked says whether the message is acknowledged.
+	Acked outcome.Answer
+	// Lost says whether it is acknowledged without a copy, such as a dead letter, having been published.
+	// Unlike Acked, it also accounts for a failure during a shutdown, or after an earlier call has succeeded.
+	Lost outcome.Answer
+	// At leads to the call that loses the message. It is empty if a return from the handler does.
+	At []ir.Call
+
+	ByLaterMessage bool // only the acknowledgement of a later message covers this one
+	AbandonsBatch  bool // the messages that are lost are the later ones of the batch
+	Rejected       bool // some path makes a call that rejects the message for good
+	Requeued       bool // some path asks for a redelivery
+	AlwaysGivesUp  bool // every path rejects it or returns a final error, and leaves it to no other work
+	HearsRefusal   bool // the code receives the broker's refusal of an asynchronous publish
+
+	// These are set only if the message may be acknowledged.
+	Kept           bool // the failure causes a redelivery on some path
+	HasFallback    bool // the failure may cause other work, such as a dead letter
+	AcksRegardless bool // some path may acknowledge without relying on such work
+
+	// These limit what the settlement shows.
+	IsOutOfReach     bool // the evaluation ran out of steps, or did not get to the call
+	mayDependOnError bool // another error may have another result
+}
+
+// IsLoss reports whether the message is certainly acknowledged with nothing done about the failure.
+func (s Settlement) IsLoss() bool {
+	return s.Lost == outcome.Always && !s.Kept && !s.HasFallback && !s.Rejected
+}
+
+// An Evaluator answers questions about the messages of one program. It is not safe for concurrent use.
+type Evaluator struct {
+	p        *model.Program
+	recovery *recovery.Index
+	chains   *paths.Chains
+
+	results        memo.Map[question, Settlement]
+	returnedErrors memo.Map[ir.Call, bool]
+	// steps counts the instructions that were evaluated below each call of a handler.
+	steps map[ir.Call]int
+
+	// These cache WorksWithin, findSoleWork and [settle.MayAnswerNotedErrors].
+	within             memo.Search[*ir.Func, bool]
+	soleWork           func() map[*ir.Node]bool
+	answersNotedErrors func() bool
+}
+
+// A question identifies a cached settlement.
+type question struct {
+	path    string // see PathKey
+	outcome outcome.Outcome
+}
+
+// NewEvaluator returns an evaluator for p.
+func NewEvaluator(p *model.Program, index *recovery.Index) *Evaluator {
+	c := &Evaluator{p: p, recovery: index, chains: paths.NewChains(p), steps: map[ir.Call]int{}}
+	c.soleWork = sync.OnceValue(c.findSoleWork)
+	c.answersNotedErrors = sync.OnceValue(func() bool { return settle.MayAnswerNotedErrors(p.IR) })
+	return c
+}
+
+// Of returns what becomes of the message if the last call of w has the given outcome.
+func (c *Evaluator) Of(w paths.Witness, o outcome.Outcome) Settlement {
+	return c.results.Get(question{PathKey(w.Path), o}, func(question) Settlement {
+		if o == outcome.Fails {
+			return c.settleError(w)
+		}
+		return c.Evaluate(Scenario{Path: c.FromSettler(w.Path), Outcome: o})
+	})
+}
+
+// settleError computes the settlement for an error from the last call of w. It evaluates the handler
+// only if no shortcut applies.
+func (c *Evaluator) settleError(w paths.Witness) Settlement {
+	// A library that runs the steps of a job fails it with the error of a step, whatever the handler returns.
+	if c.failingCallback(w.Path, runsStep) >= 0 {
+		return Settlement{Acked: outcome.Never, Lost: outcome.Never, Requeued: true}
+	}
+	// The generated inbox returns the error of its callback, unless the message is a duplicate.
+	if i := c.failingCallback(w.Path, c.callsInbox); i >= 0 {
+		return c.Of(paths.Witness{Path: w.Path[:i+1]}, outcome.Fails)
+	}
+	if last := len(w.Path) - 1; last > 0 {
+		if ofCaller := c.Of(paths.Witness{Path: w.Path[:last]}, outcome.Fails); c.holdsFor(ofCaller, w) {
+			return ofCaller
+		}
+	}
+	s := c.Evaluate(Scenario{Path: c.FromSettler(w.Path), Outcome: outcome.Fails})
+	if s.Acked != outcome.Never && c.abortsOpenTx(w) { // abortsOpenTx is costly, so it is asked last
+		return c.Evaluate(Scenario{Path: c.FromSettler(w.Path), Outcome: outcome.Fails, AbortsTx: true})
+	}
+	return s
+}
+
+// failingCallback returns the index of the first call of path that satisfies runsCallback, provided that
+// its callback fails whenever the last call of path does. Otherwise it returns -1.
+func (c *Evaluator) failingCallback(path []ir.Call, runsCallback func(ir.Call) bool) int {
+	i := slices.IndexFunc(path, runsCallback)
+	entersCallback := i >= 0 && i+1 < len(path)
+	if entersCallback && c.p.Outcomes.After(path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
+		return i
+	}
+	return -1
+}
+
+// PathKey returns a map key that identifies path.
+func PathKey(path []ir.Call) string {
+	key := make([]byte, 0, 1024) // on the stack
+	for _, at := range path {
+		key = strconv.AppendInt(append(append(key, at.Func.Symbol...), ' '), int64(at.Node.ID), 10)
+	}
+	return string(key)
+}
+
+// runsStep reports whether a call has a library run a function as one step of a job.
+func runsStep(at ir.Call) bool { return at.Node.Callback().Result == catalog.ToJob }
+
+// callsInbox reports whether a call runs a function through the generated inbox.
+func (c *Evaluator) callsInbox(at ir.Call) bool {
+	return guard.IsInboxDo(c.p.IR.Funcs[at.Node.Static])
+}
+
+// holdsFor reports whether s, the settlement for the path of w without its last call, can be reused for w.
+func (c *Evaluator) holdsFor(s Settlement, w paths.Witness) bool {
+	last := len(w.Path) - 1
+	switch {
+	case s.IsOutOfReach: // so is the longer path
+		return true
+	case !c.onlyReturnsError(w.Path[last-1], w.Path[last]):
+		return false
+	case s.Acked == outcome.Never && !s.Rejected: // every error keeps the message
+		return true
+	case s.mayDependOnError: // the callers may treat this error specially
+		return false
+	case c.abortsOpenTx(w): // the commit fails too, even if the error is dropped
+		return false
+	}
+	return !c.p.Outcomes.After(w.Path[last:], outcome.Fails).Reacts(c.DoesWork)
+}
+
+// onlyReturnsError reports whether at.Func, when called by caller, reports a failure of at.Node by
+// returning an error and in no other way:
+//
+//	if _, err := db.Exec(query); err != nil { return fmt.Errorf("saving: %w", err) }
+func (c *Evaluator) onlyReturnsError(caller, at ir.Call) bool {
+	f := at.Func
+	switch {
+	case f.Parent != "": // a closure shares variables with its parent
+		return false
+	case f.ErrResult < 0, f.BoolResult >= 0: // it returns no error, or a flag as well
+		return false
+	case caller.Node.Kind != ir.NodeCall: // go and defer discard the error
+		return false
+	case !c.p.Calls.MayCall(caller.Func, caller.Node, f.Symbol): // f is a callback, not the callee
+		return false
+	case c.p.Summary.Reach(f.Symbol).Has(ir.Receives): // it may receive or acknowledge messages itself
+		return false
+	case f.Any(func(n *ir.Node) bool { return n.FinalError() != "" || n.Response != ir.NoResponse }):
+		return false // it may forbid a retry, or send an HTTP status
+	}
+	return c.returnedErrors.Get(at, func(at ir.Call) bool {
+		after := c.p.Outcomes.After([]ir.Call{at}, outcome.Fails)
+		isOther := func(e outcome.Ending) bool { return e.Err != ir.Yes || e.Answer == ir.Yes }
+		other, _ := after.Ends(isOther)
+		return other == outcome.Never && !after.AssignsOutside() && !after.MayEndOtherwise(isOther)
+	})
+}
+
+// abortsOpenTx reports whether a failure of the write w makes a later commit fail.
+func (c *Evaluator) abortsOpenTx(w paths.Witness) bool {
+	if w.Effect == nil || !paths.IsWrite(w.Effect) || !c.AbortsTx(w.Leaf(), w.Effect) {
+		return false
+	}
+	txs := paths.TransactionsOf(c.p)
+	return txs.MayBeOpen(w.Path) && txs.Place(w.Path) == paths.Inside
+}
+
+// FromSettler extends path upwards to the function that decides whether the message is acknowledged.
+// Of several callers, it follows only the first, so it misses a loss that only another one causes.
+func (c *Evaluator) FromSettler(path []ir.Call) []ir.Call {
+	for {
+		callers := c.settlingCallers(path[0].Func)
+		if len(callers) == 0 || slices.Contains(path, callers[0]) {
+			return path
+		}
+		path = slices.Concat(callers[:1], path)
+	}
+}
+
+// settlingCallers returns the calls of f that take part in deciding whether its message is acknowledged.
+func (c *Evaluator) settlingCallers(f *ir.Func) []ir.Call {
+	h, isRoot := c.p.Handlers.Root(f.Symbol)
+	isGivenMessages := h.Loop == nil && h.Receive == nil
+	returnsOnlyError := len(f.Results) == 1 && f.ErrResult == 0
+	switch {
+	case isRoot && h.Mode().IsCumulative(h.Broker) && isGivenMessages:
+		// A caller may receive the next message, whose acknowledgement covers this one.
+		return slices.DeleteFunc(slices.Clone(c.p.Calls.Edges().Callers[f]), func(at ir.Call) bool {
+			return at.Node.Kind != ir.NodeCall || !at.Func.Any(settle.Receives)
+		})
+	case isRoot, f.Any(settle.Receives): // the delivery starts in f
+		return nil
+	case c.isHandler(f) && (returnsOnlyError || c.p.Handlers.AcksIndividually(f)): // its error or its ack decides
+		return nil
+	}
+	return c.chains.HandlerCallers(f)
+}
+
+// AbortsTx reports whether a failure of the statement e of n fails the commit. A unit of the generated
+// package dbtx survives it.
+func (c *Evaluator) AbortsTx(n *ir.Node, e *ir.Effect) bool {
+	return !guard.JoinsUnit(e) && c.p.AbortsTxOnError(n, e)
+}
