@@ -245,8 +245,3 @@ func (c *checker) reportOutput(handler *ir.Func, o output) {
 	f.Remedy = "wait for the result of the publish, and acknowledge the message only if the broker has accepted it"
 	c.pass.Report(check.Site{Kind: verdict.Ack, At: at, Calls: slices.Concat(o.publish, o.ack)}, f)
 }
-
-// isOnlyQueued reports whether w is a publish that only its broker can make fail.
-func isOnlyQueued(w paths.Witness) bool {
-	return w.Effect != nil && (w.Effect.Kind == catalog.PublishChannel || cannotFail(w.Leaf()))
-}

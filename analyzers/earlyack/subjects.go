@@ -162,7 +162,7 @@ func (c *checker) isSuppliedBy(at ir.Call, callers []ir.Call) bool {
 func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 	n := at.Node
 	mayBeRefusedLater := func(e *ir.Effect) bool { return e.Confirm == "async" }
-	if cannotFail(n) && !n.HasEffect(mayBeRefusedLater) {
+	if settlement.CannotFail(n) && !n.HasEffect(mayBeRefusedLater) {
 		return nil
 	}
 	effects := c.p.Recovery.EffectsOf(at)
@@ -180,9 +180,6 @@ func (c *checker) effectThatMayFail(at ir.Call) *ir.Effect {
 	}
 	return nil
 }
-
-// cannotFail reports whether the call n has no result that could tell of a failure.
-func cannotFail(n *ir.Node) bool { return !n.ErrResult && !n.DataResult && !n.BoolResult }
 
 // addsToBatch reports whether n only adds a statement to a batch, which reports its failure later.
 func addsToBatch(n *ir.Node) bool { return n.Entry.IsIn(catalog.BatchQueuers) }

@@ -44,7 +44,7 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 	if why := cmp.Or(c.outputOf(w).doubt, c.unrunTask(w)); why.IsValid() {
 		return why
 	}
-	if isOnlyQueued(w) {
+	if settlement.IsOnlyQueued(w) {
 		return verdict.Reason{}
 	}
 	s := c.settlementOf(w)

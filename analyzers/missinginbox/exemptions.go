@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -239,17 +238,7 @@ func (c *checker) requeuedConflict(s statement) verdict.Reason {
 	if !errorRequeues && root.Ack != ir.AckExplicit {
 		return verdict.Reason{}
 	}
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
-		return 0, e.Node.Delivery || summary.CallReaches(c.pass.Prog.Summary, e.Node, ir.Receives)
-	}
-	asksAgain := func(end outcome.Ending) bool {
-		if end.How == outcome.Stops {
-			return end.At.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || e.Kind == catalog.Nack && !e.Drops })
-		}
-		return end.Err == ir.Yes && errorRequeues
-	}
-	after := c.pass.Prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Conflicts, Watch: watch})
-	if requeued, _ := after.Ends(asksAgain); requeued < outcome.Sometimes && !after.IsOutOfReach() {
+	if after := c.messages.Of(paths.Witness{Path: path}, outcome.Conflicts); !after.AsksAgain && !after.IsOutOfReach {
 		return verdict.Reason{}
 	}
 	if c.guards.StrongestGuard(s.chain).Strength > guard.Incidental { // the next delivery does not get to the insert

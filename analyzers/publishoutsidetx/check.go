@@ -5,7 +5,6 @@ import (
 	"go/token"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/analyzers/earlyack"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -16,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -149,8 +149,8 @@ type checker struct {
 	withoutOutbox map[*ir.Node]verdict.Reason
 	// brokenOutboxes finds the writes to an outbox whose relay fails an obligation.
 	brokenOutboxes *check.Search
-	// afterFailure caches [earlyack.AfterFailure].
-	afterFailure func() func([]ir.Call) earlyack.Fate
+	// messages says whether a message comes again after a failure.
+	messages *settlement.Evaluator
 	// txEnds finds the transactions that are not committed.
 	txEnds *check.Commits
 	// held are the candidates of the category heldChange, and skippedCommits the functions that may
@@ -190,7 +190,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.rows, c.otherEffects = pass.NewProbe(check.HasEffect(catalog.OutboxWrite)), pass.NewProbe(hasOtherEffect)
 	c.schemaChanges = pass.NewProbe(changesSchema)
 	c.cacheFills = pass.NewCacheFills()
-	c.afterFailure = sync.OnceValue(func() func([]ir.Call) earlyack.Fate { return earlyack.AfterFailure(c.prog) })
+	c.messages = settlement.NewEvaluator(c.prog.Program, c.prog.Recovery)
 	c.txEnds = pass.NewCommits()
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.skippedCommits, c.inboxInserts = map[*ir.Func]verdict.Reason{}, sync.OnceValue(c.findInboxInserts)

@@ -294,12 +294,10 @@ func nextRunPublishes(s candidate) verdict.Reason {
 func (s candidate) dropsFailure() bool {
 	site := s.Site()
 	switch {
-	case site.Dropped, site.Async(), site.StopsRedelivery(s.prog.Program), s.Bits&acked != 0:
-		return true
-	case s.Func.ErrResult < 0, s.mayAckFailedPublish(s.Func):
+	case site.Dropped, site.Async(), s.Bits&acked != 0, s.Func.ErrResult < 0:
 		return true
 	case s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError: // a caller discards the error
 		return true
 	}
-	return cfg.Reaches(s.givesUpDelivery, s.callersInHandler, site.Path[0])
+	return cfg.Reaches(followsSettlement, s.callersInHandler, site.Path[0]) || s.fateAfter(site).IsFinal()
 }

@@ -2,6 +2,7 @@ package publishoutsidetx
 
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -103,4 +104,18 @@ func uncheckedWrite(s candidate) verdict.Reason {
 //	publish(o); insert(newRun(o))
 func insertOfOtherValue(s candidate) verdict.Reason {
 	return s.unrelatedIf(s.Second.Effect.Op == catalog.Insert && !s.First.Node().UsesArgOf(s.Second.Node()))
+}
+
+// leavesTask reports whether a call runs a task, so that an error below it does not come back as its result.
+func (c *checker) leavesTask(at ir.Call) bool {
+	switch callback := at.Node.Callback(); {
+	case at.Node.StartsGoroutine():
+		return true
+	case callback.Result == catalog.ToJob: // it has the same effect as an error of the handler
+		return false
+	case callback.InPlace():
+		seemsToReturnError := callback.ByName && at.Node.ErrResult // the library is not in the catalog
+		return callback.Result != catalog.ToCaller && !seemsToReturnError
+	}
+	return len(c.prog.Calls.TasksOf(at.Func, at.Node)) > 0
 }

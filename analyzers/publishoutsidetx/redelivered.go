@@ -10,12 +10,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
-	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file holds the exemption for a write and a publish in a message handler, where a failure between
@@ -24,8 +24,8 @@ import (
 //	if err := upsert(o); err != nil { return err }
 //	return publish(o)
 //
-// That is safe on two conditions. The failure must cause a redelivery, which failures.go and tasks.go
-// decide. And the second delivery must get to the publish although the first has made the write, which
+// That is safe on two conditions. The failure must cause a redelivery, which package settlement
+// decides. And the second delivery must get to the publish although the first has made the write, which
 // is decided here. In a candidate s, s.Site() is the publish and s.Other() the write or commit;
 // redelivery.go defines the bits that describe the delivery.
 
@@ -35,23 +35,34 @@ func redelivered(s candidate) verdict.Reason {
 	if s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError && !s.senderRetries() {
 		return verdict.Reason{} // the function also runs where nothing redelivers
 	}
-	loss, inTask := s.lossInTask()
-	switch {
-	case loss == outcome.Always: // the error of a task is dropped
+	if !s.redeliveryRepeats() {
 		return verdict.Reason{}
-	case !inTask && s.hidesFailedEffect(): // the error of an ordinary call is dropped
-		return verdict.Reason{}
-	case !s.redeliveryRepeats():
-		return verdict.Reason{}
-	case loss != outcome.Never:
-		return mayNotRedeliverAfter(s.Second.Node())
 	}
-	for _, doubt := range []func() verdict.Reason{s.doubtSecondDelivery, s.doubtCallers, s.doubtErrorHandling} {
+	later := s.Site()
+	if s.Category == beforeWrite {
+		later = s.Other()
+	}
+	switch fate := s.fateAfter(later); {
+	case fate.IsFinal():
+		return verdict.Reason{}
+	case !fate.IsRepeated():
+		return mayNotRedeliverAfter(later.Node())
+	}
+	for _, doubt := range []func() verdict.Reason{s.doubtSecondDelivery, s.doubtCallers} {
 		if why := doubt(); why.IsValid() {
 			return why
 		}
 	}
 	return verdict.Redelivered.Reason()
+}
+
+// fateAfter returns what becomes of the delivery if the effect w fails. If the call only queues a message,
+// just a crash can come between the write and the publish, and the handler has no say in that.
+func (c *checker) fateAfter(w paths.Witness) settlement.Fate {
+	if settlement.IsOnlyQueued(w) && !w.Async() && !w.Dropped {
+		return settlement.Redelivered
+	}
+	return c.messages.AfterFailure(w.Path)
 }
 
 // doubtSecondDelivery returns a reason if what the first delivery has done may change the course of the second.
@@ -75,11 +86,7 @@ func (s candidate) doubtSecondDelivery() verdict.Reason {
 // doubtCallers returns a reason if s.Func, or a caller up to the handler, may prevent or skip the redelivery.
 func (s candidate) doubtCallers() verdict.Reason {
 	for at := range cfg.Reachable(s.callersInHandler, s.Site().Path[0]) {
-		if h, _ := s.prog.Handlers.Root(at.Func.Symbol); h.Doubt == catalog.DoubtUnresolved {
-			why := verdict.ErrorUnfollowed.With("the consumer may not redeliver a failed message")
-			return why.At(at.Func.Pos.Start())
-		}
-		if s.givesUpDelivery(at) {
+		if followsSettlement(at) {
 			return mayNotRedeliverAfter(at.Node)
 		}
 		if mayLoseMessage(s.Candidate) && s.testsOwnWrite(at) {
@@ -89,16 +96,22 @@ func (s candidate) doubtCallers() verdict.Reason {
 	return verdict.Reason{}
 }
 
-// doubtErrorHandling returns a reason if the error of the publish could not be followed through a function
-// that can give up the message: s.Func, or a callee that may tell the library not to retry.
-func (s candidate) doubtErrorHandling() verdict.Reason {
-	for i, at := range s.Site().Path {
-		mayGiveUp := i == 0 || at.Func.Any(func(n *ir.Node) bool { return n.FinalError() != "" })
-		if mayGiveUp && !s.prog.Outcomes.FailureOf(at.Func, at.Node).IsComplete() {
-			return mayNotRedeliverAfter(at.Node)
-		}
+// callersInHandler returns the calls of at.Func that a handler reaches, or nil if the delivery starts in at.Func.
+func (c *checker) callersInHandler(at ir.Call) []ir.Call {
+	if _, isRoot := c.prog.Handlers.Root(at.Func.Symbol); isRoot {
+		return nil
 	}
-	return verdict.Reason{}
+	return slices.DeleteFunc(slices.Clone(c.prog.Calls.Edges().Callers[at.Func]), func(caller ir.Call) bool {
+		return !c.prog.Handlers.Reaches(caller.Func.Symbol)
+	})
+}
+
+// followsSettlement reports whether the function of a call has ended the delivery before it.
+func followsSettlement(at ir.Call) bool {
+	return at.Func.Any(func(n *ir.Node) bool {
+		settles := n.Kind == ir.NodeCall && n.HasEffect((*ir.Effect).EndsRedelivery)
+		return settles && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node)
+	})
 }
 
 // mayNotRedeliverAfter returns the reason for a call whose failure is not shown to cause a redelivery.
@@ -125,8 +138,6 @@ func (s candidate) redeliveryRepeats() bool {
 		return false // the broker has already forgotten the message
 	case s.Bits&inserted != 0 && !s.republishesDuplicates(s.Candidate) && !s.passesInserts():
 		return false // the repeated insert fails before the publish
-	case s.Site().StopsRedelivery(s.prog.Program):
-		return false // its failure gives up the message
 	case s.skipsRepeat(s.Candidate), s.skipsUnchanged():
 		return false // the redelivery finds nothing to change
 	}
@@ -215,7 +226,7 @@ func (s candidate) rejectingLookup() *ir.Node {
 	for _, d := range graph.Decisions(s.Site().Node()) {
 		rejects := func(n *ir.Node) bool {
 			otherSide := 1 - d.Side
-			return n.HasEffect(dropsMessage) && graph.RequiredSide(d.Index, graph.BlockOf(n)) == otherSide
+			return n.HasEffect(func(e *ir.Effect) bool { return e.Drops }) && graph.RequiredSide(d.Index, graph.BlockOf(n)) == otherSide
 		}
 		for n := range s.Func.Calls() {
 			isTestedRead := guard.TestsResult(d.Block, n) && summary.CallReaches(s.prog.Summary, n, ir.Reads)

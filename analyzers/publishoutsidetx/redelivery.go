@@ -9,9 +9,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// This file holds the part of the state machine that records whether a failure leads to a
-// redelivery, and whether that gets as far as the publish. It pairs nothing; the exemptions
-// in recovered.go, redelivered.go and failures.go read its bits.
+// This file holds the part of the state machine that records whether a redelivery gets as far as
+// the publish. It pairs nothing; the exemptions in recovered.go, redelivered.go and optional.go read its bits.
 
 // The bits of a delivery.
 const (
@@ -19,36 +18,21 @@ const (
 	inserted = endOfRelays << iota
 	// triedInsert means that a row was inserted unless it existed, and the result is used.
 	triedInsert
-	// publishFailed means that a publish failed after a write, and writeFailed the
-	// reverse.
+	// publishFailed means that a publish failed after a write.
 	publishFailed
-	writeFailed
 	// acked means that the message was acknowledged.
 	acked
-	// ackedAfterFailure means that it was acknowledged despite such a failure.
-	ackedAfterFailure
-	// republished means that a copy of the delivery was sent to a retry or dead-letter
-	// queue since the last failure, and republishFailed that sending one failed.
-	republished
-	republishFailed
 
 	endOfRedelivery
-
-	failed = publishFailed | writeFailed
 )
 
 var redelivery = concern{
-	may:  inserted | triedInsert | failed | acked | ackedAfterFailure | republishFailed,
-	must: republished,
+	may: inserted | triedInsert | publishFailed | acked,
 	names: map[paths.Bits]string{
-		inserted:          "an insert that a redelivery would repeat",
-		triedInsert:       "an insert that skips duplicates",
-		publishFailed:     "a publish that failed",
-		writeFailed:       "a write that failed",
-		acked:             "an ack",
-		ackedAfterFailure: "an ack after a failure",
-		republished:       "a republished delivery",
-		republishFailed:   "a failed attempt to republish",
+		inserted:      "an insert that a redelivery would repeat",
+		triedInsert:   "an insert that skips duplicates",
+		publishFailed: "a publish that failed",
+		acked:         "an ack",
 	},
 }
 
@@ -56,25 +40,16 @@ var redelivery = concern{
 func trackRedelivery(p *paths.Path, ev paths.Event, role role) {
 	switch role {
 	case receipt:
-		startDelivery(p, ev)
+		p.Reset() // forget the previous delivery
 	case stateChange, possibleMark, lockedRowMark, outboxMark, rowClaim, auxiliaryWrite, callerWrite:
 		recordInsert(p, ev, role)
-	case directPublish, wakeUp, relayedPublish:
-		recordCopy(p, ev)
 	case failedWrite, otherFailure:
-		recordFailure(p, ev)
+		sends := ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == summary.JobTableBroker
+		if sends && p.Has(wrote|committed) {
+			p.Set(publishFailed)
+		}
 	case ack:
-		recordAck(p)
-	}
-}
-
-// startDelivery forgets the previous delivery. Kafka offsets are cumulative, so reading on
-// after a failure drops the failed message.
-func startDelivery(p *paths.Path, ev paths.Event) {
-	dropped := catalog.OffsetBrokers.Has(ev.Effect.Broker) && (p.Local|p.EarlierIterations())&failed != 0
-	p.Reset()
-	if dropped {
-		p.Set(ackedAfterFailure)
+		p.Set(acked)
 	}
 }
 
@@ -98,38 +73,4 @@ func followsDelete(ev paths.Event) bool {
 			return e.Kind == catalog.Write && e.Op == catalog.Delete && e.Table == ev.Effect.Table
 		})
 	})
-}
-
-// recordCopy records a publish that passes the delivery to a retry or dead-letter queue.
-func recordCopy(p *paths.Path, ev paths.Event) {
-	if ev.Effect.Republishes && !ev.Node.ErrIgnored && (p.Local|p.EarlierIterations())&republishFailed == 0 {
-		p.Set(republished)
-	}
-}
-
-// recordFailure records a failure, to detect handlers that hide it.
-func recordFailure(p *paths.Path, ev paths.Event) {
-	if ir.KindOf(ev.Effect)&(ir.Writes|ir.Publishes) != 0 {
-		p.ClearLocal(republished)
-	}
-	if ev.Effect.Republishes {
-		p.Set(republishFailed) // a later copy is part of a fan-out, not a retry
-	}
-	sends := ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == summary.JobTableBroker
-	switch {
-	case sends && p.Has(wrote|committed):
-		p.Set(publishFailed)
-	case ev.Effect.Kind == catalog.Write && p.Has(published):
-		p.Set(writeFailed)
-	}
-}
-
-func recordAck(p *paths.Path) {
-	switch {
-	case p.Has(republished): // the copy is retried instead
-		p.ClearLocal(failed)
-	case p.Local&failed != 0:
-		p.Set(ackedAfterFailure)
-	}
-	p.Set(acked)
 }

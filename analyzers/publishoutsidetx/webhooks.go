@@ -3,12 +3,13 @@ package publishoutsidetx
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/analyzers/earlyack"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file recognizes a publish after a commit that the sender of a webhook repeats:
@@ -31,7 +32,7 @@ func (s candidate) senderRetries() bool {
 		if slices.ContainsFunc(callers, s.mayStopRetry) {
 			return false
 		}
-		if s.afterFailure()(path) != earlyack.Kept { // the sender may be told of a success
+		if s.messages.After(path, outcome.Fails) != settlement.Redelivered { // the sender may be told of a success
 			return false
 		}
 	}

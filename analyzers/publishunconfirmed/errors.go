@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -103,14 +104,11 @@ func (c *checker) fateOf(path []ir.Call, o outcome.Outcome) fate {
 
 // actsOnFailure reports whether e answers a failure: it records it, or refuses the delivery or request.
 func (c *checker) actsOnFailure(e outcome.Event) bool {
-	isErrorStatus := func(status int) bool { return status >= 400 && status < 600 }
-	switch n := e.Node; {
-	case n.HasEffect((*ir.Effect).EndsRedelivery):
+	switch settle.AnswerOf(e) {
+	case settle.Accept, settle.Discard:
 		return false
-	case n.Response == ir.ResponseError, e.Does(catalog.Nack), e.Does(catalog.Requeue):
-	case n.Response != ir.NoResponse && slices.ContainsFunc(e.Numbers(), isErrorStatus):
-	case c.effects(n)&(ir.Writes|ir.WritesOutbox) == 0:
-		return false
+	case settle.NoAnswer, settle.UnknownAnswer:
+		return c.effects(e.Node)&(ir.Writes|ir.WritesOutbox) != 0 && e.IsReaction()
 	}
 	return e.IsReaction()
 }

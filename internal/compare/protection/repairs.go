@@ -148,7 +148,7 @@ func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position
 			case !slices.Contains(steps, located{&old[i], &old[i].Steps[was]}): // the finding is not about this step
 			case is < 0: // the work was removed
 				return false
-			case now[j].Steps[is].IsKept: // earlyack shows that the sender keeps the message
+			case now[j].Steps[is].IsKept: // the sender keeps the message
 			case !now[j].Steps[is].IsRetried:
 				return false
 			case !onlyReads && now[j].Steps[is].ackOnFailure() != skipped: // some failures are still acknowledged

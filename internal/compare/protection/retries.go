@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/analyzers/earlyack"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -17,9 +19,25 @@ import (
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
 	if withholdsAck || b.isAckedByDefault(o) || o.mayForwardRequest() {
-		after := b.afterFailure(o.path)
-		o.IsKept, o.IsDiscarded = after == earlyack.Kept && o.InSettlement == "", after == earlyack.Discarded
+		isKept, isDiscarded := b.afterFailure(o.path)
+		o.IsKept, o.IsDiscarded = isKept && o.InSettlement == "", isDiscarded
 	}
+}
+
+// afterFailure reports whether a failure of the last call of path leaves the message or request with its
+// sender, or else has it discarded with no other work that may keep a copy.
+func (x *extractor) afterFailure(path []ir.Call) (isKept, isDiscarded bool) {
+	level := slices.IndexFunc(path, func(at ir.Call) bool { return x.IsHandler(at.Func) || at.Func.Any(settlement.AcceptsRequest) })
+	if level < 0 || slices.ContainsFunc(path[level:], func(at ir.Call) bool { return at.Node.Kind != ir.NodeCall }) {
+		return false, false
+	}
+	switch path = path[level:]; x.messages.After(path, outcome.Fails) {
+	case settlement.Redelivered, settlement.DeadLettered:
+		return true, false
+	case settlement.Discarded:
+		return false, x.messages.Of(paths.Witness{Path: path}, outcome.Fails).AlwaysGivesUp
+	}
+	return false, false
 }
 
 // isAckedByDefault reports whether o is work of a webhook that states only its failures. No step

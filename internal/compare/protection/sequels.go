@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/analyzers/earlyack"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
 // A fate says whether code runs after some outcome of a step. Of several paths, the greatest counts.
@@ -137,7 +137,11 @@ func (x *extractor) fateOfFailure(o, next *occurrence) fate {
 // only because a loop tries the work again. The evaluator takes that attempt to succeed.
 func (x *extractor) resumesWork(o, end *occurrence) bool {
 	mayBeRetried := o.Handled && isInLoop(o.path) && cfg.OnErrorPath(o.path)
-	return mayBeRetried && x.fateOf(o, outcome.Fails, end) >= mayRun && x.afterFailure(o.path) == earlyack.Kept
+	if !mayBeRetried || x.fateOf(o, outcome.Fails, end) < mayRun {
+		return false
+	}
+	isKept, _ := x.afterFailure(o.path)
+	return isKept
 }
 
 // fateOfDuplicate returns whether next runs if o takes no effect. A duplicate may always be acknowledged.
@@ -220,15 +224,7 @@ func (b *builder) setRemedies(o *occurrence) {
 
 // asksAgain reports whether o is a rejection that is known to ask for another delivery.
 func (o *occurrence) asksAgain() bool {
-	switch n := last(o.path).Node; {
-	case o.Role != reject:
-		return false
-	case n.Entry != nil && n.Entry.Kind == catalog.Nack && n.Entry.Requeue >= 0:
-		requeue := n.Arg(n.Entry.Requeue)
-		return requeue != nil && requeue.Kind == ir.ValueConst && requeue.Name == "true"
-	default:
-		return n.Response == ir.ResponseError
-	}
+	return o.Role == reject && settle.AlwaysAsksAgain(last(o.path).Node)
 }
 
 // alwaysRejects reports whether an outcome of o leads to a request for another delivery, and never to an acknowledgement.

@@ -4,16 +4,15 @@ import (
 	"math/bits"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/classify"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
 // This file works out the answer of a handler: what the sender of a message or request is told.
 //
-// The evaluator of package outcome reports the calls and returns on a path as events. answerOf translates
-// one event, such as m.Ack() or w.WriteHeader(500). finalAnswer also covers a path without such an event,
+// The evaluator of package outcome reports the calls and returns on a path as events. Package settle says
+// what one means, such as m.Ack() or w.WriteHeader(500). finalAnswer also covers a path without such an event,
 // for which the consumer's library answers. rejections.go and commits.go build on both.
 
 // The answers. They are bits, so that the evaluator can carry them along a path as its marks.
@@ -43,96 +42,36 @@ func withAnswer(marks, answer outcome.Marks, n *ir.Node) outcome.Marks {
 	switch {
 	case answer == 0, isAnswered(marks):
 		return marks
-	case marks&replaceable != 0 && !maySetStatus(n):
+	case marks&replaceable != 0 && !settle.SetsStatus(n):
 		return marks
-	case catalog.PendingStatuses.Has(calleeSymbol(n)):
+	case settle.IsPending(n):
 		return marks | answer | replaceable
 	}
 	return marks&^replaceable | answer
 }
 
-// maySetStatus reports whether n may set an HTTP status.
-func maySetStatus(n *ir.Node) bool {
-	callee := calleeSymbol(n)
-	return n.Response != ir.NoResponse && !catalog.ErrorNotes.Has(callee) && !catalog.StatusReaders.Has(callee)
+// markOfAnswer holds the mark for each answer. A fix must not rely on a retry that only some clients make.
+var markOfAnswer = [...]outcome.Marks{
+	settle.Accept:         accepted,
+	settle.Retry:          retried,
+	settle.RetryOrDiscard: retried, // at least once
+	settle.Blame:          blamed,
+	settle.Discard:        discarded,
+	settle.Refuse:         unknownAnswer,
+	settle.DiscardSome:    unknownAnswer,
+	settle.UnknownAnswer:  unknownAnswer,
 }
 
 // answerOf returns the answer that e gives, or 0.
 func (p *Program) answerOf(e outcome.Event) outcome.Marks {
-	switch n := e.Node; {
-	case e.ForOtherItem: // e concerns a later message of the batch
+	switch n, answer := e.Node, settle.AnswerOf(e); {
+	case e.ForOtherItem, !n.IsCall() && n.Kind != ir.NodeReturn:
 		return 0
-	case n.Kind == ir.NodeReturn:
-		return answerOfResult(n)
-	case !n.IsCall():
-		return 0
-	case e.Does(catalog.Ack):
-		return accepted
-	case e.Does(catalog.Nack), e.Does(catalog.Requeue):
-		return answerOfNack(e)
-	case n.Response != ir.NoResponse:
-		return answerOfResponse(e)
-	case n.Entry == nil && p.reachable([]ir.Call{e.Call}).Any(Settles): // a helper that was not evaluated
-		return unknownAnswer
+	case answer == settle.NoAnswer && n.IsCall() && n.Entry == nil && p.reachable([]ir.Call{e.Call}).Any(Settles):
+		return unknownAnswer // a helper that was not evaluated
+	default:
+		return markOfAnswer[answer]
 	}
-	return 0
-}
-
-// answerOfResult returns the answer that a library reads from a returned value, such as asynq.SkipRetry, or 0.
-func answerOfResult(ret *ir.Node) outcome.Marks {
-	switch {
-	case ret.RetryResult() != "":
-		return retried
-	case ret.FinalError() == catalog.Ack:
-		return accepted
-	case ret.FinalError() == catalog.Nack:
-		return discarded
-	}
-	return 0
-}
-
-// answerOfNack returns the answer of a call that rejects a message. An argument may say whether the
-// broker requeues the message, as in d.Nack(false, requeue).
-func answerOfNack(e outcome.Event) outcome.Marks {
-	switch n := e.Node; {
-	case n.HasEffect(func(effect *ir.Effect) bool { return effect.Drops }): // m.Term()
-		return discarded
-	case n.Entry == nil, n.Entry.Requeue < 0: // m.Nak(), which has no such argument
-		return retried
-	case e.IsSet(n.Entry.Requeue) == ir.No: // d.Nack(false, false)
-		return discarded
-	case e.IsSet(n.Entry.Requeue) == ir.Unknown && e.Told: // d.Nack(false, isTemporary(err))
-		return unknownAnswer
-	}
-	return retried // at least once, as with d.Nack(false, !d.Redelivered)
-}
-
-// answerOfResponse returns the answer of a call that writes an HTTP response.
-func answerOfResponse(e outcome.Event) outcome.Marks {
-	if answer := answerOfStatus(e); answer != 0 {
-		return answer
-	}
-	if classify.IsSuccess(e.Node.Response) {
-		return accepted
-	}
-	return unknownAnswer
-}
-
-// answerOfStatus returns the meaning of an HTTP status among the operands of e, or 0.
-func answerOfStatus(e outcome.Event) outcome.Marks {
-	const success, clientError, serverError = 2, 4, 5 // the first digit of a status
-	const requestTimeout, tooManyRequests = 408, 429  // the client errors that ask for a retry
-	for _, status := range e.Numbers() {
-		switch class := status / 100; {
-		case class == serverError, status == requestTimeout, status == tooManyRequests:
-			return retried
-		case class == clientError:
-			return blamed
-		case class == success:
-			return accepted
-		}
-	}
-	return 0
 }
 
 // finalAnswer returns the answer of a path through the handler h. If no event on the path has given one,

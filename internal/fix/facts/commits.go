@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -109,7 +110,7 @@ func (p *Program) refusalsAround(chain paths.Chain) ([]step, error) {
 // checkNotRefusedBefore returns an error if the last call of path may follow one of the refusals of its message.
 func (p *Program) checkNotRefusedBefore(path []ir.Call, refusals []step) error {
 	untilNextMessage := func(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
-		return marks, takesMessage(e)
+		return marks, settle.TakesMessage(e)
 	}
 	for _, refusal := range refusals {
 		if !refusal.precedes(step{path: path}) {
@@ -206,7 +207,7 @@ func (w claimWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Mar
 		marks |= w.reactionToNoRow(e)
 	}
 	isDecided := marks&committed != 0 && isAnswered(marks)
-	return marks, marks&rolledBack != 0 || isDecided || takesMessage(e)
+	return marks, marks&rolledBack != 0 || isDecided || settle.TakesMessage(e)
 }
 
 // followTx adds the mark committed or rolledBack if e shows that the transaction has ended.
@@ -220,7 +221,7 @@ func (w claimWatcher) followTx(e outcome.Event, marks outcome.Marks) outcome.Mar
 	pos := w.posOf(current)
 	leaves := current.Kind == ir.NodeReturn
 	isImplicitReturn := leaves && !pos.IsValid()
-	isPastCode := pos >= w.code.End() || isImplicitReturn || takesMessage(e)
+	isPastCode := pos >= w.code.End() || isImplicitReturn || settle.TakesMessage(e)
 	isInCallee := level < len(stack)-1
 	fails := e.Node.Kind == ir.NodeReturn && e.ReturnedError() == ir.Yes
 

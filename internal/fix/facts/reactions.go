@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
 // This file classifies the paths that follow a failed call by how they treat its error. It has two stages.
@@ -102,7 +103,7 @@ type failureWatcher struct {
 // watch implements [outcome.Question.Watch].
 func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
 	if e.IsUsual() { // e is from the run without a failure, which the evaluator makes for comparison
-		return 0, takesMessage(e)
+		return 0, settle.TakesMessage(e)
 	}
 	stack := e.Path()
 	pos := w.posOf(stack[0].Node)
@@ -114,7 +115,7 @@ func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.M
 		return marks, false
 	case w.inHandledCode(pos):
 		return hasMetHandled, true
-	case takesMessage(e):
+	case settle.TakesMessage(e):
 		return marks, true
 	}
 	step := Step{Pos: pos}
@@ -137,9 +138,6 @@ func (w failureWatcher) watch(e outcome.Event, marks outcome.Marks) (_ outcome.M
 	}
 	return marks | mark, false
 }
-
-// takesMessage reports whether e receives the next message, which ends the handling of the current one.
-func takesMessage(e outcome.Event) bool { return e.Node.Delivery || e.Does(catalog.Receive) }
 
 func returnsNilError(e outcome.Event) bool {
 	return e.Node.Kind == ir.NodeReturn && e.Func.ErrResult >= 0 && e.ReturnedError() == ir.No

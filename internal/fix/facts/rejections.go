@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
 // This file checks that a message is retried if a call that a fix adds, such as Begin, fails.
@@ -133,9 +134,9 @@ const forwarded = firstFreeMark
 func (p *Program) untilAnswer(path []ir.Call, kind outcome.ErrorKind) *outcome.Result {
 	watch := func(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
 		switch answer := p.answerOf(e); {
-		case answer != 0, takesMessage(e):
+		case answer != 0, settle.TakesMessage(e):
 			marks = withAnswer(marks, answer, e.Node)
-			return marks, isAnswered(marks) || takesMessage(e)
+			return marks, isAnswered(marks) || settle.TakesMessage(e)
 		case e.Func == path[0].Func && yieldsClientError(e):
 			return marks | blamed, true
 		case e.Does(catalog.Publish) && e.IsNew() && !e.LacksOwnItem():
@@ -150,7 +151,7 @@ func (p *Program) untilAnswer(path []ir.Call, kind outcome.ErrorKind) *outcome.R
 //
 //	return http.StatusConflict, err
 func yieldsClientError(e outcome.Event) bool {
-	return e.Node.Kind == ir.NodeReturn && answerOfStatus(e) == blamed
+	return e.Node.Kind == ir.NodeReturn && settle.AnswerOfStatus(e) == settle.Blame
 }
 
 // checkRetried returns nil if an outage at the last call of path cannot lose a message of the handler h:

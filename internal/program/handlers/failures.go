@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -21,8 +22,8 @@ func (set *Set) acksOnFailure(f *ir.Func) (always bool) {
 		if n.Kind != ir.NodeCall || !n.ErrResult || !set.worksOnMessage(f, n) {
 			continue
 		}
-		isUnacked := func(e outcome.Ending) bool { return e.How != outcome.Stops || !e.At.Does(catalog.Ack) }
-		if unacked, _ := set.afterFailure(nil, ir.Call{Func: f, Node: n}).Ends(isUnacked); unacked != outcome.Never {
+		isUnacked := func(e outcome.Ending) bool { return e.How != outcome.Stops || settle.AnswerOf(e.At) != settle.Accept }
+		if unacked, _ := set.afterFailure(settle.Mode{}, nil, ir.Call{Func: f, Node: n}).Ends(isUnacked); unacked != outcome.Never {
 			return false
 		}
 		always = true
@@ -30,22 +31,24 @@ func (set *Set) acksOnFailure(f *ir.Func) (always bool) {
 	return always
 }
 
-// KeepsMessage reports whether the handler that starts path never acknowledges its message if the last call fails.
+// KeepsMessage reports whether the handler that starts path neither acknowledges nor discards its message
+// if the last call fails.
 func (set *Set) KeepsMessage(path []ir.Call) bool {
-	h, after := set.roots[path[0].Func.Symbol], set.afterFailure(nil, path...)
-	acks, _ := after.Ends(func(e outcome.Ending) bool {
-		return e.How == outcome.Stops && (e.At.Does(catalog.Ack) || h.Ack == ir.AckOffset)
+	h := set.roots[path[0].Func.Symbol]
+	loses, _ := set.afterFailure(h.Mode(), nil, path...).Ends(func(e outcome.Ending) bool {
+		mayReturnNil := e.How == outcome.Returns && e.Err != ir.Yes
+		const ended = settle.Forgotten | settle.MayBeForgotten | settle.GivenBack | settle.FailedForGood
+		return e.Marks&settle.Refused == 0 && (e.Marks&ended != 0 || mayReturnNil && h.Ack == ir.AckReturn)
 	})
-	return acks == outcome.Never && (h.Ack != ir.AckReturn || after.Succeeds() == outcome.Never)
+	return loses == outcome.Never
 }
 
-// afterFailure follows a failure of the last call of path to the acknowledgement of its message, or to the
-// next delivery, which the node next may take.
-func (set *Set) afterFailure(next *ir.Node, path ...ir.Call) *outcome.Result {
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
-		coversMessage := !e.ForOtherItem && e.Node.Mode().Covers != catalog.CoversMarked && !e.Node.AcksPrefix()
-		takesNext := e.Node == next || e.Node.Delivery || e.Does(catalog.Receive)
-		return 0, takesNext || e.Does(catalog.Ack) && coversMessage
+// afterFailure follows a failure of the last call of path until its message is settled, or the next one is
+// taken, as by the node next.
+func (set *Set) afterFailure(mode settle.Mode, next *ir.Node, path ...ir.Call) *outcome.Result {
+	watch := func(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
+		marks, stop = mode.Watch(e, marks)
+		return marks, stop || e.Node == next
 	}
 	return set.outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Watch: watch})
 }
@@ -74,7 +77,7 @@ func hasEffectKind(n *ir.Node, kind catalog.Kind) bool {
 // loopFailureBehavior reports whether the loop around receive from may continue,
 // and whether it may stop, after handling a delivery fails. Continuing commits past
 // the failed offset. Dead-lettering is not considered.
-func (set *Set) loopFailureBehavior(f *ir.Func, from *ir.Node) (on, stops bool) {
+func (set *Set) loopFailureBehavior(f *ir.Func, mode settle.Mode, from *ir.Node) (on, stops bool) {
 	at := f.BlockOf(from)
 	if at < 0 || len(f.Blocks[at].Loops) == 0 {
 		return false, false
@@ -85,7 +88,7 @@ func (set *Set) loopFailureBehavior(f *ir.Func, from *ir.Node) (on, stops bool) 
 		case n.Kind != ir.NodeCall, !n.ErrResult: // its failure cannot be seen, unless a bool tells of it
 			on = on || !n.BoolResult
 		default:
-			after := set.afterFailure(from, ir.Call{Func: f, Node: n})
+			after := set.afterFailure(mode, from, ir.Call{Func: f, Node: n})
 			// A failure that clears the flag of the loop gets back to its head, but to no other message.
 			isStop := func(e outcome.Ending) bool { return e.How == outcome.Stops }
 			mayReadOn := !after.IsComplete() || slices.ContainsFunc(after.Endings(), isStop)
@@ -143,7 +146,7 @@ func (set *Set) refineOnError(f *ir.Func, h *Handler) {
 	if from != nil && from.Entry != nil && from.Entry.Kind == catalog.Receive && from.ReturnsChan {
 		from = drainingReceive(f, from)
 	}
-	if on, stops := set.loopFailureBehavior(f, from); stops {
+	if on, stops := set.loopFailureBehavior(f, h.Mode(), from); stops {
 		h.OnError = ir.Redeliver
 	} else if on {
 		h.OnError = ir.Skip

@@ -19,12 +19,6 @@ import (
 //	c.Status(500)     // a pending status: a later call may replace it
 //	c.Error(err)      // an error note: it sets no status, but a middleware may do so for it
 
-// The HTTP statuses that acknowledge a message, and those that do not.
-const (
-	MinSuccessStatus, MaxSuccessStatus = 200, 299
-	MinFailureStatus, MaxFailureStatus = 300, 599
-)
-
 // Respond is like [Mode.Watch] for a call on the response that follows the last call of path. answersNotes
 // gives the result of [MayAnswerNotedErrors]. It stops the path once the status is final:
 //
@@ -39,35 +33,13 @@ func Respond(path []ir.Call, answersNotes func() bool, e outcome.Event, marks ou
 	case isIn(catalog.ErrorNotes, n), isIn(catalog.StatusReaders, n): // the status is unchanged
 		return marks, false
 	case marks&Refused != 0 && ConfirmsByBody(n) && len(e.Numbers()) == 0: // a body alone keeps the status
-		return marks, !isIn(catalog.PendingStatuses, n)
+		return marks, !IsPending(n)
 	}
 	marks &^= Refused | MayBeForgotten // n replaces any pending status
-	if isIn(catalog.PendingStatuses, n) {
-		return marks | (response(e) &^ Forgotten), false // a success takes effect when the handler returns
+	if IsPending(n) {
+		return marks | (answerOfResponse(e).marks() &^ Forgotten), false // a success takes effect when the handler returns
 	}
-	return marks | response(e), true
-}
-
-// response returns the mark for the status that a webhook sends.
-func response(e outcome.Event) outcome.Marks {
-	switch n := e.Node; {
-	case n.Response == ir.ResponseError:
-		return Refused
-	case n.FailureBody():
-		return MayBeForgotten
-	case classify.IsSuccess(n.Response) && !ConfirmsByBody(n) && e.Func.Any(ConfirmsByBody): // the sender waits for that body
-		return MayBeForgotten
-	case classify.IsSuccess(n.Response):
-		return Forgotten
-	}
-	for _, status := range e.Numbers() {
-		if status >= MinFailureStatus && status <= MaxFailureStatus {
-			return Refused
-		} else if status >= MinSuccessStatus && status <= MaxSuccessStatus {
-			return Forgotten
-		}
-	}
-	return MayBeForgotten
+	return marks | answerOfResponse(e).marks(), true
 }
 
 // FollowsSuccessStatus reports whether the function of a call has already sent a status of 2xx,
@@ -86,21 +58,24 @@ func FollowsSuccessStatus(at ir.Call) bool {
 // ConfirmsByBody reports whether n writes a body that reports a success, as some senders require.
 func ConfirmsByBody(n *ir.Node) bool { return n.Response == ir.ResponseConfirmed }
 
+// IsPending reports whether n sets a status that a later call may replace.
+func IsPending(n *ir.Node) bool { return isIn(catalog.PendingStatuses, n) }
+
 // isIn reports whether the function or interface method that n calls is in the list.
 func isIn(list catalog.List, n *ir.Node) bool {
 	if n.Iface != "" {
 		return list.Has("(" + n.Iface + ")." + n.Method)
 	}
-	return list.Has(n.Static)
+	return list.Has(ir.WithoutTypeArgs(n.Static))
 }
 
 // SendsSuccess reports whether n sends a status of 2xx that no later call can replace.
 func SendsSuccess(n *ir.Node) bool {
-	return classify.IsSuccess(n.Response) && isIn(catalog.FinalStatuses, n) && !isIn(catalog.PendingStatuses, n)
+	return classify.IsSuccess(n.Response) && isIn(catalog.FinalStatuses, n) && !IsPending(n)
 }
 
 // SendsBody reports whether n writes the body, and so sends the status that has been set.
-func SendsBody(n *ir.Node) bool { return n.WritesBody() && !isIn(catalog.PendingStatuses, n) }
+func SendsBody(n *ir.Node) bool { return n.WritesBody() && !IsPending(n) }
 
 // MayAnswerNotedErrors reports whether a middleware may turn an error note into a status:
 //
@@ -111,7 +86,7 @@ func MayAnswerNotedErrors(prog *ir.Program) bool {
 		switch {
 		case f.Exchange.UsesUnreadMiddleware:
 			return true
-		case f.Exchange.ReadsNotedErrors && (len(f.Results) > 0 || f.Any(setsStatus)): // it does more than log them
+		case f.Exchange.ReadsNotedErrors && (len(f.Results) > 0 || f.Any(SetsStatus)): // it does more than log them
 			return true
 		case classify.CanRespond(f) && setsStatusAfterNext(f):
 			return true
@@ -125,12 +100,12 @@ func MayAnswerNotedErrors(prog *ir.Program) bool {
 func setsStatusAfterNext(f *ir.Func) bool {
 	return f.Any(func(next *ir.Node) bool {
 		runsNext := heuristic.NextHandler.Matches(heuristic.Unqualified(next.Text)) && IsCalledOnResponse(f, next)
-		return runsNext && f.Any(func(n *ir.Node) bool { return setsStatus(n) && cfg.GraphOf(f).Precedes(next, n) })
+		return runsNext && f.Any(func(n *ir.Node) bool { return SetsStatus(n) && cfg.GraphOf(f).Precedes(next, n) })
 	})
 }
 
-// setsStatus reports whether n may set a pending or final status.
-func setsStatus(n *ir.Node) bool {
+// SetsStatus reports whether n may set a pending or final status.
+func SetsStatus(n *ir.Node) bool {
 	return n.Response != ir.NoResponse && !isIn(catalog.ErrorNotes, n) && !isIn(catalog.StatusReaders, n)
 }
 

@@ -20,6 +20,8 @@ const (
 	Noted
 	// GivenBack means that the message was rejected for good, which may move it to a dead-letter queue.
 	GivenBack
+	// ByError adds to GivenBack that it is requeued instead for some kinds of error.
+	ByError
 	// FailedForGood means that a function has returned an error after which the library does not retry.
 	FailedForGood
 	// Listed means that the message may be kept in a list for later. The caller of [Mode.Watch] sets it.
@@ -48,20 +50,29 @@ func (m Mode) IsCumulative(broker string) bool {
 // Watch is an [outcome.Question.Watch] that follows a path until its message is settled, or the next one
 // is taken. It leaves HTTP responses to [Respond].
 func (m Mode) Watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop bool) {
-	switch {
+	switch answer := AnswerOf(e); {
 	case TakesMessage(e):
 		return m.readsOn(e.Node, marks), true
 	case e.Does(catalog.Ack):
 		return m.ack(e, marks)
-	case e.ForOtherItem:
-	case e.Does(catalog.Nack):
-		return marks | rejection(e), true
-	case e.Does(catalog.Requeue):
-		return marks | Refused, true
-	case e.Node.Kind == ir.NodeReturn:
-		return returned(e.Node, marks), false
+	case e.Node.Kind == ir.NodeReturn: // a caller may still replace the result
+		return returned(answer, marks), false
+	case answer == NoAnswer, e.Node.Response != ir.NoResponse:
+		return marks, false
+	default:
+		return marks | answer.marks(), true
 	}
-	return marks, false
+}
+
+// returned returns the marks after a function has returned a result that stands for an answer.
+func returned(answer Answer, marks outcome.Marks) outcome.Marks {
+	switch answer {
+	case Retry:
+		return marks&^Forgotten | Refused
+	case Discard:
+		return marks | FailedForGood
+	}
+	return marks | answer.marks()
 }
 
 // readsOn returns the marks after n has taken the next message. A cumulative ack of that one covers this one.
@@ -95,32 +106,6 @@ func (m Mode) ack(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop b
 		return marks | MayBeForgotten, true
 	}
 	return marks | Forgotten, true
-}
-
-// rejection returns the marks for a negative acknowledgement, which may or may not requeue.
-func rejection(e outcome.Event) outcome.Marks {
-	switch n := e.Node; {
-	case n.HasEffect(func(e *ir.Effect) bool { return e.Drops }): // m.Term()
-		return GivenBack
-	case n.Entry == nil, n.Entry.Requeue < 0, e.IsSet(n.Entry.Requeue) == ir.Yes: // m.Nak()
-		return Refused
-	case e.IsSet(n.Entry.Requeue) == ir.No, e.Told: // some error is never retried
-		return GivenBack
-	}
-	return Refused | GivenBack // d.Nack(false, !d.Redelivered)
-}
-
-// returned accounts for a result with which a handler settles its message, such as asynq.SkipRetry.
-func returned(n *ir.Node, marks outcome.Marks) outcome.Marks {
-	switch {
-	case n.RetryResult() != "":
-		return marks&^Forgotten | Refused
-	case n.FinalError() == catalog.Ack:
-		return marks | Forgotten
-	case n.FinalError() == catalog.Nack:
-		return marks | FailedForGood
-	}
-	return marks
 }
 
 // TakesMessage reports whether e takes the next message.

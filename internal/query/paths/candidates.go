@@ -248,13 +248,8 @@ func (w *Walker) MaySucceedWith(symbol string, all, none Bits, plain bool) bool 
 	return false
 }
 
-// MayReturnWith reports whether the root function symbol may return with any of the
-// given bits set.
-func (w *Walker) MayReturnWith(symbol string, bits Bits) bool {
-	return w.MayReturnWithout(symbol, bits, 0)
-}
-
-// MayReturnWithout is like MayReturnWith, but no bit of none may be set.
+// MayReturnWithout reports whether the root function symbol may return with any of the given bits
+// set, and no bit of none.
 func (w *Walker) MayReturnWithout(symbol string, bits, none Bits) bool {
 	return slices.ContainsFunc(w.roots[symbol], func(e ending) bool { return e.local&bits != 0 && e.local&none == 0 })
 }

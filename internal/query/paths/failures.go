@@ -31,9 +31,3 @@ func (w *Walker) IgnoresError(f *ir.Func, n *ir.Node) bool {
 func (w Witness) PropagatesError(p *model.Program) bool {
 	return len(w.Path) > 0 && !w.Dropped && !slices.ContainsFunc(w.Path, func(l ir.Call) bool { return !p.Outcomes.PropagatesError(l.Func, l.Node) })
 }
-
-// StopsRedelivery reports whether a function on w's call path tells the library not
-// to retry when the effect fails.
-func (w Witness) StopsRedelivery(p *model.Program) bool {
-	return slices.ContainsFunc(w.Path, func(l ir.Call) bool { return p.Outcomes.StopsRedelivery(l.Func, l.Node) })
-}

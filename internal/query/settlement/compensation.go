@@ -52,6 +52,9 @@ func (d delivery) weigh(e outcome.Event, answer outcome.Marks) outcome.Marks {
 	isUnchecked := slices.ContainsFunc(path, func(at ir.Call) bool { return at.Node.ErrIgnored })
 	switch {
 	case answer == settle.Listed:
+	case answer == copied && e.Node.HasEffect(republishes):
+		*d.copies = append(*d.copies, path)
+		return answer | diverted | resent
 	case answer == copied:
 		return answer | diverted
 	case d.OnlyLogs(paths.Witness{Path: path[max(ir.Fork(path, d.path), 0):]}):
@@ -98,3 +101,6 @@ func ClientChannel(at ir.Call) *ir.Node {
 	}
 	return nil
 }
+
+// republishes reports whether e publishes the delivery that is being handled.
+func republishes(e *ir.Effect) bool { return e.Republishes }

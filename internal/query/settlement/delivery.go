@@ -19,6 +19,8 @@ import (
 const (
 	// copied means that the failure has caused a publish, such as a retry or dead letter.
 	copied = settle.FirstFreeMark << iota
+	// resent adds to this that the message is the delivery itself.
+	resent
 	// repaired means that it has caused other work, which may or may not keep the message.
 	repaired
 	// diverted adds to these that the code relies on that work to deal with the failure.
@@ -35,6 +37,8 @@ type delivery struct {
 	path    []ir.Call
 	// attempts holds the work whose failure the path answers, if a loop repeats that without a limit.
 	attempts []ir.Call
+	// copies collects the paths to the calls that have earned the mark resent.
+	copies *[][]ir.Call
 	// answersAsUsual reports whether a webhook returns the same data as after a success.
 	answersAsUsual bool
 }

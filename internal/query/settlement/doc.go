@@ -1,10 +1,12 @@
 // Package settlement answers one question: if this call fails, does the message come again?
 //
 // It evaluates the handler under that assumption with package outcome. Package settle says what each
-// event on a path means for the message, and a [Settlement] sums up the paths.
+// event on a path means for the message, and a [Settlement] sums up the paths. Most callers need only
+// its [Fate]. A message is said to come again only if all paths were followed; guesses never show that.
 //
 // The files follow the steps:
 //
+//	fate.go          reduces a settlement to a fate, for one route or for all
 //	settlement.go    finds the function that settles the message, and reuses earlier results
 //	evaluation.go    runs the evaluator, and sums up the endings of its paths
 //	delivery.go      follows one path, and says whether its ending acknowledges the message

@@ -36,7 +36,7 @@ func (c *Evaluator) Evaluate(sc Scenario) Settlement {
 	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
 		return outOfReach
 	}
-	d := delivery{Evaluator: c, root: sc.Path[0].Func, path: sc.Path, attempts: c.endlessAttempts(sc.Path)}
+	d := delivery{Evaluator: c, root: sc.Path[0].Func, path: sc.Path, attempts: c.endlessAttempts(sc.Path), copies: new([][]ir.Call)}
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
 	result := c.p.Outcomes.Ask(outcome.Question{
 		Path:    slices.Concat(sc.Setup, sc.Path),
@@ -68,7 +68,16 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		mayDependOnError: !result.IsComplete() || result.IsExamined(),
 		Rejected:         anyMarked(settle.GivenBack),
 		Requeued:         anyMarked(settle.Refused),
-		AlwaysGivesUp:    result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
+		AsksAgain:        slices.ContainsFunc(endings, d.asksAgain),
+		givesUp:          result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
+	}
+	s.AlwaysGivesUp = s.givesUp && !anyMarked(diverted)
+	s.discardsSome = anyMarked(settle.ByError) || !s.givesUp && slices.ContainsFunc(endings, func(e outcome.Ending) bool {
+		return e.Marks&settle.GivenBack != 0 && e.IsDoubtful()
+	})
+	endsWithoutCopy := func(e outcome.Ending) bool { return e.Marks&resent == 0 && (d.acks(e) != ir.No || !mayRetry(e)) }
+	if !slices.ContainsFunc(endings, endsWithoutCopy) {
+		s.copies = *d.copies
 	}
 
 	var loss outcome.Ending
@@ -92,7 +101,11 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		return e.Marks&diverted == 0 && d.acks(e) != ir.No
 	})
 	isLossCertain := s.Lost == outcome.Always && loss.IsUnconditional()
-	s.Kept = c.mayStall(d, result, loss) || slices.ContainsFunc(endings, func(e outcome.Ending) bool {
+	s.mayAckByUntracedError = s.Acked == outcome.Sometimes && slices.ContainsFunc(result.Conditions(), func(b outcome.Branch) bool {
+		return b.Func.Blocks[b.Block].If.TestsError()
+	})
+	s.mayStall = c.mayStall(d, result, loss)
+	s.Kept = s.mayStall || slices.ContainsFunc(endings, func(e outcome.Ending) bool {
 		if endsAtCheckpoint(e) {
 			return true
 		}
@@ -132,7 +145,14 @@ func (c *Evaluator) innermostHandler(path []ir.Call) ir.Call {
 func mayRetry(e outcome.Ending) bool {
 	returnsFinalError := e.Marks&settle.FailedForGood != 0 && e.Err != ir.No
 	givesUp := e.Marks&settle.GivenBack != 0 || returnsFinalError
-	return !givesUp || e.Marks&(settle.Refused|diverted) != 0
+	return !givesUp || e.Marks&settle.Refused != 0
+}
+
+// asksAgain is the test for [Settlement.AsksAgain].
+func (d delivery) asksAgain(e outcome.Ending) bool {
+	errorRequeues := d.handler.Ack == ir.AckReturn && d.handler.OnError == ir.Redeliver
+	returnsError := e.How == outcome.Returns && e.Err == ir.Yes && e.Marks&(settle.Forgotten|settle.FailedForGood) == 0
+	return !e.IsDoubtful() && (e.Marks&settle.Refused != 0 || errorRequeues && returnsError)
 }
 
 // endsAtCheckpoint reports whether the path commits only the messages before the failed one, and then ends:
@@ -179,6 +199,3 @@ func (c *Evaluator) stopsCommitting(path []ir.Call) bool {
 	}
 	return commits(outcome.Fails) == outcome.Never && commits(outcome.Succeeds) == outcome.Always
 }
-
-// ResetBudget gives each handler its full budget of steps again.
-func (c *Evaluator) ResetBudget() { clear(c.steps) }

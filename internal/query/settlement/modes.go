@@ -88,8 +88,8 @@ func (c *Evaluator) ResultFuncs(f *ir.Func) []*ir.Func {
 	return slices.Collect(cfg.Reachable(choosers, f))
 }
 
-// ReturnsIgnoredResult reports whether the handler f may return a constant that its consumer disregards.
-func (c *Evaluator) ReturnsIgnoredResult(f *ir.Func) bool {
+// returnsIgnoredResult reports whether the handler f may return a constant that its consumer disregards.
+func (c *Evaluator) returnsIgnoredResult(f *ir.Func) bool {
 	h, _ := c.p.Handlers.Root(f.Symbol)
 	return h.NoRetry != nil && slices.ContainsFunc(c.ResultFuncs(f), func(g *ir.Func) bool { return g.Any(IsIgnoredBy(h.NoRetry)) })
 }
@@ -116,4 +116,17 @@ func ModeDoubt(h handlers.Handler) verdict.Reason {
 func (c *Evaluator) isHandler(f *ir.Func) bool {
 	_, ok := c.p.Handlers.HandlerFor(f.Symbol)
 	return ok
+}
+
+// NeverRedelivers reports whether a failure of the handler f cannot cause a redelivery, as with core NATS.
+func (c *Evaluator) NeverRedelivers(f *ir.Func, h handlers.Handler) bool {
+	switch {
+	case h.Ack == ir.AckAuto, h.Ack == ir.AckNone, h.OnError == ir.Drop:
+		return true
+	case h.Sender().Retries == catalog.RetriesOnRequest:
+		return true
+	case h.Ack == ir.AckReturn && h.OnError == ir.Skip: // only a crash does
+		return true
+	}
+	return c.returnsIgnoredResult(f)
 }

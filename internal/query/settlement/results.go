@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
 
 // This file interprets the handlers that acknowledge a message with the data that they return. The
@@ -19,6 +18,12 @@ import (
 //
 // answerPart tells package outcome which number to track: the status, or the length of the list.
 // The range of that number at each return is then in [outcome.Ending.Part].
+
+// The HTTP statuses that acknowledge a message, and those that do not.
+const (
+	minSuccessStatus, maxSuccessStatus = 200, 299
+	minFailureStatus, maxFailureStatus = 300, 599
+)
 
 // answerPart returns the part of the result of the handler f that its framework reads, or nil.
 func (c *Evaluator) answerPart(f *ir.Func) *outcome.Part {
@@ -42,9 +47,9 @@ func (d delivery) resultAcks(e outcome.Ending) ir.Outcome {
 	switch d.p.Handlers.ResultUse(d.root) {
 	case handlers.ResultHasStatus:
 		switch {
-		case e.Part.Within(settle.MinFailureStatus, settle.MaxFailureStatus):
+		case e.Part.Within(minFailureStatus, maxFailureStatus):
 			return ir.No
-		case e.Part.Within(settle.MinSuccessStatus, settle.MaxSuccessStatus):
+		case e.Part.Within(minSuccessStatus, maxSuccessStatus):
 			return ir.Yes
 		case e.Answer == ir.No && d.root.Exchange.Result == ir.StatusResult: // huma answers nil with 204
 			return ir.Yes

@@ -43,10 +43,26 @@ type Settlement struct {
 	AlwaysGivesUp  bool // every path rejects it or returns a final error, and leaves it to no other work
 	HearsRefusal   bool // the code receives the broker's refusal of an asynchronous publish
 
+	// AsksAgain reports whether some path asks for a redelivery, by a call or by the error that it returns,
+	// whatever the kind of the failure.
+	AsksAgain bool
+
+	givesUp      bool // like AlwaysGivesUp, but there may be other work
+	discardsSome bool // the kind of the error decides whether the message is rejected for good
+
+	// copies leads to the calls that send the delivery to another queue, if no path ends it without one.
+	copies [][]ir.Call
+
 	// These are set only if the message may be acknowledged.
 	Kept           bool // the failure causes a redelivery on some path
 	HasFallback    bool // the failure may cause other work, such as a dead letter
 	AcksRegardless bool // some path may acknowledge without relying on such work
+
+	// mayAckByUntracedError reports whether the acknowledgement depends on a test of an error whose
+	// value was not traced, and which the code may have made from the failure.
+	mayAckByUntracedError bool
+	// mayStall reports whether the failure may stop the later commits, which would cover the message.
+	mayStall bool
 
 	// These limit what the settlement shows.
 	IsOutOfReach     bool // the evaluation ran out of steps, or did not get to the call

@@ -93,6 +93,12 @@ func AddsRow(e *ir.Effect) bool {
 	return e.Kind == catalog.OutboxWrite
 }
 
+// StoresEvent reports whether e hands an event to a queue or a table of jobs, which keeps it.
+func (c *Evaluator) StoresEvent(e *ir.Effect) bool {
+	isQueued := e.Kind == catalog.OutboxWrite || e.Kind == catalog.Publish && !e.Transient
+	return isQueued || AddsRow(e) && c.p.Handlers.IsOnQueue(e)
+}
+
 // IsSoleWork reports whether n is an insert that is named like a log, but is all that its handlers do.
 func (c *Evaluator) IsSoleWork(n *ir.Node) bool { return c.soleWork()[n] }
 
@@ -138,7 +144,7 @@ func (c *Evaluator) findSoleWork() map[*ir.Node]bool {
 func (c *Evaluator) OnlyLogs(w paths.Witness) bool {
 	isLogTable := func(e *ir.Effect) bool { return e.Op == catalog.Insert && classify.IsExpendable(e) }
 	switch leaf := w.Leaf(); {
-	case IsDeadLetter(w), leaf.HasEffect(func(e *ir.Effect) bool { return e.Republishes }):
+	case IsDeadLetter(w), leaf.HasEffect(republishes):
 		return false
 	case leaf.HasEffect(isLogTable), c.ReportsError(w):
 		return true
@@ -181,3 +187,11 @@ func TakesError(f *ir.Func) bool {
 func (c *Evaluator) PassesMessage(f *ir.Func, n *ir.Node) bool {
 	return c.chains.From.OfArgs(f, n).Has(ir.FromMessage)
 }
+
+// IsOnlyQueued reports whether w is a publish that only its broker can make fail.
+func IsOnlyQueued(w paths.Witness) bool {
+	return w.Effect != nil && (w.Effect.Kind == catalog.PublishChannel || CannotFail(w.Leaf()))
+}
+
+// CannotFail reports whether the call n has no result that could tell of a failure.
+func CannotFail(n *ir.Node) bool { return !n.ErrResult && !n.DataResult && !n.BoolResult }

@@ -50,12 +50,12 @@ func (k *Kitchen) garnish(ctx context.Context, id string) error {
 	return nil
 }
 
-// salt goes on as if nothing had happened where the context is done.
+// salt hides only the error of a context, so its message may or may not come again.
 func (k *Kitchen) salt(ctx context.Context, id string) error {
 	if err := k.ready(ctx, id); err != nil {
 		return newTransient(err)
 	}
-	if err := k.ring(ctx, id); err != nil { // want dual-write "follows"
+	if err := k.ring(ctx, id); err != nil {
 		return unlessDone(err)
 	}
 	return nil
