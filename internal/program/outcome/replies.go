@@ -99,6 +99,8 @@ func replyError(outcome Outcome) *value {
 		return faultOf(anyCause)
 	case failsWithRefusal:
 		return faultOf(refusal)
+	case failsInServer:
+		return faultOf(serverOutage)
 	case Conflicts:
 		return faultOf(conflict)
 	case NotFound:

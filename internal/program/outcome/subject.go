@@ -43,6 +43,8 @@ const (
 	failsWithAnyError
 	// failsWithRefusal stands for Fails in a reply if the [ErrorKind] is Refusal.
 	failsWithRefusal
+	// failsInServer stands for Fails in a reply if the [ErrorKind] is ServerOutage.
+	failsInServer
 )
 
 // An ErrorKind says with which errors a subject fails.
@@ -58,6 +60,8 @@ const (
 	Refusal
 	// Outage is the plain error of a driver, even if the subject is a function of the program.
 	Outage
+	// ServerOutage is like Outage, but is not the cancellation or the deadline of a context.
+	ServerOutage
 )
 
 // subjectReply returns the reply of a subject that has the outcome o, with the kind of error that r asks about.
@@ -67,6 +71,8 @@ func (r *run) subjectReply(o Outcome) *value {
 		return replyOf(failsWithAnyError)
 	case o == Fails && r.Error == Refusal:
 		return replyOf(failsWithRefusal)
+	case o == Fails && r.Error == ServerOutage:
+		return replyOf(failsInServer)
 	}
 	return replyOf(o)
 }

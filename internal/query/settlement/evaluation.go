@@ -24,6 +24,8 @@ type Scenario struct {
 	Setup []ir.Call
 	// Outcome is the way in which the call fails.
 	Outcome outcome.Outcome
+	// Error narrows the outcome Fails.
+	Error outcome.ErrorKind
 	// AbortsTx reports whether the failure also makes the commit of the open transaction fail.
 	AbortsTx bool
 }
@@ -41,6 +43,7 @@ func (c *Evaluator) Evaluate(sc Scenario) Settlement {
 	result := c.p.Outcomes.Ask(outcome.Question{
 		Path:    slices.Concat(sc.Setup, sc.Path),
 		Outcome: sc.Outcome,
+		Error:   sc.Error,
 		Aborts:  sc.AbortsTx,
 		Part:    c.answerPart(d.root),
 		Watch:   d.watch,

@@ -131,9 +131,24 @@ func (c *Evaluator) settleError(w paths.Witness) Settlement {
 			return ofCaller
 		}
 	}
-	s := c.Evaluate(Scenario{Path: c.FromSettler(w.Path), Outcome: outcome.Fails})
+	scenario := Scenario{Path: c.FromSettler(w.Path), Outcome: outcome.Fails}
+	s := c.Evaluate(scenario)
 	if s.Acked != outcome.Never && c.abortsOpenTx(w) { // abortsOpenTx is costly, so it is asked last
-		return c.Evaluate(Scenario{Path: c.FromSettler(w.Path), Outcome: outcome.Fails, AbortsTx: true})
+		scenario.AbortsTx = true
+		s = c.Evaluate(scenario)
+	}
+	// A test for the end of a context tells a shutdown or a timeout from the other failures, which
+	// may all lose the message:
+	//
+	//	if err := save(m); errors.Is(err, context.Canceled) { return }; m.Ack()
+	//
+	// Code that requeues some errors has chosen which ones to retry, and is left unknown.
+	dependsOnKind := s.Lost == outcome.Unknown && s.mayDependOnError && !s.IsOutOfReach
+	if dependsOnKind && !s.Requeued && len(w.Leaf().Effects) > 0 {
+		scenario.Error = outcome.ServerOutage
+		if ofServer := c.Evaluate(scenario); ofServer.IsLoss() {
+			return ofServer
+		}
 	}
 	return s
 }
