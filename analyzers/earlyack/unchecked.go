@@ -119,7 +119,7 @@ func (c call) gatesAck() bool {
 
 // hiddenEffect returns a reason if a call may have an effect that the walk disregards.
 func (c *checker) hiddenEffect(at ir.Call) verdict.Reason {
-	return verdict.FirstCase(call{c, at}, skippedEffect, unknownWrite, unfollowedCall)
+	return verdict.FirstCase(call{c, at}, skippedEffect, unknownWrite, fileWrite, unfollowedCall)
 }
 
 // skippedEffect applies if the walk saw the call but disregarded it, such as an insert into
@@ -130,6 +130,20 @@ func skippedEffect(c call) verdict.Reason { return c.skipped[c.Node] }
 // not analyzed.
 func unknownWrite(c call) verdict.Reason {
 	return cmp.Or(c.pass.UnknownWrite(c.Call), c.pass.UnreadService(c.Node))
+}
+
+// fileWrite applies if the call creates a file in a function that works with data of the message.
+// A file is no effect to the walk, but may be all that keeps the message:
+//
+//	m.Ack(); os.WriteFile(name, m.Data(), 0o600)
+func fileWrite(c call) verdict.Reason {
+	if !catalog.FileWrites.Has(c.Node.Static) || !c.p.IR.Own[c.Func.Package] {
+		return verdict.Reason{}
+	}
+	if !c.Func.Any(func(n *ir.Node) bool { return n.IsCall() && c.messages.PassesMessage(c.Func, n) }) {
+		return verdict.Reason{}
+	}
+	return verdict.FileWrite.With(c.Node.Text)
 }
 
 // unfollowedCall applies if a stored function may have a durable effect that the summary

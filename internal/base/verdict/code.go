@@ -87,6 +87,7 @@ const (
 	ErrorIgnored
 	WriteUnconfirmed
 	OptionalStep
+	FileWrite
 	AckOption
 	Rejected
 
@@ -257,6 +258,7 @@ var codes = [numCodes]struct {
 	ErrorIgnored:     {"error-ignored", Unknown, Source, "the handler continues after an effect fails, so the effect is assumed to be optional", "handle the error, or " + review},
 	WriteUnconfirmed: {"write-unconfirmed", Unknown, Catalog, "a call can succeed although its write is only built, buffered or sent in a batch", "run the write and test its own result before the acknowledgement, or " + review},
 	OptionalStep:     {"optional-step", Unknown, Source, "a step can fail without a redelivery, but it appears to be optional or compensated", review},
+	FileWrite:        {"file-write", Unknown, Source, "the handler writes a file, and the acknowledgement is not shown to wait for that", review},
 	AckOption:        {"ack-option", Unknown, Name, "a consumer option appears to select early acknowledgement", review},
 	Rejected:         {"rejected", Unknown, Source, "the message is rejected, and the broker's configuration decides whether it is kept", review},
 

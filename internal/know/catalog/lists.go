@@ -266,6 +266,7 @@ const (
 	ProcessLocks       List = "process-locks"       // do not exclude other processes (func)
 	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it (func)
 	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver
+	FileWrites         List = "file-writes"         // create or replace a file (func)
 	SocketWrites       List = "socket-writes"       // send data on a network connection (func or qualified)
 	TimeRounders       List = "time-rounders"       // are the methods of package time that lower the precision
 	SumFuncs           List = "sum-funcs"           // add up their arguments, or the elements of a list (origin)

@@ -357,6 +357,7 @@ process-locks: ["(*sync...."]
 network-probes: [net.Lookup..., net.Dial..., "(*net.Resolver).Lookup...", "(*net.Dialer).Dial...", crypto/tls.Dial...,
   "(*crypto/tls.Dialer).Dial...", net/smtp.Dial, net/textproto.Dial]
 resolver-methods: [LookupTXT, LookupMX, LookupNS, LookupCNAME, LookupSRV, LookupHost, LookupIPAddr, LookupNetIP]
+file-writes: [os.WriteFile, os.Create, os.OpenFile, os.Rename, io/ioutil.WriteFile, "(*os.Root).WriteFile", "(*os.Root).Create", "(*os.Root).OpenFile"]
 socket-writes: [net.Conn.Write, "(*net.conn).Write"]
 time-rounders: [Truncate, Round]
 # The next four follow the API documentation of shopspring/decimal 1.4 and samber/lo 1.53.
