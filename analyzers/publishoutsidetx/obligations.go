@@ -36,6 +36,8 @@ func (c *checker) refine(s paths.Candidate) (paths.Candidate, bool) {
 		if areConcurrent(s) { // the write may just as well come first, which is worse
 			s.Category, s.First, s.Second, s.AtFirst = dualWrite, s.Second, s.First, atThis
 		}
+	case maybeInsideTx, maybeAfterCommit:
+		return c.refineSecondEvent(s)
 	case outsideTx, maybeApart:
 		return c.compareTransactions(s)
 	case errorIgnored:

@@ -56,6 +56,28 @@ func TestSecondMessageAfterOutbox(t *testing.T) {
 	func add(tx *sql.Tx, id string) { tx.Exec("INSERT INTO events_out (body) VALUES ($1)", id) }`, outcomes)
 }
 
+// An outbox row for one event does nothing for another.
+func TestEventBesideOutboxRow(t *testing.T) {
+	const (
+		begin = `func Do(id string) error {
+			tx, _ := db.Begin()
+			tx.Exec("DELETE FROM carts WHERE id = $1", id);`
+		commit = `if err := tx.Commit(); err != nil { return err };`
+		helper = `
+			func add(tx *sql.Tx, topic, id string) { tx.Exec("INSERT INTO events_out (topic, body) VALUES ($1, $2)", topic, id) }`
+		events = `
+			type CartEmptied struct{ ID string }
+			type OrderPaid struct{ ID string }
+			type Message struct{ ID string }
+			func store(tx *sql.Tx, e CartEmptied) { tx.Exec("INSERT INTO events_out (body) VALUES ($1)", e.ID) }
+			func announce(e <<OrderPaid~Message>>) error { return send(e.ID) }`
+	)
+	enginetest.NearMiss(t, insideTx, begin+`add(tx, "emptied", id); if err := send(<<id~"">>); err != nil { return err }; return tx.Commit() }`+helper, outcomes)
+	enginetest.NearMiss(t, afterCommit, begin+`add(tx, "<<emptied~paid>>", id);`+commit+`return send(id) }`+helper, outcomes)
+	enginetest.NearMiss(t, afterCommit, begin+`add(tx, "emptied", id); <<~add(tx, "paid", id);>>`+commit+`return send(id) }`+helper, outcomes)
+	enginetest.NearMiss(t, afterCommit, begin+`store(tx, CartEmptied{id});`+commit+`return announce(<<OrderPaid~Message>>{id}) }`+events, outcomes)
+}
+
 func TestScheduledJobs(t *testing.T) {
 	enginetest.NearMiss(t, "dual-write", `type Runner interface{ Do(f func() error) (<<~*int, >>error) }
 		func Start(r Runner) {

@@ -112,6 +112,7 @@ func trackPairs(p *paths.Path, ev paths.Event, role role) {
 		recordPublish(p)
 	case wakeUp:
 		p.Observe(verdict.OutboxWakeUp.Reason())
+		suspectSecondEvent(p)
 	case externalCall:
 		p.Set(calledExternal)
 	case commit:
