@@ -46,6 +46,18 @@ var (
 		consequence: "fails, and is not tried again",
 		remedy:      "record the message only if its work has succeeded",
 	}
+	claimAlwaysConflicts = breach{
+		category:    markBefore,
+		format:      alwaysConflicts,
+		consequence: "never runs",
+		remedy:      "claim the message by an update of its pending row, in the transaction of the work",
+	}
+	retryFindsClaim = breach{
+		category:    markBefore,
+		format:      commitsBeforeRetry,
+		consequence: "is skipped by the retry",
+		remedy:      "roll the claim back on each path that asks for the message again",
+	}
 	writeEscapes = breach{
 		category:    markBefore,
 		format:      besideClaim,

@@ -31,7 +31,9 @@ const (
 		"a crash or failure in between loses it, since the redelivery is skipped"
 	marksMemoryFirst = "%s checks process memory that is marked before %s: " +
 		"after a failure the redelivery is skipped, so the message is lost"
-	recordsFailure = "%s records the message even if %s fails: the redelivery is skipped and the message is lost"
+	alwaysConflicts    = "%s claims a key that the pending row already has, so %s is always skipped: the message is lost"
+	commitsBeforeRetry = "%s is committed on a path that skips %s and asks for a retry: the retry is skipped and the message is lost"
+	recordsFailure     = "%s records the message even if %s fails: the redelivery is skipped and the message is lost"
 
 	// The status of a stored message is wrong. In the last two, the second operand is the table.
 	hidesRowFirst   = "%s hides the stored message from its worker before %s: after a crash in between, it is never applied"

@@ -19,6 +19,9 @@ func (w claimedWork) noteUndecided() {
 	if w.claim.IsInbox && w.guards.HasUntracedKey(w.claim) { // the key may differ between deliveries
 		w.noteOnClaimPath(verdict.ValueUnresolved.With("the key in " + w.claim.Effect.Table))
 	}
+	if w.mayFollowSameClaim() {
+		w.noteOnClaimPath(verdict.ValueUnresolved.With("the key of an earlier row in " + w.claim.Effect.Table))
+	}
 	for _, e := range w.effects {
 		if w.claim.IsInbox && w.reliesOnLookup(e) {
 			w.noteOnClaimPath(verdict.UnlockedGuard.With(w.claim.Describe(e.protection.Outcome())))
