@@ -52,7 +52,7 @@ func (a *activation) communicate(at int, states []*state) (out []*state) {
 			o := offers[i]
 			if o.expires {
 				s.cancelled = true
-				s.learn(s.cancellation(o.channel.elems[0]).id, faultOf(outage))
+				s.learn(s.cancellation(o.channel.parentContext()).id, faultOf(outage))
 			}
 			if o.contents != nil {
 				s.store(o.channel, o.contents)
@@ -97,7 +97,7 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 			offers = append(offers, o)
 		case direction == 's':
 			offers = append(offers, s.send(o, operands[2*i+1]))
-		case contents.kind == queue && len(contents.elems) == 0 && contents.lo == 0:
+		case contents.kind == queue && len(contents.elems) == 0 && contents.trait != closed:
 			empty = append(empty, a.unknownReceipt(s, at, o))
 		default:
 			offers = append(offers, a.receipts(s, at, o, operands[2*i+1].name)...)
@@ -105,7 +105,7 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 	}
 	isLate := slices.ContainsFunc(offers, func(o offer) bool { return o.isRejection })
 	for i := range cases {
-		if channel := operands[2*i]; isLate && channel.kind == done && s.cancellation(channel.elems[0]) == zero {
+		if channel := operands[2*i]; isLate && channel.kind == done && s.cancellation(channel.parentContext()) == zero {
 			offers = append(offers, offer{index: i, channel: channel, value: zero, ok: zero, expires: true})
 		}
 	}
@@ -142,7 +142,7 @@ func (v *value) isFullQueue() bool {
 
 // holding returns the queue v with other elements.
 func (v *value) holding(elems []*value) *value {
-	return newValue(value{kind: queue, lo: v.lo, elems: elems, rest: v.rest})
+	return newValue(value{kind: queue, trait: v.trait, elems: elems, rest: v.rest})
 }
 
 func (s *state) send(o offer, v *value) offer {
@@ -160,7 +160,7 @@ func (a *activation) receipts(s *state, at int, o offer, element string) (offers
 	isRejected := s.struck && a.run.Outcome == Rejected && !s.isAtOtherItem()
 	switch q := s.load(o.channel); {
 	case o.channel.kind == done:
-		cause := s.cancellation(o.channel.elems[0])
+		cause := s.cancellation(o.channel.parentContext())
 		if o.ok, o.certain = derive(0, cause), cause.isSet() == yes; cause != zero {
 			return []offer{o}
 		}

@@ -7,7 +7,7 @@ import "github.com/deliverylint/deliverylint/internal/ir/code"
 //	if save(o) != nil { cancel() }
 //	if ctx.Err() != nil { return }
 //
-// A context that the evaluated code derives is a value of the kind context, whose elems[0] is its parent.
+// A context that the evaluated code derives is a value of the kind context, which holds its parent.
 // If it can be cancelled, its root names an object that holds the cause, or zero while it is live.
 // Its cancel function is a value of the kind canceller with the same root. Deadlines never expire.
 
@@ -37,7 +37,7 @@ func (c *call) contextFunc() *value {
 // contextValue returns ctx.Value(key), which is a symbol unless the evaluated code has set the key.
 func contextValue(ctx, key *value) *value {
 	const keyArg, valueArg = 1, 2 // of context.WithValue
-	for ; ctx.kind == context; ctx = ctx.elems[0] {
+	for ; ctx.kind == context; ctx = ctx.parentContext() {
 		if len(ctx.elems) == valueArg+1 && equal(ctx.elems[keyArg], key) == yes {
 			return ctx.elems[valueArg]
 		}
@@ -87,7 +87,7 @@ func (c *call) cancel() *value {
 
 // cancellation returns the error with which ctx or one of its ancestors has been cancelled, or zero.
 func (s *state) cancellation(ctx *value) *value {
-	for ; ctx.kind == context; ctx = ctx.elems[0] {
+	for ; ctx.kind == context; ctx = ctx.parentContext() {
 		if cause := s.stored(ctx.root); cause != nil && cause != zero {
 			return cause
 		}

@@ -51,7 +51,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if x.isError() || x.kind == reply {
 			return x
 		}
-		return arena.value(value{kind: boxed, tags: x.tags, name: in.Name, lo: int64(in.N), elems: arena.append(nil, x)})
+		return arena.value(value{kind: boxed, tags: x.tags, name: in.Name, trait: traitIf(in.N == 1, unread), elems: arena.append(nil, x)})
 	case code.Assert:
 		v, ok := a.run.assert(x, in)
 		if len(in.Results) == 2 {
@@ -74,7 +74,7 @@ func (a *activation) evaluate(at int, s *state) *value {
 			x = s.load(x)
 		}
 		if x.kind == reply {
-			return arena.value(value{kind: reply, tags: told, lo: x.lo, name: in.Name})
+			return arena.value(value{kind: reply, tags: told, outcome: x.outcome, name: in.Name})
 		}
 		return arena.address(x, numberOf(in.N))
 	case code.Index:
@@ -151,7 +151,7 @@ func (s *state) reslice(list *value, bounds []*value, isFull bool) *value {
 	}
 	length := s.run.arena.binary(token.SUB, bounds[1], low)
 	if list.kind == slice {
-		return s.sliceOf(list.elems[0], s.run.arena.binary(token.ADD, list.elems[2], low), length, false)
+		return s.sliceOf(list.sliceArray(), s.run.arena.binary(token.ADD, list.sliceOffset(), low), length, false)
 	}
 	return s.sliceOf(list, low, length, isFull)
 }
@@ -172,10 +172,10 @@ func (a *activation) next(s *state, at int, iterator *value) *value {
 	s.store(position, s.run.arena.binary(token.ADD, i, one))
 	item := a.take(s, at, m, i).tags
 	if contents == zero || contents.kind == table && contents.rest == zero && i.isInteger() {
-		if !i.isInteger() || int(i.lo) >= len(contents.keys) {
+		if !i.isInteger() || int(i.integer()) >= len(contents.keys) {
 			return zero
 		}
-		return tuple(one, contents.keys[i.lo].ofItem(item), contents.elems[i.lo].ofItem(item))
+		return tuple(one, contents.keys[i.integer()].ofItem(item), contents.elems[i.integer()].ofItem(item))
 	}
 	key := s.digest(i.id, contents).ofItem(item)
 	return tuple(derive(1, key), key, s.part(contents, key).ofItem(item))
@@ -192,7 +192,7 @@ func (c *call) builtin() *value {
 		return c.append(args[0], args[1])
 	case "min", "max":
 		if !slices.ContainsFunc(args, func(v *value) bool { return !v.isInteger() }) {
-			sorted := slices.SortedFunc(slices.Values(args), func(x, y *value) int { return int(x.lo - y.lo) })
+			sorted := slices.SortedFunc(slices.Values(args), func(x, y *value) int { return int(x.integer() - y.integer()) })
 			if c.in.Name == "max" {
 				slices.Reverse(sorted)
 			}
@@ -206,7 +206,7 @@ func (c *call) builtin() *value {
 		return zero
 	case "close":
 		if q := s.load(args[0]); q.kind == queue {
-			s.store(args[0], newValue(value{kind: queue, lo: 1, elems: q.elems, rest: q.rest}))
+			s.store(args[0], newValue(value{kind: queue, trait: closed, elems: q.elems, rest: q.rest}))
 		} else {
 			s.store(args[0], derive(c.fresh(), q))
 		}
@@ -234,10 +234,10 @@ func (c *call) append(list, more *value) *value {
 		return list
 	case list == zero:
 		list = s.alloc(c.fresh(), zero)
-	case list.kind == slice && list.lo == 1:
-		list, offset = s.alloc(c.fresh(), s.load(list)), list.elems[2]
-	case list.kind == slice && list.elems[0].kind == pointer:
-		list, offset = list.elems[0], list.elems[2]
+	case list.kind == slice && list.trait == full:
+		list, offset = s.alloc(c.fresh(), s.load(list)), list.sliceOffset()
+	case list.kind == slice && list.sliceArray().kind == pointer:
+		list, offset = list.sliceArray(), list.sliceOffset()
 	default:
 		list = s.alloc(c.fresh(), s.digest(0, list))
 	}

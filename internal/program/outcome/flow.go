@@ -287,7 +287,7 @@ func (s *state) assumeEqual(x, y *value, holds bool) {
 	case x.kind != symbol:
 	case holds && y.isConstant():
 		s.learn(x.id, y)
-	case !holds && y.isInteger() && x.lo == y.lo:
+	case !holds && y.isInteger() && x.lo == y.integer():
 		s.bound(x, x.lo+1, x.hi)
 	case !holds && y == zero, holds && y.isSet() == yes:
 		set := s.run.arena.values.new(*x)
@@ -303,9 +303,9 @@ func (s *state) assumeLess(x, y *value, holds bool) {
 	}
 	switch {
 	case x.kind == symbol && y.isInteger():
-		s.bound(x, x.lo, min(x.hi, y.lo-gap))
+		s.bound(x, x.lo, min(x.hi, y.integer()-gap))
 	case y.kind == symbol && x.isInteger():
-		s.bound(y, max(y.lo, x.lo+gap), y.hi)
+		s.bound(y, max(y.lo, x.integer()+gap), y.hi)
 	}
 }
 

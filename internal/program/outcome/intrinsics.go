@@ -53,7 +53,7 @@ func (c *call) must() *value {
 	values, tested := c.args[:len(c.args)-2], c.args[len(c.args)-2]
 	fails := tested.isSet()
 	if tested.kind == boxed && tested.name == "bool" { // Must(value, ok)
-		fails = equal(tested.elems[0], zero)
+		fails = equal(tested.unboxed(), zero)
 	}
 	switch {
 	case fails == yes:
@@ -165,7 +165,7 @@ func (c *call) textFunc() *value {
 	case tested.isConstant():
 		return boolOf(test.passes(tested.name, pattern.name))
 	case tested.kind == detail:
-		err := tested.elems[0]
+		err := tested.describedError()
 		return err.hasDetail(pattern, test).or(nil)
 	}
 	return nil

@@ -268,7 +268,7 @@ func (j *join) values(variable hash, x, y *value) *value {
 	}
 	v := j.s.run.arena.symbol(variable.mix(x.id+y.id), j.s.summarize(0, x).tags|j.t.summarize(0, y).tags|j.cause)
 	v.joined, v.nonzero = true, x.isSet() == yes && y.isSet() == yes
-	if x.kind <= number && y.kind <= number {
+	if x.hasBounds() && y.hasBounds() {
 		v.lo, v.hi = min(x.lo, y.lo), max(x.hi, y.hi)
 	}
 	if j.widen && v.lo < x.lo {
@@ -308,7 +308,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 		}
 		return v
 	}
-	if x, y = asRecord(x, y), asRecord(y, x); x.kind != y.kind || x.name != y.name || x.lo != y.lo {
+	if x, y = asRecord(x, y), asRecord(y, x); x.kind != y.kind || x.name != y.name || x.variant() != y.variant() {
 		return nil
 	}
 	out := *x

@@ -138,7 +138,7 @@ func (c *call) succeed(operands []*value) *value {
 		case class == code.Error:
 			return zero
 		case hasEffect && len(c.in.Results) == 1 && class == code.Ref: // it may hold the error, as in db.Save(x).Error
-			return newValue(value{kind: reply, root: v.id, lo: int64(Succeeds)})
+			return newValue(value{kind: reply, root: v.id, outcome: Succeeds})
 		}
 		return v
 	})
@@ -150,7 +150,7 @@ func (c *call) succeed(operands []*value) *value {
 func (c *call) wrappedVariable() *value {
 	v := c.receiver()
 	if v.kind == boxed {
-		v = v.elems[0]
+		v = v.unboxed()
 	}
 	switch class := c.in.Class(); {
 	case class != code.Ref && class != code.Func, c.hasReceiver():

@@ -32,7 +32,7 @@ func (s *state) rangeOf(part Part, fn *function) Range {
 	}
 	selected := s.part(result, key)
 	if selected.kind == boxed { // as in a map[string]any
-		selected = selected.elems[0]
+		selected = selected.unboxed()
 	}
 	n := s.refined(selected)
 	if part.IsList {

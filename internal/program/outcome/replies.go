@@ -17,13 +17,13 @@ import (
 //	res.RowsAffected()    row.Scan(&id)    cmd.Err()    tx.Error
 //
 // There are too many to describe one by one. So any result of the subject that is not a plain value is a
-// reply, a value that stands for the [Outcome] in its field lo. The fields and methods of a reply answer
+// reply, a value that stands for an [Outcome]. The fields and methods of a reply answer
 // by their type: for NoRow, an integer is 0 and a bool is false.
 //
 // A destination is an argument through which a call stores what it has read, such as &id above.
 
 // replyOf returns a reply that reports the outcome o.
-func replyOf(o Outcome) *value { return newValue(value{kind: reply, tags: told, lo: int64(o)}) }
+func replyOf(o Outcome) *value { return newValue(value{kind: reply, tags: told, outcome: o}) }
 
 // readReply returns the results of c if it is a library call that examines a reply, and otherwise nil.
 func (c *call) readReply() *value {
@@ -31,7 +31,7 @@ func (c *call) readReply() *value {
 	if i < 0 {
 		return nil
 	}
-	outcome := Outcome(c.args[i].lo)
+	outcome := c.args[i].outcome
 	isNoRead := func(e *ir.Effect) bool { return e.Kind != catalog.Read }
 	switch {
 	case i > 0 && !catalog.SingleRowReaders.Has(c.in.Name): // the reply is only passed along, as to a logger
@@ -45,11 +45,11 @@ func (c *call) readReply() *value {
 
 // resultsOfReply returns the results of c, which makes or examines the reply r, and fills its destinations.
 func (c *call) resultsOfReply(r *value) *value {
-	s, outcome := c.state, Outcome(r.lo)
+	s, outcome := c.state, r.outcome
 	if outcome == Succeeds || outcome == OneRow {
 		// A success carries data, which the outcome does not decide. So the reply loses the tag told,
 		// and gets a root that tells its data from that of other calls.
-		r = newValue(value{kind: reply, root: c.fresh(), lo: r.lo})
+		r = newValue(value{kind: reply, root: c.fresh(), outcome: r.outcome})
 	}
 	c.forgetDestinations(outcome)
 	hasRow := c.scanOnlyColumn(outcome)
@@ -73,7 +73,7 @@ func (c *call) resultsOfReply(r *value) *value {
 
 // answer returns the field or result of the reply r that has the given name and class.
 func (r *value) answer(name string, class code.Class) *value {
-	outcome := Outcome(r.lo)
+	outcome := r.outcome
 	unknown := derive(hash(class).named(name), r)
 	switch class {
 	case code.Error:
@@ -219,7 +219,7 @@ func (c *call) onlyDestination() *value {
 	if catalog.RowCounters.Has(c.in.Name) { // Count(&n), whose parameter may be an interface
 		to := c.args[len(c.args)-1]
 		if to.kind == boxed {
-			return to.elems[0]
+			return to.unboxed()
 		}
 		return to
 	}
@@ -229,7 +229,7 @@ func (c *call) onlyDestination() *value {
 	if strings.HasPrefix(c.method(), "Get") { // Get(&n, query, args...)
 		for i, arg := range slices.Backward(c.args) {
 			if arg.kind == boxed && c.class(i) != code.Context {
-				return arg.elems[0]
+				return arg.unboxed()
 			}
 		}
 		return nil
@@ -243,7 +243,7 @@ func (c *call) variadicDestination(i, count int) *value {
 	if !allKnown || len(destinations) != count || destinations[i].kind != boxed {
 		return nil
 	}
-	return destinations[i].elems[0]
+	return destinations[i].unboxed()
 }
 
 // subjectStatement returns the first SQL statement of the subject, or an empty one.

@@ -218,8 +218,8 @@ func (s *state) element(list, index *value) *value {
 
 // elements returns the elements of a slice that are known, and whether it has no others.
 func (s *state) elements(list *value) (elems []*value, all bool) {
-	if n := s.length(list, code.Ref); n.isInteger() && int(n.lo) <= limit.OutcomeTurns.Max() {
-		for i := range n.lo {
+	if n := s.length(list, code.Ref); n.isInteger() && int(n.integer()) <= limit.OutcomeTurns.Max() {
+		for i := range n.integer() {
 			elems = append(elems, s.load(s.element(list, numberOf(i))))
 		}
 		return elems, true
@@ -233,12 +233,12 @@ func (s *state) length(v *value, class code.Class) *value {
 		v = s.load(v)
 	}
 	switch {
-	case v == zero, v.kind == reply && Outcome(v.lo) == NoRow:
+	case v == zero, v.kind == reply && v.outcome == NoRow:
 		return zero
 	case v.kind == text:
 		return numberOf(len(v.name))
 	case v.kind == slice:
-		return s.refined(v.elems[1])
+		return s.refined(v.sliceLength())
 	case v.kind == queue, v.kind == table && v.rest == zero:
 		return numberOf(len(v.elems))
 	}
@@ -268,7 +268,7 @@ func (s *state) inspect(v *value, visit func(*value)) {
 		case slice:
 			var all bool
 			if parts, all = s.elements(v); !all {
-				parts = []*value{v.elems[0]}
+				parts = []*value{v.sliceArray()}
 			}
 		case table:
 			parts = slices.Concat(v.keys, v.elems, []*value{v.rest})
@@ -340,7 +340,7 @@ func (s *state) forget(v, why *value) {
 // forgetElements is like forget for the array of a slice, which a call such as sort.Slice changes.
 func (s *state) forgetElements(v, why *value) {
 	if v.kind == boxed {
-		v = v.elems[0]
+		v = v.unboxed()
 	}
 	if v.kind == slice {
 		s.store(v, s.digest(why.id, v))
