@@ -251,7 +251,8 @@ func (c *Evaluator) FromSettler(path []ir.Call) []ir.Call {
 // settlingCallers returns the calls of f that take part in deciding whether its message is acknowledged.
 func (c *Evaluator) settlingCallers(f *ir.Func) []ir.Call {
 	h, isRoot := c.p.Handlers.Root(f.Symbol)
-	isGivenMessages := h.Loop == nil && h.Receive == nil
+	receivesItself := h.Receive != nil && f.Node(h.Receive.ID) == h.Receive // a callee of a loop has the receive of that loop
+	isGivenMessages := h.Loop == nil && !receivesItself
 	returnsOnlyError := len(f.Results) == 1 && f.ErrResult == 0
 	switch {
 	case isRoot && h.Mode().IsCumulative(h.Broker) && isGivenMessages:
