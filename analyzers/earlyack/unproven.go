@@ -75,7 +75,7 @@ func onlyPreparesWork(w paths.Witness) bool {
 }
 
 // dropLevel returns the index in the path of w of the innermost function that does not return the failure
-// of the last call as an error, or else that of the first function which is not a synthetic wrapper.
+// of the last call as an error, or 0.
 func (c *checker) dropLevel(w paths.Witness) int {
 	path := w.Path
 	for i := len(path) - 1; i > 0; i-- {
@@ -90,7 +90,7 @@ func (c *checker) dropLevel(w paths.Witness) int {
 			return i
 		}
 	}
-	return max(slices.IndexFunc(path, func(at ir.Call) bool { return !at.Func.Synthetic }), 0)
+	return 0
 }
 
 // mayPreventWork reports whether the failure of a read or precondition may prevent work in any function
