@@ -113,6 +113,8 @@ func (c *call) succeed(operands []*value) *value {
 		id = hash(0).named(c.in.Name)
 	}
 	why := s.digest(id, operands...)
+	// A call whose effect is only guessed from its name may instead wrap the failure that it is given.
+	mayWrapFailure := why.tags&told != 0 && c.node.HasEffect(func(e *ir.Effect) bool { return e.ByName })
 	if hasEffect {
 		why.id, why.tags = id, 0
 	}
@@ -137,7 +139,7 @@ func (c *call) succeed(operands []*value) *value {
 			return c.errorFrom(v)
 		case class == code.Error:
 			return zero
-		case hasEffect && len(c.in.Results) == 1 && class == code.Ref: // it may hold the error, as in db.Save(x).Error
+		case hasEffect && !mayWrapFailure && len(c.in.Results) == 1 && class == code.Ref: // it may hold the error, as in db.Save(x).Error
 			return newValue(value{kind: reply, root: v.id, outcome: Succeeds})
 		}
 		return v
