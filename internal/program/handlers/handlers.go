@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -115,7 +116,11 @@ func (h *Handler) UnknownMode(detail string) verdict.Reason {
 // Settles reports whether n only marks or removes the job that h is handling. That is the
 // acknowledgement, and no part of the work.
 func (h *Handler) Settles(n *ir.Node) bool {
-	return h.Queue != "" && len(n.Effects) > 0 && !n.HasEffect(func(e *ir.Effect) bool { return tableOf(e) != h.Queue || e.Op == catalog.Insert })
+	isWork := func(e *ir.Effect) bool {
+		keepsExistingRow := e.Statement != nil && e.Statement.Conflict == sqltext.ConflictNothing
+		return tableOf(e) != h.Queue || e.Op == catalog.Insert || keepsExistingRow
+	}
+	return h.Queue != "" && len(n.Effects) > 0 && !n.HasEffect(isWork)
 }
 
 // IsOnQueue reports whether e accesses a table from which a handler gets its jobs.
