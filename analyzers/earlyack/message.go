@@ -158,7 +158,7 @@ func (r rule) workOfGoroutine(spawn ir.Call) *ir.Node {
 	}
 	for f := range cfg.Reachable(callees, r.pass.Callees(spawn.Node)...) {
 		for _, at := range f.CallSites() {
-			if r.p.IR.Own[f.Package] && requestedEffect(at) {
+			if r.p.IR.Own[f.Package] && settlement.RequestedEffect(at) {
 				return at.Node
 			}
 		}
