@@ -17,10 +17,14 @@ var update = flag.Bool("update", false, "rewrite "+unlistedFile)
 
 const unlistedFile = "testdata/unlisted.txt"
 
+// newerFile lists the methods without an entry that only versions after the pinned ones have.
+const newerFile = "testdata/unlisted-newer.txt"
+
 // checkMethods compares the exported methods of producers, consumers, messages and stores that have no entry with
 // a list. A call of one of them is never safe, so a new release of a client shows here what it has added.
 func (s *suite) checkMethods(c *catalog.Catalog) {
 	var got []string
+	newer := strings.Fields(readFile(s.T, newerFile))
 	for _, path := range slices.Sorted(maps.Keys(s.pkgs)) {
 		scope := s.pkgs[path].Scope()
 		for _, name := range scope.Names() {
@@ -28,7 +32,8 @@ func (s *suite) checkMethods(c *catalog.Catalog) {
 			if !ok || !obj.Exported() || obj.IsAlias() {
 				continue
 			}
-			if names := unlistedMethods(c, obj); len(names) > 0 {
+			isNewer := func(method string) bool { return *newest && slices.Contains(newer, path+"."+name+"."+method) }
+			if names := slices.DeleteFunc(unlistedMethods(c, obj), isNewer); len(names) > 0 {
 				got = append(got, fmt.Sprintf("%s.%s: %s", path, name, strings.Join(names, " ")))
 			}
 		}
