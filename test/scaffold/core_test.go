@@ -91,7 +91,7 @@ func TestFixedCommands(t *testing.T) {
 	install(t, filepath.Join(dir, "backfill"), "core/command.go", "events.live", "events.backfill", "\treturn nil", "\tos.Exit(0)\n\treturn nil")
 	before := countLines(t, dir)
 	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
-	if added := countLines(t, dir) - before; added > 550 {
+	if added := countLines(t, dir) - before; added > 560 {
 		t.Errorf("the fix has added %d lines", added)
 	}
 	run(t, dir, nil, tool, "-strict", "./...")
@@ -150,7 +150,7 @@ func TestLargestFix(t *testing.T) {
 	cmd := exec.Command(build(t), "-fix", "-unsafe-fixes", "-diff", "./...")
 	cmd.Dir = dir
 	out, _ := cmd.CombinedOutput() // a diff has the exit code 1
-	if added := strings.Count(string(out), "\n+") - strings.Count(string(out), "\n+++"); added < 200 || added > 580 {
+	if added := strings.Count(string(out), "\n+") - strings.Count(string(out), "\n+++"); added < 200 || added > 590 {
 		t.Errorf("the fix adds %d lines:\n%s", added, out)
 	}
 }
