@@ -1,8 +1,12 @@
 package load
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/module"
+	"golang.org/x/tools/go/packages"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 )
@@ -23,10 +27,30 @@ func (l *loader) markShared() {
 }
 
 // isSharedReplacement reports whether n is read from the directory that replaces its module, and not from
-// a vendored copy, and [Config.Shares] accepts it.
+// a vendored copy, that directory is no fork, and [Config.Shares] accepts it.
 func (l *loader) isSharedReplacement(n *node) bool {
 	dir := n.meta.Module.Replace.Dir
-	return dir != "" && relpath.Within(dir, n.meta.Dir) && l.cfg.Shares != nil && l.cfg.Shares(dir, n.meta.PkgPath)
+	if dir == "" || !relpath.Within(dir, n.meta.Dir) || l.isFork(n.meta.Module) {
+		return false
+	}
+	return l.cfg.Shares != nil && l.cfg.Shares(dir, n.meta.PkgPath)
+}
+
+// isFork reports whether m, which a directory replaces, is a published module of someone else.
+// If it were read as the service's own code, its calls would no longer count as not understood.
+func (l *loader) isFork(m *packages.Module) bool {
+	host, _, _ := strings.Cut(m.Path, "/")
+	isPublished := strings.Contains(host, ".") && m.Version != "v0.0.0" && !module.IsZeroPseudoVersion(m.Version)
+	return isPublished && !slices.ContainsFunc(l.nodes, func(n *node) bool {
+		own := n.meta.Module
+		return n.main && own != nil && (isInNamespaceOf(own.Path, m.Path) || isInNamespaceOf(m.Path, own.Path))
+	})
+}
+
+// isInNamespaceOf reports whether path is below the owner of other, or below its host if it has none.
+func isInNamespaceOf(other, path string) bool {
+	host, _, _ := strings.Cut(other, "/")
+	return strings.HasPrefix(path, cmp.Or(owner(other), host)+"/")
 }
 
 // namesWholeModules reports whether every package of the targeted modules is a target.
