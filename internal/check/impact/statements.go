@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -73,6 +74,10 @@ type stated struct {
 	subject
 	tracer             *valueflow.Tracer
 	removing, touching []finding.Statement
+	// A violation may have a thousand sends through the same wrappers. names caches
+	// publisherNames, and bypassed whether one of the sends avoids a publisher.
+	names    memo.Map[ir.Call, []string]
+	bypassed memo.Map[string, bool]
 }
 
 func (s *stated) list() {
@@ -237,7 +242,8 @@ func (s *stated) addPublishers(path []ir.Call, sends [][]ir.Call, harm string) {
 		bypasses := func(other []ir.Call) bool {
 			return !slices.ContainsFunc(other, func(at ir.Call) bool { return slices.Contains(s.publisherNames(at), name) })
 		}
-		s.add(statement, !s.HasMoreSends && !slices.ContainsFunc(sends, bypasses))
+		isBypassed := func(string) bool { return slices.ContainsFunc(sends, bypasses) }
+		s.add(statement, !s.HasMoreSends && !s.bypassed.Get(name, isBypassed))
 	}
 	caller, names := settingsName(s.prog.IR.Outermost(path[0].Func)), s.publisherNames(path[0])
 	if len(path) > 1 {
@@ -280,7 +286,9 @@ func (s *stated) mayPassForHandler(f *ir.Func) bool {
 }
 
 func (s *stated) publisherNames(at ir.Call) []string {
-	return slicex.Map(s.prog.PublisherNames(at), catalog.Symbol.String)
+	return s.names.Get(at, func(ir.Call) []string {
+		return slices.Clip(slicex.Map(s.prog.PublisherNames(at), catalog.Symbol.String)) // a caller inserts into it
+	})
 }
 
 // addLostWork adds the function that loses the work of a message, its callers up to the handler,
