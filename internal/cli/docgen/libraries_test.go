@@ -185,6 +185,10 @@ comes from the message. If the code reads the failed items of a batch, that batc
 **Lambda.** A function whose caller waits for the answer, as API Gateway and Cognito do, is no handler unless it is a webhook. One that returns
 batchItemFailures is assumed to have ReportBatchItemFailures turned on.
 
+**Transactions.** A call is not checked if it passes options to a transaction manager, as DoWithSettings does, or if it publishes in a hook of bun or GORM.
+
+**Stripe.** A guard by an event's created time is not checked, since that has whole seconds. The time is not recognized once it has passed through a queue.
+
 **Asynq.** A handler is not reported if only unreachable code creates its task, or if the module enqueues other tasks for its requests but never this one.
 `
 

@@ -55,7 +55,7 @@ a later finding with the same fingerprint. To remove them, run:
     deliverylint baseline -prune ./...
 
 Entries are checked only for the packages and rules of a run without errors.
-Renaming a function makes its entries stale and its findings new.
+An entry still hides its finding after the function is renamed.
 `
 
 // notComparedPage explains the name under which CI reports list what a comparison has left out.
