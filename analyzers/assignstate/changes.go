@@ -30,6 +30,16 @@ func (r *rule) settings(s *candidate, set *valueflow.Assignment) catalog.Table {
 	return catalog.Table{}
 }
 
+// declaredOverwrite returns o, which may be nil, if the settings declare one of its columns as increasing,
+// and otherwise nil. That outranks a name such as last_seen_at, which suggests that the order does not matter.
+func (r *rule) declaredOverwrite(s *candidate, o *store.Overwrite) *store.Overwrite {
+	increases := func(set valueflow.Assignment) bool { return r.settings(s, &set).Column(set.Name).Increasing }
+	if o == nil || !slices.ContainsFunc(o.Sets, increases) {
+		return nil
+	}
+	return o
+}
+
 // setsOnlyFinalState reports whether set stores the one state that is declared to
 // supersede all others. A final flag does not qualify, since several outcomes set it.
 func (r *rule) setsOnlyFinalState(s *candidate, set *valueflow.Assignment) bool {
