@@ -70,7 +70,7 @@ func newPlan(p *finding.Plan) *Plan {
 		return nil
 	}
 	step := func(s finding.PlanStep) PlanStep { return PlanStep(s) }
-	return &Plan{Steps: convert(p.Steps, step), Automatic: convert(p.Automatic, step), Command: p.Command, Expect: p.Expect}
+	return &Plan{Steps: convert(p.Steps, step), Cautions: p.Cautions, Automatic: convert(p.Automatic, step), Command: p.Command, Expect: p.Expect}
 }
 
 func newFix(f finding.Fix) Fix {

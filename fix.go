@@ -62,11 +62,13 @@ type FixSetting struct {
 	Text, File string
 }
 
-// A Plan says how to repair a finding without a fix.
+// A Plan says how to repair a finding by hand.
 type Plan struct {
 	// Steps repair the finding by hand. The last step checks the repair.
 	Steps []PlanStep
-	// Automatic holds the steps after which a fix is possible, as an alternative. It may be empty.
+	// Cautions are sentences about what the steps could break in this code.
+	Cautions []string
+	// Automatic holds the steps that lead to a fix and apply it, as an alternative. It may be empty.
 	Automatic []PlanStep
 	// Command checks the result when run in the module's directory, and Expect describes
 	// its output after a correct repair. One of the steps has the command too.
@@ -79,7 +81,7 @@ type PlanStep struct {
 	// runs a command.
 	Pos  token.Position
 	Text string
-	// Code is a shell command, an entry of the settings, a diff, an example or a list, or "".
+	// Code is a shell command, an entry of the settings, a statement or a piece of Go, or "".
 	Code string
 }
 

@@ -63,7 +63,7 @@ func describeRepeat(r *store.Repeat) string {
 
 func newFinding(s *candidate) finding.Finding {
 	f := check.NewFinding(s.site(), Name, s.category(), message(s), steps(s)...)
-	f.Retried = s.retried
+	f.Retried, f.Claim = s.retried, s.claim
 	f.Repeats = s.repeat.Table + "." + s.repeat.Column
 	f.AddsRow = s.repeat.AddsRow()
 	if s.jobWrite != nil {

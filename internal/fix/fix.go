@@ -63,7 +63,7 @@ func Propose(reason string, p Proposal) []finding.Fix {
 }
 
 // NoForm is the reason for a finding whose fixer returns nothing.
-const NoForm = "the code has no form that can be rewritten automatically"
+const NoForm = "the fix knows no edit for code of this form"
 
 // Offered returns the results of a Fixer without those made by [Decline].
 func Offered(results []finding.Fix) []finding.Fix {

@@ -23,7 +23,9 @@ func regionModule(t *testing.T, tool, name, driver string) string {
 
 // lint returns the output of a run that may have findings.
 func lint(tool, dir string, args ...string) string {
-	out, _ := exec.Command(tool, append([]string{"-C", dir}, args...)...).CombinedOutput()
+	cmd := exec.Command(tool, append([]string{"-C", dir}, args...)...)
+	cmd.Env = append(cmd.Environ(), "COLUMNS=10000") // so that no sentence is broken
+	out, _ := cmd.CombinedOutput()
 	return string(out)
 }
 
@@ -39,7 +41,7 @@ func wantAll(t *testing.T, text string, parts ...string) {
 // countWireAdvice counts the findings whose next step is to wire an outbox. It skips the steps
 // of plans, since a repair by hand needs the outbox too.
 func countWireAdvice(report string) int {
-	return len(regexp.MustCompile(`(?m)^\s*(next|to do): .*-wire`).FindAllString(report, -1))
+	return len(regexp.MustCompile(`(?m)^\s*(deliverylint scaffold|to do:) .*-wire`).FindAllString(report, -1))
 }
 
 // TestSqlcStore covers a store that embeds the generated queries.

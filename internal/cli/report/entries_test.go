@@ -52,7 +52,7 @@ func TestEntries(t *testing.T) {
 			"pay.go:3:2: warning", "also at: svc/order/pay.go:2\n", "pay.go:1:2: warning",
 		}, []string{"an obstacle", "example.com", "pay.go:5:2", "no consumer"}},
 		"full":  {Options{Full: true}, []string{":4:2: warning", ":3:2: warning", ":2:2: warning", ":1:2: warning", ":5:2: warning"}, []string{"an obstacle"}},
-		"plans": {Options{Plans: true}, []string{":4:2: warning", "no automatic fix: an obstacle", ":5:2: warning"}, []string{"repair:"}},
+		"plans": {Options{Plans: true}, []string{":4:2: warning", "repair: use an outbox\n", "no automatic fix: an obstacle", ":5:2: warning"}, []string{"(steps:"}},
 		"lines": {Options{Context: -1}, []string{":1:2: s.", ":2:2: s.", ":3:2: s.", ":4:2: s.", ":5:2: s."}, []string{"\n ", "…"}},
 	} {
 		out := render(t, "text", test.opts, list...)

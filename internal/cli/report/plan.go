@@ -9,60 +9,68 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// maxReasonsInLine is the number of reasons against a fix above which they are printed as a list.
-const maxReasonsInLine = 3
+// This file lays out a plan: the steps by hand, their cautions, and then the way to an edit.
 
-// notesAbovePlan is like FixNotes, for a reader who has already asked for the plan.
-func notesAbovePlan(f *deliverylint.Finding) []string {
-	var lines []string
-	for _, line := range FixNotes(f) {
-		switch reasons, isNoFix := strings.CutPrefix(line, "no automatic fix: "); {
-		case isNoFix && strings.Count(reasons, "; ") >= maxReasonsInLine:
-			lines = append(lines, "no automatic fix:")
-			for reason := range strings.SplitSeq(reasons, "; ") {
-				lines = append(lines, "  - "+reason)
-			}
-		case line != "next: "+fix.FollowPlan:
-			lines = append(lines, strings.Replace(line, fix.FollowPlan, "follow the plan below", 1))
+// addPlan adds the repair of the entry's finding with its plan, and its fix or why it has none.
+func (e *entry) addPlan() {
+	f := e.f
+	e.add("repair", repairByHand(f))
+	e.lines = append(e.lines, e.planLines(f)...)
+	if fix := preferredFix(f); fix != nil {
+		label, flags := "fix", "-fix"
+		if fix.Applicability != deliverylint.ApplicabilitySafe {
+			label, flags = "unsafe fix", "-fix -unsafe-fixes"
+		}
+		e.add(label, fix.Message)
+		e.appendCommand("(edit: " + e.command(flags, append(e.arguments([]deliverylint.Finding{*f}), neededIDs([]deliverylint.Finding{*f})...)) + ")")
+		for _, a := range fix.Assumptions {
+			e.lines = append(e.lines, Wrap(Printable(a), "    assumes that ", indent, e.opts.width())...)
+		}
+	} else if f.NoFix != nil {
+		e.add("no automatic fix", f.NoFix.Reason)
+		if next := nextStep(f); next != "" {
+			e.add("next", next)
 		}
 	}
-	return lines
 }
 
-// planNotes returns what an entry says about the repair of f if plans were asked for.
-func (t textWriter) planNotes(f *deliverylint.Finding) (lines []string) {
-	const margin = "    "
-	for _, note := range notesAbovePlan(f) {
-		lines = append(lines, t.opts.Fit(margin+note, margin+margin))
+// nextStep returns the step that gets past the obstacle to a fix, or "" if the plan has it.
+func nextStep(f *deliverylint.Finding) string {
+	hasRoute := f.Plan != nil && len(f.Plan.Automatic) > 0
+	if hasRoute || f.NoFix.Next == fix.FollowPlan || f.NoFix.Next == f.Advice {
+		return ""
 	}
-	for _, line := range t.planLines(f) {
-		lines = append(lines, margin+Printable(line))
-	}
-	return lines
+	return f.NoFix.Next
 }
 
-// planLines returns the repair plan of f as text, if the options ask for plans.
+// planLines returns the plan of f as text, if the options ask for plans.
 func (t textWriter) planLines(f *deliverylint.Finding) []string {
-	if !t.opts.Plans || f.Plan == nil || len(f.Fixes) > 0 {
+	if !t.opts.Plans || f.Plan == nil {
 		return nil
 	}
-	if len(f.Plan.Automatic) == 0 {
-		return t.stepLines("plan:", f.Plan.Steps)
+	lines := t.stepLines(f, f.Plan.Steps)
+	for _, caution := range f.Plan.Cautions {
+		lines = append(lines, Wrap(Printable(caution), "  caution: ", indent, t.opts.width())...)
 	}
-	return append(t.stepLines("to get an edit:", f.Plan.Automatic), t.stepLines("or, by hand, follow this plan:", f.Plan.Steps)...)
+	if len(f.Plan.Automatic) > 0 && len(f.Fixes) == 0 {
+		lines = append(append(lines, "  or, to get an edit:"), t.stepLines(f, f.Plan.Automatic)...)
+	}
+	return lines
 }
 
 // stepLines returns a numbered list. Its code is not wrapped, so that it can be copied.
-func (t textWriter) stepLines(title string, steps []deliverylint.PlanStep) []string {
-	lines := []string{title}
+func (t textWriter) stepLines(f *deliverylint.Finding, steps []deliverylint.PlanStep) (lines []string) {
+	const textIndent, codeIndent = "       ", "         "
 	for i, step := range steps {
-		text := t.opts.withFlags(step.Text)
-		if step.Pos.IsValid() {
+		text := step.Text
+		if step.Pos.Filename == f.Pos.Filename { // the heading names that file
+			text = fmt.Sprintf("Line %d: %s", step.Pos.Line, text)
+		} else if step.Pos.IsValid() {
 			text = t.line(step.Pos) + ": " + text
 		}
-		lines = append(lines, Wrap(text, fmt.Sprintf("%3d. ", i+1), "     ", t.opts.width()-len("    "))...)
+		lines = append(lines, Wrap(Printable(text), fmt.Sprintf("%5d. ", i+1), textIndent, t.opts.width())...)
 		for line := range strings.Lines(t.opts.withFlags(step.Code)) {
-			lines = append(lines, strings.TrimRight("         "+strings.ReplaceAll(line, "\t", "    "), " \n"))
+			lines = append(lines, codeIndent+Printable(strings.TrimRight(strings.ReplaceAll(line, "\t", "    "), " \n")))
 		}
 	}
 	return lines
@@ -70,6 +78,7 @@ func (t textWriter) stepLines(title string, steps []deliverylint.PlanStep) []str
 
 type jsonPlan struct {
 	Steps     []jsonPlanStep `json:"steps"`
+	Cautions  []string       `json:"cautions,omitempty"`
 	Automatic []jsonPlanStep `json:"automatic,omitempty"`
 	Command   string         `json:"command"`
 	Expect    string         `json:"expect"`
@@ -85,7 +94,7 @@ func (j jsonWriter) plan(p *deliverylint.Plan) *jsonPlan {
 	if p == nil {
 		return nil
 	}
-	return &jsonPlan{slicex.Map(p.Steps, j.planStep), slicex.Map(p.Automatic, j.planStep), p.Command, p.Expect}
+	return &jsonPlan{slicex.Map(p.Steps, j.planStep), p.Cautions, slicex.Map(p.Automatic, j.planStep), p.Command, p.Expect}
 }
 
 func (j jsonWriter) planStep(s deliverylint.PlanStep) jsonPlanStep {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -31,6 +33,10 @@ func repair(f *deliverylint.Finding) string {
 	if fix := preferredFix(f); fix != nil {
 		return fix.Message
 	}
+	return repairByHand(f)
+}
+
+func repairByHand(f *deliverylint.Finding) string {
 	return cmp.Or(f.Advice, "see deliverylint explain "+f.Rule)
 }
 
@@ -38,7 +44,8 @@ func repair(f *deliverylint.Finding) string {
 func (e *entry) addRepair(group []deliverylint.Finding) {
 	switch f := e.f; {
 	case e.opts.Plans:
-		e.lines = append(e.lines, e.planNotes(f)...)
+		e.addPlan()
+		return
 	case preferredFix(f) != nil:
 		e.addFixCommand(group)
 	case f.Rule == finding.DirectiveRule, f.Category == finding.RemovedCategory: // these have no plan
@@ -72,27 +79,25 @@ func (e *entry) addFixCommand(group []deliverylint.Finding) {
 		return
 	}
 	if !e.isShort && shown.Preview.Files > 0 { // the diff of the first fix follows
-		scope += "; for the first:"
+		scope += " Below is the edit for the first."
 	}
-	e.addContinuation("the command fixes " + scope)
+	e.addContinuation(scope)
 }
 
 // describeFixScope says which findings a command fixes: fixed of the total in a group, and a number of
 // others that they depend on. It returns "" in the obvious case of a single finding.
 func describeFixScope(fixed, total, others int) string {
-	var scope string
+	var sentences []string
 	switch {
 	case fixed < total:
-		scope = fmt.Sprintf("%d of these %d findings", fixed, total)
+		sentences = append(sentences, fmt.Sprintf("The command fixes %d of these %d findings.", fixed, total))
 	case total > 1:
-		scope = fmt.Sprintf("these %d findings", total)
-	case others > 0:
-		scope = "this finding"
+		sentences = append(sentences, fmt.Sprintf("The command fixes these %d findings.", total))
 	}
 	if others > 0 {
-		scope += fmt.Sprintf(", and %d more that must change with it", others)
+		sentences = append(sentences, "This also fixes "+phrase.Count(others, "other finding")+", because the edits need each other.")
 	}
-	return scope
+	return strings.Join(sentences, " ")
 }
 
 // neededIDs returns the sorted IDs of the findings outside list that must be fixed together with it.
@@ -119,7 +124,7 @@ func (e *entry) addFixSetting(group []deliverylint.Finding) {
 	command := e.command("-fix -unsafe-fixes", e.arguments(alike))
 	e.add("to get an edit", fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
 	e.lines = append(e.lines, indent+Printable(setting.Text), indent+"then run: "+Printable(command))
-	e.addContinuation("take care: " + setting.Risk)
+	e.addContinuation("caution: " + setting.Risk)
 }
 
 // addContinuation adds indented prose below the last line.
@@ -134,6 +139,11 @@ func (e *entry) addRepairLine(command string) {
 	} else {
 		e.add("repair", repair(e.f))
 	}
+	e.appendCommand(command)
+}
+
+// appendCommand adds a command to the last line, or below it if it does not fit there.
+func (e *entry) appendCommand(command string) {
 	if last := &e.lines[len(e.lines)-1]; columns(*last+" "+command) <= e.opts.width() {
 		*last += " " + Printable(command)
 	} else {

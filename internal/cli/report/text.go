@@ -36,19 +36,15 @@ func (t textWriter) render(r *deliverylint.Report) string {
 func (t textWriter) writeLines(w io.Writer, list []deliverylint.Finding) {
 	for _, f := range list {
 		fmt.Fprintln(w, t.oneLine(&f))
-		writeNotes(w, t.planLines(&f))
+		for _, line := range t.planLines(&f) {
+			fmt.Fprintln(w, line)
+		}
 	}
 }
 
 func (t textWriter) oneLine(f *deliverylint.Finding) string {
 	place := t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)
 	return fmt.Sprintf("%s: %s (%s)", t.paint().bold(place), Printable(f.Message), t.paint().tier(f.Tier, f.Name()))
-}
-
-func writeNotes(w io.Writer, lines []string) {
-	for _, line := range lines {
-		fmt.Fprintf(w, "    %s\n", Printable(line))
-	}
 }
 
 // steps are the flow, or the site alone where a finding has no flow.

@@ -33,7 +33,7 @@ type write struct {
 // Fix guards a write against late messages.
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category == category.ArrivalTime {
-		return fix.Decline("the column holds times of arrival, beside which the events that are still waiting would look outdated", "store the event's own time from the message in a new column")
+		return fix.Decline("the fix cannot put event times into a column that holds times of arrival", "")
 	}
 	if f.Category == category.Unvalidated {
 		return fix.Decline("it is not known that the order of these messages matters", "if it does, declare the version or the states of the table in the settings")
@@ -54,8 +54,8 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	case hasNoVersion && w.column.HasStates():
 		return w.guardStates()
 	case hasNoVersion:
-		return w.orProposeStates(fix.Decline("the time of "+sender.Name+"'s events has only whole seconds, so it does not order them",
-			"fetch the object from "+sender.Name+", and store its current state"))
+		reason := "the time of " + sender.Name + "'s events has only whole seconds, so it does not order them"
+		return append(fix.Decline(reason, ""), w.proposeStates(reason)...)
 	case w.column.HasStates() && w.table.Version != "":
 		return firstOffered(w.guardVersion(), w.guardStates())
 	case w.column.HasStates():
@@ -63,7 +63,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	case w.table.Version != "":
 		return w.guardVersion()
 	case f.Category != category.Unguarded:
-		return fix.Decline("the write has a guard already", "correct that guard")
+		return fix.Decline("the fix does not correct an existing guard", "")
 	}
 	return w.guardUndeclared()
 }
@@ -89,14 +89,12 @@ func checkAbsolute(relativeColumn string) error {
 	if relativeColumn == "" {
 		return nil
 	}
-	return edit.Decline("the new value of "+relativeColumn+" depends on the stored one, so a newer message does not make up for a skipped one",
-		"guard only the columns that each message replaces")
+	return edit.Decline("the new value of "+relativeColumn+" depends on the stored one, so a newer message does not make up for a skipped one", "")
 }
 
 var (
-	errShared  = edit.Decline("code that handles no message may make the same write, and a guard would block it too", "give the handlers their own write")
-	errCounted = edit.Decline("the code uses the result of the statement, so a late message could look like a missing row",
-		"add the guard, and tell the two cases apart")
+	errShared  = edit.Decline("the fix cannot show that only handlers run this write, and a guard would block other code too", "give the handlers their own write")
+	errCounted = edit.Decline("the code counts the changed rows, and the fix cannot tell a late message from a missing row", "")
 )
 
 // condition returns a test of a stored column, which also admits NULL unless the schema rules that out.

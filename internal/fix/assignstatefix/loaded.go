@@ -41,7 +41,7 @@ type loadedRow struct {
 	block, rest []ast.Stmt
 }
 
-var errNotLoaded = edit.Decline("the row is not loaded in the function that changes it", "compare its version or state after loading it")
+var errNotLoaded = edit.Decline("the row is not loaded in the function that changes it", "")
 
 // loadedRow returns the row whose field w assigns, or whose key it passes to a call.
 func (w *write) loadedRow() (*loadedRow, error) {
@@ -172,9 +172,9 @@ func (w *write) returnIfOlder(column string, added *facts.Version) []finding.Fix
 	case err != nil:
 		return fix.Declined(err)
 	case value.Text == "", !types.Identical(value.Type, field.Type()):
-		return fix.Decline("the message's version is not in a variable or field with the type of "+field.Name(), "compare the two before the row is changed")
+		return fix.Decline("the message's version is not in a variable or field with the type of "+field.Name(), "")
 	case w.Optimistic && added != nil:
-		return fix.Decline("the row's version is an optimistic lock", "keep the message's version in a column of its own")
+		return fix.Decline("the row's version is an optimistic lock", "")
 	}
 	e, stored := row.Edits(), row.Source(row.entity)+"."+field.Name()
 	if added != nil {
@@ -288,7 +288,7 @@ func (w *write) returnIf(e *edit.Edits, row *loadedRow, test string, isFailure b
 	for _, call := range ret.Skipped {
 		isObsolete := isFailure && !facts.EffectsOf(row.Package, call).Any(facts.Inserts|facts.Claims|facts.Adds)
 		if !isObsolete && w.Through(row.Enclosing(call)) == nil {
-			return fix.Decline("an early return would also skip "+row.CalleeName(call), "put only what a late message must not do behind the check")
+			return fix.Decline("an early return would also skip "+row.CalleeName(call), "")
 		}
 	}
 	if len(ret.Skipped) > 1 {

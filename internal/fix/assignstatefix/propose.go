@@ -18,14 +18,17 @@ import (
 
 // This file proposes settings. No edit rests on one until the user has declared it.
 
-const droppedChanges = "if it does not grow with each change of the row, newer messages are skipped without an error"
+const declareVersion = "if the message has one, declare it as its `version` or `time` under `messages` in .deliverylint.yml"
+
+const droppedChanges = "if that is wrong, newer messages are skipped without an error"
 
 // proposeColumn proposes to keep the version, which comes from source, in a column.
 func (w *write) proposeColumn(reason, column, source string) []finding.Fix {
 	value := "{version: " + column + "}"
 	return fix.Propose(reason, fix.Proposal{Value: value, Likely: true, Fact: finding.Fact{
-		What:    "the column for " + source + " as the row's version",
-		Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: "{version: <column>}",
+		What:      "the column for " + source + " as the row's version",
+		Condition: source + " grows with each change of a row" + strings.TrimSuffix(" of "+w.Table, " of "),
+		Section:   "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: "{version: <column>}",
 		Candidates: []string{column}, Cost: droppedChanges,
 	}})
 }
@@ -34,8 +37,10 @@ func (w *write) proposeColumn(reason, column, source string) []finding.Fix {
 func proposeField(versions []facts.Version) []finding.Fix {
 	v := versions[0]
 	fact := finding.Fact{What: "the field that orders the changes of a row", Section: "messages", Key: v.Message, Value: "{version: <field>}", Cost: droppedChanges}
+	fact.Condition = v.Name() + " grows with each change of a row"
 	if edit.IsTime(v.Type) {
 		fact.What, fact.Value = "the field that holds the time of the event", "{time: <field>}"
+		fact.Condition = v.Name() + " is the time at which the event happened"
 	}
 	for _, other := range versions {
 		if other.Message == v.Message {
@@ -43,34 +48,25 @@ func proposeField(versions []facts.Version) []finding.Fix {
 		}
 	}
 	proposal := fix.Proposal{Fact: fact, Value: strings.Replace(fact.Value, "<field>", v.Path, 1), Likely: true}
-	return fix.Propose(v.Name()+" may not order the changes: "+v.Doubt, proposal)
+	return fix.Propose(doubtAbout(v), proposal)
+}
+
+func doubtAbout(v facts.Version) string {
+	return "the fix cannot show that " + v.Name() + " orders the messages: " + v.Doubt
 }
 
 // proposeOrder returns the settings that might order the messages for w, which show no version.
 func (w *write) proposeOrder() (results []finding.Fix) {
-	const reason = "the fix recognized no field of the message as a version or an event time"
+	const reason = "the fix found no version or event time in the message"
 	for _, name := range w.Copied {
 		if name = heuristic.Unqualified(name); heuristic.RowVersionColumn.Matches(name) && !catalog.SameName(name, w.Column) {
 			results = append(results, w.proposeColumn(reason, name, "the message's "+name)...)
 		}
 	}
-	if results = append(results, w.proposeStates(reason+", and no setting says which states may follow which")...); results == nil {
-		return fix.Decline(reason, "name the field in the settings, or have the producer add one if there is none; see `deliverylint explain -full assignstate`")
+	if results = append(results, w.proposeStates(reason)...); results == nil {
+		return fix.Decline(reason, declareVersion)
 	}
 	return results
-}
-
-// orProposeStates offers an order of states as a way around the obstacle to a version, if their names suggest one.
-func (w *write) orProposeStates(declined []finding.Fix) []finding.Fix {
-	if len(declined) == 0 || !w.HoldsStates() {
-		return declined
-	}
-	guess := *w
-	guess.column.Transitions = usualTransitions(w.knownStates())
-	if fix.Offered(guess.guardStates()) == nil {
-		return declined
-	}
-	return w.proposeStates(declined[0].Declined.Reason)
 }
 
 // proposeStates returns the usual order of the column's states, and then forms to fill in.
@@ -83,21 +79,21 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 	if slicex.Count(known, alternates) > 1 {
 		return nil
 	}
-	propose := func(what, shown, tried string) {
+	propose := func(what, caveat, shown, tried string) {
 		entry := func(setting string) string {
 			return "{columns: {" + heuristic.Unqualified(w.Column) + ": {" + setting + "}}}"
 		}
 		fact := finding.Fact{
 			What: what, Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: entry(shown),
-			Caveat: "List each state with all that may follow it, spelled as they are stored. States that alternate need a version instead.",
-			Cost:   "a real change that this rules out, such as a retry or a reversal, is skipped without an error",
+			Condition: heuristic.Unqualified(w.Column) + " changes only in the ways listed below", Caveat: caveat,
+			Cost: "any other change between these states, such as a reversal, is skipped without an error",
 		}
 		if shown != tried {
 			fact.Candidates = known
 		}
 		results = append(results, fix.Propose(reason, fix.Proposal{Fact: fact, Value: entry(tried), Likely: shown == tried})...)
 	}
-	const following = "the states that may follow each state"
+	const following, listAll = "the states that may follow each state", "A change that you leave out is skipped without an error."
 	if usual := usualTransitions(known); len(usual) > 0 {
 		// A guard protects only the states that the setting names, so those without a usual place are left to fill in.
 		complete := maps.Clone(usual)
@@ -106,16 +102,16 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 				complete[state] = []string{"<next state>"}
 			}
 		}
-		propose(following, transitionsSetting(complete), transitionsSetting(usual))
+		propose(following, listAll, transitionsSetting(complete), transitionsSetting(usual))
 	}
 	// The dry run needs two states. Numbers fill in, because both text and integer columns can hold them.
 	examples := slices.Concat(w.Values, known, []string{"1", "2"})
 	later := examples[slices.IndexFunc(examples, func(s string) bool { return s != examples[0] })]
-	propose(following, "transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", examples[0], later))
+	propose(following, listAll, "transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", examples[0], later))
 	if others, _ := w.StatesOfOtherCallers(); others != nil {
 		later = others[0]
 	}
-	propose("the final states", "final: [<state>]", fmt.Sprintf("final: [%q]", later))
+	propose("the states that a row never leaves", "This protects only those: a late message can still replace any other state.", "final: [<state>]", fmt.Sprintf("final: [%q]", later))
 	return results
 }
 

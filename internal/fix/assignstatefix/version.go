@@ -39,8 +39,8 @@ func (w *write) guardVersion() []finding.Fix {
 		versions[0].Doubt = "" // the declared column is named after it
 	}
 	if len(versions) == 0 {
-		return fix.Decline("the write does not store "+column+" from the message, in which the fix recognized no field as a version or an event time",
-			"name the field in the settings, or have the producer add one if there is none; see `deliverylint explain -full assignstate`")
+		return fix.Decline("the fix found no version or event time in the message that it could store in "+column,
+			declareVersion)
 	}
 	v := versions[0]
 	if v.Doubt != "" {
@@ -81,15 +81,17 @@ func (w *write) guardUndeclared() []finding.Fix {
 	column, added, isProven := w.columnFor(v)
 	fixes := w.compareVersion(column, added)
 	if rival := w.Rivals().Unordered; rival != "" && added != nil && fix.Offered(fixes) != nil {
-		return w.proposeColumn("the write at "+rival+" also sets "+w.Column+", and both would need the same version", column, v.Name())
+		return w.proposeColumn("the write at "+rival+" also sets "+w.Column+", without a version", column, v.Name())
 	}
 	switch {
-	case fix.Offered(fixes) == nil:
-		return w.orProposeStates(fixes)
+	case len(fixes) > 0 && fix.Offered(fixes) == nil: // an order of states may get around the obstacle
+		return append(fixes, w.proposeStates(fixes[0].Declined.Reason)...)
+	case len(fixes) == 0:
+		return nil
 	case v.Doubt != "" && added != nil:
 		return proposeField(versions)
 	case v.Doubt != "":
-		return w.proposeColumn(v.Name()+" may not order the changes: "+v.Doubt, column, v.Name())
+		return w.proposeColumn(doubtAbout(v), column, v.Name())
 	case !isAboutRow(v):
 		return w.proposeColumn(v.Name()+" may belong to something other than this one row", column, v.Name())
 	case !isProven:
@@ -189,11 +191,8 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 		return fix.Declined(err)
 	}
 	value, assumptions, err := w.versionValue(column, added)
-	if w.CountsRows() {
-		err = both(err, errCounted)
-		if added == nil {
-			err = edit.Decline(err.Error(), "compare "+column+", which the statement stores already, in its WHERE clause; if no row changes, test whether the row exists")
-		}
+	if w.CountsRows() { // this would remain after any other obstacle
+		err = errCounted
 	}
 	if err != nil {
 		return fix.Declined(err)
@@ -214,14 +213,6 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 	return fixes
 }
 
-// both returns an error with two obstacles, of which the first may be nil.
-func both(first, second error) error {
-	if first == nil {
-		return second
-	}
-	return errors.New(first.Error() + "; " + second.Error())
-}
-
 // versionValue returns the value that a guard compares with a column, if the column can order it.
 func (w *write) versionValue(column string, added *facts.Version) (value facts.Operand, assumptions []string, err error) {
 	switch value = w.stored(column); {
@@ -229,7 +220,9 @@ func (w *write) versionValue(column string, added *facts.Version) (value facts.O
 		return value, nil, errors.New(column + " is not set from a plain Go value that a guard could compare")
 	case added == nil:
 	case !added.InScope:
-		return value, nil, edit.Decline(added.Name()+" was not traced to the function that makes the write", "pass it, and store it in the same write")
+		return value, nil, edit.Decline("the fix cannot see "+added.Name()+" in the function that makes the write", "pass it to that function as a parameter")
+	case value.Text == added.Text && w.isField():
+		return value, nil, edit.Decline("the fix cannot show that "+column+" is saved with the row", "add the column "+column+", and load and save it with the row")
 	case value.Type != nil, w.Changes(column):
 		return value, nil, edit.Decline("the write sets "+column+" to a value that is not from the message", "store "+added.Text+" in a column of its own")
 	default:
@@ -295,7 +288,7 @@ func (w *write) keepGreater() []finding.Fix {
 	stored := query.Stored(w.Column)
 	value, err := query.NewValue(w.Column)
 	if err != nil || value == "?" || stored.Type == nil {
-		return fix.Decline(w.Column+" is not set from a numbered or named placeholder", "store the greater of the two values")
+		return fix.Decline(w.Column+" is not set from a numbered or named placeholder", "")
 	}
 	if err := cmp.Or(w.CheckKeepsOrder(w.Column, stored.Type), w.CheckAlone(nil), query.KeepWhere(w.Column, w.Column+" > "+value)); err != nil {
 		return fix.Declined(err)

@@ -29,8 +29,7 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case f.Category != category.ClaimIgnored, f.Check != nil, s == nil:
 		return nil, errNoForm
 	case f.Flow[0].Pos != f.Pos:
-		return nil, edit.Decline("the repair needs a unique key, which the fix does not add",
-			"remove the existing duplicates, add the key, and insert with ON CONFLICT DO NOTHING; RETURNING yields no row after a conflict, so read the existing row if the code needs it")
+		return nil, edit.Decline("the repair needs a unique key, which the fix does not add", "")
 	}
 	insert, keys := insertOf(s)
 	tx := facts.OpenTx(s)
@@ -44,8 +43,7 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case tx == nil, !facts.RunsInOpenTx(s), facts.EffectsOf(p, edit.Span{From: tx.Var.Pos(), To: s.Call.Pos()}).Any(work):
 		return nil, errors.New("the claim is not the first write of a transaction")
 	case !facts.RecordsMessage(s):
-		return nil, edit.Decline("the row in "+insert.Table+" may be one that different messages share, so their work would be dropped",
-			"test the row count if its key is unique to the message; otherwise record the message in a table of its own")
+		return nil, edit.Decline("the row in "+insert.Table+" may be one that different messages share, so their work would be dropped", "")
 	case mayMergeKeys(s, insert):
 		return nil, edit.Decline("MySQL may cut the key of "+insert.Table+" or ignore its case, and a new message would then look like a duplicate", "give it a binary type that holds any ID")
 	case sharesKey(s, insert):

@@ -22,9 +22,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	if d := f.Check; d != nil && d.UnseenEffect {
-		return fix.Decline("the work is in a handler that the analysis did not follow", "record the message in the transaction of that work")
+		return fix.Decline("the work is in a handler that the analysis did not follow", "")
 	} else if d != nil && !d.StoredEffect {
-		return fix.Decline("the fix cannot show that one transaction can cover the effect", "make the effect safe to repeat")
+		return fix.Decline("the fix cannot show that one transaction can cover the effect", "")
 	}
 	var declined []finding.Fix
 	for _, repair := range []func(*fix.Package, *finding.Finding) ([]finding.Fix, error){heedClaim, joinMark, joinClaim, passDown, acrossLayers} {
@@ -38,7 +38,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 				return fix.Declined(err)
 			}
 			return fixes
-		case len(fixes) > 0 && fixes[0].Requires != nil:
+		case len(fixes) > 0 && fixes[0].Requires != nil && fixes[0].Requires.Fact != nil:
 			return fixes
 		default:
 			declined = append(declined, fixes...)
@@ -86,7 +86,7 @@ const work = facts.WritesStore | facts.Publishes | facts.CallsOut
 func checkInside(call *edit.Site, list []ast.Stmt) error {
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, work) {
 		if c.Call != call.Call && (!facts.RunsInOpenTx(c) || facts.EffectsOf(c.Package, c.Call).Any(facts.Publishes|facts.CallsOut)) {
-			return edit.Decline("a rollback was not shown to undo "+c.CalleeName(c.Call)+", which a redelivery may repeat", "run all writes in the transaction, and store a publish in an outbox")
+			return edit.Decline("a rollback was not shown to undo "+c.CalleeName(c.Call)+", which a redelivery may repeat", "")
 		}
 	}
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, facts.ReadsStore) {
@@ -100,7 +100,7 @@ func checkInside(call *edit.Site, list []ast.Stmt) error {
 // checkPool fails unless a call begins its transaction on pool.
 func checkPool(begin *edit.Site, pool ast.Expr) error {
 	if !facts.BeginsOn(begin, pool) {
-		return edit.Decline(begin.CalleeName(begin.Call)+" is not known to use "+begin.Source(pool)+", which holds the record", "keep the record in the database of the work, and write both in one transaction")
+		return edit.Decline(begin.CalleeName(begin.Call)+" is not known to use "+begin.Source(pool)+", which holds the record", "")
 	}
 	return nil
 }

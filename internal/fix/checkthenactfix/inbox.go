@@ -17,31 +17,29 @@ import (
 )
 
 // acrossLayers repairs a handler whose statements are in other functions. The check, the work and the
-// record move into the module's transaction helper, or else into Do of an inbox that it has already.
-// Only a handler that keeps its records in a cache gets a new inbox.
+// record move into the module's transaction helper, or else into Do of an inbox that the user has generated.
+// Only for a handler that keeps its records in a cache does the fix generate one.
 func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	d := f.Check
 	switch {
 	case d == nil:
 		return nil, errNoForm
-	case d.Record == finding.BrokenClaim:
-		return nil, edit.Decline("the handler has a claim of its own, which needs the repair", f.Remedy)
-	case d.Record == finding.StoredMessage:
-		return nil, edit.Decline("the status of the stored message is the record, and needs the repair", f.Remedy)
+	case d.Record == finding.BrokenClaim, d.Record == finding.StoredMessage:
+		return nil, edit.Decline("the fix does not change the way in which this code records its messages", "")
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
-		return nil, edit.Decline("the fix cannot tell which write makes the test fail for a duplicate", "keep the test, and add a conditional UPDATE, or an INSERT under a unique key, to the transaction of the work")
+		return nil, edit.Decline("the fix cannot tell which write makes the test fail for a duplicate", "")
 	case d.Record == finding.Status:
-		return nil, edit.Decline("the row of the duplicate check may mean more than that, and other code may read or change it", fix.FollowPlan)
+		return nil, edit.Decline("the fix cannot show that the tested status only marks a handled message", "")
 	case d.Record == finding.CacheEntry && d.MarksFirst:
-		return nil, edit.Decline("the mark is outside the database, so a rollback would not remove it", "record the message in a table instead, in the transaction of the work")
+		return nil, edit.Decline("the mark is outside the database, so a rollback would not remove it", "")
 	}
 	write, steps := callsBesideCheck(p, f)
 	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
-		return nil, edit.Decline("the fix did not find the check, the work and the record in one function", joinByHand)
+		return nil, edit.Decline("the fix did not find the check, the work and the record in one function", "")
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
-		return nil, edit.Decline("the status may also keep a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let a redelivery resume work whose status is old")
+		return nil, edit.Decline("the status may also keep a call to another service from repeating, which a rollback would allow", "")
 	case d.Record == finding.CacheEntry:
 		r.Exclude = steps
 		return claim.Fix(r), nil
@@ -65,16 +63,20 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	}
 	switch {
 	case r.Key == nil && f.Category == category.CheckOutsideTx:
-		return nil, edit.Decline("no single statement is known to change the tested row, and an inbox would not stop two different messages that pass the test at once", statusByHand)
+		return nil, edit.Decline("no single statement is known to change the tested row, and an inbox would not stop two different messages that pass the test at once", "")
 	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
-		return nil, edit.Decline("no single statement is known to store exactly what the check looks for", joinByHand)
+		return nil, edit.Decline("no single statement is known to store exactly what the check looks for", "")
+	case len(p.Inbox) == 0:
+		return fix.Require(noJoin, "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), nil
 	case !claim.HasDo(p):
-		return nil, edit.Decline("the work and then the record are not plain calls, in one block and in that order, of statements or of helpers that use one pool", joinByHand)
+		return nil, edit.Decline(noJoin, "")
 	case r.Key == nil:
 		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
 	}
 	return edit.Assuming(claim.Fix(r), assumptions...), nil
 }
+
+const noJoin = "the fix cannot pass one transaction to both the work and the record"
 
 // inOwnHelper returns the fix that uses the module's transaction helper, or nil.
 func inOwnHelper(p *edit.Package, f *finding.Finding, r claim.Request) []finding.Fix {

@@ -42,7 +42,7 @@ func passDown(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 		fixes, err = passClaimDown(p, f)
 	}
 	if _, hasAdvice := errors.AsType[*edit.Obstacle](err); err != nil && !hasAdvice && !errors.Is(err, errNoForm) {
-		err = edit.Decline(err.Error(), joinByHand)
+		err = edit.Decline(err.Error(), "")
 	}
 	return fixes, err
 }

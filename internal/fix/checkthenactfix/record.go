@@ -30,8 +30,6 @@ import (
 // Two deliveries can still pass the check at once. The mark of the second then violates a unique key
 // or changes no row, which rolls its work back.
 
-const joinByHand = "write the record in one transaction with the work, under a unique key"
-
 // A marker collects the edits for a mark.
 type marker struct {
 	*facts.Mark
@@ -61,8 +59,7 @@ func newMarker(p *fix.Package, f *finding.Finding) (*marker, error) {
 	case m.isRepeated():
 		return nil, errors.New("the message is checked once, but marked in a loop")
 	case m.counts && m.Statement == nil:
-		return nil, edit.Decline("the statement behind "+m.Call.CalleeName(m.Call.Call)+" was not found as editable SQL that serves no other calls",
-			"give this handler a statement that changes a row only for the first delivery, and test its row count in the transaction of the work")
+		return nil, edit.Decline("the fix cannot edit the SQL of "+m.Call.CalleeName(m.Call.Call)+" without affecting other calls", "")
 	}
 	if m.Inserts {
 		return m, cmp.Or(m.requireKey(), m.checkFailure())
@@ -80,12 +77,12 @@ func (m *marker) checkFailure() error {
 	switch {
 	case facts.RunsInOpenTx(m.Call): // it does so already
 	case facts.IsFailureDropped(m.Call):
-		return edit.Decline("a failed message is not shown to come again, so the work could be lost if a failed record undid it", "have a failed message delivered again, then "+joinByHand)
+		return edit.Decline("a failed message is not shown to come again, so the work could be lost if a failed record undid it", "have a failed message delivered again")
 	case facts.IsPanicDropped(m.Call):
 		return edit.Decline("the code recovers from a panic, which would hide the rollback of the work", "return the panic as an error")
 	case facts.AfterFailure(m.Call).IsReported():
 	case !m.Inserts: // a constraint on the row may refuse it each time
-		return edit.Decline("the handler succeeds if the update of the status fails, which would now undo the work", "return that error, and "+statusByHand)
+		return edit.Decline("the handler succeeds if the update of the status fails, which would now undo the work", "return that error")
 	default:
 		return facts.MayRollBack(m.Check)
 	}
@@ -127,9 +124,9 @@ func (m *marker) requireKey() error {
 	case hasRules && (m.counts || isOptional):
 		return errors.New("a foreign key or trigger of " + name + " may refuse a record unnoticed, which would now undo the work")
 	case isOptional && m.MayBeRefused():
-		return edit.Decline("the handler succeeds if "+name+" refuses the data of its record, which would now undo the work", "return that error, and "+joinByHand)
+		return edit.Decline("the handler succeeds if "+name+" refuses the data of its record, which would now undo the work", "return that error")
 	case isMySQL && facts.MayBeInTx(m.Check) && (m.Read.Lock || edit.Mentions(m.Check.Body(), "LevelSerializable")):
-		return edit.Decline("the check locks a gap of "+name+", so two transactions that insert their records there could deadlock", "replace the check by the insert of the record")
+		return edit.Decline("the check locks a gap of "+name+", so two transactions that insert their records there could deadlock", "")
 	case m.counts && m.KeyWidth() < roomyKey && isMySQL:
 		return edit.Decline("MySQL may cut a long key to fit "+name+", and a new message would then look like a duplicate", "use a plain INSERT")
 	case m.Table != nil && len(m.Table.Predicates) > 0:
@@ -153,7 +150,7 @@ func (m *marker) requireKey() error {
 	case m.Table == nil && (insert == nil || hasOtherWriter):
 		m.assumptions = append(m.assumptions, name+" has a unique key on "+strings.Join(m.Key, ", "))
 	case insert == nil, hasOtherWriter, m.Table != nil && m.Table.Partitioned:
-		return edit.Decline(name+" has no unique key on "+strings.Join(m.Key, ", ")+", and a new one could make other code fail", joinByHand)
+		return edit.Decline(name+" has no unique key on "+strings.Join(m.Key, ", ")+", and a new one could make other code fail", "")
 	default:
 		m.key = &finding.NewKey{Table: strings.TrimPrefix(insert.Schema+"."+name, "."), Columns: m.Key, MySQL: m.Call.Module.Imports("github.com/go-sql-driver/mysql")}
 		m.assumptions = append(m.assumptions, "the table gets this key, which needs it to be free of duplicates: "+m.key.Add())
@@ -292,7 +289,7 @@ func (m *marker) workBefore() ([]ast.Stmt, error) {
 		return stmt.End() > m.Check.Call.Pos() && facts.EffectsOf(s.Package, stmt).Any(work)
 	})
 	if first < 0 || first >= at || facts.EffectsOf(s.Package, edit.Span{From: m.Check.Call.End(), To: list[first].Pos()}).Any(work) {
-		return nil, edit.Decline("the message is recorded only on some of the paths that do the work", joinByHand)
+		return nil, edit.Decline("the message is recorded only on some of the paths that do the work", "")
 	}
 	return list[first:at], facts.MayJoin(s, edit.SpanOf(list[first:at+1]))
 }
@@ -365,14 +362,14 @@ func (m *marker) beforeCommit(tx *facts.Tx, before []ast.Stmt) error {
 	commit, moved := facts.HandlingOf(tx.Commits[0]), ""
 	switch {
 	case len(tx.Commits) > 1 || commit == nil:
-		return edit.Decline("the transaction is committed in several places", joinByHand)
+		return edit.Decline("the transaction is committed in several places", "")
 	case commit.Stmt.Pos() > s.Call.Pos():
 		followsCommit := func(stmt ast.Stmt) bool { return stmt.Pos() >= commit.Stmt.Pos() }
 		if err := checkInside(s, slices.DeleteFunc(s.Behind(), followsCommit)); err != nil {
 			return err
 		}
 	case !commit.Returns() || edit.Final(commit.Stmts()) != edit.Final(slices.DeleteFunc(slices.Clone(before), s.Tells)):
-		return edit.Decline("other code runs between the commit and the record", joinByHand)
+		return edit.Decline("other code runs between the commit and the record", "")
 	default:
 		stmts := before[slices.Index(before, commit.Stmt):]
 		for _, stmt := range stmts {
@@ -404,12 +401,12 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 	case facts.IsPanicDropped(write):
 		return edit.Decline(runner.CalleeName(runner.Call)+" recovers from a panic, which would hide the rollback of the work", "return the panic as an error")
 	case !isSibling, slices.ContainsFunc(body[:len(body)-1], m.maySucceedEarly), followsFailure:
-		return edit.Decline("the message is not recorded exactly if its transaction gets to the end", joinByHand)
+		return edit.Decline("the message is not recorded exactly if its transaction gets to the end", "")
 	case slices.ContainsFunc(between, func(stmt ast.Stmt) bool { return !s.Tells(stmt) && !m.testsOutcome(stmt) }):
-		return edit.Decline("more work follows the transaction, and a redelivery would skip it", joinByHand)
+		return edit.Decline("more work follows the transaction, and a redelivery would skip it", "")
 	}
 	if _, err := rewrite.Move(s, []ast.Stmt{&ast.ExprStmt{X: s.Call}}, nil, edit.Final(body).Pos()); err != nil {
-		return edit.Decline(err.Error(), joinByHand)
+		return edit.Decline(err.Error(), "")
 	}
 	exit, err := rewrite.ExitLike(write, edit.Final(body).Pos(), "")
 	if err != nil {

@@ -18,8 +18,6 @@ import (
 //	if order.Status != "pending" { return nil }
 //	UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'pending'
 
-const statusByHand = "repeat the test in the WHERE clause of the update, and test its row count in the transaction of the work"
-
 // A test is a comparison with a constant that holds wherever the mark runs.
 type test struct {
 	operand ast.Expr
@@ -36,11 +34,11 @@ func (m *marker) requireStatus() error {
 	case m.Written.Op != catalog.Update:
 		return errNoForm
 	case m.Table == nil:
-		return edit.Decline("the migrations do not describe the table of the status", statusByHand)
+		return edit.Decline("the migrations do not describe the table of the status", "")
 	case !slices.ContainsFunc(m.Table.Keys, isKey):
-		return edit.Decline("the update of "+m.Table.Name+" may change more rows than the handler has tested", statusByHand)
+		return edit.Decline("the update of "+m.Table.Name+" may change more rows than the handler has tested", "")
 	case !m.recordsCheckedValues() && !m.updatesLoadedRow():
-		return edit.Decline("the update of "+m.Table.Name+" may be about another row than the handler has tested", statusByHand)
+		return edit.Decline("the update of "+m.Table.Name+" may be about another row than the handler has tested", "")
 	}
 	for _, t := range testsBefore(m.Call) {
 		column, isVerbatim := m.ColumnOf(t.operand)
@@ -52,7 +50,7 @@ func (m *marker) requireStatus() error {
 		// Without a row, the update changes none for a new message either.
 		isZero := slices.Contains([]string{"", "0", "false"}, textOf(t.value))
 		if showsRow := t.isEqual && isVerbatim && !isZero; !showsRow && !m.NeedsRow {
-			return edit.Decline("the handler may also do its work if it finds no row in "+m.Table.Name, statusByHand)
+			return edit.Decline("the handler may also do its work if it finds no row in "+m.Table.Name, "")
 		}
 		// Unless the test is about the stored value itself, the update only excludes what it stores.
 		op, value := " <> ", next
@@ -72,7 +70,7 @@ func (m *marker) requireStatus() error {
 		}
 		return m.addCondition(column, condition)
 	}
-	return edit.Decline("the code does not compare the status with a constant that the update replaces", statusByHand)
+	return edit.Decline("the code does not compare the status with a constant that the update replaces", "")
 }
 
 // updatesLoadedRow reports whether the update is given what the check has loaded, and computes nothing from it.
@@ -97,7 +95,7 @@ func (m *marker) addCondition(column, condition string) error {
 		err = update.AndWhere(column, func(string) string { return condition })
 	}
 	if err != nil {
-		return edit.Decline(err.Error(), statusByHand)
+		return edit.Decline(err.Error(), "")
 	}
 	update.Apply(m.change.In(s.File))
 	return nil

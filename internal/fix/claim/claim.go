@@ -56,7 +56,7 @@ func HasDo(p *edit.Package) bool { return len(p.Inbox) == 1 && inbox{once: p.Inb
 // Fix returns the fix for a request, or the result of [fix.Decline].
 func Fix(r Request) []finding.Fix {
 	if !facts.EffectsOf(r.Write.Package, r.Write.Call).Any(facts.WritesStore | facts.Transacts) {
-		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
+		return fix.Decline("the effect is not a write to a database", "")
 	}
 	in, err := chooseInbox(r)
 	if err != nil {
@@ -135,7 +135,7 @@ func (p *planner) decline() []finding.Fix {
 	case p.inbox != inbox{} && len(proposals) > 0:
 		return proposals
 	case p.inbox.own != nil:
-		return fix.Decline(p.obstacle.Error(), byHand(p.inbox.own))
+		return fix.Decline(p.obstacle.Error(), "")
 	case p.inbox.once != nil:
 		return fix.Decline(p.obstacle.Error(), "run the writes in one transaction that starts with "+p.inbox.once.Pkg().Name()+"."+p.inbox.once.Name()+
 			"; if that is generated, `deliverylint scaffold inbox -force` adds Do, which can begin one")
@@ -143,7 +143,7 @@ func (p *planner) decline() []finding.Fix {
 	return append(fix.Require(p.obstacle.Error(), "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), proposals...)
 }
 
-var errNoID = errors.New("no message with a known ID is in scope")
+var errNoID = errors.New("the fix cannot tell which field identifies the message")
 
 // place plans a claim in the function of r.Write or in each of its callers, and reports
 // whether it could.

@@ -64,7 +64,7 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 	region := txregion.Region{Write: s, Nodes: c.Nodes, Context: inner, IsRelease: c.request.IsRelease}
 	joined, err := txregion.Join(s.Change(), region)
 	if err != nil {
-		return nil, edit.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
+		return nil, edit.Decline(err.Error(), "")
 	}
 	scope, id := c.inbox.Scope(), c.id.load(e, s, list[i])
 	assumptions := joined.Assumptions

@@ -25,16 +25,14 @@ import (
 func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	switch {
 	case f.Remedy != "":
-		return fix.Decline("the repair changes how messages are received or passed on", f.Remedy)
+		return fix.Decline("the fix does not change how messages are received or passed on", "")
 	case f.Category == category.OutOfOrder:
-		return fix.Decline("committing in order needs a different concurrency design",
-			"handle each partition sequentially, or wait for all goroutines before committing")
+		return fix.Decline("the fix does not change which goroutine handles a message", "")
 	case f.Category == category.GivenUp:
 		return fix.Decline("the queue needs a dead-letter exchange, "+
 			"and the broker refuses to declare an existing queue with other arguments", "")
 	case f.Category != category.OnFailure:
-		return fix.Decline("no fix delays an acknowledgement, "+
-			"since that needs work that is safe to repeat and a limit for retries", "")
+		return fix.Decline("a later acknowledgement lets messages come twice, and the fix cannot show that this is harmless", "")
 	}
 	s := p.CallAt(f.Pos)
 	if s == nil || s.Call == nil {
@@ -45,27 +43,12 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 		return fix.Declined(err)
 	}
 	if !canFail(s) {
-		return fix.Decline(s.CalleeName(s.Call)+" has no error as its last result", "return the error of its work, and handle it here")
+		return fix.Decline(s.CalleeName(s.Call)+" has no error as its last result", "")
 	}
-	results := retryFix(s, how, func(at *edit.Site) error { return facts.MayRepeat(at, rules) })
-	if declined := results[0].Declined; declined != nil {
-		// The only obstacle may be that a late retry could overwrite newer state. The user is then
-		// shown the edit to make once the writes are guarded against that.
-		guarded := retryFix(s, how, func(at *edit.Site) error { return facts.MayRepeatOnceGuarded(at, rules) })
-		if guarded[0].Declined == nil {
-			declined.AfterGuard = p.Diff(guarded[0])
-		}
-	}
-	return results
-}
-
-// retryFix returns the fix that makes a failure of the call at s start the given retries, or the result
-// of [fix.Declined]. For mayRepeat, see [repair].
-func retryFix(s *edit.Site, how facts.Retries, mayRepeat func(*edit.Site) error) []finding.Fix {
-	if err := mayRepeat(s); err != nil {
+	if err := facts.MayRepeat(s, rules); err != nil {
 		return fix.Declined(err)
 	}
-	r := &repair{change: s.Change(), mayRepeat: mayRepeat, how: how, visited: map[*ast.CallExpr]bool{}}
+	r := &repair{change: s.Change(), rules: rules, how: how, visited: map[*ast.CallExpr]bool{}}
 	if err := r.report(s); err != nil {
 		return fix.Declined(err)
 	}
@@ -90,8 +73,7 @@ var assumptions = map[facts.Retries]string{
 // A repair collects the edits of one fix.
 type repair struct {
 	change *edit.Change
-	// mayRepeat returns an error unless it is harmless for the handler to stop at a call and run again.
-	mayRepeat func(*edit.Site) error
+	rules  facts.Rules
 	// how says who retries a message whose handler reports a failure.
 	how facts.Retries
 	// visited holds the calls that report has seen.
@@ -204,7 +186,7 @@ func (r *repair) failWith(s *edit.Site, exit func(err string) string) (replaced 
 	failure := rewrite.Failure{Exit: exit}
 	// A callee without an error result gets one from this fix, which has checked the calls inside it already.
 	if canFail(s) {
-		if err := r.mayRepeat(s); err != nil {
+		if err := facts.MayRepeat(s, r.rules); err != nil {
 			return nil, err
 		}
 		if failure.Except, err = facts.ExpectedErrors(s); err != nil {

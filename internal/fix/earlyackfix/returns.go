@@ -53,7 +53,7 @@ func (r *repair) returnError(s *edit.Site) (err error) {
 	case canGainError(s):
 		err = r.addErrorResult(s)
 	default:
-		return edit.Decline("the function cannot be given an error result", "return the error to the code that acks the message")
+		return edit.Decline("the function cannot be given an error result", "")
 	}
 	if err != nil {
 		return err

@@ -27,8 +27,6 @@ import (
 
 // This file decides, from the schema and the table's writers, whether a guard can rely on a column.
 
-const ownColumn = "keep the message's version in a column of its own, and declare that one"
-
 // Schema returns the definition of the written table, or nil if it is not fully known.
 func (w *RowWrite) Schema() *sqltext.Table {
 	t, _ := w.schema()
@@ -105,7 +103,7 @@ func (w *RowWrite) CheckOnlyCodeSets(name string) error {
 // may reject the newer one.
 func (w *RowWrite) CheckKeepsOrder(name string, value types.Type) error {
 	if err := w.CheckOnlyCodeSets(name); err != nil {
-		return edit.Decline(err.Error()+", so new messages could look outdated", ownColumn)
+		return edit.Decline(err.Error()+", so new messages could look outdated", "")
 	}
 	const microseconds = 6
 	c, isTime, flaw := w.ColumnOf(name), edit.IsTime(value), ""
@@ -126,7 +124,7 @@ func (w *RowWrite) CheckKeepsOrder(name string, value types.Type) error {
 		flaw = "rounds the time"
 	}
 	if flaw != "" {
-		return edit.Decline(name+" "+flaw+", so new messages could look outdated", ownColumn)
+		return edit.Decline(name+" "+flaw+", so new messages could look outdated", "")
 	}
 	return nil
 }
@@ -154,10 +152,9 @@ func (w *RowWrite) CheckVersionColumn(name string, value types.Type, adds bool) 
 		isShared := x.set(name) != nil || adds && x.inHandler && len(x.sets) > 0
 		switch {
 		case i >= len(w.own) && x.setsLocally(name):
-			return edit.Decline(fmt.Sprintf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name), ownColumn)
+			return edit.Decline(fmt.Sprintf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name), "")
 		case isShared && !slices.EqualFunc(x.columnsBeside(name), columns, sameColumn):
-			return edit.Decline(fmt.Sprintf("the write at %s would share %s but changes other columns, so a late change would be lost", x.place(), name),
-				"keep a version for each group of columns")
+			return edit.Decline(fmt.Sprintf("the write at %s would share %s but changes other columns, so a late change would be lost", x.place(), name), "")
 		}
 	}
 	return nil
@@ -201,7 +198,7 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 	fields := edit.FieldsOf(row)
 	i := slices.IndexFunc(fields, func(v *types.Var) bool { return sameColumn(v.Name(), column) && IsOrdered(v.Type()) })
 	if i < 0 {
-		return nil, edit.Decline("the row's type has no integer or time field named like the message's "+column, "add one, and store the message's version in it")
+		return nil, edit.Decline("the fix found no field of the row's struct that could hold the message's "+column, "add such a field and its column")
 	}
 	field, tag := fields[i], strings.ToLower(ssax.StructOf(row).Tag(i))
 	isStamped := w.own[0].effect.Statement == nil && (field.Name() == "UpdatedAt" || field.Name() == "CreatedAt")
@@ -209,7 +206,7 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 		return value.Expr == nil || edit.Is[*ast.BinaryExpr](value.Expr) || !value.Out && ClockCall(value.Pkg, value.Expr) != nil
 	}
 	if generatingTag.MatchString(tag) || isStamped && !strings.Contains(tag, "time:false") || slices.ContainsFunc(origin.Assignments(w.Site.Module, field), isComputed) {
-		return nil, edit.Decline("the ORM or other code sets "+field.Name()+" from the local clock or a counter, so new messages could look outdated", ownColumn)
+		return nil, edit.Decline("the ORM or other code sets "+field.Name()+" from the local clock or a counter, so new messages could look outdated", "")
 	}
 	return field, nil
 }

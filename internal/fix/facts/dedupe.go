@@ -40,10 +40,9 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 	callers := CallersOf(s)
 	switch {
 	case callers.Chains > 1:
-		return edit.Decline("the function is reached on several paths, which would share one duplicate check and could skip each other's work",
-			"begin the transaction in each handler and check there, with a consumer name for each")
+		return edit.Decline("the function is reached on several paths, which would share one duplicate check and could skip each other's work", "")
 	case callers.Others && callers.Chains > 0:
-		return edit.Decline("code that handles no message calls the function too", "begin the transaction in the handler and check for duplicates there")
+		return edit.Decline("code that handles no message calls the function too", "")
 	}
 	for _, pos := range callers.InLoops {
 		call := s.Anywhere(pos)
@@ -53,8 +52,7 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 			}
 		}
 		if call == nil || call.Function() != s.Function() && !loopsOverMessages(call, message) && !loopsOverHandlers(call) {
-			return edit.Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first",
-				"use one transaction around the loop and check for duplicates at its start")
+			return edit.Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first", "")
 		}
 	}
 	return nil

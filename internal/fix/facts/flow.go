@@ -195,6 +195,9 @@ func (fl *Flow) Receiver() (broker string, how Settling) {
 // Sender returns what is known of the sender, if the flow starts in a webhook.
 func (fl *Flow) Sender() catalog.Sender { return fl.handler.Sender() }
 
+// RunsJobs reports whether the flow's messages are the tasks of a job queue.
+func (fl *Flow) RunsJobs() bool { return fl.handler.RunsJobs() }
+
 // Buffer returns the place at which the flow adds to a list in a field or global, on its way to the finding.
 func (fl *Flow) Buffer() (token.Position, bool) {
 	for _, c := range fl.path {
@@ -255,6 +258,9 @@ func (f Frame) IsGenerated() bool { return Of(f.pkg).prog.IR.Generated[f.Pos.Fil
 
 // IsGo reports whether the call starts a goroutine.
 func (f Frame) IsGo() bool { return f.call.Node.Kind == ir.NodeGo }
+
+// CallsValue reports whether the call is that of a function value, such as a handler that was registered.
+func (f Frame) CallsValue() bool { return f.call.Node.CallsFuncValue() }
 
 // HandlesError reports whether the call runs only after an error in its function.
 func (f Frame) HandlesError() bool { return cfg.OnErrorPath([]ir.Call{f.call}) }

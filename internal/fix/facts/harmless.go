@@ -16,8 +16,6 @@ import (
 // The fix of a consumer skips code for a duplicate or a late message, or rolls back a record that used
 // to stay. This file lists the actions of a handler that are then harmless. Any other is an obstacle.
 
-const oneTransaction = "do all work for the message in one transaction"
-
 // A split divides the actions of a handler into those that an edit skips and those that still run.
 type split struct {
 	*Program
@@ -145,7 +143,7 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 			at := s.At(x.Node.Pos.Start())
 			isOwn := sharedCalls(x.path, parts.chain.Path) == len(x.path)-1 && !parts.handlesFailure(action{step: x})
 			if isSkipped := at != nil && edit.Encloses(code, at.Around[0]); (isOwn || reads) && !isSkipped {
-				return edit.Decline("the handler may ask for a redelivery after the commit, in "+ir.DeclaredName(x.Func.Name)+", which would skip the work", oneTransaction)
+				return edit.Decline("the handler may ask for a redelivery after the commit, in "+ir.DeclaredName(x.Func.Name)+", which would skip the work", "")
 			}
 		}
 		if i := slices.IndexFunc(parts.skipped, func(a action) bool { return a.Node.Kind == ir.NodeSend }); i >= 0 {
@@ -155,9 +153,9 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 			switch {
 			case parts.suitsDuplicate(a):
 			case a.kind == readsRows:
-				return edit.Decline("the handler reads "+a.effect.Table+" afterwards, and may ask for a redelivery to finish the work", oneTransaction)
+				return edit.Decline("the handler reads "+a.effect.Table+" afterwards, and may ask for a redelivery to finish the work", "")
 			default:
-				return edit.Decline("a duplicate would repeat "+a.describe()+" without the writes that go with it", oneTransaction)
+				return edit.Decline("a duplicate would repeat "+a.describe()+", and the fix cannot show that this is harmless", "")
 			}
 		}
 		return checkSharedState(s, code, parts.chain.Path)
@@ -185,14 +183,13 @@ func (s split) suitsLateMessage(a action) bool {
 // return if there is one, and run the rest of its handler. The caller judges the writes, publishes
 // and requests that those statements make beside w.
 func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
-	const next = "guard the write, and skip what depends on it when no row has changed"
 	var calls []ir.Call
 	for call := range edit.All[*ast.CallExpr](&ast.BlockStmt{List: skipped}) {
 		if w.Through(w.Site.Enclosing(call)) != nil {
 			continue // all that it does beside the write must suit a late message
 		}
 		if changed := stateChangedBy(w.Site.File, call); len(changed) > 0 && EffectsOf(w.Site.Package, call) == 0 {
-			return edit.Decline("an early return would also skip the change to "+changed[0].Name()+" in "+w.Site.CalleeName(call), next)
+			return edit.Decline("an early return would also skip the change to "+changed[0].Name()+" in "+w.Site.CalleeName(call), "")
 		}
 		calls = append(calls, w.q.instancesOf(w.Site.Enclosing(call))...)
 	}
@@ -204,19 +201,19 @@ func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
 		for _, a := range slices.Backward(parts.kept) { // the nearest one explains most
 			if !parts.suitsLateMessage(a) {
 				a.Call = a.path[sharedCalls(a.path, x.chain.Path)]
-				return edit.Decline("a guard would skip this write for a late message, but not "+a.place(), next)
+				return edit.Decline("the fix cannot tell whether a late message must also skip "+a.place(), "")
 			}
 			if a.kind != readsRows && !parts.handlesFailure(a) && skipped != nil && passesThrough(a.path, callsOfNode(w.Site, edit.SpanOf(skipped))) {
-				return edit.Decline("an early return would also skip "+a.place(), next)
+				return edit.Decline("an early return would also skip "+a.place(), "")
 			}
 		}
 		for _, a := range parts.skipped {
 			if a.phase != inCall && (a.kind == unknownAction || a.kind == writesKey) {
-				return edit.Decline("an early return would also skip "+a.place(), next)
+				return edit.Decline("an early return would also skip "+a.place(), "")
 			}
 		}
 		if v := rememberedBeside(w.Site, x.chain.Path); v != nil {
-			return edit.Decline("a guard would skip this write for a late message, but not the change to "+v.Name(), next)
+			return edit.Decline("the fix cannot tell whether a late message must also skip the change to "+v.Name(), "")
 		}
 	}
 	return w.checkTriggers()
@@ -244,7 +241,7 @@ func MayRollBack(s *edit.Site) error {
 			case a.kind == writesRows && !kindOfWrite(a.effect).Any(Adds|Inserts): // it stores the same values again
 			case a.kind != unknownAction && !precedesWrite: // a rollback comes before it
 			default:
-				return edit.Decline("a rollback was not shown to undo "+a.describe()+", which a redelivery may repeat", oneTransaction)
+				return edit.Decline("a rollback was not shown to undo "+a.describe()+", which a redelivery may repeat", "")
 			}
 		}
 		return nil

@@ -41,7 +41,7 @@ func (p *Program) checkLocks(s *edit.Site, write, later action) error {
 	if obstacle == "" {
 		return nil
 	}
-	return edit.Decline(obstacle+", so two transactions could deadlock", "begin a transaction that locks the rows in a fixed order")
+	return edit.Decline(obstacle+", so two transactions could deadlock", "")
 }
 
 // mayWait reports whether a statement waits for another transaction that has its row.

@@ -245,6 +245,18 @@ func (op *Operation) Upserts() bool {
 	return op.effect.Data.OnConflict && !op.Claims()
 }
 
+// Deletes reports whether op removes rows.
+func (op *Operation) Deletes() bool { return op.effect.Op == catalog.Delete }
+
+// IsConditional reports whether the update op tests more than the key of its row.
+func (op *Operation) IsConditional() bool { return op.effect.Conditional }
+
+// CountsRows reports whether the code may look at the number of rows that op has changed.
+func (op *Operation) CountsRows() bool {
+	s := op.Statement.Site()
+	return s == nil || op.IsWrapped() || keepsResult(s)
+}
+
 // Locks reports whether the read op locks its rows.
 func (op *Operation) Locks() bool { return op.effect.Lock }
 
@@ -319,6 +331,15 @@ func (op *Operation) Columns() (list []SetColumn) {
 			list = append(list, SetColumn{set.Name, set.Consts, set})
 		}
 	}
+	if s := op.effect.Statement; list == nil && s != nil && s.Verb == sqltext.VerbUpdate { // a table such as an inbox holds no state
+		for _, c := range s.Set {
+			column := SetColumn{Name: c.Name}
+			if c.Literal != "" && c.From != sqltext.FromDelta {
+				column.Values = []string{c.Literal}
+			}
+			list = append(list, column)
+		}
+	}
 	return list
 }
 
@@ -345,4 +366,48 @@ func (op *Operation) Version() (best Version, at Frame) {
 		}
 	}
 	return best, at
+}
+
+// IsFromMessage reports whether c gets a value of the message.
+func (c SetColumn) IsFromMessage() bool {
+	return c.set.From.Has(ir.FromMessage) && !c.set.From.Has(ir.FromNondeterministic)
+}
+
+// OrdersRow reports whether c is named like a version, or like the time of the last change.
+func (c SetColumn) OrdersRow() bool { return isOrderingName(c.Name) }
+
+// A Rival is a call by which another message sets the same column.
+type Rival struct {
+	Pos token.Position
+	// Versions are the columns in which it stores a version or a time of its message.
+	Versions []string
+}
+
+// Rivals returns the other calls of the service's handlers that change a column of the table of op.
+func (op *Operation) Rivals(column string) (list []Rival) {
+	if op.Table == "" {
+		return nil
+	}
+	q := op.program()
+	for _, x := range q.tableWrites.Get(op.Table, q.findTableWrites) {
+		// A handler that shares the statement of op is named by its own last call.
+		apart := slices.DeleteFunc(slices.Clone(x.chain.Path), func(c ir.Call) bool { return slices.Contains(op.path, c) || !op.flow.shows(c) })
+		isOwn := slices.Contains(x.chain.Path, op.flow.path[len(op.flow.path)-1]) && slices.Contains(x.chain.Path, op.Statement.call)
+		if !x.inHandler || x.effect.Table == "" || x.set(column) == nil || isOwn || len(apart) == 0 {
+			continue
+		}
+		at := apart[len(apart)-1]
+		isListed := slices.ContainsFunc(list, func(r Rival) bool { return r.Pos == at.Node.Pos.Start() })
+		if isListed || !paths.SameService(at.Func.Package, op.flow.pkg.Types.Path()) {
+			continue
+		}
+		r := Rival{Pos: at.Node.Pos.Start()}
+		for _, set := range x.sets {
+			if c := (SetColumn{Name: set.Name, set: set}); c.OrdersRow() && c.IsFromMessage() {
+				r.Versions = append(r.Versions, set.Name)
+			}
+		}
+		list = append(list, r)
+	}
+	return list
 }

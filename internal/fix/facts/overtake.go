@@ -18,24 +18,16 @@ import (
 
 // This file answers whether a retry may come after a newer message.
 
-// checkLatePublish requires that a step sends no message, which would follow that of a newer one.
-func (r retry) checkLatePublish(x step) error {
-	if r.ownEffects(x.Call).Any(Publishes) {
-		return edit.Decline("a retry may send the message of "+x.describe()+" after a newer one", "")
-	}
-	return nil
-}
-
 // checkLate requires that a step does not undo the work of a newer message.
 func (r retry) checkLate(x step) error {
-	if err := r.checkLatePublish(x); err != nil {
-		return err
+	if r.ownEffects(x.Call).Any(Publishes) {
+		return edit.Decline("a retry may send the message of "+x.describe()+" after a newer one", "")
 	}
 	reasons := r.order.on(x)
 	mayUndo := func(why verdict.Reason) bool { return !r.holdsForRetry(x, why) }
 	if r.writes(x) && (reasons == nil || slices.ContainsFunc(reasons, mayUndo) || r.isDeletedByOthers(x.table())) {
 		return edit.Decline("the fix cannot show that "+x.describe()+" is harmless if a retry comes after a newer message",
-			"if it is not, make that write conditional on a lower version or on the previous state, or declare the states that a row never leaves as `final` in .deliverylint.yml; see `deliverylint explain assignstate`")
+			"add a condition on a version or on the previous state to that write")
 	}
 	if x.Node.HasEffect(r.mayHitNewRows) {
 		return edit.Decline("the fix cannot show that a retry of "+x.describe()+" leaves newer rows alone", "if it does not, select the rows by a unique key")

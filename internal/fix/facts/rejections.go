@@ -71,8 +71,7 @@ func MayReturnError(s *edit.Site) error {
 	p := Of(s.Package)
 	for c := range p.receiversOfError(s) {
 		if p.mayBlameSender(c) {
-			return edit.Decline("a failure of "+describeCall(c)+" may be answered with a 4xx status, "+
-				"after which the sender does not retry",
+			return edit.Decline("the fix cannot show that a failure of "+describeCall(c)+" gets a 5xx status, which makes the sender retry",
 				"answer it with a 5xx status")
 		}
 	}
@@ -164,8 +163,7 @@ func (p *Program) checkRetried(h *handlers.Handler, path []ir.Call) error {
 		return edit.Decline("not all that follows a failure of "+subject+" could be evaluated, "+
 			"so one of the added statements may not be retried", "")
 	}
-	notShown := edit.Decline("a failure of "+subject+" is not shown to be retried, "+
-		"so one of the added statements could lose the message", advice)
+	notShown := edit.Decline("the fix cannot show that the message comes again if "+subject+" or an added statement fails", advice)
 
 	isRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, end) == retried }
 	mayBeRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, end)&(retried|unknownAnswer) != 0 }

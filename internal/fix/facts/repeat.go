@@ -38,28 +38,7 @@ const Durable = WritesStore | Publishes | CallsOut
 //
 // The steps up to and including that call then run twice, since a call that has timed out may
 // still take effect. All steps may run after those of a newer message. Only a safe verdict permits either.
-func MayRepeat(s *edit.Site, rules Rules) error { return mayRepeat(s, rules, retry.checkLate) }
-
-// MayRepeatOnceGuarded is like [MayRepeat], but supposes that each write is guarded against older messages.
-// Its result may be shown as advice, but must not permit an edit.
-func MayRepeatOnceGuarded(s *edit.Site, rules Rules) error {
-	return mayRepeat(s, rules, retry.checkLatePublish)
-}
-
-// A retry is an attempt that would be made again because its call has failed.
-type retry struct {
-	*Program
-	*ruleVerdicts
-	attempt
-	name string // of the call that fails, for messages
-}
-
-// A stepCheck returns the reason why a step of an attempt rules out a retry, or nil.
-type stepCheck func(retry, step) error
-
-// mayRepeat returns the first objection to a retry of the call at s.
-// checkOrder is the check for a step that runs after those of a newer message.
-func mayRepeat(s *edit.Site, rules Rules, checkOrder stepCheck) error {
+func MayRepeat(s *edit.Site, rules Rules) error {
 	p := Of(s.Package)
 	attempts, err := p.attemptsAt(s)
 	if err != nil {
@@ -68,7 +47,7 @@ func mayRepeat(s *edit.Site, rules Rules, checkOrder stepCheck) error {
 	verdicts := p.verdictsOf(s.Module, rules)
 	checks := []stepCheck{
 		retry.checkTwice,
-		checkOrder,
+		retry.checkLate,
 		retry.checkSkipped,
 		retry.checkUndone,
 		retry.checkRecorded,
@@ -90,6 +69,17 @@ func mayRepeat(s *edit.Site, rules Rules, checkOrder stepCheck) error {
 	}
 	return nil
 }
+
+// A retry is an attempt that would be made again because its call has failed.
+type retry struct {
+	*Program
+	*ruleVerdicts
+	attempt
+	name string // of the call that fails, for messages
+}
+
+// A stepCheck returns the reason why a step of an attempt rules out a retry, or nil.
+type stepCheck func(retry, step) error
 
 // writes reports whether st changes a store. A helper that is given its SQL text has no effect of its own,
 // but missinginbox has a verdict for each path on which that text is a write.
@@ -114,8 +104,7 @@ func (r retry) checkTwice(st step) error {
 		// A duplicate check before the request would stop the second attempt even if the first has sent nothing.
 		unfit := []verdict.Code{verdict.NotRedelivered, verdict.Claimed, verdict.ConditionalWrite, verdict.UniqueKey}
 		if !r.requests.provesSafe(st, unfit...) {
-			return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat",
-				"if a repeat does harm, prevent that first, as with an idempotency key")
+			return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat", "")
 		}
 	case effects.Any(Publishes):
 		return edit.Decline("the fix cannot rule out that a retry would send the message of "+st.describe()+" twice", "")
@@ -142,7 +131,7 @@ func (r retry) checkWriteTwice(st step) error {
 	// NotRedelivered would no longer hold after the fix.
 	if rereads || !r.duplicates.alongPath(st).provesSafe(st, verdict.NotRedelivered) {
 		return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat",
-			"make sure that it is idempotent; see `deliverylint explain missinginbox`")
+			"")
 	}
 	return nil
 }

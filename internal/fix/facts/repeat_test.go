@@ -111,7 +111,8 @@ func TestMayRepeat(t *testing.T) {
 	}
 }
 
-func TestMayRepeatOnceGuarded(t *testing.T) {
+// TestMayRepeatOverwrite checks which overwrites are safe to repeat. A late retry may still be an obstacle.
+func TestMayRepeatOverwrite(t *testing.T) {
 	const (
 		pay     = `_, err := db.Exec("UPDATE seats SET status = 'paid' WHERE id = $1", e.ID); return err`
 		payOnce = `_, err := db.Exec("UPDATE seats SET status = 'paid' WHERE id = $1 AND status = 'held'", e.ID); return err`
@@ -136,8 +137,9 @@ func TestMayRepeatOnceGuarded(t *testing.T) {
 			if c.trigger != "" {
 				src = strings.Replace(src, `KEY)"`, "KEY); CREATE TRIGGER g AFTER UPDATE ON seats "+c.trigger+`"`, 1)
 			}
-			err := facts.MayRepeatOnceGuarded(fixtest.Call(t, fixtest.Build(t, src), "work("), rules)
-			if !strings.Contains(fmt.Sprint(err), cmp.Or(c.obstacle, "<nil>")) {
+			err := facts.MayRepeat(fixtest.Call(t, fixtest.Build(t, src), "work("), rules)
+			isOnlyLate := err == nil || strings.Contains(err.Error(), "after a newer message")
+			if isOnlyLate != (c.obstacle == "") || !strings.Contains(fmt.Sprint(err), c.obstacle) {
 				t.Errorf("got %v, want %q", err, c.obstacle)
 			}
 		})

@@ -67,17 +67,17 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	isLimited, isKept := policy.Limit.IsSafe(), policy.DeadLetter.IsSafe()
 	switch {
 	case catalog.OffsetBrokers.Has(h.Broker):
-		return 0, edit.Decline("no fix adds a retry that would hold up the partition, since a message that always fails needs a dead-letter topic", "")
+		return 0, edit.Decline("a retry holds up the partition, and the fix cannot tell where to put a message that always fails", "")
 	case h.Cumulative:
 		return 0, edit.Decline("the ack of a later message would also cover the failed one", "")
 	case h.Sender().Retries == catalog.RetriesOnRequest:
-		return 0, edit.Decline("the sender does not repeat a failed request by itself", "store the request, and handle it in a job")
+		return 0, edit.Decline("the sender does not repeat a failed request by itself", "")
 	case h.AcksEarly, h.MayAckEarly, h.Detached:
 		return 0, edit.Decline("the fix cannot show that the acknowledgement waits until the handler ends", "")
 	case h.Ack == ir.AckResponse && broker.AfterNack == "": // a broker that pushes needs a limit like any other
 		return BySender, nil
 	case h.IsWebhook() && h.Ack == ir.AckReturn:
-		return 0, edit.Decline("the framework decides which status an error gets", "return an error that it answers with status 500")
+		return 0, edit.Decline("the framework decides which status an error gets", "")
 	case h.Ack == ir.AckReturn && broker.AfterError == catalog.Backoff:
 		// The job libraries on Redis archive a job after its last attempt.
 		if isLimited && isKept || h.Broker == catalog.RedisBroker && h.RunsJobs() {

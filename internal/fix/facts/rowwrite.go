@@ -231,9 +231,11 @@ func (w *RowWrite) StatesOfOtherCallers() (states []string, ok bool) {
 // CountsRows reports whether the code keeps a result of the statement other than its error.
 func (w *RowWrite) CountsRows() bool {
 	s := w.Site.QueryAt(w.Calls[len(w.Calls)-1])
-	if s == nil {
-		return true
-	}
+	return s == nil || keepsResult(s)
+}
+
+// keepsResult reports whether the code keeps a result of the call of s other than its error.
+func keepsResult(s *edit.Site) bool {
 	switch parent := s.Around[1].(type) {
 	case *ast.ExprStmt:
 		return false

@@ -26,7 +26,8 @@ type Version struct {
 	Operand
 	// Message is the qualified name of the message's type, and Path that of the field in it.
 	Message, Path string
-	// InScope reports whether that function is the one that makes the write.
+	// InScope reports whether the function that makes the write has the value. If it gets that in a
+	// parameter, Operand is the parameter.
 	InScope bool
 	// Declared reports whether the settings or the catalog name the field, and IsDeclaredTime whether
 	// as the time of the event, which may be a number of seconds.
@@ -91,10 +92,49 @@ func (w *RowWrite) versionsNamed(isCandidate func(message types.Type, name strin
 			isOnlyCaller := !slices.ContainsFunc(w.own, func(x tableWrite) bool { return !slices.Contains(x.chain.Path, c) })
 			for i := range versions {
 				versions[i].IsOfRow = versions[i].IsOfRow && isOnlyCaller
+				if param := w.parameterFor(versions[i].Text, c); param != "" {
+					versions[i].Text, versions[i].InScope = param, true
+				}
 			}
 		}
 	}
 	return versions
+}
+
+// parameterFor returns the parameter in which the function of w gets the argument text of the call from,
+// or "". Each handler must reach w by the same calls from there on, and each call must pass the value on unchanged.
+func (w *RowWrite) parameterFor(text string, from ir.Call) string {
+	below := func(x tableWrite) []ir.Call { return x.chain.Path[max(slices.Index(x.chain.Path, from), 0):] }
+	path := below(w.own[0])
+	if len(w.shared) > 0 || w.Shared || slices.ContainsFunc(w.own, func(x tableWrite) bool { return !slices.Equal(below(x), path) }) {
+		return ""
+	}
+	caller := w.Site.CallAt(from.Node.Pos.Start())
+	for _, c := range path[1:] {
+		if c.Func.Synthetic {
+			continue
+		}
+		callee := w.Site.CallAt(c.Node.Pos.Start())
+		if callee == nil || !edit.Is[*ast.FuncDecl](callee.Function()) {
+			return ""
+		}
+		sig := callee.Signature()
+		i := slices.IndexFunc(caller.Call.Args, func(arg ast.Expr) bool { return caller.Source(arg) == text })
+		if i < 0 || sig.Variadic() || sig.Params().Len() != len(caller.Call.Args) {
+			return ""
+		}
+		param := sig.Params().At(i)
+		hasSameType := types.Identical(param.Type(), caller.Info.TypeOf(caller.Call.Args[i]))
+		isChanged := edit.Contains(callee.Body(), func(id *ast.Ident) bool { return callee.Var(id) == param && !callee.Keeps(callee.Body().List, id) })
+		if !hasSameType || isChanged || callee.Object(param.Name(), callee.Call.Pos()) != param {
+			return ""
+		}
+		if callee.Function() == w.Site.Function() {
+			return param.Name()
+		}
+		caller, text = callee, param.Name()
+	}
+	return ""
 }
 
 func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(message types.Type, name string) bool) (versions []Version) {

@@ -10,7 +10,7 @@ import (
 )
 
 // This file chooses the repair of a message that is acknowledged although its work is not done. Each
-// such repair causes redeliveries, so the plan starts by making the work bear them. acksteps.go words it.
+// such repair causes redeliveries, so the plan starts with any work that does not bear them. acksteps.go words it.
 
 // ackAfterWork plans the repair of an acknowledgement that comes too early, or in spite of a failure.
 func (p *planner) ackAfterWork() {
@@ -46,9 +46,11 @@ func (p *planner) redeliver() {
 		p.turnOffAutoAck(broker, calls[i])
 	case p.f.Category == category.BeforeEffect && !movesToJob:
 		p.delayAck(calls[i], how)
+	case p.f.Category == category.OnFailure && calls[i] != p.call():
+		p.passErrorUp(calls[i])
 	}
 	p.settleFailure(calls[i])
-	p.noteFailurePath(calls[:i], calls[i+1:], how)
+	p.cautionAboutGoroutines(calls[:i], calls[i+1:], how)
 }
 
 // settlingCall returns the index of the innermost call whose function decides about a failure. That function
@@ -134,21 +136,47 @@ func (p *planner) mayHideRetry(op *facts.Operation) bool {
 	return isTestedState(op) // if order.Status == "paid" { return nil }; markPaid(order)
 }
 
-// failureHandling chooses what the handler does when work fails.
+// repeatedWork returns the work that a redelivery would do a second time. If a call has failed, that is the work before it.
+func (p *planner) repeatedWork() facts.Operations {
+	work := p.regularWork().Where(isRepeated)
+	switch {
+	case p.f.Category != category.OnFailure:
+		return work
+	case p.call().HandlesError(): // the work has failed before the call, and may be that of any handler
+		return nil
+	}
+	failed := p.ops.Of(facts.Work | facts.TableRead).Where(p.isAtFinding).Last()
+	return work.Where(func(op *facts.Operation) bool {
+		return failed == nil || op == failed && op.InLoop() || op != failed && op.Precedes(failed) && !op.CommitsWith(failed)
+	})
+}
+
+// repeatedWrites returns the part of that work which would change a table again.
+func (p *planner) repeatedWrites() facts.Operations { return p.repeatedWork().Of(facts.TableWrite) }
+
+// failureHandling chooses what the handler does when work fails. It has no text if today's code is right.
 func (p *planner) failureHandling(work facts.Frame) handling {
 	broker, how := p.flow.Receiver()
 	isOnFailure := p.f.Category == category.OnFailure
+	isAtFault := isOnFailure && work == p.call()
 	switch {
 	case p.flow.Sender().Retries == catalog.RetriesOnRequest:
 		return storeRequest(work)
+	case how == facts.ByResponse && !isAtFault && !work.IsGo() && work.RefusesOnError():
+		return handling{summary: "return the error, so that the handler answers with an error status", caution: senderRetries}
 	case how == facts.ByResponse:
 		return refuseRequest(work)
 	case how == facts.ByOffset && isOnFailure && p.call().HandlesError(): // the fallback itself has failed
 		return stopConsumer(work, p.call())
+	case how == facts.ByOffset && !isAtFault && p.endsReceiveLoop(work):
+		return handling{summary: "return the error, so that the consumer stops without a commit",
+			caution: "A message that always fails now stops the consumer each time. Limit that, or keep it as a dead letter."}
+	case (how == facts.ByOffset || how == facts.ByReturn) && !isAtFault && p.deadLetterOf(work) != nil:
+		return keepFallback(p.citeAll(p.deadLetterOf(work)))
 	case how == facts.ByOffset, how == facts.ByReturn:
 		return retryInPlace(work, how)
-	case isOnFailure && work != p.call() && work.RefusesOnError(): // other handlers may rely on that branch
-		return keepBranch(work, broker)
+	case isOnFailure && !isAtFault && work.RefusesOnError(): // other handlers may rely on that branch
+		return keepBranch(broker)
 	case how == facts.ByResult:
 		return returnError(work)
 	case broker == "amqp":
@@ -172,4 +200,22 @@ func (p *planner) mayFailOnMissingRow() bool {
 	return slices.ContainsFunc(work, func(op *facts.Operation) bool {
 		return op.At == p.call() && returning.MatchString(op.SQL()) && !op.Inserts()
 	})
+}
+
+// deadLetterOf returns a publish or an insert that the function of work makes after it has failed, or nil.
+func (p *planner) deadLetterOf(work facts.Frame) *facts.Operation {
+	return p.ops.Of(facts.Publish | facts.TableWrite | facts.OutboxWrite).Where(func(op *facts.Operation) bool {
+		from := op.FramesFrom(work)
+		return len(from) > 0 && from[0].HandlesError() && from[0].Pos.Line > work.Pos.Line && (op.Kind != facts.TableWrite || op.Inserts())
+	}).First()
+}
+
+// endsReceiveLoop reports whether work is in the function that receives the messages, which returns if it fails.
+func (p *planner) endsReceiveLoop(work facts.Frame) bool {
+	receive, s := p.ops.Of(facts.Receive).First(), work.Site()
+	if receive == nil || s == nil || receive.Statement.Func != work.Func || !s.InLoop() {
+		return false
+	}
+	h := facts.HandlingOf(s)
+	return h != nil && !h.Narrowed && h.Returns()
 }

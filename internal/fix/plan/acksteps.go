@@ -15,86 +15,113 @@ import (
 
 // The sentences that several plans share.
 const (
-	safeToRepeat  = "first make the work safe to repeat, since a message can now come twice."
-	limitAttempts = "Limit the attempts, and keep a message that still fails."
-	keepBatches   = "If that is too slow, pass each message's acknowledgement along with it, " +
-		"and acknowledge only after its own work or batch, in order where offsets are committed. " +
-		"Flush a batch on a timer too."
-	onePerPartition = "Give each partition to one worker, " +
-		"such as workers[partition % n], which handles and commits one message at a time."
-	newReader   = "After a stop, close the consumer and open a new one: the old one would skip the message."
-	deadLetters = "Unless the queue has a dead-letter exchange with a bound queue, " +
-		"add one by a policy: an existing queue refuses new arguments."
-	lateJob = "A job may run late, so it must not overwrite newer state with what it has stored."
+	mayComeTwice    = "A message can now come twice, so its work must be safe to repeat."
+	limitAttempts   = "Limit the attempts, and keep a message that still fails."
+	onePerPartition = "Give each partition to one worker, which handles and commits one message at a time."
+	newReader       = "After a stop, close the consumer and open a new one: the old one would skip the message."
+	deadLetters     = "Without a dead-letter exchange and a queue bound to it, a rejected message is lost. " +
+		"Declare a new queue with x-dead-letter-exchange, or give an existing one a policy."
+	lateJob = "A job may run late or twice, so it must be safe to repeat, and must not overwrite newer state."
 )
 
-// unlessRedone adds the first step of a plan that retries or keeps a message. action completes "Otherwise".
-// For periodic work such a plan does harm: ticks often share a task ID, which a kept task holds.
-func (p *planner) unlessRedone(action, code string) {
-	p.step("Stop and accept the finding if a later message or tick redoes this work. Otherwise "+action, code)
-	p.note("A task that is retried or kept can block others with its unique ID. Stop too if later tasks reuse that ID.")
+// prepareForRetries adds what must be done before a message may come again.
+func (p *planner) prepareForRetries() {
+	writes, outside := p.repeatedWrites(), p.repeatedWork().Of(facts.Outside)
+	marks := p.regularWork().Of(facts.TableWrite).Where(p.mayHideRetry)
+	switch {
+	case len(marks) > 0 && p.f.Category == category.OnFailure && !p.call().HandlesError():
+		p.stepAt(marks.First().At.Pos, "A retry may find this write done, and skip the rest. "+
+			"Run it in one transaction with the writes that follow it, so that a failure undoes it.", "")
+	case len(writes) > 0:
+		p.step("A message can now come twice, so first make "+p.citeAll(writes...)+" safe to repeat: "+
+			"give an inserted row a unique key from the message, or record the message's ID in the same transaction.", "")
+	case len(outside) == 0 && (p.f.Category != category.OnFailure || p.call().HandlesError()):
+		p.caution(mayComeTwice)
+	}
+	if len(outside) > 0 {
+		p.caution("A retry may repeat " + p.citeAll(outside...) + ". If that does harm, prevent it first.")
+	}
+	inCall := p.atFinding().Of(facts.TableWrite | facts.Publish).Where(followsError).First()
+	if stored := cmp.Or(p.deadLetterOf(p.call()), inCall); !p.call().HandlesError() && stored != nil && p.f.Category == category.OnFailure {
+		p.caution("If " + p.citeAll(stored) + " keeps the failure for a replay, do not retry it as well.")
+	}
+	isUnguarded := func(op *facts.Operation) bool {
+		copies := op.Kind == facts.TableWrite && !op.Inserts() && slices.ContainsFunc(op.Columns(), facts.SetColumn.IsFromMessage)
+		return (setsState(op) || copies) && !op.IsConditional()
+	}
+	_, how := p.flow.Receiver()
+	retriesInPlace := how == facts.ByOffset || how == facts.ByReturn
+	if states := p.regularWork().Where(isUnguarded); len(states) > 0 && !retriesInPlace {
+		p.caution("A late retry of " + p.citeAll(states.First()) + " must not replace a newer state.")
+	}
+	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
+		p.caution("If the list at " + p.place(pos) + " holds messages until a flush, acknowledge each only after its flush.")
+	}
+	p.cautionAboutTasks()
 }
 
-// prepareForRetries adds the step that must precede any redelivery.
-func (p *planner) prepareForRetries() {
-	p.unlessRedone(safeToRepeat, "")
-	p.note("Make any mail, notification or payment safe to repeat too. "+
-		"If you cannot, keep acknowledging, and store only the unfinished work as a job.",
-		"No mark of a failed attempt may make the next one skip its work, and a late retry must not overwrite newer state.",
-		"If the code stores a failure and replays it, do not retry that failure as well.")
-	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
-		p.note("If the list at " + p.place(pos) + " holds messages until a flush stores them, " +
-			"acknowledge each only after its flush.")
-	}
+// cautionAboutTasks is for periodic work, whose ticks often share a task ID. A task that is retried or kept holds that ID.
+func (p *planner) cautionAboutTasks() {
+	p.caution(when(p.flow.RunsJobs(), "If a later task redoes this work or reuses this task's unique ID, accept the finding instead: "+
+		"a task that is retried or kept would block it."))
+}
+
+// workBeforeHandoff is for a message that is acknowledged while it waits in a buffer or a channel.
+func (p *planner) workBeforeHandoff() {
+	p.summary = "do the work before the message is acknowledged, and do not leave it in memory"
+	p.stepAt(p.f.Pos, "Instead of handing the message on, call the code that takes it today, and acknowledge the message only if that succeeds. "+
+		limitAttempts, "")
+	p.caution(mayComeTwice+" It may also run concurrently, so lock any state that it shares.",
+		"If that is too slow, pass the acknowledgement along with the message, and call it after the work or its batch.")
 }
 
 // commitInOrder keeps concurrent workers from committing past an unfinished message.
 func (p *planner) commitInOrder() {
-	p.unlessRedone(safeToRepeat, "")
-	p.stepAt(p.f.Pos, "A commit covers all earlier offsets of its partition. "+onePerPartition, quote(p.call()))
+	p.summary = "handle and commit the messages of a partition one at a time"
+	p.prepareForRetries()
+	p.stepAt(p.f.Pos, "A commit covers all earlier messages of its partition, so handle and commit each one in the receive loop, without a goroutine. "+
+		"For more throughput, run more consumers in the group.", "")
 }
 
 // retryAsJob retries only the call of the finding, and not the whole message.
 func (p *planner) retryAsJob() {
-	p.unlessRedone("retry only this call, in case a redelivery would repeat earlier work, or stop because that is done.", "")
-	p.stepAt(p.f.Pos,
-		"If this call only inserts a job into your database, make it in the transaction of that work. "+
-			"Otherwise store it as a job or an outbox row, in that transaction if there is one:",
-		quote(p.call()))
-	p.note("If that insert fails, roll back and fail the message. Without a transaction, retry the insert a few times, then alert.",
-		"Move any code that needs its result into the job too.", when(len(p.flow.Frames) > 1, otherCallers))
-	p.step("Let a worker run the job. If a repeat does harm, prevent that, as with an idempotency key. "+limitAttempts, "")
-	p.note(lateJob)
+	p.summary = "store this call as a job in the transaction of the earlier work, and let a worker retry it"
+	p.stepAt(p.f.Pos, "A redelivery would repeat the earlier work, or stop at it. "+
+		"So replace this call by the insert of a job or an outbox row, in the transaction of that work:", quote(p.call()))
+	p.step("If that insert fails, roll back, and fail the message.", "")
+	p.step("Let a worker make the call, and mark the row only after a success. "+limitAttempts, "")
+	p.caution(lateJob, "Move any code that needs the call's result into the job too.")
+	p.cautionAboutTasks()
 }
 
 // replaceGoroutine stores the work of the first goroutine on the way to late as a job.
 func (p *planner) replaceGoroutine(late *facts.Operation) {
 	frames := late.Frames()
 	start := frames[slices.IndexFunc(frames, facts.Frame.IsGo)]
-	p.unlessRedone("store it. Waiting for it is not enough if a redelivery finds the earlier work done, and stops.", "")
-	p.stepAt(start.Pos, "Replace this goroutine by a job or an outbox row. "+
-		"Insert that row in one transaction with the change that it is about, "+
-		"under the conditions on which the goroutine starts today.", "go "+quote(start))
-	p.note("If it stores a row that a worker retries, use that row and that worker.")
-	p.step("Let a worker do what the goroutine does, and make that safe to repeat. "+limitAttempts, "")
-	p.note(lateJob)
+	p.summary = "replace the goroutine by a job that is stored with the change"
+	p.stepAt(start.Pos, "Replace this goroutine by the insert of a job or an outbox row, in the transaction of the earlier write. "+
+		"Waiting for it is not enough, since a redelivery may stop at that write.", "go "+quote(start))
+	p.step("Let a worker do what the goroutine does, and mark the row only after a success. "+limitAttempts, "")
+	p.caution(lateJob)
 }
 
-// noteFailurePath notes what must change in the calls above and below the one whose failure is settled.
-func (p *planner) noteFailurePath(above, below []facts.Frame, how facts.Settling) {
+// passErrorUp lets the failure of the finding's call reach the function that settles the message.
+func (p *planner) passErrorUp(settling facts.Frame) {
+	p.stepAt(p.f.Pos, "Return this error, and pass it up to the call at "+p.place(settling.Pos)+":", errorBranch(p.call(), "return err"))
+	if s := p.call().Site(); s != nil && facts.CallersOf(s).Others {
+		p.caution("The callers of " + p.call().Func + " that handle no message must behave as today.")
+	}
+}
+
+// cautionAboutGoroutines names the goroutines above and below the call whose failure is settled.
+func (p *planner) cautionAboutGoroutines(above, below []facts.Frame, how facts.Settling) {
 	needsOrder := how == facts.ByOffset && p.f.Category != category.BeforeEffect // delayAck has asked for it otherwise
 	if i := slices.IndexFunc(above, facts.Frame.IsGo); i >= 0 && needsOrder {
-		p.note("Remove the goroutine at "+p.place(above[i].Pos)+
-			", or the commit of a later message would cover an unfinished one.", onePerPartition)
-	}
-	if p.f.Category != category.OnFailure {
-		p.note("Any failed read or write that the message needs must end up here.")
-	} else if len(below) > 0 {
-		p.note("A failure of "+p.cite(p.call())+" must end up here, "+
-			"but only after any work that goes on in spite of it today.", otherCallers)
+		p.caution("Remove the goroutine at " + p.place(above[i].Pos) +
+			", or the commit of a later message would cover an unfinished one. " + onePerPartition)
 	}
 	if i := slices.IndexFunc(below, facts.Frame.IsGo); i >= 0 {
-		p.note("Wait for the goroutine at " + p.place(below[i].Pos) + ", or store its work as a job.")
+		p.caution("Wait for the goroutine at " + p.place(below[i].Pos) + ", or store its work as a job.")
 	}
 }
 
@@ -102,47 +129,50 @@ func (p *planner) noteFailurePath(above, below []facts.Frame, how facts.Settling
 func (p *planner) applyRemedy() {
 	p.prepareForRetries()
 	p.stepAt(p.f.Pos, sentence(p.f.Remedy), quote(p.call()))
-	p.step(limitAttempts, "")
+	p.caution(limitAttempts)
 }
 
 // keepDeadLetter keeps a message that the code gives up.
 func (p *planner) keepDeadLetter() {
-	var how string
-	keep := "store the message there first, and leave it unacknowledged if that fails."
 	if broker, _ := p.flow.Receiver(); broker == "amqp" {
-		how = deadLetters
-		keep = "reject the message, which then goes there."
+		p.step("Declare an exchange for dead letters, and bind a queue to it. Then pass these arguments where the consumer's queue is declared:",
+			`amqp.Table{"x-dead-letter-exchange": <the exchange for dead letters>}`)
+		p.caution("RabbitMQ refuses new arguments for a queue that exists. Drain and delete it first, or set the exchange by a policy.")
+	} else {
+		p.stepAt(p.f.Pos, "If this call fails, store the message in a dead-letter queue or table. "+
+			"Leave it unacknowledged if that fails too.", quote(p.call()))
 	}
-	p.unlessRedone("create a dead-letter queue or table, unless there is one.", annotate("", how))
-	p.stepAt(p.f.Pos, "If this call fails, "+keep+" Replay it only once its work is safe to repeat.", quote(p.call()))
+	p.cautionAboutTasks()
 }
 
 // delayAck moves the acknowledgement or the response behind work.
 func (p *planner) delayAck(work facts.Frame, how facts.Settling) {
-	if how == facts.ByResponse {
-		p.stepAt(p.f.Pos, "Finish "+p.cite(work)+" before the response, without a goroutine. "+
-			"If it can outlast the sender's timeout, store the verified request in a table before you answer, "+
-			"and let a worker with limited attempts handle it.", "")
-		return
+	wait := "Finish " + p.cite(work) + " and the rest of the work" + when(slices.ContainsFunc(p.ops, isBackground), ", without a goroutine,") + " before "
+	switch how {
+	case facts.ByResponse:
+		p.summary = "answer the request only after its work"
+		p.stepAt(p.f.Pos, wait+"you answer.", "")
+		p.caution("If the work can outlast the sender's timeout, store the request in a table instead, and let a worker handle it.")
+	case facts.ByOffset:
+		p.summary = "commit the message only after its work"
+		p.stepAt(p.f.Pos, wait+"you commit the message.", "")
+	default:
+		p.summary = "acknowledge the message only after its work"
+		p.stepAt(p.f.Pos, wait+"the message is acknowledged.", "")
+		p.caution("The broker's deadline for the acknowledgement must be longer than the work.")
 	}
-	limit := " The broker's deadline must be longer than that work."
-	if how == facts.ByOffset {
-		limit = " Handle a partition's messages one at a time; store work that must wait as a job."
-	}
-	p.stepAt(p.f.Pos,
-		"Acknowledge the message only after "+p.cite(work)+" and the rest of its work, in the same goroutine."+limit, "")
 }
 
 // turnOffAutoAck shows the receive without automatic acknowledgement, if it knows the client.
 func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
-	text := "Turn automatic acknowledgement off, and acknowledge each message after " + p.cite(work) +
-		" and the rest of its work. Also acknowledge the messages that the code skips, such as undecodable ones."
+	const skipped = " Do that also for a message that the code skips, such as an undecodable one."
+	p.summary = "turn automatic acknowledgement off, and acknowledge each message after its work"
+	text := "Turn automatic acknowledgement off, and acknowledge each message after " + p.cite(work) + " has succeeded."
 	at, code := p.call(), quote(p.call())
-	var notes []string
 	if receive := p.ops.Of(facts.Receive).First(); receive != nil {
 		at, code = receive.Statement, quote(receive.Statement)
-		notes = append(notes, when(receive.IsWrapped(), "This wraps "+
-			cmp.Or(receive.Library, "the client")+", so use the wrapper's way to fetch without acknowledging."))
+		p.caution(when(receive.IsWrapped(), at.Callee+" wraps "+cmp.Or(receive.Library, "the client")+
+			", so use the wrapper's way to fetch without acknowledging."))
 	}
 	isConsume := broker == "amqp" && heuristic.Unqualified(at.Callee) == "Consume"
 	const autoAck = 2 // the index of that parameter
@@ -150,12 +180,13 @@ func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
 	case s == nil:
 	case s.Is(s.Call, "github.com/segmentio/kafka-go", "Reader", "ReadMessage"):
 		_, method := s.Method(s.Call)
-		notes = append(notes, when(at.Func != work.Func, at.Func+" must return the kafka.Message for that."))
-		code = fmt.Sprintf("msg, err := %s.FetchMessage(%s) // ReadMessage commits\n...\n"+
-			"err = %[1]s.CommitMessages(%[2]s, msg) // after the work", s.Source(method.X), s.Source(s.Call.Args[0]))
+		p.summary = "read with FetchMessage, and call CommitMessages after the work"
+		text = "Replace ReadMessage, which commits at once, and commit each message after " + p.cite(work) + "."
+		code = fmt.Sprintf("msg, err := %s.FetchMessage(%s)\n<the work>\nerr = %[1]s.CommitMessages(%[2]s, msg)", s.Source(method.X), s.Source(s.Call.Args[0]))
+		p.caution(when(at.Func != work.Func, at.Func+" must pass the kafka.Message on for that."))
 	case isConsume && len(s.Call.Args) > autoAck && s.Source(s.Call.Args[autoAck]) == "true":
-		notes = append(notes, "Bound the unacknowledged messages with Qos.")
+		p.caution("Bound the unacknowledged messages with Qos.")
 		code = rewritten(s, func(e *edit.Edits) { e.Replace(s.Call.Args[autoAck], "false") })
 	}
-	p.stepAt(at.Pos, text, annotate(code, notes...))
+	p.stepAt(at.Pos, text+skipped, code)
 }

@@ -13,25 +13,35 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// This file chooses the claim that lets only one delivery of a message do the work. It prefers
-// what the work has already: a key of the inserted row, or a status. An inbox comes last.
+// This file chooses the claim that lets only one delivery of a message do the work. It prefers what
+// the work has already: the row of a worker, a claim, a key of the inserted row, or a status. An inbox comes last.
 // claimsteps.go words it. A mark is the write by which today's check knows that the work is done.
 
-// addClaim plans the repair of a write that has no duplicate check.
+// addClaim plans the repair of a write that has no duplicate check, or one that fails.
 func (p *planner) addClaim() {
 	switch write := p.ops.Cited().Of(facts.TableWrite | facts.KeyWrite).Last(); {
 	case write == nil, p.f.Remedy != "": // the general plan applies
 	case p.f.Retried:
 		p.keepKeyAcrossAttempts(write)
+	case p.f.Category == category.UnstableKey && (write.Claims() || write.Upserts()):
+		p.deriveKey(write)
 	default:
 		p.applyOnce(write)
 	}
 }
 
-// applyOnce chooses the claim for a write that has no mark to build on.
+// applyOnce chooses the claim for a write that has no check to build on.
 func (p *planner) applyOnce(write *facts.Operation) {
 	if write.Kind == facts.KeyWrite {
 		p.claimByScript(write)
+		return
+	}
+	if done := p.feedMark(); done != nil && done != write {
+		p.finishRowWithWork(done, write)
+		return
+	}
+	if own := p.ownClaim(); own != nil && own != write {
+		p.claimByRecord(own, write, nil)
 		return
 	}
 	repeated := p.beside(write).Of(facts.TableWrite).Where(func(w *facts.Operation) bool { return w != write && isRepeated(w) })
@@ -40,8 +50,24 @@ func (p *planner) applyOnce(write *facts.Operation) {
 	if write.Inserts() && prefersKey {
 		p.claimByKey(write, nil)
 	} else {
-		p.claimByInbox(write)
+		p.claimByInbox(write, repeated)
 	}
+}
+
+// feedMark returns the write that finishes the row from which a worker has its message, or nil.
+func (p *planner) feedMark() *facts.Operation {
+	marks := p.flow.FeedMarks().Where(func(op *facts.Operation) bool { return !followsError(op) && !setsRunning(op) })
+	return cmp.Or(marks.Cited().Last(), marks.Last())
+}
+
+// ownClaim returns the insert that the finding names as the handler's claim, or nil.
+func (p *planner) ownClaim() *facts.Operation {
+	if p.f.Claim == nil {
+		return nil
+	}
+	return p.ops.Of(facts.TableWrite).Where(func(op *facts.Operation) bool {
+		return op.IsBelow(p.f.Claim.Pos) && (op.Inserts() || op.Upserts())
+	}).First()
 }
 
 // mendCheck plans the repair of a duplicate check that is not atomic with its work.
@@ -55,21 +81,29 @@ func (p *planner) mendCheck() {
 	if effect == nil {
 		return
 	}
-	mark := p.markOf(lookup, effect)
+	mark, done := p.markOf(lookup, effect), p.feedMark()
+	isStored := check.Record == finding.StoredMessage && mark != nil
 	switch {
+	case isStored && check.MarksFirst && (setsRunning(mark) || effect.Kind&facts.Outside != 0):
+		p.leaseRow(mark)
+	case isStored:
+		p.finishRowWithWork(mark, effect)
+	case check.Record == finding.StoredMessage: // the general plan applies, since any other would add a record
 	case check.UnseenEffect && !effect.IsBelow(check.Effect):
 		p.claimInHandlers()
 	case p.f.Category == category.MarkBeforeEffect && p.isDetachedAfterChange(effect):
 		p.replaceGoroutine(effect) // no transaction spans a goroutine
 	case effect.Kind&facts.Outside != 0:
 		p.leaseOutsideWork(mark)
+	case done != nil && done != effect:
+		p.finishRowWithWork(done, effect)
 	case check.Record == finding.CacheEntry:
 		p.claimBehindCache(effect)
 	case mark == nil:
 		p.applyOnce(effect)
 	case mark == effect && mark.Inserts():
 		p.claimByKey(mark, lookup)
-	case mark.Inserts():
+	case mark.Inserts(), mark.Upserts() && mark != effect && !setsState(mark):
 		p.claimByRecord(mark, effect, lookup)
 	case setsLastingState(mark):
 		p.claimByStatus(mark, effect)
@@ -111,7 +145,7 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 	if t := facts.Of(p.pkg).Table(insert.Table); t == nil || !slices.ContainsFunc(t.Keys, isSame) {
 		p.makeLookupUnique(insert, lookup, key, state)
 	}
-	return key
+	return when(state == "", key) // a conflict clause would have to repeat the condition of the index
 }
 
 // identifyingColumns returns the columns by which lookup finds a row, including any state that it tests.
@@ -150,10 +184,13 @@ func (p *planner) leaseOutsideWork(mark *facts.Operation) {
 // mendIgnoredClaim plans the repair of an insert whose outcome is not tested. lookup may be nil.
 func (p *planner) mendIgnoredClaim(lookup *facts.Operation) {
 	cited := p.ops.Cited().Of(facts.Work)
-	switch insert := cited.Where((*facts.Operation).Inserts).First(); {
-	case insert == nil, p.f.Category != category.ClaimIgnored: // the general plan applies
+	adds := func(op *facts.Operation) bool { return op.Inserts() || op.Upserts() }
+	switch insert := cited.Where(adds).First(); {
+	case insert == nil, p.f.Category != category.ClaimIgnored, p.f.Remedy != "" && p.f.Claim == nil: // the general plan applies
 	case len(cited) > 1:
 		p.claimByRecord(insert, cited.Last(), nil)
+	case p.f.Claim != nil && len(p.workAfter(insert).Of(facts.TableWrite)) > 0:
+		p.claimByRecord(insert, p.workAfter(insert).Of(facts.TableWrite).First(), nil)
 	default:
 		p.claimByKey(insert, lookup)
 	}

@@ -1,42 +1,54 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file words the claims that claim.go chooses.
 
-// passOnDuplicate is for MongoDB, where a duplicate key aborts the transaction. If the callback hides
-// that error, the driver runs it again until a timeout.
-const passOnDuplicate = "Return any error from the callback, and test it only after WithTransaction."
-
-// withoutID keeps all messages that lack an ID from counting as duplicates of the first.
-const withoutID = "Apply a message without an ID as today, and likewise any call that is not for a message."
+const (
+	skipDuplicate = "the message is a duplicate: skip the work, and return no error."
+	// passOnDuplicate is for MongoDB, where a duplicate key aborts the transaction. If the callback hides
+	// that error, the driver runs it again until a timeout.
+	passOnDuplicate = "Return any error from the callback, and test it only after WithTransaction."
+	checkKey        = "Existing rows and other writers must satisfy the key. If two rows may rightly share it, it is the wrong key."
+)
 
 // keepKeyAcrossAttempts is for an insert that a loop retries with a new key each time.
 func (p *planner) keepKeyAcrossAttempts(write *facts.Operation) {
-	p.stepAt(write.Statement.Pos, "Generate "+p.f.Repeats+" once, before the loop that retries at "+
+	p.summary = "generate the key once, before the first attempt"
+	p.stepAt(write.Statement.Pos, "Generate "+p.f.Repeats+" before the loop that retries at "+
 		p.place(p.f.Flow[0].Pos)+", and pass it to every attempt. If "+
 		p.onDuplicate(write)+", an earlier attempt has succeeded.",
 		p.withConflictClause(write, columnName(heuristic.Unqualified(p.f.Repeats))))
 }
 
+// deriveKey is for an insert whose conflict clause names a key that each delivery generates anew.
+func (p *planner) deriveKey(insert *facts.Operation) {
+	column := columnName(heuristic.Unqualified(p.f.Repeats))
+	p.summary = "derive " + column + " from the message, so that it is the same in each delivery"
+	p.stepAt(p.f.Pos, "Instead of generating "+column+", derive it from "+p.messageID(insert)+when(insert.InLoop(), " and the item")+
+		". If it must be a UUID, use uuid.NewSHA1.", "")
+}
+
 // claimByScript makes a write to a cache atomic with a key for the message.
 func (p *planner) claimByScript(write *facts.Operation) {
-	_, notes := p.messageID(write)
-	p.changeStatement(write, "Make this write in a script that first sets a key for the message with NX, "+
-		"and stops if it exists. Let it outlive all redeliveries.", quote(write.Statement), notes...)
+	p.summary = "set a key for the message in one script with the write, and skip the write if that key exists"
+	p.changeStatement(write, "Make this write in a script that first sets a key for "+p.messageID(write)+
+		" with NX, and stops if it exists. Let the key outlive all redeliveries.", quote(write.Statement))
 }
 
 // claimInHandlers is for a check in a middleware, which does not see the work.
 func (p *planner) claimInHandlers() {
-	p.stepAt(p.f.Check.Effect, "If the work is in handlers behind this call, only they can record the message atomically. "+
-		"Pass them the key of today's check.", "")
+	p.summary = "record the message in each handler, in the transaction of its writes"
+	p.stepAt(p.f.Check.Effect, "Pass the key of today's check to the handlers behind this call.", "")
 	p.step("In each of them, insert that key under a unique constraint, "+
 		"in the transaction of its writes, and skip those writes for a duplicate.", "")
 	p.stepAt(p.f.Pos, "Keep today's check as a shortcut, but set its mark only after a success.", "")
@@ -44,152 +56,216 @@ func (p *planner) claimInHandlers() {
 
 // claimBehindCache adds an inbox to a check that only asks a cache.
 func (p *planner) claimBehindCache(effect *facts.Operation) {
-	p.claimByInbox(effect)
-	p.stepAt(p.f.Pos, "Keep the cache only as a shortcut, which also knows the earlier messages: "+
-		"read it before the work, and set it after the commit, never before.", "")
+	p.claimByInbox(effect, nil)
+	p.stepAt(p.f.Pos, "Keep today's check for the earlier messages, but set its key only after the commit.", "")
 }
 
 // claimByKey makes the inserted row its own record. lookup is today's test for that row, or nil.
 func (p *planner) claimByKey(insert, lookup *facts.Operation) {
-	key := p.addKey(insert, lookup)
-	text := "If " + p.onDuplicate(insert) + ", the row exists: load it by that key, and " +
-		either(lookup != nil, "do as for a row that is found.", "go on without an error.")
+	p.summary = "give the row a unique key that is the same in each delivery, and let the insert skip a duplicate"
+	var key string
+	if p.f.Claim == nil || p.f.Claim.LacksKey {
+		key = p.addKey(insert, lookup)
+	} else {
+		p.summary = "let the insert into " + tableName(insert) + " skip a duplicate"
+	}
+	text := "If " + p.onDuplicate(insert) + ", the row exists: " +
+		either(lookup != nil, "do as for a row that the lookup finds.", "return no error, and load it by that key if the code needs it.")
 	if insert.Upserts() {
-		text = "A duplicate then updates the row that exists."
+		text = "Let the conflict clause name that key. A duplicate then updates the row that exists."
 	}
 	p.changeStatement(insert, text, p.withConflictClause(insert, key))
-	p.note(when(lookup == nil, "The key protects only this row. "+
-		"Do any other work that is due once only for a new row, in its transaction or from a job stored there."))
+	if others := p.workAfter(insert).Where(isRepeated); lookup == nil && len(others) > 0 {
+		p.caution("The key does not keep a duplicate from " + p.citeAll(others...) + ", which follows the insert.")
+	}
 }
-
-// checkKey is the note for any new unique key.
-const checkKey = "First check that existing rows and other writers satisfy the key. " +
-	"If two rows may rightly share it, it is the wrong key."
 
 // askForKey lets the user choose the unique key of an insert.
 func (p *planner) askForKey(insert *facts.Operation) {
-	_, idNotes := p.messageID(insert)
-	p.step("If "+p.cite(p.shownCall(insert))+" inserts a row, choose a unique key: the same in each delivery, "+
-		"and different for rows that may coexist. If no columns are like that, add a nullable one for the message's ID.",
+	p.step("In a migration, add a unique key on columns that only a duplicate repeats. If there are none, add a nullable one, and store "+
+		p.messageID(insert)+" in it"+when(insert.InLoop(), ", with the item if a message has several")+".",
 		uniqueIndex(insert, keyBlank, ""))
-	p.note("Set a new column in the insert, and leave it NULL, not empty, if there is no ID.",
-		when(insert.InLoop(), "If one message inserts several rows, include the item or its position."))
-	p.note(idNotes...)
-	p.note(checkKey, p.noIndexNote(insert))
+	p.caution(checkKey, p.noIndexCaution(insert))
 }
 
 // makeLookupUnique makes key unique among the rows that pass the lookup's test of the column state, if any.
 func (p *planner) makeLookupUnique(insert, lookup *facts.Operation, key, state string) {
 	where := when(state != "", " WHERE <the lookup's test of "+state+">")
-	p.step("Make the columns by which "+p.cite(lookup.At)+" finds the row a unique key, unless they are one. "+
-		"If that ignores case, or looks only at some rows, such as undeleted ones, the key must do the same.",
+	p.step("In a migration, make the columns by which "+p.cite(lookup.At)+" finds the row a unique key, unless they are one.",
 		uniqueIndex(insert, key, where))
-	p.note(checkKey,
-		when(where != "" && p.isMySQL(insert), "MySQL has no partial index: "+
-			"use a generated column that is NULL in the other rows."),
-		p.noIndexNote(insert))
+	p.caution(checkKey, p.noIndexCaution(insert),
+		when(len(lookup.Filter().Names) > len(identifyingColumns(lookup)),
+			"The lookup ignores some rows, such as deleted ones. The key and the conflict clause need the same condition."),
+		when(where != "" && p.isMySQL(insert), "MySQL has no partial index: use a generated column that is NULL in the other rows."))
 }
 
-// noIndexNote returns the note for a store that may have no unique indexes, or "".
-func (p *planner) noIndexNote(insert *facts.Operation) string {
-	return when(!p.isRelational(insert) && insert.Library != mongo, "In a store without unique indexes, "+
-		"derive the row's own ID from the key instead.")
+// noIndexCaution returns the caution for a store that may have no unique indexes, or "".
+func (p *planner) noIndexCaution(insert *facts.Operation) string {
+	return when(!p.isRelational(insert) && insert.Library != mongo,
+		"In a store without unique indexes, derive the row's own ID from the key instead.")
 }
 
-// claimByRecord turns the handler's own record of a message into the claim.
+// claimByRecord turns the handler's own record of a message into the claim. lookup may be nil.
 func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
-	key := ""
-	if !mark.Claims() {
+	p.summary = "run the insert into " + tableName(mark) + " first in the transaction of the work, and skip the work if it adds no row"
+	var key string
+	if p.needsKey(mark, lookup) {
 		key = p.addKey(mark, lookup)
 	}
-	p.join("", mark, effect)
-	onDuplicate, code := p.onDuplicate(mark), p.withConflictClause(mark, key)
-	if mark.Upserts() { // its update would make a duplicate look like the first delivery
-		onDuplicate = "it neither inserts nor updates a row"
-		code = annotate(statement(mark), "On a conflict, it must do nothing, or update only a row whose work is still due.")
+	tx := p.join(mark, effect)
+	switch code := p.withConflictClause(mark, key); {
+	case mark.Upserts(): // its update makes a duplicate look like the first delivery
+		p.changeStatement(mark, "Run this first in "+tx+", and let it do nothing on a conflict. If it adds no row, "+skipDuplicate, statement(mark))
+	case code == statement(mark) && p.ignoresConflict(mark):
+		p.changeStatement(mark, "Run this insert first in "+tx+". If "+onNoRow(mark)+", "+skipDuplicate, noRowTest(mark))
+	default:
+		p.changeStatement(mark, "Run this first in "+tx+". If "+p.onDuplicate(mark)+", "+skipDuplicate, code)
 	}
-	p.changeStatement(mark,
-		"Run this first in that transaction. If "+onDuplicate+", roll back, and answer as for a duplicate today.",
-		code, when(mark.Library == mongo, passOnDuplicate))
-	p.note("Any other branch that this record covers needs the transaction too. " +
-		"If the record holds a result of the work, set that before the commit.")
+	if !mark.Precedes(effect) {
+		p.caution("If the record holds a result of the work, update it before the commit.")
+	}
+	p.caution(when(mark.Library == mongo, passOnDuplicate), when(p.f.Claim != nil && p.f.Claim.HoldsData,
+		"If two different messages may share a row of "+tableName(mark)+", the second would be dropped. Record the message's ID instead then."))
+	p.cautionAboutSkippedWork(effect, mark)
+}
+
+// needsKey reports whether the record that mark inserts may lack a unique key that a duplicate repeats.
+func (p *planner) needsKey(mark, lookup *facts.Operation) bool {
+	if claim := p.f.Claim; claim != nil {
+		return claim.LacksKey
+	}
+	isBrokenClaim := p.f.Check != nil && p.f.Check.Record == finding.BrokenClaim // its fault is not the key
+	return !mark.Claims() && (lookup != nil || !isBrokenClaim)
+}
+
+// noRowTest returns the code that tests the result of op, or else its statement.
+func noRowTest(op *facts.Operation) string {
+	var test string
+	switch driver := catalog.TraitsOf(op.Library).Driver; {
+	case driver == "", returning.MatchString(op.SQL()):
+		return statement(op)
+	case driver == "gorm":
+		test = "res.RowsAffected == 0"
+	case driver == "pgx":
+		test = "res.RowsAffected() == 0"
+	default: // it has the results of database/sql
+		test = "n, err := res.RowsAffected(); err != nil { <return err> } else if n == 0"
+	}
+	return "if " + test + " { <skip the work> }"
+}
+
+// cautionAboutSkippedWork names the work after effect that a claim in its transaction does not cover.
+func (p *planner) cautionAboutSkippedWork(effect *facts.Operation, joined ...*facts.Operation) {
+	later := p.workAfter(effect).Where(func(op *facts.Operation) bool { return !slices.Contains(joined, op) && !op.CommitsWith(effect) })
+	if writes := later.Of(facts.TableWrite | facts.OutboxWrite); len(writes) > 0 {
+		p.caution("Run " + p.citeAll(writes...) + " in the transaction too, or a redelivery skips it after a failure.")
+	}
+	if outside := later.Of(facts.Publish | facts.Request); len(outside) > 0 {
+		p.caution("Keep " + p.citeAll(outside...) + " after the commit. If it must not be lost, let a duplicate run it too.")
+	}
+}
+
+// finishRowWithWork is for a worker, whose row is the record of its message. done marks or deletes that row.
+func (p *planner) finishRowWithWork(done, effect *facts.Operation) {
+	p.summary = "mark the row of " + tableName(done) + " as done in the transaction of its work"
+	tx, code := p.join(done, effect), statement(done)
+	state, hasState := stateOf(done)
+	switch columns := done.Columns(); {
+	case done.IsConditional(), done.Deletes(): // it matches only an unfinished row already
+	case hasState && len(distinct(state.Values)) == 1:
+		code = p.withCondition(done, noneOf(columnName(state.Name), literals(state.Values)))
+	case hasState:
+		code = p.withCondition(done, oneOf(columnName(state.Name), "<states of an unfinished row>"))
+	case len(columns) == 1 && slices.Equal(columns[0].Values, []string{"true"}):
+		code = p.withCondition(done, equalTo(columnName(columns[0].Name), "false"))
+	default:
+		code = p.withCondition(done, isNull("<the column that is set in a finished row>"))
+	}
+	p.changeStatement(done, "Run this first in "+tx+", and only for an unfinished row. If "+onNoRow(done)+
+		", another worker has done the work: skip it.", code)
+	p.cautionAboutSkippedWork(effect, done)
 }
 
 // claimByStatus turns the change of a status into the claim.
 func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	state, _ := stateOf(mark)
-	states := p.statesOf(mark, state)
-	p.join("", mark, effect)
-
 	guard := oneOf(columnName(state.Name), "<states in which the work is still to do>")
+	p.summary = "change " + guard.column + " with a conditional update in the transaction of the work, and skip the work if no row changes"
+	tx := p.join(mark, effect)
+	p.changeStatement(mark, "Run this first in "+tx+". If "+onNoRow(mark)+", "+skipDuplicate, p.withCondition(mark, guard))
+
 	test, pos := statusTest(mark, state)
-	p.changeStatement(mark, "Change "+guard.column+" first, and only from a state in which the work is due. "+
-		"Never list the new state, or a later one.", p.withCondition(mark, guard),
-		when(test != "", "Today's tests include "+test+" ("+p.place(pos)+"). List the states that get past all of them."),
-		statesNote(states),
-		when(len(distinct(state.Values)) != 1, "Add this condition only where the new state leads to "+effect.At.Callee+"."))
-	p.step("If "+onNoRow(mark)+", the work is not due: roll back and acknowledge. Treat a missing row as today."+
-		when(test == "", " Work that recurs for one row, such as a renewal, needs the message's ID instead."), "")
-	p.note("If other code can reopen a finished row, or finish it while the work is due, use a new column for the condition.")
+	list := either(test != "", "List the states that get past "+test+" ("+p.place(pos)+") and any other test.",
+		"Never list the new state or a later one. Work that recurs for one row, such as a renewal, needs the message's ID instead.")
+	p.caution(list+knownStates(p.statesOf(mark, state)),
+		when(len(distinct(state.Values)) != 1, "Add the condition only where the new state leads to "+effect.At.Callee+"."))
+	p.cautionAboutSkippedWork(effect, mark)
 }
 
 // claimByLock keeps today's test, whatever it compares, and makes it hold until the commit.
 func (p *planner) claimByLock(lookup, mark, effect *facts.Operation) {
-	p.join("the check", mark, effect)
-	p.changeStatement(lookup, "Read the row under a lock at the start of that transaction, and then make today's test. "+
-		"A second delivery then waits for the first.", withLock(lookup),
-		"A row that may not exist yet needs a unique key instead.",
+	p.summary = "lock the row in the transaction of the work, and test it under that lock"
+	tx := p.join(mark, effect)
+	p.changeStatement(lookup, "Read the row under a lock at the start of "+tx+", and then make today's test. "+
+		"A second delivery then waits for the first.", withLock(lookup))
+	p.caution(when(mark.Upserts(), "A row that does not exist yet cannot be locked, so insert it first."),
 		when(slices.Contains(facts.Databases(p.pkg.Module), "sqlite"), "SQLite has no FOR UPDATE: use BEGIN IMMEDIATE there."))
 }
 
-// claimByInbox records the message in a table of its own.
-func (p *planner) claimByInbox(write *facts.Operation) {
-	id, notes := p.messageID(write)
+// claimByInbox records the message in a table of its own. others are further writes that a duplicate repeats.
+func (p *planner) claimByInbox(write *facts.Operation, others facts.Operations) {
+	id := "<the key of today's check>"
 	if p.f.Check != nil && p.f.Check.Record == finding.CacheEntry {
-		id, notes = "<the key of today's check>", []string{
-			"This record does not expire. If a new message may rightly reuse today's key, take an ID of the message instead.",
-			withoutID,
-		}
+		p.caution("This record does not expire. If a new message may rightly reuse today's key, take an ID of the message instead.")
+	} else {
+		id = p.messageID(write)
 	}
-	p.join("the insert of the next step", write)
-	text, code := p.recordMessage(write, id)
-	p.step(text, annotate(code, append(notes, "If one message makes this write several times, "+
-		"put all of them into the transaction, or add the item to the ID.")...))
+	p.recordMessage(write, id, append(others, write))
+	p.caution(when(write.InLoop(), "One message makes this write several times, so the transaction must go around the loop."))
+	p.cautionAboutSkippedWork(write, others...)
 }
 
-// recordMessage returns the step that inserts an ID into the service's inbox, or into a new one.
-func (p *planner) recordMessage(write *facts.Operation, id string) (text, code string) {
-	const skip = "skip the writes, and answer as for the first delivery."
-	// The name of the function would not do: several handlers of one message may share it.
-	const consumer = "<a name that no other handler or transaction uses>"
-	if own := facts.OwnInboxes(p.pkg); len(own) > 0 {
-		in := own[0]
-		text = "Record the message first, in " + in.Table + " (" + p.place(in.Pos) +
-			"), if that is an inbox in the same database. Use this handler's own key. If it is there already, " + skip
-		if in.Claim != nil {
-			return text, signature(in.Claim)
-		}
-		return text, annotate("", "The insert must decide that, and not a lookup.")
-	}
+// consumerBlank is not filled with the name of the function, which several handlers of one message may share.
+const consumerBlank = "<a name for this handler>"
+
+// recordMessage adds the steps that insert an ID into the service's inbox, or into a new one, together with writes.
+func (p *planner) recordMessage(write *facts.Operation, id string, writes facts.Operations) {
+	own := p.flow.OwnInbox()
+	table := "an inbox table"
+	var code string
 	switch {
+	case own != nil && own.Claim != nil:
+		table, code = own.Table, signature(own.Claim)
+	case own != nil && own.Consumer != "":
+		table = own.Table
+		code = fmt.Sprintf("INSERT INTO %s (%s, %s) VALUES ('%s', %s)", table, own.Consumer, own.ID, consumerBlank, id) + p.ignoreConflict(write)
+	case own != nil:
+		table, code = own.Table, fmt.Sprintf("INSERT INTO %s (%s) VALUES (%s)", own.Table, own.ID, id)+p.ignoreConflict(write)
 	case len(p.pkg.Inbox) > 0:
-		inUnit := when(p.wiredOutbox() != "", " Around the outbox's Begin, "+
-			"call inbox.Do instead, and pass on the callback's context.")
-		return "Record the message first, in the service's inbox. If it is there already, " + skip + inUnit,
-			signature(p.pkg.Inbox[0])
+		table, code = "the inbox", signature(p.pkg.Inbox[0])
+		p.caution(when(p.wiredOutbox() != "", "Around the outbox's Begin, call inbox.Do instead, and pass on the callback's context."))
 	case write.Library == mongo:
-		return "Record the message first. " + passOnDuplicate +
-				" If mongo.IsDuplicateKeyError(err), answer as for the first delivery.",
-			fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumer, id)
-	case !usesSQL(write):
-		return "Record the message first, under a key of this handler's own, on condition that the key is absent. " +
-			"If it exists, " + skip, ""
+		code = fmt.Sprintf(`db.Collection("inbox").InsertOne(sessionCtx, bson.M{"_id": "%s/" + %s})`, consumerBlank, id)
+		p.caution(passOnDuplicate)
+	case usesSQL(write):
+		// MySQL compares text without regard to case.
+		p.step("In a migration, create a table for the handled messages:", "CREATE TABLE inbox_messages (consumer VARCHAR(100), message_id "+
+			either(p.isMySQL(write), "VARBINARY", "VARCHAR")+"(255), PRIMARY KEY (consumer, message_id));")
+		code = fmt.Sprintf("INSERT INTO inbox_messages (consumer, message_id) VALUES ('%s', %s)", consumerBlank, id) + p.ignoreConflict(write)
 	}
-	text = "Unless the service has an inbox table, add this, and record the message first. If that "
-	if p.isMySQL(write) {
-		return text + "fails with MySQL's error 1062, " + skip, fmt.Sprintf(inboxSQL, "VARBINARY", consumer, id)
+	if own != nil && own.Consumer == "" {
+		p.caution("If another handler records the same message in " + table + ", put this handler's name before the ID, or one of them skips it.")
 	}
-	return text + "inserts no row, " + skip, fmt.Sprintf(inboxSQL, "VARCHAR", consumer, id) + " ON CONFLICT DO NOTHING"
+	p.summary = "record the message's ID in " + table + ", in the transaction of the work, and skip duplicates"
+	exists := cmp.Or(when(write.Library == mongo, "mongo.IsDuplicateKeyError(err)"), when(p.isMySQL(write), "it fails with MySQL's error 1062"), "it adds no row")
+	tx := p.join(writes...)
+	p.step("Record the message first in "+tx+". If "+exists+", "+skipDuplicate, code)
+}
+
+// ignoreConflict returns the clause that lets a new insert beside write skip a duplicate. MySQL's
+// IGNORE would hide other errors too.
+func (p *planner) ignoreConflict(write *facts.Operation) string {
+	return when(!p.isMySQL(write), " ON CONFLICT DO NOTHING")
 }
 
 // longestWork is the blank for the length of a lease.
@@ -197,38 +273,32 @@ const longestWork = "<the longest time that the work takes>"
 
 // prepareForLease adds the step that must precede a lease, after whose end the work runs again.
 func (p *planner) prepareForLease() {
-	p.stepAt(p.f.Check.Effect, "First make this and all other work behind the check safe to repeat, "+
-		"as with an idempotency key where a receiver takes one. "+
-		"If you cannot, and a repeat is worse than a loss, stop here.", "")
+	p.stepAt(p.f.Check.Effect, "First make this work safe to repeat, as with an idempotency key. "+
+		"If you cannot, and a repeat is worse than a loss, accept the finding instead.", "")
 }
 
 // leaseByKey turns a mark outside the database into a lease.
 func (p *planner) leaseByKey() {
-	p.stepAt(p.f.Pos, "Give the mark of this check two states. "+
-		"Before the work, set it to \"running\" if it is absent, to expire after "+longestWork+".", quote(p.call()))
-	p.note("Set it atomically, in a store that all instances share and that outlasts a restart.")
-	p.step("After all of the work has succeeded, set the mark to \"done\", with today's lifetime. "+
-		"After a failure, delete it.", "")
-	p.note("Only \"done\", or a value from before this change, marks a duplicate. " +
-		"A delivery that finds \"running\" must be retried after that has expired, a limited number of times.")
+	p.summary = "make the work safe to repeat, and mark the message as done only after the work has succeeded"
+	p.stepAt(p.f.Pos, "Before the work, set this mark to \"running\" if it is absent, to expire after "+longestWork+
+		". Do that atomically, in a store that all instances share.", quote(p.call()))
+	p.step("After the work has succeeded, set the mark to \"done\", with today's lifetime. After a failure, delete it.", "")
+	p.caution("Only \"done\", or a value from before this change, marks a duplicate. " +
+		"Retry a delivery that finds \"running\", a limited number of times.")
 }
 
 // leaseByState turns a state such as running into a lease.
 func (p *planner) leaseByState(mark *facts.Operation) {
-	p.changeStatement(mark, "Make this state a lease: store its end, and count the attempt. "+
-		"In place of today's check, take only a row that waits or whose lease has ended.",
-		statement(mark), "The lease ends after "+longestWork+".")
-	p.step("Start a periodic job that sends the message again for a row whose lease has ended, "+
-		"and fails the row after <limit> attempts. Rows from before this change have no lease, and stay as they are.", "")
+	p.summary = "make the work safe to repeat, and take the row again if it stays in this state for too long"
+	p.changeStatement(mark, "Also store when this state expires, after "+longestWork+", and count the attempt. "+
+		"In place of today's check, take only a row that waits or has expired.", statement(mark))
+	p.step("Start a periodic job that sends the message again for an expired row, and fails the row after <limit> attempts.", "")
 }
 
 // storeJobWithMark leaves the work to a job that commits with mark.
 func (p *planner) storeJobWithMark(mark *facts.Operation) {
-	p.stepAt(mark.Statement.Pos, "Store the work of step 1 as a job, in one transaction with "+
-		mark.At.Callee+", and only if that write finds the message new. "+
-		"Let a worker do it, with a limited number of attempts.", statement(mark))
-	p.note("If that write says that the work has succeeded, leave it to the worker, "+
-		"and give the job the check's key as a unique key.", otherCallers)
-	p.step("If the handler needs the answer, leave the row unfinished until it has one, "+
-		"and let a redelivery resume such a row after "+longestWork+".", "")
+	p.summary = "make the work safe to repeat, and store it as a job in the transaction that marks the message"
+	p.stepAt(mark.Statement.Pos, "Insert a job for that work in one transaction with this write, and only if the message is new.", statement(mark))
+	p.step("Let a worker run the job, and delete it only after a success. "+limitAttempts, "")
+	p.caution("If that write says that the work has succeeded, leave it to the worker, and give the job the check's key as a unique key.")
 }

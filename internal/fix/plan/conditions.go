@@ -38,6 +38,10 @@ func noneOf(column, list string) condition {
 	return condition{column: column, comparison: "NOT IN (" + list + ")", document: `bson.M{"$nin": bson.A{` + list + "}}"}
 }
 
+func isNull(column string) condition {
+	return condition{column: column, comparison: "IS NULL", document: "nil"}
+}
+
 // notAbove also holds for a row that has no value yet.
 func notAbove(column, value string) condition {
 	return condition{
@@ -67,11 +71,11 @@ func (p *planner) withCondition(op *facts.Operation, c condition) string {
 	if p.hasAlternative(op) {
 		return "// In each statement that may make this write, require that " + c.sql("") + c.assignmentNote()
 	}
-	rewrite := c.addToCall
 	if op.SQL() != "" {
-		rewrite = c.addToSQL
-	}
-	if code, ok := rewrite(op); ok {
+		if code, ok := c.addToSQL(op); ok {
+			return code
+		}
+	} else if code, ok := p.addToCall(op, c); ok {
 		return code
 	}
 	return statement(op) + "\n// on condition that, in the stored row, " + c.sql("") + c.assignmentNote()
@@ -92,17 +96,16 @@ func (c condition) addToSQL(op *facts.Operation) (code string, ok bool) {
 	return strings.ReplaceAll(insertion.Apply(body), marker, c.newValue) + tail + note, true
 }
 
-// Comment lines that warn of what a library does with a conditional write.
+// Cautions about what a library does with a conditional write.
 const (
-	gormSaveOverwrites = "// Save would overwrite the row even if the condition fails.\n"
-	gormNeedsKey       = "\n// First make sure that the row's key is not empty: with this Where, gorm would update all rows."
-	gormNeedsCreate    = "\n// Unlike Save, this inserts no row, so use Create for a new one."
-	mongoMayUpsert     = "\n// If this is an upsert, first give its key a unique index, or it adds a second document. " +
+	gormNeedsKey    = "Make sure that the row's key is not empty: with this Where, gorm would update all rows."
+	gormNeedsCreate = "Save would ignore the condition. Updates inserts no row, so use Create for a new one."
+	mongoMayUpsert  = "If this is an upsert, first give its key a unique index, or it adds a second document. " +
 		"A duplicate key error then means that nothing matched."
 )
 
 // addToCall returns the library call of op with c added, if it knows how.
-func (c condition) addToCall(op *facts.Operation) (code string, ok bool) {
+func (p *planner) addToCall(op *facts.Operation, c condition) (code string, ok bool) {
 	s, method := methodCall(op)
 	if method == nil || mayHaveOr(s, method.X) {
 		return "", false
@@ -112,15 +115,18 @@ func (c condition) addToCall(op *facts.Operation) (code string, ok bool) {
 	switch {
 	case callsGormV2(op) && method.Sel.Name == "Save" && len(s.Call.Args) == 1:
 		update := fmt.Sprintf(`%s.Model(%s).%sSelect("*").Updates(%[2]s)`, s.Source(method.X), s.Source(s.Call.Args[0]), where)
-		return gormSaveOverwrites + update + c.assignmentNote() + gormNeedsKey + gormNeedsCreate, true
+		p.caution(gormNeedsKey, gormNeedsCreate)
+		return update + c.assignmentNote(), true
 	case op.Library == gorm && strings.HasPrefix(method.Sel.Name, "Update"):
 		hasWhere := edit.Contains(method.X, func(x *ast.SelectorExpr) bool { return x.Sel.Name == "Where" })
-		return rewritten(s, addWhere) + c.assignmentNote() + when(!hasWhere, gormNeedsKey), true
+		p.caution(when(!hasWhere, gormNeedsKey))
+		return rewritten(s, addWhere) + c.assignmentNote(), true
 	case op.Library == bun:
 		return rewritten(s, addWhere) + c.assignmentNote(), true
 	case op.Library == mongo && len(s.Call.Args) > 2: // (ctx, filter, update, options...)
 		hasOptions := len(s.Call.Args) > 3
-		return c.addToFilter(s, method) + c.assignmentNote() + when(hasOptions, mongoMayUpsert), true
+		p.caution(when(hasOptions, mongoMayUpsert))
+		return c.addToFilter(s, method) + c.assignmentNote(), true
 	}
 	return "", false
 }

@@ -20,8 +20,8 @@ import (
 // fixer then runs again as if that were met, until it offers a fix or meets an
 // obstacle in the code.
 //
-// [DryRunner.Explain] turns the prerequisites into advice. The user thus learns all obstacles at once,
-// and is asked for a scaffold or a setting only if a fix follows.
+// [DryRunner.Explain] turns the prerequisites into advice. The user is thus asked for a scaffold
+// or a setting only if a fix follows, and otherwise learns of the obstacle that would remain.
 
 // A DryRunner makes the dry runs for one program.
 type DryRunner struct {
@@ -43,19 +43,19 @@ func NewDryRunner(program *engine.Result, findings []finding.Finding) *DryRunner
 	return r
 }
 
-// Explain returns a fixer like by whose reasons for declining are complete. It records in the
-// finding what a plan needs to know of the dry runs.
+// Explain returns a fixer like by that names a prerequisite only if a fix follows. It records in the
+// finding the route to that fix.
 func (r *DryRunner) Explain(by fix.Fixer) fix.Fixer {
 	return func(p *edit.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
-		if len(results) == 0 || len(fix.Offered(results)) > 0 || results[0].Requires == nil {
+		hasPrerequisite := func(r finding.Fix) bool { return r.Requires != nil }
+		if len(fix.Offered(results)) > 0 || !slices.ContainsFunc(results, hasPrerequisite) {
 			return results
 		}
 		s := &search{r, by, p, f}
-		no, route := s.follow(p, results, nil)
-		no.Reason = cmp.Or(no.Reason, results[0].Declined.Reason)
+		no, route := s.follow(results, nil)
 		f.FixRoute = route
-		return fix.Decline(no.Reason, no.Next)
+		return []finding.Fix{{Declined: &no}}
 	}
 }
 
@@ -66,57 +66,46 @@ type search struct {
 	finding *finding.Finding
 }
 
-// follow explains the results that the fixer gives in pkg once the prerequisites in met hold.
-// If further ones lead to a fix, it returns the route. Several results are alternatives, in
-// order of preference. If all are dead ends, the first one is explained.
-func (s *search) follow(pkg *edit.Package, results []finding.Fix, met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
-	switch offered := fix.Offered(results); {
-	case len(offered) > 0:
-		return finding.NoFix{}, newRoute(pkg, offered[0], met)
+// follow explains the results that the fixer gives once the prerequisites in met hold. If further ones
+// lead to a fix, it returns the route. Several results are alternatives, in order of preference. If
+// all are dead ends, it gives the obstacle at the end of the first.
+func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
+	switch {
+	case len(fix.Offered(results)) > 0:
+		return finding.NoFix{}, &finding.FixRoute{Needs: met}
 	case len(results) == 0:
 		return finding.NoFix{Reason: fix.NoForm}, nil
-	case results[0].Requires == nil:
-		return *results[0].Declined, nil
 	}
 	var deadEnd finding.NoFix
 	for _, r := range results {
 		isSame := func(m finding.Prerequisite) bool {
 			return m.Scaffold == r.Requires.Scaffold && m.Settings == r.Requires.Settings
 		}
-		if r.Requires == nil || slices.ContainsFunc(met, isSame) {
+		if r.Requires == nil {
+			deadEnd = cmp.Or(deadEnd, *r.Declined)
+			continue
+		}
+		if slices.ContainsFunc(met, isSame) {
 			continue
 		}
 		need, next := *r.Requires, r.Declined.Next
 		if need.Scaffold != "" {
-			need.Command = s.command(need.Scaffold)
-			next = scaffoldCommand.ReplaceAllLiteralString(next, need.Command)
+			need.Command = scaffoldCommand(s.pkg, need.Scaffold, when(need.Scaffold == finding.Outbox, " -wire"))
+			next = quotedScaffold.ReplaceAllLiteralString(next, need.Command)
 			if s.suppose(need.Scaffold).needsLines {
 				next = strings.Replace(next, need.Command+"`", need.Command+"` and the startup lines that it prints", 1)
 			}
 		}
 		rest, route := s.try(append(slices.Clip(met), need))
 		if route != nil {
-			return finding.NoFix{Reason: join(r.Declined.Reason, "; ", rest.Reason), Next: join(next, "; then ", rest.Next)}, route
+			return finding.NoFix{Reason: results[0].Declined.Reason, Next: next + when(rest.Next != "", "; then "+rest.Next)}, route
 		}
-		if need.Scaffold != "" {
-			rest.Next = "" // it presumes the scaffold, which the plan may not need
+		if need.Scaffold != "" { // its next step presumes the scaffold, which the plan may not need
+			rest = finding.NoFix{Reason: rest.Reason}
 		}
 		deadEnd = cmp.Or(deadEnd, rest)
 	}
-	return finding.NoFix{Reason: join(results[0].Declined.Reason, "; ", deadEnd.Reason), Next: deadEnd.Next}, nil
-}
-
-// newRoute returns the route to a fix. It quotes the fix unless that rests on a setting, whose value only the user knows.
-func newRoute(pkg *edit.Package, offered finding.Fix, needs []finding.Prerequisite) *finding.FixRoute {
-	route := &finding.FixRoute{Needs: needs}
-	if !slices.ContainsFunc(needs, func(need finding.Prerequisite) bool { return need.Fact != nil }) {
-		route.Diff = pkg.Diff(offered)
-	}
-	return route
-}
-
-func join(a, separator, b string) string {
-	return strings.Join(distinct(strings.Split(a+separator+b, separator)), separator)
+	return cmp.Or(deadEnd, finding.NoFix{Reason: results[0].Declined.Reason}), nil
 }
 
 // try runs the fixer as if the prerequisites were met, and follows its results.
@@ -125,8 +114,8 @@ func (s *search) try(met []finding.Prerequisite) (finding.NoFix, *finding.FixRou
 	for _, need := range met {
 		if need.Scaffold != "" {
 			supposed := s.suppose(need.Scaffold)
-			if supposed.err != nil {
-				return finding.NoFix{Reason: supposed.err.Error()}, nil
+			if supposed.module == nil { // the reason for needing it stands
+				return finding.NoFix{}, nil
 			}
 			pkg = supposed.module.PackageOf(s.finding.Pos.Filename)
 			continue
@@ -142,5 +131,5 @@ func (s *search) try(met []finding.Prerequisite) (finding.NoFix, *finding.FixRou
 		}
 		return s.fixer(pkg, s.finding)
 	}()
-	return s.follow(pkg, results, met)
+	return s.follow(results, met)
 }

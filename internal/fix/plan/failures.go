@@ -18,124 +18,161 @@ import (
 
 // This file words the ways to handle failed work. [planner.failureHandling] chooses one.
 
-// A handling is the text and the code of the step that deals with a failure.
-type handling struct{ text, code string }
+// A handling is the way to deal with a failure. Each part may be "".
+type handling struct {
+	// summary names it in a lower-case clause.
+	summary             string
+	text, code, caution string
+}
 
 // Parts that several handlings share.
 const (
-	incurable      = " An error that no retry can cure, such as an invalid message, "
-	nextMessage    = "<go on to the next message, without an ack>"
-	logAndGoOn     = "<log the failure, and do any work that must go on in spite of it>\n"
-	anyError       = "err != nil"
-	retryableError = "err != nil && <err is retryable>"
+	incurable     = "Do not retry an error that no retry can cure, such as an invalid message."
+	senderRetries = "Check that the sender retries on an error status. An invalid request must keep today's answer."
+	nextMessage   = "<go on to the next message, without an ack>"
 )
 
 // settleFailure shows the error branch of the call that does the work.
 func (p *planner) settleFailure(work facts.Frame) {
 	h := p.failureHandling(work)
-	p.stepAt(work.Pos, h.text, h.code)
-	if h.code != "" && p.f.Category == category.OnFailure && p.mayFailOnMissingRow() {
-		p.note("A missing row is no such failure: handle it as today.")
+	if h.text != "" {
+		p.stepAt(work.Pos, h.text, h.code)
 	}
+	p.caution(h.caution, when(h.text != "" && work != p.call() && work.CallsValue(), "This also retries any other handler of that consumer, which must be safe to repeat."))
+	if p.f.Category != category.OnFailure {
+		p.caution(when(h.text != "" && work.Site() != nil && !work.HasError(), work.Callee+" must return the error of each read and write that the message needs."))
+		return
+	}
+	if h.summary != "" {
+		p.summary = when(len(p.repeatedWrites()) > 0, "make the work safe to repeat; then ") + h.summary
+	}
+	p.caution(when(p.mayFailOnMissingRow(), "A missing row is no such failure: handle it as today."))
+	if s := p.call().Site(); s != nil && !exitsOnError(s) && !p.call().HandlesError() {
+		if later := p.regularWork().Where((*facts.Operation).FollowsFinding).First(); later != nil {
+			p.caution("If " + p.citeAll(later) + " must run in spite of the failure, report the failure after it.")
+		} else if s.InLoop() && p.call() != work {
+			p.caution("If the other items of the loop must not wait for a retry, report the failure after the loop.")
+		}
+	}
+}
+
+// exitsOnError reports whether the function of s returns if its call fails.
+func exitsOnError(s *edit.Site) bool {
+	h := facts.WideHandling(s)
+	return h != nil && (h.Returns() || h.Return != nil)
 }
 
 func storeRequest(work facts.Frame) handling {
 	return handling{
-		text: "This sender does not retry by itself. Store the verified request before you answer, " +
-			"and let a worker do the work of this call from the stored copy, with a limited number of attempts:",
-		code: annotate(assignError(work),
-			"Move the work that depends on it too. The worker must wait for any goroutine that this work starts."),
+		summary: "store the request before you answer, and handle it in a job, since its sender does not retry",
+		text: "Store the verified request in a table before you answer. Let a worker make this call from the stored copy, " +
+			"and mark the row only after a success. " + limitAttempts,
+		code:    assignError(work),
+		caution: "Move the work that depends on that call too, and let the worker wait for any goroutine.",
 	}
 }
 
 func refuseRequest(work facts.Frame) handling {
 	return handling{
-		text: when(work.IsGo(), "Wait for this call. ") + "Answer a failure with status 500, " +
-			"before any other response, and check that the sender retries on that." + incurable + "keeps today's answer.",
-		code: errorBranch(work, retryableError, logAndGoOn+refusal(work)),
+		summary: "answer a failure with status 500, so that the sender retries",
+		text:    "If this call fails, answer with status 500 before any other response:",
+		code:    errorBranch(work, refusal(work)),
+		caution: senderRetries,
 	}
 }
 
 func stopConsumer(work, fallback facts.Frame) handling {
 	return handling{
-		text: "If " + fallback.Callee + " is what keeps a failed message, stop without a commit when it fails, " +
-			"and restart the consumer after a pause. After <limit> restarts, stay stopped and alert.",
-		code: annotate(errorBranch(work, "<the message is neither handled nor kept>", "<return from the receive loop>"),
-			newReader),
+		summary: "stop the consumer without a commit if a failed message cannot be kept",
+		text:    "If " + fallback.Callee + " fails, the message is neither handled nor kept. Stop without a commit:",
+		code:    errorBranch(work, "<return from the receive loop>"),
+		caution: newReader + " Limit the restarts.",
 	}
 }
 
 func retryInPlace(work facts.Frame, how facts.Settling) handling {
-	const loop = `%[1]s
-for attempt := 1; err != nil && <err is retryable> && attempt < <limit>; attempt++ {
-	<wait; on shutdown, stop without an ack or commit>
-	%[1]s
+	const loop = `for attempt := 0; attempt < <limit>; attempt++ {
+	if %s; err == nil { break }
+	time.Sleep(<pause>)
 }
-if err != nil {
-	<store the dead letter, and skip the rest of its work; if that fails, stop the consumer without an ack or commit>
-}`
-	why := either(how == facts.ByOffset, "Committing a later offset would skip a failed message",
-		"The library acknowledges even after a failure")
+if err != nil { err = <store the message in a dead-letter topic or table> }
+if err != nil { <stop the consumer, without an ack or commit> }`
+	why := either(how == facts.ByOffset, "The next commit would skip a failed message", "The library acknowledges even a failed message")
 	return handling{
-		text: why + ", so retry in place, and then keep the message in a dead-letter topic or table." +
-			incurable + "goes there at once.",
-		code: annotate(fmt.Sprintf(loop, assignError(work)),
-			"If the code has retries or dead letters of its own, pass the failure to those instead.",
-			when(how == facts.ByOffset, newReader)),
+		summary: "retry a failed message a few times, and keep it as a dead letter if it still fails",
+		text:    why + ", so retry it here:",
+		code:    fmt.Sprintf(loop, assignError(work)),
+		caution: when(how == facts.ByOffset, newReader),
 	}
 }
 
-func keepBranch(work facts.Frame, broker string) handling {
+func keepBranch(broker string) handling {
 	return handling{
-		text: "If " + work.Func + " hands a failed message back, keep that branch." +
-			incurable + "must not reach it. " + limitAttempts,
-		code: annotate("", "If that branch discards the message, first make it keep a dead letter.",
-			when(broker == "amqp", "A Nack or Reject without requeueing discards it. "+deadLetters)),
+		summary: "return the error, so that the consumer hands the message back",
+		caution: "Check that the consumer limits the attempts, and keeps a message that still fails." +
+			when(broker == "amqp", " Without a dead-letter exchange, a Nack or Reject that does not requeue discards it."),
+	}
+}
+
+// keepFallback is for a consumer that passes a failed message to a dead-letter call of its own.
+func keepFallback(fallback string) handling {
+	return handling{
+		summary: "return the error, so that the consumer keeps the message as a dead letter",
+		caution: "Check that " + fallback + " keeps the message, and that the consumer does not commit if that fails.",
 	}
 }
 
 func returnError(work facts.Frame) handling {
 	return handling{
-		text: "Make sure that the library retries with a delay and a limit, and keeps a message that still fails. " +
-			"Only then return the error." + incurable + "is not retried.",
-		code: errorBranch(work, retryableError, logAndGoOn+"return err"),
+		summary: "return the error from the handler, so that the message comes again",
+		text:    "Return the error from the handler:",
+		code:    errorBranch(work, "return err"),
+		caution: "Check that the library retries with a delay and a limit, and keeps a message that still fails. " + incurable,
 	}
 }
 
 func rejectToExchange(work facts.Frame, reject string) handling {
 	return handling{
-		text: deadLetters + " Then reject a failed message, and replay it from there. Keep today's retries.",
-		code: errorBranch(work, anyError, cmp.Or(reject, "<reject the message, without requeueing it>")+"\n"+nextMessage),
+		summary: "reject a failed message into a dead-letter queue",
+		text:    "Reject a failed message, which moves it to the queue's dead-letter exchange. Keep any retries of today.",
+		code:    errorBranch(work, cmp.Or(reject, "<reject the message, without requeueing it>")+"\n"+nextMessage),
+		caution: deadLetters,
 	}
 }
 
 func nakWithDelay(work facts.Frame, nak string) handling {
 	return handling{
-		text: "This needs a durable JetStream consumer with explicit acks and a MaxDeliver. " +
-			"Watch its MAX_DELIVERIES advisories. Then hand a failed message back." + incurable + "ends its deliveries.",
-		code: errorBranch(work, retryableError, nak+"\n"+nextMessage),
+		summary: "hand a failed message back with NakWithDelay",
+		text:    "Hand a failed message back:",
+		code:    errorBranch(work, nak+"\n"+nextMessage),
+		caution: "This needs a durable JetStream consumer with explicit acks and a MaxDeliver. " + incurable,
 	}
 }
 
 func leavePending(work facts.Frame) handling {
 	return handling{
-		text: "Leave a failed entry pending. Redis does not deliver it again by itself: run XAUTOCLAIM periodically, " +
-			"and move an entry to a dead-letter stream once XPENDING counts <limit> deliveries.",
-		code: errorBranch(work, anyError, nextMessage),
+		summary: "leave a failed entry pending, and claim it again later",
+		text: "Leave a failed entry pending. Run XAUTOCLAIM periodically to get it again, " +
+			"and move it to a dead-letter stream once XPENDING counts <limit> deliveries.",
+		code: errorBranch(work, nextMessage),
 	}
 }
 
 func handBack(work facts.Frame) handling {
 	return handling{
-		text: "Make sure that deliveries are limited, and end in a dead-letter queue. Then hand a failed message back." +
-			incurable + "goes to that queue at once.",
-		code: errorBranch(work, anyError, "<reject the message, or leave it unacknowledged>\n"+nextMessage),
+		summary: "hand a failed message back to the broker",
+		text:    "Hand a failed message back:",
+		code:    errorBranch(work, "<reject the message, or leave it unacknowledged>\n"+nextMessage),
+		caution: "Check that the deliveries are limited, and end in a dead-letter queue. " + incurable,
 	}
 }
 
-// errorBranch returns the call of work, followed by an if statement.
-func errorBranch(work facts.Frame, test, body string) string {
-	return assignError(work) + "\nif " + test + " {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
+// errorBranch returns an if statement that runs body if work fails.
+func errorBranch(work facts.Frame, body string) string {
+	if body == "return err" {
+		return "if " + assignError(work) + "; err != nil { return err }"
+	}
+	return "if " + assignError(work) + "; err != nil {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
 }
 
 // onMessage returns the call of a method on the handler's message, or "" if that lacks it. One broker
@@ -178,7 +215,7 @@ func assignError(f facts.Frame) string {
 	results := s.ResultsOf(s.Call)
 	switch n := results.Len(); {
 	case n == 0:
-		return "err = " + quote(f) + " // give it an error result"
+		return "err = " + quote(f) + " /* give it an error result */"
 	case facts.IsGormResult(s):
 		return "err = " + quote(f) + ".Error"
 	case !edit.IsError(results.At(n - 1).Type()): // such as a bool, or a command of go-redis

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -10,7 +11,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// This file chooses the guard that keeps a late message from overwriting a row. guardsteps.go words it.
+// This file chooses the guard that keeps a late message from overwriting a row. It prefers a version
+// that the table has, then one that the message has, then an order of states. guardsteps.go words it.
 
 // guardWrite plans the repair of a write that a late message may make.
 func (p *planner) guardWrite() {
@@ -26,37 +28,110 @@ func (p *planner) guardWrite() {
 		p.guardByValueRead(write, p.f.TestedUnlocked)
 		return
 	}
-	version, _ := write.Version()
-	if sender, ok := facts.CoarseSender(p.f, version); ok {
+	version, rivals := p.messageVersion(write), write.Rivals(p.overwritten(write).Name)
+	if p.f.Category == category.ArrivalTime {
+		p.storeEventTime(version)
+		return
+	}
+	found, _ := write.Version()
+	if sender, ok := facts.CoarseSender(p.f, found); ok {
 		p.fetchObject(write, sender)
 		return
 	}
-	if state, ok := p.guardingState(write, version); ok {
+	guard, isStored := p.storedVersion(write, version, rivals)
+	state, hasOrder := p.guardingState(write)
+	hasVersion := version.text != "" || isStored && guard.newValue == "" // or the write stores one already
+	switch {
+	case hasOrder && (!hasVersion || version.isWeak):
 		p.guardByState(write, state)
-	} else if column, ok := p.storedVersion(version); ok {
-		p.guardByVersion(write, notAbove(column, versionBlank(version)))
-	} else {
-		p.guardByNewColumn(write)
+	case isStored:
+		p.guardByVersion(write, guard, version, rivals)
+	default:
+		p.guardByNewColumn(write, version, rivals)
 	}
 	p.acknowledgeLate(write)
 }
 
-// guardingState returns the state column by which write should reject a late message. It reports false
-// if there is none, or if the message's version, which may be empty, is the better evidence.
-func (p *planner) guardingState(write *facts.Operation, version facts.Version) (facts.SetColumn, bool) {
-	if p.f.Category != category.Unguarded {
-		return facts.SetColumn{}, false
+// A version is a value of the message that may order the changes of a row.
+type version struct {
+	text   string // as the code spells it, or "" if the message shows none
+	isTime bool
+	// isWeak reports whether an order of states is better evidence, and caution says why.
+	isWeak  bool
+	caution string
+}
+
+func (v version) blank() string { return "<" + cmp.Or(v.text, "the message's version") + ">" }
+
+// messageVersion returns the version of the message that leads to write.
+func (p *planner) messageVersion(write *facts.Operation) version {
+	const tie = " counts whole seconds, so two events can tie. On a tie, fetch the current state from the sender."
+	v, _ := write.Version()
+	named, sent := p.f.OrderedBy, p.flow.Sender().Time.String()
+	switch {
+	case v.Text != "" && v.IsDeclaredTime && !edit.IsTime(v.Type):
+		return version{text: v.Text, isWeak: true, caution: v.Text + tie}
+	case v.Text != "":
+		isNamed := named != "" && sameName(named, v.Text)
+		isEventTime := edit.IsTime(v.Type) && heuristic.EventTimeField.Matches(heuristic.Unqualified(v.Text))
+		doubt := when(v.Doubt != "", " ("+v.Doubt+")")
+		return version{v.Text, edit.IsTime(v.Type), v.Doubt != "" && !isNamed && !isEventTime, "Check that " + v.Text + " grows with each change of a row" + doubt + "."}
+	case named != "":
+		return version{text: "the message's " + named, isTime: heuristic.EventTimeField.Matches(named),
+			caution: "Check that the message's " + named + " grows with each change of a row."}
+	case sent != "":
+		return version{text: sent, isWeak: true, caution: sent + tie}
 	}
+	return version{}
+}
+
+// sameName reports whether two columns or fields, which may be qualified, have one name.
+func sameName(a, b string) bool {
+	return heuristic.NormalizeColumn(heuristic.Unqualified(a)) == heuristic.NormalizeColumn(heuristic.Unqualified(b))
+}
+
+// storedVersion returns a guard on the column in which the table keeps the version of its messages, if
+// it has one. A second column beside that would let the writes that compare different ones undo each other.
+func (p *planner) storedVersion(write *facts.Operation, v version, rivals []facts.Rival) (condition, bool) {
+	var own, shared []string
+	for _, c := range write.Columns() {
+		if c.IsFromMessage() {
+			own = append(own, c.Name)
+		}
+	}
+	for _, r := range rivals {
+		shared = append(shared, r.Versions...)
+	}
+	isVersion := func(column string) bool { return v.text != "" && sameName(column, v.text) }
+	// A time such as updated_at may hold another field of the message, so it counts only if there is nothing better.
+	ordersRow := func(column string) bool {
+		return heuristic.RowVersionColumn.Matches(column) && (v.text == "" || !heuristic.EventTimeField.Matches(column))
+	}
+	candidates := slices.Concat(keep(shared, isVersion), keep(shared, ordersRow), keep(own, isVersion), keep(own, ordersRow), shared)
+	if len(candidates) == 0 {
+		return condition{}, false
+	}
+	column, value := columnName(candidates[0]), v.blank()
+	if !isVersion(column) && ordersRow(column) {
+		value = "<the message's " + column + ">"
+	}
+	guard := notAbove(column, value)
+	guard.allowsNull = p.mayBeNull(write, column)
+	if !slices.ContainsFunc(own, func(name string) bool { return sameName(name, column) }) {
+		guard.newValue = value
+	}
+	return guard, true
+}
+
+func keep(list []string, holds func(string) bool) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return !holds(s) })
+}
+
+// guardingState returns the state column by which write can reject a late message, if there is one.
+func (p *planner) guardingState(write *facts.Operation) (facts.SetColumn, bool) {
 	isOrdered := func(c facts.SetColumn) bool { return showsOrder(c, p.statesOf(write, c)) }
-	hasVersion := version.Text != ""
 	if column := p.overwritten(write); isOrdered(column) {
-		// A message may bring states that the code does not name, so a reliable version is better then.
-		isConstant := len(column.Values) > 0
-		hasReliableVersion := hasVersion && version.Doubt == ""
-		return column, isConstant || !hasReliableVersion
-	}
-	if hasVersion {
-		return facts.SetColumn{}, false
+		return column, true
 	}
 	// A constant state in another column may guard the whole write.
 	other, ok := stateOf(write)
@@ -67,31 +142,17 @@ func (p *planner) guardingState(write *facts.Operation, version facts.Version) (
 func (p *planner) overwritten(write *facts.Operation) facts.SetColumn {
 	o := cmp.Or(p.f.Overwrite, new(finding.Overwrite))
 	for _, c := range write.Columns() {
-		if heuristic.NormalizeColumn(c.Name) == heuristic.NormalizeColumn(o.Column) {
+		if sameName(c.Name, o.Column) {
 			return c
 		}
 	}
 	return facts.SetColumn{Name: o.Column}
 }
 
-// storedVersion returns the column in which the write stores v today, if any. It must have the name of v:
-// another copied column, such as updated_at or schema_version, may hold another field of the message.
-func (p *planner) storedVersion(v facts.Version) (string, bool) {
-	if p.f.Overwrite == nil || v.Text == "" || p.f.Category != category.Unguarded {
-		return "", false
-	}
-	for _, column := range p.f.Overwrite.Copied {
-		if heuristic.NormalizeColumn(column) == heuristic.NormalizeColumn(heuristic.Unqualified(v.Text)) {
-			return columnName(column), true
-		}
-	}
-	return "", false
-}
-
 // versionType returns the SQL type of a new column for v.
-func (p *planner) versionType(write *facts.Operation, v facts.Version) string {
+func (p *planner) versionType(write *facts.Operation, v version) string {
 	switch {
-	case v.Text == "" || !edit.IsTime(v.Type):
+	case !v.isTime:
 		return "BIGINT"
 	case p.isMySQL(write):
 		return "DATETIME(6)"

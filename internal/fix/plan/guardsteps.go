@@ -2,11 +2,13 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -14,16 +16,16 @@ import (
 
 // refreshCopy is for a cache or a search index, whose writes take no condition on a column.
 func (p *planner) refreshCopy(write *facts.Operation) {
-	version, _ := write.Version()
-	p.stepAt(write.At.Pos, "If "+write.At.Callee+" stores a copy, take only the entity's ID from the message, "+
-		"load its current state from its owner, and store that, or delete the copy. "+
+	p.summary = "store the entity's current state from its owner, and not the state in the message"
+	p.stepAt(write.At.Pos, "Take only the entity's ID from the message, load its current state, and store that here. "+
 		"Handle the messages of one entity one at a time.", quote(write.Statement))
-	p.step("If no owner is in reach, store "+versionBlank(version)+" with the value instead, "+
-		"and compare it in the same operation, as an external version or a script does.", "")
+	p.caution("If you cannot load it, store " + p.messageVersion(write).blank() + " with the value, " +
+		"and compare it in the same operation, as an external version or a script does.")
 }
 
 // fetchObject is for a sender whose events show no order.
 func (p *planner) fetchObject(write *facts.Operation, sender catalog.Sender) {
+	p.summary = "fetch the object from " + sender.Name + ", and store its current state"
 	p.stepAt(write.At.Pos, "Take only the object's ID from the event, fetch the object from "+sender.Name+", and store its current state. "+
 		"Do not compare "+sender.Time.String()+": it has whole seconds, so two events may share it.", quote(write.Statement))
 	p.step("Lock the row before the fetch and until the commit, so that an older answer cannot be stored last. "+
@@ -33,82 +35,104 @@ func (p *planner) fetchObject(write *facts.Operation, sender catalog.Sender) {
 // guardByValueRead keeps the test that the code has, and makes the write fail if its outcome may have changed.
 func (p *planner) guardByValueRead(write *facts.Operation, tested string) {
 	column := columnName(tested)
-	blank := "<the " + column + " that was read>"
-	p.changeStatement(write, "Keep today's test, and write only if "+column+" has not changed since it was read.",
-		p.withCondition(write, equalTo(column, blank)),
-		"Save that value before the code assigns a new one. If it can be NULL, compare that too.")
-	p.step("If "+onNoRow(write)+", read the row again, and repeat the test before any further work, up to <limit> times."+
-		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so go on if it holds the new values."), "")
+	p.summary = "write only if " + column + " has not changed since it was tested"
+	p.changeStatement(write, "Keep today's test, and add this condition. Save the value that was read before the code assigns a new one.",
+		p.withCondition(write, equalTo(column, "<the "+column+" that was read>")))
+	p.step("If "+onNoRow(write)+", read the row again, and repeat the test before any further work, up to <limit> times.", "")
+	p.caution(when(p.isMySQL(write), mySQLCountsChanges))
 }
+
+const mySQLCountsChanges = "MySQL also counts 0 for a row that has the new values already, so read the row to tell."
 
 // guardByState excludes the later states, rather than listing the earlier ones. A state that the user
 // forgets, and a retry of the same message, then behave as before.
 func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn) {
-	states := p.statesOf(write, c)
-	value := "the new state"
-	text := "For each new state, pass the states that it must never replace; omit the condition if there are none."
+	column, states := columnName(c.Name), p.statesOf(write, c)
+	p.summary = "add a condition on " + column + " to the write, so that it never replaces a later state"
+	value, text := "the new state", "Add a condition that protects the later states. If those differ for each new state, use a statement for each."
 	if len(distinct(c.Values)) == 1 {
 		states = slices.DeleteFunc(states, func(s string) bool { return s == c.Values[0] })
-		value, text = literals(c.Values), "Make the write keep the states that it must never replace."
+		value, text = literals(c.Values), "Add a condition that protects the later states."
 	}
-	guard := noneOf(columnName(c.Name), "<states that come after "+value+">")
+	guard := noneOf(column, "<states that "+value+" must not replace>")
 	guard.allowsNull = p.mayBeNull(write, c.Name)
-	p.changeStatement(write, text, p.withCondition(write, guard),
-		statesNote(states),
-		"Do not list "+value+" itself, or a state that may rightly precede it, as a failed attempt precedes a success.",
-		"If a row can return to an earlier state, as by a reopening or a renewal, compare a version or the event's time instead.")
+	p.addGuard(write, text+knownStates(states), guard)
+	p.caution("List no state that may rightly come first, as a failure precedes a success. " +
+		"If a row can return to an earlier state, it needs a version from the producer instead.")
 }
 
 // guardByVersion adds the comparison of a version to write.
-func (p *planner) guardByVersion(write *facts.Operation, guard condition) {
-	p.changeStatement(write,
-		"Store and compare "+guard.column+" in one statement. If a message lacks that value, apply it as today.",
-		p.withCondition(write, guard))
+func (p *planner) guardByVersion(write *facts.Operation, guard condition, v version, rivals []facts.Rival) {
+	p.summary = "compare " + cmp.Or(v.text, "the message's version") + " with the column " + guard.column + " in the write, and skip an older message"
+	p.addGuard(write, either(guard.newValue != "", "Pass the message's value down, and let the statement store and compare it:",
+		"Let the statement compare the value that it stores in "+guard.column+":"), guard)
+	p.caution(strings.TrimSpace(v.caution + " If a message has no such value, apply it as today."))
+
+	lacksColumn := func(r facts.Rival) bool {
+		return !slices.ContainsFunc(r.Versions, func(column string) bool { return sameName(column, guard.column) })
+	}
+	if others := slices.DeleteFunc(slices.Clone(rivals), func(r facts.Rival) bool { return !lacksColumn(r) }); len(others) > 0 {
+		places := enumerate(slicex.Map(others, func(r facts.Rival) string { return p.place(r.Pos) }))
+		p.step("Other messages set "+columnName(p.overwritten(write).Name)+" at "+places+". Store and compare "+guard.column+
+			" there too, provided that their values come from the same clock or counter.", "")
+	}
 }
 
 // guardByNewColumn adds a column for the message's version, and compares that.
-func (p *planner) guardByNewColumn(write *facts.Operation) {
+func (p *planner) guardByNewColumn(write *facts.Operation, v version, rivals []facts.Rival) {
 	const column = "last_event"
-	version, at := write.Version()
-	var migration string
-	if usesSQL(write) {
-		added := finding.NewColumn{Table: tableName(write), Name: column, Type: p.versionType(write, version)}
-		migration = annotate(added.Add()+";", "First adapt any model, SELECT * or INSERT that relies on today's columns.")
+	text := "In a migration, add a column for " + v.text + "."
+	if v.text == "" {
+		text = "The message shows no version or event time. Find one, or have its producer add one; " +
+			"the time of arrival will not do. Then add a column for it."
 	}
-	p.step(p.passVersion(version, at), migration)
-	p.note("An insert for such a message must set "+column+" too; any other leaves it empty.",
-		"Share "+column+" only among messages of one producer that set the same columns.",
-		sentence(version.Doubt))
+	added := finding.NewColumn{Table: tableName(write), Name: column, Type: p.versionType(write, v)}
+	p.step(text+" Adapt any model or SELECT * of the table.", when(usesSQL(write), added.Add()+";"))
 
-	guard := notAbove(column, versionBlank(version))
-	guard.newValue = versionBlank(version)
-	p.guardByVersion(write, guard)
+	guard := notAbove(column, v.blank())
+	guard.newValue = v.blank()
+	p.guardByVersion(write, guard, v, rivals)
+	p.summary = "store " + cmp.Or(v.text, "the message's version or time") + " in the row, and let the write skip an older message"
+	p.caution(when(write.Upserts(), "The inserted row must get "+column+" too."))
 }
 
-// passVersion says where the version comes from. v is in scope at the given call, or is empty.
-func (p *planner) passVersion(v facts.Version, at facts.Frame) string {
-	const goal = "The row must show which message is newest"
-	if v.Text != "" {
-		return fmt.Sprintf("%s. Pass %s from %s (%s) to the write, provided that it grows with each change of this row.",
-			goal, v.Text, at.Func, p.place(at.Pos))
+// storeEventTime is for a write that stores the clock in a column by which the code orders events.
+func (p *planner) storeEventTime(v version) {
+	source := "the time at which the event happened, from its message,"
+	if v.isTime {
+		source = v.text
 	}
-	if sender := p.flow.Sender(); sender.Time.String() != "" {
-		return goal + ". Pass " + sender.Time.String() + " to the write, which is when the event happened at " + sender.Name + "."
-	}
-	return goal + ". Pass a version or an event time from the message, " +
-		"or have its producer add one; the time of arrival will not do."
+	p.stepAt(p.f.Pos, "Store and compare "+source+" here in place of the current time.", "")
+	p.caution("Existing rows hold times of arrival, beside which the events that are still waiting look late. "+
+		"Deploy this when no messages wait, or use a new column.", "For a message without a time, use the current time as today.")
 }
 
-// acknowledgeLate says what to do with a message that the guard rejects.
+// addGuard adds the step that gives write a condition, in place of a faulty one if it has that.
+func (p *planner) addGuard(write *facts.Operation, text string, guard condition) {
+	if faulty := p.f.FaultyGuard; faulty != "" {
+		p.changeStatement(write, "Replace today's test of "+columnName(faulty)+" by this one, which nothing may bypass.", guard.sql("")+guard.assignmentNote())
+	} else {
+		p.changeStatement(write, text, p.withCondition(write, guard))
+	}
+}
+
+// acknowledgeLate says what to do with a message that the guard rejects, if the code may notice it.
 func (p *planner) acknowledgeLate(write *facts.Operation) {
-	p.step("If "+onNoRow(write)+" because of this guard, the message is late: log and acknowledge it. "+
-		"Treat a missing row as today."+
-		when(p.isMySQL(write), " MySQL also counts 0 for an unchanged row, so read the row to tell."), "")
-	maySetOthers := len(write.Columns()) != 1 || p.hasAlternative(write)
-	if maySetOthers {
-		p.note("The guard skips all changes of this write. Move those that even a late message must make, " +
-			"such as adding an amount or setting a column that newer messages leave alone, to a statement without it.")
+	later := p.workAfter(write)
+	if write.CountsRows() || len(later) > 0 {
+		p.step("If "+onNoRow(write)+" although the row exists, the message is late: return no error"+
+			when(len(later) > 0, ", and skip what follows from the rejected state, perhaps "+p.citeAll(later...))+".", "")
+		p.caution(when(p.isMySQL(write), mySQLCountsChanges))
+	}
+	var others []string
+	for _, c := range write.Columns() {
+		isChanged := p.f.Overwrite == nil || slices.Contains(p.f.Overwrite.Sets, c.Name) // an upsert also lists its key
+		if isChanged && !sameName(c.Name, p.overwritten(write).Name) && !c.OrdersRow() && !heuristic.PrimaryKeyColumn.Matches(columnName(c.Name)) {
+			others = append(others, columnName(c.Name))
+		}
+	}
+	if len(others) > 0 || p.hasAlternative(write) || write.Accumulates() {
+		p.caution("The guard also skips the change of " + cmp.Or(enumerate(others), "any other column") +
+			". If a late message must still make it, move it to a statement without the guard.")
 	}
 }
-
-func versionBlank(v facts.Version) string { return "<" + cmp.Or(v.Text, "the message's version") + ">" }

@@ -3,6 +3,8 @@ package plan
 import (
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -13,18 +15,13 @@ type guide struct {
 	harmless string
 	// keep lists the behavior that such a repair tends to break.
 	keep []string
-	// around is what each plan says of the code beside the finding's trace.
-	around string
-	// test is the sentence that says how to try the repair.
-	test string
 }
 
 const onlyStatements = "a new transaction holds only statements of its database: no cache, broker, goroutine or call to another service"
 
-const aroundClaim = "A failed write must cause a redelivery, up to a limit. Make any work before the claim safe to repeat. If a duplicate skips work after the commit, store that as a job."
-
 var keepWithClaim = []string{
 	onlyStatements,
+	"a failed write causes a redelivery, up to a limit, and any work before the claim is safe to repeat",
 	"a duplicate is acknowledged, and code that uses a result of the skipped write gets the stored one",
 	"the first delivery may fail after that transaction, so a duplicate still does the later work; a later write that must not repeat needs its own claim",
 	"a message without an ID is still applied, and so is a call from code that handles no message",
@@ -47,8 +44,6 @@ var guides = map[string]guide{
 			"consumers tolerate a message that comes late or twice",
 			"a message that holds a secret is stored encrypted",
 		},
-		around: "The message may be sent as soon as it is committed. Treat alike any other branch that leads to it, and any message that must not overtake it. Encrypt any secret in it.",
-		test:   "Make the change while the broker is down: the message must arrive once it is back.",
 	},
 	rulename.EarlyAck: {
 		harmless: "this work may be lost (it is only a statistic, or the next message makes up for it)",
@@ -59,20 +54,14 @@ var guides = map[string]guide{
 			"work that goes on after this failure today, such as the rest of a batch, is still done",
 			"every path settles the message once, before its deadline; store longer work as a job",
 		},
-		around: "Any work that goes on after a failure today must still be done.",
-		test:   "Make the work fail or crash once: a retry or a replay must complete it.",
 	},
 	rulename.MissingInbox: {
 		harmless: "every delivery is meant to count (as in a log of attempts), or a repeat does no damage",
 		keep:     keepWithClaim,
-		around:   aroundClaim,
-		test:     "Deliver one message twice: both must succeed, and the write must be applied once.",
 	},
 	rulename.CheckThenAct: {
 		harmless: "the test is not meant to skip duplicates, a repeat does no damage, or losing the effect is better than repeating it",
 		keep:     append([]string{"above all, nothing that today's check prevents happens twice, even for a message from before the repair"}, keepWithClaim...),
-		around:   aroundClaim,
-		test:     "Deliver one message twice at once, and again after a failure: the effect must happen once.",
 	},
 	rulename.AssignState: {
 		harmless: "messages for one row cannot arrive out of order, or any of them may win",
@@ -85,16 +74,7 @@ var guides = map[string]guide{
 			"if two changes can have the same version or time, the current state is fetched from the sender on a tie",
 			"if messages about different objects share the row, as an old and a new subscription may, the guard compares the object's ID too",
 		},
-		around: "For a rejected write, skip any work that follows from it, but keep what must be recorded anyway, such as a payment. Other handlers that set this column may need the guard too.",
-		test:   "Deliver two messages in reverse order: the row must keep the newer one.",
 	},
-}
-
-func guideFor(rule string) guide {
-	if g, ok := guides[rule]; ok {
-		return g
-	}
-	return guide{test: "Run your tests."}
 }
 
 // Checklist returns the advice for any repair of a rule's findings by hand.
@@ -102,6 +82,60 @@ func Checklist(rule string) string {
 	list := func(title string, clauses []string) string {
 		return when(len(clauses) > 0, title+"\n  - "+strings.Join(clauses, "\n  - ")+"\n\n")
 	}
-	harmless := when(guideFor(rule).harmless != "", "No repair is needed if "+guideFor(rule).harmless+".\n\n")
-	return harmless + list("After a repair, all of this must hold:", obligation.Of(rule)) + list("Keep what works today:", guideFor(rule).keep)
+	harmless := when(guides[rule].harmless != "", "No repair is needed if "+guides[rule].harmless+".\n\n")
+	return harmless + list("After a repair, all of this must hold:", obligation.Of(rule)) + list("Keep what works today:", guides[rule].keep)
+}
+
+// tests holds, for each category, what fails before a repair and holds after it.
+var tests = map[string]string{
+	category.AfterCommit:        announcedLater,
+	category.DualWrite:          announcedLater,
+	category.InsideTx:           notAnnounced,
+	category.BeforeWrite:        notAnnounced,
+	category.OutboxOutsideTx:    notStored,
+	category.OutboxErrorIgnored: notStored,
+	category.OutboxUncommitted:  "both the change and its outbox row are stored",
+	category.NoAcks:             "the publish fails if the broker refuses the message",
+	category.BeforeEffect:       survivesKill,
+	category.AutoAck:            survivesKill,
+	category.OnFailure:          "the message is retried or kept if the call fails",
+	category.GivenUp:            "the message is kept if the call always fails",
+	category.OutOfOrder:         "a slow message comes again after a crash, though a later one was done",
+	category.NoDedupe:           appliedOnce,
+	category.UnstableKey:        appliedOnce,
+	category.ClaimIgnored:       appliedOnce,
+	category.CheckOutsideTx:     "two simultaneous deliveries of a message are applied once",
+	category.RecordOutsideTx:    "a message is applied once if its record fails and it comes again",
+	category.MarkBeforeEffect:   "a message is applied if its work fails once and it comes again",
+	category.VolatileStore:      "a message is applied once if it comes again after the cache is emptied",
+	category.Unguarded:          newerWins,
+	category.Unvalidated:        newerWins,
+	category.ArrivalTime:        newerWins,
+	category.NoRelay:            "the message of a new row reaches the broker",
+	category.MarkBeforeConfirm:  "a row is sent later if its send fails or is interrupted",
+}
+
+const (
+	announcedLater = "a change made while the broker is down is announced once it is back"
+	notAnnounced   = "no message is sent if the change fails to commit"
+	notStored      = "the change is not stored if the insert of its message fails"
+	survivesKill   = "a message comes again if the process is killed during its work"
+	appliedOnce    = "a message that comes twice succeeds twice and is applied once"
+	newerWins      = "the newer of two messages wins if it arrives first"
+)
+
+// testOf returns the sentence that asks for a test of the repair of f.
+func testOf(f *finding.Finding) string {
+	test := tests[f.Category]
+	switch {
+	case f.IsDatabaseJob: // there is no broker to stop
+		test = notStored
+	case f.Retried:
+		test = "there is one row if the first attempt stores it and then times out"
+	case f.TestedUnlocked != "":
+		test = "the newer of two messages wins if both are handled at once"
+	case test == "":
+		return "Run your tests."
+	}
+	return "Test that " + test + "."
 }

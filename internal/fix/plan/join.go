@@ -3,48 +3,63 @@ package plan
 import (
 	"cmp"
 	"slices"
-	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// beginTransaction does not say whether there is one: a caller that the trace does not show, such as
-// a middleware, may have begun it.
-const beginTransaction = "Begin one unless the code has one, and pass it to each query on the way:"
+// join adds the step that puts writes into one transaction, unless they are in one. It returns the
+// words by which a later step refers to that transaction.
+func (p *planner) join(writes ...*facts.Operation) (tx string) { return p.joinAround(nil, writes...) }
 
-// otherChange is the note for a step that holds only if a call stores the change that a message describes.
-const otherChange = "If the message describes another write, take that one. If it describes none, stop and accept the finding."
-
-// join adds the step that puts one or more writes into one transaction. with names a new statement that
-// belongs there too, or is "".
-func (p *planner) join(with string, ops ...*facts.Operation) {
-	writes := p.ops.Where(func(op *facts.Operation) bool { return slices.Contains(ops, op) }) // in order, each once
-	calls := p.listCalls(writes)
-	subject := when(with != "", with+" and ") + "any writes of " + either(strings.Contains(calls, "\n"),
-		"these calls", "this call")
-	p.stepAt(p.shownCall(writes[0]).Pos, "Run "+subject+" in one transaction. "+beginTransaction, calls)
-	p.noteTransaction(writes[0])
-	p.note(when(len(writes) > 1, "This needs the writes to be in one database."))
+// joinAround is like join, but the transaction must also reach the place of other, which may be nil.
+func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation) (tx string) {
+	// They are named in their order, and each once.
+	ordered := p.ops.Where(func(op *facts.Operation) bool { return slices.Contains(writes, op) })
+	owner := p.shownCall(ordered.First())
+	if spanned := p.ops.Where(func(op *facts.Operation) bool { return op == other || slices.Contains(writes, op) }); len(spanned) > 1 {
+		owner = spanned.Owner()
+	}
+	for _, w := range writes {
+		if !slices.Contains(ordered, w) { // the mark of a worker, which is above the flow
+			ordered, owner = append(ordered, w), w.Frames()[0]
+		}
+	}
+	// A write is named by the call of the owner that leads to it.
+	inOwner := func(w *facts.Operation) facts.Frame { return append(w.FramesFrom(owner), w.At)[0] }
+	first, last := ordered.First(), ordered.Last()
+	isApart := func(w *facts.Operation) bool { return w != first && !w.CommitsWith(first) }
+	if first.InTx() && !slices.ContainsFunc(ordered, isApart) {
+		return "the transaction of the write at " + p.place(last.Statement.Pos)
+	}
+	if held := ordered.Where((*facts.Operation).InTx).First(); held != nil {
+		others := ordered.Where(func(w *facts.Operation) bool { return w != held })
+		p.stepAt(others.First().At.Pos, "Move "+p.citeAll(others...)+" into the transaction of the write at "+
+			p.place(held.Statement.Pos)+", and run each statement on that transaction.", "")
+	} else {
+		// A caller that the trace does not show, such as a middleware, may have begun one.
+		calls := slicex.Map(ordered, func(w *facts.Operation) string { return p.cite(inOwner(w)) })
+		p.stepAt(inOwner(first).Pos, "In "+owner.Func+", begin a transaction unless there is one, and pass it down to "+
+			enumerate(calls)+". Commit it at the end.", "")
+	}
+	p.cautionAboutTransaction(ordered)
+	return "that transaction"
 }
 
-// joinChange is like join for the change that a message describes. The finding may have paired the wrong two.
-func (p *planner) joinChange(with string, change *facts.Operation) {
-	call := p.shownCall(change)
-	p.stepAt(call.Pos, "If this call stores the change that the message describes, "+
-		"run that write and "+with+" in one transaction. "+beginTransaction, p.cite(call))
-	p.note(otherChange)
-	p.noteTransaction(change)
-}
-
-// noteTransaction notes what belongs in the transaction of write, and what its store needs for one.
-func (p *planner) noteTransaction(write *facts.Operation) {
-	p.note("Include any other write that must commit with it, and any statement on its rows. "+
-		"Move no cache update, goroutine or call to another service into it.",
-		"If the code tolerates a failure of such another statement today, that must not roll back the rest.",
-		otherCallers)
-	if !p.isRelational(write) {
-		p.note(cmp.Or(catalog.TraitsOf(write.Library).Transaction, "If this store has no transactions, "+
-			"stop here: these steps do not apply."))
+// cautionAboutTransaction says what else changes if writes, which are in their order, get a new transaction.
+func (p *planner) cautionAboutTransaction(writes facts.Operations) {
+	first, last := writes.First(), writes.Last()
+	if !p.isRelational(first) {
+		p.caution(cmp.Or(catalog.TraitsOf(first.Library).Transaction, "If this store has no transactions, these steps do not apply."))
+	}
+	if first.Library != last.Library {
+		p.caution("The writes use different libraries. They must be in one database to share a transaction.")
+	}
+	if inner := p.between(first, last, facts.TableWrite); len(inner) > 0 {
+		p.caution("Pass the transaction to " + p.citeAll(inner...) + " too, or it may wait for the transaction's locks.")
+	}
+	if outside := p.between(first, last, facts.Outside); len(outside) > 0 {
+		p.caution("A rollback does not undo " + p.citeAll(outside...) + ". Make it safe to repeat, or store it as a job.")
 	}
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"go/types"
 	"strings"
 
@@ -11,30 +12,37 @@ import (
 
 // This file proposes a value that identifies a message.
 
-// messageID returns a blank for the ID of the message that leads to op, and notes on what fills it.
-func (p *planner) messageID(op *facts.Operation) (blank string, notes []string) {
-	best, at, found := bestID(op)
-	blank = "<message ID>"
-	notes = []string{"The ID must be the same in each delivery, and differ between messages. " +
-		"The ID of a user or an order is not enough."}
-	if found {
-		blank = "<" + best.String() + ">"
-		notes = append(notes, "Check that for "+best.String()+" in "+at.Func+" ("+p.place(at.Pos)+")"+
-			when(len(best.ID) > 1, ", and join its parts with a separator")+".")
-	} else if sender := p.flow.Sender(); sender.ID.String() != "" {
-		id := sender.ID.String()
-		return "<" + id + ">", []string{sender.Name + " repeats " + id + " in each attempt.", withoutID}
+// messageID returns a blank for the ID of the message that leads to op, and adds the caution about it.
+// A field that is named like an ID ranks above the broker's ID, which misses an event that is published twice.
+func (p *planner) messageID(op *facts.Operation) (blank string) {
+	best, found := bestID(op)
+	var proven, ofBroker string
+	switch {
+	case found && best.Evidence > facts.ByProvider:
+		proven = best.String()
+	case found:
+		ofBroker = best.String()
 	}
-	// A broker's ID does not cover an event that is published twice.
-	if fields := candidateFields(op); len(fields) > 0 && best.Evidence <= facts.ByProvider {
-		notes = append(notes, "Check whether two messages with the same "+strings.Join(fields,
-			" or ")+" are always duplicates. Only then use that as the ID.")
+	id := cmp.Or(proven, p.flow.Sender().ID.String(), namedID(op), ofBroker)
+	if id == "" {
+		p.caution("The message's ID must be the same in each delivery and differ between messages; " +
+			"that of a user or an order is not enough. " + withoutID)
+		return "<the message's ID>"
 	}
-	return blank, append(notes, withoutID)
+	if id == ofBroker && len(best.ID) > 1 {
+		parts := strings.ReplaceAll(id, " + ", ", ")
+		p.caution("For the message's ID, join these with a separator: " + parts + ". That misses an event that is published twice.")
+		return "<the message's ID>"
+	}
+	p.caution("Check that " + id + " is the same in each delivery and differs between messages. " + withoutID)
+	return "<" + id + ">"
 }
 
-// bestID returns the ID with the strongest evidence on the way to op, and the first call that has it in scope.
-func bestID(op *facts.Operation) (best facts.ID, at facts.Frame, found bool) {
+// withoutID keeps all messages that lack an ID from counting as duplicates of the first.
+const withoutID = "Apply a message without one as today."
+
+// bestID returns the ID with the strongest evidence on the way to op.
+func bestID(op *facts.Operation) (best facts.ID, found bool) {
 	for _, frame := range upTo(op.Frames(), op.At) {
 		s := frame.Site()
 		if s == nil {
@@ -42,10 +50,10 @@ func bestID(op *facts.Operation) (best facts.ID, at facts.Frame, found bool) {
 		}
 		id, _ := facts.MessageID(s) // an error means a tie, which the plan leaves to the user
 		if id != nil && id.Evidence > best.Evidence && !isCaptured(op, id.Message) && !isLeftEmpty(s.Package, *id) {
-			best, at, found = *id, frame, true
+			best, found = *id, true
 		}
 	}
-	return best, at, found
+	return best, found
 }
 
 // isLeftEmpty reports whether the module produces messages without ever setting id, such as AMQP's MessageId.
@@ -63,32 +71,26 @@ func isCaptured(op *facts.Operation, v *types.Var) bool {
 		v.Parent() != nil && v.Parent().Contains(handler.Call.Pos())
 }
 
-// candidateFields returns the fields on the way to op that may identify the message.
-func candidateFields(op *facts.Operation) (fields []string) {
+// namedID returns the first field on the way to op whose name says that it identifies a message, as
+// that of EventID does, or "". A handler may also pass on a header in a struct of its own.
+func namedID(op *facts.Operation) string {
 	for _, frame := range upTo(op.Frames(), op.At) {
 		s := frame.Site()
 		if s == nil {
 			continue
 		}
 		for _, id := range facts.IDCandidates(s) {
-			if !isCaptured(op, id.Message) {
-				fields = append(fields, id.String())
+			if id.Evidence >= facts.ByNameOnly && !isCaptured(op, id.Message) {
+				return id.String()
 			}
 		}
-		fields = append(fields, parameterIDs(s)...)
-	}
-	return distinct(fields)
-}
-
-// parameterIDs returns the fields of the parameters at s that are named like the ID of a message.
-// A handler may pass on a header in such a struct.
-func parameterIDs(s *edit.Site) (fields []string) {
-	for _, v := range s.Vars(s.Call.Pos()) {
-		for _, field := range edit.FieldsOf(v.Type()) {
-			if v.Kind() == types.ParamVar && s.Module.Declares(field) && heuristic.UniqueMessageField.Matches(field.Name()) {
-				fields = append(fields, v.Name()+"."+field.Name())
+		for _, v := range s.Vars(s.Call.Pos()) {
+			for _, field := range edit.FieldsOf(v.Type()) {
+				if v.Kind() == types.ParamVar && s.Module.Declares(field) && heuristic.UniqueMessageField.Matches(field.Name()) {
+					return v.Name() + "." + field.Name()
+				}
 			}
 		}
 	}
-	return fields
+	return ""
 }

@@ -77,3 +77,15 @@ func (p *planner) shownCall(op *facts.Operation) facts.Frame {
 
 // isGuessed reports whether neither a known library nor an SQL text shows what op does.
 func isGuessed(op *facts.Operation) bool { return op.Library == "" && op.SQL() == "" }
+
+// between returns the operations of the given kinds that run after first and before last.
+func (p *planner) between(first, last *facts.Operation, kinds facts.OperationKind) facts.Operations {
+	return p.beside(last).Of(kinds).Where(func(op *facts.Operation) bool {
+		return op != first && op != last && first.Precedes(op) && op.Precedes(last)
+	})
+}
+
+// workAfter returns the regular work that follows op.
+func (p *planner) workAfter(op *facts.Operation) facts.Operations {
+	return p.regularWork().Where(func(later *facts.Operation) bool { return later != op && op.Precedes(later) && !later.IsAuxiliary() })
+}

@@ -62,12 +62,10 @@ func (p *planner) mendRelay() {
 	mark := p.ops.Of(facts.TableWrite | facts.OutboxWrite).Where(func(w *facts.Operation) bool {
 		return slices.ContainsFunc(p.f.Flow, func(s finding.Step) bool { return s.Pos != p.f.Pos && w.IsBelow(s.Pos) })
 	}).First()
-	switch {
-	case mark == nil:
-		return
-	case p.f.Category == category.NoRelay:
-		p.startRelay(mark)
-	case p.f.Category != category.MarkBeforeConfirm:
+	switch insert := cmp.Or(mark, p.atFinding().Last()); {
+	case p.f.Category == category.NoRelay && insert != nil:
+		p.startRelay(insert)
+	case p.f.Category != category.MarkBeforeConfirm, mark == nil:
 		return
 	case mark.FollowsFinding():
 		p.markAfterConfirm(mark)
@@ -86,11 +84,4 @@ func (p *planner) changeOf(send *facts.Operation) *facts.Operation {
 	inTx := changes.Where(func(w *facts.Operation) bool { return w.Accompanies(send) && w.InTx() })
 	earlier := func(w *facts.Operation) bool { return w.Precedes(send) }
 	return cmp.Or(changes.Cited().First(), inTx.Where(earlier).Last(), inTx.First(), changes.Where(earlier).Last())
-}
-
-// hasWorkBetween reports whether a request, or a write that does not commit with change, lies between it and send.
-func (p *planner) hasWorkBetween(change, send *facts.Operation) bool {
-	return slices.ContainsFunc(p.beside(send).Of(facts.Request|facts.TableWrite), func(op *facts.Operation) bool {
-		return change.Precedes(op) && op.Precedes(send) && !op.CommitsWith(change)
-	})
 }

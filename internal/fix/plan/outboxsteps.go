@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -21,128 +20,162 @@ import (
 // appendToStream uses a stream as the outbox of a change to a key.
 func (p *planner) appendToStream(key, send *facts.Operation) {
 	call := p.shownCall(key)
-	p.stepAt(call.Pos, "If this call stores the change that the message describes, "+
-		"append the message to a stream atomically with it. In Redis, that is XADD in one MULTI or script:", quote(call))
-	p.note("First move all that builds the message, or can still call it off, before that write. If you cannot, stop here.",
-		otherChange, otherCallers)
+	p.summary = "append the message to a stream together with the write, and let a relay send it from there"
+	p.stepAt(call.Pos, "Append the message to a stream atomically with this write. In Redis, that is XADD in one MULTI or script.", quote(call))
 	p.stepAt(p.f.Pos, "Move this call to a relay that reads the stream in order, "+
-		"and removes an entry only after the broker has confirmed it. After <limit> attempts, it sets the entry aside:",
-		quote(p.call()))
+		"and removes an entry only after the broker has confirmed it."+retryRow, quote(p.call()))
+	p.caution("All that builds the message, or can still call it off, must come before that write.", otherChange)
 	p.sendReliably(send)
+}
+
+// otherChange is the caution for a finding that may have paired a message with the wrong write.
+const otherChange = "If the message describes another write, take that one. If it describes none, accept the finding."
+
+// joinChange is like join for the change that a message describes.
+func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
+	tx = p.joinAround(send, change)
+	others := p.beside(send).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
+		return w != change && w != send && !w.IsAuxiliary() && !w.CommitsWith(change) && p.shownCall(w) != p.shownCall(change)
+	})
+	later := p.between(change, send, facts.TableWrite|facts.Request).Where(func(op *facts.Operation) bool { return !op.CommitsWith(change) })
+	switch sameTable := later.Of(facts.TableWrite).Where(change.HasTableOf); {
+	case len(sameTable) > 0 && !change.InTx():
+		p.caution("Pass the transaction to " + p.citeAll(sameTable...) + " too, or it may wait for the transaction's locks. " +
+			"If its failure is ignored today, it needs a savepoint.")
+	case len(later) > 0:
+		p.caution("If the message depends on the work of " + p.citeAll(later...) + ", store it with the last write of that work instead.")
+	case len(others) > 0, isGuessed(change):
+		p.caution(otherChange)
+	}
+	return tx
 }
 
 // commitBoth is for an outbox row that may be lost although it is in the transaction.
 func (p *planner) commitBoth(change, send *facts.Operation) {
-	p.stepAt(p.f.Pos, sentence(p.f.Advice())+" Both of these must be stored, or neither:",
-		p.listCalls(facts.Operations{change, send}))
+	if p.f.Category == category.OutboxUncommitted {
+		p.stepAt(p.f.Pos, "Commit the transaction after "+p.citeAll(change, send)+", and return the error of the commit.", "")
+	} else {
+		p.stepAt(p.f.Pos, "If this call fails, roll the transaction back and return the error:", errorBranch(p.call(), "return err"))
+	}
 }
 
 // joinOutboxRow moves the insert of an outbox row into the transaction of its change.
 func (p *planner) joinOutboxRow(change, send *facts.Operation) {
-	p.joinChange("the outbox insert", change)
-	call := p.shownCall(send)
-	p.stepAt(call.Pos, "Pass that transaction to this call. "+
-		"If the event cannot be stored, roll the change back, and return the error.", quote(call))
+	tx, call := p.joinChange(change, send), p.shownCall(send)
+	p.stepAt(call.Pos, "Let this call insert its row in "+tx+" too. Commit only if that succeeds.", quote(call))
 }
 
 // storeJob stores a job with the write w, so that it can be resumed.
 func (p *planner) storeJob(w *facts.Operation) {
-	call := p.shownCall(w)
-	p.stepAt(call.Pos,
-		"If this call stores the change that needs the job, insert the job into a new table in the same transaction, "+
-			"with all that it needs, a count of attempts, and the time at which to try again.", quote(call))
-	p.note("Do so only under the conditions on which the job starts today.", otherCallers)
+	p.summary = "store the job in the transaction of the change, and let a periodic job resume it"
+	p.stepAt(p.shownCall(w).Pos, "Insert the job into a new table in "+p.join(w)+
+		", with all that it needs, a count of attempts, and the time at which to try again.", "")
 	p.stepAt(p.f.Pos, "Keep this call, and let a periodic job repeat it for overdue jobs, up to <limit> times.", quote(p.call()))
 	p.step("Let the worker first delete the job's row in the transaction of its work, and roll back if it is gone. "+
-		"Also delete it where the job is given up today. Make any other work safe to repeat.", "")
+		"Make any other work safe to repeat.", "")
+}
+
+// startWiredOutbox is for a fix that lacks only the lines which start the outbox.
+func (p *planner) startWiredOutbox() {
+	p.summary = "start the outbox that scaffold has generated, and apply the fix"
+	p.step("Add the lines that scaffold printed to the program's startup. It must call outbox.Start with its pool, defer outbox.Stop, "+
+		"and pass its client and the route of the wrapped call to the outbox's Use function for that client.", "")
+	p.step(applyFix, p.f.Command("-fix -unsafe-fixes"))
 }
 
 // useWiredOutbox stores the message through the client calls that scaffold has wrapped.
 func (p *planner) useWiredOutbox(change, send *facts.Operation) {
-	wired := p.wiredOutbox()
-	p.joinChange("the publish", change)
-	p.stepAt(send.At.Pos,
-		"The module has a wired outbox. A client call that it wraps stores its message if it gets the context "+wired+
-			".WithTx(ctx, tx). A call that it does not wrap is still sent at once, and needs a table and a relay of its own.",
-		quote(send.At))
+	p.summary = "give the publish a context with the transaction of the write, so that the outbox stores it"
+	p.stepAt(send.At.Pos, "Make this call in "+p.joinChange(change, send)+", before the commit, with the context "+p.wiredOutbox()+".WithTx(ctx, tx).", quote(send.At))
+	p.caution("A client call that scaffold has not wrapped is still sent at once, and needs a table and a relay of its own.")
 }
 
 // insertJob plans how a job, whose queue is in the same database, commits with its change.
 func (p *planner) insertJob(change, send *facts.Operation) {
-	p.joinChange("the job's insert", change)
-	how, code := "Give that transaction to the statement that inserts the job", quote(p.call())
+	how := "Insert the job in " + p.joinChange(change, send)
 	hasTxVariant := send.Library == "river" || send.Library == "gue"
 	if send.Kind == facts.Publish && hasTxVariant {
 		name := heuristic.Unqualified(send.Statement.Callee)
-		how = "Enqueue the job with " + name + "Tx and that transaction, in place of " + name
-		code = annotate(code, "This is the call to change.")
+		how += ", with " + name + "Tx in place of " + name
 	}
-	shared := when(send.Statement.Pos != p.f.Pos, " Add a variant of "+
-		p.call().Callee+" that takes the transaction, and keep the old one.")
-	p.stepAt(p.f.Pos, how+", before the commit. If that fails, roll back."+shared, code)
-	p.step("After a rollback, return the error, or both the change and the job are lost unnoticed. "+
-		"If that causes a retry, first make any earlier work safe to repeat.", "")
+	p.stepAt(p.f.Pos, how+". If that fails, roll back and return the error.", quote(p.call()))
+	p.caution(when(send.Statement.Pos != p.f.Pos, "Add a variant of "+p.call().Callee+" that takes the transaction, and keep the old one for its other callers."))
 }
 
 // replacePublish stores the message in the service's outbox, or in a new one.
 func (p *planner) replacePublish(change, send *facts.Operation) {
-	p.joinChange("an outbox insert", change)
-	if p.hasWorkBetween(change, send) {
-		p.note("If the message depends on later work that cannot join, mark the row as unfinished instead.",
-			"After that work, clear the mark and insert the message in one transaction. Report rows that stay unfinished.")
+	outbox := cmp.Or(p.ownOutbox(change, send), p.newOutbox(change))
+	p.summary = when(outbox.name != "", "store the event in "+outbox.name+" in the same transaction as the write, and publish it from there")
+	if outbox.create.Text != "" {
+		p.steps = append(p.steps, outbox.create)
 	}
-	code := quote(p.call())
-	if own := p.ownOutbox(change, send); own != nil {
-		p.stepAt(own.Pos, own.Text, own.Code)
-	} else if enqueue := p.newOutbox(change); enqueue != "" {
-		code = enqueue
+	p.stepAt(p.f.Pos, "In place of this publish, and under the same conditions, "+outbox.store+" in "+p.joinChange(change, send)+
+		". Commit only if that succeeds.", outbox.code)
+	if outbox.relay.Text != "" {
+		p.steps = append(p.steps, outbox.relay)
 	}
-	p.stepAt(p.f.Pos, "Replace this publish by an insert in that transaction, "+
-		"after the writes whose IDs it needs, and under the same conditions. "+
-		"If the insert fails, roll back. Consumers may now get the message late or twice.", code)
+	p.caution(outbox.caution)
 
 	maySkipChange := change.Precedes(send) && !change.AlwaysPrecedes(send)
 	inGoroutine := slices.ContainsFunc(send.FramesFrom(facts.Operations{change, send}.Owner()), facts.Frame.IsGo)
-	isWrapped := send.Statement != p.call()
-	precedesCommit := p.f.Category == category.InsideTx || p.f.Category == category.BeforeWrite
-	p.note(when(maySkipChange, "Any path that publishes without that write must store the message too."),
+	others := p.beside(send).Of(facts.Publish).Where(func(op *facts.Operation) bool { return !p.isAtFinding(op) })
+	p.caution(when(maySkipChange, "Any path that publishes without that write must store the message too."),
 		when(inGoroutine, "Do not start a goroutine for the insert."),
-		when(isWrapped, "Store each message as "+p.call().Callee+" builds it, and keep any other work of that call."),
-		"Run any fallback for a failed publish only for a message that will never be sent. "+
-			"If the code waits for a reply, commit first.",
-		when(precedesCommit, "Moving the publish below the commit is no repair: a crash would then lose it."))
-	p.sendReliably(send)
+		when(len(p.atFinding()) > 1, "Keep the other work of "+p.call().Callee+", and store each message that it sends."),
+		when(len(others) > 0, "The message can be overtaken by "+p.citeAll(others...)+". If their order matters, store that too."),
+		when(send.Kind == facts.Request, "If the code needs the reply at once, accept the finding instead."))
+	if s := p.call().Site(); s != nil {
+		_, hasFallback := facts.FallbackOf(s)
+		p.caution(when(hasFallback, "Run today's fallback for a failed publish only for a message that the relay gives up."))
+	}
+	p.caution("The message is now stored, so encrypt any secret in it. Consumers may get it late or twice.")
+	if outbox.relay.Text != "" {
+		p.sendReliably(send)
+	}
 }
 
-// sendReliably notes what a relay needs of today's publisher.
+// sendReliably says what a relay needs of today's publisher.
 func (p *planner) sendReliably(send *facts.Operation) {
 	confirm := catalog.TraitsOf(send.Library).Confirm
-	p.note("The relay must get the error of each send, and wait for any confirmation."+
-		when(confirm != "", " That takes "+confirm+"."),
-		"If the broker refuses a message as a duplicate, as for a task ID that exists, count it as sent.")
+	if s, method := methodCall(send); method != nil && send.Library == "nats.go" && !s.Is(s.Call, "github.com/nats-io/nats.go", "Conn", method.Sel.Name) {
+		confirm = "" // it uses JetStream already
+	}
+	p.caution(when(confirm != "", "The relay must use "+confirm+", or it cannot tell that a message was lost."),
+		when(send.Library == "asynq", "If the broker refuses a task as a duplicate, count it as sent."))
 }
 
-// ownOutbox returns the step that names an outbox which the service has for a change, or nil.
-func (p *planner) ownOutbox(change, send *facts.Operation) *finding.PlanStep {
+// An outboxUse holds the words for one kind of outbox.
+type outboxUse struct {
+	name string // "" for a new one
+	// store is the imperative that stores the message, and code shows it.
+	store, code string
+	// create and relay are the steps before and after that, if it needs them.
+	create, relay finding.PlanStep
+	caution       string
+}
+
+// ownOutbox returns the outbox that the service has for a change, or nil.
+func (p *planner) ownOutbox(change, send *facts.Operation) *outboxUse {
 	if relay, writers, ok := p.flow.OwnOutbox(); ok {
-		text := "If this code sends the rows of " + relay.Table + ", in the database of that write, use that table. " +
-			"It must send the message to the same place in the same form. Otherwise add an outbox."
-		step := &finding.PlanStep{Pos: relay.Pos, Text: text}
+		use := &outboxUse{name: relay.Table, store: "add a row to " + relay.Table}
+		use.caution = "The relay at " + p.place(relay.Pos) + " must send the row to the same place in the same form, " +
+			"and its table must be in the database of the write."
 		if len(writers) > 0 {
-			isGenerated := slices.ContainsFunc(writers, hasOrderedRelay)
-			step.Code = annotate(listing(slicex.Map(writers, signature)),
-				when(isGenerated, "If -fix has generated the outbox, run deliverylint scaffold outbox first."))
+			use.code = signature(writers[0])
 		}
-		return step
+		if slices.ContainsFunc(writers, hasOrderedRelay) {
+			use.caution += " If -fix has generated it, run deliverylint scaffold outbox first."
+		}
+		return use
 	}
 	switch { // These libraries can store a message in an SQL transaction.
 	case !usesSQL(change):
 	case p.pkg.Module.Imports("github.com/riverqueue/river"):
-		return &finding.PlanStep{Text: "The module uses River, which is an outbox for its own database: " +
-			"insert a job with InsertTx, and let its worker send the message. Jobs run in any order."}
+		return &outboxUse{name: "a job of River", store: "insert a job with InsertTx",
+			relay: finding.PlanStep{Text: "Let the job's worker send the message, and return the broker's error. Jobs run in any order."}}
 	case strings.HasPrefix(send.Library, "watermill"):
-		return &finding.PlanStep{Text: "Watermill has an outbox for SQL databases: " +
-			"publish through watermill-sql on the transaction, and run its forwarder."}
+		return &outboxUse{name: "Watermill's SQL outbox", store: "publish through watermill-sql",
+			relay: finding.PlanStep{Text: "Run Watermill's forwarder, which sends the stored messages with today's publisher."}}
 	}
 	return nil
 }
@@ -154,64 +187,63 @@ func hasOrderedRelay(writer *types.Func) bool {
 	return relay != nil && ssax.HasMember(relay.Type(), "RunInOrder")
 }
 
-// newOutbox adds the step that creates an outbox. It returns the call that stores the message there, or "".
-func (p *planner) newOutbox(change *facts.Operation) (enqueue string) {
-	lib := catalog.TraitsOf(change.Library)
-	const relay = "Run its relay in a long-lived process. " +
-		"It must send each message with the destination, headers and options that it has today."
+// newOutbox returns an outbox to add to the store of a change.
+func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
+	lib, use := catalog.TraitsOf(change.Library), &outboxUse{store: "store the message"}
 	if !usesSQL(change) {
-		p.step("Keep an outbox in the store of that write. "+relay,
-			annotate("", when(lib.Recipe != "", "docs/recipes.md of deliverylint has an outbox for "+lib.Recipe+".")))
-		return ""
+		use.create.Text = "Add an outbox to the store of the write." + when(lib.Recipe != "", " docs/recipes.md of deliverylint has one for "+lib.Recipe+".")
+		use.relay.Text = "Start a relay that sends each stored message as today, and removes it only after the broker has confirmed it."
+		return use
 	}
 	if change.Library == gorm && !p.pkg.Module.Imports(gormV2) { // scaffold has no driver for the old gorm
 		lib.Driver = ""
 	}
+	use.create = finding.PlanStep{Text: "Generate an outbox, and apply its migration:",
+		Code: scaffoldCommand(p.pkg, finding.Outbox, " -broker custom -driver "+cmp.Or(lib.Driver, "sql"))}
+	use.caution = when(lib.Driver == "", "Enqueue takes a transaction of database/sql. "+
+		"If your library exposes none, run the INSERT of Enqueue in the library's transaction.")
+
 	topic := "<topic>"
 	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
 		topic = strconv.Quote(p.f.Topic)
 	}
-	p.step("Generate an outbox, unless the service has one, and apply its migration. "+relay,
-		"deliverylint scaffold outbox -broker custom -driver "+cmp.Or(lib.Driver, "sql"))
-	p.note(when(lib.Driver == "", "Enqueue takes a transaction of database/sql. "+
-		"If your library exposes none, run the INSERT of Enqueue in the library's transaction."))
-	return "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic +
-		", Key: <the message's key, or the entity's ID>, Payload: <what " + p.call().Callee + " sends>})"
+	use.code = "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic + ", Key: <the entity's ID>, Payload: <the body>})"
+
+	start := "go outbox.NewRelay(<the pool>, outbox.PublisherFunc(send)).Run(ctx)"
+	if slices.Equal(facts.Databases(p.pkg.Module), []string{"sqlite"}) { // its constructor checks the connection
+		start = "relay, err := outbox.NewRelay(<the pool>, outbox.PublisherFunc(send))\ngo relay.Run(ctx)"
+	}
+	use.relay = finding.PlanStep{Text: "Start the relay in main. It must send with today's headers and options, and return the broker's error:",
+		Code: "send := func(ctx context.Context, m outbox.Message) error { return <send m.Payload to m.Topic> }\n" + start}
+	return use
 }
 
 // retryRow ends a step that leaves a failed row unmarked.
-const retryRow = " Take a failed row again after a growing pause. After <limit> attempts, set it aside and alert."
+const retryRow = " Take a failed one again after a pause, and set it aside after <limit> attempts."
 
 // startRelay is for an outbox whose rows nothing sends.
 func (p *planner) startRelay(insert *facts.Operation) {
-	p.step("A relay will also send the old rows of "+tableName(insert)+
-		", so first mark those that are obsolete or were sent in another way.", "")
-	p.stepAt(insert.Statement.Pos, "Unless another program sends these rows, start a relay, and let its query select "+
-		"the rows as this statement stores them. It replaces any direct publish of these events.", statement(insert))
+	p.stepAt(insert.Statement.Pos, "Start a relay in main that selects the rows which this statement stores, and publishes each.", statement(insert))
 	p.step("Let it mark a row only after the broker has confirmed it."+retryRow, "")
+	p.caution("If another program sends these rows, accept the finding instead.",
+		"The relay also sends the old rows of "+tableName(insert)+", so first mark those that are obsolete or were sent in another way.")
 }
 
 // markAfterConfirm is for a relay that marks a row whether or not it was sent.
 func (p *planner) markAfterConfirm(mark *facts.Operation) {
-	p.stepAt(mark.Statement.Pos,
-		"Run this only for the ID of a row that the broker has confirmed in "+p.cite(p.call())+"."+retryRow,
-		statement(mark))
+	p.stepAt(p.f.Pos, "Do not run "+p.citeAll(mark)+" for a row whose send has failed."+retryRow,
+		errorBranch(p.call(), "<leave the row unmarked, and end the batch>"))
 }
 
 // leaseRow turns a mark that precedes the work into a lease.
 func (p *planner) leaseRow(mark *facts.Operation) {
-	p.step("First make the work safe to repeat. Stop here if you cannot, "+
-		"if other code already recovers interrupted work, or if this write records a result and does not take a job.", "")
-	p.changeStatement(mark, "Make this a lease: count the attempt, and set lease_until. "+
-		"Mark the row as sent, delete it or move its due time only after the work.", statement(mark),
-		"lease_until is <now plus the longest time that a batch takes>; add the column unless the row has one like it.")
-	p.step("Where the rows of "+tableName(mark)+" are taken for this work, also take those whose lease has ended. "+
-		"Keep the query's other filters.",
-		annotate(when(usesSQL(mark), "WHERE <other filters> AND ((<today's test for a waiting row> AND lease_until IS NULL)\n"+
-			"\tOR (<the row is still in the state that its claim set> AND "+
-			"lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>))"),
-			"If the column exists, first clear it in finished rows, or they are taken again."))
-	p.step("After a success, finish the row, and clear its lease and attempts. "+
-		"Also clear the lease wherever a row is cancelled or rescheduled. "+
-		"After a failure, let it run out. Alert on rows at the limit.", "")
+	p.summary = "let this write take the row only for a limited time, and finish the row after its work has succeeded"
+	p.changeStatement(mark, "Let this write set a new column lease_until to now plus "+longestWork+", and count the attempt. "+
+		"It must not finish, delete or reschedule the row.", statement(mark))
+	p.step("Where the rows of "+tableName(mark)+" are selected, also take those whose lease has ended. Keep the query's other filters.",
+		when(usesSQL(mark), "(<today's test for a waiting row> AND lease_until IS NULL)\n"+
+			"OR (<the row is still in the state that its claim set> AND lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>)"))
+	p.step("After a success, finish the row and clear its lease. Clear it also where a row is cancelled or rescheduled.", "")
+	p.caution("The work can now run twice, so it must be safe to repeat.",
+		"If other code already recovers interrupted work, or this write records a result, accept the finding instead.")
 }

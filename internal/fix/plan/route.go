@@ -3,42 +3,47 @@ package plan
 import (
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// routeSteps returns the steps after which -fix makes the edit, if the fix of f lacks only scaffolds and settings.
+const applyFix = "Apply the fix, and check the assumptions that it prints:"
+
+// routeSteps returns the steps after which -fix makes the edit, if f has a fix or lacks only scaffolds and settings for one.
 func routeSteps(f *finding.Finding) (steps []finding.PlanStep) {
-	route := f.FixRoute
-	if route == nil {
+	apply := finding.PlanStep{Text: applyFix, Code: f.Command("-fix -unsafe-fixes")}
+	switch {
+	case len(f.FixesOf(finding.Safe)) > 0:
+		return []finding.PlanStep{{Text: "Apply the fix:", Code: f.Command("-fix")}}
+	case len(f.Fixes) > 0:
+		return []finding.PlanStep{apply}
+	case f.FixRoute == nil:
 		return nil
 	}
-	apply := "Run `" + f.Command("-fix -unsafe-fixes") + "`"
-	for _, need := range route.Needs {
-		isWiring := need.Scaffold == finding.Outbox
-		if isWiring { // no command that is printed now could name this finding alone
-			apply = "Lint again, since wiring may change this finding's line and ID. Run the -fix command of its new entry"
+	for _, need := range f.FixRoute.Needs {
+		switch need.Scaffold {
+		case finding.Outbox:
+			steps = append(steps, finding.PlanStep{Text: "Generate a larger outbox that wraps the module's publishers, and follow the steps that this prints:", Code: need.Command})
+			// Wiring may change the finding's line and ID, so no command that is printed now could name it alone.
+			apply = finding.PlanStep{Text: "Lint again, and run the -fix command of this finding's new entry."}
+		case finding.Inbox:
+			steps = append(steps, finding.PlanStep{Text: "Generate an inbox package, and follow the steps that this prints:", Code: need.Command})
+		default:
+			steps = append(steps, settingStep(need))
 		}
-		if need.Scaffold != "" {
-			steps = append(steps, finding.PlanStep{
-				Text: "Generate the " + string(need.Scaffold) + ", which is far more code than a repair by hand, and do what the command prints." +
-					when(isWiring, " It may also wrap the module's other publishes."),
-				Code: need.Command + "\ngo mod tidy",
-			})
-			continue
-		}
-		code := need.Fact.Section + ":\n  " + need.Fact.Entry()
-		for note := range strings.SplitAfterSeq(need.Fact.Hint(), ". ") {
-			code += when(note != "", "\n# "+strings.TrimSpace(note))
-		}
-		steps = append(steps, finding.PlanStep{Text: "Declare " + need.Fact.What + " in .deliverylint.yml, but only if the entry is true of your service.", Code: code})
 	}
-	return append(steps, finding.PlanStep{
-		Text: apply + ", and check what it assumes." + when(route.Diff != "", " It makes this change:"),
-		Code: route.Diff,
-	})
+	return append(steps, apply)
 }
 
-func (p *planner) applyFix() {
-	p.step("Apply the fix. The command prints what it assumes; check that before you commit. "+
-		"If it leaves this fix out, run it again with -plan for a repair by hand.", p.f.Command("-fix -unsafe-fixes"))
+// settingStep shows the setting that the code suggests, or else a form to fill in.
+func settingStep(need finding.Prerequisite) finding.PlanStep {
+	fact := need.Fact
+	if need.Likely {
+		return finding.PlanStep{Text: "If " + fact.Condition + ", add this to .deliverylint.yml. " + phrase.UpperFirst(fact.Cost) + ".", Code: need.Settings}
+	}
+	candidates := when(len(fact.Candidates) > 0, " Candidates: "+strings.Join(fact.Candidates, ", ")+".")
+	return finding.PlanStep{
+		Text: "Declare " + fact.What + " in .deliverylint.yml." + candidates + " " + fact.Caveat,
+		Code: fact.Section + ": {" + fact.Entry() + "}",
+	}
 }

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,36 +14,32 @@ import (
 
 // This file builds the module as a scaffold command would leave it, without writing anything.
 
-// A supposition is the result of a scaffold command: a module, or the reason why it refuses.
+// A supposition is the result of a scaffold command.
 type supposition struct {
-	module *edit.Module
-	err    error
+	module *edit.Module // nil if the command would refuse
 	// needsLines is set if the command leaves lines for the user to add.
 	needsLines bool
 }
 
-// command returns the scaffold command that the dry run supposes.
-func (s *search) command(kind finding.Scaffold) string {
-	command := "deliverylint scaffold " + string(kind) + when(kind == finding.Outbox, " -wire")
-	if root, dir := s.pkg.GeneratedDir(kind); filepath.Dir(dir) != root {
+// scaffoldCommand returns the command that generates a package where a fix in pkg would put it.
+func scaffoldCommand(pkg *edit.Package, kind finding.Scaffold, flags string) string {
+	command := "deliverylint scaffold " + string(kind) + flags
+	if root, dir := pkg.GeneratedDir(kind); filepath.Dir(dir) != root {
 		command += " -dir internal/" + string(kind)
 	}
 	return command
 }
 
-var scaffoldCommand = regexp.MustCompile("deliverylint scaffold [^`]*")
+var quotedScaffold = regexp.MustCompile("deliverylint scaffold [^`]*")
 
 // suppose returns the module with a generated package.
 func (s *search) suppose(kind finding.Scaffold) supposition {
 	root, dir := s.pkg.GeneratedDir(kind)
 	known, ok := s.supposed[dir]
 	switch {
-	case ok:
-	case root == "":
-		known.err = errors.New("it is in no module")
+	case ok, root == "":
 	case kind == finding.Inbox:
-		var sources []edit.Source
-		if sources, known.err = edit.Render(scaffold.Options{Spec: scaffold.Spec{Kind: string(kind)}, Dir: dir}); known.err == nil {
+		if sources, err := edit.Render(scaffold.Options{Spec: scaffold.Spec{Kind: string(kind)}, Dir: dir}); err == nil {
 			known.module = s.pkg.Extended(sources)
 		}
 	default:
@@ -59,7 +54,7 @@ func (s *search) suppose(kind finding.Scaffold) supposition {
 func (s *search) withOutbox(dir string) supposition {
 	target, err := scaffold.Locate(dir)
 	if entries, _ := os.ReadDir(dir); err != nil || len(entries) > 0 {
-		return supposition{err: errors.New("the directory for a generated one is taken")}
+		return supposition{}
 	}
 	in := wire.Input{Siblings: s.pkg.Module.Siblings, Program: s.program.Program, Outbox: target}
 	for _, p := range s.pkg.Module.Packages {
@@ -72,14 +67,14 @@ func (s *search) withOutbox(dir string) supposition {
 	}
 	in.Findings = s.publishes
 	plan, err := wire.Survey(in)
-	if err != nil {
-		return supposition{err: errors.New("no new outbox is generated, because the module appears to have a relay already")}
+	if err != nil { // the module has a relay already
+		return supposition{}
 	}
 	// A fixer uses only the part of the package that is the same for all clients.
 	o := scaffold.Options{Spec: scaffold.Spec{Kind: "outbox", DB: plan.DB, Driver: plan.Driver, Parts: plan.Parts}, Dir: dir, Clients: []scaffold.Client{{Name: scaffold.CoreNATS}}}
 	sources, err := edit.Render(o)
 	if err != nil {
-		return supposition{err: err}
+		return supposition{}
 	}
 	module := s.pkg.Extended(sources)
 	module.Wiring = plan.Calls

@@ -35,17 +35,9 @@ func (s *search) sufficientSetting(declined []finding.Fix) *finding.FixSetting {
 		case need.Fact.Key == catalog.AnyTable: // it would say more than the reader can check
 		default:
 			if _, route := s.try([]finding.Prerequisite{*need}); route != nil {
-				return &finding.FixSetting{Condition: conditionOfFact(need.Fact), Risk: need.Fact.Cost, Text: need.Settings}
+				return &finding.FixSetting{Condition: need.Fact.Condition, Risk: need.Fact.Cost, Text: need.Settings}
 			}
 		}
 	}
 	return nil
-}
-
-// conditionOfFact returns the clause that makes the proposed value of a fact true.
-func conditionOfFact(fact *finding.Fact) string {
-	if len(fact.Candidates) == 0 {
-		return "the line below lists " + fact.What
-	}
-	return fact.Candidates[0] + " is " + fact.What
 }

@@ -63,24 +63,23 @@ func statement(op *facts.Operation) string {
 }
 
 // withConflictClause returns the insert op such that it adds no row if one with the key exists.
+// key is "" if that is the table's only key, or the one that the statement names.
 func (p *planner) withConflictClause(op *facts.Operation, key string) string {
 	body, tail := splitSQL(op)
 	switch s, method := methodCall(op); {
 	case p.hasAlternative(op):
-		return annotate("", when(p.ignoresConflict(op), "Let each insert do nothing on a conflict, unless it handles one today."))
-	case op.Upserts(): // a second clause would be invalid, or take the place of its update
-		return annotate(statement(op), "Keep what it does on a conflict, and let it name this key.")
+		return when(p.ignoresConflict(op), "// Let each insert do nothing on a conflict, unless it handles one today.")
 	case op.Claims() && key == keyBlank: // today's clause may name another key
 		return conflictTarget.ReplaceAllString(statement(op), "ON CONFLICT")
-	case !p.ignoresConflict(op), op.Claims(): // no clause can be added, or it has one
+	case op.Upserts(), op.Claims(), !p.ignoresConflict(op): // it has a clause, or none can be added
+		return statement(op)
 	case body != "":
-		return annotate(body+"\nON CONFLICT ("+key+") DO NOTHING"+tail,
-			"The unique index must exist first. Repeat any expression or WHERE of it in this clause.")
+		// Without a target, the clause also fits an index with a condition or an expression.
+		hasPlainKey := key != "" && key != keyBlank
+		return body + "\nON CONFLICT" + when(hasPlainKey, " ("+key+")") + " DO NOTHING" + tail
 	default: // ignoresConflict has found a Create of gorm
-		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") }) +
-			"\n// If the row has associations, Omit them here, and create them only for a new row, in the same transaction."
+		return rewritten(s, func(e *edit.Edits) { e.Before(method.Sel, "Clauses(clause.OnConflict{DoNothing: true}).") })
 	}
-	return statement(op)
 }
 
 // ignoresConflict reports whether the result of withConflictClause succeeds for a duplicate. In MySQL
@@ -123,34 +122,26 @@ func onNoRow(op *facts.Operation) string {
 // changeStatement adds the step that replaces the statement of op by code. If other code runs that
 // statement too, the step asks for a copy of its method: a condition that is right for this
 // message would break the other callers, and in a generic repository every other table.
-func (p *planner) changeStatement(op *facts.Operation, text, code string, notes ...string) {
+func (p *planner) changeStatement(op *facts.Operation, text, code string) {
 	if header := sqlcHeader.FindStringSubmatch(op.SQL()); header != nil {
-		notes = append(notes, "This is sqlc's query "+header[1]+": edit its .sql file"+
-			when(header[2] == ":exec", ", make it :execrows")+", and run sqlc generate.")
+		p.caution("This is sqlc's query " + header[1] + ": edit its .sql file" +
+			when(header[2] == ":exec", ", make it :execrows") + ", and run sqlc generate.")
 	} else if op.Statement.IsGenerated() {
-		notes = append(notes, "The file is generated, so edit its source.")
+		p.caution("The file of this statement is generated, so edit its source.")
 	}
-	if isGuessed(op) {
-		notes = append(notes, "If this call does not reach a store, stop and accept the finding.")
-	}
-	var preface string
-	pos, where := op.Statement.Pos, "The trace ends at "+p.place(op.Statement.Pos)+"."
+	p.caution(when(isGuessed(op), "If "+op.At.Callee+" does not reach a database, accept the finding instead."))
+	pos := op.Statement.Pos
 	if p.hasAlternative(op) {
-		pos, where = p.f.Pos, ""
-		notes = append(notes, "Change each statement for this row that the call can reach, and keep the columns of each.")
+		pos = p.f.Pos
 	}
 	switch caller, isShared := p.sharedBy(op); {
 	case isShared && op.Statement == p.call() && op.SQL() != "":
 		// The trace of a finding at its statement shows any one caller, whose arguments may select another branch.
-		notes = append(notes, "Change a copy of "+op.Statement.Func+", and call that wherever this handler reaches this statement.",
-			otherCallers)
+		text = "Other code calls " + op.Statement.Func + " too, so change a copy that only this handler calls. " + text
 	case isShared:
-		pos, preface = caller.Pos, "Call a new method here, and leave "+caller.Callee+" unchanged. "
-		notes = append(notes, "Start from a copy of the whole method, and of its helpers that you change.", where)
-	case len(op.Frames()) > 1:
-		notes = append(notes, "If other code runs this statement too, change a copy of it.")
+		pos, text = caller.Pos, "Other code may use "+caller.Callee+" too, so call a copy of it here. "+text
 	}
-	p.stepAt(pos, preface+text, annotate(code, notes...))
+	p.stepAt(pos, text, code)
 }
 
 // hasAlternative reports whether the call of the finding may run another statement in place of op.
@@ -210,10 +201,3 @@ func withLock(lookup *facts.Operation) string {
 	}
 	return quote(lookup.Statement)
 }
-
-// inboxSQL creates an inbox and records a message. Its operands are the type of the ID, the consumer and the ID.
-const inboxSQL = `CREATE TABLE inbox_messages (
-	consumer VARCHAR(100), message_id %s(255), received_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP,
-	PRIMARY KEY (consumer, message_id)
-);
-INSERT INTO inbox_messages (consumer, message_id) VALUES ('%s', %s)`

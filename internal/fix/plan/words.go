@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,16 +19,6 @@ import (
 
 // This file puts operations, places and values into words.
 
-// maxListed bounds the lines of a list in a step.
-const maxListed = 10
-
-func listing(lines []string) string {
-	if lines = distinct(lines); len(lines) > maxListed+1 {
-		lines = append(lines[:maxListed], fmt.Sprintf("and %d more", len(lines)-maxListed))
-	}
-	return strings.Join(lines, "\n")
-}
-
 // distinct returns list without repetitions and empty strings.
 func distinct(list []string) (out []string) {
 	for _, s := range list {
@@ -38,7 +29,7 @@ func distinct(list []string) (out []string) {
 	return out
 }
 
-// place returns a position with its folder, since layers often have files of one name.
+// place returns a position. One in another package has its folder, since layers often have files of one name.
 func (p *planner) place(pos token.Position) string {
 	dir, name := filepath.Split(pos.Filename)
 	if filepath.Dir(pos.Filename) != filepath.Dir(p.f.Pos.Filename) {
@@ -50,9 +41,21 @@ func (p *planner) place(pos token.Position) string {
 // cite names a call and its place.
 func (p *planner) cite(f facts.Frame) string { return f.Callee + " (" + p.place(f.Pos) + ")" }
 
-// listCalls lists the calls that stand for ops, without saying what they do.
-func (p *planner) listCalls(ops facts.Operations) string {
-	return listing(slicex.Map(ops, func(op *facts.Operation) string { return p.cite(p.shownCall(op)) }))
+// citeAll names the calls that stand for ops, without saying what they do.
+func (p *planner) citeAll(ops ...*facts.Operation) string {
+	return enumerate(slicex.Map(ops, func(op *facts.Operation) string { return p.cite(op.At) }))
+}
+
+// enumerate joins the first few distinct items as in a sentence, and counts the rest.
+func enumerate(items []string) string {
+	const maxNamed = 2
+	if items = distinct(items); len(items) > maxNamed+1 {
+		items = append(items[:maxNamed], fmt.Sprintf("%d more", len(items)-maxNamed))
+	}
+	if last := len(items) - 1; last > 0 {
+		return strings.Join(items[:last], ", ") + " and " + items[last]
+	}
+	return strings.Join(items, "")
 }
 
 func sentence(clause string) string {
@@ -108,14 +111,61 @@ func unindent(text string) string {
 	return strings.Join(lines, "\n")
 }
 
+// breakPoints match where a line of SQL or Go may be broken, which is after their group: before a
+// clause or a method of a chain, or failing that after a comma.
+var breakPoints = []*regexp.Regexp{
+	regexp.MustCompile(`(?i)( )(?:WHERE|RETURNING|ON CONFLICT|DO UPDATE|PRIMARY KEY|AND) |\)(\.)[A-Z]`),
+	regexp.MustCompile(`,( )`),
+}
+
+// closedText matches a string or a blank, and openText the start of one.
+var (
+	closedText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|<[a-zA-Z][^<>]*>|'[^']*'`)
+	openText   = regexp.MustCompile(`["']|<[a-zA-Z]`)
+)
+
+// fitCode breaks the lines of code that would not fit the report, where that keeps their meaning.
+func fitCode(code string) string {
+	const width = 108 // that of the report, without the indentation of a step's code
+	var lines []string
+	for line := range strings.SplitSeq(code, "\n") {
+		indent := line[:len(line)-len(strings.TrimLeft(line, "\t"))] + "\t"
+		for len(line) > width && !strings.Contains(line, "//") && !strings.Contains(line, "--") {
+			at := lastBreak(line[:width])
+			if strings.TrimSpace(line[:at]) == "" {
+				break
+			}
+			lines, line = append(lines, strings.TrimRight(line[:at], " ")), indent+line[at:]
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// lastBreak returns the offset of the best place to break a line outside its strings and blanks, or 0.
+func lastBreak(line string) (at int) {
+	for _, point := range breakPoints {
+		for _, m := range point.FindAllStringSubmatchIndex(line, -1) {
+			if !openText.MatchString(closedText.ReplaceAllString(line[:m[0]], "")) {
+				at = slices.Max(m[2:])
+			}
+		}
+		if at > 0 {
+			break
+		}
+	}
+	return at
+}
+
 // signature returns the name and the parameters of a function of the module.
 func signature(fn *types.Func) string {
 	return finding.ShortSymbol(fn.FullName()) + strings.TrimPrefix(types.TypeString(fn.Signature(),
 		(*types.Package).Name), "func")
 }
 
-func statesNote(states []string) string {
-	return when(len(states) > 0, "States seen in the code or the schema include "+literals(states)+".")
+// knownStates returns a sentence that helps to fill in a list of states, after a space.
+func knownStates(states []string) string {
+	return when(len(states) > 0, " Known states: "+literals(states)+".")
 }
 
 // either returns text if a condition holds, and otherwise the alternative.

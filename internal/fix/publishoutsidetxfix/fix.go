@@ -16,11 +16,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-const (
-	storeByHand = "store the event in the transaction of the change by hand"
-	passTx      = "pass one transaction to both the write and the outbox"
-)
-
 // Fix stores the event or job in the transaction of the change, if the other messages of its client
 // are stored too (see checkOrder).
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
@@ -70,13 +65,13 @@ func checkFailureCounts(write *edit.Site) error {
 // longer see, or may conclude from them that the change is stored. For the function of the publish, see errorBranch.
 func checkCallersOnFailure(job *edit.Site) error {
 	if at, ok := facts.FallbackOf(job); ok {
-		return edit.Decline("a failure of "+job.CalleeName(job.Call)+" triggers a fallback, "+at.String()+", which a stored event would skip", storeByHand)
+		return edit.Decline("a failure of "+job.CalleeName(job.Call)+" triggers a fallback, "+at.String()+", which a stored event would skip", "")
 	}
 	if at, ok := facts.PublishForgivenAt(job); ok {
-		return edit.Decline("the caller of "+at.String()+" may take a failure of "+job.CalleeName(job.Call)+" for a success, although the change would now be rolled back", storeByHand)
+		return edit.Decline("the caller of "+at.String()+" may take a failure of "+job.CalleeName(job.Call)+" for a success, although the change would now be rolled back", "")
 	}
 	if h := facts.WideHandling(job); h != nil && h.Returns() && returnsValueWithError(job, h.End().(*ast.ReturnStmt)) {
-		return edit.Decline("the value that is returned after a failure of "+job.CalleeName(job.Call)+" may say that the change is stored, although it would now be rolled back", storeByHand)
+		return edit.Decline("the value that is returned after a failure of "+job.CalleeName(job.Call)+" may say that the change is stored, although it would now be rolled back", "")
 	}
 	return nil
 }
@@ -106,9 +101,9 @@ func returnsValueWithError(s *edit.Site, ret *ast.ReturnStmt) bool {
 func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	switch f.Category {
 	case category.OutboxUncommitted:
-		return fix.Decline("the code does not show where the work is complete", "commit the transaction by hand"), storage{}
+		return fix.Decline("the code does not show where the work is complete", ""), storage{}
 	case category.OutboxErrorIgnored:
-		return fix.Decline("the callers may not expect a failure", "return the error, so that the transaction is rolled back"), storage{}
+		return fix.Decline("the callers may not expect a failure", ""), storage{}
 	}
 	if f.IsDatabaseJob {
 		return fixJob(p, f), storage{}
@@ -146,19 +141,17 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	}
 	switch {
 	case len(fix.Offered(results)) > 1:
-		results = fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)
+		results = fix.Decline("several rewrites fit, and the code does not show which is intended", "")
 	case len(generated) > 0 && len(fix.Offered(results)) == 0 && len(p.Module.Lookup("outboxRoute")) > 0: // the rows are those of other routes
 		results = generated
 	case len(results) > 0:
 		results = byEvidence(f, results)
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
-		results = fix.Decline("the fix found no transaction that can store the event here", passTx)
+		results = fix.Decline("the fix cannot pass one transaction to both the write and the outbox insert", "")
 	case len(generated) > 0 && generated[0].Declined.Reason == onlyMail: // wiring would add even more
 		results = generated
 	default:
-		if results = declineUnstored(p, job); len(generated) > 0 { // its obstacle is nearer to the code
-			results[0].Declined.Reason = generated[0].Declined.Reason
-		}
+		results = append(generated, declineUnstored(p, job)...) // the obstacle of the first is nearer to the code
 	}
 	return results, own
 }
@@ -167,14 +160,14 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 // the advice to wire only if a fix follows.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
-		noTx    = "the fix found no transaction and outbox that it can use at the publish"
-		noMatch = "the fix found no outbox function that it can call with the arguments of this publish"
+		noTx    = "the fix cannot reach a transaction of the write from this publish"
+		noMatch = "the fix found no outbox function that takes the arguments of this publish"
 		wire    = "`deliverylint scaffold outbox -wire`"
 	)
 	writers, wired := facts.Of(p).Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
 	switch {
 	case slices.ContainsFunc(writers, func(w facts.OutboxWriter) bool { return len(w.Relays) > 0 }):
-		return fix.Decline(noMatch, storeByHand) // wiring would add a second outbox
+		return fix.Decline(noMatch, "") // wiring would add a second outbox
 	case publish == nil:
 		return fix.Decline("the publish is in code that cannot be edited", "")
 	case len(writers) > 0, len(facts.Of(p).Relays()) > 0:
@@ -215,14 +208,14 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 	}
 	switch {
 	case half == nil || r.Body() != half.Body() && r.spawn == nil:
-		return fix.Decline("the change and the event are in different functions", passTx)
+		return fix.Decline("the change and the event are in different functions", "")
 	case formOf(r.Site) == nil:
-		return fix.Decline("the result of the call is used for more than an error check", storeByHand)
+		return fix.Decline("the result of the call is used for more than an error check", "")
 	}
 	run := literalOf(half.Call)
 	switch {
 	case r.spawn != nil && kind != category.AfterCommit && kind != category.DualWrite:
-		return fix.Decline("the publish runs in a goroutine that may outlast the transaction", storeByHand)
+		return fix.Decline("the publish runs in a goroutine that may outlast the transaction", "")
 	case kind == category.AfterCommit && run != nil, kind == category.OutboxOutsideTx && run != nil && half.Call.End() < r.Call.Pos():
 		return r.inLiteral(half, run)
 	case kind == category.AfterCommit:
@@ -245,7 +238,7 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 	case kind == category.DualWrite:
 		return r.together(half)
 	}
-	return fix.Decline("the publish comes before the write", storeByHand)
+	return fix.Decline("the publish comes before the write", "")
 }
 
 // commitBetween is the commit, of the transaction that the function ends, that stands

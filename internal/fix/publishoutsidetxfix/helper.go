@@ -46,7 +46,7 @@ func helperRow(job *edit.Site, decl *ast.FuncDecl, inner *row, first bool) *row 
 		v := inner.review(db)
 		v.errorBranch(inner, form)
 		if checkPublisher(job) != nil && !facts.AfterError(job).IsReported() {
-			v.decline("the code keeps the change if "+decl.Name.Name+" rejects the event, and the fix would roll it back", storeByHand)
+			v.decline("the code keeps the change if " + decl.Name.Name + " rejects the event, and the fix would roll it back")
 		}
 		v.assume(decl.Name.Name + " can run before the commit and has no callers in tests or behind build tags")
 		return v

@@ -13,7 +13,6 @@ import (
 // fixJob inserts a job in the transaction of the change. Its queue is in the same database, so no
 // outbox is put in front of it.
 func fixJob(p *edit.Package, f *finding.Finding) []finding.Fix {
-	const byHand = "insert the job in the transaction of the change by hand"
 	job, half := p.Site(f.Pos), otherHalf(p, f)
 	kind := cmp.Or(f.FormerCategory, f.Category) // it tells where the insert stands
 	var rows []*row
@@ -36,9 +35,9 @@ func fixJob(p *edit.Package, f *finding.Finding) []finding.Fix {
 	}
 	switch {
 	case len(fix.Offered(results)) > 1:
-		return fix.Decline("several rewrites fit, and the code does not show which is intended", byHand)
+		return fix.Decline("several rewrites fit, and the code does not show which is intended", "")
 	case len(results) > 0:
 		return byEvidence(f, results)
 	}
-	return fix.Decline("no call that takes the transaction of the change can replace this one", byHand)
+	return fix.Decline("no call that takes the transaction of the change can replace this one", "")
 }

@@ -66,8 +66,8 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 	if s := o.siteAt(named.Pos); s != nil && s.Call != nil {
 		named.Callee = s.CalleeName(s.Call)
 	}
-	return edit.Decline(fmt.Sprintf("%s (%s) was not shown to use another client, and the fix cannot move it to the outbox: with one client, its messages could overtake the stored ones", named.Callee, edit.Place(named.Pos)),
-		"store both by hand, or declare `ordered: false` for its topic if the order does not matter")
+	return edit.Decline(fmt.Sprintf("the fix cannot move %s (%s) to the outbox too, so its messages could overtake the stored ones", named.Callee, edit.Place(named.Pos)),
+		"if their order does not matter, declare `ordered: false` for its topic under `topics` in .deliverylint.yml")
 }
 
 type orderCheck struct {

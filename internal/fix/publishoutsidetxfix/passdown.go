@@ -63,7 +63,7 @@ func passedRow(job, half *edit.Site) (*row, error) {
 	r.call = func(e *edit.Edits, at *place) string {
 		isOtherContext := func(arg ast.Expr) bool { return edit.IsContext(job.Info.TypeOf(arg)) && job.Source(arg) != at.ctx }
 		if at.ctx != "" && slices.ContainsFunc(job.Call.Args, isOtherContext) {
-			at.review.decline(name+" has a context of its own, whose values the job may need", storeByHand)
+			at.review.decline(name + " has a context of its own, whose values the job may need")
 		}
 		return sameCallWith(job, route.Pass)(e, at)
 	}

@@ -24,14 +24,14 @@ func throughTx(s, other *edit.Site) []finding.Fix {
 		return nil
 	}
 	if edit.Is[*ast.GoStmt](s.Around[1]) || edit.Is[*ast.DeferStmt](s.Around[1]) {
-		return fix.Decline("the call may run after the transaction has ended", storeByHand)
+		return fix.Decline("the call may run after the transaction has ended", "")
 	}
 	open := facts.OpenTx(s)
 	if open == nil || !edit.Declares(s.Function(), open.Var) || !sameCall(s, open.Var.Type(), sel) {
 		return nil
 	}
 	if err := facts.MayShareTx(s, extentOf(s, open), nil); err != nil {
-		return fix.Decline(err.Error(), storeByHand)
+		return fix.Decline(err.Error(), "")
 	}
 	e := s.Edits()
 	e.Replace(sel.X, open.Var.Name())
@@ -73,7 +73,7 @@ func (v *review) keepsChange(s, event *edit.Site, tx *facts.Tx) {
 	rest := edit.Span{From: s.Call.End(), To: extentOf(s, tx).To}
 	for _, later := range facts.OuterCalls(s.File, s.Body(), facts.ReadsStore|facts.WritesStore) {
 		if edit.Encloses(rest, later.Call) && !edit.Encloses(later.Call, event.Call) {
-			v.decline("the code keeps the write of "+s.CalleeName(s.Call)+" if the statement at "+edit.Place(s.Fset.Position(later.Call.Pos()))+" fails, and the fix would roll it back", storeByHand)
+			v.decline("the code keeps the write of " + s.CalleeName(s.Call) + " if the statement at " + edit.Place(s.Fset.Position(later.Call.Pos())) + " fails, and the fix would roll it back")
 			return
 		}
 	}

@@ -27,7 +27,10 @@ type review struct {
 
 func (v *review) assume(text string) { v.assumptions = append(v.assumptions, text) }
 
-func (v *review) decline(reason, next string) {
+func (v *review) decline(reason string) { v.declineUntil(reason, "") }
+
+// declineUntil is like decline for an obstacle that the step next removes.
+func (v *review) declineUntil(reason, next string) {
 	v.declined = append(v.declined, fix.Decline(reason, next)...)
 }
 
@@ -51,7 +54,7 @@ func (v review) offer(e *edit.Edits, message string) []finding.Fix {
 	if fixes := e.Safe(message); fixes != nil {
 		return edit.Assuming(fixes, v.assumptions...)
 	}
-	return fix.Decline("the rewritten code would not compile or would need reformatting", storeByHand)
+	return fix.Decline("the rewritten code would not compile or would need reformatting", "")
 }
 
 // sameDatabase checks that a store, which uses the pool own, can be written through a
@@ -59,7 +62,7 @@ func (v review) offer(e *edit.Edits, message string) []finding.Fix {
 func (v *review) sameDatabase(store string, own, db origin.Origin) {
 	switch {
 	case own.Distinct(db):
-		v.decline(store+" and the transaction use different connection pools", "use one pool if they share a database; otherwise add an outbox to the transaction's database")
+		v.decline(store + " and the transaction use different connection pools")
 	case !own.Same(db):
 		v.assume(store + " is in the database of the transaction")
 	}
@@ -113,7 +116,7 @@ func (v *review) staysInTx(s *edit.Site) {
 		switch ret, _ := last.(*ast.ReturnStmt); {
 		case last == nil, last.Pos() < s.Call.End():
 		case ret != nil && facts.ReturnsFailure(s.File, ret):
-			v.decline("the branch ends with an error, whose rollback would take the event with it", storeByHand)
+			v.decline("the branch ends with an error, whose rollback would take the event with it")
 		case rewrite.MayLeave(s.File, last):
 			v.assume("the transaction is committed on the branch that contains this call")
 		}
@@ -123,11 +126,11 @@ func (v *review) staysInTx(s *edit.Site) {
 	}
 	for _, stmt := range s.Behind() {
 		if facts.RollsBackInPart(s.File, stmt) {
-			v.decline("a later rollback to a savepoint could take the event with it", storeByHand)
+			v.decline("a later rollback to a savepoint could take the event with it")
 		}
 		if test, ok := stmt.(*ast.IfStmt); ok && !s.MentionsError(test.Cond) && !s.UsesVar(test.Cond, isLearnedLater) {
 			if ret := edit.FinalReturn(test.Body.List); ret != nil && facts.ReturnsFailure(s.File, ret) {
-				v.decline("the event may report the refusal that follows it, whose rollback would take the event with it", storeByHand)
+				v.decline("the event may report the refusal that follows it, whose rollback would take the event with it")
 			}
 		}
 	}
@@ -140,7 +143,7 @@ func (v *review) awaitsNoAnswer(r *row) {
 		rest.From = loop.Pos()
 	}
 	if n := facts.AwaitsMessage(r.Site, rest); n != nil {
-		v.decline(fmt.Sprintf("line %d may wait for an answer to the event, which would now be sent only after the commit", r.Fset.Position(n.Pos()).Line), storeByHand)
+		v.decline(fmt.Sprintf("line %d may wait for an answer to the event, which would now be sent only after the commit", r.Fset.Position(n.Pos()).Line))
 	}
 }
 
@@ -151,7 +154,7 @@ func (v *review) followsSuccess(r *row, change *edit.Site) {
 	isIgnored := isOnlyLogged || h != nil && h.Discards()
 	publishes := func(step facts.Step) bool { return r.Call.Pos() <= step.Pos && step.Pos < r.Call.End() }
 	if !isIgnored && slices.ContainsFunc(facts.AfterFailure(change).Steps, publishes) {
-		v.decline("the event is also sent if "+r.CalleeName(change.Call)+" fails, and would then be rolled back", storeByHand)
+		v.decline("the event is also sent if " + r.CalleeName(change.Call) + " fails, and would then be rolled back")
 	}
 }
 
@@ -159,10 +162,10 @@ func (v *review) followsSuccess(r *row, change *edit.Site) {
 func (v *review) takesStatement(f *edit.File, pos token.Pos) {
 	s := &edit.Site{File: f, Around: f.PathTo(pos)}
 	if query := facts.UnreadQuery(s, pos); query != nil {
-		v.decline("the results of "+s.CalleeName(query)+" may still be open, which keeps the connection busy", "read and close them first")
+		v.declineUntil("the results of "+s.CalleeName(query)+" may still be open, which keeps the connection busy", "read and close them first")
 	}
 	if facts.MayHideTables(s, pos) {
-		v.decline("the transaction sets its search_path or role, and may not reach the outbox", storeByHand)
+		v.decline("the transaction sets its search_path or role, and may not reach the outbox")
 	}
 }
 
@@ -177,9 +180,9 @@ func (v *review) errorBranch(r *row, c *facts.Handling) {
 	}
 	switch effects := facts.EffectsOf(r.Package, c.If.Body); {
 	case effects.Any(facts.WritesStore | facts.Publishes | facts.CallsOut):
-		v.decline("a failure of "+types.ExprString(c.Call.Fun)+" triggers a fallback, which a stored event would skip", storeByHand)
+		v.decline("a failure of " + types.ExprString(c.Call.Fun) + " triggers a fallback, which a stored event would skip")
 	case slices.ContainsFunc(c.If.Body.List, isOtherAnswer) && !(c.Returns() && facts.AfterError(r.Enclosing(c.Call)).IsReported()):
-		v.decline("the answer to a failure of "+types.ExprString(c.Call.Fun)+" may not tell the sender that the change is now rolled back", storeByHand)
+		v.decline("the answer to a failure of " + types.ExprString(c.Call.Fun) + " may not tell the sender that the change is now rolled back")
 	case r.finish == nil && !facts.IsQuiet(r.File, c.If.Body, nil):
 		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
 	}
@@ -194,7 +197,7 @@ func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
 		case len(ret.Results) == 1 && !edit.Plain(ret.Results[0]) && facts.IsQuiet(r.File, ret, nil):
 			v.assume(types.ExprString(ret.Results[0]) + " is never nil")
 		default:
-			v.decline("the transaction can succeed at an early return, which would skip the event", "store the event before each successful return")
+			v.decline("the transaction can succeed at an early return, which would skip the event")
 		}
 	}
 }
@@ -205,7 +208,7 @@ func (v *review) reorders(m *move) {
 	for _, s := range m.Stays {
 		// The exit for a failure to store the event could skip a cleanup.
 		if edit.IsCleanup(s) || facts.MayAct(m.r.File, s) || facts.MayWriteAliased(m.r.Site, s) {
-			v.decline(fmt.Sprintf("the event could be built or sent before line %d has done its work", m.r.Fset.Position(s.Pos()).Line), storeByHand)
+			v.decline(fmt.Sprintf("the event could be built or sent before line %d has done its work", m.r.Fset.Position(s.Pos()).Line))
 		} else if !m.r.Tells(s) || !facts.IsQuiet(m.r.File, s, nil) {
 			v.assume("the statements between the change and the publish do not affect the event and need not finish before it is sent")
 		}
@@ -217,7 +220,7 @@ func (v *review) reorders(m *move) {
 			continue
 		}
 		if fn := typeutil.StaticCallee(m.r.Info, c.Call); fn == nil || m.r.Module.Declares(fn) || !facts.Encodes(fn) {
-			v.decline("the code keeps the change if "+types.ExprString(c.Call.Fun)+" fails, and the fix would roll it back", storeByHand)
+			v.decline("the code keeps the change if " + types.ExprString(c.Call.Fun) + " fails, and the fix would roll it back")
 		}
 		v.assume("an error of " + types.ExprString(c.Call.Fun) + ", ignored so far, should roll back the change")
 	}
@@ -234,11 +237,11 @@ func (v *review) deferredCalls(m *move, run *edit.Site, lit *ast.FuncLit) {
 		return other != lit && other.Pos() < lit.End() && writes.Overlaps(reads)
 	}
 	if edit.Contains(run.Body(), isHook) || facts.HelperWrites(run, reads) {
-		v.decline("the event depends on code that "+run.CalleeName(run.Call)+" defers until its function has returned", storeByHand)
+		v.decline("the event depends on code that " + run.CalleeName(run.Call) + " defers until its function has returned")
 	}
 	for stmt := range edit.Own[*ast.DeferStmt](lit.Body) {
 		if _, writes := facts.MemoryOf(m.r.File, stmt, nil); writes.Overlaps(reads) || facts.MayWriteAliased(m.r.Site, stmt) {
-			v.decline("the event depends on a call that the transaction's function defers", storeByHand)
+			v.decline("the event depends on a call that the transaction's function defers")
 		}
 	}
 }

@@ -20,7 +20,7 @@ import (
 
 // declineAfter declines with the step that would let the fix apply.
 func declineAfter(reason, step string) []finding.Fix {
-	return fix.Decline(reason, step+" and run the fix again, or "+fix.FollowPlan)
+	return fix.Decline(reason, step+" and run the fix again")
 }
 
 // declineRegion declines because of an error from package txregion.
@@ -30,7 +30,7 @@ func declineRegion(err error) []finding.Fix {
 	}
 	obstacles, ok := errors.AsType[txregion.Obstacles](err)
 	if !ok {
-		return fix.Decline(err.Error(), fix.FollowPlan)
+		return fix.Decline(err.Error(), "")
 	}
 	if obstacles.OnlyLackRelay() {
 		results := fix.Decline(err.Error(), "add the lines that scaffold printed to the program's startup")
@@ -41,7 +41,7 @@ func declineRegion(err error) []finding.Fix {
 	for _, o := range obstacles {
 		switch {
 		case !o.NeedsCommit: // no small change is known to lead to a fix
-			return fix.Decline(err.Error(), fix.FollowPlan)
+			return fix.Decline(err.Error(), "")
 		case o.InUnit:
 			steps = append(steps, "move "+o.Subject+" out of "+o.InRegion+" to below the last publish")
 		default:
@@ -67,7 +67,7 @@ func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) (resul
 		case tx != nil && types.AssignableTo(tx.Var.Type(), withTx.Signature().Params().At(1).Type()):
 			return storeInOpenTx(publish, withTx, tx.Var)
 		case tx == nil && facts.TxRunner(publish) == nil && facts.OpenTx(write) != nil:
-			return fix.Decline(mayHaveEnded, fix.FollowPlan), nil
+			return fix.Decline(mayHaveEnded, ""), nil
 		}
 	}
 	candidates, given := regions(write, publish), []string(nil)
@@ -190,7 +190,7 @@ const mayHaveEnded = "the transaction may have ended before the publish"
 
 func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) ([]finding.Fix, []ast.Node) {
 	if slices.ContainsFunc(publish.Around, edit.Is[*ast.DeferStmt]) {
-		return fix.Decline(mayHaveEnded, fix.FollowPlan), nil
+		return fix.Decline(mayHaveEnded, ""), nil
 	}
 	if facts.MayBeNil(publish, tx) {
 		return fix.Decline(tx.Name()+" is nil if the transaction could not begin, and the code goes on without one", ""), nil

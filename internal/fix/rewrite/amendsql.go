@@ -60,9 +60,9 @@ type argument struct {
 }
 
 var (
-	errNoLiteral  = errors.New("the statement is built by a library, or is not in a string literal that only this call uses")
+	errNoLiteral  = errors.New("the fix needs the SQL in a string literal that only this call uses")
 	errNoArgument = errors.New("the call does not list one argument for each placeholder, so none can be added")
-	errNoWhere    = errors.New("the statement is not a plain UPDATE with a WHERE clause, or an ON CONFLICT upsert, that a condition can be added to")
+	errNoWhere    = errors.New("the fix can only add a condition to a plain UPDATE with a WHERE clause, or to an ON CONFLICT upsert")
 )
 
 // compoundTarget matches days[$2] = and (a, b) =, which may keep a part of what is stored.
@@ -303,7 +303,7 @@ func (q *SQL) Apply(e *edit.Edits) {
 // ApplyToQuery is like [SQL.Apply] for a query of sqlc, whose source it changes too.
 func (q *SQL) ApplyToQuery(c *edit.Change) error {
 	if slices.ContainsFunc(q.args, func(arg argument) bool { return arg.expr == nil }) {
-		return edit.Decline("the guard needs one more parameter in a query that sqlc generates", "add the condition to that query, and run sqlc")
+		return edit.Decline("the guard needs one more parameter in a query that sqlc generates", "")
 	}
 	return c.ReplaceQuery(q.site.File, q.Literal, q.text)
 }

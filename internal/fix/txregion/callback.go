@@ -261,7 +261,7 @@ func (g *Callback) check(r Work, message *types.Var) error {
 	case slices.ContainsFunc(r.Exclude, inside), slices.ContainsFunc(r.Include, func(n ast.Node) bool { return !inside(n) }):
 		return edit.Decline("the writes cannot be separated from the code around them", NextExtract)
 	case facts.MayBeInTx(s) && !facts.EffectsOf(s.Package, edit.Span{From: g.From, To: s.Call.Pos()}).Any(facts.Transacts):
-		return edit.Decline("the function's transaction begins before the message is known", "decode the message before the transaction")
+		return edit.Decline("the fix cannot record the message in a transaction that begins before the message is decoded", "decode the message before the transaction")
 	}
 	if err := r.checkEffects(g); err != nil {
 		return err
@@ -303,7 +303,7 @@ func (r Work) checkEffects(n ast.Node) error {
 	case effects.Any(facts.Settles):
 		return edit.Decline("the message would be settled before the commit", NextExtract)
 	case effects.Any(facts.Publishes) && !r.StoresMessages:
-		return edit.Decline("the statements that the fix would wrap include a publish, which would run before the commit", "store the event in an outbox, in one transaction with the inbox")
+		return edit.Decline("the statements that the fix would wrap include a publish, which would run before the commit", "")
 	}
 	return nil
 }

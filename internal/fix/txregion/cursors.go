@@ -13,7 +13,7 @@ import (
 
 // A transaction has one connection, which is busy while a result is being read.
 
-const whileReading = "was not shown to run only after the rows of an earlier query are closed, which frees the connection"
+const whileReading = "may run before the rows of an earlier query are closed, which one transaction does not allow"
 
 // hasOpenCursor reports whether a variable in scope at n may hold unread rows.
 func (f *frame) hasOpenCursor(n ast.Node) bool {

@@ -21,7 +21,7 @@ func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
 	case f.statementsRun > statements && !f.visitsEachElement(loop):
 		// The other obstacles of a retry follow from this one.
 		f.obstacles, f.tolerance.obstacles = f.obstacles[:known], f.tolerance.obstacles[:tolerated]
-		f.fail(loop, "could not be ruled out as a retry or poll, and in one transaction a statement would keep its error or its snapshot")
+		f.fail(loop, "may retry or poll, so the fix cannot show that it works the same in a transaction")
 	case f.writes > writes && f.messages > messages && !inTx:
 		f.fail(loop, "writes and publishes in each iteration, and they would all commit together")
 	}

@@ -25,29 +25,27 @@ type Obstacles []Obstacle
 
 const lacksRelay = "has no relay: no program starts the outbox and registers this client"
 
-// shownObstacles is the number of obstacles after which a walk stops, if they rule out an edit.
-const shownObstacles = 4
+// enoughObstacles is the number of obstacles after which a walk stops, if they rule out an edit.
+const enoughObstacles = 4
 
 func (list Obstacles) isHopeless() bool {
-	return len(list) >= shownObstacles && list[:shownObstacles].isLasting()
+	return len(list) >= enoughObstacles && list[:enoughObstacles].isLasting()
 }
 
-// isLasting reports whether neither a relay nor moving some code would clear list.
-func (list Obstacles) isLasting() bool {
-	return slices.ContainsFunc(list, func(o Obstacle) bool { return !o.NeedsCommit && o.Problem != lacksRelay })
-}
+func (list Obstacles) isLasting() bool { return slices.ContainsFunc(list, Obstacle.isLasting) }
+
+// isLasting reports whether neither a relay nor moving some code would clear o.
+func (o Obstacle) isLasting() bool { return !o.NeedsCommit && o.Problem != lacksRelay }
 
 // OnlyLackRelay reports whether the region could be rewritten if its messages had a relay.
 func (list Obstacles) OnlyLackRelay() bool {
 	return !slices.ContainsFunc(list, func(o Obstacle) bool { return o.Problem != lacksRelay })
 }
 
+// Error names one obstacle: the first that would last, if there is one.
 func (list Obstacles) Error() string {
-	var texts []string
-	for _, o := range list {
-		texts = append(texts, o.Subject+" "+o.Problem)
-	}
-	return strings.Join(texts, "; ")
+	o := list[max(slices.IndexFunc(list, Obstacle.isLasting), 0)]
+	return o.Subject + " " + o.Problem
 }
 
 const (

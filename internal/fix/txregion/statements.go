@@ -30,7 +30,7 @@ func (w *walker) tableSetOf(name string) tableSet {
 }
 
 const (
-	notOrdinary = "is not an ordinary read or write: like an advisory lock or SET, it may depend on its session or transaction"
+	notOrdinary = "is not an ordinary read or write, so the fix cannot show that it works the same in a transaction"
 	locksTwice  = "may lock rows of a table that an earlier statement may have locked, so the fix cannot rule out that two requests could deadlock"
 )
 

@@ -131,8 +131,6 @@ func (w *walker) result() error {
 		}
 	}
 	switch {
-	case w.obstacles.isHopeless():
-		return w.obstacles[:shownObstacles] // the walk has ended there
 	case len(w.obstacles) > 0:
 		return w.obstacles
 	case w.goal&joinStatements != 0 && w.writes == 0:

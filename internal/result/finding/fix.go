@@ -177,8 +177,6 @@ type NoFix struct {
 	Next string
 	// LacksStartup reports whether the only obstacle is that no program starts the wired outbox.
 	LacksStartup bool
-	// AfterGuard is the fix as a diff, if the only obstacle is a write without an ordering guard.
-	AfterGuard string
 }
 
 // FixesOf returns the fixes of f that have the given applicability.

@@ -3,15 +3,11 @@ package finding
 import (
 	"strconv"
 	"strings"
-
-	"github.com/deliverylint/deliverylint/internal/base/phrase"
 )
 
 // A FixRoute leads to the fix of a finding that lacks only scaffolds and settings.
 type FixRoute struct {
 	Needs []Prerequisite
-	// Diff is the fix that a dry run has produced and type-checked, or "".
-	Diff string
 }
 
 // A FixSetting is the one line of settings that a finding lacks for its fix.
@@ -26,6 +22,8 @@ type FixSetting struct {
 type Fact struct {
 	// What is a noun phrase, such as "the field of Paid that is unique to each message".
 	What string
+	// Condition is the clause that makes the proposed value true.
+	Condition string
 	// Section and Key locate its entry in the settings. Value has placeholders such as <field>.
 	Section, Key, Value string
 	// Candidates are the names or values in the code that may fill them, best first.
@@ -54,16 +52,4 @@ func (f *Fact) Next() string {
 		text += "; " + f.Cost
 	}
 	return text
-}
-
-// Hint returns the sentences that help to choose the value.
-func (f *Fact) Hint() string {
-	text := f.Caveat
-	if len(f.Candidates) > 0 {
-		text = "Candidates: " + strings.Join(f.Candidates, ", ") + ". " + text
-	}
-	if f.Cost != "" {
-		text = strings.TrimSpace(text) + " " + phrase.UpperFirst(f.Cost) + "."
-	}
-	return strings.TrimSpace(text)
 }

@@ -2,9 +2,11 @@ package finding
 
 import "go/token"
 
-// A Plan tells a developer how to repair a finding that has no fix.
+// A Plan tells a developer how to repair a finding by hand.
 type Plan struct {
 	Steps []PlanStep
+	// Cautions are sentences about what the steps could break in this code.
+	Cautions []string
 	// Automatic holds the steps after which -fix makes an edit, in place of Steps. It may be empty.
 	Automatic []PlanStep
 	// Command checks the result, and Expect describes its output after a correct repair. They are
@@ -17,7 +19,7 @@ type Plan struct {
 type PlanStep struct {
 	Pos  token.Position
 	Text string
-	// Code is a shell command, an entry of the settings, a diff, a statement or a list, or "".
+	// Code is a shell command, an entry of the settings, a statement or a piece of Go, or "".
 	Code string
 }
 
