@@ -43,25 +43,7 @@ func TestRepairs(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := moduleWithLibraries(t)
-	write := func(name, code string) {
-		code, schema, _ := strings.Cut(string(archive.Files[0].Data)+code, "SCHEMA\n")
-		for _, s := range shorthands {
-			code = s.pattern.ReplaceAllString(code, s.code)
-		}
-		if strings.Contains(code, "func main()") {
-			code = strings.Replace(code, "package @", "package main", 1)
-		}
-		for file, text := range map[string]string{"p.go": code, "001.sql": schema} {
-			text = strings.NewReplacer("@@", strings.ToUpper(name[:1])+name[1:], "@", name).Replace(text)
-			err := os.MkdirAll(filepath.Join(dir, name), 0o777)
-			if err == nil {
-				err = os.WriteFile(filepath.Join(dir, name, file), []byte(text), 0o666)
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
+	write := func(name, code string) { writeService(t, dir, name, string(archive.Files[0].Data)+code) }
 	type attempt struct{ name, rule, code, mistake string }
 	var attempts []attempt
 	for _, f := range archive.Files[1:] {
@@ -89,10 +71,7 @@ func TestRepairs(t *testing.T) {
 	for _, a := range attempts {
 		write(a.name, a.code)
 	}
-	report, err := deliverylint.Run(t.Context(), deliverylint.Config{Dir: dir, Compare: "HEAD", SkipPlans: true})
-	if err != nil || len(report.Errors) > 0 {
-		t.Fatal(err, report.Errors)
-	}
+	report := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD", SkipPlans: true})
 	for _, a := range attempts {
 		isOwn := func(file string) bool { return filepath.Base(filepath.Dir(file)) == a.name }
 		var repaired, open, others []string
@@ -122,6 +101,27 @@ func TestRepairs(t *testing.T) {
 			t.Errorf("%s: the repair gives %q", a.name, all)
 		case a.mistake != "" && (len(open) == 0 || len(repaired) > 0):
 			t.Errorf("%s: the mistake %s gives %q", a.name, a.mistake, all)
+		}
+	}
+}
+
+// writeService expands the shorthands in code, and writes it as the package and the migration of a folder.
+func writeService(t *testing.T, dir, name, code string) {
+	code, schema, _ := strings.Cut(code, "SCHEMA\n")
+	for _, s := range shorthands {
+		code = s.pattern.ReplaceAllString(code, s.code)
+	}
+	if strings.Contains(code, "func main()") {
+		code = strings.Replace(code, "package @", "package main", 1)
+	}
+	for file, text := range map[string]string{"p.go": code, "001.sql": schema} {
+		text = strings.NewReplacer("@@", strings.ToUpper(name[:1])+name[1:], "@", name).Replace(text)
+		err := os.MkdirAll(filepath.Join(dir, name), 0o777)
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, name, file), []byte(text), 0o666)
+		}
+		if err != nil {
+			t.Fatal(err)
 		}
 	}
 }
