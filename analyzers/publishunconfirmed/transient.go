@@ -44,7 +44,11 @@ func (c *checker) reportTransient(publishes []*producer.Publish) {
 		return // the broker may default to quorum queues, which persist every message
 	}
 	for _, p := range publishes {
-		if p.Node.Routing() != nil { // a publish has a Routing only if its message is transient
+		switch routing := p.Node.Routing(); {
+		case routing == nil: // the mode of the message is not known
+		case routing.Kind == ir.PersistentPublish:
+			c.pass.Add(c.messageSite(p), verdict.Persistent.Reason())
+		default:
 			c.checkTransient(p, declared)
 		}
 	}
@@ -70,13 +74,19 @@ func (c *checker) checkTransient(p *producer.Publish, declared topology) {
 	}
 }
 
-// reportMessage reports the message literal that p sends to queue on the affected call paths.
-func (c *checker) reportMessage(p *producer.Publish, queue *ir.Node, affected [][]ir.Call) {
+// messageSite returns the site of the message literal that p sends.
+func (c *checker) messageSite(p *producer.Publish) check.Site {
 	routing := p.Node.Routing()
-	at := ir.Call{
+	return check.Site{Kind: verdict.Producer, At: ir.Call{
 		Func: cmp.Or(c.prog.IR.Funcs[routing.Func], p.Func),
 		Node: &ir.Node{Pos: routing.Message, Text: catalog.DeliveryModeField}, // the IR has no node for a literal
-	}
+	}}
+}
+
+// reportMessage reports the message literal that p sends to queue on the affected call paths.
+func (c *checker) reportMessage(p *producer.Publish, queue *ir.Node, affected [][]ir.Call) {
+	site := c.messageSite(p)
+	at := site.At
 	text := fmt.Sprintf("%s is not set, although the queue is durable (%s): a restart of the broker loses the message",
 		at.Node.Text, check.Place(at.Func, queue.Pos))
 	f := check.NewFinding(at, Name, category.Transient, text,
@@ -88,7 +98,7 @@ func (c *checker) reportMessage(p *producer.Publish, queue *ir.Node, affected []
 		Value:   catalog.PersistentMode,
 		Default: true,
 	}
-	c.pass.ReportShared(check.Site{Kind: verdict.Producer, At: at}, f, affected)
+	c.pass.ReportShared(site, f, affected)
 }
 
 // durableQueue returns the declaration of a durable queue that is among queues, or that receives one

@@ -6,7 +6,7 @@ type Routing struct {
 	// These hold the possible names. Queues also has a gap whose location identifies the declaration, since
 	// code may refer to a queue by the result of that call.
 	Queues, Exchanges, Keys []Text
-	// Message is the literal of a transient message, and Func the function that contains it.
+	// Message is the literal of a published message, and Func the function that contains it.
 	Message Position
 	Func    string
 }
@@ -16,8 +16,9 @@ type RoutingKind uint8
 
 // The kinds, each with the fields that it sets.
 const (
-	DurableQueue     RoutingKind = iota + 1 // Queues: classic queues that keep their messages without a limit of time
-	FanoutExchange                          // Exchanges
-	Binding                                 // Queues, Exchanges, Keys
-	TransientPublish                        // Message, Func, and Queues if the key is the result of a declaration
+	DurableQueue      RoutingKind = iota + 1 // Queues: classic queues that keep their messages without a limit of time
+	FanoutExchange                           // Exchanges
+	Binding                                  // Queues, Exchanges, Keys
+	TransientPublish                         // Message, Func, and Queues if the key is the result of a declaration
+	PersistentPublish                        // Message, Func
 )

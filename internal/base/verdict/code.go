@@ -72,6 +72,7 @@ const (
 	LoggedAfterWrite
 	StoredCopy
 	FaultElsewhere
+	Persistent
 	Keyed
 	DeclaredUnordered
 	OrderingKeyUnresolved
@@ -244,6 +245,7 @@ var codes = [numCodes]struct {
 	LoggedAfterWrite:      {"logged-after-write", Unknown, Source, "a failed publish is only logged; since it follows a write, publishoutsidetx reports it if the loss matters", notify},
 	StoredCopy:            {"stored-copy", Unknown, Source, "the publish error is not handled, but a stored row may make up for the message", review},
 	FaultElsewhere:        {"fault-elsewhere", Unknown, Source, "the publish has a fault in a package for which findings are not reported", "analyze that package too, or " + review},
+	Persistent:            {"persistent", Safe, Source, "the message is persistent, so a durable queue keeps it in a restart", ""},
 	Keyed:                 {"keyed", Safe, Source, "the message has an ordering key that the producer respects", ""},
 	DeclaredUnordered:     {"declared-unordered", Safe, Annotation, "the settings declare that the order of the messages does not matter", ""},
 	OrderingKeyUnresolved: {"ordering-key-unresolved", Unknown, Source, "the key or partition of the message could not be traced to an entity", review},
@@ -280,7 +282,7 @@ var codes = [numCodes]struct {
 	DedupeName:        {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that records the message as handled with `kind: dedupe` under `functions` in the settings"},
 	GuardName:         {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
 	PossibleGuard:     {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
-	UnlockedGuard:     {"unlocked-guard", Unknown, Source, "a duplicate check precedes the write, but no transaction or lock was found that covers both", "make the write conditional, or lock the row in its transaction"},
+	UnlockedGuard:     {"unlocked-guard", Unknown, Source, "the code tests the row before the write, but no transaction or lock was found that covers both", "make the write conditional, or lock the row in its transaction"},
 	MessageIDUnset:    {"message-id-unset", Unknown, Source, "the handler records a message ID that the producer in this module never sets", "set the ID in the producer, or declare another under `messages` in the settings"},
 	CheckPurpose:      {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
 	RateLimitName:     {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
@@ -47,7 +48,7 @@ func (b *funcBuilder) routing(entry *catalog.Entry, call ssa.CallInstruction) *i
 		}
 	}
 	if entry != nil && entry.Kind == catalog.Publish && entry.Client != nil {
-		return b.transientPublish(entry, c)
+		return cmp.Or(b.transientPublish(entry, c), b.persistentPublish(entry, c))
 	}
 	return nil
 }
@@ -90,6 +91,20 @@ func (b *funcBuilder) transientPublish(entry *catalog.Entry, c *ssa.CallCommon) 
 		out.Queues = b.declaredQueues(routingArg(c, entry.Key))
 	}
 	return out
+}
+
+// persistentPublish describes a publish. It returns nil unless the literal of the message makes it persistent.
+func (b *funcBuilder) persistentPublish(entry *catalog.Entry, c *ssa.CallCommon) *ir.Routing {
+	contents := b.tracer.Contents(routingArg(c, entry.Payload))
+	if !isInSight(contents) || len(contents.Defs) != 1 {
+		return nil
+	}
+	literal := allocOf(contents.Defs[0].SSA)
+	modes := slices.DeleteFunc(slices.Clone(contents.Members), func(m defs.Member) bool { return m.Field != catalog.DeliveryModeField })
+	if literal == nil || len(modes) != 1 || modes[0].Block != literal.Block() || !b.equalsConstant(modes[0].Value, catalog.PersistentValue) {
+		return nil
+	}
+	return &ir.Routing{Kind: ir.PersistentPublish, Message: b.settingRange(literal.Pos()), Func: b.symbolOf(literal.Parent())}
 }
 
 // isPlainQueue reports whether args, the amqp.Table of a declaration, is known to set neither an expiry

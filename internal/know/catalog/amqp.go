@@ -13,6 +13,8 @@ const (
 	DeliveryModeField = "DeliveryMode"
 	// PersistentMode is the value that a fix gives the field. "pkg" stands for the imported AMQP package.
 	PersistentMode = "pkg.Persistent"
+	// PersistentValue is the value of that constant.
+	PersistentValue = "2"
 )
 
 // The type of a queue is set by an argument, or else by the configuration of the broker. Other

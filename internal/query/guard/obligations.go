@@ -52,6 +52,9 @@ const (
 	Reversed
 )
 
+// IsOfKey reports whether d is that no unique key has the same value in each delivery.
+func (d Defect) IsOfKey() bool { return d == UnstableKey || d == NoUniqueKey }
+
 // Describe returns a clause that says what is wrong with c. It returns "" for NoDefect.
 func (c *Claim) Describe(d Defect) string {
 	table := tableOf(c.Effect)
@@ -63,9 +66,9 @@ func (c *Claim) Describe(d Defect) string {
 	case AlwaysSucceeds:
 		return fmt.Sprintf("the upsert into %s affects a row in each delivery", table)
 	case Unheeded:
-		return fmt.Sprintf("a duplicate gets past the claim in %s", table)
+		return fmt.Sprintf("the code goes on if the insert into %s finds a duplicate", table)
 	case Reversed:
-		return fmt.Sprintf("the test of the claim in %s is reversed", table)
+		return fmt.Sprintf("the test of the insert into %s is reversed", table)
 	}
 	return ""
 }
