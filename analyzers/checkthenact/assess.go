@@ -102,10 +102,16 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 	return out
 }
 
-// stopsRepeat reports whether the state that early always sets keeps a redelivery from the effect of late.
+// stopsRepeat reports whether the mark of early keeps a redelivery from the effect of late.
 func (a *assessment) stopsRepeat(early, late violation) bool {
-	return a.check.Form == ir.TestsState && slices.Equal(early.Second.Path, late.First.Path) &&
-		cfg.GraphOf(early.Func).AlwaysPrecedes(early.First.Node(), early.Second.Node())
+	switch {
+	case !slices.Equal(early.Second.Path, late.First.Path):
+		return false
+	case a.check.Form == ir.TestsState: // the state may be set on some paths only
+		return cfg.GraphOf(early.Func).AlwaysPrecedes(early.First.Node(), early.Second.Node())
+	}
+	// SETNX has set the key whenever the check is passed. The later write only stores a result under it.
+	return hasExternalClaim(a.check) && callInCheckFunc(a.check, early.First).Node == a.check.Node
 }
 
 // isWorseAtSameSite reports whether v and other are reported at one call, and the effect of v does more harm.
