@@ -50,12 +50,14 @@ func (cfg Config) ResolveNames(ctx context.Context) (Config, error) {
 		return cfg, nil
 	}
 	for _, name := range cfg.named {
-		root, err := cfg.rootWithFinding(ctx, name)
+		roots, err := cfg.rootsWithFinding(ctx, name)
 		if err != nil {
 			return cfg, err
 		}
-		if !slices.Contains(cfg.namedRoots, root) {
-			cfg.namedRoots = append(cfg.namedRoots, root)
+		for _, root := range roots {
+			if !slices.Contains(cfg.namedRoots, root) {
+				cfg.namedRoots = append(cfg.namedRoots, root)
+			}
 		}
 	}
 	return cfg, nil
@@ -79,16 +81,23 @@ func (cfg Config) splitFileAndLine(name string) (file, line string, ok bool) {
 	return filepath.Clean(cfg.Abs(parts[1])), parts[2], true
 }
 
-// rootWithFinding returns the root of the module or workspace that has the named finding.
-func (cfg Config) rootWithFinding(ctx context.Context, name string) (string, error) {
+// rootsWithFinding returns the roots of the modules or workspaces that have the named finding.
+// A finding in a shared module may need its services, of which it takes those that a plain run covers.
+func (cfg Config) rootsWithFinding(ctx context.Context, name string) ([]string, error) {
 	file, _, ok := cfg.splitFileAndLine(name)
 	if !ok {
-		return cfg.rootWithID(ctx, name), nil
+		return []string{cfg.rootWithID(ctx, name)}, nil
 	}
 	if !exists(file) {
-		return "", fmt.Errorf("%s: no such file; give its path from the working directory", name)
+		return nil, fmt.Errorf("%s: no such file; give its path from the working directory", name)
 	}
-	return cfg.analysisRoot(ModuleRoot(filepath.Dir(file))), nil
+	isUncovered := func(module string) bool { return !relpath.Within(cfg.Dir, module) && module != ModuleRoot(cfg.Dir) }
+	home := ModuleRoot(filepath.Dir(file))
+	modules := slices.DeleteFunc(newUserIndex(cfg).of(home), isUncovered)
+	if len(modules) == 0 || !isUncovered(home) {
+		modules = append(modules, home)
+	}
+	return slicex.Map(modules, cfg.analysisRoot), nil
 }
 
 // rootWithID analyzes the module of cfg.Dir and those below it until one has the finding with the ID.
