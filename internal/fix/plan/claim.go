@@ -79,6 +79,9 @@ func (p *planner) mendCheck() {
 	}
 	effect := p.checkedEffect()
 	if effect == nil {
+		if check.UnseenEffect {
+			p.claimInHandlers()
+		}
 		return
 	}
 	mark, done := p.markOf(lookup, effect), p.feedMark()
@@ -99,6 +102,7 @@ func (p *planner) mendCheck() {
 		p.finishRowWithWork(done, effect)
 	case check.Record == finding.CacheEntry:
 		p.claimBehindCache(effect)
+	case mark == nil && check.MarksFirst: // the general plan applies, since a second claim would leave the early one
 	case mark == nil:
 		p.applyOnce(effect)
 	case mark == effect && mark.Inserts():
@@ -109,6 +113,8 @@ func (p *planner) mendCheck() {
 		p.claimByStatus(mark, effect)
 	case canLock(lookup, mark):
 		p.claimByLock(lookup, mark, effect)
+	case check.MarksFirst && mark != effect && mark.Kind == facts.TableWrite:
+		p.markWithWork(mark, effect)
 	default:
 		p.applyOnce(effect)
 	}

@@ -48,7 +48,9 @@ func (p *planner) claimByScript(write *facts.Operation) {
 // claimInHandlers is for a check in a middleware, which does not see the work.
 func (p *planner) claimInHandlers() {
 	p.summary = "record the message in each handler, in the transaction of its writes"
-	p.stepAt(p.f.Check.Effect, "Pass the key of today's check to the handlers behind this call.", "")
+	p.stepAt(p.f.Check.Effect, "If a handler behind this call does work outside its database, such as a payment, "+
+		"first make that safe to repeat, as with an idempotency key. If you cannot, accept the finding instead.", "")
+	p.step("Pass the key of today's check to those handlers.", "")
 	p.step("In each of them, insert that key under a unique constraint, "+
 		"in the transaction of its writes, and skip those writes for a duplicate.", "")
 	p.stepAt(p.f.Pos, "Keep today's check as a shortcut, but set its mark only after a success.", "")
@@ -199,6 +201,14 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 		"Never list the new state or a later one. Work that recurs for one row, such as a renewal, needs the message's ID instead.")
 	p.caution(list+knownStates(p.statesOf(mark, state)),
 		when(len(distinct(state.Values)) != 1, "Add the condition only where the new state leads to "+effect.At.Callee+"."))
+	p.cautionAboutSkippedWork(effect, mark)
+}
+
+// markWithWork is for a mark that commits before its work, and that today's check needs as it is.
+func (p *planner) markWithWork(mark, effect *facts.Operation) {
+	p.summary = "write the mark in the transaction of the work"
+	tx := p.join(mark, effect)
+	p.changeStatement(mark, "Run this in "+tx+", so that it commits only with the work. Keep today's check.", "")
 	p.cautionAboutSkippedWork(effect, mark)
 }
 

@@ -238,8 +238,8 @@ func (p *planner) markAfterConfirm(mark *facts.Operation) {
 // leaseRow turns a mark that precedes the work into a lease.
 func (p *planner) leaseRow(mark *facts.Operation) {
 	p.summary = "let this write take the row only for a limited time, and finish the row after its work has succeeded"
-	p.changeStatement(mark, "Let this write set a new column lease_until to now plus "+longestWork+", and count the attempt. "+
-		"It must not finish, delete or reschedule the row.", statement(mark))
+	p.changeStatement(mark, "Set a new column lease_until to now plus "+longestWork+", and count the attempt. "+
+		"Do not finish, delete or reschedule the row.", statement(mark))
 	p.step("Where the rows of "+tableName(mark)+" are selected, also take those whose lease has ended. Keep the query's other filters.",
 		when(usesSQL(mark), "(<today's test for a waiting row> AND lease_until IS NULL)\n"+
 			"OR (<the row is still in the state that its claim set> AND lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>)"))
