@@ -126,7 +126,7 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 	if !mark.Precedes(effect) {
 		p.caution("If the record holds a result of the work, update it before the commit.")
 	}
-	p.caution(when(mark.Library == mongo, passOnDuplicate), when(p.f.Claim != nil && p.f.Claim.HoldsData,
+	p.caution(when(mark.Library == mongo, passOnDuplicate), when(mark.Upserts() || p.f.Claim != nil && p.f.Claim.HoldsData,
 		"If two different messages may share a row of "+tableName(mark)+", the second would be dropped. Record the message's ID instead then."))
 	p.cautionAboutSkippedWork(effect, mark)
 }
