@@ -66,9 +66,9 @@ func (c *Claim) Describe(d Defect) string {
 	case AlwaysSucceeds:
 		return fmt.Sprintf("the upsert into %s affects a row in each delivery", table)
 	case Unheeded:
-		return fmt.Sprintf("the code goes on if the insert into %s finds a duplicate", table)
+		return fmt.Sprintf("a duplicate gets past the claim in %s", table)
 	case Reversed:
-		return fmt.Sprintf("the test of the insert into %s is reversed", table)
+		return fmt.Sprintf("the test of the claim in %s is reversed", table)
 	}
 	return ""
 }
