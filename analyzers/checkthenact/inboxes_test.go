@@ -147,3 +147,19 @@ func TestIndirectClaims(t *testing.T) {
 			_, err := seen.InsertOne(ctx, bson.M{"_id": e.EventID})
 			return err }`))
 }
+
+// A key that is reserved before the work stops a duplicate, so a result that is stored under it repeats nothing.
+func TestResultAfterReservation(t *testing.T) {
+	enginetest.Broken(t, "middleware", category.MarkBeforeEffect, `package main
+		import ("database/sql"; "time"; "github.com/gin-gonic/gin"; "github.com/redis/go-redis/v9")
+		var rdb *redis.Client; var db *sql.DB
+		func reserve(c *gin.Context, key string) (bool, error) { return rdb.SetNX(c, key, "running", 24*time.Hour).Result() }
+		func once(c *gin.Context) {
+			key := c.GetHeader("Idempotency-Key")
+			<<~if ok, err := reserve(c, key); err != nil || !ok { c.AbortWithStatus(409); return }>>
+			c.Next()
+			rdb.Set(c, key, "done", 24*time.Hour)
+		}
+		func main() { r := gin.New(); r.POST("/pay", once, func(*gin.Context) { db.Exec("UPDATE cards SET cents = cents + 1") }); r.Run() }`,
+		checkthenact.Name, checkthenact.Run)
+}

@@ -226,23 +226,3 @@ func TestTraceOfRace(t *testing.T) {
 		t.Errorf("got %+v, want one finding whose trace passes through add", found)
 	}
 }
-
-// A key that is reserved before the work stops a redelivery, so a result that is stored later repeats nothing.
-func TestResultAfterReservation(t *testing.T) {
-	p := enginetest.Build(t, kafkaConsumer(`"database/sql"; "time"; "github.com/redis/go-redis/v9"`, `
-		var db *sql.DB; var rdb *redis.Client
-		func reserve(key string) (bool, error) { return rdb.SetNX(ctx, key, "running", 24*time.Hour).Result() }
-		func once(id string, work func() error) error {
-			if ok, err := reserve(id); err != nil || !ok { return err }
-			if err := work(); err != nil { return err }
-			return rdb.Set(ctx, id, "done", 24*time.Hour).Err() }
-		func handle(e Event) error {
-			return once(e.EventID, func() error { _, err := db.Exec("UPDATE items SET n = n + 1 WHERE id = $1", e.Item); return err }) }`))
-	var got []string
-	for _, f := range checkthenact.Check(p.Result, nil) {
-		got = append(got, f.Category)
-	}
-	if !slices.Contains(got, "mark-before-effect") || slices.Contains(got, "record-outside-tx") {
-		t.Errorf("got %v, want the early mark and no late record", got)
-	}
-}
