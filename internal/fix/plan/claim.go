@@ -102,9 +102,8 @@ func (p *planner) mendCheck() {
 		p.finishRowWithWork(done, effect)
 	case check.Record == finding.CacheEntry:
 		p.claimBehindCache(effect)
-	case mark == nil && check.MarksFirst: // the general plan applies, since a second claim would leave the early one
 	case mark == nil:
-		p.applyOnce(effect)
+		p.addSecondClaim(effect)
 	case mark == effect && mark.Inserts():
 		p.claimByKey(mark, lookup)
 	case mark.Inserts(), mark.Upserts() && mark != effect && !setsState(mark):
@@ -113,9 +112,15 @@ func (p *planner) mendCheck() {
 		p.claimByStatus(mark, effect)
 	case canLock(lookup, mark):
 		p.claimByLock(lookup, mark, effect)
-	case check.MarksFirst && mark != effect && mark.Kind == facts.TableWrite:
-		p.markWithWork(mark, effect)
 	default:
+		p.addSecondClaim(effect)
+	}
+}
+
+// addSecondClaim is for a check that offers nothing to build on. If its mark precedes the work,
+// another claim would not prevent the loss, so the general plan applies.
+func (p *planner) addSecondClaim(effect *facts.Operation) {
+	if !p.f.Check.MarksFirst {
 		p.applyOnce(effect)
 	}
 }

@@ -204,14 +204,6 @@ func (p *planner) claimByStatus(mark, effect *facts.Operation) {
 	p.cautionAboutSkippedWork(effect, mark)
 }
 
-// markWithWork is for a mark that commits before its work, and that today's check needs as it is.
-func (p *planner) markWithWork(mark, effect *facts.Operation) {
-	p.summary = "write the mark in the transaction of the work"
-	tx := p.join(mark, effect)
-	p.changeStatement(mark, "Run this in "+tx+", so that it commits only with the work. Keep today's check.", "")
-	p.cautionAboutSkippedWork(effect, mark)
-}
-
 // claimByLock keeps today's test, whatever it compares, and makes it hold until the commit.
 func (p *planner) claimByLock(lookup, mark, effect *facts.Operation) {
 	p.summary = "lock the row in the transaction of the work, and test it under that lock"
