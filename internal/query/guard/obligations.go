@@ -52,9 +52,6 @@ const (
 	Reversed
 )
 
-// IsOfKey reports whether d is that no unique key has the same value in each delivery.
-func (d Defect) IsOfKey() bool { return d == UnstableKey || d == NoUniqueKey }
-
 // Describe returns a clause that says what is wrong with c. It returns "" for NoDefect.
 func (c *Claim) Describe(d Defect) string {
 	table := tableOf(c.Effect)
