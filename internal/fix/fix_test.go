@@ -25,7 +25,7 @@ func TestSuggest(t *testing.T) {
 		{name: "unsafe", results: e.Unsafe("m", "it holds"), unsafe: 1},
 		{name: "fix beats decline", results: slices.Concat(fix.Decline("no", ""), e.Safe("m")), safe: 1},
 		{name: "first decline", results: slices.Concat(fix.Decline("first", ""), fix.Decline("second", "")), reason: "first"},
-		{name: "unrecognized", reason: "no form"},
+		{name: "unrecognized", reason: "knows no edit"},
 	} {
 		f := finding.Finding{Pos: token.Position{Filename: file.Name}}
 		if err := fix.Suggest(p, func(*fix.Package, *finding.Finding) []finding.Fix { return test.results }, &f); err != nil {

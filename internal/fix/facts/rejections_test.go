@@ -42,14 +42,14 @@ func TestAddedErrorsOfConsumer(t *testing.T) {
 		{"limited attempts", choose("attempts > 3", discard, retry), ""},
 		{"pending status", "new(fiber.Ctx).Status(500)", ""},
 
-		{"replaced status", "c := new(fiber.Ctx); c.Status(500); c.Status(200)", "not shown"},
+		{"replaced status", "c := new(fiber.Ctx); c.Status(500); c.Status(200)", "cannot show"},
 		{"all discarded", discard, "no dead-letter exchange"},
 		{"dead letters of another queue", deadLetters("other") + discard, "no dead-letter exchange"},
-		{"all acknowledged", ack, "not shown"},
+		{"all acknowledged", ack, "cannot show"},
 		{"unmarked ones discarded", choose("errors.Is(err, errBusy)", retry, discard), "only certain"},
 		{"unmarked ones acknowledged", choose("errors.Is(err, errBusy)", retry, ack), "only certain"},
 		{"mark as an argument", "d.Nack(false, errors.Is(err, errBusy))", "added statements"},
-		{"unread test", choose("isTransient(err)", retry, ack), "not shown"},
+		{"unread test", choose("isTransient(err)", retry, ack), "cannot show"},
 		{"too long", strings.Repeat("for i := range d.Body { if d.Body[i] > 0 { attempts += i } };", 400) + retry, "could be evaluated"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
