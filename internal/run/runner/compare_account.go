@@ -82,12 +82,20 @@ func (a *Account) omits(file string) bool {
 func (a accountant) changedFiles() []string {
 	files := slices.Concat(slices.Collect(maps.Keys(a.base.Files)), a.base.sharedUntracked, a.base.Sparse)
 	for file, was := range a.base.facts.Files {
-		if was == fullyRead && a.now.facts.Files[file] == notLoaded && len(a.addedProblems) == 0 {
+		if was == fullyRead && a.now.facts.Files[file] == notLoaded && len(a.addedProblems) == 0 && !a.wasShared(file) {
 			files = append(files, file)
 		}
 	}
 	slices.Sort(files)
 	return slices.Compact(files)
+}
+
+// wasShared reports whether the base has read a file only because a service imported its module.
+// Such a file does not leave its own build if that import is removed.
+func (a accountant) wasShared(file string) bool {
+	module := ModuleRoot(filepath.Dir(file))
+	isAnalyzed := slices.ContainsFunc(a.base.covered, func(c coverage) bool { return c.Roots[module] })
+	return !isAnalyzed && !a.base.isFromDeletedModule(file)
 }
 
 func sortOmissions(list []Omission) []Omission {
