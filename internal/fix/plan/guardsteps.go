@@ -124,6 +124,9 @@ func (p *planner) acknowledgeLate(write *facts.Operation) {
 			when(len(later) > 0, ", and skip what follows from the rejected state, perhaps "+p.citeAll(later...))+".", "")
 		p.caution(when(p.isMySQL(write), mySQLCountsChanges))
 	}
+	if p.f.FaultyGuard != "" { // today's guard skips the same columns
+		return
+	}
 	var others []string
 	for _, c := range write.Columns() {
 		isChanged := p.f.Overwrite == nil || slices.Contains(p.f.Overwrite.Sets, c.Name) // an upsert also lists its key
