@@ -43,7 +43,7 @@ func TestSlowPrintedCommands(t *testing.T) {
 				edit("", m[2])
 			default:
 				plan := output(t, module, strings.Fields(m[2])...)
-				if !slices.Equal(heading.FindAllString(plan, -1), heading.FindAllString(entry, -1)) || !strings.Contains(plan, "plan:") {
+				if !slices.Equal(heading.FindAllString(plan, -1), heading.FindAllString(entry, -1)) || !strings.Contains(plan, "-require-repaired") {
 					t.Errorf("%s prints:\n%s", m[2], plan)
 				}
 			}

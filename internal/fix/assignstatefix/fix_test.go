@@ -13,8 +13,8 @@ func TestUndeclaredVersion(t *testing.T) {
 		{"plain", "PlanUpdated", "PlanID", "", "", "version <= $3"},
 		{"validated", "PlanUpdated", "PlanID", "if e.Version == 0 { return nil }", "", "version <= $3"},
 
-		{"read back", "PlanUpdated", "PlanID", "defer verify()", `func verify() { db.QueryRow("SELECT status FROM plans").Scan(new(string)) }`, "no: but not verify"},
-		{"unknown call", "PlanUpdated", "PlanID", "_ = hook(e.Status)", "var hook func(string) error", "no: but not hook"},
+		{"read back", "PlanUpdated", "PlanID", "defer verify()", `func verify() { db.QueryRow("SELECT status FROM plans").Scan(new(string)) }`, "no: must also skip verify"},
+		{"unknown call", "PlanUpdated", "PlanID", "_ = hook(e.Status)", "var hook func(string) error", "no: must also skip hook"},
 		{"row created with a version", "PlanUpdated", "PlanID", "", `func Add(id string) { db.Exec("INSERT INTO plans (id, version) VALUES ($1, 1)", id) }`, "event_version <= $4"},
 		{"new column and a copy of whole rows", "PlanUpdated", "PlanID", "", `func Add(id string) { db.Exec("INSERT INTO plans (id, version) VALUES ($1, 1)", id) }
 const retire = "CREATE TABLE old (id text); CREATE FUNCTION retire() RETURNS void LANGUAGE sql AS $$ INSERT INTO old SELECT * FROM plans $$"`, "no: the function retire of the schema"},

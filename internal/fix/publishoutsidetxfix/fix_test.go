@@ -59,7 +59,7 @@ func place(ctx context.Context, id string, o *Order, v any, cause error) error {
 `
 
 func TestFix(t *testing.T) {
-	const noTx, body = "no: no transaction", "[]byte(id)"
+	const noTx, body = "no: cannot pass one transaction", "[]byte(id)"
 	// want is a part of the edits, or after "no: " of the reason. edits holds pairs of old and new text.
 	run := func(name, want string, edits ...string) {
 		t.Run(name, func(t *testing.T) {
