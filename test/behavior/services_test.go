@@ -36,7 +36,6 @@ var unfixed = map[string][]bugKind{
 	"hotel":     {lateMessage}, // gorm's Update sets a single column
 	"library":   {duplicate},   // the only ID is one that the module's own producer does not set
 	"metering":  {lateMessage}, // sqlc generates the statement
-	"parking":   {lateMessage}, // the column for the time has the default now()
 	"payroll":   {lateMessage}, // as in metering
 	"warehouse": {duplicate},   // as in library
 }
@@ -87,8 +86,8 @@ func TestServices(t *testing.T) {
 		})
 	}
 
-	// One command repairs the producer and the check of parking without settings. If its work begins no
-	// transaction, the check moves into the helper of the service.
+	// One command repairs the producer, the check and the late message of parking without settings. If its work
+	// begins no transaction, the check moves into the helper of the service.
 	t.Run("one command", func(t *testing.T) {
 		t.Parallel()
 		dir, sc := copyService(t, "parking")
@@ -97,7 +96,7 @@ func TestServices(t *testing.T) {
 		name := filepath.Join(dir, "internal", "garage", "operator.go")
 		check(t, os.WriteFile(name, []byte(strings.Replace(readFile(t, name), inHelper, work, 1)), 0o666))
 		command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
-		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{dualWrite: true, checkThenAct: true})
+		deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, map[bugKind]bool{dualWrite: true, checkThenAct: true, lateMessage: true})
 	})
 }
 
