@@ -56,7 +56,7 @@ func TestSharedPublisher(t *testing.T) {
 	// The calls of the declared Send are not followed, so it appears to send at once through the same client.
 	write(t, filepath.Join(dir, ".deliverylint.yml"), read(t, filepath.Join(dir, ".deliverylint.yml"))+unordered)
 	install(t, filepath.Join(dir, "platform"), "own/vendor.go", "// A hazard goes here.", `n.Subject, _ = n.Details["subject"].(string)`)
-	wantAll(t, lint(tool, dir, "-plan", "./..."), "cannot be sent through a generated outbox: client.Notify has a parameter that the fix cannot store as plain data")
+	wantAll(t, lint(tool, dir, "-plan", "./..."), "details cannot be stored and restored")
 	install(t, filepath.Join(dir, "platform"), "own/vendor.go")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", "postgres")
 	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
@@ -91,9 +91,9 @@ func TestOwnPublisherDeclined(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
 	for hazard, reason := range map[string]string{
-		`tenant, _ = ctx.Value("tenant").(string)`: "may read a value of its context",
-		`tenant = platform.Tenant(ctx)`:            "may read a value of its context",
-		`go b.client.Send(ctx, &platform.Event{})`: "starts a goroutine",
+		`tenant, _ = ctx.Value("tenant").(string)`: "see the call of ctx.Value",
+		`tenant = platform.Tenant(ctx)`:            "see the call of platform.Tenant",
+		`go b.client.Send(ctx, &platform.Event{})`: "may do more than build one message and send it",
 	} {
 		out := lint(tool, ownModule(t, hazard), "-plan", "./...")
 		if !strings.Contains(out, reason) || strings.Contains(out, "-wire") {

@@ -164,7 +164,7 @@ func TestDeclinedUnits(t *testing.T) {
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
 	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
-	wantAll(t, out, "may fail without ending the transaction", "amqp.Dial", "would connect inside the transaction")
+	wantAll(t, out, "goes on after Scan has failed", "does not run if line 70 leaves the block first")
 	if strings.Count(out, "no automatic fix: ") != 3 || countWireAdvice(out) != 0 {
 		t.Errorf("want three findings that wiring would not repair:\n%s", out)
 	}
