@@ -129,11 +129,8 @@ func TestReported(t *testing.T) {
 	before, wired, after := findings(t, tool, copyServices(t)), findings(t, tool, scaffolded(t, tool)), findings(t, tool, fixed(t, tool))
 	for _, st := range stories() {
 		want := append([]string{st.rule}, st.also...)
-		if st.needsRelay {
-			want = want[1:]
-			if !slices.Equal(wired[st.name], []string{st.rule}) {
-				t.Errorf("%s: with a relay, reported as %v, want %s", st.name, wired[st.name], st.rule)
-			}
+		if st.needsRelay && !slices.Equal(wired[st.name], []string{st.rule}) {
+			t.Errorf("%s: with a relay, reported as %v, want %s", st.name, wired[st.name], st.rule)
 		}
 		slices.Sort(want)
 		got := slices.Sorted(slices.Values(before[st.name]))

@@ -9,7 +9,7 @@ type story struct {
 	rule string
 	// also are categories that the same lines are reported under.
 	also []string
-	// needsRelay is set if rule is reported only once a relay makes the service's table an outbox.
+	// needsRelay is set if also is about a missing relay, so that only rule remains once there is one.
 	needsRelay bool
 	// fix says what deliverylint writes to mend it; empty if it has nothing yet.
 	fix string
