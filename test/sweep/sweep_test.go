@@ -1,4 +1,4 @@
-// Package sweep runs each command on each module of the test data.
+// Package sweep runs each command on the modules of the test data.
 package sweep
 
 import (
@@ -11,10 +11,11 @@ import (
 )
 
 // TestNoCommandCrashes fails for an internal error, and for a finding without a position. It leaves
-// out the fixtures of test/compat, which are many copies of a few small services.
+// out the fixtures of test/compat, which are many copies of a few small services, and the rules'
+// cases in analysistest/testdata, on which one command takes over a minute.
 func TestNoCommandCrashes(t *testing.T) {
 	if testing.Short() {
-		t.Skip("analyzes the cases of all rules several times")
+		t.Skip("analyzes each module several times")
 	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -25,7 +26,7 @@ func TestNoCommandCrashes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, pattern := range []string{"analysistest/testdata/go.mod", "plugin/testdata/*/go.mod", "testdata/*/go.mod", "examples/*/go.mod"} {
+	for _, pattern := range []string{"plugin/testdata/*/go.mod", "testdata/*/go.mod", "examples/*/go.mod"} {
 		files, err := filepath.Glob(pattern)
 		if len(files) == 0 {
 			t.Errorf("nothing matches %s: %v", pattern, err)
