@@ -19,6 +19,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -48,113 +49,80 @@ type Rule struct {
 
 // All returns the rules in display order.
 func All() []Rule {
-	return []Rule{
+	rules := []Rule{
 		{
 			Name: publishoutsidetx.Name, Doc: publishoutsidetx.Doc,
 			Analyzer: publishoutsidetx.Analyzer, New: publishoutsidetx.New,
 			Run: publishoutsidetx.Run, Check: publishoutsidetx.Check, Trace: publishoutsidetx.Trace, Fix: publishoutsidetx.Fix,
-			Tier: map[string]finding.Tier{
-				"after-commit": finding.Warning, "dual-write": finding.Warning, "inside-tx": finding.Warning,
-				"before-write": finding.Warning, "outbox-outside-tx": finding.Warning,
-				"outbox-uncommitted": finding.Warning, "outbox-error-ignored": finding.Warning,
-			},
-			Optional: []string{"before-write"},
 		},
 		{
 			Name: publishunconfirmed.Name, Doc: publishunconfirmed.Doc,
 			Analyzer: publishunconfirmed.Analyzer, New: publishunconfirmed.New,
 			Run: publishunconfirmed.Run, Check: publishunconfirmed.Check, Trace: publishunconfirmed.Trace, Fix: publishunconfirmed.Fix,
-			Tier: map[string]finding.Tier{
-				"dropped-error": finding.Warning, "logged-error": finding.Warning, "no-acks": finding.Error,
-				"no-confirms": finding.Warning, "unread-results": finding.Warning, "unawaited": finding.Warning,
-				"no-flush": finding.Warning, "partial-batch": finding.Warning, "buffer-full": finding.Warning,
-				"transient": finding.Warning,
-			},
-			Optional: []string{
-				"dropped-error", "logged-error", "no-confirms", "unread-results", "unawaited", "no-flush", "partial-batch", "buffer-full",
-				"transient",
-			},
 		},
 		{
 			Name: publishunkeyed.Name, Doc: publishunkeyed.Doc,
 			Analyzer: publishunkeyed.Analyzer, New: publishunkeyed.New,
 			Run: publishunkeyed.Run, Check: publishunkeyed.Check, Trace: publishunkeyed.Trace, Fix: publishunkeyed.Fix,
-			Tier: map[string]finding.Tier{
-				"no-key": finding.Warning, "per-message-key": finding.Warning, "key-ignored": finding.Warning,
-			},
-			Optional: []string{"no-key", "per-message-key", "key-ignored"},
 		},
 		{
 			Name: checkthenact.Name, Doc: checkthenact.Doc,
 			Analyzer: checkthenact.Analyzer, New: checkthenact.New,
 			Run: checkthenact.Run, Check: checkthenact.Check, Trace: checkthenact.Trace, Fix: checkthenact.Fix,
-			Tier: map[string]finding.Tier{
-				"check-outside-tx": finding.Warning, "record-outside-tx": finding.Warning, "mark-before-effect": finding.Warning,
-				"volatile-store": finding.Warning, "claim-ignored": finding.Warning,
-			},
 		},
 		{
 			Name: missinginbox.Name, Doc: missinginbox.Doc,
 			Analyzer: missinginbox.Analyzer, New: missinginbox.New,
 			Run: missinginbox.Run, Check: missinginbox.Check, Trace: missinginbox.Trace, Fix: missinginbox.Fix,
-			Tier: map[string]finding.Tier{"no-dedupe": finding.Error, "unstable-key": finding.Warning},
 		},
 		{
 			Name: assignstate.Name, Doc: assignstate.Doc,
 			Analyzer: assignstate.Analyzer, New: assignstate.New,
 			Run: assignstate.Run, Check: assignstate.Check, Trace: assignstate.Trace, Fix: assignstate.Fix,
-			Tier:     map[string]finding.Tier{"unguarded": finding.Warning, "arrival-time": finding.Warning, "unvalidated": finding.Warning},
-			Optional: []string{"unvalidated"},
 		},
 		{
 			Name: earlyack.Name, Doc: earlyack.Doc,
 			Analyzer: earlyack.Analyzer, New: earlyack.New,
 			Run: earlyack.Run, Check: earlyack.Check, Trace: earlyack.Trace, Fix: earlyack.Fix,
-			Tier: map[string]finding.Tier{
-				"before-effect": finding.Warning, "auto-ack": finding.Error, "on-failure": finding.Error,
-				"given-up": finding.Warning, "out-of-order": finding.Warning, "no-reclaim": finding.Warning,
-			},
-			Optional: []string{"no-reclaim"},
 		},
 		{
 			Name: outboxrelay.Name, Doc: outboxrelay.Doc,
 			Analyzer: outboxrelay.Analyzer, New: outboxrelay.New,
 			Run: outboxrelay.Run, Check: outboxrelay.Check, Trace: outboxrelay.Trace, Fix: outboxrelay.Fix,
-			Tier: map[string]finding.Tier{
-				"not-locked": finding.Warning, "mark-before-confirm": finding.Warning, "cursor-gap": finding.Warning,
-				"no-relay": finding.Warning, "no-prune": finding.Warning, "short-retention": finding.Warning,
-				"no-lease": finding.Warning, "overtaking": finding.Warning,
-			},
-			Optional: []string{"not-locked", "cursor-gap", "no-prune", "short-retention", "no-lease", "overtaking"},
 		},
 		{
 			Name: effectunkeyed.Name, Doc: effectunkeyed.Doc,
 			Analyzer: effectunkeyed.Analyzer, New: effectunkeyed.New,
 			Run: effectunkeyed.Run, Check: effectunkeyed.Check, Trace: effectunkeyed.Trace, Fix: effectunkeyed.Fix,
-			Tier: map[string]finding.Tier{
-				"no-idempotency-key": finding.Warning, "key-per-attempt": finding.Warning, "before-record": finding.Warning,
-				"before-commit": finding.Warning,
-			},
-			Optional: []string{"no-idempotency-key", "key-per-attempt", "before-record", "before-commit"},
 		},
 		{
 			Name: poisonretry.Name, Doc: poisonretry.Doc,
 			Analyzer: poisonretry.Analyzer, New: poisonretry.New,
 			Run: poisonretry.Run, Check: poisonretry.Check, Trace: poisonretry.Trace, Fix: poisonretry.Fix,
-			Tier: map[string]finding.Tier{
-				"unbounded": finding.Warning, "loses-place": finding.Warning, "republish-not-atomic": finding.Warning,
-			},
-			Optional: []string{"unbounded", "loses-place", "republish-not-atomic"},
 		},
 		{
 			Name: requirements.Name, Doc: requirements.Doc,
 			Analyzer: requirements.Analyzer, New: requirements.New,
 			Run: requirements.Run, Check: requirements.Check, Trace: requirements.Trace,
-			Tier: map[string]finding.Tier{
-				"pool-write": finding.Error, "not-with-change": finding.Error, "unguarded-write": finding.Error,
-				"not-idempotent": finding.Error, "cannot-verify": finding.Warning,
-			},
 		},
+	}
+	for i := range rules {
+		rules[i].addCategories()
+	}
+	return rules
+}
+
+// addCategories sets Tier and Optional from the table of categories.
+func (r *Rule) addCategories() {
+	r.Tier = map[string]finding.Tier{}
+	for _, c := range category.OfRule(r.Name) {
+		r.Tier[c.Name] = finding.Warning
+		if c.MayBeError {
+			r.Tier[c.Name] = finding.Error
+		}
+		if c.Optional {
+			r.Optional = append(r.Optional, c.Name)
+		}
 	}
 }
 

@@ -86,7 +86,7 @@ func Confirm(f *finding.Finding) {
 // harmfulKind describes s if it is of a kind that is nearly always worth acting on.
 func (s subject) harmfulKind(valuable bool) string {
 	switch {
-	case s.Category == category.AutoAck, s.Category == category.NoAcks:
+	case category.Of(s.Category).Rank == category.WholeClient:
 		return "any message of this client can be lost"
 	case s.Category == category.OnFailure && s.isWholeHandler():
 		return "the error of the whole handler is dropped"
@@ -97,11 +97,10 @@ func (s subject) harmfulKind(valuable bool) string {
 }
 
 func (s subject) weighCategory(r *finding.Rank) {
-	switch s.Category {
-	case category.MarkBeforeEffect, category.ClaimIgnored:
+	switch category.Of(s.Category).Rank {
+	case category.FaultyCheck:
 		r.Add(markedEarlyScore, "the duplicate check itself is at fault")
-	case category.ArrivalTime, category.Unvalidated, category.BeforeEffect, category.GivenUp, category.OutOfOrder,
-		category.RecordOutsideTx, category.VolatileStore, category.UnstableKey:
+	case category.OftenHarmless:
 		r.Add(weakKindScore, "this category is less often worth acting on")
 	}
 	if s.Rule != rulename.AssignState {

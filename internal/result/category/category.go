@@ -1,4 +1,5 @@
 // Package category names the categories of findings, which rules and their fixes share.
+// The table in table.go gives each its severity, default, rank and advice.
 package category
 
 // The categories of assignstate.
