@@ -71,11 +71,17 @@ func isFile(path string) bool {
 // workspaceModules returns the module roots that dir's go.work uses, nil if
 // there is no go.work.
 func workspaceModules(dir string) ([]string, error) {
-	name := filepath.Join(dir, "go.work")
-	data, err := os.ReadFile(name)
+	used, err := UsedModules(filepath.Join(dir, "go.work"))
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) { // the folder's own error is told
 		return nil, nil
 	}
+	return used, err
+}
+
+// UsedModules returns the roots of the modules that the named go.work file uses.
+// The list is nil only with an error.
+func UsedModules(name string) ([]string, error) {
+	data, err := os.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +93,7 @@ func workspaceModules(dir string) ([]string, error) {
 	for _, use := range work.Use {
 		path := use.Path
 		if !filepath.IsAbs(path) {
-			path = filepath.Join(dir, path)
+			path = filepath.Join(filepath.Dir(name), path)
 		}
 		used = append(used, filepath.Clean(path))
 	}

@@ -62,7 +62,7 @@ func withNestedModules(cfg Config) (_ Config, nested []job) {
 			continue
 		}
 		work := workFile(module, cfg.Env)
-		used, _ := usedModules(work) // loading reports a bad file
+		used, _ := load.UsedModules(work) // loading reports a bad file
 		j := job{dir: module, patterns: []string{everything}, whole: true}
 		switch {
 		case !slices.Contains(used, module):

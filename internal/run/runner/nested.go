@@ -45,7 +45,7 @@ func (res *Result) unreadModulesWarnings(cfg Config, list []job) (warnings []str
 
 // isOmittedByWorkspace reports whether a go.work file is in force in a module that it does not list.
 func (cfg Config) isOmittedByWorkspace(module string) bool {
-	used, err := usedModules(workFile(module, cfg.Env))
+	used, err := load.UsedModules(workFile(module, cfg.Env))
 	isModule := func(dir string) bool { return dir == module || isSameFile(dir, module) }
 	return err == nil && !slices.ContainsFunc(used, isModule)
 }

@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"golang.org/x/mod/modfile"
 
 	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
@@ -147,7 +144,7 @@ func workFile(dir string, environ []string) string {
 // widen replaces a pattern such as ./... in a folder above a workspace's
 // modules, which the go command doesn't take, by one for each module below it.
 func widen(dir, work string, patterns []string) ([]string, error) {
-	used, err := usedModules(work)
+	used, err := load.UsedModules(work)
 	if err != nil {
 		return nil, err
 	}
@@ -179,27 +176,6 @@ func below(dir, folder string, modules []string, pattern string) []string {
 		return []string{pattern}
 	}
 	return list
-}
-
-// usedModules are the folders of the modules that a go.work file uses.
-func usedModules(work string) ([]string, error) {
-	data, err := os.ReadFile(work)
-	if err != nil {
-		return nil, err
-	}
-	file, err := modfile.ParseWork(work, data, nil)
-	if err != nil {
-		return nil, err
-	}
-	var used []string
-	for _, use := range file.Use {
-		path := filepath.FromSlash(use.Path)
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(filepath.Dir(work), path)
-		}
-		used = append(used, filepath.Clean(path))
-	}
-	return used, nil
 }
 
 // patternsIn says what patterns written in dir mean in the module at root.

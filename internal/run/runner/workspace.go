@@ -71,7 +71,7 @@ func (cfg Config) AnswersFiles() []string {
 
 // workspaceModules returns the module roots of the workspace, or nil if there is no valid one.
 func workspaceModules(cfg Config) []string {
-	used, _ := usedModules(workFile(cfg.Dir, cfg.Env))
+	used, _ := load.UsedModules(workFile(cfg.Dir, cfg.Env))
 	return used
 }
 
