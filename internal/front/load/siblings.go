@@ -1,12 +1,10 @@
 package load
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"golang.org/x/mod/module"
-	"golang.org/x/tools/go/packages"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 )
@@ -15,9 +13,14 @@ import (
 func (l *loader) markShared() {
 	targeted, libraries := l.targetedModules(), map[string]bool{}
 	for _, n := range l.nodes {
-		if n.isReplacedLocally() && !l.isSharedReplacement(n) {
-			libraries[n.meta.Module.Path] = true // one package of a library speaks for its module
+		if !n.isReplacedLocally() {
+			continue
 		}
+		path := n.meta.Module.Path
+		if _, seen := libraries[path]; !seen {
+			libraries[path] = l.isFork(n)
+		}
+		libraries[path] = libraries[path] || !l.isSharedReplacement(n) // one package of a library speaks for its module
 	}
 	for _, n := range l.nodes {
 		if m := n.meta.Module; m != nil && !targeted[m.Path] {
@@ -27,30 +30,30 @@ func (l *loader) markShared() {
 }
 
 // isSharedReplacement reports whether n is read from the directory that replaces its module, and not from
-// a vendored copy, that directory is no fork, and [Config.Shares] accepts it.
+// a vendored copy, and [Config.Shares] accepts it.
 func (l *loader) isSharedReplacement(n *node) bool {
 	dir := n.meta.Module.Replace.Dir
-	if dir == "" || !relpath.Within(dir, n.meta.Dir) || l.isFork(n.meta.Module) {
+	if dir == "" || !relpath.Within(dir, n.meta.Dir) {
 		return false
 	}
 	return l.cfg.Shares != nil && l.cfg.Shares(dir, n.meta.PkgPath)
 }
 
-// isFork reports whether m, which a directory replaces, is a published module of someone else.
+// isFork reports whether the module of n, which a directory replaces, is a published module of someone else.
 // If it were read as the service's own code, its calls would no longer count as not understood.
-func (l *loader) isFork(m *packages.Module) bool {
+func (l *loader) isFork(n *node) bool {
+	m := n.meta.Module
 	host, _, _ := strings.Cut(m.Path, "/")
 	isPublished := strings.Contains(host, ".") && m.Version != "v0.0.0" && !module.IsZeroPseudoVersion(m.Version)
-	return isPublished && !slices.ContainsFunc(l.nodes, func(n *node) bool {
-		own := n.meta.Module
-		return n.main && own != nil && (isInNamespaceOf(own.Path, m.Path) || isInNamespaceOf(m.Path, own.Path))
+	if !isPublished || l.hasMainOwner(n) {
+		return false
+	}
+	// A path such as example.com/orders names no owner, so another module on its host may be the team's own.
+	return !slices.ContainsFunc(l.nodes, func(other *node) bool {
+		own := other.meta.Module
+		isOnHost := other.main && own != nil && strings.HasPrefix(own.Path+"/", host+"/")
+		return isOnHost && (owner(own.Path) == "" || owner(m.Path) == "")
 	})
-}
-
-// isInNamespaceOf reports whether path is below the owner of other, or below its host if it has none.
-func isInNamespaceOf(other, path string) bool {
-	host, _, _ := strings.Cut(other, "/")
-	return strings.HasPrefix(path, cmp.Or(owner(other), host)+"/")
 }
 
 // namesWholeModules reports whether every package of the targeted modules is a target.
