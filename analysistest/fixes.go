@@ -16,7 +16,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/editable"
 	"github.com/deliverylint/deliverylint/internal/fix/plan"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -79,20 +79,14 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*edit.Package {
 			main = append(main, p.Types)
 		}
 	}
-	inbox := edit.Inboxes(main)
-	var pkgs []*edit.Package
-	byPath := map[string]*edit.Package{}
-	for _, p := range c.res.Packages {
-		if p.Target && len(p.Broken) == 0 {
-			byPath[p.Path] = &edit.Package{Fset: c.res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: c.read, Known: c.knownPackage, Inbox: inbox}
-			pkgs = append(pkgs, byPath[p.Path])
-		}
+	pkgs := editable.Packages(c.res, c.program, edit.Inboxes(main), c.overlay)
+	if len(pkgs) == 0 {
+		t.Fatal("no package can be edited")
 	}
-	beside, module := edit.ByFile(pkgs), &edit.Module{Packages: pkgs, Complete: true}
-	facts.Attach(module, c.program)
-	edit.SetFindings(module, list)
+	edit.SetFindings(pkgs[0].Module, list)
+	byPath := map[string]*edit.Package{}
 	for _, p := range pkgs {
-		p.Beside, p.Module = beside, module
+		byPath[p.Types.Path()] = p
 	}
 	dry := plan.NewDryRunner(c.program, list)
 	for i := range list {
@@ -105,21 +99,7 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*edit.Package {
 	return pkgs
 }
 
-func (c *Cases) knownPackage(path string) *types.Package {
-	if c.res.Partial[path] {
-		return nil
-	}
-	return c.res.Types[path]
-}
-
-func (c *Cases) read(name string) ([]byte, error) {
-	if text, ok := c.overlay[name]; ok {
-		return text, nil
-	}
-	return os.ReadFile(name)
-}
-
-// with are the same cases with other bytes.
+// with loads the cases again, with the text of some files replaced.
 func (c *Cases) with(t *testing.T, overlay map[string][]byte) *Cases {
 	t.Helper()
 	changed := &Cases{rule: c.rule, dir: c.dir, cat: c.cat, overlay: overlay}
