@@ -34,6 +34,22 @@ func resolveHandleGetter(f *ir.Func, r *funcSummary) {
 		if pooled && (tx || open) {
 			discardPoolResults(r, i, tx)
 		}
+		if tx {
+			forgetOlderResults(r, i)
+		}
+	}
+}
+
+// forgetOlderResults makes result i unknown where only its age shows that it holds no transaction.
+// Nothing shows that such a fallback is ever taken:
+//
+//	if q, ok := querier.(*Queries); ok { return q.WithTx(tx) }; return querier
+func forgetOlderResults(r *funcSummary, i int) {
+	for j := range r.exits {
+		if e := &r.exits[j]; !e.result(i).known() && e.result(i).from == older {
+			e.vals = slices.Clone(e.vals)
+			e.vals[i] = value{}
+		}
 	}
 }
 
