@@ -134,6 +134,8 @@ type Outcomes struct {
 	// IsKept reports whether its failure leaves the message with its sender in another way: the step is
 	// repeated until it succeeds, the consumer stops, or an endpoint refuses the request that it was to publish.
 	IsKept bool
+	// IsForwarded reports whether its failure always has the message published to another queue, before any ack.
+	IsForwarded bool
 	// IsDiscarded reports whether its failure always makes the handler tell the broker to give up the message.
 	IsDiscarded bool
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether

@@ -149,6 +149,7 @@ func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position
 			case is < 0: // the work was removed
 				return false
 			case now[j].Steps[is].IsKept: // the sender keeps the message
+			case now[j].Steps[is].IsForwarded && !old[i].Steps[was].IsForwarded: // a dead-letter topic now keeps it
 			case !now[j].Steps[is].IsRetried:
 				return false
 			case !onlyReads && now[j].Steps[is].ackOnFailure() != skipped: // some failures are still acknowledged
@@ -204,7 +205,7 @@ func RetriesAllWork(flows []Flow, function string) (found bool) {
 			if !s.Handled || s.Auxiliary || !s.Role.isEffect() {
 				continue
 			}
-			if found = s.IsKept || s.IsRetried && s.ackOnFailure() == skipped && !s.isAckedFirst(); !found {
+			if found = s.IsKept || (s.IsForwarded || s.IsRetried && s.ackOnFailure() == skipped) && !s.isAckedFirst(); !found {
 				return false
 			}
 		}

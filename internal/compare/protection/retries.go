@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -15,23 +16,36 @@ import (
 // This file finds the failures that no longer lead to another delivery, although they are not acknowledged.
 // earlyack takes such code to be deliberate, but here the previous revision retried.
 
-// setFateOfMessage sets IsKept and IsDiscarded, once the sequels and flaws of o are set.
+// setFateOfMessage sets IsKept, IsForwarded and IsDiscarded, once the sequels and flaws of o are set.
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
 	if withholdsAck || b.isAckedByDefault(o) || o.mayForwardRequest() {
 		isKept, isDiscarded := b.afterFailure(o.path)
 		o.IsKept, o.IsDiscarded = isKept && o.InSettlement == "", isDiscarded
 	}
+	publishesAfterError := func(next *occurrence) bool { return next.Role == publish && cfg.OnErrorPath(next.path) }
+	if o.Handled && slices.ContainsFunc(b.steps, publishesAfterError) {
+		path := b.fromHandler(o.path)
+		o.IsForwarded = path != nil && b.messages.After(path, outcome.Fails) == settlement.Forwarded
+	}
+}
+
+// fromHandler returns the part of path that starts in its first handler or endpoint, or nil unless that waits for the rest.
+func (x *extractor) fromHandler(path []ir.Call) []ir.Call {
+	level := slices.IndexFunc(path, func(at ir.Call) bool { return x.IsHandler(at.Func) || at.Func.Any(settlement.AcceptsRequest) })
+	if level < 0 || slices.ContainsFunc(path[level:], func(at ir.Call) bool { return at.Node.Kind != ir.NodeCall }) {
+		return nil
+	}
+	return path[level:]
 }
 
 // afterFailure reports whether a failure of the last call of path leaves the message or request with its
 // sender, or else has it discarded with no other work that may keep a copy.
 func (x *extractor) afterFailure(path []ir.Call) (isKept, isDiscarded bool) {
-	level := slices.IndexFunc(path, func(at ir.Call) bool { return x.IsHandler(at.Func) || at.Func.Any(settlement.AcceptsRequest) })
-	if level < 0 || slices.ContainsFunc(path[level:], func(at ir.Call) bool { return at.Node.Kind != ir.NodeCall }) {
+	if path = x.fromHandler(path); path == nil {
 		return false, false
 	}
-	switch path = path[level:]; x.messages.After(path, outcome.Fails) {
+	switch x.messages.After(path, outcome.Fails) {
 	case settlement.Redelivered, settlement.DeadLettered:
 		return true, false
 	case settlement.Discarded:
