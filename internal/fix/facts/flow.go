@@ -11,8 +11,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -267,6 +269,30 @@ func (f Frame) HandlesError() bool { return cfg.OnErrorPath([]ir.Call{f.call}) }
 
 // HasError reports whether the call yields an error.
 func (f Frame) HasError() bool { return f.call.Node.ErrResult || f.call.Node.ErrField }
+
+// ReturnsError reports whether the function of the call is known to return an error after an outage there.
+func (f Frame) ReturnsError() bool {
+	return Of(f.pkg).prog.Outcomes.PropagatesOutage(f.call.Func, f.call.Node)
+}
+
+// DropsError reports whether the call yields an error, after which its function may return none.
+func (f Frame) DropsError() bool {
+	return f.call.Node.ErrResult && f.call.Node.Kind == ir.NodeCall && !f.ReturnsError() &&
+		Of(f.pkg).prog.Outcomes.After([]ir.Call{f.call}, outcome.Fails).Succeeds() == outcome.Always
+}
+
+// InLoop reports whether the call is in a loop of its function, other than one that retries it.
+func (f Frame) InLoop() bool {
+	return f.call.Node.InLoop && len(cfg.RetryBlocks(f.call.Func, f.call.Node)) == 0
+}
+
+// MayBeInTx reports whether a transaction may be open at the call.
+func (f Frame) MayBeInTx() bool {
+	return paths.TransactionsOf(Of(f.pkg).prog.Program).MayBeOpen([]ir.Call{f.call})
+}
+
+// IteratesRecords reports whether the call runs a callback for each of the messages that were fetched.
+func (f Frame) IteratesRecords() bool { return classify.IteratesRecords(f.call.Func, f.call.Node) }
 
 // Settles reports whether the function of the call answers a request or acks a message itself.
 func (f Frame) Settles() bool {

@@ -275,6 +275,12 @@ func (op *Operation) Accumulates() bool {
 	return (repeat != nil || mayAddRow) && !op.program().guards().ProvenGuard(op.data).IsValid()
 }
 
+// AddsToRow reports whether op changes a column by an amount, so that each message counts, whatever their order.
+func (op *Operation) AddsToRow() bool {
+	repeat, _ := op.program().prog.Store.RepeatOf(op.effect, op.data)
+	return repeat != nil && !repeat.AddsRow()
+}
+
 // SQL returns the text of the statement, or "".
 func (op *Operation) SQL() string {
 	for _, arg := range op.Statement.call.Node.Args {

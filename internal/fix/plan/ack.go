@@ -2,6 +2,8 @@ package plan
 
 import (
 	"cmp"
+	"go/ast"
+	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -9,8 +11,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/category"
 )
 
-// This file chooses the repair of a message that is acknowledged although its work is not done. Each
-// such repair causes redeliveries, so the plan starts with any work that does not bear them. acksteps.go words it.
+// This file chooses the repair of a message that is acknowledged although its work is not done. If the
+// repair causes redeliveries, the plan starts with any work that does not bear them. acksteps.go words it.
 
 // ackAfterWork plans the repair of an acknowledgement that comes too early, or in spite of a failure.
 func (p *planner) ackAfterWork() {
@@ -38,18 +40,26 @@ func (p *planner) redeliver() {
 	broker, how := p.flow.Receiver()
 	calls := p.callsToWork()
 	i := settlingCall(calls, how)
+	if skipsFailures(how) {
+		i += callForOneMessage(calls[i:])
+	}
 	movesToJob := p.flow.Sender().Retries == catalog.RetriesOnRequest // see failureHandling
 
-	p.prepareForRetries()
+	if p.onlyKeepsFailures(calls[i]) {
+		p.cautionAboutReplay()
+	} else {
+		p.prepareForRetries()
+	}
 	switch {
 	case p.f.Category == category.AutoAck:
 		p.turnOffAutoAck(broker, calls[i])
 	case p.f.Category == category.BeforeEffect && !movesToJob:
 		p.delayAck(calls[i], how)
 	case p.f.Category == category.OnFailure && calls[i] != p.call():
-		p.passErrorUp(calls[i])
+		p.passErrorUp(calls[i], calls[i+1:])
 	}
 	p.settleFailure(calls[i])
+	p.cautionAboutDroppedErrors(calls[i])
 	p.cautionAboutGoroutines(calls[:i], calls[i+1:], how)
 }
 
@@ -64,6 +74,56 @@ func settlingCall(calls []facts.Frame, how facts.Settling) int {
 		}
 	}
 	return 0
+}
+
+// skipsFailures reports whether the consumer goes past a failed message, so that it cannot hand one back.
+func skipsFailures(how facts.Settling) bool { return how == facts.ByOffset || how == facts.ByReturn }
+
+// onlyKeepsFailures reports whether the repair makes a dead letter of a failed message, and so runs no work twice.
+func (p *planner) onlyKeepsFailures(work facts.Frame) bool {
+	return p.f.Category == category.OnFailure && p.failureHandling(work).isDeadLetter
+}
+
+// callForOneMessage returns the index of the first call that is not for a whole batch, or 0 if all are.
+// An error that ends a batch would skip its later messages.
+func callForOneMessage(calls []facts.Frame) int {
+	for i, call := range calls {
+		switch {
+		case call.IteratesRecords(), takesList(call):
+		case i > 0 && (call.InLoop() || calls[i-1].IteratesRecords()):
+			return i
+		default:
+			return 0
+		}
+	}
+	return 0
+}
+
+// takesList reports whether a call is given a slice that may hold messages, which one of bytes does not.
+func takesList(call facts.Frame) bool {
+	s := call.Site()
+	return s != nil && slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool {
+		list, ok := cmp.Or[types.Type](s.Info.TypeOf(arg), types.Typ[types.Invalid]).Underlying().(*types.Slice)
+		if !ok {
+			return false
+		}
+		_, isField := arg.(*ast.SelectorExpr) // a part of one message, such as its headers
+		_, isBasic := list.Elem().Underlying().(*types.Basic)
+		return !isField && !isBasic
+	})
+}
+
+// droppedErrors returns the calls below top whose failure loses work, and never gets to top.
+func (p *planner) droppedErrors(top facts.Frame) (calls []facts.Frame) {
+	for _, op := range p.regularWork() {
+		frames := upTo(op.Frames(), op.Statement)
+		i := slices.Index(frames, top)
+		if i < 0 || op.IsAuxiliary() || op.Kind == facts.KeyWrite {
+			continue
+		}
+		calls = append(calls, slices.DeleteFunc(frames[i+1:], func(f facts.Frame) bool { return !f.DropsError() })...)
+	}
+	return calls
 }
 
 // callsToWork returns the calls that lead from the handler to the work that may be lost.
@@ -136,7 +196,7 @@ func (p *planner) mayHideRetry(op *facts.Operation) bool {
 	return isTestedState(op) // if order.Status == "paid" { return nil }; markPaid(order)
 }
 
-// repeatedWork returns the work that a redelivery would do a second time. If a call has failed, that is the work before it.
+// repeatedWork returns the work that a redelivery would do a second time. If a call has failed, that is the work up to it.
 func (p *planner) repeatedWork() facts.Operations {
 	work := p.regularWork().Where(isRepeated)
 	switch {
@@ -147,7 +207,8 @@ func (p *planner) repeatedWork() facts.Operations {
 	}
 	failed := p.ops.Of(facts.Work | facts.TableRead).Where(p.isAtFinding).Last()
 	return work.Where(func(op *facts.Operation) bool {
-		return failed == nil || op == failed && op.InLoop() || op != failed && op.Precedes(failed) && !op.CommitsWith(failed)
+		// The failed write counts too: it may have been committed although its reply was lost.
+		return failed == nil || op.Precedes(failed) || op == failed && (op.InLoop() || op.Kind == facts.TableWrite)
 	})
 }
 
@@ -171,10 +232,10 @@ func (p *planner) failureHandling(work facts.Frame) handling {
 	case how == facts.ByOffset && !isAtFault && p.endsReceiveLoop(work):
 		return handling{summary: "return the error, so that the consumer stops without a commit",
 			caution: "A message that always fails now stops the consumer each time. Limit that, or keep it as a dead letter."}
-	case (how == facts.ByOffset || how == facts.ByReturn) && !isAtFault && p.deadLetterOf(work) != nil:
+	case skipsFailures(how) && !isAtFault && p.deadLetterOf(work) != nil:
 		return keepFallback(p.citeAll(p.deadLetterOf(work)))
-	case how == facts.ByOffset, how == facts.ByReturn:
-		return retryInPlace(work, how)
+	case skipsFailures(how):
+		return publishDeadLetter(work, how)
 	case isOnFailure && !isAtFault && work.RefusesOnError(): // other handlers may rely on that branch
 		return keepBranch(broker)
 	case how == facts.ByResult:

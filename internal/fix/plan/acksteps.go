@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -18,7 +19,7 @@ const (
 	mayComeTwice    = "A message can now come twice, so its work must be safe to repeat."
 	limitAttempts   = "Limit the attempts, and keep a message that still fails."
 	onePerPartition = "Give each partition to one worker, which handles and commits one message at a time."
-	newReader       = "After a stop, close the consumer and open a new one: the old one would skip the message."
+	newReader       = "After a stop, exit the program, or close the consumer and open a new one: the old one would skip the message."
 	deadLetters     = "Without a dead-letter exchange and a queue bound to it, a rejected message is lost. " +
 		"Declare a new queue with x-dead-letter-exchange, or give an existing one a policy."
 	lateJob = "A job may run late or twice, so it must be safe to repeat, and must not overwrite newer state."
@@ -34,12 +35,12 @@ func (p *planner) prepareForRetries() {
 			"Run it in one transaction with the writes that follow it, so that a failure undoes it.", "")
 	case len(writes) > 0:
 		p.step("A message can now come twice, so first make "+p.citeAll(writes...)+" safe to repeat: "+
-			"give an inserted row a unique key from the message, or record the message's ID in the same transaction.", "")
+			"insert the message's ID under a unique key in the same transaction, and skip the writes if it is there already.", "")
 	case len(outside) == 0 && (p.f.Category != category.OnFailure || p.call().HandlesError()):
 		p.caution(mayComeTwice)
 	}
 	if len(outside) > 0 {
-		p.caution("A retry may repeat " + p.citeAll(outside...) + ". If that does harm, prevent it first.")
+		p.caution("A redelivery may repeat " + p.citeAll(outside...) + ". If that does harm, first give it an idempotency key.")
 	}
 	inCall := p.atFinding().Of(facts.TableWrite | facts.Publish).Where(followsError).First()
 	if stored := cmp.Or(p.deadLetterOf(p.call()), inCall); !p.call().HandlesError() && stored != nil && p.f.Category == category.OnFailure {
@@ -50,14 +51,40 @@ func (p *planner) prepareForRetries() {
 		return (setsState(op) || copies) && !op.IsConditional()
 	}
 	_, how := p.flow.Receiver()
-	retriesInPlace := how == facts.ByOffset || how == facts.ByReturn
-	if states := p.regularWork().Where(isUnguarded); len(states) > 0 && !retriesInPlace {
+	if states := p.regularWork().Where(isUnguarded); len(states) > 0 && !skipsFailures(how) {
 		p.caution("A late retry of " + p.citeAll(states.First()) + " must not replace a newer state.")
 	}
+	p.cautionAboutBuffer()
+	p.cautionAboutTasks()
+}
+
+// cautionAboutReplay says when a dead letter may be handled again.
+func (p *planner) cautionAboutReplay() {
+	repeated := p.repeatedWrites()
+	p.caution("Add a retry, or replay a dead letter, only if its work is safe to repeat" +
+		when(len(repeated) > 0, "; "+p.citeAll(repeated.First())+" may not be") + ".")
+	if mark := p.regularWork().Of(facts.TableWrite).Where(p.mayHideRetry).First(); mark != nil {
+		p.caution("A replay may find " + p.citeAll(mark) + " done, and skip the work that failed.")
+	}
+	p.cautionAboutBuffer()
+}
+
+// cautionAboutDroppedErrors names the failures that the repair would miss, although the check covers them.
+func (p *planner) cautionAboutDroppedErrors(settling facts.Frame) {
+	if p.f.Category == category.OnFailure {
+		settling = p.call()
+	}
+	if calls := p.droppedErrors(settling); len(calls) > 0 {
+		p.caution("The code also drops the error of " + enumerate(slicex.Map(calls, p.cite)) +
+			". Return it after the remaining work, or the check cannot prove the repair.")
+	}
+}
+
+// cautionAboutBuffer is for a call that fails for several messages at once.
+func (p *planner) cautionAboutBuffer() {
 	if pos, ok := p.flow.Buffer(); ok && p.f.Category == category.OnFailure {
 		p.caution("If the list at " + p.place(pos) + " holds messages until a flush, acknowledge each only after its flush.")
 	}
-	p.cautionAboutTasks()
 }
 
 // cautionAboutTasks is for periodic work, whose ticks often share a task ID. A task that is retried or kept holds that ID.
@@ -106,19 +133,26 @@ func (p *planner) replaceGoroutine(late *facts.Operation) {
 }
 
 // passErrorUp lets the failure of the finding's call reach the function that settles the message.
-func (p *planner) passErrorUp(settling facts.Frame) {
+// below are the calls in between, and that of the finding.
+func (p *planner) passErrorUp(settling facts.Frame, below []facts.Frame) {
+	if !slices.ContainsFunc(below, func(f facts.Frame) bool { return !f.ReturnsError() }) {
+		return
+	}
 	p.stepAt(p.f.Pos, "Return this error, and pass it up to the call at "+p.place(settling.Pos)+":", errorBranch(p.call(), "return err"))
 	if s := p.call().Site(); s != nil && facts.CallersOf(s).Others {
-		p.caution("The callers of " + p.call().Func + " that handle no message must behave as today.")
+		p.caution("Other code calls " + p.call().Func + " too. Keep the new error from changing what that code does.")
 	}
 }
 
-// cautionAboutGoroutines names the goroutines above and below the call whose failure is settled.
+// cautionAboutGoroutines names the goroutines and callbacks above and below the call whose failure is settled.
 func (p *planner) cautionAboutGoroutines(above, below []facts.Frame, how facts.Settling) {
 	needsOrder := how == facts.ByOffset && p.f.Category != category.BeforeEffect // delayAck has asked for it otherwise
 	if i := slices.IndexFunc(above, facts.Frame.IsGo); i >= 0 && needsOrder {
 		p.caution("Remove the goroutine at " + p.place(above[i].Pos) +
 			", or the commit of a later message would cover an unfinished one. " + onePerPartition)
+	}
+	if i := slices.IndexFunc(above, facts.Frame.IteratesRecords); i >= 0 {
+		p.caution("Replace " + p.cite(above[i]) + " by a for loop, since a return from its callback does not stop the consumer.")
 	}
 	if i := slices.IndexFunc(below, facts.Frame.IsGo); i >= 0 {
 		p.caution("Wait for the goroutine at " + p.place(below[i].Pos) + ", or store its work as a job.")

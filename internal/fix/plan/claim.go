@@ -40,13 +40,16 @@ func (p *planner) applyOnce(write *facts.Operation) {
 		p.finishRowWithWork(done, write)
 		return
 	}
-	if own := p.ownClaim(); own != nil && own != write {
+	if own := p.ownClaim(); own != nil && own != write && !(own.Upserts() && p.f.Claim.HoldsData) {
 		p.claimByRecord(own, write, nil)
 		return
 	}
-	repeated := p.beside(write).Of(facts.TableWrite).Where(func(w *facts.Operation) bool { return w != write && isRepeated(w) })
-	callsOut := len(p.ops.Of(facts.Request)) > 0 // so that one transaction cannot hold all the work
-	prefersKey := len(repeated) == 0 || callsOut || p.f.Category == category.UnstableKey
+	repeated := p.beside(write).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
+		// The others need claims of their own, and have their own findings.
+		mayJoin := usesRedis(w) == usesRedis(write) && len(p.callsBetween(w, write)) == 0 && isBackground(w) == isBackground(write)
+		return w != write && isRepeated(w) && mayJoin
+	})
+	prefersKey := len(repeated) == 0 || p.f.Category == category.UnstableKey
 	if write.Inserts() && prefersKey {
 		p.claimByKey(write, nil)
 	} else {
@@ -84,6 +87,9 @@ func (p *planner) mendCheck() {
 		}
 		return
 	}
+	if !check.MarksFirst {
+		effect = p.sourceOf(effect)
+	}
 	mark, done := p.markOf(lookup, effect), p.feedMark()
 	isStored := check.Record == finding.StoredMessage && mark != nil
 	switch {
@@ -96,32 +102,36 @@ func (p *planner) mendCheck() {
 		p.claimInHandlers()
 	case p.f.Category == category.MarkBeforeEffect && p.isDetachedAfterChange(effect):
 		p.replaceGoroutine(effect) // no transaction spans a goroutine
-	case effect.Kind&facts.Outside != 0:
+	case effect.Kind&facts.Outside != 0, usesRedis(effect) && mark != nil && usesSQL(mark):
 		p.leaseOutsideWork(mark)
 	case done != nil && done != effect:
 		p.finishRowWithWork(done, effect)
 	case check.Record == finding.CacheEntry:
 		p.claimBehindCache(effect)
 	case mark == nil:
-		p.addSecondClaim(effect)
+		p.claimOtherwise(mark, effect)
 	case mark == effect && mark.Inserts():
 		p.claimByKey(mark, lookup)
-	case mark.Inserts(), mark.Upserts() && mark != effect && !setsState(mark):
+	case mark.Inserts(), mark.Upserts() && mark != effect && !setsState(mark) && check.Table != "":
+		// An upsert becomes a claim only if the check skips the work for any row that exists.
 		p.claimByRecord(mark, effect, lookup)
 	case setsLastingState(mark):
 		p.claimByStatus(mark, effect)
 	case canLock(lookup, mark):
 		p.claimByLock(lookup, mark, effect)
 	default:
-		p.addSecondClaim(effect)
+		p.claimOtherwise(mark, effect)
 	}
 }
 
-// addSecondClaim is for a check that offers nothing to build on. If its mark precedes the work,
-// another claim would not prevent the loss, so the general plan applies.
-func (p *planner) addSecondClaim(effect *facts.Operation) {
-	if !p.f.Check.MarksFirst {
+// claimOtherwise is for a check whose mark, which may be nil, cannot become a claim. If the mark precedes
+// the work, a second claim would not prevent the loss.
+func (p *planner) claimOtherwise(mark, effect *facts.Operation) {
+	switch {
+	case !p.f.Check.MarksFirst:
 		p.applyOnce(effect)
+	case mark != nil && mark.Kind == facts.TableWrite && mark.Library == effect.Library:
+		p.commitMarkWithWork(mark, effect)
 	}
 }
 
@@ -150,6 +160,9 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		state = columns[i] // finished rows may share a key
 		columns = slices.Delete(columns, i, i+1)
 	}
+	if p.addsSeveralRows(insert, lookup) { // the lookup finds them all, as it does the debit and the credit of a transfer
+		columns = append(columns, "<the columns that tell the rows of one message apart>")
+	}
 	key = strings.Join(columns, ", ")
 	slices.Sort(columns)
 	isSame := func(k []string) bool { return slices.Equal(slices.Sorted(slices.Values(k)), columns) }
@@ -157,6 +170,12 @@ func (p *planner) addKey(insert, lookup *facts.Operation) (key string) {
 		p.makeLookupUnique(insert, lookup, key, state)
 	}
 	return when(state == "", key) // a conflict clause would have to repeat the condition of the index
+}
+
+// addsSeveralRows reports whether the code may insert further rows into the table of insert after one lookup.
+func (p *planner) addsSeveralRows(insert, lookup *facts.Operation) bool {
+	isSibling := func(op *facts.Operation) bool { return op != insert && op.Inserts() && op.HasTableOf(insert) }
+	return insert.InLoop() && !lookup.InLoop() || slices.ContainsFunc(p.beside(insert), isSibling)
 }
 
 // identifyingColumns returns the columns by which lookup finds a row, including any state that it tests.

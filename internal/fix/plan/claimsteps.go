@@ -18,7 +18,7 @@ const (
 	// passOnDuplicate is for MongoDB, where a duplicate key aborts the transaction. If the callback hides
 	// that error, the driver runs it again until a timeout.
 	passOnDuplicate = "Return any error from the callback, and test it only after WithTransaction."
-	checkKey        = "Existing rows and other writers must satisfy the key. If two rows may rightly share it, it is the wrong key."
+	checkKey        = "Choose a key that two valid rows never share. The existing rows, and those that other code inserts, must satisfy it too."
 )
 
 // keepKeyAcrossAttempts is for an insert that a loop retries with a new key each time.
@@ -52,14 +52,15 @@ func (p *planner) claimInHandlers() {
 		"first make that safe to repeat, as with an idempotency key. If you cannot, accept the finding instead.", "")
 	p.step("Pass the key of today's check to those handlers.", "")
 	p.step("In each of them, insert that key under a unique constraint, "+
-		"in the transaction of its writes, and skip those writes for a duplicate.", "")
-	p.stepAt(p.f.Pos, "Keep today's check as a shortcut, but set its mark only after a success.", "")
+		"in the transaction of its writes, and skip those writes for a duplicate. Keep calls to other services out of that transaction.", "")
+	p.stepAt(p.f.Pos, "Keep this mark, so that a concurrent duplicate is still refused. Let it expire after "+longestWork+
+		", delete it after a failure, and give it today's lifetime only after a success.", "")
 }
 
 // claimBehindCache adds an inbox to a check that only asks a cache.
 func (p *planner) claimBehindCache(effect *facts.Operation) {
 	p.claimByInbox(effect, nil)
-	p.stepAt(p.f.Pos, "Keep today's check for the earlier messages, but set its key only after the commit.", "")
+	p.stepAt(p.f.Pos, "Keep this check, since only it knows the messages from before the repair. Let it only read its key, and set the key after the commit.", "")
 }
 
 // claimByKey makes the inserted row its own record. lookup is today's test for that row, or nil.
@@ -71,20 +72,28 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 	} else {
 		p.summary = "let the insert into " + tableName(insert) + " skip a duplicate"
 	}
-	text := "If " + p.onDuplicate(insert) + ", the row exists: " +
-		either(lookup != nil, "do as for a row that the lookup finds.", "return no error, and load it by that key if the code needs it.")
+	text := "Let the insert skip a duplicate. If " + p.onDuplicate(insert) + ", the row exists: " +
+		either(lookup != nil, "do as for a row that the lookup finds.", "return no error, and load the stored row if the code needs it.")
 	if insert.Upserts() {
 		text = "Let the conflict clause name that key. A duplicate then updates the row that exists."
 	}
 	p.changeStatement(insert, text, p.withConflictClause(insert, key))
-	if others := p.workAfter(insert).Where(isRepeated); lookup == nil && len(others) > 0 {
-		p.caution("The key does not keep a duplicate from " + p.citeAll(others...) + ", which follows the insert.")
+	if lookup != nil {
+		return
+	}
+	others := p.workAfter(insert).Where(isRepeated)
+	if writes := others.Of(facts.TableWrite | facts.OutboxWrite); len(writes) > 0 {
+		p.step("Run "+p.citeAll(writes...)+" only for a new row, and in one transaction with the insert.", "")
+	}
+	if calls := others.Of(facts.Outside); len(calls) > 0 {
+		p.step("Run "+p.citeAll(calls...)+" only for a new row. If a redelivery must retry that after a failure, "+
+			"store it as an outbox row or a job instead, in one transaction with the insert.", "")
 	}
 }
 
 // askForKey lets the user choose the unique key of an insert.
 func (p *planner) askForKey(insert *facts.Operation) {
-	p.step("In a migration, add a unique key on columns that only a duplicate repeats. If there are none, add a nullable one, and store "+
+	p.step("In a migration, add a unique key on the columns that identify the message. If the table has none, add a nullable column, and store "+
 		p.messageID(insert)+" in it"+when(insert.InLoop(), ", with the item if a message has several")+".",
 		uniqueIndex(insert, keyBlank, ""))
 	p.caution(checkKey, p.noIndexCaution(insert))
@@ -123,6 +132,12 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 	default:
 		p.changeStatement(mark, "Run this first in "+tx+". If "+p.onDuplicate(mark)+", "+skipDuplicate, code)
 	}
+	isFailureRow := func(op *facts.Operation) bool {
+		return op != mark && op.HasTableOf(mark) && op.Inserts() && followsError(op)
+	}
+	if failed := p.ops.Where(isFailureRow); len(failed) > 0 {
+		p.caution("The row that " + p.citeAll(failed...) + " stores after a failure makes a redelivery look like a duplicate. Store it elsewhere.")
+	}
 	if !mark.Precedes(effect) {
 		p.caution("If the record holds a result of the work, update it before the commit.")
 	}
@@ -159,12 +174,18 @@ func noRowTest(op *facts.Operation) string {
 // cautionAboutSkippedWork names the work after effect that a claim in its transaction does not cover.
 func (p *planner) cautionAboutSkippedWork(effect *facts.Operation, joined ...*facts.Operation) {
 	later := p.workAfter(effect).Where(func(op *facts.Operation) bool { return !slices.Contains(joined, op) && !op.CommitsWith(effect) })
-	if writes := later.Of(facts.TableWrite | facts.OutboxWrite); len(writes) > 0 {
-		p.caution("Run " + p.citeAll(writes...) + " in the transaction too, or a redelivery skips it after a failure.")
+	var inside, outside facts.Operations
+	for _, op := range later.Of(facts.Work &^ facts.KeyWrite) {
+		if leavesDatabase(op) || len(p.callsBetween(effect, op)) > 0 {
+			outside = append(outside, op)
+		} else {
+			inside = append(inside, op)
+		}
 	}
-	if outside := later.Of(facts.Publish | facts.Request); len(outside) > 0 {
-		p.caution("Keep " + p.citeAll(outside...) + " after the commit. If it must not be lost, let a duplicate run it too.")
-	}
+	p.caution(when(len(inside) > 0, "Run "+p.citeAll(inside...)+" in the transaction too, or a redelivery skips it after a failure."),
+		when(len(outside) > 0, "Keep "+p.citeAll(outside...)+" after the commit. "+either(p.f.Check == nil,
+			"Let a duplicate still run that, with the stored values, since the first delivery may have failed there.",
+			"If that must not be lost, store it as an outbox row or a job in the transaction.")))
 }
 
 // finishRowWithWork is for a worker, whose row is the record of its message. done marks or deletes that row.
@@ -186,6 +207,16 @@ func (p *planner) finishRowWithWork(done, effect *facts.Operation) {
 	p.changeStatement(done, "Run this first in "+tx+", and only for an unfinished row. If "+onNoRow(done)+
 		", another worker has done the work: skip it.", code)
 	p.cautionAboutSkippedWork(effect, done)
+}
+
+// commitMarkWithWork keeps today's check, and lets a failure of the work undo its mark.
+func (p *planner) commitMarkWithWork(mark, effect *facts.Operation) {
+	p.summary = "commit the write to " + tableName(mark) + " in one transaction with the work that follows it"
+	tx := p.join(mark, effect)
+	if !mark.IsConditional() {
+		p.step("Move today's check into "+tx+", and let it lock the row that it reads, so that a second delivery waits.", "")
+	}
+	p.cautionAboutSkippedWork(effect, mark)
 }
 
 // claimByStatus turns the change of a status into the claim.
@@ -218,12 +249,13 @@ func (p *planner) claimByLock(lookup, mark, effect *facts.Operation) {
 func (p *planner) claimByInbox(write *facts.Operation, others facts.Operations) {
 	id := "<the key of today's check>"
 	if p.f.Check != nil && p.f.Check.Record == finding.CacheEntry {
-		p.caution("This record does not expire. If a new message may rightly reuse today's key, take an ID of the message instead.")
+		p.caution("Unlike a key in a cache, the new row never expires. If a later message may reuse that key, record the message's ID instead.")
 	} else {
 		id = p.messageID(write)
 	}
 	p.recordMessage(write, id, append(others, write))
-	p.caution(when(write.InLoop(), "One message makes this write several times, so the transaction must go around the loop."))
+	p.caution(when(write.InLoop(), "One message makes this write several times, so the transaction must go around the loop. "+
+		"If the loop is over several messages, record each of them in it."))
 	p.cautionAboutSkippedWork(write, others...)
 }
 
@@ -261,7 +293,8 @@ func (p *planner) recordMessage(write *facts.Operation, id string, writes facts.
 	p.summary = "record the message's ID in " + table + ", in the transaction of the work, and skip duplicates"
 	exists := cmp.Or(when(write.Library == mongo, "mongo.IsDuplicateKeyError(err)"), when(p.isMySQL(write), "it fails with MySQL's error 1062"), "it adds no row")
 	tx := p.join(writes...)
-	p.step("Record the message first in "+tx+". If "+exists+", "+skipDuplicate, code)
+	skip := either(p.f.Check != nil, "skip the work, and return what today's check returns for a duplicate.", skipDuplicate)
+	p.step("Record the message first in "+tx+". If "+exists+", "+skip, code)
 }
 
 // ignoreConflict returns the clause that lets a new insert beside write skip a duplicate. MySQL's

@@ -23,6 +23,8 @@ type handling struct {
 	// summary names it in a lower-case clause.
 	summary             string
 	text, code, caution string
+	// isDeadLetter reports whether a failed message is set aside, and not handled again.
+	isDeadLetter bool
 }
 
 // Parts that several handlings share.
@@ -38,15 +40,16 @@ func (p *planner) settleFailure(work facts.Frame) {
 	if h.text != "" {
 		p.stepAt(work.Pos, h.text, h.code)
 	}
-	p.caution(h.caution, when(h.text != "" && work != p.call() && work.CallsValue(), "This also retries any other handler of that consumer, which must be safe to repeat."))
+	p.caution(h.caution, when(h.text != "" && !p.onlyKeepsFailures(work) && work.CallsValue(),
+		"The other handlers of this consumer can now get a message twice too, so they must be safe to repeat."))
 	if p.f.Category != category.OnFailure {
 		p.caution(when(h.text != "" && work.Site() != nil && !work.HasError(), work.Callee+" must return the error of each read and write that the message needs."))
 		return
 	}
 	if h.summary != "" {
-		p.summary = when(len(p.repeatedWrites()) > 0, "make the work safe to repeat; then ") + h.summary
+		p.summary = when(len(p.repeatedWrites()) > 0 && !h.isDeadLetter, "make the work safe to repeat; then ") + h.summary
 	}
-	p.caution(when(p.mayFailOnMissingRow(), "A missing row is no such failure: handle it as today."))
+	p.caution(when(p.mayFailOnMissingRow(), "If the error only says that a row does not exist, handle it as today."))
 	if s := p.call().Site(); s != nil && !exitsOnError(s) && !p.call().HandlesError() {
 		if later := p.regularWork().Where((*facts.Operation).FollowsFinding).First(); later != nil {
 			p.caution("If " + p.citeAll(later) + " must run in spite of the failure, report the failure after it.")
@@ -67,7 +70,7 @@ func storeRequest(work facts.Frame) handling {
 		summary: "store the request before you answer, and handle it in a job, since its sender does not retry",
 		text: "Store the verified request in a table before you answer. Let a worker make this call from the stored copy, " +
 			"and mark the row only after a success. " + limitAttempts,
-		code:    assignError(work),
+		code:    quote(work),
 		caution: "Move the work that depends on that call too, and let the worker wait for any goroutine.",
 	}
 }
@@ -90,19 +93,19 @@ func stopConsumer(work, fallback facts.Frame) handling {
 	}
 }
 
-func retryInPlace(work facts.Frame, how facts.Settling) handling {
-	const loop = `for attempt := 0; attempt < <limit>; attempt++ {
-	if %s; err == nil { break }
-	time.Sleep(<pause>)
-}
-if err != nil { err = <store the message in a dead-letter topic or table> }
-if err != nil { <stop the consumer, without an ack or commit> }`
-	why := either(how == facts.ByOffset, "The next commit would skip a failed message", "The library acknowledges even a failed message")
+// publishDeadLetter has no retry: one is safe only if all handlers of the consumer bear it, and a flow shows just one.
+func publishDeadLetter(work facts.Frame, how facts.Settling) handling {
+	const body = `if err := <publish the message to a dead-letter topic, and wait for the broker>; err != nil {
+	<stop the consumer, without an ack or commit>
+}`
+	why := either(how == facts.ByOffset, "The next commit skips a failed message", "The library acknowledges even a failed message")
 	return handling{
-		summary: "retry a failed message a few times, and keep it as a dead letter if it still fails",
-		text:    why + ", so retry it here:",
-		code:    fmt.Sprintf(loop, assignError(work)),
-		caution: when(how == facts.ByOffset, newReader),
+		summary: "publish a failed message to a dead-letter topic before the consumer goes on",
+		text: why + ", so keep it as a dead letter, with its key and body, and then go on as today." +
+			when(takesList(work), " If this call handles a batch, keep each of its messages."),
+		code:         errorBranch(work, body),
+		caution:      "Create that topic first. " + either(how == facts.ByOffset, newReader, "If only an exit prevents the ack, exit the program."),
+		isDeadLetter: true,
 	}
 }
 
@@ -134,7 +137,7 @@ func returnError(work facts.Frame) handling {
 func rejectToExchange(work facts.Frame, reject string) handling {
 	return handling{
 		summary: "reject a failed message into a dead-letter queue",
-		text:    "Reject a failed message, which moves it to the queue's dead-letter exchange. Keep any retries of today.",
+		text:    "Reject a failed message, which moves it to the queue's dead-letter exchange. Keep any retries that the code has.",
 		code:    errorBranch(work, cmp.Or(reject, "<reject the message, without requeueing it>")+"\n"+nextMessage),
 		caution: deadLetters,
 	}
@@ -167,12 +170,20 @@ func handBack(work facts.Frame) handling {
 	}
 }
 
-// errorBranch returns an if statement that runs body if work fails.
+// errorBranch returns the statements that run body if work fails.
 func errorBranch(work facts.Frame, body string) string {
+	call, keepsResults := assignError(work)
+	test := either(keepsResults, call+"\nif err != nil", "if "+call+"; err != nil")
 	if body == "return err" {
-		return "if " + assignError(work) + "; err != nil { return err }"
+		return test + " { return " + otherResults(work) + "err }"
 	}
-	return "if " + assignError(work) + "; err != nil {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
+	return test + " {\n\t" + strings.ReplaceAll(body, "\n", "\n\t") + "\n}"
+}
+
+// otherResults returns a blank for what the function of f returns besides an error, or "".
+func otherResults(f facts.Frame) string {
+	s := f.Site()
+	return when(s != nil && s.Signature().Results().Len() > 1, "<zero values>, ")
 }
 
 // onMessage returns the call of a method on the handler's message, or "" if that lacks it. One broker
@@ -201,31 +212,34 @@ func (p *planner) onMessage(work facts.Frame, method, args string) string {
 	return ""
 }
 
-// assignError returns a statement that makes a call and keeps its error.
-func assignError(f facts.Frame) string {
-	s := f.Site()
+// assignError returns a statement that makes a call and puts its error into err. keepsResults reports
+// whether it sets other variables too, which the code after it needs.
+func assignError(f facts.Frame) (stmt string, keepsResults bool) {
+	s, call := f.Site(), quote(f)
 	if s == nil {
-		return "err = " + quote(f)
+		return "err := " + call, false
 	}
 	if method, ok := s.Around[1].(*ast.SelectorExpr); ok && method.Sel.Name == "Scan" { // it returns the error of QueryRow
 		if scan, ok := s.Around[2].(*ast.CallExpr); ok {
-			return "err = " + quote(f) + ".Scan(" + strings.Join(slicex.Map(scan.Args, types.ExprString), ", ") + ")"
+			return "err := " + call + ".Scan(" + strings.Join(slicex.Map(scan.Args, types.ExprString), ", ") + ")", false
 		}
 	}
 	results := s.ResultsOf(s.Call)
 	switch n := results.Len(); {
 	case n == 0:
-		return "err = " + quote(f) + " /* give it an error result */"
+		return "err := " + call + " /* give it an error result */", false
 	case facts.IsGormResult(s):
-		return "err = " + quote(f) + ".Error"
+		return "err := " + call + ".Error", false
 	case !edit.IsError(results.At(n - 1).Type()): // such as a bool, or a command of go-redis
-		return "err = <the failure of " + quote(f) + ">"
+		return "err := <the failure of " + call + ">", false
 	}
-	others := slices.Repeat([]string{"_"}, results.Len()-1)
 	if assign, ok := s.Around[1].(*ast.AssignStmt); ok {
-		others = slicex.Map(assign.Lhs[:len(assign.Lhs)-1], types.ExprString)
+		others := slicex.Map(assign.Lhs[:len(assign.Lhs)-1], types.ExprString)
+		if slices.ContainsFunc(others, func(name string) bool { return name != "_" }) {
+			return strings.Join(others, ", ") + ", err " + assign.Tok.String() + " " + call, true
+		}
 	}
-	return strings.Join(append(others, "err"), ", ") + " = " + quote(f)
+	return strings.Repeat("_, ", results.Len()-1) + "err := " + call, false
 }
 
 // refusals holds the statements that answer with status 500, by the type of the handler's parameter.

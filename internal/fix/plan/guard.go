@@ -38,6 +38,10 @@ func (p *planner) guardWrite() {
 		p.fetchObject(write, sender)
 		return
 	}
+	if write.AddsToRow() && p.f.FaultyGuard == "" {
+		p.guardColumn(write, version)
+		return
+	}
 	guard, isStored := p.storedVersion(write, version, rivals)
 	state, hasOrder := p.guardingState(write)
 	hasVersion := version.text != "" || isStored && guard.newValue == "" // or the write stores one already

@@ -57,7 +57,7 @@ func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn) {
 	guard := noneOf(column, "<states that "+value+" must not replace>")
 	guard.allowsNull = p.mayBeNull(write, c.Name)
 	p.addGuard(write, text+knownStates(states), guard)
-	p.caution("List no state that may rightly come first, as a failure precedes a success. " +
+	p.caution("Do not list a state that the new one may follow, such as a failure before a successful retry. " +
 		"If a row can return to an earlier state, it needs a version from the producer instead.")
 }
 
@@ -66,7 +66,7 @@ func (p *planner) guardByVersion(write *facts.Operation, guard condition, v vers
 	p.summary = "compare " + cmp.Or(v.text, "the message's version") + " with the column " + guard.column + " in the write, and skip an older message"
 	p.addGuard(write, either(guard.newValue != "", "Pass the message's value down, and let the statement store and compare it:",
 		"Let the statement compare the value that it stores in "+guard.column+":"), guard)
-	p.caution(strings.TrimSpace(v.caution + " If a message has no such value, apply it as today."))
+	p.caution(strings.TrimSpace(v.caution + " Do not skip a message whose version or time is empty."))
 
 	lacksColumn := func(r facts.Rival) bool {
 		return !slices.ContainsFunc(r.Versions, func(column string) bool { return sameName(column, guard.column) })
@@ -78,22 +78,50 @@ func (p *planner) guardByVersion(write *facts.Operation, guard condition, v vers
 	}
 }
 
-// guardByNewColumn adds a column for the message's version, and compares that.
-func (p *planner) guardByNewColumn(write *facts.Operation, v version, rivals []facts.Rival) {
-	const column = "last_event"
+// versionColumn is the name of a new column for the version of the last message.
+const versionColumn = "last_event"
+
+// addVersionColumn adds the step that creates [versionColumn].
+func (p *planner) addVersionColumn(write *facts.Operation, v version) {
 	text := "In a migration, add a column for " + v.text + "."
 	if v.text == "" {
-		text = "The message shows no version or event time. Find one, or have its producer add one; " +
-			"the time of arrival will not do. Then add a column for it."
+		text = "Choose a field of the message that grows with each change, or have its producer add one; " +
+			"the time of arrival will not do. Add a column of its type."
 	}
-	added := finding.NewColumn{Table: tableName(write), Name: column, Type: p.versionType(write, v)}
+	added := finding.NewColumn{Table: tableName(write), Name: versionColumn, Type: p.versionType(write, v)}
 	p.step(text+" Adapt any model or SELECT * of the table.", when(usesSQL(write), added.Add()+";"))
+	p.caution(when(write.Upserts(), "The inserted row must get "+versionColumn+" too."))
+}
 
-	guard := notAbove(column, v.blank())
+// guardByNewColumn adds a column for the message's version, and compares that.
+func (p *planner) guardByNewColumn(write *facts.Operation, v version, rivals []facts.Rival) {
+	p.addVersionColumn(write, v)
+	guard := notAbove(versionColumn, v.blank())
 	guard.newValue = v.blank()
 	p.guardByVersion(write, guard, v, rivals)
 	p.summary = "store " + cmp.Or(v.text, "the message's version or time") + " in the row, and let the write skip an older message"
-	p.caution(when(write.Upserts(), "The inserted row must get "+column+" too."))
+}
+
+// guardColumn is for a write that also counts each message. A condition on the whole write would lose the count of a late one.
+func (p *planner) guardColumn(write *facts.Operation, v version) {
+	const why = "A late message must still add to this row, so do not guard the whole write. "
+	c := p.overwritten(write)
+	column := cmp.Or(columnName(c.Name), "<the column>")
+	stored := when(write.Upserts(), tableName(write)+".")
+	p.summary = "keep the newer value of " + column + ", and let a late message still make its other changes"
+	if def, _ := p.definition(write, c.Name); c.OrdersRow() || def.Zoned {
+		p.changeStatement(write, why+"Keep the greater value of "+column+":",
+			when(usesSQL(write), column+" = GREATEST("+stored+column+", <the new value>)"))
+		p.caution("Check that " + column + " should never go back." + when(p.isMySQL(write), " In MySQL, GREATEST is NULL if the stored value is."))
+		return
+	}
+	p.addVersionColumn(write, v)
+	keep := func(column, value string) string {
+		return column + " = CASE WHEN " + stored + versionColumn + " > " + v.blank() + " THEN " + stored + column + " ELSE " + value + " END"
+	}
+	p.changeStatement(write, why+"Set "+column+", and any other value that the message replaces, only if the message is not older.",
+		when(usesSQL(write), keep(column, "<the new value>")+",\n"+keep(versionColumn, v.blank())))
+	p.caution(v.caution)
 }
 
 // storeEventTime is for a write that stores the clock in a column by which the code orders events.
@@ -123,6 +151,9 @@ func (p *planner) acknowledgeLate(write *facts.Operation) {
 		p.step("If "+onNoRow(write)+" although the row exists, the message is late: return no error"+
 			when(len(later) > 0, ", and skip what follows from the rejected state, perhaps "+p.citeAll(later...))+".", "")
 		p.caution(when(p.isMySQL(write), mySQLCountsChanges))
+	}
+	if counters := later.Of(facts.TableWrite).Where((*facts.Operation).AddsToRow); len(counters) > 0 {
+		p.caution("If each message must count, whatever its order, let a late one still run " + p.citeAll(counters...) + ".")
 	}
 	if p.f.FaultyGuard != "" { // today's guard skips the same columns
 		return

@@ -17,8 +17,9 @@ func (p *planner) join(writes ...*facts.Operation) (tx string) { return p.joinAr
 func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation) (tx string) {
 	// They are named in their order, and each once.
 	ordered := p.ops.Where(func(op *facts.Operation) bool { return slices.Contains(writes, op) })
+	spanned := p.ops.Where(func(op *facts.Operation) bool { return op == other || slices.Contains(writes, op) })
 	owner := p.shownCall(ordered.First())
-	if spanned := p.ops.Where(func(op *facts.Operation) bool { return op == other || slices.Contains(writes, op) }); len(spanned) > 1 {
+	if len(spanned) > 1 {
 		owner = spanned.Owner()
 	}
 	for _, w := range writes {
@@ -26,25 +27,56 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 			ordered, owner = append(ordered, w), w.Frames()[0]
 		}
 	}
-	// A write is named by the call of the owner that leads to it.
+	// An operation is named by the call of the owner that leads to it.
 	inOwner := func(w *facts.Operation) facts.Frame { return append(w.FramesFrom(owner), w.At)[0] }
 	first, last := ordered.First(), ordered.Last()
-	isApart := func(w *facts.Operation) bool { return w != first && !w.CommitsWith(first) }
-	if first.InTx() && !slices.ContainsFunc(ordered, isApart) {
+	apartFrom := func(w *facts.Operation) facts.Operations {
+		return ordered.Where(func(op *facts.Operation) bool { return op != w && !op.CommitsWith(w) })
+	}
+	if first.InTx() && len(apartFrom(first)) == 0 {
 		return "the transaction of the write at " + p.place(last.Statement.Pos)
 	}
+
+	calls := enumerate(slicex.Map(ordered, func(w *facts.Operation) string { return p.cite(inOwner(w)) }))
+	// A caller that the trace does not show, such as a middleware, may have begun one.
+	text := "In " + owner.Func + ", begin a transaction unless there is one, and pass it down to " + calls + "."
 	if held := ordered.Where((*facts.Operation).InTx).First(); held != nil {
-		others := ordered.Where(func(w *facts.Operation) bool { return w != held })
-		p.stepAt(others.First().At.Pos, "Move "+p.citeAll(others...)+" into the transaction of the write at "+
-			p.place(held.Statement.Pos)+", and run each statement on that transaction.", "")
-	} else {
-		// A caller that the trace does not show, such as a middleware, may have begun one.
-		calls := slicex.Map(ordered, func(w *facts.Operation) string { return p.cite(inOwner(w)) })
-		p.stepAt(inOwner(first).Pos, "In "+owner.Func+", begin a transaction unless there is one, and pass it down to "+
-			enumerate(calls)+". Commit it at the end.", "")
+		text = "Extend the transaction of the write at " + p.place(held.Statement.Pos) + " to " + p.citeAll(apartFrom(held)...) + "."
 	}
+	end := spanned.Last()
+	later := p.workAfter(end).Where(func(op *facts.Operation) bool { return leavesDatabase(op) && (other == nil || !p.isAtFinding(op)) })
+	text += " Commit on each path that succeeds, right after " + either(other == nil, "its last write", "the message is stored")
+	if next := later.First(); next != nil {
+		text += " and before " + p.cite(p.shownCall(next))
+	}
+	p.stepAt(inOwner(first).Pos, text+".", "")
 	p.cautionAboutTransaction(ordered)
 	return "that transaction"
+}
+
+// leavesDatabase reports whether op is work that no rollback undoes.
+func leavesDatabase(op *facts.Operation) bool { return op.Kind&facts.Outside != 0 || usesRedis(op) }
+
+// callsBetween returns the publishes and requests that run between two operations, which may be in any order.
+func (p *planner) callsBetween(a, b *facts.Operation) facts.Operations {
+	if slices.Index(p.ops, b) < slices.Index(p.ops, a) {
+		a, b = b, a
+	}
+	return p.between(a, b, facts.Publish|facts.Request)
+}
+
+// isPerItem reports whether a loop makes write for items that commit or fail independently, and other is outside
+// that loop. In one transaction with other, the failure of one item would undo them all.
+func isPerItem(write, other *facts.Operation) bool {
+	owner := facts.Operations{write, other}.Owner()
+	frames, ofOther := write.FramesFrom(owner), other.FramesFrom(owner)
+	for i, frame := range frames {
+		sharesLoop := i == 0 && len(ofOther) > 0 && ofOther[0].InLoop()
+		if frame.InLoop() && !sharesLoop && !frame.MayBeInTx() && (write.InTx() || frame.DropsError()) {
+			return true
+		}
+	}
+	return false
 }
 
 // cautionAboutTransaction says what else changes if writes, which are in their order, get a new transaction.
@@ -56,10 +88,20 @@ func (p *planner) cautionAboutTransaction(writes facts.Operations) {
 	if first.Library != last.Library {
 		p.caution("The writes use different libraries. They must be in one database to share a transaction.")
 	}
-	if inner := p.between(first, last, facts.TableWrite); len(inner) > 0 {
+	isLeftOut := func(op *facts.Operation) bool {
+		return !slices.Contains(writes, op) && !usesRedis(op) && !slices.ContainsFunc(writes, op.CommitsWith)
+	}
+	if inner := p.between(first, last, facts.TableWrite|facts.TableRead).Where(isLeftOut); len(inner) > 0 {
 		p.caution("Pass the transaction to " + p.citeAll(inner...) + " too, or it may wait for the transaction's locks.")
 	}
 	if outside := p.between(first, last, facts.Outside); len(outside) > 0 {
-		p.caution("A rollback does not undo " + p.citeAll(outside...) + ". Make it safe to repeat, or store it as a job.")
+		p.caution("A rollback does not undo " + p.citeAll(outside...) + ", so keep that out of the transaction. " +
+			"Store it as a job, or make it safe to repeat and run it first. If you can do neither, accept the finding instead.")
+	}
+	for _, w := range writes {
+		if len(writes) > 1 && w.At.DropsError() && !w.InTx() {
+			p.caution("Today the code goes on if " + p.citeAll(w) + " fails. In the transaction, return that error, or use a savepoint.")
+			break
+		}
 	}
 }

@@ -22,6 +22,12 @@ func usesSQL(op *facts.Operation) bool {
 	return op.Kind != facts.KeyWrite && !op.IsIndex() && (catalog.TraitsOf(op.Library).IsSQL || op.SQL() != "")
 }
 
+// usesRedis reports whether op runs a command of Redis, which joins no transaction of a database.
+func usesRedis(op *facts.Operation) bool {
+	entry := op.Call.Node.Entry
+	return entry != nil && entry.Broker == catalog.RedisBroker
+}
+
 // gormV2 is the package of today's gorm. The catalog gives the same name to github.com/jinzhu/gorm,
 // which has no Clauses and no Select("*") for updates.
 const gormV2 = "gorm.io/gorm"

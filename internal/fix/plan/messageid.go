@@ -39,7 +39,7 @@ func (p *planner) messageID(op *facts.Operation) (blank string) {
 }
 
 // withoutID keeps all messages that lack an ID from counting as duplicates of the first.
-const withoutID = "Apply a message without one as today."
+const withoutID = "If it is empty, do the work without recording it."
 
 // bestID returns the ID with the strongest evidence on the way to op.
 func bestID(op *facts.Operation) (best facts.ID, found bool) {

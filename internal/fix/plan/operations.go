@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"go/ast"
 	"slices"
 
@@ -88,4 +89,13 @@ func (p *planner) between(first, last *facts.Operation, kinds facts.OperationKin
 // workAfter returns the regular work that follows op.
 func (p *planner) workAfter(op *facts.Operation) facts.Operations {
 	return p.regularWork().Where(func(later *facts.Operation) bool { return later != op && op.Precedes(later) && !later.IsAuxiliary() })
+}
+
+// sourceOf returns op or, if that writes to Redis, the last write to an SQL table before it, of which it may keep a copy.
+func (p *planner) sourceOf(op *facts.Operation) *facts.Operation {
+	if op == nil || op.Kind != facts.TableWrite || !usesRedis(op) {
+		return op
+	}
+	isSource := func(w *facts.Operation) bool { return usesSQL(w) && !w.IsAuxiliary() && w.AlwaysPrecedes(op) }
+	return cmp.Or(p.regularWork().Of(facts.TableWrite).Where(isSource).Last(), op)
 }

@@ -22,12 +22,15 @@ func (p *planner) storeMessage() {
 	}
 	change := p.changeOf(send)
 	citesChange := change != nil && change.IsCited
+	change = p.sourceOf(change)
 	switch key := cited.Of(facts.KeyWrite).First(); {
 	case key != nil && !citesChange:
 		p.appendToStream(key, send)
 	case change == nil: // the general plan applies
 	case p.f.Category == category.OutboxUncommitted, p.f.Category == category.OutboxErrorIgnored:
 		p.commitBoth(change, send)
+	case isPerItem(change, send):
+		p.announceItems(change)
 	case p.f.IsDatabaseJob:
 		p.insertJob(change, send)
 	case p.f.Category == category.OutboxOutsideTx:

@@ -29,25 +29,55 @@ func (p *planner) appendToStream(key, send *facts.Operation) {
 }
 
 // otherChange is the caution for a finding that may have paired a message with the wrong write.
-const otherChange = "If the message describes another write, take that one. If it describes none, accept the finding."
+const otherChange = "If the message also describes other writes, put them into the transaction too. If it describes no write, accept the finding."
 
-// joinChange is like join for the change that a message describes.
+// joinChange is like join for the change that a message describes. A new transaction also takes the writes
+// that the code needs before the message, but it never spans a call to another service.
 func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
-	tx = p.joinAround(send, change)
+	isOther := func(op *facts.Operation) bool { return !p.isAtFinding(op) }
+	calls, writes := p.callsBetween(change, send).Where(isOther), facts.Operations{change}
+	var later facts.Operations
+	for _, w := range p.between(change, send, facts.TableWrite) {
+		mayJoin := len(calls) == 0 && !change.InTx() && !w.InTx() && w.Library == change.Library
+		if mayJoin && !w.At.DropsError() && !isBackground(w) {
+			writes = append(writes, w)
+		} else if !w.CommitsWith(change) {
+			later = append(later, w)
+		}
+	}
+	tx = p.joinAround(send, writes...)
+
 	others := p.beside(send).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
-		return w != change && w != send && !w.IsAuxiliary() && !w.CommitsWith(change) && p.shownCall(w) != p.shownCall(change)
+		isJoined := slices.Contains(writes, w) || w.CommitsWith(change) || p.shownCall(w) == p.shownCall(change)
+		return w != send && !w.IsAuxiliary() && !isJoined
 	})
-	later := p.between(change, send, facts.TableWrite|facts.Request).Where(func(op *facts.Operation) bool { return !op.CommitsWith(change) })
-	switch sameTable := later.Of(facts.TableWrite).Where(change.HasTableOf); {
+	switch sameTable, requests := later.Where(change.HasTableOf), calls.Of(facts.Request); {
+	case len(requests) > 0:
+		p.caution("Keep " + p.citeAll(requests...) + " out of the transaction. " +
+			"If the message depends on that call, store it with the write that records the call's result instead.")
+	case len(calls) > 0:
+		p.caution("Store the message of " + p.citeAll(calls...) + " in the same way, so that nothing is published inside the transaction.")
 	case len(sameTable) > 0 && !change.InTx():
 		p.caution("Pass the transaction to " + p.citeAll(sameTable...) + " too, or it may wait for the transaction's locks. " +
 			"If its failure is ignored today, it needs a savepoint.")
+	case slices.ContainsFunc(later, usesRedis):
+		p.caution("Run " + p.citeAll(later.Where(usesRedis)...) + " after the commit. Consumers may get the message before that.")
 	case len(later) > 0:
-		p.caution("If the message depends on the work of " + p.citeAll(later...) + ", store it with the last write of that work instead.")
+		p.caution("If the message depends on the work of " + p.citeAll(later...) + ", make that work part of the transaction too.")
 	case len(others) > 0, isGuessed(change):
 		p.caution(otherChange)
 	}
 	return tx
+}
+
+// announceItems is for a message beside a loop whose items commit one by one.
+func (p *planner) announceItems(change *facts.Operation) {
+	p.summary = "store an event with the change of each item, and keep their transactions apart"
+	p.stepAt(p.f.Pos, "If this message only reports on the run as a whole, or describes other work than "+p.cite(p.shownCall(change))+
+		", accept the finding and stop here.", "")
+	p.stepAt(change.Statement.Pos, "Otherwise replace it by an outbox row for each item, in one transaction with this write. "+
+		"Its consumers must accept a message for a single item.", "")
+	p.caution("Do not put the loop into one transaction: one failing item would undo all the others.")
 }
 
 // commitBoth is for an outbox row that may be lost although it is in the transaction.
@@ -121,8 +151,8 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	others := p.beside(send).Of(facts.Publish).Where(func(op *facts.Operation) bool { return !p.isAtFinding(op) })
 	p.caution(when(maySkipChange, "Any path that publishes without that write must store the message too."),
 		when(inGoroutine, "Do not start a goroutine for the insert."),
-		when(len(p.atFinding()) > 1, "Keep the other work of "+p.call().Callee+", and store each message that it sends."),
-		when(len(others) > 0, "The message can be overtaken by "+p.citeAll(others...)+". If their order matters, store that too."),
+		when(len(p.atFinding()) > 1, "Store each message that "+p.call().Callee+" sends. If it does other work too, do that after the commit."),
+		when(len(others) > 0, "The message can be overtaken by "+p.citeAll(others...)+". If their order matters, store both in the outbox."),
 		when(send.Kind == facts.Request, "If the code needs the reply at once, accept the finding instead."))
 	if s := p.call().Site(); s != nil {
 		_, hasFallback := facts.FallbackOf(s)
@@ -207,7 +237,7 @@ func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
 	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
 		topic = strconv.Quote(p.f.Topic)
 	}
-	use.code = "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic + ", Key: <the entity's ID>, Payload: <the body>})"
+	use.code = "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic + ", Key: []byte(<the entity's ID>), Payload: <the body>})"
 
 	start := "go outbox.NewRelay(<the pool>, outbox.PublisherFunc(send)).Run(ctx)"
 	if slices.Equal(facts.Databases(p.pkg.Module), []string{"sqlite"}) { // its constructor checks the connection

@@ -9,15 +9,18 @@
 //
 // No plan retries without a limit, takes a field of a stored row for the ID of a message, changes a
 // statement that other code runs too, inserts into a table from which a worker takes rows, or sends a
-// message after the commit of the change that it describes.
+// message after the commit of the change that it describes. None puts a call to another service, or items
+// that commit independently, into a new transaction, and none lets a late message skip an increment.
 package plan
 
 import (
 	"fmt"
 	"go/token"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -51,8 +54,13 @@ func Completed(f *finding.Finding) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
+	if len(f.Services) > 0 {
+		plan.Cautions = append(slices.Clip(plan.Cautions), "This code is in a shared module, so the change affects each service that uses it.")
+	}
+	// The ID stands for the findings that were folded into f too.
+	others := slicex.Map(f.Folded, func(other finding.Finding) string { return (&planner{f: f}).place(other.Pos) })
 	plan.Steps = append(slices.Clip(plan.Steps), finding.PlanStep{
-		Text: testOf(f) + " Before you commit, run:",
+		Text: when(len(others) > 0, "Make the same repair at "+strings.Join(others, ", ")+". ") + testOf(f) + " Before you commit, run:",
 		Code: f.ModuleCommand("-compare HEAD -require-repaired " + finding.ID(f.Fingerprint)),
 	})
 	enable := f.Rule
@@ -111,6 +119,7 @@ func (p *planner) repairByHand() {
 		p.stepAt(p.f.Pos, "Set this option here, where pkg stands for "+o.Package+":", o.Name+" = "+o.Value)
 	default:
 		p.stepAt(p.f.Pos, "Make that change here. The rule's page has examples:", "deliverylint explain -full "+p.f.Rule)
+		p.caution(when(p.f.Check != nil, "Keep publishes and calls to other services out of a new transaction, since a rollback does not undo them."))
 		p.caution(when(p.f.Rule == rulename.EarlyAck, mayComeTwice+" "+limitAttempts))
 	}
 }
