@@ -27,7 +27,7 @@ var wantedForBreak = map[string]string{
 	"condition": "applie[sd]( it)? twice",
 	"lock":      "two deliveries both pass",
 	"lockPool":  "two deliveries both pass",
-	"untested":  "gets past|does not keep a duplicate|row count|both pass|no duplicate check",
+	"untested":  "gets past|does not stop a duplicate|does not keep a duplicate|row count|both pass|no duplicate check",
 	"record":    "no duplicate check",
 	"reversed":  "reversed",
 	"aborted":   "Postgres has aborted it",

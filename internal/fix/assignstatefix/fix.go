@@ -93,7 +93,7 @@ func checkAbsolute(relativeColumn string) error {
 }
 
 var (
-	errShared  = edit.Decline("the fix cannot show that only handlers run this write, and a guard would block other code too", "give the handlers their own write")
+	errShared  = edit.Decline("the fix cannot show that only handlers run this write, and a guard would block other code too", "copy the function that makes this write, and call the copy only from message handlers")
 	errCounted = edit.Decline("the code counts the changed rows, and the fix cannot tell a late message from a missing row", "")
 )
 

@@ -145,8 +145,8 @@ func Handle(e Event) error {
 		{"status", load + unless + begin + pay + txWork + commit, "AND status = 'open'"},
 		{"computed status", with(load, "SELECT status", "SELECT lower(status) AS status") + unless + begin + pay + txWork + commit, "AND status <> 'paid'"},
 
-		{"optional check", "if e.EventID != \"\" {\n" + check + "}\n" + work + record, "no: exactly what the check looks for"},
-		{"narrower check", with(check, "$1", "$1 AND NOT revoked") + work + record, "no: exactly what the check looks for"},
+		{"optional check", "if e.EventID != \"\" {\n" + check + "}\n" + work + record, "no: the row that the duplicate check looks for"},
+		{"narrower check", with(check, "$1", "$1 AND NOT revoked") + work + record, "no: the row that the duplicate check looks for"},
 		{"other key", check + work + exec("db", insert, "e.EventID[:8]"), "no: another key"},
 		{"optional record with data", check + work + `db.Exec("INSERT INTO processed (event_id, kind) VALUES ($1, $2)", e.EventID, e.Kind)` + "\n", "no: refuses the data"},
 		{"optional record with a short key", with(check+work+`db.Exec("`+insert+`", e.EventID)`+"\n", "processed", "processed_short"), "no: refuses the data"},

@@ -27,17 +27,17 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case d.Record == finding.BrokenClaim, d.Record == finding.StoredMessage:
 		return nil, edit.Decline("the fix does not change the way in which this code records its messages", "")
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
-		return nil, edit.Decline("the fix cannot tell which write makes the test fail for a duplicate", "")
+		return nil, edit.Decline("the fix cannot tell which write records that the message was handled", "")
 	case d.Record == finding.Status:
 		return nil, edit.Decline("the fix cannot show that the tested status only marks a handled message", "")
 	case d.Record == finding.CacheEntry && d.MarksFirst:
-		return nil, edit.Decline("the mark is outside the database, so a rollback would not remove it", "")
+		return nil, edit.Decline("the message is marked as handled outside the database, so a rollback would not remove that mark", "")
 	}
 	write, steps := callsBesideCheck(p, f)
 	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
-		return nil, edit.Decline("the fix did not find the check, the work and the record in one function", "")
+		return nil, edit.Decline("the fix needs one function that tests for a duplicate, does the work and records the message", "")
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return nil, edit.Decline("the status may also keep a call to another service from repeating, which a rollback would allow", "")
 	case d.Record == finding.CacheEntry:
@@ -65,7 +65,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case r.Key == nil && f.Category == category.CheckOutsideTx:
 		return nil, edit.Decline("no single statement is known to change the tested row, and an inbox would not stop two different messages that pass the test at once", "")
 	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
-		return nil, edit.Decline("no single statement is known to store exactly what the check looks for", "")
+		return nil, edit.Decline("the fix cannot tell which statement stores the row that the duplicate check looks for", "")
 	case len(p.Inbox) == 0:
 		return fix.Require(noJoin, "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), nil
 	case !claim.HasDo(p):

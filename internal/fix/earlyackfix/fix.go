@@ -32,7 +32,7 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 		return fix.Decline("the queue needs a dead-letter exchange, "+
 			"and the broker refuses to declare an existing queue with other arguments", "")
 	case f.Category != category.OnFailure:
-		return fix.Decline("a later acknowledgement lets messages come twice, and the fix cannot show that this is harmless", "")
+		return fix.Decline("the fix cannot show that the work is safe to repeat, which a later acknowledgement requires", "")
 	}
 	s := p.CallAt(f.Pos)
 	if s == nil || s.Call == nil {

@@ -198,7 +198,7 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 	fields := edit.FieldsOf(row)
 	i := slices.IndexFunc(fields, func(v *types.Var) bool { return sameColumn(v.Name(), column) && IsOrdered(v.Type()) })
 	if i < 0 {
-		return nil, edit.Decline("the fix found no field of the row's struct that could hold the message's "+column, "add such a field and its column")
+		return nil, edit.Decline("the fix found no field of the row's struct that could hold the message's "+column, "add that field to the struct, and a column for it to the table")
 	}
 	field, tag := fields[i], strings.ToLower(ssax.StructOf(row).Tag(i))
 	isStamped := w.own[0].effect.Statement == nil && (field.Name() == "UpdatedAt" || field.Name() == "CreatedAt")

@@ -40,7 +40,7 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 	callers := CallersOf(s)
 	switch {
 	case callers.Chains > 1:
-		return edit.Decline("the function is reached on several paths, which would share one duplicate check and could skip each other's work", "")
+		return edit.Decline("the function is reached on several paths, and the fix cannot give each of them its own duplicate check", "")
 	case callers.Others && callers.Chains > 0:
 		return edit.Decline("code that handles no message calls the function too", "")
 	}

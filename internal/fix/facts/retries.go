@@ -67,7 +67,7 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	isLimited, isKept := policy.Limit.IsSafe(), policy.DeadLetter.IsSafe()
 	switch {
 	case catalog.OffsetBrokers.Has(h.Broker):
-		return 0, edit.Decline("a retry holds up the partition, and the fix cannot tell where to put a message that always fails", "")
+		return 0, edit.Decline("the fix cannot choose a dead-letter topic for a failed message", "")
 	case h.Cumulative:
 		return 0, edit.Decline("the ack of a later message would also cover the failed one", "")
 	case h.Sender().Retries == catalog.RetriesOnRequest:

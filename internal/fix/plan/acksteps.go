@@ -52,7 +52,7 @@ func (p *planner) prepareForRetries() {
 	}
 	_, how := p.flow.Receiver()
 	if states := p.regularWork().Where(isUnguarded); len(states) > 0 && !skipsFailures(how) {
-		p.caution("A late retry of " + p.citeAll(states.First()) + " must not replace a newer state.")
+		p.caution("A late retry of " + p.citeAll(states.First()) + " may follow a newer message. Make sure that it cannot overwrite the newer state.")
 	}
 	p.cautionAboutBuffer()
 	p.cautionAboutTasks()
@@ -113,9 +113,9 @@ func (p *planner) commitInOrder() {
 // retryAsJob retries only the call of the finding, and not the whole message.
 func (p *planner) retryAsJob() {
 	p.summary = "store this call as a job in the transaction of the earlier work, and let a worker retry it"
-	p.stepAt(p.f.Pos, "A redelivery would repeat the earlier work, or stop at it. "+
+	p.stepAt(p.f.Pos, "A redelivery would repeat the earlier work, or find it done and skip this call. "+
 		"So replace this call by the insert of a job or an outbox row, in the transaction of that work:", quote(p.call()))
-	p.step("If that insert fails, roll back, and fail the message.", "")
+	p.step("If that insert fails, roll back and return the error, so that the message is not acknowledged.", "")
 	p.step("Let a worker make the call, and mark the row only after a success. "+limitAttempts, "")
 	p.caution(lateJob, "Move any code that needs the call's result into the job too.")
 	p.cautionAboutTasks()
@@ -199,7 +199,7 @@ func (p *planner) delayAck(work facts.Frame, how facts.Settling) {
 
 // turnOffAutoAck shows the receive without automatic acknowledgement, if it knows the client.
 func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
-	const skipped = " Do that also for a message that the code skips, such as an undecodable one."
+	const skipped = " Also acknowledge a message that the code skips, such as an undecodable one."
 	p.summary = "turn automatic acknowledgement off, and acknowledge each message after its work"
 	text := "Turn automatic acknowledgement off, and acknowledge each message after " + p.cite(work) + " has succeeded."
 	at, code := p.call(), quote(p.call())

@@ -139,7 +139,7 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 		p.caution("The row that " + p.citeAll(failed...) + " stores after a failure makes a redelivery look like a duplicate. Store it elsewhere.")
 	}
 	if !mark.Precedes(effect) {
-		p.caution("If the record holds a result of the work, update it before the commit.")
+		p.caution("If that row also holds a result of the work, fill the result in with an update before the commit.")
 	}
 	p.caution(when(mark.Library == mongo, passOnDuplicate), when(mark.Upserts() || p.f.Claim != nil && p.f.Claim.HoldsData,
 		"If two different messages may share a row of "+tableName(mark)+", the second would be dropped. Record the message's ID instead then."))

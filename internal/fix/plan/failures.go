@@ -43,7 +43,7 @@ func (p *planner) settleFailure(work facts.Frame) {
 	p.caution(h.caution, when(h.text != "" && !p.onlyKeepsFailures(work) && work.CallsValue(),
 		"The other handlers of this consumer can now get a message twice too, so they must be safe to repeat."))
 	if p.f.Category != category.OnFailure {
-		p.caution(when(h.text != "" && work.Site() != nil && !work.HasError(), work.Callee+" must return the error of each read and write that the message needs."))
+		p.caution(when(h.text != "" && work.Site() != nil && !work.HasError(), work.Callee+" must return the error of each read and write, so that a failed message is not acknowledged."))
 		return
 	}
 	if h.summary != "" {
@@ -52,7 +52,7 @@ func (p *planner) settleFailure(work facts.Frame) {
 	p.caution(when(p.mayFailOnMissingRow(), "If the error only says that a row does not exist, handle it as today."))
 	if s := p.call().Site(); s != nil && !exitsOnError(s) && !p.call().HandlesError() {
 		if later := p.regularWork().Where((*facts.Operation).FollowsFinding).First(); later != nil {
-			p.caution("If " + p.citeAll(later) + " must run in spite of the failure, report the failure after it.")
+			p.caution("If " + p.citeAll(later) + " must run even if this call fails, keep the error, and return it afterwards.")
 		} else if s.InLoop() && p.call() != work {
 			p.caution("If the other items of the loop must not wait for a retry, report the failure after the loop.")
 		}

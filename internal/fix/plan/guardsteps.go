@@ -64,7 +64,7 @@ func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn) {
 // guardByVersion adds the comparison of a version to write.
 func (p *planner) guardByVersion(write *facts.Operation, guard condition, v version, rivals []facts.Rival) {
 	p.summary = "compare " + cmp.Or(v.text, "the message's version") + " with the column " + guard.column + " in the write, and skip an older message"
-	p.addGuard(write, either(guard.newValue != "", "Pass the message's value down, and let the statement store and compare it:",
+	p.addGuard(write, either(guard.newValue != "", "Pass the message's version or time down, and let the statement store and compare it:",
 		"Let the statement compare the value that it stores in "+guard.column+":"), guard)
 	p.caution(strings.TrimSpace(v.caution + " Do not skip a message whose version or time is empty."))
 
@@ -149,7 +149,7 @@ func (p *planner) acknowledgeLate(write *facts.Operation) {
 	later := p.workAfter(write)
 	if write.CountsRows() || len(later) > 0 {
 		p.step("If "+onNoRow(write)+" although the row exists, the message is late: return no error"+
-			when(len(later) > 0, ", and skip what follows from the rejected state, perhaps "+p.citeAll(later...))+".", "")
+			when(len(later) > 0, ". Skip any work that depends on the new state, which may include "+p.citeAll(later...))+".", "")
 		p.caution(when(p.isMySQL(write), mySQLCountsChanges))
 	}
 	if counters := later.Of(facts.TableWrite).Where((*facts.Operation).AddsToRow); len(counters) > 0 {

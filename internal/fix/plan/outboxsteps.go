@@ -156,9 +156,9 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 		when(send.Kind == facts.Request, "If the code needs the reply at once, accept the finding instead."))
 	if s := p.call().Site(); s != nil {
 		_, hasFallback := facts.FallbackOf(s)
-		p.caution(when(hasFallback, "Run today's fallback for a failed publish only for a message that the relay gives up."))
+		p.caution(when(hasFallback, "The code has a fallback for a failed publish. Run it only if the relay gives up on the message."))
 	}
-	p.caution("The message is now stored, so encrypt any secret in it. Consumers may get it late or twice.")
+	p.caution("The outbox stores the message, so encrypt any secret in it. Consumers may get it late or twice.")
 	if outbox.relay.Text != "" {
 		p.sendReliably(send)
 	}

@@ -139,7 +139,7 @@ func (p *planner) changeStatement(op *facts.Operation, text, code string) {
 		// The trace of a finding at its statement shows any one caller, whose arguments may select another branch.
 		text = "Other code calls " + op.Statement.Func + " too, so change a copy that only this handler calls. " + text
 	case isShared:
-		pos, text = caller.Pos, "Other code may use "+caller.Callee+", so call a copy here. "+text
+		pos, text = caller.Pos, "Other code may use "+caller.Callee+", so change a copy of it, and call that here. "+text
 	}
 	p.stepAt(pos, text, code)
 }

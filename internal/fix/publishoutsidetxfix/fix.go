@@ -160,7 +160,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 // the advice to wire only if a fix follows.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
-		noTx    = "the fix cannot reach a transaction of the write from this publish"
+		noTx    = "the fix found no transaction of the write that it could use at this publish"
 		noMatch = "the fix found no outbox function that takes the arguments of this publish"
 		wire    = "`deliverylint scaffold outbox -wire`"
 	)

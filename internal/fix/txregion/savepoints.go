@@ -10,7 +10,7 @@ import "go/ast"
 const (
 	useSavepoints = "UseSavepoints"
 	rollsBack     = "was not shown to be rolled back only after a failed statement, and a rollback would undo the whole transaction"
-	goesOn        = "may fail without ending the transaction, as far as the fix can tell, and that cannot go on after a failed statement"
+	goesOn        = "may fail without ending the transaction, and a transaction cannot go on after a failed statement"
 )
 
 // A tolerance records the failures that a region survives, and what rules out savepoints.

@@ -63,7 +63,7 @@ func (c *Claim) Describe(d Defect) string {
 	case AlwaysSucceeds:
 		return fmt.Sprintf("the upsert into %s affects a row in each delivery", table)
 	case Unheeded:
-		return fmt.Sprintf("a duplicate gets past the claim in %s", table)
+		return fmt.Sprintf("the write to %s does not stop a duplicate", table)
 	case Reversed:
 		return fmt.Sprintf("the test of the claim in %s is reversed", table)
 	}
