@@ -46,8 +46,18 @@ func (b *builder) setHazards() {
 				o.Redone = append(o.Redone, i)
 			}
 		}
+		if len(o.Redone) > 0 && b.isAckedRead(o) {
+			o.Redone = nil
+		}
 		b.setStall(o)
 	}
+}
+
+// isAckedRead reports whether o is a read after whose failure the message is always acknowledged, so
+// that it causes no redelivery. For other steps, their sequels show that.
+func (x *extractor) isAckedRead(o *occurrence) bool {
+	path := x.fromHandler(o.path)
+	return o.Role == read && path != nil && x.messages.Of(paths.Witness{Path: path}, outcome.Fails).Acked == outcome.Always
 }
 
 // mayFailUnacked reports whether a failure of o may leave the message unacknowledged, and so lead to a retry.
