@@ -61,8 +61,8 @@ func (p *planner) prepareForRetries() {
 // cautionAboutReplay says when a dead letter may be handled again.
 func (p *planner) cautionAboutReplay() {
 	repeated := p.repeatedWrites()
-	p.caution("Add a retry, or replay a dead letter, only if its work is safe to repeat" +
-		when(len(repeated) > 0, "; "+p.citeAll(repeated.First())+" may not be") + ".")
+	p.caution("Add a retry, or replay a dead letter, only if its work is safe to repeat." +
+		when(len(repeated) > 0, " A second run may apply "+p.citeAll(repeated...)+" twice."))
 	if mark := p.regularWork().Of(facts.TableWrite).Where(p.mayHideRetry).First(); mark != nil {
 		p.caution("A replay may find " + p.citeAll(mark) + " done, and skip the work that failed.")
 	}

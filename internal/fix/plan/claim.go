@@ -115,6 +115,8 @@ func (p *planner) mendCheck() {
 	case mark.Inserts(), mark.Upserts() && mark != effect && !setsState(mark) && check.Table != "":
 		// An upsert becomes a claim only if the check skips the work for any row that exists.
 		p.claimByRecord(mark, effect, lookup)
+	case check.MarksFirst && mark.IsConditional() && mark.CountsRows() && !setsRunning(mark): // it is a claim already
+		p.commitMarkWithWork(mark, effect)
 	case setsLastingState(mark):
 		p.claimByStatus(mark, effect)
 	case canLock(lookup, mark):
@@ -141,7 +143,8 @@ func (p *planner) markOf(lookup, effect *facts.Operation) *facts.Operation {
 	cited := writes.Cited().Where(func(op *facts.Operation) bool { return op != effect })
 	atFinding := cited.Where(func(op *facts.Operation) bool { return op.IsBelow(p.f.Pos) })
 	checked := writes.Where(func(op *facts.Operation) bool { return lookup != nil && lookup.HasTableOf(op) })
-	return cmp.Or(atFinding.First(), checked.Cited().First(), checked.First(), cited.First())
+	early := writes.Where(func(op *facts.Operation) bool { return p.f.Check.MarksFirst && op != effect && p.isAtFinding(op) })
+	return cmp.Or(atFinding.First(), checked.Cited().First(), checked.First(), cited.First(), early.First())
 }
 
 // addKey adds the step that creates a unique key for an insert, unless the table has it, and returns its columns.

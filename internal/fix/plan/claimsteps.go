@@ -259,8 +259,8 @@ func (p *planner) claimByInbox(write *facts.Operation, others facts.Operations) 
 	p.cautionAboutSkippedWork(write, others...)
 }
 
-// consumerBlank is not filled with the name of the function, which several handlers of one message may share.
-const consumerBlank = "<a name for this handler>"
+// consumerBlank is not filled with the name of the function, since each transaction that records one message needs its own.
+const consumerBlank = "<a name used only here>"
 
 // recordMessage adds the steps that insert an ID into the service's inbox, or into a new one, together with writes.
 func (p *planner) recordMessage(write *facts.Operation, id string, writes facts.Operations) {

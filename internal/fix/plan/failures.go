@@ -104,7 +104,7 @@ func publishDeadLetter(work facts.Frame, how facts.Settling) handling {
 		text: why + ", so keep it as a dead letter, with its key and body, and then go on as today." +
 			when(takesList(work), " If this call handles a batch, keep each of its messages."),
 		code:         errorBranch(work, body),
-		caution:      "Create that topic first. " + either(how == facts.ByOffset, newReader, "If only an exit prevents the ack, exit the program."),
+		caution:      "Create the dead-letter topic first. " + either(how == facts.ByOffset, newReader, "If only an exit prevents the ack, exit the program."),
 		isDeadLetter: true,
 	}
 }

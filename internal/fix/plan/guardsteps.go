@@ -66,7 +66,7 @@ func (p *planner) guardByVersion(write *facts.Operation, guard condition, v vers
 	p.summary = "compare " + cmp.Or(v.text, "the message's version") + " with the column " + guard.column + " in the write, and skip an older message"
 	p.addGuard(write, either(guard.newValue != "", "Pass the message's version or time down, and let the statement store and compare it:",
 		"Let the statement compare the value that it stores in "+guard.column+":"), guard)
-	p.caution(strings.TrimSpace(v.caution + " Do not skip a message whose version or time is empty."))
+	p.caution(strings.TrimSpace(v.caution + " Make sure first that each producer sets the version or time, since a message without one would be skipped."))
 
 	lacksColumn := func(r facts.Rival) bool {
 		return !slices.ContainsFunc(r.Versions, func(column string) bool { return sameName(column, guard.column) })
@@ -112,7 +112,7 @@ func (p *planner) guardColumn(write *facts.Operation, v version) {
 	if def, _ := p.definition(write, c.Name); c.OrdersRow() || def.Zoned {
 		p.changeStatement(write, why+"Keep the greater value of "+column+":",
 			when(usesSQL(write), column+" = GREATEST("+stored+column+", <the new value>)"))
-		p.caution("Check that " + column + " should never go back." + when(p.isMySQL(write), " In MySQL, GREATEST is NULL if the stored value is."))
+		p.caution("This assumes that a newer message always has a greater " + column + "." + when(p.isMySQL(write), " In MySQL, GREATEST is NULL if the stored value is."))
 		return
 	}
 	p.addVersionColumn(write, v)

@@ -47,7 +47,11 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 	later := p.workAfter(end).Where(func(op *facts.Operation) bool { return leavesDatabase(op) && (other == nil || !p.isAtFinding(op)) })
 	text += " Commit on each path that succeeds, right after " + either(other == nil, "its last write", "the message is stored")
 	if next := later.First(); next != nil {
-		text += " and before " + p.cite(p.shownCall(next))
+		call := inOwner(next)
+		if call == inOwner(end) { // one call does both
+			call = next.At
+		}
+		text += " and before " + p.cite(call)
 	}
 	p.stepAt(inOwner(first).Pos, text+".", "")
 	p.cautionAboutTransaction(ordered)
@@ -72,7 +76,11 @@ func isPerItem(write, other *facts.Operation) bool {
 	frames, ofOther := write.FramesFrom(owner), other.FramesFrom(owner)
 	for i, frame := range frames {
 		sharesLoop := i == 0 && len(ofOther) > 0 && ofOther[0].InLoop()
-		if frame.InLoop() && !sharesLoop && !frame.MayBeInTx() && (write.InTx() || frame.DropsError()) {
+		switch s := frame.Site(); {
+		case !frame.InLoop(), sharesLoop:
+		case write.InTx() && !frame.MayBeInTx(): // each item has its own transaction
+			return true
+		case !write.InTx() && s != nil && !frame.ReturnsError() && !exitsOnError(s): // the loop goes on after a failure
 			return true
 		}
 	}

@@ -51,12 +51,13 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 		isJoined := slices.Contains(writes, w) || w.CommitsWith(change) || p.shownCall(w) == p.shownCall(change)
 		return w != send && !w.IsAuxiliary() && !isJoined
 	})
+	if earlier := calls.Of(facts.Publish); len(earlier) > 0 {
+		p.caution("Store the message of " + p.citeAll(earlier...) + " in the same way, so that nothing is published inside the transaction.")
+	}
 	switch sameTable, requests := later.Where(change.HasTableOf), calls.Of(facts.Request); {
 	case len(requests) > 0:
 		p.caution("Keep " + p.citeAll(requests...) + " out of the transaction. " +
 			"If the message depends on that call, store it with the write that records the call's result instead.")
-	case len(calls) > 0:
-		p.caution("Store the message of " + p.citeAll(calls...) + " in the same way, so that nothing is published inside the transaction.")
 	case len(sameTable) > 0 && !change.InTx():
 		p.caution("Pass the transaction to " + p.citeAll(sameTable...) + " too, or it may wait for the transaction's locks. " +
 			"If its failure is ignored today, it needs a savepoint.")
