@@ -60,6 +60,9 @@ func TestPlans(t *testing.T) {
 		if strings.Contains(code, "outbox.") {
 			imports = `"example.org/testdata/outbox"`
 		}
+		if strings.Contains(code, "redis.") {
+			imports += "\n" + `"github.com/redis/go-redis/v9"`
+		}
 		writeService(t, dir, c.name, strings.Replace(string(archive.Files[0].Data), "IMPORTS", imports, 1)+code)
 	}
 	var cases []planCase

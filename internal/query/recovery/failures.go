@@ -23,6 +23,17 @@ func (s *Steps) after(send Query, o outcome.Outcome) *outcome.Result {
 	return result
 }
 
+// returnsFailure reports whether the function of c returns an error whenever c fails. That error may
+// come from a method of the call's result, as in rdb.Publish(ctx, channel, body).Err().
+func (s *Steps) returnsFailure(c ir.Call) bool {
+	outcomes := s.index.prog.Outcomes
+	if c.Node.ErrResult || c.Node.Kind != ir.NodeCall || c.Func.ErrResult < 0 {
+		return outcomes.PropagatesError(c.Func, c.Node)
+	}
+	after := outcomes.After([]ir.Call{c}, outcome.Fails)
+	return after.IsComplete() && after.Succeeds() == outcome.Never
+}
+
 // withoutPublisher shortens the path of a send by the functions that write nothing and always return
 // its error. A relay and its publisher may be too much to evaluate together.
 func (s *Steps) withoutPublisher(path []ir.Call) []ir.Call {
@@ -30,7 +41,7 @@ func (s *Steps) withoutPublisher(path []ir.Call) []ir.Call {
 	for len(path) > 1 {
 		caller, last := path[len(path)-2], path[len(path)-1]
 		getsError := caller.Node.Kind == ir.NodeCall && caller.Node.ErrResult && slices.Contains(prog.Calls.PossibleCallees(caller.Func, caller.Node), last.Func.Symbol)
-		if !getsError || prog.Summary.Reach(last.Func.Symbol).Has(ir.Writes) || !prog.Outcomes.PropagatesError(last.Func, last.Node) {
+		if !getsError || prog.Summary.Reach(last.Func.Symbol).Has(ir.Writes) || !s.returnsFailure(last) {
 			break
 		}
 		path = path[:len(path)-1]
