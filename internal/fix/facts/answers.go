@@ -7,12 +7,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/settle"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file works out the answer of a handler: what the sender of a message or request is told.
 //
 // The evaluator of package outcome reports the calls and returns on a path as events. Package settle says
-// what one means, such as m.Ack() or w.WriteHeader(500). finalAnswer also covers a path without such an event,
+// what one means, such as m.Ack() or w.WriteHeader(500). Package settlement judges a path without such an event,
 // for which the consumer's library answers. rejections.go and commits.go build on both.
 
 // The answers. They are bits, so that the evaluator can carry them along a path as its marks.
@@ -74,9 +75,8 @@ func (p *Program) answerOf(e outcome.Event) outcome.Marks {
 	}
 }
 
-// finalAnswer returns the answer of a path through the handler h. If no event on the path has given one,
-// the answer follows from how the path ends, and from how h acknowledges its messages.
-func (p *Program) finalAnswer(h *handlers.Handler, end outcome.Ending) outcome.Marks {
+// finalAnswer returns the answer of the handler h on one of the ways that follow the last call of path.
+func (p *Program) finalAnswer(h *handlers.Handler, path []ir.Call, end outcome.Ending) outcome.Marks {
 	switch given := end.Marks & anyAnswer; {
 	case bits.OnesCount(uint(given)) > 1: // one status may have replaced another
 		return unknownAnswer
@@ -84,31 +84,12 @@ func (p *Program) finalAnswer(h *handlers.Handler, end outcome.Ending) outcome.M
 		return unknownAnswer
 	case given != 0:
 		return given
-	case end.How == outcome.Exits: // the program ends before any ack
-		return retried
-	case p.acksEachMessage(h): // the path lacks the ack that the message needs
-		return retried
-	case end.How == outcome.Stops: // h takes the next message, and a later offset commit covers this one
-		return accepted
-	case h.Loop != nil: // the receive loop ends before its next offset commit
-		return retried
 	}
-	// The handler has returned to a library, which answers according to its results.
-	switch {
-	case end.Err == ir.Unknown:
-		return unknownAnswer
-	case end.Err == ir.No && h.PartialBatch && end.Answer != ir.No: // the result may list the message as failed
+	switch p.messages().Unanswered(h, path, end) {
+	case settlement.Redelivered:
 		return retried
-	case end.Err == ir.No:
-		return accepted
-	case h.OnError == ir.Skip, h.OnError == ir.Drop: // the library goes on in spite of the error
+	case settlement.Acknowledged:
 		return accepted
 	}
-	return retried
-}
-
-// acksEachMessage reports whether a message of h is acknowledged only by a call that h makes for it.
-func (p *Program) acksEachMessage(h *handlers.Handler) bool {
-	isExplicit := h.Ack == ir.AckExplicit && !h.Cumulative
-	return isExplicit && p.closures.Get(p.prog.IR.Funcs[h.Symbol], p.withCallees).Any(Settles)
+	return unknownAnswer
 }

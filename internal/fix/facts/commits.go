@@ -174,7 +174,8 @@ type claimWatcher struct {
 // check returns an error if a path through h may commit although the message has to come again.
 func (w claimWatcher) check(h *handlers.Handler) error {
 	statement := lastInSource(w.path)
-	after := w.outcomes.Ask(outcome.Question{Path: w.path, Outcome: w.given, Watch: w.watch, WatchesTx: true})
+	part := w.messages().AnswerPart(w.path[0].Func)
+	after := w.outcomes.Ask(outcome.Question{Path: w.path, Outcome: w.given, Part: part, Watch: w.watch, WatchesTx: true})
 	if !after.IsComplete() {
 		return edit.Decline("not all that follows "+describeCall(statement)+" could be evaluated, "+
 			"so the code may rely on a redelivery that the inbox would skip", "")
@@ -182,7 +183,7 @@ func (w claimWatcher) check(h *handlers.Handler) error {
 	for _, end := range after.Endings() {
 		switch {
 		case end.Marks&committed == 0: // without a commit, the inbox lets the next delivery through
-		case w.finalAnswer(h, end) != accepted:
+		case w.finalAnswer(h, w.path, end) != accepted:
 			return edit.Decline("after "+describeCall(statement)+
 				", the code may commit and still refuse the message, but a redelivery would skip the work",
 				"return an error before the commit if the message has to come again")

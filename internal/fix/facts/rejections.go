@@ -143,7 +143,8 @@ func (p *Program) untilAnswer(path []ir.Call, kind outcome.ErrorKind) *outcome.R
 		}
 		return marks, false
 	}
-	return p.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Error: kind, Watch: watch})
+	part := p.messages().AnswerPart(path[0].Func)
+	return p.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Fails, Error: kind, Part: part, Watch: watch})
 }
 
 // yieldsClientError reports whether e leaves a 4xx status for a framework to send:
@@ -165,10 +166,10 @@ func (p *Program) checkRetried(h *handlers.Handler, path []ir.Call) error {
 	}
 	notShown := edit.Decline("the fix cannot show that the message comes again if "+subject+" or an added statement fails", advice)
 
-	isRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, end) == retried }
-	mayBeRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, end)&(retried|unknownAnswer) != 0 }
+	isRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, path, end) == retried }
+	mayBeRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, path, end)&(retried|unknownAnswer) != 0 }
 	isInDoubt := func(end outcome.Ending) bool {
-		return !isRetried(end) && (end.IsDoubtful() || p.finalAnswer(h, end) == unknownAnswer)
+		return !isRetried(end) && (end.IsDoubtful() || p.finalAnswer(h, path, end) == unknownAnswer)
 	}
 	switch ends := after.Endings(); {
 	case slices.ContainsFunc(ends, isInDoubt): // a path may give up because of the kind of error

@@ -86,7 +86,7 @@ func (d delivery) acks(e outcome.Ending) ir.Outcome {
 	case d.callerReadsOn() && e.Marks&settle.Listed != 0: // the message may be kept for later
 		return ir.Unknown
 	case d.callerReadsOn():
-	case d.answerPart(f) != nil, d.answersAsUsual:
+	case d.AnswerPart(f) != nil, d.answersAsUsual:
 		if acks := d.resultAcks(e); acks != ir.Yes {
 			return acks
 		}

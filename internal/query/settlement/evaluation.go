@@ -45,7 +45,7 @@ func (c *Evaluator) Evaluate(sc Scenario) Settlement {
 		Outcome: sc.Outcome,
 		Error:   sc.Error,
 		Aborts:  sc.AbortsTx,
-		Part:    c.answerPart(d.root),
+		Part:    c.AnswerPart(d.root),
 		Watch:   d.watch,
 	})
 	c.steps[handler] += result.Steps()

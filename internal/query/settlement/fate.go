@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -89,6 +90,34 @@ func (c *Evaluator) fateOf(w paths.Witness, s Settlement) Fate {
 		return Redelivered // no receiver can do more for a sender that retries only on request
 	case c.NeverRedelivers(at.Func, h):
 		return Unknown
+	}
+	return Redelivered
+}
+
+// Unanswered returns the fate of a message of h on one path that neither acknowledges nor rejects it.
+// It serves callers that follow the paths themselves, from the last call of path until the handler ends or takes
+// its next message. Their question must track [Evaluator.AnswerPart]; their marks are ignored.
+func (c *Evaluator) Unanswered(h *handlers.Handler, path []ir.Call, end outcome.Ending) Fate {
+	d := delivery{Evaluator: c, root: path[0].Func, handler: *h, path: path}
+	end.Marks = 0
+	if end.How == outcome.Stops {
+		end.Marks, _ = h.Mode().Watch(end.At, 0)
+	}
+	endsConsumer := end.How == outcome.Exits || end.How == outcome.Returns && h.Loop != nil
+	needsAck := h.Ack == ir.AckExplicit && !h.Cumulative && c.p.Handlers.AcksIndividually(d.root)
+	switch acks := d.acks(end); {
+	case acks == ir.Yes && !endsConsumer && !needsAck:
+		return Acknowledged
+	case acks != ir.No:
+		return Unknown
+
+	// The code has not acknowledged the message. It remains to ask whether that brings it back.
+	case endsConsumer, needsAck:
+		return Redelivered
+	case end.How == outcome.Stops, end.Err != ir.Yes && !h.PartialBatch:
+		return Unknown
+	case end.Err == ir.Yes && (h.OnError == ir.Skip || h.OnError == ir.Drop): // the library goes on in spite of the error
+		return Acknowledged
 	}
 	return Redelivered
 }

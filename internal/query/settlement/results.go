@@ -16,7 +16,7 @@ import (
 //	return events.APIGatewayProxyResponse{StatusCode: 500}, nil
 //	return events.SQSEventResponse{BatchItemFailures: failed}, nil
 //
-// answerPart tells package outcome which number to track: the status, or the length of the list.
+// AnswerPart tells package outcome which number to track: the status, or the length of the list.
 // The range of that number at each return is then in [outcome.Ending.Part].
 
 // The HTTP statuses that acknowledge a message, and those that do not.
@@ -25,8 +25,8 @@ const (
 	minFailureStatus, maxFailureStatus = 300, 599
 )
 
-// answerPart returns the part of the result of the handler f that its framework reads, or nil.
-func (c *Evaluator) answerPart(f *ir.Func) *outcome.Part {
+// AnswerPart returns the part of the result of the handler f that its framework reads, or nil.
+func (c *Evaluator) AnswerPart(f *ir.Func) *outcome.Part {
 	var part outcome.Part
 	switch c.p.Handlers.ResultUse(f) {
 	case handlers.ResultHasStatus:
