@@ -3,6 +3,7 @@ package sweep
 
 import (
 	"cmp"
+	"flag"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,9 +11,10 @@ import (
 	"github.com/deliverylint/deliverylint/test/internal/build"
 )
 
+var full = flag.Bool("full", false, "also run -plan, -fix and handlers on the rules' cases, which takes minutes")
+
 // TestNoCommandCrashes fails for an internal error, and for a finding without a position. It leaves
-// out the fixtures of test/compat, which are many copies of a few small services, and the rules'
-// cases in analysistest/testdata, on which one command takes over a minute.
+// out the fixtures of test/compat, which are many copies of a few small services.
 func TestNoCommandCrashes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("analyzes each module several times")
@@ -33,13 +35,26 @@ func TestNoCommandCrashes(t *testing.T) {
 		}
 		for _, file := range files {
 			dir := filepath.Dir(file)
-			t.Run(filepath.ToSlash(dir), func(t *testing.T) { sweep(t, b, dir) })
+			t.Run(filepath.ToSlash(dir), func(t *testing.T) {
+				runs, err := b.Sweep(build.Module{Checkout: dir})
+				checkRuns(t, runs, err)
+			})
 		}
 	}
+	// The rules' cases hold over a thousand findings. The tests of the rules apply their fixes and list their handlers.
+	cases := build.Module{Checkout: "analysistest/testdata"}
+	t.Run(cases.Checkout, func(t *testing.T) {
+		sweep := b.SweepBriefly
+		if *full {
+			sweep = func(m build.Module) ([]build.SweptRun, error) { return b.Sweep(m) }
+		}
+		runs, err := sweep(cases)
+		checkRuns(t, runs, err)
+	})
 }
 
-func sweep(t *testing.T, b *build.Build, dir string) {
-	runs, err := b.Sweep(build.Module{Checkout: dir})
+func checkRuns(t *testing.T, runs []build.SweptRun, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,12 +25,16 @@ const sweepReport = ".sweep.json"
 
 // sweptCommands are the commands that analyze a module. Flags that only add to the report share
 // one run, and all runs share a cache. The comparison comes last, so that it finds the changed code there.
-var sweptCommands = []string{
+var sweptCommands = append([]string{
 	"-plan -unknown -f text -o json=" + sweepReport,
 	"-fix -unsafe-fixes -diff",
+	"handlers",
+}, briefCommands...)
+
+// briefCommands are those of [Build.SweepBriefly].
+var briefCommands = []string{
 	"review -f json",
 	"map -f json",
-	"handlers",
 	"-compare HEAD -f text -o json=" + sweepReport,
 }
 
@@ -41,6 +45,16 @@ var internalError = regexp.MustCompile(`.*(internal error (in|while) |runtime er
 // of deliverylint itself. Findings, and packages that do not load, are no such faults.
 // Each command gets the flags too.
 func (b *Build) Sweep(m Module, flags ...string) ([]SweptRun, error) {
+	return b.sweep(m, sweptCommands, flags)
+}
+
+// SweepBriefly is like [Build.Sweep] for a module whose fixes and handlers have tests of their own.
+// It takes about a third of the time, since -plan and -fix analyze the edited code again.
+func (b *Build) SweepBriefly(m Module) ([]SweptRun, error) {
+	return b.sweep(m, briefCommands, nil)
+}
+
+func (b *Build) sweep(m Module, commands, flags []string) ([]SweptRun, error) {
 	dir, err := os.MkdirTemp("", "deliverylint-sweep-")
 	if err != nil {
 		return nil, err
@@ -54,7 +68,7 @@ func (b *Build) Sweep(m Module, flags ...string) ([]SweptRun, error) {
 		return nil, err
 	}
 	var runs []SweptRun
-	for _, command := range sweptCommands {
+	for _, command := range commands {
 		run, err := b.sweepOne(copied, command, flags, filepath.Join(dir, "cache"))
 		if err != nil {
 			return runs, err
