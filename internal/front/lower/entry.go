@@ -75,7 +75,7 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 	}
 	if e == nil {
 		if s := r.shapeOf(c); s != nil {
-			return &s.Entry
+			return s.Entry
 		}
 	}
 	if e != nil && catalog.CountingAdds.Has(e.Symbol.Name) && e.Kind == catalog.Remember && comparesCount(c) {

@@ -17,7 +17,8 @@ import (
 // A shape is what a call without a callee appears to do, by its names and signature.
 // This file infers transactions and messaging, and shape_stores.go the accesses to data.
 type shape struct {
-	catalog.Entry
+	// The IR keeps the entry. Were it part of the shape, that would keep all of the SSA form alive.
+	*catalog.Entry
 	// tables names the store, best name first.
 	tables []string
 	// statement is SQL with the same effect, or "". Its placeholders stand for operands.
@@ -114,12 +115,14 @@ func (s *shape) isMethod() bool { return len(s.methods) > 0 }
 
 // newShape returns a shape of c that has no kind yet.
 func (lw *Lowerer) newShape(c *ssa.CallCommon) *shape {
-	return new(*lw.abstract.outlines.Get(c, lw.outline))
+	s := *lw.abstract.outlines.Get(c, lw.outline)
+	s.Entry = new(*s.Entry)
+	return &s
 }
 
 func (lw *Lowerer) outline(c *ssa.CallCommon) *shape {
 	recv, args := ssax.ReceiverAndArgs(c)
-	s := &shape{Entry: catalog.NewEntry(calleeSymbol(c)), p: lw, recv: cmp.Or(recv, c.Value), args: args, sig: c.Signature()}
+	s := &shape{Entry: new(catalog.NewEntry(calleeSymbol(c))), p: lw, recv: cmp.Or(recv, c.Value), args: args, sig: c.Signature()}
 	s.fn, s.name = cmp.Or(c.Value.Parent(), lw.abstract.supply().stubCallers[c], s.recv.Parent()), variableName(s.recv)
 	s.ByName, s.Inferred, s.Source = true, true, "inferred from names"
 	s.Library = cmp.Or(ssax.QualifiedName(s.recv.Type()), s.name)
