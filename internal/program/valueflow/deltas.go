@@ -24,7 +24,13 @@ func (tr *Tracer) HasDeltaAt(path []ir.Call, o *ir.Lineage) bool {
 	if !v.addsToStored() {
 		return false
 	}
-	return len(tr.deltasOf(v, limit.NearbyFlows)) > 0 || len(tr.DeltasAt(path, o)) > 0
+	return tr.nearbyDeltas.Get(v, tr.hasNearbyDelta) || len(tr.DeltasAt(path, o)) > 0
+}
+
+// hasNearbyDelta reports whether one of the flows nearest to v has a delta of a stored field.
+func (tr *Tracer) hasNearbyDelta(v *flow) bool {
+	hasOwn := func(part *flow) bool { return len(tr.sums.Get(part, tr.sumsIn).ofStored) > 0 }
+	return slices.ContainsFunc(tr.partsWithSums(v, limit.NearbyFlows), hasOwn) || len(tr.deltasOf(v, limit.NearbyFlows)) > 0
 }
 
 // SumsAt returns the nearest sums and differences that o depends on, whether or not an operand is stored data.
@@ -45,13 +51,18 @@ func (tr *Tracer) ScalingAt(path []ir.Call, o *ir.Lineage) ir.Scaling {
 // addsToStored reports whether v depends on both a delta and stored data.
 func (v *flow) addsToStored() bool { return v.hasDelta && v.sources.Has(ir.FromStored) }
 
-func (tr *Tracer) deltasOf(v *flow, bound limit.Limit) []*ir.Delta {
-	var resolved []*flow
+// partsWithSums returns v and those of its parts that may add to stored data and have no open input.
+func (tr *Tracer) partsWithSums(v *flow, bound limit.Limit) (resolved []*flow) {
 	tr.graph.visitNearest(bound, (*flow).addsToStored, func(part *flow) {
 		if part.hasDelta && part.reach == allCallers {
 			resolved = append(resolved, part)
 		}
 	}, v)
+	return resolved
+}
+
+func (tr *Tracer) deltasOf(v *flow, bound limit.Limit) []*ir.Delta {
+	resolved := tr.partsWithSums(v, bound)
 	var out []*ir.Delta
 	seen := map[*ir.Delta]bool{}
 	operands := make([][]*flow, len(resolved))

@@ -12,14 +12,14 @@ import (
 
 // A flow describes what a value depends on. The flows of a program form a system of
 // monotone equations, whose least solution is computed on demand.
+//
+// The system has two layers. Summaries depend only on each other. When one gains an input, its users
+// have more to follow, so they are evaluated again. The flows over all callers build on solved summaries
+// and have no inputs. Each is evaluated once, and later growth only spreads along the known edges.
+// That matters because most of those in a large program lie on one cycle.
 type flow struct {
-	sources ir.Sources
-	scaling ir.Scaling
-	// hasDelta, hasRead and hasGenerator report whether the flow or one of its parts has such a leaf.
-	hasDelta, hasRead, hasGenerator bool
-	// isCoarse reports whether inputs are whole parameters and variables, without fields.
-	isCoarse bool
-	reach    reach
+	traits
+	reach reach
 	// inputs holds the dependences that only a caller can resolve, sorted.
 	inputs []input
 	// parts holds the flows that this one includes, and leaves its own leaves. The
@@ -29,6 +29,16 @@ type flow struct {
 
 	mark      int // see Graph.collect
 	*equation     // nil once the flow is final
+}
+
+// traits holds what a flow passes on to all that include it.
+type traits struct {
+	sources ir.Sources
+	scaling ir.Scaling
+	// hasDelta, hasRead and hasGenerator report whether the flow or one of its parts has such a leaf.
+	hasDelta, hasRead, hasGenerator bool
+	// isCoarse reports whether inputs are whole parameters and variables, without fields.
+	isCoarse bool
 }
 
 type equation struct {
@@ -145,17 +155,24 @@ func (tr *Tracer) solve(q query) *flow {
 	})
 	tr.queries[q] = v
 	tr.update(v)
-	for i := 0; i < len(g.stale); i++ {
-		tr.update(g.stale[i])
-	}
-	for _, solved := range g.unsolved {
-		solved.equation = nil
-	}
-	g.unsolved, g.stale = g.unsolved[:0], g.stale[:0]
+	tr.settle(0)
 	if len(g.idle) > limit.PlainCallDepth.Max() {
 		g.idle = slices.Clone(g.idle[len(g.idle)-limit.PlainCallDepth.Max():]) // the rest served an unusually deep query
 	}
 	return v
+}
+
+// settle iterates Graph.unsolved[first:] to their fixpoint. They must not depend on the earlier flows.
+func (tr *Tracer) settle(first int) {
+	g := tr.graph
+	for i := 0; i < len(g.stale); i++ {
+		tr.update(g.stale[i])
+	}
+	for _, solved := range g.unsolved[first:] {
+		solved.equation = nil
+	}
+	clear(g.unsolved[first:]) // or the flows of a discarded tracer would stay alive
+	g.unsolved, g.stale = g.unsolved[:first], g.stale[:0]
 }
 
 func (g *Graph) newFlow(evaluate func(*evaluation)) *flow {
@@ -164,7 +181,7 @@ func (g *Graph) newFlow(evaluate func(*evaluation)) *flow {
 	return v
 }
 
-// update evaluates the equation of v and, if v grows, marks its users as stale.
+// update evaluates the equation of v and, if v grows, passes that on to its users.
 func (tr *Tracer) update(v *flow) {
 	if v.equation == nil {
 		return
@@ -172,14 +189,17 @@ func (tr *Tracer) update(v *flow) {
 	v.isStale = false
 	e := tr.newEvaluation(v)
 	v.evaluate(e)
-	e.sources |= v.sources
-	e.scaling |= v.scaling
-	e.hasRead = e.hasRead || v.hasRead || len(e.reads) > 0
-	e.hasGenerator = e.hasGenerator || v.hasGenerator || len(e.generators) > 0
-	e.isCoarse = e.isCoarse || v.isCoarse
+	e.absorb(v)
+	e.hasRead = e.hasRead || len(e.reads) > 0
+	e.hasGenerator = e.hasGenerator || len(e.generators) > 0
 	e.inputs = append(e.inputs, v.inputs...)
 	e.normalizeInputs()
-	if e.flow.extends(v) {
+	switch {
+	case !e.flow.extends(v):
+	case e.reach == allCallers:
+		v.absorb(&e.flow)
+		v.spread()
+	default:
 		for _, user := range v.users {
 			if user.equation != nil && !user.isStale {
 				user.isStale = true
@@ -196,11 +216,30 @@ func (tr *Tracer) update(v *flow) {
 	tr.graph.idle = append(tr.graph.idle, e)
 }
 
+// absorb adds the sources and flags of part to v, and reports whether v has grown.
+func (v *flow) absorb(part *flow) bool {
+	old := v.traits
+	v.sources |= part.sources
+	v.scaling |= part.scaling
+	v.hasDelta, v.hasRead = v.hasDelta || part.hasDelta, v.hasRead || part.hasRead
+	v.hasGenerator, v.isCoarse = v.hasGenerator || part.hasGenerator, v.isCoarse || part.isCoarse
+	return v.traits != old
+}
+
+// spread passes the growth of v, a flow over all callers, on to those that include it.
+func (v *flow) spread() {
+	for grown := []*flow{v}; len(grown) > 0; grown = grown[1:] {
+		for _, user := range grown[0].users {
+			if user.absorb(grown[0]) {
+				grown = append(grown, user)
+			}
+		}
+	}
+}
+
 // extends reports whether v has grown since it was old, in a way that its users can see.
 func (v *flow) extends(old *flow) bool {
-	hasNewLeaf := v.hasDelta != old.hasDelta || v.hasRead != old.hasRead || v.hasGenerator != old.hasGenerator
-	hasNewInput := v.isCoarse != old.isCoarse || len(v.inputs) != len(old.inputs)
-	return v.sources != old.sources || v.scaling != old.scaling || hasNewLeaf || hasNewInput
+	return v.traits != old.traits || len(v.inputs) != len(old.inputs)
 }
 
 // clone returns a copy of v that shares no list with it.
@@ -300,7 +339,12 @@ func (e *evaluation) ref(c *frame, in input) {
 			e.inputs = append(e.inputs, in)
 		}
 	default:
-		if p := (part{c, e.summary(c, r)}); len(p.inputs) == 0 || !slices.Contains(e.applied, p) {
+		first := len(e.graph.unsolved)
+		p := part{c, e.summary(c, r)}
+		if e.reach == allCallers {
+			e.settle(first)
+		}
+		if len(p.inputs) == 0 || !slices.Contains(e.applied, p) {
 			e.applied = append(e.applied, p)
 			e.include(p)
 		}
@@ -309,15 +353,15 @@ func (e *evaluation) ref(c *frame, in input) {
 
 func (e *evaluation) include(p part) {
 	if p.equation != nil {
-		p.users, e.isProvisional = append(p.users, e.target), true
+		e.isProvisional = true
+		if last := len(p.users) - 1; last < 0 || p.users[last] != e.target {
+			p.users = append(p.users, e.target)
+		}
 	}
 	if len(p.parts)+len(p.consts)+len(p.reads)+len(p.generators) > 0 || p.hasDelta || p.equation != nil {
 		e.parts = append(e.parts, p)
 	}
-	e.sources |= p.sources
-	e.scaling |= p.scaling
-	e.hasDelta, e.hasRead = e.hasDelta || p.hasDelta, e.hasRead || p.hasRead
-	e.hasGenerator, e.isCoarse = e.hasGenerator || p.hasGenerator, e.isCoarse || p.isCoarse
+	e.absorb(p.flow)
 	for _, in := range p.inputs {
 		if e.reach == allCallers { // fromCallers has its own memo, and update drops the repeats
 			e.ref(p.c.base, in)
@@ -382,6 +426,9 @@ func (e *evaluation) arguments(in framedInput) {
 func (e *evaluation) resolve(c *frame, r ir.LineageRef) bool {
 	targets := e.resolveRef(c, r)
 	for _, x := range targets {
+		if e.reach == allCallers { // each caller has a frame of its own, and there may be thousands
+			e.applied = e.applied[:0]
+		}
 		e.lineage(x.frame, x.lineage)
 	}
 	return len(targets) > 0

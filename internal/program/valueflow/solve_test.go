@@ -47,7 +47,7 @@ func TestGrowingInputsAreMerged(t *testing.T) {
 func TestNearestReadsAreVisited(t *testing.T) {
 	g, most := NewGraph(new(ir.Program), nil, nil, nil), limit.StoredFlows.Max()
 	read := func(table string, parts ...part) part {
-		return part{flow: &flow{hasRead: true, parts: parts, leaves: leaves{reads: []*markedRead{g.internRead(Read{Table: table})}}}}
+		return part{flow: &flow{traits: traits{hasRead: true}, parts: parts, leaves: leaves{reads: []*markedRead{g.internRead(Read{Table: table})}}}}
 	}
 	for _, length := range []int{most - 2, 3 * most} {
 		chain := read("0")

@@ -25,6 +25,7 @@ type answers struct {
 	queries        map[query]*flow
 	readLists      memo.Map[*flow, []Read]
 	deltaLists     memo.Map[*flow, []*ir.Delta]
+	nearbyDeltas   memo.Map[*flow, bool]
 	generatorLists memo.Map[*flow, []string]
 	fieldLists     memo.Map[framedLineage, fieldList]
 	sums           memo.Map[*flow, sums]

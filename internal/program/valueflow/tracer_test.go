@@ -133,3 +133,29 @@ func start(root *node) { visit(root) }
 		}
 	}
 }
+
+// Every source that enters a cycle of callers reaches all of it, wherever the first query starts.
+func TestCycleOfCallers(t *testing.T) {
+	p := enginetest.Build(t, `
+func a(v any) { sink(v); b(v) }
+func b(v any) { sink(v); c(same(v, 3)) }
+func c(v any) { sink(v); a(v) }
+func same(v any, n int) any { if n > 0 { return same(v, n-1) }; return v }
+func sink(v any) { db.Exec("UPDATE orders SET v = $1", v) }
+func load() (s string) { db.QueryRow("SELECT status FROM orders").Scan(&s); return s }
+func start() { a("paid"); b(time.Now()); c(load()) }
+`)
+	const want = ir.FromConst | ir.FromNondeterministic | ir.FromStored
+	cycle := []string{"p.a", "p.b", "p.c"}
+	for first := range cycle {
+		p.DropCaches()
+		tracer := valueflow.NewTracer(p.Values)
+		for _, fn := range slices.Concat(cycle[first:], cycle[:first]) {
+			call := p.Call(fn, "sink")
+			sources, reads := tracer.Of(call.Func, call.Node.ArgLineage[0]), tracer.ReadsOf(call.Func, call.Node.ArgLineage[0])
+			if sources != want || len(reads) != 1 {
+				t.Errorf("starting in %s, %s has the sources %b and %d reads; want %b and 1", cycle[first], fn, sources, len(reads), want)
+			}
+		}
+	}
+}
