@@ -118,10 +118,12 @@ func messageModeSetters(f *ir.Func) []ir.Call {
 // uniformSubscriptions returns the subscriptions to broker in the programs of f, or nil if their
 // modes differ. Which of them reach f is decided by topic filters at run time.
 func (set *Set) uniformSubscriptions(f *ir.Func, broker string) []ir.Call {
-	calls := set.prog.Select(func(n *ir.Node) bool {
-		return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Ack != "" && !n.Mode().Shared
+	all := set.subscriptions.Get(broker, func(string) []ir.Call {
+		return set.prog.Select(func(n *ir.Node) bool {
+			return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Ack != "" && !n.Mode().Shared
+		})
 	})
-	calls = slices.DeleteFunc(calls, func(c ir.Call) bool { return !set.shareProgram(f, c.Func) })
+	calls := slices.DeleteFunc(slices.Clone(all), func(c ir.Call) bool { return !set.shareProgram(f, c.Func) })
 	differs := func(c ir.Call) bool { return c.Node.Mode().OnError != calls[0].Node.Mode().OnError }
 	if !set.prog.Whole || slices.ContainsFunc(calls, differs) {
 		return nil

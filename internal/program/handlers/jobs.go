@@ -41,6 +41,8 @@ type jobQueue struct {
 	retries bool
 	// hasAttempts reports whether the table has a column for the attempts of a job.
 	hasAttempts bool
+	// hasHandler reports whether a handler has been added for it.
+	hasHandler bool
 
 	tracer *valueflow.Tracer
 	// updates holds the updaters and their transitive callers.
@@ -74,9 +76,14 @@ func (set *Set) findJobHandlers() {
 			}
 		}
 	}
+	tracer := valueflow.NewTracer(set.values)
 	for _, table := range slices.Sorted(maps.Keys(queues)) {
 		if q := queues[table]; len(q.updaters) > 0 && (len(q.claims) > 0 || q.isPolledForJobs()) {
+			q.tracer = tracer
 			q.visitWorkers()
+			if q.hasHandler { // its parameters now hold messages, which outdates the answers of tracer
+				tracer = valueflow.NewTracer(set.values)
+			}
 		}
 	}
 }
@@ -152,7 +159,7 @@ func (q *jobQueue) isPolledForJobs() bool {
 
 // visitWorkers visits the functions that take rows from the table, and those to which they send them.
 func (q *jobQueue) visitWorkers() {
-	q.tracer, q.updates, q.visited = valueflow.NewTracer(q.values), map[string]bool{}, map[*ir.Func]bool{}
+	q.updates, q.visited = map[string]bool{}, map[*ir.Func]bool{}
 	q.received, q.rowParams = map[*ir.Func][]channelEnd{}, map[*ir.Func][]int{}
 	for s := range cfg.Reachable(q.calls.Callers, q.updaters...) {
 		q.updates[s] = true
@@ -332,6 +339,7 @@ func (q *jobQueue) addJobHandler(fn string, rows []int, repeated bool) {
 		h.Ack = ir.AckReturn
 	}
 	q.addHandler(fn, h)
+	q.hasHandler = true
 }
 
 // RetriesFailedJob reports whether fn is the handler of a job table, and its worker answers a failure

@@ -2,11 +2,13 @@ package handlers
 
 import (
 	"cmp"
+	"math/big"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -27,15 +29,60 @@ import (
 // A router holds the messages that have reached each function so far.
 type router struct {
 	*Set
-	sources map[string][]Source
+	receivers map[string]*receiver // by symbol
 	// labels is indexed by the symbol of a function, or the qualified name of a type.
-	labels map[string][]string
-	forks  memo.Map[string, []fork] // by the symbol of the caller
+	labels  map[string][]string
+	forks   memo.Map[*receiver, []fork]
+	topics  []ir.Text
+	numbers map[streamKey]int
 }
+
+// A stream stands for the messages of a subscription, or those of one kind.
+type stream struct {
+	Source
+	// name is the same for streams of one topic and kind, and route for those that also take the same calls.
+	name, route int
+}
+
+// A streamKey holds all that decides which calls a stream takes.
+type streamKey struct {
+	topic int // an index in router.topics
+	kind  string
+	// isJob reports whether the messages are jobs, and fromTable whether they are rows of a job table.
+	isJob, fromTable bool
+}
+
+// A receiver is a function that messages may reach.
+type receiver struct {
+	symbol, typedKind string
+	labels            []string
+	// takesRows reports whether it is the handler of a job table.
+	takesRows bool
+	// streams holds the first stream of each name that has reached it.
+	streams []*stream
+	// names and routes are bit sets with the numbers of all that have.
+	names, routes big.Int
+}
+
+// receive records s, and reports whether the function has yet to pass it on.
+func (to *receiver) receive(s *stream) bool {
+	if to.routes.Bit(s.route) != 0 {
+		return false
+	}
+	to.routes.SetBit(&to.routes, s.route, 1)
+	if to.names.Bit(s.name) == 0 {
+		to.names.SetBit(&to.names, s.name, 1)
+		to.streams = append(to.streams, s)
+	}
+	return true
+}
+
+// isReached reports whether there is a receiver, and messages reach it.
+func (to *receiver) isReached() bool { return to != nil && len(to.streams) > 0 }
 
 // A fork is a call with its possible callees.
 type fork struct {
-	callees []string
+	callees []*receiver
 	// isIndirect reports whether a table, field or interface selects the callee, and namesJobs
 	// whether the names around the call suggest a dispatcher of jobs.
 	isIndirect, namesJobs bool
@@ -44,7 +91,7 @@ type fork struct {
 }
 
 func (set *Set) newRouter() *router {
-	r := &router{Set: set, sources: map[string][]Source{}, labels: map[string][]string{}}
+	r := &router{Set: set, receivers: map[string]*receiver{}, numbers: map[streamKey]int{}, labels: map[string][]string{}}
 	for f := range set.prog.All() {
 		for _, e := range f.TableEntries {
 			r.label(e.Key, e.Func, e.Type)
@@ -126,6 +173,16 @@ func returnedKind(f *ir.Func) string {
 	return ""
 }
 
+// receiversNamed returns the receivers for the symbols of functions.
+func (r *router) receiversNamed(symbols []string) []*receiver {
+	return slicex.Map(symbols, func(fn string) *receiver {
+		if r.receivers[fn] == nil {
+			r.receivers[fn] = &receiver{symbol: fn, labels: r.labelsOf(fn), typedKind: r.typedKind(fn), takesRows: r.roots[fn].Queue != ""}
+		}
+		return r.receivers[fn]
+	})
+}
+
 func (r *router) labelsOf(fn string) []string {
 	if f := r.prog.Funcs[fn]; f != nil && f.Method {
 		return slices.Concat(r.labels[fn], r.labels[f.Package+"."+f.Receiver()])
@@ -134,52 +191,100 @@ func (r *router) labelsOf(fn string) []string {
 }
 
 // deliver passes the messages s to the handlers of their subscription, and on to their callees.
+//
+// It searches depth-first. A function passes each stream on only once, however many subscriptions lead
+// there, so the total work is the size of the call graph times the number of streams.
 func (r *router) deliver(s Source, handlers []string) {
-	isJob := slices.ContainsFunc(handlers, func(fn string) bool {
+	r.topics = ir.AddText(r.topics, s.Topic)
+	sub := &delivery{router: r, source: s, topicText: s.Topic.String()}
+	sub.key.topic = slices.IndexFunc(r.topics, func(t ir.Text) bool { return slices.Equal(t, s.Topic) })
+	for _, fn := range handlers {
 		h := r.roots[fn]
-		return h.Queue != "" || h.RunsJobs()
-	})
-	fromTable := slices.ContainsFunc(handlers, func(fn string) bool { return r.roots[fn].Queue != "" })
+		sub.key.isJob = sub.key.isJob || h.Queue != "" || h.RunsJobs()
+		sub.key.fromTable = sub.key.fromTable || h.Queue != ""
+	}
+	sub.follow(fork{callees: r.receiversNamed(handlers), isIndirect: true, namesJobs: sub.key.fromTable}, sub.streamOf(""))
+	for len(sub.stack) > 0 {
+		next := sub.stack[len(sub.stack)-1]
+		sub.stack = sub.stack[:len(sub.stack)-1]
+		if !next.to.receive(next.stream) {
+			continue
+		}
+		for _, k := range r.forks.Get(next.to, r.findForks) {
+			k.namesJobs = k.namesJobs || sub.key.fromTable && next.to.takesRows && len(k.callees) > 1
+			sub.follow(k, next.stream)
+		}
+	}
+}
 
-	type delivery struct{ fn, kind string }
-	follow := func(k fork, kind string) (next []delivery) {
-		isOwn := func(label string) bool {
-			return label == kind || label == s.Topic.String() || strings.HasSuffix(s.Topic.String(), "."+label)
+// A delivery is the search for the receivers of one subscription.
+type delivery struct {
+	*router
+	source    Source
+	topicText string
+	key       streamKey                 // without a kind
+	streams   memo.Map[string, *stream] // by kind
+	stack     []arrival
+}
+
+type arrival struct {
+	stream *stream
+	to     *receiver
+}
+
+// streamOf returns the messages of the subscription that are of one kind, or all of them for "".
+func (d *delivery) streamOf(kind string) *stream {
+	return d.streams.Get(kind, func(string) *stream {
+		name := d.number(streamKey{topic: d.key.topic, kind: kind})
+		s := &stream{Source: d.source, name: name, route: name}
+		if s.Kind = kind; kind == "" { // the subscription decides where they get a kind
+			s.route = d.number(d.key)
 		}
-		isFor := func(fn string) bool { return slices.ContainsFunc(r.labelsOf(fn), isOwn) }
-		hasOwnHandler := k.isIndirect && slices.ContainsFunc(k.callees, isFor)
-		for _, fn := range k.callees {
-			kinds := []string{kind}
-			switch labels, typed := r.labelsOf(fn), r.typedKind(fn); {
-			case hasOwnHandler && len(labels) > 0 && !isFor(fn): // it is registered for other messages
-				kinds = nil
-			case kind != "", hasOwnHandler: // the name is as narrow as it gets
-			case typed != "":
-				kinds = []string{typed}
-			case len(k.cases) > 0 && (isJob || k.namesJobs):
-				kinds = k.cases
-			case len(labels) > 0 && k.isIndirect && k.namesJobs:
-				kinds = labels
-			}
-			for _, kind := range kinds {
-				next = append(next, delivery{fn, kind})
-			}
-		}
-		return next
+		return s
+	})
+}
+
+func (r *router) number(key streamKey) int {
+	if _, ok := r.numbers[key]; !ok {
+		r.numbers[key] = len(r.numbers)
 	}
-	callees := func(d delivery) (next []delivery) {
-		for _, k := range r.forks.Get(d.fn, r.findForks) {
-			k.namesJobs = k.namesJobs || fromTable && r.roots[d.fn].Queue != "" && len(k.callees) > 1
-			next = append(next, follow(k, d.kind)...)
-		}
-		return next
+	return r.numbers[key]
+}
+
+// follow pushes the callees of k that get messages of s.
+func (d *delivery) follow(k fork, s *stream) {
+	isOwn := func(label string) bool {
+		prefix, isSuffix := strings.CutSuffix(d.topicText, label)
+		return label == s.Kind || isSuffix && (prefix == "" || strings.HasSuffix(prefix, "."))
 	}
-	for d := range cfg.Reachable(callees, follow(fork{callees: handlers, isIndirect: true, namesJobs: fromTable}, "")...) {
-		s.Kind = d.kind
-		isKnown := func(old Source) bool { return old.Kind == s.Kind && slices.Equal(old.Topic, s.Topic) }
-		if !slices.ContainsFunc(r.sources[d.fn], isKnown) {
-			r.sources[d.fn] = append(r.sources[d.fn], s)
+	isFor := func(to *receiver) bool { return slices.ContainsFunc(to.labels, isOwn) }
+	hasOwnHandler := k.isIndirect && slices.ContainsFunc(k.callees, isFor)
+	for _, to := range k.callees {
+		switch {
+		case hasOwnHandler && len(to.labels) > 0 && !isFor(to): // it is registered for other messages
+		case s.Kind != "", hasOwnHandler: // the name is as narrow as it gets
+			d.push(to, s)
+		case to.typedKind != "":
+			d.pushKinds(to, to.typedKind)
+		case len(k.cases) > 0 && (d.key.isJob || k.namesJobs):
+			d.pushKinds(to, k.cases...)
+		case len(to.labels) > 0 && k.isIndirect && k.namesJobs:
+			d.pushKinds(to, to.labels...)
+		default:
+			d.push(to, s)
 		}
+	}
+}
+
+func (d *delivery) push(to *receiver, s *stream) {
+	if to.routes.Bit(s.route) == 0 {
+		d.stack = append(d.stack, arrival{s, to})
+	}
+}
+
+func (d *delivery) pushKinds(to *receiver, kinds ...string) {
+	for _, kind := range kinds {
+		d.push(to, d.streamOf(kind))
 	}
 }
 
@@ -193,14 +298,14 @@ func (r *router) typedKind(fn string) string {
 }
 
 // findForks returns the calls of a function that lead to analyzed code.
-func (r *router) findForks(fn string) (forks []fork) {
-	f := r.prog.Funcs[fn]
+func (r *router) findForks(from *receiver) (forks []fork) {
+	f := r.prog.Funcs[from.symbol]
 	if f == nil {
 		return nil
 	}
 	hasSwitch := slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return testedKind(&b) != "" })
 	for n := range f.Calls() {
-		k := fork{callees: r.calls.PossibleCallees(f, n), isIndirect: n.Static == ""}
+		k := fork{callees: r.receiversNamed(r.calls.PossibleCallees(f, n)), isIndirect: n.Static == ""}
 		if len(k.callees) == 0 {
 			continue
 		}

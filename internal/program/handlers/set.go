@@ -48,13 +48,13 @@ type Set struct {
 	contexts     map[string]Context
 	valueCallers func() map[string][]string // see indirectCallers
 	channelEnds  func() []channelEnd
-	sources      func() map[string][]Source
+	sources      func() map[string]*receiver
 	unsent       func() map[string]UnsentJob // see findUnsent
 	takers       func() *takerIndex
 	// providers holds the consumer constructors whose results are returned, by library.
 	providers memo.Map[string, []ir.Call]
-	// shared holds the calls with a shared mode, by broker.
-	shared memo.Map[string, []ir.Call]
+	// shared holds the calls with a shared mode, and subscriptions those with a mode of their own, by broker.
+	shared, subscriptions memo.Map[string, []ir.Call]
 	// declarations holds the calls that configure a named consumer, by library.
 	declarations memo.Map[string, []ir.Call]
 	// individual caches AcksIndividually, which is called only once discovery has ended.

@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -30,8 +31,8 @@ func (s Source) Name() ir.Text {
 
 // Sources returns the messages that may reach the function fn. The result is never empty.
 func (set *Set) Sources(fn string) []Source {
-	if sources := set.sources()[fn]; len(sources) > 0 {
-		return sources
+	if to := set.sources()[fn]; to.isReached() {
+		return slicex.Map(to.streams, func(s *stream) Source { return s.Source })
 	}
 	return []Source{{Topic: ir.UnknownText()}}
 }
@@ -47,7 +48,7 @@ func (set *Set) Topics(fn string) (topics []ir.Text) {
 
 // findSources resolves the topics of each subscription and propagates them to the
 // functions that its handlers call.
-func (set *Set) findSources() map[string][]Source {
+func (set *Set) findSources() map[string]*receiver {
 	r := set.newRouter()
 	tracer := valueflow.NewTracer(set.values)
 	add := func(config []ir.Call, isObject bool, funcs ...string) {
@@ -87,11 +88,11 @@ func (set *Set) findSources() map[string][]Source {
 		}
 	}
 	for fn := range set.AllRoots() {
-		if len(r.sources[fn]) == 0 {
+		if !r.receivers[fn].isReached() {
 			add(nil, false, fn)
 		}
 	}
-	return r.sources
+	return r.receivers
 }
 
 // namesTopicIndirectly reports whether the library call n takes its topics from an option or a method of the client.

@@ -39,7 +39,7 @@ func (set *Set) findNextWorkers() (found []string) {
 			continue
 		}
 		for send := range f.All() {
-			if send.Kind != ir.NodeSend || !tracer.OfArgs(f, send).Has(ir.FromMessage) {
+			if send.Kind != ir.NodeSend || len(set.receiversOf(send)) == 0 || !tracer.OfArgs(f, send).Has(ir.FromMessage) {
 				continue
 			}
 			h, ok := set.handlerAbove(f.Symbol)
