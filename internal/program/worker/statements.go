@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -329,15 +330,20 @@ func (g *Graph) above(calls ...ir.Call) iter.Seq[ir.Call] {
 	}, calls...)
 }
 
-// Below returns the calls of the given functions and of all that they reach.
-func (g *Graph) Below(funcs ...*ir.Func) []ir.Call {
-	var out []ir.Call
-	for f := range cfg.Reachable(func(f *ir.Func) (next []*ir.Func) {
+// FuncsBelow yields the given functions and all that they reach.
+func (g *Graph) FuncsBelow(funcs ...*ir.Func) iter.Seq[*ir.Func] {
+	return cfg.Reachable(func(f *ir.Func) (next []*ir.Func) {
 		for n := range f.All() {
 			next = append(next, g.Callees[n]...)
 		}
 		return next
-	}, funcs...) {
+	}, funcs...)
+}
+
+// Below returns the calls of the given functions and of all that they reach.
+func (g *Graph) Below(funcs ...*ir.Func) []ir.Call {
+	var out []ir.Call
+	for f := range g.FuncsBelow(funcs...) {
 		out = append(out, f.CallSites()...)
 	}
 	slices.SortStableFunc(out, func(a, b ir.Call) int { return cmp.Compare(a.Func.Symbol, b.Func.Symbol) })
@@ -370,20 +376,29 @@ func (t Targets) In(f *ir.Func) bool { return t.count[f] > 0 }
 // beside reports whether another call in the function of c leads to a target.
 func (t Targets) beside(c ir.Call) bool { return t.count[c.Func] > ir.Btoi(t.Leading[c.Node]) }
 
+// leadingIn returns the calls of f that lead to a target.
+func (t Targets) leadingIn(f *ir.Func) (calls []*ir.Node) {
+	for n := range f.All() {
+		if t.Leading[n] {
+			calls = append(calls, n)
+		}
+	}
+	return calls
+}
+
 // PathsFrom returns the targets with the paths by which f reaches them. Below each call
 // of f, it enters every call once.
 func (g *Graph) PathsFrom(f *ir.Func, to Targets) []Query {
 	var (
 		out     []Query
 		entered map[*ir.Node]bool
-		visit   func(above []ir.Call, in *ir.Func)
+		leading memo.Map[*ir.Func, []*ir.Node] // each of its callers enters a function again
+		above   []ir.Call                      // the calls in progress
+		visit   func(in *ir.Func)
 	)
-	visit = func(above []ir.Call, in *ir.Func) {
-		for n := range in.All() {
-			if !to.Leading[n] {
-				continue
-			}
-			if above == nil {
+	visit = func(in *ir.Func) {
+		for _, n := range leading.Get(in, to.leadingIn) {
+			if len(above) == 0 {
 				entered = map[*ir.Node]bool{}
 			}
 			for _, q := range to.at[n] {
@@ -394,15 +409,17 @@ func (g *Graph) PathsFrom(f *ir.Func, to Targets) []Query {
 				continue
 			}
 			entered[n] = true
+			above = append(above, ir.Call{Func: in, Node: n})
 			for _, callee := range g.Callees[n] {
 				if callee != f {
-					visit(append(slices.Clip(above), ir.Call{Func: in, Node: n}), callee)
+					visit(callee)
 				}
 			}
+			above = above[:len(above)-1]
 		}
 	}
-	visit(nil, f)
-	return out
+	visit(f)
+	return slices.Clip(out)
 }
 
 // Statements returns all reads and writes of tables, in source order.

@@ -32,6 +32,14 @@ type Set struct {
 	clientEffects memo.Map[ir.Call, []ir.Effect]   // see EffectsOf
 	rowPassers    memo.Map[ir.Call, bool]          // see passesRows
 	marks         memo.Map[tableID, Targets]       // see marksOf
+	// A function has a worker for each of its queries. They share their paths, which may be many and long.
+	sendPaths memo.Once[*ir.Func, []Query]
+	markPaths memo.Once[tableBelow, []Query]
+}
+
+type tableBelow struct {
+	table tableID
+	f     *ir.Func
 }
 
 // Find returns the set of a linked program.
@@ -132,10 +140,11 @@ func (set *Set) NewWorker(f *ir.Func, tables ...Table) *Worker {
 	g := set.Graph()
 	return &Worker{
 		Func: f, Table: tables[0], HasPublish: g.Publishes.In(f),
-		Sends: sync.OnceValue(func() []Query { return g.PathsFrom(f, g.sends) }),
+		Sends: func() []Query { return set.sendPaths.Get(f, func() []Query { return g.PathsFrom(f, g.sends) }) },
 		Marks: sync.OnceValue(func() (marks []Statement) {
 			for _, t := range tables {
-				for _, q := range g.PathsFrom(f, set.marksOf(t)) {
+				find := func() []Query { return g.PathsFrom(f, set.marksOf(t)) }
+				for _, q := range set.markPaths.Get(tableBelow{cacheKey(t), f}, find) {
 					marks = append(marks, Statement{Query: q, Table: t})
 				}
 			}
@@ -144,9 +153,12 @@ func (set *Set) NewWorker(f *ir.Func, tables ...Table) *Worker {
 	}
 }
 
+func cacheKey(t Table) tableID {
+	return tableID{t.id().Name, t.Name, strings.Join(t.nameKeys(), " "), t.exact, t.IsOutbox, t.documents}
+}
+
 func (set *Set) marksOf(t Table) Targets {
-	id := tableID{t.id().Name, t.Name, strings.Join(t.nameKeys(), " "), t.exact, t.IsOutbox, t.documents}
-	return set.marks.Get(id, func(tableID) Targets {
+	return set.marks.Get(cacheKey(t), func(tableID) Targets {
 		var queries []Query
 		for _, s := range set.StatementsOn(t, Statement.Changes) {
 			queries = append(queries, s.Query)

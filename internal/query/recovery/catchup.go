@@ -63,14 +63,11 @@ func (ix *Index) findRounds() (rounds []round) {
 
 // runsOnTimer reports whether a program runs f again and again, whatever messages arrive.
 func (ix *Index) runsOnTimer(f *ir.Func) bool {
-	isScheduled := func(c ir.Call) bool { return ix.IsScheduled(c.Func) }
-	switch h, _ := ix.prog.Handlers.Root(f.Symbol); {
-	case !ix.prog.Handlers.Reaches(f.Symbol), h.Queue != "": // the timer may count as the consumer of its table
+	h, _ := ix.prog.Handlers.Root(f.Symbol)
+	if !ix.prog.Handlers.Reaches(f.Symbol) || h.Queue != "" { // the timer may count as the consumer of its table
 		return ix.IsPeriodic(f.Symbol) && ix.IsStarted(f)
-	case ix.IsScheduled(f):
-		return true
 	}
-	return slices.ContainsFunc(ix.Callers(f), isScheduled)
+	return ix.onSchedule()[f]
 }
 
 // repeatedFrom returns the index in path of the function that r has run for each of its rows, or -1.

@@ -46,6 +46,7 @@ type Index struct {
 
 	periodic       func() map[string]bool // see IsPeriodic
 	scheduled      func() map[string]bool // see IsScheduled
+	onSchedule     func() map[*ir.Func]bool
 	repeatedJobs   func() map[string]bool // see RepeatsJobs
 	recurringJobs  func() map[string]bool
 	idleSchedulers memo.Map[string, bool] // see isIdleScheduler
@@ -74,6 +75,7 @@ func Find(prog *model.Program) *Index {
 	p := &Index{Set: prog.Handlers.TableWorkers(), prog: prog, tracer: valueflow.NewTracer(prog.Values)}
 	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.scheduled = sync.OnceValue(p.findScheduled)
+	p.onSchedule = sync.OnceValue(p.findOnSchedule)
 	p.repeatedJobs = sync.OnceValue(p.findRepeatedJobs)
 	p.recurringJobs = sync.OnceValue(p.findRecurringJobs)
 	p.valueCallers = sync.OnceValue(p.findValueCallers)

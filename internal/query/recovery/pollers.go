@@ -26,9 +26,14 @@ type Poller struct {
 	*worker.Worker
 	// publish is the call that it makes for each row.
 	publish ir.Call
-	// marksRows reports whether it then marks the row. Otherwise it recovers a lost publish only
-	// while the row stays in a pending state.
-	marksRows bool
+	*marking
+}
+
+// A marking is the part of a [Poller] that is found on demand. The pointer to it keeps pollers comparable.
+type marking struct {
+	// marksRows reports whether the poller marks a published row. Otherwise it recovers a lost publish only
+	// while the row stays in a pending state. The search is costly, and few pollers are asked about.
+	marksRows func() bool
 }
 
 // selectPollers returns the pollers by the table of their query.
@@ -47,9 +52,8 @@ func (ix *Index) selectPollers() *ir.TableMap[Poller] {
 					continue
 				}
 				x := Poller{Worker: ix.workerOf(w.Func, read), publish: c}
-				x.marksRows = slices.ContainsFunc(marks(), func(m Statement) bool {
-					return read.SharesTable(m.Query) && ix.marksPublished(x, m)
-				})
+				isMark := func(m Statement) bool { return read.SharesTable(m.Query) && ix.marksPublished(x, m) }
+				x.marking = &marking{sync.OnceValue(func() bool { return slices.ContainsFunc(marks(), isMark) })}
 				pollers.Add(read.Tables(), x)
 			}
 		}
@@ -60,7 +64,7 @@ func (ix *Index) selectPollers() *ir.TableMap[Poller] {
 		hasQuery := func(x Poller) bool { return x.Reads[0].Is(r.Reads[0]) }
 		table := r.Reads[0].Tables()
 		if len(sends) > 0 && ix.IsStarted(r.Func) && !slices.ContainsFunc(pollers.Find(table), hasQuery) {
-			pollers.Add(table, Poller{r, sends[0].Path[0], true})
+			pollers.Add(table, Poller{r, sends[0].Path[0], &marking{func() bool { return true }}})
 		}
 	}
 	return pollers
@@ -84,7 +88,7 @@ func (ix *Index) marksPublished(x Poller, m Statement) bool {
 
 // Pollers returns the loops that read, publish and mark the rows of table.
 func (ix *Index) Pollers(table string) []Poller {
-	return slices.DeleteFunc(ix.pollers().Find([]ir.TableID{ir.TableLike(table)}), func(x Poller) bool { return !x.marksRows })
+	return slices.DeleteFunc(ix.pollers().Find([]ir.TableID{ir.TableLike(table)}), func(x Poller) bool { return !x.marksRows() })
 }
 
 // marksRows reports whether e updates or deletes existing rows.
@@ -119,7 +123,7 @@ func (ix *Index) Polling(write paths.Witness, lost []ir.Call) verdict.Reason {
 		if selected = cmp.Or(x.selection(), selected); selected.IsSafe() {
 			break
 		}
-		if x.marksRows {
+		if x.marksRows() {
 			unresolved = cmp.Or(verdict.FirstCase(x, unresolvedFilter), unresolved)
 		}
 	}
@@ -150,7 +154,7 @@ func (ix *Index) pollsFor(write paths.Witness, lost []ir.Call) (polls []poll) {
 	e := write.Effect
 	sets := sync.OnceValue(func() []valueflow.Assignment { return ix.rowAfter(Query{Path: write.Path, Effect: e}) })
 	for _, poller := range ix.pollers().Find(e.TableIDs()) {
-		if !poller.marksRows || ix.recoversMessages(poller) {
+		if !poller.marksRows() || ix.recoversMessages(poller) {
 			polls = append(polls, poll{ix, poller, e, write.Path, sets, lost, topics})
 		}
 	}
@@ -159,7 +163,7 @@ func (ix *Index) pollsFor(write paths.Witness, lost []ir.Call) (polls []poll) {
 
 // selection returns a reason if the query asks for rows like the written one.
 func (x poll) selection() verdict.Reason {
-	if x.marksRows {
+	if x.marksRows() {
 		return verdict.FirstCase(x, selectsWrittenState, selectsUnmarkedRow)
 	}
 	return verdict.FirstCase(x, resendsSelectedRow, resendsWaitingRow, resendsDueRow)
@@ -273,14 +277,13 @@ func resendsDueRow(x poll) verdict.Reason {
 			return !a.Unchanged && store.SameColumn(a.Name, c.Name) && satisfies(a, "is", []string{null})
 		})
 	}
-	isScheduled := func(c ir.Call) bool { return x.IsScheduled(c.Func) }
 	mayFallDue := func(all []sqltext.Column) bool {
 		return !slices.ContainsFunc(required(all), isCleared) || slices.ContainsFunc(all, admitsNull)
 	}
 	switch {
 	case !slices.ContainsFunc(alternativesOf(x.Reads[0].Effect), mayFallDue):
 	case !slices.ContainsFunc(conditions, isWritten), x.publishesTo(x.Func, x.topics) != ir.Yes:
-	case x.IsPeriodic(x.Func.Symbol), x.IsScheduled(x.Func), slices.ContainsFunc(x.Callers(x.Func), isScheduled):
+	case x.IsPeriodic(x.Func.Symbol), x.onSchedule()[x.Func]:
 		return unresolvedFilter(x)
 	}
 	return verdict.Reason{}
@@ -366,7 +369,7 @@ func flagsAfterChange(x poll) verdict.Reason {
 	if n := x.written[len(x.written)-1].Node; n.Recv && n.Args[0] != nil {
 		handle = n.Args[0].Class
 	}
-	if !x.marksRows || appends(x.write) || handle == catalog.Tx || slices.ContainsFunc(x.sets(), isData) {
+	if !x.marksRows() || appends(x.write) || handle == catalog.Tx || slices.ContainsFunc(x.sets(), isData) {
 		return verdict.Reason{}
 	}
 	for _, at := range slices.Concat(x.written, x.Graph().Callers[x.written[0].Func]) {
@@ -425,7 +428,7 @@ func publishesOtherTopics(x poll) verdict.Reason {
 func marksUnsentRow(x poll) verdict.Reason {
 	steps := x.StepsOf(x.Worker)
 	mayLose := func(send Query) bool {
-		return send.Path[0] == x.publish && (steps.mayDropRow(send) || x.marksRows && mayOnlyBuffer(send))
+		return send.Path[0] == x.publish && (steps.mayDropRow(send) || x.marksRows() && mayOnlyBuffer(send))
 	}
 	if !x.losesRows(x.Worker) && !slices.ContainsFunc(x.Deliveries(), mayLose) {
 		return verdict.Reason{}

@@ -40,7 +40,7 @@ func (ix *Index) relayedBy(r *Relay, write Statement) (rows []RelayedRow) {
 		path, f := queue[i], queue[i][0].Func
 		var why verdict.Reason
 		for _, x := range ix.pollsFor(paths.Witness{Path: path, Effect: write.Effect}, nil) {
-			if !why.IsSafe() && x.marksRows && x.Reads[0].Is(r.Reads[0]) {
+			if !why.IsSafe() && x.Reads[0].Is(r.Reads[0]) && x.marksRows() {
 				why = cmp.Or(x.selection(), why)
 			}
 		}

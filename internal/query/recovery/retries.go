@@ -185,6 +185,16 @@ func (ix *Index) Leasing(c ir.Call) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// findOnSchedule returns the functions that satisfy [Index.IsScheduled], and those that they lead to.
+func (ix *Index) findOnSchedule() map[*ir.Func]bool {
+	jobs := slices.DeleteFunc(slices.Collect(ix.prog.IR.All()), func(f *ir.Func) bool { return !ix.IsScheduled(f) })
+	reached := map[*ir.Func]bool{}
+	for f := range ix.Graph().FuncsBelow(jobs...) {
+		reached[f] = true
+	}
+	return reached
+}
+
 // IsScheduled reports whether a job library's scheduler enqueues every kind of job that the handler f takes.
 func (ix *Index) IsScheduled(f *ir.Func) bool {
 	if len(ix.scheduled()) == 0 {
