@@ -83,7 +83,7 @@ func (m *module) isDeferred(call *ast.CallExpr) bool { return edit.Is[*ast.Defer
 // closesHeld reports whether method closes a value that the relay needs, rather than a wrapper of it.
 func (p *planner) closesHeld(method *ast.SelectorExpr) bool {
 	fn, ok := p.object(method).(*types.Func)
-	if !ok || fn.Signature().Recv() == nil {
+	if !ok || fn.Signature().Recv() == nil || len(p.held) == 0 {
 		return false
 	}
 	t := p.newTrace(func(x ast.Expr) bool { return p.held[x] }, func(call *ast.CallExpr) ast.Expr {
@@ -121,7 +121,7 @@ func (s closeSearch) mayPrecedeStop(x ast.Expr, seen map[ast.Expr]bool) bool {
 		return false
 	case s.handlesError(x) && !s.publishesBefore(decl, enclosing[ast.Stmt](at)): // the program fails to start
 		return false
-	case enclosing[*ast.FuncLit](at) != nil, len(s.callers[fn]) == 0, slices.Contains(s.providers, fn): // main, or a hook
+	case enclosing[*ast.FuncLit](at) != nil, len(s.callers[fn]) == 0, s.providers[fn]: // main, or a hook
 		return true
 	}
 	return slices.ContainsFunc(s.callers[fn], func(call *ast.CallExpr) bool { return s.mayPrecedeStop(call, seen) })

@@ -99,6 +99,10 @@ func (p *planner) changedCopy(r *route) ast.Expr {
 // copiesOf returns the expressions that give a variable, parameter or result a copy of a struct
 // of the type that t names.
 func (m *module) copiesOf(t types.Type) []ast.Expr {
+	return m.structCopies.Get(edit.NameOf(t), func(*types.TypeName) []ast.Expr { return m.findCopies(t) })
+}
+
+func (m *module) findCopies(t types.Type) []ast.Expr {
 	copies := map[ast.Expr]bool{}
 	add := func(x ast.Expr) {
 		if _, isStruct := m.typeOf(x).Underlying().(*types.Struct); isStruct && sameName(m.typeOf(x), t) {

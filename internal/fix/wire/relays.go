@@ -234,7 +234,7 @@ func (m *module) isReplica(x ast.Expr) bool {
 // and return it. This leaves out the callers that open a replica or run migrations.
 func (p *planner) outermost(x ast.Expr, t *trace, programs callgraph.BinarySet, seen map[*types.Func]bool) []ast.Expr {
 	fn := p.funcOf(x)
-	if fn == nil || seen[fn] || slices.Contains(p.providers, fn) {
+	if fn == nil || seen[fn] || p.providers[fn] {
 		return []ast.Expr{x}
 	}
 	seen[fn] = true

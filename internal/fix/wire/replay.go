@@ -77,7 +77,7 @@ func (m *module) headerCopies(header string) (messages []ast.Expr) {
 			messages = append(messages, message)
 		}
 	}
-	for _, n := range m.nodes {
+	for n := range every[ast.Node](m) {
 		switch n := n.(type) {
 		case *ast.KeyValueExpr: // Msg{Header: h}
 			if m.isHeaders(n.Key) {

@@ -9,17 +9,25 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
-// indexCalls fills in m.callers and m.providers.
+// indexCalls fills in m.callers, m.providers and m.provided. It needs m.assigned.
 func (m *module) indexCalls() {
 	for call := range every[*ast.CallExpr](m) {
 		for _, fn := range m.callees(call) {
 			m.callers[fn] = append(m.callers[fn], call)
 		}
 		for _, arg := range call.Args {
-			if fn, ok := m.object(arg).(*types.Func); ok && m.declares(fn) {
-				m.providers = append(m.providers, fn)
+			if fn, ok := m.object(arg).(*types.Func); ok && m.declares(fn) && !m.providers[fn] {
+				m.addProvider(fn)
 			}
 		}
+	}
+}
+
+func (m *module) addProvider(fn *types.Func) {
+	m.providers[fn] = true
+	for result := range fn.Signature().Results().Variables() {
+		earlier, _ := m.provided.At(result.Type()).([]origin.Origin)
+		m.provided.Set(result.Type(), append(earlier, m.assigned[result]...))
 	}
 }
 
@@ -109,13 +117,7 @@ func (t *trace) value(v origin.Origin) {
 func (t *trace) contents(v *types.Var) {
 	values := t.assigned[v]
 	if len(values) == 0 {
-		for _, fn := range t.providers {
-			for result := range fn.Signature().Results().Variables() {
-				if types.Identical(result.Type(), v.Type()) {
-					values = append(values, t.assigned[result]...)
-				}
-			}
-		}
+		values, _ = t.provided.At(v.Type()).([]origin.Origin)
 	}
 	for _, x := range values {
 		t.value(x)
