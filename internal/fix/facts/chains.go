@@ -42,9 +42,15 @@ func (p *Program) chainsTo(s *edit.Site) ([]paths.Chain, error) {
 // replaced by the longer chains from those, until no chain can be extended.
 func (p *Program) chainsToCalls(calls []ir.Call) (list []paths.Chain, isComplete bool) {
 	chains := paths.NewChains(p.prog.Program)
+	isComplete = true
+	chainsTo := func(c ir.Call) []paths.Chain {
+		found, exceeded := chains.Search(c.Func, c.Node)
+		isComplete = isComplete && exceeded == 0
+		return found
+	}
 	var work []paths.Chain
 	for _, c := range calls {
-		work = append(work, chains.To(c.Func, c.Node)...)
+		work = append(work, chainsTo(c)...)
 	}
 	for i := 0; i < len(work); i++ {
 		if i == limit.CallChains.Max() {
@@ -58,7 +64,7 @@ func (p *Program) chainsToCalls(calls []ir.Call) (list []paths.Chain, isComplete
 			case paths.OnPath(chain.Path, caller.Func): // recursion
 				continue
 			}
-			for _, outer := range chains.To(caller.Func, caller.Node) {
+			for _, outer := range chainsTo(caller) {
 				outer.Path = slices.Concat(outer.Path, chain.Path)
 				work = append(work, outer)
 				isExtended = true
@@ -68,7 +74,7 @@ func (p *Program) chainsToCalls(calls []ir.Call) (list []paths.Chain, isComplete
 			list = append(list, chain)
 		}
 	}
-	return list, true
+	return list, isComplete
 }
 
 // redeliveredChains returns the chains to the call at s from the handlers that may get a message again.

@@ -149,7 +149,7 @@ func (w *RowWrite) CheckVersionColumn(name string, value types.Type, adds bool) 
 	}
 	columns := w.own[0].columnsBeside(name)
 	for i, x := range slices.Concat(w.own, w.others) {
-		isShared := x.set(name) != nil || adds && x.inHandler && len(x.sets) > 0
+		isShared := x.set(name) != nil || adds && x.inHandler && len(x.sets()) > 0
 		switch {
 		case i >= len(w.own) && x.setsLocally(name):
 			return edit.Decline(fmt.Sprintf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name), "")
@@ -281,10 +281,10 @@ func (w *RowWrite) Rivals() (r Rivals) {
 	isVersion := func(set valueflow.Assignment) bool { return isOrderingName(set.Name) && set.From.Has(ir.FromMessage) }
 	for _, x := range w.others {
 		switch {
-		case !x.inHandler, len(x.sets) == 0:
+		case !x.inHandler, len(x.sets()) == 0:
 		case x.set(w.Column) == nil:
 			r.SetOtherColumns = true
-		case !slices.ContainsFunc(x.sets, isVersion):
+		case !slices.ContainsFunc(x.sets(), isVersion):
 			r.Unordered = cmp.Or(r.Unordered, x.place())
 		}
 	}

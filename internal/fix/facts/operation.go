@@ -399,16 +399,16 @@ func (op *Operation) Rivals(column string) (list []Rival) {
 		// A handler that shares the statement of op is named by its own last call.
 		apart := slices.DeleteFunc(slices.Clone(x.chain.Path), func(c ir.Call) bool { return slices.Contains(op.path, c) || !op.flow.shows(c) })
 		isOwn := slices.Contains(x.chain.Path, op.flow.path[len(op.flow.path)-1]) && slices.Contains(x.chain.Path, op.Statement.call)
-		if !x.inHandler || x.effect.Table == "" || x.set(column) == nil || isOwn || len(apart) == 0 {
+		if !x.inHandler || x.effect.Table == "" || isOwn || len(apart) == 0 {
 			continue
 		}
 		at := apart[len(apart)-1]
 		isListed := slices.ContainsFunc(list, func(r Rival) bool { return r.Pos == at.Node.Pos.Start() })
-		if isListed || !paths.SameService(at.Func.Package, op.flow.pkg.Types.Path()) {
+		if isListed || !paths.SameService(at.Func.Package, op.flow.pkg.Types.Path()) || x.set(column) == nil {
 			continue
 		}
 		r := Rival{Pos: at.Node.Pos.Start()}
-		for _, set := range x.sets {
+		for _, set := range x.sets() {
 			if c := (SetColumn{Name: set.Name, set: set}); c.OrdersRow() && c.IsFromMessage() {
 				r.Versions = append(r.Versions, set.Name)
 			}

@@ -23,9 +23,7 @@ func (r retry) checkLate(x step) error {
 	if r.ownEffects(x.Call).Any(Publishes) {
 		return edit.Decline("a retry may send the message of "+x.describe()+" after a newer one", "")
 	}
-	reasons := r.order.on(x)
-	mayUndo := func(why verdict.Reason) bool { return !r.holdsForRetry(x, why) }
-	if r.writes(x) && (reasons == nil || slices.ContainsFunc(reasons, mayUndo) || r.isDeletedByOthers(x.table())) {
+	if r.writes(x) && r.mayUndoNewer(x) {
 		return edit.Decline("the fix cannot show that "+x.describe()+" is harmless if a retry comes after a newer message",
 			"add a condition on a version or on the previous state to that write")
 	}
@@ -33,6 +31,13 @@ func (r retry) checkLate(x step) error {
 		return edit.Decline("the fix cannot show that a retry of "+x.describe()+" leaves newer rows alone", "if it does not, select the rows by a unique key")
 	}
 	return nil
+}
+
+// mayUndoNewer reports whether the verdicts of assignstate leave open that the write x undoes a newer message.
+func (r retry) mayUndoNewer(x step) bool {
+	reasons := r.order().on(x)
+	mayUndo := func(why verdict.Reason) bool { return !r.holdsForRetry(x, why) }
+	return reasons == nil || slices.ContainsFunc(reasons, mayUndo) || r.isDeletedByOthers(x.table())
 }
 
 // mayHitNewRows reports whether e updates or deletes by less than a key, in a table to which the program adds rows.
@@ -180,7 +185,7 @@ func admits(e *ir.Effect, column, state string) bool {
 // isDeletedByOthers reports whether one message fills a table and another deletes from it. A late insert
 // then brings back a deleted row.
 func (r retry) isDeletedByOthers(table string) bool {
-	for _, list := range r.order {
+	for _, list := range r.order() {
 		if slices.ContainsFunc(list, func(o observation) bool { return o.Code == verdict.RecreatedRow && o.Detail == table }) {
 			return true
 		}

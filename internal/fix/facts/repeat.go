@@ -84,7 +84,7 @@ type stepCheck func(retry, step) error
 // writes reports whether st changes a store. A helper that is given its SQL text has no effect of its own,
 // but missinginbox has a verdict for each path on which that text is a write.
 func (r retry) writes(st step) bool {
-	return r.ownEffects(st.Call).Any(WritesStore) || r.duplicates.on(st) != nil
+	return r.ownEffects(st.Call).Any(WritesStore) || r.duplicates().on(st) != nil
 }
 
 // isWork reports whether st has an effect outside the handler.
@@ -103,7 +103,7 @@ func (r retry) checkTwice(st step) error {
 	case effects.Any(CallsOut):
 		// A duplicate check before the request would stop the second attempt even if the first has sent nothing.
 		unfit := []verdict.Code{verdict.NotRedelivered, verdict.Claimed, verdict.ConditionalWrite, verdict.UniqueKey}
-		if !r.requests.provesSafe(st, unfit...) {
+		if !r.requests().provesSafe(st, unfit...) {
 			return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat", "")
 		}
 	case effects.Any(Publishes):
@@ -129,7 +129,7 @@ func (r retry) checkWriteTwice(st step) error {
 		return e.Statement != nil && e.Statement.Rereads && e.Statement.Verb != sqltext.VerbInsert
 	})
 	// NotRedelivered would no longer hold after the fix.
-	if rereads || !r.duplicates.alongPath(st).provesSafe(st, verdict.NotRedelivered) {
+	if rereads || !r.duplicates().alongPath(st).provesSafe(st, verdict.NotRedelivered) {
 		return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat",
 			"")
 	}
@@ -190,7 +190,7 @@ func (r retry) checkRecorded(st step) error {
 	isFaulty := func(o observation) bool {
 		return o.Code.Verdict() == verdict.Unsafe && paths.OnPath(st.path, o.Site.At.Func)
 	}
-	if slices.ContainsFunc(r.claims[st.Node], isFaulty) {
+	if slices.ContainsFunc(r.claims()[st.Node], isFaulty) {
 		return edit.Decline("the duplicate check before "+st.describe()+" may skip a retry, "+
 			"or let it through twice", next)
 	}

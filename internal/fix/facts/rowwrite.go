@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -40,8 +41,8 @@ type tableWrite struct {
 	// data is the part of chain on which the operands are traced.
 	chain, data *paths.Chain
 	inHandler   bool
-	// sets holds what it changes in an existing row.
-	sets []valueflow.Assignment
+	// sets returns what it changes in an existing row. Tracing that is costly, and most questions concern few chains.
+	sets func() []valueflow.Assignment
 }
 
 // RowWriteOf returns the write of a finding that has an Overwrite.
@@ -81,7 +82,7 @@ func (w *RowWrite) isAt(x tableWrite, pos token.Position) bool {
 	if len(w.Calls) > 0 {
 		return slices.ContainsFunc(x.chain.Path, func(c ir.Call) bool { return c.Node.Pos.Start() == w.Calls[0] })
 	}
-	return slices.ContainsFunc(x.sets, func(set valueflow.Assignment) bool {
+	return slices.ContainsFunc(x.sets(), func(set valueflow.Assignment) bool {
 		return set.At != nil && set.At.Pos.File == pos.Filename && set.At.Pos.Line == pos.Line
 	})
 }
@@ -99,28 +100,31 @@ func (p *Program) findTableWrites(table string) (all []tableWrite) {
 			if !paths.IsWrite(x.effect) || !mayWrite(x.effect) {
 				continue
 			}
-			if o := store.AnyOverwrite(x.effect, data); o != nil {
-				x.sets = slices.DeleteFunc(slices.Clone(o.Sets), func(set valueflow.Assignment) bool { return set.Unchanged })
-			}
+			x.sets = sync.OnceValue(x.findSets)
 			all = append(all, x)
+		}
+	}
+	addForAnyCaller := func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		if mayWrite(e) {
+			add(paths.Chain{Path: []ir.Call{{Func: f, Node: n}}, Tracer: p.from}, e, false)
 		}
 	}
 	chains.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if !mayWrite(e) {
 			return
 		}
-		for _, chain := range chains.To(f, n) {
+		found, exceeded := chains.Search(f, n)
+		if exceeded != 0 {
+			addForAnyCaller(f, n, e)
+		}
+		for _, chain := range found {
 			add(chain, e, true)
 			for other := range chains.NonHandlerChains(&chain, len(chain.Path)-1) {
 				add(other, e, false)
 			}
 		}
 	})
-	chains.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		if mayWrite(e) {
-			add(paths.Chain{Path: []ir.Call{{Func: f, Node: n}}, Tracer: p.from}, e, false)
-		}
-	})
+	chains.VisitWrites(false, addForAnyCaller)
 	return all
 }
 
@@ -136,17 +140,25 @@ func sameColumn(a, b string) bool {
 	return heuristic.NormalizeColumn(a) == heuristic.NormalizeColumn(b)
 }
 
+func (x tableWrite) findSets() []valueflow.Assignment {
+	o := store.AnyOverwrite(x.effect, x.data)
+	if o == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(o.Sets), func(set valueflow.Assignment) bool { return set.Unchanged })
+}
+
 // set returns the assignment of x to a column, or nil.
 func (x tableWrite) set(column string) *valueflow.Assignment {
-	if i := slices.IndexFunc(x.sets, func(set valueflow.Assignment) bool { return sameColumn(set.Name, column) }); i >= 0 {
-		return &x.sets[i]
+	if i := slices.IndexFunc(x.sets(), func(set valueflow.Assignment) bool { return sameColumn(set.Name, column) }); i >= 0 {
+		return &x.sets()[i]
 	}
 	return nil
 }
 
 // columnsBeside returns the sorted columns that x changes, other than the given one and the time of the last change.
 func (x tableWrite) columnsBeside(column string) []string {
-	names := slicex.Map(x.sets, func(set valueflow.Assignment) string { return set.Name })
+	names := slicex.Map(x.sets(), func(set valueflow.Assignment) string { return set.Name })
 	if s := x.effect.Statement; s != nil {
 		for _, c := range s.Updates() {
 			if c.From == sqltext.FromNow || c.From == sqltext.FromDelta || c.From == sqltext.FromNull {
@@ -196,7 +208,7 @@ func (w *RowWrite) isOptimisticLock(column string) bool {
 // message does not make up for such a change.
 func (w *RowWrite) RelativeColumn() string {
 	for _, x := range w.own {
-		for _, set := range x.sets {
+		for _, set := range x.sets() {
 			if set.MayKeep || set.From.Has(ir.FromStored) && set.From.Has(ir.FromMessage) {
 				return set.Name
 			}

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -18,24 +19,28 @@ import (
 type Rules struct{ MissingInbox, CheckThenAct, AssignState, EffectUnkeyed func(*check.Pass) }
 
 // ruleVerdicts holds what the rules say, whether or not the settings turn them on or hide their findings.
+// A rule covers the whole module, so it runs only when a check first needs its verdicts.
 type ruleVerdicts struct {
-	pass       *check.Pass  // of no rule; it tells which calls the analysis cannot follow
-	duplicates observations // of missinginbox: may a write run twice?
-	claims     observations // of checkthenact: does a duplicate check work?
-	order      observations // of assignstate: may a write run after that of a newer message?
-	requests   observations // of effectunkeyed: may a request to another service be sent twice?
+	pass       *check.Pass         // of no rule; it tells which calls the analysis cannot follow
+	duplicates func() observations // of missinginbox: may a write run twice?
+	claims     func() observations // of checkthenact: does a duplicate check work?
+	order      func() observations // of assignstate: may a write run after that of a newer message?
+	requests   func() observations // of effectunkeyed: may a request to another service be sent twice?
 }
 
 // verdictsOf returns the verdicts on m. The rules run only once for each module.
 func (p *Program) verdictsOf(m *edit.Module, rules Rules) *ruleVerdicts {
 	verdicts := edit.Shared[ruleVerdicts](m.Original())
 	if verdicts.pass == nil {
+		onDemand := func(rule func(*check.Pass)) func() observations {
+			return sync.OnceValue(func() observations { return p.observe(rule) })
+		}
 		*verdicts = ruleVerdicts{
 			pass:       check.NewPass("", p.prog),
-			duplicates: p.observe(rules.MissingInbox),
-			claims:     p.observe(rules.CheckThenAct),
-			order:      p.observe(rules.AssignState),
-			requests:   p.observe(rules.EffectUnkeyed),
+			duplicates: onDemand(rules.MissingInbox),
+			claims:     onDemand(rules.CheckThenAct),
+			order:      onDemand(rules.AssignState),
+			requests:   onDemand(rules.EffectUnkeyed),
 		}
 	}
 	return verdicts
