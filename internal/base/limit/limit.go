@@ -122,6 +122,8 @@ const (
 
 	// Call chains.
 	CallChains
+	LongChains
+	ChainLength
 	FlowSize
 	GuardHelpers
 	CallChainContext
@@ -251,6 +253,8 @@ var table = [count]struct {
 	WalkAllowance:        {"walk-allowance", 60000, NarrowsSearch, "steps from one root beyond those that its functions earn"},
 
 	CallChains:       {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
+	LongChains:       {"long-chains", 20, SkipsCode, "long call chains from handlers to a write"},
+	ChainLength:      {"chain-length", 25, NarrowsSearch, "calls in a chain that does not count as long"},
 	FlowSize:         {"flow-size", 1000, NarrowsSearch, "functions and effects below one entry point that -compare relates"},
 	GuardHelpers:     {"guard-helpers", 3, NarrowsSearch, "nested helpers that are searched for a test"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},

@@ -134,9 +134,16 @@ func (fd *writeFinder) assignments(w *indexedWrite, column string) []valueflow.A
 
 func (fd *writeFinder) indexWrites() *writeIndex {
 	out := &writeIndex{byEntity: map[string]paths.ServiceIndex{}, rows: map[string]paths.ServiceIndex{}}
+	addForAnyCaller := func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		fd.indexWrite(out, paths.Chain{Path: []ir.Call{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil)
+	}
 	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		var others [][]ir.Call // as with handlers, the nearest calls distinguish chains
-		for _, chain := range fd.To(f, n) {
+		chains, exceeded := fd.Search(f, n)
+		if exceeded != 0 { // it still competes with other writes, and nothing is known to order it
+			addForAnyCaller(f, n, e)
+		}
+		for _, chain := range chains {
 			fd.indexWrite(out, chain, e, &chain)
 			for other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
 				nearest := other.Path[max(len(other.Path)-limit.CallChainContext.Max(), 0):]
@@ -150,9 +157,7 @@ func (fd *writeFinder) indexWrites() *writeIndex {
 			}
 		}
 	})
-	fd.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		fd.indexWrite(out, paths.Chain{Path: []ir.Call{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil)
-	})
+	fd.VisitWrites(false, addForAnyCaller)
 	return out
 }
 

@@ -262,6 +262,10 @@ type chainSet struct {
 
 // search runs a breadth-first search over the callers of to. Among the paths that
 // share their last [limit.CallChainContext] calls, it visits each function once.
+//
+// The rules examine each chain in every frame, so the search bounds their work too. A chain may have any
+// length, but only a few may be long. Many long ones mean that the call graph leads from the handlers
+// into most of a large program, as when a request may start a component with all of its workers.
 func (cs *Chains) search(to ir.Call) (set chainSet) {
 	type partial struct {
 		call   ir.Call
@@ -274,6 +278,7 @@ func (cs *Chains) search(to ir.Call) (set chainSet) {
 	}
 	work := []partial{{call: to, callee: -1, tree: internalTree(to.Func.Package)}}
 	extended := []ir.Call{{}} // a caller, followed by the current path
+	long := 0
 	for i := 0; i < len(work); i++ {
 		extended = extended[:1]
 		for at := i; at >= 0; at = work[at].callee {
@@ -283,6 +288,9 @@ func (cs *Chains) search(to ir.Call) (set chainSet) {
 		if _, ok := cs.Prog.Handlers.HandlerFor(path[0].Func.Symbol); ok {
 			if len(set.paths) == limit.CallChains.Max() {
 				return chainSet{exceeded: limit.CallChains}
+			}
+			if long += ir.Btoi(len(path) > limit.ChainLength.Max()); long > limit.LongChains.Max() {
+				return chainSet{exceeded: limit.LongChains}
 			}
 			set.paths = append(set.paths, slices.Clip(slices.Clone(path)))
 			continue

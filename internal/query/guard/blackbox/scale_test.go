@@ -6,9 +6,12 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
@@ -86,5 +89,41 @@ func TestOrderingSearchIsBounded(t *testing.T) {
 	}
 	if first, last := got[0], got[len(got)-1]; first != (guard.Ordering{}) || last.Limit != limit.OrderingValues || last.IsSafe() {
 		t.Errorf("got %v for the first chain and %v for the last; want no guard, and then the limit", first, last)
+	}
+}
+
+// longChains returns a program in which n handlers reach the write in save through many layers.
+func longChains(n int) string {
+	src := `func save(id, status string) { db.Exec("UPDATE orders SET status = $2 WHERE id = $1", id, status) }
+func layer0(id, status string) { save(id, status) }`
+	layers := 2 * limit.ChainLength.Max()
+	for i := range layers {
+		src += fmt.Sprintf("\nfunc layer%d(id, status string) { layer%d(id, status) }", i+1, i)
+	}
+	for i := range n {
+		src += "\n//deliverylint:handler ack=return on-error=redeliver"
+		src += fmt.Sprintf("\nfunc Handle%d(id, status string) error { layer%d(id, status); return nil }", i, layers)
+	}
+	return src
+}
+
+// Long chains are followed until there are too many. The write is then unknown, and still competes with others.
+func TestLongChainsAreBounded(t *testing.T) {
+	most := limit.LongChains.Max()
+	for handlers, want := range map[int]int{most: most, most + 1: 0} {
+		p := enginetest.BuildOwn(t, longChains(handlers))
+		finder, pass, write := guard.NewFinder(p.Program), check.NewPass("rule", p.Result), p.Call("p.save", "Exec")
+		e := &write.Node.Effects[0]
+		if got := len(pass.ChainsTo(finder.Chains, write, e)); got != want {
+			t.Errorf("%d handlers: got %d chains, want %d", handlers, got, want)
+		}
+		sites := pass.Results()
+		isCut := len(sites) == 1 && sites[0].Verdict == verdict.Unknown && sites[0].Reasons[0].Limit == limit.LongChains
+		if isCut != (want == 0) {
+			t.Errorf("%d handlers: got the sites %v", handlers, sites)
+		}
+		if len(finder.CompetingWrites("p", e.TableID(), &valueflow.Assignment{Name: "status"})) == 0 {
+			t.Errorf("%d handlers: the write competes with no other", handlers)
+		}
 	}
 }
