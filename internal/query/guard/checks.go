@@ -116,11 +116,12 @@ func (cs *Checks) findChecks(f *ir.Func) []Check {
 		if len(b.Succs) != 2 || len(b.CallTests()) == 0 || slices.Contains(b.Loops, i) {
 			continue // a loop condition is not a check
 		}
-		if cs.prog.Handlers.Reaches(f.Symbol) && cs.isCap(f, b.If) {
+		tests := cs.storeTests(f, b)
+		if len(tests) == 0 {
 			continue
 		}
 		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
-		for _, test := range cs.storeTests(f, b) {
+		for _, test := range tests {
 			if !cfg.GraphOf(f).Follows(f.BlockOf(f.Nodes[test.Node]), i) {
 				continue // the call only changes the tested variable afterwards
 			}
@@ -128,10 +129,12 @@ func (cs *Checks) findChecks(f *ir.Func) []Check {
 			if !cs.findSkip(&g, test, on) {
 				continue
 			}
-			if g, ok := cs.classify(g, test.OnTrue == (g.Skip == 0)); ok {
-				g.Keyed = cs.CallUsesMessage(f, g.Node) || cs.claimsLoadedRow(&g)
-				out = append(out, g)
+			g, ok := cs.classify(g, test.OnTrue == (g.Skip == 0))
+			if !ok || cs.prog.Handlers.Reaches(f.Symbol) && cs.isCap(f, b.If) { // the costly test comes last
+				continue
 			}
+			g.Keyed = cs.CallUsesMessage(f, g.Node) || cs.claimsLoadedRow(&g)
+			out = append(out, g)
 		}
 	}
 	return out

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -29,6 +30,8 @@ type footprintFinder struct {
 	partialFootprints memo.Map[[3]ir.Call, *footprint] // see footprintAlong
 	statementSets     memo.Map[statement, []valueflow.Assignment]
 	ownSets           memo.Map[statementBelow, []valueflow.Assignment]
+	outlines          memo.Map[*ir.Func, *outline]
+	changed           memo.Map[*ir.Effect, []string] // see columnsOf
 	assigns           memo.Map[*ir.Func, []fieldAssignment]
 }
 
@@ -384,16 +387,17 @@ func (t *footprint) add(f *ir.Func) {
 	if t.seen[f] {
 		return
 	}
-	if t.finder.prog.Summary.Reach(f.Symbol) != 0 {
+	outline := t.finder.outlineOf(f)
+	if outline.hasEffects {
 		t.size++
 	}
 	if t.isTruncated() { // anything may change
 		t.unknown, t.written[""] = true, true
-		t.set("", "")
+		t.addColumn("", "")
 		return
 	}
 	t.addLocals(f)
-	for n := range f.Calls() {
+	for _, n := range outline.calls {
 		if t.addCall(f, n); t.isTruncated() {
 			return
 		}
@@ -439,12 +443,8 @@ func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
 		t.unknown = t.unknown || name == ""
 		t.written[name] = true
 		t.addTotals(store.IncrementedColumns(e)...)
-		names, all := t.changedColumns(f, e)
-		for _, c := range names {
-			t.set(c, e.Table)
-		}
-		if !all {
-			t.set("", e.Table)
+		for _, column := range t.finder.columnsOf(f, e) {
+			t.addColumn(column, name)
 		}
 	case catalog.OutboxWrite:
 		t.written[name] = true
@@ -454,11 +454,23 @@ func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
 	}
 }
 
+// columnsOf returns the normalized columns that the write e changes. "" stands for those that are unknown.
+func (fd *footprintFinder) columnsOf(f *ir.Func, e *ir.Effect) []string {
+	return fd.changed.Get(e, func(*ir.Effect) []string {
+		names, all := fd.changedColumns(f, e)
+		columns := slicex.Map(names, heuristic.NormalizeColumn)
+		if !all {
+			columns = append(columns, "")
+		}
+		return columns
+	})
+}
+
 // changedColumns is like e.Columns but omits what e writes back as it was loaded. The
 // assignments to a loaded entity are recorded separately.
-func (t *footprint) changedColumns(f *ir.Func, e *ir.Effect) (names []string, all bool) {
+func (fd *footprintFinder) changedColumns(f *ir.Func, e *ir.Effect) (names []string, all bool) {
 	names, all = e.Columns()
-	tracer := t.finder.tracer
+	tracer := fd.tracer
 	if e.Statement == nil {
 		savesEntity := e.Op == catalog.Save && e.Entity != nil && !e.Data.InRequest
 		return names, all || savesEntity && tracer.Of(f, e.Data.Whole).Has(ir.FromStored)
@@ -475,11 +487,7 @@ func (t *footprint) changedColumns(f *ir.Func, e *ir.Effect) (names []string, al
 	return names, all
 }
 
-func (t *footprint) set(column, table string) {
-	t.addColumn(heuristic.NormalizeColumn(column), normalizeTable(table))
-}
-
-// addColumn is like set for normalized names.
+// addColumn records that a column of a table is assigned. Both names are normalized.
 func (t *footprint) addColumn(column, table string) {
 	if tables := t.columns[column]; !slices.Contains(tables, table) {
 		t.columns[column] = append(tables, table)

@@ -343,7 +343,8 @@ func (c *orderedCall) isSerialized(d cfg.Decision) bool {
 	locksFirst := func(_ *ir.Func, n *ir.Node) bool {
 		return c.graph.Follows(c.graph.BlockOf(n), d.Index) && fd.keepsLock(c.upper, n)
 	}
-	if fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || fd.follows(c.Call, locksFirst) {
+	isLockedAbove := c.lockedAbove.get(func() bool { return fd.isLockedAbove(c.upper, len(c.upper.Path)-1) })
+	if isLockedAbove || fd.follows(c.Call, locksFirst) {
 		return true
 	}
 	return c.needsNoLock()
@@ -356,8 +357,7 @@ func (c *orderedCall) staysCurrent(r valueflow.Read) bool {
 	return slices.ContainsFunc(fd.queriesOf(c.chain, r), func(query step) bool {
 		// With SKIP LOCKED, a row that another message holds looks like a missing one.
 		excludesOthers := func(lock step) bool { return !lock.effect().SkipLocked && !fd.locksOtherKey(lock, query) }
-		isLocked := slices.ContainsFunc(fd.locksOver(query, c.chain), excludesOthers)
-		return !fd.mayHaveOtherRow(query, write) && (isLocked || c.needsNoLock())
+		return !fd.mayHaveOtherRow(query, write) && (c.needsNoLock() || slices.ContainsFunc(fd.locksOver(query, c.chain), excludesOthers))
 	})
 }
 
@@ -372,7 +372,7 @@ func (c *orderedCall) needsNoLock() bool {
 		}
 		return x.Op == "=" && c.assigns(x.Name) && (c.isVersion(x.Name) || c.isState(x.Name))
 	}
-	return slices.ContainsFunc(c.o.Compared, isOptimistic) || c.finder.DeliveryOrder(c.chain).IsSafe()
+	return slices.ContainsFunc(c.o.Compared, isOptimistic) || c.inTurn.get(func() bool { return c.finder.DeliveryOrder(c.chain).IsSafe() })
 }
 
 // isRacy reports whether another delivery is shown to be able to change r before the write.

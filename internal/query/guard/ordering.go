@@ -157,6 +157,8 @@ type orderingQuery struct {
 	// entity may depend on hundreds of stored values, and each asks for both.
 	assignments memo.Map[string, *valueflow.Assignment]
 	tested      memo.Map[conditionOn, []string]
+	// inTurn reports whether the messages of the chain are handled in order.
+	inTurn lazy[bool]
 	// values counts the stored values that the search has examined, and isCut reports whether it has ended early.
 	values int
 	isCut  bool
@@ -336,13 +338,15 @@ type orderedCall struct {
 	graph *cfg.Graph
 	// upper is the chain that ends in the call.
 	upper *paths.Chain
+	// lockedAbove reports whether a caller holds a lock. Each stored value of each branch asks for that.
+	lockedAbove lazy[bool]
 }
 
 // orderedCalls returns the calls of the chain, and then those of the middleware above it.
 func (q *orderingQuery) orderedCalls() (out []*orderedCall) {
 	for _, path := range q.finder.withMiddleware(q.chain) {
-		at := path[len(path)-1]
-		out = append(out, &orderedCall{q, at, cfg.GraphOf(at.Func), &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.chain.Tracer}})
+		at, upper := path[len(path)-1], &paths.Chain{Handler: q.chain.Handler, Path: path, Tracer: q.chain.Tracer}
+		out = append(out, &orderedCall{orderingQuery: q, Call: at, graph: cfg.GraphOf(at.Func), upper: upper})
 	}
 	return out
 }

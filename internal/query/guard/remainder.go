@@ -15,7 +15,7 @@ import (
 // for a switch over hundreds of events, it omits the calls that cannot run together with path.
 func (fd *footprintFinder) footprintAlong(path []ir.Call) *footprint {
 	whole := fd.footprintOf(path[0].Func)
-	end := slices.IndexFunc(path, func(at ir.Call) bool { return !fd.footprintOf(at.Func).isTruncated() })
+	end := slices.IndexFunc(path, func(at ir.Call) bool { return !fd.isLarge(at.Func) })
 	if end == 0 {
 		return fd.withCallbacks(whole, path)
 	}
@@ -54,9 +54,8 @@ func (fd *footprintFinder) withCallbacks(whole *footprint, path []ir.Call) *foot
 
 // hasLargeNeighbor reports whether another call on the path of at has a truncated footprint.
 func (fd *footprintFinder) hasLargeNeighbor(at ir.Call) bool {
-	isLarge := func(g *ir.Func) bool { return fd.footprintOf(g).isTruncated() }
 	for n := range at.Func.Calls() {
-		if n != at.Node && cfg.GraphOf(at.Func).OnSamePath(n, at.Node) && slices.ContainsFunc(fd.Callees(at.Func, n), isLarge) {
+		if n != at.Node && cfg.GraphOf(at.Func).OnSamePath(n, at.Node) && slices.ContainsFunc(fd.Callees(at.Func, n), fd.isLarge) {
 			return true
 		}
 	}
