@@ -463,5 +463,7 @@ func settingsName(f *ir.Func) string {
 
 // shortName turns a full name such as (example.com/shop/bus.Bus).Publish into bus.Bus.Publish.
 func shortName(name string) string {
-	return strings.NewReplacer("(", "", ")", "", "*", "").Replace(finding.ShortSymbol(name))
+	return receiverPunctuation.Replace(finding.ShortSymbol(name))
 }
+
+var receiverPunctuation = strings.NewReplacer("(", "", ")", "", "*", "")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -362,8 +363,13 @@ func EffectsOfSQL(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
 	}
 	resolved := *e
 	resolved.SQLParam = nil
-	return Statements(resolved, sqltext.Parse(splitParts(text)...), method)
+	parsed := parsedTexts.Get(text, func(string) []sqltext.Statement { return sqltext.Parse(splitParts(text)...) })
+	// The address of a statement identifies it, so two calls with the same text must not share one.
+	return Statements(resolved, slices.Clone(parsed), method)
 }
+
+// parsedTexts caches the statements of EffectsOfSQL, which is asked about a text for each call chain.
+var parsedTexts memo.Map[string, []sqltext.Statement]
 
 // PossibleEffects returns the effects that n has for any caller, and those of the SQL that it passes on.
 func PossibleEffects(n *ir.Node) []ir.Effect {

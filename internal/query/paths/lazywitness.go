@@ -31,9 +31,28 @@ func (l *lazyWitness) get() Witness {
 		return l.inner.get()
 	}
 	if l.built == nil {
-		l.built = new(l.inner.get().calledFrom(l.call))
+		var buffer [usualDepth]ir.Call
+		path, rest := l.appendPath(buffer[:0])
+		w := *rest
+		w.Path = slices.Clip(slices.Clone(path))
+		w.Dropped = w.Dropped || slices.ContainsFunc(path[:len(path)-len(rest.Path)], func(c ir.Call) bool { return c.Node.ErrIgnored })
+		l.built = &w
 	}
 	return *l.built
+}
+
+// usualDepth is a length that few paths exceed.
+const usualDepth = 48
+
+// appendPath appends the path of the first member of l, and returns the built witness in which that ends.
+// It builds none of those in between, whose paths together would take the square of its length.
+func (l *lazyWitness) appendPath(path []ir.Call) ([]ir.Call, *Witness) {
+	for ; l.built == nil; l = l.inner {
+		if l.other == nil {
+			path = append(path, l.call)
+		}
+	}
+	return append(path, l.built.Path...), l.built
 }
 
 // union returns the members of l, which may be nil, and of other.
@@ -137,7 +156,9 @@ func (l *lazyWitness) all() []*lazyWitness {
 // site returns the reported call of the single witness l.
 func (l *lazyWitness) site() *ir.Node {
 	if l.reported == nil {
-		l.reported = l.get().ReportedFrame().Node
+		var buffer [usualDepth]ir.Call
+		path, rest := l.appendPath(buffer[:0])
+		l.reported = Witness{Path: path, owner: rest.owner}.ReportedFrame().Node
 	}
 	return l.reported
 }

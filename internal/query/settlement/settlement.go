@@ -1,6 +1,7 @@
 package settlement
 
 import (
+	"crypto/sha256"
 	"slices"
 	"strconv"
 	"sync"
@@ -164,13 +165,14 @@ func (c *Evaluator) failingCallback(path []ir.Call, runsCallback func(ir.Call) b
 	return -1
 }
 
-// PathKey returns a map key that identifies path.
+// PathKey returns a map key that identifies path. It is a digest, since the symbols of a deep path take kilobytes.
 func PathKey(path []ir.Call) string {
 	key := make([]byte, 0, 1024) // on the stack
 	for _, at := range path {
 		key = strconv.AppendInt(append(append(key, at.Func.Symbol...), ' '), int64(at.Node.ID), 10)
 	}
-	return string(key)
+	digest := sha256.Sum256(key)
+	return string(digest[:])
 }
 
 // runsStep reports whether a call has a library run a function as one step of a job.
