@@ -176,7 +176,7 @@ func (t textWriter) receivers(f *deliverylint.Finding) []string {
 func (t textWriter) describeConsumer(c deliverylint.Consumer) string {
 	text := fmt.Sprintf("%s (%s)", closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
 	if len(c.Effects) > 0 {
-		text += ", which " + strings.Replace(strings.Join(c.Effects, ", and "), "writes ", "writes to ", 1)
+		text += ", which " + strings.NewReplacer("writes to ", "writes to ", "writes ", "writes to ").Replace(strings.Join(c.Effects, ", and "))
 	}
 	return text
 }

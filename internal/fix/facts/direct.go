@@ -36,14 +36,11 @@ type Sender struct {
 func SendersBeside(s *edit.Site, isStored func(token.Position) bool) (senders []Sender) {
 	q := Of(s.Package)
 	own := slices.DeleteFunc(q.withCallsBelow(q.instancesOf(s)), func(c ir.Call) bool { return !isSend(c) })
-	relays := q.prog.Recovery.OutboxRelays()
-	for f := range q.prog.IR.All() {
-		for _, send := range f.CallSites() {
-			if isSend(send) && slices.ContainsFunc(own, func(c ir.Call) bool { return q.keepsOrderWith(c, send) && !areUnrelated(s.Module, c, send) }) {
-				w := &senderWalk{Program: q, isStored: isStored, relays: relays, isDirect: map[*ir.Func]bool{}}
-				w.visit([]ir.Call{send})
-				senders = append(senders, w.found...)
-			}
+	for _, send := range q.sends() {
+		if slices.ContainsFunc(own, func(c ir.Call) bool { return q.keepsOrderWith(c, send) && !areUnrelated(s.Module, c, send) }) {
+			w := &senderWalk{Program: q, isStored: isStored, relays: q.outboxRelays(), isDirect: map[*ir.Func]bool{}}
+			w.visit([]ir.Call{send})
+			senders = append(senders, w.found...)
 		}
 	}
 	return senders

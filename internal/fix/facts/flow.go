@@ -255,6 +255,16 @@ func (f Frame) Site() *edit.Site {
 	return nil
 }
 
+// Repetitions returns the places of the other calls that the function of f makes to the same callee.
+func (f Frame) Repetitions() (places []token.Position) {
+	for _, c := range f.call.Func.CallSites() {
+		if c.Node.Text == f.call.Node.Text && c.Node.Pos.Start() != f.Pos {
+			places = append(places, c.Node.Pos.Start())
+		}
+	}
+	return places
+}
+
 // IsGenerated reports whether a tool has written the call.
 func (f Frame) IsGenerated() bool { return Of(f.pkg).prog.IR.Generated[f.Pos.Filename] }
 

@@ -94,8 +94,9 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 // askForKey lets the user choose the unique key of an insert.
 func (p *planner) askForKey(insert *facts.Operation) {
 	p.step("In a migration, add a unique key on the columns that identify the message. If the table has none, add a nullable column, and store "+
-		p.messageID(insert)+" in it"+when(insert.InLoop(), ", with the item if a message has several")+".",
+		p.messageID(insert)+" in it.",
 		uniqueIndex(insert, keyBlank, ""))
+	p.caution(when(insert.InLoop(), "One message may insert several rows, so the key also needs a column that tells those rows apart."))
 	p.caution(checkKey, p.noIndexCaution(insert))
 }
 

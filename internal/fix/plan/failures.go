@@ -95,16 +95,18 @@ func stopConsumer(work, fallback facts.Frame) handling {
 
 // publishDeadLetter has no retry: one is safe only if all handlers of the consumer bear it, and a flow shows just one.
 func publishDeadLetter(work facts.Frame, how facts.Settling) handling {
-	const body = `if err := <publish the message to a dead-letter topic, and wait for the broker>; err != nil {
-	<stop the consumer, without an ack or commit>
-}`
-	why := either(how == facts.ByOffset, "The next commit skips a failed message", "The library acknowledges even a failed message")
+	why, lastResort, caution := "The next commit skips a failed message", "<stop the consumer, without an ack or commit>", newReader
+	if how == facts.ByReturn { // nothing shows that the broker keeps messages for a consumer that has stopped
+		why, lastResort = "The library acknowledges even a failed message", "<log the whole message, and go on>"
+		caution = "Do not stop the consumer: that may lose further messages. The check cannot confirm a repair without redelivery, so rely on your test."
+	}
+	body := "if err := <publish the message to a dead-letter topic, and wait for the broker>; err != nil {\n\t" + lastResort + "\n}"
 	return handling{
 		summary: "publish a failed message to a dead-letter topic before the consumer goes on",
 		text: why + ", so keep it as a dead letter, with its key and body, and then go on as today." +
 			when(takesList(work), " If this call handles a batch, keep each of its messages."),
 		code:         errorBranch(work, body),
-		caution:      "Create the dead-letter topic first. " + either(how == facts.ByOffset, newReader, "If only an exit prevents the ack, exit the program."),
+		caution:      "Create the dead-letter topic first. " + caution,
 		isDeadLetter: true,
 	}
 }

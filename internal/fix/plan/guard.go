@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -151,6 +152,20 @@ func (p *planner) overwritten(write *facts.Operation) facts.SetColumn {
 		}
 	}
 	return facts.SetColumn{Name: o.Column}
+}
+
+// twinsOf returns the other writes of a column that the finding's call makes, or that its function makes by the same callee.
+func (p *planner) twinsOf(write *facts.Operation, column string) (places []token.Position) {
+	for _, r := range write.Rivals(column) {
+		if slices.ContainsFunc(p.atFinding(), func(op *facts.Operation) bool { return op.IsBelow(r.Pos) }) {
+			places = append(places, r.Pos)
+		}
+	}
+	if write.Statement != p.call() && p.isAtFinding(write) { // two calls of db.Exec have nothing in common
+		places = append(places, p.call().Repetitions()...)
+	}
+	slices.SortStableFunc(places, func(a, b token.Position) int { return a.Line - b.Line })
+	return places
 }
 
 // versionType returns the SQL type of a new column for v.

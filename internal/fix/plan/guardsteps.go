@@ -57,6 +57,7 @@ func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn) {
 	guard := noneOf(column, "<states that "+value+" must not replace>")
 	guard.allowsNull = p.mayBeNull(write, c.Name)
 	p.addGuard(write, text+knownStates(states), guard)
+	p.guardOthers(write, c.Name)
 	p.caution("Do not list a state that the new one may follow, such as a failure before a successful retry. " +
 		"If a row can return to an earlier state, it needs a version from the producer instead.")
 }
@@ -109,7 +110,7 @@ func (p *planner) guardColumn(write *facts.Operation, v version) {
 	column := cmp.Or(columnName(c.Name), "<the column>")
 	stored := when(write.Upserts(), tableName(write)+".")
 	p.summary = "keep the newer value of " + column + ", and let a late message still make its other changes"
-	if def, _ := p.definition(write, c.Name); c.OrdersRow() || def.Zoned {
+	if def, _ := p.definition(write, c.Name); (c.OrdersRow() || def.Zoned) && !p.hasAlternative(write) {
 		p.changeStatement(write, why+"Keep the greater value of "+column+":",
 			when(usesSQL(write), column+" = GREATEST("+stored+column+", <the new value>)"))
 		p.caution("This assumes that a newer message always has a greater " + column + "." + when(p.isMySQL(write), " In MySQL, GREATEST is NULL if the stored value is."))
@@ -121,7 +122,16 @@ func (p *planner) guardColumn(write *facts.Operation, v version) {
 	}
 	p.changeStatement(write, why+"Set "+column+", and any other value that the message replaces, only if the message is not older.",
 		when(usesSQL(write), keep(column, "<the new value>")+",\n"+keep(versionColumn, v.blank())))
+	p.guardOthers(write, c.Name)
 	p.caution(v.caution)
+}
+
+// guardOthers adds a step for the other writes of a column that the check takes for parts of the finding.
+func (p *planner) guardOthers(write *facts.Operation, column string) {
+	if places := p.twinsOf(write, column); len(places) > 0 {
+		p.step("The check may also cover these writes. Guard each that sets "+columnName(column)+" in the same way, for its own value:",
+			comment(p.placeList("At", places)))
+	}
 }
 
 // storeEventTime is for a write that stores the clock in a column by which the code orders events.
@@ -167,6 +177,6 @@ func (p *planner) acknowledgeLate(write *facts.Operation) {
 	}
 	if len(others) > 0 || p.hasAlternative(write) || write.Accumulates() {
 		p.caution("The guard also skips the change of " + cmp.Or(enumerate(others), "any other column") +
-			". If a late message must still make it, move it to a statement without the guard.")
+			". If a late message must still make it, move it to a statement without the guard; the check cannot confirm that form.")
 	}
 }

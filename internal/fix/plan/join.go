@@ -45,7 +45,7 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 	}
 	end := spanned.Last()
 	later := p.workAfter(end).Where(func(op *facts.Operation) bool { return leavesDatabase(op) && (other == nil || !p.isAtFinding(op)) })
-	text += " Commit on each path that succeeds, right after " + either(other == nil, "its last write", "the message is stored")
+	text += " Commit on each path that succeeds, right after " + either(other != end, "its last write", "the message is stored")
 	if next := later.First(); next != nil {
 		call := inOwner(next)
 		if call == inOwner(end) { // one call does both
@@ -54,7 +54,7 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 		text += " and before " + p.cite(call)
 	}
 	p.stepAt(inOwner(first).Pos, text+".", "")
-	p.cautionAboutTransaction(ordered)
+	p.cautionAboutTransaction(ordered, other != nil)
 	return "that transaction"
 }
 
@@ -88,7 +88,8 @@ func isPerItem(write, other *facts.Operation) bool {
 }
 
 // cautionAboutTransaction says what else changes if writes, which are in their order, get a new transaction.
-func (p *planner) cautionAboutTransaction(writes facts.Operations) {
+// storesMessage reports whether the plan replaces the finding's call by an insert.
+func (p *planner) cautionAboutTransaction(writes facts.Operations, storesMessage bool) {
 	first, last := writes.First(), writes.Last()
 	if !p.isRelational(first) {
 		p.caution(cmp.Or(catalog.TraitsOf(first.Library).Transaction, "If this store has no transactions, these steps do not apply."))
@@ -102,7 +103,8 @@ func (p *planner) cautionAboutTransaction(writes facts.Operations) {
 	if inner := p.between(first, last, facts.TableWrite|facts.TableRead).Where(isLeftOut); len(inner) > 0 {
 		p.caution("Pass the transaction to " + p.citeAll(inner...) + " too, or it may wait for the transaction's locks.")
 	}
-	if outside := p.between(first, last, facts.Outside); len(outside) > 0 {
+	remains := func(op *facts.Operation) bool { return !storesMessage || !p.isAtFinding(op) }
+	if outside := p.between(first, last, facts.Outside).Where(remains); len(outside) > 0 {
 		p.caution("A rollback does not undo " + p.citeAll(outside...) + ", so keep that out of the transaction. " +
 			"Store it as a job, or make it safe to repeat and run it first. If you can do neither, accept the finding instead.")
 	}

@@ -22,10 +22,32 @@ func (p *planner) appendToStream(key, send *facts.Operation) {
 	call := p.shownCall(key)
 	p.summary = "append the message to a stream together with the write, and let a relay send it from there"
 	p.stepAt(call.Pos, "Append the message to a stream atomically with this write. In Redis, that is XADD in one MULTI or script.", quote(call))
-	p.stepAt(p.f.Pos, "Move this call to a relay that reads the stream in order, "+
+	p.storeOthers(send, "Append them to the same stream, each with its write if it has one.")
+	p.stepAt(p.f.Pos, "Move this call to one relay that reads the stream in order, "+
 		"and removes an entry only after the broker has confirmed it."+retryRow, quote(p.call()))
-	p.caution("All that builds the message, or can still call it off, must come before that write.", otherChange)
+	p.caution("All that builds the message, or can still call it off, must come before that write.", otherChange, arrivesLater, unconfirmedOutbox)
 	p.sendReliably(send)
+}
+
+// Parts that the plans for several kinds of outbox share.
+const (
+	arrivesLater = "The event now arrives later, much later in an outage, and may come twice. Make consumers skip a duplicate, " +
+		"and change code that expects it soon, such as a job that expires pending rows. Encrypt any secret in it."
+	unconfirmedOutbox = "The check may not be able to confirm an outbox in this store. Rely on your test then."
+	keepOrder         = "Store each in the transaction of its write, or in a new one. Only messages with one key stay in order,\n" +
+		"so give all the same key if the events of different entities depend on each other."
+)
+
+// storeOthers extends the last step, which stores the message of send, to the publishes that could overtake that.
+func (p *planner) storeOthers(send *facts.Operation, how string) {
+	others := send.OtherPublishes()
+	if len(others) == 0 {
+		return
+	}
+	step := &p.steps[len(p.steps)-1]
+	step.Text += " Store the publishes listed below too, or they overtake it."
+	list := p.placeList("Also store, except for replies, dead letters and reports of a database error:", others)
+	step.Code = strings.TrimSpace(step.Code + "\n" + comment(list+"\n"+how))
 }
 
 // otherChange is the caution for a finding that may have paired a message with the wrong write.
@@ -43,6 +65,14 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 			writes = append(writes, w)
 		} else if !w.CommitsWith(change) {
 			later = append(later, w)
+		}
+	}
+	// A write that completes the row after the publish would race with the consumers, and the check covers it.
+	for _, w := range p.workAfter(send).Of(facts.TableWrite).Where(change.HasTableOf) {
+		isApart := len(calls) > 0 || len(p.callsBetween(send, w).Where(isOther)) > 0 || isBackground(w) || isPerItem(w, send)
+		isNear := w.Library == change.Library && len(w.FramesFrom(p.call())) > 0
+		if isNear && !isApart && !change.InTx() && !w.InTx() && send.Kind == facts.Publish && !slices.Contains(writes, w) {
+			writes = append(writes, w)
 		}
 	}
 	tx = p.joinAround(send, writes...)
@@ -65,7 +95,10 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 		p.caution("Run " + p.citeAll(later.Where(usesRedis)...) + " after the commit. Consumers may get the message before that.")
 	case len(later) > 0:
 		p.caution("If the message depends on the work of " + p.citeAll(later...) + ", make that work part of the transaction too.")
-	case len(others) > 0, isGuessed(change):
+	case len(others) > 0:
+		p.caution("If the message also describes " + p.citeAll(others...) + ", put that into the transaction too. " +
+			"While it stays outside, the check may not confirm the repair.")
+	case isGuessed(change):
 		p.caution(otherChange)
 	}
 	return tx
@@ -118,7 +151,8 @@ func (p *planner) startWiredOutbox() {
 func (p *planner) useWiredOutbox(change, send *facts.Operation) {
 	p.summary = "give the publish a context with the transaction of the write, so that the outbox stores it"
 	p.stepAt(send.At.Pos, "Make this call in "+p.joinChange(change, send)+", before the commit, with the context "+p.wiredOutbox()+".WithTx(ctx, tx).", quote(send.At))
-	p.caution("A client call that scaffold has not wrapped is still sent at once, and needs a table and a relay of its own.")
+	p.storeOthers(send, "Give each such a context, unless it has one.")
+	p.caution("A client call that scaffold has not wrapped is still sent at once, and needs a table and a relay of its own.", arrivesLater)
 }
 
 // insertJob plans how a job, whose queue is in the same database, commits with its change.
@@ -142,6 +176,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	}
 	p.stepAt(p.f.Pos, "In place of this publish, and under the same conditions, "+outbox.store+" in "+p.joinChange(change, send)+
 		". Commit only if that succeeds.", outbox.code)
+	p.storeOthers(send, keepOrder)
 	if outbox.relay.Text != "" {
 		p.steps = append(p.steps, outbox.relay)
 	}
@@ -149,7 +184,10 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 
 	maySkipChange := change.Precedes(send) && !change.AlwaysPrecedes(send)
 	inGoroutine := slices.ContainsFunc(send.FramesFrom(facts.Operations{change, send}.Owner()), facts.Frame.IsGo)
-	others := p.beside(send).Of(facts.Publish).Where(func(op *facts.Operation) bool { return !p.isAtFinding(op) })
+	listed := send.OtherPublishes()
+	others := p.beside(send).Of(facts.Publish).Where(func(op *facts.Operation) bool { // those of another client
+		return !p.isAtFinding(op) && !slices.ContainsFunc(listed, op.IsBelow)
+	})
 	p.caution(when(maySkipChange, "Any path that publishes without that write must store the message too."),
 		when(inGoroutine, "Do not start a goroutine for the insert."),
 		when(len(p.atFinding()) > 1, "Store each message that "+p.call().Callee+" sends. If it does other work too, do that after the commit."),
@@ -159,7 +197,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 		_, hasFallback := facts.FallbackOf(s)
 		p.caution(when(hasFallback, "The code has a fallback for a failed publish. Run it only if the relay gives up on the message."))
 	}
-	p.caution("The outbox stores the message, so encrypt any secret in it. Consumers may get it late or twice.")
+	p.caution(arrivesLater)
 	if outbox.relay.Text != "" {
 		p.sendReliably(send)
 	}
@@ -172,7 +210,8 @@ func (p *planner) sendReliably(send *facts.Operation) {
 		confirm = "" // it uses JetStream already
 	}
 	p.caution(when(confirm != "", "The relay must use "+confirm+", or it cannot tell that a message was lost."),
-		when(send.Library == "asynq", "If the broker refuses a task as a duplicate, count it as sent."))
+		when(send.Library == "asynq", "Return each error of Enqueue. Only if the task has the option Unique or TaskID, "+
+			"count its refusal as a duplicate as sent; the check cannot confirm such a relay."))
 }
 
 // An outboxUse holds the words for one kind of outbox.
@@ -201,7 +240,7 @@ func (p *planner) ownOutbox(change, send *facts.Operation) *outboxUse {
 	}
 	switch { // These libraries can store a message in an SQL transaction.
 	case !usesSQL(change):
-	case p.pkg.Module.Imports("github.com/riverqueue/river"):
+	case p.pkg.Module.Imports("github.com/riverqueue/river") && len(send.OtherPublishes()) == 0: // its jobs keep no order
 		return &outboxUse{name: "a job of River", store: "insert a job with InsertTx",
 			relay: finding.PlanStep{Text: "Let the job's worker send the message, and return the broker's error. Jobs run in any order."}}
 	case strings.HasPrefix(send.Library, "watermill"):
@@ -223,7 +262,9 @@ func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
 	lib, use := catalog.TraitsOf(change.Library), &outboxUse{store: "store the message"}
 	if !usesSQL(change) {
 		use.create.Text = "Add an outbox to the store of the write." + when(lib.Recipe != "", " docs/recipes.md of deliverylint has one for "+lib.Recipe+".")
-		use.relay.Text = "Start a relay that sends each stored message as today, and removes it only after the broker has confirmed it."
+		use.relay.Text = "Start one relay that sends the stored messages as today, oldest first, and removes each only after the broker has confirmed it. " +
+			"A failed message must hold back the later ones with its key."
+		use.caution = when(change.Library != mongo, unconfirmedOutbox)
 		return use
 	}
 	if change.Library == gorm && !p.pkg.Module.Imports(gormV2) { // scaffold has no driver for the old gorm

@@ -38,6 +38,21 @@ func (p *planner) place(pos token.Position) string {
 	return fmt.Sprintf("%s:%d", name, pos.Line)
 }
 
+// placeList returns a heading and all places, in lines that fit a comment in a step's code.
+func (p *planner) placeList(heading string, places []token.Position) string {
+	lines := []string{heading}
+	for _, place := range distinct(slicex.Map(places, p.place)) {
+		if len("// "+lines[len(lines)-1]+" "+place+",") > codeWidth {
+			lines = append(lines, " ")
+		}
+		lines[len(lines)-1] += " " + place + ","
+	}
+	return strings.TrimSuffix(strings.Join(lines, "\n"), ",")
+}
+
+// comment turns lines of text into a Go comment.
+func comment(text string) string { return "// " + strings.ReplaceAll(text, "\n", "\n// ") }
+
 // cite names a call and its place.
 func (p *planner) cite(f facts.Frame) string { return f.Callee + " (" + p.place(f.Pos) + ")" }
 
@@ -124,14 +139,16 @@ var (
 	openText   = regexp.MustCompile(`["']|<[a-zA-Z]`)
 )
 
+// codeWidth is the width of the report, without the indentation of a step's code.
+const codeWidth = 108
+
 // fitCode breaks the lines of code that would not fit the report, where that keeps their meaning.
 func fitCode(code string) string {
-	const width = 108 // that of the report, without the indentation of a step's code
 	var lines []string
 	for line := range strings.SplitSeq(code, "\n") {
 		indent := line[:len(line)-len(strings.TrimLeft(line, "\t"))] + "\t"
-		for len(line) > width && !strings.Contains(line, "//") && !strings.Contains(line, "--") {
-			at := lastBreak(line[:width])
+		for len(line) > codeWidth && !strings.Contains(line, "//") && !strings.Contains(line, "--") {
+			at := lastBreak(line[:codeWidth])
 			if strings.TrimSpace(line[:at]) == "" {
 				break
 			}

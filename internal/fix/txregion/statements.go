@@ -41,7 +41,7 @@ func (f *frame) checkStatements(call *ast.CallExpr, list []facts.Statement) {
 		case s.Form == facts.UnknownStatement && f.adapting, s.Form == facts.SuppliedStatement && !f.isRegion:
 			continue // checked at the call of the adapter or helper
 		case s.Form == facts.UnknownStatement, s.Form == facts.SuppliedStatement:
-			f.fail(call, "runs a procedure, or SQL whose text is not known there")
+			f.fail(call, "runs a procedure or SQL that the fix cannot read, which may not be safe in a transaction")
 		case s.Form == facts.StatefulStatement, s.Form == facts.AdvisoryLock:
 			f.fail(call, notOrdinary)
 		case s.Deferred:
