@@ -154,15 +154,15 @@ func (p *planner) overwritten(write *facts.Operation) facts.SetColumn {
 	return facts.SetColumn{Name: o.Column}
 }
 
-// twinsOf returns the other writes of a column that the finding's call makes, or that its function makes by the same callee.
+// twinsOf returns the other writes of a column that the finding's call makes, and the repeated calls of a shared setter.
 func (p *planner) twinsOf(write *facts.Operation, column string) (places []token.Position) {
 	for _, r := range write.Rivals(column) {
 		if slices.ContainsFunc(p.atFinding(), func(op *facts.Operation) bool { return op.IsBelow(r.Pos) }) {
 			places = append(places, r.Pos)
 		}
 	}
-	if write.Statement != p.call() && p.isAtFinding(write) { // two calls of db.Exec have nothing in common
-		places = append(places, p.call().Repetitions()...)
+	if caller, isShared := p.sharedBy(write); isShared { // the plan changes a copy, which the other calls do not get
+		places = append(places, caller.Repetitions()...)
 	}
 	slices.SortStableFunc(places, func(a, b token.Position) int { return a.Line - b.Line })
 	return places
