@@ -134,14 +134,21 @@ func (p *planner) changeStatement(op *facts.Operation, text, code string) {
 	if p.hasAlternative(op) {
 		pos = p.f.Pos
 	}
+	var makeCopy string
 	switch caller, isShared := p.sharedBy(op); {
 	case isShared && op.Statement == p.call() && op.SQL() != "":
 		// The trace of a finding at its statement shows any one caller, whose arguments may select another branch.
-		text = "Other code calls " + op.Statement.Func + " too, so change a copy that only this handler calls. " + text
+		makeCopy = "Other code calls " + op.Statement.Func + " too, so change a copy that only this handler calls."
 	case isShared:
-		pos, text = caller.Pos, "Other code may use "+caller.Callee+", so change a copy of it, and call that here. "+text
+		pos, makeCopy = caller.Pos, "Other code may use "+caller.Callee+", so change a copy of it, and call that here."
 	}
-	p.stepAt(pos, text, code)
+	const maxWords = 40 // of one step
+	if both := strings.TrimSpace(makeCopy + " " + text); makeCopy == "" || len(strings.Fields(both)) <= maxWords {
+		p.stepAt(pos, both, code)
+		return
+	}
+	p.stepAt(pos, makeCopy, "")
+	p.step(text, code)
 }
 
 // hasAlternative reports whether the call of the finding may run another statement in place of op.
