@@ -170,13 +170,16 @@ func (t textWriter) receivers(f *deliverylint.Finding) []string {
 	return []string{lead + strings.Join(parts, "; and to ")}
 }
 
+// writeVerb matches the start of "writes orders" and of "writes to a store".
+var writeVerb = regexp.MustCompile(`^writes (to )?`)
+
 // describeConsumer words c for a sentence, as in "a handler inside Run (a.go:7), which writes to orders".
 // It rewrites two terse forms of the API: the title that explain.Title gives a closure, and the
 // effect "writes orders" of impact.Consumers. Any other text is printed as it is.
 func (t textWriter) describeConsumer(c deliverylint.Consumer) string {
 	text := fmt.Sprintf("%s (%s)", closureTitle.ReplaceAllString(c.Function, "a handler inside "), t.line(c.Pos))
 	if len(c.Effects) > 0 {
-		text += ", which " + strings.NewReplacer("writes to ", "writes to ", "writes ", "writes to ").Replace(strings.Join(c.Effects, ", and "))
+		text += ", which " + writeVerb.ReplaceAllString(strings.Join(c.Effects, ", and "), "writes to ")
 	}
 	return text
 }
