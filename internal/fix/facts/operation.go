@@ -281,6 +281,9 @@ func (op *Operation) AddsToRow() bool {
 	return repeat != nil && !repeat.AddsRow()
 }
 
+// IsTransient reports whether op sends a message that the broker does not keep.
+func (op *Operation) IsTransient() bool { return op.Node.Entry != nil && op.Node.Entry.Transient }
+
 // SQL returns the text of the statement, or "".
 func (op *Operation) SQL() string {
 	for _, arg := range op.Statement.call.Node.Args {

@@ -36,7 +36,7 @@ func (p *planner) prepareForRetries() {
 	case len(writes) > 0:
 		p.step("A message can now come twice, so first make "+p.citeAll(writes...)+" safe to repeat: "+
 			"insert the message's ID under a unique key in the same transaction, and skip the writes if it is there already.", "")
-	case len(outside) == 0 && (p.f.Category != category.OnFailure || p.call().HandlesError()):
+	case len(outside) == 0: // the handler may do work that the analysis does not see
 		p.caution(mayComeTwice)
 	}
 	if len(outside) > 0 {

@@ -86,8 +86,8 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 		p.step("Run "+p.citeAll(writes...)+" only for a new row, and in one transaction with the insert.", "")
 	}
 	if calls := others.Of(facts.Outside); len(calls) > 0 {
-		p.step("Run "+p.citeAll(calls...)+" only for a new row. If a redelivery must retry that after a failure, "+
-			"store it as an outbox row or a job instead, in one transaction with the insert.", "")
+		p.step("For a duplicate, still run "+p.citeAll(calls...)+", with the values of the stored row. "+
+			"The first delivery may have ended before it got that far.", "")
 	}
 }
 

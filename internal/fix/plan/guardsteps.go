@@ -19,6 +19,7 @@ func (p *planner) refreshCopy(write *facts.Operation) {
 	p.summary = "store the entity's current state from its owner, and not the state in the message"
 	p.stepAt(write.At.Pos, "Take only the entity's ID from the message, load its current state, and store that here. "+
 		"Handle the messages of one entity one at a time.", quote(write.Statement))
+	p.step("If the load fails, have the message delivered again. If the consumer cannot ask for that, store the state in the message, as today.", "")
 	p.caution("If you cannot load it, store " + p.messageVersion(write).blank() + " with the value, " +
 		"and compare it in the same operation, as an external version or a script does.")
 }
@@ -109,7 +110,7 @@ func (p *planner) guardColumn(write *facts.Operation, v version) {
 	c := p.overwritten(write)
 	column := cmp.Or(columnName(c.Name), "<the column>")
 	stored := when(write.Upserts(), tableName(write)+".")
-	p.summary = "keep the newer value of " + column + ", and let a late message still make its other changes"
+	p.summary = "keep a late message from replacing " + column + ", and let it still make its other changes"
 	if def, _ := p.definition(write, c.Name); (c.OrdersRow() || def.Zoned) && !p.hasAlternative(write) {
 		p.changeStatement(write, why+"Keep the greater value of "+column+":",
 			when(usesSQL(write), column+" = GREATEST("+stored+column+", <the new value>)"))
@@ -129,7 +130,7 @@ func (p *planner) guardColumn(write *facts.Operation, v version) {
 // guardOthers adds a step for the other writes of a column that the check takes for parts of the finding.
 func (p *planner) guardOthers(write *facts.Operation, column string) {
 	if places := p.twinsOf(write, column); len(places) > 0 {
-		p.step("The check may also cover these writes. Guard each that sets "+columnName(column)+" in the same way, for its own value:",
+		p.step("A late message may also reach these writes. Guard each that sets "+columnName(column)+" in the same way, for its own value:",
 			comment(p.placeList("At", places)))
 	}
 }

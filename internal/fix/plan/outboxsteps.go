@@ -96,8 +96,9 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 	case len(later) > 0:
 		p.caution("If the message depends on the work of " + p.citeAll(later...) + ", make that work part of the transaction too.")
 	case len(others) > 0:
-		p.caution("If the message also describes " + p.citeAll(others...) + ", put that into the transaction too. " +
-			"While it stays outside, the check may not confirm the repair.")
+		p.caution("If the message also describes " + p.citeAll(others...) + ", put that into the transaction too, " +
+			"or the check may not confirm the repair." +
+			when(slices.ContainsFunc(others, (*facts.Operation).InLoop), " Sort the items of a loop by their key first, or two transactions may deadlock."))
 	case isGuessed(change):
 		p.caution(otherChange)
 	}
@@ -208,6 +209,9 @@ func (p *planner) sendReliably(send *facts.Operation) {
 	confirm := catalog.TraitsOf(send.Library).Confirm
 	if s, method := methodCall(send); method != nil && send.Library == "nats.go" && !s.Is(s.Call, "github.com/nats-io/nats.go", "Conn", method.Sel.Name) {
 		confirm = "" // it uses JetStream already
+	}
+	if confirm == "" && send.IsTransient() {
+		p.caution("The broker drops a message while no subscriber is connected, as after a restart. Move the relay and the consumers to a stream.")
 	}
 	p.caution(when(confirm != "", "The relay must use "+confirm+", or it cannot tell that a message was lost."),
 		when(send.Library == "asynq", "Return each error of Enqueue. Only if the task has the option Unique or TaskID, "+
