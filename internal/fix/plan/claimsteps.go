@@ -86,8 +86,8 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 		p.step("Run "+p.citeAll(writes...)+" only for a new row, and in one transaction with the insert.", "")
 	}
 	if calls := others.Of(facts.Outside); len(calls) > 0 {
-		p.step("For a duplicate, still run "+p.citeAll(calls...)+", with the values of the stored row. "+
-			"The first delivery may have ended before it got that far.", "")
+		p.step("For a new row, store "+p.citeAll(calls...)+" as a job in the transaction of the insert, and let a worker run it. "+
+			"Merely skipping it for a duplicate loses it after a crash.", "")
 	}
 }
 
