@@ -42,6 +42,8 @@ func TestCallbacks(t *testing.T) {
 			loaded[symbol.Package], declared[symbol] = true, true
 		}
 	}
+	// The entries for encoding/json describe its version 2, which comes with Go 1.27.
+	loaded["encoding/json"] = pkgs["encoding/json/v2"] != nil
 	for symbol := range catalog.CallbackSymbols() {
 		if loaded[symbol.Package] && !declared[symbol] {
 			t.Errorf("callbacks.yaml lists %s, which does not exist", symbol)

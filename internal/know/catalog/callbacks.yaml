@@ -22,6 +22,9 @@ crypto/pbkdf2: [{runs: each, funcs: [Key]}]
 crypto/subtle: [{runs: once, funcs: [WithDataIndependentTiming]}]
 crypto/x509: [{runs: later, funcs: [CertPool.AddCertWithConstraint]}]
 database/sql: [{runs: once, result: returned, funcs: [Conn.Raw]}]
+encoding/json: # version 2
+  - {runs: once, funcs: [GetOption]}
+  - {runs: later, funcs: [MarshalFunc, MarshalToFunc, UnmarshalFromFunc, UnmarshalFunc]}
 expvar: [{runs: each, funcs: [Do, Map.Do]}]
 flag:
   - {runs: each, funcs: [FlagSet.Visit, FlagSet.VisitAll, Visit, VisitAll]}
