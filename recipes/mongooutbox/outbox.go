@@ -49,8 +49,14 @@ func (o *Outbox) Commit(ctx context.Context, change func(context.Context) (Messa
 		if err != nil {
 			return nil, err
 		}
-		return o.messages.InsertOne(ctx, m)
+		return nil, o.Add(ctx, m)
 	}, options.Transaction().SetWriteConcern(writeconcern.Majority()))
+	return err
+}
+
+// Add stores a further message of a change. ctx must be that of its transaction.
+func (o *Outbox) Add(ctx context.Context, m Message) error {
+	_, err := o.messages.InsertOne(ctx, m)
 	return err
 }
 

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,6 +22,14 @@ var (
 	planNote = regexp.MustCompile(`(?m)^(FILL|SAYS|NEVER) (.*)\n`)
 	blank    = regexp.MustCompile(`<[a-zA-Z][^<>\n]*[a-zA-Z']>`)
 )
+
+// optionalImports holds the paths of the packages that only some services use, by their names.
+var optionalImports = map[string]string{
+	"outbox":      "example.org/testdata/outbox",
+	"mongooutbox": "example.org/testdata/mongooutbox",
+	"mongo":       "go.mongodb.org/mongo-driver/v2/mongo",
+	"redis":       "github.com/redis/go-redis/v9",
+}
 
 // A planCase is a service with one finding, and the places at which the code of its plan goes.
 type planCase struct {
@@ -57,11 +66,10 @@ func TestPlans(t *testing.T) {
 	dir := moduleWithLibraries(t)
 	write := func(c planCase, code string) {
 		imports := ""
-		if strings.Contains(code, "outbox.") {
-			imports = `"example.org/testdata/outbox"`
-		}
-		if strings.Contains(code, "redis.") {
-			imports += "\n" + `"github.com/redis/go-redis/v9"`
+		for _, name := range slices.Sorted(maps.Keys(optionalImports)) {
+			if regexp.MustCompile(`\b` + name + `\.`).MatchString(code) {
+				imports += `"` + optionalImports[name] + "\"\n"
+			}
 		}
 		writeService(t, dir, c.name, strings.Replace(string(archive.Files[0].Data), "IMPORTS", imports, 1)+code)
 	}
@@ -94,6 +102,9 @@ func TestPlans(t *testing.T) {
 		}
 		fingerprints[c.name] = own[0].Fingerprint
 		write(c, c.follow(t, own[0], commands))
+	}
+	if err := os.CopyFS(filepath.Join(dir, "mongooutbox"), os.DirFS("../../recipes/mongooutbox")); err != nil {
+		t.Fatal(err)
 	}
 	for command := range commands {
 		var out bytes.Buffer

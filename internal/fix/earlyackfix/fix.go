@@ -25,7 +25,7 @@ import (
 func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	switch {
 	case f.Remedy != "":
-		return fix.Decline("the fix does not change how messages are received or passed on", "")
+		return fix.Decline("the repair changes how the consumer works, and the fix only adds the handling of an error", "")
 	case f.Category == category.OutOfOrder:
 		return fix.Decline("the fix does not change which goroutine handles a message", "")
 	case f.Category == category.GivenUp:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -139,6 +140,20 @@ func (p *Program) newStepWalker() *stepWalker {
 	return &stepWalker{Program: p, inert: map[phasedFunc]bool{}, extra: map[phasedFunc]bool{}}
 }
 
+// findServiceCallers returns the functions that lead to a call of another service. Their summaries
+// are empty if nothing says what that service does, but a plan must keep the call out of a transaction.
+func (p *Program) findServiceCallers() map[*ir.Func]bool {
+	funcsOf := func(calls []ir.Call) []*ir.Func { return slicex.Map(calls, func(c ir.Call) *ir.Func { return c.Func }) }
+	callers := func(f *ir.Func) []*ir.Func {
+		return funcsOf(slices.Concat(p.from.Callers(f), p.from.NonHandlerCallers(f)))
+	}
+	found := map[*ir.Func]bool{}
+	for f := range cfg.Reachable(callers, funcsOf(p.prog.IR.Select((*ir.Node).CallsService))...) {
+		found[f] = true
+	}
+	return found
+}
+
 // newPlanWalker returns a walker for a repair plan, which shows only effects, and must include the
 // calls that its finding cites.
 func (p *Program) newPlanWalker(cited citations) *stepWalker {
@@ -184,7 +199,7 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 		callee := phasedFunc{f: f, when: when}
 		isInert := w.prog.Summary.Reach(f.Symbol) == 0
 		switch {
-		case isInert && w.skipsInert:
+		case isInert && w.skipsInert && !w.serviceCallers()[f]:
 			continue
 		case paths.OnPath(path, f): // recursion
 			continue

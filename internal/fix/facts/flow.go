@@ -57,11 +57,28 @@ func FlowOf(p *edit.Package, f *finding.Finding) *Flow {
 			fl.add(op)
 		}
 	}
+	if fl.handler.Broker == "" && at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive }) {
+		fl.handler = fl.subscribedHandler()
+	}
 	fl.nameOperations()
 	slices.SortStableFunc(fl.Operations, func(x, y *Operation) int {
 		return slices.CompareFunc(x.path, y.path, func(a, b ir.Call) int { return a.Node.Pos.Line - b.Node.Pos.Line })
 	})
 	return fl
+}
+
+// subscribedHandler returns the handler for a finding at a subscription, which is above its handler:
+//
+//	deliveries, err := ch.Consume(...); go func() { for d := range deliveries { ... } }()
+func (fl *Flow) subscribedHandler() handlers.Handler {
+	for _, op := range slices.Concat(fl.Operations.Cited(), fl.Operations) {
+		for _, c := range op.path {
+			if h, ok := Of(fl.pkg).prog.Handlers.Root(c.Func.Symbol); ok {
+				return h
+			}
+		}
+	}
+	return fl.handler
 }
 
 // add lists op once, even if a helper below its statement has several ways to run it. It prefers the cited way.

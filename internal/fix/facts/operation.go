@@ -66,7 +66,7 @@ var operationKinds = map[catalog.Kind]OperationKind{
 func (fl *Flow) operation(x step) *Operation {
 	q, level := Of(fl.pkg), len(x.path)-1
 	effects := q.prog.Recovery.EffectsOf(x.Call)
-	if len(effects) == 0 && x.Node.KeyAccess == nil {
+	if len(effects) == 0 && x.Node.KeyAccess == nil && !x.Node.CallsService() {
 		return nil
 	}
 	chain := &paths.Chain{Handler: fl.handler, Path: x.path, Tracer: q.from}
@@ -83,6 +83,8 @@ func (fl *Flow) operation(x step) *Operation {
 		return nil
 	case access != nil, op.Kind == TableWrite && op.effect.Auxiliary.Kind == ir.LabelTransient:
 		op.Kind = KeyWrite
+	case len(effects) == 0: // nothing says what the other service does, so it may change something
+		op.Kind = Request
 	case op.Kind == 0:
 		return nil
 	}

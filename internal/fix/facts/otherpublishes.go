@@ -50,11 +50,9 @@ func (op *Operation) OtherPublishes() (places []token.Position) {
 
 // findSends returns all calls that hand a message to a broker's client.
 func (p *Program) findSends() (sends []ir.Call) {
-	for f := range p.prog.IR.All() {
-		for _, c := range f.CallSites() {
-			if isSend(c) {
-				sends = append(sends, c)
-			}
+	for f, n := range p.prog.IR.Calls() {
+		if c := (ir.Call{Func: f, Node: n}); isSend(c) {
+			sends = append(sends, c)
 		}
 	}
 	return sends

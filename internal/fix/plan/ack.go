@@ -26,6 +26,8 @@ func (p *planner) ackAfterWork() {
 		p.applyRemedy()
 	case kind == category.GivenUp:
 		p.keepDeadLetter()
+	case kind == category.OnFailure && p.isLastResort():
+		p.retryFallback()
 	case kind == category.OnFailure && p.needsOwnRetry():
 		p.retryAsJob()
 	case kind == category.BeforeEffect && p.isDetachedAfterChange(background):
@@ -39,15 +41,19 @@ func (p *planner) ackAfterWork() {
 func (p *planner) redeliver() {
 	broker, how := p.flow.Receiver()
 	calls := p.callsToWork()
-	i := settlingCall(calls, how)
+	i := p.settlingCall(calls, how)
 	if skipsFailures(how) {
 		i += callForOneMessage(calls[i:])
 	}
 	movesToJob := p.flow.Sender().Retries == catalog.RetriesOnRequest // see failureHandling
 
-	if p.onlyKeepsFailures(calls[i]) {
+	switch sent := p.repeatedWork().Of(facts.Publish | facts.Request); {
+	case p.onlyKeepsFailures(calls[i]):
 		p.cautionAboutReplay()
-	} else {
+	case p.f.Category == category.OnFailure && len(sent) > 0 && how != facts.ByResponse: // an endpoint may have no broker
+		p.keepWithoutRetry(sent)
+		return
+	default:
 		p.prepareForRetries()
 	}
 	switch {
@@ -66,10 +72,13 @@ func (p *planner) redeliver() {
 // settlingCall returns the index of the innermost call whose function decides about a failure. That function
 // settles the message, or runs as a goroutine and so cannot return an error. The goroutine of an HTTP handler
 // does not count, since only the handler can answer the request.
-func settlingCall(calls []facts.Frame, how facts.Settling) int {
+func (p *planner) settlingCall(calls []facts.Frame, how facts.Settling) int {
 	for i := len(calls) - 1; i > 0; i-- {
 		settlesInGoroutine := calls[i-1].IsGo() && how != facts.ByResponse
-		if calls[i].Settles() || settlesInGoroutine {
+		acksByHelper := slices.ContainsFunc(p.ops.Of(facts.Ack), func(ack *facts.Operation) bool {
+			return len(ack.FramesFrom(calls[i])) > 0 && !ack.IsBelow(calls[i].Pos)
+		})
+		if calls[i].Settles() || acksByHelper || settlesInGoroutine {
 			return i
 		}
 	}
@@ -139,6 +148,18 @@ func (p *planner) callsToWork() []facts.Frame {
 		return upTo(op.Frames(), op.Statement)
 	}
 	return p.flow.Frames
+}
+
+// isLastResort reports whether the finding's call keeps a failed message, which the consumer cannot hand back.
+func (p *planner) isLastResort() bool {
+	_, how := p.flow.Receiver()
+	return how == facts.ByOffset && slices.ContainsFunc(p.flow.Frames, facts.Frame.HandlesError) &&
+		slices.ContainsFunc(p.atFinding(), keepsCopy)
+}
+
+// keepsCopy reports whether op may store a whole message, which the update of a status does not.
+func keepsCopy(op *facts.Operation) bool {
+	return op.Kind&(facts.Publish|facts.OutboxWrite) != 0 || op.Kind == facts.TableWrite && op.Inserts()
 }
 
 // needsOwnRetry reports whether the failed call only goes to other services, and a redelivery would repeat
@@ -227,15 +248,13 @@ func (p *planner) failureHandling(work facts.Frame) handling {
 		return handling{summary: "return the error, so that the handler answers with an error status", caution: senderRetries}
 	case how == facts.ByResponse:
 		return refuseRequest(work)
-	case how == facts.ByOffset && isOnFailure && p.call().HandlesError(): // the fallback itself has failed
-		return stopConsumer(work, p.call())
 	case how == facts.ByOffset && !isAtFault && p.endsReceiveLoop(work):
 		return handling{summary: "return the error, so that the consumer stops without a commit",
 			caution: "A message that always fails now stops the consumer each time. Limit that, or keep it as a dead letter."}
 	case skipsFailures(how) && !isAtFault && p.deadLetterOf(work) != nil:
 		return keepFallback(p.citeAll(p.deadLetterOf(work)))
 	case skipsFailures(how):
-		return publishDeadLetter(work, how)
+		return p.publishDeadLetter(work, how)
 	case isOnFailure && !isAtFault && work.RefusesOnError(): // other handlers may rely on that branch
 		return keepBranch(broker)
 	case how == facts.ByResult:
@@ -265,9 +284,9 @@ func (p *planner) mayFailOnMissingRow() bool {
 
 // deadLetterOf returns a publish or an insert that the function of work makes after it has failed, or nil.
 func (p *planner) deadLetterOf(work facts.Frame) *facts.Operation {
-	return p.ops.Of(facts.Publish | facts.TableWrite | facts.OutboxWrite).Where(func(op *facts.Operation) bool {
+	return p.ops.Where(keepsCopy).Where(func(op *facts.Operation) bool {
 		from := op.FramesFrom(work)
-		return len(from) > 0 && from[0].HandlesError() && from[0].Pos.Line > work.Pos.Line && (op.Kind != facts.TableWrite || op.Inserts())
+		return len(from) > 0 && from[0].HandlesError() && from[0].Pos.Line > work.Pos.Line
 	}).First()
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -19,10 +20,11 @@ const (
 	mayComeTwice    = "A message can now come twice, so its work must be safe to repeat."
 	limitAttempts   = "Limit the attempts, and keep a message that still fails."
 	onePerPartition = "Give each partition to one worker, which handles and commits one message at a time."
-	newReader       = "After a stop, exit the program, or close the consumer and open a new one: the old one would skip the message."
-	deadLetters     = "Without a dead-letter exchange and a queue bound to it, a rejected message is lost. " +
-		"Declare a new queue with x-dead-letter-exchange, or give an existing one a policy."
-	lateJob = "A job may run late or twice, so it must be safe to repeat, and must not overwrite newer state."
+	deadLetters     = "A rejected message is lost without a dead-letter exchange and a queue bound to that. " +
+		"Add x-dead-letter-exchange to each declaration of the consumed queue. " + changedQueue
+	changedQueue = "RabbitMQ refuses new arguments for a queue that exists, so drain and delete it when you deploy, or set the exchange by a policy instead."
+	missingRow   = "If the error only says that a row does not exist, handle it as today."
+	lateJob      = "A job may run late or twice, so it must be safe to repeat, and must not overwrite newer state."
 )
 
 // prepareForRetries adds what must be done before a message may come again.
@@ -75,8 +77,9 @@ func (p *planner) cautionAboutDroppedErrors(settling facts.Frame) {
 		settling = p.call()
 	}
 	if calls := p.droppedErrors(settling); len(calls) > 0 {
-		p.caution("The code also drops the error of " + enumerate(slicex.Map(calls, p.cite)) +
-			". Return it after the remaining work, or the check cannot prove the repair.")
+		places := distinct(slicex.Map(calls, func(f facts.Frame) string { return p.place(f.Pos) }))
+		p.caution("The code also drops an error at " + strings.Join(places, ", ") +
+			". Return each to this handler after the remaining work, or the check cannot prove the repair.")
 	}
 }
 
@@ -108,6 +111,24 @@ func (p *planner) commitInOrder() {
 	p.prepareForRetries()
 	p.stepAt(p.f.Pos, "A commit covers all earlier messages of its partition, so handle and commit each one in the receive loop, without a goroutine. "+
 		"For more throughput, run more consumers in the group.", "")
+}
+
+// retryFallback is for a dead letter that may fail itself. A second dead-letter topic would only move the loss.
+func (p *planner) retryFallback() {
+	p.summary = "repeat this call until it succeeds, so that no commit skips a message that was not kept"
+	call, _ := assignError(p.call())
+	p.stepAt(p.f.Pos, "If this call fails, the message is neither handled nor kept. Repeat it in place:", untilKept(call))
+	p.caution("The partition waits meanwhile, so make sure that the call accepts any message, also an invalid or a large one.")
+}
+
+// keepWithoutRetry is for a failure after which a redelivery would make the calls in sent again.
+func (p *planner) keepWithoutRetry(sent facts.Operations) {
+	p.summary = "keep the message as a dead letter if this call fails, and do not run its work again"
+	p.stepAt(p.f.Pos, "A redelivery would repeat "+p.citeAll(sent.First())+". So pass the message down to here, "+
+		"keep it as a dead letter, and then go on as today:",
+		errorBranch(p.call(), "if err := "+sendDeadLetter+"; err != nil {\n\t<fail the delivery, without an ack>\n}"))
+	p.caution("Create the dead-letter topic first. To replay a dead letter, repeat only the work that has failed.",
+		when(p.mayFailOnMissingRow(), missingRow))
 }
 
 // retryAsJob retries only the call of the finding, and not the whole message.
@@ -169,9 +190,9 @@ func (p *planner) applyRemedy() {
 // keepDeadLetter keeps a message that the code gives up.
 func (p *planner) keepDeadLetter() {
 	if broker, _ := p.flow.Receiver(); broker == "amqp" {
-		p.step("Declare an exchange for dead letters, and bind a queue to it. Then pass these arguments where the consumer's queue is declared:",
+		p.step("Declare an exchange for dead letters, and bind a queue to it. Then pass these arguments wherever the consumed queue is declared, also in a producer:",
 			`amqp.Table{"x-dead-letter-exchange": <the exchange for dead letters>}`)
-		p.caution("RabbitMQ refuses new arguments for a queue that exists. Drain and delete it first, or set the exchange by a policy.")
+		p.caution(changedQueue)
 	} else {
 		p.stepAt(p.f.Pos, "If this call fails, store the message in a dead-letter queue or table. "+
 			"Leave it unacknowledged if that fails too.", quote(p.call()))

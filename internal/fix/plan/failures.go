@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -49,10 +50,11 @@ func (p *planner) settleFailure(work facts.Frame) {
 	if h.summary != "" {
 		p.summary = when(len(p.repeatedWrites()) > 0 && !h.isDeadLetter, "make the work safe to repeat; then ") + h.summary
 	}
-	p.caution(when(p.mayFailOnMissingRow(), "If the error only says that a row does not exist, handle it as today."))
+	p.caution(when(p.mayFailOnMissingRow(), missingRow))
 	if s := p.call().Site(); s != nil && !exitsOnError(s) && !p.call().HandlesError() {
 		if later := p.regularWork().Where((*facts.Operation).FollowsFinding).First(); later != nil {
-			p.caution("If " + p.citeAll(later) + " must run even if this call fails, keep the error, and return it afterwards.")
+			p.caution("Today " + p.citeAll(later) + " runs even if this call fails. Unless that is a mistake, " +
+				"do not leave early: save the error, and report it after the remaining work.")
 		} else if s.InLoop() && p.call() != work {
 			p.caution("If the other items of the loop must not wait for a retry, report the failure after the loop.")
 		}
@@ -84,31 +86,34 @@ func refuseRequest(work facts.Frame) handling {
 	}
 }
 
-func stopConsumer(work, fallback facts.Frame) handling {
-	return handling{
-		summary: "stop the consumer without a commit if a failed message cannot be kept",
-		text:    "If " + fallback.Callee + " fails, the message is neither handled nor kept. Stop without a commit:",
-		code:    errorBranch(work, "<return from the receive loop>"),
-		caution: newReader + " Limit the restarts.",
-	}
+// untilKept returns a loop that runs stmt, which keeps a failed message and sets err, until it succeeds.
+// Going on would lose the message, and a stop would take the rest of the program down with the consumer.
+func untilKept(stmt string) string {
+	return "for {\n\t" + stmt + "\n\tif err == nil { break }\n" +
+		"\tif ctx.Err() != nil { <leave the consumer, without a commit> }\n\t<log err, and sleep for a second>\n}"
 }
 
+const sendDeadLetter = "<publish the message to a dead-letter topic, and wait for the broker>"
+
 // publishDeadLetter has no retry: one is safe only if all handlers of the consumer bear it, and a flow shows just one.
-func publishDeadLetter(work facts.Frame, how facts.Settling) handling {
-	why, lastResort, caution := "The next commit skips a failed message", "<stop the consumer, without an ack or commit>", newReader
-	if how == facts.ByReturn { // nothing shows that the broker keeps messages for a consumer that has stopped
-		why, lastResort = "The library acknowledges even a failed message", "<log the whole message, and go on>"
-		caution = "Do not stop the consumer: that may lose further messages. The check cannot confirm a repair without redelivery, so rely on your test."
-	}
-	body := "if err := <publish the message to a dead-letter topic, and wait for the broker>; err != nil {\n\t" + lastResort + "\n}"
-	return handling{
+func (p *planner) publishDeadLetter(work facts.Frame, how facts.Settling) handling {
+	h := handling{
 		summary: "publish a failed message to a dead-letter topic before the consumer goes on",
-		text: why + ", so keep it as a dead letter, with its key and body, and then go on as today." +
+		text: "Keep a failed message as a dead letter, with its key, headers and body. Then go on to the next message." +
 			when(takesList(work), " If this call handles a batch, keep each of its messages."),
-		code:         errorBranch(work, body),
-		caution:      "Create the dead-letter topic first. " + caution,
+		code:         errorBranch(work, untilKept("err := "+sendDeadLetter)),
+		caution:      "Create the dead-letter topic first, with the size limit of the consumed one.",
 		isDeadLetter: true,
 	}
+	if how == facts.ByReturn { // nothing shows that the broker keeps messages for a consumer that waits
+		h.code = errorBranch(work, "if err := "+sendDeadLetter+"; err != nil {\n\t<log the whole message, and go on>\n}")
+		h.caution += " The check cannot confirm a repair without redelivery, so rely on your test."
+	}
+	if receive := p.ops.Of(facts.Receive | facts.Ack).First(); receive != nil {
+		confirm := catalog.TraitsOf(receive.Library).Confirm
+		h.caution += when(confirm != "", " To publish, use "+confirm+".")
+	}
+	return h
 }
 
 func keepBranch(broker string) handling {
@@ -142,6 +147,8 @@ func rejectToExchange(work facts.Frame, reject string) handling {
 		text:    "Reject a failed message, which moves it to the queue's dead-letter exchange. Keep any retries that the code has.",
 		code:    errorBranch(work, cmp.Or(reject, "<reject the message, without requeueing it>")+"\n"+nextMessage),
 		caution: deadLetters,
+
+		isDeadLetter: true,
 	}
 }
 

@@ -106,7 +106,7 @@ func (p *planner) guardByNewColumn(write *facts.Operation, v version, rivals []f
 
 // guardColumn is for a write that also counts each message. A condition on the whole write would lose the count of a late one.
 func (p *planner) guardColumn(write *facts.Operation, v version) {
-	const why = "A late message must still add to this row, so do not guard the whole write. "
+	const why = "This write also increments a column, which a late message must still do. "
 	c := p.overwritten(write)
 	column := cmp.Or(columnName(c.Name), "<the column>")
 	stored := when(write.Upserts(), tableName(write)+".")

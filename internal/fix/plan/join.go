@@ -44,8 +44,8 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 		text = "Extend the transaction of the write at " + p.place(held.Statement.Pos) + " to " + p.citeAll(apartFrom(held)...) + "."
 	}
 	end := spanned.Last()
-	later := p.workAfter(end).Where(func(op *facts.Operation) bool { return leavesDatabase(op) && (other == nil || !p.isAtFinding(op)) })
-	text += " Commit on each path that succeeds, right after " + either(other != end, "its last write", "the message is stored")
+	later := p.workAfter(end).Where(func(op *facts.Operation) bool { return leavesDatabase(op) && !p.isStoredWith(other, op) })
+	text += " Commit on each successful path, right after " + either(other != end, "its last write", "its last message")
 	if next := later.First(); next != nil {
 		call := inOwner(next)
 		if call == inOwner(end) { // one call does both
@@ -56,6 +56,11 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 	p.stepAt(inOwner(first).Pos, text+".", "")
 	p.cautionAboutTransaction(ordered, other != nil)
 	return "that transaction"
+}
+
+// isStoredWith reports whether a plan that stores the message of send, which may be nil, stores that of op too.
+func (p *planner) isStoredWith(send, op *facts.Operation) bool {
+	return send != nil && (p.isAtFinding(op) || slices.ContainsFunc(send.OtherPublishes(), op.IsBelow))
 }
 
 // leavesDatabase reports whether op is work that no rollback undoes.

@@ -21,7 +21,8 @@ import (
 func (p *planner) appendToStream(key, send *facts.Operation) {
 	call := p.shownCall(key)
 	p.summary = "append the message to a stream together with the write, and let a relay send it from there"
-	p.stepAt(call.Pos, "Append the message to a stream atomically with this write. In Redis, that is XADD in one MULTI or script.", quote(call))
+	p.stepAt(call.Pos, "Append the message to a new stream, which serves as the outbox, in one MULTI or script with this write:",
+		quote(call)+"\n<XADD outbox * topic TOPIC body BODY>")
 	p.storeOthers(send, "Append them to the same stream, each with its write if it has one.")
 	p.stepAt(p.f.Pos, "Move this call to one relay that reads the stream in order, "+
 		"and removes an entry only after the broker has confirmed it."+retryRow, quote(p.call()))
@@ -31,11 +32,10 @@ func (p *planner) appendToStream(key, send *facts.Operation) {
 
 // Parts that the plans for several kinds of outbox share.
 const (
-	arrivesLater = "The event now arrives later, much later in an outage, and may come twice. Make consumers skip a duplicate, " +
-		"and change code that expects it soon, such as a job that expires pending rows. Encrypt any secret in it."
+	arrivesLater = "The event may now come twice or late. If a consumer is not idempotent, send the stored message's ID, and let it " +
+		"skip a known ID. Adapt any job that expires pending rows. Encrypt any secret in the event."
 	unconfirmedOutbox = "The check may not be able to confirm an outbox in this store. Rely on your test then."
-	keepOrder         = "Store each in the transaction of its write, or in a new one. Only messages with one key stay in order,\n" +
-		"so give all the same key if the events of different entities depend on each other."
+	keepOrder         = "Store each in the transaction of its write, if it has one. Give messages that must stay in order one key."
 )
 
 // storeOthers extends the last step, which stores the message of send, to the publishes that could overtake that.
@@ -45,8 +45,8 @@ func (p *planner) storeOthers(send *facts.Operation, how string) {
 		return
 	}
 	step := &p.steps[len(p.steps)-1]
-	step.Text += " Store the publishes listed below too, or they overtake it."
-	list := p.placeList("Also store, except for replies, dead letters and reports of a database error:", others)
+	step.Text += " The publishes below would overtake it, so store them too, except replies and error reports."
+	list := p.placeList("Also store:", others)
 	step.Code = strings.TrimSpace(step.Code + "\n" + comment(list+"\n"+how))
 }
 
@@ -81,13 +81,20 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 		isJoined := slices.Contains(writes, w) || w.CommitsWith(change) || p.shownCall(w) == p.shownCall(change)
 		return w != send && !w.IsAuxiliary() && !isJoined
 	})
+	reads := p.between(change, send, facts.TableRead).Where(func(r *facts.Operation) bool {
+		isPartOfChange := r.InTx() || r.IsBelow(facts.Operations{change, send}.Owner().Pos) || followsError(r)
+		return !usesRedis(r) && !isPartOfChange
+	})
+	if len(reads) > 0 {
+		p.caution("Run " + p.citeAll(reads...) + " in the transaction if the message needs it, and otherwise after the commit.")
+	}
 	if earlier := calls.Of(facts.Publish); len(earlier) > 0 {
 		p.caution("Store the message of " + p.citeAll(earlier...) + " in the same way, so that nothing is published inside the transaction.")
 	}
 	switch sameTable, requests := later.Where(change.HasTableOf), calls.Of(facts.Request); {
 	case len(requests) > 0:
 		p.caution("Keep " + p.citeAll(requests...) + " out of the transaction. " +
-			"If the message depends on that call, store it with the write that records the call's result instead.")
+			"If the message may only follow that call, store a job in its place, which makes the call and then publishes.")
 	case len(sameTable) > 0 && !change.InTx():
 		p.caution("Pass the transaction to " + p.citeAll(sameTable...) + " too, or it may wait for the transaction's locks. " +
 			"If its failure is ignored today, it needs a savepoint.")
@@ -98,7 +105,7 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 	case len(others) > 0:
 		p.caution("If the message also describes " + p.citeAll(others...) + ", put that into the transaction too, " +
 			"or the check may not confirm the repair." +
-			when(slices.ContainsFunc(others, (*facts.Operation).InLoop), " Sort the items of a loop by their key first, or two transactions may deadlock."))
+			when(!send.InLoop() && slices.ContainsFunc(others, (*facts.Operation).InLoop), " Sort the items of a loop by their key first, or two transactions may deadlock."))
 	case isGuessed(change):
 		p.caution(otherChange)
 	}
@@ -170,13 +177,13 @@ func (p *planner) insertJob(change, send *facts.Operation) {
 
 // replacePublish stores the message in the service's outbox, or in a new one.
 func (p *planner) replacePublish(change, send *facts.Operation) {
-	outbox := cmp.Or(p.ownOutbox(change, send), p.newOutbox(change))
+	outbox := cmp.Or(p.ownOutbox(change, send), p.recipeOutbox(change), p.newOutbox(change))
 	p.summary = when(outbox.name != "", "store the event in "+outbox.name+" in the same transaction as the write, and publish it from there")
 	if outbox.create.Text != "" {
 		p.steps = append(p.steps, outbox.create)
 	}
-	p.stepAt(p.f.Pos, "In place of this publish, and under the same conditions, "+outbox.store+" in "+p.joinChange(change, send)+
-		". Commit only if that succeeds.", outbox.code)
+	p.stepAt(p.f.Pos, "In place of this publish, "+outbox.store+" in "+p.joinChange(change, send)+
+		". Roll back if that fails.", outbox.code)
 	p.storeOthers(send, keepOrder)
 	if outbox.relay.Text != "" {
 		p.steps = append(p.steps, outbox.relay)
@@ -191,7 +198,7 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	})
 	p.caution(when(maySkipChange, "Any path that publishes without that write must store the message too."),
 		when(inGoroutine, "Do not start a goroutine for the insert."),
-		when(len(p.atFinding()) > 1, "Store each message that "+p.call().Callee+" sends. If it does other work too, do that after the commit."),
+		when(len(p.atFinding()) > 1, "Store each message that "+p.call().Callee+" sends, and leave its other work until after the commit."),
 		when(len(others) > 0, "The message can be overtaken by "+p.citeAll(others...)+". If their order matters, store both in the outbox."),
 		when(send.Kind == facts.Request, "If the code needs the reply at once, accept the finding instead."))
 	if s := p.call().Site(); s != nil {
@@ -211,9 +218,9 @@ func (p *planner) sendReliably(send *facts.Operation) {
 		confirm = "" // it uses JetStream already
 	}
 	if confirm == "" && send.IsTransient() {
-		p.caution("The broker drops a message while no subscriber is connected, as after a restart. Move the relay and the consumers to a stream.")
+		p.caution("The broker drops a message while no subscriber is connected, so start the relay after the subscribers. Only a stream closes that gap.")
 	}
-	p.caution(when(confirm != "", "The relay must use "+confirm+", or it cannot tell that a message was lost."),
+	p.caution(when(confirm != "", "To notice a lost message, the relay must use "+confirm+"."),
 		when(send.Library == "asynq", "Return each error of Enqueue. Only if the task has the option Unique or TaskID, "+
 			"count its refusal as a duplicate as sent; the check cannot confirm such a relay."))
 }
@@ -263,12 +270,12 @@ func hasOrderedRelay(writer *types.Func) bool {
 
 // newOutbox returns an outbox to add to the store of a change.
 func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
-	lib, use := catalog.TraitsOf(change.Library), &outboxUse{store: "store the message"}
+	lib, use := catalog.TraitsOf(change.Library), &outboxUse{store: "store its message"}
 	if !usesSQL(change) {
-		use.create.Text = "Add an outbox to the store of the write." + when(lib.Recipe != "", " docs/recipes.md of deliverylint has one for "+lib.Recipe+".")
+		use.create.Text = "Add an outbox to the store of the write."
 		use.relay.Text = "Start one relay that sends the stored messages as today, oldest first, and removes each only after the broker has confirmed it. " +
 			"A failed message must hold back the later ones with its key."
-		use.caution = when(change.Library != mongo, unconfirmedOutbox)
+		use.caution = unconfirmedOutbox
 		return use
 	}
 	if change.Library == gorm && !p.pkg.Module.Imports(gormV2) { // scaffold has no driver for the old gorm
@@ -279,18 +286,51 @@ func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
 	use.caution = when(lib.Driver == "", "Enqueue takes a transaction of database/sql. "+
 		"If your library exposes none, run the INSERT of Enqueue in the library's transaction.")
 
-	topic := "<topic>"
-	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
-		topic = strconv.Quote(p.f.Topic)
-	}
-	use.code = "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + topic + ", Key: []byte(<the entity's ID>), Payload: <the body>})"
+	use.code = "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + p.topic() + ", Key: <entity ID>, Payload: <body>})"
 
-	start := "go outbox.NewRelay(<the pool>, outbox.PublisherFunc(send)).Run(ctx)"
-	if slices.Equal(facts.Databases(p.pkg.Module), []string{"sqlite"}) { // its constructor checks the connection
-		start = "relay, err := outbox.NewRelay(<the pool>, outbox.PublisherFunc(send))\ngo relay.Run(ctx)"
+	mayFail := slices.Equal(facts.Databases(p.pkg.Module), []string{"sqlite"}) // its constructor has an error result
+	use.relay = finding.PlanStep{Text: startInMain, Code: sendFunc("outbox") +
+		"relay" + when(mayFail, ", err") + " := outbox.NewRelay(<the pool>, outbox.PublisherFunc(send))\n" +
+		"go relay.Run(ctx) // first lower relay.Poll (250 ms) if the next request depends on a consumer's work"}
+	return use
+}
+
+const startInMain = "Start the relay in main. Send the same bytes, key and headers as today, and return the broker's error:"
+
+// sendFunc returns the line that defines how the relay of an outbox package publishes.
+func sendFunc(pkg string) string {
+	return "send := func(ctx context.Context, m " + pkg + ".Message) error { return <send m.Payload to m.Topic> }\n"
+}
+
+// topic returns the topic of the finding's publish as a literal, or else a blank.
+func (p *planner) topic() string {
+	if p.f.Topic != "" && !strings.ContainsAny(p.f.Topic, "{/") && len(p.atFinding()) == 1 { // one constant, without an exchange
+		return strconv.Quote(p.f.Topic)
 	}
-	use.relay = finding.PlanStep{Text: "Start the relay in main. It must send with today's headers and options, and return the broker's error:",
-		Code: "send := func(ctx context.Context, m outbox.Message) error { return <send m.Payload to m.Topic> }\n" + start}
+	return "<topic>"
+}
+
+const recipes = "https://github.com/deliverylint/deliverylint/blob/main/docs/recipes.md"
+
+// recipeOutbox returns the outbox of the manual for the store of a change, or nil if it has none.
+func (p *planner) recipeOutbox(change *facts.Operation) *outboxUse {
+	store := catalog.TraitsOf(change.Library).Recipe
+	if store == "" {
+		return nil
+	}
+	pkg := either(change.Library == mongo, "mongooutbox", "dynamooutbox")
+	message := pkg + ".Message{Topic: " + p.topic() + ", Key: <entity ID>, Version: <version>, Payload: <body>}"
+	use := &outboxUse{store: "store its message"}
+	use.create.Text = "Copy the package " + pkg + ", and set up its outbox as this page says: " + recipes + "#" + strings.ToLower(store)
+	if change.Library == mongo {
+		use.code = "err = box.Commit(ctx, func(ctx context.Context) (mongooutbox.Message, error) { // this is the transaction\n" +
+			"\terr := <the writes, with this ctx>\n\treturn " + message + ", err\n})"
+	} else {
+		use.code = "err = box.Commit(ctx, " + message + ", <the writes, as items of the transaction>)"
+		use.caution = unconfirmedOutbox
+	}
+	use.relay = finding.PlanStep{Text: startInMain, Code: sendFunc(pkg) +
+		"go func() { for range time.Tick(<pause>) { if err := box.Drain(ctx, send); err != nil { log.Print(err) } } }()"}
 	return use
 }
 

@@ -7,7 +7,7 @@
 // Cautions follow the steps. Each needs a sign in the finding's flow that it applies; those that hold
 // for every repair of a rule are in [Checklist].
 //
-// No plan retries without a limit, takes a field of a stored row for the ID of a message, changes a
+// No plan retries work without a limit, takes a field of a stored row for the ID of a message, changes a
 // statement that other code runs too, inserts into a table from which a worker takes rows, or sends a
 // message after the commit of the change that it describes. None puts a call to another service, or items
 // that commit independently, into a new transaction, and none lets a late message skip an increment.

@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"go/ast"
+	"go/parser"
 	"go/token"
 	"go/types"
 	"path/filepath"
@@ -108,8 +109,17 @@ func quote(f facts.Frame) string {
 }
 
 // rewritten returns the call of s with edits, as if its first line were not indented.
+// If each argument has a line to itself, they are joined and lose their comments, which keeps the plan short.
 func rewritten(s *edit.Site, edits func(*edit.Edits)) string {
-	return strings.ReplaceAll(s.Rewritten(s.Call, edits), "\n"+s.Indentation(s.Call.Pos()), "\n")
+	text := s.Rewritten(s.Call, edits)
+	expr, err := parser.ParseExpr(text) // it fails if an edit has added a blank
+	if call, ok := expr.(*ast.CallExpr); err == nil && ok && !call.Ellipsis.IsValid() {
+		source := func(x ast.Expr) string { return text[x.Pos()-1 : x.End()-1] }
+		if line := source(call.Fun) + "(" + strings.Join(slicex.Map(call.Args, source), ", ") + ")"; !strings.Contains(line, "\n") {
+			return line
+		}
+	}
+	return strings.ReplaceAll(text, "\n"+s.Indentation(s.Call.Pos()), "\n")
 }
 
 // unindent removes the indentation that the lines after the first share.

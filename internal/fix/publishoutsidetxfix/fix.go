@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -118,8 +119,8 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 		rows = selfRows(job)
 	default:
 		rows = rowsOf(job)
-		if recipe := recipeFor(f.Store); recipe != nil && len(rows) == 0 {
-			return recipe, storage{}
+		if store := catalog.TraitsOf(f.Store).Recipe; store != "" && len(rows) == 0 { // the plan uses its recipe
+			return fix.Decline("no outbox is generated for "+store, ""), storage{}
 		}
 		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
 			if results, code := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {

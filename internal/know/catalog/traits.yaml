@@ -28,7 +28,7 @@ xorm: {sql: true, struct-tag: xorm}
 mongo-driver:
   no-row: MatchedCount is 0
   recipe: MongoDB
-  transaction: Use WithTransaction, which needs a replica set.
+  transaction: A standalone MongoDB refuses transactions, so make it a replica set first. One member is enough.
   struct-tag: bson
 dynamodb guregu-dynamo ddb:
   no-row: the error is a ConditionalCheckFailedException
@@ -39,6 +39,6 @@ go-redis:
 
 # Brokers.
 amqp091: {confirm: "a channel of its own, in confirm mode"}
-kafka-go: {confirm: "a Writer with RequiredAcks: kafka.RequireAll, and without Async"}
+kafka-go: {confirm: a Writer with RequireAll and without Async}
 sarama: {confirm: a SyncProducer with WaitForAll}
 nats.go: {confirm: "JetStream, and a stream that holds the subject"}

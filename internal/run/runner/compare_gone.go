@@ -110,7 +110,7 @@ func isAboutOtherStep(fate match.Fate) bool {
 	switch fate.Code {
 	case verdict.OptionalStep, verdict.ErrorIgnored, verdict.AuxiliaryName, verdict.NotificationName:
 		return true // the error of some step is dropped, perhaps on purpose
-	case verdict.CalleeUnresolved, verdict.LibraryUnresolved:
+	case verdict.CalleeUnresolved, verdict.LibraryUnresolved, verdict.ActionUnresolved:
 		return true // some step could not be read
 	}
 	return !fate.Pos.IsValid() // no place in the new code is to blame
