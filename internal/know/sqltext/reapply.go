@@ -18,6 +18,9 @@ func MayReject(set, compared []Column) []Column {
 func holdsFor(c, value Column, all []Column) bool {
 	switch value.From {
 	case FromParam:
+		if c.OrNull { // in v IS NULL OR v <= $2, the other alternative decides
+			return slices.ContainsFunc(all, func(x Column) bool { return x.Name == c.Name && !x.OrNull && holdsFor(x, value, all) })
+		}
 		isIdentified := c.Param > 0 || c.ParamName != ""
 		same := c.From == FromParam && isIdentified && c.Param == value.Param && c.ParamName == value.ParamName
 		acceptsEqual := c.Op == "=" || c.Op == "<=" || c.Op == ">="

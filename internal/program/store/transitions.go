@@ -31,7 +31,7 @@ func IsStateTransition(e *ir.Effect) bool {
 	if s == nil {
 		return e.Op == catalog.Update && replacesStateField(e)
 	}
-	return s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
+	return s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(sqltext.MayReject(s.Set, s.Compared), func(c sqltext.Column) bool {
 		return slices.ContainsFunc(s.Set, func(set sqltext.Column) bool { return leavesState(c, set) })
 	})
 }

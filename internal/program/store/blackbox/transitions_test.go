@@ -17,6 +17,10 @@ func TestTransitions(t *testing.T) {
 		"SET c = 'b' WHERE c = 'b'":         {false, false, true},
 		"SET n = n - $2 WHERE n >= $2":      {false, false, false},
 		"SET c = 'b' WHERE other = 'value'": {false, false, false},
+
+		"SET seq = $2 WHERE id = $1 AND (seq IS NULL OR seq <= $2)": {false, false, true},
+		"SET seq = $2 WHERE id = $1 AND (seq IS NULL OR seq < $2)":  {true, true, true},
+		"SET due = $2 WHERE id = $1 AND (due IS NULL OR due <= $3)": {true, true, true},
 	} {
 		p := enginetest.Build(t, `func f() { db.Exec("UPDATE t `+update+`") }`)
 		e := &p.Call("p.f", "Exec").Node.Effects[0]
