@@ -12,6 +12,8 @@ type RetryOption struct {
 	// Const is the value, or "" if it is not constant. It is the name of a declared
 	// queue, and in the format of [time.Duration] for an expiry.
 	Const string
+	// Text is the value, with gaps for its unknown parts. It is nil if there may be several.
+	Text Text
 	// Value is the lineage of an idempotency key.
 	Value *Lineage
 	// Before lists the call nodes that may run after an idempotency key is set, and

@@ -106,7 +106,10 @@ func (b *funcBuilder) setOption(name catalog.Symbol, value ssa.Value, instr ssa.
 		use.Value = b.deps.lineage(value)
 		b.linkKey(&use, instr)
 	} else if value != nil {
-		use.Const, _ = b.constant(defs.InAnyCall(ssax.Unbox(value)))
+		if texts := b.texts(defs.InAnyCall(ssax.Unbox(value))); len(texts) == 1 {
+			use.Text = texts[0]
+			use.Const, _ = use.Text.Const()
+		}
 	}
 	if o.Value != "" && use.Const != o.Value && (use.Const != "" || o.Purpose == catalog.RequeueResult) {
 		return

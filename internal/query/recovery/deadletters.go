@@ -20,14 +20,15 @@ func (ix *Index) KeepsRejected(f *ir.Func) (why verdict.Reason) {
 	for _, receive := range receives {
 		options := ix.brokerOptions()[receive.Node.Entry.Broker]
 		i := slices.IndexFunc(options, func(o brokerOption) bool {
-			return o.Purpose == catalog.DeadLetter && o.Const != "" && o.f.Any(func(n *ir.Node) bool {
-				return o.isAlwaysPassedTo(n) && declaresQueueOf(ir.Call{Func: o.f, Node: n}, receive)
+			namesExchange := slices.ContainsFunc(o.Text, func(part ir.TextPart) bool { return !part.Unknown }) // it cannot be empty
+			return o.Purpose == catalog.DeadLetter && namesExchange && o.f.Any(func(n *ir.Node) bool {
+				return o.isAlwaysPassedTo(n) && ix.declaresQueueOf(o, n, receive)
 			})
 		})
 		if i < 0 {
 			return verdict.Reason{}
 		}
-		why = verdict.DeadLettered.With(options[i].Const).At(options[i].Pos.Start())
+		why = verdict.DeadLettered.With(options[i].Text.String()).At(options[i].Pos.Start())
 	}
 	return why
 }
@@ -44,15 +45,53 @@ func (o brokerOption) isAlwaysPassedTo(n *ir.Node) bool {
 	})
 }
 
-// declaresQueueOf reports whether two method calls name the same queue.
-func declaresQueueOf(declaration, receive ir.Call) bool {
-	declared, consumed := declaration.Node.Args[1], receive.Node.Arg(receive.Node.Entry.Topic)
-	if declared == nil {
+// declaresQueueOf reports whether the declaration that has the option o is for the queue of receive.
+func (ix *Index) declaresQueueOf(o brokerOption, declaration *ir.Node, receive ir.Call) bool {
+	switch name := declaration.Args[1]; {
+	case o.isConsumedBy(receive), namesQueueOf(o.f, name, receive):
+		return true
+	case name != nil && name.Kind == ir.ValueParam: // a helper declares any queue
+		return slices.ContainsFunc(ix.Callers(o.f), func(c ir.Call) bool {
+			return c.Node.Static == o.f.Symbol && namesQueueOf(c.Func, c.Node.Args[name.Index], receive)
+		})
+	}
+	return o.sharesFieldWith(declaration, receive)
+}
+
+// sharesFieldWith reports whether the declaration of o and receive take the queue's name from one field of a
+// parameter, or of the receiver of two methods. Equal texts are not enough: c.orders.queue and c.mail.queue have those.
+func (o brokerOption) sharesFieldWith(declaration *ir.Node, receive ir.Call) bool {
+	queues := receive.Node.Topics()
+	isUntraced := func(part ir.TextPart) bool { return part.Unknown && part.Location == "" }
+	if len(queues) != 1 || !slices.Equal(queues[0], o.queue.Text) || slices.ContainsFunc(queues[0], isUntraced) {
 		return false
 	}
-	if queues := receive.Node.Topics(); declared.Kind == ir.ValueConst && len(queues) == 1 {
-		name, ok := queues[0].Const()
-		return ok && name == declared.Name
+	fields := paramRefs(declaration, 0)
+	if len(fields) != 1 || !slices.Equal(fields, paramRefs(receive.Node, receive.Node.Entry.Topic)) {
+		return false
 	}
-	return declaration.Func == receive.Func && declared.Kind == ir.ValueParam && reflect.DeepEqual(declared, consumed)
+	declarer, _ := typeAndName(o.f)
+	consumer, _ := typeAndName(receive.Func)
+	areOfOneType := declarer != "" && declarer == consumer && o.f.Package == receive.Func.Package
+	return o.f == receive.Func || areOfOneType && fields[0].Index == 0
+}
+
+// paramRefs returns the parameters, with their fields, on which an argument of a method call depends.
+func paramRefs(n *ir.Node, arg int) []ir.LineageRef {
+	if arg < 0 || arg+1 >= len(n.ArgLineage) || n.ArgLineage[arg+1] == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(n.ArgLineage[arg+1].Refs), func(r ir.LineageRef) bool { return r.Kind != ir.RefParam })
+}
+
+// namesQueueOf reports whether name, a value in f that may be nil, is the constant or the parameter that receive consumes.
+func namesQueueOf(f *ir.Func, name *ir.Value, receive ir.Call) bool {
+	if name == nil {
+		return false
+	}
+	if queues := receive.Node.Topics(); name.Kind == ir.ValueConst && len(queues) == 1 {
+		queue, ok := queues[0].Const()
+		return ok && queue == name.Name
+	}
+	return f == receive.Func && name.Kind == ir.ValueParam && reflect.DeepEqual(name, receive.Node.Arg(receive.Node.Entry.Topic))
 }
