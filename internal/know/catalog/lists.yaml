@@ -35,7 +35,7 @@ inert-methods: [
   # Queries.
   Get..., List..., Describe..., Count..., Query..., Peek..., Check..., Exists, "...Info", Metadata, Stats..., Config, OptValue..., Len, RTT,
   Err, "...Error", Buffered, "...Pending", PendingLimits, Delivered, Dropped, QueuedMsgs, StatusChanged, Assignment, Subscription, Committed, Position,
-  OffsetsForTimes, CurrentOffset, ReadLag, ReadPartitions, ReadFirstOffset, ReadLastOffset, ReadOffset..., Brokers, Controller, ApiVersions,
+  OffsetsForTimes, OffsetFetch, CurrentOffset, ReadLag, ReadPartitions, ReadFirstOffset, ReadLastOffset, ReadOffset..., Brokers, Controller, ApiVersions,
   PartitionLeader, JobGet..., JobList..., XInfo..., XRange..., XRevRange...,
   # Options, hooks and topology.
   Set..., With..., New..., Create..., Update..., Register..., Tag..., Use, Middleware, Notify..., Confirm, AddHook, AddPlugin, "...Decorators",
