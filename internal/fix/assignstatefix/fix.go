@@ -89,7 +89,7 @@ func checkAbsolute(relativeColumn string) error {
 	if relativeColumn == "" {
 		return nil
 	}
-	return edit.Decline("the new value of "+relativeColumn+" depends on the stored one, so a newer message does not make up for a skipped one", "")
+	return edit.Decline("the new value of the column "+relativeColumn+" depends on the stored one, so a guard that skips a late message would lose its change", "")
 }
 
 var (

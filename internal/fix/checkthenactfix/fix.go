@@ -22,7 +22,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	if d := f.Check; d != nil && d.UnseenEffect {
-		return fix.Decline("the work is in a handler that the analysis did not follow", "")
+		return fix.Decline("the fix cannot tell which handler runs after this check, and so finds no transaction to use", "")
 	} else if d != nil && !d.StoredEffect {
 		return fix.Decline("the fix cannot show that one transaction can cover the effect", "")
 	}

@@ -50,11 +50,11 @@ func (p *planner) redeliver() {
 	switch sent := p.repeatedWork().Of(facts.Publish | facts.Request); {
 	case p.onlyKeepsFailures(calls[i]):
 		p.cautionAboutReplay()
-	case p.f.Category == category.OnFailure && len(sent) > 0 && how != facts.ByResponse: // an endpoint may have no broker
+	case p.f.Category != category.OnFailure, len(sent) == 0, how == facts.ByResponse: // an endpoint may have no broker
+		p.prepareForRetries()
+	default:
 		p.keepWithoutRetry(sent)
 		return
-	default:
-		p.prepareForRetries()
 	}
 	switch {
 	case p.f.Category == category.AutoAck:

@@ -23,6 +23,7 @@ const (
 	deadLetters     = "A rejected message is lost without a dead-letter exchange and a queue bound to that. " +
 		"Add x-dead-letter-exchange to each declaration of the consumed queue. " + changedQueue
 	changedQueue = "RabbitMQ refuses new arguments for a queue that exists, so drain and delete it when you deploy, or set the exchange by a policy instead."
+	deadTopic    = "Use the service's dead-letter topic, or first create one that takes messages of the same size."
 	missingRow   = "If the error only says that a row does not exist, handle it as today."
 	lateJob      = "A job may run late or twice, so it must be safe to repeat, and must not overwrite newer state."
 )
@@ -38,6 +39,7 @@ func (p *planner) prepareForRetries() {
 	case len(writes) > 0:
 		p.step("A message can now come twice, so first make "+p.citeAll(writes...)+" safe to repeat: "+
 			"insert the message's ID under a unique key in the same transaction, and skip the writes if it is there already.", "")
+		p.caution("That ID must differ between messages. " + withoutID)
 	case len(outside) == 0: // the handler may do work that the analysis does not see
 		p.caution(mayComeTwice)
 	}
@@ -127,7 +129,7 @@ func (p *planner) keepWithoutRetry(sent facts.Operations) {
 	p.stepAt(p.f.Pos, "A redelivery would repeat "+p.citeAll(sent.First())+". So pass the message down to here, "+
 		"keep it as a dead letter, and then go on as today:",
 		errorBranch(p.call(), "if err := "+sendDeadLetter+"; err != nil {\n\t<fail the delivery, without an ack>\n}"))
-	p.caution("Create the dead-letter topic first. To replay a dead letter, repeat only the work that has failed.",
+	p.caution(deadTopic+" To replay a dead letter, repeat only the work that has failed.",
 		when(p.mayFailOnMissingRow(), missingRow))
 }
 

@@ -47,7 +47,7 @@ func (p *planner) claimByScript(write *facts.Operation) {
 
 // claimInHandlers is for a check in a middleware, which does not see the work.
 func (p *planner) claimInHandlers() {
-	p.summary = "record the message in each handler, in the transaction of its writes"
+	p.summary = "let each handler insert the message's key in the transaction of its writes, and skip a duplicate"
 	p.stepAt(p.f.Check.Effect, "If a handler behind this call does work outside its database, such as a payment, "+
 		"first make that safe to repeat, as with an idempotency key. If you cannot, accept the finding instead.", "")
 	p.step("Pass the key of today's check to those handlers.", "")
@@ -55,6 +55,7 @@ func (p *planner) claimInHandlers() {
 		"in the transaction of its writes, and skip those writes for a duplicate. Keep calls to other services out of that transaction.", "")
 	p.stepAt(p.f.Pos, "Keep this mark, so that a concurrent duplicate is still refused. Let it expire after "+longestWork+
 		", delete it after a failure, and give it today's lifetime only after a success.", "")
+	p.caution("The check does not see those handlers, so it still reports this mark afterwards. Rely on your test, and then accept the finding.")
 }
 
 // claimBehindCache adds an inbox to a check that only asks a cache.

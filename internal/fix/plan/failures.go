@@ -53,8 +53,8 @@ func (p *planner) settleFailure(work facts.Frame) {
 	p.caution(when(p.mayFailOnMissingRow(), missingRow))
 	if s := p.call().Site(); s != nil && !exitsOnError(s) && !p.call().HandlesError() {
 		if later := p.regularWork().Where((*facts.Operation).FollowsFinding).First(); later != nil {
-			p.caution("Today " + p.citeAll(later) + " runs even if this call fails. Unless that is a mistake, " +
-				"do not leave early: save the error, and report it after the remaining work.")
+			p.caution("If " + p.citeAll(later) + " runs today although this call fails, keep it so: " +
+				"save the error, and report it after the remaining work.")
 		} else if s.InLoop() && p.call() != work {
 			p.caution("If the other items of the loop must not wait for a retry, report the failure after the loop.")
 		}
@@ -102,7 +102,7 @@ func (p *planner) publishDeadLetter(work facts.Frame, how facts.Settling) handli
 		text: "Keep a failed message as a dead letter, with its key, headers and body. Then go on to the next message." +
 			when(takesList(work), " If this call handles a batch, keep each of its messages."),
 		code:         errorBranch(work, untilKept("err := "+sendDeadLetter)),
-		caution:      "Create the dead-letter topic first, with the size limit of the consumed one.",
+		caution:      deadTopic,
 		isDeadLetter: true,
 	}
 	if how == facts.ByReturn { // nothing shows that the broker keeps messages for a consumer that waits

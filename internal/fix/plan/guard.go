@@ -120,9 +120,13 @@ func (p *planner) storedVersion(write *facts.Operation, v version, rivals []fact
 	if !isVersion(column) && ordersRow(column) {
 		value = "<the message's " + column + ">"
 	}
+	isStored := slices.ContainsFunc(own, func(name string) bool { return sameName(name, column) })
+	if isStored { // a message may have several fields of that name
+		value = "<the new value of " + column + ">"
+	}
 	guard := notAbove(column, value)
 	guard.allowsNull = p.mayBeNull(write, column)
-	if !slices.ContainsFunc(own, func(name string) bool { return sameName(name, column) }) {
+	if !isStored {
 		guard.newValue = value
 	}
 	return guard, true

@@ -50,7 +50,7 @@ const mySQLCountsChanges = "MySQL also counts 0 for a row that has the new value
 func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn) {
 	column, states := columnName(c.Name), p.statesOf(write, c)
 	p.summary = "add a condition on " + column + " to the write, so that it never replaces a later state"
-	value, text := "the new state", "Add a condition that protects the later states. If those differ for each new state, use a statement for each."
+	value, text := "the new state", "Add a condition that protects the later states. Their list depends on the new state, so write one statement for each new state."
 	if len(distinct(c.Values)) == 1 {
 		states = slices.DeleteFunc(states, func(s string) bool { return s == c.Values[0] })
 		value, text = literals(c.Values), "Add a condition that protects the later states."
@@ -60,7 +60,7 @@ func (p *planner) guardByState(write *facts.Operation, c facts.SetColumn) {
 	p.addGuard(write, text+knownStates(states), guard)
 	p.guardOthers(write, c.Name)
 	p.caution("Do not list a state that the new one may follow, such as a failure before a successful retry. " +
-		"If a row can return to an earlier state, it needs a version from the producer instead.")
+		"If none is left, accept the finding. If a row can return to an earlier state, it needs a version from the producer instead.")
 }
 
 // guardByVersion adds the comparison of a version to write.
@@ -158,6 +158,9 @@ func (p *planner) addGuard(write *facts.Operation, text string, guard condition)
 // acknowledgeLate says what to do with a message that the guard rejects, if the code may notice it.
 func (p *planner) acknowledgeLate(write *facts.Operation) {
 	later := p.workAfter(write)
+	if write.InLoop() { // one late item does not make the whole message late
+		later = later.Where((*facts.Operation).InLoop)
+	}
 	if write.CountsRows() || len(later) > 0 {
 		p.step("If "+onNoRow(write)+" although the row exists, the message is late: return no error"+
 			when(len(later) > 0, ". Skip any work that depends on the new state, which may include "+p.citeAll(later...))+".", "")

@@ -45,7 +45,8 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 	}
 	end := spanned.Last()
 	later := p.workAfter(end).Where(func(op *facts.Operation) bool { return leavesDatabase(op) && !p.isStoredWith(other, op) })
-	text += " Commit on each successful path, right after " + either(other != end, "its last write", "its last message")
+	storesMore := slices.ContainsFunc(p.workAfter(end), func(op *facts.Operation) bool { return p.isStoredWith(other, op) })
+	text += " Commit on each successful path, right after " + either(other != end, "its last write", either(storesMore, "all messages are stored", "the message is stored"))
 	if next := later.First(); next != nil {
 		call := inOwner(next)
 		if call == inOwner(end) { // one call does both

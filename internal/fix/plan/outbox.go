@@ -29,6 +29,8 @@ func (p *planner) storeMessage() {
 	case change == nil: // the general plan applies
 	case p.f.Category == category.OutboxUncommitted, p.f.Category == category.OutboxErrorIgnored:
 		p.commitBoth(change, send)
+	case p.runsLongInBackground(change, send):
+		p.storeBackgroundJob(change)
 	case isPerItem(change, send):
 		p.announceItems(change)
 	case p.f.IsDatabaseJob:
@@ -40,6 +42,15 @@ func (p *planner) storeMessage() {
 	default:
 		p.replacePublish(change, send)
 	}
+}
+
+// runsLongInBackground reports whether send is only a part of what a goroutine does after change. The
+// transaction of change could not wait for that.
+//
+//	createScan(id); go func() { for _, mail := range fetch() { publish(mail); saveProgress(id) } }()
+func (p *planner) runsLongInBackground(change, send *facts.Operation) bool {
+	isOtherWork := func(op *facts.Operation) bool { return op != send && !op.IsAuxiliary() && !followsError(op) }
+	return p.call().IsGo() && !p.isAtFinding(change) && slices.ContainsFunc(p.atFinding().Of(facts.TableWrite|facts.Request), isOtherWork)
 }
 
 // resumeJob plans the repair of a job that is handed to a goroutine, and not to a broker.

@@ -21,8 +21,8 @@ import (
 func (p *planner) appendToStream(key, send *facts.Operation) {
 	call := p.shownCall(key)
 	p.summary = "append the message to a stream together with the write, and let a relay send it from there"
-	p.stepAt(call.Pos, "Append the message to a new stream, which serves as the outbox, in one MULTI or script with this write:",
-		quote(call)+"\n<XADD outbox * topic TOPIC body BODY>")
+	p.stepAt(call.Pos, "Append the message to a new stream, which serves as the outbox, in one MULTI or script with this write.",
+		quote(call)+"\n<XADD the topic and the body, only if the write takes effect>")
 	p.storeOthers(send, "Append them to the same stream, each with its write if it has one.")
 	p.stepAt(p.f.Pos, "Move this call to one relay that reads the stream in order, "+
 		"and removes an entry only after the broker has confirmed it."+retryRow, quote(p.call()))
@@ -35,7 +35,7 @@ const (
 	arrivesLater = "The event may now come twice or late. If a consumer is not idempotent, send the stored message's ID, and let it " +
 		"skip a known ID. Adapt any job that expires pending rows. Encrypt any secret in the event."
 	unconfirmedOutbox = "The check may not be able to confirm an outbox in this store. Rely on your test then."
-	keepOrder         = "Store each in the transaction of its write, if it has one. Give messages that must stay in order one key."
+	keepOrder         = "Store each with its write. Only messages with one key stay in order."
 )
 
 // storeOthers extends the last step, which stores the message of send, to the publishes that could overtake that.
@@ -45,9 +45,9 @@ func (p *planner) storeOthers(send *facts.Operation, how string) {
 		return
 	}
 	step := &p.steps[len(p.steps)-1]
-	step.Text += " The publishes below would overtake it, so store them too, except replies and error reports."
+	step.Text += " Store the publishes below too, or they overtake it."
 	list := p.placeList("Also store:", others)
-	step.Code = strings.TrimSpace(step.Code + "\n" + comment(list+"\n"+how))
+	step.Code = strings.TrimSpace(step.Code + "\n" + comment(list+"\nLeave out replies and error reports. "+how))
 }
 
 // otherChange is the caution for a finding that may have paired a message with the wrong write.
@@ -79,7 +79,8 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 
 	others := p.beside(send).Of(facts.TableWrite).Where(func(w *facts.Operation) bool {
 		isJoined := slices.Contains(writes, w) || w.CommitsWith(change) || p.shownCall(w) == p.shownCall(change)
-		return w != send && !w.IsAuxiliary() && !isJoined
+		isAcrossRequest := len(p.callsBetween(w, send).Of(facts.Request)) > 0 // the transaction would wait for it
+		return w != send && !w.IsAuxiliary() && !isJoined && !isAcrossRequest
 	})
 	reads := p.between(change, send, facts.TableRead).Where(func(r *facts.Operation) bool {
 		isPartOfChange := r.InTx() || r.IsBelow(facts.Operations{change, send}.Owner().Pos) || followsError(r)
@@ -104,7 +105,7 @@ func (p *planner) joinChange(change, send *facts.Operation) (tx string) {
 		p.caution("If the message depends on the work of " + p.citeAll(later...) + ", make that work part of the transaction too.")
 	case len(others) > 0:
 		p.caution("If the message also describes " + p.citeAll(others...) + ", put that into the transaction too, " +
-			"or the check may not confirm the repair." +
+			"unless slow work such as an upload lies in between." +
 			when(!send.InLoop() && slices.ContainsFunc(others, (*facts.Operation).InLoop), " Sort the items of a loop by their key first, or two transactions may deadlock."))
 	case isGuessed(change):
 		p.caution(otherChange)
@@ -147,6 +148,14 @@ func (p *planner) storeJob(w *facts.Operation) {
 		"Make any other work safe to repeat.", "")
 }
 
+// storeBackgroundJob keeps the work of the finding's goroutine out of the transaction of change.
+func (p *planner) storeBackgroundJob(change *facts.Operation) {
+	p.summary = "replace the goroutine by a job that is stored with the change"
+	p.stepAt(p.f.Pos, "In place of this goroutine, insert its arguments into a table of jobs, in "+p.join(change)+".", "go "+quote(p.call()))
+	p.step("Let a worker make the call outside any transaction, and mark the row only after a success. "+limitAttempts, "")
+	p.caution(lateJob)
+}
+
 // startWiredOutbox is for a fix that lacks only the lines which start the outbox.
 func (p *planner) startWiredOutbox() {
 	p.summary = "start the outbox that scaffold has generated, and apply the fix"
@@ -182,8 +191,8 @@ func (p *planner) replacePublish(change, send *facts.Operation) {
 	if outbox.create.Text != "" {
 		p.steps = append(p.steps, outbox.create)
 	}
-	p.stepAt(p.f.Pos, "In place of this publish, "+outbox.store+" in "+p.joinChange(change, send)+
-		". Roll back if that fails.", outbox.code)
+	p.stepAt(p.f.Pos, "Instead of publishing, "+outbox.store+" in "+p.joinChange(change, send)+
+		", under the same conditions. Roll back on an error.", outbox.code)
 	p.storeOthers(send, keepOrder)
 	if outbox.relay.Text != "" {
 		p.steps = append(p.steps, outbox.relay)
@@ -220,9 +229,9 @@ func (p *planner) sendReliably(send *facts.Operation) {
 	if confirm == "" && send.IsTransient() {
 		p.caution("The broker drops a message while no subscriber is connected, so start the relay after the subscribers. Only a stream closes that gap.")
 	}
-	p.caution(when(confirm != "", "To notice a lost message, the relay must use "+confirm+"."),
-		when(send.Library == "asynq", "Return each error of Enqueue. Only if the task has the option Unique or TaskID, "+
-			"count its refusal as a duplicate as sent; the check cannot confirm such a relay."))
+	p.caution(when(confirm != "", "To lose nothing, the relay must use "+confirm+"."),
+		when(send.Library == "asynq", "Give the task today's options, and store a delay as the time at which it ends. "+
+			"If the task has Unique or TaskID, treat the error for a duplicate as a success."))
 }
 
 // An outboxUse holds the words for one kind of outbox.
@@ -270,7 +279,7 @@ func hasOrderedRelay(writer *types.Func) bool {
 
 // newOutbox returns an outbox to add to the store of a change.
 func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
-	lib, use := catalog.TraitsOf(change.Library), &outboxUse{store: "store its message"}
+	lib, use := catalog.TraitsOf(change.Library), &outboxUse{store: "store the message"}
 	if !usesSQL(change) {
 		use.create.Text = "Add an outbox to the store of the write."
 		use.relay.Text = "Start one relay that sends the stored messages as today, oldest first, and removes each only after the broker has confirmed it. " +
@@ -283,9 +292,13 @@ func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
 	}
 	use.create = finding.PlanStep{Text: "Generate an outbox, and apply its migration:",
 		Code: scaffoldCommand(p.pkg, finding.Outbox, " -broker custom -driver "+cmp.Or(lib.Driver, "sql"))}
-	use.caution = when(lib.Driver == "", "Enqueue takes a transaction of database/sql. "+
+	use.caution = when(lib.Driver == "", "The relay takes a pool of database/sql, and Enqueue a transaction of it. "+
 		"If your library exposes none, run the INSERT of Enqueue in the library's transaction.")
 
+	if databases := facts.Databases(p.pkg.Module); len(databases) > 1 {
+		p.caution("The module has drivers for " + enumerate(databases) + ", but an outbox is generated for one. " +
+			"If this write can run on another, generate one for each, with -db and -dir.")
+	}
 	use.code = "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + p.topic() + ", Key: <entity ID>, Payload: <body>})"
 
 	mayFail := slices.Equal(facts.Databases(p.pkg.Module), []string{"sqlite"}) // its constructor has an error result
@@ -320,7 +333,7 @@ func (p *planner) recipeOutbox(change *facts.Operation) *outboxUse {
 	}
 	pkg := either(change.Library == mongo, "mongooutbox", "dynamooutbox")
 	message := pkg + ".Message{Topic: " + p.topic() + ", Key: <entity ID>, Version: <version>, Payload: <body>}"
-	use := &outboxUse{store: "store its message"}
+	use := &outboxUse{store: "store the message"}
 	use.create.Text = "Copy the package " + pkg + ", and set up its outbox as this page says: " + recipes + "#" + strings.ToLower(store)
 	if change.Library == mongo {
 		use.code = "err = box.Commit(ctx, func(ctx context.Context) (mongooutbox.Message, error) { // this is the transaction\n" +
