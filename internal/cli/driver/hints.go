@@ -73,7 +73,7 @@ func printIgnoreHint(w io.Writer, opts options, out *deliverylint.Report) {
 		return len(f.Accept) > 0 && f.Accept[0].Findings > len(f.Accept[0].Places)
 	}
 	if slices.ContainsFunc(out.Findings, acceptsSeveral) {
-		opts.sayWithCode(w, "to accept only one finding of an entry, put this above it:",
+		opts.sayWithCode(w, "to accept only one finding, put this above its line:",
 			"//deliverylint:ignore RULE "+finding.Placeholder)
 	}
 }

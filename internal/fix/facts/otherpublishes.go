@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
 
 // This file finds the publishes that would overtake a message once that waits in an outbox.
@@ -35,6 +36,7 @@ func (op *Operation) OtherPublishes() (places []token.Position) {
 			callers := slices.Concat(q.from.Callers(c.Func), q.from.NonHandlerCallers(c.Func))
 			_, isHandler := q.prog.Handlers.Root(c.Func.Symbol)
 			switch {
+			case cfg.OnErrorPath([]ir.Call{c}): // a dead letter or an error report must go out even if the database is down
 			case !fl.shows(c), isWrapper(c.Func) && len(callers) > 0 && !isHandler:
 				queue = append(queue, callers...)
 			case fl.isInProgram(c.Func.Package) && !op.IsBelow(c.Node.Pos.Start()):

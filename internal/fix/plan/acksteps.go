@@ -81,7 +81,7 @@ func (p *planner) cautionAboutDroppedErrors(settling facts.Frame) {
 	if calls := p.droppedErrors(settling); len(calls) > 0 {
 		places := distinct(slicex.Map(calls, func(f facts.Frame) string { return p.place(f.Pos) }))
 		p.caution("The code also drops an error at " + strings.Join(places, ", ") +
-			". Return each to this handler after the remaining work, or the check cannot prove the repair.")
+			". Unless a retry or a dead letter covers it, return it after the remaining work, or the check cannot prove the repair.")
 	}
 }
 
@@ -117,10 +117,10 @@ func (p *planner) commitInOrder() {
 
 // retryFallback is for a dead letter that may fail itself. A second dead-letter topic would only move the loss.
 func (p *planner) retryFallback() {
-	p.summary = "repeat this call until it succeeds, so that no commit skips a message that was not kept"
+	p.summary = "retry this call, which stores a failed message, until it succeeds, and only then commit"
 	call, _ := assignError(p.call())
 	p.stepAt(p.f.Pos, "If this call fails, the message is neither handled nor kept. Repeat it in place:", untilKept(call))
-	p.caution("The partition waits meanwhile, so make sure that the call accepts any message, also an invalid or a large one.")
+	p.caution("The partition waits meanwhile, so make sure that the call is configured, and accepts an invalid or a large message too.")
 }
 
 // keepWithoutRetry is for a failure after which a redelivery would make the calls in sent again.
@@ -242,7 +242,9 @@ func (p *planner) turnOffAutoAck(broker string, work facts.Frame) {
 		code = fmt.Sprintf("msg, err := %s.FetchMessage(%s)\n<the work>\nerr = %[1]s.CommitMessages(%[2]s, msg)", s.Source(method.X), s.Source(s.Call.Args[0]))
 		p.caution(when(at.Func != work.Func, at.Func+" must pass the kafka.Message on for that."))
 	case isConsume && len(s.Call.Args) > autoAck && s.Source(s.Call.Args[autoAck]) == "true":
-		p.caution("Bound the unacknowledged messages with Qos.")
+		p.caution("Bound the unacknowledged messages with Qos, give each handler a timeout, and cancel a consumer that is no longer read: "+
+			"RabbitMQ closes the channel if an ack takes 30 minutes.",
+			"An exclusive or auto-delete queue vanishes in a crash. Make it durable first, or accept the finding.")
 		code = rewritten(s, func(e *edit.Edits) { e.Replace(s.Call.Args[autoAck], "false") })
 	}
 	p.stepAt(at.Pos, text+skipped, code)

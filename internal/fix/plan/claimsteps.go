@@ -87,8 +87,8 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 		p.step("Run "+p.citeAll(writes...)+" only for a new row, and in one transaction with the insert.", "")
 	}
 	if calls := others.Of(facts.Outside); len(calls) > 0 {
-		p.step("For a new row, store "+p.citeAll(calls...)+" as a job in the transaction of the insert, and let a worker run it. "+
-			"Merely skipping it for a duplicate loses it after a crash.", "")
+		p.step("A duplicate would still repeat "+p.citeAll(calls.First())+". Move the work after the insert into a job, "+
+			"store that job in one transaction with a new row, and let a worker run it.", "")
 	}
 }
 
@@ -293,7 +293,8 @@ func (p *planner) recordMessage(write *facts.Operation, id string, writes facts.
 		p.caution("If another handler records the same message in " + table + ", put this handler's name before the ID, or one of them skips it.")
 	}
 	p.summary = "record the message's ID in " + table + ", in the transaction of the work, and skip duplicates"
-	exists := cmp.Or(when(write.Library == mongo, "mongo.IsDuplicateKeyError(err)"), when(p.isMySQL(write), "it fails with MySQL's error 1062"), "it adds no row")
+	exists := cmp.Or(when(write.Library == mongo, "mongo.IsDuplicateKeyError(err)"), when(p.isMySQL(write), "it fails with MySQL's error 1062"),
+		either(p.hasOnConflict(write), "it adds no row", "it fails on that key"))
 	tx := p.join(writes...)
 	skip := either(p.f.Check != nil, "skip the work, and return what today's check returns for a duplicate.", skipDuplicate)
 	p.step("Record the message first in "+tx+". If "+exists+", "+skip, code)
@@ -302,7 +303,7 @@ func (p *planner) recordMessage(write *facts.Operation, id string, writes facts.
 // ignoreConflict returns the clause that lets a new insert beside write skip a duplicate. MySQL's
 // IGNORE would hide other errors too.
 func (p *planner) ignoreConflict(write *facts.Operation) string {
-	return when(!p.isMySQL(write), " ON CONFLICT DO NOTHING")
+	return when(p.hasOnConflict(write), " ON CONFLICT DO NOTHING")
 }
 
 // longestWork is the blank for the length of a lease.

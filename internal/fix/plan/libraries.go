@@ -51,3 +51,10 @@ func (p *planner) isMySQL(op *facts.Operation) bool {
 	}
 	return slices.Contains(facts.Databases(p.pkg.Module), "mysql")
 }
+
+// hasOnConflict reports whether the database of op may have that clause, as PostgreSQL and SQLite do.
+func (p *planner) hasOnConflict(op *facts.Operation) bool {
+	sign, _ := sqltext.Placeholders(op.SQL())
+	isOtherDatabase := sign != "" && sign != "$" && len(facts.Databases(p.pkg.Module)) == 0 // such as SQL Server or Firebird
+	return !isOtherDatabase && !p.isMySQL(op)
+}

@@ -26,7 +26,7 @@ func (p *planner) messageID(op *facts.Operation) (blank string) {
 	id := cmp.Or(proven, p.flow.Sender().ID.String(), namedID(op), ofBroker)
 	if id == "" {
 		p.caution("The message's ID must be the same in each delivery and differ between messages; " +
-			"that of a user or an order is not enough. " + withoutID)
+			"that of a user or an order is not enough. Let the producer set one. " + withoutID)
 		return "<the message's ID>"
 	}
 	if id == ofBroker && len(best.ID) > 1 {

@@ -24,7 +24,7 @@ func (p *planner) appendToStream(key, send *facts.Operation) {
 	p.stepAt(call.Pos, "Append the message to a new stream, which serves as the outbox, in one MULTI or script with this write.",
 		quote(call)+"\n<XADD the topic and the body, only if the write takes effect>")
 	p.storeOthers(send, "Append them to the same stream, each with its write if it has one.")
-	p.stepAt(p.f.Pos, "Move this call to one relay that reads the stream in order, "+
+	p.stepAt(p.f.Pos, "Move this call to one relay that sends the stream in batches, "+
 		"and removes an entry only after the broker has confirmed it."+retryRow, quote(p.call()))
 	p.caution("All that builds the message, or can still call it off, must come before that write.", otherChange, arrivesLater, unconfirmedOutbox)
 	p.sendReliably(send)
@@ -229,9 +229,9 @@ func (p *planner) sendReliably(send *facts.Operation) {
 	if confirm == "" && send.IsTransient() {
 		p.caution("The broker drops a message while no subscriber is connected, so start the relay after the subscribers. Only a stream closes that gap.")
 	}
-	p.caution(when(confirm != "", "To lose nothing, the relay must use "+confirm+"."),
+	p.caution(when(confirm != "", "The relay may lose a message unless it uses "+confirm+"."),
 		when(send.Library == "asynq", "Give the task today's options, and store a delay as the time at which it ends. "+
-			"If the task has Unique or TaskID, treat the error for a duplicate as a success."))
+			"If the task has Unique or TaskID, treat the error for a duplicate as a success; the check may not confirm that."))
 }
 
 // An outboxUse holds the words for one kind of outbox.
@@ -308,7 +308,7 @@ func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
 	return use
 }
 
-const startInMain = "Start the relay in main. Send the same bytes, key and headers as today, and return the broker's error:"
+const startInMain = "Start the relay in main. Keep today's bytes, key and headers, and return the broker's error:"
 
 // sendFunc returns the line that defines how the relay of an outbox package publishes.
 func sendFunc(pkg string) string {

@@ -89,8 +89,8 @@ func (p *planner) ignoresConflict(op *facts.Operation) bool {
 	switch {
 	case op.Claims(): // it does so already
 		return true
-	case op.SQL() != "": // MySQL has no ON CONFLICT
-		return !p.isMySQL(op)
+	case op.SQL() != "":
+		return p.hasOnConflict(op)
 	}
 	return callsGormV2(op) && strings.HasPrefix(method.Sel.Name, "Create")
 }

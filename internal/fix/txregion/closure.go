@@ -152,7 +152,7 @@ func (c *closure) walkRegion() {
 // checkFailedPublish fails if the branch for a failed publish could tell the sender that the change is
 // stored, which is no longer true then. It must report the failure, or leave that to the code after Do.
 func (c *closure) checkFailedPublish(publish *edit.Site) {
-	const unreported = "was not shown to fail with an error for the sender, although the change would now be rolled back"
+	const unreported = "may fail without an error for the client, which would then not learn that the change is rolled back"
 	h := facts.WideHandling(publish)
 	doesMore := func(s ast.Stmt) bool {
 		isPlainExit := s == h.End() && !hasCall(s)

@@ -38,7 +38,7 @@ go-redis:
   transaction: In Redis, use one script. It has no rollback, so make all tests before the first write.
 
 # Brokers.
-amqp091: {confirm: "persistent messages, and a channel of its own in confirm mode"}
+amqp091: {confirm: "persistent delivery and a channel of its own in confirm mode"}
 kafka-go: {confirm: a Writer with RequireAll and without Async}
 sarama: {confirm: a SyncProducer with WaitForAll}
 nats.go: {confirm: "JetStream, and a stream that holds the subject"}
