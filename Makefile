@@ -23,11 +23,11 @@ FAST_CODE := -dwarf=false
 # inlining, and on one thread each, they compile in two thirds of the CPU time.
 FAST_COMPILE := -dwarf=false -l -c=1
 
-# The code in which tests spend their time: the linter, its requirements (staticcheck is one) and
-# SQLite. .ci/release and the command's scripts use the same flag, and so reuse the compiled packages.
+# The code in which tests spend their time: the linter with its main requirements, staticcheck and
+# SQLite. .ci/release and the command's scripts use the same flag, and so reuse the standard library.
+# Keep the list short: the go command matches each pattern against each package, in every run of the linter.
 LINTER := github.com/deliverylint/deliverylint/...
-REQUIRED := $(shell awk '$$2 ~ /^v[0-9]/ { print $$1 "/..." }' go.mod)
-HOT := std $(LINTER) $(REQUIRED) modernc.org/...
+HOT := std $(LINTER) golang.org/x/tools/... github.com/goccy/... honnef.co/... modernc.org/...
 GOFLAGS += '-gcflags=all=$(FAST_COMPILE)' $(HOT:%=-gcflags=%=$(FAST_CODE))
 
 # Measurements need all code compiled as users compile it.
