@@ -108,6 +108,8 @@ func (c *comparison) ignoredFailure(s *Step, next Sequel) {
 		l.Rule, l.Harm = rulename.OutboxRelay, "the event is never sent"
 	case s.Role == inbox && next.Role.isEffect():
 		l.Rule, l.Harm = rulename.CheckThenAct, harmRepeated
+	case next.Role == ack && s.IsForwarded: // a dead letter that the code had already keeps the message
+		return
 	case next.Role == ack:
 		l.Rule, l.Harm = rulename.EarlyAck, "the message is lost"
 		l.IsNote = s.Auxiliary || s.Role == inbox || c.isTakenOver(s) // the work itself is done
