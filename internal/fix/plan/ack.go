@@ -24,6 +24,8 @@ func (p *planner) ackAfterWork() {
 		p.commitInOrder()
 	case p.f.Remedy != "":
 		p.applyRemedy()
+	case kind == category.BeforeEffect && len(p.regularWork()) == 0 && slices.ContainsFunc(p.ops.Of(facts.Ack), p.isAtFinding):
+		// The flow has the ack, but its work is beyond a channel. The general plan applies.
 	case kind == category.GivenUp:
 		p.keepDeadLetter()
 	case kind == category.OnFailure && p.isLastResort():
@@ -144,6 +146,9 @@ func (p *planner) callsToWork() []facts.Frame {
 	if below := work.Where(p.isAtFinding); len(below) > 0 && p.f.Category == category.BeforeEffect {
 		work = below.Where(isBackground) // the call has finished the rest when it returns
 	}
+	if writes := work.Of(facts.TableWrite); len(writes) > 0 && p.f.Category == category.AutoAck {
+		work = writes // the finding cites the first effect, which may only report an invalid message
+	}
 	if op := cmp.Or(work.Cited().First(), work.First()); op != nil {
 		return upTo(op.Frames(), op.Statement)
 	}
@@ -153,8 +158,12 @@ func (p *planner) callsToWork() []facts.Frame {
 // isLastResort reports whether the finding's call keeps a failed message, which the consumer cannot hand back.
 func (p *planner) isLastResort() bool {
 	_, how := p.flow.Receiver()
-	return how == facts.ByOffset && slices.ContainsFunc(p.flow.Frames, facts.Frame.HandlesError) &&
-		slices.ContainsFunc(p.atFinding(), keepsCopy)
+	return how == facts.ByOffset && p.handlesFailure() && slices.ContainsFunc(p.atFinding(), keepsCopy)
+}
+
+// handlesFailure reports whether the finding's call runs only after other work has failed.
+func (p *planner) handlesFailure() bool {
+	return slices.ContainsFunc(p.flow.Frames, facts.Frame.HandlesError)
 }
 
 // keepsCopy reports whether op may store a whole message, which the update of a status does not.
@@ -167,7 +176,7 @@ func keepsCopy(op *facts.Operation) bool {
 func (p *planner) needsOwnRetry() bool {
 	failed := p.atFinding()
 	onlySends := len(failed) > 0 && len(failed.Of(facts.Publish|facts.Request)) == len(failed)
-	if !onlySends || p.call().HandlesError() {
+	if !onlySends || p.handlesFailure() {
 		return false
 	}
 	return slices.ContainsFunc(p.ops.Of(facts.Work), func(op *facts.Operation) bool {
@@ -223,7 +232,7 @@ func (p *planner) repeatedWork() facts.Operations {
 	switch {
 	case p.f.Category != category.OnFailure:
 		return work
-	case p.call().HandlesError(): // the work has failed before the call, and may be that of any handler
+	case p.handlesFailure(): // the failed work may be that of any handler
 		return nil
 	}
 	failed := p.ops.Of(facts.Work | facts.TableRead).Where(p.isAtFinding).Last()
@@ -254,7 +263,7 @@ func (p *planner) failureHandling(work facts.Frame) handling {
 	case skipsFailures(how) && !isAtFault && p.deadLetterOf(work) != nil:
 		return keepFallback(p.citeAll(p.deadLetterOf(work)))
 	case skipsFailures(how):
-		return p.publishDeadLetter(work, how)
+		return p.publishDeadLetter(work)
 	case isOnFailure && !isAtFault && work.RefusesOnError(): // other handlers may rely on that branch
 		return keepBranch(broker)
 	case how == facts.ByResult:

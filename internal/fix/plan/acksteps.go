@@ -128,7 +128,7 @@ func (p *planner) keepWithoutRetry(sent facts.Operations) {
 	p.summary = "keep the message as a dead letter if this call fails, and do not run its work again"
 	p.stepAt(p.f.Pos, "A redelivery would repeat "+p.citeAll(sent.First())+". So pass the message down to here, "+
 		"keep it as a dead letter, and then go on as today:",
-		errorBranch(p.call(), "if err := "+sendDeadLetter+"; err != nil {\n\t<fail the delivery, without an ack>\n}"))
+		deadLetterOr(p.call(), "<fail the delivery, without an ack>"))
 	p.caution(deadTopic+" To replay a dead letter, repeat only the work that has failed.",
 		when(p.mayFailOnMissingRow(), missingRow))
 }

@@ -104,6 +104,8 @@ func (p *planner) mendCheck() {
 		p.replaceGoroutine(effect) // no transaction spans a goroutine
 	case effect.Kind&facts.Outside != 0, usesRedis(effect) && mark != nil && usesSQL(mark):
 		p.leaseOutsideWork(mark)
+	case check.MarksFirst && p.coversRequest(mark, effect):
+		p.leaseOutsideWork(mark)
 	case done != nil && done != effect:
 		p.finishRowWithWork(done, effect)
 	case check.Record == finding.CacheEntry:
@@ -124,6 +126,13 @@ func (p *planner) mendCheck() {
 	default:
 		p.claimOtherwise(mark, effect)
 	}
+}
+
+// coversRequest reports whether mark, which may be nil, sets a state that keeps other deliveries away from a request
+// before effect. In the transaction of effect, they would not see that state.
+func (p *planner) coversRequest(mark, effect *facts.Operation) bool {
+	isUpdate := mark != nil && mark.Kind == facts.TableWrite && !mark.Inserts()
+	return isUpdate && len(p.callsBetween(mark, effect).Of(facts.Request)) > 0
 }
 
 // claimOtherwise is for a check whose mark, which may be nil, cannot become a claim. If the mark precedes

@@ -95,7 +95,7 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 // askForKey lets the user choose the unique key of an insert.
 func (p *planner) askForKey(insert *facts.Operation) {
 	p.step("In a migration, add a unique key on the columns that identify the message. If the table has none, add a nullable column, and store "+
-		p.messageID(insert)+" in it.",
+		p.messageID(insert)+" in it. Adapt any SELECT *.",
 		uniqueIndex(insert, keyBlank, ""))
 	p.caution(when(insert.InLoop(), "One message may insert several rows, so the key also needs a column that tells those rows apart."))
 	p.caution(checkKey, p.noIndexCaution(insert))
@@ -337,6 +337,6 @@ func (p *planner) leaseByState(mark *facts.Operation) {
 func (p *planner) storeJobWithMark(mark *facts.Operation) {
 	p.summary = "make the work safe to repeat, and store it as a job in the transaction that marks the message"
 	p.stepAt(mark.Statement.Pos, "Insert a job for that work in one transaction with this write, and only if the message is new.", statement(mark))
-	p.step("Let a worker run the job, and delete it only after a success. "+limitAttempts, "")
+	p.step("Let one worker at a time run the job, under a lease that it renews, and delete it only after a success. "+limitAttempts, "")
 	p.caution("If that write says that the work has succeeded, leave it to the worker, and give the job the check's key as a unique key.")
 }

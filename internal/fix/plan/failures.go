@@ -53,8 +53,9 @@ func (p *planner) settleFailure(work facts.Frame) {
 	p.caution(when(p.mayFailOnMissingRow(), missingRow))
 	if s := p.call().Site(); s != nil && !exitsOnError(s) && !p.call().HandlesError() {
 		if later := p.regularWork().Where((*facts.Operation).FollowsFinding).First(); later != nil {
-			p.caution("If " + p.citeAll(later) + " runs today although this call fails, keep it so: " +
-				"save the error, and report it after the remaining work.")
+			// A retry makes up for the work that an early return skips, but a dead letter does not.
+			p.caution("If " + p.citeAll(later) + either(h.isDeadLetter, " runs today", " must run") +
+				" although this call fails, save the error, and report it after the remaining work.")
 		} else if s.InLoop() && p.call() != work {
 			p.caution("If the other items of the loop must not wait for a retry, report the failure after the loop.")
 		}
@@ -95,8 +96,14 @@ func untilKept(stmt string) string {
 
 const sendDeadLetter = "<publish the message to a dead-letter topic, and wait for the broker>"
 
-// publishDeadLetter has no retry: one is safe only if all handlers of the consumer bear it, and a flow shows just one.
-func (p *planner) publishDeadLetter(work facts.Frame, how facts.Settling) handling {
+// deadLetterOr returns the statements that publish a dead letter if work fails, and run lastResort if that fails too.
+func deadLetterOr(work facts.Frame, lastResort string) string {
+	return errorBranch(work, "if err := "+sendDeadLetter+"; err != nil {\n\t"+lastResort+"\n}")
+}
+
+// publishDeadLetter does not retry the work: that is safe only if all handlers of the consumer bear it, and a flow shows just one.
+func (p *planner) publishDeadLetter(work facts.Frame) handling {
+	broker, how := p.flow.Receiver()
 	h := handling{
 		summary: "publish a failed message to a dead-letter topic before the consumer goes on",
 		text: "Keep a failed message as a dead letter, with its key, headers and body. Then go on to the next message." +
@@ -105,8 +112,14 @@ func (p *planner) publishDeadLetter(work facts.Frame, how facts.Settling) handli
 		caution:      deadTopic,
 		isDeadLetter: true,
 	}
-	if how == facts.ByReturn { // nothing shows that the broker keeps messages for a consumer that waits
-		h.code = errorBranch(work, "if err := "+sendDeadLetter+"; err != nil {\n\t<log the whole message, and go on>\n}")
+	switch {
+	case how == facts.ByOffset:
+	case broker == "nats":
+		h.text += " Subscribe with manual acks, and acknowledge on every other path."
+		h.code = deadLetterOr(work, "<return without an ack>")
+		h.caution += " The option is nats.ManualAck, or stan.SetManualAckMode together with stan.DurableName."
+	default: // nothing shows that the broker keeps messages for a consumer that waits
+		h.code = deadLetterOr(work, "<log the whole message, and go on>")
 		h.caution += " The check cannot confirm a repair without redelivery, so rely on your test."
 	}
 	if receive := p.ops.Of(facts.Receive | facts.Ack).First(); receive != nil {

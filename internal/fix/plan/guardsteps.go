@@ -124,7 +124,7 @@ func (p *planner) guardColumn(write *facts.Operation, v version) {
 	p.changeStatement(write, why+"Set "+column+", and any other value that the message replaces, only if the message is not older.",
 		when(usesSQL(write), keep(column, "<the new value>")+",\n"+keep(versionColumn, v.blank())))
 	p.guardOthers(write, c.Name)
-	p.caution(v.caution)
+	p.caution(v.caution, "If "+column+" follows from the incremented column, as \"sold out\" does from a stock, accept the finding instead.")
 }
 
 // guardOthers adds a step for the other writes of a column that the check takes for parts of the finding.

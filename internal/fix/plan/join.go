@@ -44,10 +44,9 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 		text = "Extend the transaction of the write at " + p.place(held.Statement.Pos) + " to " + p.citeAll(apartFrom(held)...) + "."
 	}
 	end := spanned.Last()
-	later := p.workAfter(end).Where(func(op *facts.Operation) bool { return leavesDatabase(op) && !p.isStoredWith(other, op) })
-	storesMore := slices.ContainsFunc(p.workAfter(end), func(op *facts.Operation) bool { return p.isStoredWith(other, op) })
+	next, storesMore := p.endOfTransaction(end, other)
 	text += " Commit on each successful path, right after " + either(other != end, "its last write", either(storesMore, "all messages are stored", "the message is stored"))
-	if next := later.First(); next != nil {
+	if next != nil {
 		call := inOwner(next)
 		if call == inOwner(end) { // one call does both
 			call = next.At
@@ -59,9 +58,17 @@ func (p *planner) joinAround(other *facts.Operation, writes ...*facts.Operation)
 	return "that transaction"
 }
 
-// isStoredWith reports whether a plan that stores the message of send, which may be nil, stores that of op too.
-func (p *planner) isStoredWith(send, op *facts.Operation) bool {
-	return send != nil && (p.isAtFinding(op) || slices.ContainsFunc(send.OtherPublishes(), op.IsBelow))
+// endOfTransaction returns the first work after end that must wait for the commit, or nil. storesMore reports
+// whether the plan stores further messages before that, as it does that of send, which may be nil.
+func (p *planner) endOfTransaction(end, send *facts.Operation) (next *facts.Operation, storesMore bool) {
+	for _, op := range p.workAfter(end).Where(leavesDatabase) {
+		isStored := send != nil && (p.isAtFinding(op) || slices.ContainsFunc(send.OtherPublishes(), op.IsBelow))
+		if !isStored {
+			return op, storesMore
+		}
+		storesMore = true
+	}
+	return nil, storesMore
 }
 
 // leavesDatabase reports whether op is work that no rollback undoes.

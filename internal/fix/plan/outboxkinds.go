@@ -77,7 +77,7 @@ func (p *planner) newOutbox(change *facts.Operation) *outboxUse {
 		"If your library exposes none, run the INSERT of Enqueue in the library's transaction.")
 
 	if databases := facts.Databases(p.pkg.Module); len(databases) > 1 {
-		p.caution("The module has drivers for " + enumerate(databases) + ", but an outbox is generated for one. " +
+		use.caution = strings.TrimSpace(use.caution + " The module has drivers for " + enumerate(databases) + ", but an outbox is generated for one. " +
 			"If this write can run on another, generate one for each, with -db and -dir.")
 	}
 	use.code = "err = outbox.Enqueue(ctx, tx, outbox.Message{Topic: " + p.topic() + ", Key: <entity ID>, Payload: <body>})"

@@ -20,8 +20,8 @@ func (p *planner) appendToStream(key, send *facts.Operation) {
 	p.stepAt(call.Pos, "Append the message to a new stream, which serves as the outbox, in one MULTI or script with this write.",
 		quote(call)+"\n<XADD the topic and the body, only if the write takes effect>")
 	p.storeOthers(send, "Append them to the same stream, each with its write if it has one.")
-	p.stepAt(p.f.Pos, "Move this call to one relay that sends the stream in batches, "+
-		"and removes an entry only after the broker has confirmed it."+retryRow, quote(p.call()))
+	p.stepAt(p.f.Pos, "Move this call to one relay that sends the stream in ordered batches, "+
+		"and removes only the entries that the broker has confirmed."+retryRow, quote(p.call()))
 	p.caution("All that builds the message, or can still call it off, must come before that write.", otherChange, arrivesLater, unconfirmedOutbox)
 	p.sendReliably(send)
 }

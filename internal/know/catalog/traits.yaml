@@ -28,7 +28,7 @@ xorm: {sql: true, struct-tag: xorm}
 mongo-driver:
   no-row: MatchedCount is 0
   recipe: MongoDB
-  transaction: A standalone MongoDB refuses transactions, so make it a replica set first. One member is enough.
+  transaction: A standalone MongoDB refuses transactions, so make it a replica set first. One member is enough, if clients connect with directConnection=true.
   struct-tag: bson
 dynamodb guregu-dynamo ddb:
   no-row: the error is a ConditionalCheckFailedException
