@@ -3,6 +3,7 @@ package compat
 import (
 	"encoding/json"
 	"errors"
+	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
@@ -40,6 +41,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v8", func(t *testing.T) { runScripts(t, "testdata/v8", "testdata/v8", vars) })
 	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
 	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
+	t.Run("v11", func(t *testing.T) { runScripts(t, "testdata/v11", overlay(t, "testdata/v10", "testdata/v11"), vars) })
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
 
@@ -53,6 +55,22 @@ func copyDir(t *testing.T, dir string) string {
 	return copied
 }
 
+// overlay returns a copy of base in which the files of changed replace those of the same name.
+func overlay(t *testing.T, base, changed string) string {
+	t.Helper()
+	dir := copyDir(t, base)
+	err := fs.WalkDir(os.DirFS(changed), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		return os.RemoveAll(filepath.Join(dir, name))
+	})
+	if err := errors.Join(err, os.CopyFS(dir, os.DirFS(changed))); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
 // runScripts runs each script of dir in a copy of the folder files.
 func runScripts(t *testing.T, dir, files string, vars []string) {
 	testscript.Run(t, testscript.Params{
@@ -62,7 +80,7 @@ func runScripts(t *testing.T, dir, files string, vars []string) {
 			return os.CopyFS(env.WorkDir, os.DirFS(files))
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			// exits CODE ARGS... runs deliverylint and checks its exit code.
+			// exits CODE ARGS... runs deliverylint and checks its exit code. 0|1 allows either.
 			"exits": func(ts *testscript.TestScript, _ bool, args []string) {
 				code := 0
 				err := ts.Exec("deliverylint", args[1:]...)
@@ -70,7 +88,7 @@ func runScripts(t *testing.T, dir, files string, vars []string) {
 					code, err = exit.ExitCode(), nil
 				}
 				ts.Check(err)
-				if strconv.Itoa(code) != args[0] {
+				if !slices.Contains(strings.Split(args[0], "|"), strconv.Itoa(code)) {
 					ts.Fatalf("exit code %d, want %s", code, args[0])
 				}
 			},

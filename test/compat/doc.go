@@ -61,6 +61,11 @@
 // settings add paths.schema. The types of its rows with several strings end in "/base64", and
 // called/rows.sql has the rows of v8.sql after the update to "/text" that its relay asks for.
 //
+// The fixtures in testdata/v11 belong to commit 0dc6084a. The folder holds only what differs from v10,
+// and its scripts run in both together. on.yml sets rules to on. mono has two services and a shared
+// module, with the baselines of its root in two layouts and of one service. The files in ignored
+// have the comments that its reports offered.
+//
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once
 // that release has fixed it. A changed encoding needs a new type of row, and a new file.

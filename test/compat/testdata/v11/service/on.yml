@@ -1,0 +1,4 @@
+rules:
+  publishunkeyed: on
+  assignstate/unvalidated: on
+  missinginbox: on
