@@ -3,6 +3,7 @@ package assignstate
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -108,7 +109,7 @@ func (r *rule) updatedByOtherMessage(s *candidate, set *valueflow.Assignment, ma
 
 // ordered returns the columns that some code orders by in the store of package home.
 func (r *rule) ordered(home string) guard.OrderColumns {
-	return r.compared.Get(home, r.guards.ComparedColumns)
+	return memo.Get(&r.compared, home, r.guards.ComparedColumns)
 }
 
 // sharesStore returns a filter for the packages that use the store of package home.

@@ -3,6 +3,7 @@ package checkthenact
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -24,7 +25,7 @@ func (r *rule) repeatsForCaller(ev paths.Event) bool {
 	if ev.Effect.Kind != catalog.Write || ev.Effect.Op == catalog.Insert || len(ev.Node.Variants()) < 2 {
 		return false
 	}
-	callers := r.callerRepeats.Get(ev.Node, func(*ir.Node) (found repeatingCallers) {
+	callers := memo.Get(&r.callerRepeats, ev.Node, func(*ir.Node) (found repeatingCallers) {
 		for _, chain := range r.guards.To(ev.Func, ev.Node) {
 			if paths.OnPath(chain.Path, r.check.Func) {
 				repeats := r.repeatsOn(&chain, ev.Effect)

@@ -467,7 +467,7 @@ type repetition struct {
 
 // repeatOf says what a second run of the effect of ev does. The walks ask for each of their states.
 func (c *checker) repeatOf(ev paths.Event) (*store.Repeat, verdict.Reason) {
-	found := c.repetitions.Get(effectAt{ev.Node, ev.Effect}, func(effectAt) repetition {
+	found := memo.Get(&c.repetitions, effectAt{ev.Node, ev.Effect}, func(effectAt) repetition {
 		repeat, why := c.p.Store.RepeatOf(ev.Effect, c.guards.FromFrames([]ir.Call{{Func: ev.Func, Node: ev.Node}}))
 		return repetition{repeat, why}
 	})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -67,7 +68,7 @@ func (c *checker) outputOf(w paths.Witness) output {
 	case !p.IsAnsweredLater() && p.Confirmation() != producer.FailuresUnread:
 		return output{doubt: c.unansweredOutput(w, p)}
 	}
-	return c.outputs.Get(settlement.PathKey(w.Path), func(string) output { return c.assessOutput(w, p) })
+	return memo.Get(&c.outputs, settlement.PathKey(w.Path), func(string) output { return c.assessOutput(w, p) })
 }
 
 // unansweredOutput returns a reason if w is the work of its message, and the broker may never answer it.
@@ -202,7 +203,7 @@ func (c *checker) mayWait(at ir.Call) bool {
 		return true
 	}
 	return slices.ContainsFunc(c.pass.Callees(n), func(f *ir.Func) bool {
-		return c.waiting.Visit(f, func() bool {
+		return memo.Visit(&c.waiting, f, func() bool {
 			return f.Any(func(n *ir.Node) bool { return c.mayWait(ir.Call{Func: f, Node: n}) })
 		})
 	})

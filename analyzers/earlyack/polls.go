@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -72,7 +73,7 @@ func takesOneRecord(poll ir.Call) bool { return poll.Node.Mode().Covers == catal
 
 // callsOf returns the library calls of the given kind. The caller must not modify them.
 func (r rule) callsOf(kind catalog.Kind) []ir.Call {
-	return r.callsOfKind.Get(kind, func(catalog.Kind) []ir.Call {
+	return memo.Get(r.callsOfKind, kind, func(catalog.Kind) []ir.Call {
 		return r.p.IR.Select(func(n *ir.Node) bool { return n.Entry != nil && n.Entry.Kind == kind })
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -79,7 +80,7 @@ func (c *checker) workBehindPrecondition(w paths.Witness, level int) paths.Witne
 //
 //	func limited(work func() error) error { if !limiter.Allow() { return nil }; return work() }
 func (c *checker) subjectsOfCallbacks(f *ir.Func) []paths.Witness {
-	return c.callbackSubjects.Get(f, func(f *ir.Func) (subjects []paths.Witness) {
+	return memo.Get(&c.callbackSubjects, f, func(f *ir.Func) (subjects []paths.Witness) {
 		for _, at := range f.CallSites() {
 			if !at.Node.CallsParameter() {
 				continue

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -34,7 +35,7 @@ type subjectSearch struct {
 // subjectsOf returns the paths from f to the calls that do or decide the work of a message.
 // If it leaves some out, it records that f has reached [limit.OutcomeSubjects].
 func (c *checker) subjectsOf(f *ir.Func) []paths.Witness {
-	return c.subjects.Get(f, func(f *ir.Func) []paths.Witness {
+	return memo.Get(&c.subjects, f, func(f *ir.Func) []paths.Witness {
 		search := subjectSearch{checker: c, root: f, below: map[*ir.Func][]paths.Witness{}}
 		search.visit(f, nil)
 		return search.found

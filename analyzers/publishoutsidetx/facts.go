@@ -3,6 +3,7 @@ package publishoutsidetx
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -149,7 +150,7 @@ func (s candidate) mayDescribe(write recovery.Query) bool {
 //	expireRuns(); for _, account := range stuckAccounts() { publish(account) }
 func (s candidate) isSeparatePass(write recovery.Query) bool {
 	publish, call := s.Site().Node(), write.Path[0].Node
-	sent, stored := s.inputs.Get(publish, s.dataOf), s.inputs.Get(call, s.dataOf)
+	sent, stored := memo.Get(&s.inputs, publish, s.dataOf), memo.Get(&s.inputs, call, s.dataOf)
 	switch {
 	case len(stored.params) > 0, stored.from&(ir.FromMessage|ir.FromStored) != 0, runsClosure(call):
 		return false
@@ -172,7 +173,7 @@ func (s candidate) mayShareValue(publish, write *ir.Node) bool {
 	case runsClosure(publish), runsClosure(write): // the closure has the arguments
 		return true
 	}
-	sent, stored := s.inputs.Get(publish, s.dataOf), s.inputs.Get(write, s.dataOf)
+	sent, stored := memo.Get(&s.inputs, publish, s.dataOf), memo.Get(&s.inputs, write, s.dataOf)
 	isUntraced := func(d callData) bool { return len(d.params) == 0 && d.from&(ir.FromMessage|ir.FromStored) == 0 }
 	if isUntraced(sent) || isUntraced(stored) || sent.from&stored.from&^ir.FromConst != 0 {
 		return true

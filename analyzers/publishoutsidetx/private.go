@@ -3,6 +3,7 @@ package publishoutsidetx
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -22,9 +23,9 @@ func (r rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits 
 	switch {
 	case local&announced != 0 && local&(wrote|committed) != 0: // f has published its own event
 		return changes
-	case !always && r.getters.Get(f, r.createsDefault):
+	case !always && memo.Get(&r.getters, f, r.createsDefault):
 		return changes
-	case r.keepsWrites.Get(f, func(f *ir.Func) bool { return isDispatcher(f) || r.cacheFills.In(f) }):
+	case memo.Get(&r.keepsWrites, f, func(f *ir.Func) bool { return isDispatcher(f) || r.cacheFills.In(f) }):
 		return changes
 	}
 	return 0

@@ -50,7 +50,7 @@ type callTrees struct {
 
 // isLarge reports whether the call tree of f exceeds limit.SmallCallTree.
 func (p *Pass) isLarge(f *ir.Func) bool {
-	return model.Shared[callTrees](p.Prog.Program).large.Get(f, func(f *ir.Func) bool {
+	return memo.Get(&model.Shared[callTrees](p.Prog.Program).large, f, func(f *ir.Func) bool {
 		count := 0
 		return cfg.Reaches(func(*ir.Func) bool {
 			count++
@@ -60,7 +60,7 @@ func (p *Pass) isLarge(f *ir.Func) bool {
 }
 
 func (p *Pass) relevantCallees(f *ir.Func) []*ir.Func {
-	return model.Shared[callTrees](p.Prog.Program).relevant.Get(f, func(f *ir.Func) (callees []*ir.Func) {
+	return memo.Get(&model.Shared[callTrees](p.Prog.Program).relevant, f, func(f *ir.Func) (callees []*ir.Func) {
 		for n := range f.All() {
 			callees = append(callees, p.Callees(n)...)
 		}

@@ -27,7 +27,7 @@ func (p *Probe) Below(n *ir.Node) bool { return slices.ContainsFunc(p.pass.Calle
 
 // Within reports whether f makes such a call.
 func (p *Probe) Within(f *ir.Func) bool {
-	return p.within.Visit(f, func() bool {
+	return memo.Visit(&p.within, f, func() bool {
 		return f.Any(func(n *ir.Node) bool { return n.IsCall() && p.At(ir.Call{Func: f, Node: n}) })
 	})
 }

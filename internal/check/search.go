@@ -59,7 +59,7 @@ func (p *Pass) NewSearch(inFunc func(*ir.Func) verdict.Reason, atCall func(ir.Ca
 
 // Within searches f and its transitive callees.
 func (s *Search) Within(f *ir.Func) verdict.Reason {
-	return s.within.Visit(f, func() verdict.Reason { return s.nodes(f, f.Nodes) })
+	return memo.Visit(&s.within, f, func() verdict.Reason { return s.nodes(f, f.Nodes) })
 }
 
 // At searches the function of a call, that call and its transitive callees.
@@ -74,7 +74,7 @@ func (s *Search) Before(path []ir.Call) verdict.Reason {
 	if r := s.Earlier(path); r.IsValid() || s.pass.Prog.IsEntry(f) {
 		return r
 	}
-	return s.above.Visit(f, func() verdict.Reason {
+	return memo.Visit(&s.above, f, func() verdict.Reason {
 		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]ir.Call{c}) })
 	})
 }

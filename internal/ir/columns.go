@@ -294,7 +294,7 @@ var parsedUpdates memo.Map[string, *sqltext.Statement]
 
 // parseUpdate parses the part of an UPDATE that follows SET.
 func parseUpdate(clauses string) sqltext.Statement {
-	s := *parsedUpdates.Get(clauses, func(clauses string) *sqltext.Statement {
+	s := *memo.Get(&parsedUpdates, clauses, func(clauses string) *sqltext.Statement {
 		return &sqltext.ParseText("UPDATE t SET " + clauses)[0]
 	})
 	s.Set, s.Compared = slices.Clone(s.Set), slices.Clone(s.Compared) // callers may edit these

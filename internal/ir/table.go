@@ -205,44 +205,51 @@ func tableStem(name string) string {
 
 // A TableMap holds values by table. The zero value is empty.
 type TableMap[V comparable] struct {
-	entries []tableEntry[V]
-	byKey   map[string][]int
-}
-
-type tableEntry[V comparable] struct {
-	table []TableID
-	value V
+	tables tableList
+	values []V
 }
 
 // Add adds a value for the table with the given identities.
 func (m *TableMap[V]) Add(table []TableID, value V) {
-	if m.byKey == nil {
-		m.byKey = map[string][]int{}
-	}
-	for _, t := range table {
-		for _, key := range t.Keys() {
-			m.byKey[key] = append(m.byKey[key], len(m.entries))
-		}
-	}
-	m.entries = append(m.entries, tableEntry[V]{table, value})
+	m.tables.add(table)
+	m.values = append(m.values, value)
 }
 
 // Find returns the values of the tables that are at least [LikelySame], in the order in which they were added.
 func (m *TableMap[V]) Find(table []TableID) (values []V) {
-	var indices []int
-	for _, t := range table {
-		for _, key := range t.Keys() {
-			indices = append(indices, m.byKey[key]...)
-		}
-	}
-	slices.Sort(indices)
-	for _, i := range slices.Compact(indices) {
-		if CompareTables(m.entries[i].table, table) >= LikelySame {
-			values = append(values, m.entries[i].value)
-		}
+	for _, i := range m.tables.find(table) {
+		values = append(values, m.values[i])
 	}
 	return values
 }
 
 // IsEmpty reports whether m has no values.
-func (m *TableMap[V]) IsEmpty() bool { return len(m.entries) == 0 }
+func (m *TableMap[V]) IsEmpty() bool { return len(m.values) == 0 }
+
+// A tableList is the part of a [TableMap] that is not generic, and so is compiled only once.
+type tableList struct {
+	tables [][]TableID
+	byKey  map[string][]int
+}
+
+func (l *tableList) add(table []TableID) {
+	if l.byKey == nil {
+		l.byKey = map[string][]int{}
+	}
+	for _, t := range table {
+		for _, key := range t.Keys() {
+			l.byKey[key] = append(l.byKey[key], len(l.tables))
+		}
+	}
+	l.tables = append(l.tables, table)
+}
+
+func (l *tableList) find(table []TableID) (indices []int) {
+	for _, t := range table {
+		for _, key := range t.Keys() {
+			indices = append(indices, l.byKey[key]...)
+		}
+	}
+	slices.Sort(indices)
+	return slices.DeleteFunc(slices.Compact(indices), func(i int) bool { return CompareTables(l.tables[i], table) < LikelySame })
+}

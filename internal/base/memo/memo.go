@@ -1,13 +1,14 @@
 // Package memo caches the results of pure functions.
+//
+// Its types have functions in place of methods. The compiler instantiates a function only where
+// it is called, but the methods of a generic type in each package whose types can reach that
+// type, also through unexported fields. The analysis has hundreds of such fields.
 package memo
 
 import "sync"
 
 // A Map holds one computed value for each key. It is safe for concurrent use, and
 // its zero value is empty.
-//
-// Each package compiles the methods of every Map that the types it uses can reach, and the
-// analysis has over a hundred. So Map has one method, without helpers or deferred calls.
 type Map[K comparable, V any] struct {
 	mu     sync.RWMutex
 	values map[K]V
@@ -15,7 +16,7 @@ type Map[K comparable, V any] struct {
 
 // Get returns the value for key, calling compute if there is none. compute runs
 // without a lock, so it may use m; of concurrent results, the first is kept.
-func (m *Map[K, V]) Get(key K, compute func(K) V) V {
+func Get[K comparable, V any](m *Map[K, V], key K, compute func(K) V) V {
 	m.mu.RLock()
 	value, ok := m.values[key]
 	m.mu.RUnlock()
@@ -48,11 +49,11 @@ func Lookup[K comparable, V any](m *Map[K, V], key K) (V, bool) {
 // progress instead of repeating it. A computation must not ask for its own key.
 type Once[K comparable, V any] struct{ values Map[K, func() V] }
 
-// Get returns the value for key, calling compute if it is the first to ask.
-func (o *Once[K, V]) Get(key K, compute func() V) V {
+// GetOnce returns the value for key, calling compute if it is the first to ask.
+func GetOnce[K comparable, V any](o *Once[K, V], key K, compute func() V) V {
 	value, ok := Lookup(&o.values, key)
 	if !ok {
-		value = o.values.Get(key, func(K) func() V { return sync.OnceValue(compute) })
+		value = Get(&o.values, key, func(K) func() V { return sync.OnceValue(compute) })
 	}
 	return value()
 }

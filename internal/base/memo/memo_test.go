@@ -14,9 +14,9 @@ func TestMapComputesOnce(t *testing.T) {
 		if calls++; n < 2 {
 			return n
 		}
-		return m.Get(n-1, fib) + m.Get(n-2, fib)
+		return Get(&m, n-1, fib) + Get(&m, n-2, fib)
 	}
-	if got := m.Get(20, fib); got != 6765 || calls != 21 {
+	if got := Get(&m, 20, fib); got != 6765 || calls != 21 {
 		t.Errorf("got %d after %d calls, want 6765 after 21", got, calls)
 	}
 }
@@ -38,7 +38,7 @@ func TestSearchMatchesFixpoint(t *testing.T) {
 		var s Search[int, bool]
 		var reaches func(int) bool
 		reaches = func(n int) bool {
-			return s.Visit(n, func() bool { return slices.ContainsFunc(edges[n], reaches) || n == 0 })
+			return Visit(&s, n, func() bool { return slices.ContainsFunc(edges[n], reaches) || n == 0 })
 		}
 		for _, n := range random.Perm(size) {
 			if reaches(n) != want[n] {

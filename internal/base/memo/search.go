@@ -14,7 +14,7 @@ type Search[K, V comparable] struct {
 
 // Visit returns the result of search for a node. search visits the successors of the
 // node, and must return a non-zero value if one of them does.
-func (s *Search[K, V]) Visit(node K, search func() V) V {
+func Visit[K, V comparable](s *Search[K, V], node K, search func() V) V {
 	var none V
 	if result, ok := s.results[node]; ok {
 		return result

@@ -68,7 +68,7 @@ func Sites(decls Declarations, prog *model.Program) []Site {
 		s.Known = len(s.From) > 0 || u.entry != nil
 		if s.Known {
 			s.Inferred = inferAnnotations(prog, s.From, u.entry, u.first)
-			if visibleThroughImports(prog, u.targets, s.Inferred, imports.Get(s.Package, decls.importsOf)) {
+			if visibleThroughImports(prog, u.targets, s.Inferred, memo.Get(&imports, s.Package, decls.importsOf)) {
 				s.Inferred = nil
 			}
 		}

@@ -40,7 +40,7 @@ func (l *Linker) Link(f *finding.Finding) {
 	if f.Route == nil {
 		return
 	}
-	receivers := l.byRoute.Get(fmt.Sprintf("%q", *f.Route), func(string) []finding.Consumer { return l.Receivers(*f.Route) })
+	receivers := memo.Get(&l.byRoute, fmt.Sprintf("%q", *f.Route), func(string) []finding.Consumer { return l.Receivers(*f.Route) })
 	f.Consumers = slices.Clone(receivers)
 	switch {
 	case slices.ContainsFunc(f.Consumers, func(c finding.Consumer) bool { return !c.Possible && c.Stores }):
@@ -175,11 +175,11 @@ func parseTopic(text string) *parsedTopic {
 
 // matchTopic compares the topic of a publish with that of a subscription.
 func matchTopic(sent, taken string) match {
-	subscription := topics.Get(taken, parseTopic)
+	subscription := memo.Get(&topics, taken, parseTopic)
 	if subscription.pattern != nil && subscription.pattern.MatchString(sent) {
 		return surely // any unknown parts come from the same variables
 	}
-	a, b := topics.Get(sent, parseTopic).parts, subscription.literals
+	a, b := memo.Get(&topics, sent, parseTopic).parts, subscription.literals
 	if len(a) == 1 && len(subscription.parts) == 1 { // both are known
 		return never
 	}

@@ -243,7 +243,7 @@ func (s *stated) addPublishers(path []ir.Call, sends [][]ir.Call, harm string) {
 			return !slices.ContainsFunc(other, func(at ir.Call) bool { return slices.Contains(s.publisherNames(at), name) })
 		}
 		isBypassed := func(string) bool { return slices.ContainsFunc(sends, bypasses) }
-		s.add(statement, !s.HasMoreSends && !s.bypassed.Get(name, isBypassed))
+		s.add(statement, !s.HasMoreSends && !memo.Get(&s.bypassed, name, isBypassed))
 	}
 	caller, names := settingsName(s.prog.IR.Outermost(path[0].Func)), s.publisherNames(path[0])
 	if len(path) > 1 {
@@ -286,7 +286,7 @@ func (s *stated) mayPassForHandler(f *ir.Func) bool {
 }
 
 func (s *stated) publisherNames(at ir.Call) []string {
-	return s.names.Get(at, func(ir.Call) []string {
+	return memo.Get(&s.names, at, func(ir.Call) []string {
 		return slices.Clip(slicex.Map(s.prog.PublisherNames(at), catalog.Symbol.String)) // a caller inserts into it
 	})
 }

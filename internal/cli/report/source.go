@@ -22,8 +22,8 @@ type sourceFile struct {
 
 func newSource(read func(string) ([]byte, error)) *source { return &source{read: read} }
 
-func (s *source) lines(file string) []string { return s.files.Get(file, s.load).lines }
-func (s *source) data(file string) []byte    { return s.files.Get(file, s.load).data }
+func (s *source) lines(file string) []string { return memo.Get(&s.files, file, s.load).lines }
+func (s *source) data(file string) []byte    { return memo.Get(&s.files, file, s.load).data }
 
 func (s *source) load(file string) sourceFile {
 	if s.read == nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -85,7 +86,7 @@ func (b *builder) protects(g Guard, o *occurrence) bool {
 // guardsAt returns the guards in the last function of path.
 func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 	set := &guardSet{}
-	for _, t := range x.tested.Get(last(path), x.testsBefore) {
+	for _, t := range memo.Get(&x.tested, last(path), x.testsBefore) {
 		toTest := t.PathFrom(path)
 		set.branches += ir.Btoi(!x.testsOnlyMessage(toTest, t))
 		set.deepest += ir.Btoi(len(t.Via) == limit.GuardHelpers.Max())
@@ -141,7 +142,7 @@ func testsNote(d cfg.Decision) bool {
 
 // stateChangesOf returns the assignments of f that change a state or version.
 func (x *extractor) stateChangesOf(f *ir.Func) []ir.Assign {
-	return x.stateChanges.Get(f, func(f *ir.Func) (changes []ir.Assign) {
+	return memo.Get(&x.stateChanges, f, func(f *ir.Func) (changes []ir.Assign) {
 		for _, a := range f.Assigns {
 			if !a.Initializes && isStateOrVersion(a.Field) {
 				changes = append(changes, a)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -88,7 +89,7 @@ func (g *Generated) sizeFor(fix finding.Fix) finding.Preview {
 		code += file.Text
 	}
 	isUnused := func(name string) bool { return !strings.Contains(code, "."+name) }
-	return g.sizes.Get(strings.Join(slices.DeleteFunc(g.Types.Scope().Names(), isUnused), " "), func(string) (size finding.Preview) {
+	return memo.Get(&g.sizes, strings.Join(slices.DeleteFunc(g.Types.Scope().Names(), isUnused), " "), func(string) (size finding.Preview) {
 		// The fixer has rendered the package already, so this does not fail.
 		files, _, _ := scaffold.Provide(scaffold.Needs{Packages: []scaffold.Options{scaffoldOptions(g.NewPackage)}, Sources: []string{code}}, time.Time{})
 		for _, file := range files {

@@ -22,7 +22,7 @@ type Func struct {
 }
 
 // FuncAt returns the innermost function at a position, or nil if the module has none there.
-func (m *Module) FuncAt(pos token.Position) *Func { return m.funcs.Get(pos, m.findFunc) }
+func (m *Module) FuncAt(pos token.Position) *Func { return memo.Get(&m.funcs, pos, m.findFunc) }
 
 func (m *Module) findFunc(pos token.Position) *Func {
 	p := m.PackageOf(pos.Filename)
@@ -36,7 +36,7 @@ func (m *Module) findFunc(pos token.Position) *Func {
 		}
 		file, err := p.Open(pos.Filename)
 		if err != nil {
-			file = m.readOnly.Get(syntax, p.forReading)
+			file = memo.Get(&m.readOnly, syntax, p.forReading)
 		}
 		at := Site{File: file, Around: file.PathTo(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1))}
 		if n := at.Function(); n != nil {
@@ -106,7 +106,7 @@ func (m *Module) PackageOf(file string) *Package {
 // Imports reports whether a package of m imports one whose path starts with prefix.
 func (m *Module) Imports(prefix string) bool {
 	matches := func(imp *types.Package) bool { return strings.HasPrefix(imp.Path(), prefix) }
-	return m.imports.Get(prefix, func(string) bool {
+	return memo.Get(&m.imports, prefix, func(string) bool {
 		return slices.ContainsFunc(m.Packages, func(p *Package) bool { return slices.ContainsFunc(p.Types.Imports(), matches) })
 	})
 }
@@ -140,7 +140,7 @@ func (m *Module) byPath(path string) *Package {
 
 // Lookup returns the package-level objects with a name.
 func (m *Module) Lookup(name string) []types.Object {
-	return m.named.Get(name, func(string) (objects []types.Object) {
+	return memo.Get(&m.named, name, func(string) (objects []types.Object) {
 		for _, p := range m.Packages {
 			if obj := p.Types.Scope().Lookup(name); obj != nil {
 				objects = append(objects, obj)

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
@@ -105,7 +106,7 @@ func (f *File) sourceOfQuery(header string) (source *File, start int) {
 
 // queryFile returns a file of queries, which has no Syntax, or nil if it cannot be read.
 func (p *Package) queryFile(name string) *File {
-	return p.Module.queries.Get(name, func(string) *File {
+	return memo.Get(&p.Module.queries, name, func(string) *File {
 		data, err := textfile.Read(name, 16*textfile.MiB)
 		if err != nil {
 			return nil
@@ -125,7 +126,7 @@ func (p *Package) target(name string) (*File, error) {
 	}
 	f, err := p.Open(name)
 	if i := slices.IndexFunc(p.Files, func(f *ast.File) bool { return p.Fset.File(f.FileStart).Name() == name }); err != nil && i >= 0 {
-		if generated := p.Module.readOnly.Get(p.Files[i], p.forReading); generated.IsBySqlc() {
+		if generated := memo.Get(&p.Module.readOnly, p.Files[i], p.forReading); generated.IsBySqlc() {
 			return generated, nil
 		}
 	}

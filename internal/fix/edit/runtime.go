@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
@@ -27,7 +28,9 @@ type Runtime struct {
 }
 
 // Runtime returns the runtime whose package is pkg.
-func (m *Module) Runtime(pkg *types.Package) *Runtime { return m.runtimes.Get(pkg, m.newRuntime) }
+func (m *Module) Runtime(pkg *types.Package) *Runtime {
+	return memo.Get(&m.runtimes, pkg, m.newRuntime)
+}
 
 func (m *Module) newRuntime(pkg *types.Package) *Runtime {
 	r := &Runtime{Types: pkg, Whole: pkg, pkg: m.byPath(pkg.Path())}

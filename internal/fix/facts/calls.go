@@ -153,7 +153,7 @@ func Below(f *edit.File, root ast.Node) []*edit.Func {
 	}
 	add(calledIn(f.Package, root, true))
 	for i := 1; i < min(len(list), limit.FixCallees.Max()); i++ {
-		add(cachesOf(f.Module).called.Get(list[i].Node, func(n ast.Node) []*edit.Func { return calledIn(list[i].Package, n, false) }))
+		add(memo.Get(&cachesOf(f.Module).called, list[i].Node, func(n ast.Node) []*edit.Func { return calledIn(list[i].Package, n, false) }))
 	}
 	return list
 }

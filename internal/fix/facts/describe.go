@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -15,7 +16,7 @@ import (
 func (p *Program) Class(t types.Type) catalog.Class { return p.classes.Of(t) }
 
 // Call describes the call that ends at a position.
-func (p *Program) Call(end token.Position) Call { return p.described.Get(end, p.describe) }
+func (p *Program) Call(end token.Position) Call { return memo.Get(&p.described, end, p.describe) }
 
 func (p *Program) describe(end token.Position) Call {
 	var out Call

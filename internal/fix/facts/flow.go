@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -330,7 +331,7 @@ func (f Frame) Settles() bool {
 
 // RefusesOnError reports whether the function answers each outage at the call with an error status or a nack.
 func (f Frame) RefusesOnError() bool {
-	return f.HasError() && Of(f.pkg).outages.Get(f.call, Of(f.pkg).afterOutage).endsIn(answers, discards)
+	return f.HasError() && memo.Get(&Of(f.pkg).outages, f.call, Of(f.pkg).afterOutage).endsIn(answers, discards)
 }
 
 // HasOtherCaller reports whether f is in a declared function that has another call than the given one.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -36,7 +37,7 @@ func ForgivenAt(s *edit.Site) (call Forgiver, found bool) {
 func PublishForgivenAt(s *edit.Site) (call Forgiver, found bool) {
 	q := Of(s.Package)
 	for _, c := range operationOf(s) {
-		if !slices.Contains(q.reactions.Get([2]ir.Call{c}, q.reactionsTo).ends, returnsError) {
+		if !slices.Contains(memo.Get(&q.reactions, [2]ir.Call{c}, q.reactionsTo).ends, returnsError) {
 			continue // no caller is known to get the error
 		}
 		if at := q.forgivenAbove([]ir.Call{c}, map[[2]ir.Call]bool{}); at != nil {
@@ -68,7 +69,7 @@ func (p *Program) forgivenAt(path []ir.Call, seen map[[2]ir.Call]bool) *ir.Node 
 		return nil
 	}
 	seen[key] = true
-	general := p.reactions.Get(key, p.reactionsTo)
+	general := memo.Get(&p.reactions, key, p.reactionsTo)
 	if !general.IsKnown || general.isExamined && p.treatsLightly(path, general) {
 		return path[0].Node
 	}
@@ -118,7 +119,7 @@ func FallbackOf(s *edit.Site) (call Forgiver, found bool) {
 
 // fallbackAbove examines the calls that get the error of the last call of path from its first function.
 func (p *Program) fallbackAbove(path []ir.Call, seen map[ir.Call]bool) *ir.Node {
-	if ends := p.reactions.Get([2]ir.Call{path[0]}, p.reactionsTo).ends; !slices.Contains(ends, returnsError) && !slices.Contains(ends, unclear) {
+	if ends := memo.Get(&p.reactions, [2]ir.Call{path[0]}, p.reactionsTo).ends; !slices.Contains(ends, returnsError) && !slices.Contains(ends, unclear) {
 		return nil
 	}
 	for _, caller := range p.errorReceivers(path[0].Func) {
@@ -127,7 +128,7 @@ func (p *Program) fallbackAbove(path []ir.Call, seen map[ir.Call]bool) *ir.Node 
 		}
 		seen[caller] = true
 		longer := slices.Concat([]ir.Call{caller}, path)
-		if p.reactions.Get([2]ir.Call{caller}, p.reactionsTo).isExamined {
+		if memo.Get(&p.reactions, [2]ir.Call{caller}, p.reactionsTo).isExamined {
 			failed := p.prog.Outcomes.Ask(outcome.Question{Path: longer, Outcome: outcome.Fails, Error: outcome.AnyError})
 			succeeded := p.prog.Outcomes.After(longer[:1], outcome.Succeeds)
 			for _, c := range caller.Func.CallSites() {
@@ -170,7 +171,7 @@ func (p *Program) treatsLightly(path []ir.Call, general *Failure) bool {
 	}
 	// The lighter path may be for an error that no statement causes, such as that of a validation.
 	last := len(path) - 1
-	statements, kind := p.statements.Get(path[last], p.statementsBelow), outcome.Refusal
+	statements, kind := memo.Get(&p.statements, path[last], p.statementsBelow), outcome.Refusal
 	if effects := p.reachable(path[last:]); effects.Any(Publishes) && !effects.Any(WritesStore) {
 		statements, _ = p.pathsTo(path[last], Publishes)
 		kind = outcome.UsualError

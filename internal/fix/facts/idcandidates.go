@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -104,7 +105,7 @@ func fieldUseOf(s *edit.Site, v *types.Var, seen map[ast.Node]bool) guard.FieldU
 
 	p := Of(s.Package)
 	scope := lineRange{f: fn, from: s.Fset.Position(v.Parent().Pos()).Line, to: s.Fset.Position(v.Parent().End()).Line}
-	use := p.fieldUses.Get(scope, p.fieldUseIn) // its slices are shared, and must not be appended to
+	use := memo.Get(&p.fieldUses, scope, p.fieldUseIn) // its slices are shared, and must not be appended to
 	if s.Call == nil {
 		return use
 	}

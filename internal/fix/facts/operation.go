@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -400,7 +401,7 @@ func (op *Operation) Rivals(column string) (list []Rival) {
 		return nil
 	}
 	q := op.program()
-	for _, x := range q.tableWrites.Get(op.Table, q.findTableWrites) {
+	for _, x := range memo.Get(&q.tableWrites, op.Table, q.findTableWrites) {
 		// A handler that shares the statement of op is named by its own last call.
 		apart := slices.DeleteFunc(slices.Clone(x.chain.Path), func(c ir.Call) bool { return slices.Contains(op.path, c) || !op.flow.shows(c) })
 		isOwn := slices.Contains(x.chain.Path, op.flow.path[len(op.flow.path)-1]) && slices.Contains(x.chain.Path, op.Statement.call)

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
@@ -25,8 +26,8 @@ func (op *Operation) OtherPublishes() (places []token.Position) {
 		isSibling := f.Package == op.Statement.call.Func.Package && f.Package != finding.Func.Package && f.Parent == ""
 		return isSibling || slices.ContainsFunc(op.path[level+1:], func(c ir.Call) bool { return c.Func == f })
 	}
-	for _, send := range q.orderedSends.Get(op.Call, q.findOrderedSends) {
-		isDirect, seen := q.directCalls.Get(send, q.findDirectCalls), map[ir.Call]bool{finding: true}
+	for _, send := range memo.Get(&q.orderedSends, op.Call, q.findOrderedSends) {
+		isDirect, seen := memo.Get(&q.directCalls, send, q.findDirectCalls), map[ir.Call]bool{finding: true}
 		for queue := []ir.Call{send}; len(queue) > 0; queue = queue[1:] {
 			c := queue[0]
 			if seen[c] || !c.Func.Synthetic && !isDirect[c.Node.Pos.Start()] {

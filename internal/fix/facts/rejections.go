@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -112,7 +113,7 @@ func (p *Program) mayBlameSender(c ir.Call) bool {
 
 // ownAnswers returns the answers that the function of c gives because of an outage at that call.
 func (p *Program) ownAnswers(c ir.Call) outcome.Marks {
-	return p.answers.Get(c, func(c ir.Call) (all outcome.Marks) {
+	return memo.Get(&p.answers, c, func(c ir.Call) (all outcome.Marks) {
 		after := p.untilAnswer([]ir.Call{c}, outcome.Outage)
 		if !after.IsComplete() {
 			return unknownAnswer

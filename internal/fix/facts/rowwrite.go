@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
@@ -61,7 +62,7 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 	if body := w.Site.Body(); len(w.Calls) == 0 {
 		w.Shared = w.q.Callers(p.Fset.Position(body.Pos()), p.Fset.Position(body.End())).Others
 	}
-	for _, x := range w.q.tableWrites.Get(w.Table, w.q.findTableWrites) {
+	for _, x := range memo.Get(&w.q.tableWrites, w.Table, w.q.findTableWrites) {
 		switch isOwn := w.isAt(x, f.Pos); {
 		case isOwn && x.inHandler:
 			w.own = append(w.own, x)

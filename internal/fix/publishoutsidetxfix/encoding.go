@@ -74,7 +74,7 @@ func (rt *route) hadOutbox() bool {
 		return true
 	}
 	root, _ := rt.GeneratedDir(finding.Outbox)
-	return edit.Shared[outboxSchemas](rt.Module).Get(root, scaffold.DefinesOutbox)
+	return memo.Get(&edit.Shared[outboxSchemas](rt.Module).Map, root, scaffold.DefinesOutbox)
 }
 
 // outboxSchemas caches scaffold.DefinesOutbox, which reads the whole module.

@@ -118,7 +118,7 @@ func (o *orderCheck) storingFinding(s *edit.Site) *finding.Finding {
 		if job == nil || job.TopLevel() != s.TopLevel() {
 			continue
 		}
-		st := edit.Shared[memo.Map[*finding.Finding, storage]](s.Module).Get(other, func(*finding.Finding) storage {
+		st := memo.Get(edit.Shared[memo.Map[*finding.Finding, storage]](s.Module), other, func(*finding.Finding) storage {
 			if results, st := fixAlone(s.Package, other); len(fix.Offered(results)) > 0 {
 				return st
 			}

@@ -111,7 +111,7 @@ func (rt *route) choosePrefix() error {
 	rt.findExisting(rt.prefix)
 
 	// Two blocks of a function may each declare a publisher of the same name.
-	first := edit.Shared[routeOwners](rt.Module).Get(rt.prefix, func(string) origin.Origin { return from })
+	first := memo.Get(&edit.Shared[routeOwners](rt.Module).Map, rt.prefix, func(string) origin.Origin { return from })
 	isAmbiguous := first.Distinct(from)
 	if !isAmbiguous && !rt.exists && short != label {
 		// A new route beside one with the short label could reorder the messages of one publisher.
@@ -213,7 +213,7 @@ func (rt *route) sharedLabel(label string, from origin.Origin) string {
 		return label
 	}
 	id := publisherID{rt.Types.Path(), rt.Info.TypeOf(rt.publisher).String(), from, rt.isGlobal}
-	return edit.Shared[memo.Map[publisherID, string]](rt.Module).Get(id, func(publisherID) string { return label })
+	return memo.Get(edit.Shared[memo.Map[publisherID, string]](rt.Module), id, func(publisherID) string { return label })
 }
 
 // checkState fails if the statements change something that the publisher reads, such as its topic.

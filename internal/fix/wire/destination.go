@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -99,7 +100,7 @@ func (p *planner) changedCopy(r *route) ast.Expr {
 // copiesOf returns the expressions that give a variable, parameter or result a copy of a struct
 // of the type that t names.
 func (m *module) copiesOf(t types.Type) []ast.Expr {
-	return m.structCopies.Get(edit.NameOf(t), func(*types.TypeName) []ast.Expr { return m.findCopies(t) })
+	return memo.Get(&m.structCopies, edit.NameOf(t), func(*types.TypeName) []ast.Expr { return m.findCopies(t) })
 }
 
 func (m *module) findCopies(t types.Type) []ast.Expr {

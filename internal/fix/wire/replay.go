@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -24,7 +25,7 @@ func (m *module) checkReplay(c *client, call *ast.CallExpr) error {
 	case m.mentions([]string{natsPath, natsPath + "/jetstream"}, natsConditions...):
 		return errors.New("the module makes messages depend on the last one of their stream, which may have changed when the relay sends")
 	}
-	for _, to := range m.copies.Get("Nats-Msg-Id", m.headerCopies) {
+	for _, to := range memo.Get(&m.copies, "Nats-Msg-Id", m.headerCopies) {
 		if edit.TypeName(m.typeOf(to)) == natsPath+".Msg" {
 			return fmt.Errorf("the headers of a received message may be passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", m.place(to))
 		}

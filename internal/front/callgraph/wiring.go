@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -16,7 +17,9 @@ import (
 // together. A field that they never set stays nil, and one that they always set is not nil.
 
 // UnwiredEdges returns the edges of f that no program of the module takes.
-func (g *Graph) UnwiredEdges(f *ir.Func) []cfg.Edge { return g.unwired.Get(f, g.findUnwiredEdges) }
+func (g *Graph) UnwiredEdges(f *ir.Func) []cfg.Edge {
+	return memo.Get(&g.unwired, f, g.findUnwiredEdges)
+}
 
 func (g *Graph) findUnwiredEdges(f *ir.Func) (edges []cfg.Edge) {
 	if !g.prog.Own[f.Package] {

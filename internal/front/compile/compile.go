@@ -123,7 +123,7 @@ func (f *function) constant(v ssa.Value) code.Instr {
 	case nil: // the absent operand of x[:n] and -x
 		return code.Instr{Op: code.Zero}
 	case *ssa.Function:
-		return code.Instr{Op: code.Function, Name: f.symbols.Get(v, ssax.FuncSymbol)}
+		return code.Instr{Op: code.Function, Name: memo.Get(&f.symbols, v, ssax.FuncSymbol)}
 	case *ssa.Global:
 		return code.Instr{Op: code.Global, Name: v.String(), Results: single[code.Ref]}
 	case *ssa.Const:
@@ -295,7 +295,7 @@ func (f *function) call(op code.Op, c *ssa.CallCommon) code.Instr {
 		called, _ = callee.Object().(*types.Func)
 	}
 	if called != nil {
-		in.Name = f.funcNames.Get(called.Origin(), (*types.Func).FullName)
+		in.Name = memo.Get(&f.funcNames, called.Origin(), (*types.Func).FullName)
 	}
 	if target := errorTarget(in.Name, c); target != nil { // an extra operand describes the type
 		in.Args = append(in.Args, f.add(f.assertion(nil, target)))
@@ -439,7 +439,7 @@ func (c *Compiler) typeName(t types.Type) string {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		return "*" + c.typeName(p.Elem())
 	}
-	return c.typeNames.Get(types.Unalias(t), func(t types.Type) string {
+	return memo.Get(&c.typeNames, types.Unalias(t), func(t types.Type) string {
 		if named, ok := t.(*types.Named); ok && isLocal(named.Obj()) { // it may shadow a type of the package
 			return t.String() + " (local)"
 		}
@@ -464,7 +464,7 @@ func (c *Compiler) classesOf(t types.Type) (classes []code.Class) {
 		}
 		return classes
 	case *types.Named:
-		return single[c.classes.Get(t, func(t *types.Named) code.Class { return classOf(t) })]
+		return single[memo.Get(&c.classes, t, func(t *types.Named) code.Class { return classOf(t) })]
 	}
 	return single[classOf(t)]
 }

@@ -221,7 +221,7 @@ func (ix *Index) addReflected(t types.Type) {
 
 // Callers returns the static calls of fn and the interface calls that may run it.
 func (ix *Index) Callers(fn *ssa.Function) []ssa.CallInstruction {
-	return slices.Clone(ix.callers.Get(fn, ix.findCallers))
+	return slices.Clone(memo.Get(&ix.callers, fn, ix.findCallers))
 }
 
 func (ix *Index) findCallers(fn *ssa.Function) []ssa.CallInstruction {

@@ -11,6 +11,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -139,7 +140,9 @@ type path struct {
 var everyMember = new(path)
 
 // intern returns the one pointer that stands for p.
-func (ix *Index) intern(p path) *path { return ix.paths.Get(p, func(p path) *path { return &p }) }
+func (ix *Index) intern(p path) *path {
+	return memo.Get(&ix.paths, p, func(p path) *path { return &p })
+}
 
 // intern returns the one pointer that stands for f.
 func (t *Tracer) intern(f frame) *frame {
@@ -440,7 +443,7 @@ func (w *walk) parameter(v Value, param *ssa.Parameter, p *path) {
 		w.define(v, p)
 		return
 	}
-	callers := w.index.callers.Get(param.Parent(), w.index.findCallers)
+	callers := memo.Get(&w.index.callers, param.Parent(), w.index.findCallers)
 	w.Incomplete = w.Incomplete || len(callers) == 0 || w.index.escaped[param.Parent()]
 	for _, call := range callers {
 		if w.isSpent() {
@@ -483,7 +486,7 @@ type writers struct{ all, indirect []*ssa.FieldAddr }
 // writers leaves out the addresses that only lead to reads, of which generated code has
 // thousands for one field. They would cost each query time, but no steps.
 func (ix *Index) writers(p *path) writers {
-	return ix.writersOf.Get(p, func(p *path) (found writers) {
+	return memo.Get(&ix.writersOf, p, func(p *path) (found writers) {
 		tracer, steps := ix.NewTracer(func() {}), limit.DefinitionSteps.Max()
 		for _, addr := range ix.fields[p.field] {
 			probe := walk{Tracer: tracer, steps: &steps} // it has no step left, so a store makes it incomplete

@@ -114,7 +114,7 @@ func (ix *Index) importsOf(importPath string) []string {
 // reachesOut reports whether a package imports the network or a SQL driver, other than
 // through a logger or similar library.
 func (ix *Index) reachesOut(importPath string) bool {
-	return ix.connects.Visit(importPath, func() bool {
+	return memo.Visit(&ix.connects, importPath, func() bool {
 		if catalog.ConnectingPackages.Has(importPath) {
 			return true
 		}

@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -72,7 +73,7 @@ func isUntypedData(t types.Type) bool {
 // reachesStore reports whether a package is or imports the client of a database, other than
 // through a logger or similar library.
 func (ix *Index) reachesStore(importPath string) bool {
-	return ix.storing.Visit(importPath, func() bool {
+	return memo.Visit(&ix.storing, importPath, func() bool {
 		switch {
 		case catalog.IsSQLDriver(importPath), heuristic.StoreLibrary.Matches(importPath), heuristic.RedisLibrary.Matches(importPath):
 			return true

@@ -3,6 +3,7 @@ package libraries
 import (
 	"go/types"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -53,7 +54,7 @@ func (ix *Index) isClient(t types.Type) bool {
 // an HTTP client or a database handle.
 func (ix *Index) holdsConnection(t types.Type) bool {
 	t = ssax.ElementType(t)
-	return ix.connected.Visit(t, func() bool {
+	return memo.Visit(&ix.connected, t, func() bool {
 		if named := ssax.NamedOf(t); named != nil && named.Obj().Pkg() != nil {
 			importPath, name := named.Obj().Pkg().Path(), named.Obj().Name()
 			if entry, ok := ix.Catalog.Type(importPath, name); ok || catalog.IsConnection(importPath, name) {

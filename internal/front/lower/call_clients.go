@@ -12,6 +12,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -71,7 +72,7 @@ func (r *entryResolver) findClient(obj types.Object, match func(*catalog.Client)
 	if obj == nil || obj.Pkg() == nil {
 		return nil
 	}
-	clients := r.clients.Get(obj.Pkg().Path(), r.cat.Clients)
+	clients := memo.Get(&r.clients, obj.Pkg().Path(), r.cat.Clients)
 	if i := slices.IndexFunc(clients, match); i >= 0 {
 		return clients[i]
 	}

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
@@ -46,7 +47,7 @@ func (b *funcBuilder) callsUnlistedStoreMethod(c *ssa.CallCommon) bool {
 	cat := b.entries.cat
 	return slices.ContainsFunc(ssax.CatalogSymbols(method, recv.Type()), func(s catalog.Symbol) bool {
 		owner := catalog.Symbol{Package: s.Package, Name: s.Type}
-		isStore := b.entries.storeTypes.Get(owner, func(t catalog.Symbol) bool { return libraries.IsStoreType(cat, t) })
+		isStore := memo.Get(&b.entries.storeTypes, owner, func(t catalog.Symbol) bool { return libraries.IsStoreType(cat, t) })
 		return isStore && libraries.MayRunStatement(method, cat.IsLink(s))
 	})
 }
@@ -62,7 +63,7 @@ func (b *funcBuilder) markUnlistedMethod(n *ir.Node, c *ssa.CallCommon) {
 		isUnlisted = e.Kind == catalog.Ignore && !e.Declared && n.Mode().Doubt != ""
 	} else if len(n.Effects) == 0 && len(n.Annotations()) == 0 {
 		recv, _ := ssax.ReceiverAndArgs(c)
-		library := b.entries.brokerTypes.Get(ssax.TypeSymbol(recv.Type()), func(t catalog.Symbol) string { return libraries.BrokerLibrary(b.entries.cat, t) })
+		library := memo.Get(&b.entries.brokerTypes, ssax.TypeSymbol(recv.Type()), func(t catalog.Symbol) string { return libraries.BrokerLibrary(b.entries.cat, t) })
 		isUnlisted = library != "" && libraries.NeedsEntry(library, method)
 	}
 	if isUnlisted {

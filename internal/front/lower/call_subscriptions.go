@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -200,7 +201,7 @@ func mayBlockOrFail(sig *types.Signature) bool {
 // isUnknownQueue reports whether pkg is an unknown library that imports the client of a
 // broker or database, directly or through its own module.
 func (lw *Lowerer) isUnknownQueue(pkg *types.Package) bool {
-	return lw.isUnknownLibrary(pkg) && lw.queues.Get(pkg, func(*types.Package) bool {
+	return lw.isUnknownLibrary(pkg) && memo.Get(&lw.queues, pkg, func(*types.Package) bool {
 		imports := func(of *types.Package) []*types.Package {
 			if repository(of.Path()) != repository(pkg.Path()) {
 				return nil

@@ -89,7 +89,7 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 func (r *entryResolver) ofCallee(c *ssa.CallCommon) *catalog.Entry {
 	if c.IsInvoke() {
 		method := ssax.IfaceMethod{Typ: c.Value.Type(), Method: c.Method}
-		return r.invoked.Get(method, func(ssax.IfaceMethod) *catalog.Entry { return r.ofInterfaceCall(c) })
+		return memo.Get(&r.invoked, method, func(ssax.IfaceMethod) *catalog.Entry { return r.ofInterfaceCall(c) })
 	}
 	fn := c.StaticCallee()
 	if fn == nil {
@@ -182,7 +182,7 @@ func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Ent
 			static = a.X.Type()
 		}
 	}
-	return r.static.Get(staticCallee{obj, ssax.NamedOf(static)}, func(staticCallee) *catalog.Entry {
+	return memo.Get(&r.static, staticCallee{obj, ssax.NamedOf(static)}, func(staticCallee) *catalog.Entry {
 		return cmp.Or(r.lookupFunc(obj, static), r.entMethod(obj), modelMethod(obj), r.unknownReceive(c))
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -16,7 +17,7 @@ import (
 func (b *funcBuilder) recordPayloads() {
 	add := func(t types.Type) {
 		if named := ssax.NamedOf(t); named != nil {
-			if p := b.types.payloads.Get(named, b.types.findPayload); p != nil && !slices.Contains(b.out.Payloads, p) {
+			if p := memo.Get(&b.types.payloads, named, b.types.findPayload); p != nil && !slices.Contains(b.out.Payloads, p) {
 				b.out.Payloads = append(b.out.Payloads, p)
 			}
 		}

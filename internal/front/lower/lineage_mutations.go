@@ -10,6 +10,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -486,7 +487,7 @@ func (lb *lineageBuilder) addNamedScan(i ssa.CallInstruction, into ssa.Value, ou
 
 // selectedColumns returns the result columns of a query.
 func (lb *lineageBuilder) selectedColumns(query *ssa.Call) []string {
-	return lb.columns.Get(query, func(query *ssa.Call) []string {
+	return memo.Get(&lb.columns, query, func(query *ssa.Call) []string {
 		links := lb.chain(&query.Call)
 		if l, ok := statementLink(links); ok {
 			text := l.at.With(sqlArg(l.call, l.entry.SQL))

@@ -94,7 +94,9 @@ type programIndex struct {
 }
 
 // symbolOf is [ssax.FuncSymbol].
-func (ix *programIndex) symbolOf(fn *ssa.Function) string { return ix.symbols.Get(fn, ssax.FuncSymbol) }
+func (ix *programIndex) symbolOf(fn *ssa.Function) string {
+	return memo.Get(&ix.symbols, fn, ssax.FuncSymbol)
+}
 
 // An Observer collects facts from the SSA form while it is being lowered.
 type Observer interface {

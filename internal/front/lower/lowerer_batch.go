@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/pacer"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -135,7 +136,7 @@ func (b *funcBuilder) register(key string, values ...ssa.Value) {
 
 // recordInterfaceCall is [Lowerer.RecordInterfaceCall] for a builder.
 func (b *funcBuilder) recordInterfaceCall(t types.Type, m *types.Func) string {
-	name := b.interfaceNames.Get(t, interfaceName)
+	name := memo.Get(&b.interfaceNames, t, interfaceName)
 	b.later(func() { b.p.addInterfaceMethod(name, t, m) })
 	return name
 }

@@ -36,7 +36,7 @@ func (c *typeTest) get(t types.Type, test func(types.Type) bool) bool {
 		results, base = &c.pointers, p.Elem()
 	}
 	if n, ok := base.(*types.Named); ok {
-		return results.Get(n, func(*types.Named) bool { return test(t) })
+		return memo.Get(results, n, func(*types.Named) bool { return test(t) })
 	}
 	return test(t)
 }

@@ -45,7 +45,7 @@ func (lw *Lowerer) newStatementIndex() *statementIndex {
 		if !lw.out.Own[ssax.PackageOf(fn)] || !fn.Pos().IsValid() {
 			return nil
 		}
-		return byPackage.Get(ssax.PackageOf(fn), func(string) map[string]string { return lw.namedQueries(fn.Pos()) })
+		return memo.Get(&byPackage, ssax.PackageOf(fn), func(string) map[string]string { return lw.namedQueries(fn.Pos()) })
 	}
 	return ix
 }
@@ -121,7 +121,7 @@ func (lw *Lowerer) namedQueries(pos token.Pos) map[string]string {
 		}
 		dir = filepath.Dir(dir)
 	}
-	return lw.statements.queries.Get(dir, func(dir string) map[string]string { return migration.NamedQueries(lw.out.Files, dir) })
+	return memo.Get(&lw.statements.queries, dir, func(dir string) map[string]string { return migration.NamedQueries(lw.out.Files, dir) })
 }
 
 // preparedSQL returns the only text that the statement v may have been prepared from, or nil.

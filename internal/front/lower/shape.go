@@ -9,6 +9,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -49,7 +50,7 @@ func (lw *Lowerer) shapeOf(c *ssa.CallCommon) *shape {
 	if hasCallee && !lw.abstract.callsFake(c) {
 		return nil
 	}
-	return lw.abstract.shapes.Get(c, func(c *ssa.CallCommon) *shape {
+	return memo.Get(&lw.abstract.shapes, c, func(c *ssa.CallCommon) *shape {
 		s := lw.newShape(c)
 		for _, infer := range []func(){
 			s.inferTransaction, s.inferStatement, s.inferDelivery, s.inferOutbox, s.inferInbox, s.inferSend, s.inferAccess, s.inferWork,
@@ -115,7 +116,7 @@ func (s *shape) isMethod() bool { return len(s.methods) > 0 }
 
 // newShape returns a shape of c that has no kind yet.
 func (lw *Lowerer) newShape(c *ssa.CallCommon) *shape {
-	s := *lw.abstract.outlines.Get(c, lw.outline)
+	s := *memo.Get(&lw.abstract.outlines, c, lw.outline)
 	s.Entry = new(*s.Entry)
 	return &s
 }

@@ -68,7 +68,7 @@ func (ix *abstractIndex) has(c *ssa.CallCommon) bool {
 		isAbstract = ix.supply().stubCallers[c] != nil
 	case fn == nil, !ix.p.out.Own[ssax.PackageOf(fn)]:
 	case c.IsInvoke():
-		isAbstract = ix.interfaces.Get(c.Value.Type(), ix.isUnimplemented)
+		isAbstract = memo.Get(&ix.interfaces, c.Value.Type(), ix.isUnimplemented)
 	default:
 		isAbstract = ix.isUndefined(c.Value)
 	}

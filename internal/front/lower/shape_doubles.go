@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -15,7 +16,7 @@ import (
 // work. A type that does some, such as a store of pay stubs, is analyzed like any other.
 func (lw *Lowerer) IsTestDouble(t types.Type) bool {
 	named := ssax.NamedOf(t)
-	return named != nil && lw.abstract.doubles.Get(named, lw.isDouble)
+	return named != nil && memo.Get(&lw.abstract.doubles, named, lw.isDouble)
 }
 
 func (lw *Lowerer) isDouble(t *types.Named) bool {

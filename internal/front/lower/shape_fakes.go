@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -34,7 +35,7 @@ func (ix *abstractIndex) callsFake(c *ssa.CallCommon) bool {
 	case !ix.isOwn(recv.Type()), len(ix.p.Annotations.ofCallee(c)) > 0:
 		return false
 	}
-	return ix.fakes.Get(recv.Type(), ix.isFake)
+	return memo.Get(&ix.fakes, recv.Type(), ix.isFake)
 }
 
 // isFake reports whether t is a fake, or an interface that only fakes and stubs implement.
@@ -66,7 +67,7 @@ func (ix *abstractIndex) keeperOf(t types.Type) *keeper {
 		return nil
 	}
 	// Each method has a pointer type of its own for its receiver, so the key is the named type.
-	return ix.keepers.Get(ssax.NamedOf(t), ix.findKeeper)
+	return memo.Get(&ix.keepers, ssax.NamedOf(t), ix.findKeeper)
 }
 
 func (ix *abstractIndex) findKeeper(t *types.Named) *keeper {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -151,7 +152,7 @@ func (b *valueBuilder) plain(v ssa.Value) *ir.Value {
 			return p
 		}
 	}
-	return b.plainValues.Get(key, func(k plainValue) *ir.Value { return &ir.Value{Kind: k.kind, Name: k.name, Type: k.typ} })
+	return memo.Get(&b.plainValues, key, func(k plainValue) *ir.Value { return &ir.Value{Kind: k.kind, Name: k.name, Type: k.typ} })
 }
 
 type plainValue struct {

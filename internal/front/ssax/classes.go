@@ -35,7 +35,7 @@ func NewClassifier(cat *catalog.Catalog) *Classifier {
 func (c *Classifier) Of(t types.Type) catalog.Class {
 	switch t := types.Unalias(t).(type) {
 	case *types.Named:
-		return c.classes.Get(t, func(t *types.Named) catalog.Class { return c.compute(t, map[types.Type]bool{}) })
+		return memo.Get(&c.classes, t, func(t *types.Named) catalog.Class { return c.compute(t, map[types.Type]bool{}) })
 	case *types.Pointer:
 		return c.Of(t.Elem())
 	case *types.Interface, *types.TypeParam:
@@ -179,7 +179,7 @@ func (c *Classifier) MayHoldHandle(t types.Type) bool {
 	case *types.Array:
 		return c.MayHoldHandle(t.Elem())
 	}
-	return c.holdsHandle.Get(t, func(t types.Type) bool {
+	return memo.Get(&c.holdsHandle, t, func(t types.Type) bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return c.reachesHandle(t)
@@ -191,7 +191,7 @@ func (c *Classifier) reachesHandle(t types.Type) bool {
 	if p, ok := t.(*types.Pointer); ok {
 		return c.reachesHandle(p.Elem())
 	}
-	return c.search.Visit(t, func() bool { return c.computeMayHoldHandle(t) })
+	return memo.Visit(&c.search, t, func() bool { return c.computeMayHoldHandle(t) })
 }
 
 func (c *Classifier) computeMayHoldHandle(t types.Type) bool {

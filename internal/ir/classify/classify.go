@@ -363,7 +363,7 @@ func EffectsOfSQL(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
 	}
 	resolved := *e
 	resolved.SQLParam = nil
-	parsed := parsedTexts.Get(text, func(string) []sqltext.Statement { return sqltext.Parse(splitParts(text)...) })
+	parsed := memo.Get(&parsedTexts, text, func(string) []sqltext.Statement { return sqltext.Parse(splitParts(text)...) })
 	// The address of a statement identifies it, so two calls with the same text must not share one.
 	return Statements(resolved, slices.Clone(parsed), method)
 }

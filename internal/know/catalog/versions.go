@@ -52,7 +52,7 @@ func (x *versionIndex) add(path string) {
 
 // closest returns the newest listed version of path that is not newer than path
 // itself. If there is none, it returns path.
-func (x *versionIndex) closest(path string) string { return x.resolved.Get(path, x.search) }
+func (x *versionIndex) closest(path string) string { return memo.Get(&x.resolved, path, x.search) }
 
 func (x *versionIndex) search(path string) string {
 	key, major := splitMajor(path)

@@ -13,7 +13,7 @@ import (
 // Normalize lowers the case of name and removes its underscores, so that
 // order_id and OrderID are equal.
 func Normalize(name string) string {
-	return normalized.Get(name, func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) })
+	return memo.Get(&normalized, name, func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) })
 }
 
 // normalized caches Normalize. The rules compare the same few columns millions of times.

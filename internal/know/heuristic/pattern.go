@@ -69,6 +69,7 @@ func word(list string) pattern { return byWord(list, false) }
 // lastWord is like word but matches only at the end of the name.
 func lastWord(list string) pattern { return byWord(list, true) }
 
+//go:noinline
 func byWord(list string, last bool) pattern {
 	words := strings.Fields(list)
 	return func(name, _ string) string {
@@ -131,6 +132,7 @@ func camelPrefix(list string) pattern {
 	})
 }
 
+//go:noinline
 func byText(list string, matches func(name, word string) bool) pattern {
 	words := strings.Fields(list)
 	return func(_, folded string) string {
@@ -155,6 +157,8 @@ func firstWord(list string) pattern {
 }
 
 // byParts matches a name if one of the parts that split returns is listed.
+//
+//go:noinline
 func byParts(list string, split func(string) []string) pattern {
 	words := strings.Fields(list)
 	return func(name, _ string) string {

@@ -30,7 +30,10 @@ type Rule struct {
 // table holds every rule. It is complete once the package is initialized.
 var table []*Rule
 
-// define adds r to the table.
+// define adds r to the table. Inlining it and the constructors of patterns would make the
+// initializer of this package one huge function, which is slow to compile.
+//
+//go:noinline
 func define(id string, r Rule) *Rule {
 	r.ID, r.words = id, new(memo.Map[string, string])
 	table = append(table, &r)
@@ -67,7 +70,7 @@ func (m Match) String() string {
 // zero Match. Use [cmp.Or] to combine the results of several rules.
 func (r *Rule) Find(names ...string) Match {
 	for _, name := range names {
-		if word := r.words.Get(name, r.word); word != "" && r.isAdmitted() {
+		if word := memo.Get(r.words, name, r.word); word != "" && r.isAdmitted() {
 			return Match{Rule: r.ID, Name: name, Word: word}
 		}
 	}

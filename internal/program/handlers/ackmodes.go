@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -118,7 +119,7 @@ func messageModeSetters(f *ir.Func) []ir.Call {
 // uniformSubscriptions returns the subscriptions to broker in the programs of f, or nil if their
 // modes differ. Which of them reach f is decided by topic filters at run time.
 func (set *Set) uniformSubscriptions(f *ir.Func, broker string) []ir.Call {
-	all := set.subscriptions.Get(broker, func(string) []ir.Call {
+	all := memo.Get(&set.subscriptions, broker, func(string) []ir.Call {
 		return set.prog.Select(func(n *ir.Node) bool {
 			return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Ack != "" && !n.Mode().Shared
 		})
@@ -133,7 +134,7 @@ func (set *Set) uniformSubscriptions(f *ir.Func, broker string) []ir.Call {
 
 // sharedModes returns the calls in the programs of f that configure all handlers of broker.
 func (set *Set) sharedModes(f *ir.Func, broker string) []ir.Call {
-	calls := set.shared.Get(broker, func(broker string) []ir.Call {
+	calls := memo.Get(&set.shared, broker, func(broker string) []ir.Call {
 		return set.prog.Select(func(n *ir.Node) bool { return isConstructor(n) && n.Entry.Broker == broker && n.Mode().Shared })
 	})
 	return slices.DeleteFunc(slices.Clone(calls), func(c ir.Call) bool { return !set.shareProgram(f, c.Func) })

@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -22,7 +23,7 @@ type ackInfo struct {
 // AcksIndividually reports whether f or its callees acknowledge or reject single
 // deliveries, so that returning without doing so causes a redelivery.
 func (set *Set) AcksIndividually(f *ir.Func) bool {
-	return set.individual.Get(f, func(f *ir.Func) bool {
+	return memo.Get(&set.individual, f, func(f *ir.Func) bool {
 		acks := set.findAcks(f)
 		return acks.found && !catalog.OffsetBrokers.Has(acks.broker)
 	})

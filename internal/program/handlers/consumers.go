@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -56,7 +57,7 @@ func derivedFrom(result valueflow.Definition) []*ir.Value {
 // injected returns the constructors of lib that may provide a consumer to f: those of its
 // package, or else those of its programs if they all select one ack mode.
 func (set *Set) injected(f *ir.Func, lib string) []ir.Call {
-	all := set.providers.Get(lib, set.findProviders)
+	all := memo.Get(&set.providers, lib, set.findProviders)
 	found := slices.DeleteFunc(slices.Clone(all), func(c ir.Call) bool { return c.Func.Package != f.Package })
 	if len(found) > 0 || !set.prog.Whole {
 		return found

@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -21,7 +22,7 @@ func (set *Set) declarationOf(use ir.Call) (declaration ir.Call, ambiguous bool)
 		return ir.Call{}, false
 	}
 	var certain, possible []ir.Call
-	for _, c := range set.declarations.Get(use.Node.Entry.Symbol.Package, set.findDeclarations) {
+	for _, c := range memo.Get(&set.declarations, use.Node.Entry.Symbol.Package, set.findDeclarations) {
 		switch declared, _ := consumerName(c.Node); {
 		case excludes(use.Node, c.Node):
 		case declared == name && (name != unknownName || c.Func == use.Func):

@@ -210,7 +210,7 @@ func (r *router) deliver(s Source, handlers []string) {
 		if !next.to.receive(next.stream) {
 			continue
 		}
-		for _, k := range r.forks.Get(next.to, r.findForks) {
+		for _, k := range memo.Get(&r.forks, next.to, r.findForks) {
 			k.namesJobs = k.namesJobs || sub.key.fromTable && next.to.takesRows && len(k.callees) > 1
 			sub.follow(k, next.stream)
 		}
@@ -234,7 +234,7 @@ type arrival struct {
 
 // streamOf returns the messages of the subscription that are of one kind, or all of them for "".
 func (d *delivery) streamOf(kind string) *stream {
-	return d.streams.Get(kind, func(string) *stream {
+	return memo.Get(&d.streams, kind, func(string) *stream {
 		name := d.number(streamKey{topic: d.key.topic, kind: kind})
 		s := &stream{Source: d.source, name: name, route: name}
 		if s.Kind = kind; kind == "" { // the subscription decides where they get a kind

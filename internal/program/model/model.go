@@ -6,6 +6,7 @@ package model
 import (
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -27,7 +28,7 @@ type Program struct {
 
 	orderedTopics  func() map[string]string
 	belowSavepoint func() map[*ir.Node]bool
-	shared         sync.Map // see Shared
+	shared         memo.Map[any, any] // see Shared
 }
 
 // Build runs the stages that follow linking.
@@ -46,7 +47,7 @@ func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Pr
 
 // DropCaches frees the results that the rules have shared. No query may be in progress.
 func (p *Program) DropCaches() {
-	p.shared.Clear()
+	p.shared = memo.Map[any, any]{}
 	p.Values.DropCaches()
 	p.Outcomes.DropCaches()
 }
@@ -54,11 +55,7 @@ func (p *Program) DropCaches() {
 // Shared returns the one value of type T that belongs to p, initially zero. Later
 // stages keep in it what all rules can reuse, so it must be safe for concurrent use.
 func Shared[T any](p *Program) *T {
-	value, ok := p.shared.Load((*T)(nil))
-	if !ok {
-		value, _ = p.shared.LoadOrStore((*T)(nil), new(T))
-	}
-	return value.(*T)
+	return memo.Get(&p.shared, any((*T)(nil)), func(any) any { return new(T) }).(*T)
 }
 
 // IsTarget reports whether results in f are wanted. In a shared module, they are only if this

@@ -43,16 +43,16 @@ func (p *arenaPool) get() *arena {
 
 // put gives a to a later run.
 func (p *arenaPool) put(a *arena) {
-	a.states.reset()
-	a.frames.reset()
-	a.calls.reset()
-	a.activations.reset()
-	a.pages.reset()
-	a.values.reset()
-	a.memories.reset()
-	a.lists.reset()
-	a.stateLists.reset()
-	a.arrivals.reset()
+	freeAll(&a.states)
+	freeAll(&a.frames)
+	freeAll(&a.calls)
+	freeAll(&a.activations)
+	freeAll(&a.pages)
+	freeAll(&a.values)
+	freeAll(&a.memories)
+	freeAll(&a.lists)
+	freeAll(&a.stateLists)
+	freeAll(&a.arrivals)
 	a.objects.reset()
 	a.symbols.reset()
 	a.allocated.reset()
@@ -61,7 +61,8 @@ func (p *arenaPool) put(a *arena) {
 	p.idle = append(p.idle, a)
 }
 
-// A slab allocates elements of one type from chunks.
+// A slab allocates elements of one type from chunks. It has no methods, because each
+// package that uses an [Evaluator] would compile them again.
 type slab[T any] struct {
 	chunks [][]T
 	// The first used chunks have been handed out. The last of them is current, and is free from next on.
@@ -71,7 +72,7 @@ type slab[T any] struct {
 
 // take returns n elements that may still hold the data of an earlier run. Most are overwritten
 // at once, so clearing them would be wasted.
-func (s *slab[T]) take(n int) []T {
+func take[T any](s *slab[T], n int) []T {
 	const chunkLen = 512
 	if n > chunkLen {
 		return make([]T, n)
@@ -87,40 +88,40 @@ func (s *slab[T]) take(n int) []T {
 	return s.current[s.next-n : s.next : s.next]
 }
 
-// make returns n elements, of which the first are those of prefix and the others are zero.
-func (s *slab[T]) make(n int, prefix ...T) []T {
-	list := s.take(n)
+// takePadded returns n elements, of which the first are those of prefix and the others are zero.
+func takePadded[T any](s *slab[T], n int, prefix ...T) []T {
+	list := take(s, n)
 	clear(list[copy(list, prefix):])
 	return list
 }
 
-// new returns a copy of x.
-func (s *slab[T]) new(x T) *T {
-	p := &s.take(1)[0]
+// takeCopy returns a copy of x.
+func takeCopy[T any](s *slab[T], x T) *T {
+	p := &take(s, 1)[0]
 	*p = x
 	return p
 }
 
-// reset makes all elements free again.
-func (s *slab[T]) reset() { s.used, s.next, s.current = 0, 0, nil }
+// freeAll makes all elements free again.
+func freeAll[T any](s *slab[T]) { s.used, s.next, s.current = 0, 0, nil }
 
 // only returns the list of the one state s.
 func (a *arena) only(s *state) []*state {
-	list := a.stateLists.take(1)
+	list := take(&a.stateLists, 1)
 	list[0] = s
 	return list
 }
 
 // symbol is like [newSymbol].
 func (a *arena) symbol(id hash, t tags) *value {
-	v := &a.values.take(1)[0]
+	v := &take(&a.values, 1)[0]
 	*v = symbolOf(id, t)
 	return v
 }
 
 // value is like [newValue].
 func (a *arena) value(v value) *value {
-	p := a.values.new(v)
+	p := takeCopy(&a.values, v)
 	p.identify()
 	return p
 }
@@ -130,14 +131,14 @@ func (a *arena) derive(id hash, operands ...*value) *value { return a.symbol(der
 
 // append returns a copy of list with v at its end.
 func (a *arena) append(list []*value, v *value) []*value {
-	out := a.lists.take(len(list) + 1)
+	out := take(&a.lists, len(list)+1)
 	out[copy(out, list)] = v
 	return out
 }
 
 func (a *arena) cloneFrame(f *frame) *frame {
-	g := a.frames.new(*f)
-	g.regs = a.lists.take(len(f.regs))
+	g := takeCopy(&a.frames, *f)
+	g.regs = take(&a.lists, len(f.regs))
 	copy(g.regs, f.regs)
 	return g
 }

@@ -45,7 +45,7 @@ type arrival struct {
 
 // execute runs the function for states that have a frame for it, and returns those at its end.
 func (a *activation) execute(states []*state) []*state {
-	a.pending, a.firstStep = a.run.arena.arrivals.take(4)[:0], a.run.steps
+	a.pending, a.firstStep = take(&a.run.arena.arrivals, 4)[:0], a.run.steps
 	a.pending = append(a.pending, arrival{states: states})
 	for len(a.pending) > 0 && !a.run.isExhausted() {
 		slices.SortStableFunc(a.pending, func(x, y arrival) int { return x.rank - y.rank })
@@ -134,7 +134,7 @@ func (a *activation) get(s *state, operand int) *value {
 }
 
 func (a *activation) getAll(s *state, operands []int) []*value {
-	values := a.run.arena.lists.take(len(operands))
+	values := take(&a.run.arena.lists, len(operands))
 	for i, operand := range operands {
 		values[i] = a.get(s, operand)
 	}
@@ -244,7 +244,7 @@ func (s *state) doubt(in *code.Instr) {
 
 // alternatives returns n states that each take one way out of the instruction in.
 func (s *state) alternatives(n int, in *code.Instr, cond *value) []*state {
-	states := s.run.arena.stateLists.take(n)[:0]
+	states := take(&s.run.arena.stateLists, n)[:0]
 	for i := range n - 1 {
 		t, takesThis := s.clone(), s.run.arena.derive(hash(i), cond)
 		t.choose(in, takesThis, true)
@@ -290,7 +290,7 @@ func (s *state) assumeEqual(x, y *value, holds bool) {
 	case !holds && y.isInteger() && x.lo == y.integer():
 		s.bound(x, x.lo+1, x.hi)
 	case !holds && y == zero, holds && y.isSet() == yes:
-		set := s.run.arena.values.new(*x)
+		set := takeCopy(&s.run.arena.values, *x)
 		set.nonzero = true
 		s.learn(x.id, set)
 	}
@@ -310,7 +310,7 @@ func (s *state) assumeLess(x, y *value, holds bool) {
 }
 
 func (s *state) bound(x *value, lo, hi int64) {
-	bounded := s.run.arena.values.new(*x)
+	bounded := takeCopy(&s.run.arena.values, *x)
 	if bounded.lo, bounded.hi = lo, hi; lo == hi {
 		bounded = numberOf(lo)
 	}

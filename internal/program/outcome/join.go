@@ -156,7 +156,7 @@ const (
 
 func newJoin(s, t *state, why purpose) join {
 	s.run.steps += 4 + (len(s.heap)+len(s.facts))/8
-	j := join{s: s, t: t, out: s.run.arena.states.new(*s), widen: why == fixpoint}
+	j := join{s: s, t: t, out: takeCopy(&s.run.arena.states, *s), widen: why == fixpoint}
 	if slices.ContainsFunc(s.choices, func(c choice) bool { return c.told && slices.Contains(t.choices, c.opposite()) }) {
 		j.cause = told
 	}
@@ -304,7 +304,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 	}
 	asRecord := func(v, other *value) *value {
 		if other.kind == record && (v == zero || v.id == other.rest.id) {
-			return j.s.run.arena.values.new(value{kind: record, rest: v})
+			return takeCopy(&j.s.run.arena.values, value{kind: record, rest: v})
 		}
 		return v
 	}
@@ -312,7 +312,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 		return nil
 	}
 	out := *x
-	out.tags, out.elems = x.tags|y.tags, j.s.run.arena.lists.take(len(x.elems))[:0]
+	out.tags, out.elems = x.tags|y.tags, take(&j.s.run.arena.lists, len(x.elems))[:0]
 	switch x.kind {
 	case record:
 		for _, key := range y.keys {

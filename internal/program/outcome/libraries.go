@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -33,7 +34,7 @@ func (e *Evaluator) does(n *ir.Node, kind catalog.Kind) bool {
 
 // results returns the value of c, given a function that computes each result.
 func (c *call) results(result func(i int, class code.Class) *value) *value {
-	values := c.run.arena.lists.take(len(c.in.Results))
+	values := take(&c.run.arena.lists, len(c.in.Results))
 	for i, class := range c.in.Results {
 		values[i] = result(i, class)
 	}
@@ -164,7 +165,7 @@ func (c *call) wrappedVariable() *value {
 
 // isPure reports whether the named function leaves its arguments as they are.
 func (e *Evaluator) isPure(name string) bool {
-	return name != "" && e.pure.Get(name, func(name string) bool {
+	return name != "" && memo.Get(&e.pure, name, func(name string) bool {
 		fillsArgument := strings.HasPrefix(name, "fmt.F") || strings.HasPrefix(name, "fmt.Sscan")
 		return catalog.PureFuncs.Has(name) || heuristic.OutputCall.Matches(name) && !fillsArgument
 	})

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
@@ -213,7 +214,7 @@ func (e *Evaluator) CountsRounds(f *ir.Func, head int) bool {
 	if f.Code.Packed == "" {
 		return false
 	}
-	fn := e.functions.Get(f, e.unpack)
+	fn := memo.Get(&e.functions, f, e.unpack)
 	runsOut := func(at int) bool {
 		if in := &fn.instrs[at]; in.Op == code.Call {
 			return catalog.CursorAdvancers.Has(in.Name)

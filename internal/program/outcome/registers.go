@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -85,7 +86,7 @@ func (e *Evaluator) onlyLogs(f *ir.Func) bool {
 	if len(f.Results) > 0 || !heuristic.LogLevel.Matches(name) || e.effects.Reach(f.Symbol) != 0 {
 		return false
 	}
-	return f.Code.Packed == "" || e.loggers.Get(f, func(f *ir.Func) bool {
+	return f.Code.Packed == "" || memo.Get(&e.loggers, f, func(f *ir.Func) bool {
 		fn := function{instrs: f.Code.Unpack()}
 		return !slices.ContainsFunc(fn.instrs, func(in code.Instr) bool {
 			return in.Op == code.Store && fn.instrs[fn.baseOf(in.Args[0])].Op != code.Alloc

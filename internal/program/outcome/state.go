@@ -65,7 +65,7 @@ type frame struct {
 
 func (s *state) clone() *state {
 	s.run.steps += len(s.frame.regs) / 64
-	t := s.run.arena.states.new(*s)
+	t := takeCopy(&s.run.arena.states, *s)
 	t.frame = s.run.arena.cloneFrame(s.frame)
 	return t
 }
@@ -101,17 +101,17 @@ func (m memory) with(a *arena, slot int, v *value) memory {
 	if v != nil && m.get(slot) == v {
 		return m
 	}
-	p := &a.pages.take(1)[0]
+	p := &take(&a.pages, 1)[0]
 	i := slot / len(p)
 	*p = *cmp.Or(m.page(i), &emptyPage)
-	out := a.memories.make(max(len(m), i+1), m...)
+	out := takePadded(&a.memories, max(len(m), i+1), m...)
 	p[slot%len(p)], out[i] = v, p
 	return out
 }
 
 // combine returns m with the result of merge in each slot in which other differs.
 func (m memory) combine(a *arena, other memory, merge func(slot int, x, y *value) *value) memory {
-	out := a.memories.make(max(len(m), len(other)), m...)
+	out := takePadded(&a.memories, max(len(m), len(other)), m...)
 	for i, own := range out {
 		theirs := other.page(i)
 		if own == theirs {
@@ -128,7 +128,7 @@ func (m memory) combine(a *arena, other memory, merge func(slot int, x, y *value
 		case theirs != nil && p == *theirs, theirs == nil && p == emptyPage:
 			out[i] = theirs
 		default:
-			out[i] = a.pages.new(p)
+			out[i] = takeCopy(&a.pages, p)
 		}
 	}
 	return out

@@ -231,7 +231,7 @@ func (s *state) resultOf(results []*value) *value {
 // sliceOf returns the slice array[offset:offset+length]. isFull says that it has no spare capacity.
 func (s *state) sliceOf(array, offset, length *value, isFull bool) *value {
 	a := s.run.arena
-	return a.value(value{kind: slice, trait: traitIf(isFull, full), elems: a.lists.make(3, array, length, offset)})
+	return a.value(value{kind: slice, trait: traitIf(isFull, full), elems: takePadded(&a.lists, 3, array, length, offset)})
 }
 
 // ofItem returns v as a part of the given item, or v itself for none.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -14,7 +15,7 @@ func (tr *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []*ir.Delta {
 	if !v.addsToStored() {
 		return nil
 	}
-	return tr.deltaLists.Get(v, func(v *flow) []*ir.Delta { return tr.deltasOf(v, limit.StoredFlows) })
+	return memo.Get(&tr.deltaLists, v, func(v *flow) []*ir.Delta { return tr.deltasOf(v, limit.StoredFlows) })
 }
 
 // HasDeltaAt reports whether [Tracer.DeltasAt] has a result. It is much cheaper for a value
@@ -24,12 +25,12 @@ func (tr *Tracer) HasDeltaAt(path []ir.Call, o *ir.Lineage) bool {
 	if !v.addsToStored() {
 		return false
 	}
-	return tr.nearbyDeltas.Get(v, tr.hasNearbyDelta) || len(tr.DeltasAt(path, o)) > 0
+	return memo.Get(&tr.nearbyDeltas, v, tr.hasNearbyDelta) || len(tr.DeltasAt(path, o)) > 0
 }
 
 // hasNearbyDelta reports whether one of the flows nearest to v has a delta of a stored field.
 func (tr *Tracer) hasNearbyDelta(v *flow) bool {
-	hasOwn := func(part *flow) bool { return len(tr.sums.Get(part, tr.sumsIn).ofStored) > 0 }
+	hasOwn := func(part *flow) bool { return len(memo.Get(&tr.sums, part, tr.sumsIn).ofStored) > 0 }
 	return slices.ContainsFunc(tr.partsWithSums(v, limit.NearbyFlows), hasOwn) || len(tr.deltasOf(v, limit.NearbyFlows)) > 0
 }
 
@@ -67,7 +68,7 @@ func (tr *Tracer) deltasOf(v *flow, bound limit.Limit) []*ir.Delta {
 	seen := map[*ir.Delta]bool{}
 	operands := make([][]*flow, len(resolved))
 	for i, part := range resolved {
-		s := tr.sums.Get(part, tr.sumsIn)
+		s := memo.Get(&tr.sums, part, tr.sumsIn)
 		operands[i] = s.operands
 		for _, d := range s.ofStored {
 			if !seen[d] {

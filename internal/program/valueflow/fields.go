@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -45,7 +46,7 @@ func (tr *Tracer) FieldsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sour
 	tr.graph.mu.Lock()
 	key := framedLineage{tr.graph.internPath(path), tr.graph.internLineage(o)}
 	tr.graph.mu.Unlock()
-	found := tr.fieldLists.Get(key, func(framedLineage) fieldList {
+	found := memo.Get(&tr.fieldLists, key, func(framedLineage) fieldList {
 		p := &fieldWalk{a: tr, seen: map[activeRef]bool{}, steps: new(int)}
 		p.visit(framesOf(path), o, "")
 		for i := range p.fields {
@@ -81,7 +82,7 @@ func (g *Graph) consts(v *flow) []string {
 
 // ReadsAt returns the reads that o depends on at the end of path.
 func (tr *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
-	return tr.readLists.Get(tr.traceAt(path, o, allCallers), func(v *flow) (out []Read) {
+	return memo.Get(&tr.readLists, tr.traceAt(path, o, allCallers), func(v *flow) (out []Read) {
 		tr.graph.eachRead(limit.StoredFlows, func(read *markedRead) { out = append(out, read.Read) }, v)
 		return slices.Clip(out)
 	})
@@ -99,7 +100,7 @@ func (tr *Tracer) NondeterminismAt(path []ir.Call, o *ir.Lineage) []string {
 }
 
 func (tr *Tracer) generatorsOf(v *flow) []string {
-	return tr.generatorLists.Get(v, func(v *flow) (out []string) {
+	return memo.Get(&tr.generatorLists, v, func(v *flow) (out []string) {
 		hasGenerator := func(part *flow) bool { return part.hasGenerator }
 		tr.graph.visitNearest(limit.StoredFlows, hasGenerator, func(part *flow) { out = append(out, part.generators...) }, v)
 		return slices.Clip(out)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
@@ -12,7 +13,7 @@ import (
 // the walk of a tree. Each such call puts another name before the path of a field, so a walker
 // of a syntax tree with 100 of them would have a million paths of three names.
 func (g *Graph) descends(call ir.Call, in input) bool {
-	if in.ref.Index >= len(call.Node.ArgLineage) || !g.treeWalks.Get(in.f, g.treeWalkOf)[call.Node] {
+	if in.ref.Index >= len(call.Node.ArgLineage) || !memo.Get(&g.treeWalks, in.f, g.treeWalkOf)[call.Node] {
 		return false
 	}
 	arg := call.Node.ArgLineage[in.ref.Index]

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -46,7 +47,7 @@ func (set *Set) queriesAt(path []ir.Call) []Query {
 	for i := range effects {
 		text, level := set.values.SQLText(path, &effects[i])
 		if level < 0 {
-			out = append(out, Query{path, set.labelled.Get(&effects[i], set.withRole), library})
+			out = append(out, Query{path, memo.Get(&set.labelled, &effects[i], set.withRole), library})
 			continue
 		}
 		bound := effects[i]
@@ -103,7 +104,7 @@ func (set *Set) EffectsUnder(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 }
 
 // Callees returns the functions with effects that n calls or passes as closures.
-func (set *Set) Callees(n *ir.Node) []*ir.Func { return set.calleeLists.Get(n, set.findCallees) }
+func (set *Set) Callees(n *ir.Node) []*ir.Func { return memo.Get(&set.calleeLists, n, set.findCallees) }
 
 func (set *Set) findCallees(n *ir.Node) []*ir.Func {
 	if n == nil || !n.IsCall() || n.Entry != nil && n.Entry.Kind == catalog.Handler {

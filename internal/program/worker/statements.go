@@ -132,6 +132,15 @@ func (t Table) lookupKeys() []string {
 	return append(t.nameKeys(), namedOutboxKey, unnamedOutboxKey)
 }
 
+// candidates returns the positions that byKey lists for the possible matches of t, in order.
+func (t Table) candidates(byKey map[string][]int) (indices []int) {
+	for _, key := range t.lookupKeys() {
+		indices = append(indices, byKey[key]...)
+	}
+	slices.Sort(indices)
+	return slices.Compact(indices)
+}
+
 func (x *tableIndex[V]) add(t Table, v V) {
 	if x.byKey == nil {
 		x.byKey = map[string][]int{}
@@ -147,13 +156,8 @@ func (x *tableIndex[V]) find(t Table) []V { return x.findFunc(t, func(V) bool { 
 
 // findFunc is like find, but returns only the values that satisfy match.
 func (x *tableIndex[V]) findFunc(t Table, match func(V) bool) []V {
-	var indices []int
-	for _, key := range t.lookupKeys() {
-		indices = append(indices, x.byKey[key]...)
-	}
-	slices.Sort(indices)
 	var out []V
-	for _, i := range slices.Compact(indices) {
+	for _, i := range t.candidates(x.byKey) {
 		if x.tables[i].Is(t) && match(x.values[i]) {
 			out = append(out, x.values[i])
 		}
@@ -260,7 +264,7 @@ func (set *Set) EffectsOf(c ir.Call) []ir.Effect {
 	if len(c.Node.Effects) > 0 || c.Node.Iface == "" {
 		return c.Node.Effects
 	}
-	return set.clientEffects.Get(c, func(c ir.Call) []ir.Effect {
+	return memo.Get(&set.clientEffects, c, func(c ir.Call) []ir.Effect {
 		if entry := set.calls.Resolve(c.Node).Entry; entry != nil {
 			if e := summary.EffectAs(c.Node, entry, c.Func); e != nil {
 				return []ir.Effect{*e}
@@ -397,7 +401,7 @@ func (g *Graph) PathsFrom(f *ir.Func, to Targets) []Query {
 		visit   func(in *ir.Func)
 	)
 	visit = func(in *ir.Func) {
-		for _, n := range leading.Get(in, to.leadingIn) {
+		for _, n := range memo.Get(&leading, in, to.leadingIn) {
 			if len(above) == 0 {
 				entered = map[*ir.Node]bool{}
 			}

@@ -140,11 +140,13 @@ func (set *Set) NewWorker(f *ir.Func, tables ...Table) *Worker {
 	g := set.Graph()
 	return &Worker{
 		Func: f, Table: tables[0], HasPublish: g.Publishes.In(f),
-		Sends: func() []Query { return set.sendPaths.Get(f, func() []Query { return g.PathsFrom(f, g.sends) }) },
+		Sends: func() []Query {
+			return memo.GetOnce(&set.sendPaths, f, func() []Query { return g.PathsFrom(f, g.sends) })
+		},
 		Marks: sync.OnceValue(func() (marks []Statement) {
 			for _, t := range tables {
 				find := func() []Query { return g.PathsFrom(f, set.marksOf(t)) }
-				for _, q := range set.markPaths.Get(tableBelow{cacheKey(t), f}, find) {
+				for _, q := range memo.GetOnce(&set.markPaths, tableBelow{cacheKey(t), f}, find) {
 					marks = append(marks, Statement{Query: q, Table: t})
 				}
 			}
@@ -158,7 +160,7 @@ func cacheKey(t Table) tableID {
 }
 
 func (set *Set) marksOf(t Table) Targets {
-	return set.marks.Get(cacheKey(t), func(tableID) Targets {
+	return memo.Get(&set.marks, cacheKey(t), func(tableID) Targets {
 		var queries []Query
 		for _, s := range set.StatementsOn(t, Statement.Changes) {
 			queries = append(queries, s.Query)
@@ -215,7 +217,7 @@ func (set *Set) SuppliesRows(path []ir.Call) bool {
 
 // passesRows reports whether the caller of the function of c gets the rows that c reads.
 func (set *Set) passesRows(c ir.Call) bool {
-	return set.rowPassers.Get(c, func(c ir.Call) bool { return set.IsWrapper(c) || handsBack(c) })
+	return memo.Get(&set.rowPassers, c, func(c ir.Call) bool { return set.IsWrapper(c) || handsBack(c) })
 }
 
 // runsOnce reports whether no call of path is in a loop or starts a goroutine, so that a

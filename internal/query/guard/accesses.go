@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -87,7 +88,7 @@ func (cs *Checks) callAccesses(f *ir.Func, n *ir.Node) accessList {
 
 // inboxLookups returns those of callAccesses that look up a table which is named like an inbox.
 func (cs *Checks) inboxLookups(f *ir.Func, n *ir.Node) accessList {
-	return cs.inboxMemo.Get(n, func(n *ir.Node) (found accessList) {
+	return memo.Get(&cs.inboxMemo, n, func(n *ir.Node) (found accessList) {
 		for _, x := range cs.callAccesses(f, n) {
 			if isLookup(*x) && isInboxAccess(*x) {
 				found = append(found, x)

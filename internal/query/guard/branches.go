@@ -244,7 +244,7 @@ func (fd *branchFinder) HandlerIgnoresPayload(f *ir.Func) bool {
 	if _, ok := fd.prog.Handlers.Declared(f.Symbol); ok {
 		return false // the annotation states that the message is used
 	}
-	return !fd.payloadUsers.Get(f, func(f *ir.Func) bool {
+	return !memo.Get(&fd.payloadUsers, f, func(f *ir.Func) bool {
 		passes := func(n *ir.Node) bool { return fd.tracer.OfArgs(f, n).Has(ir.FromMessage) }
 		tests := func(b ir.Block) bool { return b.DataTest() != nil && fd.tracer.Of(f, b.If.From).Has(ir.FromMessage) }
 		return f.Any(passes) || slices.ContainsFunc(f.Blocks, tests)

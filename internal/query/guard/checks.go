@@ -107,7 +107,7 @@ func (cs *Checks) In(f *ir.Func) []Check {
 }
 
 // WithTentative is like In but includes the tentative checks.
-func (cs *Checks) WithTentative(f *ir.Func) []Check { return cs.checkMemo.Get(f, cs.findChecks) }
+func (cs *Checks) WithTentative(f *ir.Func) []Check { return memo.Get(&cs.checkMemo, f, cs.findChecks) }
 
 func (cs *Checks) findChecks(f *ir.Func) []Check {
 	var out []Check

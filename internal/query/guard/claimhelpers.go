@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -15,7 +16,7 @@ import (
 // with the signal that they get.
 func (fd *claimFinder) claimOfFunc(q claimQuery) Evidence {
 	q = fd.generalized(q)
-	return fd.claims.Visit(q, func() Evidence {
+	return memo.Visit(&fd.claims, q, func() Evidence {
 		for n := range q.f.Calls() {
 			if callsParameter(n) {
 				continue // it would include the closures of other callers

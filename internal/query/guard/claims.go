@@ -66,7 +66,7 @@ type claimCall struct {
 // claimOfCall returns the first claim that n or its callees make, or no evidence.
 func (fd *claimFinder) claimOfCall(q claimQuery, n *ir.Node) Evidence {
 	call := claimCall{claimQuery: fd.generalized(q), fd: fd, n: n}
-	return fd.callClaims.Get(call, func(c claimCall) Evidence { return fd.uncachedClaimOfCall(c.claimQuery, c.n) })
+	return memo.Get(&fd.callClaims, call, func(c claimCall) Evidence { return fd.uncachedClaimOfCall(c.claimQuery, c.n) })
 }
 
 // uncachedClaimOfCall computes claimOfCall. claimOfFunc calls it directly, because a result

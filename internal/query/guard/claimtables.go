@@ -33,8 +33,8 @@ func (fd *claimFinder) generalized(q claimQuery) claimQuery {
 }
 
 func (fd *claimFinder) tableMatters(f *ir.Func, table string) bool {
-	return fd.tables.below.Visit(claimQuery{f: f, table: table}, func() bool {
-		use := fd.tables.own.Get(f, fd.findTableUse)
+	return memo.Visit(&fd.tables.below, claimQuery{f: f, table: table}, func() bool {
+		use := memo.Get(&fd.tables.own, f, fd.findTableUse)
 		return slices.Contains(use.tables, table) ||
 			slices.ContainsFunc(use.callees, func(g *ir.Func) bool { return fd.tableMatters(g, table) })
 	})

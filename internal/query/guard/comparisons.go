@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -205,7 +206,7 @@ func testsExistence(f *ir.Predicate, r *valueflow.Read) bool {
 }
 
 func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {
-	return q.assignments.Get(field, func(string) *valueflow.Assignment {
+	return memo.Get(&q.assignments, field, func(string) *valueflow.Assignment {
 		for i := range q.o.Sets {
 			if field != "" && !q.o.Sets[i].Unchanged && sameField(q.o.Sets[i].Name, field) {
 				return &q.o.Sets[i]
@@ -231,7 +232,7 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 		return false // testing a final flag also rejects every other outcome
 	}
 	tested := func() []string {
-		return q.tested.Get(conditionOn{chain, f}, func(conditionOn) []string { return chain.Consts(f.From) })
+		return memo.Get(&q.tested, conditionOn{chain, f}, func(conditionOn) []string { return chain.Consts(f.From) })
 	}
 	consts := f.Consts
 	if f.Op == "" { // the comparison is inside a predicate function
@@ -270,7 +271,7 @@ func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node) bool {
 		return false
 	}
 	return slices.ContainsFunc(q.finder.Callees(f, n), func(g *ir.Func) bool {
-		return q.rejecting.Visit(g, func() bool { return q.rejectsTransitionIn(g) })
+		return memo.Visit(q.rejecting, g, func() bool { return q.rejectsTransitionIn(g) })
 	})
 }
 

@@ -37,7 +37,7 @@ type footprintFinder struct {
 
 // footprintOf returns the tables and columns that f and its callees read and write.
 func (fd *footprintFinder) footprintOf(f *ir.Func) *footprint {
-	return fd.footprints.Get(f, func(f *ir.Func) *footprint { return fd.newFootprint(f).finish(f) })
+	return memo.Get(&fd.footprints, f, func(f *ir.Func) *footprint { return fd.newFootprint(f).finish(f) })
 }
 
 // finish adds the given functions to t, sets the fields that summarize it, and returns it.
@@ -200,7 +200,7 @@ func testsFlag(branch *ir.Predicate, r valueflow.Read) bool {
 // values returns what the statements of the handler may store in the column of r, for any
 // caller. An assignment without sources stands for a write that is not understood.
 func (t *footprint) values(r valueflow.Read) []valueflow.Assignment {
-	return t.stored.Get(r, func(r valueflow.Read) []valueflow.Assignment { return t.collectValues(r, t.finder.assignmentsOf) })
+	return memo.Get(&t.stored, r, func(r valueflow.Read) []valueflow.Assignment { return t.collectValues(r, t.finder.assignmentsOf) })
 }
 
 // ownValues is like values, but omits the constants that only other callers pass.
@@ -209,7 +209,7 @@ func (t *footprint) ownValues(r valueflow.Read) []valueflow.Assignment {
 	if !slices.ContainsFunc(t.values(r), hasChoice) {
 		return t.values(r)
 	}
-	return t.ownStored.Get(r, func(r valueflow.Read) []valueflow.Assignment { return t.collectValues(r, t.ownAssignmentsOf) })
+	return memo.Get(&t.ownStored, r, func(r valueflow.Read) []valueflow.Assignment { return t.collectValues(r, t.ownAssignmentsOf) })
 }
 
 // A statementBelow is a statement as one function leads to it.
@@ -220,7 +220,7 @@ type statementBelow struct {
 
 // ownAssignmentsOf is like assignmentsOf, for the callers below the root of t.
 func (t *footprint) ownAssignmentsOf(w statement) []valueflow.Assignment {
-	return t.finder.ownSets.Get(statementBelow{w, t.root}, func(statementBelow) (sets []valueflow.Assignment) {
+	return memo.Get(&t.finder.ownSets, statementBelow{w, t.root}, func(statementBelow) (sets []valueflow.Assignment) {
 		for _, chain := range t.chainsTo(w.Call) {
 			sets = append(sets, setsOf(w.effect, &chain)...)
 		}
@@ -261,7 +261,7 @@ func (t *footprint) collectValues(r valueflow.Read, assignments func(statement) 
 
 // assignmentsOf returns what w sets in an existing row, for any caller.
 func (fd *footprintFinder) assignmentsOf(w statement) []valueflow.Assignment {
-	return fd.statementSets.Get(w, func(w statement) []valueflow.Assignment {
+	return memo.Get(&fd.statementSets, w, func(w statement) []valueflow.Assignment {
 		return setsOf(w.effect, fd.FromFrames([]ir.Call{w.Call}))
 	})
 }
@@ -456,7 +456,7 @@ func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
 
 // columnsOf returns the normalized columns that the write e changes. "" stands for those that are unknown.
 func (fd *footprintFinder) columnsOf(f *ir.Func, e *ir.Effect) []string {
-	return fd.changed.Get(e, func(*ir.Effect) []string {
+	return memo.Get(&fd.changed, e, func(*ir.Effect) []string {
 		names, all := fd.changedColumns(f, e)
 		columns := slicex.Map(names, heuristic.NormalizeColumn)
 		if !all {
@@ -517,7 +517,7 @@ func (fd *footprintFinder) assignsOf(f *ir.Func) []fieldAssignment {
 	if len(f.Assigns) == 0 {
 		return nil
 	}
-	return fd.assigns.Get(f, func(f *ir.Func) []fieldAssignment {
+	return memo.Get(&fd.assigns, f, func(f *ir.Func) []fieldAssignment {
 		all := make([]fieldAssignment, len(f.Assigns))
 		for i, a := range f.Assigns {
 			all[i] = fieldAssignment{heuristic.NormalizeColumn(a.Field), normalizeTable(a.Owner), a.Block}

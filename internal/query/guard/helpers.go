@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
@@ -40,7 +41,7 @@ type helperSearch struct {
 
 // TestsOf returns the test that the decision d of f makes, followed by those of its helpers.
 func (cd *code) TestsOf(f *ir.Func, d cfg.Decision) []Test {
-	return cd.tests.Get(d, func(d cfg.Decision) []Test {
+	return memo.Get(&cd.tests, d, func(d cfg.Decision) []Test {
 		s := &helperSearch{fd: cd}
 		s.add(Test{Predicate: d.If, Func: f, Side: d.Side})
 		return s.tests

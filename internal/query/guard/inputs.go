@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -280,7 +281,7 @@ func isTested(f *ir.Func, n *ir.Node, kinds ...ir.TestKind) bool {
 // consumes reports whether the handler deletes rows of a table, or selects them by a
 // column to which it then assigns a constant.
 func (t *footprint) consumes(table ir.TableID) bool {
-	return t.consumed.Get(table, func(table ir.TableID) bool {
+	return memo.Get(&t.consumed, table, func(table ir.TableID) bool {
 		return slices.ContainsFunc(t.filtered, func(e *ir.Effect) bool {
 			return table.Is(e.TableID()) &&
 				(e.Op == catalog.Delete || slices.ContainsFunc(store.ConditionColumns(e), func(column string) bool {

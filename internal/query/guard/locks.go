@@ -79,7 +79,7 @@ func (fd *lockFinder) isNamedLock(f *ir.Func, n *ir.Node) bool {
 // holdsNamedLock reports whether g takes such a lock for its caller or its callback. A helper that
 // releases the lock again, as a logger does, protects only its own data.
 func (fd *lockFinder) holdsNamedLock(g *ir.Func) bool {
-	return fd.namedLocks.Visit(g, func() bool {
+	return memo.Visit(&fd.namedLocks, g, func() bool {
 		locks, releases := 0, 0
 		for n := range g.Calls() {
 			if heuristic.UnlockFunc.Matches(fd.unreadName(g, n)) {
@@ -123,7 +123,7 @@ func locksByItself(n *ir.Node) bool {
 }
 
 func (fd *lockFinder) takesLockIn(g *ir.Func) bool {
-	return fd.locking.Visit(g, func() bool {
+	return memo.Visit(&fd.locking, g, func() bool {
 		return g.Any(func(n *ir.Node) bool {
 			// A callback is examined where it is passed. Here it would stand for those of all callers.
 			return n.IsCall() && !n.CallsParameter() && fd.takesLock(g, n)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -21,7 +22,7 @@ type middleware struct {
 // middlewareOf returns the calls above f. In a module whose handlers all reach each other
 // these would be most of its calls, so only the nearest are taken.
 func (cd *code) middlewareOf(f *ir.Func) middleware {
-	return cd.middleware.Get(f, func(f *ir.Func) (m middleware) {
+	return memo.Get(&cd.middleware, f, func(f *ir.Func) (m middleware) {
 		for call := range cd.transitiveCallers(f, cd.HandlerCallers) {
 			if len(m.calls) == limit.MiddlewareCalls.Max() {
 				m.truncated = verdict.Reached(limit.MiddlewareCalls, f.Name)
@@ -49,7 +50,7 @@ func (q *duplicateQuery) guardsInMiddleware() []Evidence {
 		return nil
 	}
 	key := middlewareQuery{handler, q.table, q.autocommit, q.atomic(), q.locked()}
-	return q.fd.middlewareGuards.Get(key, func(middlewareQuery) (all []Evidence) {
+	return memo.Get(&q.fd.middlewareGuards, key, func(middlewareQuery) (all []Evidence) {
 		q := new(*q)
 		q.floor = 0 // other queries share the answer
 		untilProven := func(found Evidence) bool {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -432,7 +433,7 @@ func (c *guardedCall) isBrokenClaim(n *ir.Node) bool {
 // onlyClaims reports whether a call makes claims, and accesses no store in any other way.
 func (fd *claimFinder) onlyClaims(at ir.Call) bool {
 	claims := fd.claimIndex().byCall[at.Node]
-	return len(claims) > 0 && fd.mereClaims.Get(at, func(at ir.Call) bool {
+	return len(claims) > 0 && memo.Get(&fd.mereClaims, at, func(at ir.Call) bool {
 		return !fd.checks.callAccesses(at.Func, at.Node).has(func(x Access) bool {
 			return !slices.ContainsFunc(claims, func(c *Claim) bool { return c.Chain.Path[len(c.Chain.Path)-1].Node == x.Node })
 		})

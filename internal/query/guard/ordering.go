@@ -176,7 +176,7 @@ type conditionOn struct {
 func (q *orderingQuery) spend(values int) bool {
 	q.values += values
 	if excess := min(values, q.values-limit.OrderingAllowance.Max()); excess > 0 {
-		spent := q.finder.orderingWork.Get(q.chain.Path[len(q.chain.Path)-1].Node, func(*ir.Node) *int { return new(int) })
+		spent := memo.Get(&q.finder.orderingWork, q.chain.Path[len(q.chain.Path)-1].Node, func(*ir.Node) *int { return new(int) })
 		*spent += excess
 		q.isCut = *spent > limit.OrderingValues.Max()
 	}
@@ -191,7 +191,7 @@ func (fd *Finder) newOrderingQuery(chain *paths.Chain, o *store.Overwrite, table
 	return &orderingQuery{
 		finder: fd, chain: chain, o: o, conditions: o.Conditions(),
 		table: table, declared: fd.prog.IR.Catalog.Table(table.Guess),
-		rejecting: fd.orderings.Get(columns, func(string) *funcSearch { return new(funcSearch) }),
+		rejecting: memo.Get(&fd.orderings, columns, func(string) *funcSearch { return new(funcSearch) }),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -266,7 +267,7 @@ func (q *orderingQuery) doubtUnstored(set *valueflow.Assignment, tests stateTest
 
 // requiredStates returns what the statement of x requires of the column that it sets.
 func (x *ColumnWrite) requiredStates() stateTests {
-	return x.write.states.Get(x.Set.Name, func(column string) stateTests {
+	return memo.Get(&x.write.states, x.Set.Name, func(column string) stateTests {
 		if o := store.AnyOverwrite(x.write.effect, x.write.data); o != nil {
 			return statesOf(o.Conditions(), column)
 		}

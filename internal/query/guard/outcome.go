@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -136,7 +137,7 @@ func (c *lostClaim) reactionTo(work ...ir.Call) (best reaction) {
 // the last call of work without making the claim.
 func (c *lostClaim) isBypassedFor(work []ir.Call) bool {
 	for level := 1; level < len(c.path); level++ {
-		for _, below := range c.cs.bypasses.Get(c.path[level], c.cs.bypassingLookups) {
+		for _, below := range memo.Get(&c.cs.bypasses, c.path[level], c.cs.bypassingLookups) {
 			lookup := slices.Concat(c.path[:level], below)
 			if c.cs.prog.Outcomes.After(lookup, outcome.OneRow).Runs(work) == outcome.Always {
 				return true

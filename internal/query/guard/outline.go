@@ -2,6 +2,7 @@ package guard
 
 import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -19,7 +20,7 @@ type outline struct {
 }
 
 func (fd *footprintFinder) outlineOf(f *ir.Func) *outline {
-	return fd.outlines.Get(f, func(f *ir.Func) *outline {
+	return memo.Get(&fd.outlines, f, func(f *ir.Func) *outline {
 		o := &outline{hasEffects: fd.prog.Summary.Reach(f.Symbol) != 0}
 		for n := range f.Calls() {
 			callees := fd.Callees(f, n)

@@ -59,7 +59,7 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	case isChangeStream: // the store itself gives each change the key of its item
 		return verdict.OrderedDelivery.Reason()
 	}
-	return fd.orders.Get(handler, fd.publicationOrder)
+	return memo.Get(&fd.orders, handler, fd.publicationOrder)
 }
 
 // LosesOrder reports whether the consumer of the chain handles messages concurrently.
@@ -180,7 +180,7 @@ func (fd *partitionFinder) createsConsumer(f *ir.Func) bool {
 			return n.Entry.Kind == catalog.Consumer
 		}
 		return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
-			return fd.consuming.Visit(g, func() bool { return fd.createsConsumer(g) })
+			return memo.Visit(&fd.consuming, g, func() bool { return fd.createsConsumer(g) })
 		})
 	})
 }

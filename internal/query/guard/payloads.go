@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -12,7 +13,7 @@ import (
 // Payloads returns the types into which the message of chain is decoded, innermost first.
 func (fd *branchFinder) Payloads(chain *paths.Chain) (all []*ir.Payload) {
 	for _, at := range slices.Backward(chain.Path) {
-		all = append(all, fd.decoded.Get(at, fd.decodedBefore)...)
+		all = append(all, memo.Get(&fd.decoded, at, fd.decodedBefore)...)
 	}
 	// A dispatcher may have decoded it already.
 	handler := chain.Path[0].Func

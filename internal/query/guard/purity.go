@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -32,7 +33,7 @@ func (cs *Checks) IsEffectFreeFunc(symbol string) bool {
 	if cs.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 {
 		return false
 	}
-	return !cs.effectful.Visit(f, func() bool {
+	return !memo.Visit(&cs.effectful, f, func() bool {
 		return f.Any(func(n *ir.Node) bool { return !cs.effectFreeNode(f, n) })
 	})
 }

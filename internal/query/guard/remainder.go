@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
@@ -22,7 +23,7 @@ func (fd *footprintFinder) footprintAlong(path []ir.Call) *footprint {
 	if end < 0 || slices.ContainsFunc(path[:end], fd.hasLargeNeighbor) {
 		return whole
 	}
-	return fd.partialFootprints.Get([3]ir.Call{path[0], path[end-1], {Func: path[end].Func}}, func([3]ir.Call) *footprint {
+	return memo.Get(&fd.partialFootprints, [3]ir.Call{path[0], path[end-1], {Func: path[end].Func}}, func([3]ir.Call) *footprint {
 		t := fd.newFootprint(path[0].Func)
 		for _, at := range path[:end] {
 			t.addLocals(at.Func)
@@ -45,7 +46,7 @@ func (fd *footprintFinder) withCallbacks(whole *footprint, path []ir.Call) *foot
 		if !callsParameter(path[i].Node) {
 			continue
 		}
-		return fd.partialFootprints.Get([3]ir.Call{{Func: path[0].Func}, path[i], {Func: path[i+1].Func}}, func([3]ir.Call) *footprint {
+		return memo.Get(&fd.partialFootprints, [3]ir.Call{{Func: path[0].Func}, path[i], {Func: path[i+1].Func}}, func([3]ir.Call) *footprint {
 			return fd.newFootprint(path[0].Func).finish(path[0].Func, path[i+1].Func)
 		})
 	}
@@ -120,7 +121,7 @@ func (fd *footprintFinder) partChanges(f *ir.Func, hasCall func(*ir.Node) bool, 
 
 // footprintOfCall returns what the call n of f reads and writes.
 func (fd *footprintFinder) footprintOfCall(f *ir.Func, n *ir.Node) *footprint {
-	return fd.callFootprints.Get(n, func(n *ir.Node) *footprint {
+	return memo.Get(&fd.callFootprints, n, func(n *ir.Node) *footprint {
 		t := fd.newFootprint(f)
 		t.seen[f] = true
 		t.addCall(f, n)

@@ -59,7 +59,7 @@ func (c stepClass) onTableOf(e *ir.Effect) stepKind {
 
 // indexed returns the index of the store accesses of a kind, which are those that satisfy match.
 func (cd *code) indexed(kind stepKind, match func(Access) bool) *stepIndex {
-	return cd.stepIndexes.Get(kind, func(stepKind) *stepIndex { return cd.accessing(match) })
+	return memo.Get(&cd.stepIndexes, kind, func(stepKind) *stepIndex { return cd.accessing(match) })
 }
 
 // accessing returns a new index of the store accesses that satisfy match. It suits a question about
@@ -81,7 +81,7 @@ func (cd *code) accessing(match func(Access) bool) *stepIndex {
 		if len(list) <= short {
 			return slices.ContainsFunc(list, matches)
 		}
-		return lists.Get(&list[0], func(**Access) bool { return slices.ContainsFunc(list, matches) })
+		return memo.Get(&lists, &list[0], func(**Access) bool { return slices.ContainsFunc(list, matches) })
 	}}
 }
 
@@ -113,7 +113,7 @@ func (cd *code) appendSteps(out []step, callers []ir.Call, steps []step) []step 
 
 // stepsBeside returns the steps of the calls that may run before or after at, in its function.
 func (cd *code) stepsBeside(at ir.Call, ix *stepIndex) []step {
-	return ix.beside.Get(at, func(ir.Call) (found []step) {
+	return memo.Get(&ix.beside, at, func(ir.Call) (found []step) {
 		g := cfg.GraphOf(at.Func)
 		for n := range at.Func.Calls() {
 			cd.work++
@@ -130,7 +130,7 @@ func (cd *code) stepsOfCall(root ir.Call, ix *stepIndex) []step {
 	if !ix.selects(root.Func, root.Node) {
 		return nil
 	}
-	return ix.below.Get(root, func(ir.Call) (found []step) {
+	return memo.Get(&ix.below, root, func(ir.Call) (found []step) {
 		seen := map[*ir.Func]bool{}
 		var visit func(s step)
 		visit = func(s step) {
@@ -159,7 +159,7 @@ func (cd *code) stepsOfCall(root ir.Call, ix *stepIndex) []step {
 
 // selectedIn returns the calls and map accesses of f that ix selects.
 func (cd *code) selectedIn(f *ir.Func, ix *stepIndex) []*ir.Node {
-	return ix.selected.Get(f, func(f *ir.Func) (nodes []*ir.Node) {
+	return memo.Get(&ix.selected, f, func(f *ir.Func) (nodes []*ir.Node) {
 		for n := range f.All() {
 			cd.work++
 			if (n.IsCall() || n.Kind == ir.NodeMap) && ix.selects(f, n) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -110,7 +111,7 @@ func (cd *code) isReleasedLock(f *ir.Func, n *ir.Node) bool {
 	if len(taken) == 0 || !taken[0].External {
 		return false
 	}
-	return cd.releasedLocks.Get(ir.Call{Func: f, Node: n}, func(ir.Call) bool { return cd.releases(f, n, taken) })
+	return memo.Get(&cd.releasedLocks, ir.Call{Func: f, Node: n}, func(ir.Call) bool { return cd.releases(f, n, taken) })
 }
 
 // releases computes isReleasedLock, given the accesses of n.

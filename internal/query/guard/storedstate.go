@@ -115,7 +115,7 @@ func (fd *stateFinder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 	if changes != nil {
 		search = &changes.rejecting
 	}
-	return search.Visit(g, func() bool {
+	return memo.Visit(search, g, func() bool {
 		if fd.checks.IsEffectFreeFunc(g.Symbol) { // it may only decode or validate its input
 			return slices.ContainsFunc(slices.Concat(fd.rejectionReads(g)...), changes.setsConstant)
 		}
@@ -132,7 +132,7 @@ func (fd *stateFinder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footpri
 		return false
 	}
 	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
-		return changes.detecting.Visit(g, func() bool {
+		return memo.Visit(&changes.detecting, g, func() bool {
 			testsChange := func(b *ir.Predicate) bool {
 				return !testsLookupError(b) && changes.detectsRepeat(fd.tracer.ReadsOf(g, b.From))
 			}
@@ -150,8 +150,8 @@ func testsLookupError(b *ir.Predicate) bool { return b.TestsError() || b.Kind ==
 // rejectionReads returns the store reads behind each branch on which g creates an
 // error.
 func (fd *stateFinder) rejectionReads(g *ir.Func) [][]valueflow.Read {
-	return fd.rejections.Get(g, func(g *ir.Func) (reads [][]valueflow.Read) {
-		for _, b := range model.Shared[failingBranches](fd.prog).Get(g, findFailingBranches) {
+	return memo.Get(&fd.rejections, g, func(g *ir.Func) (reads [][]valueflow.Read) {
+		for _, b := range memo.Get(&model.Shared[failingBranches](fd.prog).Map, g, findFailingBranches) {
 			if from := fd.tracer.Of(g, b.From); fd.consultsStore(g, b, from) && !isExpiryCheck(b, from) {
 				reads = append(reads, fd.tracer.ReadsOf(g, b.From))
 			}
@@ -184,7 +184,7 @@ func returnsConstructedError(g *ir.Func, block int) bool {
 // failsOnBranch reports whether g creates an error on the found side of a branch
 // that satisfies match.
 func failsOnBranch(p *model.Program, g *ir.Func, match func(*ir.Predicate) bool) bool {
-	return slices.ContainsFunc(model.Shared[failingBranches](p).Get(g, findFailingBranches), match)
+	return slices.ContainsFunc(memo.Get(&model.Shared[failingBranches](p).Map, g, findFailingBranches), match)
 }
 
 // failingBranches caches the results of findFailingBranches for all rules.

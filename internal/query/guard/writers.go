@@ -41,7 +41,7 @@ func (x *ColumnWrite) Site() ir.Call { return x.write.data.Site(len(x.write.data
 
 // IsGuarded reports whether x depends on a comparison of the stored state or version.
 func (fd *Finder) IsGuarded(x *ColumnWrite) bool {
-	return fd.guardedWrites.Get(x.write, func(w *indexedWrite) bool {
+	return memo.Get(&fd.guardedWrites, x.write, func(w *indexedWrite) bool {
 		o := store.AnyOverwrite(w.effect, w.data)
 		if o == nil {
 			return false
@@ -117,7 +117,7 @@ func (fd *writeFinder) assignments(w *indexedWrite, column string) []valueflow.A
 	if s := w.effect.Statement; s == nil || s.Verb != sqltext.VerbUpdate || len(s.Set) <= limit.WideStatement.Max() {
 		column = ""
 	}
-	return w.overwrites.Get(column, func(string) []valueflow.Assignment {
+	return memo.Get(&w.overwrites, column, func(string) []valueflow.Assignment {
 		e := *w.effect
 		if column != "" {
 			e.Statement = new(*e.Statement)
@@ -228,7 +228,7 @@ func (fd *writeFinder) CompetingWrites(home string, table ir.TableID, set *value
 		bothUnknown := table.Key() == "" && other.Key() == ""
 		return bothUnknown || slices.ContainsFunc(owners, other.Is)
 	}
-	return fd.writes().competing.Get(columnKey{table, home, owners[len(owners)-1].Guess, column}, func(columnKey) (out []ColumnWrite) {
+	return memo.Get(&fd.writes().competing, columnKey{table, home, owners[len(owners)-1].Guess, column}, func(columnKey) (out []ColumnWrite) {
 		var entities []string
 		if table.Key() != "" {
 			entities = append(table.Keys(), owners[len(owners)-1].Keys()...)

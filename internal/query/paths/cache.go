@@ -58,7 +58,7 @@ type sliceKey struct {
 
 // slice returns the blocks of f without the calls that cannot change a state.
 func (w *Walker) slice(f *ir.Func) *funcSlice {
-	return w.cache.slices.Get(sliceKey{f, f == w.opts.Watch}, func(key sliceKey) *funcSlice {
+	return memo.Get(&w.cache.slices, sliceKey{f, f == w.opts.Watch}, func(key sliceKey) *funcSlice {
 		observable := make([]bool, len(f.Nodes))
 		var defers []*ir.Node
 		for n := range f.All() {
@@ -120,7 +120,7 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 
 // resolve returns the functions that n may call. One that the program lacks is nil.
 func (w *Walker) resolve(n *ir.Node) []*ir.Func {
-	return w.cache.resolved.Get(n, func(n *ir.Node) (callees []*ir.Func) {
+	return memo.Get(&w.cache.resolved, n, func(n *ir.Node) (callees []*ir.Func) {
 		for _, symbol := range w.Prog.Calls.Resolve(n).Symbols {
 			callees = append(callees, w.Prog.IR.Funcs[symbol])
 		}

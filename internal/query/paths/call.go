@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -87,7 +88,7 @@ func (w *Walker) send(act *activation, s *State, n *ir.Node) []*State {
 		return done
 	}
 	publishes := func(channel *ir.Value) bool { return w.Prog.Summary.ChannelPublishes(act.f, channel) }
-	if w.cache.publishingSends.Get(n, func(n *ir.Node) bool { return slices.ContainsFunc(n.Args, publishes) }) {
+	if memo.Get(&w.cache.publishingSends, n, func(n *ir.Node) bool { return slices.ContainsFunc(n.Args, publishes) }) {
 		e := &ir.Effect{Kind: catalog.Publish, Confirm: "none"}
 		w.emit(act, s, n, Event{Kind: Applied, Effect: e, Tx: InPool, Place: Outside})
 	}
@@ -192,7 +193,7 @@ func (w *Walker) variantOf(act *activation, n *ir.Node, callee *ir.Func) *varian
 	for _, flag := range act.flags {
 		edge.flags = edge.flags.string(flag.Const)
 	}
-	return w.cache.variants.Get(edge, func(callEdge) *variant { return newVariant(callee, n.Arguments(act.flags)) })
+	return memo.Get(&w.cache.variants, edge, func(callEdge) *variant { return newVariant(callee, n.Arguments(act.flags)) })
 }
 
 func newVariant(f *ir.Func, known []ir.Argument) *variant {

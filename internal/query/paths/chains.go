@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -104,7 +105,7 @@ func (cs *Chains) NonHandlerChains(chain *Chain, level int) iter.Seq[Chain] {
 			if f.Parent == chain.Path[i-1].Func.Symbol {
 				continue
 			}
-			for _, c := range cs.cache.otherCallers.Get(f, cs.From.NonHandlerCallers) {
+			for _, c := range memo.Get(&cs.cache.otherCallers, f, cs.From.NonHandlerCallers) {
 				if !OnPath(chain.Path[i:], c.Func) && !yield(Chain{chain.Handler, append([]ir.Call{c}, chain.Path[i:]...), cs.From}) {
 					return
 				}
@@ -239,7 +240,7 @@ func (cs *Chains) To(f *ir.Func, n *ir.Node) []Chain {
 
 // Search is like To but also returns the limit that was exceeded, if any.
 func (cs *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
-	set := cs.cache.chains.Get(ir.Call{Func: f, Node: n}, cs.search)
+	set := memo.Get(&cs.cache.chains, ir.Call{Func: f, Node: n}, cs.search)
 	var out []Chain
 	for _, path := range set.paths {
 		if h, _ := cs.Prog.Handlers.HandlerFor(path[0].Func.Symbol); !h.Settles(n) {
@@ -251,7 +252,7 @@ func (cs *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
 
 // OnlySettles reports whether handlers reach a call, but only to mark or remove their own job.
 func (cs *Chains) OnlySettles(at ir.Call) bool {
-	return len(cs.cache.chains.Get(at, cs.search).paths) > 0 && len(cs.To(at.Func, at.Node)) == 0
+	return len(memo.Get(&cs.cache.chains, at, cs.search).paths) > 0 && len(cs.To(at.Func, at.Node)) == 0
 }
 
 // A chainSet holds the call paths from handlers to one call.
@@ -365,7 +366,7 @@ func OnPath(path []ir.Call, f *ir.Func) bool {
 // created while handling a delivery is attributed to the call that receives it.
 // The result must not be modified.
 func (cs *Chains) HandlerCallers(f *ir.Func) []ir.Call {
-	return slices.Clip(cs.cache.callers.Get(f, cs.handlerCallers))
+	return slices.Clip(memo.Get(&cs.cache.callers, f, cs.handlerCallers))
 }
 
 // FromRoot extends path upwards to a function that a library calls with the delivery, or that receives
@@ -446,7 +447,7 @@ func (cs *Chains) Callees(f *ir.Func, n *ir.Node) []*ir.Func {
 	if f.Node(n.ID) != n {
 		return cs.findCallees(f, n)
 	}
-	return cs.cache.runs.Get(f, func(f *ir.Func) [][]*ir.Func {
+	return memo.Get(&cs.cache.runs, f, func(f *ir.Func) [][]*ir.Func {
 		byNode := make([][]*ir.Func, len(f.Nodes))
 		for n := range f.All() {
 			byNode[n.ID] = cs.findCallees(f, n)

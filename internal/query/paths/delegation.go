@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
@@ -58,7 +59,7 @@ func (w *Walker) received(act *activation, channel *ir.Value) value {
 }
 
 func (w *Walker) channelKey(channel *ir.Value) string {
-	return w.cache.channelKeys.Get(channel, summary.ChannelKey)
+	return memo.Get(&w.cache.channelKeys, channel, summary.ChannelKey)
 }
 
 // receivesAfter reports whether f has a receive among the nodes that are numbered after n. Neither its

@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -75,7 +76,7 @@ func (w *Walker) parameterSQL(act *activation, s *State, n *ir.Node, e *ir.Effec
 	text := w.eval(act, s, e.SQLParam)
 	switch {
 	case text.kind == sqlText:
-		es := w.cache.statements.Get(statementKey{e, text.name()}, func(statementKey) []ir.Effect {
+		es := memo.Get(&w.cache.statements, statementKey{e, text.name()}, func(statementKey) []ir.Effect {
 			es := classify.EffectsOfSQL(n, e, text.name())
 			for i := range es {
 				w.Prog.Summary.ApplyRole(&es[i])

@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -133,7 +134,7 @@ func (w *Walker) emitSend(act *activation, s *State, n *ir.Node) {
 	handsOver := func(n *ir.Node) bool {
 		return slices.ContainsFunc(n.Args, isSharedChannel) && !slices.ContainsFunc(n.Args, w.Prog.Summary.ChannelHasNoEffect)
 	}
-	if len(n.ArgLineage) > 0 && w.cache.sharedSends.Get(n, handsOver) {
+	if len(n.ArgLineage) > 0 && memo.Get(&w.cache.sharedSends, n, handsOver) {
 		w.emit(act, s, n, Event{Kind: Sent})
 	}
 }

@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/model"
@@ -23,7 +24,7 @@ func (w *Walker) latestAt(f *ir.Func, n *ir.Node) Bits {
 // IgnoresError reports whether f discards the error of n or continues its work
 // after n fails.
 func (w *Walker) IgnoresError(f *ir.Func, n *ir.Node) bool {
-	return n.ErrIgnored || w.cache.ignoresError.Get(n, func(n *ir.Node) bool { return cfg.ContinuesAfterError(f, n) })
+	return n.ErrIgnored || memo.Get(&w.cache.ignoresError, n, func(n *ir.Node) bool { return cfg.ContinuesAfterError(f, n) })
 }
 
 // PropagatesError reports whether every function on w's call path returns an error

@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -112,7 +113,7 @@ func (w *Walker) choosesHandle(f *ir.Func) bool {
 		}
 		return out
 	}
-	return w.cache.choosers.Get(f, func(f *ir.Func) bool { return cfg.Reaches(testsHandle, deciders, f) })
+	return memo.Get(&w.cache.choosers, f, func(f *ir.Func) bool { return cfg.Reaches(testsHandle, deciders, f) })
 }
 
 // isTx returns whether the handle v is a transaction on this path.

@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
@@ -63,7 +64,7 @@ func precedesGroupWait(f *ir.Func, n *ir.Node) bool {
 //
 //	defer func() { err = group.Wait() }()
 func (w *Walker) helperWaitsForGroup(n *ir.Node) bool {
-	return w.cache.groupWaits.Get(n, func(n *ir.Node) bool {
+	return memo.Get(&w.cache.groupWaits, n, func(n *ir.Node) bool {
 		f := w.Prog.IR.Funcs[n.Static]
 		if f == nil || w.Prog.Summary.IsRelevant(f.Symbol) {
 			return false
@@ -105,7 +106,7 @@ func (w *Walker) isWorker(f *ir.Func) bool {
 		}
 		return slices.DeleteFunc(out, func(callee *ir.Func) bool { return callee == nil })
 	}
-	return w.cache.workers.Get(f, func(f *ir.Func) bool { return cfg.Reaches(hasWorkerLoop, callees, f) })
+	return memo.Get(&w.cache.workers, f, func(f *ir.Func) bool { return cfg.Reaches(hasWorkerLoop, callees, f) })
 }
 
 // passesData reports whether n has an argument, other than its receiver, with data that is not constant.

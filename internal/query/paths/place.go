@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -105,7 +106,7 @@ func mayBeConn(v *ir.Value) bool { return isConn(v) || v.AdmitsTx() }
 // alwaysHoldsPool reports whether v is a field to which the module assigns only pools, although
 // its type also admits a transaction.
 func (w *Walker) alwaysHoldsPool(f *ir.Func, v *ir.Value) bool {
-	return w.Prog.IR.Whole && v.FieldKey() != "" && w.cache.poolFields.Get(v, func(v *ir.Value) bool {
+	return w.Prog.IR.Whole && v.FieldKey() != "" && memo.Get(&w.cache.poolFields, v, func(v *ir.Value) bool {
 		stored := w.Prog.Values.DefinitionsIn(f, v, valueflow.Search{Everywhere: true})
 		return len(stored) > 0 && !slices.ContainsFunc(stored, func(d valueflow.Definition) bool { return d.Class != catalog.Pool })
 	})

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -71,7 +72,7 @@ type callInTree struct {
 // declaredAt is like declaredTargets, but remembers its results.
 func (w *Walker) declaredAt(act *activation, n *ir.Node) []target {
 	if act.resolved != n {
-		act.resolved, act.callees = n, w.cache.callees.Get(callInTree{ir.Call{Func: act.f, Node: n}, act.tree}, w.declaredTargets)
+		act.resolved, act.callees = n, memo.Get(&w.cache.callees, callInTree{ir.Call{Func: act.f, Node: n}, act.tree}, w.declaredTargets)
 	}
 	return act.callees
 }

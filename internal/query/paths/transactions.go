@@ -221,7 +221,7 @@ func (t *Transactions) placerOf(path []ir.Call) placer {
 
 // in returns the placements of the statement, given a run of the first function.
 func (p *placer) in(r *run) placements {
-	return p.knownPlaces.Get(pathKey{r, p.calls}, func(pathKey) placements { return p.from(r, 0) })
+	return memo.Get(&p.knownPlaces, pathKey{r, p.calls}, func(pathKey) placements { return p.from(r, 0) })
 }
 
 func (p *placer) from(r *run, depth int) placements {
@@ -267,7 +267,7 @@ func (t *Transactions) routes(start *step, f *ir.Func) [][]runCall {
 	if start == nil {
 		return nil
 	}
-	return t.knownRoutes.Get(routeKey{start, f}, func(routeKey) [][]runCall { return t.findRoutes(start, f) })
+	return memo.Get(&t.knownRoutes, routeKey{start, f}, func(routeKey) [][]runCall { return t.findRoutes(start, f) })
 }
 
 func (t *Transactions) findRoutes(start *step, f *ir.Func) (found [][]runCall) {

@@ -35,7 +35,7 @@ func newMentionIndex(files []store.File, extract func(text string) []string) *me
 
 // find returns the base name of the first file that mentions t, or "".
 func (x *mentionIndex) find(t Table) string {
-	return x.found.Get(t.Pattern(), func(pattern string) string {
+	return memo.Get(&x.found, t.Pattern(), func(pattern string) string {
 		// The pattern starts with a literal word, which the suffix array looks up.
 		matches := x.parts.FindAllIndex(regexp.MustCompile(pattern), -1)
 		if len(matches) == 0 || len(x.parts.Bytes()) == 0 {

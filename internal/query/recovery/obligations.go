@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -210,7 +211,7 @@ func (s *Steps) givesUp(send Query) bool {
 
 // losesRows reports whether a send of r has a fault.
 func (ix *Index) losesRows(r *Relay) bool {
-	return ix.faulty.Get(r, func(r *Relay) bool {
+	return memo.Get(&ix.faulty, r, func(r *Relay) bool {
 		steps := ix.StepsOf(r)
 		return slices.ContainsFunc(r.Deliveries(), func(send Query) bool { return steps.Marking(send).Fault != NoFault })
 	})
@@ -227,7 +228,7 @@ func (ix *Index) BrokenRelay(path []ir.Call) verdict.Reason {
 	var why verdict.Reason
 	for _, use := range uses {
 		if m := &ix.Mailboxes()[use.box]; use.relay < 0 {
-			why = cmp.Or(why, ix.brokenBoxes.Get(m, ix.brokenMailbox), ix.overlookedRow(*m, path))
+			why = cmp.Or(why, memo.Get(&ix.brokenBoxes, m, ix.brokenMailbox), ix.overlookedRow(*m, path))
 		} else {
 			why = cmp.Or(why, ix.lossyRelay(m.Relays[use.relay]))
 		}
@@ -287,10 +288,10 @@ func (ix *Index) lossyRelay(r *Relay) verdict.Reason {
 	case ix.StepsOf(r).hasUnfollowedFailure():
 		return verdict.RelayUnresolved.With("the row may be marked as done although its send has failed").At(r.Func.Pos.Start())
 	case len(r.Deliveries()) == 0, slices.ContainsFunc(r.Deliveries(), isUnproven):
-		if why := ix.abandonments.Get(r, ix.findAbandonment); why != "" {
+		if why := memo.Get(&ix.abandonments, r, ix.findAbandonment); why != "" {
 			return verdict.RelayUnresolved.With(why).At(r.Func.Pos.Start())
 		}
-		if n := ix.droppedSends.Get(r, ix.findDroppedSend); n != nil {
+		if n := memo.Get(&ix.droppedSends, r, ix.findDroppedSend); n != nil {
 			return verdict.RelayUnresolved.With("the relay's publisher discards the error of " + n.Text).At(n.Pos.Start())
 		}
 	}
@@ -374,7 +375,7 @@ func (ix *Index) publishersOf(r *Relay) (publishers []*ir.Func) {
 func (ix *Index) IdleRelay(path []ir.Call) string {
 	for _, at := range path {
 		for _, use := range ix.mailboxUses()[at] {
-			if name := ix.idleRelays.Get(&ix.Mailboxes()[use.box], ix.idleRelayOf); name != "" {
+			if name := memo.Get(&ix.idleRelays, &ix.Mailboxes()[use.box], ix.idleRelayOf); name != "" {
 				return name
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -462,7 +463,7 @@ func (ix *Index) recoversMessages(x Poller) bool {
 		}
 		return ix.prog.IR.Outermost(c.Func) != ix.prog.IR.Outermost(x.Func) && before(ir.Reads) && before(ir.Writes)
 	}
-	return x.Reads[0].Effect.SkipLocked || ix.onlyResends.Get(x.Func, func(f *ir.Func) bool {
+	return x.Reads[0].Effect.SkipLocked || memo.Get(&ix.onlyResends, x.Func, func(f *ir.Func) bool {
 		sends := ix.Graph().PathsFrom(f, ix.Graph().Publishes)
 		return !slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
 	})
@@ -485,7 +486,7 @@ func (ix *Index) publishesTo(f *ir.Func, topics []ir.Text) ir.Outcome {
 	if len(topics) == 0 || slices.ContainsFunc(topics, isVariable) {
 		answer = ir.Unknown
 	}
-	for _, sent := range ix.sentTopics.Get(f, ix.topicsSentBy) {
+	for _, sent := range memo.Get(&ix.sentTopics, f, ix.topicsSentBy) {
 		isNamed := !isVariable(sent) || len(sent) > 0 && sent[len(sent)-1].Location != ""
 		switch {
 		case isNamed && slices.ContainsFunc(topics, func(t ir.Text) bool { return route(t) == route(sent) }):

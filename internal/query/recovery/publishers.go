@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -32,7 +33,7 @@ func (ix *Index) describe(w *outboxes.Writer, f *ir.Func) {
 	if len(tables) != 1 {
 		w.Insert = token.Position{}
 	}
-	w.Relays = ix.described.Get(cmp.Or(tables...), ix.describeRelays)
+	w.Relays = memo.Get(&ix.described, cmp.Or(tables...), ix.describeRelays)
 	w.Table = func() *sqltext.Table { return ix.prog.Store.Schema().Table(sqlTable) }
 }
 

@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -79,7 +80,7 @@ func (ix *Index) isIdleScheduler(n *ir.Node) bool {
 	if n.Callback().Runs != catalog.OnSchedule {
 		return false
 	}
-	return ix.idleSchedulers.Get(n.Callback().Library, func(library string) bool {
+	return memo.Get(&ix.idleSchedulers, n.Callback().Library, func(library string) bool {
 		for f, call := range ix.prog.IR.Calls() {
 			if c := call.Callback(); c.Starts && c.Library == library && (f.Synthetic || ix.IsStarted(f)) {
 				return false
@@ -133,7 +134,7 @@ func (ix *Index) sentRegularly(c ir.Call) (kinds []string) {
 			}
 		}
 	case ix.Graph().Publishes.Leading[n] && ix.isTimer(ix.stageOf(c)):
-		for _, topic := range ix.sentTopics.Get(f, ix.topicsSentBy) {
+		for _, topic := range memo.Get(&ix.sentTopics, f, ix.topicsSentBy) {
 			kind, _ := topic.Const()
 			kinds = append(kinds, kind)
 		}

@@ -4,6 +4,7 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -21,7 +22,7 @@ type Relay = worker.Worker
 // name, which may be missing. That table is already taken to be an outbox, so it does not check
 // that the rows reach the publish, as [Index.Relays] does.
 func (ix *Index) drainers(name ir.TableName) []*Relay {
-	return ix.drainerLists.Get(name, ix.findDrainers)
+	return memo.Get(&ix.drainerLists, name, ix.findDrainers)
 }
 
 func (ix *Index) findDrainers(name ir.TableName) []*Relay {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -70,7 +71,7 @@ func (ix *Index) findValueCallers() map[*ir.Func][]ir.Call {
 // workersAt returns a worker for each query by which f polls a table. A goroutine that receives
 // from a channel counts as taking the rows of the function that starts it.
 func (ix *Index) workersAt(f *ir.Func) []*worker.Worker {
-	return ix.workers.Get(f, func(f *ir.Func) (workers []*worker.Worker) {
+	return memo.Get(&ix.workers, f, func(f *ir.Func) (workers []*worker.Worker) {
 		takers := ix.WorkersIn(f)
 		for _, c := range ix.Graph().Callers[f] {
 			if c.Node.StartsGoroutine() && f.Any((*ir.Node).ReceivesFromChannel) {

@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -21,7 +22,7 @@ type Steps struct {
 }
 
 // StepsOf returns the steps of r.
-func (ix *Index) StepsOf(r *Relay) *Steps { return ix.steps.Get(r, ix.findSteps) }
+func (ix *Index) StepsOf(r *Relay) *Steps { return memo.Get(&ix.steps, r, ix.findSteps) }
 
 func (ix *Index) findSteps(r *Relay) *Steps {
 	s := &Steps{Relay: r, index: ix}

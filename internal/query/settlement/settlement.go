@@ -108,7 +108,7 @@ func NewEvaluator(p *model.Program, index *recovery.Index) *Evaluator {
 
 // Of returns what becomes of the message if the last call of w has the given outcome.
 func (c *Evaluator) Of(w paths.Witness, o outcome.Outcome) Settlement {
-	return c.results.Get(question{PathKey(w.Path), o}, func(question) Settlement {
+	return memo.Get(&c.results, question{PathKey(w.Path), o}, func(question) Settlement {
 		if o == outcome.Fails {
 			return c.settleError(w)
 		}
@@ -221,7 +221,7 @@ func (c *Evaluator) onlyReturnsError(caller, at ir.Call) bool {
 	case f.Any(func(n *ir.Node) bool { return n.FinalError() != "" || n.Response != ir.NoResponse }):
 		return false // it may forbid a retry, or send an HTTP status
 	}
-	return c.returnedErrors.Get(at, func(at ir.Call) bool {
+	return memo.Get(&c.returnedErrors, at, func(at ir.Call) bool {
 		after := c.p.Outcomes.After([]ir.Call{at}, outcome.Fails)
 		isOther := func(e outcome.Ending) bool { return e.Err != ir.Yes || e.Answer == ir.Yes }
 		other, _ := after.Ends(isOther)

@@ -3,6 +3,7 @@ package settlement
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -28,7 +29,7 @@ func (c *Evaluator) DoesWork(at ir.Call) bool {
 
 // WorksWithin reports whether f or its callees have an effect that a message may request.
 func (c *Evaluator) WorksWithin(f *ir.Func) bool {
-	return c.within.Visit(f, func() bool {
+	return memo.Visit(&c.within, f, func() bool {
 		return f.Any(func(n *ir.Node) bool { return n.IsCall() && c.worksAt(ir.Call{Func: f, Node: n}) })
 	})
 }

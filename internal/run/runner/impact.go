@@ -48,13 +48,13 @@ func placeStatements(res *load.Result, settingsFile string, list []finding.Findi
 			case s.IsSetting():
 				s.Pos.Filename = settingsFile
 			case s.Kind == finding.Ignore:
-				s.Last = places.Get(s.Pos.Filename, readPlaces)[s.Pos.Line].Last
+				s.Last = memo.Get(&places, s.Pos.Filename, readPlaces)[s.Pos.Line].Last
 			}
 		}
 	}
 	for i := range list {
 		f := &list[i]
-		f.Comment = places.Get(f.Pos.Filename, readPlaces)[f.Pos.Line]
+		f.Comment = memo.Get(&places, f.Pos.Filename, readPlaces)[f.Pos.Line]
 		place(f.Statements)
 		place(f.Touched)
 		if f.FixSetting != nil {

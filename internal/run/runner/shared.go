@@ -190,7 +190,7 @@ func newUserIndex(cfg Config) *userIndex { return &userIndex{cfg: cfg} }
 
 // of returns the roots of the modules that take the one at root from its directory, and import it.
 func (x *userIndex) of(root string) []string {
-	return x.users.Get(root, func(root string) (users []string) {
+	return memo.Get(&x.users, root, func(root string) (users []string) {
 		top := cmp.Or(settings.Nearest(root, ".git"), x.cfg.RepoPaths().Root)
 		for _, dir := range append(load.ModulesBelow(top), top) {
 			if dir == root || !exists(filepath.Join(dir, "go.mod")) {

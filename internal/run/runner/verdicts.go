@@ -73,7 +73,7 @@ func setWords(sites []verdict.Result, files textfile.Overlay) {
 	}
 	isSeparator := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }
 	for i, s := range sites {
-		lines := sources.Get(s.Site.Filename, read)
+		lines := memo.Get(&sources, s.Site.Filename, read)
 		if s.Site.Line == 0 || s.End.Line < s.Site.Line || s.End.Line > len(lines) {
 			continue
 		}
