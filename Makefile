@@ -36,7 +36,7 @@ bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate witnesses score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
+.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
 
 all: build
 
@@ -163,12 +163,6 @@ snapshot:
 # adds the same for another build. Then runs each command on each checkout, and reports the crashes.
 survey:
 	$(call tool,snapshot) -survey -new $(NEW) -repos $(REPOS) $(ARGS)
-
-# Rewrites test/corpus/witnesses.tsv: what each named case and name heuristic does in
-# the checkouts in REPOS. It also lists the code since the last release that none of them runs.
-# ARGS=-h lists the flags.
-witnesses:
-	$(call tool,witnesses) -repos "$(REPOS)" $(ARGS)
 
 # Breaks and refactors copies of the checkouts in REPOS, and prints what went unreported and why.
 # ARGS=-h lists the flags.

@@ -4,8 +4,6 @@ import (
 	"reflect"
 	"runtime"
 	"strings"
-
-	"github.com/deliverylint/deliverylint/internal/base/witness"
 )
 
 // A Case is a named function that recognizes one reason not to report a subject,
@@ -19,7 +17,7 @@ type Case[T any] func(subject T) Reason
 // delegates to another case, the reason keeps the name of that one.
 func (c Case[T]) Answer(subject T) Reason {
 	why := c(subject)
-	if !why.IsValid() || !Admit(c) {
+	if !why.IsValid() {
 		return Reason{}
 	}
 	if why.Case == "" {
@@ -27,10 +25,6 @@ func (c Case[T]) Answer(subject T) Reason {
 	}
 	return why
 }
-
-// Admit reports whether the answer that c has given stands. It does unless the
-// measurement of witnesses has switched c off.
-func Admit[T, R any](c func(T) R) bool { return !witness.Active() || witness.Admit(CaseName(c)) }
 
 // CaseName returns the package and name of c without a receiver, such as
 // "guard.branchOnStoredState". c may return a richer type than a [Case] does.

@@ -1,13 +1,11 @@
 package heuristic
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
-	"github.com/deliverylint/deliverylint/internal/base/witness"
 )
 
 // A Rule infers a property from a name. It is one row of the table.
@@ -27,7 +25,7 @@ type Rule struct {
 	words *memo.Map[string, string] // results of word
 }
 
-// table holds every rule. It is complete once the package is initialized.
+// table holds every rule, for the tests of their examples. It is complete once the package is initialized.
 var table []*Rule
 
 // define adds r to the table. Inlining it and the constructors of patterns would make the
@@ -38,11 +36,6 @@ func define(id string, r Rule) *Rule {
 	r.ID, r.words = id, new(memo.Map[string, string])
 	table = append(table, &r)
 	return &r
-}
-
-// All returns every rule, sorted by ID.
-func All() []*Rule {
-	return slices.SortedFunc(slices.Values(table), func(a, b *Rule) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 // A Match records why a rule applies to a name. The zero value is no match.
@@ -70,19 +63,12 @@ func (m Match) String() string {
 // zero Match. Use [cmp.Or] to combine the results of several rules.
 func (r *Rule) Find(names ...string) Match {
 	for _, name := range names {
-		if word := memo.Get(r.words, name, r.word); word != "" && r.isAdmitted() {
+		if word := memo.Get(r.words, name, r.word); word != "" {
 			return Match{Rule: r.ID, Name: name, Word: word}
 		}
 	}
 	return Match{}
 }
-
-// NamePrefix precedes the ID of a rule in the table of witnesses.
-const NamePrefix = "heuristic."
-
-// isAdmitted reports whether a match of r stands. It does unless the measurement of
-// witnesses has switched r off.
-func (r *Rule) isAdmitted() bool { return !witness.Active() || witness.Admit(NamePrefix+r.ID) }
 
 // word returns the word by which r applies to name, or "".
 func (r *Rule) word(name string) string {

@@ -8,7 +8,7 @@ import (
 
 func TestTable(t *testing.T) {
 	seen := map[string]bool{}
-	for _, r := range All() {
+	for _, r := range table {
 		t.Run(r.ID, func(t *testing.T) {
 			if seen[r.ID] {
 				t.Error("duplicate ID")

@@ -87,7 +87,7 @@ func proven(why verdict.Reason) Evidence { return graded(why, Proven) }
 func offer[T any](yield func(Evidence) bool, subject T, cases ...func(T) Evidence) bool {
 	for _, c := range cases {
 		found := c(subject)
-		if !found.IsValid() || !verdict.Admit(c) {
+		if !found.IsValid() {
 			continue
 		}
 		if found.Case == "" {
