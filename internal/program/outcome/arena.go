@@ -6,16 +6,18 @@ import "sync"
 // The next run reuses the memory, which spares a fifth of all allocation in a large module.
 // Nothing that outlives [run.execute] may therefore refer to a state, a frame or a value.
 type arena struct {
-	states      slab[state]
-	frames      slab[frame]
-	calls       slab[call]
-	activations slab[activation]
-	pages       slab[page]
-	values      slab[value]
-	memories    slab[*page]
-	lists       slab[*value]
-	stateLists  slab[*state]
-	arrivals    slab[arrival]
+	states     slab[state]
+	frames     slab[frame]
+	pages      slab[page]
+	values     slab[value]
+	memories   slab[*page]
+	lists      slab[*value]
+	stateLists slab[*state]
+	arrivals   slab[arrival]
+	// The arrays hide the promoted methods of these types. As type arguments, the types
+	// themselves would add 200 wrappers to each package that uses an [Evaluator].
+	calls       slab[[1]call]
+	activations slab[[1]activation]
 
 	// objects and symbols assign the slots of state.heap and state.facts.
 	objects, symbols directory
@@ -104,6 +106,18 @@ func takeCopy[T any](s *slab[T], x T) *T {
 
 // freeAll makes all elements free again.
 func freeAll[T any](s *slab[T]) { s.used, s.next, s.current = 0, 0, nil }
+
+func (a *arena) newCall(c call) *call {
+	p := &take(&a.calls, 1)[0][0]
+	*p = c
+	return p
+}
+
+func (a *arena) newActivation(act activation) *activation {
+	p := &take(&a.activations, 1)[0][0]
+	*p = act
+	return p
+}
 
 // only returns the list of the one state s.
 func (a *arena) only(s *state) []*state {
