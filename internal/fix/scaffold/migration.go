@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // A MigrationTool determines the name and format of a migration file.
@@ -62,7 +64,7 @@ type history struct {
 	latest string
 	// names lists the names of the migrations.
 	names []string
-	// sql is the text of all migrations.
+	// sql is the text of all migrations, without their rows of data.
 	sql string
 }
 
@@ -79,7 +81,7 @@ func readHistory(dir string) history {
 		if version := match[1] + match[2]; slices.Compare(versionParts(version), versionParts(h.latest)) > 0 {
 			h.latest = version
 		}
-		text := readText(filepath.Join(dir, e.Name()))
+		text := sqltext.WithoutRows(readText(filepath.Join(dir, e.Name())))
 		sql.WriteString(text + "\n")
 		h.names = append(h.names, e.Name())
 		h.tool = cmp.Or(h.tool, toolOf(e.Name(), text, h.names))

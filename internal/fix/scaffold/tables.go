@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file names the generated tables. A migration says IF NOT EXISTS, so generated code would
@@ -142,6 +144,9 @@ func mentionsKind[T string | []byte](text T) bool {
 // addExcerpt records a text if it can name a generated table.
 func (m *module) addExcerpt(e excerpt) {
 	if mentionsKind(e.text) {
+		if strings.HasSuffix(e.file, "sql") {
+			e.text = sqltext.WithoutRows(e.text)
+		}
 		m.excerpts = append(m.excerpts, e)
 	}
 }

@@ -67,10 +67,10 @@ func (s *Schema) load() {
 	search := sqlFiles
 	search.Git = s.git
 	for _, root := range s.roots {
-		s.skipped = append(s.skipped, s.files.Walk(root, search, func(path, text string) { files[path] = text })...)
+		s.skipped = append(s.skipped, s.files.Walk(root, search, func(path, text string) { files[path] = sqltext.WithoutRows(upSections(text)) })...)
 	}
 	for _, path := range slices.Sorted(maps.Keys(files)) {
-		if line := sqltext.UnclosedLine(upSections(files[path])); line > 0 && !isDown(path, files) {
+		if line := sqltext.UnclosedLine(files[path]); line > 0 && !isDown(path, files) {
 			s.cutOff = append(s.cutOff, token.Position{Filename: path, Line: line})
 		}
 	}

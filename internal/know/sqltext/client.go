@@ -53,10 +53,16 @@ func (r *reading) stepInScript() {
 		r.replace(r.variableLen(), string(openGap))
 	case c == ';' && r.awaitsRows:
 		r.inCopy, r.awaitsRows = false, false
-		r.replace(copyLen(rest), ";\n")
+		r.passCopy(";\n")
 	case c == ';':
 		r.inCopy = false
 		r.pos++
+	case strings.HasPrefix(rest, "{#"): // a comment of Jinja, which dbt uses
+		comment, after, closed := strings.Cut(rest, "#}")
+		if !closed {
+			r.unclosed = comment
+		}
+		r.replace(len(rest)-len(after), " ")
 	case c == '{': // the quotes in a template's action are not those of SQL
 		r.pos += max(1, len(leadingAction.FindString(rest)))
 	default:
@@ -110,7 +116,7 @@ func (r *reading) psqlCommand(line string) {
 	case name == `\c`, name == `\connect`:
 		r.replace(len(line), ";USE "+args+";")
 	case name == `\copy` && strings.Contains(strings.ToLower(args), "from stdin"):
-		r.replace(copyLen(r.src[r.pos:]), "\n")
+		r.passCopy("\n")
 	case name[1]|0x20 == 'g': // \g, \gset and \gexec end a statement
 		r.replace(len(line), ";")
 	default:
@@ -132,16 +138,6 @@ func (r *reading) variableLen() int {
 		return len(`:""`) + nameLen(name)
 	}
 	return 0
-}
-
-// copyLen measures the rest of the line on which COPY ends, and the rows that follow it.
-func copyLen(s string) (n int) {
-	for line := range strings.Lines(s) {
-		if n += len(line); strings.TrimSpace(line) == `\.` {
-			break
-		}
-	}
-	return n
 }
 
 func firstLine(s string) string {

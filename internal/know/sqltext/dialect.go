@@ -59,6 +59,7 @@ type reading struct {
 	// unclosed is the rest of src from a quote or comment that has no end, or "".
 	unclosed string
 	client
+	rowSpans
 }
 
 func detectDialect(src string) dialect { return bestReading(src, (*reading).step).dialect }

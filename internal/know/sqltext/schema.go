@@ -70,7 +70,7 @@ func Schema(histories ...[]string) map[string]*Table {
 		db := newDatabase()
 		for _, script := range scripts {
 			db.schema = ""
-			if !db.runScript(clean(script), 0) {
+			if !db.runScript(clean(script), 0) && MayHaveDDL(script) {
 				addWords(doubted, script)
 			}
 		}

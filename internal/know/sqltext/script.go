@@ -29,12 +29,25 @@ func (db *database) runScript(script string, depth int) (isWhole bool) {
 }
 
 // UnclosedLine returns the line on which a script opens a quote or comment that has no end, or 0.
+// It is 0 too if the script has no DDL that this could hide.
 func UnclosedLine(script string) int {
 	script = clean(script)
-	if rest := readScript(script).unclosed; rest != "" {
+	if rest := readScript(script).unclosed; rest != "" && MayHaveDDL(script) {
 		return 1 + strings.Count(script[:len(script)-len(rest)], "\n")
 	}
 	return 0
+}
+
+// MayHaveDDL reports whether a script has the words that it takes to change the schema. It also
+// looks inside quotes and comments, so the answer holds even if those are misread.
+func MayHaveDDL(script string) bool {
+	words := map[string]bool{}
+	addWords(words, script)
+	hasAny := func(list string) bool {
+		return slices.ContainsFunc(strings.Fields(list), func(word string) bool { return words[word] })
+	}
+	return hasAny("sp_rename call perform exec execute") ||
+		hasAny("create alter drop rename") && hasAny("table index trigger rule function procedure type schema database")
 }
 
 // lexScript is like lex, but discards the rows of INSERT statements, which make

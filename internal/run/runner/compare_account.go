@@ -245,7 +245,7 @@ func (a accountant) whySQLNotCompared(file string) string {
 		return "hidden directories are not searched for migrations"
 	case slices.Contains(a.unreadSQL(), file):
 		return "it could not be read"
-	case len(a.unreadSQL()) > 0:
+	case len(a.unreadSQL()) > 0 && a.mayChangeSchema(file):
 		return a.whyKeysUnknown()
 	case len(a.ignored) > 0:
 		return "git ignores Go code that may be generated from it"
@@ -279,6 +279,16 @@ func (a accountant) unreadSQL() []string {
 
 func (a accountant) whyKeysUnknown() string {
 	return a.cfg.show(a.unreadSQL()[0]) + " could not be read, so the loss of a unique key may be missed"
+}
+
+// mayChangeSchema reports whether a SQL file may have DDL in either revision.
+func (a accountant) mayChangeSchema(file string) bool {
+	mayHaveDDL := func(data []byte) bool {
+		text, err := textfile.Decode(data)
+		return err != nil || sqltext.MayHaveDDL(sqltext.WithoutRows(text))
+	}
+	now, _ := textfile.Read(file, 32*textfile.MiB) // the change may have deleted it
+	return mayHaveDDL(now) || mayHaveDDL(a.base.Files[a.base.Lines.Origin(file)])
 }
 
 // mayDropKey reports whether a Go file has come to declare fewer keys in its DDL, or to drop more.
