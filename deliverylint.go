@@ -44,6 +44,8 @@ type Config struct {
 	// Enable, if not empty, lists the only rules or rule/category names to run.
 	// The name "all" stands for every one. Disable lists names to skip. Both override the settings.
 	Enable, Disable []string
+	// Also lists names to run in addition to those that the settings or Enable select.
+	Also []string
 
 	// Baseline is a file of known findings to omit.
 	Baseline string
@@ -169,7 +171,7 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 	return runner.Config{
 		Dir: runner.RepoDir(dir), Patterns: runner.SlashPatterns(cfg.Patterns), Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
-		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable,
+		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable,
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, RequireRepaired: cfg.RequireRepaired, ErrorsOnly: cfg.ErrorsOnly,
 		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir, Repairs: repairs,
 	}, err

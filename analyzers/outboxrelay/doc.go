@@ -55,7 +55,7 @@
 //	go relay.Run(ctx)
 //
 // If nothing in the repository reads the outbox, its relay may be in another repository.
-// Such an outbox is reported only if the settings or -enable name this rule or category.
+// Such an outbox is reported only if the settings or a flag such as -also name this rule or category.
 //
 // no-prune: nothing in the repository deletes the rows of an outbox or inbox, so the table
 // grows without limit. Each table is reported once.

@@ -48,9 +48,9 @@ func addPairs(into *ast.MappingNode, pairs []*ast.MappingValueNode, path []strin
 	return errs
 }
 
-// listDepth is the length of the longest path to a list that collects entries, such as paths.exclude.
-// A deeper list is one value, such as the fields of an ID.
-const listDepth = 2
+// collectsEntries reports whether the list at path is a collection, as outbox.tables and all lists of
+// paths are. Any other deep list is one value, such as the fields of an ID.
+func collectsEntries(path []string) bool { return len(path) <= 2 || path[0] == "paths" }
 
 // joinValues merges the value of later into that of first.
 func joinValues(first, later *ast.MappingValueNode, path []string) []*Error {
@@ -61,7 +61,7 @@ func joinValues(first, later *ast.MappingValueNode, path []string) []*Error {
 		first.Value = b
 	case kind == ast.MappingType && b.Type() == kind:
 		return addPairs(a.(*ast.MappingNode), b.(*ast.MappingNode).Values, path)
-	case kind == ast.SequenceType && b.Type() == kind && len(path) <= listDepth:
+	case kind == ast.SequenceType && b.Type() == kind && collectsEntries(path):
 		list := a.(*ast.SequenceNode)
 		list.Values = append(list.Values, b.(*ast.SequenceNode).Values...)
 	case isEqual(a, b):

@@ -51,6 +51,13 @@ func (p *Page) Brief(category string) string {
 	return string(printer().Text(&comment.Doc{Content: blocks}))
 }
 
+// Synopsis returns the first paragraph of the page, which says what the rule reports.
+func (p *Page) Synopsis() string {
+	narrow := printer()
+	narrow.TextWidth = 76 // leaves room to indent it
+	return string(narrow.Text(&comment.Doc{Content: p.doc.Content[:1]}))
+}
+
 // section returns a heading and the blocks below it. The title "" selects the introduction.
 func (p *Page) section(title string) []comment.Block {
 	var blocks []comment.Block

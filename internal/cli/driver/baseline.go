@@ -26,7 +26,8 @@ Flags:
   -o file           the baseline file (default %s)
   -prune            remove stale entries and add none
   -q                print only errors
-  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
+  -C, -tags, -test, -all, -enable, -also, -disable, -config:
+      see deliverylint lint -h
 
 Entries do not depend on line numbers. Their state is todo, or accepted with a
 reason. Rewriting the file keeps states, reasons, comments and the entries of

@@ -28,7 +28,8 @@ Usage:
   deliverylint config print              print the settings in effect
   deliverylint config schema             print a JSON Schema for editors
 
-Flags: -C, -tags, -test, -enable, -disable, -config: see deliverylint lint -h
+Flags: -C, -tags, -test, -enable, -also, -disable, -config:
+       see deliverylint lint -h
 
 A module uses the first file found from its root up to the repository root.
 check prints the code that each entry matches, and the verdicts that it changes.

@@ -36,7 +36,7 @@ type Env struct {
 	// Stdin may be nil. Terminal is the same file if it is a terminal, and otherwise nil.
 	Stdin    io.Reader
 	Terminal *os.File
-	// Environ is the environment, for the go command and for NO_COLOR and TERM.
+	// Environ is the environment, for the go command and for NO_COLOR, FORCE_COLOR and TERM.
 	Environ []string
 	// StdoutTerminal and StderrTerminal say whether a person reads along.
 	StdoutTerminal, StderrTerminal bool

@@ -127,6 +127,9 @@ func TestColor(t *testing.T) {
 		{Env{StdoutTerminal: true, Environ: []string{"TERM=dumb"}}, false},
 		{Env{StdoutTerminal: true, Environ: []string{"TERM=xterm", "NO_COLOR=1"}}, false},
 		{Env{StdoutTerminal: true, Environ: []string{"TERM=xterm", "NO_COLOR="}}, true},
+		{Env{Environ: []string{"TERM=dumb", "FORCE_COLOR=1"}}, true},
+		{Env{Environ: []string{"FORCE_COLOR=0"}}, false},
+		{Env{Environ: []string{"FORCE_COLOR=1", "NO_COLOR=1"}}, false},
 		{Env{StderrTerminal: true, Environ: []string{"TERM=xterm"}}, false},
 	} {
 		test.env.Dir = dir

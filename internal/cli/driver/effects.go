@@ -19,7 +19,8 @@ you report a wrong result.
 
 With a package, it lists what each call does to a database or broker.
 
-  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
+  -C, -tags, -test, -all, -enable, -also, -disable, -config:
+      see deliverylint lint -h
 `
 
 // fileLine is a place that a user asks about; editors add a column.

@@ -24,7 +24,7 @@ const explainUsage = `Usage: deliverylint explain [-full] [RULE | RULE/CATEGORY 
 
 Explain shows a bug, why it matters, and the corrected code. Give it the name
 that a finding has in parentheses, such as missinginbox/no-dedupe.
-Without a name, it lists all rules and categories with their default severities.
+Without a name, it describes each rule, and lists its categories and severities.
 
 Given a reason code that -sites or -unknown prints, such as schema-unresolved,
 it shows the verdict, what the code means, and how to settle an unknown site.
@@ -79,7 +79,9 @@ func runExplain(_ context.Context, env Env, args []string) (int, error) {
 		return exitFailed, errors.New("explain takes one rule")
 	case len(names) == 0:
 		fmt.Fprintln(env.Stdout, "Rules, categories and default severities (see deliverylint explain RULE/CATEGORY):")
-		printRules(env.Stdout)
+		if err := printRules(env.Stdout); err != nil {
+			return exitFailed, err
+		}
 		return exitClean, nil
 	}
 	text, err := explanation(settings.Qualify(analyzers.All(), names[0]), *full)
@@ -140,10 +142,17 @@ func codePage(name string, code verdict.Code) string {
 	return text
 }
 
-// printRules lists the rules with the default tier of each category.
-func printRules(w io.Writer) {
+// printRules describes the rules, and lists the default tier of each category.
+func printRules(w io.Writer) error {
 	for _, r := range analyzers.All() {
-		fmt.Fprintf(w, "  %s\n", r.Name)
+		page, err := docgen.Parse(r.Doc)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(w, "\n%s\n", r.Name)
+		for line := range strings.Lines(page.Synopsis()) {
+			fmt.Fprint(w, "  ", line)
+		}
 		for _, name := range slices.Sorted(maps.Keys(r.Tier)) {
 			tier := string(r.Tier[name])
 			if slices.Contains(r.Optional, name) {
@@ -158,4 +167,5 @@ func printRules(w io.Writer) {
 			fmt.Fprintf(w, "    %-22s%s, with -compare\n", finding.RemovedCategory, finding.Warning)
 		}
 	}
+	return nil
 }

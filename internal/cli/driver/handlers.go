@@ -26,7 +26,8 @@ The rules for consumers check only these handlers and the code that they call.
 If a handler is missing, put //deliverylint:handler above its function.
 
   -f format   text (default) or json
-  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint lint -h
+  -C, -tags, -test, -all, -enable, -also, -disable, -config:
+      see deliverylint lint -h
 `
 
 // handler is one row of the handlers command.

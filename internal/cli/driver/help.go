@@ -76,6 +76,7 @@ Packages:
 Rules (deliverylint explain lists them):
   -enable list      run only these rules or rule/category pairs; rule/* includes
                     the categories that are off by default, and all every rule
+  -also list        run these in addition to those that are on
   -disable list     skip these rules or rule/category pairs
   -tier tier        lowest severity to report: error or warning (the default)
   -config file      settings file (default: the nearest .deliverylint.yml)
@@ -89,6 +90,7 @@ Coverage (a site is a place that a rule checks):
 Running:
   -cache on|off     reuse the results of earlier runs (default on)
   -timeout d        stop after a time such as 5m, report, and exit with 2
+  -exit-zero        exit with 0 in place of 1; errors still give 2
 
 Output:
   -f format         report format (default text), one of:
@@ -102,6 +104,7 @@ Output:
   -h                print help
 
 Exit codes: 0 no findings, 1 findings, 2 invalid input or incomplete analysis.
+Set FORCE_COLOR=1 for color without a terminal, or NO_COLOR=1 for none.
 Set DELIVERYLINT_STACK=1 to print the stack of an internal error.
 `, strings.Join(report.Formats(), ", "))
 }

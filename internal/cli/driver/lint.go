@@ -78,7 +78,7 @@ func (o *options) showsPlans() bool {
 func (o *options) lintConfig() deliverylint.Config {
 	cfg := deliverylint.Config{
 		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
-		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
+		SettingsFile: o.SettingsFile, Enable: o.Enable, Also: o.Also, Disable: o.Disable,
 		Baseline: o.Baseline, NewFrom: o.NewFrom, Compare: o.Compare, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
 		RequireRepaired: o.RequireRepaired, CacheDir: o.CacheDir, Timeout: o.timeout, SkipPlans: !o.showsPlans(),
 	}
@@ -116,6 +116,8 @@ func exitCode(opts options, out *deliverylint.Report) int {
 	switch {
 	case len(out.Errors) > 0:
 		return exitFailed
+	case opts.exitZero:
+		return exitClean
 	case len(out.Findings) > 0, len(out.Unrepaired) > 0, opts.failsStrict(out), opts.strict && isInconclusive(out):
 		return exitFindings
 	}

@@ -25,6 +25,7 @@ A pattern such as the default, ./..., includes nested modules.
   -config file   settings file (default: the nearest .deliverylint.yml)
   -tags list     comma-separated build tags
   -enable list   run only these rules or rule/category pairs
+  -also list     run these in addition to those that are on
   -disable list  skip these; an answer that needs a skipped rule is not safe
   -cache on|off  reuse the summaries of dependencies (default on)
   -timeout d     stop after a duration such as 90s or 5m

@@ -28,6 +28,7 @@ type options struct {
 	unknown     bool
 	sites       bool
 	strict      bool
+	exitZero    bool
 	fix, diff   bool
 	unsafeFixes bool
 	plan, full  bool
@@ -140,6 +141,7 @@ func (o *options) register(set *flag.FlagSet) {
 	set.BoolVar(&o.unknown, "unknown", false, "")
 	set.BoolVar(&o.sites, "sites", false, "")
 	set.BoolVar(&o.strict, "strict", false, "")
+	set.BoolVar(&o.exitZero, "exit-zero", false, "")
 	set.BoolVar(&o.stats, "stats", false, "")
 	set.BoolVar(&o.fix, "fix", false, "")
 	set.BoolVar(&o.unsafeFixes, "unsafe-fixes", false, "")
@@ -155,6 +157,7 @@ func (o *options) registerReading(set *flag.FlagSet) {
 	set.StringVar(&o.Tags, "tags", "", "")
 	set.BoolVar(&o.Tests, "test", false, "")
 	set.Func("enable", "", func(list string) error { o.Enable = split(list); return nil })
+	set.Func("also", "", func(list string) error { o.Also = append(o.Also, split(list)...); return nil })
 	set.Func("disable", "", func(list string) error { o.Disable = split(list); return nil })
 	set.StringVar(&o.SettingsFile, "config", "", "")
 	set.BoolVar(&o.All, "all", false, "")

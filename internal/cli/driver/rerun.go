@@ -38,6 +38,7 @@ func (o *options) commandPrefix() string {
 	add("-tags", o.Tags)
 	add("-config", o.SettingsFile)
 	add("-enable", strings.Join(o.Enable, ","))
+	add("-also", strings.Join(o.Also, ","))
 	add("-disable", strings.Join(o.Disable, ","))
 	if o.All {
 		words = append(words, "-all")

@@ -121,7 +121,7 @@ func printTurnedOff(w io.Writer, opts options, out *deliverylint.Report) {
 		}
 	}
 	if len(names) > 0 {
-		opts.sayClauses(w, "-enable runs only the rules that it names; not run: "+strings.Join(slices.Compact(names), ", "))
+		opts.sayClauses(w, "-enable runs only the rules that it names (-also adds them); not run: "+strings.Join(slices.Compact(names), ", "))
 	}
 }
 
@@ -148,7 +148,7 @@ func describeOmissions(opts options, out *deliverylint.Report) string {
 		}
 	}
 	if n := out.Unvalidated; n > 0 {
-		text += "; " + phrase.Count(n, "state write") + " assumed to be in order (see -enable assignstate/unvalidated)"
+		text += "; " + phrase.Count(n, "state write") + " assumed to be in order (see -also assignstate/unvalidated)"
 	}
 	if tables := out.UnseenRelays; len(tables) > 0 {
 		text += fmt.Sprintf("; no relay was seen for %s (if it runs elsewhere, add `tables: {%s: {role: cdc, reason: ...}}` to the settings)",

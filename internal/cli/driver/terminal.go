@@ -74,10 +74,16 @@ func (o *options) sayWithCode(w io.Writer, prose, code string) {
 	fmt.Fprintln(w, "    "+code)
 }
 
-// color reports whether the report is colored: on a terminal, unless NO_COLOR
-// is set or the terminal is a dumb one.
+// color reports whether the report is colored.
 func (e Env) color() bool {
-	return e.StdoutTerminal && envvar.Get(e.Environ, "NO_COLOR") == "" && !e.isDumbTerminal()
+	if envvar.Get(e.Environ, "NO_COLOR") != "" {
+		return false
+	}
+	switch envvar.Get(e.Environ, "FORCE_COLOR") {
+	case "", "0", "false":
+		return e.StdoutTerminal && !e.isDumbTerminal()
+	}
+	return true
 }
 
 // isDumbTerminal reports whether TERM rules out escape sequences.

@@ -15,6 +15,8 @@ type Config struct {
 	Rules []RuleSetting
 	// Exclude are the globs of paths that are left out.
 	Exclude []Named
+	// Disabled are the globs of paths in which one rule or category is off.
+	Disabled []RulePaths
 	// Schema are the globs of SQL files that are read although git ignores them.
 	Schema []Named
 	// Outbox and Inbox name what holds events to be sent and deliveries that
@@ -31,6 +33,12 @@ type RuleSetting struct {
 	// Value is "on", "off", "error" or "warning".
 	Value  string
 	Source string
+}
+
+// RulePaths are the globs that are listed for a rule or category.
+type RulePaths struct {
+	Rule  Named
+	Paths []Named
 }
 
 // Named is a word of the user's with its place.
@@ -106,6 +114,8 @@ func readConfig(file string, data []byte) (*library, *Config, error) {
 var pathFields = []field[Config]{
 	{"exclude", "Patterns of files and folders, relative to this file's folder or the module's root; ** stands for any folders.",
 		listOf(textShape), func(p *problems, c *Config, v pair) { c.Exclude = p.named(v) }},
+	{"disable", "For a rule or category, the patterns of the files and folders in which it is off, written as for exclude.",
+		mapOf(listOf(textShape)), (*problems).readDisabledPaths},
 	{"schema", "Patterns of SQL files that describe the schema although git ignores them, written as for exclude.",
 		listOf(textShape), func(p *problems, c *Config, v pair) { c.Schema = p.named(v) }},
 }
@@ -140,6 +150,12 @@ func (p *problems) readRules(cfg *userFile, section pair) {
 		}
 		value := p.oneOf(v, ruleValues()...)
 		cfg.Rules = append(cfg.Rules, RuleSetting{Rule: v.key, Value: value, Source: p.source(v.line)})
+	}
+}
+
+func (p *problems) readDisabledPaths(cfg *Config, section pair) {
+	for _, v := range p.mapping(section.value, section.key) {
+		cfg.Disabled = append(cfg.Disabled, RulePaths{Named{v.key, p.source(v.line)}, p.named(v)})
 	}
 }
 

@@ -65,7 +65,7 @@ func (f *Finding) ModuleCommand(flags string) string { return f.commandLine(flag
 
 func (f *Finding) commandLine(flags, arguments string) string {
 	if f.Optional || f.OnRequest {
-		flags += " -enable " + f.Name()
+		flags += " -also " + f.Name()
 	}
 	return "deliverylint " + flags + " " + arguments
 }

@@ -57,7 +57,7 @@ func (res *Result) account(cfg Config, c *comparison, pairs match.Pairing) *Acco
 	account := &Account{Base: c.base.Commit}
 	account.NotCompared = slices.Concat(
 		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedCode(),
-		a.deletedModules(), a.generatedBugs(pairs), a.cutSites(pairs), a.disabledRules())
+		a.deletedModules(), a.generatedBugs(pairs), a.cutSites(pairs), a.disabledRules(), a.disabledPaths())
 	for _, file := range a.changedFiles() {
 		if !isSource(file) {
 			continue
@@ -381,6 +381,24 @@ func (a accountant) disabledRules() (list []Omission) {
 			if names := is.settings.TurnedOffSince(was.settings); len(names) > 0 && is.sharesModule(was) {
 				reason := "the change turns off " + strings.Join(names, ", ") + ", so the changed code was not checked for that"
 				list = append(list, Omission{File: cmp.Or(is.SettingsFile, was.SettingsFile), Reason: reason})
+			}
+		}
+	}
+	return list
+}
+
+// disabledPaths names the changed files for which the change also turns off a rule or category.
+func (a accountant) disabledPaths() (list []Omission) {
+	files := a.changedFiles()
+	for _, was := range a.base.covered {
+		for _, is := range a.now.covered {
+			if !is.sharesModule(was) {
+				continue
+			}
+			for _, file := range files {
+				if names := is.settings.DisabledSince(was.settings, file); len(names) > 0 && isSource(file) && a.whySkipped(file) == "" {
+					list = append(list, Omission{File: file, Reason: "the change also adds it to paths.disable for " + strings.Join(names, ", ")})
+				}
 			}
 		}
 	}

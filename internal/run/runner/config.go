@@ -35,9 +35,9 @@ type Config struct {
 	// All includes the functions that reach no known library.
 	All bool
 
-	// SettingsFile replaces each module's own file. Enable and Disable override both.
-	SettingsFile    string
-	Enable, Disable []string
+	// SettingsFile replaces each module's own file. Enable, Also and Disable override both.
+	SettingsFile          string
+	Enable, Also, Disable []string
 	// MoreSettings is read after the settings file.
 	MoreSettings SettingsText
 
@@ -126,6 +126,9 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	}
 	if err := s.Enable(cfg.Enable); err != nil {
 		return nil, fmt.Errorf("-enable: %w", err)
+	}
+	if err := s.Also(cfg.Also); err != nil {
+		return nil, fmt.Errorf("-also: %w", err)
 	}
 	if err := s.Disable(cfg.Disable); err != nil {
 		return nil, fmt.Errorf("-disable: %w", err)

@@ -29,7 +29,7 @@ func (a *Analysis) applyAnswers(s *settings.Settings, program *engine.Result) {
 	run.Apply()
 	a.review, a.Sites, a.Findings = run, run.Sites, nil
 	for _, f := range run.Findings {
-		if s.Selects(f.Name()) {
+		if s.Selects(f.Name()) && !s.Disables(&f) {
 			s.Retier(&f)
 			a.Findings = append(a.Findings, f)
 		}

@@ -52,6 +52,7 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	for _, f := range found {
 		switch {
 		case excluded(f.Pos.Filename), f.InHelper != nil && excluded(f.InHelper.Pos.Filename):
+		case s.Disables(&f):
 		case s.Reports(&f):
 			s.Retier(&f)
 			kept = append(kept, f)
@@ -79,6 +80,10 @@ func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Res
 	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
 	f.FormerCategory, f.OnRequest, f.InHelper = reported.FormerCategory, reported.OnRequest, reported.InHelper
 	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
+	if s.Disables(&f) {
+		r.Suppressed = true
+		return
+	}
 	if r.Verdict != verdict.Unsafe || s.Reports(&f) {
 		return
 	}

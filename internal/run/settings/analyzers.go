@@ -39,7 +39,7 @@ func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 		quiet := *pass
 		quiet.Report = func(d analysis.Diagnostic) {
 			file := pass.Fset.Position(d.Pos).Filename
-			if s.Runs(d.Category) && !s.Excludes(file, Nearest(filepath.Dir(file), "go.mod")) {
+			if s.Runs(d.Category) && !s.isOffIn(file, d.Category) && !s.Excludes(file, Nearest(filepath.Dir(file), "go.mod")) {
 				pass.Report(d)
 			}
 		}

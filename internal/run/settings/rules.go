@@ -90,6 +90,9 @@ func (s *Settings) TurnedOffSince(old *Settings) (names []string) {
 
 // Reports is like Runs, for one finding.
 func (s *Settings) Reports(f *finding.Finding) bool {
+	if s.Disables(f) {
+		return false
+	}
 	if former := f.FormerName(); former != f.Name() && (s.off[former] || s.only[former]) {
 		return s.Runs(former)
 	}
@@ -104,12 +107,12 @@ func (s *Settings) Selects(name string) bool {
 	switch {
 	case s.off[name]:
 		return false
-	case s.only[name]:
+	case s.only[name], s.added[name]:
 		return true
 	case s.off[ruleOf(name)]:
 		return false
 	}
-	return len(s.only) == 0 || s.only[ruleOf(name)]
+	return len(s.only) == 0 || s.only[ruleOf(name)] || s.added[ruleOf(name)]
 }
 
 // IncludeOptionalRules makes [Settings.Rules] include the rules that are wholly off by

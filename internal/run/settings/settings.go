@@ -9,12 +9,9 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -38,14 +35,16 @@ type Settings struct {
 	// Placeholders are the places, as FILE:LINE, of the reasons that the user has yet to fill in.
 	Placeholders []string
 
-	all     []analyzers.Rule
-	off     map[string]bool
-	only    map[string]bool
-	optIn   map[string]bool // optional categories that have not been turned on
-	wanted  map[string]bool // what the user has turned on by its name
-	tier    map[string]finding.Tier
-	exclude []pathPattern
-	// unflagged holds the choices from before Enable and Disable, if one of them has named a rule.
+	all      []analyzers.Rule
+	off      map[string]bool
+	only     map[string]bool
+	added    map[string]bool // what Also has named
+	optIn    map[string]bool // optional categories that have not been turned on
+	wanted   map[string]bool // what the user has turned on by its name
+	tier     map[string]finding.Tier
+	exclude  []pathPattern
+	disabled []disabledPath
+	// unflagged holds the choices from before Enable, Also and Disable, if one of them has named a rule.
 	unflagged *Settings
 	// root is the folder of the user's file.
 	root string
@@ -61,7 +60,7 @@ func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
 	s := &Settings{
 		Catalog: cat, all: rules, Answers: &answers.File{Name: answers.FileName},
 		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, wanted: map[string]bool{},
-		tier: map[string]finding.Tier{},
+		added: map[string]bool{}, tier: map[string]finding.Tier{},
 	}
 	for _, r := range rules {
 		for _, category := range r.Optional {
@@ -134,25 +133,23 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 			s.turnOn(name, all)
 		}
 	}
-	for _, e := range slices.Concat(cfg.Exclude, cfg.Schema) {
-		if _, err := path.Match(e.Name, ""); err != nil {
-			return fmt.Errorf("%s: malformed path pattern %q (known: *, ? and [a-z] in a name, ** for any folders)", e.Source, e.Name)
-		}
-	}
-	for _, e := range cfg.Exclude {
-		s.exclude = append(s.exclude, pathPattern{e, relpath.NewPattern(e.Name)})
-	}
-	return nil
+	return s.applyPaths(cfg)
 }
 
 // Enable runs nothing but the named rules and categories, the file's "off"
 // notwithstanding. The word all, or *, names every one of them.
-func (s *Settings) Enable(names []string) error {
+func (s *Settings) Enable(names []string) error { return s.choose(s.only, names) }
+
+// Also is like Enable, but leaves on what is on.
+func (s *Settings) Also(names []string) error { return s.choose(s.added, names) }
+
+// choose turns on the named rules and categories, and records them in chosen.
+func (s *Settings) choose(chosen map[string]bool, names []string) error {
 	for _, name := range names {
 		s.keepUnflagged()
 		if name == "all" || name == "*" {
 			for _, each := range Names(s.all) {
-				s.only[ruleOf(each)] = true
+				chosen[ruleOf(each)] = true
 				s.turnOn(each, true)
 			}
 			continue
@@ -161,7 +158,7 @@ func (s *Settings) Enable(names []string) error {
 		if err := CheckName(s.all, name); err != nil {
 			return err
 		}
-		s.only[name] = true
+		chosen[name] = true
 		s.turnOn(name, all)
 	}
 	return nil
@@ -199,6 +196,7 @@ func (s *Settings) keepUnflagged() {
 	if s.unflagged == nil {
 		before := *s
 		before.off, before.only, before.optIn = maps.Clone(s.off), maps.Clone(s.only), maps.Clone(s.optIn)
+		before.added = nil
 		s.unflagged = &before
 	}
 }

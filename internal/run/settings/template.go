@@ -52,7 +52,9 @@ const Template = `## Settings of deliverylint. "deliverylint config check" valid
 # rules:
 #   earlyack/on-failure: "off"
 
-## Paths to skip. ** matches any number of directories.
+## Paths to skip, for all rules or for one. ** matches any number of directories.
 # paths:
 #   exclude: [internal/legacy, "**/gen"]
+#   disable:
+#     earlyack: [internal/metrics]
 `
