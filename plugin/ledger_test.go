@@ -112,7 +112,7 @@ func TestPassesWarningsOn(t *testing.T) {
 		t.Fatal(err)
 	}
 	var stderr strings.Builder
-	if _, err := moduleAnalyzers(t.Context(), dir, readRun(dir, []string{"run"}), nil, &stderr); err != nil {
+	if _, err := (plugin{}).moduleAnalyzers(t.Context(), dir, readRun(dir, []string{"run"}), &stderr); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(stderr.String(), "deliverylint: warning: schema.sql:1: a quote or comment is not closed") {

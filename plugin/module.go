@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -17,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -34,7 +36,7 @@ type moduleRun struct {
 // moduleAnalyzers analyzes the module of the working directory, and returns analyzers that
 // report its findings. The analysis cannot wait for the first pass: golangci-lint
 // consults its cache before that, and the stamp depends on the findings.
-func moduleAnalyzers(ctx context.Context, dir string, lint lintRun, settings []byte, stderr io.Writer) ([]*analysis.Analyzer, error) {
+func (p plugin) moduleAnalyzers(ctx context.Context, dir string, lint lintRun, stderr io.Writer) ([]*analysis.Analyzer, error) {
 	userCache, _ := os.UserCacheDir() // without one, nothing is cached
 	cacheDir, err := cache.Dir(os.Getenv(cache.Variable), userCache)
 	if err != nil {
@@ -43,7 +45,7 @@ func moduleAnalyzers(ctx context.Context, dir string, lint lintRun, settings []b
 	run := &moduleRun{root: runner.ModuleRoot(dir), stderr: stderr}
 	run.module, err = shares.Analyze(ctx, runner.Config{
 		Dir: run.root, Tags: strings.Join(lint.buildTags(), ","), Env: os.Environ(), CacheDir: cacheDir,
-		MoreSettings: runner.SettingsText{Name: part, Text: string(settings)},
+		MoreSettings: runner.SettingsText{Name: part, Text: string(p.text)}, Baseline: p.baseline,
 	})
 	if err != nil {
 		return nil, err
@@ -53,6 +55,9 @@ func moduleAnalyzers(ctx context.Context, dir string, lint lintRun, settings []b
 	}
 	for _, warning := range run.module.Warnings {
 		fmt.Fprintln(stderr, "deliverylint: warning:", report.Printable(warning))
+	}
+	if _, err := os.Stat(filepath.Join(cmp.Or(lint.configDir, dir), baseline.FileName)); err == nil && p.baseline == "" && len(run.module.Findings) > 0 {
+		fmt.Fprintf(stderr, "deliverylint: note: add %s: %s to %s to hide the findings listed there\n", baselineKey, baseline.FileName, part)
 	}
 	exposeComplaints(run.module)
 	if rev := lint.newSince(); rev != "" {

@@ -1,7 +1,7 @@
 // Package plugin is deliverylint as a module plugin of golangci-lint v2. docs/ci.md shows how
 // to build it in and turn it on.
 //
-// Its settings in .golangci.yml are those of .deliverylint.yml, which also applies.
+// Its settings in .golangci.yml are those of .deliverylint.yml, which also applies, and baseline.
 // golangci-lint lowercases keys and cuts them at dots, so the plugin reads its part of a YAML
 // or JSON file again. In TOML, write the entries of functions, types, messages, tables,
 // publishers and topics as lists, in which name takes the place of the key:
@@ -44,6 +44,7 @@ func init() {
 type plugin struct {
 	settings *settings.Settings
 	text     []byte // of the settings in .golangci.yml
+	baseline string // an absolute file name, or ""
 }
 
 // New makes the plugin from its part of .golangci.yml.
@@ -60,14 +61,19 @@ func New(conf any) (register.LinterPlugin, error) {
 	if err != nil {
 		return nil, oneLine(err)
 	}
-	text, err := document(conf, readRun(dir, os.Args[1:]).pluginSettings())
+	lint := readRun(dir, os.Args[1:])
+	text, err := document(conf, lint.pluginSettings())
 	if err == nil && text != nil {
 		err = s.ReadText(text, part)
 	}
 	if err != nil {
 		return nil, oneLine(err)
 	}
-	return plugin{s, text}, nil
+	baseline, err := baselineFile(conf, dir, lint)
+	if err != nil {
+		return nil, oneLine(err)
+	}
+	return plugin{s, text, baseline}, nil
 }
 
 // oneLine is an error in the one line that golangci-lint has for it. Lines of the
@@ -96,7 +102,7 @@ func (p plugin) analyzers(args []string, stderr io.Writer) ([]*analysis.Analyzer
 		// golangci-lint starts its own timer only after it has built its plugins.
 		ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(max(lint.timeout(), 0), math.MaxInt64))
 		defer cancel()
-		list, err := moduleAnalyzers(ctx, dir, lint, p.text, stderr)
+		list, err := p.moduleAnalyzers(ctx, dir, lint, stderr)
 		switch {
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("deliverylint: the analysis exceeded golangci-lint's timeout of %v", lint.timeout())
@@ -106,6 +112,9 @@ func (p plugin) analyzers(args []string, stderr io.Writer) ([]*analysis.Analyzer
 			return list, nil
 		}
 		fmt.Fprintf(stderr, "%s; analyzing one package at a time, which finds less\n", report.Printable(oneLine(err).Error()))
+		if p.baseline != "" {
+			fmt.Fprintln(stderr, "deliverylint: the baseline does not apply to such a run")
+		}
 		return stamped(append(p.settings.Analyzers(), nolintAnalyzer()), stamp(p.settings.Digest())), nil
 	}
 	return stamped(p.settings.Analyzers(), stamp(p.settings.Digest())), nil

@@ -18,6 +18,8 @@ import (
 // A lintRun describes a golangci-lint run, of which it tells its plugins nothing.
 type lintRun struct {
 	args []string
+	// configDir is the directory of the configuration, or "".
+	configDir string
 	// config holds the part of a YAML or JSON configuration that matters here.
 	config struct {
 		Run struct {
@@ -42,10 +44,11 @@ type lintRun struct {
 
 // readRun reads the configuration of a run in dir.
 func readRun(dir string, args []string) lintRun {
-	r := lintRun{args: args}
+	data, configDir := readConfig(dir, args)
+	r := lintRun{args: args, configDir: configDir}
 	// golangci-lint has accepted the file. If it is TOML, the files that its tags select
 	// are named in a notice.
-	if data := readConfig(dir, args); data == nil || yaml.Unmarshal(data, &r.config) != nil {
+	if data == nil || yaml.Unmarshal(data, &r.config) != nil {
 		r.config.Linters.Enable = []string{linterName}
 	}
 	return r
@@ -126,14 +129,14 @@ func (r lintRun) names(flag string) []string {
 	return strings.FieldsFunc(strings.Join(values, ","), func(c rune) bool { return c == ',' })
 }
 
-// readConfig returns the text of golangci-lint's configuration, or nil.
-func readConfig(dir string, args []string) []byte {
+// readConfig returns the text and the directory of golangci-lint's configuration, if there is one.
+func readConfig(dir string, args []string) ([]byte, string) {
 	for _, file := range configFiles(dir, args) {
 		if data, err := textfile.Read(file, yamlfile.MaxSize); err == nil {
-			return data
+			return data, filepath.Dir(file)
 		}
 	}
-	return nil
+	return nil, ""
 }
 
 // configFiles returns the files that golangci-lint tries, in its order: in the working directory,

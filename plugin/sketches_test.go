@@ -32,7 +32,7 @@ func checkSketches(t *testing.T, dir string, drivers ...string) {
 		t.Fatal(err)
 	}
 	var stderr strings.Builder
-	whole, err := moduleAnalyzers(t.Context(), pkgs[0].Module.Dir, readRun(pkgs[0].Module.Dir, []string{"run"}), p.(plugin).text, &stderr)
+	whole, err := p.(plugin).moduleAnalyzers(t.Context(), pkgs[0].Module.Dir, readRun(pkgs[0].Module.Dir, []string{"run"}), &stderr)
 	if err != nil {
 		t.Fatal(err)
 	}

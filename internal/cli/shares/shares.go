@@ -51,6 +51,11 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 	if len(res.Unmatched) > 0 {
 		return nil, fmt.Errorf("%w: %s", ErrSettings, summarize(cfg, res.Unmatched))
 	}
+	if cfg.Baseline != "" {
+		if res, err = applyBaseline(ctx, cfg, res); err != nil {
+			return nil, err
+		}
+	}
 	for _, p := range res.Analyzed {
 		m.Packages[p.Dir] = p
 	}

@@ -1,0 +1,32 @@
+package plugin
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"github.com/deliverylint/deliverylint/internal/run/runner"
+)
+
+// baselineKey is the one setting of the plugin that .deliverylint.yml lacks.
+const baselineKey = "baseline"
+
+// baselineFile returns the absolute name of the baseline in the plugin's settings, or "". It reads
+// the file, since an error during the analysis would only make the plugin analyze less.
+func baselineFile(conf any, dir string, lint lintRun) (string, error) {
+	given, _ := conf.(map[string]any) // document reports any other type
+	if given[baselineKey] == nil {
+		return "", nil
+	}
+	name, ok := given[baselineKey].(string)
+	if !ok || name == "" {
+		return "", fmt.Errorf("%s: %s: want the name of a file", part, baselineKey)
+	}
+	file := inDir(cmp.Or(lint.configDir, dir), name)
+	_, err := runner.Config{Dir: dir}.ReadBaseline(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", fmt.Errorf("%s: %s: no file %s (deliverylint baseline writes one)", part, baselineKey, file)
+	}
+	return file, err
+}
