@@ -169,12 +169,12 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 	}
 	dir, err := filepath.Abs(cfg.Dir)
 	return runner.Config{
-		Dir: runner.RepoDir(dir), Patterns: runner.SlashPatterns(cfg.Patterns), Changed: cfg.Changed,
+		Dir: dir, Patterns: runner.SlashPatterns(cfg.Patterns), Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable,
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, RequireRepaired: cfg.RequireRepaired, ErrorsOnly: cfg.ErrorsOnly,
 		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir, Repairs: repairs,
-	}, err
+	}.WithoutLinks(), err
 }
 
 // AnalyzerConfig selects the settings and rules of [Analyzers]. Its fields have

@@ -175,7 +175,7 @@ func testdata() (string, error) {
 
 // Findings analyses the cases once, from the types on.
 func (c *Cases) Findings() ([]finding.Finding, error) {
-	program, failures := engine.BuildIn(nil, c.res.Fset, engine.Units(c.res, false), c.res.Types, c.res.Imports, c.cat)
+	program, failures := engine.BuildIn(nil, c.res, engine.Units(c.res, false), c.cat)
 	var errs []error
 	for _, f := range failures {
 		errs = append(errs, fmt.Errorf("%s: %s", f.Package, f.Message))

@@ -50,7 +50,7 @@ func (c *Cases) Verdicts(t *testing.T) {
 func (c *Cases) WithoutEvaluator(t *testing.T, others ...string) {
 	c.sharedFindings(t)
 	// The evaluator can say nothing about a function without instructions.
-	blind, _ := engine.BuildIn(nil, c.res.Fset, engine.Units(c.res, false), c.res.Types, c.res.Imports, c.cat)
+	blind, _ := engine.BuildIn(nil, c.res, engine.Units(c.res, false), c.cat)
 	for _, f := range blind.IR.Funcs {
 		f.Code.Packed = ""
 	}

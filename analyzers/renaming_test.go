@@ -86,7 +86,7 @@ func testRenaming(t *testing.T, dir, pattern string, rules ...analyzers.Rule) {
 		t.Fatal(res.Errors[0])
 	}
 	sitesOf := func(res *load.Result) (sites []verdict.Result) {
-		prog, failures := engine.BuildIn(nil, res.Fset, engine.Units(res, false), res.Types, res.Imports, cat)
+		prog, failures := engine.BuildIn(nil, res, engine.Units(res, false), cat)
 		if len(failures) > 0 {
 			t.Fatal(failures)
 		}

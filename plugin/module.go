@@ -42,11 +42,15 @@ func (p plugin) moduleAnalyzers(ctx context.Context, dir string, lint lintRun, s
 	if err != nil {
 		return nil, err
 	}
+	var changed *changes.Changes
+	if rev := lint.newSince(); rev != "" {
+		changed, _ = changes.Since(ctx, dir, os.Environ(), rev) // golangci-lint reports a wrong revision
+	}
 	run := &moduleRun{root: runner.ModuleRoot(dir), stderr: stderr}
 	run.module, err = shares.Analyze(ctx, runner.Config{
 		Dir: run.root, Tags: strings.Join(lint.buildTags(), ","), Env: os.Environ(), CacheDir: cacheDir,
 		MoreSettings: runner.SettingsText{Name: part, Text: string(p.text)}, Baseline: p.baseline,
-	})
+	}, changed.Files()...)
 	if err != nil {
 		return nil, err
 	}
@@ -60,10 +64,9 @@ func (p plugin) moduleAnalyzers(ctx context.Context, dir string, lint lintRun, s
 		fmt.Fprintf(stderr, "deliverylint: note: add %s: %s to %s to hide the findings listed there\n", baselineKey, baseline.FileName, part)
 	}
 	exposeComplaints(run.module)
-	if rev := lint.newSince(); rev != "" {
-		if changed, err := changes.Since(ctx, dir, os.Environ(), rev); err == nil { // golangci-lint reports a wrong revision
-			moveToChangedLines(run.module, changed)
-		}
+	run.module.MoveToServices(runner.Config{Dir: run.root}.RepoPaths(), lint.shows(dir))
+	if changed != nil {
+		moveToChangedLines(run.module, changed)
 	}
 	run.module.FoldHelpers(dir == run.root && !lint.namesPackages(dir))
 	run.ledger = findLedger(run.root, userCache, lint.args)

@@ -10,9 +10,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // A lintRun describes a golangci-lint run, of which it tells its plugins nothing.
@@ -77,15 +79,33 @@ func (r lintRun) newSince() string {
 	return ""
 }
 
+// patterns returns the arguments that may name the packages or files of a run in dir.
+func (r lintRun) patterns(dir string) []string {
+	return slices.DeleteFunc(slices.Clone(r.args), func(arg string) bool {
+		info, err := os.Stat(inDir(dir, arg))
+		return !strings.HasSuffix(arg, ".go") && !strings.Contains(arg, "...") && (err != nil || !info.IsDir())
+	})
+}
+
 // namesPackages reports whether an argument may limit a run in dir to some of its packages.
 func (r lintRun) namesPackages(dir string) bool {
-	return slices.ContainsFunc(r.args, func(arg string) bool {
-		if strings.HasSuffix(arg, ".go") || strings.Contains(arg, "...") {
-			return arg != "./..."
-		}
-		info, err := os.Stat(inDir(dir, arg))
-		return err == nil && info.IsDir()
-	})
+	return slices.ContainsFunc(r.patterns(dir), func(arg string) bool { return arg != "./..." })
+}
+
+// shows returns a function that reports whether a run in dir includes the package in a directory.
+// If it cannot tell, as for an import path, it takes all packages to be included.
+func (r lintRun) shows(dir string) func(pkgDir string) bool {
+	patterns := r.patterns(dir)
+	if len(patterns) == 0 {
+		patterns = []string{"./..."}
+	}
+	return func(pkgDir string) bool {
+		return slices.ContainsFunc(patterns, func(pattern string) bool {
+			tree, _, hasWildcard := strings.Cut(pattern, "...")
+			tree = inDir(dir, tree)
+			return pkgDir == tree || hasWildcard && relpath.Within(tree, pkgDir) || runner.CheckDir(tree) != nil
+		})
+	}
 }
 
 // timeout returns the limit of the run, or 0.

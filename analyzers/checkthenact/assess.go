@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -44,12 +45,33 @@ func (c *checker) walk(g *guard.Check, roots []string) *assessment {
 	return &assessment{r, c.pass.NewWalker(r).WalkFunc(roots...), slices.Concat(g.Lookups, g.Claims)[0]}
 }
 
-// violations returns the first violation of each category, except that the last
-// late record and the worst effect of a site are the ones reported. It adds the doubts about the others to outcome.
-func (a *assessment) violations(outcome *verdict.Result) []violation {
-	var out []violation
+// violations returns those of each caller that passes the effect to a helper, and those of the other candidates.
+func (a *assessment) violations(outcome *verdict.Result) (out []violation) {
+	var all []*paths.Candidate
 	for i := range a.candidates {
-		s := &a.candidates[i]
+		all = append(all, &a.candidates[i])
+	}
+	for _, candidates := range slicex.Group(all, a.passingCall) {
+		out = append(out, a.violationsAmong(candidates, outcome)...)
+	}
+	if a.store.External && a.unclassified.IsValid() { // no transaction covers the record and that write
+		outcome.Add(a.unclassified)
+	}
+	if a.recordsInParam && a.worksElsewhere {
+		outcome.Add(verdict.CallerTransaction.With(a.check.Node.Text))
+	}
+	isRace := func(v violation) bool { return v.reportedAs == checkOutside }
+	if slicex.Count(out, isRace) < len(out) { // the transaction that closes the crash window also ends the race
+		out = slices.DeleteFunc(out, isRace)
+	}
+	return out
+}
+
+// violationsAmong returns the first violation of each category, except that the last
+// late record and the worst effect of a site are the ones reported. It adds the doubts about the others to outcome.
+func (a *assessment) violationsAmong(candidates []*paths.Candidate, outcome *verdict.Result) []violation {
+	var out []violation
+	for _, s := range candidates {
 		doubt, ok := a.doubt(s)
 		if !ok {
 			continue
@@ -80,15 +102,6 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 				out[at] = v
 			}
 		}
-	}
-	if a.store.External && a.unclassified.IsValid() { // no transaction covers the record and that write
-		outcome.Add(a.unclassified)
-	}
-	if a.recordsInParam && a.worksElsewhere {
-		outcome.Add(verdict.CallerTransaction.With(a.check.Node.Text))
-	}
-	if len(out) > 1 { // the transaction that closes the crash window also ends the race
-		out = slices.DeleteFunc(out, func(v violation) bool { return v.reportedAs == checkOutside })
 	}
 	// A site has one finding. A record between two writes repeats the first and may lose the second.
 	late := slices.IndexFunc(out, func(v violation) bool { return v.reportedAs == recordOutside })

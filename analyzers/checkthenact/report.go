@@ -1,6 +1,7 @@
 package checkthenact
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -63,22 +64,51 @@ func (c *checker) violationFinding(g *guard.Check, v violation, at ir.Call) find
 	if v.reportedAs == markBefore && at.Node == g.Node {
 		f.Cause = c.faultyHelper(at)
 	}
+	// A helper that is given the work has the same fault for each of its callers.
+	if inner := faultyCall(g, v); f.Cause == (finding.Helper{}) && effect.Node.CallsFuncValue() && !inner.Node.CallsFuncValue() {
+		check.BlameShared(&f, inner)
+		if at == inner && effect.Node.CallsParameter() {
+			f.Callers = c.callerSteps(effect.Func)
+		}
+	}
 	return f
 }
 
-// reportedCall returns the call that the finding for v points at: the check, the mark or the late
-// record. If the effect is a callback, it is the call that passes it.
+// callerSteps returns a step for each call of a helper that may handle a message, if there are several.
+func (c *checker) callerSteps(helper *ir.Func) (steps []finding.Step) {
+	for _, call := range c.p.Calls.Edges().Callers[helper] {
+		if call.Node.Pos.Line > 0 && c.pass.InScope(call.Func) && c.p.Handlers.Reaches(call.Func.Symbol) {
+			steps = append(steps, check.Step(call.Node, "relies on this check"))
+		}
+	}
+	if len(steps) < 2 {
+		return nil
+	}
+	return steps
+}
+
+// reportedCall returns the call that the finding for v points at. If the effect is a callback, that
+// is the call that passes it.
 func (c *checker) reportedCall(g *guard.Check, v violation) ir.Call {
-	at := ir.Call{Func: g.Func, Node: g.Node}
+	return cmp.Or(c.passingCall(v.Candidate), faultyCall(g, v))
+}
+
+// faultyCall returns the check, the mark or the late record, whichever v is about.
+func faultyCall(g *guard.Check, v violation) ir.Call {
 	switch v.reportedAs {
 	case recordOutside:
-		at = v.Second.ReportedFrame()
+		return v.Second.ReportedFrame()
 	case markBefore:
-		at = v.First.ReportedFrame()
+		return v.First.ReportedFrame()
 	}
-	effect := effectOf(v.Candidate)
+	return ir.Call{Func: g.Func, Node: g.Node}
+}
+
+// passingCall returns the call that passes the effect of s to a helper as a function literal, or zero.
+func (c *checker) passingCall(s *paths.Candidate) ir.Call {
+	effect := effectOf(s)
 	if len(effect.Path) < 2 || !effect.Path[0].Node.CallsFuncValue() {
-		return at
+		return ir.Call{}
 	}
 	callback := effect.Path[1].Func
 	isCallback := func(arg *ir.Value) bool {
@@ -89,7 +119,7 @@ func (c *checker) reportedCall(g *guard.Check, v violation) ir.Call {
 			return call
 		}
 	}
-	return at
+	return ir.Call{}
 }
 
 // effectOf returns the one of the two events of s that does the work of the message.

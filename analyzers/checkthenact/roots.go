@@ -14,7 +14,7 @@ import (
 // effect may be in a caller of the check, so these are its handlers where they are known.
 
 // rootGroups yields the roots of g that can share a walk. A helper that takes the effect
-// as a parameter has a finding for each caller, which one walk would merge.
+// as a parameter is walked anew for each caller, of which one walk may have too many.
 func (c *checker) rootGroups(g *guard.Check) iter.Seq[[]string] {
 	roots := c.roots(g)
 	if g.Func.Parent == "" && !returnsData(g.Func) && g.Func.Any(func(n *ir.Node) bool { return n.ErrResult && n.CallsParameter() }) {

@@ -88,7 +88,7 @@ type rule struct {
 
 // Options implements [paths.Rule].
 func (r *rule) Options() paths.Options {
-	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, Ignore: r.distant, May: attempted | lookedUp | changed | applied | accumulated, Names: map[paths.Bits]string{
+	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, Ignore: r.distant, Caller: r.passingCall, May: attempted | lookedUp | changed | applied | accumulated, Names: map[paths.Bits]string{
 		lookedUp: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect", changed: "a change",
 		recorded: "a record of the delivery", stateSet: "a state update", exclusive: "a lock or claim",
 	}}

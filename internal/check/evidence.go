@@ -19,6 +19,7 @@ func (p *Pass) Findings() []finding.Finding {
 	for _, r := range p.reports {
 		f, s := *r.finding, r.site
 		f.Chains = p.Chains(s)
+		p.addCallers(&f, s)
 		impact.Assess(p.Prog, &f, s.code())
 		f.Statements, f.Touched = impact.Statements(p.Prog, p.violations[f.Pos]...)
 		calls := s.frames()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -34,6 +35,8 @@ type Program struct {
 	// Shared holds those of Own that are in a shared module of its repository. Other services
 	// use them too, so only what this one can run concerns it.
 	Shared map[string]bool
+	// Scope says which files of the repository are those of the module.
+	Scope repo.Scope
 	// ImportsPostgres and ImportsOtherSQL report for which servers those packages import a driver.
 	ImportsPostgres, ImportsOtherSQL bool
 	// FoundRows is the set of packages with a string that turns on [catalog.FoundRowsOption].

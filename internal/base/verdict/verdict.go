@@ -146,8 +146,6 @@ type Result struct {
 	UnrelayedTable string
 	// Offered is the optional category that would report the unknown site if it were turned on, or "".
 	Offered string
-	// InShared reports whether the site is in a shared module, and was judged for a service that uses it.
-	InShared bool
 	// Triage is set for an unknown site once the answers have been applied.
 	Triage Triage
 	// Suppressed reports whether a comment, a setting or a generated-file

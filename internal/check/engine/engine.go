@@ -57,17 +57,18 @@ func Units(res *load.Result, withTests bool) (units []*Unit) {
 // without function bodies. Packages and functions that could not be analyzed are left
 // out and returned as failures.
 func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, cat *catalog.Catalog) (*Result, []ir.Failure) {
-	return BuildIn(nil, fset, units, all, nil, cat)
+	return BuildIn(nil, &load.Result{Fset: fset, Types: all}, units, cat)
 }
 
 // BuildIn is like [Build], but reads migrations and embedded files under an overlay, and
-// takes the direct imports of each package.
-func BuildIn(overlay textfile.Overlay, fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, imports map[string][]string, cat *catalog.Catalog) (*Result, []ir.Failure) {
+// also takes from res the imports of each package and the place of the module in its repository.
+func BuildIn(overlay textfile.Overlay, res *load.Result, units []*lower.Unit, cat *catalog.Catalog) (*Result, []ir.Failure) {
+	fset, all, imports := res.Fset, res.Types, res.Imports
 	unlisted := libraries.NewIndex(dependenciesOf(units, all, imports), cat)
 	units = slices.DeleteFunc(slices.Clone(units), func(u *lower.Unit) bool { return unlisted.Describes(u.Path) })
 	lowerer := lower.New(fset, units, all, unlisted.Catalog)
 	lowerer.Libraries = unlisted
-	lowerer.Program().Files.Overlay = overlay
+	lowerer.Program().Files.Overlay, lowerer.Program().Scope = overlay, res.Scope
 	linker := callgraph.NewLinker(lowerer)
 	lowerer.Run(linker)
 	linker.LinkModule(all)

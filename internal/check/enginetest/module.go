@@ -37,7 +37,7 @@ func BuildModule(t *testing.T, settings string, programs map[string]string) *eng
 		Dir: dir, Patterns: []string{"./..."}, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: engine.NeedsBodies(cat),
 	})
 	must(err)
-	prog, failures := engine.BuildIn(nil, res.Fset, engine.Units(res, false), res.Types, res.Imports, cat)
+	prog, failures := engine.BuildIn(nil, res, engine.Units(res, false), cat)
 	if len(res.Errors)+len(failures) > 0 {
 		t.Fatal(res.Errors, failures)
 	}

@@ -98,11 +98,11 @@ func (b *baselineRun) read() (*baseline.File, error) {
 
 func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) error {
 	old = out.FollowMoves(old)
-	_, met := old.Split(out.Findings)
+	_, met := old.Split(out.ForBaseline())
 	gone := old.Stale(met, out.Covers)
 	next := old.Without(gone)
 	if !b.prune {
-		next = next.With(out.Findings)
+		next = next.With(out.ForBaseline())
 	}
 	text, err := next.Bytes()
 	if err != nil {

@@ -68,7 +68,8 @@ Fixes:
 Packages:
   -C dir            change to dir first; printed paths are relative to it
   -changed          treat the arguments as changed files, and report on their
-                    packages, and on the imports and importers of those
+                    packages, and on the imports and importers of those, also
+                    in the other modules of the repository
   -tags list        comma-separated build tags
   -test             also read test files, without linting them
   -all              also analyze functions that reach no supported library

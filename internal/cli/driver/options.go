@@ -107,7 +107,8 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 	}
 	o.Progress = newProgress(env, o.quiet).show
 	o.Patterns = runner.SlashPatterns(o.Patterns)
-	o.Dir, o.startDir = runner.RepoDir(resolve(env.Dir, o.Dir)), runner.RepoDir(env.Dir)
+	o.Dir, o.startDir = resolve(env.Dir, o.Dir), runner.RepoDir(env.Dir)
+	o.Config = o.WithoutLinks()
 	if o.timeout < 0 {
 		return errors.New("-timeout must not be negative")
 	}

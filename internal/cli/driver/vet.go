@@ -104,7 +104,7 @@ func moduleOf(ctx context.Context, env Env, args []string, dir string, files []s
 	if err != nil {
 		return nil, err
 	}
-	cfg := runner.Config{Dir: runner.MainRoot(dir, env.Environ), Env: env.Environ, CacheDir: cacheDir}
+	cfg := runner.Config{Dir: runner.ModuleRoot(dir), OneModule: true, Env: env.Environ, CacheDir: cacheDir}
 	if tags := shares.FlagValues(args, "tags"); len(tags) > 0 {
 		cfg.Tags = tags[len(tags)-1]
 	}

@@ -65,6 +65,8 @@ func analyzeShares(ctx context.Context, env Env, cfg runner.Config) (*shares.Mod
 	if module.Notice != "" {
 		fmt.Fprintln(env.Stderr, "deliverylint:", module.Notice)
 	}
-	module.FoldHelpers(false) // go vet does not say which packages it was given
+	// go vet does not say which packages it was given.
+	module.MoveToServices(cfg.RepoPaths(), func(string) bool { return true })
+	module.FoldHelpers(false)
 	return module, nil
 }

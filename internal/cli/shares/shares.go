@@ -16,6 +16,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -40,8 +42,9 @@ type Module struct {
 // ErrSettings reports that a requirement matches nothing. A driver must fail, since it would check nothing.
 var ErrSettings = errors.New("invalid settings")
 
-// Analyze analyzes the packages that cfg names, which must be below cfg.Dir.
-func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
+// Analyze analyzes the packages that cfg names, which must be below cfg.Dir. If the driver shows
+// only the findings of a change, changed holds its files.
+func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module, error) {
 	m := &Module{Findings: map[string][]finding.Finding{}, Packages: map[string]runner.Source{}, Sources: TakeSnapshot(cfg.Dir)}
 	cfg.Repairs = runner.OnlyFixes // a diagnostic has no place for a plan
 	res, err := runner.Analyze(ctx, cfg)
@@ -50,6 +53,9 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 	}
 	if len(res.Unmatched) > 0 {
 		return nil, fmt.Errorf("%w: %s", ErrSettings, summarize(cfg, res.Unmatched))
+	}
+	if err := checkChange(cfg, res, changed); err != nil {
+		return nil, err
 	}
 	if cfg.Baseline != "" {
 		if res, err = applyBaseline(ctx, cfg, res); err != nil {
@@ -60,13 +66,10 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 		m.Packages[p.Dir] = p
 	}
 	for _, f := range res.Findings {
-		if _, isShown := m.Packages[filepath.Dir(f.Pos.Filename)]; !isShown && f.ServiceCall.IsValid() {
-			f = atServiceCall(cfg, f)
-		}
 		file := f.Pos.Filename
 		m.Findings[file] = append(m.Findings[file], finding.Finding{
 			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow,
-			Fixes: localFix(&f), Suggestion: f.Suggest(), Tier: f.Tier, Cause: f.Cause,
+			Fixes: localFix(&f), Suggestion: f.Suggest(), Tier: f.Tier, Cause: f.Cause, ServiceCalls: f.ServiceCalls,
 		})
 	}
 	for list := range maps.Values(m.Findings) {
@@ -76,12 +79,36 @@ func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
 	return m, nil
 }
 
-// atServiceCall moves a finding in a shared module to the call that leads there, since a driver
-// reports only on its own packages.
-func atServiceCall(cfg runner.Config, f finding.Finding) finding.Finding {
-	f.Message = fmt.Sprintf("at %s:%d, %s", cfg.RepoPaths().Show(f.Pos.Filename), f.Pos.Line, f.Message)
-	f.Pos, f.End, f.Fixes = f.ServiceCall, token.Position{}, nil
-	return f
+// checkChange returns an error if the changed files could not be checked, for a cause outside them.
+// The driver reports the errors in those files itself.
+func checkChange(cfg runner.Config, res *runner.Result, changed []string) error {
+	problems := res.ProblemsOf(changed)
+	isInChange := func(p runner.Problem) bool { return p.Missing == "" && slices.Contains(changed, p.File) }
+	if len(changed) == 0 || slicex.Count(problems, isInChange) == len(problems) {
+		return nil
+	}
+	return errors.New("the change could not be checked: " + summarize(cfg, problems))
+}
+
+// MoveToServices moves each finding in shared code that the driver does not show to the first call of
+// a service that it does. shows is asked about the directories of the analyzed packages.
+func (m *Module) MoveToServices(paths relpath.Paths, shows func(dir string) bool) {
+	isShown := func(pos token.Position) bool {
+		p, isAnalyzed := m.Packages[filepath.Dir(pos.Filename)]
+		return isAnalyzed && shows(p.Dir)
+	}
+	placed := map[string][]finding.Finding{}
+	for _, file := range slices.Sorted(maps.Keys(m.Findings)) {
+		for _, f := range m.Findings[file] {
+			i := slices.IndexFunc(f.ServiceCalls, func(call finding.ServiceCall) bool { return isShown(call.Pos) })
+			if i >= 0 && !isShown(f.Pos) {
+				f.Message = fmt.Sprintf("at %s:%d, %s", paths.Show(f.Pos.Filename), f.Pos.Line, f.Message)
+				f.Pos, f.End, f.Fixes = f.ServiceCalls[i].Pos, token.Position{}, nil
+			}
+			placed[f.Pos.Filename] = append(placed[f.Pos.Filename], f)
+		}
+	}
+	m.Findings = placed
 }
 
 // FoldHelpers reports each faulty helper once, as the command does. Unless the driver is known to show

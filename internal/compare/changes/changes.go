@@ -3,6 +3,7 @@ package changes
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 )
 
@@ -47,6 +48,14 @@ func (p Place) meets(q Place) bool { return p.From <= q.To && q.From <= p.To }
 
 // in returns the changes in a file, which may be none.
 func (c *Changes) in(name string) *file { return cmp.Or(c.files[name], &file{}) }
+
+// Files returns the sorted names of the changed files. A nil c has none.
+func (c *Changes) Files() []string {
+	if c == nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(c.files))
+}
 
 // New reports whether a file is new as a whole.
 func (c *Changes) New(name string) bool { return c.in(name).whole }

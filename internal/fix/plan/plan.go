@@ -54,7 +54,7 @@ func Completed(f *finding.Finding) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
-	if len(f.Services) > 0 {
+	if len(f.ServiceCalls) > 0 {
 		plan.Cautions = append(slices.Clip(plan.Cautions), "This code is in a shared module, so the change affects each service that uses it.")
 	}
 	// The ID stands for the findings that were folded into f too.

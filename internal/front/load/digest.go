@@ -39,7 +39,7 @@ func (g Graph) Digest() string {
 // hashSources writes a description of the files of n that changes when they do.
 func (l *loader) hashSources(w io.Writer, n *node) {
 	released := l.isReleased(n)
-	for _, name := range n.sources {
+	for _, name := range slices.Concat(n.sources, n.copies) {
 		if !released {
 			l.hashFile(w, name)
 		} else if info, err := os.Stat(name); err == nil {

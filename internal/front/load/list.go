@@ -25,16 +25,17 @@ const metadata = packages.NeedName | packages.NeedFiles | packages.NeedImports |
 
 // loader is the state of one Load.
 type loader struct {
-	cfg     Config
-	env     goEnv
-	sizes   types.Sizes
-	nodes   []*node // sorted by ID
-	byID    map[string]*node
-	needed  []*node // those parsed, dependencies first
-	buffers sync.Pool
-	res     *Result
-	owners  map[string]bool // hosts and organizations of the main packages
-	targets map[string]bool // import paths that the patterns name, nil for all roots
+	cfg      Config
+	env      goEnv
+	sizes    types.Sizes
+	nodes    []*node // sorted by ID
+	byID     map[string]*node
+	needed   []*node // those parsed, dependencies first
+	buffers  sync.Pool
+	res      *Result
+	owners   map[string]bool // hosts and organizations of the main packages
+	targets  map[string]bool // import paths that the patterns name, nil for all roots
+	outdated []string        // see Result.Outdated
 }
 
 // goEnv is the part of `go env` that type-checking depends on.
@@ -50,6 +51,7 @@ type node struct {
 	imports map[string]*node // by the path in the source
 
 	sources []string // absolute names of the Go files
+	copies  []string // the vendored files, if sources holds their originals
 	std     bool     // part of the standard library
 	main    bool     // part of the main module or workspace
 	target  bool     // named by the patterns
@@ -224,6 +226,7 @@ func (l *loader) addNodes(roots []*packages.Package) {
 	}
 	sort.Slice(l.nodes, func(i, j int) bool { return l.nodes[i].meta.ID < l.nodes[j].meta.ID })
 	l.markShared()
+	l.useOriginals()
 	for _, n := range l.nodes {
 		// A package rebuilt for another package's test has no code of its own.
 		n.bodies = n.target || (n.main || n.shared) && n.meta.ForTest == ""

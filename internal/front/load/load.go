@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/base/pacer"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
 
 // Config says what to load and how.
@@ -40,9 +41,9 @@ type Config struct {
 	// Candidate is a cheap filter that needs no source. If it is not nil, Bodies
 	// is called only for the packages that it accepts.
 	Candidate func(importPath string, imports []string) bool
-	// Shares reports whether a package of a module that the directory dir replaces is the project's
+	// Shares reports whether a package of a module that a directory replaces is the project's
 	// own code, rather than a copy of a library; see [Package.Shared]. If nil, none is.
-	Shares func(dir, importPath string) bool
+	Shares func(module repo.Replacement, importPath string) bool
 	// Cache, if not nil, holds the summaries of dependencies. BodiesKey must differ
 	// between runs whose Bodies functions do.
 	Cache     *cache.Cache
@@ -55,6 +56,8 @@ type Config struct {
 	modFile string
 	// skipsVendor takes the dependencies from the module cache, even if there is a vendor directory.
 	skipsVendor bool
+	// keepsCopies reads the shared modules from the vendor directory, if they are there.
+	keepsCopies bool
 }
 
 // Package is a package that was read with function bodies.
@@ -89,7 +92,12 @@ type Package struct {
 	// Shared reports whether the package is a Sibling whose source is in the project: its module is in
 	// the workspace, or [Config.Shares] accepts it. It is analyzed as part of the services that import it.
 	Shared bool
-	// Included reports whether the package is Shared, and the patterns name the whole of a module that imports it.
+	// Service is the directory of the package's service if its module has several, and otherwise "".
+	Service string
+	// Common reports whether the package is Shared, or is outside the services of its module and several import it.
+	Common bool
+	// Included reports whether the package is Common and no target, and the patterns name the whole of a
+	// module or service that imports it.
 	Included bool
 	// Broken holds the functions that have type errors, refer to ill-typed code, or
 	// use C. Their bodies are nil, so that the rest is well-typed.
@@ -137,6 +145,12 @@ type Result struct {
 	Partial map[string]bool
 	// UnreadLocal lists the imported files of modules that a directory replaces, if their function bodies were not read.
 	UnreadLocal []string
+	// Scope places the targets in their repository.
+	Scope repo.Scope
+	// Outdated holds the paths of the shared modules whose vendored copies differ from their directories.
+	// ReadCopies reports whether those copies were read, because the code does not compile without them.
+	Outdated   []string
+	ReadCopies bool
 	// Errors are sorted by position and free of duplicates.
 	Errors []Error
 	// Crashed reports whether reading a package has panicked.
@@ -166,7 +180,19 @@ func List(ctx context.Context, cfg Config) (Graph, error) {
 
 // Load parses and type-checks the packages of g. It may be called once.
 func (g Graph) Load(ctx context.Context) (*Result, error) {
-	l := g.loader
+	res, err := g.loader.load(ctx)
+	cfg := g.loader.cfg
+	if err != nil || len(res.Outdated) == 0 || len(res.Errors) == 0 || cfg.keepsCopies {
+		return res, err
+	}
+	cfg.keepsCopies = true // a shared module may have changed its API or its imports
+	if copied, err := Load(ctx, cfg); err == nil && len(copied.Errors) < len(res.Errors) {
+		return copied, nil
+	}
+	return res, nil
+}
+
+func (l *loader) load(ctx context.Context) (*Result, error) {
 	if err := l.parseAll(ctx); err != nil {
 		return nil, err
 	}

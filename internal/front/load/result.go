@@ -23,14 +23,14 @@ func (l *loader) result() *Result {
 	res.Types = map[string]*types.Package{}
 	res.Partial = map[string]bool{}
 	targeted, concerned := l.targetedModules(), l.reportedPackages()
-	namesModules := l.namesWholeModules(targeted)
+	res.Scope, res.Outdated, res.ReadCopies = l.scope(), l.outdated, l.cfg.keepsCopies
+	l.markServices(res.Scope.Services)
 	for _, n := range l.needed {
 		if n.types == nil {
 			continue
 		}
 		if n.pkg != nil {
 			n.pkg.Sibling, n.pkg.Shared = l.isSibling(n, targeted), n.shared
-			n.pkg.Included = n.shared && namesModules && concerned[n]
 			res.Packages = append(res.Packages, n.pkg)
 		}
 		switch {

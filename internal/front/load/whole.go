@@ -73,7 +73,7 @@ func (cfg Config) underOverlay(pattern string) string {
 // targetPaths returns the import paths that the patterns name.
 func (l *loader) targetPaths(ctx context.Context) map[string]bool {
 	if len(l.cfg.Overlay) == 0 { // this is faster, but reads only the disk
-		return l.cfg.listTargets(ctx, "{{.ImportPath}}")
+		return l.cfg.listTargets(ctx)
 	}
 	roots, _ := l.match(ctx, l.cfg.patterns()) // without targets, roots lists again and reports the error
 	paths := map[string]bool{}
@@ -152,10 +152,9 @@ func isLocal(pattern string) bool {
 		strings.HasPrefix(pattern, "./") || strings.HasPrefix(pattern, "../")
 }
 
-// listTargets returns the lines that go list prints in format for the patterns,
-// or nil if it fails.
-func (cfg Config) listTargets(ctx context.Context, format string) map[string]bool {
-	args := append([]string{"list", "-e", "-find", "-f", format}, cfg.buildFlags()...)
+// listTargets returns the import paths that go list prints for the patterns, or nil if it fails.
+func (cfg Config) listTargets(ctx context.Context) map[string]bool {
+	args := append([]string{"list", "-e", "-find"}, cfg.buildFlags()...)
 	cmd := exec.CommandContext(ctx, "go", append(append(args, "--"), cfg.patterns()...)...)
 	cmd.Dir, cmd.Env = cfg.Dir, cfg.environ()
 	out, err := cmd.Output()
@@ -178,6 +177,11 @@ func (l *loader) isTarget(p *packages.Package) bool {
 // reportedPackages returns the packages whose errors are reported: the targets and their
 // dependencies.
 func (l *loader) reportedPackages() map[*node]bool {
+	return withImports(slices.DeleteFunc(slices.Clone(l.nodes), func(n *node) bool { return !n.target }))
+}
+
+// withImports returns the nodes and all that they import, directly or not.
+func withImports(nodes []*node) map[*node]bool {
 	seen := map[*node]bool{}
 	var visit func(n *node)
 	visit = func(n *node) {
@@ -189,10 +193,8 @@ func (l *loader) reportedPackages() map[*node]bool {
 			visit(dep)
 		}
 	}
-	for _, n := range l.nodes {
-		if n.target {
-			visit(n)
-		}
+	for _, n := range nodes {
+		visit(n)
 	}
 	return seen
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
 
 // The naming conventions and section markers of migration tools.
@@ -24,14 +26,23 @@ var (
 
 // A step is an up migration and its place in a history.
 type step struct {
-	history    string   // directory of the history, or the path of an unversioned file
-	version    []string // decimal numbers without leading zeros
-	repeatable bool     // runs after all versioned steps
-	script     string
+	history      string   // directory of the history, or the path of an unversioned file
+	version      []string // decimal numbers without leading zeros
+	repeatable   bool     // runs after all versioned steps
+	file, script string
 }
 
-// histories groups files, given as text by path, into ordered lists of up scripts.
-func histories(files map[string]string) [][]string {
+// A history is an ordered list of up scripts.
+type history struct {
+	scripts []string
+	// file is one of its files, or "" for a string in Go code.
+	file        string
+	isVersioned bool
+	relation    repo.Relation
+}
+
+// histories groups files, given as text by path.
+func histories(files map[string]string) []history {
 	groups := map[string][]step{}
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		if !isDown(path, files) {
@@ -39,7 +50,7 @@ func histories(files map[string]string) [][]string {
 			groups[s.history] = append(groups[s.history], s)
 		}
 	}
-	var all [][]string
+	var all []history
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		steps := groups[name]
 		// dbmate sorts by file name, so that 10 precedes 9.
@@ -50,7 +61,7 @@ func histories(files map[string]string) [][]string {
 		for _, s := range steps {
 			scripts = append(scripts, s.script)
 		}
-		all = append(all, scripts)
+		all = append(all, history{scripts: scripts, file: steps[0].file, isVersioned: name != steps[0].file})
 	}
 	return all
 }
@@ -66,7 +77,7 @@ func newStep(path, text string) step {
 			dir = filepath.Dir(dir)
 		}
 	}
-	s := step{history: dir, repeatable: strings.HasPrefix(name, "R__"), script: upSections(text)}
+	s := step{history: dir, file: path, repeatable: strings.HasPrefix(name, "R__"), script: upSections(text)}
 	for _, number := range digits.FindAllString(versionPrefix.FindString(name), -1) {
 		s.version = append(s.version, strings.TrimLeft(number, "0"))
 	}

@@ -120,7 +120,7 @@ func FuzzMigration(f *testing.F) {
 		if err != nil {
 			return
 		}
-		all := append([][]string{{create, add}}, histories(tree{name: text})...)
+		all := append([][]string{{create, add}}, scriptsOf(histories(tree{name: text}))...)
 		if got := sqltext.Schema(all...)["t"]; got == nil || len(got.Keys) == 0 || fmt.Sprint(got.Keys[0]) != "[a]" {
 			t.Errorf("table = %+v, want the key [a]", got)
 		}

@@ -8,7 +8,8 @@
 // Which history describes the database behind a given connection is unknown too,
 // so the results are merged: a table has every key that any history leaves it
 // with. Keys are thus over-approximated, which can hide a duplicate insert but
-// does not report a guarded one.
+// does not report a guarded one. Among services, though, each one's own migrations
+// decide; see owners.go.
 package migration
 
 import (
@@ -18,6 +19,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -35,14 +37,18 @@ func IsFileName(name string) bool { return sqlFiles.Matches(name) }
 // A Schema holds the tables of a repository. It reads the files on the first
 // lookup, and is safe for concurrent use.
 type Schema struct {
+	// Scope says whose each file is. It must not change after the first lookup.
+	Scope repo.Scope
+
 	files         *textfile.Reader
 	roots, inline []string
 	git           *textfile.GitFilter
 
-	mu      sync.Mutex
-	tables  map[string]*sqltext.Table // nil before the first lookup
-	skipped []textfile.Skipped
-	cutOff  []token.Position
+	mu        sync.Mutex
+	tables    map[string]*sqltext.Table // nil before the first lookup
+	skipped   []textfile.Skipped
+	cutOff    []token.Position
+	conflicts []Conflict
 	// byStem holds the sorted names of the tables under their stems.
 	byStem map[string][]string
 	// deferring holds the stems of the names in the statements that defer a constraint.
@@ -74,11 +80,15 @@ func (s *Schema) load() {
 			s.cutOff = append(s.cutOff, token.Position{Filename: path, Line: line})
 		}
 	}
-	all := histories(files)
+	applying := s.relate(histories(files))
 	for _, script := range s.inline {
-		all = append(all, []string{upSections(script)})
+		applying = append(applying, history{scripts: []string{upSections(script)}})
 	}
-	s.tables, s.deferring = sqltext.Schema(all...), map[string]bool{}
+	all := scriptsOf(applying)
+	s.tables, s.conflicts, s.deferring = tablesOf(applying), s.findConflicts(applying), map[string]bool{}
+	for _, c := range s.conflicts {
+		s.tables[c.Table].Open = true
+	}
 	s.byStem = map[string][]string{}
 	inChangelog := sync.OnceValue(s.changelogWords) // not searched for if there is no table
 	for _, name := range slices.Sorted(maps.Keys(s.tables)) {

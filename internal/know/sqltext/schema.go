@@ -64,9 +64,15 @@ const (
 // Schema applies each history, a sequence of SQL scripts, to an empty database
 // and returns the resulting tables by name. Tables of the same name are merged.
 func Schema(histories ...[]string) map[string]*Table {
+	return MergeSchemas(histories, func(int, int) bool { return false })
+}
+
+// MergeSchemas is like [Schema], but leaves out the table that a history creates if one that
+// overrules it creates that table too. overrules is given their indexes.
+func MergeSchemas(histories [][]string, overrules func(creator, other int) bool) map[string]*Table {
 	var all []*database
-	namesakes, doubted := map[string][]*tableDef{}, map[string]bool{}
-	for _, scripts := range histories {
+	namesakes, doubted, creators := map[string][]*tableDef{}, map[string]bool{}, map[string][]int{}
+	for i, scripts := range histories {
 		db := newDatabase()
 		for _, script := range scripts {
 			db.schema = ""
@@ -74,12 +80,24 @@ func Schema(histories ...[]string) map[string]*Table {
 				addWords(doubted, script)
 			}
 		}
+		for _, def := range db.all {
+			if def.created && !def.dropped {
+				creators[def.name] = append(creators[def.name], i)
+			}
+		}
+		all = append(all, db)
+	}
+	for i, db := range all {
+		for _, def := range db.all {
+			if def.created && slices.ContainsFunc(creators[def.name], func(creator int) bool { return overrules(creator, i) }) {
+				def.dropped = true
+			}
+		}
 		db.all = slices.DeleteFunc(db.all, func(t *tableDef) bool { return t.dropped })
 		for _, def := range db.all {
 			def.open = def.open || db.computedDrops > limit.ComputedDrops.Max()
 			namesakes[def.name] = append(namesakes[def.name], def)
 		}
-		all = append(all, db)
 	}
 	merged, enums := map[string]*Table{}, enumValues(all)
 	for name, defs := range namesakes {

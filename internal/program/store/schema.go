@@ -11,5 +11,7 @@ func (m *Model) Schema() *migration.Schema { return m.schema() }
 
 func (m *Model) readSchema() *migration.Schema {
 	git := &textfile.GitFilter{Modules: m.moduleDirs(), Keep: m.prog.Catalog.SchemaPaths()}
-	return migration.New(m.prog.Files, m.workTrees(), m.prog.DDL, git)
+	schema := migration.New(m.prog.Files, m.workTrees(), m.prog.DDL, git)
+	schema.Scope = m.prog.Scope
+	return schema
 }

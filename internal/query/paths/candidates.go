@@ -119,18 +119,22 @@ func sameValue(a, b *ir.Value) bool {
 
 // A candidateSet keeps the preferred candidate for each category and site.
 type candidateSet struct {
-	rank  func(*Candidate) int // may be nil
-	list  []Candidate          // in order of discovery
-	index map[candidateKey]int
+	rank   func(*Candidate) int     // may be nil
+	caller func(*Candidate) ir.Call // likewise
+	list   []Candidate              // in order of discovery
+	index  map[candidateKey]int
 }
 
 type candidateKey struct {
-	category string
-	site     *ir.Node
+	category     string
+	site, caller *ir.Node
 }
 
 func (cs *candidateSet) add(c Candidate) {
-	k := candidateKey{c.Category, c.ReportedFrame().Node}
+	k := candidateKey{category: c.Category, site: c.ReportedFrame().Node}
+	if cs.caller != nil {
+		k.caller = cs.caller(&c).Node
+	}
 	if i, ok := cs.index[k]; !ok {
 		cs.index[k] = len(cs.list)
 		cs.list = append(cs.list, c)

@@ -493,7 +493,7 @@ func IsWrite(e *ir.Effect) bool {
 // is the call of the store method, or the statement itself if it is in the
 // handler's own code. One in a sibling module gives way to the call that enters that module.
 func (ch *Chain) Site(level int) ir.Call {
-	site := ch.storeCall(level)
+	site := ch.StoreCall(level)
 	for _, at := range slices.Backward(ch.Path[:slices.Index(ch.Path, site)]) {
 		if site.Func.Sibling && !at.Func.Sibling && at.Node.Pos.Line > 0 {
 			return at
@@ -502,7 +502,8 @@ func (ch *Chain) Site(level int) ir.Call {
 	return site
 }
 
-func (ch *Chain) storeCall(level int) ir.Call {
+// StoreCall is like Site, but stays in a sibling module.
+func (ch *Chain) StoreCall(level int) ir.Call {
 	at := level - 1
 	for at > 0 && (ch.Path[at].Node.Pos.Line == 0 || ch.wrapsStore(at, level)) { // skip synthetic and store wrappers
 		at--

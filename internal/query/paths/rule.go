@@ -81,6 +81,8 @@ type Options struct {
 	Refine func(Candidate) (Candidate, bool)
 	// Rank orders the candidates of one site and category; the highest is kept.
 	Rank func(*Candidate) int
+	// Caller, if set, keeps a candidate for each of its results, rather than one for a site and category.
+	Caller func(*Candidate) ir.Call
 
 	// IsSite reports whether an observation stays at a call instead of moving up
 	// to the callers of its function. Rules that call Path.Observe must set it.

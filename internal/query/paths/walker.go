@@ -86,7 +86,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		progress: progress{records: map[*ir.Func]*funcRecord{}, derivedResults: map[*ir.Value]bool{}},
 		scratch:  scratch{latestValues: map[*ir.Value]value{}},
 		output: output{
-			candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+			candidates:  candidateSet{rank: opts.Rank, caller: opts.Caller, index: map[candidateKey]int{}},
 			reported:    map[eachKey]*big.Int{},
 			siteNumbers: map[*ir.Node]int{},
 			roots:       map[string][]ending{},

@@ -123,6 +123,9 @@ func (d *decider) index(f *Finding) {
 		for _, alike := range at.Alike {
 			d.byFile[alike.Pos.Filename] = add(d.byFile[alike.Pos.Filename])
 		}
+		for _, call := range at.ServiceCalls {
+			d.byFile[call.Pos.Filename] = add(d.byFile[call.Pos.Filename])
+		}
 		if at.InHelper != nil {
 			d.byFile[at.InHelper.Pos.Filename] = add(d.byFile[at.InHelper.Pos.Filename])
 		}

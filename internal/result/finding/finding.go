@@ -5,7 +5,9 @@ package finding
 import (
 	"cmp"
 	"go/token"
+	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -121,8 +123,18 @@ type Option struct {
 	Default bool
 }
 
-// A Helper names a function that several handlers may call.
-type Helper struct{ Package, Function string }
+// A Helper names a function that several handlers may call. Line is that of the fault in it, or 0
+// if that is the function as a whole.
+type Helper struct {
+	Package, Function string
+	Line              int
+}
+
+// A ServiceCall is a call by which a service enters shared code.
+type ServiceCall struct {
+	Service string
+	Pos     token.Position
+}
 
 // Finding is one reported place.
 type Finding struct {
@@ -204,10 +216,12 @@ type Finding struct {
 	// Cause is the helper in which the fault lies, if there is one. The command reports the
 	// findings of one category and cause as one.
 	Cause Helper
-	// Services names the other modules of the repository that run the code of the finding, and ServiceCall is
-	// a call by which one of them leads there.
-	Services    []string
-	ServiceCall token.Position
+	// ServiceCalls lead to the finding if it is in shared code, nearest first.
+	ServiceCalls []ServiceCall
+	// Callers are steps at the other calls that lead to the same fault. They follow Flow in a report.
+	Callers []Step
+	// Through lists the packages on the faulty call chains, if the rule has judged each chain.
+	Through []string
 	// IsIdleComment reports whether the finding is that an ignore comment silences nothing.
 	IsIdleComment bool
 	// Repeats is the table.column that a second delivery changes again, or "".
@@ -249,6 +263,13 @@ type Finding struct {
 
 // Name is rule and category as users write it: publishoutsidetx/after-commit.
 func (f *Finding) Name() string { return f.Rule + "/" + f.Category }
+
+// Services returns the sorted names of the services that run the shared code of f.
+func (f *Finding) Services() []string {
+	names := slicex.Map(f.ServiceCalls, func(c ServiceCall) string { return c.Service })
+	slices.Sort(names)
+	return slices.Compact(names)
+}
 
 // FormerName is like Name, with the former category if there is one.
 func (f *Finding) FormerName() string { return f.Rule + "/" + cmp.Or(f.FormerCategory, f.Category) }

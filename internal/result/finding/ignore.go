@@ -3,6 +3,7 @@ package finding
 import (
 	"go/ast"
 	"go/token"
+	"slices"
 	"strings"
 )
 
@@ -38,17 +39,20 @@ func (ig *Ignores) Read(fset *token.FileSet, pkg string, files []*ast.File) {
 	}
 }
 
-// Filter takes the findings away that a comment silences.
+// Filter takes the findings away that a comment silences. A comment at a service's call into shared
+// code takes only that service off a finding, which goes with the last.
 func (ig *Ignores) Filter(list []Finding) []Finding {
 	var kept []Finding
 	for _, f := range list {
 		silent := len(ig.Filter(f.Alike)) < len(f.Alike)
 		for at := &f; at != nil; at = at.InHelper {
-			for _, d := range ig.byFile[at.Pos.Filename] {
-				if name := d.silences(at); name != "" {
-					silent = true
-					d.used[name] = true
-				}
+			silent = ig.silence(at) || silent
+		}
+		for _, call := range f.ServiceCalls {
+			at := f // only the first line counts, since the arguments may hold a handler with its own comments
+			if at.Pos, at.End = call.Pos, call.Pos; ig.silence(&at) {
+				f.dropService(call.Service)
+				silent = silent || len(f.ServiceCalls) == 0
 			}
 		}
 		if !silent {
@@ -56,6 +60,22 @@ func (ig *Ignores) Filter(list []Finding) []Finding {
 		}
 	}
 	return kept
+}
+
+// dropService removes the calls of a service from f, but not from its copies.
+func (f *Finding) dropService(name string) {
+	f.Callers = slices.DeleteFunc(slices.Clone(f.Callers), func(s Step) bool { return slices.Contains(f.ServiceCalls, ServiceCall{name, s.Pos}) })
+	f.ServiceCalls = slices.DeleteFunc(slices.Clone(f.ServiceCalls), func(c ServiceCall) bool { return c.Service == name })
+}
+
+// silence reports whether a comment covers the place of f, and counts each such comment as used.
+func (ig *Ignores) silence(f *Finding) (silent bool) {
+	for _, d := range ig.byFile[f.Pos.Filename] {
+		if name := d.silences(f); name != "" {
+			silent, d.used[name] = true, true
+		}
+	}
+	return silent
 }
 
 // Complaints are the findings about the comments themselves: malformed ones,

@@ -226,7 +226,7 @@ func (c *entryChecker) function(entry catalog.Fact) (why string, isAbsent bool) 
 	case c.Loaded.Types[symbol.Package] == nil && lackingModule(c.Loaded, c.Program.IR.Files, symbol.Package) != "":
 		return "", false // see Unresolved
 	case c.Loaded.Types[symbol.Package] == nil:
-		return fmt.Sprintf("the entry for %s has no effect: no code here has or imports that name", symbol), true
+		return fmt.Sprintf("the entry for %s has no effect: no code here has or imports that name", strings.TrimPrefix(symbol.String(), catalog.Unqualified+".")), true
 	case !c.used()[symbol]:
 		return fmt.Sprintf("the entry for %s has no effect: nothing calls it", symbol), false
 	case entry.Key == "publishers" && !slices.ContainsFunc(c.topics(), func(u topicUse) bool { return c.passesThrough(u.path, symbol) }):

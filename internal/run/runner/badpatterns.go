@@ -52,12 +52,7 @@ func (cfg Config) mayBeOwn(pattern string) bool {
 	if pattern == "all" || pattern == "work" || isQuery {
 		return true
 	}
-	roots := workspaceModules(cfg)
-	if root := textfile.ModuleRoot(cfg.Dir); root != "" {
-		roots = append(roots, root)
-	} else {
-		roots = append(roots, load.ModulesBelow(cfg.Dir)...)
-	}
+	roots, _, _ := cfg.reachableModules() // packageJobs reports the errors
 	literal, _, hasWildcard := strings.Cut(pattern, "...")
 	return len(roots) == 0 || slices.ContainsFunc(roots, func(root string) bool {
 		module := ModulePath(root) // "" if go.mod is invalid, which loading reports
@@ -69,16 +64,16 @@ func (cfg Config) mayBeOwn(pattern string) bool {
 // The go command then loads none of its packages.
 func (cfg Config) checkWorkspace() error {
 	root := textfile.ModuleRoot(cfg.Dir)
-	if root == "" || !cfg.isOmittedByWorkspace(root) {
+	if root == "" || !cfg.repository().Module(root).IsOmitted {
 		return nil
 	}
 	isElsewhere := func(pattern string) bool { return !isLocal(pattern) || !relpath.Within(root, cfg.Abs(pattern)) }
 	isBelow := func(module string) bool { return relpath.Within(root, module) }
-	if slices.ContainsFunc(cfg.Patterns, isElsewhere) || slices.ContainsFunc(workspaceModules(cfg), isBelow) {
+	if slices.ContainsFunc(cfg.Patterns, isElsewhere) || slices.ContainsFunc(cfg.workspace().Modules, isBelow) {
 		return nil
 	}
 	return fmt.Errorf("%s does not list this module: add it with go work use, or run deliverylint with GOWORK=off",
-		cfg.show(workFile(cfg.Dir, cfg.Env)))
+		cfg.show(cfg.workspace().File))
 }
 
 // emptyPatterns returns a problem for each pattern DIR/... that has matched no package, while others have.

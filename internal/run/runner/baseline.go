@@ -49,7 +49,7 @@ func (res *Result) isExtracted(e baseline.Entry, f finding.Finding) bool {
 // follow gives the stale entries of file to the unlisted findings that fit them. If more
 // findings than entries fit, one of them is a new copy, and none gets an entry.
 func (res *Result) follow(file *baseline.File, fits refactoring) {
-	left, met := file.Split(res.Findings)
+	left, met := file.Split(res.ForBaseline())
 	stale := file.Stale(met, res.reportsOn)
 	for i, e := range stale {
 		var fitting []int

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -15,8 +16,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// changedJobs returns a job for each module with a changed file. The whole module is
-// loaded, since an interface may be implemented anywhere in it.
+// changedJobs returns a job for each module with a changed file, and for each that uses one. The
+// whole module is loaded, since an interface may be implemented anywhere in it.
 func changedJobs(cfg Config) ([]job, error) {
 	files := map[string][]string{}
 	var roots []string
@@ -32,7 +33,9 @@ func changedJobs(cfg Config) ([]job, error) {
 	slices.Sort(roots)
 	var list []job
 	for _, r := range roots {
-		list = append(list, job{dir: r, patterns: []string{everything}, whole: true, changed: files[r]})
+		j := cfg.newJob(r)
+		j.changed = files[r]
+		list = append(list, j)
 	}
 	if len(cfg.Patterns) == 0 {
 		return nil, errors.New("-changed wants the names of files")
@@ -42,19 +45,22 @@ func changedJobs(cfg Config) ([]job, error) {
 
 // modulesOf returns the roots of the modules on which a changed file bears.
 func modulesOf(cfg Config, name string) []string {
-	if r := textfile.ModuleRoot(filepath.Dir(name)); r != "" {
-		return []string{r}
-	}
-	if isModuleWide(name) { // several modules may share it
-		return load.ModulesBelow(cfg.Dir)
+	dir := filepath.Dir(name)
+	switch root := textfile.ModuleRoot(dir); {
+	case filepath.Base(name) == "go.work":
+		return cfg.repository().Workspace(dir).Modules
+	case root != "":
+		return append(slices.DeleteFunc(cfg.repository().Users(root), cfg.excludesModule), root)
+	case isModuleWide(name): // several modules may share it
+		return repo.Modules(cfg.Dir)
 	}
 	return nil
 }
 
-// isModuleWide reports whether a file is a migration, or holds settings or answers.
+// isModuleWide reports whether a file is a migration or a go.work file, or holds settings or answers.
 func isModuleWide(name string) bool {
 	base := filepath.Base(name)
-	return migration.IsFileName(base) || strings.HasPrefix(base, ".deliverylint")
+	return migration.IsFileName(base) || base == "go.work" || strings.HasPrefix(base, ".deliverylint")
 }
 
 // affected returns the packages in which the changed files may cause a finding: their own, those
@@ -73,7 +79,7 @@ func (j job) affected(res *load.Result) map[string]bool {
 		}
 		affects := func(name string) bool {
 			dir := filepath.Dir(name)
-			return dir == p.Dir || isModuleWide(name) || !isGoFile(name) && dir == j.dir
+			return dir == p.Dir || isModuleWide(name) || !isGoFile(name) && dir == p.ModuleDir
 		}
 		if slices.ContainsFunc(j.changed, affects) {
 			changed = append(changed, p.Path)

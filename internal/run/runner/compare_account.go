@@ -10,14 +10,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
-	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
@@ -46,14 +45,11 @@ type accountant struct {
 	now *Result
 	// settings are those of cfg.Dir, or nil if they are invalid.
 	settings *settings.Settings
-	// modules returns the roots of the modules below that of the repository.
-	modules func() []string
 }
 
 func (res *Result) account(cfg Config, c *comparison, pairs match.Pairing) *Account {
 	a := accountant{cfg: cfg, comparison: c, now: res}
 	a.settings, _ = cfg.Settings() // a job that needs them has reported the error
-	a.modules = sync.OnceValue(func() []string { return load.ModulesBelow(cfg.RepoPaths().Root) })
 	account := &Account{Base: c.base.Commit}
 	account.NotCompared = slices.Concat(
 		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedCode(),
@@ -125,7 +121,7 @@ func (a accountant) whySkipped(file string) string {
 		return "the settings exclude it"
 	case isRead:
 		return ""
-	case isVendored(file), slices.Contains(dirs, "node_modules"):
+	case repo.IsVendored(file), slices.Contains(dirs, "node_modules"):
 		return "dependencies are not linted"
 	case isGoFile(file) && CheckDir(filepath.Dir(file)) != nil && !slices.Contains(a.base.Sparse, file):
 		return "its package is deleted"
@@ -133,18 +129,6 @@ func (a accountant) whySkipped(file string) string {
 		return "no build includes it"
 	}
 	return ""
-}
-
-// isVendored reports whether file is below the vendor directory of a module or workspace.
-// Elsewhere, that may be the name of a service.
-func isVendored(file string) bool {
-	for dir := filepath.Dir(file); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		has := func(name string) bool { return exists(filepath.Join(filepath.Dir(dir), name)) }
-		if filepath.Base(dir) == "vendor" && (has("go.mod") || has("go.work")) {
-			return true
-		}
-	}
-	return false
 }
 
 var neverBuilt = regexp.MustCompile(`(?m)^//go:build (ignore|tools)\s*$`)
@@ -209,12 +193,15 @@ func (a accountant) whyNotCompared(file string) string {
 			return "neither revision compiles: " + p.describe(a.cfg)
 		}
 	}
+	needed := slices.IndexFunc(a.now.unloaded, func(u unloaded) bool { return u.concerns(file) })
 	switch {
 	case state == fullyRead && a.base.hasUnread(a.base.Lines.Origin(file)):
 		return "the build of the base left it out, so it was checked as new code"
 	case state == partlyRead:
 		return "it has functions that use C, or code that does not compile"
-	case slices.Contains(a.now.facts.BelowBroken, file):
+	case needed >= 0:
+		return "it needs code that loads in neither revision: " + a.now.unloaded[needed].Problems[0].describe(a.cfg)
+	case slices.ContainsFunc(a.now.unloaded, func(u unloaded) bool { return slices.Contains(u.Callees, file) }):
 		return "code that compiles in neither revision may use it"
 	case slices.Contains(a.now.facts.UnreadLocal, file):
 		return "it replaces a library, whose functions are not read"
@@ -320,19 +307,20 @@ func routineText(script []byte, name string) (text string) {
 func (a accountant) isPartial(module string) bool {
 	modules := []string{module}
 	if module == "" {
-		modules = a.modules()
+		modules = a.cfg.repository().All()
 	}
 	return slices.ContainsFunc(modules, func(module string) bool {
 		return !insideAny(a.cfg.trees(), module) && !a.isExcluded(filepath.Join(module, "go.mod"))
 	})
 }
 
-// mayAffect reports whether p is in the module or workspace of file, or may be.
+// mayAffect reports whether p may be in a module that is analyzed together with file.
 func (p Problem) mayAffect(cfg Config, file string) bool {
 	if p.File == "" || !isGoFile(file) {
 		return true
 	}
-	return MainRoot(filepath.Dir(p.File), cfg.Env) == MainRoot(filepath.Dir(file), cfg.Env)
+	a, b := ModuleRoot(filepath.Dir(p.File)), ModuleRoot(filepath.Dir(file))
+	return a == b || slices.Contains(cfg.repository().Inputs(a), b) || slices.Contains(cfg.repository().Inputs(b), a)
 }
 
 func (p Problem) describe(cfg Config) string {

@@ -16,7 +16,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
 
 // facts holds what only a comparison needs to know of a revision.
@@ -30,8 +29,8 @@ type facts struct {
 	Bodies map[string][]changes.Place
 	// UnreadLocal is [load.Result.UnreadLocal] of all jobs.
 	UnreadLocal []string
-	// Generated lists the generated files, and BelowBroken those that a function which does not compile may use.
-	Generated, BelowBroken []string
+	// Generated lists the generated files.
+	Generated []string
 	// Routines names the stored routines that the code calls, and DisputedKeys the unique keys that
 	// one history of migrations drops and another keeps.
 	Routines, DisputedKeys []string
@@ -83,7 +82,7 @@ func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engin
 		Flows: protection.Extract(ctx, program), Files: fileStates(res), Functions: functionStates(program), Cuts: cuts,
 		UnreadLocal: res.UnreadLocal, Routines: calledRoutines(program), DisputedKeys: program.Store.Schema().DisputedKeys(),
 	}
-	o.Facts.BelowBroken, o.Facts.Bodies = filesBelowBroken(res), functionBodies(res)
+	o.Facts.Bodies = functionBodies(res)
 	for _, p := range res.Packages {
 		o.Facts.Generated = append(o.Facts.Generated, slices.Sorted(maps.Keys(p.Generated))...)
 	}
@@ -129,57 +128,6 @@ func fileStates(res *load.Result) map[string]fileState {
 	return states
 }
 
-// filesBelowBroken returns the files that declare a function, constant or variable which code that does
-// not compile may use, directly or not. That code has no types, so the search goes by names.
-func filesBelowBroken(res *load.Result) (files []string) {
-	var start []string
-	hasErrors, declarations := brokenPackages(res.Errors), map[string][]ast.Node{}
-	for _, p := range res.Packages {
-		if hasErrors[p.Path] {
-			start = slices.AppendSeq(start, maps.Keys(p.Dropped))
-		}
-	}
-	index := func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.FuncDecl:
-			declarations[n.Name.Name] = append(declarations[n.Name.Name], n)
-		case *ast.ValueSpec:
-			for _, name := range n.Names {
-				if len(n.Values) > 0 && name.Name != "_" {
-					declarations[name.Name] = append(declarations[name.Name], n)
-				}
-			}
-		default:
-			return true
-		}
-		return false
-	}
-	for _, p := range res.Packages {
-		for _, f := range p.Files {
-			if p.IsOwn() && len(start) > 0 {
-				ast.Inspect(f, index)
-			}
-		}
-	}
-	uses := func(name string) (names []string) {
-		for _, decl := range declarations[name] {
-			for n := range ast.Preorder(decl) {
-				if id, ok := n.(*ast.Ident); ok {
-					names = append(names, id.Name)
-				}
-			}
-		}
-		return names
-	}
-	for name := range cfg.Reachable(uses, start...) {
-		for _, decl := range declarations[name] {
-			files = append(files, res.Fset.File(decl.Pos()).Name())
-		}
-	}
-	slices.Sort(files)
-	return slices.Compact(files)
-}
-
 func functionBodies(res *load.Result) map[string][]changes.Place {
 	bodies := map[string][]changes.Place{}
 	for _, p := range res.Packages {
@@ -223,7 +171,7 @@ func (f *facts) add(more *facts) {
 	f.Flows, f.Cuts = append(f.Flows, more.Flows...), append(f.Cuts, more.Cuts...)
 	f.UnreadLocal, f.UnreadSQL = append(f.UnreadLocal, more.UnreadLocal...), append(f.UnreadSQL, more.UnreadSQL...)
 	f.Routines, f.DisputedKeys = append(f.Routines, more.Routines...), append(f.DisputedKeys, more.DisputedKeys...)
-	f.Generated, f.BelowBroken = append(f.Generated, more.Generated...), append(f.BelowBroken, more.BelowBroken...)
+	f.Generated = append(f.Generated, more.Generated...)
 	maps.Copy(f.Functions, more.Functions)
 	maps.Copy(f.Bodies, more.Bodies)
 	for name, state := range more.Files {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -41,7 +42,7 @@ func readRevision(ctx context.Context, cfg Config, name string) (*revision, erro
 	rev := &revision{name: name, Revision: r, Result: new(Result)}
 	for _, file := range r.Lines.Untracked {
 		switch {
-		case isVendored(file):
+		case repo.IsVendored(file):
 		case cfg.SettingsFile != "" && file == cfg.Abs(cfg.SettingsFile): // -config names it for both revisions
 		case changes.InCommitHook(cfg.Env): // the file is no part of the commit
 			rev.sharedUntracked = append(rev.sharedUntracked, file)
@@ -158,16 +159,16 @@ func (r *revision) hasUnread(file string) bool {
 func exists(file string) bool { return textfile.Overlay(nil).IsFile(file) }
 
 // affectedJobs returns the jobs whose results may differ from those of r.
-func (r *revision) affectedJobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
+func (r *revision) affectedJobs(cfg Config) ([]job, []load.Error, error) {
 	for _, file := range r.Missing {
 		if !exists(file) {
 			continue // neither side has it
 		}
-		if list, _, _ := affectedJobs(ctx, cfg, []string{file}); len(list) > 0 {
+		if list, _, _ := affectedJobs(cfg, []string{file}); len(list) > 0 {
 			return nil, nil, fmt.Errorf("-compare %s: the clone lacks the old contents of %s: run git fetch --refetch --no-filter", r.name, cfg.show(file))
 		}
 	}
-	return affectedJobs(ctx, cfg, slices.Collect(maps.Keys(r.Files)))
+	return affectedJobs(cfg, slices.Collect(maps.Keys(r.Files)))
 }
 
 // config returns the configuration under which r is analyzed.
@@ -212,9 +213,10 @@ func (r *revision) analyze(ctx context.Context, cfg Config, cat *catalog.Catalog
 			err = r.runJob(ctx, cfg, j, set)
 		}
 		if err != nil && !errors.Is(err, load.ErrNoPackages) {
-			r.Problems = append(r.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+			r.Problems = append(r.Problems, j.failure(err))
 		}
 	}
+	r.mergeParts(cfg)
 	r.finish()
 }
 
@@ -230,9 +232,12 @@ func treeKey(ctx context.Context, cfg Config, j job, set *settings.Settings) (st
 	if cfg.cache == nil || cfg.Overlay != nil && cfg.reverted == nil {
 		return "", load.Tree{}
 	}
-	roots := j.localModules(cfg)
-	if work := workFile(j.dir, j.environ(cfg)); work != "" {
-		roots = append(roots, work)
+	roots := j.inputs(cfg)
+	if w := j.module(cfg).Workspace; w.File != "" { // all its modules have a say in the versions
+		roots = append(roots, w.File)
+		for _, member := range w.Modules {
+			roots = append(roots, filepath.Join(member, "go.mod"))
+		}
 	}
 	tree, err := load.ReadTree(ctx, loadConfig(cfg, j, set), roots, cfg.reverted)
 	if err != nil {

@@ -13,6 +13,8 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
@@ -25,6 +27,8 @@ type Config struct {
 	// Patterns name packages, or with Changed, files that have changed.
 	Patterns []string
 	Changed  bool
+	// OneModule keeps the patterns from reaching other modules of the workspace.
+	OneModule bool
 	// AnalyzeTests passes the loaded tests to the analysis, which then takes them for ordinary code.
 	AnalyzeTests bool
 	// Tags, Tests, Env and Overlay are as in [load.Config].
@@ -68,6 +72,7 @@ type Config struct {
 	// siblings holds the paths of the modules whose function bodies are always read.
 	siblings []string
 	cache    *cache.Cache
+	model    *repo.Model // set for the time of a run; see repository
 	// reverted holds the files of the Compare revision while that is analyzed.
 	reverted textfile.Overlay
 }
@@ -93,12 +98,14 @@ func (cfg Config) progress(status string) {
 }
 
 // Settings returns the settings that apply in cfg.Dir.
-func (cfg Config) Settings() (*settings.Settings, error) {
+func (cfg Config) Settings() (*settings.Settings, error) { return cfg.settingsIn(cfg.Dir) }
+
+func (cfg Config) settingsIn(dir string) (*settings.Settings, error) {
 	cat, err := builtinCatalog()
 	if err != nil {
 		return nil, err
 	}
-	return configure(cat, cfg, cfg.Dir)
+	return configure(cat, cfg, dir)
 }
 
 func builtinCatalog() (*catalog.Catalog, error) {
@@ -113,6 +120,7 @@ func builtinCatalog() (*catalog.Catalog, error) {
 func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings, error) {
 	s := settings.New(cat, analyzers.All())
 	s.Overlay = cfg.reverted
+	s.ServesOthers = func() bool { return cfg.sharesSettings(dir) }
 	if err := readFile(s, cfg, dir); err != nil {
 		return nil, err
 	}
@@ -162,15 +170,32 @@ func (cfg Config) SettingsPath(dir string) string {
 // name files through it.
 func RepoDir(dir string) string {
 	target, err := filepath.EvalSymlinks(dir)
-	if err != nil || settings.Nearest(target, ".git") == "" {
+	if err != nil || repo.GitRoot(target) == "" {
 		return dir
 	}
-	root := settings.Nearest(dir, ".git")
-	if rootTarget, err := filepath.EvalSymlinks(root); root != "" && err == nil && relpath.Within(rootTarget, target) {
-		below, _ := filepath.Rel(rootTarget, target)
-		return filepath.Join(root, below)
+	return repo.Respell(cmp.Or(repo.GitRoot(dir), target), target)
+}
+
+// respell returns an argument with the directory that it leads through named as git and the go
+// command do. The argument may be a file, FILE:LINE or a pattern.
+func (cfg Config) respell(arg string) string {
+	name := filepath.Clean(cfg.Abs(arg))
+	dir, last := name, ""
+	if CheckDir(name) != nil { // a file that is a link still belongs to the package of its directory
+		dir, last = filepath.Dir(name), filepath.Base(name)
 	}
-	return target
+	if known := repo.Respell(cfg.repository().Root(), dir); known != dir {
+		return filepath.ToSlash(filepath.Join(known, last))
+	}
+	return arg
+}
+
+// WithoutLinks returns cfg with its arguments spelled so that a file has one name, whichever
+// symbolic links lead to it.
+func (cfg Config) WithoutLinks() Config {
+	cfg.Dir = RepoDir(cfg.Dir)
+	cfg.Patterns, cfg.RequireRepaired = slicex.Map(cfg.Patterns, cfg.respell), slicex.Map(cfg.RequireRepaired, cfg.respell)
+	return cfg
 }
 
 // ModuleRoot returns the root of the module that contains dir, or else dir.
@@ -189,22 +214,17 @@ func ModulePath(dir string) string {
 
 // Paths formats file names relative to cfg.Dir.
 func (cfg Config) Paths() relpath.Paths {
-	return relpath.Paths{Dir: cfg.Dir, Root: workspaceRoot(cfg.Dir)}
+	return relpath.Paths{Dir: cfg.Dir, Root: cfg.repository().Root()}
 }
 
 // RepoPaths formats file names relative to the repository root, or to cfg.Dir outside
 // a repository.
 func (cfg Config) RepoPaths() relpath.Paths {
-	root := settings.Nearest(cfg.Dir, ".git")
-	return relpath.Paths{Dir: cmp.Or(root, cfg.Dir), Root: cmp.Or(root, workspaceRoot(cfg.Dir))}
+	return relpath.Paths{Dir: cmp.Or(repo.GitRoot(cfg.Dir), cfg.Dir), Root: cfg.repository().Root()}
 }
 
 // show formats the name of a file anywhere in the repository relative to cfg.Dir.
-func (cfg Config) show(file string) string {
-	paths := cfg.RepoPaths()
-	paths.Dir = cfg.Dir
-	return paths.Show(file)
-}
+func (cfg Config) show(file string) string { return cfg.Paths().Show(file) }
 
 // Abs resolves a file name from the user against cfg.Dir, and gives it the system's separators.
 func (cfg Config) Abs(name string) string {

@@ -3,8 +3,8 @@
 //
 // # Finding modules
 //
-// [Analyze] turns the patterns of a [Config] into jobs, one for each module or workspace
-// (patterns.go, modules.go, workspace.go). File arguments and changed files select jobs
+// [Analyze] turns the patterns of a [Config] into jobs, one for each module of package repo
+// (patterns.go, modules.go). File arguments and changed files select jobs
 // too (files.go, changed.go), and so do arguments that name findings (named.go).
 // A pattern that names none of the user's code is an error (badpatterns.go).
 //
@@ -17,7 +17,7 @@
 // or use is reported as well (gaps.go, nested.go, unbuilt.go, warnings.go, and package idle).
 //
 // A job includes the shared modules of its repository, and the results of several jobs for such code
-// are merged (shared.go).
+// are merged (services.go, shared.go). unloaded.go tells whether a broken package concerns a change.
 //
 // [Result.Filter] then removes the findings that the caller did not ask for (filter.go,
 // baseline.go), and [Result.PlanFixes] verifies a set of fixes by analyzing the edited code.

@@ -63,6 +63,7 @@ func (cfg Config) changes(ctx context.Context) (*changes.Changes, error) {
 // Filter returns a copy of out without the findings that cfg excludes, and with
 // findings for stale baseline entries.
 func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
+	cfg.model = res.repository
 	filtered := *res
 	filtered.Findings = slices.Clone(res.Findings)
 	if res.comparison != nil {
@@ -75,7 +76,7 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	if res.baseline != nil {
 		known := res.FollowMoves(res.baseline)
 		if res.reportsStale() && cfg.named == nil {
-			_, met := known.Split(res.Findings)
+			_, met := known.Split(res.ForBaseline())
 			isExcused := func(e baseline.Entry) bool { return res.isSideStep(e) || res.isTwin(e) }
 			stale = res.stale(cfg, slices.DeleteFunc(known.Stale(met, res.Covers), isExcused))
 		}

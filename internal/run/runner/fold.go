@@ -27,7 +27,7 @@ func FoldHelpers(list []finding.Finding) []finding.Finding {
 		}
 		for _, j := range group {
 			if j != i {
-				step := finding.Step{Pos: list[j].Pos, Message: f.Cause.Function + " causes the same loss here"}
+				step := finding.Step{Pos: list[j].Pos, Message: f.Cause.Function + " has the same fault for this caller"}
 				f.Flow, f.Folded = append(slices.Clip(f.Flow), step), append(f.Folded, list[j])
 			}
 		}

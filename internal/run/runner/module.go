@@ -2,9 +2,9 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"go/types"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -54,17 +54,13 @@ func listPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) 
 
 func (j job) load(ctx context.Context, cfg Config, graph load.Graph) (*load.Result, error) {
 	cfg.progress("reading packages")
-	res, err := graph.Load(ctx)
-	if err == nil {
-		j.dropOtherModules(res)
-	}
-	return res, err
+	return graph.Load(ctx)
 }
 
-// ownPackages returns the packages of the main modules, without their tests.
+// ownPackages returns the packages of the module and of those that it shares, without their tests.
 func ownPackages(res *load.Result) (own []*types.Package) {
 	for _, p := range res.Packages {
-		if p.Main && p.ForTest == "" && p.Types != nil {
+		if p.IsOwn() && p.ForTest == "" && p.Types != nil {
 			own = append(own, p.Types)
 		}
 	}
@@ -89,14 +85,14 @@ func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([
 }
 
 func inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]Problem, error) {
-	cfg.cache = cache.Open(cfg.CacheDir)
+	cfg.cache, cfg.model = cache.Open(cfg.CacheDir), cfg.repository()
 	defer cfg.cache.Close()
 	if err := CheckDir(at); err != nil {
 		return nil, err
 	}
 	there := cfg
 	there.Dir = at
-	list, unread, err := jobs(ctx, there)
+	list, unread, err := jobs(there)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +112,9 @@ func inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([
 		}
 		if err != nil {
 			failures = append(failures, err)
-			out.Problems = append(out.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+			if !errors.Is(err, load.ErrNoPackages) {
+				out.Problems = append(out.Problems, j.failure(err))
+			}
 			continue
 		}
 		for _, e := range errs {
@@ -131,7 +129,7 @@ func inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([
 	return out.Problems, ctx.Err()
 }
 
-// A Module is a loaded and linked module or workspace.
+// A Module is a loaded and linked module.
 type Module struct {
 	Settings *settings.Settings
 	Loaded   *load.Result
@@ -144,7 +142,7 @@ type Module struct {
 // Analyze does. If traceAt is not nil, it selects positions to trace.
 func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
 	a := runRules(context.Background(), m.Program, m.Settings.Rules(), traceAt, nil)
-	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
+	a.suppress(m.Settings, m.job, m.Loaded, m.Program, a.Errors)
 	a.applyAnswers(m.Settings, m.Program)
 	return a
 }

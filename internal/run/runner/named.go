@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -81,33 +82,36 @@ func (cfg Config) splitFileAndLine(name string) (file, line string, ok bool) {
 	return filepath.Clean(cfg.Abs(parts[1])), parts[2], true
 }
 
-// rootsWithFinding returns the roots of the modules or workspaces that have the named finding.
-// A finding in a shared module may need its services, of which it takes those that a plain run covers.
+// rootsWithFinding returns the roots of the modules that have the named finding.
 func (cfg Config) rootsWithFinding(ctx context.Context, name string) ([]string, error) {
 	file, _, ok := cfg.splitFileAndLine(name)
 	if !ok {
-		return []string{cfg.rootWithID(ctx, name)}, nil
+		return cfg.withUsers(cfg.rootWithID(ctx, name)), nil
 	}
 	if !exists(file) {
 		return nil, fmt.Errorf("%s: no such file; give its path from the working directory", name)
 	}
+	return cfg.withUsers(ModuleRoot(filepath.Dir(file))), nil
+}
+
+// withUsers returns the modules to analyze for a finding in the one at home. A finding in a shared
+// module may need its services, of which it takes those that a plain run covers.
+func (cfg Config) withUsers(home string) []string {
 	isUncovered := func(module string) bool { return !relpath.Within(cfg.Dir, module) && module != ModuleRoot(cfg.Dir) }
-	home := ModuleRoot(filepath.Dir(file))
-	modules := slices.DeleteFunc(newUserIndex(cfg).of(home), isUncovered)
+	modules := slices.DeleteFunc(cfg.repository().Users(home), isUncovered)
 	if len(modules) == 0 || !isUncovered(home) {
 		modules = append(modules, home)
 	}
-	return slicex.Map(modules, cfg.analysisRoot), nil
+	return modules
 }
 
 // rootWithID analyzes the module of cfg.Dir and those below it until one has the finding with the ID.
 // It returns the last root without analyzing it, because the run itself will do that.
 func (cfg Config) rootWithID(ctx context.Context, id string) string {
-	modules := load.ModulesBelow(cfg.Dir)
-	if len(modules) == 0 || textfile.ModuleRoot(cfg.Dir) != "" {
-		modules = slices.Insert(modules, 0, ModuleRoot(cfg.Dir))
+	roots := repo.Modules(cfg.Dir)
+	if len(roots) == 0 || textfile.ModuleRoot(cfg.Dir) != "" {
+		roots = slices.Compact(slices.Insert(roots, 0, ModuleRoot(cfg.Dir)))
 	}
-	roots := slices.Compact(slicex.Map(modules, cfg.analysisRoot))
 	last := len(roots) - 1
 	for _, root := range roots[:last] {
 		trial := cfg
@@ -123,44 +127,21 @@ func (cfg Config) rootWithID(ctx context.Context, id string) string {
 	return roots[last]
 }
 
-// analysisRoot returns the directory in which to analyze a module. That is cfg.Dir if a plain run
-// there loads the module together with others of its workspace.
-func (cfg Config) analysisRoot(module string) string {
-	if relpath.Within(cfg.Dir, module) && slices.Contains(workspaceModules(cfg), module) {
-		return cfg.Dir
-	}
-	return module
-}
-
 // namedJobs replaces [jobs] in a run for which [Config.ResolveNames] has found the roots.
 // It reports no unreadable folders, because such a run is not meant to cover every module.
-func namedJobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
-	var list []job
-	for _, dir := range cfg.namedRoots {
-		inner := cfg
-		inner.Dir = dir
-		used := workspaceModules(inner)
-		isOutsideWorkspace := len(used) > 0 && !slices.Contains(used, dir)
-		if isOutsideWorkspace && dir != cfg.Dir { // cfg.Dir may be the root of the workspace itself
-			list = append(list, job{dir: dir, patterns: []string{everything}, whole: true, outsideWorkspace: true})
-			continue
-		}
-		more, _, err := jobs(ctx, inner)
-		if err != nil {
-			return nil, nil, err
-		}
-		list = append(list, more...)
-	}
-	return list, nil, nil
+func namedJobs(cfg Config) ([]job, []load.Error, error) {
+	return slicex.Map(cfg.namedRoots, func(root string) job { return cfg.newJob(root) }), nil, nil
 }
 
 // findNamed returns the fingerprints of the findings of list that have the name. It includes the
 // findings that [FoldHelpers] merges with them, because the user saw those as one.
 func (cfg Config) findNamed(list []finding.Finding, name string) (fingerprints []string) {
 	file, line, isPlace := cfg.splitFileAndLine(name)
+	isAtPlace := func(f *finding.Finding) bool {
+		return isPlace && f != nil && filepath.Clean(f.Pos.Filename) == file && strconv.Itoa(f.Pos.Line) == line
+	}
 	for i, f := range list {
-		isAtPlace := isPlace && filepath.Clean(f.Pos.Filename) == file && strconv.Itoa(f.Pos.Line) == line
-		if isAtPlace || strings.HasPrefix(f.Fingerprint, name) {
+		if isAtPlace(&f) || f.Cause.Line > 0 && isAtPlace(f.InHelper) || strings.HasPrefix(f.Fingerprint, name) {
 			for _, j := range sameCause(list, i) {
 				fingerprints = append(fingerprints, list[j].Fingerprint)
 			}

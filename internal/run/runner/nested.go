@@ -2,13 +2,12 @@ package runner
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
-	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
 
 // This file finds the modules that a run leaves out. The go command stops at module boundaries, so
@@ -26,7 +25,7 @@ func (res *Result) unreadModulesWarnings(cfg Config, list []job) (warnings []str
 	}
 	var nested, omitted []string
 	for _, module := range res.unreadModules(cfg, list) {
-		if cfg.isOmittedByWorkspace(module) {
+		if cfg.repository().Module(module).IsOmitted {
 			omitted = append(omitted, cfg.show(module))
 		} else {
 			nested = append(nested, cfg.show(module))
@@ -43,29 +42,12 @@ func (res *Result) unreadModulesWarnings(cfg Config, list []job) (warnings []str
 	return warnings
 }
 
-// isOmittedByWorkspace reports whether a go.work file is in force in a module that it does not list.
-func (cfg Config) isOmittedByWorkspace(module string) bool {
-	used, err := load.UsedModules(workFile(module, cfg.Env))
-	isModule := func(dir string) bool { return dir == module || isSameFile(dir, module) }
-	return err == nil && !slices.ContainsFunc(used, isModule)
-}
-
-func isSameFile(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
-}
-
 // unreadModules returns the roots of the modules below the patterns that were neither read nor excluded by the settings.
 func (res *Result) unreadModules(cfg Config, list []job) (unread []string) {
 	loaded := patternTrees(list)
 	// In a workspace, the jobs have only the listed modules in place of the user's patterns.
 	for _, tree := range slices.Compact(slices.Concat(cfg.trees(), loaded)) {
-		modules := load.ModulesBelow(tree)
-		if exists(filepath.Join(tree, "go.mod")) && cfg.isOmittedByWorkspace(tree) {
-			modules = slices.Insert(modules, 0, tree)
-		}
-		for _, module := range modules {
+		for _, module := range repo.Modules(tree) {
 			readsOrExcludes := func(c coverage) bool {
 				return c.Roots[module] || c.settings.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(tree))
 			}

@@ -2,40 +2,56 @@ package runner
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/envvar"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
-	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
-// job is one load: the directory to run in and the patterns to load there.
+// A job is the analysis of one module: the directory to run in and the patterns to load there.
+// The modules of a workspace have a job each, like any others, since each has its own settings and migrations.
 type job struct {
 	dir      string
 	patterns []string
-	// whole says that the patterns name all of the module or workspace.
+	// whole says that the patterns name all of the module.
 	whole bool
-	// changed are files of the module that have changed: only what they concern is
+	// changed are files of the module, or of those that it shares, that have changed: only what they concern is
 	// reported. nil for all.
 	changed []string
 	// files, if not nil, are the only files to report on.
 	files []string
-	// In a workspace, the settings are those of settingsDir, and otherModules are
-	// the roots of the modules that have different ones.
-	settingsDir  string
-	otherModules []string
-	// outsideWorkspace says that the module lies below a go.work file that does not use it.
-	outsideWorkspace bool
+	// settingsDir, if set, is the directory whose settings apply in place of those of dir.
+	settingsDir string
 }
+
+// newJob returns a job for the module at root. Without patterns, it covers all of it.
+func (cfg Config) newJob(root string, patterns ...string) job {
+	j := job{dir: root, patterns: patterns}
+	if len(patterns) == 0 {
+		j.patterns = []string{everything}
+	}
+	j.whole = slices.Contains(j.patterns, everything)
+	// A module of the workspace that has no settings uses those of the working directory.
+	if settings.Find(root) == "" && settings.Find(cfg.Dir) != "" && slices.Contains(cfg.workspace().Modules, root) {
+		j.settingsDir = cfg.Dir
+	}
+	return j
+}
+
+// module returns the module of j.
+func (j job) module(cfg Config) *repo.Module { return cfg.repository().Module(ModuleRoot(j.dir)) }
+
+// inputs returns the roots of the modules whose directories j reads.
+func (j job) inputs(cfg Config) []string { return cfg.repository().Inputs(ModuleRoot(j.dir)) }
 
 // environ returns the environment in which the go command loads j.
 func (j job) environ(cfg Config) []string {
-	if j.outsideWorkspace {
+	if j.module(cfg).IsOmitted {
 		return append(slices.Clip(cfg.Env), "GOWORK=off")
 	}
 	return cfg.Env
@@ -60,10 +76,9 @@ func SlashPatterns(patterns []string) []string {
 	return patterns
 }
 
-// jobs are the loads that the patterns ask for: one where dir lies in a module
-// or workspace, else one for each module below dir. The errors are folders that
+// jobs returns a job for each module that the patterns reach. The errors are about folders that
 // could not be searched for modules.
-func jobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
+func jobs(cfg Config) ([]job, []load.Error, error) {
 	cfg.progress("finding modules")
 	defer cfg.progress("")
 	if cfg.Changed {
@@ -76,134 +91,83 @@ func jobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
 	if err := cfg.checkPatterns(); err != nil {
 		return nil, nil, err
 	}
-	return packageJobs(ctx, cfg)
+	return packageJobs(cfg)
 }
 
 // packageJobs is [jobs] for patterns that name packages.
-func packageJobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
+func packageJobs(cfg Config) ([]job, []load.Error, error) {
 	patterns := cfg.Patterns
 	if len(patterns) == 0 {
 		patterns = []string{everything}
 	}
-	if work := workFile(cfg.Dir, cfg.Env); work != "" {
-		wide, err := widen(cfg.Dir, work, patterns)
-		if err != nil {
-			return nil, nil, err
-		}
-		return splitBySettings(ctx, cfg, job{dir: cfg.Dir, patterns: wide, whole: isWhole(cfg.Dir, filepath.Dir(work), patterns)}), nil, nil
-	}
-	roots, errs, err := modules(cfg.Dir, cfg.Env)
+	roots, errs, err := cfg.reachableModules()
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(roots) == 1 && roots[0] == cfg.Dir {
-		return []job{{dir: cfg.Dir, patterns: patterns, whole: isWhole(cfg.Dir, ModuleRoot(cfg.Dir), patterns)}}, errs, nil
-	}
 	var list []job
+	isPlaced := map[string]bool{}
 	for _, root := range roots {
-		inner := cfg
-		inner.Dir, inner.Patterns = root, patternsIn(cfg.Dir, root, patterns)
-		switch {
-		case len(inner.Patterns) == 0:
-		case workFile(root, cfg.Env) == "":
-			list = append(list, job{dir: root, patterns: inner.Patterns, whole: isWhole(root, root, inner.Patterns)})
-		default:
-			more, _, err := packageJobs(ctx, inner)
-			if err != nil {
-				errs = append(errs, load.Error{Message: OneLine(err)})
+		var inner []string
+		for _, pattern := range patterns {
+			if meant := cfg.patternIn(root, roots, pattern); meant != "" {
+				inner, isPlaced[pattern] = append(inner, meant), true
 			}
-			list = append(list, more...)
+		}
+		if len(inner) > 0 {
+			list = append(list, cfg.newJob(root, inner...))
 		}
 	}
-	if len(list) == 0 {
-		return nil, nil, fmt.Errorf("no module below %s holds %s", cfg.Dir, strings.Join(patterns, " "))
+	rest := slices.DeleteFunc(slices.Clone(patterns), func(pattern string) bool { return isPlaced[pattern] })
+	home := ModuleRoot(cfg.Dir)
+	switch isAtHome := slices.Contains(roots, home); {
+	case isAtHome && !slices.ContainsFunc(list, func(j job) bool { return j.dir != home }):
+		// The go command gets the patterns as they were written, and says what is wrong with them.
+		return []job{{dir: cfg.Dir, patterns: patterns, whole: len(list) > 0 && list[0].whole}}, errs, nil
+	case len(list) == 0, slices.ContainsFunc(rest, namesOnePackage): // emptyPatterns reports the others
+		return nil, nil, fmt.Errorf("no module below %s holds %s", cfg.Dir, strings.Join(rest, " "))
 	}
 	return list, errs, nil
 }
 
-// isWhole reports whether patterns in dir name all packages below root.
-func isWhole(dir, root string, patterns []string) bool {
-	return dir == root && slices.Contains(patterns, everything)
-}
+func namesOnePackage(pattern string) bool { return !strings.Contains(pattern, "...") }
 
-// workFile is the go.work file in force, "" if there is none.
-func workFile(dir string, environ []string) string {
-	switch set := envvar.Get(environ, "GOWORK"); set {
-	case "off":
+// patternIn returns what a pattern of the user means in the module at root, or "" if it matches
+// nothing there. A package belongs to the innermost of the modules that may contain it.
+func (cfg Config) patternIn(root string, modules []string, pattern string) string {
+	if pattern == "all" || pattern == "work" {
+		return everything
+	}
+	file, isQuery := strings.CutPrefix(pattern, "file=")
+	if !isQuery && !namesDirectory(pattern) && !(isGoFile(pattern) && exists(cfg.Abs(pattern))) {
+		return cfg.importPatternIn(root, modules, pattern)
+	}
+	name := filepath.Clean(cfg.Abs(file))
+	switch {
+	case filepath.Base(name) == "..." && relpath.Within(filepath.Dir(name), root):
+		return everything
+	case repo.Holder(modules, name) != root:
 		return ""
-	case "":
-		if r := textfile.WorkspaceRoot(dir); r != "" {
-			return filepath.Join(r, "go.work")
-		}
-		return ""
-	default:
-		return set
+	case isQuery:
+		return "file=" + name
 	}
+	return "./" + relpath.Paths{Dir: root}.Show(name)
 }
 
-// widen replaces a pattern such as ./... in a folder above a workspace's
-// modules, which the go command doesn't take, by one for each module below it.
-func widen(dir, work string, patterns []string) ([]string, error) {
-	used, err := load.UsedModules(work)
-	if err != nil {
-		return nil, err
+// importPatternIn is patternIn for a pattern of import paths.
+func (cfg Config) importPatternIn(root string, modules []string, pattern string) string {
+	path := cfg.repository().Module(root).Path
+	literal, after, hasWildcard := strings.Cut(pattern, "...")
+	isInner := func(other string) bool {
+		inner := cfg.repository().Module(other).Path
+		return len(inner) > len(path) && repo.Contains(inner, literal)
 	}
-	var wide []string
-	for _, pattern := range patterns {
-		folder, ok := strings.CutSuffix(pattern, "/...")
-		if !ok || !isLocal(pattern) || insideAny(used, filepath.Join(dir, folder)) {
-			wide = append(wide, pattern)
-			continue
-		}
-		wide = append(wide, below(dir, filepath.Join(dir, folder), used, pattern)...)
+	switch {
+	case hasWildcard && strings.HasPrefix(path+"/", literal):
+		return everything + after
+	case repo.Contains(path, literal) && !slices.ContainsFunc(modules, isInner):
+		return "." + strings.TrimPrefix(pattern, path)
 	}
-	return wide, nil
-}
-
-// below gives a pattern for each module below a folder; the pattern itself if
-// there are none, for the go command to complain about.
-func below(dir, folder string, modules []string, pattern string) []string {
-	var list []string
-	for _, m := range modules {
-		if !relpath.Within(folder, m) {
-			continue
-		}
-		if rel, err := filepath.Rel(dir, m); err == nil {
-			list = append(list, "./"+filepath.ToSlash(rel)+"/...")
-		}
-	}
-	if len(list) == 0 {
-		return []string{pattern}
-	}
-	return list
-}
-
-// patternsIn says what patterns written in dir mean in the module at root.
-func patternsIn(dir, root string, patterns []string) []string {
-	var list []string
-	for _, pattern := range patterns {
-		if !isLocal(pattern) {
-			list = append(list, pattern)
-			continue
-		}
-		folder, deep := strings.CutSuffix(pattern, "/...")
-		folder = filepath.Join(dir, folder)
-		switch {
-		case deep && relpath.Within(folder, root):
-			list = append(list, everything)
-		case relpath.Within(root, folder):
-			rel, err := filepath.Rel(root, folder)
-			if err != nil {
-				continue
-			}
-			rel = "./" + filepath.ToSlash(rel)
-			if deep {
-				rel += "/..."
-			}
-			list = append(list, rel)
-		}
-	}
-	return list
+	return ""
 }
 
 // isLocal reports whether a pattern names folders and not import paths.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/analyzers/requirements"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -91,11 +92,11 @@ func hasUnreadModule(cfg Config, file string, covered []coverage) bool {
 		maps.Copy(isRead, c.Roots)
 	}
 	dir := filepath.Dir(file)
-	if exists(filepath.Join(dir, "go.mod")) && workFile(dir, cfg.Env) == "" { // the settings are those of this module
+	if exists(filepath.Join(dir, "go.mod")) && cfg.repository().Workspace(dir).File == "" { // the settings are those of this module
 		return !isRead[dir] && settings.Find(dir) == file
 	}
-	return slices.ContainsFunc(append(load.ModulesBelow(dir), dir), func(module string) bool {
-		return !isRead[module] && exists(filepath.Join(module, "go.mod")) && settings.Find(module) == file
+	return slices.ContainsFunc(repo.Modules(dir), func(module string) bool {
+		return !isRead[module] && settings.Find(module) == file
 	})
 }
 

@@ -1,168 +1,231 @@
 package runner
 
 import (
-	"bytes"
-	"cmp"
 	"go/token"
-	"io/fs"
-	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"golang.org/x/mod/module"
-
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
-// This file handles the shared modules of a repository, which a go.work file or a local replace
-// directive gives to its services:
+// This file merges the results of the jobs that have read one shared module:
 //
-//	platform/inbox/dedupe.go  // the decorator
-//	orders/go.mod             // replace example.com/platform => ../platform
-//	billing/go.mod            // likewise
+//	platform/inbox/dedupe.go  // a duplicate check
+//	orders/go.mod             // a service that imports it
+//	billing/go.mod            // another
 //
 // The job of each service reads the shared code as its own, and reports the faults that the service can
-// reach. The results of all jobs are then merged, so that a fault stands once and names its services.
-// A job on the shared module alone may find nothing there, since it lacks the handlers. It therefore
-// cannot tell that a comment or a baseline entry is no longer needed.
+// reach. Such a fault then stands once, and names its services.
+//
+// The job of the shared module lacks the handlers, so it knows less. It speaks only for the functions
+// that no service of the run has judged. For the same reason, it cannot tell that a comment or a
+// baseline entry is no longer needed.
 
-// shares returns [load.Config.Shares] for j. A replacement outside the repository is another project's
-// code, and one that the catalog describes is a patched copy of a library.
-func (cfg Config) shares(j job, cat *catalog.Catalog) func(dir, importPath string) bool {
-	repository := settings.Nearest(j.dir, ".git")
-	return func(dir, importPath string) bool {
-		return !cat.Lists(importPath) && (repository == "" || relpath.Within(repository, dir))
+// shares returns [load.Config.Shares] for j. A module that the catalog describes is a patched copy of a library.
+func (cfg Config) shares(j job, cat *catalog.Catalog) func(repo.Replacement, string) bool {
+	module := j.module(cfg)
+	var isShared memo.Map[repo.Replacement, bool]
+	return func(r repo.Replacement, importPath string) bool {
+		return !cat.Lists(importPath) && memo.Get(&isShared, r, module.Shares)
 	}
 }
 
-// addServices sets Services and ServiceCall of the findings whose code other modules run.
-func addServices(res *load.Result, program *engine.Result, list []finding.Finding) {
-	packages, modules := map[string]*load.Package{}, map[string]bool{}
+// A sharing says how the code of one job overlaps with that of others.
+type sharing struct {
+	// Modules holds the roots of the shared modules that the job has read.
+	Modules []string
+	// Judged holds the lines of their functions that it has reported on, by file.
+	Judged map[string][]changes.Place
+	// Linked holds the directories of the packages that its own programs contain.
+	Linked map[string]bool
+}
+
+// newSharing describes a job that has reported on the files for which wanted holds.
+func newSharing(res *load.Result, program *engine.Result, wanted func(pkg, file string) bool) sharing {
+	s := sharing{Modules: res.Scope.Shared, Judged: map[string][]changes.Place{}, Linked: map[string]bool{}}
+	isLive := map[token.Position]bool{} // by the line on which a function starts
+	for f := range program.IR.All() {
+		if program.IR.Shared[f.Package] && !f.Synthetic && program.IsTarget(f) && wanted(f.Package, f.Pos.File) {
+			isLive[token.Position{Filename: f.Pos.File, Line: f.Pos.Line}] = true
+		}
+	}
+	for file, bodies := range functionBodies(res) {
+		for _, lines := range bodies {
+			if isLive[token.Position{Filename: file, Line: lines.From}] {
+				s.Judged[file] = append(s.Judged[file], lines)
+			}
+		}
+	}
 	for _, p := range res.Packages {
-		if p.IsOwn() && p.ForTest == "" {
-			packages[p.Path], modules[p.Module] = p, true
+		if p.IsOwn() && program.Calls.IsLinked(p.Path) {
+			s.Linked[p.Dir] = true
 		}
 	}
-	if len(modules) < 2 {
-		return
+	return s
+}
+
+func (s sharing) judges(pos token.Position) bool {
+	return slices.ContainsFunc(s.Judged[pos.Filename], func(lines changes.Place) bool { return lines.From <= pos.Line && pos.Line <= lines.To })
+}
+
+func (s sharing) links(pos token.Position) bool { return s.Linked[filepath.Dir(pos.Filename)] }
+
+// A part is the outcome of the job for one module.
+type part struct {
+	*outcome
+	root     string
+	settings *settings.Settings
+}
+
+// supersedes reports whether p knows more than other about a rule or category at pos.
+func (p part) supersedes(other part, name string, pos token.Position) bool {
+	switch {
+	case other.Sharing.links(pos): // other is a service too
+		return false
+	case !slices.Contains(p.Sharing.Modules, other.root):
+		return false
+	case slices.Contains(other.Sharing.Modules, p.root) && !p.Sharing.links(pos): // they would cancel each other
+		return false
 	}
-	// The call graph joins the services that share a loop or a decorator, so a caller counts only
-	// if its package can refer to the code of the finding.
-	imports := func(from *load.Package, to string) bool {
-		ownImports := func(path string) []string {
-			if packages[path] == nil {
-				return nil
+	return p.Sharing.judges(pos) && (p.settings.Runs(name) || !other.settings.Runs(name))
+}
+
+// reports reports whether p has a finding like f.
+func (p part) reports(f *finding.Finding) bool {
+	return slices.ContainsFunc(p.Findings, func(g finding.Finding) bool { return g.Pos == f.Pos && g.Name() == f.Name() })
+}
+
+// mergeParts moves the findings, sites and gaps that stand from the parts to res.
+func (res *Result) mergeParts(cfg Config) {
+	for _, p := range res.parts {
+		isSuperseded := func(name string, pos token.Position) bool {
+			return slices.ContainsFunc(res.parts, func(user part) bool { return user.supersedes(p, name, pos) })
+		}
+		isTurnedOff := cfg.turnedOffByOwner(p)
+		for _, f := range p.Findings {
+			// Only the module's own job offers a fix, so its finding stays if a service has it too.
+			confirms := func(user part) bool { return user.supersedes(p, f.Name(), f.Pos) && user.reports(&f) }
+			switch {
+			case isTurnedOff(f.Name(), f.Pos):
+			case f.Rule == finding.DirectiveRule, !isSuperseded(f.Name(), f.Pos):
+				res.Findings = append(res.Findings, res.withOwnService(p, f))
+			case len(f.Fixes) > 0 && slices.ContainsFunc(res.parts, confirms):
+				res.Findings = append(res.Findings, f)
+			default:
+				res.superseded = append(res.superseded, f)
 			}
-			return packages[path].Imports
 		}
-		return cfg.Reaches(func(path string) bool { return path == to }, ownImports, from.Path)
-	}
-	for i := range list {
-		f, home := &list[i], packages[list[i].Package]
-		if home == nil || f.Rule == finding.DirectiveRule {
-			continue
-		}
-		for _, call := range callsInto(program, f) {
-			p := packages[call.Func.Package]
-			if p == nil || !p.Target || p.Module == home.Module || call.Node.Pos.Line == 0 || !imports(p, home.Path) {
-				continue
-			}
-			f.ServiceCall = cmp.Or(f.ServiceCall, call.Node.Pos.Start())
-			if name := serviceName(p.Module); !slices.Contains(f.Services, name) {
-				f.Services = append(f.Services, name)
+		for _, s := range p.Sites {
+			if !isSuperseded(s.Rule, s.Site) {
+				s.Suppressed = s.Suppressed || s.Verdict != verdict.Safe && isTurnedOff(s.Rule+"/"+s.Category, s.Site)
+				res.Sites = append(res.Sites, s)
 			}
 		}
-		if home.Shared && len(f.Services) == 0 { // a library or a container calls the code
-			f.Services, f.ServiceCall = importer(res, func(p *load.Package) bool { return imports(p, home.Path) })
+		for _, g := range p.Gaps {
+			isOpen := func(pos token.Position) bool { return !isSuperseded("", pos) }
+			isSame := func(other gaps.Gap) bool { return other.Pos == g.Pos && other.Message == g.Message }
+			if (isOpen(g.Pos) || slices.ContainsFunc(g.Sites, isOpen)) && !slices.ContainsFunc(res.Gaps, isSame) {
+				res.Gaps = append(res.Gaps, g)
+			}
 		}
+	}
+	res.parts = nil
+}
+
+// withOwnService names the module of p among the services of f, if its own programs share the code with others.
+func (res *Result) withOwnService(p part, f finding.Finding) finding.Finding {
+	hasItToo := func(other part) bool { return slices.Contains(other.Sharing.Modules, p.root) && other.reports(&f) }
+	if f.ServiceCalls == nil && f.Rule != finding.DirectiveRule && p.Sharing.links(f.Pos) && slices.ContainsFunc(res.parts, hasItToo) {
+		f.ServiceCalls = []finding.ServiceCall{{Service: serviceName(ModulePath(p.root)), Pos: f.Pos}}
+	}
+	return f
+}
+
+// turnedOffByOwner returns a function that reports whether pos is in a shared module of p whose own
+// settings file turns off a rule or category there. Like a comment, that holds for all services.
+func (cfg Config) turnedOffByOwner(p part) func(name string, pos token.Position) bool {
+	owners := map[string]*settings.Settings{}
+	for _, root := range p.Sharing.Modules {
+		if filepath.Dir(cfg.SettingsPath(root)) == root {
+			owners[root], _ = cfg.settingsIn(root) // its own job reports invalid settings
+		}
+	}
+	modules := append(slices.Clip(p.Sharing.Modules), p.root)
+	return func(name string, pos token.Position) bool {
+		root := repo.Holder(modules, pos.Filename)
+		set := owners[root]
+		if set == nil {
+			return false
+		}
+		rule, category, _ := strings.Cut(name, "/")
+		isOffHere := set.Excludes(pos.Filename, root) || set.Disables(&finding.Finding{Rule: rule, Category: category, Pos: pos})
+		return isOffHere || p.settings.Selects(name) && !set.Selects(name)
 	}
 }
 
-// callsInto returns the calls that lead to the function of f, or that create it, nearest first.
-func callsInto(program *engine.Result, f *finding.Finding) (calls []ir.Call) {
-	var start []*ir.Func
-	for _, fn := range program.IR.Lookup(program.IR.InPackage(f.Package)...) {
-		if fn.Name == f.Function {
-			start = append(start, fn)
-		}
-	}
-	seen := map[*ir.Func]bool{}
-	for queue := start; len(queue) > 0; queue = queue[1:] {
-		fn := queue[0]
-		if seen[fn] {
-			continue
-		}
-		seen[fn], queue = true, append(queue, program.IR.Lookup(fn.Parent)...)
-		for _, call := range program.Calls.Edges().Callers[fn] {
-			calls, queue = append(calls, call), append(queue, call.Func)
-		}
-	}
-	return calls
-}
-
-// importer returns the service and the package clause of the first target that satisfies uses.
-func importer(res *load.Result, uses func(*load.Package) bool) (services []string, pos token.Position) {
-	for _, p := range res.Packages {
-		if p.Target && p.ForTest == "" && len(p.Files) > 0 && uses(p) {
-			return []string{serviceName(p.Module)}, res.Fset.Position(p.Files[0].Package)
-		}
-	}
-	return nil, token.Position{}
-}
-
-// serviceName returns the last element of a module's path, without its major version.
-func serviceName(modulePath string) string {
-	prefix, _, _ := module.SplitPathVersion(modulePath)
-	return path.Base(prefix)
-}
-
-// dedupAcrossServices is [finding.Dedup] for the findings of all jobs. The message of each names the
-// services that any job has found for it.
-func dedupAcrossServices(list []finding.Finding) []finding.Finding {
+// dedupAcrossServices is [finding.Dedup] for the findings of all jobs. Each names the services and the
+// other callers that any job has found for it.
+func dedupAcrossServices(list []finding.Finding) (merged []finding.Finding) {
 	type key struct {
 		pos  token.Position
 		name string
 	}
-	services := map[key][]string{}
-	for _, f := range list {
-		at := key{f.Pos, f.Name()}
-		services[at] = append(services[at], f.Services...)
-	}
-	list = finding.Dedup(list)
-	for i := range list {
-		f := &list[i]
-		if f.Services = slices.Compact(slices.Sorted(slices.Values(services[key{f.Pos, f.Name()}]))); len(f.Services) > 0 {
-			f.Message += " (affects " + phrase.Abbreviate(f.Services) + ")"
+	finding.Sort(list)
+	for _, alike := range slicex.Group(list, func(f finding.Finding) key { return key{f.Pos, f.Name()} }) {
+		withFix := slices.IndexFunc(alike, func(f finding.Finding) bool { return len(f.Fixes) > 0 })
+		f := alike[max(withFix, 0)]
+		f.ServiceCalls = nil
+		for _, other := range alike {
+			f.ServiceCalls = append(f.ServiceCalls, other.ServiceCalls...)
+			for _, caller := range other.Callers {
+				if !slices.ContainsFunc(f.Flow, func(s finding.Step) bool { return s.Pos == caller.Pos }) {
+					f.Flow = append(slices.Clip(f.Flow), caller)
+				}
+			}
 		}
+		if services := f.Services(); len(services) > 0 {
+			f.Message += " (affects " + phrase.Abbreviate(services) + ")"
+		}
+		merged = append(merged, f)
 	}
-	return list
+	return merged
 }
 
 // precedence ranks the results that several jobs have for one site. The highest stands for all.
 func precedence(r verdict.Result) int {
 	switch {
 	case r.Verdict == verdict.Unsafe && !r.Suppressed: // it has a finding
-		return 4
-	case r.Verdict == verdict.Unsafe:
 		return 3
-	case !r.InShared: // the module's own job has not seen the callers
-		return 0
-	case r.Verdict == verdict.Unknown: // it must be safe for every service
+	case r.Verdict == verdict.Unsafe:
 		return 2
+	case r.Verdict == verdict.Unknown: // it must be safe for every service
+		return 1
 	}
-	return 1
+	return 0
+}
+
+// ForBaseline returns the findings that a baseline lists. They include those that only a run in a
+// shared module reports, so that one baseline serves every directory.
+func (res *Result) ForBaseline() []finding.Finding {
+	list := slices.Clone(res.Findings)
+	for _, f := range res.superseded {
+		if !slices.ContainsFunc(list, func(g finding.Finding) bool { return g.Fingerprint == f.Fingerprint }) {
+			list = append(list, f)
+		}
+	}
+	return list
 }
 
 // dropSharedComplaints removes the findings about idle comments that a service needs, or may need.
@@ -177,47 +240,5 @@ func (res *Result) coversUsers(root string) bool {
 	isUnread := func(user string) bool {
 		return !slices.ContainsFunc(res.covered, func(c coverage) bool { return c.Roots[user] })
 	}
-	return root == "" || res.users == nil || !slices.ContainsFunc(res.users.of(root), isUnread)
-}
-
-// A userIndex finds the modules of a repository that share another.
-type userIndex struct {
-	cfg   Config
-	users memo.Map[string, []string]
-}
-
-func newUserIndex(cfg Config) *userIndex { return &userIndex{cfg: cfg} }
-
-// of returns the roots of the modules that take the one at root from its directory, and import it.
-func (x *userIndex) of(root string) []string {
-	return memo.Get(&x.users, root, func(root string) (users []string) {
-		top := cmp.Or(settings.Nearest(root, ".git"), x.cfg.RepoPaths().Root)
-		for _, dir := range append(load.ModulesBelow(top), top) {
-			if dir == root || !exists(filepath.Join(dir, "go.mod")) {
-				continue
-			}
-			if slices.Contains(job{dir: dir}.localModules(x.cfg), root) && importsModule(dir, ModulePath(root)) {
-				users = append(users, dir)
-			}
-		}
-		return users
-	})
-}
-
-// importsModule reports whether a Go file of the module at dir, other than a test, names a package of another.
-func importsModule(dir, modulePath string) (found bool) {
-	_ = filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil: // the module's own job reports it
-		case d.IsDir() && name != dir && exists(filepath.Join(name, "go.mod")):
-			return fs.SkipDir
-		case isGoFile(name) && !strings.HasSuffix(name, "_test.go"):
-			text, _ := os.ReadFile(name)
-			if found = bytes.Contains(text, []byte(`"`+modulePath+`"`)) || bytes.Contains(text, []byte(`"`+modulePath+`/`)); found {
-				return fs.SkipAll
-			}
-		}
-		return nil
-	})
-	return found
+	return root == "" || res.repository == nil || !slices.ContainsFunc(res.repository.Users(root), isUnread)
 }

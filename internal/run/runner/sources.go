@@ -1,8 +1,6 @@
 package runner
 
 import (
-	"path/filepath"
-
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
 
@@ -27,12 +25,4 @@ func sourcesOf(res *load.Result) []Source {
 		list = append(list, s)
 	}
 	return list
-}
-
-// MainRoot returns the root of the workspace that is in force in dir, or else [ModuleRoot].
-func MainRoot(dir string, environ []string) string {
-	if work := workFile(dir, environ); work != "" {
-		return filepath.Dir(work)
-	}
-	return ModuleRoot(dir)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
@@ -14,7 +15,8 @@ import (
 // suppress applies ignore comments and settings to the results of a job, and adds
 // findings for invalid comments. An unused comment is reported only if the whole
 // module was analyzed and its package has no errors.
-func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, failed []load.Error) {
+func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, program *engine.Result, failed []load.Error) {
+	a.addServiceCalls(res, program)
 	ignores := finding.NewIgnores(settings.Names(analyzers.All()))
 	files := map[string]*load.Package{}
 	for _, p := range res.Packages {
@@ -79,6 +81,7 @@ func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Res
 	}
 	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
 	f.FormerCategory, f.OnRequest, f.InHelper = reported.FormerCategory, reported.OnRequest, reported.InHelper
+	f.ServiceCalls = reported.ServiceCalls
 	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
 	if s.Disables(&f) {
 		r.Suppressed = true

@@ -48,7 +48,6 @@ func Handlers(p *engine.Result) []Handler {
 func (o *outcome) addVerdicts(p *engine.Result, sites []verdict.Result, wanted func(pkg, file string) bool) {
 	for _, r := range sites {
 		if wanted(r.Package, r.Site.Filename) {
-			r.InShared = p.IR.Shared[r.Package]
 			o.Sites = append(o.Sites, r)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -56,9 +57,21 @@ func inputWarnings(cfg Config, j job, s *settings.Settings, loaded *load.Result,
 	for _, file := range j.unloadedFiles(loaded) {
 		warnings = append(warnings, cfg.show(file)+": not read: build constraints exclude it")
 	}
+	for _, module := range loaded.Outdated {
+		read := "the module was checked, but the copy is built"
+		if loaded.ReadCopies {
+			read = "only the copy was checked"
+		}
+		const format = "%s: the vendored copy of %s is out of date: %s; vendor it again"
+		warnings = append(warnings, fmt.Sprintf(format, cfg.show(filepath.Join(ModuleRoot(j.dir), "go.mod")), module, read))
+	}
 	for _, file := range program.Store.Schema().Skipped() {
 		const problem = "not read, so the unique keys of all tables are unknown"
 		warnings = append(warnings, fmt.Sprintf("%s: %s: %s", cfg.show(file.Path), problem, file.Reason))
+	}
+	for _, c := range program.Store.Schema().Conflicts() {
+		const format = "the unique keys of %s are unknown, because they differ in %s and %s; a run in a service uses its own"
+		warnings = append(warnings, fmt.Sprintf(format, c.Table, cfg.show(c.Services[0]), cfg.show(c.Services[1])))
 	}
 	for _, pos := range program.Store.Schema().CutOff() {
 		const problem = "a quote or comment is not closed, " +
@@ -116,7 +129,7 @@ func (res *Result) warnOfMisplacedSettings(cfg Config) {
 	}
 	for _, p := range res.Analyzed {
 		for _, file := range settings.Misplaced(p.Dir) {
-			if len(load.ModulesBelow(filepath.Dir(file))) == 0 { // otherwise it may configure the modules below
+			if len(repo.Modules(filepath.Dir(file))) == 0 { // otherwise it may configure the modules below
 				res.warn(cfg.show(file) + ": not read: settings belong beside go.mod")
 			}
 		}

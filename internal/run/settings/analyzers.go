@@ -6,6 +6,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -39,7 +40,7 @@ func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 		quiet := *pass
 		quiet.Report = func(d analysis.Diagnostic) {
 			file := pass.Fset.Position(d.Pos).Filename
-			if s.Runs(d.Category) && !s.isOffIn(file, d.Category) && !s.Excludes(file, Nearest(filepath.Dir(file), "go.mod")) {
+			if s.Runs(d.Category) && !s.isOffIn(file, d.Category) && !s.Excludes(file, textfile.ModuleRoot(filepath.Dir(file))) {
 				pass.Report(d)
 			}
 		}

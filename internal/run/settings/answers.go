@@ -83,7 +83,7 @@ func (s *Settings) answered(effects *analysis.Analyzer) *analysis.Analyzer {
 			run.Apply()
 			finding.Report(pass, slices.DeleteFunc(run.Findings, func(f finding.Finding) bool {
 				byRule := slices.ContainsFunc(reported, func(g finding.Finding) bool { return g.Rule == f.Rule && g.Pos == f.Pos })
-				return byRule || !s.Selects(f.Name()) || s.Disables(&f) || s.Excludes(f.Pos.Filename, Nearest(filepath.Dir(f.Pos.Filename), "go.mod"))
+				return byRule || !s.Selects(f.Name()) || s.Disables(&f) || s.Excludes(f.Pos.Filename, textfile.ModuleRoot(filepath.Dir(f.Pos.Filename)))
 			}))
 			return accepted(slices.DeleteFunc(run.Sites, func(r verdict.Result) bool { return r.Reasons[0].Code != verdict.AnsweredFine && !r.Suppressed })), nil
 		},

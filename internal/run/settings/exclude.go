@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -59,7 +60,7 @@ func (s *Settings) Disables(f *finding.Finding) bool {
 // isOffIn reports whether paths.disable turns off a rule or rule/category in a file.
 func (s *Settings) isOffIn(file, name string) bool {
 	return slices.ContainsFunc(s.disabled, func(d disabledPath) bool {
-		return (d.rule == name || d.rule == ruleOf(name)) && d.path.Matches(file, s.root, Nearest(filepath.Dir(file), "go.mod"))
+		return (d.rule == name || d.rule == ruleOf(name)) && d.path.Matches(file, s.root, textfile.ModuleRoot(filepath.Dir(file)))
 	})
 }
 

@@ -2,10 +2,10 @@ package settings
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
@@ -65,20 +65,6 @@ func search(overlay textfile.Overlay, dir string, names []string) []string {
 
 // searchRange returns the first and last directory in which the files for dir may be.
 func searchRange(dir string) (from, top string) {
-	from = cmp.Or(Nearest(dir, "go.mod"), dir)
-	return from, cmp.Or(Nearest(from, ".git"), Nearest(from, "go.work"), from)
-}
-
-// Nearest is the folder at or above dir that holds a name, "" if none does.
-func Nearest(dir, name string) string {
-	for {
-		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-			return dir
-		}
-		parent := filepath.Dir(dir)
-		if parent == dir {
-			return ""
-		}
-		dir = parent
-	}
+	from = cmp.Or(textfile.ModuleRoot(dir), dir)
+	return from, cmp.Or(repo.GitRoot(from), textfile.WorkspaceRoot(from), from)
 }

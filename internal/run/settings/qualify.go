@@ -37,7 +37,7 @@ func (s *Settings) qualify(own []*types.Package, loaded map[string]*types.Packag
 		case len(found) > 1:
 			names := slices.Sorted(slices.Values(slicex.Map(found, catalog.Symbol.String)))
 			flaws[sym] = fmt.Sprintf("%s is ambiguous: write %s", short, strings.Join(names, " or "))
-		case sym.Package == catalog.Unqualified:
+		case sym.Package == catalog.Unqualified && (s.ServesOthers == nil || !s.ServesOthers()):
 			flaws[sym] = "the module declares no " + short
 		}
 		return sym

@@ -32,6 +32,9 @@ type Settings struct {
 	Answers *answers.File
 	// Overlay replaces the files that are read after it is set.
 	Overlay textfile.Overlay
+	// ServesOthers, if not nil, reports whether other modules have the same settings, and so may
+	// declare a name that this one lacks.
+	ServesOthers func() bool
 	// Placeholders are the places, as FILE:LINE, of the reasons that the user has yet to fill in.
 	Placeholders []string
 
