@@ -36,6 +36,7 @@ func TestPlugin(t *testing.T) {
 	t.Run("scope", r.scope)
 	t.Run("names with dots and capitals", r.exactNames)
 	t.Run("new-from-rev", r.newFromRev)
+	t.Run("monorepo", r.monorepo)
 }
 
 // runner is a copy of the example and the programs that run on it.

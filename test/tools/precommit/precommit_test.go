@@ -45,6 +45,7 @@ func TestCommit(t *testing.T) {
 	if out := r.commit(true, "-m", "read me"); !strings.Contains(out, "no files to check") {
 		t.Errorf("the hook ran for a text:\n%s", out)
 	}
+	t.Run("monorepo", func(t *testing.T) { sharedModule(t, r) })
 	t.Run("deliverylint-new", func(t *testing.T) { newFindings(t, r) })
 }
 
