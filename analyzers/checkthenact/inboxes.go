@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -23,7 +24,7 @@ import (
 
 // checkStoredInboxes gives a verdict to the marks of each stored inbox.
 func (c *checker) checkStoredInboxes() {
-	for _, in := range c.p.Recovery.StoredInboxes() {
+	for in := range crash.Each(c.p.Recovery.StoredInboxes(), func(in *recovery.StoredInbox) string { return in.Read.Path[0].Func.Symbol }) {
 		for _, intake := range in.Intakes {
 			c.checkIntake(in, intake)
 		}

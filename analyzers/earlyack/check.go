@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -81,7 +82,7 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 func (c *checker) assessCandidates(candidates []paths.Candidate) {
 	calls := c.compensatedCalls(candidates)
 	var violations, accepted, foreign []paths.Candidate
-	for _, s := range candidates {
+	for s := range crash.Each(candidates, func(s paths.Candidate) string { return s.Func.Symbol }) {
 		if s.Category == compensated {
 			continue // it only contributes to calls
 		}

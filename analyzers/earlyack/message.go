@@ -3,6 +3,7 @@ package earlyack
 import (
 	"fmt"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -15,6 +16,7 @@ import (
 )
 
 func (r rule) newFinding(s *paths.Candidate) finding.Finding {
+	defer crash.Blame(&s.Func.Symbol)
 	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, r.message(s), r.steps(s)...)
 	if e := s.First.Effect; e != nil && e.ByName {
 		f.Evidence = finding.ByName

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -82,6 +83,7 @@ func (c *checker) tableSite(s recovery.Statement) check.Site {
 
 // checkJobClaim checks that a job is run again if its worker crashes.
 func (c *checker) checkJobClaim(job recovery.JobClaim) {
+	defer crash.Blame(&job.Claim.Path[0].Func.Symbol)
 	site, work := siteOf(verdict.RelayStep, job.Claim.Query), job.Work.Node
 	switch {
 	case job.Fault == recovery.MarksFirst:

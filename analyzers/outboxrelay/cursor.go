@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -22,6 +23,7 @@ import (
 // checkCursor checks s if it reads a log of events from the last position seen. Positions
 // are assigned at the insert, so they do not become visible in order.
 func (c *checker) checkCursor(s recovery.Statement) {
+	defer crash.Blame(&s.Path[0].Func.Symbol)
 	if s.Effect.Kind != catalog.Read || !s.Many || s.ComparesKey() {
 		return // the versions of a single stream are committed in order
 	}

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -106,6 +107,7 @@ func Run(pass *check.Pass) {
 
 // exemption returns the reason why s is not reported, if there is one.
 func exemption(s candidate) verdict.Reason {
+	defer crash.Blame(&s.Func.Symbol)
 	if why := verdict.FirstCase(s, declaredLoss); why.IsValid() {
 		return why
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -92,6 +93,7 @@ func via(most int, w paths.Witness, depth int) string {
 }
 
 func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
+	defer crash.Blame(&s.Func.Symbol)
 	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s))
 	if byName(s) {
 		f.Evidence = finding.ByName

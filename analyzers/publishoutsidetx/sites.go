@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -110,6 +111,7 @@ type observation struct {
 // confirm returns the reason of o, unless the walk may have missed something that
 // contradicts it.
 func (c *checker) confirm(o paths.Observation) verdict.Reason {
+	defer crash.Blame(&o.Path[0].Func.Symbol)
 	if o.Effect.ByName {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}

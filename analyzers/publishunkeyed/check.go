@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
@@ -77,6 +78,7 @@ type route struct {
 }
 
 func (c *checker) addSite(p *producer.Publish, key producer.Key) {
+	defer crash.Blame(&p.Func.Symbol)
 	all, _ := c.pass.PublishPaths(key.Path...)
 	s := &site{Site: check.PublishSite(all[0][len(all[0])-len(key.Path):]), publish: p, key: key}
 	for _, path := range all {
@@ -93,6 +95,7 @@ func (c *checker) addSite(p *producer.Publish, key producer.Key) {
 }
 
 func (c *checker) checkSite(s *site) {
+	defer crash.Blame(&s.At.Func.Symbol)
 	for _, r := range s.routes {
 		if why := exemption(s, r); why.IsValid() {
 			c.add(s, r, why)

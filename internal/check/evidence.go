@@ -3,6 +3,7 @@ package check
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
@@ -16,7 +17,7 @@ import (
 func (p *Pass) Findings() []finding.Finding {
 	skipped := p.NewSearch(p.skippedCallee, p.OmittedCallees)
 	var out []finding.Finding
-	for _, r := range p.reports {
+	for r := range crash.Each(p.reports, func(d decision) string { return d.site.At.Func.Symbol }) {
 		f, s := *r.finding, r.site
 		f.Chains = p.Chains(s)
 		p.addCallers(&f, s)
@@ -27,7 +28,7 @@ func (p *Pass) Findings() []finding.Finding {
 		case f.Evidence == finding.ByName:
 		case p.restsOnPossibleCallee(calls):
 			f.Evidence = finding.Possible
-		case skipped.Within(calls[0].Func).IsValid():
+		case skipped.Within(calls[0].Func).IsValid(), p.crashes.near(s).IsValid():
 			f.Evidence = finding.Incomplete
 		}
 		if f.Evidence != finding.Proven && f.Evidence != finding.Declared {

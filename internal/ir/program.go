@@ -9,6 +9,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
@@ -21,7 +22,7 @@ import (
 type Program struct {
 	// Funcs maps each symbol to its function.
 	Funcs map[string]*Func
-	// Order lists the keys of Funcs by package and position. See [Program.Sort].
+	// Order lists the keys of Funcs by package and position, without those of Crashed. See [Program.Sort].
 	Order []string
 	// Catalog holds the library models and settings used for lowering.
 	Catalog *catalog.Catalog
@@ -60,6 +61,9 @@ type Program struct {
 	OutboxFuncs map[catalog.Symbol]*catalog.Entry
 	// Failures lists the packages and functions that could not be analyzed.
 	Failures []Failure
+	// Crashed holds the functions among them, which have empty bodies. It maps each to the functions
+	// and interface methods that its source mentions.
+	Crashed map[string][]string
 	// Limits records the analysis limits reached by any stage. Unlike the other
 	// fields, it grows while rules run.
 	Limits *limit.Log
@@ -87,6 +91,7 @@ func NewProgram() *Program {
 		Shared:    map[string]bool{},
 		FoundRows: map[string]bool{},
 		Broken:    map[string]bool{},
+		Crashed:   map[string][]string{},
 		Generated: map[string]bool{},
 		Feeders:   map[string][]string{},
 		Kept:      map[string][]StoredRef{},
@@ -116,12 +121,21 @@ func (p *Program) Sort() {
 			strings.Compare(a.Symbol, b.Symbol),
 		)
 	})
+	p.Order = slices.DeleteFunc(p.Order, p.HasCrashed)
 }
 
-// All yields the functions in the order of p.Order.
+// HasCrashed reports whether a function is left out because its analysis has panicked.
+func (p *Program) HasCrashed(symbol string) bool {
+	_, ok := p.Crashed[symbol]
+	return ok
+}
+
+// All yields the functions in the order of p.Order. A panic in the loop is blamed on the current one.
 func (p *Program) All() iter.Seq[*Func] {
 	return func(yield func(*Func) bool) {
-		for _, symbol := range p.Order {
+		var symbol string
+		defer crash.Blame(&symbol)
+		for _, symbol = range p.Order {
 			if !yield(p.Funcs[symbol]) {
 				return
 			}

@@ -2,6 +2,8 @@
 //
 // The stack is of no use to the reader of a report, so it is printed only if the environment
 // variable [StackVariable] is set.
+//
+// The package also confines a panic to the analyzed function that causes it; see [Retry].
 package crash
 
 import (
@@ -23,9 +25,18 @@ const issues = "https://github.com/deliverylint/deliverylint/issues"
 type Error struct {
 	// what is the value of the panic, and where the function that raised it.
 	what, where string
+	// culprit is the symbol of the user's function that was being examined, or "".
+	culprit string
 }
 
 func (e *Error) Error() string {
+	if e.culprit != "" {
+		return "function " + e.culprit + ": " + e.cause()
+	}
+	return e.cause()
+}
+
+func (e *Error) cause() string {
 	return fmt.Sprintf("internal error in %s: %s; please report it at %s, with the stack that %s=1 prints",
 		e.where, e.what, issues, StackVariable)
 }

@@ -63,11 +63,16 @@ func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Packa
 // BuildIn is like [Build], but reads migrations and embedded files under an overlay, and
 // also takes from res the imports of each package and the place of the module in its repository.
 func BuildIn(overlay textfile.Overlay, res *load.Result, units []*lower.Unit, cat *catalog.Catalog) (*Result, []ir.Failure) {
+	return BuildWithout(nil, overlay, res, units, cat)
+}
+
+// BuildWithout is like [BuildIn], but leaves out the functions on which earlier attempts have panicked.
+func BuildWithout(omitted crash.Omissions, overlay textfile.Overlay, res *load.Result, units []*lower.Unit, cat *catalog.Catalog) (*Result, []ir.Failure) {
 	fset, all, imports := res.Fset, res.Types, res.Imports
 	unlisted := libraries.NewIndex(dependenciesOf(units, all, imports), cat)
 	units = slices.DeleteFunc(slices.Clone(units), func(u *lower.Unit) bool { return unlisted.Describes(u.Path) })
 	lowerer := lower.New(fset, units, all, unlisted.Catalog)
-	lowerer.Libraries = unlisted
+	lowerer.Libraries, lowerer.Omitted = unlisted, omitted
 	lowerer.Program().Files.Overlay, lowerer.Program().Scope = overlay, res.Scope
 	linker := callgraph.NewLinker(lowerer)
 	lowerer.Run(linker)

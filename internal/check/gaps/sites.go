@@ -320,7 +320,7 @@ func (f *finder) subscriptionOf(callee catalog.Symbol) *ir.Node {
 }
 
 func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
-	if f.prog.IR.Broken[why.Symbol] {
+	if f.prog.IR.Broken[why.Symbol] || f.prog.IR.HasCrashed(why.Symbol) {
 		return nil // the report has its errors, and no setting would help
 	}
 	if why.Code == verdict.EffectByName && f.isPlaceholder(why) {

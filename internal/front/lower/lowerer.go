@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/compile"
@@ -59,6 +60,8 @@ type Lowerer struct {
 	// ImportsImplement reports whether an import, or another module, may implement an interface.
 	// It is nil if the whole module is analyzed.
 	ImportsImplement func(types.Type) bool
+	// Omitted holds the functions on which a later stage has panicked. They get empty bodies.
+	Omitted crash.Omissions
 
 	programIndex
 	abstract *abstractIndex

@@ -51,6 +51,10 @@ func (lw *Lowerer) prepare(fn *ssa.Function) *task {
 	t := &task{fn: fn}
 	lw.inFunc(fn, func(fn *ssa.Function) {
 		lw.observer.Scan(fn)
+		if cause := lw.Omitted[lw.symbolOf(fn)]; cause != "" {
+			lw.failFunc(fn, cause)
+			return
+		}
 		ssax.TruncateAtFatal(fn, lw.abstract.endsInFailure)
 		b := lw.newFuncBuilder(fn)
 		if b.isSkipped = !lw.Annotations.isDescribedByStatements(fn) && lw.isTooLarge(fn); !b.isSkipped {

@@ -63,5 +63,25 @@ func (lw *Lowerer) addStub(fn *ssa.Function) {
 	}
 	f.Nodes = []*ir.Node{{Kind: ir.NodeReturn, Pos: f.Pos, Results: f.Returns}}
 	f.Blocks = []ir.Block{{Nodes: []int{0}}}
+	f.ParamWrites, f.FreeWrites = make([]*ir.Lineage, len(f.Params)), make([]*ir.Lineage, len(f.Free))
 	lw.out.Add(f)
+	lw.out.Crashed[f.Symbol] = lw.enqueueMentioned(fn)
+}
+
+// enqueueMentioned schedules the functions that fn refers to. It returns their symbols, and the keys of
+// the interface methods that fn calls.
+func (lw *Lowerer) enqueueMentioned(fn *ssa.Function) (names []string) {
+	for instr := range ssax.Instrs[ssa.Instruction](fn) {
+		if call, ok := instr.(ssa.CallInstruction); ok && call.Common().IsInvoke() {
+			c := call.Common()
+			names = append(names, lw.RecordInterfaceCall(c.Value.Type(), c.Method)+"."+c.Method.Name())
+		}
+		for _, operand := range instr.Operands(nil) {
+			if g, ok := (*operand).(*ssa.Function); ok {
+				lw.Enqueue(g)
+				names = append(names, lw.symbolOf(g))
+			}
+		}
+	}
+	return names
 }

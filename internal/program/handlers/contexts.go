@@ -36,9 +36,9 @@ func (set *Set) propagateContexts() {
 			work = append(work, s)
 		}
 	}
-	for _, s := range set.prog.Order {
-		if c := set.entryContext(s); c != 0 {
-			assign(s, c, callgraph.AllBinaries)
+	for f := range set.prog.All() {
+		if c := set.entryContext(f.Symbol); c != 0 {
+			assign(f.Symbol, c, callgraph.AllBinaries)
 		}
 	}
 	for len(work) > 0 {

@@ -1,6 +1,8 @@
 package handlers_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
@@ -154,5 +156,39 @@ func consume() {
 }`,
 	} {
 		enginetest.NearMiss(t, name, src, reached)
+	}
+}
+
+func TestOrderOfDeclarations(t *testing.T) {
+	const (
+		fetch  = `func fetch() amqp.Delivery { return <-queue }`
+		handle = `func handle(d amqp.Delivery) { credit(d.MessageId); d.Ack(false) }`
+	)
+	for name, funcs := range map[string][]string{
+		"ack in a handler": {`func once() { handle(fetch()) }`, fetch, handle},
+		"ack in a loop": {
+			`func skipFirst() { println(fetch().MessageId); rest() }`, fetch,
+			`func rest() { for { d := fetch(); credit(d.MessageId); d.Ack(false) } }`,
+		},
+		"loop that starts workers": {
+			`func feed(in <-chan amqp.Delivery) { for range 4 { go work() }; for d := range in { queue <- d } }`,
+			`func work() { for d := range queue { credit(d.MessageId); d.Ack(false) } }`,
+		},
+	} {
+		find := func() (found []string) {
+			p := enginetest.Build(t, "var queue chan amqp.Delivery\n"+strings.Join(funcs, "\n")+creditFunc)
+			for symbol := range p.Handlers.AllRoots() {
+				found = append(found, symbol)
+			}
+			for symbol := range p.Handlers.AllDelegates() {
+				found = append(found, "delegate "+symbol)
+			}
+			return found
+		}
+		forward := find()
+		slices.Reverse(funcs)
+		if backward := find(); len(forward) == 0 || !slices.Equal(forward, backward) {
+			t.Errorf("%s: the handlers are %q, and in reverse order %q", name, forward, backward)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -57,6 +58,7 @@ type dispatchSearch struct {
 
 // follow searches the function that path leads to. params describes its arguments.
 func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []ir.Argument) {
+	defer crash.Blame(&symbol)
 	f, key := d.p.prog.Funcs[symbol], symbol
 	if len(params) > 0 {
 		key += fmt.Sprint(params)
@@ -288,6 +290,7 @@ func (d *dispatchSearch) mark(symbol string) {
 // followDelegates records the functions that a handler or its closures call to
 // handle the delivery.
 func (d *dispatchSearch) followDelegates(symbol string) {
+	defer crash.Blame(&symbol)
 	f := d.p.prog.Funcs[symbol]
 	if f == nil || d.seen[symbol] {
 		return

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -269,6 +270,10 @@ func (set *Set) registeredFuncs(f *ir.Func, v *ir.Value) []string {
 }
 
 func (set *Set) addHandler(symbol string, h Handler) {
+	defer crash.Blame(&symbol)
+	if set.prog.HasCrashed(symbol) {
+		return
+	}
 	// A requirement also holds for a consumer that no program starts yet.
 	isRequired := (h.Discovery == ByRegistration || h.Discovery == ByLoop) && set.prog.Catalog.Requires(catalog.IdempotentHandlers)
 	if f := set.prog.Funcs[symbol]; f != nil && !isRequired && set.calls.IsUnreachable(f, h.Discovery == ByInterface) {
@@ -295,6 +300,7 @@ func (set *Set) addHandler(symbol string, h Handler) {
 // completeHandler fills in the attributes of h that follow from the function's
 // signature and body.
 func (set *Set) completeHandler(symbol string, h *Handler) {
+	defer crash.Blame(&symbol)
 	f := set.prog.Funcs[symbol]
 	if f == nil {
 		return

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -256,6 +257,7 @@ func repeats(f *ir.Func) bool {
 // claimed reports whether the rows are already marked as taken. Work that may commit together
 // with the update of the queue runs exactly once.
 func (q *jobQueue) visit(f *ir.Func, claimed bool) (found bool) {
+	defer crash.Blame(&f.Symbol)
 	if known, ok := q.visited[f]; ok || f == nil || takesTx(f) || q.isTxCallback(f) {
 		return known
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -15,32 +16,57 @@ import (
 // findReceiveLoops adds the functions that process deliveries in a loop and those
 // that take a delivery and acknowledge it. A loop that only forwards deliveries is
 // not a handler.
+//
+// A handler's acknowledgements do not count for its callers, so each step depends on the
+// handlers found so far. The steps are arranged so that the order of declarations has no effect.
 func (set *Set) findReceiveLoops() {
-	var loops []*ir.Func
+	// The functions that are given a delivery come first, and all are judged before any is added.
+	acking := map[string]Handler{}
 	for f := range set.prog.All() {
-		if f.Synthetic {
+		if _, known := set.roots[f.Symbol]; known || f.Synthetic || f.Parent != "" || !takesDeliveries(f) {
 			continue
 		}
-		from, _, _ := set.findReceive(f)
-		_, known := set.roots[f.Symbol]
-		switch {
-		case from != nil && !known && set.isPullAdapter(f): // its caller is the handler
-		case from != nil:
-			loops = append(loops, f)
-		case known || !takesDeliveries(f) || f.Parent != "":
-		default:
-			set.addAckingHandler(f)
+		if from, _, _ := set.findReceive(f); from != nil {
+			continue
+		}
+		if h, ok := set.ackingHandler(f); ok {
+			acking[f.Symbol] = h
 		}
 	}
-	for _, f := range loops {
+	for symbol, h := range sorted(acking) {
+		set.addHandler(symbol, h)
+	}
+
+	// Then those that receive one, each after the receivers that it calls.
+	visited := map[*ir.Func]bool{}
+	var visit func(f *ir.Func)
+	visit = func(f *ir.Func) {
+		if visited[f] || f.Synthetic {
+			return
+		}
+		visited[f] = true
+		if from, _, _ := set.findReceive(f); from == nil {
+			return
+		}
+		for callee := range cfg.Reachable(set.ackingCallees, f) {
+			visit(callee)
+		}
 		set.addLoopHandler(f)
 	}
+	for f := range set.prog.All() {
+		visit(f)
+	}
+
+	// Last, the literals whose function has not become a handler.
 	for f := range set.prog.All() {
 		if f.Synthetic || !takesDeliveries(f) || f.Parent == "" {
 			continue
 		}
-		if _, up := set.roots[f.Parent]; !up && ownAcks(f).found {
-			set.addAckingHandler(f)
+		if _, up := set.roots[f.Parent]; up || !ownAcks(f).found {
+			continue
+		}
+		if h, ok := set.ackingHandler(f); ok {
+			set.addHandler(f.Symbol, h)
 		}
 	}
 }
@@ -56,30 +82,38 @@ func (set *Set) ServesRequest(f *ir.Func) bool {
 	return f != nil && (classify.CanRespond(f) || set.ServesRequest(set.prog.Funcs[f.Parent]))
 }
 
-// addAckingHandler adds f, which takes a delivery, if it acknowledges it or has
+// ackingHandler returns a handler for f, which takes a delivery, if it acknowledges it or has
 // effects and a callee that does.
-func (set *Set) addAckingHandler(f *ir.Func) {
+func (set *Set) ackingHandler(f *ir.Func) (_ Handler, ok bool) {
 	acks := ownAcks(f)
 	if set.summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts|ir.WritesOutbox) == 0 && !set.callsFuncValueWithData(f) && (f.Parent != "" || set.hasCaller(f.Symbol)) {
-		return // a helper that settles, or sends to a dead letter, for its callers
+		return Handler{}, false // a helper that settles, or sends to a dead letter, for its callers
 	}
 	if !acks.found {
 		acks = set.findAcks(f)
 		if set.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.Transacts) == 0 || !acks.found && !set.summary.Reach(f.Symbol).Has(ir.Receives) {
-			return
+			return Handler{}, false
 		}
 	}
 	h := Handler{Discovery: ByLoop, Broker: cmp.Or(acks.broker, f.MessageBroker)}
 	acks.found = true
 	h.inferAckMode(f, acks)
-	set.addHandler(f.Symbol, h)
+	return h, true
 }
 
+// addLoopHandler records f, which receives deliveries, as a handler, a delegate or a viewer.
 func (set *Set) addLoopHandler(f *ir.Func) {
+	defer crash.Blame(&f.Symbol)
 	from, in, at := set.findReceive(f)
+	if from == nil { // its only acknowledgement has turned out to be another handler's
+		return
+	}
 	if h, ok := set.roots[f.Symbol]; ok {
 		h.Receive, h.Loop = from, at
 		set.roots[f.Symbol] = h
+		return
+	}
+	if set.isPullAdapter(f) { // its caller is the handler
 		return
 	}
 	acks := set.findAcks(f)
@@ -142,6 +176,9 @@ func (set *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
 		for _, s := range set.calls.Resolve(n).Symbols {
 			h, ok := set.roots[s]
 			if !ok || h.Discovery != ByLoop {
+				continue
+			}
+			if drainsDeliveryChannel(set.prog.Funcs[s]) { // a worker, which has the mode of its feeder
 				continue
 			}
 			h.Broker = cmp.Or(h.Broker, from.Broker)

@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -95,6 +96,7 @@ func (set *Set) createdTasks(f *ir.Func) (tasks []string) {
 // recordSupplied records the function values that f gets from its callers, and calls or passes
 // on. It returns the functions that f can reach in no other way.
 func (r *reachSearch) recordSupplied(f *ir.Func) map[string]bool {
+	defer crash.Blame(&f.Symbol)
 	if r.setup[f.Symbol] {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -138,7 +139,9 @@ func (set *Set) AllDead() iter.Seq2[string, Handler] { return sorted(set.dead) }
 
 func sorted(m map[string]Handler) iter.Seq2[string, Handler] {
 	return func(yield func(string, Handler) bool) {
-		for _, fn := range slices.Sorted(maps.Keys(m)) {
+		var fn string
+		defer crash.Blame(&fn)
+		for _, fn = range slices.Sorted(maps.Keys(m)) {
 			if !yield(fn, m[fn]) {
 				return
 			}

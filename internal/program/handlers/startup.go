@@ -16,7 +16,7 @@ import (
 
 // findStartup records the startup calls of the handlers that have a receive loop.
 func (set *Set) findStartup() {
-	for symbol, h := range set.roots {
+	for symbol, h := range set.AllRoots() {
 		f := set.prog.Funcs[symbol]
 		if f == nil || h.Loop == nil || !h.Loop.InLoop || len(h.Messages) > 0 {
 			continue

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
@@ -95,7 +96,7 @@ type workerIndex struct {
 // and marks, and the loops around it. The climb from one read is bounded, nearest callers first.
 func (set *Set) findWorkers() *workerIndex {
 	g, out := set.Graph(), &workerIndex{in: map[*ir.Func][]*Worker{}}
-	for _, read := range g.statements.values {
+	for read := range crash.Each(g.statements.values, func(read Statement) string { return read.Path[0].Func.Symbol }) {
 		if !read.ReturnsRows() || read.Table.Name == "" && len(read.Tables()) == 0 {
 			continue
 		}

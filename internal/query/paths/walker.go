@@ -3,6 +3,7 @@ package paths
 import (
 	"math/big"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -144,6 +145,7 @@ func (w *Walker) WalkFunc(symbols ...string) []Candidate {
 
 // walkRoot walks f without a caller. Its handles are inferred from their types.
 func (w *Walker) walkRoot(f *ir.Func, free []value) {
+	defer crash.Blame(&f.Symbol)
 	if w.OnRoot != nil {
 		w.OnRoot(f)
 	}

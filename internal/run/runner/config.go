@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
@@ -75,6 +76,8 @@ type Config struct {
 	model    *repo.Model // set for the time of a run; see repository
 	// reverted holds the files of the Compare revision while that is analyzed.
 	reverted textfile.Overlay
+	// omitted is that of the current attempt; see panics.go.
+	omitted crash.Omissions
 }
 
 // Repairs selects what is computed to repair a finding. Each value includes the later ones.

@@ -1,9 +1,11 @@
 package runner_test
 
 import (
+	"encoding/json"
 	"go/ast"
 	"go/constant"
 	"go/types"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/driver"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -106,5 +109,80 @@ func TestPanicIsOneLine(t *testing.T) {
 	run(time.Now, "-C", "a", "baseline")
 	for _, command := range []string{"lint", "map", "review", "handlers"} {
 		run(func() time.Time { panic("oops") }, command)
+	}
+}
+
+const shopSource = `package pay
+
+import "database/sql"
+
+//deliverylint:publish
+func send(event string) error { return nil }
+
+func Refund(db *sql.DB, id string) error {
+	if _, err := db.Exec("DELETE FROM payments WHERE id = $1", id); err != nil {
+		return err
+	}
+	return announce(id)
+}
+
+func announce(id string) error { return send(id) }
+
+func Close(db *sql.DB, id string) error {
+	if err := Refund(db, id); err != nil {
+		return err
+	}
+	return send(id)
+}
+
+func Greet(id string) error { return send(id) }
+`
+
+func TestPanicInRuleSkipsOneFunction(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("../../../testdata/pay")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "shop.go"), []byte(shopSource), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	environ := append(os.Environ(), "DELIVERYLINT_CACHE="+t.TempDir())
+	lint := func() (code int, output string) {
+		var out strings.Builder
+		env := driver.Env{Dir: dir, Stdout: &out, Stderr: t.Output(), Environ: environ, Now: time.Now}
+		return driver.Main(t.Context(), env, []string{"-f", "json", "-sites", "./..."}), out.String()
+	}
+
+	runner.OnBuild(t, func(p *engine.Result) {
+		for f := range p.IR.All() {
+			if f.Name == "Refund" {
+				f.Blocks[0].Nodes = []int{len(f.Nodes)} // out of range
+			}
+		}
+	})
+	code, output := lint()
+	var report struct {
+		Errors []struct{ Message string }
+		Sites  []struct{ Rule, Function, Verdict string }
+	}
+	if err := json.Unmarshal([]byte(output), &report); err != nil {
+		t.Fatal(err)
+	}
+	if code != 2 || len(report.Errors) != 1 || !strings.Contains(report.Errors[0].Message, "function Refund: internal error") {
+		t.Errorf("exit code %d with the errors %q", code, report.Errors)
+	}
+	got := map[string]string{}
+	for _, s := range report.Sites {
+		if s.Rule == "publishoutsidetx" {
+			got[s.Function] = s.Verdict
+		}
+	}
+	if want := map[string]string{"Pay": "unsafe", "Greet": "safe", "Close": "unknown", "announce": "unknown"}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+
+	runner.OnBuild(t, func(*engine.Result) {})
+	if code, output := lint(); code == 2 {
+		t.Errorf("the failure was cached:\n%s", output)
 	}
 }

@@ -161,7 +161,7 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 		return nil, nil, err
 	}
 	cfg.progress("building the call graph")
-	program, errs, err := buildProgram(cfg, res, set.Catalog)
+	program, errs, err := buildAroundPanics(cfg, res, set.Catalog)
 	if err != nil {
 		return nil, nil, err
 	}
