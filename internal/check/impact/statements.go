@@ -234,8 +234,13 @@ func (s *stated) isForeignLiteral(f, caller *ir.Func) bool {
 // addPublishers adds the statements about the function that the first call of path runs. They remove
 // the finding if all of the sends pass through that function, and are offered unless harm is "".
 func (s *stated) addPublishers(path []ir.Call, sends [][]ir.Call, harm string) {
+	extent := finding.Bounded
+	if harm != "" && !s.choosesTopic(path[1:]) {
+		extent = finding.AnyTopic
+	}
 	add := func(statement finding.Statement, isOffered bool) {
 		name := statement.Subjects[0]
+		statement.Extent = extent
 		if isOffered && harm != "" {
 			statement.Condition = "every message of " + shortName(name) + " " + harm
 		}
@@ -258,12 +263,28 @@ func (s *stated) addPublishers(path []ir.Call, sends [][]ir.Call, harm string) {
 			// The comment hides all that a function does from all rules. So it does not suit one that
 			// also writes, or that is part of the work of a handler or relay. The setting below does.
 			onlyPublishes := s.prog.Summary.Reach(callee.Symbol)&work == ir.Publishes
-			add(onFunction(finding.Notify, callee), onlyPublishes && !s.prog.Handlers.Reaches(callee.Symbol) && !s.servesRelay(callee))
+			suits := onlyPublishes && !s.prog.Handlers.Reaches(callee.Symbol) && !s.servesRelay(callee)
+			add(onFunction(finding.Notify, callee), suits && extent == finding.Bounded)
 		}
 	}
 	for _, name := range names {
 		add(finding.Statement{Kind: finding.LossyPublisher, Subjects: []string{name}}, name != "" && name != caller)
 	}
+}
+
+// choosesTopic reports whether the first function of path is seen to choose the topic of the publish
+// at its end. Otherwise a statement about it would cover every event that is added later.
+func (s *stated) choosesTopic(path []ir.Call) bool {
+	if len(path) == 0 { // the publisher is the library
+		return false
+	}
+	f := path[0].Func
+	mayBeArgument := func(part ir.TextPart) bool {
+		holdsField := func(p ir.Param) bool { return strings.Contains(part.Location, "."+p.Type+".") }
+		return part.Unknown && (part.Location == "" || slices.ContainsFunc(f.Params[min(ir.Btoi(f.Method), len(f.Params)):], holdsField))
+	}
+	topics := s.tracer.TextsWithin(path, path[len(path)-1].Node.Topics())
+	return len(topics) > 0 && !slices.ContainsFunc(slices.Concat(topics...), mayBeArgument)
 }
 
 // servesRelay reports whether a relay sends its rows through f.
@@ -431,6 +452,11 @@ func (s *stated) addTopics(kind finding.StatementKind, sources []handlers.Source
 		narrow.Condition = "every message to " + quoted + " " + predicate
 		if sources[0].Kind != "" {
 			narrow.Condition = "every " + quoted + " job " + predicate
+		}
+	}
+	for _, source := range sources {
+		if _, isResolved := source.Name().Const(); !isResolved {
+			narrow.Extent = finding.UnresolvedTopic
 		}
 	}
 	s.add(narrow, removes)

@@ -14,10 +14,16 @@ func (tr *Tracer) TextsAt(path []ir.Call, texts []ir.Text) []ir.Text {
 	return (&textWalk{Tracer: tr}).bindTexts(framesOf(path), texts, nil)
 }
 
+// TextsWithin is like [Tracer.TextsAt], but leaves a gap for what the callers of the path supply.
+func (tr *Tracer) TextsWithin(path []ir.Call, texts []ir.Text) []ir.Text {
+	return (&textWalk{Tracer: tr, staysOnPath: true}).bindTexts(framesOf(path), texts, nil)
+}
+
 // A textWalk answers one query of [Tracer.TextsAt].
 type textWalk struct {
 	*Tracer
-	steps int // counts the parameters that it has resolved
+	steps       int // counts the parameters that it has resolved
+	staysOnPath bool
 }
 
 func (a *textWalk) bindTexts(c *frame, texts []ir.Text, active []ir.TextPart) []ir.Text {
@@ -61,6 +67,9 @@ func (a *textWalk) bindPart(c *frame, part ir.TextPart, active []ir.TextPart) []
 	}
 	calls := []*frame{c}
 	if _, onPath := a.argument(c, ir.LineageRef{}); !onPath {
+		if a.staysOnPath {
+			return unknown
+		}
 		calls = nil
 		for _, call := range append(a.Callers(c.f), a.NonHandlerCallers(c.f)...) {
 			if !slices.ContainsFunc(calls, func(f *frame) bool { return f.node == call.Node }) {

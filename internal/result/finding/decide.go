@@ -39,7 +39,7 @@ func Decide(shown, hidden []Finding, isPartial bool) {
 	d := newDecider(shown, hidden)
 	offers := slices.DeleteFunc(d.exactOffers(), func(o *offer) bool { return isPartial && o.Kind != Ignore })
 	for _, o := range offers {
-		if !slices.ContainsFunc(o.findings, isDecided) {
+		if o.Extent == Bounded && !slices.ContainsFunc(o.findings, isDecided) {
 			d.settle(o)
 		}
 	}
@@ -192,7 +192,7 @@ func (d *decider) exactOffers() []*offer {
 		width := 0
 		for i := range f.Statements {
 			s := &f.Statements[i]
-			if s.Condition == "" {
+			if s.Condition == "" || s.Extent == UnresolvedTopic {
 				continue
 			}
 			o := known[s.key()]

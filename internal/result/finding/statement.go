@@ -29,7 +29,21 @@ type Statement struct {
 	// ForSeveral reports whether the statement says more than this finding needs, so that
 	// it is worth offering only if it settles others too.
 	ForSeveral bool
+	Extent     Extent
 }
+
+// An Extent says whether a statement may also cover messages that a report does not show.
+type Extent uint8
+
+const (
+	// Bounded means that its subjects tell which messages it covers.
+	Bounded Extent = iota
+	// AnyTopic is that of a publisher whose callers may choose the topic. The report offers
+	// it only as a wider alternative.
+	AnyTopic
+	// UnresolvedTopic is that of a name with an unknown part. The report does not offer it.
+	UnresolvedTopic
+)
 
 // A StatementKind says what a statement declares.
 type StatementKind uint8
