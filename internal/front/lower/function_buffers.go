@@ -39,7 +39,10 @@ func isLoadedRecord(v ssa.Value, seen map[ssa.Value]bool) bool {
 	case *ssa.FieldAddr:
 		return isLoadedRecord(v.X, seen)
 	case *ssa.UnOp:
-		return v.Op == token.MUL && isLoadedRecord(v.X, seen)
+		if v.Op != token.MUL {
+			return false
+		}
+		return isLoadedRecord(v.X, seen) || isLoadedRecord(capturedValue(v), seen)
 	case *ssa.Phi:
 		return slices.ContainsFunc(v.Edges, func(e ssa.Value) bool { return isLoadedRecord(e, seen) })
 	case *ssa.Extract:

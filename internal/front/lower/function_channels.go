@@ -56,15 +56,15 @@ func (b *funcBuilder) receiveNode(i *ssa.UnOp) *ir.Node {
 	return n
 }
 
-// isSignalChan reports whether ch is a channel of struct{} or bool, which wakes its
-// receiver but carries no data.
+// isSignalChan reports whether ch is a channel of struct{}, bools, times or durations. It wakes its
+// receiver or moves a timer, but carries no data.
 func isSignalChan(ch ssa.Value) bool {
 	c, ok := ch.Type().Underlying().(*types.Chan)
 	if !ok {
 		return false
 	}
 	s, empty := c.Elem().Underlying().(*types.Struct)
-	return empty && s.NumFields() == 0 || ssax.IsBool(c.Elem())
+	return empty && s.NumFields() == 0 || ssax.IsBool(c.Elem()) || ssax.TypeSymbol(c.Elem()).Package == "time"
 }
 
 // isResultUsed reports whether v is used or, if v is a tuple, its element at index.

@@ -53,10 +53,16 @@ func (lw *Lowerer) shapeOf(c *ssa.CallCommon) *shape {
 	return memo.Get(&lw.abstract.shapes, c, func(c *ssa.CallCommon) *shape {
 		s := lw.newShape(c)
 		for _, infer := range []func(){
-			s.inferTransaction, s.inferStatement, s.inferDelivery, s.inferOutbox, s.inferInbox, s.inferSend, s.inferAccess, s.inferWork,
+			s.inferTransaction, s.inferStatement, s.inferDelivery, s.inferOutbox, s.inferInbox, s.inferSend, s.inferAccess,
 		} {
 			if infer(); s.Kind != "" {
 				break
+			}
+		}
+		if s.Kind == "" {
+			// Beside a real database, a command that is not named like an access is a hook.
+			if s.inferWork(); s.Kind == catalog.Write && lw.abstract.hasAdapterFor(s.Kind) {
+				return nil
 			}
 		}
 		if s.Kind == "" || hasCallee && lw.abstract.hasAdapterFor(s.Kind) {

@@ -51,7 +51,7 @@ func singularParts(name string) []string {
 // typeParts returns the words of a qualified type name and its package name.
 func typeParts(qualified string) []string {
 	pkg, name, _ := strings.Cut(lastElement(qualified), ".")
-	return append(Words(name), pkg)
+	return append(Words(strings.ReplaceAll(name, "NoOp", "Noop")), pkg) // one word, in two spellings
 }
 
 // fileParts returns the last snake-case word of a Go file's name and of its directory.

@@ -119,7 +119,7 @@ var StatelessLibrary = define("stateless-library", Rule{
 var NoOpType = define("no-op-type", Rule{
 	match: patterns{byParts(`mem memory inmem inmemory memstore memdb memrepo memorystore noop nop dummy null discard
 			disabled stdout console`, typeParts)},
-	examples: "app/store.InMemoryOrders app/noop.Publisher", counterexamples: "app/store.Members",
+	examples: "app/store.InMemoryOrders app/noop.Publisher app/hook.NoOpExtender", counterexamples: "app/store.Members",
 })
 
 // TestDoubleType recognizes a test double.
