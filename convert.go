@@ -36,7 +36,7 @@ func newFinding(f finding.Finding) Finding {
 	return Finding{
 		Rule: f.Rule, Category: f.Category, Tier: Tier(f.Tier), Evidence: Evidence(f.Evidence),
 		Pos: f.Pos, End: f.End, Package: f.Package, Function: f.Function, Message: f.Message,
-		Flow:  convert(f.Flow, func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
+		Flow:  convert(slices.Concat(f.Lead, f.Flow), func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
 		Fixes: convert(f.Fixes, newFix), NoFix: newNoFix(f.NoFix), Fingerprint: f.Fingerprint,
 		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(plan.Completed(&f)),
 		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},

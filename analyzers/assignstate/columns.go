@@ -204,7 +204,8 @@ func requiredOldValue(c *column) verdict.Reason {
 // untracedValue recognizes a value that is neither constant nor known to come from the
 // message, such as one from another table. The message may or may not determine it.
 func untracedValue(c *column) verdict.Reason {
-	if c.copied || c.state || c.set.From == ir.FromConst {
+	isChosenState := c.state && !c.set.From.Has(ir.FromStored) // a loaded one may only be written back
+	if c.copied || isChosenState || c.set.From == ir.FromConst {
 		return verdict.Reason{}
 	}
 	return unresolved(c.set)

@@ -28,17 +28,14 @@ func message(s *candidate) string {
 	if s.fault != nil {
 		return faultMessage(s)
 	}
+	subject := s.call().Node.Text + " sets " + target(s)
+	if s.field {
+		subject = target(s) + " is set"
+	}
 	if s.evidence != nil {
-		subject := s.call().Node.Text + " sets " + target(s)
-		if s.field {
-			subject = target(s) + " is set"
-		}
 		return fmt.Sprintf("%s with no guard, although %s: %s", subject, s.evidence.describe(), regresses)
 	}
-	if s.field {
-		return fmt.Sprintf("%s is set %s with no version or transition guard: a late message overwrites a newer state", target(s), source(s))
-	}
-	return fmt.Sprintf("%s sets %s %s with no version or transition guard: a late message overwrites a newer state", s.call().Node.Text, target(s), source(s))
+	return fmt.Sprintf("%s with no version or transition guard: %s", ir.JoinNonEmpty(subject, source(s), " "), regresses)
 }
 
 // describe returns e as a clause.
@@ -100,7 +97,7 @@ func target(s *candidate) string {
 	return ir.JoinNonEmpty(owner, name, ".")
 }
 
-// source describes the origin of the value.
+// source describes the origin of the value, or returns "" if that was not traced.
 func source(s *candidate) string {
 	var values []string
 	for _, value := range s.set.Consts {
@@ -115,8 +112,10 @@ func source(s *candidate) string {
 		return "to a constant"
 	case s.set.At != nil && s.set.At.Value != "" && fromMessage(&s.set):
 		return "from " + s.set.At.Value
+	case fromMessage(&s.set):
+		return "from the message"
 	}
-	return "from the message"
+	return ""
 }
 
 // category returns the category of the finding.

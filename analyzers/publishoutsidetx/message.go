@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -28,17 +29,17 @@ const (
 
 // message describes s in one sentence, omitting helpers that would make it too
 // long.
-func message(s *paths.Candidate) string {
+func (c *checker) message(s *paths.Candidate) string {
 	text := ""
 	for n := maxVia; n >= 0; n-- {
-		if text = sentence(s, n); len(strings.Fields(text)) <= maxWords {
+		if text = c.sentence(s, n); len(strings.Fields(text)) <= maxWords {
 			break
 		}
 	}
 	return text
 }
 
-func sentence(s *paths.Candidate, helpers int) string {
+func (c *checker) sentence(s *paths.Candidate, helpers int) string {
 	site, other := s.ReportedFrame(), s.Other()
 	at := other.ReportedFrame().Node
 	line := check.Cite(at, site.Node)
@@ -48,6 +49,8 @@ func sentence(s *paths.Candidate, helpers int) string {
 		name += " looks like an outbox and"
 	case s.Site().Effect != nil && s.Site().Effect.ByName:
 		name += " looks like a publish and"
+	case c.isQueued(s):
+		name += " feeds a goroutine that may publish, and"
 	case byName(s):
 		line += ", which looks like a write"
 	}
@@ -60,6 +63,10 @@ func sentence(s *paths.Candidate, helpers int) string {
 	case dualWrite:
 		return fmt.Sprintf("%s follows %s with no transaction: if it fails, the change is stored without its event", name, line)
 	case insideTx:
+		if opener, ok := c.callerWithTx(s); ok {
+			caller, place := c.prog.IR.Outermost(opener.Func).Name, check.Place(site.Func, opener.Node.Pos)
+			return fmt.Sprintf("%s runs in the open transaction of its caller %s (%s): the event is sent even after a rollback", name, caller, place)
+		}
 		return fmt.Sprintf("%s runs in the open transaction of %s: the event is sent even after a rollback", name, line)
 	case uncommitted:
 		return fmt.Sprintf("%s runs in a transaction that is never committed: %s discards the change and its event", name, line)
@@ -69,6 +76,21 @@ func sentence(s *paths.Candidate, helpers int) string {
 		return fmt.Sprintf("%s runs before %s: if the write fails, the event describes a change that was never stored", name, line)
 	}
 	return fmt.Sprintf("%s is not in the transaction of %s: a crash in between loses the event", name, line)
+}
+
+// isQueued reports whether the publish of s is only a send to a goroutine that publishes.
+func (c *checker) isQueued(s *paths.Candidate) bool {
+	path := s.Site().Path
+	return c.prog.Summary.SendsInProcess(path[len(path)-1])
+}
+
+// callerWithTx returns the call by which another declared function runs s in its transaction.
+func (c *checker) callerWithTx(s *paths.Candidate) (_ ir.Call, ok bool) {
+	if s.Category != insideTx {
+		return ir.Call{}, false
+	}
+	at, ok := c.walker.OpenerOf(s.Func)
+	return at, ok && !at.Func.Synthetic && c.prog.IR.Outermost(at.Func) != c.prog.IR.Outermost(s.Func)
 }
 
 // via names up to most of the functions between the site and the library's call.
@@ -94,13 +116,20 @@ func via(most int, w paths.Witness, depth int) string {
 
 func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
 	defer crash.Blame(&s.Func.Symbol)
-	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s))
+	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, c.message(s))
+	f.Publisher, f.Topic = c.destination(s)
+	f.Store, f.LeavesPending = c.storeLibrary(s), candidate{s, c}.leavesPending()
+	event := eventStep(s, f.Topic)
+	if c.isQueued(s) {
+		f.Evidence, event = finding.Possible, "a value is sent on a channel here"
+	}
 	if byName(s) {
 		f.Evidence = finding.ByName
 	}
-	f.Publisher, f.Topic = c.destination(s)
-	f.Store, f.LeavesPending = c.storeLibrary(s), candidate{s, c}.leavesPending()
-	f.Flow = steps(s, eventStep(s, f.Topic), changeStep(s.Category, candidate{s, c}.changedTable()))
+	if opener, ok := c.callerWithTx(s); ok {
+		f.Lead = []finding.Step{check.Step(opener.Node, "leads to "+c.prog.IR.Outermost(s.Func).Name+" with a transaction open")}
+	}
+	f.Flow = steps(s, event, changeStep(s.Category, candidate{s, c}.changedTable()))
 	return f
 }
 
@@ -125,7 +154,7 @@ func steps(s *paths.Candidate, event, change string) []finding.Step {
 // eventStep says what the publish or the outbox write of s does. The topic may be "".
 func eventStep(s *paths.Candidate, topic string) string {
 	event := "the event"
-	if topic != "" && !strings.Contains(topic, "{") { // it has no unknown part
+	if finding.IsResolvedTopic(topic) {
 		event = strconv.Quote(topic)
 	}
 	switch s.Category {

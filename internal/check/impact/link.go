@@ -177,7 +177,10 @@ func parseTopic(text string) *parsedTopic {
 func matchTopic(sent, taken string) match {
 	subscription := memo.Get(&topics, taken, parseTopic)
 	if subscription.pattern != nil && subscription.pattern.MatchString(sent) {
-		return surely // any unknown parts come from the same variables
+		if len(subscription.parts) > 1 { // both read one field, which may differ between its objects
+			return perhaps
+		}
+		return surely
 	}
 	a, b := memo.Get(&topics, sent, parseTopic).parts, subscription.literals
 	if len(a) == 1 && len(subscription.parts) == 1 { // both are known

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
@@ -153,8 +152,8 @@ func (t textWriter) receivers(f *deliverylint.Finding) []string {
 		return nil
 	}
 	lead := "the event goes to "
-	if topic := finding.ShortTopic(f.Topic); hasConstantText(topic) {
-		lead = fmt.Sprintf("the event on %q goes to ", topic)
+	if finding.IsResolvedTopic(f.Topic) {
+		lead = fmt.Sprintf("the event on %q goes to ", f.Topic)
 	}
 	var parts []string
 	for i, c := range f.Consumers {
@@ -184,15 +183,7 @@ func (t textWriter) describeConsumer(c deliverylint.Consumer) string {
 	return text
 }
 
-var (
-	closureTitle = regexp.MustCompile(`^func at line \d+ in `)
-	unknownPart  = regexp.MustCompile(`\{[^{}]*\}`)
-)
-
-// hasConstantText reports whether a topic has a word outside its unknown parts.
-func hasConstantText(topic string) bool {
-	return strings.ContainsFunc(unknownPart.ReplaceAllString(topic, ""), unicode.IsLetter)
-}
+var closureTitle = regexp.MustCompile(`^func at line \d+ in `)
 
 // addOthers lists the further findings of a group. Those of another rule are another bug,
 // which the same statement accepts, so the first of them gets its message and repair.

@@ -193,7 +193,10 @@ func shared(g deliverylint.Group) string {
 	case deliverylint.GroupPublisher:
 		return "with the publisher " + finding.ShortSymbol(g.Subject)
 	case deliverylint.GroupTopic:
-		return fmt.Sprintf("with the topic %q", finding.ShortTopic(g.Subject))
+		if !finding.IsResolvedTopic(g.Subject) {
+			return "with a similar topic"
+		}
+		return fmt.Sprintf("with the topic %q", g.Subject)
 	case deliverylint.GroupHandler:
 		return "in the handler " + finding.ShortSymbol(g.Subject)
 	case deliverylint.GroupColumn, deliverylint.GroupTable:

@@ -71,7 +71,7 @@ func (p *planner) claimByKey(insert, lookup *facts.Operation) {
 	if p.f.Claim == nil || p.f.Claim.LacksKey {
 		key = p.addKey(insert, lookup)
 	} else {
-		p.summary = "let the insert into " + tableName(insert) + " skip a duplicate"
+		p.summary = "let the insert into " + tablePhrase(insert) + " skip a duplicate"
 	}
 	text := "Let the insert skip a duplicate. If " + p.onDuplicate(insert) + ", the row exists: " +
 		either(lookup != nil, "do as for a row that the lookup finds.", "return no error, and load the stored row if the code needs it.")
@@ -120,7 +120,7 @@ func (p *planner) noIndexCaution(insert *facts.Operation) string {
 
 // claimByRecord turns the handler's own record of a message into the claim. lookup may be nil.
 func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
-	p.summary = "run the insert into " + tableName(mark) + " first in the transaction of the work, and skip the work if it adds no row"
+	p.summary = "run the insert into " + tablePhrase(mark) + " first in the transaction of the work, and skip the work if it adds no row"
 	var key string
 	if p.needsKey(mark, lookup) {
 		key = p.addKey(mark, lookup)
@@ -144,7 +144,7 @@ func (p *planner) claimByRecord(mark, effect, lookup *facts.Operation) {
 		p.caution("If that row also holds a result of the work, fill the result in with an update before the commit.")
 	}
 	p.caution(when(mark.Library == mongo, passOnDuplicate), when(mark.Upserts() || p.f.Claim != nil && p.f.Claim.HoldsData,
-		"If two different messages may share a row of "+tableName(mark)+", the second would be dropped. Record the message's ID instead then."))
+		"If two different messages may share a row of "+tablePhrase(mark)+", the second would be dropped. Record the message's ID instead then."))
 	p.cautionAboutSkippedWork(effect, mark)
 }
 
@@ -192,7 +192,7 @@ func (p *planner) cautionAboutSkippedWork(effect *facts.Operation, joined ...*fa
 
 // finishRowWithWork is for a worker, whose row is the record of its message. done marks or deletes that row.
 func (p *planner) finishRowWithWork(done, effect *facts.Operation) {
-	p.summary = "mark the row of " + tableName(done) + " as done in the transaction of its work"
+	p.summary = "mark the row of " + tablePhrase(done) + " as done in the transaction of its work"
 	tx, code := p.join(done, effect), statement(done)
 	state, hasState := stateOf(done)
 	switch columns := done.Columns(); {
@@ -213,7 +213,7 @@ func (p *planner) finishRowWithWork(done, effect *facts.Operation) {
 
 // commitMarkWithWork keeps today's check, and lets a failure of the work undo its mark.
 func (p *planner) commitMarkWithWork(mark, effect *facts.Operation) {
-	p.summary = "commit the write to " + tableName(mark) + " in one transaction with the work that follows it"
+	p.summary = "commit the write to " + tablePhrase(mark) + " in one transaction with the work that follows it"
 	tx := p.join(mark, effect)
 	if !mark.IsConditional() {
 		p.step("Move today's check into "+tx+", and let it lock the row that it reads, so that a second delivery waits.", "")

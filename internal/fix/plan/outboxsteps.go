@@ -238,7 +238,7 @@ func (p *planner) startRelay(insert *facts.Operation) {
 	p.stepAt(insert.Statement.Pos, "Start a relay in main that selects the rows which this statement stores, and publishes each.", statement(insert))
 	p.step("Let it mark a row only after the broker has confirmed it."+retryRow, "")
 	p.caution("If another program sends these rows, accept the finding instead.",
-		"The relay also sends the old rows of "+tableName(insert)+", so first mark those that are obsolete or were sent in another way.")
+		"The relay also sends the old rows of "+tablePhrase(insert)+", so first mark those that are obsolete or were sent in another way.")
 }
 
 // markAfterConfirm is for a relay that marks a row whether or not it was sent.
@@ -252,7 +252,7 @@ func (p *planner) leaseRow(mark *facts.Operation) {
 	p.summary = "let this write take the row only for a limited time, and finish the row after its work has succeeded"
 	p.changeStatement(mark, "Set a new column lease_until to now plus "+longestWork+", and count the attempt. "+
 		"Do not finish, delete or reschedule the row.", statement(mark))
-	p.step("Where the rows of "+tableName(mark)+" are selected, also take those whose lease has ended. Keep the query's other filters.",
+	p.step("Where the rows of "+tablePhrase(mark)+" are selected, also take those whose lease has ended. Keep the query's other filters.",
 		when(usesSQL(mark), "(<today's test for a waiting row> AND lease_until IS NULL)\n"+
 			"OR (<the row is still in the state that its claim set> AND lease_until < CURRENT_TIMESTAMP AND <attempts> < <limit>)"))
 	p.step("After a success, finish the row and clear its lease. Clear it also where a row is cancelled or rescheduled.", "")

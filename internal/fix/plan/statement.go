@@ -25,6 +25,15 @@ func tableName(op *facts.Operation) string {
 	return op.Table
 }
 
+// tablePhrase is like tableName for a sentence, which has no blanks to fill in.
+func tablePhrase(op *facts.Operation) string {
+	name := tableName(op)
+	if strings.HasPrefix(name, "<") {
+		return "the " + strings.Trim(name, "<>")
+	}
+	return name
+}
+
 // These match around the start of a word within the name of a field.
 var (
 	afterWord    = regexp.MustCompile(`([\p{Ll}\d])(\p{Lu})`)      // S3Key

@@ -23,10 +23,21 @@ func ChannelKey(v *ir.Value) string {
 // it belongs to a client or one of its receivers publishes.
 func (tab *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
 	return slices.ContainsFunc(tab.values.DefinitionsIn(f, v, valueflow.Search{}), func(d valueflow.Definition) bool {
-		n := d.Call().Node
-		belongsToClient := n != nil && n.Entry != nil && n.Entry.Kind == catalog.PublishChannel
-		return belongsToClient || !d.InContext && tab.channels[ChannelKey(d.Value)]
+		return isClientChannel(d) || !d.InContext && tab.channels[ChannelKey(d.Value)]
 	})
+}
+
+// SendsInProcess reports whether at is a send on a channel of the program, and not on that of a client.
+// If it counts as a publish, that is inferred: the value is not traced to the receiver's message.
+func (tab *Table) SendsInProcess(at ir.Call) bool {
+	return at.Node.Kind == ir.NodeSend && !slices.ContainsFunc(at.Node.Args, func(v *ir.Value) bool {
+		return slices.ContainsFunc(tab.values.DefinitionsIn(at.Func, v, valueflow.Search{}), isClientChannel)
+	})
+}
+
+func isClientChannel(d valueflow.Definition) bool {
+	n := d.Call().Node
+	return n != nil && n.Entry != nil && n.Entry.Kind == catalog.PublishChannel
 }
 
 // ChannelHasNoEffect reports whether channel v has known receivers and none of them

@@ -277,6 +277,7 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
 	}
+	w.noteCallInTx(act, s, n)
 	r := w.walkCall(act, t, record, entry, args, ids)
 	act.used |= r.used
 	act.run.addCall(s, n, r.run)

@@ -72,8 +72,9 @@ type output struct {
 	siteNumbers map[*ir.Node]int     // their indexes in those sets
 	roots       map[string][]ending  // of each function walked as a root
 	observed    observationSet
-	trace       *Trace    // nil unless recording
-	recorder    *recorder // nil except in the walk of [Transactions]
+	callsInTx   map[*ir.Node]bool // true if the call's own function has opened the transaction
+	trace       *Trace            // nil unless recording
+	recorder    *recorder         // nil except in the walk of [Transactions]
 }
 
 // NewWalker returns a walker that runs r over p.
@@ -90,6 +91,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 			candidates:  candidateSet{rank: opts.Rank, caller: opts.Caller, index: map[candidateKey]int{}},
 			reported:    map[eachKey]*big.Int{},
 			siteNumbers: map[*ir.Node]int{},
+			callsInTx:   map[*ir.Node]bool{},
 			roots:       map[string][]ending{},
 		},
 	}

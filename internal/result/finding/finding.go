@@ -32,7 +32,8 @@ const (
 	Declared Evidence = "declared"
 	// ByName: only the name of a type or method says so.
 	ByName Evidence = "by name"
-	// Possible means that a call has several callees, not all of which have the effect.
+	// Possible means that a call has several callees, not all of which have the effect, or
+	// that the effect is one of those of a channel's receiver.
 	Possible Evidence = "possible callee"
 	// Incomplete means that code that could make the site correct was skipped at a limit.
 	Incomplete Evidence = "incomplete"
@@ -154,7 +155,9 @@ type Finding struct {
 	Package, Function, Callee string
 	Message                   string
 	Flow                      []Step
-	Fixes                     []Fix
+	// Lead holds the steps of a caller that a report shows before Flow. They are no part of the fault.
+	Lead  []Step
+	Fixes []Fix
 	// NoFix explains why Fixes is empty.
 	NoFix *NoFix
 	// Plan is the repair by hand. Repair names it in a lower-case clause, unless the advice for the category does.

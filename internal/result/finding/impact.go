@@ -153,3 +153,6 @@ func SpellsTopic(topic string) bool {
 
 // ShortTopic returns a topic without the package paths in its unknown parts.
 func ShortTopic(topic string) string { return location.ReplaceAllStringFunc(topic, ShortSymbol) }
+
+// IsResolvedTopic reports whether all of a topic's name is known.
+func IsResolvedTopic(topic string) bool { return topic != "" && !location.MatchString(topic) }
