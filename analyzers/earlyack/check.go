@@ -71,7 +71,9 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 			// The sender of a webhook may read the body rather than the status.
 			unconfirmedResponse, failureInBody,
 			// The message is given up on purpose.
-			rejectedToDeadLetter, explicitReject)
+			rejectedToDeadLetter, explicitReject,
+			// The acknowledgement is that of another message.
+			ackOfLaterPass)
 		if !why.IsValid() { // nothing excuses it, but the loss may not be shown either
 			why = s.missingFact(s.First)
 		}

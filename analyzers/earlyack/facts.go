@@ -59,6 +59,22 @@ func commitOfDuplicate(f failure) verdict.Reason {
 	return verdict.FailureUnproven.With("only a duplicate makes this commit, and it has written nothing")
 }
 
+// ackOfLaterPass applies if the failure and the acknowledgement are in separate calls of a function
+// that receives its own messages, and acknowledges them one by one:
+//
+//	if err := drain(); err != nil { log.Print(err) }; drain()
+func ackOfLaterPass(s candidate) verdict.Reason {
+	if s.First.Node() == s.Second.Node() {
+		return verdict.Reason{}
+	}
+	for _, at := range s.Second.Path[1:] {
+		if h, _ := s.p.Handlers.Root(at.Func.Symbol); h.Receive != nil && !h.Cumulative && paths.OnPath(s.First.Path, at.Func) {
+			return verdict.FailureUnproven.With("the ack belongs to a later call of " + at.Func.Name)
+		}
+	}
+	return verdict.Reason{}
+}
+
 // caughtUp applies if the failure leaves a row waiting, and a timer passes such rows to the same work:
 //
 //	if err := deliver(m.ID); err != nil { log.Print(err) } // and elsewhere:

@@ -83,9 +83,9 @@ import (
 //	swept, declared-polled                recovered.go
 //	polled, poller-unresolved             recovered.go, relays.go
 //	error-unfollowed                      redelivered.go, obligations.go
-//	failure-unproven                      facts.go
+//	failure-unproven                      facts.go, samework.go
 //	unrelated-write                       facts.go, laterwrites.go, exemptions.go, transactions.go,
-//	                                      missedwrites.go, outboxdoubts.go, relays.go
+//	                                      missedwrites.go, outboxdoubts.go, relays.go, samework.go
 //	handle-unresolved                     obligations.go, commits.go, pairing.go, outboxdoubts.go
 //	caller-transaction                    transactions.go, pairing.go, missedwrites.go
 //	outbox-name                           outboxdoubts.go, exemptions.go
@@ -117,7 +117,7 @@ func exemption(s candidate) verdict.Reason {
 // undeclaredExemption is like exemption, as if the user had not accepted the loss of the message.
 func undeclaredExemption(s candidate) verdict.Reason {
 	if isObligation(s.Candidate) { // whoever wrote an outbox wants it to work, so no guess excuses it
-		return verdict.FirstCase(s, forwarderPair, undrainedTable, untracedHandle, startupWrite, repeatedJob)
+		return verdict.FirstCase(s, forwarderPair, undrainedTable, untracedHandle, startupWrite, laterRound, repeatedJob)
 	}
 	return verdict.FirstCase(s,
 		// The settings, or the shape of a relay, settle it (exemptions.go).

@@ -21,14 +21,15 @@ import (
 //
 // That is a failure only if
 //
-//  2. the message describes a write of that path (passesOnFailure, describesNoWrite, sendsWaitingRows), and
-//  3. in a job or on a timer, something keeps the next run from sending it (nextRunPublishes).
+//  2. the message describes a write of that path (passesOnFailure, describesNoWrite, sendsWaitingRows),
+//  3. in a job or on a timer, something keeps the next run from sending it (nextRunPublishes), and
+//  4. both calls belong to one piece of work (samework.go).
 //
 // Values and rows are traced imperfectly, so a fact counts as shown unless the code speaks against it.
 
 // missingFact returns a reason if s lacks one of the facts. The site is then a question, and never safe.
 func missingFact(s candidate) verdict.Reason {
-	return verdict.FirstCase(s, passesOnFailure, describesNoWrite, sendsWaitingRows, nextRunPublishes)
+	return verdict.FirstCase(s, passesOnFailure, describesNoWrite, sendsWaitingRows, nextRunPublishes, laterRound, excludedBranch)
 }
 
 // passesOnFailure applies if the message is the delivery itself, on its way to another attempt:
