@@ -204,8 +204,9 @@ func requiredOldValue(c *column) verdict.Reason {
 // untracedValue recognizes a value that is neither constant nor known to come from the
 // message, such as one from another table. The message may or may not determine it.
 func untracedValue(c *column) verdict.Reason {
-	isChosenState := c.state && !c.set.From.Has(ir.FromStored) // a loaded one may only be written back
-	if c.copied || isChosenState || c.set.From == ir.FromConst {
+	// A state that is loaded, and that no constant replaces, may only be written back.
+	isLoaded := c.set.From&(ir.FromStored|ir.FromConst) == ir.FromStored
+	if c.copied || c.state && !isLoaded || c.set.From == ir.FromConst {
 		return verdict.Reason{}
 	}
 	return unresolved(c.set)

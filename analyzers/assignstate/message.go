@@ -35,7 +35,7 @@ func message(s *candidate) string {
 	if s.evidence != nil {
 		return fmt.Sprintf("%s with no guard, although %s: %s", subject, s.evidence.describe(), regresses)
 	}
-	return fmt.Sprintf("%s with no version or transition guard: %s", ir.JoinNonEmpty(subject, source(s), " "), regresses)
+	return fmt.Sprintf("%s with no version or transition guard: %s", strings.TrimSpace(subject+" "+source(s)), regresses)
 }
 
 // describe returns e as a clause.

@@ -27,19 +27,42 @@ const (
 	maxVia   = 3
 )
 
+// The circumstances of a candidate are what its two call paths do not show.
+type circumstances struct {
+	// isQueued reports whether the publish is only a send to a goroutine that publishes.
+	isQueued bool
+	// opener, if not nil, is the call by which the function named caller runs it in a transaction.
+	opener *ir.Node
+	caller string
+}
+
+func (c *checker) circumstancesOf(s *paths.Candidate) circumstances {
+	path := s.Site().Path
+	in := circumstances{isQueued: c.prog.Summary.SendsInProcess(path[len(path)-1])}
+	if s.Category != insideTx {
+		return in
+	}
+	if at, ok := c.walker.OpenerOf(s.Func); ok {
+		if caller := c.prog.IR.Outermost(at.Func); !caller.Synthetic && caller != c.prog.IR.Outermost(s.Func) {
+			in.opener, in.caller = at.Node, caller.Name
+		}
+	}
+	return in
+}
+
 // message describes s in one sentence, omitting helpers that would make it too
 // long.
-func (c *checker) message(s *paths.Candidate) string {
+func message(s *paths.Candidate, in circumstances) string {
 	text := ""
 	for n := maxVia; n >= 0; n-- {
-		if text = c.sentence(s, n); len(strings.Fields(text)) <= maxWords {
+		if text = sentence(s, in, n); len(strings.Fields(text)) <= maxWords {
 			break
 		}
 	}
 	return text
 }
 
-func (c *checker) sentence(s *paths.Candidate, helpers int) string {
+func sentence(s *paths.Candidate, in circumstances, helpers int) string {
 	site, other := s.ReportedFrame(), s.Other()
 	at := other.ReportedFrame().Node
 	line := check.Cite(at, site.Node)
@@ -49,8 +72,8 @@ func (c *checker) sentence(s *paths.Candidate, helpers int) string {
 		name += " looks like an outbox and"
 	case s.Site().Effect != nil && s.Site().Effect.ByName:
 		name += " looks like a publish and"
-	case c.isQueued(s):
-		name += " feeds a goroutine that may publish, and"
+	case in.isQueued:
+		name += " feeds a publishing goroutine and"
 	case byName(s):
 		line += ", which looks like a write"
 	}
@@ -63,9 +86,8 @@ func (c *checker) sentence(s *paths.Candidate, helpers int) string {
 	case dualWrite:
 		return fmt.Sprintf("%s follows %s with no transaction: if it fails, the change is stored without its event", name, line)
 	case insideTx:
-		if opener, ok := c.callerWithTx(s); ok {
-			caller, place := c.prog.IR.Outermost(opener.Func).Name, check.Place(site.Func, opener.Node.Pos)
-			return fmt.Sprintf("%s runs in the open transaction of its caller %s (%s): the event is sent even after a rollback", name, caller, place)
+		if in.opener != nil {
+			return fmt.Sprintf("%s runs in the open transaction of its caller %s (%s): the event is sent even after a rollback", name, in.caller, check.Place(site.Func, in.opener.Pos))
 		}
 		return fmt.Sprintf("%s runs in the open transaction of %s: the event is sent even after a rollback", name, line)
 	case uncommitted:
@@ -76,21 +98,6 @@ func (c *checker) sentence(s *paths.Candidate, helpers int) string {
 		return fmt.Sprintf("%s runs before %s: if the write fails, the event describes a change that was never stored", name, line)
 	}
 	return fmt.Sprintf("%s is not in the transaction of %s: a crash in between loses the event", name, line)
-}
-
-// isQueued reports whether the publish of s is only a send to a goroutine that publishes.
-func (c *checker) isQueued(s *paths.Candidate) bool {
-	path := s.Site().Path
-	return c.prog.Summary.SendsInProcess(path[len(path)-1])
-}
-
-// callerWithTx returns the call by which another declared function runs s in its transaction.
-func (c *checker) callerWithTx(s *paths.Candidate) (_ ir.Call, ok bool) {
-	if s.Category != insideTx {
-		return ir.Call{}, false
-	}
-	at, ok := c.walker.OpenerOf(s.Func)
-	return at, ok && !at.Func.Synthetic && c.prog.IR.Outermost(at.Func) != c.prog.IR.Outermost(s.Func)
 }
 
 // via names up to most of the functions between the site and the library's call.
@@ -116,18 +123,19 @@ func via(most int, w paths.Witness, depth int) string {
 
 func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
 	defer crash.Blame(&s.Func.Symbol)
-	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, c.message(s))
+	in := c.circumstancesOf(s)
+	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s, in))
 	f.Publisher, f.Topic = c.destination(s)
 	f.Store, f.LeavesPending = c.storeLibrary(s), candidate{s, c}.leavesPending()
 	event := eventStep(s, f.Topic)
-	if c.isQueued(s) {
+	if in.isQueued {
 		f.Evidence, event = finding.Possible, "a value is sent on a channel here"
 	}
 	if byName(s) {
 		f.Evidence = finding.ByName
 	}
-	if opener, ok := c.callerWithTx(s); ok {
-		f.Lead = []finding.Step{check.Step(opener.Node, "leads to "+c.prog.IR.Outermost(s.Func).Name+" with a transaction open")}
+	if in.opener != nil {
+		f.Lead = []finding.Step{check.Step(in.opener, "leads to "+c.prog.IR.Outermost(s.Func).Name+" with a transaction open")}
 	}
 	f.Flow = steps(s, event, changeStep(s.Category, candidate{s, c}.changedTable()))
 	return f

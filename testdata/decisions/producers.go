@@ -47,11 +47,14 @@ func (s *Service) Cancel(ctx context.Context, id string) error {
 	return s.bus.Publish(ctx, "order:"+id+":cancelled", id)
 }
 
-// The topics of a Feed are not known, so only it can be declared.
-type Feed struct{ js jetstream.JetStream }
+// The topic of a Feed is not known, so only it can be declared.
+type Feed struct {
+	js      jetstream.JetStream
+	subject string
+}
 
 func (f *Feed) Send(ctx context.Context, id string) error {
-	_, err := f.js.Publish(ctx, id, []byte(id))
+	_, err := f.js.Publish(ctx, f.subject, []byte(id))
 	return err
 }
 

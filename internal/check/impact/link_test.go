@@ -13,7 +13,7 @@ func TestReaches(t *testing.T) {
 	}{
 		{"kafka", "orders", "kafka", "orders", surely},
 		{"kafka", "orders", "kafka", "orders.dlq", never},
-		{"kafka", "{a/b.Config.Topic}", "kafka", "{a/b.Config.Topic}", surely},
+		{"kafka", "{a/b.Config.Topic}", "kafka", "{a/b.Config.Topic}", perhaps},
 		{"kafka", "{a/b.Config.Out}", "kafka", "{a/b.Config.In}", perhaps},
 		{"kafka", "{?}", "kafka", "{?}", perhaps},
 		{"kafka", "orders", "kafka", "{?}", perhaps},
