@@ -55,8 +55,8 @@ func TestVerdicts(t *testing.T) {
 			}
 		}`},
 		"comparison with the clock": {bodies: `db.Exec("UPDATE t SET status = $2 WHERE id = $1 AND updated_at < now()", id, x) // want finding`},
-		"state of another table": {decls: `func Cancel(id string) { db.Exec("UPDATE t SET status = 'cancelled' WHERE id = $1", id) }`,
-			bodies: `var s string; db.QueryRow("SELECT phase FROM u WHERE id = $1", id).Scan(&s); x = s` + "\n" + setStatus + " // want value-unresolved"},
+		"state that is partly loaded": {decls: `func Cancel(id string) { db.Exec("UPDATE t SET status = 'cancelled' WHERE id = $1", id) }`,
+			bodies: `var s string; db.QueryRow("SELECT phase FROM u WHERE id = $1", id).Scan(&s); if v == "a" { x = s }` + "\n" + setStatus + " // want value-unresolved"},
 		"constant in a loaded row": {decls: `func Cancel(id string) { db.Exec("UPDATE t SET status = 'cancelled' WHERE id = $1", id) }`,
 			bodies: load + `if v == "a" { s = "paid" }; x = s` + "\n" + setStatus + " // want finding"},
 

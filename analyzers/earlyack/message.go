@@ -1,6 +1,7 @@
 package earlyack
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
@@ -22,12 +23,27 @@ func (r rule) newFinding(s *paths.Candidate) finding.Finding {
 		f.Evidence = finding.ByName
 	}
 	if s.Category == onFailure || s.Category == givenUp {
-		f.Cause = r.faultyHelper(s.ReportedFrame(), s.Second.Path)
+		f.Cause = cmp.Or(r.faultyHelper(s.ReportedFrame(), s.Second.Path), r.deferringConsumer(s))
 	}
 	if s.Category == beforeEffect {
 		f.Cause = r.hastyHelper(s)
 	}
 	return f
+}
+
+// deferringConsumer returns the caller of a handler if it has deferred an ack that no error prevents:
+//
+//	defer d.Ack(false); return handle(d)
+//
+// No change to a handler can then keep its message.
+func (r rule) deferringConsumer(s *paths.Candidate) finding.Helper {
+	consumer := r.p.IR.Outermost(s.Func)
+	switch {
+	case s.Second.Node().Kind != ir.NodeDefer, consumer == r.p.IR.Outermost(s.ReportedFrame().Func):
+	case r.p.Outcomes.After(s.First.Path[:1], outcome.Fails).Runs(s.Second.Path) == outcome.Always:
+		return finding.Helper{Package: consumer.Package, Function: consumer.Name}
+	}
+	return finding.Helper{}
 }
 
 // hastyHelper returns the function that acknowledges a message, if the work needs its result:
@@ -119,6 +135,9 @@ func (r rule) message(s *paths.Candidate) string {
 // finding.
 func callAndLine(s *paths.Candidate, w paths.Witness) string {
 	n := w.Node()
+	if n.Kind == ir.NodeDefer && n.Text == "func" { // it has no name by which to find it
+		return "a deferred closure (" + check.Place(s.ReportedFrame().Func, n.Pos) + ")"
+	}
 	if n.Pos.File != s.ReportedFrame().Node.Pos.File {
 		return check.CallName(n)
 	}

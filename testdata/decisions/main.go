@@ -19,7 +19,7 @@ func main() {
 		log.Fatal(err)
 	}
 	js, _ := jetstream.New(conn)
-	s := &Service{bus: &Bus{js}, feed: &Feed{js}}
+	s := &Service{bus: &Bus{js}, feed: &Feed{js: js}}
 	for path, handle := range map[string]func(context.Context, string) error{
 		"/rename": s.Rename, "/delete": s.Delete, "/place": s.Place, "/cancel": s.Cancel, "/pin": s.Pin, "/unpin": s.Unpin,
 	} {

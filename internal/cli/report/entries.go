@@ -117,7 +117,7 @@ func (e *entry) add(label, text string) {
 func (e *entry) addStory(src *source) {
 	var b strings.Builder
 	s := story{opts: e.opts, src: src}
-	s.layOut(e.f.Pos.Filename, steps(e.f))
+	s.layOut(e.f.Pos.Filename, e.distinctSteps())
 	s.mark(e.f.Pos)
 	s.print(&b, e.paint())
 	e.lines = append(e.lines, strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")...)
@@ -132,6 +132,22 @@ func (e *entry) addStory(src *source) {
 	for _, note := range notes {
 		e.add("note", note)
 	}
+}
+
+// distinctSteps returns the steps of the finding, without those that only repeat the one before at
+// a place which the acceptance lists. A faulty helper has one for each caller.
+func (e *entry) distinctSteps() (list []deliverylint.Step) {
+	all := steps(e.f)
+	if e.opts.Full || e.opts.Plans || len(e.f.Accept) == 0 {
+		return all
+	}
+	for i, step := range all {
+		isHere := func(pos token.Position) bool { return pos.Filename == step.Pos.Filename && pos.Line == step.Pos.Line }
+		if i == 0 || step.Message != all[i-1].Message || !slices.ContainsFunc(e.f.Accept[0].Places, isHere) {
+			list = append(list, step)
+		}
+	}
+	return list
 }
 
 // redelivery says when the message of a finding about duplicates comes again.
@@ -195,6 +211,9 @@ func (e *entry) addOthers(group []deliverylint.Finding) {
 		for _, alike := range slicex.Group(list[1:], func(f deliverylint.Finding) string { return f.Category }) {
 			places := e.placeList(slicex.Map(alike, func(f deliverylint.Finding) token.Position { return f.Pos }))
 			text := abbreviate(places, maxPlaceLines*(e.opts.width()-len(indent)))
+			if len(e.f.Accept) > 0 && len(e.f.Accept[0].Places) >= len(group) { // a comment for each
+				text = phrase.Count(len(alike), "more place") + ", listed under accept"
+			}
 			if alike[0].Category != list[0].Category { // the message above is not true of these
 				text += " (as " + alike[0].Name() + ")"
 			}

@@ -162,3 +162,19 @@ func TestAnnotationsGoToDifferentGroups(t *testing.T) {
 		}
 	}
 }
+
+func TestPlacesAreListedOnce(t *testing.T) {
+	first, second := ranked(1, 1, deliverylint.PriorityLow), ranked(77, 1, deliverylint.PriorityLow)
+	first.Accept[0].Places = []token.Position{first.Pos, second.Pos}
+	for line := range 3 {
+		pos := at(first.Pos.Filename, 3+line, 1)
+		first.Flow = append(first.Flow, deliverylint.Step{Pos: pos, Message: "the same loss"})
+		first.Accept[0].Places = append(first.Accept[0].Places, pos)
+	}
+	out := render(t, "text", Options{}, first, second)
+	for _, part := range []string{":77", "also at: 1 more place", "the same loss"} {
+		if strings.Count(out, part) != 1 {
+			t.Errorf("want %q once in:\n%s", part, out)
+		}
+	}
+}
