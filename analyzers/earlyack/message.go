@@ -3,6 +3,7 @@ package earlyack
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -10,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/settlement"
@@ -108,27 +110,48 @@ func (r rule) message(s *paths.Candidate) string {
 		}
 		return fmt.Sprintf("%s handles messages concurrently: acking one also acks earlier, unfinished ones", name)
 	}
-	switch {
-	case r.messages.ExpectsRedelivery(then.Path[0].Func):
-		return fmt.Sprintf("%s may fail, and %s, with or without an ack: the message is lost", name, r.messages.WithoutAcks(then.Path[0].Func).Cause)
-	case returnsAck(then.Node()):
-		return fmt.Sprintf("%s may fail, and the handler's result still acks: the message is lost", name)
-	case then.Node().Response == ir.ResponseAccepted:
-		return fmt.Sprintf("%s may fail, and the request is still accepted: the message is lost", name)
-	case classify.IsSuccess(then.Node().Response) || then.Node().Kind == ir.NodeReturn && classify.CanRespond(then.Path[0].Func):
-		return fmt.Sprintf("%s may fail, and the webhook is still answered with a 2xx: the message is lost", name)
-	case s.Category == givenUp:
-		return fmt.Sprintf("%s may fail, and %s discards the message: no queue has a dead letter exchange", name, callAndLine(s, then))
-	case isNack(then):
-		return fmt.Sprintf("%s may fail, and %s still discards the message: it is lost", name, callAndLine(s, then))
-	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
-		return fmt.Sprintf("%s may fail, and %s still acks: the message is lost", name, callAndLine(s, then))
-	case then.Node().FinalError() != "":
-		return fmt.Sprintf("%s may fail, and the handler returns an error that discards the message: it is lost", name)
-	case then.Node().Kind == ir.NodeReturn:
-		return fmt.Sprintf("%s may fail, and the handler returns no error: the message is acked and lost", name)
+	ending, loss := r.describeEnding(s)
+	if r.goesOnWorking(s) {
+		loss = "this step is not retried"
 	}
-	return fmt.Sprintf("%s may fail, and the next message is read: a later commit skips this one, and it is lost", name)
+	return fmt.Sprintf("%s may fail, and %s: %s", name, ending, loss)
+}
+
+// describeEnding says how a delivery ends after the failure of s, and what becomes of its message.
+func (r rule) describeEnding(s *paths.Candidate) (ending, loss string) {
+	const lost = "the message is lost"
+	switch then := s.Second; {
+	case r.messages.ExpectsRedelivery(then.Path[0].Func):
+		return r.messages.WithoutAcks(then.Path[0].Func).Cause + ", with or without an ack", lost
+	case returnsAck(then.Node()):
+		return "the handler's result still acks", lost
+	case then.Node().Response == ir.ResponseAccepted:
+		return "the request is still accepted", lost
+	case classify.IsSuccess(then.Node().Response) || then.Node().Kind == ir.NodeReturn && classify.CanRespond(then.Path[0].Func):
+		return "the webhook is still answered with a 2xx", lost
+	case s.Category == givenUp:
+		return callAndLine(s, then) + " discards the message", "no queue has a dead letter exchange"
+	case isNack(then):
+		return callAndLine(s, then) + " still discards the message", "it is lost"
+	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
+		return callAndLine(s, then) + " still acks", lost
+	case then.Node().FinalError() != "":
+		return "the handler returns an error that discards the message", "it is lost"
+	case then.Node().Kind == ir.NodeReturn:
+		return "the handler returns no error", "the message is acked and lost"
+	}
+	return "the next message is read", "a later commit skips this one, and it is lost"
+}
+
+// goesOnWorking reports whether other work follows the failure of s as it follows a success. The
+// failure then loses one step, and not the message:
+//
+//	if err := loadTitle(e); err != nil { log.Print(err) }; return save(e)
+func (r rule) goesOnWorking(s *paths.Candidate) bool {
+	at := s.ReportedFrame()
+	return s.Category == onFailure && r.hasCheckedWork(at, func(g *cfg.Graph, work, failed *ir.Node) bool {
+		return g.Before(failed, work) && r.p.Outcomes.After([]ir.Call{at}, outcome.Fails).Runs([]ir.Call{{Func: at.Func, Node: work}}) == outcome.Always
+	})
 }
 
 // callAndLine formats the call of w, with its line if it is in the file of the
@@ -227,9 +250,9 @@ func (s step) describe(loss string) string {
 		treatment = "comes after the status was sent"
 	case s.Func.Any(func(n *ir.Node) bool { return n.Response != ir.NoResponse && cfg.HandlesErrorOf(s.Call, n) }):
 		// The code answers the failure, though not with an error status.
-	case isTested(s.Call):
+	case s.isOnlyLogged():
 		treatment = "is only logged"
-	default:
+	case !isTested(s.Call):
 		treatment = "is ignored"
 	}
 	fate := "the message is acked"
@@ -237,6 +260,14 @@ func (s step) describe(loss string) string {
 		fate = "a later commit skips the message,"
 	}
 	return fmt.Sprintf("%s may fail, and its error %s: %s and %s", check.CallName(s.Node), treatment, fate, loss)
+}
+
+// isOnlyLogged reports whether the branch for the error of s logs, and stores or sends nothing.
+func (s step) isOnlyLogged() bool {
+	reactions := slices.DeleteFunc(slices.Collect(s.Func.Calls()), func(n *ir.Node) bool { return !cfg.HandlesErrorOf(s.Call, n) })
+	logs := func(n *ir.Node) bool { return heuristic.OutputCall.Find(n.Static, n.Iface, n.Text).OK() }
+	works := func(n *ir.Node) bool { return s.messages.DoesWork(ir.Call{Func: s.Func, Node: n}) }
+	return slices.ContainsFunc(reactions, logs) && !slices.ContainsFunc(reactions, works)
 }
 
 // describeWrite is like describe for the loss of s.write.

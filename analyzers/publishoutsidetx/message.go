@@ -198,6 +198,9 @@ func changeStep(category, table string) string {
 
 // changedTable returns the table of the change of s, or "" if it is unknown or one of several.
 func (s candidate) changedTable() string {
+	if e := s.Other().Effect; e != nil && e.ByName && e.Statement == nil { // its table is only the name of a type or field
+		return ""
+	}
 	if e := s.Other().Effect; e != nil && e.Kind != catalog.Commit && e.Shown(e.Table) != "" {
 		return e.Shown(e.Table)
 	}
