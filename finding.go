@@ -80,7 +80,7 @@ const (
 	EvidenceProven     Evidence = "proven"          // analyzed code and known libraries
 	EvidenceDeclared   Evidence = "declared"        // a comment or a setting
 	EvidenceByName     Evidence = "by name"         // the name of a type or method
-	EvidencePossible   Evidence = "possible callee" // a call with several targets, not all of which have the effect
+	EvidencePossible   Evidence = "possible callee" // a call with several targets, not all of which have the effect, or a send to a goroutine that has it
 	EvidenceIncomplete Evidence = "incomplete"      // an analysis that skipped code at a limit
 )
 

@@ -53,22 +53,19 @@ func Work(batch <-chan amqp.Delivery) { defer func() { pass(batch) }(); pass(bat
 	}
 }
 
-func TestAppendInClosure(t *testing.T) {
+func TestAppendToCapturedRecord(t *testing.T) {
 	for owner, want := range map[string]bool{"loaded": false, "kept": true} {
 		found := Check(enginetest.Build(t, storeFunc+`
 type crate struct{ ids []string }
 var kept = new(crate)
 func load() (*crate, error) { c := new(crate); return c, db.QueryRow("SELECT ids FROM crates").Scan(&c.ids) }
 func Flush() { for _, id := range kept.ids { store(id) } }
-func Consume() {
-	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
-	for d := range deliveries {
-		id := d.MessageId
-		loaded, err := load()
-		if err != nil { d.Nack(false, true); continue }
-		func() { println(loaded); `+owner+`.ids = append(`+owner+`.ids, id); db.Exec("DELETE FROM waiting") }()
-		d.Ack(false)
-	}
+func Handle(d amqp.Delivery) {
+	loaded, err := load()
+	if err != nil { d.Nack(false, true); return }
+	defer func() { println(loaded) }()
+	`+owner+`.ids = append(`+owner+`.ids, d.MessageId)
+	d.Ack(false)
 }`).Result, nil)
 		isBuffer := func(f finding.Finding) bool { return f.Category == beforeEffect }
 		if got := slices.ContainsFunc(found, isBuffer); got != want {

@@ -82,6 +82,9 @@
 //
 // # Limits
 //
+//   - A send on a channel counts as a publish if its receiver publishes. The value is not traced
+//     to that message.
+//   - A write before a polling loop is not paired with the loop's messages if neither is given data.
 //   - A publish is not reported if a redelivery, a polling loop or the next run of a job sends
 //     it again. "deliverylint -sites" gives the reason for each publish that is not reported.
 //   - Polling loops and relays are found only in the service and its shared modules. An outbox

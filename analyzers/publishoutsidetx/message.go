@@ -84,6 +84,9 @@ func sentence(s *paths.Candidate, in circumstances, helpers int) string {
 		}
 		return fmt.Sprintf("%s runs after %s: a crash in between loses the event", name, line)
 	case dualWrite:
+		if in.isQueued { // a send cannot fail
+			return fmt.Sprintf("%s follows %s: a crash loses what is still in the channel", name, line)
+		}
 		return fmt.Sprintf("%s follows %s with no transaction: if it fails, the change is stored without its event", name, line)
 	case insideTx:
 		if in.opener != nil {

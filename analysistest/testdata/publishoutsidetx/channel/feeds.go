@@ -40,7 +40,7 @@ func (g *Games) Move(ctx context.Context, m Moved) error {
 	if _, err := g.db.ExecContext(ctx, "UPDATE pieces SET square = $2 WHERE id = $1", m.Piece, m.To); err != nil {
 		return err
 	}
-	g.moves <- m // want dual-write "send on g.moves follows"
+	g.moves <- m // want dual-write "send on g.moves feeds a publishing goroutine and follows"
 	return nil
 }
 
