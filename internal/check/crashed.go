@@ -69,7 +69,7 @@ func (c crashes) doubt(s Site, safe verdict.Reason) verdict.Reason {
 	case safe.Code == verdict.OnlyValue, safe.Code == verdict.OrderedDelivery: // they speak of all writes to a column
 		return c.first
 	}
-	return cmp.Or(c.near(s), c.search.Before(s.frames()), safe)
+	return cmp.Or(c.near(s), c.before(s), c.search.Before(s.frames()), safe)
 }
 
 // before returns a reason if a missing body runs on the way to s, where it may be a guard.
@@ -77,5 +77,12 @@ func (c crashes) before(s Site) verdict.Reason {
 	if !c.first.IsValid() {
 		return verdict.Reason{}
 	}
-	return c.search.Earlier(s.frames())
+	// The calls of a site leave out the helper that runs a literal, as inbox.Once(id, func() { ... }) does.
+	inHelper := func(at ir.Call) verdict.Reason {
+		if at.Func.Parent == "" {
+			return verdict.Reason{}
+		}
+		return first(c.search.pass.Prog.Calls.Edges().Callers[at.Func], c.search.At)
+	}
+	return cmp.Or(c.search.Earlier(s.frames()), first(s.frames(), inHelper))
 }
