@@ -14,21 +14,29 @@ TREE ?= examples/shop
 # Keeps the tests out of the user's cache.
 export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 
-# Debug information only slows the compiler and the linker here. With
-# -trimpath, the modules that tests create in temporary directories share the build cache.
-export GOFLAGS += -trimpath -ldflags=-w
-FAST_CODE := -dwarf=false
-
 # Client libraries and test programs take far longer to compile than to run. Without
 # inlining, and on one thread each, they compile in two thirds of the CPU time.
 FAST_COMPILE := -dwarf=false -l -c=1
 
-# The code in which tests spend their time: the linter with its main requirements, staticcheck and
-# SQLite. .ci/release and the command's scripts use the same flag, and so reuse the standard library.
+# The code in which tests spend their time: the linter with its main requirements, staticcheck and SQLite.
 # Keep the list short: the go command matches each pattern against each package, in every run of the linter.
 LINTER := github.com/deliverylint/deliverylint/...
 HOT := std $(LINTER) golang.org/x/tools/... github.com/goccy/... honnef.co/... modernc.org/...
-GOFLAGS += '-gcflags=all=$(FAST_COMPILE)' $(HOT:%=-gcflags=%=$(FAST_CODE))
+
+export GOFLAGS
+ifeq ($(CI_FLAGS)$(filter-out all build demo test,$(MAKECMDGOALS)),)
+# These goals compile the linter and all its requirements with the default flags, so that they
+# share its packages with go install and go test.
+REQUIRED := $(shell $(GO) list -deps -f '{{with .Module}}{{.Path}}/...{{end}}' ./cmd/deliverylint)
+test: GOFLAGS += '-gcflags=all=$(FAST_COMPILE)' $(patsubst %,-gcflags=%=,$(sort std $(REQUIRED)))
+else
+# The others, and the makes that they start, omit debug information, which only slows the compiler and the
+# linker. .ci/release and the command's scripts do so too, and reuse the standard library. With -trimpath,
+# the modules that tests create in temporary directories share the build cache.
+export CI_FLAGS := 1
+FAST_CODE := -dwarf=false
+GOFLAGS += -trimpath -ldflags=-w '-gcflags=all=$(FAST_COMPILE)' $(HOT:%=-gcflags=%=$(FAST_CODE))
+endif
 
 # Measurements need all code compiled as users compile it.
 bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
@@ -36,7 +44,7 @@ bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
+.PHONY: all build test test-all test-quick test-main test-race test-module cross test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
 
 all: build
 
@@ -59,7 +67,7 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/compare/match ./internal/run/settings ./internal/cli/report
 
 # The compiler and the analyses are faster with fewer collections.
-CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint
+CHECKS := setup build test test-quick test-main test-race test-module cross test-windows test-latest-go release lint
 $(CHECKS): export GOGC ?= 800
 $(CHECKS): export GOMEMLIMIT ?= 3GiB
 
@@ -122,6 +130,12 @@ test-module: build $(if $(WITH_LINT),staticcheck)
 		-run '$(value RUN)' -skip '$(MANUAL)$(if $(value SKIP),|$(value SKIP))' ./...) || status=1; \
 	$(if $(WITH_LINT),GO=$(GO) .ci/lint $(DIR) || status=1;) \
 	exit $$status
+
+# Compiles the public packages for the other systems. Nothing runs them, so they are not optimized or linked.
+cross:
+	for os in windows darwin; do \
+		GOOS=$$os CGO_ENABLED=0 $(GO) build -gcflags='all=-N $(FAST_COMPILE)' ./cmd/deliverylint ./plugin ./analysistest || exit; \
+	done
 
 # These two each compile the linter again, so only make release runs them.
 test-windows:
