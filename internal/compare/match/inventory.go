@@ -45,9 +45,8 @@ func sameTable(a, b string) bool {
 	if !token.IsExported(a) || token.IsExported(b) {
 		return a != "" && a == b
 	}
-	rows := catalog.RowTypes{}
-	rows.Add(a, "")
-	return new(catalog.Catalog).WithRowTypes(rows).SameTable(a, b)
+	model := ir.NewTableID(ir.TableName{By: ir.ByModel, Text: catalog.BareName(a)}, "")
+	return model.Compare(ir.TableNamed(catalog.BareName(b))) == ir.SameTable
 }
 
 // Inventories are those of the two revisions.

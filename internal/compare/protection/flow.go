@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -198,4 +197,5 @@ func (f *Flow) callsOf(s *Step) []Call {
 
 func sorted(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 
-func sameTable(a, b string) bool { return heuristic.TableStem(a) == heuristic.TableStem(b) }
+// sameTable compares two targets. A step does not record whether its target is a name or a hint.
+func sameTable(a, b string) bool { return a == b || ir.TableLike(a).Is(ir.TableLike(b)) }

@@ -123,7 +123,7 @@ func (p *Program) mayUseTableOf(a, other action) bool {
 		case a.kind == readsRows && written != nil && p.Table(name) == nil: // it may be a view
 			return true
 		}
-		return firesWrites(written) || heuristic.EntityName(name) == heuristic.EntityName(other.effect.Table)
+		return firesWrites(written) || ir.TableLike(name).Is(other.effect.TableID())
 	})
 }
 

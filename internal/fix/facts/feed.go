@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
@@ -16,7 +15,7 @@ import (
 // It returns nothing if the flow's message does not come from a table.
 func (fl *Flow) FeedMarks() (marks Operations) {
 	for _, w := range fl.feeders() {
-		isMark := func(op *Operation) bool { return sameTable(op.Table, w.Table.Name) && !op.Inserts() && !op.Upserts() }
+		isMark := func(op *Operation) bool { return w.Table.IsOf(op.effect) && !op.Inserts() && !op.Upserts() }
 		if marks = fl.Operations.Of(TableWrite | OutboxWrite).Where(isMark); len(marks) > 0 {
 			return marks
 		}
@@ -41,7 +40,7 @@ func (fl *Flow) feeders() []*worker.Worker {
 	}
 	return slices.DeleteFunc(Of(fl.pkg).pollers(), func(w *worker.Worker) bool {
 		isOnPath := slices.ContainsFunc(fl.path, func(c ir.Call) bool { return c.Func == w.Func })
-		return !isOnPath && !sameTable(h.Queue, w.Table.Name)
+		return !isOnPath && !ir.TableLike(h.Queue).Is(ir.TableLike(w.Table.Name))
 	})
 }
 
@@ -52,15 +51,11 @@ func (p *Program) pollers() []*worker.Worker {
 	})
 }
 
-func sameTable(a, b string) bool {
-	return a != "" && heuristic.EntityName(a) == heuristic.EntityName(b)
-}
-
 // OwnInbox returns an inbox of the service in which the flow can record its message, or nil.
 func (fl *Flow) OwnInbox() *Inbox {
 	for _, in := range OwnInboxes(fl.pkg) {
-		feeds := func(w *worker.Worker) bool { return sameTable(in.Table, w.Table.Name) }
-		isOwnRow := func(op *Operation) bool { return sameTable(in.Table, op.Table) } // a second insert would collide with it
+		feeds := func(w *worker.Worker) bool { return ir.TableLike(in.Table).Is(ir.TableLike(w.Table.Name)) }
+		isOwnRow := func(op *Operation) bool { return ir.TableLike(in.Table).Is(op.effect.TableID()) } // a second insert would collide with it
 		needsOnlyID := in.ID != "" && !in.IsForeign
 		if needsOnlyID && !slices.ContainsFunc(Of(fl.pkg).pollers(), feeds) && !slices.ContainsFunc(fl.Operations.Of(TableWrite), isOwnRow) {
 			return in

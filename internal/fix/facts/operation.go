@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -227,7 +226,7 @@ func (op *Operation) EntityTable() string {
 
 // HasTableOf reports whether both operations are known to use one table.
 func (op *Operation) HasTableOf(other *Operation) bool {
-	return op.Table != "" && heuristic.EntityName(op.Table) == heuristic.EntityName(other.Table)
+	return op.Table != "" && other.Table != "" && op.effect.TableID().Is(other.effect.TableID())
 }
 
 // Inserts reports whether op adds a row and changes none.
