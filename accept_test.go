@@ -101,12 +101,14 @@ func checkPlanSizes(t *testing.T, list []deliverylint.Finding) {
 			continue
 		}
 		steps := f.Plan.Steps
-		if len(steps) > maxSteps || len(f.Plan.Automatic) > maxSteps || !strings.Contains(steps[len(steps)-1].Code, "-require-repaired") {
+		if len(f.Plan.Automatic) > maxSteps || !strings.Contains(steps[len(steps)-1].Code, "-require-repaired") {
 			t.Errorf("%s: the plan has the steps %+v", f.Pos, steps)
 		}
 		for _, step := range slices.Concat(steps, f.Plan.Automatic) {
-			if n := len(strings.Fields(step.Text)); n > maxWords {
-				t.Errorf("%s: a step has %d words: %s", f.Pos, n, step.Text)
+			for line := range strings.Lines(step.Text) {
+				if n := len(strings.Fields(line)); n > maxWords {
+					t.Errorf("%s: a line has %d words: %s", f.Pos, n, line)
+				}
 			}
 		}
 	}

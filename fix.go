@@ -64,7 +64,8 @@ type FixSetting struct {
 
 // A Plan says how to repair a finding by hand.
 type Plan struct {
-	// Steps repair the finding by hand. The last step checks the repair.
+	// Steps give the places of the finding, then what a repair must achieve, then an example if there
+	// is one for the libraries in use. The last step checks the repair.
 	Steps []PlanStep
 	// Cautions are sentences about what the steps could break in this code.
 	Cautions []string
@@ -77,9 +78,9 @@ type Plan struct {
 
 // A PlanStep is one step of a plan.
 type PlanStep struct {
-	// Pos refers to the code before any step. It is invalid if the step adds a file or
-	// runs a command.
-	Pos  token.Position
+	// Pos is valid if the step describes a place in the code.
+	Pos token.Position
+	// Text may have further lines, which form a list.
 	Text string
 	// Code is a shell command, an entry of the settings, a statement or a piece of Go, or "".
 	Code string

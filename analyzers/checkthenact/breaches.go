@@ -128,7 +128,6 @@ func brokenKeyReport(claim *guard.Claim, at ir.Call, defect guard.Defect) *repor
 	f := check.NewFinding(at, Name, claimIgnored, text)
 	f.Flow = []finding.Step{check.Crash(at.Node.Pos, at.Node.Text+" succeeds for a duplicate too")}
 	f.Remedy = "take the key of the claim from the message, and give it a unique index"
-	f.Claim = &finding.FaultyClaim{Pos: f.Pos, LacksKey: defect != guard.AlwaysSucceeds, HoldsData: !claim.IsInbox}
 	if defect == guard.AlwaysSucceeds {
 		f.Remedy = "claim the message with ON CONFLICT DO NOTHING"
 	}
@@ -142,6 +141,5 @@ func abortedCommitReport(claim *guard.Claim, at ir.Call) *report {
 	f := check.NewFinding(at, Name, claimIgnored, text,
 		check.Crash(at.Node.Pos, "a duplicate aborts the transaction here, so its commit fails"))
 	f.Remedy = "insert with ON CONFLICT DO NOTHING and test the row count, or roll back after a duplicate"
-	f.Claim = &finding.FaultyClaim{Pos: f.Pos}
 	return newReport(f, at, claim.Chain.Path)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/category"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // candidate is a write on one call chain that a redelivery may repeat.
@@ -27,8 +26,6 @@ type candidate struct {
 	unheeded *ir.Node
 	// defect says which obligation a claim before the write fails, or is "".
 	defect string
-	// claim describes that claim for the plan, or is nil.
-	claim *finding.FaultyClaim
 	// level is the index in the chain of the function that provides the statement.
 	level int
 	// retried reports whether a retry loop, rather than a redelivery, repeats the

@@ -63,7 +63,10 @@ func describeRepeat(r *store.Repeat) string {
 
 func newFinding(s *candidate) finding.Finding {
 	f := check.NewFinding(s.site(), Name, s.category(), message(s), steps(s)...)
-	f.Retried, f.Claim = s.retried, s.claim
+	f.Retried = s.retried
+	if s.defect != "" {
+		f.Remedy = "make the handler's own check recognize a duplicate, and skip this write then"
+	}
 	f.Repeats = s.repeat.Table + "." + s.repeat.Column
 	f.AddsRow = s.repeat.AddsRow()
 	if s.jobWrite != nil {

@@ -14,9 +14,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/cli/docgen"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
-	"github.com/deliverylint/deliverylint/internal/fix/plan"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
@@ -119,7 +119,7 @@ func explanation(name string, full bool) (string, error) {
 		return "", err
 	}
 	if full {
-		return page.Text() + "\n" + plan.Checklist(ruleName), nil
+		return page.Text() + "\n" + obligation.Checklist(ruleName), nil
 	}
 	text := fmt.Sprintf("%s\n\n%s\n", name, page.Brief(category))
 	if category == "" {

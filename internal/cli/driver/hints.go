@@ -48,7 +48,7 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	case opts.unknown && hasQuestions:
 		opts.sayWithCode(w, "next: to answer questions about this code, run", opts.command("review"))
 	case opts.plan && onlyManual:
-		opts.say(w, "next: follow the numbered steps under each finding")
+		opts.say(w, "next: repair each finding, and run the check in its plan")
 	case repairs.safe > 0 && opts.diff:
 		opts.say(w, "next: run without -diff to fix "+phrase.Count(repairs.safe, "finding"))
 	case repairs.safe > 0:

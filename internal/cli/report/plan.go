@@ -9,7 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// This file lays out a plan: the steps by hand, their cautions, and then the way to an edit.
+// This file lays out a plan: its places, requirements, example and check, and then the way to an edit.
 
 // addPlan adds the repair of the entry's finding with its plan, and its fix or why it has none.
 func (e *entry) addPlan() {
@@ -48,30 +48,48 @@ func (t textWriter) planLines(f *deliverylint.Finding) []string {
 	if !t.opts.Plans || f.Plan == nil {
 		return nil
 	}
-	lines := t.stepLines(f, f.Plan.Steps)
+	lines := []string{"    In this code:"}
+	for _, step := range f.Plan.Steps {
+		lines = append(lines, t.partLines(step)...)
+	}
 	for _, caution := range f.Plan.Cautions {
 		lines = append(lines, Wrap(Printable(caution), "  caution: ", indent, t.opts.width())...)
 	}
 	if len(f.Plan.Automatic) > 0 && len(f.Fixes) == 0 {
-		lines = append(append(lines, "  or, to get an edit:"), t.stepLines(f, f.Plan.Automatic)...)
+		lines = append(append(lines, "  or, to get an edit:"), t.stepLines(f.Plan.Automatic)...)
 	}
 	return lines
 }
 
-// stepLines returns a numbered list. Its code is not wrapped, so that it can be copied.
-func (t textWriter) stepLines(f *deliverylint.Finding, steps []deliverylint.PlanStep) (lines []string) {
+// partLines returns a step of the repair by hand. That is a place, or a heading with a list or code.
+func (t textWriter) partLines(step deliverylint.PlanStep) []string {
+	const outer, inner, continued = "    ", "      ", "        "
+	if step.Pos.IsValid() {
+		return Wrap(Printable(t.line(step.Pos)+": "+step.Text), inner, continued, t.opts.width())
+	}
+	heading, list, _ := strings.Cut(step.Text, "\n")
+	lines := Wrap(Printable(heading), outer, outer, t.opts.width())
+	for item := range strings.Lines(list) {
+		lines = append(lines, Wrap(Printable(strings.TrimSpace(item)), inner, continued, t.opts.width())...)
+	}
+	return append(lines, t.codeLines(step.Code, inner)...)
+}
+
+// stepLines returns a numbered list.
+func (t textWriter) stepLines(steps []deliverylint.PlanStep) (lines []string) {
 	const textIndent, codeIndent = "       ", "         "
 	for i, step := range steps {
-		text := step.Text
-		if step.Pos.Filename == f.Pos.Filename { // the heading names that file
-			text = fmt.Sprintf("Line %d: %s", step.Pos.Line, text)
-		} else if step.Pos.IsValid() {
-			text = t.line(step.Pos) + ": " + text
-		}
-		lines = append(lines, Wrap(Printable(text), fmt.Sprintf("%5d. ", i+1), textIndent, t.opts.width())...)
-		for line := range strings.Lines(t.opts.withFlags(step.Code)) {
-			lines = append(lines, codeIndent+Printable(strings.TrimRight(strings.ReplaceAll(line, "\t", "    "), " \n")))
-		}
+		lines = append(lines, Wrap(Printable(step.Text), fmt.Sprintf("%5d. ", i+1), textIndent, t.opts.width())...)
+		lines = append(lines, t.codeLines(step.Code, codeIndent)...)
+	}
+	return lines
+}
+
+// codeLines indents code. It is not wrapped, so that it can be copied.
+func (t textWriter) codeLines(code, indent string) (lines []string) {
+	for line := range strings.Lines(t.opts.withFlags(code)) {
+		line = indent + strings.ReplaceAll(line, "\t", "    ")
+		lines = append(lines, Printable(strings.TrimRight(line, " \n")))
 	}
 	return lines
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -127,39 +126,10 @@ type stepWalker struct {
 	entered int
 	// inert holds the inert functions that the walk has entered.
 	inert map[phasedFunc]bool
-	// skipsInert makes the walk enter no inert function.
-	skipsInert bool
-	// cited holds the calls that the walk follows even beyond the limit.
-	cited citations
-	// extra holds the functions that the walk has entered beyond the limit.
-	extra map[phasedFunc]bool
 }
 
-// newStepWalker returns a walker for a fix, which needs all steps and must decline beyond the limit.
 func (p *Program) newStepWalker() *stepWalker {
-	return &stepWalker{Program: p, inert: map[phasedFunc]bool{}, extra: map[phasedFunc]bool{}}
-}
-
-// findServiceCallers returns the functions that lead to a call of another service. Their summaries
-// are empty if nothing says what that service does, but a plan must keep the call out of a transaction.
-func (p *Program) findServiceCallers() map[*ir.Func]bool {
-	funcsOf := func(calls []ir.Call) []*ir.Func { return slicex.Map(calls, func(c ir.Call) *ir.Func { return c.Func }) }
-	callers := func(f *ir.Func) []*ir.Func {
-		return funcsOf(slices.Concat(p.from.Callers(f), p.from.NonHandlerCallers(f)))
-	}
-	found := map[*ir.Func]bool{}
-	for f := range cfg.Reachable(callers, funcsOf(p.prog.IR.Select((*ir.Node).CallsService))...) {
-		found[f] = true
-	}
-	return found
-}
-
-// newPlanWalker returns a walker for a repair plan, which shows only effects, and must include the
-// calls that its finding cites.
-func (p *Program) newPlanWalker(cited citations) *stepWalker {
-	w := p.newStepWalker()
-	w.skipsInert, w.cited = true, cited
-	return w
+	return &stepWalker{Program: p, inert: map[phasedFunc]bool{}}
 }
 
 // A phasedFunc is a function with the phase in which it is called.
@@ -199,8 +169,6 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 		callee := phasedFunc{f: f, when: when}
 		isInert := w.prog.Summary.Reach(f.Symbol) == 0
 		switch {
-		case isInert && w.skipsInert && !w.serviceCallers()[f]:
-			continue
 		case paths.OnPath(path, f): // recursion
 			continue
 		case w.isDetour(path, f):
@@ -209,7 +177,7 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 			continue
 		case isInert && when != inCall && w.inert[callee]: // its steps are listed already
 			continue
-		case w.entered > limit.FixCallees.Max() && !w.admitExtra(at, callee):
+		case w.entered > limit.FixCallees.Max():
 			continue
 		}
 		// The first visit of an inert function is free, since the size of the program bounds their number.
@@ -221,14 +189,4 @@ func (w *stepWalker) visit(path []ir.Call, when phase) {
 			w.visit(append(slices.Clip(path), ir.Call{Func: f, Node: n}), when)
 		}
 	}
-}
-
-// admitExtra reports whether the walk may enter a callee of the call at although it is beyond its limit,
-// and records it if so. The call must be cited, and each callee is admitted only once.
-func (w *stepWalker) admitExtra(at ir.Call, callee phasedFunc) bool {
-	if len(w.cited) == 0 || w.extra[callee] || !w.cited.cover([]ir.Call{at}) {
-		return false
-	}
-	w.extra[callee] = true
-	return true
 }

@@ -179,3 +179,13 @@ func (w *senderWalk) mayRunDirectly(path []ir.Call) bool {
 	w.isDirect[f] = isEntry
 	return isEntry
 }
+
+// findSends returns all calls that hand a message to a broker's client.
+func (p *Program) findSends() (sends []ir.Call) {
+	for f, n := range p.prog.IR.Calls() {
+		if c := (ir.Call{Func: f, Node: n}); isSend(c) {
+			sends = append(sends, c)
+		}
+	}
+	return sends
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // The parts of [Program.Outbox].
@@ -54,6 +55,20 @@ func WriterFunc(p *edit.Package, w outboxes.Writer) *types.Func {
 type Relay struct {
 	Table, Package string
 	Pos            token.Position
+}
+
+// OwnRelays returns the relays of the service that p belongs to: those that run in one of its programs,
+// and those whose table it or one of its imports fills.
+func OwnRelays(p *edit.Package) []Relay {
+	q, home := Of(p), p.Types.Path()
+	isNear := func(w Write) bool {
+		writer := p.Module.PackageOf(w.Pos.Filename)
+		return writer != nil && (writer.Types == p.Types || slices.Contains(p.Types.Imports(), writer.Types))
+	}
+	return slices.DeleteFunc(slices.Clone(q.Relays()), func(r Relay) bool {
+		isInProgram := paths.SameService(home, r.Package) && q.prog.Calls.BinariesOf(home).Intersects(q.prog.Calls.BinariesOf(r.Package))
+		return !isInProgram && !slices.ContainsFunc(q.Writes(r.Table), isNear)
+	})
 }
 
 func (p *Program) relays() (list []Relay) {

@@ -7,7 +7,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-const applyFix = "Apply the fix, and check the assumptions that it prints:"
+const (
+	applyFix    = "Apply the fix, and check the assumptions that it prints:"
+	startOutbox = "Add the lines that scaffold printed to the program's startup. It must call outbox.Start with its pool, defer outbox.Stop, " +
+		"and pass its client and the route of the wrapped call to the outbox's Use function for that client."
+)
 
 // routeSteps returns the steps after which -fix makes the edit, if f has a fix or lacks only scaffolds and settings for one.
 func routeSteps(f *finding.Finding) (steps []finding.PlanStep) {
@@ -17,6 +21,8 @@ func routeSteps(f *finding.Finding) (steps []finding.PlanStep) {
 		return []finding.PlanStep{{Text: "Apply the fix:", Code: f.Command("-fix")}}
 	case len(f.Fixes) > 0:
 		return []finding.PlanStep{apply}
+	case f.NoFix != nil && f.NoFix.LacksStartup:
+		return []finding.PlanStep{{Text: startOutbox}, apply}
 	case f.FixRoute == nil:
 		return nil
 	}
@@ -46,4 +52,12 @@ func settingStep(need finding.Prerequisite) finding.PlanStep {
 		Text: "Declare " + fact.What + " in .deliverylint.yml." + candidates + " " + fact.Caveat,
 		Code: fact.Section + ": {" + fact.Entry() + "}",
 	}
+}
+
+// when returns text if a condition holds, and otherwise "".
+func when(holds bool, text string) string {
+	if holds {
+		return text
+	}
+	return ""
 }

@@ -119,7 +119,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 		rows = selfRows(job)
 	default:
 		rows = rowsOf(job)
-		if store := catalog.TraitsOf(f.Store).Recipe; store != "" && len(rows) == 0 { // the plan uses its recipe
+		if store := catalog.TraitsOf(f.Store).Recipe; store != "" && len(rows) == 0 {
 			return fix.Decline("no outbox is generated for "+store, ""), storage{}
 		}
 		if withTx := txregion.WiredOutbox(job.File); withTx != nil {

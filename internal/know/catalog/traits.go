@@ -8,7 +8,7 @@ import (
 
 // This file reads traits.yaml and missingrows.yaml, which describe libraries as a whole.
 
-// Traits are what the entries of a library's functions do not say. The texts are parts of a plan.
+// Traits are what the entries of a library's functions do not say.
 type Traits struct {
 	// IsSQL reports whether the library is one for SQL databases.
 	IsSQL bool
@@ -16,14 +16,8 @@ type Traits struct {
 	StructTag string
 	// Driver is the value for scaffold's -driver flag.
 	Driver string
-	// NoRow tests that a write has matched nothing.
-	NoRow string
 	// Recipe is set for a store without SQL, and names its outbox among the recipes.
 	Recipe string
-	// Transaction is set for a store without SQL, and says how it makes several writes atomic.
-	Transaction string
-	// Confirm is set for a broker, and names what it takes to wait for it.
-	Confirm string
 }
 
 // TraitsOf returns the traits of the library with the given name. They are zero if none are known.
@@ -59,10 +53,7 @@ var traits = sync.OnceValue(func() map[string]Traits {
 		truthField("sql", "", func(t *Traits) *bool { return &t.IsSQL }),
 		textField("struct-tag", "", func(t *Traits) *string { return &t.StructTag }),
 		textField("driver", "", func(t *Traits) *string { return &t.Driver }),
-		textField("no-row", "", func(t *Traits) *string { return &t.NoRow }),
 		textField("recipe", "", func(t *Traits) *string { return &t.Recipe }),
-		textField("transaction", "", func(t *Traits) *string { return &t.Transaction }),
-		textField("confirm", "", func(t *Traits) *string { return &t.Confirm }),
 	})
 })
 

@@ -46,6 +46,7 @@ const ClaimInTx = "store the message's ID in an inbox table in the same transact
 // Other advice that several categories share.
 const (
 	useOutbox   = "store the event in an outbox table in the same transaction as the write, and publish it from there"
+	recordInTx  = "record the message in the transaction of its work, and skip the work if the record was already there"
 	checkResult = "wait for the broker's result, and fail or retry if it is an error"
 	keyByEntity = "give all messages of one entity the same key, and partition by it"
 	stableKey   = "pass an idempotency key that comes from the message"
@@ -59,16 +60,16 @@ var rows = map[string][]Row{
 		{Name: Unvalidated, Optional: true, Rank: OftenHarmless, Advice: "if an older message can arrive later, add a condition to the write that compares a version, a time or the state"},
 	},
 	rulename.CheckThenAct: {
-		{Name: CheckOutsideTx, Advice: ClaimInTx},
-		{Name: RecordOutsideTx, Rank: OftenHarmless, Advice: ClaimInTx},
-		{Name: MarkBeforeEffect, Rank: FaultyCheck, Advice: ClaimInTx},
+		{Name: CheckOutsideTx, Advice: recordInTx},
+		{Name: RecordOutsideTx, Rank: OftenHarmless, Advice: recordInTx},
+		{Name: MarkBeforeEffect, Rank: FaultyCheck, Advice: recordInTx},
 		{Name: VolatileStore, Rank: OftenHarmless, Advice: ClaimInTx},
 		{Name: ClaimIgnored, Rank: FaultyCheck, Advice: "insert the row under a unique key that a duplicate repeats, and skip the work if no row was inserted"},
 	},
 	rulename.EarlyAck: {
 		{Name: BeforeEffect, Rank: OftenHarmless, Advice: "make the work safe to repeat, and acknowledge the message only after it"},
 		{Name: AutoAck, MayBeError: true, Rank: WholeClient, Advice: "make the work safe to repeat, turn automatic acknowledgement off, and acknowledge after the work"},
-		{Name: OnFailure, MayBeError: true, Advice: "make the work safe to repeat, retry a failed message a few times, and then store it as a dead letter"},
+		{Name: OnFailure, MayBeError: true, Advice: "make the work safe to repeat, and retry or keep a message that has failed"},
 		{Name: GivenUp, Rank: OftenHarmless, Advice: "keep the failed message in a dead-letter queue"},
 		{Name: OutOfOrder, Rank: OftenHarmless, Advice: "commit an offset only when all earlier messages are done"},
 		{Name: NoReclaim, Optional: true, Advice: "claim idle entries with XAutoClaim"},

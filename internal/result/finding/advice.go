@@ -18,9 +18,6 @@ var ownAdvice = map[string]string{
 
 // Advice says in a few words how to repair f.
 func (f *Finding) Advice() string {
-	if f.Repair != "" {
-		return f.Repair
-	}
 	if f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
 		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
 	}

@@ -91,16 +91,6 @@ type DuplicateCheck struct {
 // IsOutsideDatabase reports whether the effect is known to be one that no transaction can cover.
 func (c *DuplicateCheck) IsOutsideDatabase() bool { return !c.StoredEffect && !c.UnseenEffect }
 
-// A FaultyClaim is a handler's own claim of its message, which a plan repairs rather than adding another.
-type FaultyClaim struct {
-	// Pos is that of a call which leads to the insert.
-	Pos token.Position
-	// LacksKey reports whether the table has no unique key that a duplicate repeats.
-	LacksKey bool
-	// HoldsData reports whether the row has a purpose besides recording the message.
-	HoldsData bool
-}
-
 // A RecordKind says how code notes that it has handled a message.
 type RecordKind uint8
 
@@ -160,9 +150,8 @@ type Finding struct {
 	Fixes []Fix
 	// NoFix explains why Fixes is empty.
 	NoFix *NoFix
-	// Plan is the repair by hand. Repair names it in a lower-case clause, unless the advice for the category does.
-	Plan   *Plan
-	Repair string
+	// Plan is the repair by hand.
+	Plan *Plan
 	// FixRoute is set if a dry run has shown how to get a fix.
 	FixRoute *FixRoute
 	// FixSetting is set if a dry run has shown that one setting gives the finding a fix.
@@ -176,8 +165,6 @@ type Finding struct {
 	Overwrite *Overwrite
 	// Check describes the duplicate check that the finding is about, or is nil.
 	Check *DuplicateCheck
-	// Claim describes an insert that is meant to stop a duplicate and does not, or is nil.
-	Claim *FaultyClaim
 	// Retried reports whether a retry loop, rather than a redelivery, repeats the write.
 	Retried bool
 	// UnlockedInTx reports whether a relay selects, publishes and marks its rows in one
@@ -235,10 +222,6 @@ type Finding struct {
 	AddsAmount bool
 	// HeedsOrder reports whether the write would be safe if its topics were declared ordered.
 	HeedsOrder bool
-	// TestedUnlocked is the column that a guard in Go code tests without locking the row, or "".
-	TestedUnlocked string
-	// FaultyGuard is the column that a guard tests in some other wrong way, or "".
-	FaultyGuard string
 	// OrderedBy is the version or time of the message that the finding names, or "".
 	OrderedBy string
 	Group     Group

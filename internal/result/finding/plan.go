@@ -14,8 +14,7 @@ type Plan struct {
 	Command, Expect string
 }
 
-// A PlanStep is one change. Pos refers to the code before any step, and is invalid for a
-// step that adds a file or runs a command.
+// A PlanStep is a place in the code if Pos is valid, and otherwise a heading with a list or code.
 type PlanStep struct {
 	Pos  token.Position
 	Text string

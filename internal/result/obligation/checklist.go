@@ -1,11 +1,8 @@
-package plan
+package obligation
 
 import (
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/result/category"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
-	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -80,62 +77,12 @@ var guides = map[string]guide{
 // Checklist returns the advice for any repair of a rule's findings by hand.
 func Checklist(rule string) string {
 	list := func(title string, clauses []string) string {
-		return when(len(clauses) > 0, title+"\n  - "+strings.Join(clauses, "\n  - ")+"\n\n")
+		return title + "\n  - " + strings.Join(clauses, "\n  - ") + "\n\n"
 	}
-	harmless := when(guides[rule].harmless != "", "No repair is needed if "+guides[rule].harmless+".\n\n")
-	return harmless + list("After a repair, all of this must hold:", obligation.Of(rule)) + list("Keep what works today:", guides[rule].keep)
-}
-
-// tests holds, for each category, what fails before a repair and holds after it.
-var tests = map[string]string{
-	category.AfterCommit:        announcedLater,
-	category.DualWrite:          announcedLater,
-	category.InsideTx:           notAnnounced,
-	category.BeforeWrite:        notAnnounced,
-	category.OutboxOutsideTx:    notStored,
-	category.OutboxErrorIgnored: notStored,
-	category.OutboxUncommitted:  "both the change and its outbox row are stored",
-	category.NoAcks:             "the publish fails if the broker refuses the message",
-	category.BeforeEffect:       survivesKill,
-	category.AutoAck:            survivesKill,
-	category.OnFailure:          "the message is retried or kept if the call fails",
-	category.GivenUp:            "the message is kept if the call always fails",
-	category.OutOfOrder:         "a slow message comes again after a crash, though a later one was done",
-	category.NoDedupe:           appliedOnce,
-	category.UnstableKey:        appliedOnce,
-	category.ClaimIgnored:       appliedOnce,
-	category.CheckOutsideTx:     "two simultaneous deliveries of a message are applied once",
-	category.RecordOutsideTx:    "a message is applied once if its record fails and it comes again",
-	category.MarkBeforeEffect:   "a message is applied if its work fails once and it comes again",
-	category.VolatileStore:      "a message is applied once if it comes again after the cache is emptied",
-	category.Unguarded:          newerWins,
-	category.Unvalidated:        newerWins,
-	category.ArrivalTime:        newerWins,
-	category.NoRelay:            "the message of a new row reaches the broker",
-	category.MarkBeforeConfirm:  "a row is sent later if its send fails or is interrupted",
-}
-
-const (
-	announcedLater = "a change made while the broker is down is announced once it is back"
-	notAnnounced   = "no message is sent if the change fails to commit"
-	notStored      = "the change is not stored if the insert of its message fails"
-	survivesKill   = "a message comes again if the process is killed during its work"
-	appliedOnce    = "a message that comes twice succeeds twice and is applied once"
-	newerWins      = "the newer of two messages wins if it arrives first"
-)
-
-// testOf returns the sentence that asks for a test of the repair of f.
-func testOf(f *finding.Finding) string {
-	test := tests[f.Category]
-	switch {
-	case f.IsDatabaseJob: // there is no broker to stop
-		test = notStored
-	case f.Retried:
-		test = "there is one row if the first attempt stores it and then times out"
-	case f.TestedUnlocked != "":
-		test = "the newer of two messages wins if both are handled at once"
-	case test == "":
-		return "Run your tests."
+	required := list("After a repair, all of this must hold:", Of(rule))
+	g, ok := guides[rule]
+	if !ok {
+		return required
 	}
-	return "Test that " + test + "."
+	return "No repair is needed if " + g.harmless + ".\n\n" + required + list("Keep what works today:", g.keep)
 }

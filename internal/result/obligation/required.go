@@ -1,0 +1,95 @@
+package obligation
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file states the obligations as goals, for a reader who has yet to choose a repair. It adds
+// those that a repair tends to break.
+
+const (
+	retriesEnd     = "a message that always fails is not retried without a delay or a limit"
+	repeatIsSafe   = "the work that a redelivery repeats is safe to repeat"
+	duplicateAcked = "a duplicate skips that work, and is acknowledged"
+	keyFromMessage = "a duplicate is recognized by something that is the same in each delivery, and differs between messages"
+)
+
+var requiredByRule = map[string][]string{
+	rulename.PublishOutsideTx: {
+		"the change and a record of its message commit together, or not at all",
+		"running code sends each such message after the commit, and tries again until the broker has confirmed it",
+		"consumers get the same messages as today, in the order that they need, and tolerate a duplicate",
+	},
+	rulename.EarlyAck: {
+		"the message is acknowledged only after its work is stored",
+		"after a failure that may pass, the message is tried again or kept",
+		repeatIsSafe,
+		retriesEnd,
+	},
+	rulename.MissingInbox: {
+		"a second delivery changes nothing, even if both run at once, and is acknowledged",
+		keyFromMessage,
+		"whatever records the message commits together with its work, or not at all",
+		"a redelivery still does the later work that the first delivery has not finished",
+	},
+	rulename.CheckThenAct: {
+		"the record of the message and its work commit together, or not at all",
+		"a unique key, a condition of the write or a lock admits only one of two simultaneous deliveries",
+		keyFromMessage,
+		duplicateAcked,
+		retriesEnd,
+	},
+	rulename.AssignState: slices.Concat(byRule[rulename.AssignState], []string{
+		"every legal change still passes, also from the other callers of the write",
+		"a rejected message is acknowledged, and its state is not announced",
+	}),
+}
+
+// requiredByCategory is for the categories whose repair is not that of their rule.
+var requiredByCategory = map[string][]string{
+	category.OutboxOutsideTx:    {"the change and its outbox row or job commit together, or not at all"},
+	category.OutboxUncommitted:  {"the transaction commits on every path that reports success"},
+	category.OutboxErrorIgnored: {"the change is not committed if its outbox row or job cannot be stored"},
+	category.OutOfOrder:         {"an offset is committed only when all earlier messages of its partition are done or kept", repeatIsSafe, retriesEnd},
+	category.NoReclaim:          {"an entry that was read and never acknowledged is handled again", repeatIsSafe, retriesEnd},
+	category.UnstableKey:        {"every attempt for one message or request uses the same key, and no other does", "a conflict on that key counts as success"},
+	category.ArrivalTime:        {"the stored time is that of the event", "an older message does not replace it"},
+	category.NoRelay:            {"a running relay selects each row, and marks it only after the broker has confirmed its message"},
+	category.MarkBeforeConfirm: {
+		"a row counts as done only after the broker has confirmed its message, or its work has succeeded",
+		"a row is taken again after a failure or a crash",
+	},
+	category.NotLocked:          {"two relays do not hold the same row at once", "a row is taken again after a failure or a crash"},
+	category.CursorGap:          {"a row is sent even if it commits after one with a higher position"},
+	category.NoPrune:            {"old rows are deleted, but none that is unsent, or whose message may come again"},
+	category.ShortRetention:     {"the record of a message is kept for as long as the message may come again"},
+	category.NoLease:            {"a row whose worker has crashed is taken again", repeatIsSafe},
+	category.Overtaking:         {"a failed message holds back the later ones with its key"},
+	category.LosesPlace:         {"a retried message is not overtaken by the later ones with its key", retriesEnd},
+	category.RepublishNotAtomic: {"the original is acknowledged only after the broker has confirmed its copy"},
+	category.BeforeCommit:       {"the other service is not left with the effect of a transaction that was rolled back"},
+	category.Transient:          {"the message survives a restart of the broker"},
+}
+
+// Required returns what any repair of a finding must achieve, as lower-case clauses.
+func Required(rule, name string) []string {
+	if clauses, ok := requiredByCategory[name]; ok {
+		return clauses
+	}
+	if clauses, ok := requiredByRule[rule]; ok {
+		return clauses
+	}
+	return Of(rule)
+}
+
+// RequiredOutsideDatabase replaces [Required] for a duplicate check whose work no transaction can cover.
+func RequiredOutsideDatabase() []string {
+	return []string{
+		"work that fails or is interrupted is done on a later delivery",
+		"a repeat of that work does no harm, as with an idempotency key that comes from the message",
+		retriesEnd,
+	}
+}
