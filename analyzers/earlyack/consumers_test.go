@@ -2,6 +2,7 @@ package earlyack
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
@@ -70,6 +71,20 @@ func Handle(d amqp.Delivery) {
 		isBuffer := func(f finding.Finding) bool { return f.Category == beforeEffect }
 		if got := slices.ContainsFunc(found, isBuffer); got != want {
 			t.Errorf("%s: reported as a buffer: %v", owner, got)
+		}
+	}
+}
+
+func TestLossOfOneStep(t *testing.T) {
+	for body, want := range map[string]string{
+		`label(id)`: "the message is lost",
+		`if len(d.Body) > 0 { if store(id) != nil { d.Nack(false, true); return } }; label(id)`: "this step is not retried",
+	} {
+		found := Check(enginetest.Build(t, storeFunc+`
+func label(id string) { if _, err := db.Exec("INSERT INTO labels (id) VALUES ($1)", id); err != nil { println(err) } }
+func Handle(d amqp.Delivery) { id := d.MessageId; `+body+`; d.Ack(false) }`).Result, nil)
+		if len(found) != 1 || !strings.HasSuffix(found[0].Message, want) {
+			t.Errorf("%s: want one finding with %q, got %v", body, want, found)
 		}
 	}
 }

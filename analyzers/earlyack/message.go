@@ -111,7 +111,7 @@ func (r rule) message(s *paths.Candidate) string {
 		return fmt.Sprintf("%s handles messages concurrently: acking one also acks earlier, unfinished ones", name)
 	}
 	ending, loss := r.describeEnding(s)
-	if r.goesOnWorking(s) {
+	if s.Category == onFailure && (r.goesOnWorking(s) || r.mayFollowWork(s)) {
 		loss = "this step is not retried"
 	}
 	return fmt.Sprintf("%s may fail, and %s: %s", name, ending, loss)
@@ -149,9 +149,15 @@ func (r rule) describeEnding(s *paths.Candidate) (ending, loss string) {
 //	if err := loadTitle(e); err != nil { log.Print(err) }; return save(e)
 func (r rule) goesOnWorking(s *paths.Candidate) bool {
 	at := s.ReportedFrame()
-	return s.Category == onFailure && r.hasCheckedWork(at, func(g *cfg.Graph, work, failed *ir.Node) bool {
+	return r.hasCheckedWork(at, func(g *cfg.Graph, work, failed *ir.Node) bool {
 		return g.Before(failed, work) && r.p.Outcomes.After([]ir.Call{at}, outcome.Fails).Runs([]ir.Call{{Func: at.Func, Node: work}}) == outcome.Always
 	})
+}
+
+// mayFollowWork reports whether a caller may have done lasting work before the helper in which s fails.
+func (r rule) mayFollowWork(s *paths.Candidate) bool {
+	followsWork := func(at ir.Call) bool { return r.hasCheckedWork(at, (*cfg.Graph).Before) }
+	return slices.ContainsFunc(s.First.Path[:s.First.Depth()], followsWork) && !failure{r, s.First}.mayUndoWork()
 }
 
 // callAndLine formats the call of w, with its line if it is in the file of the

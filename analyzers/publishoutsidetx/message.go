@@ -39,7 +39,9 @@ type circumstances struct {
 func (c *checker) circumstancesOf(s *paths.Candidate) circumstances {
 	path := s.Site().Path
 	in := circumstances{isQueued: c.prog.Summary.SendsInProcess(path[len(path)-1])}
-	if s.Category != insideTx {
+	// A helper that commits when it is called alone may instead join the transaction of a caller.
+	helperCommits := s.Category == afterCommit && s.Other().ReportedFrame().Node != s.Other().Leaf()
+	if s.Category != insideTx && !helperCommits {
 		return in
 	}
 	if at, ok := c.walker.OpenerOf(s.Func); ok {
@@ -79,6 +81,9 @@ func sentence(s *paths.Candidate, in circumstances, helpers int) string {
 	}
 	switch s.Category {
 	case afterCommit:
+		if in.opener != nil {
+			return fmt.Sprintf("%s is not atomic with %s: a crash or a rollback in %s leaves one without the other", name, line, in.caller)
+		}
 		if at != other.Leaf() {
 			return fmt.Sprintf("%s runs after %s has committed: a crash in between loses the event", name, line)
 		}
@@ -137,10 +142,15 @@ func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
 	if byName(s) {
 		f.Evidence = finding.ByName
 	}
+	table := candidate{s, c}.changedTable()
+	change := changeStep(s.Category, table)
+	if in.opener != nil && s.Category == afterCommit { // the commit may be the caller's
+		change = changeStep(dualWrite, table)
+	}
 	if in.opener != nil {
 		f.Lead = []finding.Step{check.Step(in.opener, "leads to "+c.prog.IR.Outermost(s.Func).Name+" with a transaction open")}
 	}
-	f.Flow = steps(s, event, changeStep(s.Category, candidate{s, c}.changedTable()))
+	f.Flow = steps(s, event, change)
 	return f
 }
 

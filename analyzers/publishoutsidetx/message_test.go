@@ -95,3 +95,18 @@ type OrderRepository interface{ Save(id string) error }
 		}
 	}
 }
+
+func TestCommitBelowTransaction(t *testing.T) {
+	const decls = factDeclarations + `
+func rename(id string) error { tx, _ := db.Begin(); tx.Exec("UPDATE orders SET name = '' WHERE id = $1", id); return tx.Commit() }
+func step(id string) { rename(id); send(id) }
+`
+	for want, src := range map[string]string{
+		"has committed":  `func Do(id string) { step(id) }`,
+		"rollback in Do": `func Do(id string) { tx, _ := db.Begin(); step(id); tx.Commit() }`,
+	} {
+		if found := Check(enginetest.Build(t, decls+src).Result, nil); len(found) != 1 || !strings.Contains(found[0].Message, want) {
+			t.Errorf("want one finding with %q, got %v", want, found)
+		}
+	}
+}
