@@ -44,7 +44,7 @@ bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-quick test-main test-race test-module cross test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
+.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
 
 all: build
 
@@ -67,7 +67,7 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/compare/match ./internal/run/settings ./internal/cli/report
 
 # The compiler and the analyses are faster with fewer collections.
-CHECKS := setup build test test-quick test-main test-race test-module cross test-windows test-latest-go release lint
+CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint
 $(CHECKS): export GOGC ?= 800
 $(CHECKS): export GOMEMLIMIT ?= 3GiB
 
@@ -130,12 +130,6 @@ test-module: build $(if $(WITH_LINT),staticcheck)
 		-run '$(value RUN)' -skip '$(MANUAL)$(if $(value SKIP),|$(value SKIP))' ./...) || status=1; \
 	$(if $(WITH_LINT),GO=$(GO) .ci/lint $(DIR) || status=1;) \
 	exit $$status
-
-# Compiles the public packages for the other systems. Nothing runs them, so they are not optimized or linked.
-cross:
-	for os in windows darwin; do \
-		GOOS=$$os CGO_ENABLED=0 $(GO) build -gcflags='all=-N $(FAST_COMPILE)' ./cmd/deliverylint ./plugin ./analysistest || exit; \
-	done
 
 # These two each compile the linter again, so only make release runs them.
 test-windows:

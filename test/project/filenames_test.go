@@ -12,7 +12,7 @@ import (
 // slash-separated. It would pass every other test on Linux, and fail on Windows.
 func TestFileNamesKeepTheirSpelling(t *testing.T) {
 	respells := regexp.MustCompile(`(\bpath\.(Base|Dir|Split)|filepath\.(To|From)Slash)\([\w.]*([Pp]os\.File|\.Filename)\)`)
-	for pkg := range packages(t) {
+	for pkg := range ownPackages(t) {
 		names, _ := filepath.Glob(pkg + "/*.go")
 		for _, name := range names {
 			text, err := os.ReadFile(name)

@@ -32,7 +32,7 @@ func groupOf(pkg string) int {
 func within(pkg, folder string) bool { return pkg == folder || strings.HasPrefix(pkg, folder+"/") }
 
 func TestImportsFollowThePipeline(t *testing.T) {
-	for pkg, imports := range packages(t) {
+	for pkg, imports := range ownPackages(t) {
 		if groupOf(pkg) < 0 {
 			t.Errorf("package %s is in no group", pkg)
 			continue
@@ -51,7 +51,7 @@ func TestIRIsTheBoundary(t *testing.T) {
 		"internal/check/engine",     // runs the front end
 		"internal/flowmap/pointsto", // traces objects on SSA
 	}
-	for pkg, imports := range packages(t) {
+	for pkg, imports := range ownPackages(t) {
 		if !within(pkg, "internal/front") && !slices.Contains(needsSSA, pkg) && slices.Contains(imports, "internal/front/lower") {
 			t.Errorf("%s imports lowering; helpers on the IR belong below internal/ir", pkg)
 		}
@@ -68,7 +68,7 @@ func TestLayersOfFixes(t *testing.T) {
 	}
 	// wire and plan pass the analyzed program on to the survey of a module's clients.
 	seesAnalysis := []string{"facts", "fixtest", "wire", "plan"}
-	for pkg, imports := range packages(t) {
+	for pkg, imports := range ownPackages(t) {
 		if !within(pkg, "internal/fix") {
 			continue
 		}
@@ -114,9 +114,9 @@ func TestFixersReadNoCallees(t *testing.T) {
 	}
 }
 
-// packages are the module's packages with what they import of it, tests left
+// ownPackages are the module's packages with what they import of it, tests left
 // out.
-func packages(t *testing.T) map[string][]string {
+func ownPackages(t *testing.T) map[string][]string {
 	t.Helper()
 	found := map[string][]string{}
 	err := filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
