@@ -211,10 +211,11 @@ func (r *rule) guardOfOtherWrite(c *column) *evidence {
 //	case "paid":    UPDATE members SET plan = $2 WHERE id = $1
 //	case "expired": UPDATE members SET plan = 'free' WHERE id = $1
 //
-// Two copies are no rivals, since both messages may carry the same value.
+// Two copies are no rivals, since both messages may carry the same value. A state that is named like
+// a final one has rivals too, since a customer who has cancelled may subscribe again; see endsRow.
 func (r *rule) rivalValue(c *column) (found *evidence) {
 	switch {
-	case c.state && isFinal(c.set), heuristic.DetailColumn.Matches(c.set.Name):
+	case heuristic.DetailColumn.Matches(c.set.Name):
 		return nil
 	case !c.copied && r.stepOfOneDelivery(c).IsValid():
 		return nil
@@ -225,6 +226,7 @@ func (r *rule) rivalValue(c *column) (found *evidence) {
 		case w.Chain == nil, !differs:
 		case isWebhook(&c.chain) && isWebhook(w.Chain): // no provider promises an order
 			return &evidence{kind: rivalWebhook, set: c.set, other: w.Site()}
+		case c.state && isFinal(c.set): // a broker's message may be in order, so the name still counts
 		case found == nil:
 			found = &evidence{kind: rivalMessage, set: c.set, other: w.Site()}
 		}
