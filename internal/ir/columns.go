@@ -216,6 +216,8 @@ type Entity struct {
 	Associations []string
 	// Columns maps column names to fields.
 	Columns []EntityColumn
+	// BSONNames lists the names under which MongoDB stores the fields.
+	BSONNames []string
 	// Document reports whether the entity lives in a document store, which may have
 	// further unique indexes.
 	Document bool

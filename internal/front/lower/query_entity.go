@@ -220,7 +220,9 @@ func (r *entityReader) read(t *types.Struct) {
 				r.out.Associations = append(r.out.Associations, f.Name())
 			}
 		case "bson":
-			if name, _, _ := strings.Cut(tag, ","); name == "_id" {
+			name, _, _ := strings.Cut(tag, ",")
+			r.out.BSONNames = append(r.out.BSONNames, cmp.Or(name, strings.ToLower(f.Name())))
+			if name == "_id" {
 				r.primary = []string{f.Name()}
 			}
 		default:

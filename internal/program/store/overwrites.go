@@ -47,6 +47,19 @@ type Overwrite struct {
 // ComparedWith returns the operand that column c is compared with.
 func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineage(c) }
 
+// MayLackField reports whether o writes a document of MongoDB, and does not store a field under
+// the exact name that its filter has. The filter then tests a missing field.
+func (o *Overwrite) MayLackField(name string) bool {
+	e := o.effect
+	if e.Op == catalog.Save && e.Entity != nil && len(e.Entity.BSONNames) > 0 {
+		outermost, _, _ := strings.Cut(name, ".")
+		return !slices.Contains(e.Entity.BSONNames, outermost)
+	}
+	// An update keeps the other fields, so only a second spelling raises a doubt.
+	isAlike := func(set string) bool { return heuristic.Normalize(set) == heuristic.Normalize(name) }
+	return slices.ContainsFunc(e.Data.Assigned, isAlike) && !slices.Contains(e.Data.Assigned, name)
+}
+
 // StateOverwrite is like AnyOverwrite but ignores auxiliary data. If the result
 // is nil, the reason says whether e overwrites nothing or was not understood.
 func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) {

@@ -30,6 +30,8 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 			continue
 		case found.IsSafe() && c.Shifted: // it admits some older versions, or rejects some newer ones
 			found = unreadComparison(c.Name)
+		case found.IsSafe() && q.o.MayLackField(c.Name):
+			found = Ordering{Reason: verdict.PossibleGuard.With("the write stores no field named " + c.Name)}
 		case found.IsSafe() && (c.Optional || q.contradictsNull(c)):
 			found = unreadComparison(c.Name)
 		case found.IsSafe() && c.Bypass == sqltext.NoBypass && !q.o.Upsert && BypassesKey(q.o.Compared):
