@@ -21,11 +21,17 @@ import (
 // This file holds the reasons not to report a write.
 
 // neverRedelivered recognizes a consumer that acknowledges on receipt, such as AMQP's
-// with autoAck. It is sound, because the broker has forgotten the message.
-func neverRedelivered(s *candidate) verdict.Reason {
+// with autoAck. It is sound, because the broker has forgotten the message. A handler that keeps an
+// inbox shows that its sender repeats messages, as the relay of an outbox does.
+func (c *checker) neverRedelivered(s *candidate) verdict.Reason {
 	h := &s.chain.Handler
 	if !guard.IsForgotten(h) {
 		return verdict.Reason{}
+	}
+	for p := range c.guards.Protections(&s.chain) {
+		if p.IsInbox {
+			return verdict.Reason{}
+		}
 	}
 	return verdict.NotRedelivered.With(h.Broker)
 }
@@ -46,6 +52,8 @@ func uncertainRedelivery(s *candidate) verdict.Reason {
 		return verdict.AutoAckReplay.With(h.Broker)
 	case guard.MayBeRedelivered(h):
 		return verdict.Reason{}
+	case guard.IsForgotten(h): // see neverRedelivered
+		return verdict.PossibleGuard.With("the handler keeps an inbox, which is not shown to cover this write")
 	case h.Ack == "":
 		return h.UnknownMode(s.chain.Path[0].Func.Name)
 	default:

@@ -26,7 +26,7 @@ func (c *checker) checkUnread(f *ir.Func) {
 			if !why.IsValid() {
 				why = c.pass.UnreadQuery(&chain)
 			}
-			if why.IsValid() && !verdict.FirstCase(s, neverRedelivered).IsValid() {
+			if why.IsValid() && !verdict.FirstCase(s, c.neverRedelivered).IsValid() {
 				c.pass.Add(s.checkedSite(), why)
 			}
 		}

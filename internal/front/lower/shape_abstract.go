@@ -100,7 +100,7 @@ func (ix *abstractIndex) isUndefined(v ssa.Value) bool {
 		return !slices.ContainsFunc(ix.supply().stored[location], func(v ssa.Value) bool { return !ix.isUnbound(v) })
 	}
 	if name, owner := ssax.LoadedField(v); owner != nil {
-		return ix.isOwn(owner.Type()) && isUnset(ssax.InstanceName(owner.Type())+"."+name)
+		return ix.isOwn(owner.Type()) && isUnset(ssax.QualifiedName(owner.Type())+"."+name)
 	}
 	if g := ssax.LoadedGlobal(v); g != nil {
 		return ix.p.out.Own[g.Pkg.Pkg.Path()] && isUnset(g.String())
@@ -213,13 +213,11 @@ func (s *supply) addType(t types.Type, methods *types.MethodSet) {
 	}
 }
 
-// recordStored adds a function to those of its location. The body of a generic function
-// reads the field of every instance, so it is also added to the key without type arguments.
+// recordStored adds a function to those of its location. A generic function reads and assigns
+// the field of every instance, so the key has no type arguments.
 func (s *supply) recordStored(store *ssa.Store) {
-	key := ssax.LocationKey(store.Addr)
-	for _, key := range slices.Compact([]string{key, ir.WithoutTypeArgs(key)}) {
-		s.stored[key] = append(s.stored[key], store.Val)
-	}
+	key := ir.WithoutTypeArgs(ssax.LocationKey(store.Addr))
+	s.stored[key] = append(s.stored[key], store.Val)
 }
 
 func (ix *abstractIndex) findSupply() *supply {

@@ -91,6 +91,9 @@ func (c *otherCall) gradeByReaction(claim Evidence) Evidence {
 		return Evidence{}
 	case runsBefore(c.n, c.Call) && c.fd.isAvoidable(c.upper, c.graph.BlockOf(c.n), selectsKind): // some kinds of message skip the claim
 		return c.tested(c.n, Incidental, atCall(verdict.PossibleGuard, c.n))
+	case !runsBefore(c.n, c.Call) && c.isOptional(endingIn(c.upper, c.n).Path): // some messages commit the write without it
+		claim.Code = verdict.PossibleGuard
+		return graded(claim.Reason, min(claim.Strength, Suspected))
 	case r == mayStop && claim.IsSafe(): // the claim is sound, but is not known to be heeded
 		claim.Code = verdict.PossibleGuard
 		return suspected(claim.Reason)
