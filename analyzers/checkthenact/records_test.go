@@ -57,3 +57,24 @@ func TestRecords(t *testing.T) {
 		})
 	}
 }
+
+// A lookup before an insert without a unique key is one race.
+func TestOneFindingForRacyInsert(t *testing.T) {
+	p := enginetest.Build(t, `
+const schema = "CREATE TABLE visits (id serial PRIMARY KEY, note text); CREATE TABLE alarms (id serial PRIMARY KEY, door text)"
+//deliverylint:handler
+func handle(door string) error {
+	var known bool
+	if err := db.QueryRow("SELECT EXISTS (SELECT 1 FROM alarms WHERE door = $1)", door).Scan(&known); err != nil || known { return err }
+	return raise(door)
+}
+func raise(door string) error {
+	tx, _ := db.Begin()
+	if _, err := tx.Exec("INSERT INTO visits (note) VALUES ($1)", door); err != nil { return err }
+	if _, err := tx.Exec("INSERT INTO alarms (door) VALUES ($1) ON CONFLICT DO NOTHING", door); err != nil { return err }
+	return tx.Commit()
+}`)
+	if got := checkthenact.Check(p.Result, nil); len(got) != 1 {
+		t.Errorf("got %v, want one finding", got)
+	}
+}

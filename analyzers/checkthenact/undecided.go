@@ -19,6 +19,9 @@ func (w claimedWork) noteUndecided() {
 	if w.claim.IsInbox && w.guards.HasUntracedKey(w.claim) { // the key may differ between deliveries
 		w.noteOnClaimPath(verdict.ValueUnresolved.With("the key in " + w.claim.Effect.Table))
 	}
+	if w.claim.IsInbox && w.guards.SharesKey(w.claim) {
+		w.noteOnClaimPath(verdict.PossibleGuard.With("another consumer of the topic may claim the same key in " + w.claim.Effect.Table))
+	}
 	if w.mayFollowSameClaim() {
 		w.noteOnClaimPath(verdict.ValueUnresolved.With("the key of an earlier row in " + w.claim.Effect.Table))
 	}

@@ -164,7 +164,8 @@ func (r *reader) clauses() {
 func (r *reader) rowLock(i int) {
 	switch r.toks[i].up {
 	case "FOR":
-		switch {
+		switch onlyAsks := r.st.Scalar == ScalarExists || r.st.Scalar == ScalarNotExists; {
+		case onlyAsks && r.find(r.s, "FOR") == i: // the outer query has no table, and its clause does not reach the subquery
 		case r.is(i+1, "UPDATE"):
 			r.lock(LockUpdate)
 		case r.is(i+1, "NO", "KEY", "UPDATE"):

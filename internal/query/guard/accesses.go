@@ -340,7 +340,12 @@ func (t *Access) IsExclusive(columns []string) bool {
 	}
 	assigned, _ := e.Columns()
 	return slices.ContainsFunc(names, func(name string) bool {
-		same := func(c string) bool { return store.SameColumn(c, name) }
+		same := func(c string) bool {
+			if heuristic.PrimaryKeyColumn.Matches(name) { // id is also the end of paid and of owner_id
+				return catalog.SameName(c, name)
+			}
+			return store.SameColumn(c, name)
+		}
 		return heuristic.VersionColumn.Matches(name) || slices.ContainsFunc(columns, same) || slices.ContainsFunc(assigned, same)
 	})
 }

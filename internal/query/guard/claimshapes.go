@@ -62,6 +62,8 @@ func (t storeTest) atomicClaim() (_ Check, skipsDuplicate bool) {
 		return check, true
 	}
 	switch {
+	case t.onlyEnsuresRow():
+		return t.Check, false
 	case t.Form != ir.TestsSuccess: // a count, a bool or the kind of error tells who won
 		return t.Check, t.skipsLoser()
 	case t.skipsOnYes: // success skips the work, which is right only if the winner gets a "not found" error
@@ -76,6 +78,25 @@ func (t storeTest) atomicClaim() (_ Check, skipsDuplicate bool) {
 	}
 	claim := &t.Claims[0]
 	return t.Check, t.failsForDuplicate(claim) || t.failsForNoRow(claim)
+}
+
+// onlyEnsuresRow reports whether a helper creates a missing row and then reads it, without asking
+// whether it is new. Every delivery gets the same answer:
+//
+//	db.Exec("INSERT INTO plans ... ON CONFLICT DO NOTHING"); db.QueryRow("SELECT paid FROM plans ...")
+//
+// The row of a message does not count, since it may name the delivery that has inserted it.
+func (t storeTest) onlyEnsuresRow() bool {
+	insert := t.Claims[0]
+	switch {
+	case len(t.Claims) > 1, insert.Effect == nil, !IsClaimingInsert(insert.Effect), !insert.Node.ResultsIgnored:
+		return false
+	case isInboxAccess(insert), t.cs.IsKeyedByMessage(insert.Effect):
+		return false
+	}
+	onTable := t.with(func(x Access) bool { return x.SameStore(&insert) })
+	mayChangeRow := func(x Access) bool { return !isLookup(x) }
+	return len(onTable) > 1 && onTable[0].Node == insert.Node && !slices.ContainsFunc(onTable[1:], mayChangeRow)
 }
 
 // claimByValue is the shape of a helper that records the message, and tells who won by a value of its

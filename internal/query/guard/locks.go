@@ -222,3 +222,8 @@ func (fd *lockFinder) locksOtherKey(lock, query step) bool {
 		return !slices.ContainsFunc(row, func(c rowColumn) bool { return !fd.differ(key, c.operand) })
 	})
 }
+
+// ReliesOnRowLock reports whether g makes no claim, and asks for a lock on the row that it reads.
+func (g *Check) ReliesOnRowLock() bool {
+	return len(g.Claims) == 0 && slices.ContainsFunc(g.Lookups, func(x Access) bool { return x.Effect != nil && isLockingRead(x.Effect) })
+}
