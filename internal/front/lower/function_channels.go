@@ -102,8 +102,8 @@ func (b *funcBuilder) recordChannelOrigins(n *ir.Node, op *ssa.SelectState) {
 
 // channelOrigins returns the places where ch may be made.
 func channelOrigins(tracer *defs.Tracer, ch ssa.Value) (origins []*ssa.MakeChan) {
-	if call, isCall := ch.(*ssa.Call); isCall && !hasBody(call) {
-		return nil // such as ctx.Done()
+	if call, isCall := ch.(*ssa.Call); isCall && !hasBody(call) && !call.Call.IsInvoke() {
+		return nil // such as time.After(d)
 	}
 	for _, def := range tracer.Trace(defs.InAnyCall(ch)).Defs {
 		if made, ok := def.SSA.(*ssa.MakeChan); ok {

@@ -59,7 +59,7 @@ func NewNilness() *Nilness { return &Nilness{map[*ssa.Function]errorNilness{}, m
 
 // NeverNil reports whether c is known to return a non-nil error.
 func (a *Nilness) NeverNil(c *ssa.Call) bool {
-	return a.isConstructed(c) || joinsNonNilError(c) || a.propagatesError(c)
+	return a.isConstructed(c) || a.joinsNonNilError(c) || a.propagatesError(c)
 }
 
 // WrappedParam reports whether fn returns a nil error only if one of its
@@ -200,15 +200,15 @@ func dominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, op token.Token) bo
 	return false
 }
 
-// joinsNonNilError reports whether c calls a function such as errors.Join with a sentinel or
-// an error known to be non-nil.
-func joinsNonNilError(c *ssa.Call) bool {
+// joinsNonNilError reports whether c calls a function such as errors.Join with a sentinel, a new
+// error or one known to be non-nil.
+func (a *Nilness) joinsNonNilError(c *ssa.Call) bool {
 	fn := CalledFunc(&c.Call)
 	if fn == nil || !catalog.ErrorJoiners.Has(fn.FullName()) {
 		return false
 	}
 	listed, _ := VariadicArgs(c.Call.Args[len(c.Call.Args)-1])
 	return slices.ContainsFunc(slices.Concat(c.Call.Args, listed), func(v ssa.Value) bool {
-		return LoadedGlobal(v) != nil || dominatedByNilTest(c.Block(), v, token.NEQ)
+		return a.isConstructed(v) || dominatedByNilTest(c.Block(), v, token.NEQ)
 	})
 }

@@ -20,7 +20,7 @@ import (
 func (d delivery) answer(e outcome.Event) outcome.Marks {
 	switch n := e.Node; {
 	case e.Does(catalog.Publish) && !n.HasEffect(func(e *ir.Effect) bool { return e.Transient }), e.Does(catalog.OutboxWrite):
-		if (e.ForOwnItem() || d.PassesMessage(e.Func, n)) && e.IsNew() {
+		if (e.ForOwnItem() || d.PassesMessage(e.Func, n)) && (e.IsNew() && e.IsReaction() || d.handlesError(e)) {
 			return copied
 		}
 		return repaired
@@ -44,6 +44,14 @@ func (d delivery) answer(e outcome.Event) outcome.Marks {
 		return repaired
 	}
 	return 0
+}
+
+// handlesError reports whether e is in the branch for the error of a call on the way to the failure.
+// A success may get there too, if the callee goes on to refuse a later item.
+func (d delivery) handlesError(e outcome.Event) bool {
+	path := e.Path()
+	level := ir.Fork(d.path, path)
+	return level >= 0 && cfg.HandlesErrorOf(d.path[level], path[level].Node)
 }
 
 // weigh returns the marks for e, which answers the failure in the given way.

@@ -169,7 +169,7 @@ func (d delivery) watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, 
 	case n.IsCall() && summary.CallReaches(d.p.Summary, n, ir.Receives) && n.Entry == nil: // it was not evaluated
 		return marks | settle.MayBeForgotten, true
 	default:
-		if answer := d.answer(e); answer != 0 && e.IsReaction() && !d.isInRetry(e) {
+		if answer := d.answer(e); answer != 0 && (answer == copied || e.IsReaction()) && !d.isInRetry(e) {
 			return marks | d.weigh(e, answer), false
 		}
 	}

@@ -1,0 +1,11 @@
+package earlyack
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+func TestDeliveriesThroughHelpers(t *testing.T) {
+	enginetest.Twins(t, "testdata/helpers.txtar", Name, Run)
+}
