@@ -14,7 +14,7 @@ import (
 // is only likely, and the setting "delivery: required" overrides it.
 
 func optionalMessage(s candidate) verdict.Reason {
-	why := verdict.FirstCase(s, displayOnly, fireAndForget)
+	why := verdict.FirstCase(s, displayOnly, cappedList, fireAndForget)
 	if !why.IsValid() && mayLoseMessage(s.Candidate) {
 		why = verdict.FirstCase(s, uncheckedNotification, requestedMail)
 	}
@@ -29,6 +29,16 @@ func displayOnly(s candidate) verdict.Reason {
 	site := s.Site()
 	if e := site.Effect; e != nil && recovery.IsNonPersistent(e) && s.prog.Recovery.IsDisplayOnly(e.Broker, s.topics(site.Path)...) {
 		return verdict.BestEffort.With("its subscribers only display it")
+	}
+	return verdict.Reason{}
+}
+
+// cappedList applies to an entry in a list that only keeps the latest ones:
+//
+//	rdb.LPush(ctx, key, line); rdb.LTrim(ctx, key, 0, 99)
+func cappedList(s candidate) verdict.Reason {
+	if path := s.Site().Path; s.prog.Recovery.IsCappedList(path[len(path)-1]) {
+		return verdict.BestEffort.With("the list is trimmed, and nothing pops it")
 	}
 	return verdict.Reason{}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
@@ -59,6 +60,27 @@ func commitUnseen(o observation) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.HandleUnresolved.With("no commit was found")
+}
+
+// alwaysRolledBack applies to an outbox row after which its function can only fail:
+//
+//	if err := reserve(tx); err != nil { outbox.Add(tx, refused); return err }
+func alwaysRolledBack(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx || !o.InTx {
+		return verdict.Reason{}
+	}
+	// A callback may have a transaction of its own, which commits whatever its caller returns.
+	path := o.Path
+	for i, at := range o.Path[1:] {
+		if at.Func.Parent != "" || check.HasEffect(catalog.RunInTx)(o.Path[i]) {
+			path = o.Path[i+1:]
+		}
+	}
+	const byCaller = true
+	if commits, _ := o.prog.Outcomes.Commits(path, outcome.Succeeds, byCaller); commits != outcome.Never {
+		return verdict.Reason{}
+	}
+	return verdict.HandleUnresolved.With("no commit was found after the row is stored")
 }
 
 // changeAfterCommit applies to an outbox row if its function needs a further write after the commit:

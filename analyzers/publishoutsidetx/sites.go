@@ -117,7 +117,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	}
 	doubt := verdict.FirstCase(observation{Observation: o, checker: c},
 		// An outbox or its relay may not work as it appears to (mostly outboxdoubts.go).
-		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit,
+		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit, alwaysRolledBack,
 		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites,
 		// The walk may have missed a write (missedwrites.go).
 		missedWrite, writeAfterPublish, writeBesideGoroutine, writeInOtherTask, logAfterPublish)

@@ -37,6 +37,36 @@ func (b *funcBuilder) markDoubtfulWrite(n *ir.Node, call *ssa.Call) {
 	if n.HasEffect(mayInsertAnywhere) {
 		n.Edit().UnreadOutbox = b.outboxAmongOperands(n.Entry, &call.Call)
 	}
+	markSharedStatement(n)
+}
+
+// markSharedStatement handles a helper that gets its text in a way that only the variants of n resolve:
+//
+//	func exec(q query, args ...any) { db.Exec(q.Text, args...) }
+//
+// Its callers outweigh a name that suggests an outbox. If one of them stores a row, the path walk does not see that.
+func markSharedStatement(n *ir.Node) {
+	if len(n.Effects) != 1 {
+		return
+	}
+	general := &n.Effects[0]
+	if general.SQLParam != nil || general.Statement == nil || general.Statement.Verb != sqltext.VerbUnknown {
+		return
+	}
+	outbox := ""
+	for _, v := range n.Variants() {
+		for _, e := range v.Effects {
+			switch {
+			case e.Kind == catalog.OutboxWrite:
+				outbox = cmp.Or(outbox, e.Table)
+			case general.Kind == catalog.OutboxWrite && e.Kind == catalog.Write && !classify.TargetsOutbox(&e):
+				general.Kind = catalog.Write
+			}
+		}
+	}
+	if outbox != "" && general.Kind != catalog.OutboxWrite {
+		n.Edit().UnreadOutbox = outbox
+	}
 }
 
 // buildsUnusedWrite reports whether call only prepares a write, and nothing but the fields of its result are used:

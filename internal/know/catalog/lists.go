@@ -171,6 +171,9 @@ const (
 	PanickingWrites       List = "panicking-writes"       // panic if they fail (library)
 	BoolClaims            List = "bool-claims"            // are the methods that claim a key, and whose reply holds a bool
 	CountingAdds          List = "counting-adds"          // are the methods that add to a set, and answer with the number of new members
+	ListPushes            List = "list-pushes"            // are the methods that add to a list of Redis (text)
+	ListTrims             List = "list-trims"             // are those that cut it to a length (text)
+	ListPops              List = "list-pops"              // are those that take an entry from it (text)
 	IfAbsentCalls         List = "if-absent-calls"        // are the claims, as written, that answer false if their key exists (text)
 	SessionScopes         List = "session-scopes"         // run a callback in a new session (library)
 	TableSetters          List = "table-setters"          // replace the table of the model (library)

@@ -219,6 +219,9 @@ buffered-writes: [cloud.google.com/go/firestore.BulkWriter...., ".../sqlx.BulkIn
 panicking-writes: [sqlx.Must..., ent-builders.ExecX, ent-builders.SaveX]
 bool-claims: [SetNX] # https://redis.io/commands/setnx
 counting-adds: [SAdd, Sadd, SaddCtx] # https://redis.io/commands/sadd
+list-pushes: ["...LPush", "...RPush"]
+list-trims: ["...LTrim"] # https://redis.io/commands/ltrim
+list-pops: ["...LPop...", "...RPop...", "...LMPop", "...LMove..."]
 if-absent-calls: ["...NX"]
 session-scopes: [mongo-driver.UseSession...]
 table-setters: [gorm.Table, bun.ModelTableExpr]

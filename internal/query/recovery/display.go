@@ -56,21 +56,29 @@ func (a topicPattern) admitsEnd(s string) bool   { return !a.exact && strings.Ha
 // isDisplayed implements IsDisplayOnly for one topic. A subscriber to an unknown topic
 // counts only if no subscriber of the broker persists messages.
 func (ix *Index) isDisplayed(broker string, topic topicPattern) bool {
-	var shown, maybeShown, othersKept bool
+	var named, shown, maybeShown, othersKept, mayBeStreamed bool
 	for _, known := range []iter.Seq2[string, handlers.Handler]{ix.prog.Handlers.AllRoots(), ix.prog.Handlers.AllDispatched(), ix.prog.Handlers.AllDelegates(), ix.prog.Handlers.AllViewers()} {
 		for s, h := range known {
 			f := ix.prog.IR.Funcs[s]
 			acknowledges := h.Ack != "" && h.Ack != ir.AckAuto // then it reads from a durable stream
-			if f == nil || h.Broker != broker || acknowledges {
+			if f == nil || h.Broker != broker {
 				continue
 			}
 			shows, keeps := ix.classifySubscriber(f)
 			for _, t := range ix.prog.Handlers.Topics(s) {
 				switch subscribed := patternOf(t); {
+				case acknowledges: // a stream of NATS captures plain publishes too
+					mayGet := keeps && broker == "nats" && subscribed.overlaps(topic)
+					if mayGet && subscribed.prefix != "" && topic.prefix != "" {
+						return false
+					}
+					mayBeStreamed = mayBeStreamed || mayGet && topic.prefix != ""
 				case !subscribed.overlaps(topic):
 					othersKept = othersKept || keeps
 				case keeps:
 					return false
+				case subscribed == topic && topic != topicPattern{}:
+					named = named || shows
 				case subscribed == topicPattern{}:
 					maybeShown = maybeShown || shows
 				default:
@@ -79,7 +87,10 @@ func (ix *Index) isDisplayed(broker string, topic topicPattern) bool {
 			}
 		}
 	}
-	return shown || maybeShown && !othersKept
+	if mayBeStreamed { // a viewer of many topics does not show what this one is for
+		return named
+	}
+	return named || shown || maybeShown && !othersKept
 }
 
 // IsNonPersistent reports whether the broker discards the message when no
@@ -132,4 +143,17 @@ func (ix *Index) calleesOutsideCatalog(f *ir.Func) []*ir.Func {
 		}
 	}
 	return out
+}
+
+// IsCappedList reports whether a call adds to a list of Redis that its function then trims, in a module that pops
+// no list. Such a list keeps the latest entries for display, and is no queue.
+func (ix *Index) IsCappedList(push ir.Call) bool {
+	trims := func(n *ir.Node) bool {
+		return catalog.ListTrims.Has(n.Text) && cfg.GraphOf(push.Func).Precedes(push.Node, n)
+	}
+	return catalog.ListPushes.Has(push.Node.Text) && push.Func.Any(trims) && !ix.pops()
+}
+
+func (ix *Index) popsLists() bool {
+	return ix.prog.IR.Select(func(n *ir.Node) bool { return n.Entry != nil && catalog.ListPops.Has(n.Text) }) != nil
 }

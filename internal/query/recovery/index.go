@@ -62,6 +62,8 @@ type Index struct {
 	expiries      func() *worker.Selection // see expiresRows
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams func() bool
+	// pops reports whether it takes entries from a list of Redis.
+	pops func() bool
 	// pruners holds what the files of the repository delete or let expire.
 	pruners func() *mentionIndex
 
@@ -88,6 +90,7 @@ func Find(prog *model.Program) *Index {
 	p.mailboxUses = sync.OnceValue(p.findMailboxUses)
 	p.expiries = sync.OnceValue(func() *worker.Selection { return p.SelectStatements(p.expiresRows) })
 	p.streams = sync.OnceValue(p.usesJetStream)
+	p.pops = sync.OnceValue(p.popsLists)
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
 	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })

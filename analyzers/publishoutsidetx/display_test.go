@@ -1,0 +1,11 @@
+package publishoutsidetx
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+func TestMessagesForDisplay(t *testing.T) {
+	enginetest.Reasons(t, "testdata/display.txtar", "", Name, Run)
+}
