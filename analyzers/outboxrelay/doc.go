@@ -39,6 +39,10 @@
 // The mark may come first only if a failed publish rolls it back. A relay that reserves a row
 // before the publish must let the reservation expire, or a crash loses the event.
 //
+// A publish of core NATS, or of AMQP without publisher confirms, succeeds before the broker has
+// the message. Before the mark, wait for the confirm, or use JetStream or a checked Flush. A Kafka
+// producer that waits for no acknowledgement is reported once, as publishunconfirmed/no-acks.
+//
 // cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows.
 // IDs and times are assigned before the commit, so row 7 can appear after row 8 has been
 // read.

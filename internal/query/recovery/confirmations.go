@@ -32,6 +32,39 @@ func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 	return unresolvedMarking("the broker's answer may not prevent the mark")
 }
 
+// checkAnswered checks that the row of an event is not completed after a send that succeeds whether or not
+// the broker gets it. It returns the zero Marking if that is in order, or not known.
+func (s *Steps) checkAnswered(send Query) Marking {
+	if !s.Table.HoldsMessages() || !s.isUnanswered(send) {
+		return Marking{}
+	}
+	if slices.ContainsFunc(s.Sends(), func(other Query) bool { return !s.isUnanswered(other) }) {
+		return Marking{} // an option may select the publisher that waits
+	}
+	for _, mark := range s.completions(send) {
+		if s.completes(mark) {
+			return Marking{Fault: MarksUnanswered, Mark: mark}
+		}
+	}
+	return Marking{}
+}
+
+// isUnanswered reports whether nothing asks the broker whether it has the message of send, although the client could.
+func (s *Steps) isUnanswered(send Query) bool {
+	p := s.index.producers().At(send.Library)
+	if p == nil {
+		return false
+	}
+	switch p.Confirmation() {
+	case producer.ConfirmsOff, producer.ConfirmsUnread:
+		return true
+	case producer.Misconfigured: // publishunconfirmed reports a client without acks, at the option that repairs it
+		return p.Has(catalog.NoConfirms)
+	}
+	flushes := func(f *ir.Func) bool { return f.Any(isCheckedFlush) }
+	return mayOnlyBuffer(send) && !cfg.Reaches(flushes, s.index.calleesOutsideCatalog, send.Path[0].Func)
+}
+
 // checkBrokerCommit checks that mark depends on the commit of the broker's transaction, if send is in one:
 //
 //	producer.BeginTxn(); producer.SendMessage(m); producer.CommitTxn(); markSent(row)
@@ -100,9 +133,12 @@ func (s *Steps) pathToBrokerCommit(send Query, at ir.Call, seen map[*ir.Func]boo
 func mayOnlyBuffer(send Query) bool {
 	isFlushed := func(at ir.Call) bool {
 		return at.Func.Any(func(n *ir.Node) bool {
-			isFlush := n.Entry != nil && n.Entry.Kind == catalog.Flush
-			return isFlush && !n.ErrIgnored && cfg.GraphOf(at.Func).Precedes(at.Node, n)
+			return isCheckedFlush(n) && cfg.GraphOf(at.Func).Precedes(at.Node, n)
 		})
 	}
 	return IsNonPersistent(send.Effect) && !send.Effect.Transient && !slices.ContainsFunc(send.Path, isFlushed)
+}
+
+func isCheckedFlush(n *ir.Node) bool {
+	return n.Entry != nil && n.Entry.Kind == catalog.Flush && !n.ErrIgnored
 }

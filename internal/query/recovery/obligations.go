@@ -30,6 +30,7 @@ const (
 	MarksWhileSending       // the mark does not wait for the goroutine that publishes
 	MarksAfterFailure       // the mark follows a failed publish
 	MarksUncommitted        // the mark does not depend on the commit of the broker's transaction, or the Exec of a pipeline
+	MarksUnanswered         // the publish succeeds without any answer from the broker
 )
 
 // A Marking is the result of checking the marks of one send.
@@ -66,6 +67,7 @@ func (s *Steps) Marking(send Query) Marking {
 			results = append(results, Marking{Fault: MarksAfterFailure, Mark: update})
 		}
 	}
+	results = append(results, s.checkAnswered(send))
 	var doubt verdict.Reason
 	for _, m := range results {
 		if m.Fault != NoFault {
