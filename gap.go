@@ -33,7 +33,7 @@ type GapKind string
 const (
 	GapNoHandlers   = GapKind(gaps.NoHandlers)   // no handler with a write was found
 	GapDeadHandlers = GapKind(gaps.DeadHandlers) // handlers were skipped because no program runs them
-	GapMemory       = GapKind(gaps.Memory)       // handlers keep their state in memory, which no rule checks
+	GapMemory       = GapKind(gaps.Memory)       // handlers keep their state in memory, in a form that no rule checks
 	GapNoPublishes  = GapKind(gaps.NoPublishes)  // a producer is created, but no publish was found
 	GapClient       = GapKind(gaps.Client)       // messages are received, but their handler was not found
 	GapAckMode      = GapKind(gaps.AckMode)      // it is not known whether messages are redelivered

@@ -17,6 +17,10 @@
 // unguarded: a message overwrites a column without a working comparison of versions, times or
 // states. Upserts and saved entities count too.
 //
+// So does state in memory, if the program has no database or the handler is declared with
+// //deliverylint:handler. The handler must copy a state, or a value beside a version, from its
+// message to an entry of a map or to an entity that it is given.
+//
 // arrival-time: the time of delivery is stored where other code needs the time of the event. A
 // late message then looks like the newest.
 //
@@ -67,5 +71,7 @@
 //     ignores, or two topics set the same state.
 //   - State, version and time columns are recognized by name unless they are declared. The
 //     previous states that a guard allows are checked only against declared transitions.
+//   - In memory, any earlier test of the entity is taken for a guard, and leaves the site unknown.
+//     Constants, caches and the Apply method of event sourcing are not reported.
 //   - Late deletes, ent's upserts, and values that cannot be traced produce no finding.
 package assignstate

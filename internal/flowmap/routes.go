@@ -150,6 +150,9 @@ func (w *routeWalk) addVerdicts(r *route) {
 	var sites []*verdict.Result
 	for _, f := range w.funcs {
 		sites = append(sites, w.sitesAt[f.Pos.Start()]...)
+		for _, write := range f.MemoryWrites {
+			sites = append(sites, w.sitesAt[write.Pos.Start()]...)
+		}
 	}
 	for _, at := range w.nodes {
 		sites = append(sites, w.sitesAt[at.Node.Pos.Start()]...)

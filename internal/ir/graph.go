@@ -90,6 +90,8 @@ type Func struct {
 	// ChangesMemory reports whether the function changes a map that outlives it, or an entity
 	// that it is given.
 	ChangesMemory bool
+	// MemoryWrites lists the changes of that kind whose order may matter.
+	MemoryWrites []MemoryWrite
 	// Reassigns lists the stores that may put a handle in a field, global or captured variable
 	// after its construction.
 	Reassigns []Reassignment

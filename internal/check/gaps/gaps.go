@@ -28,7 +28,7 @@ type Kind string
 const (
 	NoHandlers   Kind = "no-handlers"   // no handler with a write was found
 	DeadHandlers Kind = "dead-handlers" // handlers were skipped because no program runs them
-	Memory       Kind = "memory"        // handlers keep their state in memory, which no rule checks
+	Memory       Kind = "memory"        // handlers keep their state in memory, in a form that no rule checks
 	NoPublishes  Kind = "no-publishes"  // a producer is created, but no publish was found
 	Client       Kind = "client"        // messages are received, but their handler was not found
 	AckMode      Kind = "ack-mode"      // it is not known whether a handler's messages are redelivered
@@ -133,6 +133,7 @@ func Find(p *engine.Result, sites []verdict.Result, whole bool) []Gap {
 	}
 	if whole {
 		f.addWrappedClients()
+		f.addUnlistedSubscriptions()
 		f.addMissingHandlers()
 		f.addDeadHandlers()
 		f.addMemoryHandlers()
@@ -224,7 +225,7 @@ func (f *finder) isMajor(c *cause) bool {
 	case NoHandlers, DeadHandlers, NoPublishes:
 		return true
 	case Memory: // beside a database, it is likely to be a cache
-		return !f.storesData()
+		return !f.prog.IR.StoresData()
 	case Client: // beside a known broker, another Subscribe is likely to be a stream or a bus in memory
 		return !c.isGuess || !f.knowsBroker()
 	case AckMode:

@@ -84,19 +84,24 @@ func (f *finder) addMemoryHandlers() {
 	}
 	changesMemory := func(fn *ir.Func) bool { return fn.ChangesMemory && f.isReported(fn) }
 	const durable = ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal | ir.CallsParam
-	isService := f.knowsBroker() || f.storesData()
+	isService := f.knowsBroker() || f.prog.IR.StoresData()
 	for fn := range f.ownFuncs() {
 		takesEvent := slices.ContainsFunc(fn.Params[ir.Btoi(fn.Method):], func(q ir.Param) bool { return q.Event })
 		looksLikeHandler := takesEvent && heuristic.ReactionFunc.Matches(heuristic.Unqualified(fn.Name))
+		isChecked := func(s verdict.Result) bool {
+			return s.Rule == rulename.AssignState && slices.Contains(s.Handlers, fn.Symbol)
+		}
 		switch {
 		case f.prog.Summary.Reach(fn.Symbol)&durable != 0:
 		case !f.isHandler(fn) && !looksLikeHandler:
 		case !f.isHandler(fn) && !isService && f.prog.Calls.IsLinked(fn.Package):
 			// A whole program without a broker or a database has events of its own, as a parser does.
+		case slices.ContainsFunc(f.sites, isChecked):
 		case cfg.Reaches(changesMemory, callees, fn):
 			f.cause(Gap{
 				Kind: Memory, Pos: fn.Pos.Start(),
-				Advice: "if that state stands in for a database, put `//deliverylint:write` above the function that changes it; a cache needs no action",
+				Advice: "a cache needs no action; if the function copies a status or a versioned value from its event to a map or an argument, " +
+					"put `//deliverylint:handler` above it; review any other change by hand",
 			}, func(names, _ string) string {
 				return "state in memory is not checked for duplicates or order; it may be changed by " + names
 			}).cite(explain.Title(f.prog, f.prog.IR.Outermost(fn)))
@@ -196,6 +201,43 @@ func (f *finder) addWrappedClients() {
 	}
 }
 
+// addUnlistedSubscriptions adds the calls that give a function with writes to a broker's client, although the
+// catalog describes no handler there. Another version of the library may subscribe that way.
+func (f *finder) addUnlistedSubscriptions() {
+	for fn := range f.ownFuncs() {
+		for n := range fn.Calls() {
+			if !f.passesUnknownHandler(fn, n) {
+				continue
+			}
+			callee := calleeOf(n)
+			c := f.cause(Gap{Kind: Client, Subject: callee.Package, Pos: n.Pos.Start()}, func(names, _ string) string {
+				return names + " of " + callee.Package + " is given a function that writes, which was not checked as a handler"
+			})
+			c.cite(shortName(callee))
+			c.suggest(receiveSetting(callee, n), n.Pos.Start())
+		}
+	}
+}
+
+// passesUnknownHandler reports whether the call n of fn is one for addUnlistedSubscriptions.
+func (f *finder) passesUnknownHandler(fn *ir.Func, n *ir.Node) bool {
+	createsConsumer := n.Entry != nil && n.Entry.Kind == catalog.Consumer
+	isUnlisted := n.Entry == nil && slices.ContainsFunc(n.Args, (*ir.Value).IsFunc) && f.prog.IR.Catalog.HasPackage(calleeOf(n).Package)
+	if !createsConsumer && !isUnlisted {
+		return false
+	}
+	for _, arg := range n.Args {
+		for _, g := range f.prog.IR.Lookup(f.prog.Calls.PossibleFuncs(arg, fn.Symbol)...) {
+			getsMessages := createsConsumer || g.MessageBroker != ""
+			if getsMessages && f.prog.Summary.Reach(g.Symbol).Has(ir.Writes) && !f.prog.Handlers.Reaches(g.Symbol) &&
+				!slices.ContainsFunc(f.prog.Handlers.UnwrapMethodValue(g.Symbol), f.prog.Handlers.Reaches) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // libraryReceivers returns the functions of other modules that receive from one of the wanted brokers,
 // themselves or through their callees.
 func (f *finder) libraryReceivers(wanted func(broker string) bool) map[*ir.Func]bool {
@@ -230,7 +272,7 @@ func (f *finder) addMissingHandlers() {
 		return
 	}
 	var candidates, requesters []*ir.Func
-	storesData := f.storesData()
+	storesData := f.prog.IR.StoresData()
 	for fn := range f.ownFuncs() {
 		writes := storesData && f.prog.Summary.Reach(fn.Symbol).Has(ir.Writes)
 		switch {
@@ -275,15 +317,6 @@ func (f *finder) addMissingHandlers() {
 			c.suggest(changeSetting(symbolOf(fn.Symbol), recordParameter(fn)), fn.Pos.Start())
 		}
 	}
-}
-
-// storesData reports whether the program writes to a database. A write that only the name of
-// an interface method suggests does not count.
-func (f *finder) storesData() bool {
-	isWrite := func(e *ir.Effect) bool { return e.Kind == catalog.Write && !e.ByName }
-	return slices.ContainsFunc(f.prog.IR.Order, func(symbol string) bool {
-		return f.prog.IR.Funcs[symbol].Any(func(n *ir.Node) bool { return n.HasEffect(isWrite) })
-	})
 }
 
 func sendsRequest(n *ir.Node) bool {

@@ -83,6 +83,9 @@ func Completed(f *finding.Finding) *finding.Plan {
 	if len(f.ServiceCalls) > 0 || f.InHelper != nil && f.Cause.Line > 0 {
 		plan.Cautions = []string{"The fault is in shared code, so a change there affects each service or handler that uses it."}
 	}
+	if f.InMemory {
+		plan.Cautions = append(plan.Cautions, "A guard in memory ends the finding, but the check cannot prove it, so test it.")
+	}
 	enable := f.Rule
 	if f.Optional || f.OnRequest {
 		enable = f.Name()

@@ -80,6 +80,7 @@ func (b *funcBuilder) build(parent *ir.Func) {
 	b.deps.resolveDeltas()
 	b.recordStores()
 	b.recordPayloads()
+	b.recordMemoryWrites()
 	b.out.Code = b.compiler.Compile(b.fn, b.ids)
 }
 

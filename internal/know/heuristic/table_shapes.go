@@ -25,6 +25,11 @@ var (
 		match:    patterns{firstWord("on when handle process consume receive apply project"), lastWord("handler consumer subscriber listener worker")},
 		examples: "OnPaid applyCredit NewCreditHandler", counterexamples: "Deposit Online",
 	})
+	// ReplayFunc recognizes the function by which event sourcing applies the stored events, in their order.
+	ReplayFunc = define("replay-func", Rule{
+		match:    patterns{firstWord("apply when evolve mutate replay rehydrate")},
+		examples: "Apply applyShipped When", counterexamples: "HandleEvent OnShipped",
+	})
 	// RequestType recognizes an argument that no broker delivers.
 	RequestType = define("request-type", Rule{
 		match:    patterns{lastWord("request req query input params args options config form")},

@@ -24,8 +24,9 @@ type eventParam struct {
 // unknown origin. It runs last, so that whatever the source shows takes precedence.
 func (set *Set) addShapedHandlers() {
 	found := map[string][]int{}
+	keepers := set.memoryKeepers()
 	for f := range set.prog.All() {
-		if !set.mayBeHandler(f) {
+		if !set.mayBeHandler(f, keepers[f.Symbol]) {
 			continue
 		}
 		params := set.eventParams(f)
@@ -52,6 +53,27 @@ func (set *Set) addShapedHandlers() {
 	set.markReachableFrom(added)
 }
 
+// memoryKeepers returns the functions that may be handlers although they only change an entity in memory.
+// That takes a module without a database, and no program around the function: the events of a parser or
+// a user interface look the same.
+func (set *Set) memoryKeepers() map[string]bool {
+	if !set.prog.Whole || set.prog.StoresData() {
+		return nil
+	}
+	var writers []string
+	for f := range set.prog.All() {
+		if len(f.MemoryWrites) > 0 && set.prog.Own[f.Package] {
+			writers = append(writers, f.Symbol)
+		}
+	}
+	keepers := map[string]bool{}
+	for symbol := range cfg.Reachable(set.calls.Callers, writers...) {
+		f := set.prog.Funcs[symbol]
+		keepers[symbol] = f != nil && set.isUnwired(f) && len(set.eventParams(f)) > 0 && !heuristic.ReplayFunc.Matches(baseName(f))
+	}
+	return keepers
+}
+
 // presume returns h with the mode of a broker that delivers at least once.
 func (set *Set) presume(f *ir.Func, h Handler) Handler {
 	h.Presumed, h.ByName, h.Ack, h.OnError = true, true, ir.AckExplicit, ir.Redeliver
@@ -63,14 +85,14 @@ func (set *Set) presume(f *ir.Func, h Handler) Handler {
 }
 
 // mayBeHandler reports whether f has the results and effects of a handler, and is not yet part of one.
-func (set *Set) mayBeHandler(f *ir.Func) bool {
+func (set *Set) mayBeHandler(f *ir.Func, keepsState bool) bool {
 	declared := set.prog.Outermost(f)
 	switch {
 	case !set.prog.Own[f.Package], f.Synthetic, set.prog.Generated[f.Pos.File], set.reached[f.Symbol]:
 		return false
 	case set.IsDelegate(f.Symbol), len(f.Annotations) > 0: // the source or the user has described it
 		return false
-	case set.summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal) == 0:
+	case set.summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal) == 0 && !keepsState:
 		return false
 	case declared.IsStoreMethod() && !heuristic.IsHandlerFuncName(baseName(declared)): // it may only store the event
 		return false

@@ -170,8 +170,6 @@ type Finding struct {
 	// UnlockedInTx reports whether a relay selects, publishes and marks its rows in one
 	// transaction, so that a row lock would suffice.
 	UnlockedInTx bool
-	// LacksConfirm reports whether a relay's publish succeeds without an answer from the broker.
-	LacksConfirm bool
 	// InMemory reports whether the state that a late message overwrites is in memory.
 	InMemory bool
 	// PlanOnly reports whether the finding rests on an answer, and lacks the steps that a fix needs.
