@@ -217,9 +217,10 @@ proof:
 clients:
 	cd test/clients && $(GO) test -count=1 -timeout 60m . -rows . $(ARGS)
 
-# Regenerates the rule pages, the library list, the reason codes, the JSON Schema
+# Regenerates the excerpts of the examples, the rule pages, the library list, the reason codes, the JSON Schema
 # and the help in the command reference.
 docs:
+	$(GO) test ./internal/result/example -run Excerpts -update
 	$(GO) test ./internal/cli/docgen -update
 	$(GO) test ./internal/run/settings -run Schema -update
 	$(GO) test ./test/project -run CommandReference -update

@@ -4,12 +4,11 @@
 // after a newer one. A handler that stores whatever arrives then reverts the row. An inbox does
 // not help, because neither message is a duplicate.
 //
-//	// Wrong: a late "paid" replaces "shipped".
-//	_, err := db.Exec(`UPDATE orders SET status = $2 WHERE id = $1`, e.Order, e.Status)
+//	_, err := s.db.ExecContext(ctx, `UPDATE bookings SET status = $2 WHERE id = $1`, e.Order, e.Status)
 //
 // Instead, compare the message's version or event time with the stored one:
 //
-//	_, err := db.Exec(`UPDATE orders SET status = $2, version = $3
+//	_, err := s.db.ExecContext(ctx, `UPDATE bookings SET status = $2, version = $3
 //		WHERE id = $1 AND version < $3`, e.Order, e.Status, e.Version)
 //
 // # Categories
@@ -24,11 +23,13 @@
 // arrival-time: the time of delivery is stored where other code needs the time of the event. A
 // late message then looks like the newest.
 //
-//	db.Exec(`UPDATE meters SET measured_at = now() WHERE id = $1`, e.Meter)
+//	_, err := m.db.ExecContext(ctx, `UPDATE meters SET reading = $2, measured_at = $3 WHERE id = $1 AND measured_at < $3`,
+//		e.Meter, e.Reading, time.Now())
 //
 // Instead, store the time that the message carries, and compare it:
 //
-//	db.Exec(`UPDATE meters SET measured_at = $2 WHERE id = $1 AND measured_at < $2`, e.Meter, e.MeasuredAt)
+//	_, err := m.db.ExecContext(ctx, `UPDATE meters SET reading = $2, measured_at = $3 WHERE id = $1 AND measured_at < $3`,
+//		e.Meter, e.Reading, e.At)
 //
 // unvalidated: a message sets a column without a guard, and only an assumption excuses it, such
 // as that Kafka keeps the order or that the value is set once. The finding names the

@@ -4,22 +4,28 @@
 // Unless the three steps are atomic, a crash or a concurrent delivery makes it apply the
 // message twice, or never.
 //
-//	if seen, err := inbox.Has(ctx, evt.ID); err != nil || seen {
+//	if found {
+//		return nil
+//	}
+//	if err := c.process(ctx, e); err != nil {
 //		return err
 //	}
-//	if err := credit(ctx, db, evt); err != nil {
-//		return err
-//	}
-//	return inbox.Add(ctx, evt.ID) // wrong: after a crash, it credits again
+//	return c.handled.Add(ctx, e.ID)
 //
 // Instead, claim the message: insert its ID under a unique key, in the transaction of the work,
 // and stop if the ID was already there.
 //
-//	tag, err := tx.Exec(ctx, `INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, evt.ID)
-//	if err != nil || tag.RowsAffected() == 0 {
+//	res, err := tx.ExecContext(ctx, `INSERT INTO inbox (consumer, message_id) VALUES ('credits', $1)
+//		ON CONFLICT DO NOTHING`, e.ID)
+//	if err != nil {
 //		return err
 //	}
-//	return credit(ctx, tx, evt)
+//	if n, err := res.RowsAffected(); err != nil || n == 0 {
+//		return err // nil for a duplicate, which is then acknowledged
+//	}
+//	if _, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents); err != nil {
+//		return err
+//	}
 //
 // # Categories
 //
@@ -30,22 +36,31 @@
 // applied twice. The check runs outside the transaction of the work, or inside it without a row
 // lock.
 //
-//	if !repo.Done(ctx, evt.ID) { // two deliveries pass
-//		db.InTx(ctx, creditAndSetDone)
+//	if err := c.db.QueryRowContext(ctx, `SELECT done FROM credits WHERE id = $1`, e.ID).Scan(&done); err != nil {
+//		return err
 //	}
+//	if done {
+//		return nil
+//	}
+//	tx, err := c.db.BeginTx(ctx, nil)
 //
 // mark-before-effect: the message is marked as handled before its work is done. After a crash
 // or failure in between, the redelivery is skipped and the message is lost. A status such as
 // "working" is a mark too, if it makes the handler skip the row.
 //
-//	if rdb.SetNX(ctx, evt.ID, 1, 24*time.Hour).Val() {
-//		return accounts.Credit(ctx, evt) // if this fails, the redelivery is skipped
+//	res, err := c.db.ExecContext(ctx, `INSERT INTO processed (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, e.ID)
+//	if err != nil {
+//		return err
 //	}
+//	if n, err := res.RowsAffected(); err != nil || n == 0 {
+//		return err
+//	}
+//	_, err = c.db.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents)
 //
 // volatile-store: handled messages are recorded in memory or in a cache, while the work is in a
 // database. A restart, a second replica or an eviction admits a duplicate.
 //
-//	if h.seen[evt.ID] { // empty after a restart
+//	if c.seen[e.ID] {
 //		return nil
 //	}
 //
@@ -53,8 +68,12 @@
 // example, the result of the insert is not tested, the table has no unique key, or the key
 // changes with each delivery.
 //
-//	tx.Exec(ctx, `INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, evt.ID)
-//	return credit(ctx, tx, evt) // also runs for a duplicate
+//	if _, err := tx.ExecContext(ctx, `INSERT INTO processed_messages (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, e.ID); err != nil {
+//		return err
+//	}
+//	if _, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents); err != nil {
+//		return err
+//	}
 //
 // # Repair
 //

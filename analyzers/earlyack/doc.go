@@ -4,16 +4,26 @@
 // An acknowledgement tells the broker to forget a message. If the work is not done by then, a
 // crash or a brief database outage loses it.
 //
-//	msg.Ack()
-//	return repo.Save(ctx, order) // wrong: if this fails, the message is gone
+//	if err := msg.Ack(); err != nil {
+//		return err
+//	}
+//	if err := p.keep(ctx, string(msg.Data())); err != nil {
+//		return err
+//	}
 //
 // Instead, acknowledge last, and return a failed message to the broker. If a framework
 // acknowledges for you, return the error.
 //
-//	if err := repo.Save(ctx, order); err != nil {
-//		return msg.NakWithDelay(time.Second)
+//	if err := p.keep(ctx, string(msg.Data())); err != nil { // keep is safe to repeat
+//		log.Print(err)
+//		if err := msg.NakWithDelay(retryDelay); err != nil {
+//			return err
+//		}
+//		continue
 //	}
-//	return msg.Ack()
+//	if err := msg.Ack(); err != nil {
+//		return err
+//	}
 //
 // # Categories
 //
@@ -21,55 +31,86 @@
 // loses it. Work that is only passed to a goroutine or a buffer is not done yet.
 //
 // auto-ack: the consumer is configured to acknowledge messages before they are handled, so a
-// failure or crash loses them.
+// failure or crash loses them. Examples are RabbitMQ's autoAck, kafka-go's ReadMessage with a
+// GroupID, and a pop from a Redis list.
 //
-//	ch.Consume(queue, "", true, false, false, false, nil) // RabbitMQ: autoAck
-//	reader.ReadMessage(ctx)                               // kafka-go, with a GroupID
+//	deliveries, err := ch.ConsumeWithContext(ctx, queue, "", true, false, false, false, nil) // autoAck is true
 //
-// Instead, receive without acknowledging, and acknowledge after the work:
+// Instead, receive without acknowledging, and acknowledge after the work. Use FetchMessage and
+// CommitMessages with kafka-go, and BLMove and LRem with a list. With RabbitMQ:
 //
-//	ch.Consume(queue, "", false, false, false, false, nil) // later: d.Ack
-//	reader.FetchMessage(ctx)                               // later: reader.CommitMessages
+//	deliveries, err := ch.ConsumeWithContext(ctx, queue, "", false, false, false, false, nil) // later: d.Ack
 //
 // on-failure: a message is acknowledged although its work failed, or was skipped because a
 // limiter, lock or circuit breaker refused it. Returning nil to a framework counts as
 // acknowledging, and so does answering a webhook with a 2xx status.
 //
-//	if err := repo.Save(ctx, order); err != nil {
+//	if err := p.keep(ctx, string(data)); err != nil {
 //		log.Print(err)
 //	}
-//	msg.Ack()
+//	return nil
+//
+// Instead, return the error, or give the message back to the broker:
+//
+//	if err := p.keep(ctx, string(data)); err != nil { // keep is safe to repeat
+//		return fmt.Errorf("storing the parcel: %w", err) // the caller is set up to retry after a delay
+//	}
+//	return nil
 //
 // given-up: a failed AMQP message is rejected without requeueing, and its queue has no
 // dead-letter exchange. The broker then discards the message.
 //
-//	if err != nil {
-//		d.Reject(false)
+//	if err := p.keep(ctx, string(d.Body)); err != nil {
+//		if err := d.Reject(false); err != nil {
+//			return err
+//		}
+//		continue
 //	}
 //
-// Instead, declare the queue with a dead-letter exchange, and bind a queue to that exchange:
+// Instead, give the queue a dead-letter exchange. Make that a fanout, since a dead letter keeps
+// its routing key:
 //
-//	ch.QueueDeclare("orders", true, false, false, false, amqp.Table{"x-dead-letter-exchange": "failed"})
+//	if err := declareFailed(ch, queue+".failed"); err != nil { // a fanout exchange, and a queue bound to it
+//		return err
+//	}
+//	// RabbitMQ refuses new arguments for a queue that exists. Give that one a policy instead.
+//	args := amqp091.Table{"x-dead-letter-exchange": queue + ".failed"}
+//	if _, err := ch.QueueDeclare(queue, true, false, false, false, args); err != nil {
+//		return err
+//	}
 //
 // out-of-order: messages of one partition commit their offsets concurrently. A later message
 // that finishes first also commits those still in progress, and a crash then loses them.
 //
-//	go handleAndMark(session, msg)
+//	go func() {
+//		if err := p.keep(ctx, string(r.Value)); err != nil {
+//			log.Print(err)
+//			return
+//		}
+//		if err := client.CommitRecords(ctx, r); err != nil {
+//			log.Print(err)
+//		}
+//	}()
 //
 // Instead, commit a message only when all earlier ones of its partition are done:
 //
-//	if err := handleAndMark(session, msg); err != nil {
-//		return err
+//	for _, r := range fetches.Records() {
+//		if err := p.keepWithRetries(ctx, string(r.Value)); err != nil {
+//			dead := &kgo.Record{Topic: "parcels.dead-letter", Key: r.Key, Value: r.Value, Headers: r.Headers}
+//			if err := client.ProduceSync(ctx, dead).FirstErr(); err != nil {
+//				return err // do not read on: the next commit would cover this message
+//			}
+//		}
+//		if err := client.CommitRecords(ctx, r); err != nil {
+//			return err
+//		}
 //	}
 //
 // no-reclaim: a Redis consumer group reads only new entries, so one that was read before a
 // crash is never delivered again. This category is off by default.
 //
-//	rdb.XReadGroup(ctx, &redis.XReadGroupArgs{Group: group, Streams: []string{stream, ">"}})
-//
-// Instead, also take over the entries that have been idle for too long:
-//
-//	rdb.XAutoClaim(ctx, &redis.XAutoClaimArgs{Stream: stream, Group: group, MinIdle: time.Minute, Start: "0"})
+// Instead, also take over the entries that have been idle for too long. Call XAutoClaim with
+// the name of the consumer, and handle the entries that it returns like new ones.
 //
 // # Repair
 //

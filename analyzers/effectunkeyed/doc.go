@@ -5,12 +5,12 @@
 // nor a rollback covers it. Only the service can recognize the second attempt, and only
 // by a key that is the same as in the first.
 //
-//	_, err := refund.New(params) // wrong: a redelivery refunds again
+//	resp, err := http.DefaultClient.Do(req) // a POST: a redelivery refunds again
 //
 // Instead, send an idempotency key that is derived from the message or from a stored row:
 //
-//	params.SetIdempotencyKey("refund/" + e.ID)
-//	_, err := refund.New(params)
+//	req.Header.Set("Idempotency-Key", "refund/"+e.ID)
+//	resp, err := http.DefaultClient.Do(req)
 //
 // All categories are off by default. To turn them on, add
 // "effectunkeyed: on" under rules in the settings.
@@ -19,11 +19,6 @@
 //
 // no-idempotency-key: a handler calls another service with no idempotency key and no
 // duplicate check. A redelivery repeats the payment, mail or request.
-//
-//	func (h *Handler) Refund(ctx context.Context, e Canceled) error {
-//		_, err := refund.New(&stripe.RefundParams{Charge: &e.Charge, Amount: &e.Cents})
-//		return err
-//	}
 //
 // key-per-attempt: the idempotency key is random or comes from the clock, so the service
 // takes a retry for a new request. The rule also reports a handler that publishes a message
@@ -35,18 +30,13 @@
 // has called the other service. After a crash or a failed write in between, the redelivery
 // repeats the call.
 //
-//	if err := mailer.Send(ctx, receipt); err != nil {
-//		return err
-//	}
-//	return store.MarkSent(ctx, e.ID)
+// Instead, send an idempotency key that is derived from the message, so that the repeat does
+// no harm.
 //
 // before-commit: another service is called inside a transaction. A rollback does not undo
 // the call, and a retry of the transaction repeats it.
 //
-//	if _, err := charge.New(params); err != nil {
-//		return err
-//	}
-//	return tx.Commit()
+// Instead, store the request in an outbox table, and make the call from there.
 //
 // # Repair
 //

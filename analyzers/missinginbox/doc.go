@@ -4,18 +4,24 @@
 // webhook response brings the same message again. A handler that adds, appends or inserts then
 // does so twice.
 //
-//	// Wrong: a second delivery adds the amount again.
-//	_, err := db.Exec(`UPDATE accounts SET cents = cents + $1 WHERE id = $2`, e.Cents, e.Account)
+//	a.cents += e.Cents
+//	return c.accounts.Save(ctx, a)
 //
 // Instead, record the ID of the message in an inbox table, in the transaction of the write, and
 // skip a message that is already there. "deliverylint scaffold inbox" generates the table and
-// the function Once.
+// the function Once, which makes such an insert.
 //
-//	first, err := inbox.Once(ctx, tx, "deposits", e.ID)
-//	if err != nil || !first {
+//	res, err := tx.ExecContext(ctx, `INSERT INTO inbox (consumer, message_id) VALUES ('credits', $1)
+//		ON CONFLICT DO NOTHING`, e.ID)
+//	if err != nil {
 //		return err
 //	}
-//	_, err = tx.Exec(`UPDATE accounts SET cents = cents + $1 WHERE id = $2`, e.Cents, e.Account)
+//	if n, err := res.RowsAffected(); err != nil || n == 0 {
+//		return err // nil for a duplicate, which is then acknowledged
+//	}
+//	if _, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents); err != nil {
+//		return err
+//	}
 //
 // # Categories
 //
@@ -27,11 +33,13 @@
 // with the first row. This is also reported for retry loops, and for a job whose worker
 // recognizes duplicates only by the job's generated ID.
 //
-//	db.Exec(`INSERT INTO payments (order_id, paid_at) VALUES ($1, $2) ON CONFLICT DO NOTHING`, e.Order, time.Now())
+//	_, err := c.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, $2, $3) ON CONFLICT (id) DO NOTHING`,
+//		uuid.NewString(), e.Account, e.Cents)
 //
 // Instead, take every part of the key from the message:
 //
-//	db.Exec(`INSERT INTO payments (order_id, paid_at) VALUES ($1, $2) ON CONFLICT DO NOTHING`, e.Order, e.PaidAt)
+//	_, err := c.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, $2, $3) ON CONFLICT (id) DO NOTHING`,
+//		e.ID, e.Account, e.Cents)
 //
 // # Repair
 //

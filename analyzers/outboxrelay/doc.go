@@ -5,19 +5,25 @@
 // publishes them, and marks them as sent or deletes them. It must deliver every row, even
 // if several instances run and any of them can crash.
 //
-//	db.ExecContext(ctx, `DELETE FROM outbox WHERE id = $1`, id)
-//	err := writer.WriteMessages(ctx, msg) // wrong: a failure loses the event
+//	if _, err := o.db.ExecContext(ctx, `DELETE FROM order_outbox WHERE id = $1`, id); err != nil {
+//		return err
+//	}
+//	_, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)) // a failure loses the event
 //
 // Instead, lock the waiting rows in a transaction, publish each one, and only then mark or
 // delete it:
 //
-//	rows, err := tx.QueryContext(ctx, `SELECT id, body FROM outbox
-//		ORDER BY id LIMIT 100 FOR UPDATE SKIP LOCKED`)
-//	// For each row:
-//	if err := writer.WriteMessages(ctx, msg); err != nil {
+//	row := tx.QueryRowContext(ctx, `SELECT id, payload FROM order_outbox ORDER BY id LIMIT 1 FOR UPDATE`)
+//	if err := row.Scan(&id, &payload); err != nil {
 //		return err
 //	}
-//	_, err = tx.ExecContext(ctx, `DELETE FROM outbox WHERE id = $1`, id)
+//	if _, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)); err != nil { // waits for the broker
+//		return err // the row stays for the next round
+//	}
+//	if _, err := tx.ExecContext(ctx, `DELETE FROM order_outbox WHERE id = $1`, id); err != nil {
+//		return err
+//	}
+//	return tx.Commit()
 //
 // The categories mark-before-confirm and no-relay are on by default. For the others, add
 // "outboxrelay: on" under rules in the settings.
@@ -28,13 +34,10 @@
 // election lasts until the rows are marked as sent. A row lock outside a transaction ends
 // with its statement, and a mutex covers only one process.
 //
-//	rows, err := db.QueryContext(ctx, `SELECT id, body FROM outbox WHERE sent_at IS NULL FOR UPDATE SKIP LOCKED`)
+//	row := o.db.QueryRowContext(ctx, `SELECT id, payload FROM order_outbox ORDER BY id LIMIT 1`)
 //
 // mark-before-confirm: an outbox row can be marked as sent although its publish has not
 // succeeded. The relay never selects it again, so the event is lost.
-//
-//	db.ExecContext(ctx, `UPDATE outbox SET status = 'sending' WHERE id = $1`, id) // never reset
-//	err := writer.WriteMessages(ctx, msg)
 //
 // The mark may come first only if a failed publish rolls it back. A relay that reserves a row
 // before the publish must let the reservation expire, or a crash loses the event.
@@ -47,16 +50,15 @@
 // IDs and times are assigned before the commit, so row 7 can appear after row 8 has been
 // read.
 //
-//	rows, err := db.QueryContext(ctx, `SELECT id, body FROM outbox WHERE id > $1 ORDER BY id`, r.last)
+// Instead, mark or delete each row that was sent, and select the others.
 //
 // no-relay: events are stored in an outbox, but never sent. No program starts the relay, or
 // the relay selects rows in another state than the one in which they are inserted.
 //
-//	tx.ExecContext(ctx, `INSERT INTO outbox (body) VALUES ($1)`, body)
-//
 // Instead, start the relay with the program, and check that its query selects new rows:
 //
-//	go relay.Run(ctx)
+//	// In a goroutine that main starts, with the publisher for your broker:
+//	return outbox.NewRelay(db, outbox.NewNATS(js)).Run(ctx)
 //
 // If nothing in the repository reads the outbox, its relay may be in another repository.
 // Such an outbox is reported only if the settings or a flag such as -also name this rule or category.
@@ -64,46 +66,24 @@
 // no-prune: nothing in the repository deletes the rows of an outbox or inbox, so the table
 // grows without limit. Each table is reported once.
 //
-//	tx.ExecContext(ctx, `UPDATE outbox SET sent_at = now() WHERE id = $1`, id)
-//
-// Instead, delete old rows periodically:
-//
-//	db.ExecContext(ctx, `DELETE FROM outbox WHERE sent_at < now() - interval '7 days'`)
+// Instead, delete old rows periodically.
 //
 // short-retention: an inbox forgets handled messages sooner than the broker expires them,
 // so a late redelivery is applied again. This is reported only if both durations are
 // constants.
 //
-//	jetstream.StreamConfig{Name: "orders", MaxAge: 7 * 24 * time.Hour}
-//	db.ExecContext(ctx, `DELETE FROM inbox WHERE processed_at < now() - interval '1 day'`)
-//
-// Instead, keep the rows longer than the broker keeps the messages:
-//
-//	db.ExecContext(ctx, `DELETE FROM inbox WHERE processed_at < now() - interval '14 days'`)
+// Instead, keep the rows longer than the broker keeps the messages.
 //
 // no-lease: a worker claims a job by a state that no statement selects or resets. After a crash, the job
 // stays in that state. If the work is a publish or a known handler, this is mark-before-confirm.
 // If the table is an inbox, checkthenact reports it.
 //
-//	db.ExecContext(ctx, `UPDATE jobs SET status = 'running' WHERE id = $1`, id)
-//
-// Instead, store the time of the claim, and release old claims periodically:
-//
-//	db.ExecContext(ctx, `UPDATE jobs SET status = 'pending'
-//		WHERE status = 'running' AND claimed_at < now() - interval '5 minutes'`)
+// Instead, store the time of the claim, and release old claims periodically.
 //
 // overtaking: a relay gives its messages a key, but goes on to the next row after a failed publish. A later
 // event with that key then arrives before the failed one.
 //
-//	if err := writer.WriteMessages(ctx, kafka.Message{Key: row.Key, Value: row.Body}); err != nil {
-//		continue
-//	}
-//
-// Instead, end the batch, or skip the later rows of that key:
-//
-//	if err := writer.WriteMessages(ctx, kafka.Message{Key: row.Key, Value: row.Body}); err != nil {
-//		return err
-//	}
+// Instead, end the batch, or skip the later rows of that key.
 //
 // # Repair
 //

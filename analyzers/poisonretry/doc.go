@@ -4,15 +4,19 @@
 // Some messages fail in every attempt. Without a limit on the attempts, one such message
 // occupies a consumer forever.
 //
-//	if err := json.Unmarshal(d.Body, &order); err != nil {
-//		return d.Reject(true) // wrong: it comes back and fails forever
+//	if err := json.Unmarshal(d.Body, &parcel); err != nil {
+//		return d.Reject(true) // it comes back and fails forever
 //	}
 //
 // Instead, let the broker count the deliveries, and move a message that exceeds the limit
 // to a dead-letter queue:
 //
-//	ch.QueueDeclare("orders", true, false, false, false, amqp.Table{
-//		"x-queue-type": "quorum", "x-delivery-limit": 10, "x-dead-letter-exchange": "dead",
+//	if _, err := ch.QueueDeclare("returns.failed", true, false, false, false, nil); err != nil {
+//		return err
+//	}
+//	_, err := ch.QueueDeclare("returns", true, false, false, false, amqp091.Table{
+//		"x-queue-type": "quorum", "x-delivery-limit": 10,
+//		"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "returns.failed",
 //	})
 //
 // All categories are off by default. To turn them on, add
@@ -24,49 +28,20 @@
 // message itself can cause, such as a decoding error, it is requeued or retried in a loop,
 // and neither the code nor the broker counts the attempts.
 //
-//	if err := json.Unmarshal(d.Body, &order); err != nil {
-//		d.Nack(false, true)
-//		return
-//	}
-//
-// Instead, reject such a message without requeueing it, or give the queue a delivery limit:
-//
-//	if err := json.Unmarshal(d.Body, &order); err != nil {
-//		d.Reject(false)
-//		return
-//	}
+// A message that cannot be decoded may also be rejected at once, without requeueing it.
 //
 // loses-place: a failed message is published again to the end of its topic, so newer
 // messages overtake it. This is reported if the copy keeps its partition key or the topic
 // is declared as ordered.
 //
-//	if err := apply(ctx, m); err != nil {
-//		writer.WriteMessages(ctx, kafka.Message{Topic: m.Topic, Key: m.Key, Value: m.Value})
-//	}
-//
-// Instead, retry a fixed number of times before you read the next message:
-//
-//	for range 5 {
-//		if err = apply(ctx, m); err == nil {
-//			break
-//		}
-//		time.Sleep(time.Second)
-//	}
+// Instead, retry a fixed number of times before you read the next message.
 //
 // republish-not-atomic: a message that is retried by publishing a copy can be lost or
 // doubled. It can be lost if the original is acknowledged before the broker has confirmed
 // the copy. It is doubled if the original is never acknowledged.
 //
-//	d.Ack(false)
-//	ch.PublishWithContext(ctx, "", "orders.retry", false, false, amqp.Publishing{Body: d.Body})
-//
-// Instead, wait for the confirmation, and then acknowledge the original:
-//
-//	confirm, err := ch.PublishWithDeferredConfirm("", "orders.retry", false, false, retry)
-//	if err != nil || !confirm.Wait() {
-//		return d.Reject(true)
-//	}
-//	return d.Ack(false)
+// Instead, wait for the confirmation, and then acknowledge the original. An AMQP channel
+// confirms messages only after a call of ch.Confirm(false).
 //
 // # Repair
 //

@@ -7,12 +7,15 @@
 //	if err := tx.Commit(); err != nil {
 //		return err
 //	}
-//	return producer.Publish(ctx, event) // wrong: a crash loses the event
+//	if _, err := o.js.Publish(ctx, "orders.paid", []byte(id), jetstream.WithMsgID(uuid.NewString())); err != nil {
+//		return err
+//	}
 //
 // Instead, store the event in an outbox table, in the transaction of the change, and commit
 // only if that has succeeded. A background loop, the relay, publishes the stored events.
 //
-//	if err := outbox.Add(ctx, tx, event); err != nil {
+//	event := outbox.Message{Topic: "orders.paid", Key: []byte(id), Payload: []byte(id)}
+//	if err := outbox.Enqueue(ctx, tx, event); err != nil {
 //		return err
 //	}
 //	return tx.Commit() // commits the change and its event together
@@ -25,38 +28,44 @@
 // dual-write: a message is published after a write that is in no transaction. A crash or broker
 // outage in between keeps the write and loses the event.
 //
-//	repo.Save(ctx, order)
-//	events.Publish(ctx, OrderPlaced{order.ID})
+//	if _, err := o.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, 'shop', 100)`, id); err != nil {
+//		return err
+//	}
+//	return o.pub.OrderPaid(ctx, id)
 //
 // inside-tx: a message is published while the transaction is open. Consumers may act on a
 // change that is rolled back, or is not yet visible.
 //
-//	events.Publish(ctx, OrderPlaced{order.ID})
-//	return tx.Commit() // if this fails, the event has already been sent
+//	if err := o.pub.OrderPaid(ctx, id); err != nil {
+//		return err
+//	}
+//	return tx.Commit()
 //
 // before-write: a message is published before the write it announces, which may then fail. This
 // category is off by default, because a later write is often unrelated.
 //
-//	events.Publish(ctx, OrderShipped{id})
-//	return repo.SetShipped(ctx, id)
+//	if err := o.pub.OrderPaid(ctx, id); err != nil {
+//		return err
+//	}
+//	_, err := o.db.ExecContext(ctx, `UPDATE orders SET state = 'paid' WHERE id = $1`, id)
 //
 // outbox-outside-tx: an outbox row or job is not written in the same transaction as the change,
 // so a crash can keep one without the other.
 //
-//	repo.With(tx).Save(ctx, order)
-//	outbox.Add(ctx, db, event) // uses db instead of tx
+//	if err := tx.Commit(); err != nil {
+//		return err
+//	}
+//	return store(ctx, o.db, id) // inserts the outbox row
 //
 // outbox-uncommitted: the transaction of an outbox row or job is not committed on a path that
 // reports success, so the event is never sent.
 //
-//	defer tx.Rollback()
-//	return outbox.Add(ctx, tx, event) // tx.Commit is missing
+// Instead, commit on every path that reports success, and return the error of the commit.
 //
 // outbox-error-ignored: the transaction commits although the outbox row could not be stored, so
 // the change has no event.
 //
-//	_ = outbox.Add(ctx, tx, event)
-//	return tx.Commit()
+// Instead, return that error, so that the change is rolled back too.
 //
 // # Repair
 //

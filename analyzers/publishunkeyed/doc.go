@@ -4,12 +4,13 @@
 // have the same key. Without one, two updates of an entity can reach different partitions,
 // and the older one can be applied last.
 //
-//	return w.WriteMessages(ctx, kafka.Message{Value: encode(product)}) // wrong: no key
+//	return w.WriteMessages(ctx, kafka.Message{Value: price}) // no key
 //
 // Instead, use the entity's ID as the key, and a balancer that hashes it:
 //
-//	w := &kafka.Writer{Addr: addr, Balancer: &kafka.Hash{}, RequiredAcks: kafka.RequireAll}
-//	return w.WriteMessages(ctx, kafka.Message{Key: []byte(product.ID), Value: encode(product)})
+//	w := &kafka.Writer{Addr: addr, Topic: "prices", Balancer: &kafka.Hash{}, RequiredAcks: kafka.RequireAll}
+//	defer w.Close()
+//	return w.WriteMessages(ctx, kafka.Message{Key: []byte(product), Value: price})
 //
 // All categories are off by default. To turn them on, add
 // "publishunkeyed: on" under rules in the settings.
@@ -19,21 +20,16 @@
 // no-key: an event about an entity has no partition key, message group or ordering key. Two
 // events about one entity can then arrive in the wrong order.
 //
-//	product, err := repo.Update(ctx, change)
-//	...
-//	return w.WriteMessages(ctx, kafka.Message{Value: encode(product)})
-//
 // per-message-key: the key differs between the events of one entity, so they can arrive in
 // the wrong order. It is a new ID, or contains the time or the kind of event.
 //
-//	kafka.Message{Key: []byte(uuid.NewString()), Value: encode(product)}
-//	kafka.Message{Key: []byte("product-updated-" + product.ID), Value: encode(product)}
+//	return w.WriteMessages(ctx, kafka.Message{Key: []byte(uuid.NewString()), Value: price})
 //
 // key-ignored: messages have keys, but the producer's balancer does not use them, so events
 // with one key can arrive in the wrong order. This is the default in kafka-go. The setting
 // is reported once, not at each publish.
 //
-//	w := &kafka.Writer{Addr: addr, Balancer: &kafka.LeastBytes{}}
+//	w := &kafka.Writer{Addr: addr, Topic: "prices", Balancer: &kafka.LeastBytes{}, RequiredAcks: kafka.RequireAll}
 //
 // # Repair
 //

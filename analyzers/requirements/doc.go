@@ -4,64 +4,43 @@
 // It reports nothing until you state one. For example, "no-pool-write-in-tx: true" forbids
 // a write that bypasses an open transaction:
 //
-//	tx, err := db.Begin()
-//	db.Exec("UPDATE orders SET paid = true WHERE id = $1", id) // wrong: uses db
+//	if _, err := db.Exec(`UPDATE orders SET state = 'canceled' WHERE id = $1`, id); err != nil { // uses db
+//		return err
+//	}
+//	return tx.Commit()
 //
 // Instead, make the write through the transaction:
 //
-//	tx, err := db.Begin()
-//	tx.Exec("UPDATE orders SET paid = true WHERE id = $1", id)
+//	if _, err := tx.Exec(`UPDATE orders SET state = 'canceled' WHERE id = $1`, id); err != nil {
+//		return err
+//	}
+//	return tx.Commit()
 //
 // # Categories
 //
 // pool-write: a write bypasses the open transaction, so a rollback does not undo it. The
 // requirement "no-pool-write-in-tx" forbids that.
 //
-//	tx, err := db.Begin()
-//	db.Exec("UPDATE orders SET paid = true WHERE id = $1", id)
-//
 // not-with-change: a row, such as an outbox event, and the change that it belongs to can
 // commit separately. The requirement "in-transaction" forbids that.
 //
-//	tx.Commit()
-//	db.Exec("INSERT INTO outbox (event) VALUES ($1)", event)
-//
-// Instead, write the row before the commit, in the same transaction:
-//
-//	tx.Exec("INSERT INTO outbox (event) VALUES ($1)", event)
-//	tx.Commit()
+// Instead, write the row before the commit, in the same transaction.
 //
 // unguarded-write: a column is overwritten whatever value it holds, so a late write can
 // undo a newer one. The requirement "guarded" forbids that for the columns that it lists.
 //
-//	db.Exec("UPDATE orders SET status = $2 WHERE id = $1", id, status)
-//
-// Instead, compare the stored value in the statement:
-//
-//	db.Exec("UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'open'", id)
+// Instead, compare the stored value in the statement.
 //
 // not-idempotent: a redelivery repeats a write or an external call. The requirement
 // "idempotent-handlers" forbids that.
 //
-//	db.Exec("UPDATE wallets SET cents = cents + $2 WHERE id = $1", m.Wallet, m.Cents)
-//
-// Instead, record the message in the same transaction, and skip a duplicate:
-//
-//	if first, err := inbox.Once(ctx, tx, "wallets", m.ID); err != nil || !first {
-//		return err
-//	}
-//	tx.Exec("UPDATE wallets SET cents = cents + $2 WHERE id = $1", m.Wallet, m.Cents)
+// Instead, record the message in the same transaction, and skip a duplicate.
 //
 // cannot-verify: the analysis cannot tell whether the code meets a requirement, for example
 // because it cannot determine the SQL text.
 //
-//	db.Exec(queries[name], id)
-//
-// Instead, pass constant SQL text, or declare the statement above a function that does
-// nothing else:
-//
-//	//deliverylint:sql UPDATE orders SET status = 'paid' WHERE status = 'open'
-//	func markPaid(db *sql.DB, id string) error
+// Instead, pass constant SQL text, or declare the statement with a //deliverylint:sql comment
+// above a function that does nothing else.
 //
 // # Repair
 //

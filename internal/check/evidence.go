@@ -19,7 +19,7 @@ func (p *Pass) Findings() []finding.Finding {
 	var out []finding.Finding
 	for r := range crash.Each(p.reports, func(d decision) string { return d.site.At.Func.Symbol }) {
 		f, s := *r.finding, r.site
-		f.Chains = p.Chains(s)
+		f.Chains, f.AckStyle = p.Chains(s), p.ackStyle(s)
 		p.addCallers(&f, s)
 		impact.Assess(p.Prog, &f, s.code())
 		f.Statements, f.Touched = impact.Statements(p.Prog, p.violations[f.Pos]...)

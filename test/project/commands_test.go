@@ -40,7 +40,8 @@ func TestEachCommandHasItsOwnHelp(t *testing.T) {
 	}
 }
 
-// TestExplain checks that each rule and category is explained on one screen, with wrong and corrected code.
+// TestExplain checks that each rule and category is explained on one screen, with a correction.
+// A rule shows wrong and corrected code.
 func TestExplain(t *testing.T) {
 	shape := regexp.MustCompile(`(?s)\n\n    \S.*\n\nInstead, .*\n\n    \S`)
 	for _, r := range analyzers.All() {
@@ -52,7 +53,8 @@ func TestExplain(t *testing.T) {
 		for _, name := range names {
 			text, ok := runCommand(t, "explain", name)
 			body := strings.TrimPrefix(text, name)
-			if !ok || seen[body] || !shape.MatchString(text) || strings.Count(text, "\n") > 32 {
+			isCorrected := shape.MatchString(text) || name != r.Name && strings.Contains(text, "\n\nInstead, ")
+			if !ok || seen[body] || !isCorrected || strings.Count(text, "\n") > 32 {
 				t.Errorf("explain %s:\n%s", name, text)
 			}
 			seen[body] = true

@@ -3,6 +3,7 @@ package proof_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -87,7 +88,7 @@ func (r *run) overtake() error {
 // some time.
 func (w *world) resetKafka() error {
 	w.stopKafka()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "parcels"), kfake.GroupMinSessionTimeout(100*time.Millisecond))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "parcels", deadLetterTopic), kfake.GroupMinSessionTimeout(100*time.Millisecond))
 	if err != nil {
 		return err
 	}
@@ -103,4 +104,24 @@ func (w *world) stopKafka() {
 	if w.kafkaCluster != nil {
 		w.kafkaCluster.Close()
 	}
+}
+
+// The Redis lists of the waiting messages, and of those that a process has taken.
+const waitingList, busyList = "parcels", "parcels:busy"
+
+// drainedRedis looks at both lists. Only a new process takes over what a killed replica has left,
+// so it ends one that is idle beside such a message.
+func (r *run) drainedRedis() (bool, error) {
+	ctx, both := context.Background(), r.redis.TxPipeline()
+	waiting, busy := both.LLen(ctx, waitingList), both.LRange(ctx, busyList, 0, -1)
+	if _, err := both.Exec(ctx); err != nil || waiting.Val() > 0 {
+		return false, err
+	}
+	if len(busy.Val()) == 0 || slices.Equal(busy.Val(), []string{poisonText}) {
+		return true, nil
+	}
+	if r.p.gate.Idle() > 20*quiet {
+		return false, r.p.kill()
+	}
+	return false, nil
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/url"
 	"os/exec"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -50,7 +51,7 @@ func (l *logged) String() string {
 // that is negative.
 func (w *world) start(program, name string, at int) (*process, error) {
 	p := &process{gate: wire.NewGate(), answers: make(chan string, 16), exited: make(chan struct{}), log: &logged{}}
-	if name != idle {
+	if !strings.HasSuffix(name, idle) {
 		// The relay of a wired service polls, which would make the numbers of requests differ
 		// between runs. It is held up for good, and the relay of a later process takes over.
 		p.gate.Swallow = "FROM outbox"
@@ -114,6 +115,16 @@ func (w *world) environment(p *process) ([]string, error) {
 	}
 	if w.kafka != nil {
 		env = append(env, "KAFKA_BROKER="+w.kafkaCluster.ListenAddrs()[0])
+	}
+	if w.redis != nil {
+		env = append(env, "REDIS_ADDR="+w.redis.Options().Addr)
+	}
+	if w.mongo != nil {
+		server := url.URL{Scheme: "mongodb", Host: w.mongoAddress, Path: "/", RawQuery: "directConnection=true"}
+		if err := through("MONGO_URL", server, wire.MongoDB); err != nil {
+			return nil, err
+		}
+		env = append(env, "MONGO_DATABASE="+w.name)
 	}
 	return env, nil
 }

@@ -20,6 +20,8 @@ import (
 	"testing"
 	"time"
 
+	"go.mongodb.org/mongo-driver/v2/mongo"
+
 	"github.com/deliverylint/deliverylint/test/proof/internal/wire"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
@@ -56,6 +58,9 @@ type lab struct {
 	postgres, amqp, wrong, fixed string
 	// source is the module that fixed was built from.
 	source string
+	// Only the examples use Redis and MongoDB.
+	redis, mongo string
+	mongoClient  *mongo.Client
 }
 
 func newLab(t *testing.T) *lab {

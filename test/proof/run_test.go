@@ -1,9 +1,11 @@
 package proof_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/rabbitmq/amqp091-go"
@@ -57,10 +59,19 @@ func (w *world) do(st *story, program string, plan schedule) (*run, outcome, err
 	if err == nil {
 		err = r.alone()
 	}
+	if err == nil && st.mongo {
+		err = r.mirrorMongoDB()
+	}
 	if err != nil {
 		return r, outcome{}, err
 	}
 	out, err := r.check()
+	if err == nil && plan.hasPoison() {
+		var isKept bool
+		if isKept, err = r.poisonIsKept(); !isKept {
+			out.lost++
+		}
+	}
 	return r, out, err
 }
 
@@ -191,7 +202,11 @@ func (r *run) consume() error {
 
 func (r *run) publish(messages []int) error {
 	for _, m := range messages {
-		if err := r.publishOne(r.story.message(m)); err != nil {
+		text := poisonText
+		if m != poison {
+			text = r.story.message(m)
+		}
+		if err := r.publishOne(text); err != nil {
 			return err
 		}
 	}
@@ -203,6 +218,8 @@ func (r *run) publishOne(text string) error {
 	switch r.story.takes {
 	case rabbitMQ:
 		return r.amqp.PublishWithContext(ctx, "", r.name, false, false, amqp091.Publishing{Body: []byte(text)})
+	case redisList:
+		return r.redis.LPush(ctx, waitingList, text).Err()
 	case kafka:
 		r.kafkaEnd++
 		return r.kafka.ProduceSync(ctx, kgo.StringRecord(text)).FirstErr()
@@ -230,13 +247,15 @@ func (r *run) drained() (bool, error) {
 		return r.drainedAMQP()
 	case kafka:
 		return r.drainedKafka()
+	case redisList:
+		return r.drainedRedis()
 	}
 	consumer, err := r.js.Consumer(context.Background(), "EVENTS", "service")
 	if err != nil {
 		return false, err
 	}
 	// What it says is pending comes late.
-	return consumer.CachedInfo().AckFloor.Stream >= r.told, nil
+	return consumer.CachedInfo().AckFloor.Stream >= r.told || r.onlyPoisonIsLeft(consumer.CachedInfo()), nil
 }
 
 // serve runs a service that is asked for something, and the relay beside it.
@@ -305,11 +324,12 @@ const idle = "idle"
 // relay publishes what is in the outbox.
 func (r *run) relay() error {
 	r.program = r.wired // an unfixed service may write the table by hand
+	name := cmp.Or(r.story.relay, idle)
 	if empty, err := r.relayDone(); err != nil || empty {
 		return err
 	}
 	for _, b := range r.plan.relay {
-		if err := r.running(idle, b.at); err != nil {
+		if err := r.running(name, b.at); err != nil {
 			return err
 		}
 		done, q, err := r.until(r.p, r.relayDone)
@@ -319,12 +339,12 @@ func (r *run) relay() error {
 		if q == nil {
 			continue
 		}
-		if err := r.strike(b, q, idle, r.settle); err != nil {
+		if err := r.strike(b, q, name, r.settle); err != nil {
 			return err
 		}
 	}
 	for {
-		if err := r.running(idle, -1); err != nil {
+		if err := r.running(name, -1); err != nil {
 			return err
 		}
 		done, _, err := r.until(r.p, r.relayDone)
@@ -335,7 +355,27 @@ func (r *run) relay() error {
 	}
 }
 
+// ownRelayDone also waits for the publish of a relay that deletes its row first.
+func (r *run) ownRelayDone() (bool, error) {
+	var n int
+	if err := r.db.QueryRow("SELECT count(*) FROM order_outbox").Scan(&n); err != nil || n > 0 {
+		return false, err
+	}
+	requests := r.p.gate.Requests()
+	if r.p.gone() || len(requests) == 0 {
+		return true, nil
+	}
+	last := requests[len(requests)-1]
+	return last.Kind == wire.Database && !strings.HasPrefix(last.Text, "DELETE"), nil
+}
+
 func (r *run) relayDone() (bool, error) {
+	switch {
+	case r.story.mongo:
+		return r.mongoOutboxIsEmpty()
+	case r.story.ownOutbox:
+		return r.ownRelayDone()
+	}
 	var n int
 	err := r.db.QueryRow("SELECT count(*) FROM outbox WHERE published_at IS NULL").Scan(&n)
 	return n == 0, err

@@ -15,6 +15,13 @@ type story struct {
 	fix string
 	// jobs is set if what it publishes are jobs in the database.
 	jobs bool
+	// mongo is set if its data is in MongoDB.
+	mongo bool
+	// relay names the service that runs its relay, if that is not idle. ownOutbox is set if that reads order_outbox.
+	relay     string
+	ownOutbox bool
+	// deadLetters is set if its AMQP queue is durable, and routes rejected messages to another.
+	deadLetters bool
 	// takes is how the service is told what to do.
 	takes source
 	// message is what the i-th message says; nil for an order's ID.
@@ -34,6 +41,7 @@ const (
 	jetStream
 	rabbitMQ
 	kafka
+	redisList
 )
 
 func stories() []story {

@@ -18,10 +18,12 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rabbitmq/amqp091-go"
+	"github.com/redis/go-redis/v9"
 	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 	"github.com/riverqueue/river/rivermigrate"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"go.mongodb.org/mongo-driver/v2/mongo"
 )
 
 // ackWait is when JetStream delivers again what was not acked: long enough for another
@@ -39,6 +41,8 @@ type world struct {
 	slowdown int
 	// wired is the program that contains the relay.
 	wired string
+	// tables lists those that each run empties.
+	tables string
 	// jobs is set if it has a queue of jobs.
 	jobs  bool
 	dsn   *url.URL
@@ -53,7 +57,10 @@ type world struct {
 	kafka        *kgo.Client
 	kafkaCluster *kfake.Cluster
 	// kafkaEnd is how many messages it has been given.
-	kafkaEnd int64
+	kafkaEnd     int64
+	redis        *redis.Client
+	mongo        *mongo.Database
+	mongoAddress string
 }
 
 func (l *lab) world(t *testing.T, name string, st *story) *world {
@@ -64,9 +71,15 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 	if st.jobs {
 		w.migrateJobs(t)
 	}
+	if st.mongo {
+		w.mongo, w.mongoAddress = l.mongoClient.Database(name), l.mongo
+	}
 	switch st.takes {
+	case redisList:
+		w.redis = redis.NewClient(&redis.Options{Addr: l.redis})
+		t.Cleanup(func() { w.redis.Close() })
 	case rabbitMQ:
-		w.startAMQP(t, l.amqp)
+		w.startAMQP(t, l.amqp, st.deadLetters)
 	case kafka:
 		t.Cleanup(w.stopKafka)
 	}
@@ -97,6 +110,11 @@ func (w *world) connect(t *testing.T, server, name, source string) {
 	migrations, err := fs.Glob(os.DirFS(source), "services/*/migrations/*.sql")
 	if err != nil {
 		t.Fatal(err)
+	}
+	w.tables = tables
+	if _, err := os.Stat(filepath.Join(source, "examples")); err == nil {
+		migrations = append(migrations, "outbox/outbox.up.sql", "examples/schema.sql")
+		w.tables += ", handled_messages, order_outbox"
 	}
 	for _, file := range append([]string{"services/schema.sql", "inbox/inbox.up.sql"}, migrations...) {
 		text, err := os.ReadFile(filepath.Join(source, file))
@@ -159,7 +177,7 @@ func (w *world) startNATS(t *testing.T) {
 	w.nats = s
 }
 
-func (w *world) startAMQP(t *testing.T, server string) {
+func (w *world) startAMQP(t *testing.T, server string, deadLetters bool) {
 	t.Helper()
 	conn, err := amqp091.Dial(server)
 	if err != nil {
@@ -172,7 +190,11 @@ func (w *world) startAMQP(t *testing.T, server string) {
 	if w.amqp, err = conn.Channel(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.amqp.QueueDeclare(w.name, false, false, false, false, nil); err != nil {
+	var args amqp091.Table
+	if deadLetters {
+		args = amqp091.Table{"x-dead-letter-exchange": w.name + deadLetterSuffix}
+	}
+	if _, err := w.amqp.QueueDeclare(w.name, deadLetters, false, false, false, args); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -182,7 +204,7 @@ const tables = "orders, accounts, credits, processed, processed_messages, paymen
 // reset empties the world and puts there what the messages are about.
 func (w *world) reset(entities int, wait time.Duration) error {
 	text := "SET synchronous_commit = off;"
-	for _, table := range strings.Split(tables, ", ") {
+	for _, table := range strings.Split(w.tables, ", ") {
 		text += "DELETE FROM " + table + ";"
 	}
 	for i := range entities {
@@ -204,6 +226,16 @@ INSERT INTO credits VALUES ('m%[2]d', FALSE);`, entity(i), i)
 	}
 	if w.takes == kafka {
 		if err := w.resetKafka(); err != nil {
+			return err
+		}
+	}
+	if w.redis != nil {
+		if err := w.redis.Del(context.Background(), waitingList, busyList).Err(); err != nil {
+			return err
+		}
+	}
+	if w.mongo != nil {
+		if err := w.resetMongoDB(entities); err != nil {
 			return err
 		}
 	}

@@ -74,7 +74,7 @@ func (p *Page) section(title string) []comment.Block {
 }
 
 // category returns the paragraph that opens a category, and the blocks up to the next one.
-// A category without wrong code of its own gets that of the introduction.
+// A category with neither wrong code nor a correction is the one that the introduction shows, and gets its code.
 func (p *Page) category(name string) []comment.Block {
 	var blocks []comment.Block
 	inside := false
@@ -88,7 +88,7 @@ func (p *Page) category(name string) []comment.Block {
 			blocks = append(blocks, block)
 		}
 	}
-	if blocks == nil || len(blocks) > 1 && isCode(blocks[1]) {
+	if blocks == nil || correction(blocks) != nil || len(blocks) > 1 && isCode(blocks[1]) {
 		return blocks
 	}
 	introduction := p.section("")

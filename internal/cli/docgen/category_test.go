@@ -6,7 +6,7 @@ import (
 )
 
 const twoStories = "// Package demo finds things.\n//\n// # Categories\n//\n// first: it is lost. More of it.\n//\n//\tgo first()\n//\n" +
-	"// second: it is doubled.\n//\n// # Repair\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
+	"// second: it is doubled.\n//\n// plain: it is late.\n//\n// Instead, hurry.\n//\n// # Repair\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
 
 func TestHelp(t *testing.T) {
 	page, err := Parse(twoStories)
@@ -41,6 +41,7 @@ func TestBriefBorrowsExamples(t *testing.T) {
 	}
 	for category, want := range map[string]string{
 		"first":  "It is lost. More of it.\n\n    go first()\n\nInstead, do this:\n\n    right()\n",
+		"plain":  "It is late.\n\nInstead, hurry.\n",
 		"second": "It is doubled.\n\n    wrong()\n\nInstead, do this:\n\n    right()\n",
 	} {
 		if got := page.Brief(category); got != want {

@@ -96,6 +96,7 @@ const (
 	LifetimeOptions List = "lifetime-options"  // show that the author has decided how long an AMQP message lasts
 	InertMethods    List = "inert-methods"     // neither send nor settle a message (bare or library)
 	QueueCommands   List = "queue-commands"    // are the methods of Redis clients that may do so without an entry
+	ListTakers      List = "list-takers"       // are those that take an element from a list
 )
 
 // Job queues that give each job a new ID.

@@ -43,6 +43,7 @@ inert-methods: [
   JetStream, KeyValue, ObjectStore, Stream, StreamName..., ConsumerNames, ReadBatch..., XGroupCreate..., ForceMetadataRefresh,
   # The contents of a message.
   "...Marshal...", Unmarshal..., Struct, Equal..., Copy..., As, ErrorAs, Arg..., AppendFormat, WriteTo, EachRecord, goka.Join, goka.Lookup]
+list-takers: ["...LPop...", "...RPop...", "...LMPop", "...LMove..."]
 queue-commands: [X..., "...LMove...", AsyncAutoPipeline...]
 body-fields: [Body, Data, Payload, Value]
 key-fields: [Key, OrderingKey]

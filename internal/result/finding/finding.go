@@ -241,6 +241,8 @@ type Finding struct {
 	// Route is where the message of a producer's finding goes, or nil. Consumers receive it there.
 	Route     *Route
 	Consumers []Consumer
+	// AckStyle says how the message of a consumer's finding is acknowledged.
+	AckStyle AckStyle
 	// Redelivery says when the message of a consumer's finding is delivered again, or is "".
 	Redelivery string
 	// Fingerprint identifies the finding across edits elsewhere in the file.

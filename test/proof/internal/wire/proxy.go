@@ -21,6 +21,9 @@ type Proxy struct {
 // Postgres stands before a PostgreSQL server, without TLS.
 func Postgres(g *Gate, server string) (*Proxy, error) { return listen(g, server, postgres) }
 
+// MongoDB stands before a MongoDB server, without TLS or compression.
+func MongoDB(g *Gate, server string) (*Proxy, error) { return listen(g, server, mongoDB) }
+
 // NATS stands before a NATS server.
 func NATS(g *Gate, server string) (*Proxy, error) { return listen(g, server, nats) }
 

@@ -14,6 +14,7 @@ func Send(conn *amqp091.Connection, queue string, order []byte) error {
 		return err
 	}
 	defer ch.Close()
+	//example:begin publishunconfirmed/no-confirms:right
 	if err := ch.Confirm(false); err != nil {
 		return err
 	}
@@ -22,4 +23,5 @@ func Send(conn *amqp091.Connection, queue string, order []byte) error {
 		return errors.New("the broker rejected the order")
 	}
 	return err
+	//example:end
 }

@@ -10,5 +10,7 @@ func Send(conn *amqp091.Connection, queue string, order []byte) error {
 		return err
 	}
 	defer ch.Close()
+	//example:begin publishunconfirmed/no-confirms:wrong
 	return ch.Publish("", queue, false, false, amqp091.Publishing{Body: order})
+	//example:end
 }

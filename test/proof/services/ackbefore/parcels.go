@@ -26,12 +26,14 @@ func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
 		if err != nil {
 			return err
 		}
+		//example:begin earlyack:wrong
 		if err := msg.Ack(); err != nil {
 			return err
 		}
 		if err := p.keep(ctx, string(msg.Data())); err != nil {
 			return err
 		}
+		//example:end
 	}
 }
 

@@ -32,11 +32,13 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 	if n, err := res.RowsAffected(); err != nil || n == 0 {
 		return err
 	}
+	//example:begin publishoutsidetx:wrong
 	if err := tx.Commit(); err != nil {
 		return err
 	}
 	if _, err := o.js.Publish(ctx, "orders.paid", []byte(id), jetstream.WithMsgID(uuid.NewString())); err != nil {
 		return err
 	}
+	//example:end
 	return nil
 }

@@ -35,7 +35,9 @@ func (m *Meters) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
+	//example:begin assignstate/arrival-time:wrong
 	_, err := m.db.ExecContext(ctx, `UPDATE meters SET reading = $2, measured_at = $3 WHERE id = $1 AND measured_at < $3`,
 		e.Meter, e.Reading, time.Now())
+	//example:end
 	return err
 }

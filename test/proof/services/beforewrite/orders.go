@@ -19,9 +19,11 @@ func New(db *sql.DB, pub *events.Publisher) *Orders { return &Orders{db, pub} }
 
 // Pay marks an order as paid.
 func (o *Orders) Pay(ctx context.Context, id string) error {
+	//example:begin publishoutsidetx/before-write:wrong
 	if err := o.pub.OrderPaid(ctx, id); err != nil {
 		return err
 	}
 	_, err := o.db.ExecContext(ctx, `UPDATE orders SET state = 'paid' WHERE id = $1`, id)
+	//example:end
 	return err
 }

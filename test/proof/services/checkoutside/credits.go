@@ -36,6 +36,7 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 		return err
 	}
 	var done bool
+	//example:begin checkthenact/check-outside-tx:wrong
 	if err := c.db.QueryRowContext(ctx, `SELECT done FROM credits WHERE id = $1`, e.ID).Scan(&done); err != nil {
 		return err
 	}
@@ -43,6 +44,7 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 		return nil
 	}
 	tx, err := c.db.BeginTx(ctx, nil)
+	//example:end
 	if err != nil {
 		return err
 	}

@@ -40,11 +40,13 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 		return err
 	}
 	defer tx.Rollback()
+	//example:begin checkthenact/claim-ignored:wrong
 	if _, err := tx.ExecContext(ctx, `INSERT INTO processed_messages (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, e.ID); err != nil {
 		return err
 	}
 	if _, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents); err != nil {
 		return err
 	}
+	//example:end
 	return tx.Commit()
 }

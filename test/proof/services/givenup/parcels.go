@@ -24,12 +24,14 @@ func (p *Parcels) Run(ctx context.Context, ch *amqp091.Channel, queue string) er
 		return err
 	}
 	for d := range deliveries {
+		//example:begin earlyack/given-up:wrong
 		if err := p.keep(ctx, string(d.Body)); err != nil {
 			if err := d.Reject(false); err != nil {
 				return err
 			}
 			continue
 		}
+		//example:end
 		if err := d.Ack(false); err != nil {
 			return err
 		}

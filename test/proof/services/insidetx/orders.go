@@ -31,8 +31,10 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 	if n, err := res.RowsAffected(); err != nil || n == 0 {
 		return err
 	}
+	//example:begin publishoutsidetx/inside-tx:wrong
 	if err := o.pub.OrderPaid(ctx, id); err != nil {
 		return err
 	}
 	return tx.Commit()
+	//example:end
 }

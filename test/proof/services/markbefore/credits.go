@@ -35,6 +35,7 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
+	//example:begin checkthenact/mark-before-effect:wrong
 	res, err := c.db.ExecContext(ctx, `INSERT INTO processed (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, e.ID)
 	if err != nil {
 		return err
@@ -43,5 +44,6 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 		return err
 	}
 	_, err = c.db.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents)
+	//example:end
 	return err
 }

@@ -39,8 +39,10 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err != nil {
 		return err
 	}
+	//example:begin missinginbox:wrong
 	a.cents += e.Cents
 	return c.accounts.Save(ctx, a)
+	//example:end
 }
 
 type account struct {

@@ -28,10 +28,12 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 	if n, err := res.RowsAffected(); err != nil || n == 0 {
 		return err
 	}
+	//example:begin publishoutsidetx/outbox-outside-tx:wrong
 	if err := tx.Commit(); err != nil {
 		return err
 	}
-	return store(ctx, o.db, id)
+	return store(ctx, o.db, id) // inserts the outbox row
+	//example:end
 }
 
 type execer interface {

@@ -23,6 +23,7 @@ func (p *Parcels) Run(ctx context.Context, client *kgo.Client) error {
 			return err
 		}
 		fetches.EachRecord(func(r *kgo.Record) {
+			//example:begin earlyack/out-of-order:wrong
 			go func() {
 				if err := p.keep(ctx, string(r.Value)); err != nil {
 					log.Print(err)
@@ -32,6 +33,7 @@ func (p *Parcels) Run(ctx context.Context, client *kgo.Client) error {
 					log.Print(err)
 				}
 			}()
+			//example:end
 		})
 	}
 }

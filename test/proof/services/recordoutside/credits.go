@@ -40,6 +40,7 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err != nil {
 		return err
 	}
+	//example:begin checkthenact:wrong
 	if found {
 		return nil
 	}
@@ -47,6 +48,7 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 		return err
 	}
 	return c.handled.Add(ctx, e.ID)
+	//example:end
 }
 
 func (c *Credits) process(ctx context.Context, e credited) error {

@@ -36,7 +36,9 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
+	//example:begin missinginbox/unstable-key:wrong
 	_, err := c.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, $2, $3) ON CONFLICT (id) DO NOTHING`,
 		uuid.NewString(), e.Account, e.Cents)
+	//example:end
 	return err
 }

@@ -33,6 +33,8 @@ func (s *Bookings) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
+	//example:begin assignstate:wrong
 	_, err := s.db.ExecContext(ctx, `UPDATE bookings SET status = $2 WHERE id = $1`, e.Order, e.Status)
+	//example:end
 	return err
 }

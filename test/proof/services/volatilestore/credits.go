@@ -36,9 +36,11 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
+	//example:begin checkthenact/volatile-store:wrong
 	if c.seen[e.ID] {
 		return nil
 	}
+	//example:end
 	if _, err := c.db.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents); err != nil {
 		return err
 	}

@@ -1,0 +1,58 @@
+package check
+
+import (
+	"cmp"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// ackStyle returns the way in which the message of s is acknowledged. The first handler on the
+// site's calls decides, or else a call that receives or acknowledges messages.
+func (p *Pass) ackStyle(s Site) finding.AckStyle {
+	var ofCall finding.AckStyle
+	for _, at := range s.frames() {
+		switch h, ok := p.Prog.Handlers.HandlerFor(at.Func.Symbol); {
+		case !ok, h.Presumed:
+			ofCall = cmp.Or(ofCall, ackStyleOfCall(at.Node))
+		case h.IsWebhook():
+			return finding.AckByResponse
+		case h.Ack == ir.AckReturn && h.OnError == ir.Redeliver:
+			return finding.AckByResult
+		case h.Receive != nil:
+			return cmp.Or(ackStyleOfBroker(h.Broker, h.Ack), ackStyleOfCall(h.Receive))
+		default:
+			return ackStyleOfBroker(h.Broker, h.Ack)
+		}
+	}
+	return ofCall
+}
+
+func ackStyleOfCall(n *ir.Node) finding.AckStyle {
+	switch e := n.Entry; {
+	case e == nil:
+	case e.Kind == catalog.Ack, e.Kind == catalog.Nack:
+		return ackStyleOfBroker(e.Broker, ir.AckExplicit)
+	case e.Kind != catalog.Receive:
+	case e.Broker == "redis" && catalog.ListTakers.Has(e.Symbol.Name):
+		return finding.AckByList
+	default:
+		return ackStyleOfBroker(e.Broker, e.Ack)
+	}
+	return ""
+}
+
+func ackStyleOfBroker(broker, ack string) finding.AckStyle {
+	switch {
+	case ack == ir.AckReturn: // a framework makes the calls
+		return ""
+	case broker == "kafka":
+		return finding.AckByOffset
+	case broker == "amqp":
+		return finding.AckByAMQP
+	case broker == "nats" && ack == ir.AckExplicit: // core NATS has no acknowledgements
+		return finding.AckByJetStream
+	}
+	return ""
+}

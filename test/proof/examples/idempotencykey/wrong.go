@@ -1,0 +1,72 @@
+// Package idempotencykey calls a bank for each message.
+package idempotencykey
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+
+	"github.com/google/uuid"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/deliverylint/deliverylint/test/proof/services/consume"
+)
+
+type event struct{ ID string }
+
+// RunRefunds consumes until ctx is done.
+func RunRefunds(ctx context.Context, consumer jetstream.Consumer) error {
+	return consume.Run(ctx, consumer, refund)
+}
+
+func refund(ctx context.Context, data []byte) error {
+	var e event
+	if err := json.Unmarshal(data, &e); err != nil {
+		return err
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://bank.example/refunds", bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	//example:begin effectunkeyed:wrong
+	resp, err := http.DefaultClient.Do(req) // a POST: a redelivery refunds again
+	//example:end
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return errors.New(resp.Status)
+	}
+	return nil
+}
+
+// RunCharges consumes until ctx is done.
+func RunCharges(ctx context.Context, consumer jetstream.Consumer) error {
+	return consume.Run(ctx, consumer, charge)
+}
+
+func charge(ctx context.Context, data []byte) error {
+	var e event
+	if err := json.Unmarshal(data, &e); err != nil {
+		return err
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://bank.example/charges", bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	//example:begin effectunkeyed/key-per-attempt:wrong
+	req.Header.Set("Idempotency-Key", uuid.NewString())
+	//example:end
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return errors.New(resp.Status)
+	}
+	return nil
+}

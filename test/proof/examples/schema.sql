@@ -1,0 +1,14 @@
+-- What the examples need besides the tables of the services.
+
+ALTER TABLE bookings ADD COLUMN version bigint NOT NULL DEFAULT -1;
+
+CREATE TABLE handled_messages (
+    consumer   text,
+    message_id text,
+    PRIMARY KEY (consumer, message_id)
+);
+
+CREATE TABLE order_outbox (
+    id      bigserial PRIMARY KEY,
+    payload bytea NOT NULL
+);

@@ -1,0 +1,265 @@
+package proof_test
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// A repair replaces the file of a wrong form by that of a right form.
+type repair struct {
+	wrong, right string
+	// categories are those of the findings that it removes.
+	categories []string
+}
+
+func repairs() []repair {
+	service := func(file, example string, categories ...string) repair {
+		return repair{"services/" + file, "examples/" + example + "/right.go", categories}
+	}
+	pair := func(example string, categories ...string) repair {
+		return repair{"examples/" + example + "/wrong.go", "examples/" + example + "/right.go", categories}
+	}
+	return []repair{
+		service("aftercommit/orders.go", "enqueue", "after-commit"),
+		service("dualwrite/orders.go", "enqueue", "dual-write"),
+		service("insidetx/orders.go", "enqueue", "inside-tx"),
+		service("beforewrite/orders.go", "enqueue", "before-write"),
+		service("outboxoutside/orders.go", "enqueue", "outbox-outside-tx", "no-relay"),
+		pair("startrelay"), // its finding is the no-relay above
+		pair("relay", "mark-before-confirm", "not-locked"),
+
+		service("recordoutside/credits.go", "claim", "record-outside-tx"),
+		service("markbefore/credits.go", "claim", "mark-before-effect"),
+		service("volatilestore/credits.go", "claim", "volatile-store"),
+		service("claimignored/credits.go", "claim", "claim-ignored"),
+		service("nodedupe/credits.go", "claim", "no-dedupe"),
+		service("checkoutside/credits.go", "condition", "check-outside-tx"),
+		service("unstablekey/credits.go", "key", "unstable-key"),
+
+		service("unversioned/bookings.go", "version", "unguarded"),
+		service("transitions/tickets.go", "states", "unguarded"),
+		service("arrivaltime/meters.go", "eventtime", "arrival-time"),
+
+		pair("withgorm", "dual-write", "no-dedupe", "unguarded"),
+		pair("withmongo", "dual-write", "no-dedupe", "unguarded"),
+
+		service("ackbefore/parcels.go", "ackjetstream", "before-effect"),
+		service("autoack/parcels.go", "ackamqp", "auto-ack"),
+		service("givenup/parcels.go", "ackamqp", "given-up"),
+		service("outoforder/parcels.go", "ackoffset", "out-of-order"),
+		pair("returned", "on-failure"),
+		pair("webhook", "on-failure"),
+		pair("redislist", "auto-ack"),
+
+		pair("acks", "no-acks"),
+		{"producers/unconfirmed/orders.go", "producers/confirmed/orders.go", []string{"no-confirms"}},
+		pair("partitionkey", "no-key", "per-message-key", "key-ignored"),
+		pair("idempotencykey", "no-idempotency-key", "key-per-attempt"),
+		pair("deliverylimit", "unbounded"),
+		pair("poolwrite", "pool-write"),
+	}
+}
+
+var upToPackageClause = regexp.MustCompile(`(?ms)\A.*?^package \w+$`)
+
+// repairedExamples returns a repository whose HEAD has the wrong forms, and whose files have the right ones.
+func repairedExamples(t *testing.T) string {
+	t.Helper()
+	dir := copyServices(t)
+	succeed(t, ".", "cp", "-R", "examples", "producers", dir)
+	succeed(t, dir, "mv", "examples/settings.yml", ".deliverylint.yml")
+	succeed(t, dir, "find", "examples", "-name", "right.go", "-delete")
+	succeed(t, dir, "git", "init", "-q")
+	succeed(t, dir, "git", "add", ".")
+	succeed(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false", "commit", "-qm", "wrong")
+
+	for _, args := range []string{
+		"inbox -driver sql",
+		"outbox -driver sql -broker nats",
+		"outbox -driver gorm -broker nats -dir examples/withgorm/outbox",
+	} {
+		succeed(t, dir, tool(t), strings.Fields("scaffold "+args+" -db postgres -migrations none")...)
+	}
+	succeed(t, ".", "cp", "-R", "../../recipes/mongooutbox", dir)
+	for _, r := range repairs() {
+		code, err := os.ReadFile(r.right)
+		code = upToPackageClause.ReplaceAll(code, []byte("package "+path.Base(path.Dir(r.wrong))))
+		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, r.wrong), code, 0o666)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func TestExamples(t *testing.T) {
+	dir := repairedExamples(t)
+	t.Run("listed", checkListed)
+	t.Run("repaired", func(t *testing.T) { checkRepaired(t, dir) })
+	t.Run("executed", func(t *testing.T) { executeExamples(t, dir) })
+}
+
+// checkListed checks that each file with an excerpt is part of a repair.
+func checkListed(t *testing.T) {
+	for file := range strings.FieldsSeq(output(t, ".", "grep", "-rl", "--include=*.go", "^\t*//example:begin", ".")) {
+		file := path.Clean(file)
+		if !slices.ContainsFunc(repairs(), func(r repair) bool { return r.wrong == file || r.right == file }) {
+			t.Errorf("%s is in no repair", file)
+		}
+	}
+}
+
+// checkRepaired checks that each wrong form is reported, and that its right form is repaired and has no new finding.
+func checkRepaired(t *testing.T, dir string) {
+	var report struct {
+		Findings, Remaining, Errors []struct{ Rule, File, Message string }
+		Gone                        []struct{ Rule, File, Status, Reason string }
+	}
+	if err := json.Unmarshal([]byte(output(t, dir, tool(t), "-compare", "HEAD", "-f", "json", "./...")), &report); err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range slices.Concat(report.Findings, report.Remaining, report.Errors) {
+		t.Errorf("with the right forms: %+v", f)
+	}
+	gone := map[string][]string{}
+	for _, f := range report.Gone {
+		gone[f.File] = append(gone[f.File], path.Base(f.Rule))
+		if f.Status != "repaired" {
+			t.Errorf("not repaired: %+v", f)
+		}
+	}
+	for _, r := range repairs() {
+		for _, category := range r.categories {
+			if !slices.Contains(gone[r.wrong], category) {
+				t.Errorf("%s: its repair removes %v, want %s", r.wrong, gone[r.wrong], category)
+			}
+		}
+	}
+}
+
+// repairedServices returns the story of one service for each right form. TestProof runs their wrong forms.
+func repairedServices() (all []story) {
+	seen := map[string]bool{}
+	for _, st := range stories() {
+		for _, r := range repairs() {
+			if path.Dir(r.wrong) == "services/"+st.name && !seen[r.right] {
+				seen[r.right], st.deadLetters = true, st.takes == rabbitMQ
+				all = append(all, st)
+			}
+		}
+	}
+	return all
+}
+
+// exampleStories returns the stories that examples/cmd/example runs.
+func exampleStories() []story {
+	all := []story{
+		{name: "returned", takes: jetStream, message: parcel, applied: kept},
+		{name: "webhook", takes: jetStream, message: parcel, applied: kept},
+		{name: "redislist", takes: redisList, message: parcel, applied: kept},
+		{name: "relay", relay: "relay_" + idle, ownOutbox: true},
+	}
+	for _, name := range []string{"withgorm", "withmongo"} {
+		mongo := name == "withmongo"
+		all = append(all,
+			story{name: name + "_orders", mongo: mongo, relay: name + "_" + idle},
+			story{name: name + "_credits", mongo: mongo, takes: jetStream, message: credit, applied: credited},
+			story{name: name + "_shipments", mongo: mongo, takes: jetStream, message: status, newest: "SELECT version FROM shipments"})
+	}
+	return all
+}
+
+// executeExamples checks that each wrong form of a default category does harm, and that no right form does.
+func executeExamples(t *testing.T, dir string) {
+	bin := t.TempDir()
+	wrong, right, services := filepath.Join(bin, "wrong"), filepath.Join(bin, "example"), filepath.Join(bin, "service")
+	succeed(t, ".", "go", "build", "-o", wrong, "./examples/cmd/example")
+	succeed(t, dir, "go", "build", "-o", bin, "./examples/cmd/example", "./services/cmd/service")
+	l := &lab{
+		postgres: servers.Postgres(t, "max_connections=300"), amqp: servers.RabbitMQ(t), redis: servers.Redis(t),
+		mongo: servers.MongoDB(t), source: dir, fixed: right,
+	}
+	if slices.Contains([]string{l.postgres, l.amqp, l.redis, l.mongo}, "") {
+		t.Skip("a server is missing")
+	}
+	l.mongoClient = initiateMongoDB(t, l.mongo)
+
+	for _, st := range repairedServices() {
+		t.Run(st.name, func(t *testing.T) {
+			t.Parallel()
+			if o := l.world(t, "right_"+st.name, &st).underAllFaults(t, &st, services); !o.right() {
+				t.Errorf("the right form: %v", o)
+			}
+		})
+	}
+	for _, st := range exampleStories() {
+		t.Run(st.name, func(t *testing.T) {
+			t.Parallel()
+			w := l.world(t, st.name, &st)
+			if o := w.underAllFaults(t, &st, right); !o.right() {
+				t.Errorf("the right form: %v", o)
+			}
+			w.wired = wrong
+			if w.underAllFaults(t, &st, wrong).right() {
+				t.Error("the wrong form does no harm")
+			}
+		})
+	}
+	t.Run("acks", func(t *testing.T) {
+		t.Parallel()
+		checkAcks(t, wrong, right)
+	})
+}
+
+// underAllFaults runs a program with a fault before each request, with a duplicate and a late message,
+// with two deliveries of one message at once, and with a message that always fails.
+func (w *world) underAllFaults(t *testing.T, st *story, program string) outcome {
+	t.Helper()
+	points, _, sum := w.everywhere(t, st, program)
+	plans := []schedule{{messages: []int{1, 1, 0}}}
+	if st.takes != requests { // for a producer, each stall above has repeated its request in a replica
+		plans = append(plans, schedule{messages: []int{0, poison, 1}})
+	}
+	if st.takes != requests && st.takes != kafka { // a partition has one consumer
+		for at := range points / 2 { // the requests for the first of two messages
+			plans = append(plans, schedule{messages: []int{0, 0}, service: []blow{{stall, at}}})
+		}
+	}
+	for _, plan := range plans {
+		plan.wait = ackWait
+		_, o := w.must(t, st, program, plan)
+		sum.runs(o)
+	}
+	return sum
+}
+
+// checkAcks checks that only the right form notices a broker that drops its message.
+func checkAcks(t *testing.T, wrong, right string) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "parcels"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Close()
+	broker := cluster.ListenAddrs()[0]
+	succeed(t, ".", right, "acks", broker)
+	cluster.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		return nil, errors.New("the broker closes the connection"), true
+	})
+	succeed(t, ".", wrong, "acks", broker)
+	if exec.Command(right, "acks", broker).Run() == nil {
+		t.Error("the right form reports success for a lost message")
+	}
+}
