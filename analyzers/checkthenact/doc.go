@@ -23,9 +23,6 @@
 //	if n, err := res.RowsAffected(); err != nil || n == 0 {
 //		return err // nil for a duplicate, which is then acknowledged
 //	}
-//	if _, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents); err != nil {
-//		return err
-//	}
 //
 // # Categories
 //

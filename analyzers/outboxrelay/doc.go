@@ -5,7 +5,7 @@
 // publishes them, and marks them as sent or deletes them. It must deliver every row, even
 // if several instances run and any of them can crash.
 //
-//	if _, err := o.db.ExecContext(ctx, `DELETE FROM order_outbox WHERE id = $1`, id); err != nil {
+//	if _, err := o.db.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {
 //		return err
 //	}
 //	_, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)) // a failure loses the event
@@ -13,14 +13,10 @@
 // Instead, lock the waiting rows in a transaction, publish each one, and only then mark or
 // delete it:
 //
-//	row := tx.QueryRowContext(ctx, `SELECT id, payload FROM order_outbox ORDER BY id LIMIT 1 FOR UPDATE`)
-//	if err := row.Scan(&id, &payload); err != nil {
-//		return err
-//	}
 //	if _, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)); err != nil { // waits for the broker
 //		return err // the row stays for the next round
 //	}
-//	if _, err := tx.ExecContext(ctx, `DELETE FROM order_outbox WHERE id = $1`, id); err != nil {
+//	if _, err := tx.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {
 //		return err
 //	}
 //	return tx.Commit()
@@ -34,7 +30,11 @@
 // election lasts until the rows are marked as sent. A row lock outside a transaction ends
 // with its statement, and a mutex covers only one process.
 //
-//	row := o.db.QueryRowContext(ctx, `SELECT id, payload FROM order_outbox ORDER BY id LIMIT 1`)
+//	row := o.db.QueryRowContext(ctx, `SELECT id, payload FROM outgoing_events ORDER BY id LIMIT 1`)
+//
+// Instead, lock the rows in the transaction that marks them:
+//
+//	row := tx.QueryRowContext(ctx, `SELECT id, payload FROM outgoing_events ORDER BY id LIMIT 1 FOR UPDATE`)
 //
 // mark-before-confirm: an outbox row can be marked as sent although its publish has not
 // succeeded. The relay never selects it again, so the event is lost.

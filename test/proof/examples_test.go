@@ -149,20 +149,6 @@ func checkRepaired(t *testing.T, dir string) {
 	}
 }
 
-// repairedServices returns the story of one service for each right form. TestProof runs their wrong forms.
-func repairedServices() (all []story) {
-	seen := map[string]bool{}
-	for _, st := range stories() {
-		for _, r := range repairs() {
-			if path.Dir(r.wrong) == "services/"+st.name && !seen[r.right] {
-				seen[r.right], st.deadLetters = true, st.takes == rabbitMQ
-				all = append(all, st)
-			}
-		}
-	}
-	return all
-}
-
 // exampleStories returns the stories that examples/cmd/example runs.
 func exampleStories() []story {
 	all := []story{
@@ -183,43 +169,67 @@ func exampleStories() []story {
 
 // executeExamples checks that each wrong form of a default category does harm, and that no right form does.
 func executeExamples(t *testing.T, dir string) {
-	bin := t.TempDir()
-	wrong, right, services := filepath.Join(bin, "wrong"), filepath.Join(bin, "example"), filepath.Join(bin, "service")
-	succeed(t, ".", "go", "build", "-o", wrong, "./examples/cmd/example")
-	succeed(t, dir, "go", "build", "-o", bin, "./examples/cmd/example", "./services/cmd/service")
+	wrongDir, rightDir := t.TempDir(), t.TempDir()
+	succeed(t, ".", "go", "build", "-o", wrongDir, "./examples/cmd/example", "./services/cmd/service")
+	succeed(t, dir, "go", "build", "-o", rightDir, "./examples/cmd/example", "./services/cmd/service")
+	wrong, right := filepath.Join(wrongDir, "example"), filepath.Join(rightDir, "example")
 	l := &lab{
-		postgres: servers.Postgres(t, "max_connections=300"), amqp: servers.RabbitMQ(t), redis: servers.Redis(t),
+		postgres: servers.Postgres(t, "max_connections=300"), amqp: servers.RabbitMQ(t),
 		mongo: servers.MongoDB(t), source: dir, fixed: right,
 	}
-	if slices.Contains([]string{l.postgres, l.amqp, l.redis, l.mongo}, "") {
+	if slices.Contains([]string{l.postgres, l.amqp, l.mongo}, "") {
 		t.Skip("a server is missing")
 	}
 	l.mongoClient = initiateMongoDB(t, l.mongo)
 
-	for _, st := range repairedServices() {
-		t.Run(st.name, func(t *testing.T) {
-			t.Parallel()
-			if o := l.world(t, "right_"+st.name, &st).underAllFaults(t, &st, services); !o.right() {
-				t.Errorf("the right form: %v", o)
-			}
-		})
+	isRun := map[string]bool{} // a right form may repair several services
+	for _, r := range repairs() {
+		i := slices.IndexFunc(stories(), func(st story) bool { return path.Dir(r.wrong) == "services/"+st.name })
+		if i < 0 {
+			continue
+		}
+		st := stories()[i]
+		if st.takes != kafka { // its concurrent commits may never reach the last offset, so only TestProof runs it
+			l.runWrong(t, st, filepath.Join(wrongDir, "service"))
+		}
+		if !isRun[r.right] {
+			isRun[r.right] = true
+			l.runRight(t, st, filepath.Join(rightDir, "service"))
+		}
 	}
 	for _, st := range exampleStories() {
-		t.Run(st.name, func(t *testing.T) {
-			t.Parallel()
-			w := l.world(t, st.name, &st)
-			if o := w.underAllFaults(t, &st, right); !o.right() {
-				t.Errorf("the right form: %v", o)
-			}
-			w.wired = wrong
-			if w.underAllFaults(t, &st, wrong).right() {
-				t.Error("the wrong form does no harm")
-			}
-		})
+		l.runWrong(t, st, wrong)
+		l.runRight(t, st, right)
 	}
 	t.Run("acks", func(t *testing.T) {
 		t.Parallel()
 		checkAcks(t, wrong, right)
+	})
+}
+
+func (l *lab) runWrong(t *testing.T, st story, program string) {
+	t.Run("wrong_"+st.name, func(t *testing.T) {
+		t.Parallel()
+		w := l.world(t, "wrong_"+st.name, &st)
+		if st.relay != "" {
+			w.wired = program
+		}
+		for ; w.slowdown <= maxSlowdown; w.slowdown *= 3 {
+			if !w.underAllFaults(t, &st, program).right() {
+				return
+			}
+		}
+		t.Error("nothing goes wrong")
+	})
+}
+
+func (l *lab) runRight(t *testing.T, st story, program string) {
+	st.deadLetters = st.takes == rabbitMQ
+	t.Run("right_"+st.name, func(t *testing.T) {
+		t.Parallel()
+		if o := l.world(t, "right_"+st.name, &st).underAllFaults(t, &st, program); !o.right() {
+			t.Error(o)
+		}
 	})
 }
 

@@ -35,7 +35,7 @@ func (r *run) poisonIsKept() (bool, error) {
 	ctx := context.Background()
 	switch r.takes {
 	case rabbitMQ:
-		q, err := r.amqp.QueueDeclarePassive(r.name+deadLetterSuffix, true, false, false, false, nil)
+		q, err := r.amqp.QueueDeclare(r.name+deadLetterSuffix, true, false, false, false, nil)
 		return q.Messages > 0, err
 	case kafka:
 		ends, err := kadm.NewClient(r.kafka).ListEndOffsets(ctx, deadLetterTopic)

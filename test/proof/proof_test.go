@@ -58,9 +58,9 @@ type lab struct {
 	postgres, amqp, wrong, fixed string
 	// source is the module that fixed was built from.
 	source string
-	// Only the examples use Redis and MongoDB.
-	redis, mongo string
-	mongoClient  *mongo.Client
+	// Only the examples use MongoDB.
+	mongo       string
+	mongoClient *mongo.Client
 }
 
 func newLab(t *testing.T) *lab {

@@ -358,7 +358,7 @@ func (r *run) relay() error {
 // ownRelayDone also waits for the publish of a relay that deletes its row first.
 func (r *run) ownRelayDone() (bool, error) {
 	var n int
-	if err := r.db.QueryRow("SELECT count(*) FROM order_outbox").Scan(&n); err != nil || n > 0 {
+	if err := r.db.QueryRow("SELECT count(*) FROM outgoing_events").Scan(&n); err != nil || n > 0 {
 		return false, err
 	}
 	requests := r.p.gate.Requests()

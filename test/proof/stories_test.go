@@ -17,7 +17,7 @@ type story struct {
 	jobs bool
 	// mongo is set if its data is in MongoDB.
 	mongo bool
-	// relay names the service that runs its relay, if that is not idle. ownOutbox is set if that reads order_outbox.
+	// relay names the service that runs its relay, if that is not idle. ownOutbox is set if that reads outgoing_events.
 	relay     string
 	ownOutbox bool
 	// deadLetters is set if its AMQP queue is durable, and routes rejected messages to another.

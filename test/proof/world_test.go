@@ -24,6 +24,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"go.mongodb.org/mongo-driver/v2/mongo"
+
+	"github.com/deliverylint/deliverylint/test/servers"
 )
 
 // ackWait is when JetStream delivers again what was not acked: long enough for another
@@ -76,7 +78,11 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 	}
 	switch st.takes {
 	case redisList:
-		w.redis = redis.NewClient(&redis.Options{Addr: l.redis})
+		address := servers.Redis(t) // of its own, since the lists have fixed names
+		if address == "" {
+			t.Skip("no Redis")
+		}
+		w.redis = redis.NewClient(&redis.Options{Addr: address})
 		t.Cleanup(func() { w.redis.Close() })
 	case rabbitMQ:
 		w.startAMQP(t, l.amqp, st.deadLetters)
@@ -114,7 +120,7 @@ func (w *world) connect(t *testing.T, server, name, source string) {
 	w.tables = tables
 	if _, err := os.Stat(filepath.Join(source, "examples")); err == nil {
 		migrations = append(migrations, "outbox/outbox.up.sql", "examples/schema.sql")
-		w.tables += ", handled_messages, order_outbox"
+		w.tables += ", handled_messages, outgoing_events"
 	}
 	for _, file := range append([]string{"services/schema.sql", "inbox/inbox.up.sql"}, migrations...) {
 		text, err := os.ReadFile(filepath.Join(source, file))

@@ -8,7 +8,7 @@ CREATE TABLE handled_messages (
     PRIMARY KEY (consumer, message_id)
 );
 
-CREATE TABLE order_outbox (
+CREATE TABLE outgoing_events (
     id      bigserial PRIMARY KEY,
     payload bytea NOT NULL
 );

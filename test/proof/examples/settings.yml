@@ -10,5 +10,7 @@ rules:
 topics:
   parcels: {ordered: false, reason: each parcel has one message}
   prices: {ordered: true, reason: handlers keep the last price}
+outbox:
+  tables: [outgoing_events]
 require:
   no-pool-write-in-tx: true

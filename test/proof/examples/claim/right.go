@@ -42,7 +42,8 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	}
 	defer tx.Rollback()
 	// The primary key is (consumer, message_id). On MySQL, use INSERT IGNORE in place of ON CONFLICT.
-	//example:begin checkthenact:right missinginbox:right
+	//example:begin missinginbox:right
+	//example:begin checkthenact:right
 	res, err := tx.ExecContext(ctx, `INSERT INTO inbox (consumer, message_id) VALUES ('credits', $1)
 		ON CONFLICT DO NOTHING`, e.ID)
 	if err != nil {
@@ -51,6 +52,7 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if n, err := res.RowsAffected(); err != nil || n == 0 {
 		return err // nil for a duplicate, which is then acknowledged
 	}
+	//example:end
 	if _, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents); err != nil {
 		return err
 	}

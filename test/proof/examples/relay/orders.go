@@ -34,7 +34,7 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 	if n, err := res.RowsAffected(); err != nil || n == 0 {
 		return err
 	}
-	if _, err := tx.ExecContext(ctx, `INSERT INTO order_outbox (payload) VALUES ($1)`, []byte(id)); err != nil {
+	if _, err := tx.ExecContext(ctx, `INSERT INTO outgoing_events (payload) VALUES ($1)`, []byte(id)); err != nil {
 		return err
 	}
 	return tx.Commit()

@@ -17,15 +17,17 @@ func (o *Orders) sendNext(ctx context.Context) error {
 		return err
 	}
 	defer tx.Rollback()
-	//example:begin outboxrelay:right
-	row := tx.QueryRowContext(ctx, `SELECT id, payload FROM order_outbox ORDER BY id LIMIT 1 FOR UPDATE`)
+	//example:begin outboxrelay/not-locked:right
+	row := tx.QueryRowContext(ctx, `SELECT id, payload FROM outgoing_events ORDER BY id LIMIT 1 FOR UPDATE`)
+	//example:end
 	if err := row.Scan(&id, &payload); err != nil {
 		return err
 	}
+	//example:begin outboxrelay:right
 	if _, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)); err != nil { // waits for the broker
 		return err // the row stays for the next round
 	}
-	if _, err := tx.ExecContext(ctx, `DELETE FROM order_outbox WHERE id = $1`, id); err != nil {
+	if _, err := tx.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {
 		return err
 	}
 	return tx.Commit()
