@@ -14,6 +14,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -46,7 +47,7 @@ var titles = map[string]string{
 	"version/sql":   "For example, with database/sql and a message that carries a version:",
 	"version/gorm":  "For example, with GORM and a message that carries a version:",
 	"version/mongo": "For example, with MongoDB and a message that carries a version:",
-	"states/sql":    "For example, with database/sql and states that never recur:",
+	"states/sql":    "For example, with database/sql, if the message has no version to compare and no state recurs:",
 	"time/sql":      "For example, with database/sql:",
 	"ack/amqp":      "For example, with RabbitMQ:",
 	"ack/jetstream": "For example, with JetStream:",
@@ -94,8 +95,10 @@ func repairFor(f *finding.Finding, library string) string {
 			return ""
 		}
 		return "outbox"
-	case category.MarkBeforeConfirm, category.NotLocked:
-		return "relay"
+	case category.MarkBeforeConfirm:
+		if f.Store != "" { // otherwise a worker runs jobs, and publishes nothing
+			return "relay"
+		}
 	case category.NoDedupe:
 		switch {
 		case f.Retried, f.Remedy != "": // no redelivery repeats the write, or the producer must change
@@ -108,11 +111,18 @@ func repairFor(f *finding.Finding, library string) string {
 		if !f.Retried && f.Remedy == "" {
 			return "key"
 		}
-	case category.CheckOutsideTx, category.RecordOutsideTx, category.MarkBeforeEffect, category.VolatileStore, category.ClaimIgnored:
+	case category.CheckOutsideTx, category.RecordOutsideTx, category.MarkBeforeEffect, category.VolatileStore:
+		return repairOfCheck(f.Check)
+	case category.ClaimIgnored:
+		if f.Check == nil && f.Remedy == "" { // the result of an insert is not tested
+			return "claim"
+		}
 		return repairOfCheck(f.Check)
 	case category.Unguarded, category.Unvalidated:
-		hasOnlyStates := f.OrderedBy == "" && f.Overwrite != nil && f.Overwrite.HoldsStates()
-		if hasOnlyStates && isPlainSQL {
+		switch {
+		case f.InMemory:
+			return ""
+		case isPlainSQL && hasOnlyStates(f):
 			return "states"
 		}
 		return "version"
@@ -120,6 +130,12 @@ func repairFor(f *finding.Finding, library string) string {
 		return "time"
 	}
 	return ""
+}
+
+// hasOnlyStates reports whether f overwrites the stage of a life cycle, and no version was seen.
+func hasOnlyStates(f *finding.Finding) bool {
+	write := f.Overwrite
+	return f.OrderedBy == "" && write != nil && write.HoldsStates() && !slices.ContainsFunc(write.Copied, heuristic.VersionColumn.Matches)
 }
 
 // repairOfCheck names the repair that keeps the kind of record that a duplicate check has, or returns "".
