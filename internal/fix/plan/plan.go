@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/example"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -23,7 +24,12 @@ import (
 // Add sets f.Plan to the parts of a plan that need the program; [Completed] adds the others. pkg is the
 // package of f, or nil if it cannot be read. A panic leaves f without a plan and is returned as an error.
 func Add(pkg *edit.Package, f *finding.Finding) error {
-	err := crash.Try(func() { f.Plan = &finding.Plan{Steps: ownMeans(pkg, f), Automatic: routeSteps(f)} })
+	err := crash.Try(func() {
+		if pkg != nil && f.Rule == rulename.AssignState {
+			f.OrderedBy = versionOf(pkg, f) // it also decides the example
+		}
+		f.Plan = &finding.Plan{Steps: ownMeans(pkg, f), Automatic: routeSteps(f)}
+	})
 	if err != nil {
 		return fmt.Errorf("the plan for %s failed: %w", f.Name(), err)
 	}
@@ -34,10 +40,8 @@ func Add(pkg *edit.Package, f *finding.Finding) error {
 func ownMeans(pkg *edit.Package, f *finding.Finding) (places []finding.PlanStep) {
 	switch {
 	case pkg == nil:
-	case f.Rule == rulename.AssignState:
-		if version := versionOf(pkg, f); version != "" {
-			places = append(places, finding.PlanStep{Pos: f.Pos, Text: "the message has " + version + ", which may order the changes"})
-		}
+	case f.OrderedBy != "":
+		return []finding.PlanStep{{Pos: f.Pos, Text: "the message has " + f.OrderedBy + ", which may order the changes"}}
 	case f.Rule == rulename.PublishOutsideTx && !f.IsDatabaseJob:
 		for _, relay := range facts.OwnRelays(pkg) {
 			places = append(places, finding.PlanStep{Pos: relay.Pos, Text: "a relay already sends the rows of " + relay.Table})
@@ -118,4 +122,10 @@ func requirements(f *finding.Finding) finding.PlanStep {
 	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(clauses, "\n- ")}
 }
 
-func exampleOf(f *finding.Finding) []finding.PlanStep { return nil }
+// exampleOf returns the step that shows an example, if one fits f.
+func exampleOf(f *finding.Finding) []finding.PlanStep {
+	if e, ok := example.For(f); ok {
+		return []finding.PlanStep{{Text: e.Title, Code: e.Code}}
+	}
+	return nil
+}
