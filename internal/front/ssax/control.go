@@ -139,23 +139,24 @@ func LoopHeaders(fn *ssa.Function) map[*ssa.BasicBlock][]int {
 
 // IsContextDoneCase reports whether cond chooses the case of a select statement
 // that receives from ctx.Done().
-func IsContextDoneCase(cond ssa.Value) bool {
+func IsContextDoneCase(cond ssa.Value) bool { return contextOfDoneCase(cond) != nil }
+
+// contextOfDoneCase returns the context of such a case, or nil.
+func contextOfDoneCase(cond ssa.Value) ssa.Value {
 	eq, ok := cond.(*ssa.BinOp)
 	if !ok || eq.Op != token.EQL {
-		return false
+		return nil
 	}
 	index, ok := eq.X.(*ssa.Extract)
 	if !ok || index.Index != 0 {
-		return false
+		return nil
 	}
 	sel, ok := index.Tuple.(*ssa.Select)
 	which, isConst := eq.Y.(*ssa.Const)
 	if !ok || !isConst || which.Value == nil {
-		return false
+		return nil
 	}
-	state := sel.States[which.Int64()]
-	call, ok := state.Chan.(*ssa.Call)
-	return ok && state.Dir == types.RecvOnly && call.Call.IsInvoke() && call.Call.Method.FullName() == "(context.Context).Done"
+	return contextOf(sel.States[which.Int64()].Chan, "Done")
 }
 
 // IsIncrement reports whether v has the form x + 1.

@@ -123,7 +123,7 @@ func (a *Nilness) isConstructed(v ssa.Value) bool {
 	case *ssa.UnOp:
 		return LoadedGlobal(x) != nil
 	case *ssa.Call:
-		if isErrorConstructor(x.Common()) {
+		if isErrorConstructor(x.Common()) || isErrOfEndedContext(x) {
 			return true
 		}
 		m, i := a.resultNilness(x.Call.StaticCallee())
