@@ -42,6 +42,8 @@ type Operands struct {
 	// Operators lists the operators of a MongoDB update document, such as $set, and the
 	// fields that they apply to. Assigned holds the part below $set.
 	Operators, Assigned []string
+	// SetFields holds the fields of a struct that is the operand of $set, under their names in the document.
+	SetFields []FieldLineage
 	// Additions lists the operators of that document which build on the old value.
 	Additions []Addition
 	// OnConflict reports whether the query specifies how to handle an existing row.

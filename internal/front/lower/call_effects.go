@@ -38,6 +38,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	}
 	links := b.chain(c)
 	b.rebind(&base, links)
+	b.inheritBatchHandle(&base, c)
 	if e.Kind == catalog.Bind && catalog.ContextTransactions.Has(e.Symbol.Package) && b.startsInTransaction(links[1:]) {
 		base.Handle = n.Arg(catalog.ReceiverArg) // tx.Model(table).Ctx(ctx) stays in tx
 		base.Class = base.Handle.Class
@@ -148,6 +149,20 @@ func isUnsent(batch ssa.Value) bool {
 		call, ok := use.(*ssa.Call)
 		return !ok || call.Call.IsInvoke() || call.Call.Signature().Recv() == nil || call.Call.Args[0] != batch
 	})
+}
+
+// inheritBatchHandle gives e the transaction through which a batch was sent, if c reads one of its results:
+//
+//	results := tx.SendBatch(ctx, batch); results.Exec()
+func (b *funcBuilder) inheritBatchHandle(e *ir.Effect, c *ssa.CallCommon) {
+	send, ok := c.Value.(*ssa.Call)
+	if !ok || !b.entries.of(&send.Call).IsIn(catalog.BatchSenders) {
+		return
+	}
+	sender, _ := ssax.ReceiverAndArgs(&send.Call)
+	if handle := b.values.of(sender); handle != nil && handle.Class == catalog.Tx {
+		e.Handle, e.Class = handle, catalog.Tx
+	}
 }
 
 // joinBatchTx puts e into the transaction that a batch among the operands of c begins, if any:

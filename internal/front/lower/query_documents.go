@@ -216,6 +216,22 @@ func (q *queryReader) withSetFields(whole *ir.Lineage, doc defs.Value) *ir.Linea
 	return whole
 }
 
+// documentFields returns the fields that the driver stores for v, if that is a struct.
+func (q *queryReader) documentFields(v defs.Value) (fields []ir.FieldLineage) {
+	t := ssax.Unbox(v.SSA).Type()
+	record := ssax.StructOf(t)
+	if record == nil {
+		return nil
+	}
+	whole := q.lineage(v)
+	for field := range record.Fields() {
+		if name := cmp.Or(bsonName(t, field.Name()), strings.ToLower(field.Name())); field.Exported() && name != "-" {
+			fields = append(fields, ir.FieldLineage{Name: name, Of: whole.Field(field.Name())})
+		}
+	}
+	return fields
+}
+
 // pairsOf returns the members of an element of a list, which may be a list of pairs itself.
 func (q *queryReader) pairsOf(element defs.Value) []defs.Member {
 	if isPairList(ssax.Unbox(element.SSA).Type()) {
@@ -261,6 +277,9 @@ func (q *queryReader) updateDocument(doc defs.Value, e *catalog.Entry, v *ir.Ope
 	v.Operators, v.Assigned, v.Whole = names, assigned, q.withSetFields(v.Whole, doc)
 	for _, m := range q.entriesOf(doc) {
 		name, _ := q.constant(m.Key)
+		if name == "$set" {
+			v.SetFields = q.documentFields(m.Value)
+		}
 		if !catalog.SettlingOperators.Has(name) {
 			v.Unread = cmp.Or(name, "an operator of the update")
 		}

@@ -264,6 +264,11 @@ func fieldFor(e *ir.Effect, column string) *ir.Lineage {
 			return f.Of
 		}
 	}
+	for _, f := range e.Data.SetFields {
+		if f.Name == column {
+			return f.Of
+		}
+	}
 	if e.Entity != nil {
 		column = entityFields(e.Entity, []string{column})[0]
 	}
