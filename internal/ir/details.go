@@ -46,7 +46,10 @@ type Details struct {
 	Streams []Text
 	// IdleStreams holds those for which the call is never made, because their consumer lacks an option.
 	IdleStreams []Text
-	// Routing is set if the call declares a way to a durable AMQP queue, or publishes a transient message.
+	// Lists holds the source and destination of a move between Redis lists, or the list of an ack.
+	// It is nil if one of them may have several names.
+	Lists []Text
+	// Routing is set if the call declares an AMQP queue or a way to it, or publishes a transient message.
 	Routing *Routing
 	// ArgTypes holds the concrete type of each argument that is converted to an
 	// interface, and "" for the others. It is nil if there is none or a static callee has
@@ -214,6 +217,7 @@ func (n *Node) MayNotStore() bool                  { return n.details().MayNotSt
 func (n *Node) UnreadOutbox() string               { return n.details().UnreadOutbox }
 func (n *Node) Streams() []Text                    { return n.details().Streams }
 func (n *Node) IdleStreams() []Text                { return n.details().IdleStreams }
+func (n *Node) Lists() []Text                      { return n.details().Lists }
 func (n *Node) Routing() *Routing                  { return n.details().Routing }
 func (n *Node) TakesFromSortedSet() bool           { return n.details().TakesFromSortedSet }
 func (n *Node) Savepoint() bool                    { return n.details().Savepoint }

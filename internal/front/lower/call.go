@@ -69,7 +69,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		}
 		b.markDoubtfulWrite(n, i.Value())
 		n.Edit().Topics, n.Edit().Job = b.topics(n.Entry, c), b.enqueuedJob(n.Entry, c)
-		n.Edit().Streams = b.streams(n.Entry, c)
+		n.Edit().Streams, n.Edit().Lists = b.streams(n.Entry, c), b.lists(n.Entry, c)
 		if n.Entry.Kind == catalog.Receive && n.Streams() != nil {
 			n.Edit().IdleStreams = b.idleStreams(i)
 		}

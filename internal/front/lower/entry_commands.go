@@ -179,6 +179,34 @@ func (r *entryResolver) commandEntry(c *ssa.CallCommon) *catalog.Entry {
 	return &e
 }
 
+// lists computes Details.Lists.
+func (ix *funcIndex) lists(e *catalog.Entry, c *ssa.CallCommon) (names []ir.Text) {
+	var count int
+	switch {
+	case e.Broker != catalog.RedisBroker, strings.HasPrefix(e.Symbol.Name, "X"):
+		return nil
+	case e.Kind == catalog.Receive && e.Ack == ir.AckExplicit:
+		count = 2
+	case e.Kind == catalog.Ack:
+		count = 1
+	}
+	args := flatArgs(c)
+	if len(args) < count {
+		return nil
+	}
+	for _, arg := range args[:count] {
+		if !ssax.IsString(arg.Type()) {
+			return nil
+		}
+		texts := ix.texts(defs.InAnyCall(arg))
+		if len(texts) != 1 {
+			return nil
+		}
+		names = append(names, texts[0])
+	}
+	return names
+}
+
 // streams computes Details.Streams.
 func (ix *funcIndex) streams(e *catalog.Entry, c *ssa.CallCommon) (texts []ir.Text) {
 	if e.Broker != catalog.RedisBroker || !strings.HasPrefix(e.Symbol.Name, "X") || e.Kind != catalog.Ack && e.Kind != catalog.Receive {
