@@ -21,4 +21,5 @@ const (
 	Binding                                  // Queues, Exchanges, Keys
 	TransientPublish                         // Message, Func, and Queues if the key is the result of a declaration
 	PersistentPublish                        // Message, Func
+	TemporaryQueue                           // none: the broker deletes the queue when its consumers have gone
 )

@@ -188,7 +188,7 @@ func TestCompare(t *testing.T) {
 		{"othername", dualWrite, storing(other(row)) + relay, "not-proven"},
 		{"otherargument", dualWrite, storing(strings.Replace(store, "id)", "`@.fined`)", 1)), "not-proven"},
 		{"joined", fn("Open", strings.Replace(outbox, "tx.Exec", "db.Exec", 1)) + enqueue, fn("Open", outbox) + enqueue, "repaired"},
-		{"nak", lostAck, subscribe("func" + settle("m.Nak()")), "repaired"},
+		{"nak", lostAck, subscribe("func" + settle("m.NakWithDelay(1e9)")), "repaired"},
 		{"condition", repeated, handler + fn("HandlePaid", guarded), "repaired"},
 		{"selfguarded", behindCheck(credit), handler + fn("OnPaid", guarded), "repaired"},
 		{"restored", dualWrite, fn("Start", outbox) + enqueue, "repaired"},
@@ -329,4 +329,13 @@ func TestCompareUsesCache(t *testing.T) {
 			t.Fatalf("run %d: %v, %d packages, %d listings", i+1, err, report.Packages, listings)
 		}
 	}
+}
+
+func run(t *testing.T, cfg deliverylint.Config) deliverylint.Report {
+	t.Helper()
+	report, err := deliverylint.Run(t.Context(), cfg)
+	if err != nil || len(report.Errors) > 0 {
+		t.Fatal(err, report.Errors)
+	}
+	return report
 }

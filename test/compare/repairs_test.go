@@ -16,6 +16,7 @@ import (
 var (
 	alternatives = regexp.MustCompile(`(?s)<<(.*?)>>`)
 	inlineEdits  = regexp.MustCompile(`(?s)\[\[(.*?)=>(.*?)\]\]`)
+	extraImports = regexp.MustCompile(`IMPORT (.*\n)`)
 	shorthands   = []struct {
 		pattern *regexp.Regexp
 		code    string
@@ -108,6 +109,9 @@ func TestRepairs(t *testing.T) {
 // writeService expands the shorthands in code, and writes it as the package and the migration of a folder.
 func writeService(t *testing.T, dir, name, code string) {
 	code, schema, _ := strings.Cut(code, "SCHEMA\n")
+	for _, line := range extraImports.FindAllStringSubmatch(code, -1) {
+		code = strings.NewReplacer(line[0], "", "// imports\n", "// imports\n"+line[1]).Replace(code)
+	}
 	for _, s := range shorthands {
 		code = s.pattern.ReplaceAllString(code, s.code)
 	}

@@ -264,7 +264,7 @@ func (p Pairing) publishesThrough(old *site) []*site {
 	}
 	var changed, unchanged []*site
 	for _, now := range p.now {
-		isAffected := now.Rule == old.Rule && now.Kind == verdict.Publish && slices.ContainsFunc(old.Calls, now.isOnLine)
+		isAffected := now.Rule == old.Rule && now.Kind == verdict.Publish && (slices.ContainsFunc(old.Calls, now.isOnLine) || rewritesPublish(old, now))
 		switch {
 		case !isAffected:
 		case !now.persists():
@@ -277,6 +277,19 @@ func (p Pairing) publishesThrough(old *site) []*site {
 		return unchanged
 	}
 	return changed
+}
+
+// rewritesPublish reports whether now is a publish through the producer at old, on a line that the change has edited.
+// It still passes one of the old calls, or else has the same topic.
+func rewritesPublish(old, now *site) bool {
+	isEdited := func(call token.Position) bool { return call.Line == 0 }
+	if old.Rule != rulename.PublishUnconfirmed || now.other != nil || !slices.ContainsFunc(old.Calls, isEdited) {
+		return false
+	}
+	isOldCall := func(is token.Position) bool {
+		return slices.ContainsFunc(old.Calls, func(was token.Position) bool { return was.Filename == is.Filename && was.Line == is.Line })
+	}
+	return slices.ContainsFunc(now.Calls, isOldCall) || sharesObject(old, now)
 }
 
 // writesInsteadOfCheck returns the writes that the faulty duplicate check at old was to protect,

@@ -23,6 +23,8 @@ type Flow struct {
 	Isolated bool
 	// OneDelivery is set if the broker appears to deliver each message of a handler only once.
 	OneDelivery *DeliveryLimit
+	// HasUnlinkedRelay reports whether the module has a relay, and none of its main packages imports one.
+	HasUnlinkedRelay bool
 	// Abandoned holds the lines of an entry point that has too many steps to relate. The flow then lists none.
 	Abandoned ir.Position
 }
@@ -137,6 +139,8 @@ type Outcomes struct {
 	IsForwarded bool
 	// IsDiscarded reports whether its failure always makes the handler tell the broker to give up the message.
 	IsDiscarded bool
+	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
+	Unaware int
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool

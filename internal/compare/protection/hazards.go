@@ -19,7 +19,7 @@ import (
 //	addPoints(user)        // succeeds, and runs again in each retry
 //	return saveReceipt(id) // fails
 //
-// The retry may also never end; see hazards_stalls.go. [Retry] reads the results.
+// The retry may also never end; see hazards_stalls.go and hazards_spins.go. [Retry] reads the results.
 
 // Hazards describes the harm that may come of retrying a step.
 type Hazards struct {
@@ -32,12 +32,22 @@ type Hazards struct {
 	// IsEndless reports whether the consumer of a partition retries the step without a limit,
 	// whatever the error is.
 	IsEndless bool
+	// Spins says whether each failure is retried at once and without a limit.
+	Spins spin
+	// SkipsBatch reports whether the consumer sets the failed message aside, and then reads on
+	// without having handled the rest of its batch.
+	SkipsBatch bool
+	// HasTemporaryQueue reports whether the broker deletes the queue of the message if the consumer crashes.
+	HasTemporaryQueue bool
 }
 
 // setHazards sets the hazards of each step. It needs the sequels of all steps.
 func (b *builder) setHazards() {
 	cumulative := b.cumulativeSteps()
 	for _, o := range b.steps {
+		if o.Handled && o.Role.isEffect() {
+			o.SkipsBatch, o.HasTemporaryQueue = b.skipsBatch(o), b.hasTemporaryQueue(o)
+		}
 		if !o.mayFailUnacked() {
 			continue
 		}
@@ -50,6 +60,7 @@ func (b *builder) setHazards() {
 			o.Redone = nil
 		}
 		b.setStall(o)
+		o.Spins = b.spinOf(o)
 	}
 }
 

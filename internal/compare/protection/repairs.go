@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file checks the obligations of a repair that no single site shows.
@@ -44,6 +45,19 @@ func UnheededCondition(flows []Flow, pos token.Position, matters func(path []Cal
 		}
 	}
 	return ""
+}
+
+// FollowsClaim reports whether a duplicate skips each step at pos, because an earlier step has recorded the message.
+func FollowsClaim(flows []Flow, pos token.Position) bool {
+	return !slices.ContainsFunc(stepsAt(flows, pos), func(l located) bool {
+		return l.step.Handled && l.step.Role == change && !l.flow.claimSkips(l.step)
+	})
+}
+
+// claimSkips reports whether a claim of f keeps a duplicate from work.
+func (f *Flow) claimSkips(work *Step) bool {
+	isSkipped := func(q Sequel) bool { return q.isAbout(work) && q.OnDuplicate == skipped }
+	return slices.ContainsFunc(f.Steps, func(s Step) bool { return s.isClaim() && slices.ContainsFunc(s.Sequels, isSkipped) })
 }
 
 // earlierWork returns an unguarded write before l that their transaction commits even if l takes no effect, or nil.
@@ -109,6 +123,11 @@ func RejectsExistingRows(old, now []Flow, was, is token.Position) string {
 	return ""
 }
 
+// LeavesRelayToImporter reports whether the row that is stored at pos is sent only if another module starts the relay.
+func LeavesRelayToImporter(flows []Flow, pos token.Position) bool {
+	return slices.ContainsFunc(stepsAt(flows, pos), func(l located) bool { return l.flow.HasUnlinkedRelay })
+}
+
 // WritesTogether reports whether the call at pos makes a write in a transaction that writes all the tables.
 func WritesTogether(flows []Flow, pos token.Position, tables []string) bool {
 	return slices.ContainsFunc(stepsAt(flows, pos), func(l located) bool {
@@ -122,9 +141,20 @@ func WritesTogether(flows []Flow, pos token.Position, tables []string) bool {
 	})
 }
 
+// ClaimsWriteOutsideTx reports whether the handler of the call at pos makes a write that relies on
+// a claim, but is outside any transaction.
+func ClaimsWriteOutsideTx(flows []Flow, pos token.Position) bool {
+	return slices.ContainsFunc(stepsAt(flows, pos), func(l located) bool {
+		return slices.ContainsFunc(l.flow.Steps, func(s Step) bool {
+			return s.Role == change && s.Place == paths.Outside && l.flow.claimSkips(&s)
+		})
+	})
+}
+
 // RetriesFailure reports whether the steps of the old call at pos all remain, and their failure, which
 // could be acknowledged, now leaves the message with its sender.
 // A step whose error is dropped again further down, at one of others, is left to that finding.
+// Nor does a step count whose error never got to that call in the old revision; see [Retry.Caveats].
 func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position) (found bool) {
 	isHandled := slices.ContainsFunc(stepsAt(old, pos), func(l located) bool { return l.step.Handled })
 	for i, j := range matchFlows(old, now).forward {
@@ -133,9 +163,10 @@ func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position
 		seesAck := slices.ContainsFunc(steps, func(l located) bool { return l.step.hasAck() })
 		steps = slices.DeleteFunc(steps, func(l located) bool {
 			isAckedByDefault := !seesAck && l.step.Role.isEffect() && !l.step.IsKept
-			mayBeAcked := l.step.ackOnFailure() >= mayRun || isAckedByDefault || onlyReads && !l.step.IsRetried
+			isPassedOver := l.step.ackOnFailure() == skipped && !l.step.IsKept && !l.step.IsRetried // a later commit covers it
+			mayBeAcked := l.step.ackOnFailure() >= mayRun || isAckedByDefault || isPassedOver || onlyReads && !l.step.IsRetried
 			mayBeLost := l.step.Handled && mayBeAcked || l.step.mayForwardRequest() && !l.step.IsKept && !isHandled
-			return !mayBeLost || l.step.Auxiliary || l.passesBelow(pos, others)
+			return !mayBeLost || l.step.Auxiliary || l.passesBelow(pos, others) || l.isDroppedBelow(pos)
 		})
 		if len(steps) == 0 {
 			continue
@@ -174,6 +205,13 @@ func (l located) passesBelow(pos token.Position, others []token.Position) bool {
 	return false
 }
 
+// isDroppedBelow reports whether the error of l is dropped before it gets to the call on the line of pos.
+func (l located) isDroppedBelow(pos token.Position) bool {
+	calls := l.flow.callsOf(l.step)
+	isAtPos := func(c Call) bool { return c.IsOnLine(pos) }
+	return slices.ContainsFunc(calls[:l.step.Unaware], isAtPos) && !slices.ContainsFunc(calls[l.step.Unaware:], isAtPos)
+}
+
 // ackOnFailure returns whether the message is acknowledged if s fails.
 func (s *Step) ackOnFailure() fate {
 	if i := slices.IndexFunc(s.Sequels, func(q Sequel) bool { return q.Role == ack }); i >= 0 {
@@ -195,14 +233,17 @@ func (s *Step) isAckedFirst() bool {
 func (s *Step) mayForwardRequest() bool { return s.Role == publish && !s.Handled }
 
 // RetriesAllWork reports whether, in the flows through a function, each failure of an effect
-// leaves the message with its sender. Logs and caches do not count.
-func RetriesAllWork(flows []Flow, function string) (found bool) {
-	for _, f := range flows {
+// leaves the message with its sender. Logs and caches do not count. A step whose error a callee
+// dropped in the old revision too need only precede the acknowledgement.
+func RetriesAllWork(old, now []Flow, function string) (found bool) {
+	dropped := stillDropped(old, now)
+	for _, f := range now {
 		if !slices.ContainsFunc(f.Calls, func(c Call) bool { return c.Package+"."+c.Function == function }) {
 			continue
 		}
-		for _, s := range f.Steps {
-			if !s.Handled || s.Auxiliary || !s.Role.isEffect() {
+		for i, s := range f.Steps {
+			isExcused := dropped[&f.Steps[i]] && !s.isAckedFirst()
+			if !s.Handled || s.Auxiliary || !s.Role.isEffect() || isExcused {
 				continue
 			}
 			if found = s.IsKept || (s.IsForwarded || s.IsRetried && s.ackOnFailure() == skipped) && !s.isAckedFirst(); !found {
@@ -211,6 +252,23 @@ func RetriesAllWork(flows []Flow, function string) (found bool) {
 		}
 	}
 	return found
+}
+
+// stillDropped returns the steps of now whose error a callee of the handler drops in both revisions.
+func stillDropped(old, now []Flow) map[*Step]bool {
+	dropped := map[*Step]bool{}
+	isDropped := func(s Step) bool { return s.Unaware > 0 && !s.Auxiliary }
+	for i, j := range matchFlows(old, now).forward {
+		if j < 0 || !slices.ContainsFunc(old[i].Steps, isDropped) {
+			continue
+		}
+		for was, is := range matchSteps(&old[i], &now[j]).forward {
+			if is >= 0 && isDropped(old[i].Steps[was]) && isDropped(now[j].Steps[is]) {
+				dropped[&now[j].Steps[is]] = true
+			}
+		}
+	}
+	return dropped
 }
 
 // UnversionedEnd describes a write of the same handler that stores a final state, but not the version that the

@@ -15,12 +15,20 @@ import (
 // It finds that work in the new revision, and describes its [Hazards].
 
 // A Retry holds the steps of the new revision whose failure lost the message in the old revision.
-type Retry struct{ steps []located }
+type Retry struct {
+	steps []located
+	// settled is the same, unless the finding was at an option such as autoAck, to which no step
+	// leads. It then holds the steps that the new code acknowledges.
+	settled []located
+	// dropped is the result of stillDropped.
+	dropped map[*Step]bool
+}
 
 // RetryOf returns the Retry for a finding at pos, a call in the old revision. It has the steps
 // that this call led to or acknowledged, as far as the new revision still has them.
-func RetryOf(old, now []Flow, pos token.Position) Retry {
-	var r Retry
+// acks are the sites that have taken its place.
+func RetryOf(old, now []Flow, pos token.Position, acks []token.Position) Retry {
+	r := Retry{dropped: stillDropped(old, now)}
 	for i, j := range matchFlows(old, now).forward {
 		lost := stepsAckedAt(old[i:i+1], []token.Position{pos})
 		if len(lost) == 0 || j < 0 {
@@ -33,7 +41,15 @@ func RetryOf(old, now []Flow, pos token.Position) Retry {
 			}
 		}
 	}
+	if r.settled = r.steps; len(r.steps) == 0 {
+		r.settled = stepsAckedAt(now, acks)
+	}
 	return r
+}
+
+// HasTemporaryQueue reports whether a crash deletes the queue, so that no acknowledgement can save its messages.
+func (r Retry) HasTemporaryQueue() bool {
+	return slices.ContainsFunc(r.settled, func(l located) bool { return l.step.HasTemporaryQueue })
 }
 
 // Harm describes what keeps r from being a repair, or returns "". isUnguarded reports whether
@@ -53,17 +69,29 @@ func (r Retry) Harm(isUnguarded func(path []Call) bool) string {
 			}
 		}
 	}
-	return ""
-}
-
-// Caveat returns a warning if r retries a step without a limit, and "" otherwise. Such a retry
-// is still a repair, as long as [Retry.Harm] knows of no error that is permanent.
-func (r Retry) Caveat() string {
-	for _, l := range r.steps {
-		if l.step.IsEndless {
-			return fmt.Sprintf("the retry has no limit, so a message for which %s always fails "+
-				"can hold the partition for ever", l.step)
+	for _, l := range r.settled {
+		switch {
+		case l.step.SkipsBatch:
+			return fmt.Sprintf("a failure of %s ends the loop over the batch, and the next commit covers the messages that were not handled", l.step)
+		case l.step.Spins == spins:
+			return fmt.Sprintf("a message for which %s always fails is now retried at once, and no limit was found", l.step)
 		}
 	}
 	return ""
+}
+
+// Caveats returns the risks that do not keep r from being a repair. A delayed retry without a limit
+// is one, as long as [Retry.Harm] knows of no error that is permanent.
+func (r Retry) Caveats() (list []string) {
+	if i := slices.IndexFunc(r.steps, func(l located) bool { return l.step.IsEndless }); i >= 0 {
+		list = append(list, fmt.Sprintf("the retry has no limit, so a message for which %s always fails "+
+			"can hold the partition for ever", r.steps[i].step))
+	}
+	if slices.ContainsFunc(r.settled, func(l located) bool { return l.step.Spins == maySpin }) {
+		list = append(list, "the code neither delays nor limits the retry, so check that the broker does")
+	}
+	if i := slices.IndexFunc(r.settled, func(l located) bool { return r.dropped[l.step] }); i >= 0 {
+		list = append(list, fmt.Sprintf("as before, the error of %s is dropped", r.settled[i].step))
+	}
+	return list
 }

@@ -16,7 +16,7 @@ import (
 // This file finds the failures that no longer lead to another delivery, although they are not acknowledged.
 // earlyack takes such code to be deliberate, but here the previous revision retried.
 
-// setFateOfMessage sets IsKept, IsForwarded and IsDiscarded, once the sequels and flaws of o are set.
+// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded and Unaware, once the sequels and flaws of o are set.
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
 	if withholdsAck || b.isAckedByDefault(o) || o.mayForwardRequest() {
@@ -28,6 +28,26 @@ func (b *builder) setFateOfMessage(o *occurrence) {
 		path := b.fromHandler(o.path)
 		o.IsForwarded = path != nil && b.messages.After(path, outcome.Fails) == settlement.Forwarded
 	}
+	if o.Role.isEffect() && o.ackOnFailure() != skipped && b.fromHandler(o.path) != nil {
+		o.Unaware = b.droppingLevel(o.path)
+	}
+}
+
+// droppingLevel returns the level of the innermost function of path whose caller cannot tell that the last call has failed, or 0:
+//
+//	_ = undo(id)
+//	if err := notify(id); err != nil { log.Print(err) }
+func (x *extractor) droppingLevel(path []ir.Call) int {
+	for level := len(path) - 1; level > x.unitOf(path); level-- {
+		if n := path[level].Node; n.Kind != ir.NodeCall || !n.ErrResult {
+			continue
+		}
+		after := x.Outcomes.After(path[level:], outcome.Fails)
+		if after.IsComplete() && !after.IsVisible() && !after.AssignsOutside() {
+			return level
+		}
+	}
+	return 0
 }
 
 // fromHandler returns the part of path that starts in its first handler or endpoint, or nil unless that waits for the rest.

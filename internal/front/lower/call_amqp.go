@@ -31,7 +31,7 @@ func (b *funcBuilder) routing(entry *catalog.Entry, call ssa.CallInstruction) *i
 	switch ssax.CalleeName(c) {
 	case "QueueDeclare":
 		if declaration := call.Value(); declaration != nil { // not a go or defer statement
-			return b.durableQueue(declaration)
+			return b.declaredQueue(declaration)
 		}
 	case "ExchangeDeclare":
 		name, kind := routingArg(c, 0), routingArg(c, 1)
@@ -62,11 +62,14 @@ func (b *funcBuilder) equalsConstant(v defs.Value, want string) bool {
 	return isKnown && value == want
 }
 
-// durableQueue describes a call of QueueDeclare. It returns nil unless the queue is known to be a
-// classic one that is meant to keep its messages.
-func (b *funcBuilder) durableQueue(call *ssa.Call) *ir.Routing {
+// declaredQueue describes a call of QueueDeclare. It returns nil unless the queue is known to be
+// temporary, or a classic one that is meant to keep its messages.
+func (b *funcBuilder) declaredQueue(call *ssa.Call) *ir.Routing {
 	const name, durable, autoDelete, exclusive, args = 0, 1, 2, 3, 5 // the parameters of QueueDeclare
 	c := call.Common()
+	if b.equalsConstant(routingArg(c, autoDelete), "true") || b.equalsConstant(routingArg(c, exclusive), "true") {
+		return &ir.Routing{Kind: ir.TemporaryQueue}
+	}
 	outlivesClients := b.equalsConstant(routingArg(c, durable), "true") &&
 		b.equalsConstant(routingArg(c, autoDelete), "false") &&
 		b.equalsConstant(routingArg(c, exclusive), "false")

@@ -240,6 +240,7 @@ const (
 	NextOffsetAcks   List = "next-offset-acks"   // take the offset of the next message to read (library)
 	RowCounters      List = "row-counters"       // store a number of rows through their last argument (origin)
 	PartialRollbacks List = "partial-rollbacks"  // return to a savepoint, after which the transaction goes on (origin)
+	BatchPolls       List = "batch-polls"        // return many records, and the next call starts after the last of them (library)
 	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command (qualified)
 	PipelineRunners  List = "pipeline-runners"   // send the queued commands and return their error (qualified)
 	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count (origin)

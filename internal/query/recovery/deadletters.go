@@ -13,11 +13,7 @@ import (
 // with a dead-letter exchange. [RetryPolicy] pairs options with declarations by their position, which is
 // enough for advice; this requires the option in the arguments of the declaration.
 func (ix *Index) KeepsRejected(f *ir.Func) (why verdict.Reason) {
-	receives := ix.subscriptions()[f.Symbol]
-	for _, c := range ix.Callers(f) {
-		receives = slices.Concat(receives, ix.subscriptions()[c.Func.Symbol])
-	}
-	for _, receive := range receives {
+	for _, receive := range ix.subscriptionsReaching(f) {
 		options := ix.brokerOptions()[receive.Node.Entry.Broker]
 		i := slices.IndexFunc(options, func(o brokerOption) bool {
 			namesExchange := slices.ContainsFunc(o.Text, func(part ir.TextPart) bool { return !part.Unknown }) // it cannot be empty
@@ -31,6 +27,31 @@ func (ix *Index) KeepsRejected(f *ir.Func) (why verdict.Reason) {
 		why = verdict.DeadLettered.With(options[i].Text.String()).At(options[i].Pos.Start())
 	}
 	return why
+}
+
+// HasTemporaryQueue reports whether messages reach f from a queue that is declared as auto-delete or exclusive.
+func (ix *Index) HasTemporaryQueue(f *ir.Func) bool {
+	for _, receive := range ix.subscriptionsReaching(f) {
+		for _, o := range ix.brokerOptions()[receive.Node.Entry.Broker] {
+			declaresTemporary := func(n *ir.Node) bool {
+				isTemporary := n.Routing() != nil && n.Routing().Kind == ir.TemporaryQueue
+				return isTemporary && n.Pos == o.Pos && ix.declaresQueueOf(o, n, receive)
+			}
+			if o.Purpose == catalog.DeclaresQueue && o.f.Any(declaresTemporary) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// subscriptionsReaching returns the library calls that subscribe f or one of its callers.
+func (ix *Index) subscriptionsReaching(f *ir.Func) []ir.Call {
+	receives := ix.subscriptions()[f.Symbol]
+	for _, c := range ix.Callers(f) {
+		receives = slices.Concat(receives, ix.subscriptions()[c.Func.Symbol])
+	}
+	return receives
 }
 
 // isAlwaysPassedTo reports whether n is a declaration whose last argument, a table, holds o on every path.

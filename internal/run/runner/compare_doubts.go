@@ -65,7 +65,7 @@ func (res *Result) doubtMark(old *verdict.Result, fate match.Fate) string {
 	flows := res.facts.Flows
 	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(old)) }
 	switch {
-	case fate.KeepsCheck && !slices.ContainsFunc(fate.Places, joinsWork):
+	case fate.KeepsCheck && (!slices.ContainsFunc(fate.Places, joinsWork) || protection.ClaimsWriteOutsideTx(flows, fate.Pos)):
 		return "nothing shows that the mark and the work share one transaction"
 	case fate.Code == verdict.AtomicCheck, fate.Code == verdict.Claimed: // the duplicate check itself is safe
 		return ""
@@ -87,7 +87,9 @@ func writtenTables(s *verdict.Result) (tables []string) {
 // doubtGuard returns a doubt about the condition or key of the write at pos. reason is why it is safe.
 func (res *Result) doubtGuard(base *revision, old *verdict.Result, reason verdict.Code, pos token.Position) string {
 	flows := res.facts.Flows
-	if why := protection.UnheededCondition(flows, pos, res.workToSkip(old, reason)); why != "" {
+	// Behind an inbox, a condition such as seats >= $2 is a rule of the business, and no duplicate check.
+	restsOnClaim := isAboutDuplicates(old) && reason != verdict.ConditionalWrite && protection.FollowsClaim(flows, pos)
+	if why := protection.UnheededCondition(flows, pos, res.workToSkip(old, reason)); why != "" && !restsOnClaim {
 		return why
 	}
 	if isAboutDuplicates(old) && reason != verdict.StoredStateCheck { // a check of the state relies on no key
@@ -138,10 +140,17 @@ func (res *Result) repeatsAt(c protection.Call) bool {
 
 // weighRetry revises the fate of a lost message that a retry has repaired. The repair is not proven
 // if the retry does harm of its own. A mere risk is added to the evidence.
-func (res *Result) weighRetry(retry protection.Retry, fate match.Fate) match.Fate {
-	if harm := retry.Harm(res.lacksDuplicateGuard); harm != "" {
+func (res *Result) weighRetry(base *revision, f *finding.Finding, fate match.Fate) match.Fate {
+	retry := protection.RetryOf(base.facts.Flows, res.facts.Flows, f.Pos, fate.Places)
+	harm := retry.Harm(res.lacksDuplicateGuard)
+	if isAboutCrash := f.Category == category.AutoAck || f.Category == category.BeforeEffect; isAboutCrash && retry.HasTemporaryQueue() {
+		harm = "the queue is auto-delete or exclusive, so a crash still deletes its messages"
+	}
+	if harm != "" {
 		fate.Status, fate.Evidence = match.NotProven, harm
-	} else if caveat := retry.Caveat(); caveat != "" {
+		return fate
+	}
+	for _, caveat := range retry.Caveats() {
 		fate.Evidence += "; " + caveat
 	}
 	return fate

@@ -35,8 +35,12 @@ func (res *Result) addGone(base *revision, pairs match.Pairing) {
 			continue
 		}
 		fate = res.correctFate(base, &f, &sites[i], fate)
-		if fate.Status == match.Repaired && f.Rule == rulename.EarlyAck {
-			fate = res.weighRetry(protection.RetryOf(base.facts.Flows, res.facts.Flows, f.Pos), fate)
+		switch {
+		case fate.Status != match.Repaired:
+		case f.Rule == rulename.EarlyAck:
+			fate = res.weighRetry(base, &f, fate)
+		case fate.Code == verdict.OutboxInTx && protection.LeavesRelayToImporter(res.facts.Flows, fate.Pos):
+			fate.Evidence += "; no main package of the module starts the relay, so the program that imports it must"
 		}
 		res.Gone = append(res.Gone, Gone{Finding: f, Fate: fate})
 	}
@@ -100,8 +104,9 @@ func (res *Result) retriesNow(base *revision, f *finding.Finding, fate match.Fat
 	case f.Category == category.OnFailure:
 		return protection.RetriesFailure(base.facts.Flows, res.facts.Flows, f.Pos, base.droppedErrors())
 	}
-	// The acknowledgement came too early. Now only a step that is named like a log or cache is in doubt.
-	return fate.Code == verdict.AuxiliaryName && protection.RetriesAllWork(res.facts.Flows, fate.Function)
+	// The acknowledgement came too early. Now the only doubt is about a dropped error.
+	dropsError := fate.Code == verdict.AuxiliaryName || fate.Code == verdict.ErrorIgnored
+	return dropsError && protection.RetriesAllWork(base.facts.Flows, res.facts.Flows, fate.Function)
 }
 
 // isAboutOtherStep reports whether the reason why an earlyack finding is not proven repaired may
