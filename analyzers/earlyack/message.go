@@ -282,7 +282,7 @@ func (s step) describeWrite() string {
 		return s.describeSkipped()
 	}
 	if skipped := s.write.Node(); s.isLookup() {
-		return fmt.Sprintf("%s may fail, which is treated as a missing row: %s (line %d) is skipped, and the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)
+		return fmt.Sprintf("%s may fail, and %s (line %d) is then skipped, but the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)
 	}
 	if ack := s.ackInLaterLoop(); ack != nil {
 		return fmt.Sprintf("%s may fail, and a later loop still acks that message (line %d): this write is lost", s.Node.Text, ack.Pos.Line)

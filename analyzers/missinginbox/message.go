@@ -3,7 +3,6 @@ package missinginbox
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -34,6 +33,8 @@ func message(s *candidate) string {
 		return fmt.Sprintf("%s %s with no unique key from the message: a redelivery inserts it again", name, describeRepeat(r))
 	case r.Kind == store.RepeatInsert:
 		return fmt.Sprintf("%s %s with no unique key that comes from the message: a redelivery inserts it again", name, describeRepeat(r))
+	case s.incidental.IsValid(): // that test may be a duplicate check
+		return fmt.Sprintf("%s %s: a redelivery applies it twice", name, describeRepeat(r))
 	}
 	return fmt.Sprintf("%s %s with no duplicate check: a redelivery applies it twice", name, describeRepeat(r))
 }
@@ -72,12 +73,8 @@ func newFinding(s *candidate) finding.Finding {
 	if s.jobWrite != nil {
 		f.Remedy = "make the job unique by its arguments, or let its handler take the key from them"
 	}
-	if s.incidental.InCallee {
-		f.Message += fmt.Sprintf(", unless a condition in %s stops it", s.incidental.Test.Node.Text)
-	} else if pos := s.incidental.Pos; pos.IsValid() {
-		f.Message += fmt.Sprintf(", unless the test at %s:%d stops it", filepath.Base(pos.Filename), pos.Line)
-	} else if s.incidental.IsValid() {
-		f.Message += ", unless an earlier test stops it"
+	if s.incidental.IsValid() { // that is only the first test on the way, and often not the one that matters
+		f.Message += ", unless a condition on the way stops it"
 	}
 	// A repeated insert or count is often a harmless statistic, but a repeated amount is a wrong total.
 	// Any other operand than the message's may be one that the first delivery has changed.

@@ -45,7 +45,7 @@ func (q *queryReader) hints(links []link) (out, guesses []string) {
 					row = q.concrete(l.at.With(row))
 				}
 				isUpdateDocument := l.entry.UsesDocuments() && l.entry.Op == catalog.Update
-				addAs(argHint(row), isUpdateDocument || isNamedMap(row))
+				addAs(argHint(row), isUpdateDocument || isNamedMap(row) || l.entry.UsesDocuments() && isNamedInterface(row))
 			case l.entry.Symbol.Name == "Returning", q.isBuilderPart(l.entry, a):
 			case local:
 				selectsRows := l.entry.Clause == "where" || l.entry.UsesDocuments() && (l.entry.Kind == catalog.Read || l.entry.Kind == catalog.Write)
@@ -77,6 +77,15 @@ func isNamedMap(v ssa.Value) bool {
 	}
 	t := ssax.NamedOf(v.Type())
 	return t != nil && ssax.IsMap(t)
+}
+
+// isNamedInterface is like isNamedMap for an interface, such as the WriteModel of a bulk write.
+func isNamedInterface(v ssa.Value) bool {
+	if v = ssax.Unbox(v); v == nil {
+		return false
+	}
+	t := ssax.NamedOf(v.Type())
+	return t != nil && types.IsInterface(t)
 }
 
 // ordersRows reports whether l adds an ORDER BY clause.

@@ -57,7 +57,10 @@ func typeParts(qualified string) []string {
 // fileParts returns the last snake-case word of a Go file's name and of its directory.
 func fileParts(file string) []string {
 	dir, name := path.Split(filepath.ToSlash(file))
-	last := func(s string) string { return s[strings.LastIndexByte(s, '_')+1:] }
+	last := func(s string) string {
+		s = strings.ReplaceAll("_"+s, "_test_", "_test") // test_helpers is one word
+		return s[strings.LastIndexByte(s, '_')+1:]
+	}
 	return []string{last(strings.TrimSuffix(name, ".go")), last(path.Base(dir))}
 }
 

@@ -139,7 +139,7 @@ var TestDoublePackage = define("test-double-package", Rule{
 // TestSupportFile recognizes test support code.
 var TestSupportFile = define("test-support-file", Rule{
 	match:    patterns{byParts("testing testutil testutils testhelper testhelpers", fileParts)},
-	examples: "app/testing.go app/testutil/queue.go db_testhelper.go", counterexamples: "app/abtesting.go testutil/app/queue.go",
+	examples: "app/testing.go app/testutil/queue.go db_testhelper.go app/test_helpers.go", counterexamples: "app/abtesting.go testutil/app/queue.go",
 })
 
 // IterationFunc recognizes a function that passes each element of its first operand to a callback.

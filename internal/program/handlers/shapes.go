@@ -42,6 +42,9 @@ func (set *Set) addShapedHandlers() {
 	var added []string
 	for _, symbol := range slices.Sorted(maps.Keys(found)) {
 		f := set.prog.Funcs[symbol]
+		if heuristic.TestSupportFile.Matches(f.Pos.File) { // it has no caller because only tests call it
+			continue
+		}
 		if set.calls.IsUnreachable(f, false) {
 			set.dead[symbol] = Handler{Symbol: symbol, Discovery: ByShape}
 			continue

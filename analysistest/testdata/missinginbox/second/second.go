@@ -387,7 +387,7 @@ func ClaimForOneKind(_ context.Context, t *asynq.Task) error {
 				return err
 			}
 		}
-		return purses{tx}.credit(e) // want no-dedupe "unless the test"
+		return purses{tx}.credit(e) // want no-dedupe "unless a condition"
 	})
 }
 
