@@ -73,6 +73,29 @@ func TestProducerFixes(t *testing.T) {
 	}
 }
 
+// TestPublishWithoutOptions stores a variadic publish in an outbox that has no place for options.
+func TestPublishWithoutOptions(t *testing.T) {
+	postgres, s := servers.Postgres(t), buildSuite(t, "options")
+	s.checkFix(t, "orders", unsafe)
+	const sent = "shop.placed  a, shop.placed  b"
+	for _, test := range []struct {
+		name, program, want string
+		outage              bool
+	}{
+		{"no fault/before", s.before, sent, false},
+		{"no fault/after", s.after, sent, false},
+		{"outage/before", s.before, "", true},
+		{"outage/after", s.after, sent, true},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			got := produce(t, postgres, test.program, "orders", producerFault{orders: "a a b", outage: test.outage})
+			if want := (produced{"a b", test.want}); got != want {
+				t.Errorf("got %+v, want %+v", got, want)
+			}
+		})
+	}
+}
+
 // produced lists the stored orders and the sent messages or jobs, in order.
 type produced struct{ orders, messages string }
 

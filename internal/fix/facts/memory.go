@@ -22,6 +22,7 @@ import (
 // IsQuiet reports whether root does nothing that others could see, except log, and waits for
 // nothing. It ignores the call except, which may be nil, but not its operands.
 func IsQuiet(f *edit.File, root ast.Node, except *ast.CallExpr) bool {
+	send := SendIn(f, except)
 	return !edit.Contains(root, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncLit, *ast.DeferStmt, *ast.SendStmt, *ast.SelectStmt:
@@ -31,10 +32,20 @@ func IsQuiet(f *edit.File, root ast.Node, except *ast.CallExpr) bool {
 		case *ast.UnaryExpr:
 			return n.Op == token.ARROW
 		case *ast.CallExpr:
-			return n != except && !isQuietCall(f, n)
+			return n != except && n != send && !isQuietCall(f, n)
 		}
 		return false
 	})
+}
+
+// SendIn returns the publish whose outcome call reads, as in rdb.XAdd(ctx, entry).Err(), or else call, which may be nil.
+func SendIn(f *edit.File, call *ast.CallExpr) *ast.CallExpr {
+	if call != nil && len(call.Args) == 0 {
+		if inner, ok := edit.ReceiverOf(call).(*ast.CallExpr); ok && Describe(f.Package, inner).Effects.Any(Publishes) {
+			return inner
+		}
+	}
+	return call
 }
 
 func isQuietCall(f *edit.File, call *ast.CallExpr) bool {
@@ -131,9 +142,10 @@ func (m Memory) addContents(t types.Type) {
 // receiver of except, which may be nil.
 func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes Memory) {
 	reads, writes = newMemory(), newMemory()
+	send := SendIn(f, except)
 	code := []*edit.Func{{File: f, Node: root}}
 	for call := range edit.All[*ast.CallExpr](root) {
-		if call != except && !f.Tells(&ast.ExprStmt{X: call}) {
+		if call != except && call != send && !f.Tells(&ast.ExprStmt{X: call}) {
 			code = append(code, Below(f, call)[1:]...)
 		}
 		// The analysis skips a closure that reaches no store or broker.
@@ -143,7 +155,7 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 	}
 	for _, fn := range code {
 		ast.PreorderStack(fn.Node, []ast.Node{nil}, func(n ast.Node, stack []ast.Node) bool {
-			if except != nil && n == except.Fun {
+			if send != nil && n == send.Fun {
 				return false
 			}
 			if x, ok := n.(ast.Expr); ok && fn.VarOf(x) != nil {
@@ -152,7 +164,7 @@ func MemoryOf(f *edit.File, root ast.Node, except *ast.CallExpr) (reads, writes 
 					reads.addContents(fn.VarOf(x).Type())
 				}
 			}
-			if n != ast.Node(except) {
+			if n != ast.Node(except) && n != ast.Node(send) {
 				writes.addWrites(fn, n)
 			}
 			return true

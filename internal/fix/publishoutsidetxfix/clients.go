@@ -45,6 +45,27 @@ func clientOf(job *edit.Site) client {
 	return otherClient
 }
 
+// commandOf returns the Redis command whose outcome job reads, as in rdb.XAdd(ctx, entry).Err(), or else job.
+func commandOf(job *edit.Site) *edit.Site {
+	read, _ := job.Method(job.Call)
+	send := job.Enclosing(facts.SendIn(job.File, job.Call))
+	if isRedisSend(send) && read != nil && (read.Name() == "Err" || read.Name() == "Result") {
+		return send
+	}
+	return job
+}
+
+// isRedisSend reports whether s makes a client of go-redis send a message at once and without a condition.
+// A Cmdable may be a pipeline, which only queues it.
+func isRedisSend(s *edit.Site) bool {
+	method, sel := s.Method(s.Call)
+	if method == nil || !slices.Contains([]string{"XAdd", "LPush", "RPush", "Publish"}, method.Name()) {
+		return false
+	}
+	client := edit.NameOf(s.Info.TypeOf(sel.X))
+	return client != nil && isOfClient(s.File, client) && client.Pkg().Name() == "redis" && strings.HasSuffix(client.Name(), "Client")
+}
+
 // checkSend fails unless a relay can rely on s, the call of a client that the route does not adapt.
 // name is that of the publish.
 func checkSend(s *edit.Site, name string) error {

@@ -45,7 +45,7 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if out == nil && err == nil {
 		return nil
 	}
-	if out != nil && out.generated != nil && sendsMail(job) {
+	if out != nil && out.generated != nil && sendsMail(commandOf(job)) {
 		return fix.Decline(onlyMail, "")
 	}
 	var r *row
@@ -181,17 +181,18 @@ func (o *calledOutbox) poolType() types.Type {
 
 // generatedRow returns the row that stores the publish job in out.
 func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*row, error) {
-	if job.Call.Ellipsis.IsValid() || spreadsTuple(job) {
-		return nil, errors.New("the arguments of " + job.CalleeName(job.Call) + " are not listed one by one")
+	send := commandOf(job)
+	if send.Call.Ellipsis.IsValid() || spreadsTuple(send) {
+		return nil, errors.New("the arguments of " + job.CalleeName(send.Call) + " are not listed one by one")
 	}
 	if err := checkRepeatable(job); err != nil {
 		return nil, err
 	}
-	rt, err := routeOf(job, out)
+	rt, err := routeOf(send, out)
 	if err != nil {
 		return nil, err
 	}
-	stored, err := storeCall(job)
+	stored, err := storeCall(send)
 	if err != nil {
 		return nil, err
 	}
@@ -256,7 +257,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		if keepReconnecting(change, job) {
 			assumptions = append(assumptions, "the connection to NATS may reconnect for as long as it takes")
 		}
-		if rt.client == otherClient {
+		if rt.client == otherClient && send == job {
 			assumptions = append(assumptions, job.CalleeName(job.Call)+" is safe for concurrent use, needs no value from its context, and returns nil only once the broker has the message")
 		}
 		return change.Unsafe("store the event in an outbox, in the transaction of the change", slices.Concat(assumptions, started, v.assumptions)...)

@@ -40,6 +40,9 @@ const (
 // checkOrder fails if a message could overtake those that the fix of f stores. Otherwise it ties
 // that fix to those which store the client's other messages.
 func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
+	if own.outbox == generatedOutbox {
+		job = commandOf(job)
+	}
 	o := &orderCheck{job: job, f: f, own: own, code: facts.PublisherCode(job)}
 	senders := facts.SendersBeside(job, o.isStored)
 	if own.outbox == ownOutbox {
@@ -64,7 +67,7 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 	})
 	named := direct[max(i, 0)]
 	if s := o.siteAt(named.Pos); s != nil && s.Call != nil {
-		named.Callee = s.CalleeName(s.Call)
+		named.Callee = s.CalleeName(facts.SendIn(s.File, s.Call))
 	}
 	return edit.Decline(fmt.Sprintf("the fix cannot move %s (%s) to the outbox too, so its messages could overtake the stored ones", named.Callee, edit.Place(named.Pos)),
 		"if their order does not matter, declare `ordered: false` for its topic under `topics` in .deliverylint.yml")
@@ -124,7 +127,7 @@ func (o *orderCheck) storingFinding(s *edit.Site) *finding.Finding {
 			}
 			return storage{}
 		})
-		if st.outbox == o.own.outbox && st.holds(s) && (st.outbox != generatedOutbox || sharesRoute(o.job, job)) {
+		if st.outbox == o.own.outbox && st.holds(s) && (st.outbox != generatedOutbox || sharesRoute(o.job, commandOf(job))) {
 			return other
 		}
 	}

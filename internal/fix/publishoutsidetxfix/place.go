@@ -88,7 +88,7 @@ func (at *place) context(r *row, half *edit.Site) string {
 		_, maker := origin.OriginOf(r.Module, r.Package, x).Call()
 		return edit.IsContext(r.Info.TypeOf(x)) && !rewrite.Detaches(maker)
 	}
-	at.outlasts = ofTx == "" && slices.ContainsFunc(r.Call.Args, mayEnd)
+	at.outlasts = ofTx == "" && slices.ContainsFunc(commandOf(r.Site).Call.Args, mayEnd)
 	return cmp.Or(ofTx, own)
 }
 

@@ -83,7 +83,7 @@ func (rt *route) findPublisher() error {
 		rt.isGlobal = true
 		return nil
 	}
-	if inner, ok := sel.X.(*ast.CallExpr); ok { // rdb.XAdd(...).Err(), or app.Bus().Publish(...)
+	if inner, ok := sel.X.(*ast.CallExpr); ok { // pipe.XAdd(...).Err(), or app.Bus().Publish(...)
 		return errors.New(method.Name() + " is called on the result of " + rt.CalleeName(inner) +
 			", and the fix stores only a single call")
 	}

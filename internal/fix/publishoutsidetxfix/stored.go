@@ -132,7 +132,7 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		}
 	case *ast.CompositeLit:
 		name := edit.NameOf(ssax.ItemType(c.Info.TypeOf(x)))
-		if name == nil || !ofLibrary(name) {
+		if (name == nil || !ofLibrary(name)) && !c.listsRedisFields(x) {
 			return nil
 		}
 		for _, element := range x.Elts {
@@ -166,6 +166,13 @@ func (c *storedCall) operandsOf(x ast.Expr) []value {
 		return operands
 	}
 	return nil
+}
+
+// listsRedisFields reports whether x is a map or a slice with the fields of a stream's entry. Each
+// is stored with its own type, which JSON would not restore from an interface.
+func (c *storedCall) listsRedisFields(x *ast.CompositeLit) bool {
+	list, ok := c.Info.TypeOf(x).(interface{ Elem() types.Type })
+	return ok && types.IsInterface(list.Elem()) && isRedisSend(c.Site)
 }
 
 // initializerOf returns the value of a variable that the statement above the publish declares for it

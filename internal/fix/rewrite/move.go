@@ -33,7 +33,7 @@ type Moved struct {
 //
 // The caller adapts the call and the returns of error checks, so it also places the text.
 func Move(s *edit.Site, stmts, over []ast.Stmt, to token.Pos) (*Moved, error) {
-	m, name := new(Moved), s.CalleeName(s.Call)
+	m, name := new(Moved), s.CalleeName(facts.SendIn(s.File, s.Call))
 	line := func(n ast.Node) int { return s.Fset.Position(n.Pos()).Line }
 	moving := &ast.BlockStmt{List: stmts}
 	for i, stmt := range slices.Backward(over) {

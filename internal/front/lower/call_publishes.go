@@ -146,6 +146,8 @@ func resultUse(v ssa.Value, fields []string, seen map[ssa.Value]bool) ir.ResultU
 				use = ir.ResultRead
 			} else if len(fields) > 0 {
 				continue
+			} else if ssax.StructOf(x.X.Type()).Field(x.Field).Embedded() { // as for a promoted method
+				use = resultUse(x, fields, seen)
 			}
 		case *ssa.Go:
 			use = ir.ResultDetached
