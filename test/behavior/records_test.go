@@ -31,6 +31,7 @@ func TestRecordFixes(t *testing.T) {
 	noFault := unchanged("no fault", accounts, "a=2/0 b=1/0", a1, a1, a2, b3)
 	race := expect("at once", accounts, "a=2/0", "a=1/0", a1, a1)
 	const name, withJobs = "SELECT name FROM profiles", "SELECT (" + accounts + ") || ' ' || count(*) FROM jobs"
+	const parcel, packed, sent = "SELECT status FROM parcels", `{"ID": "a", "Status": "packed", "Version": 1}`, `{"ID": "a", "Status": "sent", "Version": 2}`
 	rename := func(name string, year int) string {
 		return fmt.Sprintf(`{"ProfileID": "a", "Name": %q, "OccurredAt": "%04d-01-01T00:00:00Z"}`, name, year)
 	}
@@ -66,6 +67,10 @@ func TestRecordFixes(t *testing.T) {
 			unchanged("no time", name, "new", rename("old", 2020), rename("new", 1)),
 			expect("late", name, "old", "new", rename("new", 2021), rename("old", 2020)),
 		}},
+		{"copies/callback", unsafe, []scenario{race, noFault, expect(failsOnce+"processed_refunds", accounts, "a=2/0", "a=1/0", a1), unchanged(failsOnce+"accounts", accounts, "a=1/0", a1)}},
+		{"copies/commit", unsafe, []scenario{race, noFault, expect(failsOnce+"processed_prizes", accounts, "a=2/0", "a=1/0", a1), unchanged(failsOnce+"accounts", accounts, "a=1/0", a1)}},
+		{"copies/claim", unsafe, []scenario{noFault, expect(failsOnce+"accounts", accounts, "", "a=1/0", a1)}},
+		{"versions", unsafe, []scenario{unchanged("no fault", parcel, "sent", packed, sent, sent), expect("late", parcel, "packed", "sent", sent, packed)}},
 		{"jobs", unsafe, []scenario{unchanged("no fault", withJobs, "a=1/0 1", a1), expect(failsOnce+"jobs", withJobs, "a=2/0 1", "a=1/0 1", a1)}},
 		{"jobs/reward", unsafe, []scenario{unchanged("no fault", withJobs, "a=0/1 1", a1), expect(failsOnce+"jobs", withJobs, "a=0/2 1", "a=0/1 1", a1)}},
 	} {

@@ -78,6 +78,9 @@ func (w *write) isField() bool { return len(w.Calls) == 0 }
 
 // update returns the statement of w, unless skipping it would lose or split the work of a message.
 func (w *write) update() (rewrite.Update, error) {
+	if w.IsInKeyStore() {
+		return nil, edit.Decline("the fix cannot add a condition to a command of a key-value store", "")
+	}
 	u, err := rewrite.Amend(w.Site)
 	if err != nil {
 		return nil, err
@@ -108,20 +111,24 @@ func (w *write) condition(column, stored string, tests ...string) string {
 	return "(" + strings.Join(tests, " OR ") + ")"
 }
 
-// offerUpdate returns the changes to a statement as a fix.
-func (w *write) offerUpdate(u rewrite.Update, message string, assumptions ...string) []finding.Fix {
+// offerUpdate returns the changes to a statement as a fix, together with those that change has already.
+func (w *write) offerUpdate(change *edit.Change, u rewrite.Update, message string, assumptions ...string) []finding.Fix {
 	if query, ok := u.(*rewrite.SQL); ok && w.Site.IsBySqlc() {
-		change := w.Site.Change()
 		if err := query.ApplyToQuery(change); err != nil {
 			return fix.Declined(err)
 		}
 		return change.Unsafe(message, append(w.assumptions(assumptions), "sqlc generates the same parameters for the changed query")...)
 	}
-	e := w.Site.Edits()
-	u.Apply(e)
 	if rewrite.IsGormUpdate(w.Site) {
 		assumptions = append(assumptions, "the model's hooks may run for a row that is skipped")
 	}
+	if !change.IsEmpty() {
+		u.Apply(change.In(w.Site.File))
+		assumptions = append(assumptions, "no other module calls the functions that get a new parameter")
+		return change.Unsafe(message, w.assumptions(assumptions)...)
+	}
+	e := w.Site.Edits()
+	u.Apply(e)
 	return w.offer(e, message, assumptions...)
 }
 

@@ -124,7 +124,7 @@ func (w *write) addStateCondition() []finding.Fix {
 	if err != nil {
 		return fix.Declined(err)
 	}
-	return w.offerUpdate(u, stateMessage, w.stateAssumptions()...)
+	return w.offerUpdate(w.Site.Change(), u, stateMessage, w.stateAssumptions()...)
 }
 
 func (w *write) stateAssumptions() []string {

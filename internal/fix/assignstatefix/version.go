@@ -25,7 +25,10 @@ import (
 // message that has none, which would otherwise be skipped for good. The number 0 is not, since it may
 // as well be the first version.
 
-const versionMessage = "skip the write if the message is older than the row"
+const (
+	versionMessage = "skip the write if the message is older than the row"
+	passVersion    = "pass it to that function as a parameter"
+)
 
 // guardVersion compares the column that the settings declare.
 func (w *write) guardVersion() []finding.Fix {
@@ -121,7 +124,8 @@ func (w *write) columnFor(v facts.Version) (column string, added *facts.Version,
 	if edit.IsTime(v.Type) && (w.Schema() == nil || heuristic.ModificationTime.Matches(column)) {
 		isProven = false // scripts and the triggers of other tables often set such a column
 	}
-	canAddColumn := v.InScope && !w.isField() && !rewrite.IsGormUpdate(w.Site)
+	_, unreachable := w.inScope(w.Site.Change(), added)
+	canAddColumn := (v.InScope || added != nil && unreachable == nil) && !w.isField() && !rewrite.IsGormUpdate(w.Site)
 	if !canAddColumn || isProven && w.CheckVersionColumn(column, v.Type, false) == nil {
 		return column, added, isProven
 	}
@@ -190,10 +194,14 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 	if err != nil {
 		return fix.Declined(err)
 	}
-	value, assumptions, err := w.versionValue(column, added)
 	if w.CountsRows() { // this would remain after any other obstacle
-		err = errCounted
+		return fix.Declined(errCounted)
 	}
+	change := w.Site.Change()
+	if added, err = w.inScope(change, added); err != nil {
+		return fix.Declined(err)
+	}
+	value, assumptions, err := w.versionValue(column, added)
 	if err != nil {
 		return fix.Declined(err)
 	}
@@ -206,11 +214,29 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 	} else if added != nil {
 		assumptions = append(assumptions, column+" holds only values of "+value.Text)
 	}
-	fixes := w.offerUpdate(u, versionMessage, assumptions...)
+	fixes := w.offerUpdate(change, u, versionMessage, assumptions...)
 	if fix.Offered(fixes) != nil {
 		fixes[0].Column = migration
 	}
 	return fixes
+}
+
+// inScope returns v, which may be nil, as the function of a statement has it. If that lacks v, change passes it down.
+func (w *write) inScope(change *edit.Change, v *facts.Version) (*facts.Version, error) {
+	if v == nil || v.InScope || w.isField() {
+		return v, nil
+	}
+	name := "version"
+	if edit.IsTime(v.Type) || v.IsDeclaredTime {
+		name = "eventTime"
+	}
+	name, err := rewrite.PassValue(change, v.Operand, name, v.At, w.Site)
+	if err != nil {
+		return nil, edit.Decline("the function that makes the write needs "+v.Name()+" as a parameter, but "+err.Error(), passVersion)
+	}
+	passed := *v
+	passed.Text, passed.InScope = name, true
+	return &passed, nil
 }
 
 // versionValue returns the value that a guard compares with a column, if the column can order it.
@@ -220,7 +246,7 @@ func (w *write) versionValue(column string, added *facts.Version) (value facts.O
 		return value, nil, errors.New(column + " is not set from a plain Go value that a guard could compare")
 	case added == nil:
 	case !added.InScope:
-		return value, nil, edit.Decline("the fix cannot see "+added.Name()+" in the function that makes the write", "pass it to that function as a parameter")
+		return value, nil, edit.Decline("the fix cannot see "+added.Name()+" in the function that makes the write", passVersion)
 	case value.Text == added.Text && w.isField():
 		return value, nil, edit.Decline("the fix cannot show that "+column+" is saved with the row", "add the column "+column+", and load and save it with the row")
 	case value.Type != nil, w.Changes(column):
@@ -293,5 +319,5 @@ func (w *write) keepGreater() []finding.Fix {
 	if err := cmp.Or(w.CheckKeepsOrder(w.Column, stored.Type), w.CheckAlone(nil), query.KeepWhere(w.Column, w.Column+" > "+value)); err != nil {
 		return fix.Declined(err)
 	}
-	return w.offerUpdate(query, "keep the greater value")
+	return w.offerUpdate(w.Site.Change(), query, "keep the greater value")
 }

@@ -210,7 +210,8 @@ func wrapClaim(e *edit.Edits, wrap wrapper, claim *edit.Site, stmts, rewritten [
 		}
 	}
 	all := rewrite.ThroughHandling(claim.File, list, first, last)
-	if len(all) <= len(stmts) || facts.MayBeInTx(claim) {
+	hasTx := slices.ContainsFunc(facts.OuterCalls(claim.File, &ast.BlockStmt{List: all}, facts.WritesStore), facts.MayBeInTx)
+	if len(all) <= len(stmts) || facts.MayBeInTx(claim) || hasTx {
 		return nil, nil, errNoForm
 	}
 	if tx, err = wrap(claim, all, stmts); err != nil {

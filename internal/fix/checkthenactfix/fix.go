@@ -3,6 +3,7 @@
 package checkthenactfix
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
 
@@ -105,15 +106,19 @@ func checkPool(begin *edit.Site, pool ast.Expr) error {
 	return nil
 }
 
-// callbackIn returns a write in the callback that stmt runs in a transaction, and that transaction. Both
-// are nil if there is none.
-func callbackIn(f *edit.File, stmt ast.Stmt) (*edit.Site, *facts.Tx) {
+// callbackIn returns a write in the callback that stmt runs in a transaction, or nil. It also returns
+// that transaction if the callback has it in a parameter.
+func callbackIn(f *edit.File, stmt ast.Stmt) (first *edit.Site, given *facts.Tx) {
 	for lit := range edit.Own[*ast.FuncLit](stmt) {
 		for _, write := range facts.OuterCalls(f, lit.Body, facts.WritesStore) {
-			if tx := facts.OpenTx(write); tx != nil && tx.Begin == nil && facts.TxRunner(write) != nil {
+			if facts.TxRunner(write) == nil {
+				continue
+			}
+			if tx := facts.OpenTx(write); tx != nil && tx.Begin == nil {
 				return write, tx
 			}
+			first = cmp.Or(first, write)
 		}
 	}
-	return nil, nil
+	return first, nil
 }

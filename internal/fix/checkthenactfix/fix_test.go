@@ -181,3 +181,56 @@ func Handle(e Event) error {
 		})
 	}
 }
+
+func TestBoundCopy(t *testing.T) {
+	const program = `
+const schema = "CREATE TABLE processed (event_id text PRIMARY KEY, host text); CREATE TABLE accounts (id text PRIMARY KEY, n int)"
+type Event struct{ EventID, Account string }
+type Execer interface{ Exec(string, ...any) (sql.Result, error) }
+type Store struct{ pool *sql.DB; db Execer; host string }
+var store, other = &Store{db, db, "a"}, &Store{db, db, "b"}
+func (s *Store) inTx(fn func(*Store) error) error {
+	tx, err := s.pool.Begin()
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	if err := fn(&Store{db: tx}); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+func (s *Store) mark(id string) error {
+	_, err := s.db.Exec("INSERT INTO processed (event_id, host) VALUES ($1, $2)", id, "here")
+	return err
+}
+func (s *Store) credit(id string) error {
+	_, err := s.db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", id)
+	return err
+}
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Handle(e Event) error {
+	var seen bool
+	if err := db.QueryRow("SELECT EXISTS (SELECT 1 FROM processed WHERE event_id = $1)", e.EventID).Scan(&seen); err != nil || seen {
+		return err
+	}
+	if err := store.inTx(func(bound *Store) error {
+		return bound.credit(e.Account)
+	}); err != nil {
+		return err
+	}
+	return store.mark(e.EventID)
+}
+`
+	for _, test := range []struct{ name, old, new, want string }{
+		{"same handle", "", "", "bound.mark(e.EventID)"},
+		{"field that the copy lacks", `"here"`, "s.host", "no: may not do the same on bound"},
+		{"other handle", `s.db.Exec("INSERT`, `s.pool.Exec("INSERT`, "no: may not do the same on bound"},
+		{"copy of another store", "store.inTx", "other.inTx", "no: the same connection pool"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := strings.Replace(program, test.old, test.new, 1)
+			fixtest.Expect(t, fixtest.Build(t, src), checkthenact.Check(enginetest.Build(t, src).Result, nil), checkthenact.Fix, test.want)
+		})
+	}
+}

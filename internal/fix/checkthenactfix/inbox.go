@@ -37,7 +37,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
-		return nil, edit.Decline("the fix needs one function that tests for a duplicate, does the work and records the message", "")
+		return nil, edit.Decline("the fix did not find a call for each of the duplicate check, the work and the record", "")
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return nil, edit.Decline("the status may also keep a call to another service from repeating, which a rollback would allow", "")
 	case d.Record == finding.CacheEntry:

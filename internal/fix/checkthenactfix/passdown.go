@@ -54,6 +54,9 @@ func (m *marker) passDown() error {
 	if err != nil {
 		return err
 	}
+	if write, _ := callbackIn(s.File, stmts[0]); write != nil {
+		return m.onCopyInCallback(write, stmts[1:])
+	}
 	writes := facts.OuterCalls(s.File, stmts[0], facts.WritesStore)
 	if len(writes) == 0 {
 		return errNoForm
@@ -63,7 +66,7 @@ func (m *marker) passDown() error {
 		return err
 	}
 	if open := facts.OpenTx(writes[0]); open != nil && open.Begin != nil {
-		return m.passOpenTx(open, h, stmts)
+		return m.passOpenTx(open, writes[0], h, stmts)
 	}
 	if facts.MayBeInTx(writes[0]) {
 		return errNoForm
@@ -105,15 +108,44 @@ func (m *marker) passDown() error {
 	return cmp.Or(err, tx.Adapt(m.change))
 }
 
-// passOpenTx moves the record, whose handling is h, into the transaction that stmts have just committed.
-func (m *marker) passOpenTx(tx *facts.Tx, h *facts.Handling, stmts []ast.Stmt) error {
+// onCopyInCallback is like intoCallback if the callback is given a repository in place of a transaction.
+func (m *marker) onCopyInCallback(write *edit.Site, between []ast.Stmt) error {
+	route, err := rewrite.RouteOf(m.Call)
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(route.Bind(write), m.checkAccepted(route)); err != nil {
+		return err
+	}
+	return m.intoCallback(write, between, func(o rewrite.Outcome) (string, error) {
+		text, err := route.Checked("", o)
+		if err != nil {
+			return "", err
+		}
+		return text + "\nreturn nil", route.Adapt(m.change, nil)
+	})
+}
+
+// checkAccepted fails if the helper that writes the record may return an error of its own.
+func (m *marker) checkAccepted(route *rewrite.Route) error {
+	if route.Rejects {
+		return errors.New(m.Call.CalleeName(m.Call.Call) + " may refuse the record, which would now undo the work")
+	}
+	return nil
+}
+
+// passOpenTx moves the record, whose handling is h, into the transaction of write, which stmts have just committed.
+func (m *marker) passOpenTx(tx *facts.Tx, write *edit.Site, h *facts.Handling, stmts []ast.Stmt) error {
 	s := m.Call
 	route, err := rewrite.RouteOf(s)
 	if err != nil {
 		return err
 	}
+	if err := route.CheckJoins(tx); err != nil && route.Bind(write) != nil {
+		return err
+	}
 	rollback, err := rewrite.RollbackOf(tx)
-	if err = cmp.Or(err, route.CheckJoins(tx), checkInside(s, stmts)); err != nil {
+	if err = cmp.Or(err, checkInside(s, stmts)); err != nil {
 		return err
 	}
 	commit, end := facts.HandlingOf(tx.Commits[0]), edit.Final(slices.DeleteFunc(slices.Clone(stmts), s.Tells))
@@ -143,8 +175,8 @@ func (m *marker) passOpenTx(tx *facts.Tx, h *facts.Handling, stmts []ast.Stmt) e
 // cutRecord deletes the statements of the record, whose handling is h, and returns those that write it in tx.
 func (m *marker) cutRecord(route *rewrite.Route, h *facts.Handling, tx facts.Operand, exit *rewrite.Exit) (string, error) {
 	s, e := m.Call, m.change.In(m.Call.File)
-	if route.Rejects {
-		return "", errors.New(s.CalleeName(s.Call) + " may refuse the record, which would now undo the work")
+	if err := m.checkAccepted(route); err != nil {
+		return "", err
 	}
 	o := m.outcome(e, exit, s.ReturnsError() && !facts.EffectsOf(s.Package, s.Body()).Any(facts.Settles))
 	if exit.Copies(h) {
@@ -177,10 +209,10 @@ func (m *marker) mayGoFirst(stmts []ast.Stmt) bool {
 	return !facts.MayDifferEarlier(s) && m.IsIndependentOf(edit.SpanOf(stmts)) && s.Sees(s.Call.Fun, stmts[0].Pos()) && !slices.ContainsFunc(s.Call.Args, mayDiffer)
 }
 
-// passClaimDown puts a claim into the transaction that begins right after it, or else into a new one.
+// passClaimDown puts a claim into the transaction that is open or begins right after it, or else into a new one.
 func passClaimDown(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	claim, stmts, rest := claimOf(p, f)
-	if claim == nil || facts.MayBeInTx(claim) {
+	if claim == nil {
 		return nil, errNoForm
 	}
 	change := p.Change()
@@ -188,6 +220,9 @@ func passClaimDown(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	writes := facts.OuterCalls(claim.File, &ast.BlockStmt{List: rest}, facts.WritesStore)
 	if len(writes) == 0 {
 		return nil, errNoForm
+	}
+	if facts.MayBeInTx(claim) {
+		return claimOnCopy(claim, writes[0], stmts, rest)
 	}
 	tx := facts.OpenTx(writes[0])
 	if tx == nil || tx.Begin == nil {
@@ -224,5 +259,20 @@ func passClaimDown(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	if err := cmp.Or(rewrite.DeclareErr(e, claim, stmts[0], opening), route.Adapt(change, tx.Var.Type())); err != nil {
 		return nil, err
 	}
+	return change.Unsafe(claimMessage, append(assumptions, handledAgain)...), nil
+}
+
+// claimOnCopy makes a claim on the copy of its repository through which write uses the open transaction.
+func claimOnCopy(claim, write *edit.Site, stmts, rest []ast.Stmt) ([]finding.Fix, error) {
+	route, err := rewrite.RouteOf(claim)
+	if tx := facts.OpenTx(claim); err != nil || tx == nil || tx.Begin == nil || route.Bind(write) != nil {
+		return nil, errNoForm
+	}
+	assumptions, err := checkRetries(claim)
+	if err = cmp.Or(err, checkInside(claim, rest), checkReferences(claim), checkShared(claim, stmts, rest)); err != nil {
+		return nil, err
+	}
+	change := claim.Change()
+	route.Pass(change.In(claim.File), "")
 	return change.Unsafe(claimMessage, append(assumptions, handledAgain)...), nil
 }

@@ -302,7 +302,17 @@ func (m *marker) afterWork() error {
 		return err
 	}
 	if write, tx := callbackIn(s.File, stmts[0]); tx != nil {
-		return m.intoCallback(write, tx, stmts[1:])
+		if err := checkPool(facts.TxRunner(write), m.pool()); err != nil {
+			return err
+		}
+		return m.intoCallback(write, stmts[1:], func(o rewrite.Outcome) (string, error) {
+			o.Then = "return nil"
+			before, after, err := o.Around(s, s.ResultsOf(s.Call))
+			if edit.IsError(s.Info.TypeOf(s.Call)) {
+				before, after = "return ", ""
+			}
+			return before + s.Rewritten(s.Call, func(in *edit.Edits) { in.Replace(m.pool(), tx.Var.Name()) }) + after, err
+		})
 	}
 	writes := facts.OuterCalls(s.File, stmts[0], facts.WritesStore)
 	if len(writes) == 0 {
@@ -382,11 +392,11 @@ func (m *marker) beforeCommit(tx *facts.Tx, before []ast.Stmt) error {
 }
 
 // intoCallback moves the mark to the end of the callback that holds write. The statements between
-// follow the call that runs the callback.
-func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt) error {
+// follow the call that runs the callback. ending returns the statements that make the mark there and return.
+func (m *marker) intoCallback(write *edit.Site, between []ast.Stmt, ending func(rewrite.Outcome) (string, error)) error {
 	s, e, runner, body := m.Call, m.change.In(m.Call.File), facts.TxRunner(write), write.Body().List
 	h, err := rewrite.Replaceable(s)
-	if err = cmp.Or(err, checkPool(runner, m.pool()), checkInside(s, body)); err != nil {
+	if err = cmp.Or(err, checkInside(s, body)); err != nil {
 		return err
 	}
 	list, i := runner.Block()
@@ -412,16 +422,10 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 	if err != nil {
 		return err
 	}
-	o := m.outcome(e, exit, false)
-	o.Then = "return nil"
-	before, after, err := o.Around(s, s.ResultsOf(s.Call))
+	text, err := ending(m.outcome(e, exit, false))
 	if err != nil {
 		return err
 	}
-	if edit.IsError(s.Info.TypeOf(s.Call)) {
-		before, after = "return ", ""
-	}
-	call := s.Rewritten(s.Call, func(in *edit.Edits) { in.Replace(m.pool(), tx.Var.Name()) })
 	if h.Return != nil {
 		e.Replace(edit.SpanOf(h.Stmts()), "return nil")
 	} else {
@@ -429,7 +433,7 @@ func (m *marker) intoCallback(write *edit.Site, tx *facts.Tx, between []ast.Stmt
 			e.Remove(stmt)
 		}
 	}
-	return rewrite.ContinueWith(e, s.File, edit.FinalReturn(body), before+call+after)
+	return rewrite.ContinueWith(e, s.File, edit.FinalReturn(body), text)
 }
 
 // isAnswer reports whether the check assigns v, other than its error.

@@ -78,6 +78,12 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 	return w, nil
 }
 
+// IsInKeyStore reports whether w is a command of a store such as Redis.
+func (w *RowWrite) IsInKeyStore() bool {
+	path := w.own[0].chain.Path
+	return path[len(path)-1].Node.KeyAccess != nil
+}
+
 // isAt reports whether x runs the statement of w, or saves the field that is assigned at pos.
 func (w *RowWrite) isAt(x tableWrite, pos token.Position) bool {
 	if len(w.Calls) > 0 {

@@ -29,6 +29,8 @@ type Version struct {
 	// InScope reports whether the function that makes the write has the value. If it gets that in a
 	// parameter, Operand is the parameter.
 	InScope bool
+	// At is the call, on the way to the write, in the function that has the message.
+	At *edit.Site
 	// Declared reports whether the settings or the catalog name the field, and IsDeclaredTime whether
 	// as the time of the event, which may be a number of seconds.
 	Declared, IsDeclaredTime bool
@@ -143,7 +145,7 @@ func (w *RowWrite) versionsAt(s *edit.Site, isCandidate func(message types.Type,
 	}
 	add := func(v *types.Var, version Version) {
 		if x, ok := Select(s.Package, v, version.Path); ok && IsOrdered(x.Type) {
-			version.Operand, version.Message = x, edit.TypeName(v.Type())
+			version.Operand, version.Message, version.At = x, edit.TypeName(v.Type()), s
 			version.InScope, version.IsOfRow = s == w.Site, w.own != nil && w.isSubjectOf(s, v)
 			versions = append(versions, version)
 		}

@@ -174,6 +174,8 @@ func (r *Route) Pass(e *edit.Edits, tx string) {
 		e.Behind(call.Fun, variantSuffix)
 	}
 	switch {
+	case r.bound != "":
+		e.Replace(r.operand, r.bound)
 	case r.operand == nil:
 		AddElement(e, call.Lparen, call.Args, ContextFirst(r.helper.obj.Signature()), tx)
 	case isQueries(r.site.Package, r.pool.last().Type()):
@@ -245,7 +247,7 @@ func (r *Route) adapt(c *edit.Change, tx types.Type, mayBePool bool) error {
 		return nil
 	}
 	pool := h.routes[0].pool
-	fitsAlready := types.AssignableTo(tx, pool.last().Type()) || isQueries(h.Package, pool.last().Type())
+	fitsAlready := r.bound != "" || types.AssignableTo(tx, pool.last().Type()) || isQueries(h.Package, pool.last().Type())
 	mayBePool = mayBePool || h.isShared()
 	paramType := func() (string, error) {
 		switch {
@@ -283,7 +285,11 @@ func (r *Route) adapt(c *edit.Change, tx types.Type, mayBePool bool) error {
 			return h.errorf("needs a variant %s, and a test or a file for another platform uses that name", old+variantSuffix)
 		}
 		header := h.Source(edit.Span{From: h.decl.Pos(), To: h.decl.Body.Pos()})
-		e.Before(h.decl, fmt.Sprintf("%s%s\n\n// %s is like %s, but %s can be a transaction.\n", header, r.forwarding(), old+variantSuffix, old, name))
+		difference := name + " can be a transaction"
+		if r.bound != "" {
+			difference = "reports whether it has added a row"
+		}
+		e.Before(h.decl, fmt.Sprintf("%s%s\n\n// %s is like %s, but %s.\n", header, r.forwarding(), old+variantSuffix, old, difference))
 		e.Behind(h.decl.Name, variantSuffix)
 	}
 	if h.counts {

@@ -40,6 +40,8 @@ type Route struct {
 	pool varPath
 	// operand is the receiver or argument that is the pool. It is nil if the helper holds the pool.
 	operand ast.Expr
+	// bound is the copy of a repository that replaces operand, or "". See [Route.Bind].
+	bound string
 	// helper is nil for a statement or a query.
 	helper *helper
 	// writes counts the statements that write. One in a loop counts twice.

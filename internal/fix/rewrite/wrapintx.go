@@ -213,7 +213,9 @@ func checkStatement(c *edit.Site, driver *Driver, code ...*edit.Func) error {
 		}
 	}
 	switch results := c.ResultsOf(c.Call); {
-	case facts.EffectsOf(c.Package, c.Call).Any(facts.Transacts | facts.Publishes | facts.CallsOut):
+	case facts.EffectsOf(c.Package, c.Call).Any(facts.Transacts):
+		return errors.New("the fix cannot extend the transaction of " + name + " to the statements around it")
+	case facts.EffectsOf(c.Package, c.Call).Any(facts.Publishes | facts.CallsOut):
 		return errors.New(name + " does more than run a statement")
 	case results.Len() > 0 && (ssax.HasMember(results.At(0).Type(), "Close") || ssax.HasMember(results.At(0).Type(), "Scan")) && !facts.IsGormResult(c):
 		return errors.New("the results of " + name + " may keep the transaction's connection busy")

@@ -261,7 +261,7 @@ func (g *Callback) check(r Work, message *types.Var) error {
 	case slices.ContainsFunc(r.Exclude, inside), slices.ContainsFunc(r.Include, func(n ast.Node) bool { return !inside(n) }):
 		return edit.Decline("the writes cannot be separated from the code around them", NextExtract)
 	case facts.MayBeInTx(s) && !facts.EffectsOf(s.Package, edit.Span{From: g.From, To: s.Call.Pos()}).Any(facts.Transacts):
-		return edit.Decline("the fix cannot record the message in a transaction that begins before the message is decoded", "decode the message before the transaction")
+		return edit.Decline("the fix cannot record the message in the transaction that may already be open at "+s.CalleeName(s.Call), "")
 	}
 	if err := r.checkEffects(g); err != nil {
 		return err

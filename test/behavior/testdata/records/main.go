@@ -14,6 +14,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 
 	"example.com/services/bonus"
+	"example.com/services/copies"
 	"example.com/services/event"
 	"example.com/services/foreign"
 	"example.com/services/helpers"
@@ -28,6 +29,7 @@ import (
 	"example.com/services/shared"
 	"example.com/services/status"
 	"example.com/services/ticket"
+	"example.com/services/versions"
 )
 
 func main() {
@@ -75,6 +77,19 @@ func main() {
 		deliver(func() error { return generated.Handle(ctx, e) })
 	case "queries/db":
 		deliver(func() error { return generated.Rename(ctx, update) })
+	case "copies/callback":
+		deliver(func() error { return copies.New(db).Refund(ctx, e) })
+	case "copies/commit":
+		deliver(func() error { return copies.New(db).Prize(ctx, e) })
+	case "copies/claim":
+		db.SetMaxOpenConns(2) // the original claims beside its transaction
+		deliver(func() error { return copies.New(db).Gift(ctx, e) })
+	case "versions":
+		var parcel versions.ParcelUpdated
+		if err := json.Unmarshal([]byte(os.Args[3]), &parcel); err != nil {
+			log.Fatal(err)
+		}
+		deliver(func() error { return versions.Handle(ctx, db, parcel) })
 	case "jobs":
 		deliver(func() error { return bank.Deposit(ctx, e.ID) })
 	case "jobs/reward":

@@ -16,3 +16,8 @@ CREATE TABLE profiles (id text PRIMARY KEY, name text NOT NULL, occurred_at time
 INSERT INTO profiles VALUES ('a', '', '2000-01-01');
 CREATE TABLE jobs (id serial PRIMARY KEY, kind text, arg text, status text, touched timestamptz);
 CREATE TABLE statements (account text PRIMARY KEY, total int);
+CREATE TABLE processed_refunds (event_id text PRIMARY KEY);
+CREATE TABLE processed_prizes (event_id text PRIMARY KEY);
+CREATE TABLE processed_gifts (event_id text PRIMARY KEY);
+CREATE TABLE parcels (id text PRIMARY KEY, status text NOT NULL);
+INSERT INTO parcels VALUES ('a', '');
