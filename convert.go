@@ -43,7 +43,7 @@ func newFinding(f finding.Finding) Finding {
 		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons, Precedence: int(f.Rank.Precedence)},
 		Accept:    convert(f.Accept, func(a finding.Acceptance) Acceptance { return Acceptance{a.Condition, a.Line, a.Places, a.Findings} }),
 		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(), Suggestion: f.Suggest(),
-		FixSetting: (*FixSetting)(f.FixSetting), FixedWith: f.FixedWith, SharesLine: f.SharesLine,
+		FixSetting: (*FixSetting)(f.FixSetting), FixHint: newFixHint(f.FixHint), FixedWith: f.FixedWith, SharesLine: f.SharesLine,
 	}
 }
 
@@ -63,6 +63,14 @@ func newNoFix(no *finding.NoFix) *NoFix {
 		return nil
 	}
 	return &NoFix{Reason: no.Reason, Next: no.Next}
+}
+
+func newFixHint(h *finding.FixHint) *FixHint {
+	if h == nil {
+		return nil
+	}
+	steps := convert(h.Steps, func(s finding.PlanStep) PlanStep { return PlanStep(s) })
+	return &FixHint{Steps: steps, SettingsFile: h.SettingsFile, MovesFinding: h.MovesFinding}
 }
 
 func newPlan(p *finding.Plan) *Plan {

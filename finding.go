@@ -23,6 +23,8 @@ type Finding struct {
 	NoFix *NoFix
 	// FixSetting is set if the finding has no fix, but gets one with a single setting.
 	FixSetting *FixSetting
+	// FixHint is set if the finding gets a fix after some steps. In a large module, only its plan has them.
+	FixHint *FixHint
 	// FixedWith holds the fingerprints of other findings. A [Patch] includes the fix of this
 	// finding only together with theirs.
 	FixedWith []string

@@ -62,6 +62,15 @@ type FixSetting struct {
 	Text, File string
 }
 
+// A FixHint lists the scaffolds and settings that would give a finding a fix, as a trial run has shown.
+type FixHint struct {
+	Steps []PlanStep
+	// SettingsFile is the file that the steps call .deliverylint.yml. It need not exist yet.
+	SettingsFile string
+	// MovesFinding reports whether the steps may change the finding's line and fingerprint.
+	MovesFinding bool
+}
+
 // A Plan says how to repair a finding by hand.
 type Plan struct {
 	// Steps give the places of the finding, then what a repair must achieve, then an example if there

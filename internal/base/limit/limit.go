@@ -94,6 +94,7 @@ const (
 	SignatureNesting
 	PrintedValueNesting
 	FixFieldDepth
+	HintedFunctions
 	SettingPath
 	PayloadDepth
 	ReviewCallees
@@ -227,6 +228,7 @@ var table = [count]struct {
 	SignatureNesting:    {"signature-nesting", 8, NarrowsSearch, "nested types in the hash of a method signature"},
 	PrintedValueNesting: {"printed-value-nesting", 6, NarrowsSearch, "nested values in the output of effects"},
 	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
+	HintedFunctions:     {"hinted-functions", 2000, NarrowsSearch, "analyzed functions of a module whose report shows the steps to a fix without -plan"},
 	SettingPath:         {"setting-path", 4, NarrowsSearch, "nested fields in a setting that the map looks up"},
 	PayloadDepth:        {"payload-depth", 3, NarrowsSearch, "nested fields that the map searches for the type of an event"},
 	ReviewCallees:       {"review-callees", 40, NarrowsSearch, "functions that review searches for the effects of one site"},

@@ -19,7 +19,7 @@ import (
 
 // printFixNotes prints the fix of each finding with its assumptions, or
 // the reason why it has none. It does not repeat a list of assumptions, so that a new one stands out.
-func printFixNotes(w io.Writer, paths relpath.Paths, list []deliverylint.Finding) {
+func printFixNotes(w io.Writer, opts options, list []deliverylint.Finding) {
 	var previous []string
 	for _, f := range list {
 		if safe := f.FixesOf(deliverylint.ApplicabilitySafe); len(safe) > 0 {
@@ -30,7 +30,8 @@ func printFixNotes(w io.Writer, paths relpath.Paths, list []deliverylint.Finding
 		if previous = notes; isRepeated {
 			notes = []string{notes[0] + ", with the same assumptions as above"}
 		}
-		fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), strings.Join(notes, "\n    "))
+		text := strings.ReplaceAll(strings.Join(notes, "\n    "), "deliverylint scaffold", report.Printable(opts.scaffoldCommand(f.Pos.Filename)))
+		fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", opts.Paths().Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), text)
 	}
 }
 
@@ -53,7 +54,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		for _, p := range report.MergeErrors(out.Errors) {
 			fmt.Fprintf(env.Stderr, "%s:%d: %s (not checked)\n", paths.Show(p.File), p.Line, p.Message)
 		}
-		printFixNotes(env.Stderr, paths, out.Findings)
+		printFixNotes(env.Stderr, opts, out.Findings)
 		printUnproven(env.Stderr, paths, patch)
 		if len(patch.New) == 0 && len(out.Findings) > 0 {
 			fmt.Fprintln(env.Stderr, "there is no patch:", whyUnchanged(out))
@@ -67,7 +68,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 	if err := patch.Write(); err != nil {
 		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)
 	}
-	printFixNotes(env.Stderr, paths, patch.Fixed)
+	printFixNotes(env.Stderr, opts, patch.Fixed)
 	printUnproven(env.Stderr, paths, patch)
 	printFixTotals(env.Stderr, patch)
 	if len(patch.New) == 0 && len(out.Findings) > 0 {

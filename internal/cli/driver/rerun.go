@@ -46,6 +46,18 @@ func (o *options) commandPrefix() string {
 	return strings.Join(words, " ")
 }
 
+// scaffoldCommand returns the start of a command that generates a package in the module of a file.
+func (o *options) scaffoldCommand(file string) string {
+	return commandIn(o.startDir, runner.ModuleRoot(filepath.Dir(file)), o.Tags) + " scaffold"
+}
+
+// commandIn returns the program's name with the flags that make it work in dir, for a shell in startDir.
+func commandIn(startDir, dir, tags string) string {
+	o := options{startDir: startDir}
+	o.Dir, o.Tags = dir, tags
+	return o.commandPrefix()
+}
+
 // entryCommandPrefix is like commandPrefix but leaves out -disable. It returns "" if the run lacks that flag.
 // See [report.Options.EntryCommand] for the reason.
 func (o *options) entryCommandPrefix() string {

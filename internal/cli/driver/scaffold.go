@@ -133,7 +133,7 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	for _, f := range plan.Edits {
 		fmt.Fprintln(env.Stdout, filepath.ToSlash(o.rel(f.Name)), "(edited)")
 	}
-	fmt.Fprint(env.Stderr, o.shorten(plan.NextSteps()))
+	fmt.Fprint(env.Stderr, strings.ReplaceAll(o.shorten(plan.NextSteps()), "deliverylint -", commandIn(env.Dir, o.base, o.tags)+" -"))
 	return nil
 }
 

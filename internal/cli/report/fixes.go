@@ -2,11 +2,13 @@ package report
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -15,35 +17,77 @@ func withSuggestion(f *deliverylint.Finding) string {
 	return finding.WithSuggestion(f.Message, f.Suggestion)
 }
 
-// maxPreview is the number of changed lines up to which the text report shows a fix.
-const maxPreview = 14
+// maxPreview is the number of changed lines in existing files up to which the text report shows a fix.
+const maxPreview = 24
 
-// preview returns the lines that show the fix of f if it is small, and otherwise its size.
-func (t textWriter) preview(f *deliverylint.Finding) []string {
+// preview returns the lines that show what the fix of f changes in existing files, or else how much,
+// and name what it generates.
+func (t textWriter) preview(f *deliverylint.Finding) (lines []string) {
 	fix := preferredFix(f)
 	if fix == nil || fix.Preview.Files == 0 {
 		return nil
 	}
-	p := fix.Preview
-	if p.Added+p.Removed > maxPreview || len(fix.Creates) > 0 {
-		size := fmt.Sprintf("the edit adds %s and removes %d in %s", phrase.Count(p.Added, "line"), p.Removed, phrase.Count(p.Files, "file"))
-		if p.NeedsMigration {
-			size += ", and adds a migration"
-		}
-		return Wrap(size, indent, indent, t.opts.width())
+	changed := changedLines(t.withDistinctNames(fix))
+	added := slicex.Count(changed, func(line string) bool { return strings.HasPrefix(line, "+") })
+	removed := slicex.Count(changed, isChange) - added
+	subject := "the edit also "
+	var clauses []string
+	if added+removed <= maxPreview {
+		lines = t.diffLines(changed)
+	} else {
+		subject = "the edit "
+		clauses = append(clauses, fmt.Sprintf("adds %s to your code and removes %d", phrase.Count(added, "line"), removed))
 	}
-	var lines []string
-	for _, line := range changedLines(p.Diff) {
+	if len(fix.Creates) > 0 {
+		names := strings.Join(slicex.Map(fix.Creates, t.createdName), " and ")
+		clauses = append(clauses, fmt.Sprintf("generates %s (%s)", names, phrase.Count(fix.Preview.Added-added, "line")))
+	}
+	if fix.Preview.NeedsMigration {
+		clauses = append(clauses, "adds a migration")
+	}
+	if clauses == nil {
+		return lines
+	}
+	if last := len(clauses) - 1; last > 0 {
+		clauses[last] = "and " + clauses[last]
+	}
+	return append(lines, Wrap(Printable(subject+strings.Join(clauses, ", ")), indent, indent, t.opts.width())...)
+}
+
+// withDistinctNames returns the diff of a fix, with the paths of the files whose base names are ambiguous.
+func (t textWriter) withDistinctNames(fix *deliverylint.Fix) string {
+	diff := "\n" + fix.Preview.Diff
+	files := slicex.Map(fix.Edits, func(e deliverylint.Edit) string { return e.File })
+	slices.Sort(files) // as in the diff
+	files = slices.Compact(files)
+	parts := strings.Split(diff, "\n--- ")[1:]
+	for i, file := range files {
+		base := filepath.Base(file)
+		if len(parts) == len(files) && slicex.Count(files, func(other string) bool { return filepath.Base(other) == base }) > 1 {
+			parts[i] = t.opts.Paths.Show(file) + strings.TrimPrefix(parts[i], base)
+		}
+	}
+	return "--- " + strings.Join(parts, "\n--- ")
+}
+
+// createdName returns the printed name of a new Go file, or of the directory of a new package.
+func (t textWriter) createdName(name string) string {
+	if strings.HasSuffix(name, ".go") {
+		return t.opts.Paths.Show(name)
+	}
+	return t.opts.Paths.Show(name) + "/"
+}
+
+// diffLines wraps and colors the result of changedLines.
+func (t textWriter) diffLines(changed []string) (lines []string) {
+	for _, line := range changed {
 		continued := " "
 		if isChange(line) {
 			continued = line[:1]
 		}
 		for _, part := range Wrap(strings.TrimRight(Printable(line), " "), "", continued+"   … ", t.opts.width()-len(indent)) {
-			lines = append(lines, indent+t.paint().change(part))
+			lines = append(lines, strings.TrimRight(indent+t.paint().change(part), " "))
 		}
-	}
-	if p.NeedsMigration {
-		lines = append(lines, indent+"the edit also adds a migration")
 	}
 	return lines
 }

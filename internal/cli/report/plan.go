@@ -27,9 +27,9 @@ func (e *entry) addPlan() {
 			e.lines = append(e.lines, Wrap(Printable(a), "    assumes that ", indent, e.opts.width())...)
 		}
 	} else if f.NoFix != nil {
-		e.add("no automatic fix", f.NoFix.Reason)
+		e.add("no automatic fix", e.opts.withFlags(f.NoFix.Reason))
 		if next := nextStep(f); next != "" {
-			e.add("next", next)
+			e.add("next", e.opts.withFlags(next))
 		}
 	}
 }

@@ -52,7 +52,11 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 		e.add("repair", repair(f))
 	default:
 		e.addRepairLine("(steps: " + e.command("-plan", e.arguments(group[:1])) + ")")
-		e.addFixSetting(group)
+		if f.FixSetting != nil {
+			e.addFixSetting(group)
+		} else if f.FixHint != nil {
+			e.addFixHint(group)
+		}
 	}
 	if !e.isShort {
 		e.lines = append(e.lines, e.preview(e.f)...)
@@ -112,12 +116,9 @@ func neededIDs(list []deliverylint.Finding) (ids []string) {
 	return slices.Compact(slices.Sorted(slices.Values(ids)))
 }
 
-// addFixSetting shows the setting, if there is one, that gives the first finding of the group a fix.
+// addFixSetting shows the setting that gives the first finding of the group a fix.
 func (e *entry) addFixSetting(group []deliverylint.Finding) {
 	setting := e.f.FixSetting
-	if setting == nil {
-		return
-	}
 	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
 		return f.FixSetting == nil || *f.FixSetting != *setting
 	})
@@ -125,6 +126,28 @@ func (e *entry) addFixSetting(group []deliverylint.Finding) {
 	e.add("to get an edit", fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
 	e.lines = append(e.lines, indent+Printable(setting.Text), indent+"then run: "+Printable(command))
 	e.addContinuation("caution: " + setting.Risk)
+}
+
+// addFixHint shows the steps that give the first finding of the group a fix.
+func (e *entry) addFixHint(group []deliverylint.Finding) {
+	hint := e.f.FixHint
+	for i, step := range hint.Steps {
+		text := phrase.LowerFirst(strings.Replace(step.Text, ".deliverylint.yml", e.opts.Paths.Show(hint.SettingsFile), 1))
+		if i == 0 {
+			e.add("to get an edit", text)
+		} else {
+			e.addContinuation("then " + text)
+		}
+		e.lines = append(e.lines, e.codeLines(step.Code, indent)...)
+	}
+	if hint.MovesFinding {
+		e.addContinuation("then lint again for the -fix command")
+		return
+	}
+	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
+		return f.FixHint == nil || f.FixHint.SettingsFile != hint.SettingsFile || !slices.Equal(f.FixHint.Steps, hint.Steps)
+	})
+	e.lines = append(e.lines, indent+"then run: "+Printable(e.command("-fix -unsafe-fixes", e.arguments(alike))))
 }
 
 // addContinuation adds indented prose below the last line.

@@ -47,6 +47,8 @@ type Options struct {
 	// EntryCommand replaces Command in the entries of a run with -disable. It lacks that flag, because
 	// scripts search the report for rule names. It gets IDs, because a disabled finding may share a line.
 	EntryCommand string
+	// ScaffoldCommand, if set, returns the start of a scaffold command for the module of a file.
+	ScaffoldCommand func(file string) string
 	// Patterns are added to those commands. They are needed only for code that ./... does not match.
 	Patterns []string
 	// Width is the number of columns of the text format, or 0 for [DefaultWidth].
@@ -54,6 +56,8 @@ type Options struct {
 	// ReadFile reads a source file.
 	ReadFile func(name string) ([]byte, error)
 
+	// scaffold is the result of ScaffoldCommand for the entry that is being written, or "".
+	scaffold string
 	// omitsRank leaves out the reasons for a priority, for a report that is not in that order.
 	omitsRank bool
 	// namesByID is for a report whose paths are not relative to the directory of Command.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -42,6 +43,9 @@ func NewDryRunner(program *engine.Result, findings []finding.Finding) *DryRunner
 	}
 	return r
 }
+
+// IsCheap reports whether the program is so small that every report can afford [DryRunner.Explain].
+func (r *DryRunner) IsCheap() bool { return len(r.program.IR.Funcs) <= limit.HintedFunctions.Max() }
 
 // Explain returns a fixer like by that names a prerequisite only if a fix follows. It records in the
 // finding the route to that fix.

@@ -14,31 +14,47 @@ const (
 )
 
 // routeSteps returns the steps after which -fix makes the edit, if f has a fix or lacks only scaffolds and settings for one.
-func routeSteps(f *finding.Finding) (steps []finding.PlanStep) {
+func routeSteps(f *finding.Finding) []finding.PlanStep {
 	apply := finding.PlanStep{Text: applyFix, Code: f.Command("-fix -unsafe-fixes")}
 	switch {
 	case len(f.FixesOf(finding.Safe)) > 0:
 		return []finding.PlanStep{{Text: "Apply the fix:", Code: f.Command("-fix")}}
 	case len(f.Fixes) > 0:
 		return []finding.PlanStep{apply}
+	}
+	hint := Hint(f)
+	if hint == nil {
+		return nil
+	}
+	if hint.MovesFinding { // no command that is printed now could name it alone
+		apply = finding.PlanStep{Text: "Lint again, and run the -fix command of this finding's new entry."}
+	}
+	return append(hint.Steps, apply)
+}
+
+// Hint returns the steps that give f a fix, or nil if no dry run has found any.
+func Hint(f *finding.Finding) *finding.FixHint {
+	switch {
 	case f.NoFix != nil && f.NoFix.LacksStartup:
-		return []finding.PlanStep{{Text: startOutbox}, apply}
+		return &finding.FixHint{Steps: []finding.PlanStep{{Text: startOutbox}}}
 	case f.FixRoute == nil:
 		return nil
 	}
+	var hint finding.FixHint
 	for _, need := range f.FixRoute.Needs {
+		step := finding.PlanStep{Code: need.Command}
 		switch need.Scaffold {
 		case finding.Outbox:
-			steps = append(steps, finding.PlanStep{Text: "Generate a larger outbox that wraps the module's publishers, and follow the steps that this prints:", Code: need.Command})
-			// Wiring may change the finding's line and ID, so no command that is printed now could name it alone.
-			apply = finding.PlanStep{Text: "Lint again, and run the -fix command of this finding's new entry."}
+			step.Text = "Generate a larger outbox that wraps the module's publishers, and follow the steps that this prints:"
+			hint.MovesFinding = true
 		case finding.Inbox:
-			steps = append(steps, finding.PlanStep{Text: "Generate an inbox package, and follow the steps that this prints:", Code: need.Command})
+			step.Text = "Generate an inbox package, and follow the steps that this prints:"
 		default:
-			steps = append(steps, settingStep(need))
+			step = settingStep(need)
 		}
+		hint.Steps = append(hint.Steps, step)
 	}
-	return append(steps, apply)
+	return &hint
 }
 
 // settingStep shows the setting that the code suggests, or else a form to fill in.

@@ -156,6 +156,8 @@ type Finding struct {
 	FixRoute *FixRoute
 	// FixSetting is set if a dry run has shown that one setting gives the finding a fix.
 	FixSetting *FixSetting
+	// FixHint is set if the finding gets a fix after some steps. In a large module, only its plan has them.
+	FixHint *FixHint
 	// FixedWith holds the fingerprints of the findings without whose fixes that of this one is wrong.
 	FixedWith []string
 	// Chains are the call chains that lead to the effects of the finding.

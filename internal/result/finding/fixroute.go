@@ -18,6 +18,15 @@ type FixSetting struct {
 	Text, File string
 }
 
+// A FixHint lists the scaffolds and settings that would give a finding a fix, as a trial run has shown.
+type FixHint struct {
+	Steps []PlanStep
+	// SettingsFile is the file that the steps call .deliverylint.yml. It need not exist yet.
+	SettingsFile string
+	// MovesFinding reports whether the steps may change the finding's line and fingerprint.
+	MovesFinding bool
+}
+
 // A Fact is something that a fix needs to know and only the user can declare.
 type Fact struct {
 	// What is a noun phrase, such as "the field of Paid that is unique to each message".

@@ -57,6 +57,9 @@ func placeStatements(res *load.Result, settingsFile string, list []finding.Findi
 		f.Comment = memo.Get(&places, f.Pos.Filename, readPlaces)[f.Pos.Line]
 		place(f.Statements)
 		place(f.Touched)
+		if f.FixHint != nil {
+			f.FixHint.SettingsFile = settingsFile
+		}
 		if f.FixSetting != nil {
 			f.FixSetting.File = settingsFile
 		}
