@@ -78,10 +78,10 @@ func (w *write) isField() bool { return len(w.Calls) == 0 }
 
 // update returns the statement of w, unless skipping it would lose or split the work of a message.
 func (w *write) update() (rewrite.Update, error) {
-	if w.IsInKeyStore() {
-		return nil, edit.Decline("the fix cannot add a condition to a command of a key-value store", "")
-	}
 	u, err := rewrite.Amend(w.Site)
+	if library := w.LibraryWithoutSQL(); err != nil && library != "" { // err would speak of SQL
+		return nil, edit.Decline("the fix cannot add this guard to a write of "+library, "")
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -78,10 +79,13 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 	return w, nil
 }
 
-// IsInKeyStore reports whether w is a command of a store such as Redis.
-func (w *RowWrite) IsInKeyStore() bool {
+// LibraryWithoutSQL returns the library that makes w, unless that is unknown or w may be written in SQL.
+func (w *RowWrite) LibraryWithoutSQL() string {
 	path := w.own[0].chain.Path
-	return path[len(path)-1].Node.KeyAccess != nil
+	if entry := path[len(path)-1].Node.Entry; entry != nil && !catalog.TraitsOf(entry.Library).IsSQL {
+		return entry.Library
+	}
+	return ""
 }
 
 // isAt reports whether x runs the statement of w, or saves the field that is assigned at pos.
