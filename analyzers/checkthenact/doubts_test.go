@@ -118,7 +118,7 @@ func TestCauses(t *testing.T) {
 				db.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id)
 				note(map[string]any{"plan": plan})
 				return nil
-			}`, "no duplicate check"},
+			}`, "a redelivery applies it twice"},
 		"state that a sum depends on": {`
 			func apply(id, value string) error {
 				var status string

@@ -28,7 +28,7 @@ var wantedForBreak = map[string]string{
 	"lock":      "two deliveries both pass",
 	"lockPool":  "two deliveries both pass",
 	"untested":  "gets past|does not stop a duplicate|does not keep a duplicate|row count|both pass|no duplicate check",
-	"record":    "no duplicate check",
+	"record":    "a redelivery applies it twice",
 	"reversed":  "reversed",
 	"aborted":   "Postgres has aborted it",
 	"claimPool": "marks the message before",

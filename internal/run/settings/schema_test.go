@@ -79,8 +79,8 @@ func TestFind(t *testing.T) {
 	write(top, FileName)                               // above the repository
 	write(filepath.Join(module, "internal"), FileName) // below the module's root
 	expect("")
-	repo := write(filepath.Join(top, "repo"), FileName)
-	expect(repo)
+	shared := write(filepath.Join(top, "repo"), FileName)
+	expect(shared)
 	svc := write(filepath.Join(top, "repo", "svc"), FileName)
 	expect(svc)
 	own := write(module, FileName)
