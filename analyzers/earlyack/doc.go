@@ -95,7 +95,7 @@
 // Instead, commit a message only when all earlier ones of its partition are done:
 //
 //	for _, r := range fetches.Records() {
-//		if err := p.keepWithRetries(ctx, string(r.Value)); err != nil {
+//		if err := p.keepOrRefuse(ctx, string(r.Value)); err != nil { // waits out an outage, and refuses only invalid data
 //			dead := &kgo.Record{Topic: "parcels.dead-letter", Key: r.Key, Value: r.Value, Headers: r.Headers}
 //			if err := client.ProduceSync(ctx, dead).FirstErr(); err != nil {
 //				return err // do not read on: the next commit would cover this message

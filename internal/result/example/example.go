@@ -96,7 +96,7 @@ func repairFor(f *finding.Finding, library string) string {
 		}
 		return "outbox"
 	case category.MarkBeforeConfirm:
-		if f.Store != "" { // otherwise a worker runs jobs, and publishes nothing
+		if f.RelaysToJetStream { // each broker confirms in its own way
 			return "relay"
 		}
 	case category.NoDedupe:

@@ -195,6 +195,8 @@ type Finding struct {
 	IsDatabaseJob bool
 	// Store is the catalog library that writes the change, if known.
 	Store string
+	// RelaysToJetStream reports whether the relay of the finding publishes to JetStream.
+	RelaysToJetStream bool
 	// OnRequest reports whether the finding is shown only if the user has turned on its category
 	// or rule by name.
 	OnRequest bool

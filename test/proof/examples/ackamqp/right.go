@@ -6,7 +6,9 @@ package ackamqp
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"log"
+	"strings"
 	"time"
 
 	"github.com/rabbitmq/amqp091-go"
@@ -38,8 +40,8 @@ func (p *Parcels) Run(ctx context.Context, ch *amqp091.Channel, queue string) er
 	}
 	for d := range deliveries {
 		//example:begin ack/amqp
-		// For each delivery, with autoAck off. The work is safe to repeat, and has a few delayed attempts.
-		if err := p.keepWithRetries(ctx, string(d.Body)); err != nil {
+		// For each delivery, with autoAck off. The work is safe to repeat.
+		if err := p.keepOrRefuse(ctx, string(d.Body)); err != nil { // waits out an outage, and refuses only invalid data
 			log.Print(err)
 			if err := d.Reject(false); err != nil { // moves it to the other queue
 				return err
@@ -62,14 +64,22 @@ func declareFailed(ch *amqp091.Channel, name string) error {
 	return ch.QueueBind(name, "", name, false, nil)
 }
 
-func (p *Parcels) keepWithRetries(ctx context.Context, id string) error {
-	for attempt := 1; ; attempt++ {
+// keepOrRefuse fails only for invalid data. An outage says nothing about the message, so it does not count attempts.
+func (p *Parcels) keepOrRefuse(ctx context.Context, id string) error {
+	for {
 		err := p.keep(ctx, id)
-		if err == nil || attempt == 3 {
+		if err == nil || isInvalid(err) {
 			return err
 		}
+		log.Print(err)
 		time.Sleep(20 * time.Millisecond) // short, for the tests
 	}
+}
+
+// isInvalid reports whether err is of SQL's class of data exceptions.
+func isInvalid(err error) bool {
+	var refusal interface{ SQLState() string }
+	return errors.As(err, &refusal) && strings.HasPrefix(refusal.SQLState(), "22")
 }
 
 func (p *Parcels) keep(ctx context.Context, id string) error {

@@ -6,6 +6,9 @@ package ackoffset
 import (
 	"context"
 	"database/sql"
+	"errors"
+	"log"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -25,10 +28,10 @@ func (p *Parcels) Run(ctx context.Context, client *kgo.Client) error {
 			return err
 		}
 		//example:begin ack/offset
-		// Automatic commits are off. The work is safe to repeat, and has a few delayed attempts.
+		// Automatic commits are off. The work is safe to repeat.
 		//example:begin earlyack/out-of-order:right
 		for _, r := range fetches.Records() {
-			if err := p.keepWithRetries(ctx, string(r.Value)); err != nil {
+			if err := p.keepOrRefuse(ctx, string(r.Value)); err != nil { // waits out an outage, and refuses only invalid data
 				dead := &kgo.Record{Topic: "parcels.dead-letter", Key: r.Key, Value: r.Value, Headers: r.Headers}
 				if err := client.ProduceSync(ctx, dead).FirstErr(); err != nil {
 					return err // do not read on: the next commit would cover this message
@@ -43,14 +46,22 @@ func (p *Parcels) Run(ctx context.Context, client *kgo.Client) error {
 	}
 }
 
-func (p *Parcels) keepWithRetries(ctx context.Context, id string) error {
-	for attempt := 1; ; attempt++ {
+// keepOrRefuse fails only for invalid data. An outage says nothing about the message, so it does not count attempts.
+func (p *Parcels) keepOrRefuse(ctx context.Context, id string) error {
+	for {
 		err := p.keep(ctx, id)
-		if err == nil || attempt == 3 {
+		if err == nil || isInvalid(err) {
 			return err
 		}
+		log.Print(err)
 		time.Sleep(20 * time.Millisecond) // short, for the tests
 	}
+}
+
+// isInvalid reports whether err is of SQL's class of data exceptions.
+func isInvalid(err error) bool {
+	var refusal interface{ SQLState() string }
+	return errors.As(err, &refusal) && strings.HasPrefix(refusal.SQLState(), "22")
 }
 
 func (p *Parcels) keep(ctx context.Context, id string) error {
