@@ -99,11 +99,15 @@ func newUseIndex(res *load.Result) *useIndex {
 		callers: map[string][]string{}, callbacks: map[string][]string{}, files: map[string][]string{}, uses: map[string][]string{},
 	}
 	receivers := map[string][]*types.Func{} // the methods of each name
+	importers := map[string][]string{}
 	for _, p := range res.Packages {
 		if !p.IsOwn() || p.ForTest != "" {
 			continue
 		}
 		x.packages[p.Path] = p
+		for _, path := range p.Imports {
+			importers[path] = append(importers[path], p.Path)
+		}
 		for _, f := range p.Files {
 			ast.Inspect(f, x.addDeclaration)
 		}
@@ -116,9 +120,27 @@ func newUseIndex(res *load.Result) *useIndex {
 	var implementers memo.Map[*types.Func, []string]
 	packagesOf := func(fn *types.Func) []string { return x.packagesOf(fn, receivers[fn.Name()]) }
 	for _, p := range x.packages {
-		x.addCalls(p, func(fn *types.Func) []string { return memo.Get(&implementers, fn, packagesOf) })
+		linked := x.linkedWith(p.Path, importers)
+		x.addCalls(p, func(fn *types.Func) []string {
+			all := memo.Get(&implementers, fn, packagesOf)
+			if near := slices.DeleteFunc(slices.Clone(all), func(path string) bool { return !linked[path] }); len(near) > 0 {
+				return near
+			}
+			return all // code that was not loaded chooses the implementation
+		})
 	}
 	return x
+}
+
+// linkedWith returns the packages that share a program with path, given the direct users of each package.
+func (x *useIndex) linkedWith(path string, users map[string][]string) map[string]bool {
+	imports := func(path string) []string { return cmp.Or(x.packages[path], new(load.Package)).Imports }
+	above := cfg.Reachable(func(path string) []string { return users[path] }, path)
+	linked := map[string]bool{}
+	for path := range cfg.Reachable(imports, slices.Collect(above)...) {
+		linked[path] = true
+	}
+	return linked
 }
 
 // addDeclaration is a visitor for [ast.Inspect] that records the declarations at the top of a file.
@@ -203,9 +225,7 @@ func (x *useIndex) filesUsedBy(p *load.Package) (files []string) {
 	}
 	// A name means nothing in another program.
 	near := map[string]bool{}
-	imports := func(path string) []string { return cmp.Or(x.packages[path], new(load.Package)).Imports }
-	above := cfg.Reachable(func(path string) []string { return x.callers[path] }, p.Path)
-	for path := range cfg.Reachable(imports, slices.Collect(above)...) {
+	for path := range x.linkedWith(p.Path, x.callers) {
 		if q := x.packages[path]; q != nil {
 			near[q.Dir] = true
 		}
