@@ -60,8 +60,7 @@ func (lw *Lowerer) shapeOf(c *ssa.CallCommon) *shape {
 			}
 		}
 		if s.Kind == "" {
-			// Beside a real database, a command that is not named like an access is a hook.
-			if s.inferWork(); s.Kind == catalog.Write && lw.abstract.hasAdapterFor(s.Kind) {
+			if s.inferWork(); s.isHook() {
 				return nil
 			}
 		}
@@ -93,6 +92,18 @@ func (s *shape) inferWork() {
 	case isCommand && !s.ownerIs(heuristic.RemoteRole, heuristic.BrokerRole):
 		s.Kind, s.Op, s.tables = catalog.Write, catalog.Save, []string{"store"}
 	}
+}
+
+// isHook reports whether a command that is not named like an access stands beside a real database. If its
+// function's transaction or delivery has no body either, the command is rather the work of a missing adapter.
+func (s *shape) isHook() bool {
+	framesWork := func(other *shape) bool {
+		if other.inferTransaction(); other.Kind == "" {
+			other.inferDelivery()
+		}
+		return other.Kind != ""
+	}
+	return s.Kind == catalog.Write && s.p.abstract.hasAdapterFor(s.Kind) && !s.hasSibling(framesWork)
 }
 
 // isCommand reports whether the call is given data, returns none, and appears to be part of the business.
