@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
 
 var update = flag.Bool("update", false, "write docs/schema.json")
