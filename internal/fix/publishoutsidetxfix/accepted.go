@@ -75,6 +75,9 @@ func checkRepeatable(job *edit.Site) error {
 		return err
 	}
 	for _, s := range sends {
+		if callsOtherModule(s) {
+			return errors.New(name + " sends through another module, in which the fix cannot check that a relay would learn of a failure")
+		}
 		if err := checkSend(s, name); err != nil {
 			return err
 		}
@@ -83,6 +86,13 @@ func checkRepeatable(job *edit.Site) error {
 		}
 	}
 	return nil
+}
+
+// callsOtherModule reports whether s may run code that the analysis has read, but the fix cannot.
+func callsOtherModule(s *edit.Site) bool {
+	return slices.ContainsFunc(facts.Describe(s.Package, s.Call).Callees, func(pos token.Position) bool {
+		return pos.IsValid() && s.Module.PackageOf(pos.Filename) == nil
+	})
 }
 
 // sendsOf returns job and the calls through which it sends, or an error if it has no accepted form.
