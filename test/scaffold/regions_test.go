@@ -41,7 +41,7 @@ func wantAll(t *testing.T, text string, parts ...string) {
 // countWireAdvice counts the findings whose next step is to wire an outbox. It skips the steps
 // of plans, since a repair by hand needs the outbox too.
 func countWireAdvice(report string) int {
-	return len(regexp.MustCompile(`(?m)^\s*(deliverylint scaffold|to do:) .*-wire`).FindAllString(report, -1))
+	return len(regexp.MustCompile(`(?m)^\s*(deliverylint (-C \S+ )?scaffold|to do:) .*-wire`).FindAllString(report, -1))
 }
 
 // TestSqlcStore covers a store that embeds the generated queries.

@@ -56,9 +56,20 @@ func (t textWriter) planLines(f *deliverylint.Finding) []string {
 		lines = append(lines, Wrap(Printable(caution), "  caution: ", indent, t.opts.width())...)
 	}
 	if len(f.Plan.Automatic) > 0 && len(f.Fixes) == 0 {
-		lines = append(append(lines, "  or, to get an edit:"), t.stepLines(f.Plan.Automatic)...)
+		lines = append(append(lines, "  or, to get an edit:"), t.stepLines(t.opts.withSettingsFile(f.Plan.Automatic, f))...)
 	}
 	return lines
+}
+
+// withSettingsFile returns the steps with the path of the settings that apply to f, if that is known.
+func (o Options) withSettingsFile(steps []deliverylint.PlanStep, f *deliverylint.Finding) []deliverylint.PlanStep {
+	if f.FixHint == nil {
+		return steps
+	}
+	return slicex.Map(steps, func(step deliverylint.PlanStep) deliverylint.PlanStep {
+		step.Text = strings.Replace(step.Text, ".deliverylint.yml", o.Paths.Show(f.FixHint.SettingsFile), 1)
+		return step
+	})
 }
 
 // partLines returns a step of the repair by hand. That is a place, or a heading with a list or code.

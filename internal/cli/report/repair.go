@@ -131,8 +131,8 @@ func (e *entry) addFixSetting(group []deliverylint.Finding) {
 // addFixHint shows the steps that give the first finding of the group a fix.
 func (e *entry) addFixHint(group []deliverylint.Finding) {
 	hint := e.f.FixHint
-	for i, step := range hint.Steps {
-		text := phrase.LowerFirst(strings.Replace(step.Text, ".deliverylint.yml", e.opts.Paths.Show(hint.SettingsFile), 1))
+	for i, step := range e.opts.withSettingsFile(hint.Steps, e.f) {
+		text := phrase.LowerFirst(step.Text)
 		if i == 0 {
 			e.add("to get an edit", text)
 		} else {
