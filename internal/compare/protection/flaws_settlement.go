@@ -49,7 +49,10 @@ func (b *builder) flawInSettlement(o *occurrence) string {
 	isDeferredAck := func(end *occurrence) bool {
 		return end.isAckCall() && last(end.path).Node.Kind == ir.NodeDefer && isDeferredPast(end, o)
 	}
-	mayDrop := func(step int) bool { return b.steps[step].mayDropMessage() }
+	mayDrop := func(step int) bool {
+		rejection := b.steps[step]
+		return rejection.mayDropMessage() && !b.Recovery.KeepsRejected(last(rejection.path).Func).IsSafe()
+	}
 	ackLevel, _ := ir.CommonPrefix(o.path, ackCall.path)
 	switch ackOnFailure := o.ackOnFailure(); {
 	case o.IsRetried && (ackOnFailure == runs || slices.ContainsFunc(b.ends, isDeferredAck)):
