@@ -80,18 +80,12 @@ func alwaysRolledBack(o observation) verdict.Reason {
 	if commits, _ := o.prog.Outcomes.Commits(path, outcome.Succeeds, byCaller); commits != outcome.Never {
 		return verdict.Reason{}
 	}
-	// In a unit, the deferred rollback of an inner transaction that has committed does nothing.
-	if slices.ContainsFunc(path, followsOwnCommit) && o.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Succeeds}).Succeeds() != outcome.Never {
+	// A generated unit commits if its callback succeeds. A deferred rollback there is that of a nested transaction.
+	isWired := func(at ir.Call) bool { return at.Node.Intercept != nil }
+	if slices.ContainsFunc(path, isWired) && o.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Succeeds}).Succeeds() != outcome.Never {
 		return verdict.Reason{}
 	}
 	return verdict.HandleUnresolved.With("no commit was found after the row is stored")
-}
-
-// followsOwnCommit reports whether a callback commits a transaction before the call at.
-func followsOwnCommit(at ir.Call) bool {
-	return at.Func.Parent != "" && at.Func.Any(func(n *ir.Node) bool {
-		return check.HasEffect(catalog.Commit)(ir.Call{Func: at.Func, Node: n}) && cfg.GraphOf(at.Func).Before(n, at.Node)
-	})
 }
 
 // changeAfterCommit applies to an outbox row if its function needs a further write after the commit:

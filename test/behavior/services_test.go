@@ -29,7 +29,6 @@ var bugKinds = []bugKind{dualWrite, duplicate, checkThenAct, lateMessage}
 // unfixed lists the bugs that get no fix, by service.
 var unfixed = map[string][]bugKind{
 	"airmiles":  {duplicate},   // the ID is in a header
-	"campus":    {lateMessage}, // the repository is not given the version
 	"clinic":    {lateMessage}, // there is no finding
 	"crowdfund": {lateMessage}, // gorm builds the statement
 	"fleet":     {lateMessage}, // the entity has no version
