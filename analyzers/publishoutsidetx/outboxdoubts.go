@@ -69,6 +69,10 @@ func alwaysRolledBack(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.OutboxInTx || !o.InTx {
 		return verdict.Reason{}
 	}
+	// A generated unit ends its transaction by itself. A rollback in its callback is that of a nested one.
+	if slices.ContainsFunc(o.Path, func(at ir.Call) bool { return at.Node.Intercept != nil }) {
+		return verdict.Reason{}
+	}
 	// A callback may have a transaction of its own, which commits whatever its caller returns.
 	path := o.Path
 	for i, at := range o.Path[1:] {
@@ -78,11 +82,6 @@ func alwaysRolledBack(o observation) verdict.Reason {
 	}
 	const byCaller = true
 	if commits, _ := o.prog.Outcomes.Commits(path, outcome.Succeeds, byCaller); commits != outcome.Never {
-		return verdict.Reason{}
-	}
-	// A generated unit commits if its callback succeeds. A deferred rollback there is that of a nested transaction.
-	isWired := func(at ir.Call) bool { return at.Node.Intercept != nil }
-	if slices.ContainsFunc(path, isWired) && o.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: outcome.Succeeds}).Succeeds() != outcome.Never {
 		return verdict.Reason{}
 	}
 	return verdict.HandleUnresolved.With("no commit was found after the row is stored")
