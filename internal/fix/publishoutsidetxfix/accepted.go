@@ -75,9 +75,6 @@ func checkRepeatable(job *edit.Site) error {
 		return err
 	}
 	for _, s := range sends {
-		if callsOtherModule(s) {
-			return errors.New(name + " sends through another module, in which the fix cannot check that a relay would learn of a failure")
-		}
 		if err := checkSend(s, name); err != nil {
 			return err
 		}
@@ -86,6 +83,15 @@ func checkRepeatable(job *edit.Site) error {
 		}
 	}
 	return nil
+}
+
+// checkReadable fails if checkRepeatable has not seen all the code through which job sends.
+func checkReadable(job *edit.Site) error {
+	sends, err := sendsOf(job)
+	if err == nil && clientOf(job) == otherClient && slices.ContainsFunc(sends, callsOtherModule) {
+		return errors.New(job.CalleeName(job.Call) + " sends through another module, in which the fix cannot check that a relay would learn of a failure")
+	}
+	return err
 }
 
 // callsOtherModule reports whether s may run code that the analysis has read, but the fix cannot.

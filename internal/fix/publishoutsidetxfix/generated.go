@@ -193,7 +193,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		return nil, err
 	}
 	stored, err := storeCall(send)
-	if err != nil {
+	if err = cmp.Or(err, checkReadable(job)); err != nil {
 		return nil, err
 	}
 	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(origin.Origin) review { return review{} }}
