@@ -90,6 +90,7 @@ func parseProperties(text string) error {
 	if err != nil {
 		return err
 	}
+	p.DisableExpansion = true // Java does not expand ${name}
 	for _, key := range p.Keys() {
 		if p.GetString(key, "") == "" {
 			return errors.New(key + " has no value")
