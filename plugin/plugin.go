@@ -106,7 +106,7 @@ func (p plugin) analyzers(args []string, stderr io.Writer) ([]*analysis.Analyzer
 		switch {
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("deliverylint: the analysis exceeded golangci-lint's timeout of %v", lint.timeout())
-		case errors.Is(err, shares.ErrSettings):
+		case errors.Is(err, shares.ErrSettings), errors.Is(err, shares.ErrUnchecked):
 			return nil, oneLine(err)
 		case err == nil:
 			return list, nil

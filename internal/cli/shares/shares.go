@@ -42,6 +42,9 @@ type Module struct {
 // ErrSettings reports that a requirement matches nothing. A driver must fail, since it would check nothing.
 var ErrSettings = errors.New("invalid settings")
 
+// ErrUnchecked reports that a change needs code that does not load. A driver must fail, or the change would pass unread.
+var ErrUnchecked = errors.New("the change could not be checked")
+
 // Analyze analyzes the packages that cfg names, which must be below cfg.Dir. If the driver shows
 // only the findings of a change, changed holds its files.
 func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module, error) {
@@ -87,7 +90,7 @@ func checkChange(cfg runner.Config, res *runner.Result, changed []string) error 
 	if len(changed) == 0 || slicex.Count(problems, isInChange) == len(problems) {
 		return nil
 	}
-	return errors.New("the change could not be checked: " + summarize(cfg, problems))
+	return fmt.Errorf("%w: %s", ErrUnchecked, summarize(cfg, problems))
 }
 
 // MoveToServices moves each finding in shared code that the driver does not show to the first call of
