@@ -54,15 +54,17 @@ func TestSlowPrintedCommands(t *testing.T) {
 	}
 }
 
-// edited returns a copy of a module in which a setting was pasted and the command run.
-func edited(t *testing.T, module, setting, args string) string {
+// edited returns a copy of a module in which the command was run after a step, which is a setting or another command.
+func edited(t *testing.T, module, step, args string) string {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(module)); err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(dir, ".deliverylint.yml")
 	old, _ := os.ReadFile(file) // there may be none
-	if err := os.WriteFile(file, append(old, setting+"\n"...), 0o666); err != nil {
+	if first, ok := strings.CutPrefix(step, "deliverylint "); ok {
+		output(t, dir, strings.Fields(first)...)
+	} else if err := os.WriteFile(file, append(old, step+"\n"...), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	output(t, dir, strings.Fields(args)...)
