@@ -82,12 +82,15 @@
 //
 // # Settings
 //
-// Declare the topics that may be lost, and an outbox whose relay runs elsewhere:
+// Declare the topics that may be lost, an outbox whose relay runs elsewhere, and a table whose
+// changes are captured:
 //
 //	topics:
 //	  presence.*: {delivery: best-effort, reason: clients poll every minute}
+//	outbox:
+//	  tables: [messages_out]
 //	tables:
-//	  messages_out: {role: cdc, reason: Debezium reads it}
+//	  customers: {role: cdc, reason: Debezium publishes each change}
 //
 // # Limits
 //
@@ -97,7 +100,9 @@
 //   - A publish is not reported if a redelivery, a polling loop or the next run of a job sends
 //     it again. "deliverylint -sites" gives the reason for each publish that is not reported.
 //   - Polling loops and relays are found only in the service and its shared modules. An outbox
-//     without a relay is still checked if its name and columns show what it is.
+//     without a relay is still checked if its name and columns show what it is, or if an INSERT
+//     has the columns of Debezium's router: aggregatetype, aggregateid and payload. List any other
+//     under "outbox.tables".
 //   - Names can suggest that a message is optional. If it is not, declare its topic with
 //     "delivery: required".
 //   - If a transaction is passed in an unusual way, such as in a map, the code is not checked.

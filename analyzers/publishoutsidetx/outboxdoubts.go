@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -34,7 +35,7 @@ func outboxOnlyByName(o observation) verdict.Reason {
 }
 
 // unconfirmedOutbox returns a reason if a call writes to a table that is an outbox
-// only by its name.
+// only by its name, or by those of its columns.
 func (c *checker) unconfirmedOutbox(at ir.Call) verdict.Reason {
 	n := at.Node
 	for i := range n.Effects {
@@ -45,9 +46,10 @@ func (c *checker) unconfirmedOutbox(at ir.Call) verdict.Reason {
 			continue
 		}
 		match := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...)
-		if match.OK() && !c.prog.Recovery.HasRelay(e) {
-			why := match.Reason(verdict.OutboxName)
-			why.Detail, why.Symbol = match.Name, cmp.Or(e.Table, "TABLE") // a placeholder for the user to fill in
+		looksLikeOutbox := match.OK() || classify.HasRouterColumns(e.Statement)
+		if looksLikeOutbox && !c.prog.Recovery.HasRelay(e) {
+			why := verdict.OutboxName.With(cmp.Or(match.Name, e.Table))
+			why.Symbol = cmp.Or(e.Table, "TABLE") // a placeholder for the user to fill in
 			return why
 		}
 	}

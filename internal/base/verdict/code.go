@@ -230,7 +230,7 @@ var codes = [numCodes]struct {
 	HandleUnresolved:  {"handle-unresolved", Unknown, Source, "a transaction is open, but it is not known whether the statement runs in it", "pass the transaction as an argument or in the context"},
 	CallerTransaction: {"caller-transaction", Unknown, Source, "the transaction comes from a caller that was not analyzed", "analyze the function together with a caller, or give its parameter a concrete transaction or pool type"},
 	CallerUnresolved:  {"caller-unresolved", Unknown, Source, "no caller of the publishing function was found", "add `//deliverylint:publish` to the function or field through which it is called, or " + review},
-	OutboxName:        {"outbox-name", Unknown, Name, "a table is named like an outbox, but no relay was found for it", "add `outbox: {tables: [SYMBOL]}` to the settings"},
+	OutboxName:        {"outbox-name", Unknown, Name, "a table or its columns are named like an outbox, but no relay was found for it", "add `outbox: {tables: [SYMBOL]}` to the settings"},
 	OutboxUnresolved:  {"outbox-unresolved", Unknown, Source, "a call names an outbox, but is not known to store a row there together with the change", "declare the function with `{sql: STATEMENT}` under `functions` in the settings, or " + review},
 	UnrelatedWrite:    {"unrelated-write", Unknown, Source, "a write and a publish are not atomic, but the message may not describe that write", notify},
 	QueryName:         {"query-name", Unknown, Name, "a preceding call writes, but its name suggests a query", "add `//deliverylint:write` to the called function"},

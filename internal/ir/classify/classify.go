@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -141,9 +142,17 @@ func applyWrite(e *ir.Effect, s *sqltext.Statement) {
 	if s.Verb == sqltext.VerbUpdate {
 		LabelByName(e, heuristic.HeartbeatUpdate(s.Set))
 	}
-	if heuristic.OutboxTable.Matches(s.Table) && !IsRelayLocks(s.Table) {
+	if heuristic.OutboxTable.Matches(s.Table) && !IsRelayLocks(s.Table) || HasRouterColumns(s) {
 		OutboxWrite(e, "")
 	}
+}
+
+// HasRouterColumns reports whether s, which may be nil, inserts a row for Debezium's outbox
+// event router. That needs only its columns, whatever the name of the table.
+func HasRouterColumns(s *sqltext.Statement) bool {
+	isRouted := func(c sqltext.Column) bool { return heuristic.RouterColumn.Matches(c.Name) }
+	isPayload := func(c sqltext.Column) bool { return heuristic.DocumentColumn.Matches(c.Name) }
+	return s != nil && s.Verb == sqltext.VerbInsert && slicex.Count(s.Set, isRouted) == 2 && slices.ContainsFunc(s.Set, isPayload)
 }
 
 // IsRelayLocks reports whether a generated outbox keeps its locks in the table. It holds no messages.

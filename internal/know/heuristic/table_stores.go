@@ -31,6 +31,13 @@ var OutboxTable = define("outbox-table", Rule{
 	examples: "outbox_events PendingEvent events_to_publish", counterexamples: "events inbox checkout_boxes spending_events",
 })
 
+// RouterColumn recognizes a column that Debezium's outbox event router expects by default. The
+// spelling with an underscore does not count, since event stores have that too.
+var RouterColumn = define("router-column", Rule{
+	match:    patterns{exact("aggregatetype aggregateid")},
+	examples: "aggregatetype aggregateid", counterexamples: "aggregate_type aggregate_id",
+})
+
 // DeliveryTable recognizes a record of how messages or jobs were handled. A table of
 // parcel deliveries is ordinary state.
 var DeliveryTable = define("delivery-table", Rule{
