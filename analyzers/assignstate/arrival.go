@@ -43,7 +43,7 @@ func (r *rule) arrivals(seen []columnWrite) []*candidate {
 
 // isCompared reports whether some code compares a column in the table of s by order.
 func (r *rule) isCompared(s *candidate, column string) bool {
-	return s.table != "" && r.ordered(s.home()).Has(s.table, column)
+	return s.table != "" && r.ordered(s.home()).Has(s.tableID, column)
 }
 
 // columnWrite is a column that one chain sets.

@@ -66,12 +66,12 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 		return true
 	case metadataName(set).OK():
 		return !heuristic.MetadataColumn.Matches(set.Name) && !set.From.Has(ir.FromNondeterministic) &&
-			r.ordered(s.home()).Increases(s.table, set.Name)
+			r.ordered(s.home()).Increases(s.tableID, set.Name)
 	case s.chain.Handler.Declared:
 		return true
 	case table.Version != "": // the settings give the row a version, so it changes
 		return true
-	case r.ordered(s.home()).Increases(s.table, set.Name): // some write keeps the greater value, so it grows
+	case r.ordered(s.home()).Increases(s.tableID, set.Name): // some write keeps the greater value, so it grows
 		return true
 	case (!o.Upsert || o.Loaded) && s.write.e.Op != catalog.Index:
 		// Messages often repeat a reference that never changes.

@@ -86,6 +86,17 @@ func (e *Effect) TableID() TableID {
 	return NewTableID(e.TableName(), guess)
 }
 
+// KnownTable is like [Effect.TableID], but returns the zero value if only hints suggest the table.
+func (e *Effect) KnownTable() TableID {
+	if e.Table == "" {
+		return TableID{}
+	}
+	return e.TableID()
+}
+
+// SharesTable reports whether e and other use one table, or neither table is known.
+func (e *Effect) SharesTable(other *Effect) bool { return e.KnownTable().Matches(other.KnownTable()) }
+
 // isTableHint reports whether a hint is something else than a fragment of SQL.
 func isTableHint(hint string) bool { return !strings.ContainsAny(hint, " ?=") }
 
@@ -138,6 +149,12 @@ func (t TableID) Compare(u TableID) Sameness {
 
 // Is reports whether t and u have the same name, or a missing name is guessed to be the same.
 func (t TableID) Is(u TableID) bool { return t.Compare(u) >= LikelySame }
+
+// Matches is like [TableID.Is], but also holds if nothing is known of either table.
+func (t TableID) Matches(u TableID) bool { return t == u || t.Is(u) }
+
+// IsUnknown reports whether nothing is known of t.
+func (t TableID) IsUnknown() bool { return t == TableID{} }
 
 // MayBe reports whether nothing rules out that t and u are one table.
 func (t TableID) MayBe(u TableID) bool { return t.Compare(u) >= PossiblySame }
@@ -201,6 +218,36 @@ func tableStem(name string) string {
 	}
 	entity := heuristic.EntityName(strings.TrimSuffix(singular, "s"))
 	return cmp.Or(strings.TrimRight(entity, "iesy"), entity)
+}
+
+// A TableSet is a set of tables, under their [TableID.Keys]. The zero value is empty.
+type TableSet struct{ byKey map[string][]TableID }
+
+// Add adds t, which may be unknown.
+func (s *TableSet) Add(t TableID) {
+	if s.byKey == nil {
+		s.byKey = map[string][]TableID{}
+	}
+	for _, key := range t.Keys() {
+		if !slices.Contains(s.byKey[key], t) {
+			s.byKey[key] = append(s.byKey[key], t)
+		}
+	}
+}
+
+// Has reports whether a member of s [TableID.Matches] t.
+func (s TableSet) Has(t TableID) bool {
+	return slices.ContainsFunc(t.Keys(), func(key string) bool { return slices.ContainsFunc(s.byKey[key], t.Matches) })
+}
+
+// Any reports whether a member of s satisfies f.
+func (s TableSet) Any(f func(TableID) bool) bool {
+	for _, tables := range s.byKey {
+		if slices.ContainsFunc(tables, f) {
+			return true
+		}
+	}
+	return false
 }
 
 // A TableMap holds values by table. The zero value is empty.

@@ -42,3 +42,30 @@ func TestCompareTables(t *testing.T) {
 		}
 	}
 }
+
+func TestTableSet(t *testing.T) {
+	entity := func(table string) ir.TableID {
+		return ir.NewTableID(ir.TableName{By: ir.ByConstant, Text: table}, "Entity")
+	}
+	var set ir.TableSet
+	set.Add(entity("pets"))
+	set.Add(ir.TableNamed("categories"))
+	for _, test := range []struct {
+		table ir.TableID
+		want  bool
+	}{
+		{ir.TableNamed("pets"), true},
+		{ir.TableLike("Entity"), true},
+		{ir.TableLike("Category"), true},
+		{entity("owners"), false},
+		{ir.TableNamed("pet"), false},
+		{ir.TableID{}, false},
+	} {
+		if got := set.Has(test.table); got != test.want {
+			t.Errorf("Has(%v) = %t, want %t", test.table, got, test.want)
+		}
+	}
+	if set.Add(ir.TableID{}); !set.Has(ir.TableID{}) || set.Has(ir.TableNamed("users")) {
+		t.Error("an unknown member must match only an unknown table")
+	}
+}

@@ -193,7 +193,9 @@ func (x *extractor) guardsOf(path []ir.Call, t guard.Test) (guards []Guard) {
 func (x *extractor) singlesOut(path []ir.Call, t guard.Test, r valueflow.Read) bool {
 	isOnly := func(path []ir.Call, o *ir.Lineage) bool {
 		reads := x.tests.ReadsAt(path, o)
-		isOther := func(other valueflow.Read) bool { return other.Table == r.Table && other.Field != r.Field }
+		isOther := func(other valueflow.Read) bool {
+			return other.Field != r.Field && other.KnownTable().Matches(r.KnownTable())
+		}
 		return slices.Contains(reads, r) && !slices.ContainsFunc(reads, isOther)
 	}
 	if t.Order != nil || isOnly(path, t.From) {

@@ -113,7 +113,7 @@ func RejectsExistingRows(old, now []Flow, was, is token.Position) string {
 	for _, after := range stepsAt(now, is) {
 		for _, column := range after.step.RejectsNull {
 			lacksColumn := func(before located) bool {
-				return before.step.Table == after.step.Table && len(before.step.Columns) > 0 && !slices.Contains(before.step.Columns, column)
+				return sameTable(before.step.Table, after.step.Table) && len(before.step.Columns) > 0 && !slices.Contains(before.step.Columns, column)
 			}
 			if slices.ContainsFunc(stepsAt(old, was), lacksColumn) {
 				return column

@@ -218,7 +218,7 @@ func (ec *errorCollector) mayLackParent(a attempt, st step) bool {
 		return false
 	}
 	hasUsed := func(name string) bool {
-		return slices.ContainsFunc(a.steps, func(y step) bool { return y.table() == name && y.precedes(st) })
+		return slices.ContainsFunc(a.steps, func(y step) bool { return y.tableID().Is(ir.TableNamed(name)) && y.precedes(st) })
 	}
 	return slices.ContainsFunc(table.ForeignKeys, func(key sqltext.ForeignKey) bool {
 		return !hasUsed(key.Table) && !writesBack(a, st, key.Columns)
@@ -238,7 +238,7 @@ func writesBack(a attempt, st step, columns []string) bool {
 			if !slices.Contains(columns, set.Name) || chain.Sources(value)&^ir.FromConst != ir.FromStored {
 				return false
 			}
-			isOther := func(r valueflow.Read) bool { return r.Table != e.Table || !store.SameColumn(r.Field, set.Name) }
+			isOther := func(r valueflow.Read) bool { return !r.SharesTable(e) || !store.SameColumn(r.Field, set.Name) }
 			reads := chain.Reads(value)
 			return len(reads) > 0 && !slices.ContainsFunc(reads, isOther)
 		}

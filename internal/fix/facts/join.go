@@ -288,7 +288,7 @@ func (p *Program) checkDelay(s *edit.Site, d delay, writes []action) error {
 		return nil
 	case firesWrites(p.Table(name)) && !later.recordsArrival(), later.kind == writesRows && firesWrites(p.Table(later.effect.Table)):
 		return errors.New("it is not known what a trigger would lock or see with " + later.place() + " and the write to " + name + " in one transaction")
-	case later.effect.Table == name && later.kind == writesRows && !write.onlyInserts() && later.onlyInserts():
+	case later.effect.SharesTable(write.effect) && later.kind == writesRows && !write.onlyInserts() && later.onlyInserts():
 		return errors.New("the code replaces rows of " + name + ", and would miss the rows that others have not committed yet")
 	case p.needsLaterTime(write, later):
 		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
@@ -316,7 +316,7 @@ func (p *Program) isTailed(name string) bool {
 		return (c.Op == ">" || c.Op == ">=") && c.From != sqltext.FromLiteral && table.Defs[c.Name].Generated
 	}
 	return table != nil && len(p.callsWith(func(e *ir.Effect) bool {
-		return e.Kind == catalog.Read && e.Table == name && slices.ContainsFunc(store.FilterOf(e).Comparisons, resumes)
+		return e.Kind == catalog.Read && usesTable(e, name) && slices.ContainsFunc(store.FilterOf(e).Comparisons, resumes)
 	})) > 0
 }
 
@@ -328,20 +328,20 @@ func (p *Program) isTailed(name string) bool {
 func (p *Program) contestedTable(d delay, writes []action) string {
 	first, later := d.write.effect.Table, d.later
 	looksForFirst := func(e *ir.Effect) bool {
-		return slices.Contains(tablesReadBy(e), first) || e.Table == first && !(action{effect: e}).onlyInserts()
+		return slices.Contains(tablesReadBy(e), first) || e.SharesTable(d.write.effect) && !(action{effect: e}).onlyInserts()
 	}
 	isMirroredBy := func(writes func(*ir.Effect) bool) bool {
 		return runInOrder(p.callsWith(writes), p.callsWith(looksForFirst), func(ir.Call) bool { return true })
 	}
 	for _, name := range tablesReadBy(later.effect) {
 		holdsRow := func(w action) bool {
-			return w.effect.Table == name && w.precedes(later.step) && !p.readsOtherRows(w, later)
+			return w.effect.KnownTable().Is(ir.TableNamed(name)) && w.precedes(later.step) && !p.readsOtherRows(w, later)
 		}
 		if name == first || slices.ContainsFunc(writes, holdsRow) {
 			continue
 		}
 		// A handler may look for the first table in a later message, so its write is enough.
-		changes := func(e *ir.Effect) bool { return paths.IsWrite(e) && e.Table == name }
+		changes := func(e *ir.Effect) bool { return paths.IsWrite(e) && usesTable(e, name) }
 		isInOtherHandler := func(c ir.Call) bool {
 			isOwn := slices.ContainsFunc(writes, func(w action) bool { return slices.Contains(w.path, c) })
 			return !isOwn && c.Node.HasEffect(changes) && !slices.Contains(p.inboxInserts(), c) && p.prog.Handlers.Reaches(c.Func.Symbol)
@@ -351,17 +351,19 @@ func (p *Program) contestedTable(d delay, writes []action) string {
 		}
 	}
 	// An update or delete waits for a row that is being changed, but misses one that is being inserted.
-	target := later.effect.Table
 	inserts := func(e *ir.Effect) bool {
-		return e.Table == target && (e.Op == catalog.Insert || e.Op == catalog.Upsert)
+		return (e.Op == catalog.Insert || e.Op == catalog.Upsert) && e.SharesTable(later.effect)
 	}
 	selectsRows := later.kind == writesRows && later.effect.Op != catalog.Upsert && !later.onlyInserts()
-	hasOwnRow := func(w action) bool { return w.effect.Table == target && w.precedes(later.step) }
+	hasOwnRow := func(w action) bool { return w.effect.SharesTable(later.effect) && w.precedes(later.step) }
 	if selectsRows && !later.recordsArrival() && !slices.ContainsFunc(writes, hasOwnRow) && isMirroredBy(inserts) {
-		return target
+		return later.effect.Table
 	}
 	return ""
 }
+
+// usesTable reports whether e is likely to use the table that has the given name or row type.
+func usesTable(e *ir.Effect, name string) bool { return e.KnownTable().Matches(ir.TableLike(name)) }
 
 // tablesReadBy returns the tables of a query, or those that a write reads besides its target.
 func tablesReadBy(e *ir.Effect) []string {
@@ -380,7 +382,7 @@ func (p *Program) readsOtherRows(write, later action) bool {
 		return !isTarget && (other == name || mayBeView)
 	}
 	switch {
-	case later.effect.Table != name:
+	case !later.effect.SharesTable(write.effect):
 		return s != nil && slices.ContainsFunc(s.Tables, mayShowTable)
 	case later.kind == readsRows:
 		return !p.readsBack(write, later) && (write.onlyInserts() || !locksSameRows(write, later))
@@ -417,7 +419,7 @@ func (p *Program) needsLaterTime(write, later action) bool {
 	isNow := func(c sqltext.Column) bool { return c.From == sqltext.FromNow }
 	isTime := func(column string) bool { return strings.HasPrefix(table.Types[column], "timestamp") }
 	switch {
-	case later.effect.Table != write.effect.Table:
+	case !later.effect.SharesTable(write.effect):
 		return false
 	case s != nil && slices.ContainsFunc(s.Compared, isNow):
 		return true

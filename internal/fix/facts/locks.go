@@ -55,9 +55,7 @@ func (p *Program) mayWait(a action) bool {
 // createsSharedRow reports whether e is an insert that ignores duplicates, and so waits for another one like a
 // lock. The record of a message does not count, since no other message has that row.
 func (p *Program) createsSharedRow(e *ir.Effect) bool {
-	isRecord := func(c ir.Call) bool {
-		return c.Node.HasEffect(func(record *ir.Effect) bool { return record.Table == e.Table })
-	}
+	isRecord := func(c ir.Call) bool { return c.Node.HasEffect(e.SharesTable) }
 	return classify.IgnoresDuplicates(e) && !(action{kind: writesRows, effect: e}).recordsArrival() && !slices.ContainsFunc(p.inboxInserts(), isRecord)
 }
 
@@ -79,7 +77,7 @@ func (p *Program) suitsInnoDB(write, later action) bool {
 	switch {
 	case !needs(write, later) && !needs(later, write), addsOnlyItsRow(write) && addsOnlyItsRow(later):
 		return true
-	case write.effect.Table == later.effect.Table:
+	case write.effect.SharesTable(later.effect):
 		return !write.onlyInserts() && locksSameRows(write, later)
 	}
 	return addsOnlyItsRow(later) && !needs(write, later) && !p.mayReferToOtherRow(later, write) // a child of the locked row
@@ -128,7 +126,7 @@ func (p *Program) mayLockInOrder(first, second string) bool {
 	callsThatLock := func(table string) []ir.Call {
 		return p.callsWith(func(e *ir.Effect) bool {
 			locks := func(s Statement) bool { return s.Locks || p.createsSharedRow(e) }
-			return e.Table == table && slices.ContainsFunc(p.statementsWith([]ir.Effect{*e}), locks)
+			return usesTable(e, table) && slices.ContainsFunc(p.statementsWith([]ir.Effect{*e}), locks)
 		})
 	}
 	return runInOrder(callsThatLock(first), callsThatLock(second), func(c ir.Call) bool {

@@ -111,9 +111,7 @@ func StoresMessage(s *edit.Site) bool {
 		if a.kind == publishes {
 			return true
 		}
-		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool {
-			return r.Table == a.effect.Table
-		})
+		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool { return usesTable(a.effect, r.Table) })
 		isInsert := a.kind == writesRows && a.onlyInserts()
 		return isInsert && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
 	})

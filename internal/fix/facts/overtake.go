@@ -48,7 +48,7 @@ func (r retry) mayHitNewRows(e *ir.Effect) bool {
 		return false
 	}
 	adds := func(other *ir.Effect) bool {
-		return other.Table == e.Table && (other.Op == catalog.Insert || other.Op == catalog.Upsert)
+		return (other.Op == catalog.Insert || other.Op == catalog.Upsert) && other.SharesTable(e)
 	}
 	return !r.fixesKey(e.Table, comparisons) && r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(adds) }) != nil
 }
@@ -97,7 +97,7 @@ func (r retry) hasRival(e *ir.Effect, isOnlyValue bool) bool {
 		adds := slices.Contains(store.IncrementedColumns(e), column)
 		isRival := func(other *ir.Effect) bool {
 			switch {
-			case other == e, other.Table != e.Table, !slices.Contains(updated(other), column):
+			case other == e, !other.SharesTable(e), !slices.Contains(updated(other), column):
 				return false
 			case adds != slices.Contains(store.IncrementedColumns(other), column):
 				return true

@@ -208,7 +208,7 @@ func (r retry) checkRecorded(st step) error {
 			return true
 		}
 		if r.ownEffects(other.Call).Any(ReadsStore) {
-			return other.precedes(st) && (other.table() == st.table() || other.table() == "")
+			return other.precedes(st) && (other.tableID().IsUnknown() || other.tableID().Is(st.tableID()))
 		}
 		isLaterWrite := r.writes(other) && st.precedes(other)
 		return isLaterWrite && r.guards().DuplicateGuard(r.guards().FromFrames(other.path)).IsValid()
@@ -316,13 +316,15 @@ func (p *Program) printsHarmlessly(c ir.Call) bool {
 }
 
 // table returns the table that st reads or writes, or "".
-func (st step) table() string {
+func (st step) table() string { return st.tableID().Guess }
+
+func (st step) tableID() ir.TableID {
 	for _, e := range st.Node.Effects {
 		if e.Table != "" {
-			return e.Table
+			return e.TableID()
 		}
 	}
-	return ""
+	return ir.TableID{}
 }
 
 // describe names st in a message to the user.

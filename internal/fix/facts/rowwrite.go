@@ -100,10 +100,8 @@ func (w *RowWrite) isAt(x tableWrite, pos token.Position) bool {
 
 // findTableWrites returns the writes to a table or entity, and those whose table is not known.
 func (p *Program) findTableWrites(table string) (all []tableWrite) {
-	chains, entity := paths.NewChains(p.prog.Program), heuristic.EntityName(table)
-	mayWrite := func(e *ir.Effect) bool {
-		return e.Table == "" || heuristic.EntityName(e.Table) == entity || heuristic.EntityName(tableName(e)) == entity
-	}
+	chains, like := paths.NewChains(p.prog.Program), ir.TableLike(table)
+	mayWrite := func(e *ir.Effect) bool { return e.Table == "" || like.Is(e.TableID()) }
 	add := func(chain paths.Chain, e *ir.Effect, inHandler bool) {
 		effects, _, data := chain.Statements(e)
 		for i := range effects {

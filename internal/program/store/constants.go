@@ -2,7 +2,6 @@ package store
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -20,7 +19,10 @@ type StoredValues struct {
 	flags map[string]map[*ir.Func][]string
 }
 
-type storedValue struct{ table, value, pkg string }
+type storedValue struct {
+	table      ir.TableID
+	value, pkg string
+}
 
 // CollectStoredValues returns the constants that the program assigns to existing
 // rows and entities.
@@ -29,7 +31,7 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
 	for f := range prog.All() {
 		for _, x := range f.Assigns {
 			if !x.Initializes && x.Const != "" {
-				out.add(f, x.Owner, x.Field, x.Const)
+				out.add(f, ir.TableLike(x.Owner), x.Field, x.Const)
 				if x.Const == "true" {
 					out.flag(x.Owner, f, x.Field)
 				}
@@ -58,34 +60,29 @@ func (v *StoredValues) update(a *valueflow.Tracer, f *ir.Func, e *ir.Effect) {
 	for _, c := range e.Statement.Set {
 		switch c.From {
 		case sqltext.FromLiteral:
-			v.add(f, e.Table, c.Name, c.Literal)
+			v.add(f, e.KnownTable(), c.Name, c.Literal)
 		case sqltext.FromParam:
 			for _, x := range a.ConstsAt([]ir.Call{{Func: f}}, e.LineageOf(c)) {
-				v.add(f, e.Table, c.Name, x)
+				v.add(f, e.KnownTable(), c.Name, x)
 			}
 		}
 	}
 }
 
-func (v *StoredValues) add(f *ir.Func, table, column, value string) {
-	key, x := heuristic.Normalize(column), storedValue{heuristic.Normalize(table), value, f.Package}
+func (v *StoredValues) add(f *ir.Func, table ir.TableID, column, value string) {
+	key, x := heuristic.Normalize(column), storedValue{table, value, f.Package}
 	if !slices.Contains(v.of[key], x) {
 		v.of[key] = append(v.of[key], x)
 	}
 }
 
 // Others returns the constants other than consts that the packages selected by in
-// store in column. A table and a type are the same entity if one name contains
-// the other.
+// may store in column of table, or in the matching field of its row type.
 func (v *StoredValues) Others(table, column string, consts []string, in func(pkg string) bool) []string {
-	name := strings.TrimSuffix(heuristic.Normalize(table), "s")
+	like := ir.TableLike(table)
 	var out []string
 	for _, x := range v.of[heuristic.Normalize(column)] {
-		of := strings.TrimSuffix(x.table, "s")
-		if name != "" && of != "" && !strings.Contains(of, name) && !strings.Contains(name, of) {
-			continue
-		}
-		if in(x.pkg) && !slices.Contains(consts, x.value) {
+		if like.MayBe(x.table) && in(x.pkg) && !slices.Contains(consts, x.value) {
 			out = append(out, x.value)
 		}
 	}
@@ -95,10 +92,10 @@ func (v *StoredValues) Others(table, column string, consts []string, in func(pkg
 // In returns the constants that the packages selected by of store in column of
 // table, or in the matching field of its row type.
 func (v *StoredValues) In(table, column string, of func(pkg string) bool) []string {
-	name := strings.TrimSuffix(heuristic.Normalize(table), "s")
+	like := ir.TableLike(table)
 	var out []string
 	for _, x := range v.of[heuristic.Normalize(column)] {
-		if name != "" && strings.TrimSuffix(x.table, "s") == name && of(x.pkg) && !slices.Contains(out, x.value) {
+		if like.Is(x.table) && of(x.pkg) && !slices.Contains(out, x.value) {
 			out = append(out, x.value)
 		}
 	}

@@ -505,7 +505,7 @@ func mayAddToColumn(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 		if r.Statement == nil || !slices.Contains(r.Statement.Tables, e.Table) {
 			return false
 		}
-		if r.Table != e.Table {
+		if !r.SharesTable(e) {
 			return SameColumn(r.Field, c.Name)
 		}
 		isField := func(column string) bool { return SameColumn(r.Field, column) }
@@ -532,7 +532,7 @@ func isComputed(c sqltext.Column) bool {
 
 // sumRepeat returns a Repeat if the value of c is computed from an old value that the program has read.
 func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
-	isOldValue := func(r valueflow.Read) bool { return r.Table == e.Table && SameColumn(r.Field, c.Name) }
+	isOldValue := func(r valueflow.Read) bool { return SameColumn(r.Field, c.Name) && r.SharesTable(e) }
 	if c.AddsParams && slices.ContainsFunc(a.Reads(e.LineageOf(c)), isOldValue) {
 		return &Repeat{Kind: RepeatAdd, Column: c.Name}
 	}
@@ -617,7 +617,9 @@ func saveRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 // itself, as in FindOneAndUpdate(filter, {$set: job}).Decode(job). A sum of that comes after the write.
 func onlyReadsBack(e *ir.Effect, a Resolver) bool {
 	isOwn := func(r valueflow.Read) bool { return r.Update != nil && r.Update == e.Data.Whole }
-	isEarlier := func(r valueflow.Read) bool { return !isOwn(r) && cmp.Or(r.Table, r.Entity, e.Table) == e.Table }
+	isEarlier := func(r valueflow.Read) bool {
+		return !isOwn(r) && (r.TableID().IsUnknown() || r.TableID().Is(e.KnownTable()))
+	}
 	reads := a.Reads(e.Data.Whole)
 	return slices.ContainsFunc(reads, isOwn) && !slices.ContainsFunc(reads, isEarlier)
 }

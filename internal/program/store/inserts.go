@@ -629,7 +629,7 @@ func isBuiltWithout(e *ir.Effect, field string, a Resolver) bool {
 // isReadBack reports whether a key of an insert is read only from the same column, as it is
 // if the variable also serves a lookup before or after the insert.
 func isReadBack(e *ir.Effect, key string, a Resolver) bool {
-	isOther := func(r valueflow.Read) bool { return r.Entity != e.Table || r.Field != key }
+	isOther := func(r valueflow.Read) bool { return r.Field != key || !ir.TableLike(r.Entity).Matches(e.KnownTable()) }
 	reads := a.Reads(e.Data.Whole.Field(key))
 	return len(reads) > 0 && !slices.ContainsFunc(reads, isOther) && len(a.Sums(e.Data.Whole.Field(key))) == 0
 }

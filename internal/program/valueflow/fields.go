@@ -35,6 +35,17 @@ type Read struct {
 // TableID returns the identity of the table of r.
 func (r Read) TableID() ir.TableID { return ir.NewTableID(r.Named, cmp.Or(r.Table, r.Entity)) }
 
+// KnownTable is like [Read.TableID], but returns the zero value if only the row type suggests the table.
+func (r Read) KnownTable() ir.TableID {
+	if r.Table == "" {
+		return ir.TableID{}
+	}
+	return r.TableID()
+}
+
+// SharesTable reports whether r is from the table of e, or neither table is known.
+func (r Read) SharesTable(e *ir.Effect) bool { return r.KnownTable().Matches(e.KnownTable()) }
+
 // ReadOf returns a read of a column of a table.
 func ReadOf(table ir.TableID, column string) Read {
 	return Read{Table: table.Guess, Named: table.Name, Field: column}

@@ -50,8 +50,8 @@ type claimFinder struct {
 // A claimQuery is a search for a claim in and below f.
 type claimQuery struct {
 	f *ir.Func
-	// table is the normalized table of the write to be guarded, or "".
-	table string
+	// table is the table of the write to be guarded. It may be unknown.
+	table ir.TableID
 	// least is the weakest evidence that the caller has a use for.
 	least Strength
 }
@@ -185,7 +185,7 @@ func (c claimCall) claimInCallee() Evidence {
 }
 
 // proofBehind returns a proven claim by the call at if first, its first claim, is a weaker one.
-func (fd *claimFinder) proofBehind(first Evidence, at ir.Call, table string) Evidence {
+func (fd *claimFinder) proofBehind(first Evidence, at ir.Call, table ir.TableID) Evidence {
 	if !first.IsValid() || first.Strength == Proven {
 		return Evidence{}
 	}
@@ -194,7 +194,7 @@ func (fd *claimFinder) proofBehind(first Evidence, at ir.Call, table string) Evi
 
 // stoppingClaim returns a claim by n that may keep a duplicate from making the call at.
 // It prefers a proven one.
-func (fd *claimFinder) stoppingClaim(at ir.Call, n *ir.Node, table string) Evidence {
+func (fd *claimFinder) stoppingClaim(at ir.Call, n *ir.Node, table ir.TableID) Evidence {
 	first := fd.claimOfCall(claimQuery{f: at.Func, table: table, least: Suspected}, n)
 	proof := fd.proofBehind(first, ir.Call{Func: at.Func, Node: n}, table)
 	for _, found := range []Evidence{proof, first} {

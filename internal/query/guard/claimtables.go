@@ -20,22 +20,22 @@ type claimTables struct {
 
 // A tableUse lists the tables of such statements in one function, and its callees.
 type tableUse struct {
-	tables  []string
+	tables  []ir.TableID
 	callees []*ir.Func
 }
 
 // generalized returns q without its table, if that cannot change the answer.
 func (fd *claimFinder) generalized(q claimQuery) claimQuery {
-	if q.table != "" && !fd.tableMatters(q.f, q.table) {
-		q.table = ""
+	if !q.table.IsUnknown() && !fd.tableMatters(q.f, q.table) {
+		q.table = ir.TableID{}
 	}
 	return q
 }
 
-func (fd *claimFinder) tableMatters(f *ir.Func, table string) bool {
+func (fd *claimFinder) tableMatters(f *ir.Func, table ir.TableID) bool {
 	return memo.Visit(&fd.tables.below, claimQuery{f: f, table: table}, func() bool {
 		use := memo.Get(&fd.tables.own, f, fd.findTableUse)
-		return slices.Contains(use.tables, table) ||
+		return slices.ContainsFunc(use.tables, table.Is) ||
 			slices.ContainsFunc(use.callees, func(g *ir.Func) bool { return fd.tableMatters(g, table) })
 	})
 }
@@ -48,7 +48,7 @@ func (fd *claimFinder) findTableUse(f *ir.Func) (use tableUse) {
 		}
 		for i := range effects {
 			if e := &effects[i]; e.Op == catalog.Delete || e.Op == catalog.Conditional {
-				use.tables = append(use.tables, normalizeTable(e.Table))
+				use.tables = append(use.tables, e.KnownTable())
 			}
 		}
 		use.callees = append(use.callees, fd.Callees(f, n)...)

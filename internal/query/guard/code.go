@@ -55,11 +55,6 @@ func (cd *code) transitiveCallers(f *ir.Func, callers func(*ir.Func) []ir.Call) 
 // atCall returns a reason whose evidence is the call n.
 func atCall(code verdict.Code, n *ir.Node) verdict.Reason { return code.With(n.Text).At(n.Pos.Start()) }
 
-// normalizeTable lowercases a table name and removes underscores and a plural s.
-func normalizeTable(s string) string {
-	return strings.TrimSuffix(heuristic.Normalize(s), "s")
-}
-
 // allCallers returns the calls of f and, for a closure, the calls that it is passed
 // to.
 func (cd *code) allCallers(f *ir.Func) []ir.Call {

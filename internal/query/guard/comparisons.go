@@ -139,7 +139,7 @@ func (q *orderingQuery) ageReads(chain *paths.Chain, f *ir.Predicate, skipsIfEqu
 // resultShowsAge reports whether branch f may learn the row's age from the whole result of a query.
 func (q *orderingQuery) resultShowsAge(f *ir.Predicate, r valueflow.Read, from ir.Sources) bool {
 	boundsMessage := f.Op != "" && isBound(f) && from.Has(ir.FromMessage)
-	if boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written[normalizeTable(r.Table)] {
+	if boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written.Has(r.KnownTable()) {
 		return true // an aggregate, such as the greatest sequence number that was applied
 	}
 	return f.ComparesTimes || q.mayReadTable(r) && !testsExistence(f, &r)
@@ -219,7 +219,7 @@ func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {
 // sameField reports whether x and y name the same field, or one is nested in the
 // other.
 func sameField(x, y string) bool {
-	x, y = normalizeTable(x), normalizeTable(y)
+	x, y = strings.TrimSuffix(heuristic.Normalize(x), "s"), strings.TrimSuffix(heuristic.Normalize(y), "s")
 	endsAlike := strings.HasSuffix("."+x, "."+y) || strings.HasSuffix("."+y, "."+x) // order.status and status
 	isNested := strings.HasPrefix(x, y+".") || strings.HasPrefix(y, x+".")          // data.status and data
 	return endsAlike || isNested

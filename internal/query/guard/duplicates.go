@@ -183,8 +183,8 @@ type duplicateQuery struct {
 	floor Strength
 	// statements are the effects of the write, with the SQL text that the chain supplies.
 	statements []ir.Effect
-	// table is the table of the write, "" if it is not known.
-	table string
+	// table is the table of the write. It may be unknown.
+	table ir.TableID
 	// changes is the handler's footprint. A lookup can only detect a redelivery if the
 	// handler changes what it reads. Nil means that anything may change.
 	changes *footprint
@@ -215,7 +215,7 @@ func (q *duplicateQuery) describeWrite() {
 	}
 	for _, e := range q.statements {
 		if paths.IsWrite(&e) {
-			q.table, q.autocommit = normalizeTable(e.Table), !q.fd.mayRollBack(q.chain)
+			q.table, q.autocommit = e.KnownTable(), !q.fd.mayRollBack(q.chain)
 			q.condition, _ = store.Conditions(&e)
 			break
 		}
@@ -262,7 +262,7 @@ func (q *duplicateQuery) inboxTransaction() Evidence {
 func (q *duplicateQuery) conditionChangedElsewhere() Evidence {
 	for _, c := range q.condition {
 		isState := c.From == sqltext.FromLiteral || c.From == sqltext.FromNull || c.Op == "<" && heuristic.VersionColumn.Matches(c.Name)
-		changesColumn := func(t *footprint) bool { return t.detectsRepeat([]valueflow.Read{{Table: q.table, Field: c.Name}}) }
+		changesColumn := func(t *footprint) bool { return t.detectsRepeat([]valueflow.Read{valueflow.ReadOf(q.table, c.Name)}) }
 		if isState && changesColumn(q.changes) && q.fd.changesOnPath(q.chain.Path, changesColumn) {
 			return suspected(verdict.PossibleGuard.With("the condition on " + c.Name))
 		}
@@ -381,5 +381,5 @@ func (c *guardedCall) clearsInLoop(n *ir.Node) bool {
 		return false
 	}
 	accesses := c.fd.checks.callAccesses(c.Func, n)
-	return len(accesses) == 1 && accesses[0].Op == ir.KeyDelete && !accesses[0].External && normalizeTable(accesses[0].Effect.Table) == c.table
+	return len(accesses) == 1 && accesses[0].Op == ir.KeyDelete && !accesses[0].External && c.table.Matches(accesses[0].Effect.KnownTable())
 }

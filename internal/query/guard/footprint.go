@@ -2,7 +2,6 @@ package guard
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,15 +44,12 @@ func (t *footprint) finish(funcs ...*ir.Func) *footprint {
 	for _, f := range funcs {
 		t.add(f)
 	}
-	t.seen, t.readsOwnWrites = nil, t.unknown
-	for name := range t.written {
-		t.readsOwnWrites = t.readsOwnWrites || t.read[name]
-	}
+	t.seen, t.readsOwnWrites = nil, t.unknown || t.written.Any(t.read.Has)
 	return t
 }
 
 func (fd *footprintFinder) newFootprint(root *ir.Func) *footprint {
-	return &footprint{finder: fd, root: root, seen: map[*ir.Func]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}}
+	return &footprint{finder: fd, root: root, seen: map[*ir.Func]bool{}, columns: map[string][]ir.TableID{}}
 }
 
 // cannotDetectRepeat reports whether a test of reads says nothing about an earlier
@@ -78,20 +74,21 @@ func (t *footprint) detectsRepeat(reads []valueflow.Read) bool {
 		if r.Table == "" && r.Entity == "" { // any table may have a column of that name
 			return t.setsConstant(r)
 		}
-		tables := slices.DeleteFunc(slices.Clone(t.tablesOf(heuristic.NormalizeColumn(r.Field))), func(name string) bool { return isChildTable(name, r) })
-		return len(tables) > 0 && isInOneOf(r, tables) && !t.accumulates(r.Field)
+		holder := holderOf(r)
+		mayHold := func(table ir.TableID) bool { return holder.MayBe(table) && !isChildTable(table, r) }
+		return slices.ContainsFunc(t.tablesOf(heuristic.NormalizeColumn(r.Field)), mayHold) && !t.accumulates(r.Field)
 	})
 }
 
 // writesOwnTable is like detectsRepeat for one value. If its table is known, neither a write to an
 // unknown table counts, nor one to a table that is only named after it.
 func (t *footprint) writesOwnTable(r valueflow.Read) bool {
-	read := heuristic.EntityName(normalizeTable(cmp.Or(r.Table, r.Entity)))
+	read := heuristic.EntityName(r.TableID().Guess)
 	if read == "" || r.Field == "" || strings.Contains(r.Field, ".") {
 		return t.detectsRepeat([]valueflow.Read{r})
 	}
-	return slices.ContainsFunc(t.tablesOf(heuristic.NormalizeColumn(r.Field)), func(name string) bool {
-		written := heuristic.EntityName(name) // a table may have a prefix that its type lacks
+	return slices.ContainsFunc(t.tablesOf(heuristic.NormalizeColumn(r.Field)), func(table ir.TableID) bool {
+		written := heuristic.EntityName(table.Guess) // a table may have a prefix that its type lacks
 		return written != "" && (strings.HasSuffix(written, read) || strings.HasSuffix(read, written))
 	})
 }
@@ -107,14 +104,13 @@ func (t *footprint) leaves(r valueflow.Read) bool {
 		isColumn := r.Statement != nil && len(r.Statement.Tables) == 1 && slices.Contains(r.Statement.Origins, r.Field)
 		return isColumn && len(t.values(r)) == 0
 	}
-	written := slices.Collect(maps.Keys(t.written))
-	return !isInOneOf(r, written) && !isInOneOf(valueflow.Read{Table: r.Table, Entity: r.Entity}, written)
+	return !t.written.Any(holderOf(r).MayBe) && !t.written.Any(ir.TableLike(r.TableID().Guess).MayBe)
 }
 
-// isChildTable reports whether a normalized table is named after that of r, as order_lines is
+// isChildTable reports whether a table is named after that of r, as order_lines is
 // after orders. Their columns are unrelated even if they have the same name.
-func isChildTable(name string, r valueflow.Read) bool {
-	child, parent := heuristic.EntityName(name), heuristic.EntityName(r.Table)
+func isChildTable(table ir.TableID, r valueflow.Read) bool {
+	child, parent := heuristic.EntityName(table.Guess), heuristic.EntityName(r.Table)
 	return parent != "" && child != parent && strings.HasPrefix(child, parent) && !strings.Contains(r.Field, ".")
 }
 
@@ -139,7 +135,7 @@ func (t *footprint) changesSelection(r valueflow.Read) bool {
 func (t *footprint) mayChangeResult(r valueflow.Read, bound bool) bool {
 	s := r.Statement
 	switch {
-	case s == nil, r.Table == "", t.written[""]: // a table is unknown
+	case s == nil, r.Table == "", t.writesUnknownTable(): // a table is unknown
 		return true
 	case !t.writes(Access{Names: append([]string{r.Table}, s.Tables...)}):
 		return false
@@ -328,25 +324,28 @@ func (t *footprint) addTotals(columns ...string) {
 
 // writes reports whether the handler writes a table that x accesses.
 func (t *footprint) writes(x Access) bool {
-	return t != nil && slices.ContainsFunc(x.Names, func(name string) bool { return t.written[normalizeTable(name)] })
+	if len(x.tables) == 0 {
+		x.tables = slicex.Map(x.Names, ir.TableLike)
+	}
+	return t != nil && slices.ContainsFunc(x.tables, t.written.Has)
 }
+
+func (t *footprint) writesUnknownTable() bool { return t.written.Has(ir.TableID{}) }
 
 // mayChange reports whether the handler sets the column of r or unknown columns of
 // its table.
 func (t *footprint) mayChange(r valueflow.Read) bool {
-	return isInOneOf(r, t.tablesOf(heuristic.NormalizeColumn(r.Field))) || isInOneOf(r, t.tablesOf(""))
+	mayHold := holderOf(r).MayBe
+	return slices.ContainsFunc(t.tablesOf(heuristic.NormalizeColumn(r.Field)), mayHold) || slices.ContainsFunc(t.tablesOf(""), mayHold)
 }
 
-// isInOneOf reports whether the table of r may be one of the given normalized tables.
-func isInOneOf(r valueflow.Read, tables []string) bool {
-	table := cmp.Or(r.Table, r.Entity)
+// holderOf returns the table that holds the field of r. It is only a guess even if the query
+// names its table, since the field may be from a joined one.
+func holderOf(r valueflow.Read) ir.TableID {
 	if i := strings.LastIndexByte(r.Field, '.'); i >= 0 { // a field of an associated row
-		table = r.Field[:i]
+		return ir.TableLike(r.Field[:i])
 	}
-	table = normalizeTable(table[strings.LastIndexByte(table, '.')+1:])
-	return slices.ContainsFunc(tables, func(name string) bool {
-		return name == "" || table == "" || strings.Contains(name, table) || strings.Contains(table, name)
-	})
+	return ir.TableLike(cmp.Or(r.Table, r.Entity))
 }
 
 // footprint is the set of tables and columns that a handler reads and writes.
@@ -356,14 +355,14 @@ type footprint struct {
 	// size counts the functions with effects that were seen.
 	size          int
 	seen          map[*ir.Func]bool // until it is finished
-	read, written map[string]bool
+	read, written ir.TableSet
 	// unknown reports whether some accesses could not be attributed to a table.
 	unknown bool
 	// readsOwnWrites reports whether some table may be both read and written.
 	readsOwnWrites bool
 	// columns maps each assigned column to its tables. The key "" stands for unknown
 	// columns.
-	columns map[string][]string
+	columns map[string][]ir.TableID
 	// hasBlock, if set, replaces columns: t holds only the assignments in those blocks of root.
 	hasBlock func(int) bool
 	// totals lists the columns that the handler adds to. adders holds the functions
@@ -392,8 +391,9 @@ func (t *footprint) add(f *ir.Func) {
 		t.size++
 	}
 	if t.isTruncated() { // anything may change
-		t.unknown, t.written[""] = true, true
-		t.addColumn("", "")
+		t.unknown = true
+		t.written.Add(ir.TableID{})
+		t.addColumn("", ir.TableID{})
 		return
 	}
 	t.addLocals(f)
@@ -434,23 +434,23 @@ func (t *footprint) addCall(f *ir.Func, n *ir.Node) {
 }
 
 func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
-	name := normalizeTable(e.Table)
+	table := e.KnownTable()
 	if e.Kind == catalog.Read || e.Op == catalog.Delete {
 		t.filtered = append(t.filtered, e)
 	}
 	switch e.Kind {
 	case catalog.Write:
-		t.unknown = t.unknown || name == ""
-		t.written[name] = true
+		t.unknown = t.unknown || table.IsUnknown()
+		t.written.Add(table)
 		t.addTotals(store.IncrementedColumns(e)...)
 		for _, column := range t.finder.columnsOf(f, e) {
-			t.addColumn(column, name)
+			t.addColumn(column, table)
 		}
 	case catalog.OutboxWrite:
-		t.written[name] = true
+		t.written.Add(table)
 	case catalog.Read:
-		t.unknown = t.unknown || name == ""
-		t.read[name] = true
+		t.unknown = t.unknown || table.IsUnknown()
+		t.read.Add(table)
 	}
 }
 
@@ -479,7 +479,7 @@ func (fd *footprintFinder) changedColumns(f *ir.Func, e *ir.Effect) (names []str
 		if e.Op != catalog.Update || c.From != sqltext.FromParam || tracer.Of(f, e.LineageOf(c)) != ir.FromStored {
 			continue
 		}
-		if reads := tracer.ReadsOf(f, e.LineageOf(c)); len(reads) == 1 && reads[0].Table == e.Table && catalog.SameName(reads[0].Field, c.Name) &&
+		if reads := tracer.ReadsOf(f, e.LineageOf(c)); len(reads) == 1 && reads[0].SharesTable(e) && catalog.SameName(reads[0].Field, c.Name) &&
 			!tracer.HasDeltaAt([]ir.Call{{Func: f}}, e.LineageOf(c)) {
 			names = slices.DeleteFunc(names, func(name string) bool { return name == c.Name })
 		}
@@ -487,15 +487,15 @@ func (fd *footprintFinder) changedColumns(f *ir.Func, e *ir.Effect) (names []str
 	return names, all
 }
 
-// addColumn records that a column of a table is assigned. Both names are normalized.
-func (t *footprint) addColumn(column, table string) {
+// addColumn records that a normalized column of a table is assigned.
+func (t *footprint) addColumn(column string, table ir.TableID) {
 	if tables := t.columns[column]; !slices.Contains(tables, table) {
 		t.columns[column] = append(tables, table)
 	}
 }
 
 // tablesOf returns the tables in which a normalized column is assigned. The caller must not modify them.
-func (t *footprint) tablesOf(column string) (tables []string) {
+func (t *footprint) tablesOf(column string) (tables []ir.TableID) {
 	if t.hasBlock == nil {
 		return t.columns[column]
 	}
@@ -507,10 +507,11 @@ func (t *footprint) tablesOf(column string) (tables []string) {
 	return tables
 }
 
-// A fieldAssignment is an [ir.Assign] with normalized names.
+// A fieldAssignment is an [ir.Assign] with a normalized column.
 type fieldAssignment struct {
-	column, table string
-	block         int
+	column string
+	table  ir.TableID
+	block  int
 }
 
 func (fd *footprintFinder) assignsOf(f *ir.Func) []fieldAssignment {
@@ -520,7 +521,7 @@ func (fd *footprintFinder) assignsOf(f *ir.Func) []fieldAssignment {
 	return memo.Get(&fd.assigns, f, func(f *ir.Func) []fieldAssignment {
 		all := make([]fieldAssignment, len(f.Assigns))
 		for i, a := range f.Assigns {
-			all[i] = fieldAssignment{heuristic.NormalizeColumn(a.Field), normalizeTable(a.Owner), a.Block}
+			all[i] = fieldAssignment{heuristic.NormalizeColumn(a.Field), ir.TableLike(a.Owner), a.Block}
 		}
 		return all
 	})

@@ -3,6 +3,7 @@ package guard
 import (
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -16,7 +17,8 @@ func TestLeavesDocument(t *testing.T) {
 		{"wallet.status", "wallets", false},  // an associated row
 		{"status", "payments", false},        // not nested
 	} {
-		handler := &footprint{written: map[string]bool{normalizeTable(test.written): true}}
+		handler := new(footprint)
+		handler.written.Add(ir.TableNamed(test.written))
 		if got := handler.leaves(valueflow.Read{Table: "profiles", Field: test.field}); got != test.want {
 			t.Errorf("profiles.%s with a write to %s: got %t, want %t", test.field, test.written, got, test.want)
 		}

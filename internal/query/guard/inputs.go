@@ -154,7 +154,7 @@ func (w *repeatedWrite) changedJoinedTable() verdict.Reason {
 		return verdict.Reason{}
 	}
 	for _, table := range s.Tables {
-		changed := table != w.e.Table && w.changes.written[normalizeTable(table)]
+		changed := table != w.e.Table && w.changes.written.Has(ir.TableNamed(table))
 		if changed && (w.atomic || slices.Contains(s.Consulted, table)) {
 			return verdict.PossibleGuard.With("the rows of " + table)
 		}
@@ -176,7 +176,7 @@ func (w *repeatedWrite) changedOperand() verdict.Reason {
 		for _, r := range reads {
 			table := r.TableID()
 			own := table.Is(w.e.TableID())
-			writesTable := func(t *footprint) bool { return t.written[normalizeTable(w.e.Table)] }
+			writesTable := func(t *footprint) bool { return t.written.Has(w.e.KnownTable()) }
 			if own && w.e.Op == catalog.Insert && !w.fd.changesOnPath(w.chain.Path, writesTable) {
 				continue // only another kind of message consumes the rows
 			}

@@ -27,7 +27,7 @@ func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 			if n == l.Node || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if fd.mayLock(chain.UpTo(l.Func), n) || fd.stoppingClaim(l, n, normalizeTable(e.Table)).IsValid() {
+			if fd.mayLock(chain.UpTo(l.Func), n) || fd.stoppingClaim(l, n, e.KnownTable()).IsValid() {
 				return ir.Call{}, ir.Call{}, false
 			}
 			if g.Before(n, l.Node) && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
@@ -150,7 +150,7 @@ func (fd *Finder) OwnGuard(w paths.Witness, exclude func(ir.Call) bool) *ir.Node
 			case skipsIfFound(g, n, at.Node) && fd.checks.callAccesses(at.Func, at.Node).has(isLookedUp):
 				return n
 			case !slices.ContainsFunc(g.Decisions(at.Node), testsResult), exclude(ir.Call{Func: at.Func, Node: n}):
-			case fd.stoppingClaim(at, n, normalizeTable(w.Effect.Table)).IsValid():
+			case fd.stoppingClaim(at, n, w.Effect.KnownTable()).IsValid():
 				return n
 			}
 		}
@@ -255,6 +255,6 @@ func (fd *Finder) LacksRecord(g *Check) bool {
 	}
 	return slices.ContainsFunc(fd.To(g.Func, g.Node), func(chain paths.Chain) bool {
 		changes := fd.footprintAlong(chain.Path)
-		return !changes.written[""] && !slices.ContainsFunc(g.Lookups, changes.writes)
+		return !changes.writesUnknownTable() && !slices.ContainsFunc(g.Lookups, changes.writes)
 	})
 }

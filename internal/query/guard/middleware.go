@@ -38,7 +38,7 @@ func (cd *code) middlewareOf(f *ir.Func) middleware {
 // writes of one handler can share a search.
 type middlewareQuery struct {
 	handler                    *ir.Func
-	table                      string
+	table                      ir.TableID
 	autocommit, atomic, locked bool
 }
 

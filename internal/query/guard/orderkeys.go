@@ -11,27 +11,32 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// OrderColumns is a set of columns and fields that the program compares by order.
-// Keys are normalized table and column names; the table is empty if unknown.
-type OrderColumns map[string]bool
+// OrderColumns is a set of columns and fields that the program compares by order. It holds
+// the tables of each.
+type OrderColumns map[orderColumn]ir.TableSet
+
+type orderColumn struct {
+	name      string // normalized
+	increases bool
+}
 
 // Has reports whether the set contains the column of table. A field of that name whose table is not
 // known does not count, since many tables have a column such as cancelled_at.
-func (o OrderColumns) Has(table, column string) bool {
-	return o[normalizeTable(table)+"."+heuristic.NormalizeColumn(column)]
+func (o OrderColumns) Has(table ir.TableID, column string) bool {
+	return o[orderColumn{name: heuristic.NormalizeColumn(column)}].Has(table)
 }
 
 // Increases reports whether some write keeps the greater of the old and new values
 // of column.
-func (o OrderColumns) Increases(table, column string) bool { return o[increasingKey(table, column)] }
-
-func increasingKey(table, column string) string {
-	return ">" + normalizeTable(table) + "." + heuristic.NormalizeColumn(column)
+func (o OrderColumns) Increases(table ir.TableID, column string) bool {
+	return o[orderColumn{name: heuristic.NormalizeColumn(column), increases: true}].Has(table)
 }
 
-func (o OrderColumns) add(table, column string) {
-	if c := heuristic.NormalizeColumn(column); c != "" {
-		o[normalizeTable(table)+"."+c] = true
+func (o OrderColumns) add(table ir.TableID, column orderColumn) {
+	if column.name = heuristic.NormalizeColumn(column.name); column.name != "" {
+		tables := o[column]
+		tables.Add(table)
+		o[column] = tables
 	}
 }
 
@@ -77,7 +82,7 @@ func (fd *writeFinder) ComparedColumns(home string) OrderColumns {
 		for i := range f.Blocks {
 			if branch := f.Blocks[i].DataTest(); branch != nil && branch.ComparesTimes && !branch.From.Flatten().Sources.Has(ir.FromNondeterministic) {
 				for _, r := range fd.comparedReads(f, branch) {
-					out.add(r.Table, r.Field)
+					out.add(r.KnownTable(), orderColumn{name: r.Field})
 				}
 			}
 		}
@@ -96,7 +101,7 @@ func (fd *writeFinder) addOrderComparisons(f *ir.Func, e *ir.Effect, out OrderCo
 	}
 	for _, c := range slices.Concat(e.Statement.Set, e.Statement.ConflictSet) {
 		if c.From == sqltext.FromExpr && (c.Ref == "greatest" || c.Ref == "max") {
-			out[increasingKey(e.Table, c.Name)] = true
+			out.add(e.KnownTable(), orderColumn{name: c.Name, increases: true})
 		}
 	}
 	for _, c := range e.Statement.Compared {
@@ -106,7 +111,7 @@ func (fd *writeFinder) addOrderComparisons(f *ir.Func, e *ir.Effect, out OrderCo
 				continue
 			}
 			for _, t := range append([]string{e.Statement.Table}, e.Statement.Tables...) {
-				out.add(t, c.Name)
+				out.add(ir.TableNamed(t), orderColumn{name: c.Name})
 			}
 		}
 	}

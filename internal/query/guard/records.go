@@ -156,7 +156,7 @@ func (cd *code) constsOf(c rowColumn) []string {
 func (c *otherCall) clearingStrength() (best Strength) {
 	write := step(c.chain.Path)
 	deletes := func(x Access) bool {
-		return x.Op == ir.KeyDelete && x.Effect != nil && normalizeTable(x.Effect.Table) == c.table
+		return x.Op == ir.KeyDelete && x.Effect != nil && c.table.Matches(x.Effect.KnownTable())
 	}
 	isRange := func(test store.Comparison) bool { return strings.ContainsAny(test.Op, "<>") }
 	haveOtherConsts := func(x, y rowColumn) bool {

@@ -38,12 +38,12 @@ func (cs *Checks) IsIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	if e.Kind != catalog.Write || !IsClaimingInsert(e) || !n.ResultsIgnored {
 		return false
 	}
-	return cs.isInboxInsert(f, n, e) && !readsAfter(f, n, e.Table)
+	return cs.isInboxInsert(f, n, e) && !readsAfter(f, n, e)
 }
 
-// readsAfter reports whether f reads the table again after the claim.
-func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
-	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table }
+// readsAfter reports whether f reads the table of insert again after the call claim.
+func readsAfter(f *ir.Func, claim *ir.Node, insert *ir.Effect) bool {
+	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.SharesTable(insert) }
 	g := cfg.GraphOf(f)
 	return f.Any(func(n *ir.Node) bool { return n.HasEffect(reads) && g.Before(claim, n) })
 }
@@ -62,7 +62,7 @@ func (cs *Checks) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	}
 	// Creating a row after other writes, or one that the function then updates, is not a claim.
 	g := cfg.GraphOf(f)
-	updatesRow := func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update }
+	updatesRow := func(x *ir.Effect) bool { return x.Op == catalog.Update && x.SharesTable(e) }
 	for m := range f.Calls() {
 		writesEarlier := m.Kind == ir.NodeCall && g.Before(m, n) && summary.CallReaches(cs.prog.Summary, m, ir.Writes)
 		if m != n && (writesEarlier || m.HasEffect(updatesRow)) {

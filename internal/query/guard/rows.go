@@ -153,7 +153,7 @@ func (fd *writeFinder) updatesCreatedEntity(chain *paths.Chain, o *store.Overwri
 	for insert := range update.Func.Calls() {
 		inserts := insert.HasEffect(func(e *ir.Effect) bool {
 			createsOne := e.Op == catalog.Insert && e.Entity != nil && !e.Data.OnConflict && !e.Data.Many
-			return createsOne && update.Node.HasEffect(func(u *ir.Effect) bool { return u.Table == e.Table })
+			return createsOne && update.Node.HasEffect(e.SharesTable)
 		})
 		if inserts && len(insert.DirectOrigins) > 0 && namesEntity(update, insert.DirectOrigins[0]) && fd.requiresResult(update, insert, ir.TestsSuccess) {
 			return true

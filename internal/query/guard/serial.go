@@ -54,9 +54,9 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 			switch {
 			case !encloses:
 			case fd.isNamedLock(at.Func, n), // unread code is named like a lock
-				n == at.Node && fd.locksAroundClosure(chain.Path[i:]), // the wrapper locks for its closure
-				n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n),  // an earlier call leaves a lock held
-				n != at.Node && fd.stoppingClaim(at, n, "").IsSafe():  // an earlier claim admits one delivery
+				n == at.Node && fd.locksAroundClosure(chain.Path[i:]),          // the wrapper locks for its closure
+				n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n),           // an earlier call leaves a lock held
+				n != at.Node && fd.stoppingClaim(at, n, ir.TableID{}).IsSafe(): // an earlier claim admits one delivery
 				return atCall(verdict.PossibleGuard, n)
 			}
 		}

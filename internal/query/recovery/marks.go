@@ -274,7 +274,7 @@ func (s *Steps) takesRow(path []ir.Call) bool {
 // holdsColumn reports whether value, an operand at the end of path, may be what the query has read from column.
 func (s *Steps) holdsColumn(path []ir.Call, value *ir.Lineage, column string) bool {
 	return value != nil && slices.ContainsFunc(s.index.tracer.ReadsAt(path, value), func(r valueflow.Read) bool {
-		isOwn := func(read Statement) bool { return r.Table == "" || r.Table == read.Effect.Table }
+		isOwn := func(read Statement) bool { return r.Table == "" || r.SharesTable(read.Effect) }
 		isColumn := r.Field == "" || heuristic.NormalizeColumn(r.Field) == heuristic.NormalizeColumn(column)
 		return isColumn && slices.ContainsFunc(s.Reads, isOwn)
 	})

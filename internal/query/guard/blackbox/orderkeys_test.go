@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
@@ -22,7 +23,7 @@ func f(sent time.Time) {
 	normalize(r, old.ID, old.Name)
 	if r.Seen.After(`+other+`) { println() }
 }`)
-		if got := guard.NewFinder(p.Program).ComparedColumns("p"); got.Has("t", "seen") != want || got.Has("t", "name") {
+		if got := guard.NewFinder(p.Program).ComparedColumns("p"); got.Has(ir.TableNamed("t"), "seen") != want || got.Has(ir.TableNamed("t"), "name") {
 			t.Errorf("compared with %s: got %v, want seen: %t", other, got, want)
 		}
 	}
@@ -36,7 +37,7 @@ func TestComparisonWithClock(t *testing.T) {
 		`seen > now() - $1", "1 day"`: false,
 	} {
 		p := enginetest.Build(t, `func f(since time.Time) { db.Query("SELECT id FROM t WHERE `+query+`) }`)
-		if got := guard.NewFinder(p.Program).ComparedColumns("p").Has("t", "seen"); got != want {
+		if got := guard.NewFinder(p.Program).ComparedColumns("p").Has(ir.TableNamed("t"), "seen"); got != want {
 			t.Errorf("%s: got %t, want %t", query, got, want)
 		}
 	}
@@ -50,7 +51,7 @@ func TestGuardWithClock(t *testing.T) {
 		`seen = now() WHERE seen < now() - interval '1 minute'"`: false,
 	} {
 		p := enginetest.Build(t, `func f() { db.Exec("UPDATE t SET `+statement+`) }`)
-		if got := guard.NewFinder(p.Program).ComparedColumns("p").Has("t", "seen"); got != want {
+		if got := guard.NewFinder(p.Program).ComparedColumns("p").Has(ir.TableNamed("t"), "seen"); got != want {
 			t.Errorf("%s: got %t, want %t", statement, got, want)
 		}
 	}
@@ -62,7 +63,7 @@ func TestComparisonInUnknownTable(t *testing.T) {
 		db.QueryRow("SELECT seen FROM " + table).Scan(&seen)
 		if seen.After(since) { println() }
 	}`)
-	if got := guard.NewFinder(p.Program).ComparedColumns("p"); len(got) == 0 || got.Has("t", "seen") {
+	if got := guard.NewFinder(p.Program).ComparedColumns("p"); len(got) == 0 || got.Has(ir.TableNamed("t"), "seen") {
 		t.Errorf("got %v, want a column of an unknown table", got)
 	}
 }
