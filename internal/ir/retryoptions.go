@@ -9,10 +9,8 @@ type RetryOption struct {
 	Broker, Name string
 	// ByName reports whether the purpose was inferred from a name that the user chose.
 	ByName bool
-	// Const is the value, or "" if it is not constant. It is the name of a declared
-	// queue, and in the format of [time.Duration] for an expiry.
-	Const string
 	// Text is the value, with gaps for its unknown parts. It is nil if there may be several.
+	// It is the name of a declared queue, and in the format of [time.Duration] for an expiry.
 	Text Text
 	// Value is the lineage of an idempotency key.
 	Value *Lineage
@@ -20,6 +18,12 @@ type RetryOption struct {
 	// CarriedBy those among them whose operands contain it.
 	Before, CarriedBy []int
 	Pos               Position
+}
+
+// Const returns the value of o, or "" if it is not constant.
+func (o RetryOption) Const() string {
+	value, _ := o.Text.Const()
+	return value
 }
 
 // MessageParts is a set of the parts of a delivered message.

@@ -87,7 +87,7 @@ func (x *extractor) findLimitsOfOne() {
 	for f := range x.IR.All() {
 		for _, o := range f.RetryOptions {
 			// The limit of a quorum queue does not count the first delivery.
-			if o.Purpose == catalog.DeliveryLimit && o.Const == "1" && o.Broker != "amqp" {
+			if o.Purpose == catalog.DeliveryLimit && o.Const() == "1" && o.Broker != "amqp" {
 				x.limitsOfOne = append(x.limitsOfOne, x.place(f, o.Pos))
 			}
 		}

@@ -60,38 +60,30 @@ func checkPublisher(job *edit.Site) error {
 }
 
 // checkRepeatable is like checkPublisher for a generated relay, which must also learn of each failure.
-func checkRepeatable(job *edit.Site) error {
+// It returns the sends that it has checked for that.
+func checkRepeatable(job *edit.Site) ([]*edit.Site, error) {
 	name := job.CalleeName(job.Call)
 	switch {
 	case !edit.EndsInError(job.ResultsOf(job.Call)):
-		return errors.New(name + " returns no error, so a relay would not learn of a failure")
+		return nil, errors.New(name + " returns no error, so a relay would not learn of a failure")
 	case job.Module.Imports("github.com/aws/aws-lambda-go/lambda"):
-		return errors.New("the module has a Lambda function, whose relay would be frozen between invocations")
+		return nil, errors.New("the module has a Lambda function, whose relay would be frozen between invocations")
 	case slices.ContainsFunc(facts.LibraryPublishes(job), mayLoseRoute):
-		return errors.New("the module removes AMQP bindings or exchanges, so a message that is sent later may reach no queue")
+		return nil, errors.New("the module removes AMQP bindings or exchanges, so a message that is sent later may reach no queue")
 	}
 	sends, err := sendsOf(job)
 	if err != nil || clientOf(job) != otherClient {
-		return err
+		return nil, err
 	}
 	for _, s := range sends {
 		if err := checkSend(s, name); err != nil {
-			return err
+			return nil, err
 		}
 		if s != job && edit.EndsInError(s.ResultsOf(s.Call)) && !facts.AfterError(s).ReturnsError() {
-			return errors.New(name + " does not return the error of " + s.CalleeName(s.Call) + ", so a relay would not learn of a failure")
+			return nil, errors.New(name + " does not return the error of " + s.CalleeName(s.Call) + ", so a relay would not learn of a failure")
 		}
 	}
-	return nil
-}
-
-// checkReadable fails if checkRepeatable has not seen all the code through which job sends.
-func checkReadable(job *edit.Site) error {
-	sends, err := sendsOf(job)
-	if err == nil && clientOf(job) == otherClient && slices.ContainsFunc(sends, callsOtherModule) {
-		return errors.New(job.CalleeName(job.Call) + " sends through another module, in which the fix cannot check that a relay would learn of a failure")
-	}
-	return err
+	return sends, nil
 }
 
 // callsOtherModule reports whether s may run code that the analysis has read, but the fix cannot.

@@ -73,7 +73,7 @@ func (p *Publisher) Publish(ctx context.Context, e Event) error {
 	`+body+`
 }
 func Place(ctx context.Context, p *Publisher) error { return p.Publish(ctx, Event{ID: newID()}) }`)
-		err := checkRepeatable(fixtest.Call(t, f, "p.Publish"))
+		_, err := checkRepeatable(fixtest.Call(t, f, "p.Publish"))
 		if (err == nil) != (want == plain) || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %q", body, err, want)
 		}

@@ -185,7 +185,8 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	if send.Call.Ellipsis.IsValid() || spreadsTuple(send) {
 		return nil, errors.New("the arguments of " + job.CalleeName(send.Call) + " are not listed one by one")
 	}
-	if err := checkRepeatable(job); err != nil {
+	checked, err := checkRepeatable(job)
+	if err != nil {
 		return nil, err
 	}
 	rt, err := routeOf(send, out)
@@ -193,8 +194,11 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		return nil, err
 	}
 	stored, err := storeCall(send)
-	if err = cmp.Or(err, checkReadable(job)); err != nil {
+	if err != nil {
 		return nil, err
+	}
+	if slices.ContainsFunc(checked, callsOtherModule) {
+		return nil, errors.New(job.CalleeName(job.Call) + " sends through another module, in which the fix cannot check that a relay would learn of a failure")
 	}
 	r := &row{Site: job, tx: out.txType(), absorbed: stored.absorbed, review: func(origin.Origin) review { return review{} }}
 	if carriers != nil {

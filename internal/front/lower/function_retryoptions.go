@@ -108,14 +108,13 @@ func (b *funcBuilder) setOption(name catalog.Symbol, value ssa.Value, instr ssa.
 	} else if value != nil {
 		if texts := b.texts(defs.InAnyCall(ssax.Unbox(value))); len(texts) == 1 {
 			use.Text = texts[0]
-			use.Const, _ = use.Text.Const()
 		}
 	}
-	if o.Value != "" && use.Const != o.Value && (use.Const != "" || o.Purpose == catalog.RequeueResult) {
+	if o.Value != "" && use.Const() != o.Value && (use.Const() != "" || o.Purpose == catalog.RequeueResult) {
 		return
 	}
-	if n, err := strconv.ParseInt(use.Const, 10, 64); err == nil && o.Unit != 0 {
-		use.Const = (time.Duration(n) * o.Unit).String()
+	if n, err := strconv.ParseInt(use.Const(), 10, 64); err == nil && o.Unit != 0 {
+		use.Text = ir.ConstText((time.Duration(n) * o.Unit).String())
 	}
 	b.out.RetryOptions = append(b.out.RetryOptions, use)
 }

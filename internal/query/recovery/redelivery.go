@@ -85,11 +85,11 @@ type subscription struct {
 func (o brokerOption) appliesTo(s subscription) ir.Outcome {
 	switch q := o.queue; {
 	case q == nil:
-	case slices.ContainsFunc(s.calls, func(c ir.Call) bool { return c.Node.Pos == q.Pos }), len(s.queues) == 1 && s.queues[0] == q.Const:
+	case slices.ContainsFunc(s.calls, func(c ir.Call) bool { return c.Node.Pos == q.Pos }), len(s.queues) == 1 && s.queues[0] == q.Const():
 		return ir.Yes
 	case len(s.calls) == 1 && o.isConsumedBy(s.calls[0]):
 		return ir.Yes
-	case q.Const != "" && s.queues != nil && !slices.Contains(s.queues, q.Const):
+	case q.Const() != "" && s.queues != nil && !slices.Contains(s.queues, q.Const()):
 		// One table of arguments may serve several declarations.
 		if !slices.ContainsFunc(o.f.RetryOptions, func(d ir.RetryOption) bool {
 			return d.Purpose == catalog.DeclaresQueue && d.Pos.Line > q.Pos.Line && o.Pos.Line < q.Pos.Line
@@ -147,14 +147,14 @@ func (ix *Index) RetryPolicy(f *ir.Func) RetryPolicy {
 		if applies == ir.Unknown && o.consumes && !ix.prog.Calls.BinariesOf(o.f.Package).Intersects(ix.prog.Calls.BinariesOf(f.Package)) {
 			applies = ir.No // another program configures its own consumer
 		}
-		if o.Purpose == catalog.MessageExpiry && applies == ir.No && (o.queue == nil || o.queue.Const == "") {
+		if o.Purpose == catalog.MessageExpiry && applies == ir.No && (o.queue == nil || o.queue.Const() == "") {
 			applies = ir.Unknown // it belongs to a stream, which consumers share
 		}
 		if applies == ir.No {
 			continue
 		}
 		possible := verdict.BrokerSettings.With(o.Name + " may apply").At(o.Pos.Start())
-		switch n, err := strconv.Atoi(o.Const); o.Purpose {
+		switch n, err := strconv.Atoi(o.Const()); o.Purpose {
 		case catalog.DeclaresQueue:
 			declared = true
 			// A package with other handlers declares their queues, and a library leaves that to its users.
@@ -164,20 +164,20 @@ func (ix *Index) RetryPolicy(f *ir.Func) RetryPolicy {
 			attached = true
 		case catalog.DeliveryLimit:
 			if applies == ir.Yes && n > 0 {
-				policy.Limit, policy.MaxDeliveries = verdict.DeliveryLimit.With(o.Name+" is "+o.Const).At(o.Pos.Start()), n
+				policy.Limit, policy.MaxDeliveries = verdict.DeliveryLimit.With(o.Name+" is "+o.Const()).At(o.Pos.Start()), n
 			} else if err != nil || n > 0 || broker.Default != catalog.RetryUnlimited {
 				policy.Limit = cmp.Or(policy.Limit, possible)
 			}
 		case catalog.DeadLetter:
 			if policy.DeadLetter = cmp.Or(policy.DeadLetter, possible); applies == ir.Yes {
-				policy.DeadLetter = verdict.DeadLettered.With(cmp.Or(o.Const, o.Name)).At(o.Pos.Start())
-				policy.HasUnnamedExchange = o.Name == "x-dead-letter-exchange" && o.Const == ""
+				policy.DeadLetter = verdict.DeadLettered.With(cmp.Or(o.Const(), o.Name)).At(o.Pos.Start())
+				policy.HasUnnamedExchange = o.Name == "x-dead-letter-exchange" && o.Const() == ""
 			}
 		case catalog.MessageExpiry:
-			if applies == ir.Yes && o.queue.Const != "" { // a requeued message still expires
+			if applies == ir.Yes && o.queue.Const() != "" { // a requeued message still expires
 				policy.Limit = cmp.Or(policy.Limit, possible)
 			}
-			window, _ := time.ParseDuration(o.Const) // 0 if it is not constant
+			window, _ := time.ParseDuration(o.Const()) // 0 if it is not constant
 			if windows = append(windows, window); window == slices.Min(windows) {
 				policy.Window, policy.WindowPos = max(window, 0), o.Pos
 			}
