@@ -28,9 +28,6 @@ func (p *Pass) Chains(s Site) [][]finding.Call {
 func (p *Pass) describeCall(at ir.Call) finding.Call {
 	n := at.Node
 	c := finding.Call{Pos: n.Pos.Start()}
-	if h, ok := p.Prog.Handlers.HandlerFor(at.Func.Symbol); ok {
-		c.Broker = h.Broker
-	}
 	if len(n.Effects) == 0 {
 		return c
 	}

@@ -45,13 +45,6 @@ func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Pr
 	return p
 }
 
-// DropCaches frees the results that the rules have shared. No query may be in progress.
-func (p *Program) DropCaches() {
-	p.shared = memo.Map[any, any]{}
-	p.Values.DropCaches()
-	p.Outcomes.DropCaches()
-}
-
 // Shared returns the one value of type T that belongs to p, initially zero. Later
 // stages keep in it what all rules can reuse, so it must be safe for concurrent use.
 func Shared[T any](p *Program) *T {

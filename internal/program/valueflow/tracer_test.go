@@ -148,7 +148,7 @@ func start() { a("paid"); b(time.Now()); c(load()) }
 	const want = ir.FromConst | ir.FromNondeterministic | ir.FromStored
 	cycle := []string{"p.a", "p.b", "p.c"}
 	for first := range cycle {
-		p.DropCaches()
+		p.Values.DropCaches()
 		tracer := valueflow.NewTracer(p.Values)
 		for _, fn := range slices.Concat(cycle[first:], cycle[:first]) {
 			call := p.Call(fn, "sink")

@@ -25,8 +25,6 @@ type PlanStep struct {
 // A Call is one call on the way to an effect that a finding is about.
 type Call struct {
 	Pos token.Position
-	// Broker is set if the calling function receives messages.
-	Broker string
 	// Table is the table that the call uses, and Store its library in the catalog if it writes.
 	Table, Store string
 }
