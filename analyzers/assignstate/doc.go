@@ -34,8 +34,7 @@
 // unvalidated: a message sets a column without a guard, and only an assumption excuses it, such
 // as that Kafka keeps the order or that the value is set once. The finding names the
 // assumption, and does not claim a bug. This category is off by default. Turn it on for an
-// audit, and with -compare for new code. In 32 public services it added four findings, which
-// were model-labelled: one was a bug, one was harmless, and two were false.
+// audit, and with -compare for new code.
 //
 // # Repair
 //

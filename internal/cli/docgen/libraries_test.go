@@ -24,7 +24,7 @@ A major version newer than those listed is assumed to behave like its predecesso
 [judged by their API](limits.md#libraries-outside-the-catalog); to describe one, see
 [Adding a library](advanced/adding-a-library.md). The [generated outbox](advanced/wiring.md#clients) supports a shorter list.
 [The catalog](../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
-The text that goqu's ToSQL returns is not read. A method that may send, acknowledge or write, and that has no entry, makes its site unknown.
+A call is not checked if its method may send, acknowledge or write, and the catalog has no entry for it.
 
 For gorm.io/gen, bob and Spanner, a write is recognized, but its columns and conditions are not read. Duplicates, late messages
 and outbox rows are therefore not checked there.
@@ -122,7 +122,7 @@ func (l library) row() (int, string) {
 		}
 	}
 	if i := slices.Index(names, "queries"); i >= 0 && slices.Contains(unreadQueries, l.modules[0]) {
-		names[i] = "that a call writes, but not what"
+		names[i] = "writes without their columns"
 	}
 	if len(names) == 0 {
 		names = []string{"helpers"}
@@ -186,6 +186,8 @@ comes from the message. If the code reads the failed items of a batch, that batc
 batchItemFailures is assumed to have ReportBatchItemFailures turned on.
 
 **Transactions.** A call is not checked if it passes options to a transaction manager, as DoWithSettings does, or if it publishes in a hook of bun or GORM.
+
+**goqu.** The text that ToSQL returns is not read.
 
 **Stripe.** A guard by an event's created time is not checked, since that has whole seconds. The time is not recognized once it has passed through a queue.
 

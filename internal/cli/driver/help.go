@@ -47,7 +47,7 @@ func lintUsage(w io.Writer) {
        go vet -vettool=$(which deliverylint) [packages]
 
 Lint reports the findings in the packages, which default to the pattern "./...".
-To report, plan or fix only some findings, name each by FILE:LINE or by its ID.
+To report, plan or fix only some findings, name each by FILE:LINE or fingerprint.
 
 New findings only:
   -compare rev      also analyze a git revision, and report what changed since;
