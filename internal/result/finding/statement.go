@@ -148,6 +148,25 @@ func (s *Statement) names(other *Statement, subject string) bool {
 	})
 }
 
+// ShareStatements gives f, which stands for the same finding of several services, the statements that
+// remove all of those. A setting does so only if they have one settings file; otherwise it only touches f.
+func (f *Finding) ShareStatements(alike []Finding) {
+	f.Statements, f.Touched = nil, nil
+	for i, each := range alike {
+		f.Touched = append(f.Touched, each.Touched...)
+		for _, s := range each.Statements {
+			isSame := func(other Statement) bool { return other.key() == s.key() }
+			lacksIt := func(other Finding) bool { return !slices.ContainsFunc(other.Statements, isSame) }
+			switch {
+			case slices.ContainsFunc(alike, lacksIt):
+				f.Touched = append(f.Touched, s)
+			case i == 0:
+				f.Statements = append(f.Statements, s)
+			}
+		}
+	}
+}
+
 // An Acceptance is a line to paste, with what it does to a report.
 type Acceptance struct {
 	Condition, Line string

@@ -227,9 +227,11 @@ func (c *entryChecker) function(entry catalog.Fact) (why string, isAbsent bool) 
 		return "", false // see Unresolved
 	case c.Loaded.Types[symbol.Package] == nil:
 		return fmt.Sprintf("the entry for %s has no effect: no code here has or imports that name", strings.TrimPrefix(symbol.String(), catalog.Unqualified+".")), true
+	case entry.Key == "publishers" && slices.ContainsFunc(c.topics(), func(u topicUse) bool { return c.passesThrough(u.path, symbol) }):
+		return "", false // it covers that publish, even if only another module calls the function
 	case !c.used()[symbol]:
 		return fmt.Sprintf("the entry for %s has no effect: nothing calls it", symbol), false
-	case entry.Key == "publishers" && !slices.ContainsFunc(c.topics(), func(u topicUse) bool { return c.passesThrough(u.path, symbol) }):
+	case entry.Key == "publishers":
 		return fmt.Sprintf("the entry for %s has no effect: it leads to no publish", symbol), false
 	}
 	return "", false

@@ -187,6 +187,7 @@ func dedupAcrossServices(list []finding.Finding) (merged []finding.Finding) {
 		withFix := slices.IndexFunc(alike, func(f finding.Finding) bool { return len(f.Fixes) > 0 })
 		f := alike[max(withFix, 0)]
 		f.ServiceCalls = nil
+		f.ShareStatements(deciders(alike))
 		for _, other := range alike {
 			f.ServiceCalls = append(f.ServiceCalls, other.ServiceCalls...)
 			for _, caller := range other.Callers {
@@ -201,6 +202,16 @@ func dedupAcrossServices(list []finding.Finding) (merged []finding.Finding) {
 		merged = append(merged, f)
 	}
 	return merged
+}
+
+// deciders returns those of the findings for one fault whose jobs keep it in the report. The finding
+// of a shared module's own job stays only as long as a service has it too.
+func deciders(alike []finding.Finding) []finding.Finding {
+	isOfService := func(f finding.Finding) bool { return len(f.ServiceCalls) > 0 }
+	if !slices.ContainsFunc(alike, isOfService) {
+		return alike
+	}
+	return slices.DeleteFunc(slices.Clone(alike), func(f finding.Finding) bool { return !isOfService(f) })
 }
 
 // precedence ranks the results that several jobs have for one site. The highest stands for all.
