@@ -62,8 +62,8 @@
 //	}
 //
 // claim-ignored: the handler records the message, but the record does not stop a duplicate. For
-// example, the result of the insert is not tested, the table has no unique key, or the key
-// changes with each delivery.
+// example, the result of the insert is not tested, or the key changes with each delivery. If the
+// table has no unique key, missinginbox reports the work instead.
 //
 //	if _, err := tx.ExecContext(ctx, `INSERT INTO processed_messages (message_id) VALUES ($1) ON CONFLICT DO NOTHING`, e.ID); err != nil {
 //		return err

@@ -137,7 +137,8 @@
 //     for a retry. "deliverylint -sites" gives the reason for each acknowledgement that is not
 //     reported.
 //   - The acknowledgement mode is known only if the consumer's options are constants.
-//   - A handler is not checked if it waits for a shared pool of workers, recovers from a panic,
-//     or leaves the acknowledgement to another loop.
+//   - A handler is not checked if it waits for a shared pool of workers, or leaves the
+//     acknowledgement to another loop. Neither is what happens after a recovered panic.
+//   - An HTTP request whose error is discarded does not count as work.
 //   - A row inserted before the acknowledgement is assumed to hold the message for later.
 package earlyack

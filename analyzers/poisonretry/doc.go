@@ -61,8 +61,8 @@
 //
 // # Limits
 //
-// A retry is not checked if a limit may be set outside the Go code, as with SQS and Pub/Sub,
-// or if only some kinds of error are retried.
+// A retry is not checked if a limit may be set outside the Go code, as with SQS, Pub/Sub
+// and an AMQP queue that the code does not declare, or if only some kinds of error are retried.
 //
 // Handlers that retry by returning an error or by not acknowledging are not checked. A copy is
 // recognized only if it has the unchanged body of the original.
