@@ -50,7 +50,7 @@ type Finding struct {
 	// Advice says in a few words how to repair the finding.
 	Advice string
 	// Suggestion is a sentence that describes the fix, or else gives the advice, with the command
-	// that applies or plans it. It is empty for a finding about a comment or the baseline.
+	// that applies or plans it. It is empty for a finding about a comment.
 	Suggestion string
 	// Fingerprint identifies the finding across unrelated edits.
 	Fingerprint string

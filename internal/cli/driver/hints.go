@@ -55,6 +55,8 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 		opts.say(w, "next: run with -fix to fix "+phrase.Count(repairs.safe, "finding"))
 	case repairs.unsafe > 0:
 		opts.say(w, "next: run with -fix -unsafe-fixes -diff to preview a fix for "+phrase.Count(repairs.unsafe, "finding"))
+	case repairs.manual > 0 && opts.diff: // -plan excludes -diff
+		opts.say(w, "next: run with -plan in place of -fix -diff to see how to repair "+phrase.Count(repairs.manual, "finding"))
 	case repairs.manual > 0 && !opts.plan:
 		opts.say(w, "next: run with -plan to see how to repair "+phrase.Count(repairs.manual, "finding"))
 	case len(out.Findings) > 0:

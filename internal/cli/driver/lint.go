@@ -41,6 +41,9 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 		opts.outputs = outputs{{format: format, file: standard}}
 		err = errors.Join(err, writeOutputs(env, opts, &deliverylint.Report{Errors: []deliverylint.Error{{Message: err.Error()}}}))
 	}
+	if errors.Is(err, runner.ErrNoBaseline) {
+		return exitFailed, errors.New(report.Options{Command: opts.commandPrefix()}.WithFlags(err.Error()))
+	}
 	if err != nil {
 		return exitFailed, err
 	}

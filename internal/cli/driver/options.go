@@ -190,10 +190,10 @@ func (o *options) check() error {
 	}
 	hasDetails := slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" })
 	if (o.unknown || o.sites) && !hasDetails {
-		return errors.New("-unknown and -sites need a text or json report")
+		return errors.New("-unknown and -sites need a text or json report: use -f text")
 	}
 	if o.plan && (o.diff || !hasDetails) {
-		return errors.New("-plan needs a text or json report")
+		return errors.New("-plan needs a text or json report: use -f text, without -diff")
 	}
 	return o.outputs.check(o.Dir)
 }

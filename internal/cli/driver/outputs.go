@@ -119,7 +119,7 @@ func reportOptions(env Env, opts options, o output, out *deliverylint.Report) re
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
 		Command: opts.commandPrefix(), EntryCommand: opts.entryCommandPrefix(), Patterns: opts.rerunPatterns(out),
-		ScaffoldCommand: opts.scaffoldCommand,
+		PortableCommand: opts.portableCommandPrefix(), ScaffoldCommand: opts.scaffoldCommand,
 	}
 	if o.file == standard {
 		options.Width = opts.columns

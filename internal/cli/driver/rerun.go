@@ -69,6 +69,13 @@ func (o *options) entryCommandPrefix() string {
 	return enabled.commandPrefix()
 }
 
+// portableCommandPrefix returns the value of [report.Options.PortableCommand].
+func (o *options) portableCommandPrefix() string {
+	var reading options
+	reading.Tags, reading.SettingsFile, reading.All = o.Tags, o.SettingsFile, o.All
+	return reading.commandPrefix()
+}
+
 // rerunPatterns returns the patterns that a command needs to see the findings of out again.
 // It returns nil if the default pattern ./... is enough.
 func (o *options) rerunPatterns(out *deliverylint.Report) []string {

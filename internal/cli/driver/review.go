@@ -14,6 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/cli/dialog"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/reviewreport"
@@ -201,7 +202,7 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 	}
 	fmt.Fprintln(env.Stderr, text)
 	if out.Obsolete > 0 {
-		fmt.Fprintf(env.Stderr, "%s: deliverylint review -prune deletes those whose sites are gone or safe\n", phrase.Count(out.Obsolete, "obsolete answer"))
+		fmt.Fprintf(env.Stderr, "%s: %s deletes those whose sites are gone or safe\n", phrase.Count(out.Obsolete, "obsolete answer"), r.command("review -prune"))
 	}
 	if len(out.Questions) == 0 {
 		return nil
@@ -215,12 +216,24 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 	if len(closing) > 0 {
 		fmt.Fprintln(env.Stderr, "to close the gaps, answer", strings.Join(closing, ", "))
 	}
-	next := r.command("review -fine ID -reason TEXT") + " for yes, -bug ID for no, or -accept ID -reason TEXT"
+	next := r.command(r.listing()+" -fine ID -reason TEXT") + " for yes, -bug ID for no, or -accept ID -reason TEXT"
 	if r.format == "" { // the user may have expected the dialog
 		next = "the dialog needs a terminal, so answer with " + next
 	}
 	fmt.Fprintln(env.Stderr, "next: "+next)
 	return nil
+}
+
+// listing returns the subcommand with the flags that select its questions, on which their IDs depend.
+func (r *reviewRun) listing() string {
+	words := "review"
+	if r.NewFrom != "" {
+		words += " -new-from " + relpath.Argument(r.NewFrom)
+	}
+	if r.answered {
+		words += " -answered"
+	}
+	return words
 }
 
 // converse runs the dialog with the terminal in raw mode.
@@ -254,7 +267,7 @@ func (r *reviewRun) record(env Env, asked []review.Question, replies []review.Re
 		fmt.Fprintf(env.Stderr, "the other sites of question %s now have a new ID and new numbers\n", id)
 	}
 	if open {
-		fmt.Fprintf(env.Stderr, "next: %s lists the open questions\n", r.command("review"))
+		fmt.Fprintf(env.Stderr, "next: %s lists the open questions\n", r.command(r.listing()))
 	} else {
 		fmt.Fprintf(env.Stderr, "next: no question is open; run %s to see the findings that remain\n", r.commandPrefix())
 	}

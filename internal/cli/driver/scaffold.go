@@ -107,7 +107,7 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 		plan.Notes = append(plan.Notes, "Other modules can import this package, and a Dockerfile that copies only some folders will miss it. To keep it with your internal ones, pass -dir internal/"+o.Kind+".")
 	}
 	for _, note := range plan.Notes {
-		fmt.Fprintln(env.Stderr, o.shorten(note))
+		fmt.Fprintln(env.Stderr, o.withFlags(env, note))
 	}
 	if o.dryRun {
 		existing, err := scaffold.Existing(plan.Files)
@@ -133,8 +133,14 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	for _, f := range plan.Edits {
 		fmt.Fprintln(env.Stdout, filepath.ToSlash(o.rel(f.Name)), "(edited)")
 	}
-	fmt.Fprint(env.Stderr, strings.ReplaceAll(o.shorten(plan.NextSteps()), "deliverylint -", commandIn(env.Dir, o.base, o.tags)+" -"))
+	fmt.Fprint(env.Stderr, o.withFlags(env, plan.NextSteps()))
 	return nil
+}
+
+// withFlags shortens the paths in text, and makes its commands work in the directory of the shell.
+func (o *scaffoldOptions) withFlags(env Env, text string) string {
+	program := commandIn(env.Dir, o.base, o.tags)
+	return strings.NewReplacer("deliverylint -", program+" -", "deliverylint scaffold", program+" scaffold").Replace(o.shorten(text))
 }
 
 // suggestsInternal reports whether a new package is about to be placed beside a directory named internal.

@@ -44,12 +44,13 @@ func (t textWriter) command(flags string, arguments []string) string {
 // program returns the start of a suggested command line; see [Options.Command].
 func (o Options) program() string { return cmp.Or(o.Command, "deliverylint") }
 
-// withFlags inserts the flags of this run into the commands that text mentions.
+// WithFlags inserts the flags of this run into the commands that text mentions.
 // The analysis, which writes such texts, does not know the command line.
-func (o Options) withFlags(text string) string {
+func (o Options) WithFlags(text string) string {
 	return strings.NewReplacer(
 		"deliverylint -", o.program()+" -",
 		"deliverylint scaffold", cmp.Or(o.scaffold, "deliverylint scaffold"),
+		"deliverylint baseline", o.program()+" baseline",
 		"deliverylint review", o.program()+" review",
 	).Replace(text)
 }

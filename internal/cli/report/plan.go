@@ -27,9 +27,9 @@ func (e *entry) addPlan() {
 			e.lines = append(e.lines, Wrap(Printable(a), "    assumes that ", indent, e.opts.width())...)
 		}
 	} else if f.NoFix != nil {
-		e.add("no automatic fix", e.opts.withFlags(f.NoFix.Reason))
+		e.add("no automatic fix", e.opts.WithFlags(f.NoFix.Reason))
 		if next := nextStep(f); next != "" {
-			e.add("next", e.opts.withFlags(next))
+			e.add("next", e.opts.WithFlags(next))
 		}
 	}
 }
@@ -98,7 +98,7 @@ func (t textWriter) stepLines(steps []deliverylint.PlanStep) (lines []string) {
 
 // codeLines indents code. It is not wrapped, so that it can be copied.
 func (t textWriter) codeLines(code, indent string) (lines []string) {
-	for line := range strings.Lines(t.opts.withFlags(code)) {
+	for line := range strings.Lines(t.opts.WithFlags(code)) {
 		line = indent + strings.ReplaceAll(line, "\t", "    ")
 		lines = append(lines, Printable(strings.TrimRight(line, " \n")))
 	}

@@ -49,7 +49,7 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 	case preferredFix(f) != nil:
 		e.addFixCommand(group)
 	case f.Rule == finding.DirectiveRule, f.Category == finding.RemovedCategory: // these have no plan
-		e.add("repair", repair(f))
+		e.add("repair", e.opts.WithFlags(repair(f)))
 	default:
 		e.addRepairLine("(steps: " + e.command("-plan", e.arguments(group[:1])) + ")")
 		if f.FixSetting != nil {

@@ -47,6 +47,9 @@ type Options struct {
 	// EntryCommand replaces Command in the entries of a run with -disable. It lacks that flag, because
 	// scripts search the report for rule names. It gets IDs, because a disabled finding may share a line.
 	EntryCommand string
+	// PortableCommand replaces Command in the message of a finding, whose reader need not stand where the
+	// run started. It has only the flags that say which code and settings to read.
+	PortableCommand string
 	// ScaffoldCommand, if set, returns the start of a scaffold command for the module of a file.
 	ScaffoldCommand func(file string) string
 	// Patterns are added to those commands. They are needed only for code that ./... does not match.

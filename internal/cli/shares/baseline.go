@@ -19,7 +19,7 @@ func applyBaseline(ctx context.Context, cfg runner.Config, res *runner.Result) (
 	var kept []finding.Finding
 	for _, f := range res.Findings {
 		if f.Name() == finding.BaselineName {
-			res.Warnings = append(res.Warnings, fmt.Sprintf("%s:%d: %s", cfg.RepoPaths().Show(f.Pos.Filename), f.Pos.Line, f.Message))
+			res.Warnings = append(res.Warnings, fmt.Sprintf("%s:%d: %s", cfg.RepoPaths().Show(f.Pos.Filename), f.Pos.Line, finding.WithSuggestion(f.Message, f.Suggest())))
 		} else {
 			kept = append(kept, f)
 		}

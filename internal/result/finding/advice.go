@@ -10,12 +10,6 @@ import (
 
 const claimByStatus = "detect a duplicate with a conditional update or a unique key, in the transaction of the work, and skip the work then"
 
-// ownAdvice holds the repairs for the findings that belong to no rule.
-var ownAdvice = map[string]string{
-	DirectiveCategory: "correct or remove the comment",
-	BaselineCategory:  "run `deliverylint baseline -prune`",
-}
-
 // Advice says in a few words how to repair f.
 func (f *Finding) Advice() string {
 	if f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
@@ -30,11 +24,14 @@ func (f *Finding) Advice() string {
 	if f.claimsByStatus() {
 		return cmp.Or(f.Remedy, claimByStatus)
 	}
-	return cmp.Or(f.Remedy, f.webhookAdvice(), category.Of(f.Category).Advice, ownAdvice[f.Category])
+	if f.Category == DirectiveCategory {
+		return cmp.Or(f.Remedy, "correct or remove the comment")
+	}
+	return cmp.Or(f.Remedy, f.webhookAdvice(), category.Of(f.Category).Advice)
 }
 
 // Suggest returns one sentence that says how to repair f, with the command that applies or plans
-// the repair. It is "" for a finding about a comment or a baseline, whose message says it all.
+// the repair. It is "" for a finding about a comment, whose message says it all.
 func (f *Finding) Suggest() string {
 	command := func(flags string) string { return "`" + f.Command(flags) + "`" }
 	switch safe := f.FixesOf(Safe); {
@@ -42,6 +39,8 @@ func (f *Finding) Suggest() string {
 		return "To fix it, " + safe[0].Message + ": run " + command("-fix")
 	case len(f.Fixes) > 0:
 		return "To fix it, " + f.Fixes[0].Message + ": run " + command("-fix -unsafe-fixes") + " and review the edit"
+	case f.Category == BaselineCategory: // its advice is a command
+		return "To fix it, " + f.Advice()
 	case f.Rule == DirectiveRule, f.Advice() == "":
 		return ""
 	case f.Category == RemovedCategory: // the earlier revision is its plan

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -19,6 +20,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
+// ErrNoBaseline starts the error for a baseline that does not exist.
+var ErrNoBaseline = errors.New("-baseline: no file")
+
 // prepare reads the baseline and resolves the revision, so that mistakes in them are
 // reported before the analysis starts.
 func (res *Result) prepare(ctx context.Context, cfg Config) error {
@@ -28,7 +32,7 @@ func (res *Result) prepare(ctx context.Context, cfg Config) error {
 	if cfg.Baseline != "" {
 		known, err := cfg.ReadBaseline(cfg.Baseline)
 		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("-baseline: no file %s (deliverylint baseline -o %s writes it)", cfg.Baseline, cfg.Baseline)
+			return fmt.Errorf("%w %s (deliverylint baseline -o %s writes it)", ErrNoBaseline, cfg.Baseline, relpath.Argument(cfg.Baseline))
 		}
 		if err != nil {
 			return err
@@ -140,6 +144,10 @@ func hasNewStep(changed *changes.Changes, f *finding.Finding) bool {
 
 // stale returns a finding for each baseline entry that no longer matches.
 func (res *Result) stale(cfg Config, entries []baseline.Entry) []finding.Finding {
+	prune := "run `deliverylint baseline -prune`"
+	if cfg.Baseline != baseline.FileName {
+		prune = "run `deliverylint baseline -prune -o " + relpath.Argument(cfg.Baseline) + "`"
+	}
 	var list []finding.Finding
 	for _, e := range entries {
 		where := e.Function
@@ -149,10 +157,11 @@ func (res *Result) stale(cfg Config, entries []baseline.Entry) []finding.Finding
 		f := finding.Finding{
 			Rule: finding.DirectiveRule, Category: finding.BaselineCategory, Tier: finding.Warning, Evidence: finding.Proven,
 			Pos:     token.Position{Filename: cfg.Abs(cfg.Baseline), Line: e.Line, Column: 1},
-			NoFix:   &finding.NoFix{Reason: "-fix does not edit the baseline", Next: "run `deliverylint baseline -prune`"},
+			NoFix:   &finding.NoFix{Reason: "-fix does not edit the baseline", Next: prune},
+			Remedy:  prune,
 			Group:   finding.Group{Kind: finding.ByRepair, Subject: "prune the baseline", Problem: finding.BaselineName},
 			Package: e.Package, Function: e.Function, Callee: e.Fingerprint,
-			Message: fmt.Sprintf("%s has no %s any more: deliverylint baseline -prune takes this entry out", where, e.Rule),
+			Message: fmt.Sprintf("%s has no %s any more, so this entry is stale", where, e.Rule),
 		}
 		res.covered[0].settings.Retier(&f)
 		list = append(list, f)
