@@ -27,7 +27,7 @@
 //
 // no-dedupe: a handler increments, appends or inserts without checking for a duplicate, so a
 // redelivery applies the write twice. The finding is an error if the write adds a value from
-// the message to money or stock.
+// the message to a total, and a name in that code suggests money or stock, as "balance" does.
 //
 // unstable-key: a unique key gets a new value in each attempt, so a duplicate never conflicts
 // with the first row. This is also reported for retry loops, and for a job whose worker

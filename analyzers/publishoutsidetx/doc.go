@@ -82,15 +82,14 @@
 //
 // # Settings
 //
-// Declare the topics that may be lost, an outbox whose relay runs elsewhere, and a table whose
-// changes are captured:
+// Declare the topics that may be lost, and an outbox whose relay runs elsewhere:
 //
 //	topics:
 //	  presence.*: {delivery: best-effort, reason: clients poll every minute}
 //	outbox:
 //	  tables: [messages_out]
 //	tables:
-//	  customers: {role: cdc, reason: Debezium publishes each change}
+//	  messages_out: {role: cdc, reason: Debezium reads it}
 //
 // # Limits
 //
