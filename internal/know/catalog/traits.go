@@ -2,6 +2,7 @@ package catalog
 
 import (
 	_ "embed"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -39,6 +40,12 @@ func MissingRowOf(name string) *MissingRow {
 		}
 	}
 	return nil
+}
+
+// FailsWithoutRow reports whether s is among the [MissingRow.Finders] of its library.
+func FailsWithoutRow(s Symbol) bool {
+	m := MissingRowOf(s.Package)
+	return m != nil && slices.Contains(m.Finders, s.Name)
 }
 
 var (

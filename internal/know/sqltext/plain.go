@@ -156,6 +156,9 @@ func (r *reader) clauses() {
 			r.rowLock(i)
 		}
 	}
+	if r.st.Verb == VerbSelect && r.st.Lock != LockNone && r.st.Lock != LockAdvisory {
+		r.st.Unlocked = r.unlockedTables()
+	}
 	r.st.NotifyCall = r.st.NotifyCall || r.st.Verb == VerbNotify
 	r.returning()
 }

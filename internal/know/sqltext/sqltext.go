@@ -209,6 +209,8 @@ type Statement struct {
 
 	Lock       Lock
 	SkipLocked bool
+	// Unlocked lists the tables that a statement with a row lock may read without locking them.
+	Unlocked []string
 	// LockFunc is the function that takes an advisory lock, in upper case.
 	LockFunc string
 

@@ -29,40 +29,15 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 			}
 			records := c.recordsFor(query, r.Field)
 			records = slices.DeleteFunc(records, func(s step) bool { return c.storesOtherBound(s, branch, r.Field) })
-			hasRow := func(lock step) bool {
-				return slices.ContainsFunc(records, func(record step) bool { return !c.fd.matchesOnlyAfter(lock, record) })
+			protectsRecord := func(lock step) bool {
+				return slices.ContainsFunc(records, func(record step) bool { return c.holdsRow(lock, query, record) })
 			}
-			if slices.ContainsFunc(locks, hasRow) {
+			if slices.ContainsFunc(locks, protectsRecord) {
 				return true
 			}
 		}
 	}
 	return false
-}
-
-// matchesOnlyAfter reports whether lock has no row to hold until a delivery has made record, which
-// inserts the row or stores what the query requires:
-//
-//	SELECT 1 FROM refunds WHERE id = $1 AND credited = true FOR UPDATE
-//	UPDATE refunds SET credited = true WHERE id = $1
-func (cd *code) matchesOnlyAfter(lock, record step) bool {
-	if !record.hasTableOf(lock) {
-		return false
-	}
-	var required []rowColumn
-	for _, c := range store.FilterOf(lock.effect()).Comparisons {
-		if c.Bypass == sqltext.NoBypass {
-			required = append(required, rowColumn{c.Column, operand{lock, c.Value}})
-		}
-	}
-	isMetBy := func(test, set rowColumn) bool {
-		if test.From == sqltext.FromNull {
-			return test.Op == "is not" && set.From != sqltext.FromNull
-		}
-		values := cd.constsOf(set)
-		return (test.Op == "=" || test.Op == "is") && len(values) == 1 && slices.Equal(values, cd.constsOf(test))
-	}
-	return record.effect().Op == catalog.Insert || anyColumn(required, record.assignments(), isMetBy)
 }
 
 // recordsFor returns the steps that change what query reads from column, which may be "", and commit
