@@ -22,4 +22,5 @@ const (
 	TransientPublish                         // Message, Func, and Queues if the key is the result of a declaration
 	PersistentPublish                        // Message, Func
 	TemporaryQueue                           // none: the broker deletes the queue when its consumers have gone
+	TopicExchange                            // Exchanges
 )

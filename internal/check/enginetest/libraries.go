@@ -69,6 +69,8 @@ type (
 func (*Channel) Publish(exchange, key string, mandatory, immediate bool, msg Publishing) error
 func (*Channel) Consume(queue, consumer string, autoAck, exclusive, noLocal, noWait bool, args Table) (<-chan Delivery, error)
 func (*Channel) QueueDeclare(name string, durable, autoDelete, exclusive, noWait bool, args Table) (struct{ Name string }, error)
+func (*Channel) ExchangeDeclare(name, kind string, durable, autoDelete, internal, noWait bool, args Table) error
+func (*Channel) QueueBind(name, key, exchange string, noWait bool, args Table) error
 func (Delivery) Ack(multiple bool) error
 func (Delivery) Nack(multiple, requeue bool) error`,
 }

@@ -132,6 +132,8 @@ type Outcomes struct {
 	// IsRetried reports whether its failure always leads to a response or nack that asks for another
 	// delivery, or moves the message to a dead-letter queue.
 	IsRetried bool
+	// MayBeDeadLetter reports whether its failure sends the message to a dead-letter exchange, whatever is bound to that.
+	MayBeDeadLetter bool
 	// IsKept reports whether its failure leaves the message with its sender in another way: the step is
 	// repeated until it succeeds, the consumer stops, or an endpoint refuses the request that it was to publish.
 	IsKept bool

@@ -110,7 +110,7 @@ func (x *extractor) oneDelivery(entry *ir.Func) *DeliveryLimit {
 // retries reports whether some failure of s leaves the message with the broker.
 func (f *Flow) retries(s *Step) bool {
 	requeues := func(i int) bool { return f.Steps[i].Requeues }
-	return s.Handled && !s.IsDiscarded && (s.IsRetried || s.IsKept || slices.ContainsFunc(s.Rejections, requeues))
+	return s.Handled && !s.IsDiscarded && (s.IsRetried || s.IsKept || s.MayBeDeadLetter || slices.ContainsFunc(s.Rejections, requeues))
 }
 
 // compareRetries reports a step whose failure was retried, and now ends the message:

@@ -213,8 +213,11 @@ func (b *builder) setRemedies(o *occurrence) {
 	for i, next := range b.steps {
 		if next.Role == reject && b.fateOf(o, outcome.Fails, next) >= mayRun {
 			o.Rejections = append(o.Rejections, i)
-			keepsMessage := next.asksAgain() || b.Recovery.KeepsRejected(last(next.path).Func).IsSafe()
-			o.IsRetried = o.IsRetried || keepsMessage && b.fateOf(o, outcome.Fails, next) == runs
+			if b.fateOf(o, outcome.Fails, next) == runs {
+				deadLetters := b.Recovery.KeepsRejected(last(next.path).Func)
+				o.IsRetried = o.IsRetried || next.asksAgain() || deadLetters.IsSafe()
+				o.MayBeDeadLetter = o.MayBeDeadLetter || deadLetters.IsValid()
+			}
 		}
 		if next != o && next.Role != read && b.isRemedy(o, next) {
 			o.Remedies = append(o.Remedies, i)

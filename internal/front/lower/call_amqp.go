@@ -35,8 +35,11 @@ func (b *funcBuilder) routing(entry *catalog.Entry, call ssa.CallInstruction) *i
 		}
 	case "ExchangeDeclare":
 		name, kind := routingArg(c, 0), routingArg(c, 1)
-		if b.equalsConstant(kind, "fanout") {
+		switch kind, _ := b.constant(kind); kind {
+		case "fanout":
 			return &ir.Routing{Kind: ir.FanoutExchange, Exchanges: b.texts(name)}
+		case "topic":
+			return &ir.Routing{Kind: ir.TopicExchange, Exchanges: b.texts(name)}
 		}
 	case "QueueBind":
 		queue, key, exchange := routingArg(c, 0), routingArg(c, 1), routingArg(c, 2)

@@ -24,3 +24,10 @@ const (
 	DefaultQueueType  = "default_queue_type" // the setting of the broker
 	ClassicQueue      = "classic"            // a value of either
 )
+
+// Every broker has these two exchanges, and a topic exchange sends all messages to a binding with AnyRoutingKey.
+const (
+	StandardFanoutExchange = "amq.fanout"
+	StandardTopicExchange  = "amq.topic"
+	AnyRoutingKey          = "#"
+)

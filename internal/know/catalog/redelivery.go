@@ -74,6 +74,7 @@ const (
 	AttachesQueue  Purpose = "attach"          // makes such a call use existing settings instead
 	DeliveryLimit  Purpose = "limit"           // limits the deliveries of a message
 	DeadLetter     Purpose = "dead-letter"     // names the destination of failed messages
+	DeadLetterKey  Purpose = "dead-letter-key" // replaces their routing key
 	MessageExpiry  Purpose = "expiry"          // limits how long a message is kept
 	AttemptCount   Purpose = "attempts"        // tells a handler how often a message was delivered
 	RequeueResult  Purpose = "requeue"         // requests a redelivery when a handler returns it
@@ -120,7 +121,7 @@ var redelivery = sync.OnceValue(func() *redeliveryTable {
 				r.Counted = p.texts(v)
 			case "keywords":
 				r.Keywords = p.texts(v)
-			case DeclaresQueue, AttachesQueue, DeliveryLimit, DeadLetter, MessageExpiry, AttemptCount, RequeueResult, IdempotencyKey:
+			case DeclaresQueue, AttachesQueue, DeliveryLimit, DeadLetter, DeadLetterKey, MessageExpiry, AttemptCount, RequeueResult, IdempotencyKey:
 				for _, text := range p.texts(v) {
 					o, err := parseRetryOption(text)
 					if err != nil {

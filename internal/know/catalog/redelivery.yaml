@@ -12,6 +12,7 @@ amqp:
   limit: [x-delivery-limit, x-queue-type=quorum, github.com/wagslane/go-rabbitmq.WithConsumerOptionsQueueQuorum]
   counted: [Reject] # since RabbitMQ 4.3, a Nack is not a failed delivery
   dead-letter: [x-dead-letter-exchange]
+  dead-letter-key: [x-dead-letter-routing-key]
   expiry: [x-message-ttl*1ms]
   attempts:
     - x-delivery-count

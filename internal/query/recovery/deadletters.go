@@ -1,18 +1,24 @@
 package recovery
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // KeepsRejected returns a safe reason if the module declares every queue whose messages reach f
-// with a dead-letter exchange. [RetryPolicy] pairs options with declarations by their position, which is
-// enough for advice; this requires the option in the arguments of the declaration.
-func (ix *Index) KeepsRejected(f *ir.Func) (why verdict.Reason) {
+// with a dead-letter exchange, and binds a queue to which that exchange sends them. Without such a
+// binding the reason is unknown, since the broker drops a message that it cannot route.
+//
+// [RetryPolicy] pairs options with declarations by their position, which is enough for advice;
+// this requires the option in the arguments of the declaration.
+func (ix *Index) KeepsRejected(f *ir.Func) verdict.Reason {
+	var why, doubt verdict.Reason
 	for _, receive := range ix.subscriptionsReaching(f) {
 		options := ix.brokerOptions()[receive.Node.Entry.Broker]
 		i := slices.IndexFunc(options, func(o brokerOption) bool {
@@ -24,9 +30,59 @@ func (ix *Index) KeepsRejected(f *ir.Func) (why verdict.Reason) {
 		if i < 0 {
 			return verdict.Reason{}
 		}
-		why = verdict.DeadLettered.With(options[i].Text.String()).At(options[i].Pos.Start())
+		exchange := options[i]
+		why = verdict.DeadLettered.With(exchange.Text.String()).At(exchange.Pos.Start())
+		if receive.Node.Entry.Broker == "amqp" && !ix.routesDeadLetters(exchange.Text, exchange.routingKey(options)) {
+			doubt = verdict.BrokerSettings.With("the bindings of " + exchange.Text.String()).At(exchange.Pos.Start())
+		}
 	}
-	return why
+	return cmp.Or(doubt, why)
+}
+
+// routingKey returns the key that the declaration of o gives its dead letters. It returns nil if
+// they may keep their own keys, which are not known.
+func (o brokerOption) routingKey(options []brokerOption) ir.Text {
+	for _, key := range options {
+		if key.Purpose == catalog.DeadLetterKey && key.f == o.f && o.f.Any(func(n *ir.Node) bool { return o.isAlwaysPassedTo(n) && key.isAlwaysPassedTo(n) }) {
+			return key.Text
+		}
+	}
+	return nil
+}
+
+// routesDeadLetters reports whether the module binds a queue to an AMQP exchange, so that it gets
+// each message with the given key. The key is nil if it may be any.
+func (ix *Index) routesDeadLetters(exchange, key ir.Text) bool {
+	isOfKind := func(kind ir.RoutingKind, standard string) bool {
+		declares := func(r *ir.Routing) bool { return r.Kind == kind && hasName(r.Exchanges, exchange) }
+		return exchange.String() == standard || slices.ContainsFunc(ix.routings(), declares)
+	}
+	return slices.ContainsFunc(ix.routings(), func(binding *ir.Routing) bool {
+		switch {
+		case binding.Kind != ir.Binding, !hasName(binding.Exchanges, exchange):
+			return false
+		case key != nil && hasName(binding.Keys, key):
+			return true
+		case isOfKind(ir.TopicExchange, catalog.StandardTopicExchange):
+			return hasName(binding.Keys, ir.ConstText(catalog.AnyRoutingKey))
+		}
+		return isOfKind(ir.FanoutExchange, catalog.StandardFanoutExchange)
+	})
+}
+
+func (ix *Index) findRoutings() (all []*ir.Routing) {
+	for _, at := range ix.prog.IR.Select(func(n *ir.Node) bool { return n.Routing() != nil }) {
+		if !heuristic.TestSupportFile.Matches(at.Func.Pos.File) {
+			all = append(all, at.Node.Routing())
+		}
+	}
+	return all
+}
+
+// hasName reports whether one of names is made of the same constants and variables as name.
+func hasName(names []ir.Text, name ir.Text) bool {
+	isUntraced := func(part ir.TextPart) bool { return part.Unknown && part.Location == "" && part.Func == "" }
+	return !slices.ContainsFunc(name, isUntraced) && slices.ContainsFunc(names, func(other ir.Text) bool { return slices.Equal(other, name) })
 }
 
 // HasTemporaryQueue reports whether messages reach f from a queue that is declared as auto-delete or exclusive.

@@ -69,7 +69,8 @@ type Index struct {
 
 	producers     func() *producer.Index
 	brokerOptions func() map[string][]brokerOption // by broker
-	subscriptions func() map[string][]ir.Call      // by handler
+	routings      func() []*ir.Routing
+	subscriptions func() map[string][]ir.Call // by handler
 }
 
 // Find returns the index of prog.
@@ -91,6 +92,7 @@ func Find(prog *model.Program) *Index {
 	p.expiries = sync.OnceValue(func() *worker.Selection { return p.SelectStatements(p.expiresRows) })
 	p.streams = sync.OnceValue(p.usesJetStream)
 	p.pops = sync.OnceValue(p.popsLists)
+	p.routings = sync.OnceValue(p.findRoutings)
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
 	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })

@@ -45,6 +45,37 @@ func Consume() {
 	}
 }
 
+func TestDeadLettersNeedABinding(t *testing.T) {
+	const rekeyed = `"dead", "x-dead-letter-routing-key": "failed"`
+	for _, test := range []struct {
+		exchange, kind, boundTo, key string
+		want                         bool
+	}{
+		{`"dead"`, "fanout", "dead", "", true},
+		{`"dead"`, "fanout", "other", "", false},
+		{`"dead"`, "topic", "dead", "#", true},
+		{`"dead"`, "topic", "dead", "orders.*", false},
+		{`"dead"`, "direct", "dead", "#", false},
+		{`"dead"`, "direct", "dead", "failed", false},
+		{rekeyed, "direct", "dead", "failed", true},
+		{rekeyed, "topic", "dead", "failed", true},
+		{rekeyed, "direct", "dead", "orders", false},
+		{`"amq.fanout"`, "direct", "amq.fanout", "", true},
+	} {
+		p := enginetest.Build(t, fmt.Sprintf(`
+func Consume() {
+	ch.ExchangeDeclare("dead", %q, true, false, false, false, nil)
+	ch.QueueBind("parked", %q, %q, false, nil)
+	ch.QueueDeclare("orders", true, false, false, false, amqp.Table{"x-dead-letter-exchange": %s})
+	deliveries, _ := ch.Consume("orders", "", false, false, false, false, nil)
+	for d := range deliveries { db.Exec("DELETE FROM carts WHERE id = $1", d.Body); d.Ack(false) }
+}`, test.kind, test.key, test.boundTo, test.exchange))
+		if why := p.Recovery.KeepsRejected(p.Func("p.Consume")); !why.IsValid() || why.IsSafe() != test.want {
+			t.Errorf("%+v: got %v", test, why)
+		}
+	}
+}
+
 func TestKeepsRejected(t *testing.T) {
 	short := strings.NewReplacer(
 		"DEAD", `true, false, false, false, amqp.Table{"x-dead-letter-exchange": name + ".dead"}`,
@@ -76,7 +107,7 @@ func (c *C) Consume(name, other string) {
 	deliveries, _ := ch.Consume(`+test.queue+`, "", false, false, false, false, nil)
 	for d := range deliveries { db.Exec("DELETE FROM carts WHERE id = $1", d.Body); d.Ack(false) }
 }`))
-		if got := p.Recovery.KeepsRejected(p.Func("(*p.C).Consume")).IsSafe(); got != test.want {
+		if got := p.Recovery.KeepsRejected(p.Func("(*p.C).Consume")).IsValid(); got != test.want {
 			t.Errorf("%s, consuming %s: got %v", test.setup, test.queue, got)
 		}
 	}
