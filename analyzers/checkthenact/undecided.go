@@ -22,6 +22,9 @@ func (w claimedWork) noteUndecided() {
 	if w.claim.IsInbox && w.guards.SharesKey(w.claim) {
 		w.noteOnClaimPath(verdict.PossibleGuard.With("another consumer of the topic may claim the same key in " + w.claim.Effect.Table))
 	}
+	if path := w.claim.Chain.Path; w.guards.MayCountDuplicate(path[len(path)-1].Func, w.claim.Effect) {
+		w.noteOnClaimPath(verdict.PossibleGuard.With("with " + catalog.FoundRowsOption + ", a duplicate counts as a new row"))
+	}
 	if w.mayFollowSameClaim() {
 		w.noteOnClaimPath(verdict.ValueUnresolved.With("the key of an earlier row in " + w.claim.Effect.Table))
 	}

@@ -67,7 +67,7 @@ func (c *checker) reportLostRetries() {
 		case !c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
 		case consumer != nil:
 			report(f, f, lostRetry{asks: c.asksForRequeue, cause: consumer.Cause + ", even after a Nak", remedy: consumer.Remedy})
-		case c.abandonsPending(f):
+		case !takesFromList(f, h) && c.abandonsPending(f):
 			report(f, f, lostRetry{asks: c.leavesPending, cause: "nothing reads the stream's pending entries again", remedy: reclaimRemedy})
 		}
 	}

@@ -46,7 +46,7 @@ type Details struct {
 	Streams []Text
 	// IdleStreams holds those for which the call is never made, because their consumer lacks an option.
 	IdleStreams []Text
-	// Lists holds the source and destination of a move between Redis lists, or the list of an ack.
+	// Lists holds the source and destination of a move between Redis lists, the list of an ack, or the keys of a delete.
 	// It is nil if one of them may have several names.
 	Lists []Text
 	// Routing is set if the call declares an AMQP queue or a way to it, or publishes a transient message.

@@ -182,6 +182,7 @@ func (r *entryResolver) commandEntry(c *ssa.CallCommon) *catalog.Entry {
 // lists computes Details.Lists.
 func (ix *funcIndex) lists(e *catalog.Entry, c *ssa.CallCommon) (names []ir.Text) {
 	var count int
+	args := flatArgs(c)
 	switch {
 	case e.Broker != catalog.RedisBroker, strings.HasPrefix(e.Symbol.Name, "X"):
 		return nil
@@ -189,8 +190,9 @@ func (ix *funcIndex) lists(e *catalog.Entry, c *ssa.CallCommon) (names []ir.Text
 		count = 2
 	case e.Kind == catalog.Ack:
 		count = 1
+	case e.Kind == catalog.Forget:
+		count = len(args)
 	}
-	args := flatArgs(c)
 	if len(args) < count {
 		return nil
 	}

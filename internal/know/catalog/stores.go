@@ -140,3 +140,6 @@ func EnablesFoundRows(text string) bool {
 	before, _, found := strings.Cut(text, FoundRowsOption+"=true")
 	return found && !strings.HasSuffix(before, " ") // as in a sentence
 }
+
+// DocumentID is the field in which MongoDB always has a unique index.
+const DocumentID = "_id"

@@ -47,6 +47,29 @@ type Overwrite struct {
 // ComparedWith returns the operand that column c is compared with.
 func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineage(c) }
 
+// InsertsUnlessMatched reports whether o adds a document if its whole filter, and not only its key, matches none.
+func (o *Overwrite) InsertsUnlessMatched() bool {
+	return o.effect.Data.Upserts && o.effect.Op != catalog.Upsert // a command of Redis selects by the key alone
+}
+
+// CreatesRow reports whether the write e is meant to store a row that does not exist yet.
+func CreatesRow(e *ir.Effect, a FieldResolver) bool {
+	switch s := e.Statement; {
+	case s != nil:
+		return s.Verb == sqltext.VerbInsert || s.Verb == sqltext.VerbMerge && s.Conflict != sqltext.ConflictNone
+	case e.Data.Upserts, e.Data.OnConflict, e.Op == catalog.Insert, e.Op == catalog.Upsert, e.Op == catalog.Conditional:
+		return true
+	case e.Data.InRequest: // DynamoDB also creates the item of an update
+		return e.Op != catalog.Delete
+	case e.Op != catalog.Save:
+		return false
+	case slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind == "where" }): // it replaces what its filter finds
+		return false
+	}
+	_, whole := a.Parts(e.Data.Whole)
+	return !whole.Has(ir.FromStored) // an entity that was loaded exists
+}
+
 // MayLackField reports whether o writes a document of MongoDB, and does not store a field under
 // the exact name that its filter has. The filter then tests a missing field.
 func (o *Overwrite) MayLackField(name string) bool {

@@ -148,7 +148,7 @@ func (c claimEffect) countedWrite() Evidence {
 	}
 	var mayApplyAgain bool
 	if inserts {
-		mayApplyAgain = c.neverConflicts() || c.mayMissConflict()
+		mayApplyAgain = c.neverConflicts() || c.mayMissConflict() || c.fd.MayCountDuplicate(c.f, c.e)
 	} else {
 		mayApplyAgain = mayTransitionAgain(c.e, anyCaller(c.fd.tracer, c.f))
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -45,6 +46,21 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 		out = append(out, found)
 	}
 	return out
+}
+
+// mayInsertLateMessage reports whether the write is an upsert of MongoDB whose filter excludes the
+// document for a late message. The upsert then inserts the old state. It is known to be refused only if
+// the filter has the _id, and the message is then handled only if the code expects that error.
+func (q *orderingQuery) mayInsertLateMessage() bool {
+	if !q.o.InsertsUnlessMatched() {
+		return false
+	}
+	testsChangedField := func(c store.Condition) bool { return c.Op != "=" || q.assigns(c.Name) }
+	leaf := q.chain.Path[len(q.chain.Path)-1]
+	isRefused := slices.Contains(q.o.Keys, catalog.DocumentID) && slices.ContainsFunc(leaf.Func.Blocks, func(b ir.Block) bool {
+		return b.If.Is(ir.TestsErrorKind, ir.TestsErrorCode) && slices.Contains(cfg.Sources(leaf.Func, b.If.Key), leaf.Node)
+	})
+	return slices.ContainsFunc(q.conditions, testsChangedField) && !isRefused
 }
 
 // contradictsNull reports whether c is an inequality on a column that must also be null:

@@ -97,6 +97,12 @@ func (fd *claimFinder) hidesDuplicate(f *ir.Func, e *ir.Effect) bool {
 	}
 }
 
+// MayCountDuplicate reports whether e, an insert in f that is to skip a duplicate, may count a row for one.
+// For MySQL, an ORM writes such an insert as ON DUPLICATE KEY UPDATE id = id.
+func (fd *claimFinder) MayCountDuplicate(f *ir.Func, e *ir.Effect) bool {
+	return e.Statement == nil && e.Data.OnConflict && fd.countsFoundRows(f) != ir.No
+}
+
 // countsFoundRows returns whether a binary that contains f connects to MySQL with clientFoundRows:
 // Yes if its code sets the option, Unknown if configuration may set it, and otherwise No.
 func (fd *claimFinder) countsFoundRows(f *ir.Func) ir.Outcome {

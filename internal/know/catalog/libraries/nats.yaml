@@ -32,6 +32,7 @@ functions:
   Conn.Flush: {kind: flush}
   Conn.FlushTimeout: {kind: flush}
   Conn.FlushWithContext: {kind: flush}
+  Conn.RTT: {kind: flush} # it times a flush
   EncodedConn.Publish: {kind: publish, confirm: none, topic: 0, payload: 1}
   EncodedConn.PublishRequest: {kind: publish, confirm: none, topic: 0, payload: 2}
   EncodedConn.Request: {kind: side-effect, payload: 1}
@@ -129,7 +130,7 @@ clients:
   # Close writes the buffer to the socket, and so does a request.
   - publishes: [Conn.Publish, Conn.PublishMsg, Conn.PublishRequest]
     create: [Connect]
-    flush: [Flush, FlushTimeout, FlushWithContext, Drain, Close, Request, RequestMsg, RequestWithContext]
+    flush: [Flush, FlushTimeout, FlushWithContext, RTT, Drain, Close, Request, RequestMsg, RequestWithContext]
   - name: nats-context
     publishes: [PublishAsync, PublishMsgAsync]
     create: [JetStream]
