@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -117,6 +118,27 @@ func RejectsExistingRows(old, now []Flow, was, is token.Position) string {
 			}
 			if slices.ContainsFunc(stepsAt(old, was), lacksColumn) {
 				return column
+			}
+		}
+	}
+	return ""
+}
+
+// DroppedInsert describes an upsert at was whose handler no longer creates a row in that table. The
+// first message about each entity is then acknowledged, and stores nothing. It returns "" if there is none.
+func DroppedInsert(old, now []Flow, was, is token.Position) string {
+	for _, before := range stepsAt(old, was) {
+		isPlainInsert := before.step.Verb == verbInsert && before.step.Conflict == sqltext.ConflictNone
+		if !before.step.Creates || isPlainInsert || before.step.Role != change {
+			continue
+		}
+		isOnTable := func(s *Step) bool {
+			return s.Target == before.step.Target || ir.TableLike(s.Target).MayBe(ir.TableLike(before.step.Target))
+		}
+		for _, after := range stepsAt(now, is) {
+			creates := func(s Step) bool { return s.Creates && isOnTable(&s) }
+			if after.step.Role == change && isOnTable(after.step) && !slices.ContainsFunc(after.flow.Steps, creates) {
+				return fmt.Sprintf("%s stores nothing for a new row, which the old write inserted", after.step)
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A Statement holds the protections that are part of a read or write.
@@ -27,6 +28,8 @@ type Statement struct {
 	Opaque   int
 	Conflict sqltext.Conflict
 	Locks    bool
+	// Creates reports whether it stores a row that does not exist yet.
+	Creates bool
 	// Feeds reports whether it is part of a WITH query, and another part reads its rows.
 	Feeds bool
 	// ExpectsError reports whether the code tests the kind of an insert's error.
@@ -119,6 +122,7 @@ func (x *extractor) statementOf(o *occurrence) Statement {
 	if o.Role == read {
 		return s
 	}
+	s.Creates = store.CreatesRow(e, &paths.Chain{Path: o.data, Tracer: x.values})
 	x.addComparisons(&s, o)
 	columns, _ := e.Columns()
 	for _, column := range sorted(columns) {

@@ -102,6 +102,9 @@ func (res *Result) doubtGuard(base *revision, old *verdict.Result, reason verdic
 			return why
 		}
 	}
+	if why := protection.DroppedInsert(base.facts.Flows, flows, old.Site, pos); why != "" {
+		return why
+	}
 	if column := protection.RejectsExistingRows(base.facts.Flows, flows, old.Site, pos); column != "" {
 		return "the new column " + column + " has no default, and the condition rejects each row in which it is null"
 	}
