@@ -79,3 +79,12 @@ func (s *candidate) assignments(chain *paths.Chain) []valueflow.Assignment {
 	}
 	return out
 }
+
+// upserts reports whether the write of s also creates its row.
+func (s *candidate) upserts() bool {
+	if s.write == nil {
+		return false
+	}
+	es, _, data := s.chain.Statements(s.write.e)
+	return slices.ContainsFunc(es, func(e ir.Effect) bool { return store.CreatesRow(&e, data) })
+}

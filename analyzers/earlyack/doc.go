@@ -14,7 +14,11 @@
 // Instead, acknowledge last, and return a failed message to the broker. If a framework
 // acknowledges for you, return the error.
 //
-//	if err := p.keep(ctx, string(msg.Data())); err != nil { // keep is safe to repeat
+//	err = p.keep(ctx, string(msg.Data())) // keep is safe to repeat
+//	if isInvalid(err) {                   // no retry helps, and such messages would fill MaxAckPending
+//		_, err = js.Publish(ctx, "parcels.dead-letter", msg.Data()) // a stream stores this subject
+//	}
+//	if err != nil {
 //		log.Print(err)
 //		if err := msg.NakWithDelay(retryDelay); err != nil {
 //			return err
@@ -70,11 +74,11 @@
 // Instead, give the queue a dead-letter exchange. Make that a fanout, since a dead letter keeps
 // its routing key:
 //
-//	if err := declareFailed(ch, queue+".failed"); err != nil { // a fanout exchange, and a queue bound to it
+//	if err := declareFailed(ch, "parcels.failed"); err != nil { // a fanout exchange, and a queue bound to it
 //		return err
 //	}
 //	// RabbitMQ refuses new arguments for a queue that exists. Give that one a policy instead.
-//	args := amqp091.Table{"x-dead-letter-exchange": queue + ".failed"}
+//	args := amqp091.Table{"x-dead-letter-exchange": "parcels.failed"}
 //	if _, err := ch.QueueDeclare(queue, true, false, false, false, args); err != nil {
 //		return err
 //	}

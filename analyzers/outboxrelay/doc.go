@@ -8,12 +8,13 @@
 //	if _, err := o.db.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {
 //		return err
 //	}
-//	_, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)) // a failure loses the event
+//	_, err := o.js.Publish(ctx, "orders.paid", payload) // a failure loses the event
 //
 // Instead, lock the waiting rows in a transaction, publish each one, and only then mark or
 // delete it:
 //
-//	if _, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)); err != nil { // waits for the broker
+//	msgID := jetstream.WithMsgID("orders/outgoing_events/" + id)                // a stream drops any repeated ID, so name the service and table
+//	if _, err := o.js.Publish(ctx, "orders.paid", payload, msgID); err != nil { // waits for the broker
 //		return err // the row stays for the next round
 //	}
 //	if _, err := tx.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {

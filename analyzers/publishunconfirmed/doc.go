@@ -4,13 +4,13 @@
 // Many clients return earlier, some by default. The program then acknowledges its input
 // or marks its outbox row although the message was lost.
 //
-//	w := &kafka.Writer{Addr: addr, Topic: "parcels"} // waits for no acknowledgement
+//	w := &kafka.Writer{Addr: addr, Topic: "parcels", BatchSize: 1} // waits for no acknowledgement
 //	defer w.Close()
 //	return w.WriteMessages(ctx, kafka.Message{Value: parcel})
 //
 // Instead, make the client wait for the broker, and return its error:
 //
-//	w := &kafka.Writer{Addr: addr, Topic: "parcels", RequiredAcks: kafka.RequireAll}
+//	w := &kafka.Writer{Addr: addr, Topic: "parcels", RequiredAcks: kafka.RequireAll, BatchSize: 1}
 //	defer w.Close()
 //	return w.WriteMessages(ctx, kafka.Message{Value: parcel})
 //

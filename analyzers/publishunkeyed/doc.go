@@ -8,7 +8,7 @@
 //
 // Instead, use the entity's ID as the key, and a balancer that hashes it:
 //
-//	w := &kafka.Writer{Addr: addr, Topic: "prices", Balancer: &kafka.Hash{}, RequiredAcks: kafka.RequireAll}
+//	w := &kafka.Writer{Addr: addr, Topic: "prices", Balancer: &kafka.Hash{}, RequiredAcks: kafka.RequireAll, BatchSize: 1}
 //	defer w.Close()
 //	return w.WriteMessages(ctx, kafka.Message{Key: []byte(product), Value: price})
 //
@@ -29,7 +29,7 @@
 // with one key can arrive in the wrong order. This is the default in kafka-go. The setting
 // is reported once, not at each publish.
 //
-//	w := &kafka.Writer{Addr: addr, Topic: "prices", Balancer: &kafka.LeastBytes{}, RequiredAcks: kafka.RequireAll}
+//	w := &kafka.Writer{Addr: addr, Topic: "prices", Balancer: &kafka.LeastBytes{}, RequiredAcks: kafka.RequireAll, BatchSize: 1}
 //
 // # Repair
 //

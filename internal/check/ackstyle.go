@@ -2,6 +2,7 @@ package check
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -36,9 +37,20 @@ func ackStyleOfCall(n *ir.Node) finding.AckStyle {
 		return ackStyleOfBroker(e.Broker, ir.AckExplicit)
 	case e.Kind != catalog.Receive:
 	case e.Broker == "redis" && catalog.ListTakers.Has(e.Symbol.Name):
-		return finding.AckByList
+		return ackStyleOfList(e.Symbol.Name)
 	default:
 		return ackStyleOfBroker(e.Broker, e.Ack)
+	}
+	return ""
+}
+
+// ackStyleOfList returns the style for a command that takes from a list. That of LMove is in its arguments, and not known.
+func ackStyleOfList(command string) finding.AckStyle {
+	switch {
+	case strings.Contains(command, "RPop"):
+		return finding.AckByRightPop
+	case strings.Contains(command, "LPop"):
+		return finding.AckByLeftPop
 	}
 	return ""
 }

@@ -107,7 +107,7 @@ func (w *world) stopKafka() {
 }
 
 // The Redis lists of the waiting messages, and of those that a process has taken.
-const waitingList, busyList = "parcels", "parcels:busy"
+const waitingList, busyList = "parcels", "{parcels}:busy"
 
 // drainedRedis looks at both lists. Only a new process takes over what a killed replica has left,
 // so it ends one that is idle beside such a message.

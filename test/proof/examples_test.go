@@ -53,6 +53,7 @@ func repairs() []repair {
 		service("transitions/tickets.go", "states", "unguarded"),
 		service("arrivaltime/meters.go", "eventtime", "arrival-time"),
 
+		pair("upserts", "unguarded", "arrival-time"),
 		pair("withgorm", "dual-write", "no-dedupe", "unguarded"),
 		pair("withmongo", "dual-write", "no-dedupe", "unguarded"),
 
@@ -63,6 +64,7 @@ func repairs() []repair {
 		pair("returned", "on-failure"),
 		pair("webhook", "on-failure"),
 		pair("redislist", "auto-ack"),
+		pair("redisleft", "auto-ack"),
 
 		pair("acks", "no-acks"),
 		{"producers/unconfirmed/orders.go", "producers/confirmed/orders.go", []string{"no-confirms"}},
@@ -155,6 +157,12 @@ func exampleStories() []story {
 		{name: "returned", takes: jetStream, message: parcel, applied: kept},
 		{name: "webhook", takes: jetStream, message: parcel, applied: kept},
 		{name: "redislist", takes: redisList, message: parcel, applied: kept},
+		{name: "redisleft", takes: redisList, pushesRight: true, message: parcel, applied: kept},
+		{name: "upserts_version", takes: jetStream, message: status, newest: "SELECT version FROM hauls"},
+		{name: "upserts_states", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM dockets"},
+		{name: "upserts_time", takes: jetStream, message: reading, newest: "SELECT reading FROM thermostats"},
+		{name: "upserts_gorm", takes: jetStream, message: status, newest: "SELECT version FROM shuttles"},
+		{name: "upserts_mongo", mongo: true, takes: jetStream, message: status, newest: "SELECT version FROM hauls"},
 		{name: "relay", relay: "relay_" + idle, ownOutbox: true},
 	}
 	for _, name := range []string{"withgorm", "withmongo"} {

@@ -28,7 +28,7 @@ func initiateMongoDB(t *testing.T, address string) *mongo.Client {
 }
 
 func (w *world) resetMongoDB(entities int) error {
-	documents := map[string][]bson.M{"deliveries": {{"_id": entity(0), "version": -1}}, "handled": nil, "receipts": nil, "outbox": nil}
+	documents := map[string][]bson.M{"deliveries": {{"_id": entity(0), "version": -1}}, "journeys": nil, "handled": nil, "receipts": nil, "outbox": nil}
 	for i := range entities {
 		documents["wallets"] = append(documents["wallets"], bson.M{"_id": entity(i), "cents": 0})
 	}
@@ -50,6 +50,7 @@ func (w *world) mirrorMongoDB() error {
 	for _, c := range []struct{ collection, field, statement string }{
 		{"wallets", "cents", "UPDATE accounts SET cents = $2 WHERE id = $1"},
 		{"deliveries", "version", "UPDATE shipments SET version = $2 WHERE id = $1"},
+		{"journeys", "version", "INSERT INTO hauls VALUES ($1, '', $2)"},
 		{"receipts", "cents", "INSERT INTO payments VALUES ($1, 'shop', $2)"},
 	} {
 		cursor, err := w.mongo.Collection(c.collection).Find(ctx, bson.M{})

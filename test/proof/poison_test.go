@@ -17,8 +17,8 @@ const (
 	poison     = -1
 	poisonText = "\x00"
 
-	deadLetterTopic  = "parcels.dead-letter"
-	deadLetterSuffix = ".failed"
+	deadLetterTopic = "parcels.dead-letter"
+	deadLetterQueue = "parcels.failed" // and the exchange in front of it
 )
 
 func (s schedule) hasPoison() bool { return slices.Contains(s.messages, poison) }
@@ -35,7 +35,7 @@ func (r *run) poisonIsKept() (bool, error) {
 	ctx := context.Background()
 	switch r.takes {
 	case rabbitMQ:
-		q, err := r.amqp.QueueDeclare(r.name+deadLetterSuffix, true, false, false, false, nil)
+		q, err := r.amqp.QueueDeclare(deadLetterQueue, true, false, false, false, nil)
 		return q.Messages > 0, err
 	case kafka:
 		ends, err := kadm.NewClient(r.kafka).ListEndOffsets(ctx, deadLetterTopic)
@@ -46,6 +46,13 @@ func (r *run) poisonIsKept() (bool, error) {
 	}
 	if slices.Contains(r.counted, wire.Request{Kind: wire.Broker, Text: "-NAK"}) {
 		return false, errors.New("a failed message is retried at once")
+	}
+	stream, err := r.js.Stream(ctx, "EVENTS")
+	if err != nil {
+		return false, err
+	}
+	if _, err := stream.GetLastMsgForSubject(ctx, deadLetterTopic); !errors.Is(err, jetstream.ErrMsgNotFound) {
+		return err == nil, err
 	}
 	consumer, err := r.js.Consumer(ctx, "EVENTS", "service")
 	return err == nil && consumer.CachedInfo().NumAckPending > 0, err

@@ -219,6 +219,9 @@ func (r *run) publishOne(text string) error {
 	case rabbitMQ:
 		return r.amqp.PublishWithContext(ctx, "", r.name, false, false, amqp091.Publishing{Body: []byte(text)})
 	case redisList:
+		if r.story.pushesRight {
+			return r.redis.RPush(ctx, waitingList, text).Err()
+		}
 		return r.redis.LPush(ctx, waitingList, text).Err()
 	case kafka:
 		r.kafkaEnd++

@@ -22,6 +22,8 @@ type story struct {
 	ownOutbox bool
 	// deadLetters is set if its AMQP queue is durable, and routes rejected messages to another.
 	deadLetters bool
+	// pushesRight is set if its Redis list is filled from the right.
+	pushesRight bool
 	// takes is how the service is told what to do.
 	takes source
 	// message is what the i-th message says; nil for an order's ID.

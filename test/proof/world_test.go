@@ -120,7 +120,7 @@ func (w *world) connect(t *testing.T, server, name, source string) {
 	w.tables = tables
 	if _, err := os.Stat(filepath.Join(source, "examples")); err == nil {
 		migrations = append(migrations, "outbox/outbox.up.sql", "examples/schema.sql")
-		w.tables += ", handled_messages, outgoing_events"
+		w.tables += ", handled_messages, outgoing_events, hauls, shuttles, dockets, thermostats"
 	}
 	for _, file := range append([]string{"services/schema.sql", "inbox/inbox.up.sql"}, migrations...) {
 		text, err := os.ReadFile(filepath.Join(source, file))
@@ -198,7 +198,7 @@ func (w *world) startAMQP(t *testing.T, server string, deadLetters bool) {
 	}
 	var args amqp091.Table
 	if deadLetters {
-		args = amqp091.Table{"x-dead-letter-exchange": w.name + deadLetterSuffix}
+		args = amqp091.Table{"x-dead-letter-exchange": deadLetterQueue}
 	}
 	if _, err := w.amqp.QueueDeclare(w.name, deadLetters, false, false, false, args); err != nil {
 		t.Fatal(err)
@@ -251,7 +251,7 @@ INSERT INTO credits VALUES ('m%[2]d', FALSE);`, entity(i), i)
 func (w *world) resetStream(wait time.Duration) error {
 	ctx := context.Background()
 	_ = w.js.DeleteStream(ctx, "EVENTS") // there may be none
-	stream, err := w.js.CreateStream(ctx, jetstream.StreamConfig{Name: "EVENTS", Subjects: []string{"orders.>", "outbox.>", "told.>"}, Storage: jetstream.MemoryStorage})
+	stream, err := w.js.CreateStream(ctx, jetstream.StreamConfig{Name: "EVENTS", Subjects: []string{"orders.>", "outbox.>", "told.>", deadLetterTopic}, Storage: jetstream.MemoryStorage})
 	if err != nil {
 		return err
 	}

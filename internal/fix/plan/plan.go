@@ -28,7 +28,7 @@ func Add(pkg *edit.Package, f *finding.Finding) error {
 		if pkg != nil && f.Rule == rulename.AssignState {
 			f.OrderedBy = versionOf(pkg, f) // it also decides the example
 		}
-		f.Plan = &finding.Plan{Steps: ownMeans(pkg, f), Automatic: routeSteps(f)}
+		f.Plan = &finding.Plan{Steps: ownMeans(pkg, f), Example: exampleOf(pkg, f), Automatic: routeSteps(f)}
 	})
 	if err != nil {
 		return fmt.Errorf("the plan for %s failed: %w", f.Name(), err)
@@ -80,7 +80,7 @@ func Completed(f *finding.Finding) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
-	plan.Steps = slices.Concat(placesOf(f), plan.Steps, []finding.PlanStep{requirements(f)}, exampleOf(f), []finding.PlanStep{{
+	plan.Steps = slices.Concat(placesOf(f), plan.Steps, []finding.PlanStep{requirements(f)}, plan.Example, []finding.PlanStep{{
 		Text: "Check it before you commit:",
 		Code: f.ModuleCommand("-compare HEAD -require-repaired " + finding.ID(f.Fingerprint)),
 	}})
@@ -122,9 +122,12 @@ func requirements(f *finding.Finding) finding.PlanStep {
 	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(clauses, "\n- ")}
 }
 
-// exampleOf returns the step that shows an example, if one fits f.
-func exampleOf(f *finding.Finding) []finding.PlanStep {
-	if e, ok := example.For(f); ok {
+// exampleOf returns the step that shows an example, if one fits f and the clients of its module.
+func exampleOf(pkg *edit.Package, f *finding.Finding) []finding.PlanStep {
+	if pkg == nil {
+		return nil
+	}
+	if e, ok := example.For(f, example.Module{Imports: pkg.Module.Imports, Databases: facts.Databases(pkg.Module)}); ok {
 		return []finding.PlanStep{{Text: e.Title, Code: e.Code}}
 	}
 	return nil

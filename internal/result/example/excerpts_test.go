@@ -45,7 +45,7 @@ func TestExcerptsAreFresh(t *testing.T) {
 	}
 
 	archive := &txtar.Archive{Comment: []byte("Code generated from test/proof/examples by make docs. DO NOT EDIT.\n")}
-	for _, name := range slices.Sorted(maps.Keys(titles)) {
+	for _, name := range slices.Sorted(maps.Keys(programs)) {
 		code := take(name)
 		if n := strings.Count(code, "\n"); n > maxPlanLines {
 			t.Errorf("%s has %d lines", name, n)

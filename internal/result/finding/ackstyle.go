@@ -10,5 +10,6 @@ const (
 	AckByOffset    AckStyle = "offset"    // a Kafka commit
 	AckByResult    AckStyle = "result"    // the handler returns nil, and an error brings the message back
 	AckByResponse  AckStyle = "response"  // a webhook answers with a 2xx status
-	AckByList      AckStyle = "list"      // the message is removed from a Redis list
+	AckByRightPop  AckStyle = "right-pop" // the message is removed from the right end of a Redis list
+	AckByLeftPop   AckStyle = "left-pop"  // or from its left end
 )

@@ -222,6 +222,8 @@ type Finding struct {
 	IsIdleComment bool
 	// Repeats is the table.column that a second delivery changes again, or "".
 	Repeats string
+	// Upserts reports whether the write that a late message repeats also creates its row.
+	Upserts bool
 	// AddsRow reports whether a second delivery inserts another row.
 	AddsRow bool
 	// AddsAmount reports whether that delivery certainly adds an amount from the message again, rather than a count or a row.

@@ -5,6 +5,8 @@ import "go/token"
 // A Plan tells a developer how to repair a finding by hand.
 type Plan struct {
 	Steps []PlanStep
+	// Example holds the step that shows correct code of another service, if one fits. A completed plan has it among its Steps.
+	Example []PlanStep
 	// Cautions are sentences about what the steps could break in this code.
 	Cautions []string
 	// Automatic holds the steps after which -fix makes an edit, in place of Steps. It may be empty.

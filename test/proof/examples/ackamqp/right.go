@@ -23,11 +23,11 @@ func New(db *sql.DB) *Parcels { return &Parcels{db} }
 // Run consumes until the channel is closed.
 func (p *Parcels) Run(ctx context.Context, ch *amqp091.Channel, queue string) error {
 	//example:begin ack/amqp earlyack/given-up:right
-	if err := declareFailed(ch, queue+".failed"); err != nil { // a fanout exchange, and a queue bound to it
+	if err := declareFailed(ch, "parcels.failed"); err != nil { // a fanout exchange, and a queue bound to it
 		return err
 	}
 	// RabbitMQ refuses new arguments for a queue that exists. Give that one a policy instead.
-	args := amqp091.Table{"x-dead-letter-exchange": queue + ".failed"}
+	args := amqp091.Table{"x-dead-letter-exchange": "parcels.failed"}
 	if _, err := ch.QueueDeclare(queue, true, false, false, false, args); err != nil {
 		return err
 	}

@@ -1,6 +1,6 @@
 //go:build ignore
 
-// Package ackjetstream acknowledges a message after its work.
+// Package ackjetstream acknowledges a message after its work, and keeps an invalid one as a dead letter.
 package ackjetstream
 
 import (
@@ -8,10 +8,13 @@ import (
 	"database/sql"
 	"errors"
 	"log"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/deliverylint/deliverylint/test/proof/services/env"
 )
 
 const retryDelay = 50 * time.Millisecond // short, for the tests
@@ -24,6 +27,10 @@ func New(db *sql.DB) *Parcels { return &Parcels{db} }
 
 // Run consumes until ctx is done.
 func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
+	js, err := env.JetStream()
+	if err != nil {
+		return err
+	}
 	for {
 		msg, err := consumer.Next(jetstream.FetchContext(ctx))
 		if errors.Is(err, nats.ErrTimeout) {
@@ -33,7 +40,11 @@ func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
 			return err
 		}
 		//example:begin ack/jetstream earlyack:right
-		if err := p.keep(ctx, string(msg.Data())); err != nil { // keep is safe to repeat
+		err = p.keep(ctx, string(msg.Data())) // keep is safe to repeat
+		if isInvalid(err) {                   // no retry helps, and such messages would fill MaxAckPending
+			_, err = js.Publish(ctx, "parcels.dead-letter", msg.Data()) // a stream stores this subject
+		}
+		if err != nil {
 			log.Print(err)
 			if err := msg.NakWithDelay(retryDelay); err != nil {
 				return err
@@ -45,6 +56,12 @@ func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
 		}
 		//example:end
 	}
+}
+
+// isInvalid reports whether err is of SQL's class of data exceptions.
+func isInvalid(err error) bool {
+	var refusal interface{ SQLState() string }
+	return errors.As(err, &refusal) && strings.HasPrefix(refusal.SQLState(), "22")
 }
 
 func (p *Parcels) keep(ctx context.Context, id string) error {

@@ -11,7 +11,7 @@ import (
 func Send(ctx context.Context, broker string, parcel []byte) error {
 	addr := kafka.TCP(broker)
 	//example:begin publishunconfirmed:wrong
-	w := &kafka.Writer{Addr: addr, Topic: "parcels"} // waits for no acknowledgement
+	w := &kafka.Writer{Addr: addr, Topic: "parcels", BatchSize: 1} // waits for no acknowledgement
 	defer w.Close()
 	return w.WriteMessages(ctx, kafka.Message{Value: parcel})
 	//example:end

@@ -41,7 +41,8 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 		return err
 	}
 	defer tx.Rollback()
-	// The primary key is (consumer, message_id). On MySQL, use INSERT IGNORE in place of ON CONFLICT.
+	// The primary key is (consumer, message_id). e.ID must differ for each message, and be the same in each
+	// delivery of it. With the ID of an account or an order, every later message about it would be dropped.
 	//example:begin missinginbox:right
 	//example:begin checkthenact:right
 	res, err := tx.ExecContext(ctx, `INSERT INTO inbox (consumer, message_id) VALUES ('credits', $1)

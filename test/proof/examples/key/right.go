@@ -36,8 +36,7 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 		return err
 	}
 	//example:begin key/sql
-	// id is a unique key, and e.ID is the same in each delivery.
-	// On MySQL, end with ON DUPLICATE KEY UPDATE id = id.
+	// id is a unique key. e.ID must differ for each message, and be the same in each delivery of it.
 	//example:begin missinginbox/unstable-key:right
 	_, err := c.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, $2, $3) ON CONFLICT (id) DO NOTHING`,
 		e.ID, e.Account, e.Cents)

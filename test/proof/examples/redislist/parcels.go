@@ -1,4 +1,4 @@
-// Package redislist takes its messages from a Redis list.
+// Package redislist takes its messages from the right end of a Redis list.
 package redislist
 
 import (

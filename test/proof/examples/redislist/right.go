@@ -13,24 +13,24 @@ import (
 
 // Run consumes until ctx is done.
 func (p *Parcels) Run(ctx context.Context, rdb *redis.Client) error {
-	//example:begin ack/list
+	//example:begin ack/right-pop
 	for { // at the start, take back all unfinished messages; their work is safe to repeat
-		if err := rdb.LMove(ctx, "parcels:busy", "parcels", "LEFT", "RIGHT").Err(); errors.Is(err, redis.Nil) {
+		if err := rdb.LMove(ctx, "{parcels}:busy", "parcels", "LEFT", "RIGHT").Err(); errors.Is(err, redis.Nil) {
 			break
 		} else if err != nil {
 			return err
 		}
 	}
 	for {
-		id, err := rdb.BLMove(ctx, "parcels", "parcels:busy", "RIGHT", "LEFT", 0).Result()
+		id, err := rdb.BLMove(ctx, "parcels", "{parcels}:busy", "RIGHT", "LEFT", 0).Result() // the braces keep both lists on one node
 		if err != nil {
 			return err
 		}
 		if err := p.keepWithRetries(ctx, id); err != nil { // a few delayed attempts
 			log.Print(err)
-			continue // it stays in parcels:busy until the next start
+			continue // it stays in {parcels}:busy until the next start
 		}
-		if err := rdb.LRem(ctx, "parcels:busy", 1, id).Err(); err != nil {
+		if err := rdb.LRem(ctx, "{parcels}:busy", 1, id).Err(); err != nil {
 			return err
 		}
 	}

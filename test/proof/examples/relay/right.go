@@ -24,7 +24,8 @@ func (o *Orders) sendNext(ctx context.Context) error {
 		return err
 	}
 	//example:begin outboxrelay:right
-	if _, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)); err != nil { // waits for the broker
+	msgID := jetstream.WithMsgID("orders/outgoing_events/" + id)                // a stream drops any repeated ID, so name the service and table
+	if _, err := o.js.Publish(ctx, "orders.paid", payload, msgID); err != nil { // waits for the broker
 		return err // the row stays for the next round
 	}
 	if _, err := tx.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {

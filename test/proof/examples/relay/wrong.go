@@ -1,10 +1,6 @@
 package relay
 
-import (
-	"context"
-
-	"github.com/nats-io/nats.go/jetstream"
-)
+import "context"
 
 func (o *Orders) sendNext(ctx context.Context) error {
 	var id string
@@ -19,7 +15,7 @@ func (o *Orders) sendNext(ctx context.Context) error {
 	if _, err := o.db.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {
 		return err
 	}
-	_, err := o.js.Publish(ctx, "orders.paid", payload, jetstream.WithMsgID(id)) // a failure loses the event
+	_, err := o.js.Publish(ctx, "orders.paid", payload) // a failure loses the event
 	//example:end
 	return err
 }

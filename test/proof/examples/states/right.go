@@ -18,7 +18,7 @@ type statusChanged struct {
 	Status string `json:"status"`
 }
 
-var earlierStates = map[string][]string{"s0": {"s-1"}, "s1": {"s-1", "s0"}, "s2": {"s-1", "s0", "s1"}}
+var earlierStates = map[string]string{"s0": "{s-1}", "s1": "{s-1,s0}", "s2": "{s-1,s0,s1}"}
 
 // Tickets tracks the status of tickets.
 type Tickets struct{ db *sql.DB }
@@ -37,8 +37,8 @@ func (s *Tickets) handle(ctx context.Context, data []byte) error {
 		return err
 	}
 	//example:begin states/sql
-	// earlierStates lists all states that come before each, since a message may overtake several others.
-	// On MySQL, use IN with one placeholder for each state.
+	// The row exists. earlierStates holds all states that come before each, since a message may overtake
+	// several others. Its values are array literals, such as "{new,paid}", which every driver accepts.
 	_, err := s.db.ExecContext(ctx, `UPDATE tickets SET status = $2 WHERE id = $1 AND status = ANY($3)`,
 		e.Order, e.Status, earlierStates[e.Status])
 	return err // nil for a late message, which changes no row

@@ -20,6 +20,8 @@ func (s *Shop) credit(ctx context.Context, data []byte) error {
 	//example:begin claim/gorm
 	return s.db.WithContext(ctx).Transaction(func(tx *gorm.DB) error {
 		// The two fields are the primary key. The model has no associations, which a duplicate would still save.
+		// e.ID must differ for each message, and be the same in each delivery of it. With the ID of an account
+		// or an order, every later message about it would be dropped.
 		res := tx.Clauses(clause.OnConflict{DoNothing: true}).Create(&HandledMessage{Consumer: "credits", MessageID: e.ID})
 		if res.Error != nil || res.RowsAffected == 0 {
 			return res.Error // nil for a duplicate, which is then acknowledged

@@ -31,6 +31,8 @@ func (s *Shop) credit(ctx context.Context, data []byte) error {
 	}
 	defer session.EndSession(ctx)
 	_, err = session.WithTransaction(ctx, func(ctx context.Context) (any, error) { // needs a replica set
+		// e.ID must differ for each message, and be the same in each delivery of it. With the ID of an account
+		// or an order, every later message about it would be dropped.
 		_, err := s.db.Collection("handled").InsertOne(ctx, bson.M{"_id": "credits/" + e.ID})
 		if mongo.IsDuplicateKeyError(err) {
 			return nil, errDuplicate // the server has aborted the transaction
@@ -94,6 +96,6 @@ func (s *Shop) Relay(ctx context.Context) error {
 }
 
 func (s *Shop) publish(ctx context.Context, m mongooutbox.Message) error {
-	_, err := s.js.Publish(ctx, m.Topic, m.Payload, jetstream.WithMsgID(fmt.Sprint(m.Key, "/", m.Version)))
+	_, err := s.js.Publish(ctx, m.Topic, m.Payload, jetstream.WithMsgID(fmt.Sprint(m.Topic, "/", m.Key, "/", m.Version)))
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"log"
@@ -22,10 +23,12 @@ import (
 	"gorm.io/gorm/logger"
 
 	"github.com/deliverylint/deliverylint/test/proof/examples/acks"
+	"github.com/deliverylint/deliverylint/test/proof/examples/redisleft"
 	"github.com/deliverylint/deliverylint/test/proof/examples/redislist"
 	"github.com/deliverylint/deliverylint/test/proof/examples/relay"
 	"github.com/deliverylint/deliverylint/test/proof/examples/returned"
 	"github.com/deliverylint/deliverylint/test/proof/examples/startrelay"
+	"github.com/deliverylint/deliverylint/test/proof/examples/upserts"
 	"github.com/deliverylint/deliverylint/test/proof/examples/webhook"
 	"github.com/deliverylint/deliverylint/test/proof/examples/withgorm"
 	"github.com/deliverylint/deliverylint/test/proof/examples/withmongo"
@@ -64,25 +67,51 @@ func run(ctx context.Context, name string) error {
 		return forward(ctx, consumer, webhook.New(db).Routes())
 	case "redislist":
 		return redislist.New(db).Run(ctx, redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS_ADDR")}))
+	case "redisleft":
+		return redisleft.New(db).Run(ctx, redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS_ADDR")}))
+	case "upserts":
+		tracker := upserts.Tracker{DB: db}
+		switch part {
+		case "gorm":
+			tracker.ORM, err = openORM(db)
+		case "mongo":
+			tracker.Documents, err = openDocuments()
+		}
+		if err != nil {
+			return err
+		}
+		return tracker.Run(ctx, part, consumer)
 	case "relay":
 		if part == "idle" {
 			return relay.New(db, js).Relay(ctx)
 		}
 		return serve(ctx, relay.New(db, js).Pay)
 	case "withgorm":
-		orm, err := gorm.Open(postgres.New(postgres.Config{Conn: db}), &gorm.Config{Logger: logger.Discard})
+		orm, err := openORM(db)
 		if err != nil {
 			return err
 		}
 		return runShop(ctx, withgorm.New(orm, js), part, consumer)
 	case "withmongo":
-		client, err := mongo.Connect(options.Client().ApplyURI(os.Getenv("MONGO_URL")))
+		documents, err := openDocuments()
 		if err != nil {
 			return err
 		}
-		return runShop(ctx, withmongo.New(client.Database(os.Getenv("MONGO_DATABASE")), js), part, consumer)
+		return runShop(ctx, withmongo.New(documents, js), part, consumer)
 	}
 	return fmt.Errorf("no example is called %s", name)
+}
+
+func openORM(db *sql.DB) (*gorm.DB, error) {
+	return gorm.Open(postgres.New(postgres.Config{Conn: db}), &gorm.Config{Logger: logger.Discard})
+}
+
+func openDocuments() (*mongo.Database, error) {
+	client, err := mongo.Connect(options.Client().ApplyURI(os.Getenv("MONGO_URL")))
+	if err != nil {
+		return nil, err
+	}
+	return client.Database(os.Getenv("MONGO_DATABASE")), nil
 }
 
 type shop interface {
