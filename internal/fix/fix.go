@@ -8,7 +8,6 @@ package fix
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -24,24 +23,22 @@ type Package = edit.Package
 // [edit.Edits.Safe], [edit.Edits.Unsafe] or [Decline], or nil if it does not recognize the code.
 type Fixer = func(p *Package, f *finding.Finding) []finding.Fix
 
-// Decline returns the result of a Fixer that has no fix, with the reason and the
-// step that the user should take next. The result is not empty; see [Offered].
-func Decline(reason, next string) []finding.Fix {
-	return []finding.Fix{{Declined: &finding.NoFix{Reason: reason, Next: next}}}
+// Decline returns the result of a Fixer that has no fix. The result is not empty; see [Offered].
+//
+// The reason states an obstacle, and gives no advice. Another obstacle may lie behind it, and code that is
+// rearranged to suit a fix may get worse. Only a step that a dry run can try is suggested; see [Require].
+func Decline(reason string) []finding.Fix {
+	return []finding.Fix{{Declined: &finding.NoFix{Reason: reason}}}
 }
 
 // Declined is like [Decline] for the error of a fact or a rewrite.
-func Declined(err error) []finding.Fix {
-	if o, ok := errors.AsType[*edit.Obstacle](err); ok {
-		return Decline(o.Reason, o.Next)
-	}
-	return Decline(err.Error(), "")
-}
+func Declined(err error) []finding.Fix { return Decline(err.Error()) }
 
-// Require is like [Decline] if the next step is to provide a prerequisite. A fixer may
-// concatenate several results as alternatives; package plan selects one that works.
+// Require is like [Decline] if a prerequisite would remove the obstacle. Package plan shows next, which
+// asks for it, only if a fix then follows. A fixer may concatenate several results as alternatives.
 func Require(reason, next string, need finding.Prerequisite) []finding.Fix {
-	results := Decline(reason, next)
+	need.Next = next
+	results := Decline(reason)
 	results[0].Requires = &need
 	return results
 }

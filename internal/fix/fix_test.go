@@ -23,8 +23,9 @@ func TestSuggest(t *testing.T) {
 	}{
 		{name: "safe", results: edit.Assuming(e.Safe("m")), safe: 1},
 		{name: "unsafe", results: e.Unsafe("m", "it holds"), unsafe: 1},
-		{name: "fix beats decline", results: slices.Concat(fix.Decline("no", ""), e.Safe("m")), safe: 1},
-		{name: "first decline", results: slices.Concat(fix.Decline("first", ""), fix.Decline("second", "")), reason: "first"},
+		{name: "fix beats decline", results: slices.Concat(fix.Decline("no"), e.Safe("m")), safe: 1},
+		{name: "first decline", results: slices.Concat(fix.Decline("first"), fix.Decline("second")), reason: "first"},
+		{name: "untried prerequisite", results: fix.Require("none", "generate one", finding.Prerequisite{Scaffold: finding.Inbox}), reason: "none"},
 		{name: "unrecognized", reason: "knows no edit"},
 	} {
 		f := finding.Finding{Pos: token.Position{Filename: file.Name}}
@@ -34,7 +35,7 @@ func TestSuggest(t *testing.T) {
 		if len(f.SuggestedFixes(p.Fset)) != test.safe || len(f.FixesOf(finding.Unsafe)) != test.unsafe {
 			t.Errorf("%s: fixes %+v", test.name, f.Fixes)
 		}
-		if (f.NoFix != nil) != (test.reason != "") || f.NoFix != nil && (!strings.Contains(f.NoFix.Reason, test.reason) || f.NoFix.Next == "") {
+		if (f.NoFix != nil) != (test.reason != "") || f.NoFix != nil && (!strings.Contains(f.NoFix.Reason, test.reason) || f.NoFix.Next != fix.FollowPlan) {
 			t.Errorf("%s: no fix because %+v", test.name, f.NoFix)
 		}
 	}

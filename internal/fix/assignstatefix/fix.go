@@ -9,6 +9,7 @@ package assignstatefix
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -33,10 +34,10 @@ type write struct {
 // Fix guards a write against late messages.
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category == category.ArrivalTime {
-		return fix.Decline("the fix cannot put event times into a column that holds times of arrival", "")
+		return fix.Decline("the fix cannot put event times into a column that holds times of arrival")
 	}
 	if f.Category == category.Unvalidated {
-		return fix.Decline("it is not known that the order of these messages matters", "if it does, declare the version or the states of the table in the settings")
+		return fix.Decline("it is not known that the order of these messages matters")
 	}
 	if f.Overwrite == nil {
 		return nil
@@ -55,7 +56,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return w.guardStates()
 	case hasNoVersion:
 		reason := "the time of " + sender.Name + "'s events has only whole seconds, so it does not order them"
-		return append(fix.Decline(reason, ""), w.proposeStates(reason)...)
+		return append(fix.Decline(reason), w.proposeStates(reason)...)
 	case w.column.HasStates() && w.table.Version != "":
 		return firstOffered(w.guardVersion(), w.guardStates())
 	case w.column.HasStates():
@@ -63,7 +64,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	case w.table.Version != "":
 		return w.guardVersion()
 	case f.Category != category.Unguarded:
-		return fix.Decline("the fix does not correct an existing guard", "")
+		return fix.Decline("the fix does not correct an existing guard")
 	}
 	return w.guardUndeclared()
 }
@@ -80,7 +81,7 @@ func (w *write) isField() bool { return len(w.Calls) == 0 }
 func (w *write) update() (rewrite.Update, error) {
 	u, err := rewrite.Amend(w.Site)
 	if library := w.LibraryWithoutSQL(); err != nil && library != "" { // err would speak of SQL
-		return nil, edit.Decline("the fix cannot add this guard to a write of "+library, "")
+		return nil, errors.New("the fix cannot add this guard to a write of " + library)
 	}
 	if err != nil {
 		return nil, err
@@ -92,12 +93,12 @@ func checkAbsolute(relativeColumn string) error {
 	if relativeColumn == "" {
 		return nil
 	}
-	return edit.Decline("the new value of the column "+relativeColumn+" depends on the stored one, so a guard that skips a late message would lose its change", "")
+	return errors.New("the new value of the column " + relativeColumn + " depends on the stored one, so a guard that skips a late message would lose its change")
 }
 
 var (
-	errShared  = edit.Decline("the fix cannot show that only handlers run this write, and a guard would block other code too", "copy the function that makes this write, and call the copy only from message handlers")
-	errCounted = edit.Decline("the code counts the changed rows, and the fix cannot tell a late message from a missing row", "")
+	errShared  = errors.New("the fix cannot show that only handlers run this write, and a guard would block other code too")
+	errCounted = errors.New("the code counts the changed rows, and the fix cannot tell a late message from a missing row")
 )
 
 // condition returns a test of a stored column, which also admits NULL unless the schema rules that out.

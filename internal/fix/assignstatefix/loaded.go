@@ -41,7 +41,7 @@ type loadedRow struct {
 	block, rest []ast.Stmt
 }
 
-var errNotLoaded = edit.Decline("the row is not loaded in the function that changes it", "")
+var errNotLoaded = errors.New("the row is not loaded in the function that changes it")
 
 // loadedRow returns the row whose field w assigns, or whose key it passes to a call.
 func (w *write) loadedRow() (*loadedRow, error) {
@@ -172,9 +172,9 @@ func (w *write) returnIfOlder(column string, added *facts.Version) []finding.Fix
 	case err != nil:
 		return fix.Declined(err)
 	case value.Text == "", !types.Identical(value.Type, field.Type()):
-		return fix.Decline("the message's version is not in a variable or field with the type of "+field.Name(), "")
+		return fix.Decline("the message's version is not in a variable or field with the type of " + field.Name())
 	case w.Optimistic && added != nil:
-		return fix.Decline("the row's version is an optimistic lock", "")
+		return fix.Decline("the row's version is an optimistic lock")
 	}
 	e, stored := row.Edits(), row.Source(row.entity)+"."+field.Name()
 	if added != nil {
@@ -257,7 +257,7 @@ func isOneOf(e *edit.Edits, x facts.Operand, states []string) (string, error) {
 		case x.Type.Underlying() == types.Typ[types.Bool] && state == "true":
 			tests = append(tests, x.Text)
 		default:
-			return "", edit.Decline(fmt.Sprintf("the state %q is not a value of %s", state, x.Text), "declare the values as they are stored")
+			return "", fmt.Errorf("the state %q is not a value of %s", state, x.Text)
 		}
 	}
 	return strings.Join(tests, " || "), nil
@@ -288,7 +288,7 @@ func (w *write) returnIf(e *edit.Edits, row *loadedRow, test string, isFailure b
 	for _, call := range ret.Skipped {
 		isObsolete := isFailure && !facts.EffectsOf(row.Package, call).Any(facts.Inserts|facts.Claims|facts.Adds)
 		if !isObsolete && w.Through(row.Enclosing(call)) == nil {
-			return fix.Decline("an early return would also skip "+row.CalleeName(call), "")
+			return fix.Decline("an early return would also skip " + row.CalleeName(call))
 		}
 	}
 	if len(ret.Skipped) > 1 {

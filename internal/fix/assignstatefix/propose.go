@@ -18,8 +18,6 @@ import (
 
 // This file proposes settings. No edit rests on one until the user has declared it.
 
-const declareVersion = "if the message has one, declare it as its `version` or `time` under `messages` in .deliverylint.yml"
-
 const droppedChanges = "if that is wrong, newer messages are skipped without an error"
 
 // proposeColumn proposes to keep the version, which comes from source, in a column.
@@ -64,7 +62,7 @@ func (w *write) proposeOrder() (results []finding.Fix) {
 		}
 	}
 	if results = append(results, w.proposeStates(reason)...); results == nil {
-		return fix.Decline(reason, declareVersion)
+		return fix.Decline(reason)
 	}
 	return results
 }

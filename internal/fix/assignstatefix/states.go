@@ -11,7 +11,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -52,18 +51,18 @@ func (w *write) rules() (rules []rule, err error) {
 		rules = append(rules, rule{kept: w.column.Final})
 	}
 	if rules = slices.DeleteFunc(rules, func(r rule) bool { return len(r.kept) == 0 }); len(rules) == 0 {
-		return nil, edit.Decline("no known order of the states of "+w.Column+" rules out this write", "declare a version column, final states or transitions under `tables` in .deliverylint.yml")
+		return nil, errors.New("no known order of the states of " + w.Column + " rules out this write")
 	}
 	for _, state := range slices.Concat(w.column.States(), w.column.Final) {
 		if !plainState.MatchString(state) {
 			return nil, fmt.Errorf("the declared state %q would need escaping", state)
 		}
 		if !w.ColumnOf(w.Column).Accepts(state) {
-			return nil, edit.Decline(fmt.Sprintf("the schema does not allow the declared state %q in %s", state, w.Column), "declare the values as they are stored")
+			return nil, fmt.Errorf("the schema does not allow the declared state %q in %s", state, w.Column)
 		}
 	}
 	if other := w.OtherColumn(); other != "" && !w.isObsoleteFailure(rules) {
-		return nil, edit.Decline("the write also sets "+other+", which a late message may still have to store", "set the state in a write of its own")
+		return nil, errors.New("the write also sets " + other + ", which a late message may still have to store")
 	}
 	// Other callers are no obstacle if the guard never stops them from changing the state.
 	states, ok := w.StatesOfOtherCallers()

@@ -25,10 +25,7 @@ import (
 // message that has none, which would otherwise be skipped for good. The number 0 is not, since it may
 // as well be the first version.
 
-const (
-	versionMessage = "skip the write if the message is older than the row"
-	passVersion    = "pass it to that function as a parameter"
-)
+const versionMessage = "skip the write if the message is older than the row"
 
 // guardVersion compares the column that the settings declare.
 func (w *write) guardVersion() []finding.Fix {
@@ -42,15 +39,14 @@ func (w *write) guardVersion() []finding.Fix {
 		versions[0].Doubt = "" // the declared column is named after it
 	}
 	if len(versions) == 0 {
-		return fix.Decline("the fix found no version or event time in the message that it could store in "+column,
-			declareVersion)
+		return fix.Decline("the fix found no version or event time in the message that it could store in " + column)
 	}
 	v := versions[0]
 	if v.Doubt != "" {
 		return proposeField(versions)
 	}
 	if _, foreign := w.WritersOf(column, v.Message); !isAboutRow(v) && (foreign > 0 || w.table.Name == catalog.AnyTable) {
-		return fix.Decline(v.Name()+" may count the changes of something other than this row", "store the row's own version in "+column)
+		return fix.Decline(v.Name() + " may count the changes of something other than this row")
 	}
 	return w.compareVersion(column, &v)
 }
@@ -232,7 +228,7 @@ func (w *write) inScope(change *edit.Change, v *facts.Version) (*facts.Version, 
 	}
 	name, err := rewrite.PassValue(change, v.Operand, name, v.At, w.Site)
 	if err != nil {
-		return nil, edit.Decline("the function that makes the write needs "+v.Name()+" as a parameter, but "+err.Error(), passVersion)
+		return nil, errors.New("the function that makes the write needs " + v.Name() + " as a parameter, but " + err.Error())
 	}
 	passed := *v
 	passed.Text, passed.InScope = name, true
@@ -246,11 +242,11 @@ func (w *write) versionValue(column string, added *facts.Version) (value facts.O
 		return value, nil, errors.New(column + " is not set from a plain Go value that a guard could compare")
 	case added == nil:
 	case !added.InScope:
-		return value, nil, edit.Decline("the fix cannot see "+added.Name()+" in the function that makes the write", passVersion)
+		return value, nil, errors.New("the fix cannot see " + added.Name() + " in the function that makes the write")
 	case value.Text == added.Text && w.isField():
-		return value, nil, edit.Decline("the fix cannot show that "+column+" is saved with the row", "add the column "+column+", and load and save it with the row")
+		return value, nil, errors.New("the fix cannot show that " + column + " is saved with the row")
 	case value.Type != nil, w.Changes(column):
-		return value, nil, edit.Decline("the write sets "+column+" to a value that is not from the message", "store "+added.Text+" in a column of its own")
+		return value, nil, errors.New("the write sets " + column + " to a value that is not from the message")
 	default:
 		value, assumptions = added.Operand, []string{grows(*added)}
 	}
@@ -264,7 +260,7 @@ func (w *write) provideColumn(u rewrite.Update, column string, added *facts.Vers
 			return nil, err
 		}
 	} else if ok && added != nil && w.ColumnOf(column).Name == "" {
-		return nil, edit.Decline("the table is not known to have a column "+column, "add one, and store the message's version in it")
+		return nil, errors.New("the table is not known to have a column " + column)
 	}
 	if added == nil {
 		return nil, nil
@@ -314,7 +310,7 @@ func (w *write) keepGreater() []finding.Fix {
 	stored := query.Stored(w.Column)
 	value, err := query.NewValue(w.Column)
 	if err != nil || value == "?" || stored.Type == nil {
-		return fix.Decline(w.Column+" is not set from a numbered or named placeholder", "")
+		return fix.Decline(w.Column + " is not set from a numbered or named placeholder")
 	}
 	if err := cmp.Or(w.CheckKeepsOrder(w.Column, stored.Type), w.CheckAlone(nil), query.KeepWhere(w.Column, w.Column+" > "+value)); err != nil {
 		return fix.Declined(err)

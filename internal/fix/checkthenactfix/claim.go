@@ -29,7 +29,7 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case f.Category != category.ClaimIgnored, f.Check != nil, s == nil:
 		return nil, errNoForm
 	case f.Flow[0].Pos != f.Pos:
-		return nil, edit.Decline("the repair needs a unique key, which the fix does not add", "")
+		return nil, errors.New("the repair needs a unique key, which the fix does not add")
 	}
 	insert, keys := insertOf(s)
 	tx := facts.OpenTx(s)
@@ -43,11 +43,11 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case tx == nil, !facts.RunsInOpenTx(s), facts.EffectsOf(p, edit.Span{From: tx.Var.Pos(), To: s.Call.Pos()}).Any(work):
 		return nil, errors.New("the claim is not the first write of a transaction")
 	case !facts.RecordsMessage(s):
-		return nil, edit.Decline("the row in "+insert.Table+" may be one that different messages share, so their work would be dropped", "")
+		return nil, errors.New("the row in " + insert.Table + " may be one that different messages share, so their work would be dropped")
 	case mayMergeKeys(s, insert):
-		return nil, edit.Decline("MySQL may cut the key of "+insert.Table+" or ignore its case, and a new message would then look like a duplicate", "give it a binary type that holds any ID")
+		return nil, errors.New("MySQL may cut the key of " + insert.Table + " or ignore its case, and a new message would then look like a duplicate")
 	case sharesKey(s, insert):
-		return nil, edit.Decline("another statement may claim the same key in "+insert.Table+", so one of the two would skip the message", "add a consumer name to the table's key")
+		return nil, errors.New("another statement may claim the same key in " + insert.Table + ", so one of the two would skip the message")
 	}
 	h, err := rewrite.Replaceable(s)
 	rollback, noRollback := rewrite.RollbackOf(tx)
@@ -116,7 +116,7 @@ func checkReferences(claim *edit.Site) error {
 			return errors.New("a trigger of " + table.Name + " may divert the insert, which would look like a duplicate")
 		}
 		if len(table.ForeignKeys) > 0 {
-			return edit.Decline(table.Name+" has a foreign key, so an insert before the work could deadlock with it", "lock the referenced row first, or drop the foreign key")
+			return errors.New(table.Name + " has a foreign key, so an insert before the work could deadlock with it")
 		}
 	}
 	return nil

@@ -23,9 +23,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	if d := f.Check; d != nil && d.UnseenEffect {
-		return fix.Decline("the fix cannot tell which handler runs after this check, and so finds no transaction to use", "")
+		return fix.Decline("the fix cannot tell which handler runs after this check, and so finds no transaction to use")
 	} else if d != nil && !d.StoredEffect {
-		return fix.Decline("the fix cannot show that one transaction can cover the effect", "")
+		return fix.Decline("the fix cannot show that one transaction can cover the effect")
 	}
 	var declined []finding.Fix
 	for _, repair := range []func(*fix.Package, *finding.Finding) ([]finding.Fix, error){heedClaim, joinMark, joinClaim, passDown, acrossLayers} {
@@ -61,7 +61,7 @@ func checkRejections(p *fix.Package, f *finding.Finding) error {
 	case effect == nil:
 		return errors.New("the work is not a call whose failure can be followed")
 	case record != nil && f.Check != nil && !f.Check.MarksFirst && facts.RejectsAfter(record) && !facts.RejectsAfter(effect):
-		return edit.Decline("the code gives the message up if "+record.CalleeName(record.Call)+" fails, and the fix would then roll its work back", "retry after that failure too")
+		return errors.New("the code gives the message up if " + record.CalleeName(record.Call) + " fails, and the fix would then roll its work back")
 	}
 	return facts.MayAddErrors(effect)
 }
@@ -71,8 +71,7 @@ func checkRejections(p *fix.Package, f *finding.Finding) error {
 func checkRetries(claim *edit.Site) (assumptions []string, err error) {
 	if how, unknown := facts.RetriesOf(claim); unknown != nil || how == facts.OnlyDeadLetter {
 		if facts.RetriesWithoutEnd(claim) {
-			return nil, edit.Decline("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back",
-				"add a limit and a dead-letter queue, then move the claim into the transaction")
+			return nil, errors.New("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back")
 		}
 		assumptions = append(assumptions, "the consumer limits the redeliveries of a message that always fails")
 	}
@@ -87,12 +86,12 @@ const work = facts.WritesStore | facts.Publishes | facts.CallsOut
 func checkInside(call *edit.Site, list []ast.Stmt) error {
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, work) {
 		if c.Call != call.Call && (!facts.RunsInOpenTx(c) || facts.EffectsOf(c.Package, c.Call).Any(facts.Publishes|facts.CallsOut)) {
-			return edit.Decline("a rollback was not shown to undo "+c.CalleeName(c.Call)+", which a redelivery may repeat", "")
+			return errors.New("a rollback was not shown to undo " + c.CalleeName(c.Call) + ", which a redelivery may repeat")
 		}
 	}
 	for _, c := range facts.OuterCalls(call.File, &ast.BlockStmt{List: list}, facts.ReadsStore) {
 		if c.Call.Pos() > call.Call.Pos() && facts.MayBeInTx(c) && !facts.RunsInOpenTx(c) {
-			return edit.Decline(c.CalleeName(c.Call)+" reads outside the transaction, and would no longer see the mark", "run it in the transaction")
+			return errors.New(c.CalleeName(c.Call) + " reads outside the transaction, and would no longer see the mark")
 		}
 	}
 	return nil
@@ -101,7 +100,7 @@ func checkInside(call *edit.Site, list []ast.Stmt) error {
 // checkPool fails unless a call begins its transaction on pool.
 func checkPool(begin *edit.Site, pool ast.Expr) error {
 	if !facts.BeginsOn(begin, pool) {
-		return edit.Decline(begin.CalleeName(begin.Call)+" is not known to use "+begin.Source(pool)+", which holds the record", "")
+		return errors.New(begin.CalleeName(begin.Call) + " is not known to use " + begin.Source(pool) + ", which holds the record")
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package checkthenactfix
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -25,21 +26,21 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case d == nil:
 		return nil, errNoForm
 	case d.Record == finding.BrokenClaim, d.Record == finding.StoredMessage:
-		return nil, edit.Decline("the fix does not change the way in which this code records its messages", "")
+		return nil, errors.New("the fix does not change the way in which this code records its messages")
 	case d.Record == finding.Status && !d.MarksFirst: // the finding shows only the test and the work
-		return nil, edit.Decline("the fix cannot tell which write records that the message was handled", "")
+		return nil, errors.New("the fix cannot tell which write records that the message was handled")
 	case d.Record == finding.Status:
-		return nil, edit.Decline("the fix cannot show that the tested status only marks a handled message", "")
+		return nil, errors.New("the fix cannot show that the tested status only marks a handled message")
 	case d.Record == finding.CacheEntry && d.MarksFirst:
-		return nil, edit.Decline("the message is marked as handled outside the database, so a rollback would not remove that mark", "")
+		return nil, errors.New("the message is marked as handled outside the database, so a rollback would not remove that mark")
 	}
 	write, steps := callsBesideCheck(p, f)
 	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
-		return nil, edit.Decline("the fix did not find a call for each of the duplicate check, the work and the record", "")
+		return nil, errors.New("the fix did not find a call for each of the duplicate check, the work and the record")
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
-		return nil, edit.Decline("the status may also keep a call to another service from repeating, which a rollback would allow", "")
+		return nil, errors.New("the status may also keep a call to another service from repeating, which a rollback would allow")
 	case d.Record == finding.CacheEntry:
 		r.Exclude = steps
 		return claim.Fix(r), nil
@@ -63,13 +64,13 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	}
 	switch {
 	case r.Key == nil && f.Category == category.CheckOutsideTx:
-		return nil, edit.Decline("no single statement is known to change the tested row, and an inbox would not stop two different messages that pass the test at once", "")
+		return nil, errors.New("no single statement is known to change the tested row, and an inbox would not stop two different messages that pass the test at once")
 	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
-		return nil, edit.Decline("the fix cannot tell which statement stores the row that the duplicate check looks for", "")
+		return nil, errors.New("the fix cannot tell which statement stores the row that the duplicate check looks for")
 	case len(p.Inbox) == 0:
 		return fix.Require(noJoin, "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), nil
 	case !claim.HasDo(p):
-		return nil, edit.Decline(noJoin, "")
+		return nil, errors.New(noJoin)
 	case r.Key == nil:
 		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
 	}

@@ -41,9 +41,6 @@ func passDown(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case f.Category == category.MarkBeforeEffect && f.Check != nil && f.Check.Record == finding.Row:
 		fixes, err = passClaimDown(p, f)
 	}
-	if _, hasAdvice := errors.AsType[*edit.Obstacle](err); err != nil && !hasAdvice && !errors.Is(err, errNoForm) {
-		err = edit.Decline(err.Error(), "")
-	}
 	return fixes, err
 }
 

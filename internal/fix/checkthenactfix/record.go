@@ -59,7 +59,7 @@ func newMarker(p *fix.Package, f *finding.Finding) (*marker, error) {
 	case m.isRepeated():
 		return nil, errors.New("the message is checked once, but marked in a loop")
 	case m.counts && m.Statement == nil:
-		return nil, edit.Decline("the fix cannot edit the SQL of "+m.Call.CalleeName(m.Call.Call)+" without affecting other calls", "")
+		return nil, errors.New("the fix cannot edit the SQL of " + m.Call.CalleeName(m.Call.Call) + " without affecting other calls")
 	}
 	if m.Inserts {
 		return m, cmp.Or(m.requireKey(), m.checkFailure())
@@ -77,12 +77,12 @@ func (m *marker) checkFailure() error {
 	switch {
 	case facts.RunsInOpenTx(m.Call): // it does so already
 	case facts.IsFailureDropped(m.Call):
-		return edit.Decline("a failed message is not shown to come again, so the work could be lost if a failed record undid it", "have a failed message delivered again")
+		return errors.New("a failed message is not shown to come again, so the work could be lost if a failed record undid it")
 	case facts.IsPanicDropped(m.Call):
-		return edit.Decline("the code recovers from a panic, which would hide the rollback of the work", "return the panic as an error")
+		return errors.New("the code recovers from a panic, which would hide the rollback of the work")
 	case facts.AfterFailure(m.Call).IsReported():
 	case !m.Inserts: // a constraint on the row may refuse it each time
-		return edit.Decline("the handler succeeds if the update of the status fails, which would now undo the work", "return that error")
+		return errors.New("the handler succeeds if the update of the status fails, which would now undo the work")
 	default:
 		return facts.MayRollBack(m.Check)
 	}
@@ -124,11 +124,11 @@ func (m *marker) requireKey() error {
 	case hasRules && (m.counts || isOptional):
 		return errors.New("a foreign key or trigger of " + name + " may refuse a record unnoticed, which would now undo the work")
 	case isOptional && m.MayBeRefused():
-		return edit.Decline("the handler succeeds if "+name+" refuses the data of its record, which would now undo the work", "return that error")
+		return errors.New("the handler succeeds if " + name + " refuses the data of its record, which would now undo the work")
 	case isMySQL && facts.MayBeInTx(m.Check) && (m.Read.Lock || edit.Mentions(m.Check.Body(), "LevelSerializable")):
-		return edit.Decline("the check locks a gap of "+name+", so two transactions that insert their records there could deadlock", "")
+		return errors.New("the check locks a gap of " + name + ", so two transactions that insert their records there could deadlock")
 	case m.counts && m.KeyWidth() < roomyKey && isMySQL:
-		return edit.Decline("MySQL may cut a long key to fit "+name+", and a new message would then look like a duplicate", "use a plain INSERT")
+		return errors.New("MySQL may cut a long key to fit " + name + ", and a new message would then look like a duplicate")
 	case m.Table != nil && len(m.Table.Predicates) > 0:
 		return errors.New(name + " has a partial index, which may admit a duplicate")
 	case slices.ContainsFunc(keys, func(key []string) bool { return len(key) == len(m.Key) }):
@@ -150,7 +150,7 @@ func (m *marker) requireKey() error {
 	case m.Table == nil && (insert == nil || hasOtherWriter):
 		m.assumptions = append(m.assumptions, name+" has a unique key on "+strings.Join(m.Key, ", "))
 	case insert == nil, hasOtherWriter, m.Table != nil && m.Table.Partitioned:
-		return edit.Decline(name+" has no unique key on "+strings.Join(m.Key, ", ")+", and a new one could make other code fail", "")
+		return errors.New(name + " has no unique key on " + strings.Join(m.Key, ", ") + ", and a new one could make other code fail")
 	default:
 		m.key = &finding.NewKey{Table: strings.TrimPrefix(insert.Schema+"."+name, "."), Columns: m.Key, MySQL: m.Call.Module.Imports("github.com/go-sql-driver/mysql")}
 		m.assumptions = append(m.assumptions, "the table gets this key, which needs it to be free of duplicates: "+m.key.Add())
@@ -289,7 +289,7 @@ func (m *marker) workBefore() ([]ast.Stmt, error) {
 		return stmt.End() > m.Check.Call.Pos() && facts.EffectsOf(s.Package, stmt).Any(work)
 	})
 	if first < 0 || first >= at || facts.EffectsOf(s.Package, edit.Span{From: m.Check.Call.End(), To: list[first].Pos()}).Any(work) {
-		return nil, edit.Decline("the message is recorded only on some of the paths that do the work", "")
+		return nil, errors.New("the message is recorded only on some of the paths that do the work")
 	}
 	return list[first:at], facts.MayJoin(s, edit.SpanOf(list[first:at+1]))
 }
@@ -372,14 +372,14 @@ func (m *marker) beforeCommit(tx *facts.Tx, before []ast.Stmt) error {
 	commit, moved := facts.HandlingOf(tx.Commits[0]), ""
 	switch {
 	case len(tx.Commits) > 1 || commit == nil:
-		return edit.Decline("the transaction is committed in several places", "")
+		return errors.New("the transaction is committed in several places")
 	case commit.Stmt.Pos() > s.Call.Pos():
 		followsCommit := func(stmt ast.Stmt) bool { return stmt.Pos() >= commit.Stmt.Pos() }
 		if err := checkInside(s, slices.DeleteFunc(s.Behind(), followsCommit)); err != nil {
 			return err
 		}
 	case !commit.Returns() || edit.Final(commit.Stmts()) != edit.Final(slices.DeleteFunc(slices.Clone(before), s.Tells)):
-		return edit.Decline("other code runs between the commit and the record", "")
+		return errors.New("other code runs between the commit and the record")
 	default:
 		stmts := before[slices.Index(before, commit.Stmt):]
 		for _, stmt := range stmts {
@@ -409,14 +409,14 @@ func (m *marker) intoCallback(write *edit.Site, between []ast.Stmt, ending func(
 	case !m.Inserts: // its new condition would have to move with it
 		return errNoForm
 	case facts.IsPanicDropped(write):
-		return edit.Decline(runner.CalleeName(runner.Call)+" recovers from a panic, which would hide the rollback of the work", "return the panic as an error")
+		return errors.New(runner.CalleeName(runner.Call) + " recovers from a panic, which would hide the rollback of the work")
 	case !isSibling, slices.ContainsFunc(body[:len(body)-1], m.maySucceedEarly), followsFailure:
-		return edit.Decline("the message is not recorded exactly if its transaction gets to the end", "")
+		return errors.New("the message is not recorded exactly if its transaction gets to the end")
 	case slices.ContainsFunc(between, func(stmt ast.Stmt) bool { return !s.Tells(stmt) && !m.testsOutcome(stmt) }):
-		return edit.Decline("more work follows the transaction, and a redelivery would skip it", "")
+		return errors.New("more work follows the transaction, and a redelivery would skip it")
 	}
 	if _, err := rewrite.Move(s, []ast.Stmt{&ast.ExprStmt{X: s.Call}}, nil, edit.Final(body).Pos()); err != nil {
-		return edit.Decline(err.Error(), "")
+		return err
 	}
 	exit, err := rewrite.ExitLike(write, edit.Final(body).Pos(), "")
 	if err != nil {

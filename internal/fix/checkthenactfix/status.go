@@ -1,6 +1,7 @@
 package checkthenactfix
 
 import (
+	"errors"
 	"go/ast"
 	"go/constant"
 	"go/token"
@@ -34,11 +35,11 @@ func (m *marker) requireStatus() error {
 	case m.Written.Op != catalog.Update:
 		return errNoForm
 	case m.Table == nil:
-		return edit.Decline("the migrations do not describe the table of the status", "")
+		return errors.New("the migrations do not describe the table of the status")
 	case !slices.ContainsFunc(m.Table.Keys, isKey):
-		return edit.Decline("the update of "+m.Table.Name+" may change more rows than the handler has tested", "")
+		return errors.New("the update of " + m.Table.Name + " may change more rows than the handler has tested")
 	case !m.recordsCheckedValues() && !m.updatesLoadedRow():
-		return edit.Decline("the update of "+m.Table.Name+" may be about another row than the handler has tested", "")
+		return errors.New("the update of " + m.Table.Name + " may be about another row than the handler has tested")
 	}
 	for _, t := range testsBefore(m.Call) {
 		column, isVerbatim := m.ColumnOf(t.operand)
@@ -50,7 +51,7 @@ func (m *marker) requireStatus() error {
 		// Without a row, the update changes none for a new message either.
 		isZero := slices.Contains([]string{"", "0", "false"}, textOf(t.value))
 		if showsRow := t.isEqual && isVerbatim && !isZero; !showsRow && !m.NeedsRow {
-			return edit.Decline("the handler may also do its work if it finds no row in "+m.Table.Name, "")
+			return errors.New("the handler may also do its work if it finds no row in " + m.Table.Name)
 		}
 		// Unless the test is about the stored value itself, the update only excludes what it stores.
 		op, value := " <> ", next
@@ -70,7 +71,7 @@ func (m *marker) requireStatus() error {
 		}
 		return m.addCondition(column, condition)
 	}
-	return edit.Decline("the code does not compare the status with a constant that the update replaces", "")
+	return errors.New("the code does not compare the status with a constant that the update replaces")
 }
 
 // updatesLoadedRow reports whether the update is given what the check has loaded, and computes nothing from it.
@@ -95,7 +96,7 @@ func (m *marker) addCondition(column, condition string) error {
 		err = update.AndWhere(column, func(string) string { return condition })
 	}
 	if err != nil {
-		return edit.Decline(err.Error(), "")
+		return err
 	}
 	update.Apply(m.change.In(s.File))
 	return nil

@@ -56,7 +56,7 @@ func HasDo(p *edit.Package) bool { return len(p.Inbox) == 1 && inbox{once: p.Inb
 // Fix returns the fix for a request, or the result of [fix.Decline].
 func Fix(r Request) []finding.Fix {
 	if !facts.EffectsOf(r.Write.Package, r.Write.Call).Any(facts.WritesStore | facts.Transacts) {
-		return fix.Decline("the effect is not a write to a database", "")
+		return fix.Decline("the effect is not a write to a database")
 	}
 	in, err := chooseInbox(r)
 	if err != nil {
@@ -134,11 +134,8 @@ func (p *planner) decline() []finding.Fix {
 		return fix.Declined(p.obstacle)
 	case p.inbox != inbox{} && len(proposals) > 0:
 		return proposals
-	case p.inbox.own != nil:
-		return fix.Decline(p.obstacle.Error(), "")
-	case p.inbox.once != nil:
-		return fix.Decline(p.obstacle.Error(), "run the writes in one transaction that starts with "+p.inbox.once.Pkg().Name()+"."+p.inbox.once.Name()+
-			"; if that is generated, `deliverylint scaffold inbox -force` adds Do, which can begin one")
+	case p.inbox.own != nil, p.inbox.once != nil:
+		return fix.Declined(p.obstacle)
 	}
 	return append(fix.Require(p.obstacle.Error(), "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), proposals...)
 }
@@ -158,7 +155,7 @@ func (p *planner) place(r Request) (covered bool) {
 		return true
 	}
 	if p.inbox.hasDo() && typeutil.Callee(s.Info, s.Call) == p.inbox.once.Pkg().Scope().Lookup("Do") {
-		p.obstacle = edit.Decline("the write is inside "+s.CalleeName(s.Call)+", but not in its transaction", "wrap the write's pool with package dbtx, and pass it the callback's context")
+		p.obstacle = errors.New("the write is inside " + s.CalleeName(s.Call) + ", but not in its transaction")
 		return false
 	}
 	if id, err := p.chooseID(r); id == nil {
@@ -240,8 +237,7 @@ func (p *planner) chooseID(r Request) (*messageID, error) {
 	found, err := facts.MessageID(s)
 	switch sender := facts.SenderOf(s); {
 	case found == nil && err == nil && sender.ID.Header != "":
-		return nil, edit.Decline(sender.Name+" sends the ID of an event in "+sender.ID.String(),
-			"copy that header to a field of the decoded message, and declare the field as its id under `messages`")
+		return nil, errors.New(sender.Name + " sends the ID of an event in " + sender.ID.String())
 	case found == nil:
 		return nil, err
 	case found.Evidence > facts.ByProvider:
@@ -252,8 +248,7 @@ func (p *planner) chooseID(r Request) (*messageID, error) {
 		return nil, errors.New("a field is named like the ID of the message, but the fix cannot show that it is unique to each")
 	default:
 		if header := likelyIDHeader(s.Package, found.Message.Type()); header != "" {
-			return nil, edit.Decline("the header "+header+" seems to hold an ID, and that of the broker would not stop an event that is published twice",
-				"copy that header to a field of the decoded message, and declare the field as its id under `messages`")
+			return nil, errors.New("the header " + header + " seems to hold an ID, and that of the broker would not stop an event that is published twice")
 		}
 	}
 	return spell(s, found)

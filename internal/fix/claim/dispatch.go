@@ -2,6 +2,7 @@ package claim
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 	"go/types"
 	"slices"
@@ -17,11 +18,11 @@ import (
 // several consumers, which would then skip each other's work.
 func checkUnshared(s *edit.Site, id *messageID) error {
 	if dispatches(s, id) {
-		return edit.Decline(s.CalleeName(s.Call)+" passes the message to several handlers, which cannot share a claim", "")
+		return errors.New(s.CalleeName(s.Call) + " passes the message to several handlers, which cannot share a claim")
 	}
 	chain := chainTo(s)
 	if fn := sharedSubscriber(chain[len(chain)-1]); fn != nil {
-		return edit.Decline(fn.Name()+" runs this code for several subscriptions, which cannot share a claim", "")
+		return errors.New(fn.Name() + " runs this code for several subscriptions, which cannot share a claim")
 	}
 	for _, at := range chain {
 		// A transaction runs its callback once, but another helper may do so for each item.
@@ -32,11 +33,11 @@ func checkUnshared(s *edit.Site, id *messageID) error {
 		}
 		switch field := varyingField(at); {
 		case at == s && isCaptured(id.message), at.UsesVar(at.Call, isCaptured):
-			return edit.Decline("the write is in a callback that may run more than once for a message", txregion.NextExtract)
+			return errors.New("the write is in a callback that may run more than once for a message")
 		case field != nil:
-			return edit.Decline("handlers that differ in their "+field.Name()+" run this code, and cannot share a claim", "")
+			return errors.New("handlers that differ in their " + field.Name() + " run this code, and cannot share a claim")
 		case at != s && txregion.IsCompensated(at):
-			return edit.Decline("a caller writes after a later error, and if that undoes the work, the claim would keep a redelivery from repeating it", "")
+			return errors.New("a caller writes after a later error, and if that undoes the work, the claim would keep a redelivery from repeating it")
 		}
 	}
 	err := facts.RunsOnce(s, id.message.Type())

@@ -2,6 +2,7 @@ package claim
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -28,7 +29,7 @@ type doClaim struct {
 func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, error) {
 	s := r.Write
 	if callers, _ := facts.HandlerCalls(s); facts.TxRunner(s) != nil || slices.ContainsFunc(callers, facts.MayBeInTx) {
-		return nil, edit.Decline("a caller's transaction is already open here", "decode the message before that transaction, and call "+inbox.Name()+".Once at its start")
+		return nil, errors.New("a caller's transaction is already open here")
 	}
 	region, err := r.Callback(id.message)
 	if err == nil {
@@ -58,13 +59,13 @@ func (c *doClaim) edit(change *edit.Change) ([]string, error) {
 	}
 	list, i := s.Enclosing(c.Nodes[0]).Block()
 	if list == nil {
-		return nil, edit.Decline("the write is in the header of a case", txregion.NextExtract)
+		return nil, errors.New("the write is in the header of a case")
 	}
 	// The walk runs twice, because its edits must follow the opening of Do, which names its pool.
 	region := txregion.Region{Write: s, Nodes: c.Nodes, Context: inner, IsRelease: c.request.IsRelease}
 	joined, err := txregion.Join(s.Change(), region)
 	if err != nil {
-		return nil, edit.Decline(err.Error(), "")
+		return nil, err
 	}
 	scope, id := c.inbox.Scope(), c.id.load(e, s, list[i])
 	assumptions := joined.Assumptions
@@ -97,9 +98,9 @@ func (c *doClaim) onPool(change *edit.Change, ctx string, joined txregion.Joined
 	on, onDefault, setDefault := scope.Lookup("On"), scope.Lookup("OnDefault"), scope.Lookup("SetDefault")
 	switch {
 	case joined.Pool == "" && len(joined.Handovers) == 0:
-		return "", edit.Decline("the message must be claimed before the writes run, but their pool is not known here or where the program starts", "")
+		return "", errors.New("the message must be claimed before the writes run, but their pool is not known here or where the program starts")
 	case on == nil || joined.Pool == "" && (onDefault == nil || setDefault == nil):
-		return "", edit.Decline("package "+c.inbox.Name()+" is too old to claim a message before the writes run", "regenerate it with `deliverylint scaffold inbox -force`")
+		return "", errors.New("package " + c.inbox.Name() + " is too old to claim a message before the writes run")
 	case joined.Pool != "":
 		return e.Qualified(on) + "(" + ctx + ", " + joined.Pool + ")", nil
 	}

@@ -2,6 +2,7 @@ package claim
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -36,17 +37,16 @@ func spell(s *edit.Site, found *facts.ID) (*messageID, error) {
 	entry := found.MessageType
 	if producer, ok := facts.Of(s.Package).ProducerWithoutID(entry); ok && entry.Name != "" {
 		at := edit.Place(producer)
-		return nil, edit.Decline("the producer ("+at+") never sets "+entry.ID[0]+", so an inbox would recognize no duplicate",
-			"set "+entry.ID[0]+" at "+at+" to a value that is unique to each message")
+		return nil, errors.New("the producer (" + at + ") never sets " + entry.ID[0] + ", so an inbox would recognize no duplicate")
 	}
 	id := &messageID{message: found.Message, evidence: found.Evidence, header: findIDHeader(s, found.Message, entry.IDHeader)}
 	for _, path := range entry.ID {
 		part, ok := id.selectPart(s, path)
 		if !ok {
-			return nil, edit.Decline(entry.Name+" has no accessible field "+path, "correct the id at "+entry.Source)
+			return nil, errors.New(entry.Name + " has no accessible field " + path + ", which " + entry.Source + " names as its id")
 		}
 		if facts.ZeroID(part.Type) == "" {
-			return nil, edit.Decline(entry.Name+"."+path+" is not a string, an integer or a UUID", "correct the id at "+entry.Source)
+			return nil, errors.New(entry.Name + "." + path + ", which " + entry.Source + " names as the id, is not a string, an integer or a UUID")
 		}
 		id.parts = append(id.parts, part)
 	}

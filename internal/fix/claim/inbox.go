@@ -35,7 +35,7 @@ func chooseInbox(r Request) (inbox, error) {
 	case len(declared) == 1:
 		return inbox{once: declared[0]}, nil
 	case len(declared) > 1:
-		return inbox{}, edit.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+declared[0].FullName()+"]}`")
+		return inbox{}, errors.New("the module has several inboxes, and the setting inbox.functions does not single one out")
 	}
 	own := facts.OwnInboxes(r.Write.Package)
 	if len(own) == 0 {
@@ -85,7 +85,7 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 	default:
 		return nil
 	}
-	return edit.Decline("the service's inbox, "+in.Table+", "+obstacle, "")
+	return errors.New("the service's inbox, " + in.Table + ", " + obstacle)
 }
 
 // takesDigest reports whether an inbox, whose table may be nil, can store 32 hexadecimal digits as an ID.
@@ -104,12 +104,12 @@ func (c *onceClaim) fitTo(in *facts.Inbox) error {
 	}
 	switch {
 	case facts.UsesTable(s, in.Table):
-		return edit.Decline("the work uses "+in.Table+", and would see the claim there", "")
+		return errors.New("the work uses " + in.Table + ", and would see the claim there")
 	case table != nil && widthOf(table, in.ID) == math.MaxInt, in.Consumer != "" && getsSameField(s, id, in):
 	case takesDigest(table, in): // a longer ID would fail the message, and MySQL may also ignore its case
 		c.hashes = true
 	default:
-		return edit.Decline("the column "+in.ID+" of the service's inbox, "+in.Table+", is not known to hold "+id.String(), "")
+		return errors.New("the column " + in.ID + " of the service's inbox, " + in.Table + ", is not known to hold " + id.String())
 	}
 	return nil
 }
@@ -251,7 +251,7 @@ func (c call) insert(e *edit.Edits, in *facts.Inbox, consumer string) (string, e
 	databases := facts.Databases(s.Module)
 	isMySQL := slices.Contains(databases, "mysql")
 	if driver == nil || isMySQL && (len(databases) > 1 || driver.IsGorm()) { // gorm may translate the error for a duplicate
-		return "", edit.Decline("the service's inbox, "+in.Table+", has no function that takes "+c.tx.Text+" and reports whether a message is new", "")
+		return "", errors.New("the service's inbox, " + in.Table + ", has no function that takes " + c.tx.Text + " and reports whether a message is new")
 	}
 	placeholder, conflict := driver.Placeholder, " ON CONFLICT DO NOTHING"
 	if isMySQL { // INSERT IGNORE would also take other errors for a duplicate

@@ -2,6 +2,7 @@ package claim
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -36,21 +37,21 @@ func inOpenTx(r Request, in inbox, tx *facts.Tx, id *messageID) (*onceClaim, err
 	s := r.Write
 	rest := transactionBody(s, tx)
 	if rest == nil {
-		return nil, edit.Decline("the transaction begins elsewhere, so the function cannot abandon it by returning", "pass the ID of the message to the function that begins it")
+		return nil, errors.New("the transaction begins elsewhere, so the function cannot abandon it by returning")
 	}
 	setsSavepoint := func(call *ast.CallExpr) bool {
 		text, _ := facts.FirstText(s.Package, call)
 		return call.Pos() < rest[0].Pos() && (strings.HasPrefix(strings.ToUpper(text), "SAVEPOINT") || s.Is(call, "gorm.io/gorm", "DB", "SavePoint"))
 	}
 	if edit.Contains(s.Body(), setsSavepoint) {
-		return nil, edit.Decline("a rollback to the savepoint would also undo the claim", "claim the message before that")
+		return nil, errors.New("a rollback to the savepoint would also undo the claim")
 	}
 	rollback, err := rewrite.RollbackOf(tx)
 	if err != nil {
 		return nil, err
 	}
 	if rollback != "" && facts.MayLeaveOpen(tx) {
-		return nil, edit.Decline("a return leaves the transaction open, and each redelivery would wait for its claim", "defer its Rollback")
+		return nil, errors.New("a return leaves the transaction open, and each redelivery would wait for its claim")
 	}
 	if err := r.checkAfterCommits(tx); err != nil {
 		return nil, err
@@ -112,7 +113,7 @@ func (r Request) checkAfterCommits(tx *facts.Tx) (err error) {
 	for _, commit := range tx.Commits {
 		isOtherError := func(x ast.Expr) bool { return x != commit.Call && edit.IsError(commit.Info.TypeOf(x)) }
 		if joined, ok := commit.Around[1].(*ast.CallExpr); ok && slices.ContainsFunc(joined.Args, isOtherError) {
-			return edit.Decline("the function may commit and still fail, but a redelivery would skip it", "roll back if the message has to come again")
+			return errors.New("the function may commit and still fail, but a redelivery would skip it")
 		}
 		if h := facts.HandlingOf(commit); h != nil && h.Return == nil {
 			err = cmp.Or(err, r.checkLater(r.Write.Enclosing(edit.Final(h.Stmts())).Behind()))
@@ -145,13 +146,11 @@ func (r Request) checkLater(later []ast.Stmt) error {
 		switch {
 		case r.excludes(stmt): // it only fills the cache
 		case edit.Contains(stmt, jumpsToWork):
-			return edit.Decline("the code jumps to more work after the commit, which a redelivery would skip", txregion.NextExtract)
+			return errors.New("the code jumps to more work after the commit, which a redelivery would skip")
 		case !facts.OnlyReads(s, stmt), !edit.Contains(stmt, answers) && (edit.Contains(stmt, mayFail) || edit.Contains(stmt, fails)):
-			return edit.Decline(fmt.Sprintf("line %d runs after the commit and can fail, but a redelivery would skip it", s.Fset.Position(stmt.Pos()).Line),
-				"move it into the transaction or into the caller; store a publish in an outbox")
+			return fmt.Errorf("line %d runs after the commit and can fail, but a redelivery would skip it", s.Fset.Position(stmt.Pos()).Line)
 		case i < ack && len(slices.Collect(edit.Own[*ast.ReturnStmt](stmt))) > 0: // the broker delivers it again
-			return edit.Decline(fmt.Sprintf("line %d leaves the message unacknowledged after the commit, but a redelivery would skip the work", s.Fset.Position(stmt.Pos()).Line),
-				"do all work for the message in one delivery, or send a new message for the rest")
+			return fmt.Errorf("line %d leaves the message unacknowledged after the commit, but a redelivery would skip the work", s.Fset.Position(stmt.Pos()).Line)
 		}
 		if edit.Is[*ast.ReturnStmt](stmt) {
 			break
@@ -179,7 +178,7 @@ func (c *onceClaim) planExits(r Request, rest []ast.Stmt, rollback string) error
 		}
 	}
 	if facts.MayHideTables(s, rest[0].Pos()) {
-		return edit.Decline("the transaction sets its search_path or role, and may not reach the inbox", "claim the message before that")
+		return errors.New("the transaction sets its search_path or role, and may not reach the inbox")
 	}
 	c.at = rest[0]
 	skip, err := rewrite.ReturnEarly(s, slices.DeleteFunc(slices.Clone(rest), r.excludes), nil)

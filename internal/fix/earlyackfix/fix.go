@@ -6,6 +6,7 @@
 package earlyackfix
 
 import (
+	"errors"
 	"go/ast"
 	"regexp"
 	"slices"
@@ -25,14 +26,14 @@ import (
 func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	switch {
 	case f.Remedy != "":
-		return fix.Decline("the repair changes how the consumer works, and the fix only adds the handling of an error", "")
+		return fix.Decline("the repair changes how the consumer works, and the fix only adds the handling of an error")
 	case f.Category == category.OutOfOrder:
-		return fix.Decline("the fix does not change which goroutine handles a message", "")
+		return fix.Decline("the fix does not change which goroutine handles a message")
 	case f.Category == category.GivenUp:
-		return fix.Decline("the queue needs a dead-letter exchange, "+
-			"and the broker refuses to declare an existing queue with other arguments", "")
+		return fix.Decline("the queue needs a dead-letter exchange, " +
+			"and the broker refuses to declare an existing queue with other arguments")
 	case f.Category != category.OnFailure:
-		return fix.Decline("the fix cannot show that the work is safe to repeat, which a later acknowledgement requires", "")
+		return fix.Decline("the fix cannot show that the work is safe to repeat, which a later acknowledgement requires")
 	}
 	s := p.CallAt(f.Pos)
 	if s == nil || s.Call == nil {
@@ -43,7 +44,7 @@ func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 		return fix.Declined(err)
 	}
 	if !canFail(s) {
-		return fix.Decline(s.CalleeName(s.Call)+" has no error as its last result", "")
+		return fix.Decline(s.CalleeName(s.Call) + " has no error as its last result")
 	}
 	if err := facts.MayRepeat(s, rules); err != nil {
 		return fix.Declined(err)
@@ -111,8 +112,8 @@ func (r *repair) reportDropped(s *edit.Site) error {
 func (r *repair) reportHandled(s *edit.Site) error {
 	switch ack := ackAfter(s); {
 	case endsAbruptly(s):
-		return edit.Decline("after an error of "+s.CalleeName(s.Call)+
-			", the code may end the program or skip a cleanup", "")
+		return errors.New("after an error of " + s.CalleeName(s.Call) +
+			", the code may end the program or skip a cleanup")
 	case facts.HandsBack(s, r.how): // if err != nil { m.Nak(); return }
 		return nil
 	case ack != nil: // the function settles the message, but is not shown to hand it back
@@ -128,13 +129,13 @@ func (r *repair) reportHandled(s *edit.Site) error {
 func isInLoop(s *edit.Site) bool { return s.Innermost() != s.Function() }
 
 func errInLoop(s *edit.Site) error {
-	return edit.Decline(s.CalleeName(s.Call)+" is in a loop, whose other iterations a failure would skip", "")
+	return errors.New(s.CalleeName(s.Call) + " is in a loop, whose other iterations a failure would skip")
 }
 
 // unreported declines the fix because the existing error handling of s is not shown to lead to a retry.
 func unreported(s *edit.Site) error {
-	return edit.Decline("the code has its own reaction to an error of "+s.CalleeName(s.Call)+
-		", which is not shown to lead to a limited retry", "")
+	return errors.New("the code has its own reaction to an error of " + s.CalleeName(s.Call) +
+		", which is not shown to lead to a limited retry")
 }
 
 // endsAbruptly reports whether the error branch of s exits, or keeps a lock or a transaction. The branch
@@ -155,8 +156,8 @@ func endsAbruptly(s *edit.Site) bool {
 
 // reportToCallers is like report for an error that the function of s returns.
 func (r *repair) reportToCallers(s *edit.Site) error {
-	notRetried := edit.Decline("an error returned after "+s.CalleeName(s.Call)+
-		" would not have the message delivered again", "")
+	notRetried := errors.New("an error returned after " + s.CalleeName(s.Call) +
+		" would not have the message delivered again")
 	callers, _ := facts.HandlerCalls(s)
 	errorStartsRetry := r.how == facts.ByJobQueue || r.how == facts.BySender // a broker needs a nack instead
 	if len(callers) == 0 && !errorStartsRetry {
@@ -180,8 +181,7 @@ func (r *repair) reportToCallers(s *edit.Site) error {
 // exit returns the statements that leave, given the expression for the error.
 func (r *repair) failWith(s *edit.Site, exit func(err string) string) (replaced ast.Stmt, err error) {
 	if isIntended(s) {
-		return nil, edit.Decline("a comment suggests that the error is ignored on purpose",
-			"if so, add `//deliverylint:ignore earlyack <reason>`")
+		return nil, errors.New("a comment suggests that the error is ignored on purpose")
 	}
 	failure := rewrite.Failure{Exit: exit}
 	// A callee without an error result gets one from this fix, which has checked the calls inside it already.

@@ -1,6 +1,7 @@
 package earlyackfix
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
 	"strings"
@@ -28,9 +29,9 @@ func (r *repair) skipAck(s, ack *edit.Site) error {
 	text := r.nack(s, ack)
 	switch inLoop := s.Innermost() != s.Function(); {
 	case text == "":
-		return edit.Decline("no way to have this one message delivered again was found", "")
+		return errors.New("no way to have this one message delivered again was found")
 	case ack.Innermost() != s.Innermost():
-		return edit.Decline(s.CalleeName(s.Call)+" and the ack are not in the same loop, so a failure would skip other work", "")
+		return errors.New(s.CalleeName(s.Call) + " and the ack are not in the same loop, so a failure would skip other work")
 	case inLoop && facts.WideHandling(s).Returns():
 		return unreported(s)
 	case inLoop:
@@ -40,7 +41,7 @@ func (r *repair) skipAck(s, ack *edit.Site) error {
 	case s.ReturnsError():
 		text += "\nreturn nil" // an error might stop the consumer, or settle the message again
 	default:
-		return edit.Decline("the function's results for a failed message are unknown", "")
+		return errors.New("the function's results for a failed message are unknown")
 	}
 	if deferred, ok := ack.Around[1].(*ast.DeferStmt); ok && deferred.Pos() < s.Call.Pos() {
 		flag, err := r.makeConditional(s, deferred)
@@ -58,7 +59,7 @@ func (r *repair) makeConditional(s *edit.Site, deferred *ast.DeferStmt) (flag st
 	ack := strings.TrimPrefix(s.Unindented(deferred), "defer ")
 	lit, isLiteral := deferred.Call.Fun.(*ast.FuncLit)
 	if s.Innermost() != s.Function() || isLiteral && len(lit.Body.List) != 1 {
-		return "", edit.Decline("the deferred code does more than ack this message", "")
+		return "", errors.New("the deferred code does more than ack this message")
 	}
 	if isLiteral {
 		ack = s.Unindented(lit.Body.List...)

@@ -1,6 +1,7 @@
 package earlyackfix
 
 import (
+	"errors"
 	"go/ast"
 	"go/types"
 	"slices"
@@ -30,14 +31,14 @@ func (r *repair) answerFailure(s *edit.Site) error {
 	}
 	switch name := edit.TypeName(w.Type()); {
 	case edit.Contains(s.Body(), answersLater):
-		return edit.Decline("a deferred call may answer the request too", "pass the failure to that call")
+		return errors.New("a deferred call may answer the request too")
 	case s.ReturnsError(): // echo and fiber answer an error with 500
 	case s.Results().Len() == 0 && name == "net/http.ResponseWriter":
 		exit = answerWith("WriteHeader")
 	case s.Results().Len() == 0 && name == "github.com/gin-gonic/gin.Context":
 		exit = answerWith("AbortWithStatus")
 	default:
-		return edit.Decline("it is not known how this handler answers with an error", "")
+		return errors.New("it is not known how this handler answers with an error")
 	}
 	_, err := r.failWith(s, exit)
 	return err
@@ -47,13 +48,13 @@ func (r *repair) answerFailure(s *edit.Site) error {
 func (r *repair) returnError(s *edit.Site) (err error) {
 	switch {
 	case facts.CallersOf(s).Others:
-		return edit.Decline("code that handles no message calls the function too, and would get a new error", "")
+		return errors.New("code that handles no message calls the function too, and would get a new error")
 	case edit.EndsInError(s.Results()):
 		_, err = r.failWith(s, func(err string) string { return rewrite.Returning(s).Text(r.change.In(s.File), err, "") })
 	case canGainError(s):
 		err = r.addErrorResult(s)
 	default:
-		return edit.Decline("the function cannot be given an error result", "")
+		return errors.New("the function cannot be given an error result")
 	}
 	if err != nil {
 		return err

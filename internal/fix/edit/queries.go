@@ -67,7 +67,7 @@ func (c *Change) ReplaceQuery(f *File, lit *ast.BasicLit, text string) error {
 		return number
 	})
 	if numbered != strings.TrimSpace(old) || lit.Value[0] != '`' {
-		return Decline("the query in "+filepath.Base(source.Name)+" differs from the text that sqlc has generated", "change that query, and run sqlc")
+		return errors.New("the query in " + filepath.Base(source.Name) + " differs from the text that sqlc has generated")
 	}
 	query := strings.TrimSpace(strings.TrimPrefix(text, header))
 	c.In(f).Replace(lit, "`"+header+"\n"+query+"\n`")

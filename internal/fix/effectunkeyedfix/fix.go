@@ -23,14 +23,13 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if s == nil || f.Category == category.KeyPerAttempt {
 		return nil
 	}
-	const byHand = "pass a key that is derived from the message to the service"
 	setter := keySetter(s)
 	list, i := s.Block()
 	if setter == "" || list == nil || len(f.Flow) == 0 || f.Flow[len(f.Flow)-1].Pos != f.Pos {
-		return fix.Decline("the call does not take a request variable that can hold a key", byHand)
+		return fix.Decline("the call does not take a request variable that can hold a key")
 	}
 	if s.InLoop() || len(f.Flow) > 1 {
-		return fix.Decline("the call may run more than once for one message", byHand)
+		return fix.Decline("the call may run more than once for one message")
 	}
 	found, _ := facts.MessageID(s)
 	if found == nil || len(found.ID) != 1 {
@@ -38,7 +37,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	}
 	value, ok := facts.Select(p, found.Message, found.ID[0])
 	if !ok || !types.Identical(value.Type, types.Typ[types.String]) {
-		return fix.Decline("the ID of the message is not a string", byHand)
+		return fix.Decline("the ID of the message is not a string")
 	}
 	id := value.Text
 	// The prefix separates the requests that one message causes.

@@ -2,11 +2,11 @@ package facts
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -39,7 +39,7 @@ const (
 // actions returns the actions among the steps of a finished walk.
 func (w *stepWalker) actions() (list []action, err error) {
 	if w.entered > limit.FixCallees.Max() {
-		return nil, edit.Decline("the handler calls too many functions to check what the edit would change", "")
+		return nil, errors.New("the handler calls too many functions to check what the edit would change")
 	}
 	pass := check.NewPass("", w.prog)
 	for _, x := range w.steps {

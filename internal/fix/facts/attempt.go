@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -107,7 +108,7 @@ func (p *Program) attemptsAt(s *edit.Site) (list []attempt, err error) {
 		w := p.newStepWalker()
 		w.visitAround(chain)
 		if w.entered > limit.FixCallees.Max() {
-			return nil, edit.Decline("the handler is too large for the fix to verify that a retry is harmless", "")
+			return nil, errors.New("the handler is too large for the fix to verify that a retry is harmless")
 		}
 		list = append(list, attempt{Chain: chain, steps: w.steps})
 	}

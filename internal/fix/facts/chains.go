@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -28,9 +29,9 @@ func (p *Program) instancesOf(s *edit.Site) []ir.Call {
 func (p *Program) chainsTo(s *edit.Site) ([]paths.Chain, error) {
 	switch list, isComplete := p.chainsToCalls(p.instancesOf(s)); {
 	case !isComplete:
-		return nil, edit.Decline("too many call chains lead to "+s.CalleeName(s.Call), "")
+		return nil, errors.New("too many call chains lead to " + s.CalleeName(s.Call))
 	case list == nil:
-		return nil, edit.Decline("no call chain from a handler to "+s.CalleeName(s.Call)+" was found", "")
+		return nil, errors.New("no call chain from a handler to " + s.CalleeName(s.Call) + " was found")
 	default:
 		return list, nil
 	}
@@ -82,7 +83,7 @@ func (p *Program) chainsToCalls(calls []ir.Call) (list []paths.Chain, isComplete
 func (p *Program) redeliveredChains(s *edit.Site) ([]paths.Chain, error) {
 	chains, isComplete := p.chainsToCalls(operationOf(s))
 	if !isComplete {
-		return nil, edit.Decline("too many call chains lead to "+s.CalleeName(s.Call), "")
+		return nil, errors.New("too many call chains lead to " + s.CalleeName(s.Call))
 	}
 	isDeliveredOnce := func(c paths.Chain) bool { return c.Handler.Ack != "" && !paths.Redelivered(&c.Handler) }
 	return slices.DeleteFunc(chains, isDeliveredOnce), nil

@@ -103,13 +103,13 @@ func (w *RowWrite) CheckOnlyCodeSets(name string) error {
 // may reject the newer one.
 func (w *RowWrite) CheckKeepsOrder(name string, value types.Type) error {
 	if err := w.CheckOnlyCodeSets(name); err != nil {
-		return edit.Decline(err.Error()+", so new messages could look outdated", "")
+		return errors.New(err.Error() + ", so new messages could look outdated")
 	}
 	const microseconds = 6
 	c, isTime, flaw := w.ColumnOf(name), edit.IsTime(value), ""
 	switch {
 	case !IsOrdered(value):
-		return edit.Decline("the value for "+name+" is not a plain integer or time.Time, so it may be missing or sort wrongly", "")
+		return errors.New("the value for " + name + " is not a plain integer or time.Time, so it may be missing or sort wrongly")
 	case isTime && slices.Equal(Databases(w.Site.Module), []string{"sqlite"}):
 		flaw = "is compared as text in SQLite"
 	case c.Name == "":
@@ -124,7 +124,7 @@ func (w *RowWrite) CheckKeepsOrder(name string, value types.Type) error {
 		flaw = "rounds the time"
 	}
 	if flaw != "" {
-		return edit.Decline(name+" "+flaw+", so new messages could look outdated", "")
+		return errors.New(name + " " + flaw + ", so new messages could look outdated")
 	}
 	return nil
 }
@@ -152,9 +152,9 @@ func (w *RowWrite) CheckVersionColumn(name string, value types.Type, adds bool) 
 		isShared := x.set(name) != nil || adds && x.inHandler && len(x.sets()) > 0
 		switch {
 		case i >= len(w.own) && x.setsLocally(name):
-			return edit.Decline(fmt.Sprintf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name), "")
+			return fmt.Errorf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name)
 		case isShared && !slices.EqualFunc(x.columnsBeside(name), columns, sameColumn):
-			return edit.Decline(fmt.Sprintf("the write at %s would share %s but changes other columns, so a late change would be lost", x.place(), name), "")
+			return fmt.Errorf("the write at %s would share %s but changes other columns, so a late change would be lost", x.place(), name)
 		}
 	}
 	return nil
@@ -198,7 +198,7 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 	fields := edit.FieldsOf(row)
 	i := slices.IndexFunc(fields, func(v *types.Var) bool { return sameColumn(v.Name(), column) && IsOrdered(v.Type()) })
 	if i < 0 {
-		return nil, edit.Decline("the fix found no field of the row's struct that could hold the message's "+column, "add that field to the struct, and a column for it to the table")
+		return nil, errors.New("the fix found no field of the row's struct that could hold the message's " + column)
 	}
 	field, tag := fields[i], strings.ToLower(ssax.StructOf(row).Tag(i))
 	isStamped := w.own[0].effect.Statement == nil && (field.Name() == "UpdatedAt" || field.Name() == "CreatedAt")
@@ -206,7 +206,7 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 		return value.Expr == nil || edit.Is[*ast.BinaryExpr](value.Expr) || !value.Out && ClockCall(value.Pkg, value.Expr) != nil
 	}
 	if generatingTag.MatchString(tag) || isStamped && !strings.Contains(tag, "time:false") || slices.ContainsFunc(origin.Assignments(w.Site.Module, field), isComputed) {
-		return nil, edit.Decline("the ORM or other code sets "+field.Name()+" from the local clock or a counter, so new messages could look outdated", "")
+		return nil, errors.New("the ORM or other code sets " + field.Name() + " from the local clock or a counter, so new messages could look outdated")
 	}
 	return field, nil
 }
@@ -230,11 +230,11 @@ func (w *RowWrite) CheckNewColumn() error {
 		return errors.New("a new column for the version could break a trigger that copies the rows of " + t.Name)
 	}
 	if name := w.q.prog.Store.Schema().WholeRowRoutine(cmp.Or(tableName(w.own[0].effect), w.Table)); name != "" {
-		return edit.Decline("a new column for the version could break the function "+name+" of the schema, which does not list its columns", "list them")
+		return errors.New("a new column for the version could break the function " + name + " of the schema, which does not list its columns")
 	}
 	for _, table := range []string{catalog.BareName(w.Table), ""} {
 		if at := w.q.wholeRows()[table]; at != "" {
-			return edit.Decline("a new column for the version could break the statement at "+at+", which does not list its columns", "list them")
+			return errors.New("a new column for the version could break the statement at " + at + ", which does not list its columns")
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"go/ast"
 	"slices"
 
@@ -92,7 +93,7 @@ func (p *Program) refusalsAround(chain paths.Chain) ([]step, error) {
 	w := p.newStepWalker()
 	w.visitAround(chain)
 	if w.entered > limit.FixCallees.Max() {
-		return nil, edit.Decline("the handler is too large for the fix to verify that it needs no redelivery", "")
+		return nil, errors.New("the handler is too large for the fix to verify that it needs no redelivery")
 	}
 	isNack := func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
 	isDeferred := func(c ir.Call) bool { return c.Node.Kind == ir.NodeDefer }
@@ -118,9 +119,8 @@ func (p *Program) checkNotRefusedBefore(path []ir.Call, refusals []step) error {
 		}
 		after := p.prog.Outcomes.Ask(outcome.Question{Path: refusal.path, Outcome: outcome.Succeeds, Watch: untilNextMessage})
 		if after.Runs(path) != outcome.Never {
-			return edit.Decline("the code may refuse the message with "+describeCall(refusal.Call)+
-				" and go on to commit, but a redelivery would skip the work",
-				"stop handling a message once it is refused")
+			return errors.New("the code may refuse the message with " + describeCall(refusal.Call) +
+				" and go on to commit, but a redelivery would skip the work")
 		}
 	}
 	return nil
@@ -135,7 +135,7 @@ func (p *Program) claimedStatements(s *edit.Site, code ast.Node) ([][]ir.Call, e
 		}
 		below, complete := p.pathsTo(c, ReadsStore|WritesStore)
 		if !complete || len(below) == 0 {
-			return nil, edit.Decline("not all statements below "+describeCall(c)+" could be listed", "")
+			return nil, errors.New("not all statements below " + describeCall(c) + " could be listed")
 		}
 		statements = append(statements, below...)
 	}
@@ -177,20 +177,18 @@ func (w claimWatcher) check(h *handlers.Handler) error {
 	part := w.messages().AnswerPart(w.path[0].Func)
 	after := w.outcomes.Ask(outcome.Question{Path: w.path, Outcome: w.given, Part: part, Watch: w.watch, WatchesTx: true})
 	if !after.IsComplete() {
-		return edit.Decline("not all that follows "+describeCall(statement)+" could be evaluated, "+
-			"so the code may rely on a redelivery that the inbox would skip", "")
+		return errors.New("not all that follows " + describeCall(statement) + " could be evaluated, " +
+			"so the code may rely on a redelivery that the inbox would skip")
 	}
 	for _, end := range after.Endings() {
 		switch {
 		case end.Marks&committed == 0: // without a commit, the inbox lets the next delivery through
 		case w.finalAnswer(h, w.path, end) != accepted:
-			return edit.Decline("after "+describeCall(statement)+
-				", the code may commit and still refuse the message, but a redelivery would skip the work",
-				"return an error before the commit if the message has to come again")
+			return errors.New("after " + describeCall(statement) +
+				", the code may commit and still refuse the message, but a redelivery would skip the work")
 		case end.Marks&(notedNoRow|madeUpForRow) == notedNoRow: // someone may read the log and replay the message
-			return edit.Decline("the code goes on if its write finds no row, "+
-				"and the inbox would then skip a replay of that message",
-				"return an error if no row was changed")
+			return errors.New("the code goes on if its write finds no row, " +
+				"and the inbox would then skip a replay of that message")
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"go/ast"
 	"go/types"
 	"slices"
@@ -40,9 +41,9 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 	callers := CallersOf(s)
 	switch {
 	case callers.Chains > 1:
-		return edit.Decline("the function is reached on several paths, and the fix cannot give each of them its own duplicate check", "")
+		return errors.New("the function is reached on several paths, and the fix cannot give each of them its own duplicate check")
 	case callers.Others && callers.Chains > 0:
-		return edit.Decline("code that handles no message calls the function too", "")
+		return errors.New("code that handles no message calls the function too")
 	}
 	for _, pos := range callers.InLoops {
 		call := s.Anywhere(pos)
@@ -52,7 +53,7 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 			}
 		}
 		if call == nil || call.Function() != s.Function() && !loopsOverMessages(call, message) && !loopsOverHandlers(call) {
-			return edit.Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first", "")
+			return errors.New("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first")
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -53,8 +54,8 @@ func ExpectedErrors(s *edit.Site) ([]Sentinel, error) {
 	}
 	for _, v := range ec.expected {
 		if _, name := v.Split(); slices.Contains(ec.outages, string(v)) {
-			return nil, edit.Decline(ec.name+" returns "+name+" both for an outage and for a message that no "+
-				"retry would help", "return a different error for each")
+			return nil, errors.New(ec.name + " returns " + name + " both for an outage and for a message that no " +
+				"retry would help")
 		}
 	}
 	slices.Sort(ec.expected)
@@ -183,14 +184,13 @@ func (ec *errorCollector) expect(errs []outcome.Error, cause errorCause) error {
 
 // incomplete declines the fix because the evaluator could not list all errors.
 func (ec *errorCollector) incomplete() error {
-	return edit.Decline("not all errors of "+ec.name+" are known, so some may not be worth a retry", "")
+	return errors.New("not all errors of " + ec.name + " are known, so some may not be worth a retry")
 }
 
 // indistinct declines the fix because the error for cause matches no sentinel.
 func (ec *errorCollector) indistinct(cause errorCause) error {
-	return edit.Decline("the error of "+ec.name+" for "+cause.text+" cannot be told from an outage, "+
-		"and no retry would help",
-		"make that case succeed or return an error variable, and run the fix again")
+	return errors.New("the error of " + ec.name + " for " + cause.text + " cannot be told from an outage, " +
+		"and no retry would help")
 }
 
 // mayConflict reports whether st is an insert that a duplicate of the message makes fail.

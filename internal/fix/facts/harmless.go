@@ -143,7 +143,7 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 			at := s.At(x.Node.Pos.Start())
 			isOwn := sharedCalls(x.path, parts.chain.Path) == len(x.path)-1 && !parts.handlesFailure(action{step: x})
 			if isSkipped := at != nil && edit.Encloses(code, at.Around[0]); (isOwn || reads) && !isSkipped {
-				return edit.Decline("the handler may ask for a redelivery after the commit, in "+ir.DeclaredName(x.Func.Name)+", which would skip the work", "")
+				return errors.New("the handler may ask for a redelivery after the commit, in " + ir.DeclaredName(x.Func.Name) + ", which would skip the work")
 			}
 		}
 		if i := slices.IndexFunc(parts.skipped, func(a action) bool { return a.Node.Kind == ir.NodeSend }); i >= 0 {
@@ -153,9 +153,9 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 			switch {
 			case parts.suitsDuplicate(a):
 			case a.kind == readsRows:
-				return edit.Decline("the handler reads "+a.effect.Table+" afterwards, and may ask for a redelivery to finish the work", "")
+				return errors.New("the handler reads " + a.effect.Table + " afterwards, and may ask for a redelivery to finish the work")
 			default:
-				return edit.Decline("a duplicate would repeat "+a.describe()+", and the fix cannot show that this is harmless", "")
+				return errors.New("a duplicate would repeat " + a.describe() + ", and the fix cannot show that this is harmless")
 			}
 		}
 		return checkSharedState(s, code, parts.chain.Path)
@@ -189,7 +189,7 @@ func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
 			continue // all that it does beside the write must suit a late message
 		}
 		if changed := stateChangedBy(w.Site.File, call); len(changed) > 0 && EffectsOf(w.Site.Package, call) == 0 {
-			return edit.Decline("an early return would also skip the change to "+changed[0].Name()+" in "+w.Site.CalleeName(call), "")
+			return errors.New("an early return would also skip the change to " + changed[0].Name() + " in " + w.Site.CalleeName(call))
 		}
 		calls = append(calls, w.q.instancesOf(w.Site.Enclosing(call))...)
 	}
@@ -201,19 +201,19 @@ func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
 		for _, a := range slices.Backward(parts.kept) { // the nearest one explains most
 			if !parts.suitsLateMessage(a) {
 				a.Call = a.path[sharedCalls(a.path, x.chain.Path)]
-				return edit.Decline("the fix cannot tell whether a late message must also skip "+a.place(), "")
+				return errors.New("the fix cannot tell whether a late message must also skip " + a.place())
 			}
 			if a.kind != readsRows && !parts.handlesFailure(a) && skipped != nil && passesThrough(a.path, callsOfNode(w.Site, edit.SpanOf(skipped))) {
-				return edit.Decline("an early return would also skip "+a.place(), "")
+				return errors.New("an early return would also skip " + a.place())
 			}
 		}
 		for _, a := range parts.skipped {
 			if a.phase != inCall && (a.kind == unknownAction || a.kind == writesKey) {
-				return edit.Decline("an early return would also skip "+a.place(), "")
+				return errors.New("an early return would also skip " + a.place())
 			}
 		}
 		if v := rememberedBeside(w.Site, x.chain.Path); v != nil {
-			return edit.Decline("the fix cannot tell whether a late message must also skip the change to "+v.Name(), "")
+			return errors.New("the fix cannot tell whether a late message must also skip the change to " + v.Name())
 		}
 	}
 	return w.checkTriggers()
@@ -227,7 +227,7 @@ func MayRollBack(s *edit.Site) error {
 		attempts, _ := q.attemptsAt(write)
 		for _, a := range attempts {
 			if name := (retry{Program: q, attempt: a}).changedVariable(s.Module); name != "" {
-				return edit.Decline("a rollback would not undo the change to "+name+", which a redelivery may repeat", "change it after the writes")
+				return errors.New("a rollback would not undo the change to " + name + ", which a redelivery may repeat")
 			}
 		}
 	}
@@ -241,7 +241,7 @@ func MayRollBack(s *edit.Site) error {
 			case a.kind == writesRows && !kindOfWrite(a.effect).Any(Adds|Inserts): // it stores the same values again
 			case a.kind != unknownAction && !precedesWrite: // a rollback comes before it
 			default:
-				return edit.Decline("a rollback was not shown to undo "+a.describe()+", which a redelivery may repeat", "")
+				return errors.New("a rollback was not shown to undo " + a.describe() + ", which a redelivery may repeat")
 			}
 		}
 		return nil

@@ -94,7 +94,7 @@ func delaysIn(s *edit.Site, code ast.Node) (writes []action, delays []delay, err
 // The caller makes the statements use it, and follows their errors within the code.
 func MayJoin(s *edit.Site, code ast.Node) error {
 	if IsPanicDropped(s) {
-		return edit.Decline("the code recovers from a panic, which would hide the rollback of the earlier writes", "return the panic as an error")
+		return errors.New("the code recovers from a panic, which would hide the rollback of the earlier writes")
 	}
 	if v := rememberedIn(s, code); v != nil {
 		return errors.New("a rollback would not undo the change to " + v.Name() + ", which a redelivery may find")
@@ -106,7 +106,7 @@ func MayJoin(s *edit.Site, code ast.Node) error {
 		}
 	}
 	if delays != nil && IsFailureDropped(s) {
-		return edit.Decline("a failed message is not shown to come again, so a rollback could lose the earlier writes", "have a failed message delivered again")
+		return errors.New("a failed message is not shown to come again, so a rollback could lose the earlier writes")
 	}
 	return MayShareTx(s, code, nil)
 }

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"reflect"
 	"slices"
 
@@ -41,7 +42,7 @@ func (p *Program) checkLocks(s *edit.Site, write, later action) error {
 	if obstacle == "" {
 		return nil
 	}
-	return edit.Decline(obstacle+", so two transactions could deadlock", "")
+	return errors.New(obstacle + ", so two transactions could deadlock")
 }
 
 // mayWait reports whether a statement waits for another transaction that has its row.

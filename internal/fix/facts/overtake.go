@@ -1,10 +1,10 @@
 package facts
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -21,14 +21,13 @@ import (
 // checkLate requires that a step does not undo the work of a newer message.
 func (r retry) checkLate(x step) error {
 	if r.ownEffects(x.Call).Any(Publishes) {
-		return edit.Decline("a retry may send the message of "+x.describe()+" after a newer one", "")
+		return errors.New("a retry may send the message of " + x.describe() + " after a newer one")
 	}
 	if r.writes(x) && r.mayUndoNewer(x) {
-		return edit.Decline("the fix cannot show that "+x.describe()+" is harmless if a retry comes after a newer message",
-			"add a condition on a version or on the previous state to that write")
+		return errors.New("the fix cannot show that " + x.describe() + " is harmless if a retry comes after a newer message")
 	}
 	if x.Node.HasEffect(r.mayHitNewRows) {
-		return edit.Decline("the fix cannot show that a retry of "+x.describe()+" leaves newer rows alone", "if it does not, select the rows by a unique key")
+		return errors.New("the fix cannot show that a retry of " + x.describe() + " leaves newer rows alone")
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"iter"
 	"slices"
 
@@ -72,8 +73,7 @@ func MayReturnError(s *edit.Site) error {
 	p := Of(s.Package)
 	for c := range p.receiversOfError(s) {
 		if p.mayBlameSender(c) {
-			return edit.Decline("the fix cannot show that a failure of "+describeCall(c)+" gets a 5xx status, which makes the sender retry",
-				"answer it with a 5xx status")
+			return errors.New("the fix cannot show that a failure of " + describeCall(c) + " gets a 5xx status, which makes the sender retry")
 		}
 	}
 	return nil
@@ -158,14 +158,13 @@ func yieldsClientError(e outcome.Event) bool {
 // checkRetried returns nil if an outage at the last call of path cannot lose a message of the handler h:
 // the message is either retried, or kept for a replay.
 func (p *Program) checkRetried(h *handlers.Handler, path []ir.Call) error {
-	const advice = "retry all errors except those that are known to be final"
 	subject := describeCall(lastInSource(path))
 	after := p.untilAnswer(path, outcome.Outage)
 	if !after.IsComplete() {
-		return edit.Decline("not all that follows a failure of "+subject+" could be evaluated, "+
-			"so one of the added statements may not be retried", "")
+		return errors.New("not all that follows a failure of " + subject + " could be evaluated, " +
+			"so one of the added statements may not be retried")
 	}
-	notShown := edit.Decline("the fix cannot show that the message comes again if "+subject+" or an added statement fails", advice)
+	notShown := errors.New("the fix cannot show that the message comes again if " + subject + " or an added statement fails")
 
 	isRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, path, end) == retried }
 	mayBeRetried := func(end outcome.Ending) bool { return p.finalAnswer(h, path, end)&(retried|unknownAnswer) != 0 }
@@ -180,8 +179,8 @@ func (p *Program) checkRetried(h *handlers.Handler, path []ir.Call) error {
 	case after.Repeats() && !after.TakesNextItem(): // the code has a retry loop of its own
 		return nil
 	case slices.ContainsFunc(p.untilAnswer(path, outcome.AnyError).Endings(), mayBeRetried):
-		return edit.Decline("the code retries only certain errors of "+subject+
-			", and would give up after a failure of the added statements", advice)
+		return errors.New("the code retries only certain errors of " + subject +
+			", and would give up after a failure of the added statements")
 	case allHaveMark(ends, forwarded): // the code itself keeps the message for a replay
 		return nil
 	case catalog.ExchangeBrokers.Has(h.Broker) && allHaveMark(ends, forwarded|discarded):
@@ -202,9 +201,8 @@ func (p *Program) checkDeadLettered(handler *ir.Func, subject string) error {
 	if p.prog.Recovery.RetryPolicy(handler).DeadLetter.IsSafe() {
 		return nil
 	}
-	return edit.Decline("a failure of "+subject+" rejects the message, and no dead-letter exchange was found "+
-		"for its queue, so one of the added statements could lose it",
-		"if the queue has none, add x-dead-letter-exchange where it is declared, and run the fix again")
+	return errors.New("a failure of " + subject + " rejects the message, and no dead-letter exchange was found " +
+		"for its queue, so one of the added statements could lose it")
 }
 
 // lastInSource returns the last call of path that is not in a synthetic wrapper.

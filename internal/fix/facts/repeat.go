@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 	"regexp"
 	"slices"
@@ -63,8 +64,8 @@ func MayRepeat(s *edit.Site, rules Rules) error {
 			}
 		}
 		if name := r.changedVariable(s.Module); name != "" {
-			return edit.Decline("the fix cannot rule out that a retry finds "+name+" changed by the first attempt, "+
-				"and may be skipped or counted twice", "")
+			return errors.New("the fix cannot rule out that a retry finds " + name + " changed by the first attempt, " +
+				"and may be skipped or counted twice")
 		}
 	}
 	return nil
@@ -104,17 +105,17 @@ func (r retry) checkTwice(st step) error {
 		// A duplicate check before the request would stop the second attempt even if the first has sent nothing.
 		unfit := []verdict.Code{verdict.NotRedelivered, verdict.Claimed, verdict.ConditionalWrite, verdict.UniqueKey}
 		if !r.requests().provesSafe(st, unfit...) {
-			return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat", "")
+			return errors.New("the fix cannot show that " + st.describe() + " is safe to repeat")
 		}
 	case effects.Any(Publishes):
-		return edit.Decline("the fix cannot rule out that a retry would send the message of "+st.describe()+" twice", "")
+		return errors.New("the fix cannot rule out that a retry would send the message of " + st.describe() + " twice")
 	case r.usesSystem(st):
-		return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat", "")
+		return errors.New("the fix cannot show that " + st.describe() + " is safe to repeat")
 	case st.Node.Kind == ir.NodeSend, st.Node.Kind == ir.NodeBuffer:
-		return edit.Decline("a retry may repeat what "+st.Func.Name+" adds to a channel or a list", "")
+		return errors.New("a retry may repeat what " + st.Func.Name + " adds to a channel or a list")
 	case access != nil && access.Op != ir.KeyGet && access.Op != ir.KeyDelete:
-		return edit.Decline("a retry may find what "+st.Func.Name+" has put in a map or a cache, "+
-			"and may be skipped or counted twice", "")
+		return errors.New("a retry may find what " + st.Func.Name + " has put in a map or a cache, " +
+			"and may be skipped or counted twice")
 	}
 	return nil
 }
@@ -122,7 +123,7 @@ func (r retry) checkTwice(st step) error {
 // checkWriteTwice is checkTwice for a write to a store.
 func (r retry) checkWriteTwice(st step) error {
 	if r.firesTriggerAgain(st) {
-		return edit.Decline("a retry may fire a trigger of "+st.table()+" twice", "")
+		return errors.New("a retry may fire a trigger of " + st.table() + " twice")
 	}
 	// A subquery on the same table may select another row the second time.
 	rereads := st.Node.HasEffect(func(e *ir.Effect) bool {
@@ -130,8 +131,7 @@ func (r retry) checkWriteTwice(st step) error {
 	})
 	// NotRedelivered would no longer hold after the fix.
 	if rereads || !r.duplicates().alongPath(st).provesSafe(st, verdict.NotRedelivered) {
-		return edit.Decline("the fix cannot show that "+st.describe()+" is safe to repeat",
-			"")
+		return errors.New("the fix cannot show that " + st.describe() + " is safe to repeat")
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func (r retry) firesTriggerAgain(st step) bool {
 // such work would never be done for a message whose call fails each time.
 func (r retry) checkSkipped(st step) error {
 	if st.phase == afterCall && r.isWork(st) && r.prog.Outcomes.After(r.Path, outcome.Fails).Runs(st.path) != outcome.Never {
-		return edit.Decline(st.describe()+" may run although "+r.name+" has failed, and the fix would skip it", "")
+		return errors.New(st.describe() + " may run although " + r.name + " has failed, and the fix would skip it")
 	}
 	return nil
 }
@@ -171,8 +171,8 @@ func (r retry) checkUndone(st step) error {
 	}
 	isInCallback := slices.ContainsFunc(r.Path, check.HasEffect(catalog.RunInTx))
 	if commits, _ := r.prog.Outcomes.Commits(r.Path, outcome.Fails, isInCallback); commits != outcome.Never {
-		return edit.Decline(st.describe()+" may be committed although "+r.name+" has failed, "+
-			"and the fix would roll it back", "")
+		return errors.New(st.describe() + " may be committed although " + r.name + " has failed, " +
+			"and the fix would roll it back")
 	}
 	return nil
 }
@@ -183,7 +183,6 @@ func (r retry) checkUndone(st step) error {
 //	markPaid(id)
 //	err := ship(id)
 func (r retry) checkRecorded(st step) error {
-	const next = "make the writes in one transaction"
 	if !r.writes(st) {
 		return nil
 	}
@@ -191,8 +190,8 @@ func (r retry) checkRecorded(st step) error {
 		return o.Code.Verdict() == verdict.Unsafe && paths.OnPath(st.path, o.Site.At.Func)
 	}
 	if slices.ContainsFunc(r.claims()[st.Node], isFaulty) {
-		return edit.Decline("the duplicate check before "+st.describe()+" may skip a retry, "+
-			"or let it through twice", next)
+		return errors.New("the duplicate check before " + st.describe() + " may skip a retry, " +
+			"or let it through twice")
 	}
 	// The write stays if a later part of the call fails outside the write's transaction.
 	mayFailApart := func(other step) bool {
@@ -214,8 +213,8 @@ func (r retry) checkRecorded(st step) error {
 		return isLaterWrite && r.guards().DuplicateGuard(r.guards().FromFrames(other.path)).IsValid()
 	}
 	if slices.ContainsFunc(r.steps, mayFailApart) && slices.ContainsFunc(r.steps, mayNotice) {
-		return edit.Decline(st.describe()+" stays if "+r.name+" fails, "+
-			"so a retry may skip the rest or do it differently", next)
+		return errors.New(st.describe() + " stays if " + r.name + " fails, " +
+			"so a retry may skip the rest or do it differently")
 	}
 	return nil
 }
@@ -245,7 +244,7 @@ func (r retry) checkKnown(st step) error {
 		return nil
 	}
 	if cmp.Or(r.pass.Unresolved(st.Call), r.pass.UnreadLibrary(st.Node), r.pass.UnreadService(st.Node)).IsValid() {
-		return edit.Decline("it is not known whether "+st.describe()+" may run again or later", "")
+		return errors.New("it is not known whether " + st.describe() + " may run again or later")
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -37,7 +38,7 @@ func RetriesOf(s *edit.Site) (how Retries, err error) {
 			return 0, err
 		}
 		if how != 0 && how != its {
-			return 0, edit.Decline("consumers that retry in different ways share this code", "")
+			return 0, errors.New("consumers that retry in different ways share this code")
 		}
 		how = its
 	}
@@ -67,26 +68,26 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	isLimited, isKept := policy.Limit.IsSafe(), policy.DeadLetter.IsSafe()
 	switch {
 	case catalog.OffsetBrokers.Has(h.Broker):
-		return 0, edit.Decline("the fix cannot choose a dead-letter topic for a failed message", "")
+		return 0, errors.New("the fix cannot choose a dead-letter topic for a failed message")
 	case h.Cumulative:
-		return 0, edit.Decline("the ack of a later message would also cover the failed one", "")
+		return 0, errors.New("the ack of a later message would also cover the failed one")
 	case h.Sender().Retries == catalog.RetriesOnRequest:
-		return 0, edit.Decline("the sender does not repeat a failed request by itself", "")
+		return 0, errors.New("the sender does not repeat a failed request by itself")
 	case h.AcksEarly, h.MayAckEarly, h.Detached:
-		return 0, edit.Decline("the fix cannot show that the acknowledgement waits until the handler ends", "")
+		return 0, errors.New("the fix cannot show that the acknowledgement waits until the handler ends")
 	case h.Ack == ir.AckResponse && broker.AfterNack == "": // a broker that pushes needs a limit like any other
 		return BySender, nil
 	case h.IsWebhook() && h.Ack == ir.AckReturn:
-		return 0, edit.Decline("the framework decides which status an error gets", "")
+		return 0, errors.New("the framework decides which status an error gets")
 	case h.Ack == ir.AckReturn && broker.AfterError == catalog.Backoff:
 		// The job libraries on Redis archive a job after its last attempt.
 		if isLimited && isKept || h.Broker == catalog.RedisBroker && h.RunsJobs() {
 			return ByJobQueue, nil
 		}
 	case policy.HasUnnamedExchange: // the default exchange routes by the name of the queue
-		return 0, edit.Decline("the dead-letter exchange may route a failed message straight back to its queue", "")
+		return 0, errors.New("the dead-letter exchange may route a failed message straight back to its queue")
 	case policy.Broker == "nats" && policy.MaxDeliveries == 1:
-		return 0, edit.Decline("MaxDeliver permits no second delivery", "raise it, and run the fix again")
+		return 0, errors.New("MaxDeliver permits no second delivery")
 	case isLimited && isKept:
 		return ByBroker, nil
 	case isLimited && policy.Broker == "nats": // the message stays in its stream, and an advisory names it
@@ -94,13 +95,11 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 	case isKept && policy.Broker == "amqp":
 		return OnlyDeadLetter, nil
 	case policy.Broker == "nats":
-		return 0, edit.Decline("no MaxDeliver could be traced to this handler, so a message that always fails might come back forever",
-			"if the consumer has none, set one where it is created, and run the fix again")
+		return 0, errors.New("no MaxDeliver could be traced to this handler, so a message that always fails might come back forever")
 	case policy.Broker == "amqp":
-		return 0, edit.Decline("the fix could not tell whether this queue has a dead-letter exchange",
-			"if it has none, add x-dead-letter-exchange where it is declared, and run the fix again")
+		return 0, errors.New("the fix could not tell whether this queue has a dead-letter exchange")
 	}
-	return 0, edit.Decline("the fix could not find both a limit for retries and a place for a message that always fails", "")
+	return 0, errors.New("the fix could not find both a limit for retries and a place for a message that always fails")
 }
 
 // HandsBack reports whether the function of s reacts to a failure of that call by starting the

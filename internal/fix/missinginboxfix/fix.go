@@ -13,9 +13,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	write := p.CallAt(f.Pos)
 	switch {
 	case f.Retried:
-		return fix.Decline("a retry loop generates the key again, and an inbox does not cover that", "")
+		return fix.Decline("a retry loop generates the key again, and an inbox does not cover that")
 	case f.Remedy != "":
-		return fix.Decline("the code does not show what makes two jobs the same", "")
+		return fix.Decline("the code does not show what makes two jobs the same")
 	case write == nil:
 		return nil
 	}

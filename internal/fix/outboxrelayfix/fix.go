@@ -16,19 +16,18 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	if len(f.Flow) == 0 || !f.UnlockedInTx {
-		return fix.Decline("the rows are not selected, published and marked in one transaction", "do all three in one transaction")
+		return fix.Decline("the rows are not selected, published and marked in one transaction")
 	}
-	const next = "add FOR UPDATE SKIP LOCKED to the query"
 	s := p.Site(f.Flow[0].Pos)
 	if s == nil {
-		return fix.Decline("the query is not in this package", next)
+		return fix.Decline("the query is not in this package")
 	}
 	query, err := rewrite.AmendSQL(s)
 	if err == nil {
 		err = query.SkipLocked()
 	}
 	if err != nil {
-		return fix.Decline(err.Error(), next)
+		return fix.Decline(err.Error())
 	}
 	e := s.Edits()
 	query.Apply(e)

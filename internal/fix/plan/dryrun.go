@@ -92,7 +92,7 @@ func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (find
 		if slices.ContainsFunc(met, isSame) {
 			continue
 		}
-		need, next := *r.Requires, r.Declined.Next
+		need, next := *r.Requires, r.Requires.Next
 		if need.Scaffold != "" {
 			need.Command = scaffoldCommand(s.pkg, need.Scaffold, when(need.Scaffold == finding.Outbox, " -wire"))
 			next = quotedScaffold.ReplaceAllLiteralString(next, need.Command)
@@ -104,7 +104,7 @@ func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (find
 		if route != nil {
 			return finding.NoFix{Reason: results[0].Declined.Reason, Next: next + when(rest.Next != "", "; then "+rest.Next)}, route
 		}
-		if need.Scaffold != "" { // its next step presumes the scaffold, which the plan may not need
+		if need.Scaffold != "" { // a missing startup presumes the scaffold, which the plan may not need
 			rest = finding.NoFix{Reason: rest.Reason}
 		}
 		deadEnd = cmp.Or(deadEnd, rest)

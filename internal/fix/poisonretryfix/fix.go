@@ -21,14 +21,13 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != category.Unbounded {
 		return nil
 	}
-	const byHand = "set a delivery limit and a dead-letter queue"
 	s := p.Site(f.Pos)
 	if s == nil || !f.Undecodable || !isPermanent(p.CallAt(f.Flow[0].Pos)) {
-		return fix.Decline("the failure may be temporary, so the number of attempts is your choice", byHand)
+		return fix.Decline("the failure may be temporary, so the number of attempts is your choice")
 	}
 	method, selector := s.Method(s.Call)
 	if method == nil {
-		return fix.Decline("a helper requeues the message", byHand)
+		return fix.Decline("a helper requeues the message")
 	}
 	edits := s.Edits()
 	receiver := s.Info.TypeOf(selector.X)
@@ -39,7 +38,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	case entry.Kind == catalog.Requeue && terminate != "" && len(s.Call.Args) == 0:
 		edits.Replace(selector.Sel, terminate)
 	default:
-		return fix.Decline(f.Callee+" has no direct counterpart that rejects this one message", byHand)
+		return fix.Decline(f.Callee + " has no direct counterpart that rejects this one message")
 	}
 	return edits.Unsafe("reject the message that cannot be decoded", "the message may be discarded, unless the broker keeps it as a dead letter")
 }

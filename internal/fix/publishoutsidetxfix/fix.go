@@ -3,6 +3,7 @@ package publishoutsidetxfix
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -58,21 +59,20 @@ func checkFailureCounts(write *edit.Site) error {
 	if !facts.MayTolerateFailure(write) {
 		return nil
 	}
-	return edit.Decline("the code keeps the change if "+write.CalleeName(write.Call)+" fails, and the fix would roll it back",
-		"skip the rows that are expected to be refused, return the other errors, and run the fix again")
+	return errors.New("the code keeps the change if " + write.CalleeName(write.Call) + " fails, and the fix would roll it back")
 }
 
 // checkCallersOnFailure fails if a caller makes up for certain failures of the publish job, which it would no
 // longer see, or may conclude from them that the change is stored. For the function of the publish, see errorBranch.
 func checkCallersOnFailure(job *edit.Site) error {
 	if at, ok := facts.FallbackOf(job); ok {
-		return edit.Decline("a failure of "+job.CalleeName(job.Call)+" triggers a fallback, "+at.String()+", which a stored event would skip", "")
+		return errors.New("a failure of " + job.CalleeName(job.Call) + " triggers a fallback, " + at.String() + ", which a stored event would skip")
 	}
 	if at, ok := facts.PublishForgivenAt(job); ok {
-		return edit.Decline("the caller of "+at.String()+" may take a failure of "+job.CalleeName(job.Call)+" for a success, although the change would now be rolled back", "")
+		return errors.New("the caller of " + at.String() + " may take a failure of " + job.CalleeName(job.Call) + " for a success, although the change would now be rolled back")
 	}
 	if h := facts.WideHandling(job); h != nil && h.Returns() && returnsValueWithError(job, h.End().(*ast.ReturnStmt)) {
-		return edit.Decline("the value that is returned after a failure of "+job.CalleeName(job.Call)+" may say that the change is stored, although it would now be rolled back", "")
+		return errors.New("the value that is returned after a failure of " + job.CalleeName(job.Call) + " may say that the change is stored, although it would now be rolled back")
 	}
 	return nil
 }
@@ -102,9 +102,9 @@ func returnsValueWithError(s *edit.Site, ret *ast.ReturnStmt) bool {
 func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	switch f.Category {
 	case category.OutboxUncommitted:
-		return fix.Decline("the code does not show where the work is complete", ""), storage{}
+		return fix.Decline("the code does not show where the work is complete"), storage{}
 	case category.OutboxErrorIgnored:
-		return fix.Decline("the callers may not expect a failure", ""), storage{}
+		return fix.Decline("the callers may not expect a failure"), storage{}
 	}
 	if f.IsDatabaseJob {
 		return fixJob(p, f), storage{}
@@ -120,7 +120,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	default:
 		rows = rowsOf(job)
 		if store := catalog.TraitsOf(f.Store).Recipe; store != "" && len(rows) == 0 {
-			return fix.Decline("no outbox is generated for "+store, ""), storage{}
+			return fix.Decline("no outbox is generated for " + store), storage{}
 		}
 		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
 			if results, code := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {
@@ -142,13 +142,13 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	}
 	switch {
 	case len(fix.Offered(results)) > 1:
-		results = fix.Decline("several rewrites fit, and the code does not show which is intended", "")
+		results = fix.Decline("several rewrites fit, and the code does not show which is intended")
 	case len(generated) > 0 && len(fix.Offered(results)) == 0 && len(p.Module.Lookup("outboxRoute")) > 0: // the rows are those of other routes
 		results = generated
 	case len(results) > 0:
 		results = byEvidence(f, results)
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
-		results = fix.Decline("the fix cannot pass one transaction to both the write and the outbox insert", "")
+		results = fix.Decline("the fix cannot pass one transaction to both the write and the outbox insert")
 	case len(generated) > 0 && generated[0].Declined.Reason == onlyMail: // wiring would add even more
 		results = generated
 	default:
@@ -168,9 +168,9 @@ func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	writers, wired := facts.Of(p).Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
 	switch {
 	case slices.ContainsFunc(writers, func(w facts.OutboxWriter) bool { return len(w.Relays) > 0 }):
-		return fix.Decline(noMatch, "") // wiring would add a second outbox
+		return fix.Decline(noMatch) // wiring would add a second outbox
 	case publish == nil:
-		return fix.Decline("the publish is in code that cannot be edited", "")
+		return fix.Decline("the publish is in code that cannot be edited")
 	case len(writers) > 0, len(facts.Of(p).Relays()) > 0:
 		return fix.Require(noMatch, "run "+wire, wired)
 	}
@@ -209,14 +209,14 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 	}
 	switch {
 	case half == nil || r.Body() != half.Body() && r.spawn == nil:
-		return fix.Decline("the change and the event are in different functions", "")
+		return fix.Decline("the change and the event are in different functions")
 	case formOf(r.Site) == nil:
-		return fix.Decline("the result of the call is used for more than an error check", "")
+		return fix.Decline("the result of the call is used for more than an error check")
 	}
 	run := literalOf(half.Call)
 	switch {
 	case r.spawn != nil && kind != category.AfterCommit && kind != category.DualWrite:
-		return fix.Decline("the publish runs in a goroutine that may outlast the transaction", "")
+		return fix.Decline("the publish runs in a goroutine that may outlast the transaction")
 	case kind == category.AfterCommit && run != nil, kind == category.OutboxOutsideTx && run != nil && half.Call.End() < r.Call.Pos():
 		return r.inLiteral(half, run)
 	case kind == category.AfterCommit:
@@ -239,7 +239,7 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 	case kind == category.DualWrite:
 		return r.together(half)
 	}
-	return fix.Decline("the publish comes before the write", "")
+	return fix.Decline("the publish comes before the write")
 }
 
 // commitBetween is the commit, of the transaction that the function ends, that stands

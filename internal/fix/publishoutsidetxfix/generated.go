@@ -46,14 +46,14 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	if out != nil && out.generated != nil && sendsMail(commandOf(job)) {
-		return fix.Decline(onlyMail, "")
+		return fix.Decline(onlyMail)
 	}
 	var r *row
 	if err == nil {
 		r, err = generatedRow(job, out, carriers)
 	}
 	if err != nil {
-		return fix.Decline(err.Error(), "")
+		return fix.Decline(err.Error())
 	}
 	return r.offer(f.Category, half)
 }
@@ -240,11 +240,11 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 			change.Leaves("Run deliverylint scaffold outbox -force, with the -dir of package " + out.Name() + ". Its relay is from an earlier release, and can stall or reorder messages.")
 		}
 		if err != nil {
-			return fix.Decline(err.Error(), "")
+			return fix.Decline(err.Error())
 		}
 		started, err := rt.start(change, at.db)
 		if err != nil {
-			return fix.Decline(err.Error(), "")
+			return fix.Decline(err.Error())
 		}
 		assumptions := []string{
 			"the message may arrive later or twice, a failure to store it should fail the change, and a refusal by the broker should not",

@@ -35,9 +35,9 @@ func fixJob(p *edit.Package, f *finding.Finding) []finding.Fix {
 	}
 	switch {
 	case len(fix.Offered(results)) > 1:
-		return fix.Decline("several rewrites fit, and the code does not show which is intended", "")
+		return fix.Decline("several rewrites fit, and the code does not show which is intended")
 	case len(results) > 0:
 		return byEvidence(f, results)
 	}
-	return fix.Decline("no call that takes the transaction of the change can replace this one", "")
+	return fix.Decline("no call that takes the transaction of the change can replace this one")
 }

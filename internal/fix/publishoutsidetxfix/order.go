@@ -69,8 +69,7 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 	if s := o.siteAt(named.Pos); s != nil && s.Call != nil {
 		named.Callee = s.CalleeName(facts.SendIn(s.File, s.Call))
 	}
-	return edit.Decline(fmt.Sprintf("the fix cannot move %s (%s) to the outbox too, so its messages could overtake the stored ones", named.Callee, edit.Place(named.Pos)),
-		"if their order does not matter, declare `ordered: false` for its topic under `topics` in .deliverylint.yml")
+	return fmt.Errorf("the fix cannot move %s (%s) to the outbox too, so its messages could overtake the stored ones", named.Callee, edit.Place(named.Pos))
 }
 
 type orderCheck struct {

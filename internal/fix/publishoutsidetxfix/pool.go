@@ -24,14 +24,14 @@ func throughTx(s, other *edit.Site) []finding.Fix {
 		return nil
 	}
 	if edit.Is[*ast.GoStmt](s.Around[1]) || edit.Is[*ast.DeferStmt](s.Around[1]) {
-		return fix.Decline("the call may run after the transaction has ended", "")
+		return fix.Decline("the call may run after the transaction has ended")
 	}
 	open := facts.OpenTx(s)
 	if open == nil || !edit.Declares(s.Function(), open.Var) || !sameCall(s, open.Var.Type(), sel) {
 		return nil
 	}
 	if err := facts.MayShareTx(s, extentOf(s, open), nil); err != nil {
-		return fix.Decline(err.Error(), "")
+		return fix.Decline(err.Error())
 	}
 	e := s.Edits()
 	e.Replace(sel.X, open.Var.Name())

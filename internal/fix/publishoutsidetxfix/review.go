@@ -27,12 +27,7 @@ type review struct {
 
 func (v *review) assume(text string) { v.assumptions = append(v.assumptions, text) }
 
-func (v *review) decline(reason string) { v.declineUntil(reason, "") }
-
-// declineUntil is like decline for an obstacle that the step next removes.
-func (v *review) declineUntil(reason, next string) {
-	v.declined = append(v.declined, fix.Decline(reason, next)...)
-}
+func (v *review) decline(reason string) { v.declined = append(v.declined, fix.Decline(reason)...) }
 
 func (v *review) add(other review) {
 	v.assumptions = append(v.assumptions, other.assumptions...)
@@ -54,7 +49,7 @@ func (v review) offer(e *edit.Edits, message string) []finding.Fix {
 	if fixes := e.Safe(message); fixes != nil {
 		return edit.Assuming(fixes, v.assumptions...)
 	}
-	return fix.Decline("the rewritten code would not compile or would need reformatting", "")
+	return fix.Decline("the rewritten code would not compile or would need reformatting")
 }
 
 // sameDatabase checks that a store, which uses the pool own, can be written through a
@@ -162,7 +157,7 @@ func (v *review) followsSuccess(r *row, change *edit.Site) {
 func (v *review) takesStatement(f *edit.File, pos token.Pos) {
 	s := &edit.Site{File: f, Around: f.PathTo(pos)}
 	if query := facts.UnreadQuery(s, pos); query != nil {
-		v.declineUntil("the results of "+s.CalleeName(query)+" may still be open, which keeps the connection busy", "read and close them first")
+		v.decline("the results of " + s.CalleeName(query) + " may still be open, which keeps the connection busy")
 	}
 	if facts.MayHideTables(s, pos) {
 		v.decline("the transaction sets its search_path or role, and may not reach the outbox")

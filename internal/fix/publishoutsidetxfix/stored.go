@@ -2,6 +2,7 @@ package publishoutsidetxfix
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -57,7 +58,7 @@ func storeCall(job *edit.Site) (*storedCall, error) {
 		param := sig.Params().At(min(i, sig.Params().Len()-1))
 		name := param.Name()
 		if name == "exchange" && !c.isFixed(arg) {
-			return nil, edit.Decline("the exchange can differ between messages, so one for a missing exchange would delay those for the others", "")
+			return nil, errors.New("the exchange can differ between messages, so one for a missing exchange would delay those for the others")
 		}
 		isLeading := len(c.values) == 0 && ssax.IsString(param.Type()) && job.Info.Types[arg].Value != nil
 		isRoutingKey := hasExchange && name == "key"

@@ -51,15 +51,15 @@ func (r *row) inPlace(half *edit.Site) []finding.Fix {
 }
 
 func declineNoError() []finding.Fix {
-	return fix.Decline("the function does not show how it would report a failure to store the event", "move the transaction and the publish into a function that returns an error")
+	return fix.Decline("the function does not show how it would report a failure to store the event")
 }
 
 func declineUnchecked() []finding.Fix {
-	return fix.Decline("the change is not followed by a plain error check that returns", "")
+	return fix.Decline("the change is not followed by a plain error check that returns")
 }
 
 func declineMove(err error) []finding.Fix {
-	return fix.Decline(err.Error(), "")
+	return fix.Decline(err.Error())
 }
 
 // aboveCommit stores the row above the commit, where a failure rolls back.
@@ -110,7 +110,7 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 	last := edit.FinalReturn(lit.Body.List)
 	switch {
 	case last == nil || len(last.Results) != 1 || !onlyError(r.Enclosing(last).Results()):
-		return fix.Decline("the transaction's function does not end by returning one error", "")
+		return fix.Decline("the transaction's function does not end by returning one error")
 	case check == nil || !check.Returns():
 		return declineUnchecked()
 	}
@@ -123,9 +123,9 @@ func (r *row) inLiteral(run *edit.Site, lit *ast.FuncLit) []finding.Fix {
 	case err != nil:
 		return declineMove(err)
 	case facts.MayForgive(run):
-		return fix.Decline(r.CalleeName(run.Call)+" can succeed although its function has failed, which would skip the event", "")
+		return fix.Decline(r.CalleeName(run.Call) + " can succeed although its function has failed, which would skip the event")
 	case m.Modifies && facts.MayRunAgain(run):
-		return fix.Decline("building the event changes a value, and "+r.CalleeName(run.Call)+" may run its function twice", "")
+		return fix.Decline("building the event changes a value, and " + r.CalleeName(run.Call) + " may run its function twice")
 	}
 	at.review.earlyReturns(r, lit, last)
 	at.review.deferredCalls(m, run, lit)

@@ -7,7 +7,6 @@ import (
 	"go/types"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -18,37 +17,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// declineAfter declines with the step that would let the fix apply.
-func declineAfter(reason, step string) []finding.Fix {
-	return fix.Decline(reason, step+" and run the fix again")
-}
-
 // declineRegion declines because of an error from package txregion.
 func declineRegion(err error) []finding.Fix {
-	if errors.Is(err, txregion.ErrOldOutbox) {
-		return declineAfter(err.Error(), "delete package dbtx, regenerate both with `deliverylint scaffold outbox -wire`,")
+	results := fix.Declined(err)
+	if obstacles, ok := errors.AsType[txregion.Obstacles](err); ok && obstacles.OnlyLackRelay() { // the walk has ended, and found no other
+		results[0].Declined.Next, results[0].Declined.LacksStartup = "add the lines that scaffold printed to the program's startup", true
 	}
-	obstacles, ok := errors.AsType[txregion.Obstacles](err)
-	if !ok {
-		return fix.Decline(err.Error(), "")
-	}
-	if obstacles.OnlyLackRelay() {
-		results := fix.Decline(err.Error(), "add the lines that scaffold printed to the program's startup")
-		results[0].Declined.LacksStartup = true
-		return results
-	}
-	var steps []string
-	for _, o := range obstacles {
-		switch {
-		case !o.NeedsCommit: // no small change is known to lead to a fix
-			return fix.Decline(err.Error(), "")
-		case o.InUnit:
-			steps = append(steps, "move "+o.Subject+" out of "+o.InRegion+" to below the last publish")
-		default:
-			steps = append(steps, "move "+o.InRegion+" below the last publish")
-		}
-	}
-	return declineAfter(err.Error(), strings.Join(slices.Compact(steps), ", "))
+	return results
 }
 
 // fixWired leaves the publish where it is and gives it a context that carries the
@@ -59,15 +34,15 @@ func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) (resul
 	publish = spawningCall(publish, write)
 	switch {
 	case f.Category == category.BeforeWrite:
-		return declineAfter("the publish comes before the write", "move the publish below the write"), nil
+		return fix.Decline("the publish comes before the write"), nil
 	case write == nil || write.Body() != publish.Body():
-		return declineAfter("the change and the event are in different functions", "move the publish into the function that writes"), nil
+		return fix.Decline("the change and the event are in different functions"), nil
 	case f.Category == category.InsideTx:
 		switch tx := facts.OpenTx(publish); {
 		case tx != nil && types.AssignableTo(tx.Var.Type(), withTx.Signature().Params().At(1).Type()):
 			return storeInOpenTx(publish, withTx, tx.Var)
 		case tx == nil && facts.TxRunner(publish) == nil && facts.OpenTx(write) != nil:
-			return fix.Decline(mayHaveEnded, ""), nil
+			return fix.Decline(mayHaveEnded), nil
 		}
 	}
 	candidates, given := regions(write, publish), []string(nil)
@@ -190,10 +165,10 @@ const mayHaveEnded = "the transaction may have ended before the publish"
 
 func storeInOpenTx(publish *edit.Site, withTx *types.Func, tx *types.Var) ([]finding.Fix, []ast.Node) {
 	if slices.ContainsFunc(publish.Around, edit.Is[*ast.DeferStmt]) {
-		return fix.Decline(mayHaveEnded, ""), nil
+		return fix.Decline(mayHaveEnded), nil
 	}
 	if facts.MayBeNil(publish, tx) {
-		return fix.Decline(tx.Name()+" is nil if the transaction could not begin, and the code goes on without one", ""), nil
+		return fix.Decline(tx.Name() + " is nil if the transaction could not begin, and the code goes on without one"), nil
 	}
 	change := publish.Change()
 	assumptions, err := txregion.StoreIn(change, publish, withTx, tx.Name())

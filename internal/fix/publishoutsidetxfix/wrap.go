@@ -36,7 +36,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	case errors.Is(err, rewrite.ErrNoPool):
 		return nil
 	case err != nil:
-		return fix.Decline(err.Error(), "")
+		return fix.Decline(err.Error())
 	case rewrite.DriverOfTx(r.tx) != tx.Driver && !types.AssignableTo(tx.Operand().Type, r.tx):
 		return nil
 	}
@@ -58,7 +58,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	e := r.Edits()
 	begin, err := tx.Begin(e, exit, m.moved()...)
 	if err != nil {
-		return fix.Decline(err.Error(), "")
+		return fix.Decline(err.Error())
 	}
 	commit := "\n" + tx.CheckedCommit(e, exit)
 	if m.form.Return != nil && r.Results().Len() == 1 && len(m.Stays) == 0 && r.spawn == nil {

@@ -12,11 +12,11 @@ import (
 // Fix makes a producer choose the partition by the hash of the key.
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != category.KeyIgnored {
-		return fix.Decline("the code does not show which value identifies the entity", "use the entity's ID, and nothing else, as the key")
+		return fix.Decline("the code does not show which value identifies the entity")
 	}
 	edits, err := rewrite.SetOption(p, f, rewrite.First)
 	if err != nil {
-		return fix.Decline(err.Error(), "give it a balancer that hashes the key")
+		return fix.Decline(err.Error())
 	}
 	return edits.Unsafe("partition by the hash of the key", "no key has more traffic than one partition can take", "other producers of the topic use the same hash function")
 }

@@ -303,7 +303,7 @@ func (q *SQL) Apply(e *edit.Edits) {
 // ApplyToQuery is like [SQL.Apply] for a query of sqlc, whose source it changes too.
 func (q *SQL) ApplyToQuery(c *edit.Change) error {
 	if slices.ContainsFunc(q.args, func(arg argument) bool { return arg.expr == nil }) {
-		return edit.Decline("the guard needs one more parameter in a query that sqlc generates", "")
+		return errors.New("the guard needs one more parameter in a query that sqlc generates")
 	}
 	return c.ReplaceQuery(q.site.File, q.Literal, q.text)
 }

@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -37,13 +38,12 @@ func (r *EarlyReturn) Text(rollback string) string {
 // the site's function. The results may mention entity, which can be nil. It fails if the
 // return would break the function.
 func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, error) {
-	const extract = "move the handling of one message into a function that returns an error"
 	if loop := s.Innermost(); loop != s.Function() && (len(rest) == 0 || loop.Pos() < rest[0].Pos()) {
-		return nil, edit.Decline("the write is in a loop, and an early return would skip the remaining iterations", extract)
+		return nil, errors.New("the write is in a loop, and an early return would skip the remaining iterations")
 	}
 	text, ok := SuccessReturn(s, entity)
 	if !ok || len(rest) == 0 {
-		return nil, edit.Decline("the function's results for a skipped message are unknown", extract)
+		return nil, errors.New("the function's results for a skipped message are unknown")
 	}
 	w := &skipWalker{Site: s, first: rest[0], entity: s.Var(entity), out: EarlyReturn{text: text}}
 	for _, stmt := range rest {
@@ -55,7 +55,7 @@ func ReturnEarly(s *edit.Site, rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn
 	case w.err != nil:
 		return nil, w.err
 	case w.nacks && !w.acks:
-		return nil, edit.Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
+		return nil, errors.New("an early return would leave the delivery unsettled")
 	}
 	lines := slicex.Map(w.answers, w.repeated)
 	if w.answers == nil || edit.FinalReturn(w.answers) == nil {
@@ -187,14 +187,14 @@ func (w *skipWalker) visit(n ast.Node) bool {
 	}
 	switch n := n.(type) {
 	case *ast.GoStmt, *ast.SendStmt:
-		w.err = edit.Decline("an early return would skip a goroutine or a channel send", "move the transaction into its own function")
+		w.err = errors.New("an early return would skip a goroutine or a channel send")
 	case *ast.UnaryExpr:
 		if n.Op == token.ARROW { // it may release a semaphore
-			w.err = edit.Decline("an early return would skip "+w.Source(n), "move the transaction into its own function")
+			w.err = errors.New("an early return would skip " + w.Source(n))
 		}
 	case *ast.DeferStmt:
 		if facts.EffectsOf(w.Package, n).Any(facts.Durable | facts.Settles) {
-			w.err = edit.Decline("an early return would skip a deferred write, publish or ack", "move the transaction into its own function")
+			w.err = errors.New("an early return would skip a deferred write, publish or ack")
 		}
 		return false
 	case *ast.AssignStmt:
@@ -245,7 +245,7 @@ func (w *skipWalker) checkLocal(x ast.Expr) {
 		return later.Pos() < w.first.Pos() && w.UsedBehind(later, v, later.Pos()) && !facts.EffectsOf(w.Package, later).Any(facts.Transacts)
 	}
 	if isOutput || !edit.Declares(w.Function(), v) || edit.Contains(w.Body(), reportsIt) {
-		w.err = edit.Decline("an early return would leave "+w.Source(x)+" unset for the code that runs afterwards", "")
+		w.err = errors.New("an early return would leave " + w.Source(x) + " unset for the code that runs afterwards")
 	}
 }
 
@@ -263,8 +263,7 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 	switch effects := facts.EffectsOf(w.Package, call); {
 	case effects.Any(facts.Durable):
 		if w.committed || effects.Any(facts.Transacts) && effects.Any(facts.Publishes|facts.CallsOut) {
-			w.err = edit.Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
-				"move it into the transaction; store a publish in an outbox")
+			w.err = errors.New(name + " runs after the commit and relies on redelivery when it fails, but the redelivery would return early")
 		}
 		w.nacks = w.nacks || effects.Any(facts.Settles)
 		w.out.Skipped = append(w.out.Skipped, call)
@@ -295,9 +294,9 @@ func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 	}
 	switch {
 	case !deferred && w.out.rollback == "":
-		w.err = edit.Decline("an early return would leave the transaction open", "defer its Rollback")
+		w.err = errors.New("an early return would leave the transaction open")
 	case facts.EffectsOf(w.Package, before).Any(facts.WritesStore):
-		w.err = edit.Decline("the function writes before the point of the check, and an early return would repeat or roll back that write", "")
+		w.err = errors.New("the function writes before the point of the check, and an early return would repeat or roll back that write")
 	}
 }
 

@@ -1,6 +1,7 @@
 package rewrite
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -55,7 +56,7 @@ func Returning(s *edit.Site) *Exit {
 func ExitLike(s *edit.Site, at token.Pos, rollback string, models ...*facts.Handling) (*Exit, error) {
 	x := ExitAt(s, at, models...)
 	if x == nil || x.model == nil && facts.EffectsOf(s.Package, s.Body()).Any(facts.Settles) {
-		return nil, edit.Decline("the function does not show how it reports a failure", "move the work for one message into a function that returns an error")
+		return nil, errors.New("the function does not show how it reports a failure")
 	}
 	x.Rollback = rollback
 	if err := checkNothingHeld(s, at); err != nil || x.model == nil {
@@ -184,7 +185,7 @@ func checkNothingHeld(s *edit.Site, at token.Pos) error {
 		}
 		isClosure := s.Var(call.Fun) != nil && len(call.Args) == 0 && s.Info.Types[call].IsVoid() // as in cancel() and unlock()
 		if isClosure || edit.IsCleanup(&ast.ExprStmt{X: call}) || onlyUnlocks(s.File, call) {
-			return edit.Decline("an early return would skip "+s.Source(call), "defer that call")
+			return errors.New("an early return would skip " + s.Source(call))
 		}
 	}
 	return nil

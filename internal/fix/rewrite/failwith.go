@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -34,7 +35,7 @@ type Failure struct {
 func FailWith(e *edit.Edits, s *edit.Site, f Failure) (replaced ast.Stmt, err error) {
 	h := facts.WideHandling(s)
 	if !DropsError(s) {
-		return nil, edit.Decline("the error of "+s.CalleeName(s.Call)+" is neither discarded nor only logged", "")
+		return nil, errors.New("the error of " + s.CalleeName(s.Call) + " is neither discarded nor only logged")
 	}
 	cleanup, err := skippedCleanup(s, h)
 	if err := cmp.Or(checkUnsettled(s), checkResults(s, h), checkNameable(s, f.Except), err); err != nil {
@@ -193,7 +194,7 @@ func switchLeftBy(s *edit.Site, stmt ast.Stmt) *edit.Site {
 func checkUnsettled(s *edit.Site) error {
 	settles := func(stmt ast.Stmt) bool { return !edit.IsExit(stmt) && reportsSuccess(s, stmt) }
 	if slices.ContainsFunc(s.Ahead(), settles) || facts.EffectsOf(s.Package, s.Call).Any(facts.Settles) {
-		return edit.Decline("the message may be acknowledged before "+s.CalleeName(s.Call)+" returns", "")
+		return errors.New("the message may be acknowledged before " + s.CalleeName(s.Call) + " returns")
 	}
 	return nil
 }
@@ -203,9 +204,9 @@ func checkResults(s *edit.Site, h *facts.Handling) error {
 	isBool := func(x ast.Expr) bool { return !edit.AllBlank(x) && ssax.IsBool(s.Info.TypeOf(x)) }
 	switch {
 	case h.Made != nil && slices.ContainsFunc(h.Made.Lhs, isBool):
-		return edit.Decline(s.CalleeName(s.Call)+" also returns a bool, which may say whether to retry", "")
+		return errors.New(s.CalleeName(s.Call) + " also returns a bool, which may say whether to retry")
 	case h.Discards() && h.Made != nil && !edit.AllBlank(h.Made.Lhs...): // row, _ := find()
-		return edit.Decline("the code goes on with the result of "+s.CalleeName(s.Call)+" whether or not it fails", "")
+		return errors.New("the code goes on with the result of " + s.CalleeName(s.Call) + " whether or not it fails")
 	}
 	return nil
 }
@@ -214,7 +215,7 @@ func checkResults(s *edit.Site, h *facts.Handling) error {
 func checkNameable(s *edit.Site, list []facts.Sentinel) error {
 	for _, v := range list {
 		if obj := s.Lookup(v.Split()); obj == nil || !obj.Exported() && obj.Pkg() != s.Types {
-			return edit.Decline(string(v)+" must not be retried, and this package cannot refer to it", "")
+			return errors.New(string(v) + " must not be retried, and this package cannot refer to it")
 		}
 	}
 	return nil
@@ -243,7 +244,7 @@ func skippedCleanup(s *edit.Site, h *facts.Handling) (text string, err error) {
 		case edit.IsCleanup(stmt) && s.Sees(edit.CallOf(stmt).Fun, s.Call.Pos()):
 			text += s.Source(stmt) + "\n"
 		case edit.Contains(stmt, func(part ast.Stmt) bool { return mayMatter(s, part) }):
-			return "", edit.Decline(fmt.Sprintf("leaving after %s would skip line %d", s.CalleeName(s.Call), s.Fset.Position(stmt.Pos()).Line), "")
+			return "", fmt.Errorf("leaving after %s would skip line %d", s.CalleeName(s.Call), s.Fset.Position(stmt.Pos()).Line)
 		case edit.IsExit(stmt):
 			return text, nil
 		}

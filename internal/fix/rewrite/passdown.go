@@ -385,7 +385,7 @@ func (r *Route) Checked(tx string, o Outcome) (string, error) {
 		if edit.Mentions(facts.StaticCallee(s.Package, s.Call).Node, "RowsAffected") {
 			before, after, err = "if n, err := ", otherwise+"n == 0 "+edit.Braced(o.OnNoRow), nil
 		} else {
-			err = edit.Decline(s.CalleeName(s.Call)+" ignores a duplicate, and does not report it", "declare that query as :execrows, run sqlc, and run the fix again")
+			err = errors.New(s.CalleeName(s.Call) + " ignores a duplicate, and does not report it")
 		}
 	}
 	return before + s.Rewritten(s.Call, func(e *edit.Edits) { r.Pass(e, tx) }) + after, err

@@ -123,18 +123,18 @@ func RollbackOf(tx *facts.Tx) (string, error) {
 	s := tx.Begin
 	if tx.Rollback != nil {
 		if len(tx.Commits) == 0 || edit.Encloses(tx.Rollback, tx.Commits[0].Call) {
-			return "", edit.Decline("a deferred call decides whether the transaction commits", "defer its Rollback, and commit it at the end of the work")
+			return "", errors.New("a deferred call decides whether the transaction commits")
 		}
 		if alwaysRollsBack(s.Package, tx.Rollback.Call) {
 			return "", nil
 		}
 	}
 	if len(tx.Commits) == 0 {
-		return "", edit.Decline("an early return would leave the transaction open", "defer its Rollback")
+		return "", errors.New("an early return would leave the transaction open")
 	}
 	before, after, ok := strings.Cut(s.Discarded(tx.Commits[0].Call), ".Commit(")
 	if !ok {
-		return "", edit.Decline("the rollback that matches "+s.CalleeName(tx.Commits[0].Call)+" is not known", "defer the rollback of the transaction")
+		return "", errors.New("the rollback that matches " + s.CalleeName(tx.Commits[0].Call) + " is not known")
 	}
 	return before + ".Rollback(" + after, nil
 }

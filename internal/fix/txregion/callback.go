@@ -1,6 +1,7 @@
 package txregion
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -51,16 +52,13 @@ func (g *Callback) Close(e *edit.Edits, s *edit.Site) {
 	e.Behind(g, s.Indented(g, g.last+"\n})"+g.after))
 }
 
-// NextExtract is the step that removes most obstacles.
-const NextExtract = "move the writes for one message into a function that returns only an error"
-
 // Callback returns the smallest region with all writes that the function makes for
 // the message. If those cannot be moved, the call r.Write alone will do.
 func (r Work) Callback(message *types.Var) (*Callback, error) {
 	s := r.Write
 	list, first, last := r.Statements(message)
 	if list == nil {
-		return nil, edit.Decline(message.Name()+" is declared in the statement of the write", NextExtract)
+		return nil, errors.New(message.Name() + " is declared in the statement of the write")
 	}
 	call := callRegion(s)
 	isUndone := IsCompensated(s) || facts.AfterError(s).Causes(facts.WritesStore)
@@ -196,10 +194,10 @@ func needsLater(s *edit.Site, v types.Object, pos token.Pos) bool {
 // grows until the rest of the function does not depend on it.
 func statementRegion(s *edit.Site, list []ast.Stmt, n int, message *types.Var) (*Callback, error) {
 	if results := s.Results(); results.Len() != 1 || !edit.IsError(results.At(0).Type()) {
-		return nil, edit.Decline("the function's results for a duplicate are unknown", NextExtract)
+		return nil, errors.New("the function's results for a duplicate are unknown")
 	}
 	if facts.WatchedErrors(s) != nil {
-		return nil, edit.Decline("the function reports failures through a variable, which would miss a failed commit", NextExtract)
+		return nil, errors.New("the function reports failures through a variable, which would miss a failed commit")
 	}
 	for n < len(list) && !isSeparable(s, list[:n]) {
 		n++
@@ -211,7 +209,7 @@ func statementRegion(s *edit.Site, list []ast.Stmt, n int, message *types.Var) (
 	r := &Callback{Span: edit.SpanOf(list), before: "return "}
 	if edit.FinalReturn(list) == nil {
 		if !isSeparable(s, list) {
-			return nil, edit.Decline("the rest of the function depends on the outcome of the writes", NextExtract)
+			return nil, errors.New("the rest of the function depends on the outcome of the writes")
 		}
 		r.before, r.last, r.after = "if err := ", "\n\treturn nil", "; err != nil {\n\treturn err\n}"
 		if err := s.Object("err", r.To); err != nil && s.UsedBehind(s.Body(), err, r.To) {
@@ -226,10 +224,10 @@ func statementRegion(s *edit.Site, list []ast.Stmt, n int, message *types.Var) (
 		for x := range ast.Preorder(stmt) {
 			switch x.(type) {
 			case *ast.GoStmt, *ast.SendStmt:
-				return nil, edit.Decline("a goroutine or a channel send would run before the commit", NextExtract)
+				return nil, errors.New("a goroutine or a channel send would run before the commit")
 			case *ast.DeferStmt:
 				if !s.ReturnsError() || facts.EffectsOf(s.Package, x) != facts.Transacts {
-					return nil, edit.Decline("a deferred call would run before the commit", NextExtract)
+					return nil, errors.New("a deferred call would run before the commit")
 				}
 			}
 		}
@@ -259,16 +257,16 @@ func (g *Callback) check(r Work, message *types.Var) error {
 	inside := func(n ast.Node) bool { return edit.Encloses(g, n) }
 	switch s := r.Write; {
 	case slices.ContainsFunc(r.Exclude, inside), slices.ContainsFunc(r.Include, func(n ast.Node) bool { return !inside(n) }):
-		return edit.Decline("the writes cannot be separated from the code around them", NextExtract)
+		return errors.New("the writes cannot be separated from the code around them")
 	case facts.MayBeInTx(s) && !facts.EffectsOf(s.Package, edit.Span{From: g.From, To: s.Call.Pos()}).Any(facts.Transacts):
-		return edit.Decline("the fix cannot record the message in the transaction that may already be open at "+s.CalleeName(s.Call), "")
+		return errors.New("the fix cannot record the message in the transaction that may already be open at " + s.CalleeName(s.Call))
 	}
 	if err := r.checkEffects(g); err != nil {
 		return err
 	}
 	for _, n := range g.Nodes {
 		if v := sharedValue(r.Write, n, g.To, message); v != nil {
-			return edit.Decline(v.Name()+" is passed on after the write, and for a duplicate it would not match the stored row", "use only values of the message after the write")
+			return errors.New(v.Name() + " is passed on after the write, and for a duplicate it would not match the stored row")
 		}
 		if err := r.checkErrors(n); err != nil {
 			return err
@@ -301,9 +299,9 @@ func sharedValue(s *edit.Site, n ast.Node, end token.Pos, message *types.Var) *t
 func (r Work) checkEffects(n ast.Node) error {
 	switch effects := facts.EffectsOf(r.Write.Package, n); {
 	case effects.Any(facts.Settles):
-		return edit.Decline("the message would be settled before the commit", NextExtract)
+		return errors.New("the message would be settled before the commit")
 	case effects.Any(facts.Publishes) && !r.StoresMessages:
-		return edit.Decline("the statements that the fix would wrap include a publish, which would run before the commit", "")
+		return errors.New("the statements that the fix would wrap include a publish, which would run before the commit")
 	}
 	return nil
 }
@@ -313,7 +311,7 @@ func CheckDecoded(s *edit.Site, message *types.Var, list []ast.Stmt) error {
 	for _, stmt := range list {
 		decodes := (edit.Mentions(stmt, "Unmarshal") || edit.Mentions(stmt, "Decode")) && message.Kind() != types.ParamVar && s.UsedBehind(stmt, message, stmt.Pos())
 		if decodes || slices.Contains(outputs(s, stmt), types.Object(message)) {
-			return edit.Decline(message.Name()+" is assigned after the transaction is first used", "decode the message before the transaction")
+			return errors.New(message.Name() + " is assigned after the transaction is first used")
 		}
 	}
 	return nil

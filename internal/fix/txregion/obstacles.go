@@ -12,12 +12,8 @@ import (
 type Obstacle struct {
 	// Subject names the code, and Problem completes the sentence.
 	Subject, Problem string
-	// InRegion names the call in the region that leads to Subject, or else Subject itself.
-	InRegion string
 	// NeedsCommit reports whether the code would be no obstacle after the commit.
 	NeedsCommit bool
-	// InUnit reports whether the call InRegion also writes or publishes, so that it cannot be moved.
-	InUnit bool
 }
 
 // Obstacles is the error for a region that cannot be rewritten. It lists them in execution order.
@@ -64,7 +60,7 @@ func (list Obstacles) with(subject, problem string) Obstacles {
 	if slices.ContainsFunc(list, func(o Obstacle) bool { return o.Subject == subject }) {
 		return list
 	}
-	return append(list, Obstacle{Subject: subject, Problem: problem, InRegion: subject, NeedsCommit: strings.HasSuffix(problem, early) || problem == notifies})
+	return append(list, Obstacle{Subject: subject, Problem: problem, NeedsCommit: strings.HasSuffix(problem, early) || problem == notifies})
 }
 
 // label returns the name and position of n.

@@ -1,6 +1,7 @@
 package txregion
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -20,7 +21,7 @@ func (r Work) checkErrors(n ast.Node) error {
 				return facts.EffectsOf(fn.Package, stmt).Any(facts.WritesStore) && !r.IsRelease(fn.File, stmt)
 			}
 			if slices.ContainsFunc(list[:i], isKept) && facts.ReturnsFailure(fn.File, ret) {
-				return edit.Decline("an error path writes, and that write would be rolled back", "make that write in the caller, or remove it if a rollback replaces it")
+				return errors.New("an error path writes, and that write would be rolled back")
 			}
 		}
 		for call := range edit.All[*ast.CallExpr](fn.Node) {
@@ -36,17 +37,16 @@ func (r Work) checkErrors(n ast.Node) error {
 
 // checkReaction fails unless the code simply gives up, or goes on, after the statement at s has failed.
 func checkReaction(s *edit.Site) error {
-	const next = "return the error, and handle it in the caller"
 	switch failure, name := facts.AfterError(s), s.CalleeName(s.Call); {
 	case failure.MayExit() && failure.Repeats:
-		return edit.Decline("the code may retry or poll if "+name+" fails, but in one transaction a statement would keep its error", next)
+		return errors.New("the code may retry or poll if " + name + " fails, but in one transaction a statement would keep its error")
 	case failure.MayExit():
-		return edit.Decline("the program ends if "+name+" fails, which it may for a duplicate", next)
+		return errors.New("the program ends if " + name + " fails, which it may for a duplicate")
 	case failure.Causes(facts.CallsOut | facts.Publishes):
-		return edit.Decline("another service is told if "+name+" fails, which it may for a duplicate", next)
+		return errors.New("another service is told if " + name + " fails, which it may for a duplicate")
 	case !edit.EndsInError(s.ResultsOf(s.Call)) && !facts.IsGormResult(s): // another call reports its error, as for a batch
 	case failure.Repeats && s.Innermost() != s.Function() && facts.EffectsOf(s.Package, s.Innermost()).Any(facts.WritesStore):
-		return edit.Decline("a loop goes on after an item fails, and that error would roll back the other items", "claim each item in its own transaction, with an ID that includes the item")
+		return errors.New("a loop goes on after an item fails, and that error would roll back the other items")
 	}
 	return nil
 }

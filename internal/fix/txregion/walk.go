@@ -426,12 +426,7 @@ func (f *frame) call(call *ast.CallExpr) {
 		if f.goal&joinStatements != 0 {
 			f.checkStatements(call, info.Statements)
 		}
-		known := len(f.obstacles)
 		f.enter(call, fn, info.Callees)
-		for i := known; f.isRegion && i < len(f.obstacles); i++ {
-			f.obstacles[i].InRegion = f.label(call)
-			f.obstacles[i].InUnit = f.writes > writes || facts.EffectsOf(f.Package, call).Any(facts.Publishes)
-		}
 	default:
 		f.external(call, fn, info)
 	}

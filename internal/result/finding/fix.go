@@ -80,6 +80,8 @@ type Preview struct {
 
 // A Prerequisite is something outside the code of a finding that its fix needs.
 type Prerequisite struct {
+	// Next is the clause that asks for it.
+	Next     string
 	Scaffold Scaffold
 	// Command generates the scaffold. A dry run sets it.
 	Command string
@@ -173,7 +175,7 @@ func (k NewKey) name() string {
 // without a final period.
 type NoFix struct {
 	Reason string
-	// Next is what the user should do, in the imperative.
+	// Next is what the user should do, in the imperative. It is a step towards a fix only if that is known to follow.
 	Next string
 	// LacksStartup reports whether the only obstacle is that no program starts the wired outbox.
 	LacksStartup bool
