@@ -103,7 +103,7 @@ func newPatch(p *edit.Plan) *Patch {
 		Fixed:   convert(p.Fixed, newFinding),
 		Dropped: convert(p.Dropped, func(d edit.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
 		Hidden:  convert(p.Hidden, newFinding),
-		Old:     p.Old, New: p.New, Steps: p.Steps,
+		Old:     p.Old, New: p.New, Steps: p.Steps, Unstarted: p.Unstarted,
 		Unproven: convert(p.Unproven, func(u edit.Unproven) UnprovenFix {
 			return UnprovenFix{newFinding(u.Finding), u.Why}
 		}),

@@ -110,6 +110,9 @@ type Patch struct {
 	Old, New map[string][]byte
 	// Steps are sentences that say what remains to be done, such as applying a migration.
 	Steps []string
+	// Unstarted names the functions that start the relays which the patch adds, if nothing calls them.
+	// Until something does, the patched code stores its messages and sends none.
+	Unstarted []string
 	// After is the report on the patched code. It is nil if files change and
 	// Config.NewFrom is set, since git must see them: call Write, then Run again.
 	After *Report

@@ -74,6 +74,10 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 	if len(patch.New) == 0 && len(out.Findings) > 0 {
 		defer fmt.Fprintln(env.Stderr, "-fix changed nothing:", whyUnchanged(out))
 	}
+	if len(patch.Unstarted) > 0 {
+		opts.isUnfinished = true
+		defer fmt.Fprintf(env.Stderr, "not finished: nothing calls %s, so the events are stored and never sent\n", strings.Join(patch.Unstarted, " or "))
+	}
 	defer printRemainingSteps(env.Stderr, patch) // after the report, where the user looks last
 	if patch.After != nil {
 		return printResult(env, opts, patch.After)
@@ -114,10 +118,12 @@ func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) 
 	}
 }
 
-// printFixTotals counts a finding as fixed only if its operation is now safe.
+// printFixTotals counts a finding as fixed only if its operation is now safe, and each relay is started.
 func printFixTotals(w io.Writer, patch *deliverylint.Patch) {
 	unproven, files := len(patch.Unproven), phrase.Count(len(patch.New), "file")
 	switch fixed := len(patch.Fixed) - unproven; {
+	case len(patch.Unstarted) > 0:
+		fmt.Fprintf(w, "%s edited in %s\n", phrase.Count(len(patch.Fixed), "finding"), files)
 	case fixed > 0 && unproven > 0:
 		fmt.Fprintf(w, "%s fixed and %d edited but not proven in %s\n", phrase.Count(fixed, "finding"), unproven, files)
 	case fixed > 0:

@@ -31,10 +31,12 @@ type options struct {
 	exitZero    bool
 	fix, diff   bool
 	unsafeFixes bool
-	plan, full  bool
-	version     bool
-	timeout     time.Duration
-	cache       string
+	// isUnfinished is set once -fix has added a relay that nothing starts.
+	isUnfinished bool
+	plan, full   bool
+	version      bool
+	timeout      time.Duration
+	cache        string
 	// startDir is the working directory before -C.
 	startDir string
 	// columns is the width of the terminal, or 0.

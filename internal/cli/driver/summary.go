@@ -36,7 +36,12 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 	if opts.wantsTotals() || opts.strict {
 		printTotals(w, opts, out)
 	}
-	opts.sayClauses(w, summary(opts, out)+describeOmissions(opts, out))
+	switch omissions, isClean := describeOmissions(opts, out), len(out.Findings)+out.Unnamed+len(out.Errors) == 0; {
+	case !opts.isUnfinished || !isClean:
+		opts.sayClauses(w, summary(opts, out)+omissions)
+	case omissions != "": // "no findings" would hide what -fix has left to do
+		opts.sayClauses(w, strings.TrimPrefix(omissions, "; "))
+	}
 	printTurnedOff(w, opts, out)
 	printNextStep(w, opts, out)
 	printIgnoreHint(w, opts, out)

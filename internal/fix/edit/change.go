@@ -14,9 +14,10 @@ import (
 // edit has no effect, within a change or across the fixes of a [Plan]. The plan formats
 // each file that was formatted before.
 type Change struct {
-	files    []*Edits
-	packages []finding.NewPackage
-	steps    []string
+	files     []*Edits
+	packages  []finding.NewPackage
+	steps     []string
+	unstarted []string
 }
 
 // Change begins a fix that may edit any package of the module.
@@ -45,6 +46,12 @@ func (c *Change) Needs(g *Generated) { c.packages = append(c.packages, g.NewPack
 // Leaves adds a step that remains for the user.
 func (c *Change) Leaves(step string) { c.steps = append(c.steps, step) }
 
+// LeavesUnstarted records that the change adds a relay, and no call of start, the function that runs it.
+func (c *Change) LeavesUnstarted(start string) {
+	c.unstarted = append(c.unstarted, start)
+	c.Leaves("Call " + start + " in each program that uses the package.")
+}
+
 // Unsafe returns the change as a fix that is correct under the assumptions. It declines
 // if the result does not type-check.
 func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
@@ -55,7 +62,7 @@ func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
 	if err != nil { // its text is about code that the user cannot see
 		return []finding.Fix{{Declined: &finding.NoFix{Reason: "the rewritten code would not compile"}}}
 	}
-	fix := finding.Fix{Message: message, Edits: edits, Applicability: finding.Unsafe, Packages: c.packages, Steps: c.steps}
+	fix := finding.Fix{Message: message, Edits: edits, Applicability: finding.Unsafe, Packages: c.packages, Steps: c.steps, Unstarted: c.unstarted}
 	for _, e := range c.files {
 		if e.file.isNew() {
 			fix.Files = append(fix.Files, finding.NewFile{Name: e.file.Name, Text: string(e.file.Text)})

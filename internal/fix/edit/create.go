@@ -181,7 +181,10 @@ func (p *Plan) AddGenerated(now time.Time) error {
 				p.Steps = append(p.Steps, step)
 			}
 		}
+		p.Unstarted = append(p.Unstarted, fix.Unstarted...)
 	}
+	slices.Sort(p.Unstarted)
+	p.Unstarted = slices.Compact(p.Unstarted)
 	for _, name := range slices.Sorted(maps.Keys(p.New)) {
 		needs.Sources = append(needs.Sources, string(p.New[name]))
 	}

@@ -28,6 +28,8 @@ type Plan struct {
 	Old, New map[string][]byte
 	// Steps remain for the user, such as applying a migration.
 	Steps []string
+	// Unstarted names the functions that start its relays, if nothing calls them.
+	Unstarted []string
 
 	packageOf func(file string) *Package
 	included  map[string]bool // the fixes in the plan, by editsKey

@@ -49,7 +49,7 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 	case rt.exists && (rt.isGlobal || len(programs) == 0):
 		return nil, nil
 	case len(programs) == 0:
-		change.Leaves("Call " + rt.Types.Name() + "." + rt.startFunc() + " in each program that uses the package. Nothing is sent until it runs.")
+		change.LeavesUnstarted(rt.Types.Name() + "." + rt.startFunc())
 		return []string{"you call " + rt.startFunc() + ", since the module has no program that could"}, nil
 	}
 	var meetings []meeting

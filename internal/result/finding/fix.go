@@ -54,6 +54,8 @@ type Fix struct {
 	Files []NewFile
 	// Steps are what the user must still do after the fix. Each is a sentence.
 	Steps []string
+	// Unstarted names the functions that start the relays of the fix, if nothing calls them.
+	Unstarted []string
 	// NewContexts lists the interface calls that get a derived context, which mocks in
 	// tests may compare with the original.
 	NewContexts []MethodCall
