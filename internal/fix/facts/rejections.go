@@ -198,8 +198,12 @@ func allHaveMark(ends []outcome.Ending, marks outcome.Marks) bool {
 // checkDeadLettered returns nil if the queue of a handler is shown to keep the messages that it
 // rejects. subject describes the call whose failure leads to the rejection.
 func (p *Program) checkDeadLettered(handler *ir.Func, subject string) error {
-	if p.prog.Recovery.RetryPolicy(handler).DeadLetter.IsSafe() {
+	switch why := p.prog.Recovery.KeepsRejected(handler); {
+	case why.IsSafe():
 		return nil
+	case why.IsValid():
+		return errors.New("a failure of " + subject + " rejects the message, and no binding of its dead-letter exchange " +
+			"is known to take it, so one of the added statements could lose it")
 	}
 	return errors.New("a failure of " + subject + " rejects the message, and no dead-letter exchange was found " +
 		"for its queue, so one of the added statements could lose it")

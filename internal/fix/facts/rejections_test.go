@@ -30,13 +30,14 @@ func TestAddedErrorsOfConsumer(t *testing.T) {
 	choose := func(cond, then, otherwise string) string {
 		return "if " + cond + " { " + then + " } else { " + otherwise + " }"
 	}
+	const bound = `ch.ExchangeDeclare("failed", "fanout", true, false, false, false, nil); ch.QueueBind("parked", "", "failed", false, nil);`
 	deadLetters := func(queue string) string {
 		return fmt.Sprintf(`ch.QueueDeclare(%q, true, false, false, false, amqp.Table{"x-dead-letter-exchange": "failed"});`, queue)
 	}
 	for _, test := range []struct{ name, reaction, obstacle string }{
 		{"all retried", retry, ""},
 		{"all left unacknowledged", "", ""},
-		{"all dead-lettered", deadLetters("q") + discard, ""},
+		{"all dead-lettered", deadLetters("q") + bound + discard, ""},
 		{"all forwarded", `ch.Publish("", "failed", false, false, amqp.Publishing{Body: d.Body});` + ack, ""},
 		{"invalid ones discarded", choose("errors.Is(err, errInvalid)", discard, retry), ""},
 		{"limited attempts", choose("attempts > 3", discard, retry), ""},
@@ -44,7 +45,8 @@ func TestAddedErrorsOfConsumer(t *testing.T) {
 
 		{"replaced status", "c := new(fiber.Ctx); c.Status(500); c.Status(200)", "cannot show"},
 		{"all discarded", discard, "no dead-letter exchange"},
-		{"dead letters of another queue", deadLetters("other") + discard, "no dead-letter exchange"},
+		{"dead letters without a queue", deadLetters("q") + discard, "no binding"},
+		{"dead letters of another queue", deadLetters("other") + bound + discard, "no dead-letter exchange"},
 		{"all acknowledged", ack, "cannot show"},
 		{"unmarked ones discarded", choose("errors.Is(err, errBusy)", retry, discard), "only certain"},
 		{"unmarked ones acknowledged", choose("errors.Is(err, errBusy)", retry, ack), "only certain"},
