@@ -11,13 +11,9 @@
 //		return err
 //	}
 //
-// Instead, acknowledge last, and return a failed message to the broker. If a framework
-// acknowledges for you, return the error.
+// Instead, acknowledge last. After a failure, nack or return the error:
 //
 //	err = p.keep(ctx, string(msg.Data())) // keep is safe to repeat
-//	if isInvalid(err) {                   // no retry helps, and such messages would fill MaxAckPending
-//		_, err = js.Publish(ctx, "parcels.dead-letter", msg.Data()) // a stream stores this subject
-//	}
 //	if err != nil {
 //		log.Print(err)
 //		if err := msg.NakWithDelay(retryDelay); err != nil {

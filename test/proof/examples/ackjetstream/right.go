@@ -39,11 +39,14 @@ func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
 		if err != nil {
 			return err
 		}
-		//example:begin ack/jetstream earlyack:right
+		//example:begin ack/jetstream
+		//example:begin earlyack:right
 		err = p.keep(ctx, string(msg.Data())) // keep is safe to repeat
-		if isInvalid(err) {                   // no retry helps, and such messages would fill MaxAckPending
+		//example:end
+		if isInvalid(err) { // no retry helps, and such messages would fill MaxAckPending
 			_, err = js.Publish(ctx, "parcels.dead-letter", msg.Data()) // a stream stores this subject
 		}
+		//example:begin earlyack:right
 		if err != nil {
 			log.Print(err)
 			if err := msg.NakWithDelay(retryDelay); err != nil {
@@ -54,6 +57,7 @@ func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
 		if err := msg.Ack(); err != nil {
 			return err
 		}
+		//example:end
 		//example:end
 	}
 }
