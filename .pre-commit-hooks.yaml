@@ -1,10 +1,11 @@
+# The path of a vendored package starts with a host name. A package or service may be named vendor too.
 - id: deliverylint
   name: deliverylint
   description: Finds where a message can be lost, applied twice, or overwrite newer state, in the packages that a commit changes, their imports and their importers.
   entry: deliverylint -changed
   language: golang
   files: '(\.go|\.(?i:sql|pgsql|psql)|go\.mod|go\.sum|go\.work|\.deliverylint(-answers)?\.ya?ml)$'
-  exclude: '(^|/)(vendor|testdata)/'
+  exclude: '(^|/)(testdata|vendor/[^/]+\.[^/]+)/'
   require_serial: true
 
 - id: deliverylint-fix
@@ -13,7 +14,7 @@
   entry: deliverylint -changed -fix
   language: golang
   files: '(\.go|\.(?i:sql|pgsql|psql)|go\.mod|go\.sum|go\.work|\.deliverylint(-answers)?\.ya?ml)$'
-  exclude: '(^|/)(vendor|testdata)/'
+  exclude: '(^|/)(testdata|vendor/[^/]+\.[^/]+)/'
   require_serial: true
 
 # pre-commit does not count a deleted file as a change, so this hook always starts. It

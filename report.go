@@ -61,7 +61,8 @@ type Report struct {
 	Stats Stats
 }
 
-// An UnbuiltFile is a Go file that was not read. Constraint is the expression of its //go:build line.
+// An UnbuiltFile is a Go file that was not read. Constraint is the expression of its //go:build line,
+// or "cgo" if it has none and imports "C".
 type UnbuiltFile struct{ File, Constraint string }
 
 // An Error describes code that could not be analyzed. File, Line and Column are

@@ -115,7 +115,7 @@ func TestActionAndHooks(t *testing.T) {
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))
-		if err := errors.Join(errWant, errGot, extends(got, want)); err != nil {
+		if err := errors.Join(errWant, errGot, extends(got, want, "exclude")); err != nil {
 			t.Errorf("%s: %v", current, err)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
@@ -50,22 +51,45 @@ func resolve(path string) string {
 }
 
 // FindModules returns the roots of the modules at and below dir, in lexical order, and the directories
-// that it could not read. It skips vendored code, and the directories that the go command ignores.
+// that it could not read. It skips dependencies and the directories that the go command ignores,
+// but includes each module that a go.work file lists.
 func FindModules(dir string) (roots []string, unread []*fs.PathError) {
-	entries, err := os.ReadDir(dir)
-	if failure, ok := errors.AsType[*fs.PathError](err); ok {
-		unread = append(unread, failure)
+	var listed []string
+	if root := textfile.WorkspaceRoot(dir); root != "" {
+		listed = readWorkspace(filepath.Join(root, "go.work")).Modules
 	}
-	if IsModule(dir) {
-		roots = append(roots, dir)
-	}
-	for _, e := range entries {
-		if sub := filepath.Join(dir, e.Name()); e.IsDir() && !isSkipped(sub) {
-			more, failures := FindModules(sub)
-			roots, unread = append(roots, more...), append(unread, failures...)
+	var walk func(at string, ignored ignores)
+	walk = func(at string, ignored ignores) {
+		entries, err := os.ReadDir(at)
+		if failure, ok := errors.AsType[*fs.PathError](err); ok {
+			unread = append(unread, failure)
+		}
+		if IsModule(at) {
+			roots, ignored = append(roots, at), readIgnores(nil, at)
+		}
+		for _, e := range entries {
+			switch name := filepath.Join(at, e.Name()); {
+			case e.Name() == "go.work":
+				listed = append(listed, readWorkspace(name).Modules...)
+			case e.IsDir() && !isSkipped(name) && !ignored.match(name):
+				walk(name, ignored)
+			}
 		}
 	}
-	return roots, unread
+	walk(dir, readIgnores(nil, textfile.ModuleRoot(dir)))
+	return withListed(roots, dir, listed), unread
+}
+
+// withListed adds to roots those of the listed modules that are below dir, and sorts them.
+func withListed(roots []string, dir string, listed []string) []string {
+	for _, module := range listed {
+		if module = Respell(dir, module); relpath.Within(dir, module) && IsModule(module) && !slices.Contains(roots, module) {
+			roots = append(roots, module)
+		}
+	}
+	elements := func(path string) []string { return strings.Split(path, string(filepath.Separator)) }
+	slices.SortFunc(roots, func(a, b string) int { return slices.Compare(elements(a), elements(b)) })
+	return roots
 }
 
 // Modules is [FindModules] for callers that leave it to the go command to report an unreadable directory.
@@ -79,20 +103,18 @@ func IsModule(dir string) bool { return hasFile(dir, "go.mod") }
 
 func hasFile(dir, name string) bool { return textfile.Overlay(nil).IsFile(filepath.Join(dir, name)) }
 
-// isSkipped reports whether dir holds none of the team's code. A service may be named vendor.
+// isSkipped reports whether the name of dir shows that it holds none of the team's code.
 func isSkipped(dir string) bool {
 	name := filepath.Base(dir)
-	if name == "vendor" {
-		return !IsModule(dir)
-	}
-	return name == "testdata" || name == "node_modules" || strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")
+	return name == "testdata" || strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") || textfile.HoldsDependencies(dir)
 }
 
 // IsVendored reports whether file is below the vendor directory of a module or workspace.
 // Elsewhere, that may be the name of a service.
 func IsVendored(file string) bool {
 	for dir := filepath.Dir(file); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if parent := filepath.Dir(dir); filepath.Base(dir) == "vendor" && (IsModule(parent) || hasFile(parent, "go.work")) {
+		parent := filepath.Dir(dir)
+		if filepath.Base(dir) == "vendor" && (IsModule(parent) || hasFile(parent, "go.work")) && textfile.HoldsDependencies(dir) {
 			return true
 		}
 	}

@@ -2,13 +2,9 @@ package repo
 
 import (
 	"cmp"
-	"go/parser"
-	"go/token"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -26,12 +22,13 @@ type Model struct {
 	dir, gowork string
 	all         func() []string
 	modules     memo.Map[string, *Module]
+	inputs      memo.Map[string, []string]
 }
 
 // New returns the model for a run in dir. Of environ, only GOWORK matters.
 func New(dir string, environ []string) *Model {
 	m := &Model{dir: dir, gowork: envvar.Get(environ, "GOWORK")}
-	m.all = sync.OnceValue(func() []string { return Modules(m.Root()) })
+	m.all = sync.OnceValue(func() []string { return withListed(Modules(m.Root()), m.Root(), m.Workspace(dir).Modules) })
 	return m
 }
 
@@ -66,17 +63,21 @@ type Workspace struct {
 }
 
 // Workspace returns the workspace that the go command uses in dir.
-func (m *Model) Workspace(dir string) (w Workspace) {
+func (m *Model) Workspace(dir string) Workspace {
 	switch root := textfile.WorkspaceRoot(dir); {
 	case m.gowork == "off":
-		return w
+		return Workspace{}
 	case m.gowork != "" && m.gowork != "auto":
-		w.File = m.gowork
+		return readWorkspace(m.gowork)
 	case root == "":
-		return w
+		return Workspace{}
 	default:
-		w.File = filepath.Join(root, "go.work")
+		return readWorkspace(filepath.Join(root, "go.work"))
 	}
+}
+
+func readWorkspace(name string) Workspace {
+	w := Workspace{File: name}
 	data, err := os.ReadFile(w.File)
 	if err != nil {
 		return Workspace{File: w.File, Err: err}
@@ -111,6 +112,7 @@ type Module struct {
 	IsOmitted bool
 
 	replaced []Replacement
+	required []*modfile.Require
 	imports  func() map[string]bool
 }
 
@@ -119,7 +121,7 @@ func (m *Model) Module(dir string) *Module { return memo.Get(&m.modules, dir, m.
 
 func (m *Model) readModule(dir string) *Module {
 	mod := &Module{Dir: dir, Workspace: m.Workspace(dir)}
-	mod.imports = sync.OnceValue(func() map[string]bool { return readImports(dir) })
+	mod.imports = sync.OnceValue(mod.readImports)
 	target := resolve(dir)
 	isModule := func(listed string) bool { return resolve(listed) == target }
 	if w := mod.Workspace; w.File != "" && w.Err == nil && IsModule(dir) && !slices.ContainsFunc(w.Modules, isModule) {
@@ -128,6 +130,7 @@ func (m *Model) readModule(dir string) *Module {
 	data, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
 	mod.Path = modfile.ModulePath(data)
 	if file, err := modfile.Parse("go.mod", data, nil); err == nil {
+		mod.required = file.Require
 		mod.replaced = slices.Concat(
 			replacements(dir, file.Replace, file.Require),
 			replacements(filepath.Dir(mod.Workspace.File), mod.Workspace.replace, file.Require))
@@ -153,6 +156,10 @@ func replacements(dir string, directives []*modfile.Replace, required []*modfile
 // Inputs returns dir, the root of a module, and the roots of the modules that it takes from
 // directories and may import, directly or not. A change to any other module does not affect it.
 func (m *Model) Inputs(dir string) []string {
+	return slices.Clone(memo.Get(&m.inputs, dir, m.findInputs))
+}
+
+func (m *Model) findInputs(dir string) []string {
 	service := m.Module(dir)
 	offered := slices.Clone(service.replaced)
 	for _, listed := range service.Workspace.Modules { // the replacements of each hold for all
@@ -197,26 +204,3 @@ func (mod *Module) importsFrom(path string, offered []Replacement) bool {
 
 // Contains reports whether the import path pkg is at or below a module's path.
 func Contains(module, pkg string) bool { return strings.HasPrefix(pkg+"/", module+"/") }
-
-// readImports returns what the module at root imports outside its tests, under any build tags.
-func readImports(root string) map[string]bool {
-	imports := map[string]bool{}
-	root += string(filepath.Separator) // follow root if it is a symbolic link
-	_ = filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil, name == root:
-		case d.IsDir() && (isSkipped(name) || IsModule(name)):
-			return fs.SkipDir
-		case d.Type().IsRegular() && strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go"):
-			// After a syntax error, the file has the imports before it.
-			if file, _ := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly); file != nil {
-				for _, spec := range file.Imports {
-					path, _ := strconv.Unquote(spec.Path.Value)
-					imports[path] = true
-				}
-			}
-		}
-		return nil
-	})
-	return imports
-}

@@ -1,6 +1,11 @@
 package textfile
 
-import "path/filepath"
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+)
 
 // ModuleRoot returns the nearest directory at or above dir that has a go.mod file, or "".
 func ModuleRoot(dir string) string { return dirWith(dir, "go.mod") }
@@ -17,4 +22,20 @@ func dirWith(dir, file string) string {
 		dir = parent
 	}
 	return dir
+}
+
+// HoldsDependencies reports whether dir is one in which a package manager keeps the code of others.
+// As for the go command, a package or module that is merely named vendor is not.
+func HoldsDependencies(dir string) bool {
+	switch filepath.Base(dir) {
+	case "node_modules":
+		return true
+	case "vendor":
+		entries, _ := os.ReadDir(dir) // a change may have deleted it
+		isCode := func(e fs.DirEntry) bool {
+			return !e.IsDir() && (e.Name() == "go.mod" || filepath.Ext(e.Name()) == ".go")
+		}
+		return !slices.ContainsFunc(entries, isCode) || Overlay(nil).IsFile(filepath.Join(dir, "modules.txt"))
+	}
+	return false
 }

@@ -66,7 +66,7 @@ func walk(root string, search Search, overlay Overlay, visit func(path, text str
 		switch {
 		case err != nil:
 			return nil
-		case d.IsDir() && path != root && ignoredDir(d.Name()):
+		case d.IsDir() && path != root && isIgnoredDir(path):
 			return fs.SkipDir
 		case d.IsDir():
 			if dirs++; dirs > search.Dirs {
@@ -84,16 +84,21 @@ func walk(root string, search Search, overlay Overlay, visit func(path, text str
 		return nil
 	})
 	for _, name := range overlay.added(root) {
-		parts := strings.Split(name, "/")
-		if dirs, base := parts[:len(parts)-1], parts[len(parts)-1]; search.Matches(base) && !slices.ContainsFunc(dirs, ignoredDir) {
-			read(filepath.Join(root, name))
+		path := filepath.Join(root, name)
+		dir := filepath.Dir(path)
+		for len(dir) > len(root) && !isIgnoredDir(dir) {
+			dir = filepath.Dir(dir)
+		}
+		if len(dir) <= len(root) && search.Matches(filepath.Base(path)) {
+			read(path)
 		}
 	}
 	return skipped
 }
 
-func ignoredDir(name string) bool {
-	return strings.HasPrefix(name, ".") || name == "vendor" || name == "node_modules" || name == "testdata"
+func isIgnoredDir(dir string) bool {
+	name := filepath.Base(dir)
+	return strings.HasPrefix(name, ".") || name == "testdata" || HoldsDependencies(dir)
 }
 
 // readRegular reads and decodes a file. It refuses pipes and devices, which could block.

@@ -90,7 +90,11 @@ func checkChange(cfg runner.Config, res *runner.Result, changed []string) error 
 	if len(changed) == 0 || slicex.Count(problems, isInChange) == len(problems) {
 		return nil
 	}
-	return fmt.Errorf("%w: %s", ErrUnchecked, summarize(cfg, problems))
+	cause := summarize(cfg, problems)
+	if advice := res.LoadAdvice(cfg, changed); advice != "" {
+		cause += "; " + report.Printable(advice)
+	}
+	return fmt.Errorf("%w: %s", ErrUnchecked, cause)
 }
 
 // MoveToServices moves each finding in shared code that the driver does not show to the first call of

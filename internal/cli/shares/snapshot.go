@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 )
 
 // A Snapshot maps the names of Go files to the hashes of their contents.
@@ -19,7 +21,7 @@ func TakeSnapshot(root string) Snapshot {
 	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil, path == root:
-		case d.IsDir() && (isHidden(d.Name()) || d.Name() == "testdata" || d.Name() == "vendor" || d.Name() == "node_modules"):
+		case d.IsDir() && (isHidden(d.Name()) || d.Name() == "testdata" || textfile.HoldsDependencies(path)):
 			return fs.SkipDir
 		case strings.HasSuffix(path, ".go") && !isTest(path) && !isHidden(d.Name()):
 			if data, err := os.ReadFile(path); err == nil {

@@ -290,7 +290,7 @@ func C() { nowhere.F() }
 	wantStrings(t, "broken", brokenNames(find(t, res, "example.com/m/b")))
 	wantStrings(t, "errors", messages(res),
 		"a.go:3: could not import nowhere.example/client (no required module provides package nowhere.example/client; to add it: go get nowhere.example/client)",
-		"c.go:3: could not import example.com/m/nowhere (no required module provides package example.com/m/nowhere; to add it: go get example.com/m/nowhere)")
+		"c.go:3: could not import example.com/m/nowhere (the package is missing from its module; if it is generated, run the generator first)")
 }
 
 func TestImportCycle(t *testing.T) {

@@ -10,12 +10,16 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sort"
 	"strings"
 	"sync"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
 
 // metadata is what is asked of the go command. Compiled files, types or export
@@ -36,6 +40,7 @@ type loader struct {
 	owners   map[string]bool // hosts and organizations of the main packages
 	targets  map[string]bool // import paths that the patterns name, nil for all roots
 	outdated []string        // see Result.Outdated
+	cgoFiles memo.Map[*node, map[string]string]
 }
 
 // goEnv is the part of `go env` that type-checking depends on.
@@ -73,6 +78,8 @@ type node struct {
 	errors []Error
 	// missing is the first module or package that n or a package below imports, but that is not there.
 	missing string
+	// isAbsent reports whether one of the team's modules should have the package, but lacks it.
+	isAbsent bool
 	// crashed reports whether reading the package has panicked.
 	crashed bool
 	// mayBeIllTyped reports whether the package or one below it has an error or uses C. Only then
@@ -93,12 +100,18 @@ func list(ctx context.Context, cfg Config) (*loader, error) {
 	if l.env, err = readGoEnv(ctx, cfg); err != nil {
 		return nil, err
 	}
+	if err := l.env.check(); err != nil {
+		return nil, err
+	}
 	l.sizes = types.SizesFor("gc", l.env.GOARCH)
+	model := repo.New(cfg.Dir, cfg.environ())
+	l.keepAbsentLocal(model)
 	roots, err := l.roots(ctx)
 	if err != nil {
 		return nil, err
 	}
 	l.addNodes(roots)
+	l.markAbsent(model)
 	if err := l.checkLanguage(); err != nil {
 		return nil, err
 	}
@@ -112,8 +125,8 @@ func (cfg Config) patterns() []string {
 	return cfg.Patterns
 }
 
-// environ is the environment of the go command. cgo is on even without a C
-// compiler, else files that import "C" would be left out. The command's heap is small and
+// environ is the environment of the go command. Unless cfg.Env turns it off, cgo is on even
+// without a C compiler, else files that import "C" would be left out. The command's heap is small and
 // short-lived, so it collects less often unless the user has set GOGC.
 func (cfg Config) environ() []string {
 	return slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"CGO_ENABLED=1"}, cfg.Env)
@@ -161,6 +174,23 @@ func readGoEnv(ctx context.Context, cfg Config) (goEnv, error) {
 		return env, fmt.Errorf("cannot read the output of go env: %w", err)
 	}
 	return env, nil
+}
+
+var setsModFile = regexp.MustCompile(`(^|[\s'"])--?modfile=`)
+
+// check returns an error if packages cannot be loaded in env. go/packages also runs the go command
+// outside any module, where that refuses -modfile.
+func (env goEnv) check() error {
+	if setsModFile.MatchString(env.GOFLAGS) {
+		return errors.New("-modfile is not supported: remove it from GOFLAGS, and put its replace directives into a go.work file")
+	}
+	return nil
+}
+
+// CheckEnv returns the error with which a load would refuse the settings of the go command, if any.
+func CheckEnv(ctx context.Context, cfg Config) error {
+	env, _ := readGoEnv(ctx, cfg) // only a load needs the go command
+	return env.check()
 }
 
 // ErrNoPackages is returned if the patterns match no package with Go files, not counting

@@ -124,6 +124,8 @@ type Error struct {
 	Message string
 	// Missing is the module or package whose absence causes the error, or "".
 	Missing string
+	// Remedy says how to make the package load, in the imperative. It may be "".
+	Remedy string
 }
 
 // Result is what was loaded.
@@ -153,6 +155,8 @@ type Result struct {
 	ReadCopies bool
 	// Errors are sorted by position and free of duplicates.
 	Errors []Error
+	// OtherErrors are those of the packages that were read only because of [Config.Whole].
+	OtherErrors []Error
 	// Crashed reports whether reading a package has panicked.
 	Crashed bool
 	// GoVersion is the version of the go command, such as "go1.26.8".

@@ -3,6 +3,7 @@ package load
 import (
 	"cmp"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 
@@ -40,16 +41,38 @@ func (n *node) moduleIfMissing(dep *node) string {
 	if dep == nil || len(dep.sources) > 0 || len(dep.meta.Errors) == 0 {
 		return ""
 	}
+	path := dep.meta.ID
+	if dep.isAbsent {
+		return path
+	}
 	if m := moduleVersion.FindStringSubmatch(dep.meta.Errors[0].Msg); m != nil {
 		return m[1] // it may be another module, which keeps the go command from finding any
 	}
-	path := dep.meta.ID
-	if n.meta.Module != nil && strings.HasPrefix(path, n.meta.Module.Path+"/") {
-		return path // as when a generator has not run
+	if dep.meta.Dir != "" { // build constraints exclude its files
+		return path
 	}
 	const hostOwnerName = 3
 	parts := strings.Split(path, "/")
 	return cmp.Or(n.requiredModule(path), strings.Join(parts[:min(len(parts), hostOwnerName)], "/"))
+}
+
+// explain sets the remedy of e, an error of n. It adds the cause to the message if that hides it.
+func (l *loader) explain(n *node, e Error) Error {
+	missing := l.byID[e.Missing]
+	switch file := l.cgoCause(n, e); {
+	case file != "":
+		e.Message += "; CGO_ENABLED=0 leaves out " + filepath.Base(file) + ", which needs cgo"
+		e.Remedy = "set CGO_ENABLED=1 for this run"
+	case e.Missing == "":
+		e.Remedy = "correct its errors or generate the code that it lacks"
+	case missing != nil && missing.isAbsent:
+		e.Remedy = "generate " + e.Missing + " before this run"
+	case missing != nil && missing.meta.Dir != "":
+		e.Remedy = "pass the build tags that " + e.Missing + " needs"
+	default:
+		e.Remedy = "give this run access to " + e.Missing
+	}
+	return e
 }
 
 // requiredModule returns the module in the go.mod of n that should provide a package, or "".

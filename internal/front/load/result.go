@@ -14,6 +14,7 @@ import (
 	"golang.org/x/tools/go/packages"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // result collects what was loaded.
@@ -57,11 +58,17 @@ func (l *loader) result() *Result {
 		n.findMissing()
 	}
 	for _, n := range l.nodes {
-		if concerned[n] && (n.main || n.target || n.shared) {
-			res.Errors = append(res.Errors, n.allErrors(l.cfg.Dir)...)
+		if !n.main && !n.target && !n.shared {
+			continue
+		}
+		errs := slicex.Map(n.allErrors(l.cfg.Dir), func(e Error) Error { return l.explain(n, e) })
+		if concerned[n] {
+			res.Errors = append(res.Errors, errs...)
+		} else {
+			res.OtherErrors = append(res.OtherErrors, errs...)
 		}
 	}
-	res.Errors = sortErrors(res.Errors)
+	res.Errors, res.OtherErrors = sortErrors(res.Errors), sortErrors(res.OtherErrors)
 	res.Crashed = slices.ContainsFunc(l.nodes, func(n *node) bool { return n.crashed })
 	return res
 }

@@ -50,7 +50,11 @@ func modulesOf(cfg Config, name string) []string {
 	case filepath.Base(name) == "go.work":
 		return cfg.repository().Workspace(dir).Modules
 	case root != "":
-		return append(slices.DeleteFunc(cfg.repository().Users(root), cfg.excludesModule), root)
+		users := slices.DeleteFunc(cfg.repository().Users(root), cfg.excludesModule)
+		if cfg.repository().IsIgnored(nil, filepath.Join(root, "go.mod")) { // as the template of a module is
+			return users
+		}
+		return append(users, root)
 	case isModuleWide(name): // several modules may share it
 		return repo.Modules(cfg.Dir)
 	}

@@ -123,12 +123,23 @@ func (a accountant) whySkipped(file string) string {
 		return ""
 	case repo.IsVendored(file), slices.Contains(dirs, "node_modules"):
 		return "dependencies are not linted"
+	case a.staysIgnored(file):
+		return "go.mod ignores it"
 	case isGoFile(file) && CheckDir(filepath.Dir(file)) != nil && !slices.Contains(a.base.Sparse, file):
 		return "its package is deleted"
 	case isGoFile(file) && a.isScript(file):
 		return "no build includes it"
 	}
 	return ""
+}
+
+// staysIgnored reports whether the go command ignores a Go or module file in each revision that has it.
+// The directives do not apply to migrations.
+func (a accountant) staysIgnored(file string) bool {
+	isOut := func(files textfile.Overlay) bool {
+		return !files.IsFile(file) || a.cfg.repository().IsIgnored(files, file)
+	}
+	return (isGoFile(file) || filepath.Base(file) == "go.mod") && isOut(nil) && isOut(a.base.Files) && (exists(file) || a.base.Files.IsFile(file))
 }
 
 var neverBuilt = regexp.MustCompile(`(?m)^//go:build (ignore|tools)\s*$`)
@@ -164,6 +175,8 @@ func (a accountant) whyNotCompared(file string) string {
 		return "the sparse checkout lacks it"
 	case a.isExcluded(file):
 		return "the change also adds it to paths.exclude"
+	case a.cfg.lacksCgoFor(file):
+		return "it needs cgo, which CGO_ENABLED=0 turns off"
 	case a.timedOut:
 		return "the time ran out"
 	}
@@ -200,9 +213,7 @@ func (a accountant) whyNotCompared(file string) string {
 	case state == partlyRead:
 		return "it has functions that use C, or code that does not compile"
 	case needed >= 0:
-		return "it needs code that loads in neither revision: " + a.now.unloaded[needed].Problems[0].describe(a.cfg)
-	case slices.ContainsFunc(a.now.unloaded, func(u unloaded) bool { return slices.Contains(u.Callees, file) }):
-		return "code that compiles in neither revision may use it"
+		return "it needs code that does not load: " + a.now.unloaded[needed].Problems[0].describe(a.cfg)
 	case slices.Contains(a.now.facts.UnreadLocal, file):
 		return "it replaces a library, whose functions are not read"
 	case len(a.unreadSQL()) > 0 && a.mayDropKey(file):
@@ -211,6 +222,8 @@ func (a accountant) whyNotCompared(file string) string {
 		return ""
 	case module == "":
 		return "it is in no Go module"
+	case state == notLoaded && a.cfg.repository().IsIgnored(nil, file):
+		return "the change also adds it to the ignore directives of go.mod"
 	case state == notLoaded && a.isInPatterns(file):
 		return "the go command leaves it out of the build; set -tags, or add it to paths.exclude"
 	}

@@ -180,7 +180,7 @@ func (r *revision) config(cfg Config) Config {
 		case data != nil:
 			cfg.Overlay[name] = data
 		case filepath.Ext(name) == ".go": // go/packages cannot hide a file
-			cfg.Overlay[name] = []byte("//go:build ignore\n\npackage absent\n")
+			cfg.Overlay[name] = []byte(load.UnbuiltSource)
 		}
 	}
 	return cfg

@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"errors"
+	"fmt"
 	"go/build/constraint"
 	"io/fs"
 	"path/filepath"
@@ -8,13 +10,14 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/front/load"
 )
 
 // This file finds the code that build tags keep out of a run, such as a consumer whose file has the
 // constraint "kafka". The go command skips such files without a word, and even whole packages, so they
 // are found by walking the directories of the patterns and subtracting the files that were analyzed.
 
-// An UnbuiltFile is a Go file that was not read because of its //go:build line.
+// An UnbuiltFile is a Go file that was not read because of its //go:build line, or because cgo is off.
 type UnbuiltFile struct{ File, Constraint string }
 
 var (
@@ -40,6 +43,9 @@ func (res *Result) unbuiltFiles(cfg Config, list []job) (unbuilt []UnbuiltFile) 
 			continue
 		}
 		switch expr := buildConstraint(file); {
+		case cfg.repository().IsIgnored(nil, file): // no tags would add it
+		case expr == nil && cfg.lacksCgoFor(file):
+			unbuilt = append(unbuilt, UnbuiltFile{File: file, Constraint: "cgo"})
 		case expr == nil: // something else excludes the file, such as the suffix _windows.go
 		case hasTag(expr, isToolTag): // the file is no part of the service
 		case len(siblings) > 0 && !hasTag(expr, isUserTag): // the package's variant for this platform was read
@@ -48,6 +54,22 @@ func (res *Result) unbuiltFiles(cfg Config, list []job) (unbuilt []UnbuiltFile) 
 		}
 	}
 	return unbuilt
+}
+
+func (cfg Config) lacksCgoFor(file string) bool {
+	return load.Config{Env: cfg.Env, Tags: cfg.Tags}.LacksCgoFor(file)
+}
+
+// withCgoCause adds to the error of a run that it has found no package because cgo is off, if that is so.
+func (cfg Config) withCgoCause(err error, list []job) error {
+	if !errors.Is(err, load.ErrNoPackages) {
+		return err
+	}
+	files := sourceFilesBelow(patternTrees(list))
+	if i := slices.IndexFunc(files, cfg.lacksCgoFor); i >= 0 {
+		return fmt.Errorf("%w; CGO_ENABLED=0 leaves out %s, which needs cgo", err, cfg.show(files[i]))
+	}
+	return err
 }
 
 // analyzedFilesByDir returns the base names of the analyzed files in each directory.
@@ -101,8 +123,7 @@ func sourceFilesBelow(dirs []string) (files []string) {
 
 // holdsForeignCode reports whether dir holds dependencies or a module of its own.
 func holdsForeignCode(dir string) bool {
-	name := filepath.Base(dir)
-	return name == "vendor" || name == "node_modules" || exists(filepath.Join(dir, "go.mod"))
+	return textfile.HoldsDependencies(dir) || exists(filepath.Join(dir, "go.mod"))
 }
 
 // isSourceName reports whether go build considers a file with this base name.
