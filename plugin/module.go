@@ -17,7 +17,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
-	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -42,10 +41,7 @@ func (p plugin) moduleAnalyzers(ctx context.Context, dir string, lint lintRun, s
 	if err != nil {
 		return nil, err
 	}
-	var changed *changes.Changes
-	if rev := lint.newSince(); rev != "" {
-		changed, _ = changes.Since(ctx, dir, os.Environ(), rev) // golangci-lint reports a wrong revision
-	}
+	changed, _ := lint.changes(ctx, dir) // golangci-lint reports a wrong revision or patch
 	run := &moduleRun{root: runner.ModuleRoot(dir), stderr: stderr}
 	run.module, err = shares.Analyze(ctx, runner.Config{
 		Dir: run.root, Tags: strings.Join(lint.buildTags(), ","), Env: os.Environ(), CacheDir: cacheDir,

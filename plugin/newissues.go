@@ -1,15 +1,55 @@
 package plugin
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"go/token"
+	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
+
+// changes returns the lines to which golangci-lint limits the issues of a run in dir, or nil if it
+// shows all. The options take precedence in the order of the cases.
+func (r lintRun) changes(ctx context.Context, dir string) (*changes.Changes, error) {
+	issues := r.config.Issues
+	patch := r.lastValue("new-from-patch", issues.NewFromPatch)
+	branch := r.lastValue("new-from-merge-base", issues.NewFromMergeBase)
+	rev := r.lastValue("new-from-rev", issues.NewFromRev)
+	switch {
+	case patch != "":
+		text, err := os.ReadFile(inDir(dir, patch))
+		if err != nil {
+			return nil, err
+		}
+		return changes.FromPatch(dir, string(text))
+	case branch != "":
+		return changes.Since(ctx, dir, os.Environ(), branch+"...")
+	case rev != "":
+		return changes.Since(ctx, dir, os.Environ(), rev)
+	case r.wantsNew():
+		return changes.Latest(ctx, dir, os.Environ())
+	}
+	return nil, nil
+}
+
+// wantsNew returns the value of the switch --new.
+func (r lintRun) wantsNew() bool {
+	isOn := r.config.Issues.New
+	for _, arg := range r.args {
+		if flag, value, _ := strings.Cut(arg, "="); flag == "--new" || flag == "-n" {
+			isOn, _ = strconv.ParseBool(cmp.Or(value, "true")) // golangci-lint has accepted the value
+		}
+	}
+	return isOn
+}
 
 // moveToChangedLines serves a run that shows only new issues. golangci-lint then drops an issue
 // unless its own line has changed, but the edit that causes a finding is often at another of

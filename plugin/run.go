@@ -40,6 +40,7 @@ type lintRun struct {
 			New              bool
 			NewFromRev       string `yaml:"new-from-rev"`
 			NewFromMergeBase string `yaml:"new-from-merge-base"`
+			NewFromPatch     string `yaml:"new-from-patch"`
 		}
 	}
 }
@@ -62,22 +63,6 @@ func (r lintRun) buildTags() []string {
 
 // pluginSettings returns the plugin's part of the configuration as it is written, or nil.
 func (r lintRun) pluginSettings() any { return r.config.Linters.Settings.Custom[linterName].Settings }
-
-// newSince returns the revision since which a line must have changed for golangci-lint to show
-// its issues, or "" if it shows all.
-func (r lintRun) newSince() string {
-	issues := r.config.Issues
-	if branch := r.lastValue("new-from-merge-base", issues.NewFromMergeBase); branch != "" {
-		return branch + "..."
-	}
-	if rev := r.lastValue("new-from-rev", issues.NewFromRev); rev != "" {
-		return rev
-	}
-	if issues.New || slices.Contains(r.args, "--new") || slices.Contains(r.args, "-n") {
-		return "HEAD"
-	}
-	return ""
-}
 
 // patterns returns the arguments that may name the packages or files of a run in dir.
 func (r lintRun) patterns(dir string) []string {

@@ -32,8 +32,10 @@ func (r *runner) monorepo(t *testing.T) {
 			if !layout.IsVendored {
 				m.Env = append(m.Env, "GOPROXY=off", "GOMODCACHE="+t.TempDir())
 				m.Replace("ledger/books/books.go", "tips + $2", "tips + 2 * $2")
-				if out, code := m.Run("ledger", r.lint, "run", "--new-from-rev", "HEAD", "./books"); code < 2 || !strings.Contains(out, "amqp091-go") {
-					t.Errorf("without the client: exit code %d, want an error that names it\n%s", code, out)
+				for _, flag := range []string{"--new-from-rev=HEAD", "--new"} {
+					if out, code := m.Run("ledger", r.lint, "run", flag, "./books"); code < 2 || !strings.Contains(out, "amqp091-go") {
+						t.Errorf("%s without the client: exit code %d, want an error that names it\n%s", flag, code, out)
+					}
 				}
 			}
 		})

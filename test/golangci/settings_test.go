@@ -2,6 +2,7 @@ package golangci
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -40,8 +41,19 @@ func (r *runner) newFromRev(t *testing.T) {
 		}
 	}
 	r.replace(t, "internal/orders/postgres.go", "SET shipping = $2 WHERE id = $1`", "SET shipping = $2  WHERE id = $1`")
-	list, _ := r.issues(t, "--new-from-rev", "HEAD")
-	if len(list) != 1 || list[0].Pos.Filename != "internal/orders/postgres.go" || !strings.HasPrefix(list[0].Text, "at shipments.go:") {
-		t.Errorf("want the finding of shipments.go at the edited line:\n%s", places(list))
+	expect := func(args ...string) {
+		t.Helper()
+		list, _ := r.issues(t, args...)
+		if len(list) != 1 || list[0].Pos.Filename != "internal/orders/postgres.go" || !strings.HasPrefix(list[0].Text, "at shipments.go:") {
+			t.Errorf("%s: want the finding of shipments.go at the edited line:\n%s", args, places(list))
+		}
 	}
+	expect("--new-from-rev", "HEAD")
+
+	// The action of golangci-lint passes a patch, and in a clean checkout --new means the last commit.
+	patch := filepath.Join(t.TempDir(), "change.patch")
+	r.command(t, "git", "diff", "--output", patch)
+	r.command(t, "git", strings.Fields("-c user.name=a -c user.email=a@example.org commit -qam second")...)
+	expect("--new-from-patch="+patch, "--new=false", "--new-from-rev=")
+	expect("--new")
 }

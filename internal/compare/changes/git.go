@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/gitcmd"
@@ -67,10 +68,33 @@ func Since(ctx context.Context, dir string, environ []string, rev string) (*Chan
 	return g.since(ctx, commit, []string{"*.go"})
 }
 
-// since returns the changes to the files that the pathspecs select.
+// Latest returns the changes to Go files that golangci-lint calls new if it is given no revision.
+// They are those that are not staged, or if there are none of any kind below dir, those since HEAD~.
+func Latest(ctx context.Context, dir string, environ []string) (*Changes, error) {
+	here := git{dir: dir, environ: environ}
+	unstaged, errDiff := here.run(ctx, "diff-files", "-p", "--no-ext-diff", "--no-textconv", "--relative")
+	untracked, errList := here.files(ctx, "ls-files", "--others", "--exclude-standard", "-z")
+	if err := errors.Join(errDiff, errList); err != nil {
+		return nil, err
+	}
+	if len(unstaged) == 0 && len(untracked) == 0 {
+		return Since(ctx, dir, environ, "HEAD~")
+	}
+	g, err := atTop(ctx, dir, environ)
+	if err != nil {
+		return nil, err
+	}
+	return g.since(ctx, "", []string{"*.go"})
+}
+
+// since returns the changes to the files that the pathspecs select, since a tree or, for "", the index.
 func (g git) since(ctx context.Context, tree string, pathspecs []string) (*Changes, error) {
-	patch, err := g.run(ctx, append([]string{"diff-index", "-p", "-M", "--unified=0", "--no-ext-diff", "--no-textconv", "--no-color",
-		"--text", "--ignore-submodules", "--src-prefix=a/", "--dst-prefix=b/", tree, "--"}, pathspecs...)...)
+	command := []string{"diff-index", tree}
+	if tree == "" {
+		command = []string{"diff-files"}
+	}
+	flags := []string{"-p", "-M", "--unified=0", "--no-ext-diff", "--no-textconv", "--no-color", "--text", "--ignore-submodules", "--src-prefix=a/", "--dst-prefix=b/"}
+	patch, err := g.run(ctx, slices.Concat(command[:1], flags, command[1:], []string{"--"}, pathspecs)...)
 	if err != nil {
 		return nil, err
 	}

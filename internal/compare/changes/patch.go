@@ -9,8 +9,14 @@ import (
 	"strings"
 )
 
-// hunk is the head of a hunk of a patch without context.
+// hunk is the head of a hunk of a patch.
 var hunk = regexp.MustCompile(`^@@ -\d+(?:,(\d+))? \+(\d+)(?:,(\d+))? @@`)
+
+// FromPatch returns the changes of a patch in git's format, whose names are relative to dir.
+func FromPatch(dir, patch string) (*Changes, error) {
+	c := &Changes{files: map[string]*file{}}
+	return c, c.read(dir, strings.ReplaceAll(patch, "\r\n", "\n"))
+}
 
 // read takes over a patch; its names are relative to dir.
 func (c *Changes) read(dir, patch string) error {
@@ -41,8 +47,9 @@ func (c *Changes) read(dir, patch string) error {
 			if f = (&file{whole: created}); ok {
 				c.files[filepath.Join(dir, filepath.FromSlash(name))] = f
 			}
+			created = false
 		case f != nil && strings.HasPrefix(line, "@@ "):
-			skip, err := f.hunk(line)
+			skip, err := f.hunk(line, lines[i+1:])
 			if err != nil {
 				return err
 			}
@@ -71,19 +78,37 @@ func unquote(text string) (string, error) {
 	return name, nil
 }
 
-// hunk takes over the head of a hunk and returns how many lines its body has,
-// which may look like anything.
-func (f *file) hunk(line string) (int, error) {
-	m := hunk.FindStringSubmatch(line)
+// hunk takes over a hunk, given its head and the rest of the patch. It returns how many lines its
+// body has, which may look like anything. Lines of context divide a hunk into several edits.
+func (f *file) hunk(head string, rest []string) (length int, err error) {
+	m := hunk.FindStringSubmatch(head)
 	if m == nil {
-		return 0, fmt.Errorf("git prints a hunk as %s", line)
+		return 0, fmt.Errorf("git prints a hunk as %s", head)
 	}
-	gone, start, come := number(m[1]), number(m[2]), number(m[3])
-	if come == 0 { // start is the line above
-		start++
+	oldLeft, newLeft := number(m[1]), number(m[3])
+	e := edit{start: number(m[2])}
+	if newLeft == 0 { // start is the line above
+		e.start++
 	}
-	f.add(edit{start, gone, come})
-	return gone + come, nil
+	flush := func() {
+		if e.gone+e.come > 0 {
+			f.add(e)
+		}
+	}
+	for ; length < len(rest) && (oldLeft > 0 || newLeft > 0); length++ {
+		switch line := rest[length]; {
+		case strings.HasPrefix(line, "-"):
+			e.gone, oldLeft = e.gone+1, oldLeft-1
+		case strings.HasPrefix(line, "+"):
+			e.come, newLeft = e.come+1, newLeft-1
+		case strings.HasPrefix(line, `\`): // No newline at end of file
+		default:
+			flush()
+			e, oldLeft, newLeft = edit{start: e.start + e.come + 1}, oldLeft-1, newLeft-1
+		}
+	}
+	flush()
+	return length, nil
 }
 
 // number reads a count, which is one where it is left out.
