@@ -31,7 +31,7 @@ Flags:
 
 Entries do not depend on line numbers. Their state is todo, or accepted with a
 reason. Rewriting the file keeps states, reasons, comments and the entries of
-other packages.
+code that the run does not read.
 `, baseline.FileName)
 }
 

@@ -278,14 +278,15 @@ func prefixed(prefix, text string) string {
 	return prefix + text
 }
 
-// Obsolete returns the answers whose sites are gone or have become safe.
-func (r *Run) Obsolete() []*answers.Entry {
-	var out []*answers.Entry
+// SplitAnswers returns the answers whose sites are gone or have become safe, and the others.
+func (r *Run) SplitAnswers() (obsolete, inUse []*answers.Entry) {
 	for i := range r.Answers {
 		e := &r.Answers[i]
 		if s := r.placed[e]; s == nil || s.isSettled() {
-			out = append(out, e)
+			obsolete = append(obsolete, e)
+		} else {
+			inUse = append(inUse, e)
 		}
 	}
-	return out
+	return obsolete, inUse
 }

@@ -29,6 +29,8 @@ type scope struct {
 	Roots map[string]bool
 	// Dirs holds the root directory of each of those modules, by its path.
 	Dirs map[string]string
+	// Files has an entry for each of the user's files that was loaded, which is true for those of Packages.
+	Files map[string]bool
 	// IsPartial reports whether these modules may have findings that the job has not looked for.
 	IsPartial bool
 	// Unmatched are the requirements that match nothing in these modules.
@@ -40,9 +42,15 @@ type scope struct {
 
 // newScope returns the scope of j. If affected is not nil, only those packages count.
 func newScope(j job, res *load.Result, affected map[string]bool) scope {
-	c := scope{Packages: map[string]bool{}, Modules: map[string]bool{}, Roots: map[string]bool{}, Dirs: map[string]string{}}
+	c := scope{Packages: map[string]bool{}, Modules: map[string]bool{}, Roots: map[string]bool{}, Dirs: map[string]string{}, Files: map[string]bool{}}
 	for _, p := range res.Packages {
-		if !p.Target || j.files != nil || affected != nil && !affected[p.Path] {
+		isCovered := p.Target && j.files == nil && (affected == nil || affected[p.Path])
+		for _, f := range p.Files {
+			if name := res.Fset.PositionFor(f.FileStart, false).Filename; p.IsOwn() {
+				c.Files[name] = c.Files[name] || isCovered
+			}
+		}
+		if !isCovered {
 			continue
 		}
 		c.Packages[p.Path], c.Roots[p.ModuleDir], c.Dirs[p.Module] = true, true, p.ModuleDir
@@ -76,14 +84,10 @@ func (res *Result) moduleDirOf(pkg string) (root string) {
 	return root
 }
 
-// reportsOn reports whether the run includes the rule and package of e.
+// reportsOn reports whether the run includes the rule and the code of e.
 func (res *Result) reportsOn(e baseline.Entry) bool {
-	for _, c := range res.covered {
-		if c.settings.Runs(e.Rule) && c.read(e.Package) {
-			return true
-		}
-	}
-	return false
+	stored := record{e.Rule, e.Package, e.Function}
+	return slices.ContainsFunc(res.covered, func(c coverage) bool { return c.settings.Runs(e.Rule) && res.hasSeen(c, stored) })
 }
 
 // reportsStale reports whether findings about stale baseline entries are enabled.

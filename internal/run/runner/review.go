@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 	"github.com/deliverylint/deliverylint/internal/run/review"
@@ -45,7 +47,7 @@ type Review struct {
 	// Placed holds a question for each of the positions that Ask was given.
 	Placed   []review.Question
 	Warnings []string
-	// Prune deletes the Obsolete answers, whose sites are gone or safe. Only packages and
+	// Prune deletes the Obsolete answers, whose sites are gone or safe. Only code and
 	// rules that were analyzed without a problem count.
 	Prune    *review.Edits
 	Obsolete int
@@ -55,6 +57,16 @@ type Review struct {
 
 	positions []review.Position
 	consumers []finding.Consumer
+	// seen holds what the jobs have read and judged, and stored the answers that each was given.
+	seen   *Result
+	stored []storedAnswers
+}
+
+// storedAnswers describes the answers file of one job. Several modules may share it.
+type storedAnswers struct {
+	coverage
+	files           *review.Files
+	obsolete, inUse []*answers.Entry
 }
 
 // Ask returns the open questions, and with answered, the answered ones as well. With
@@ -67,14 +79,15 @@ func Ask(ctx context.Context, cfg Config, answered bool, positions ...review.Pos
 			return nil, err
 		}
 	}
-	out := &Review{Prune: review.NewEdits(), Placed: make([]review.Question, len(positions)), positions: positions}
+	out := &Review{Prune: review.NewEdits(), Placed: make([]review.Question, len(positions)), positions: positions, seen: newResult(cfg)}
+	out.seen.inventory = match.Inventory{}
 	var errs []error
 	problems, err := Inspect(ctx, cfg, cfg.Dir, func(m *Module) { errs = append(errs, out.add(cfg, m, changed, answered)) })
 	if err != nil {
 		return nil, err
 	}
-	if out.Problems = append(problems, out.Problems...); len(out.Problems) > 0 {
-		out.Prune, out.Obsolete = review.NewEdits(), 0
+	if out.Problems = append(problems, out.Problems...); len(out.Problems) == 0 {
+		out.findObsolete()
 	}
 	for i := range out.Questions {
 		out.Questions[i].Link(out.consumers)
@@ -133,27 +146,33 @@ func (out *Review) add(cfg Config, m *Module, changed *changes.Changes, answered
 		}
 	}
 	covered := coverage{m.Settings, newScope(m.job, m.Loaded, affected)}
-	for _, e := range a.review.Obsolete() {
-		if covered.owns(e.Package) && m.Settings.Selects(e.Rule) {
-			out.Prune.Delete(files, e)
-			out.Obsolete++
-		}
+	out.seen.covered, out.seen.Sites = append(out.seen.covered, covered), append(out.seen.Sites, a.Sites...)
+	stored := storedAnswers{coverage: covered, files: files}
+	if stored.obsolete, stored.inUse = a.review.SplitAnswers(); len(stored.obsolete) > 0 {
+		maps.Copy(out.seen.inventory, a.review.Inventory())
 	}
+	out.stored = append(out.stored, stored)
 	return nil
 }
 
-// owns is like read, but leaves out a missing package that may be in a nested module.
-func (c coverage) owns(pkg string) bool {
-	if c.Packages[pkg] {
-		return true
+// findObsolete sets Prune and Obsolete. An answer about a shared module may be needed only by a service.
+func (out *Review) findObsolete() {
+	for _, own := range out.stored {
+		sharesFile := func(root string) bool { return settings.AnswersPath(root) == own.files.AnswersPath }
+		for _, e := range own.obsolete {
+			needsIt := func(other storedAnswers) bool {
+				return other.files.AnswersPath == own.files.AnswersPath && slices.ContainsFunc(other.inUse, e.SameSite)
+			}
+			switch {
+			case !own.settings.Selects(e.Rule), !out.seen.hasSeen(own.coverage, record{e.Rule, e.Package, e.Function}):
+			case slices.ContainsFunc(out.stored, needsIt):
+			case slices.ContainsFunc(out.seen.unreadUsers(out.seen.moduleDirOf(e.Package)), sharesFile):
+			default:
+				out.Prune.Delete(own.files, e)
+				out.Obsolete++
+			}
+		}
 	}
-	nested := false
-	for root := range c.Roots {
-		nested = nested || slices.ContainsFunc(modulePaths(root), func(module string) bool {
-			return !c.Modules[module] && coverage{scope: scope{Modules: map[string]bool{module: true}}}.read(pkg)
-		})
-	}
-	return c.read(pkg) && !nested
 }
 
 // answerFiles returns the files in which the answers for m are stored.

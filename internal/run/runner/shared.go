@@ -247,9 +247,14 @@ func (res *Result) dropSharedComplaints() {
 }
 
 // coversUsers reports whether the run has read each module that shares the one at root.
-func (res *Result) coversUsers(root string) bool {
-	isUnread := func(user string) bool {
-		return !slices.ContainsFunc(res.covered, func(c coverage) bool { return c.Roots[user] })
+func (res *Result) coversUsers(root string) bool { return len(res.unreadUsers(root)) == 0 }
+
+// unreadUsers returns the modules that share the one at root, and that the run has not read.
+func (res *Result) unreadUsers(root string) []string {
+	if root == "" || res.repository == nil {
+		return nil
 	}
-	return root == "" || res.repository == nil || !slices.ContainsFunc(res.repository.Users(root), isUnread)
+	return slices.DeleteFunc(res.repository.Users(root), func(user string) bool {
+		return slices.ContainsFunc(res.covered, func(c coverage) bool { return c.Roots[user] })
+	})
 }

@@ -30,15 +30,27 @@ var (
 		gc gccgo race`)
 )
 
-// unbuiltFiles returns the files that the jobs would have read with other tags. It goes by the tags
-// that a constraint mentions, negated or not, and so misses a file with "kafka && !wireinject".
-func (res *Result) unbuiltFiles(cfg Config, list []job) (unbuilt []UnbuiltFile) {
+// unbuiltFiles returns the files that the jobs would have read with other tags.
+func (res *Result) unbuiltFiles(cfg Config, list []job) []UnbuiltFile {
 	if cfg.Changed || cfg.Compare != "" { // these runs are only about changed files
 		return nil
 	}
-	analyzed := res.analyzedFilesByDir()
-	for _, file := range sourceFilesBelow(patternTrees(list)) {
-		siblings := analyzed[filepath.Dir(file)]
+	var analyzed []string
+	for _, p := range res.Analyzed {
+		analyzed = append(analyzed, p.Files...)
+	}
+	return res.unbuiltBelow(cfg, patternTrees(list), analyzed)
+}
+
+// unbuiltBelow returns the files in the trees that other tags would add to the loaded ones. It goes by
+// the tags that a constraint mentions, negated or not, and so misses a file with "kafka && !wireinject".
+func (res *Result) unbuiltBelow(cfg Config, trees, loaded []string) (unbuilt []UnbuiltFile) {
+	byDir := map[string][]string{}
+	for _, file := range loaded {
+		byDir[filepath.Dir(file)] = append(byDir[filepath.Dir(file)], filepath.Base(file))
+	}
+	for _, file := range sourceFilesBelow(trees) {
+		siblings := byDir[filepath.Dir(file)]
 		if slices.Contains(siblings, filepath.Base(file)) || res.excludes(file) {
 			continue
 		}
@@ -70,18 +82,6 @@ func (cfg Config) withCgoCause(err error, list []job) error {
 		return fmt.Errorf("%w; CGO_ENABLED=0 leaves out %s, which needs cgo", err, cfg.show(files[i]))
 	}
 	return err
-}
-
-// analyzedFilesByDir returns the base names of the analyzed files in each directory.
-func (res *Result) analyzedFilesByDir() map[string][]string {
-	names := map[string][]string{}
-	for _, p := range res.Analyzed {
-		dir := filepath.Clean(p.Dir)
-		for _, file := range p.Files {
-			names[dir] = append(names[dir], filepath.Base(file))
-		}
-	}
-	return names
 }
 
 func isToolTag(tag string) bool { return slices.Contains(toolTags, tag) }

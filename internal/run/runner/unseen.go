@@ -1,0 +1,104 @@
+package runner
+
+import (
+	"go/token"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file decides whether a run has seen the code that a baseline entry or an answer is about.
+// If it has not, the lack of a finding proves nothing, and the record must be neither deleted nor
+// given to other code. A record names no file, so its function is looked for on disk.
+
+// A record is the part of a baseline entry or an answer that names its code.
+type record struct {
+	// rule is a rule or rule/category.
+	rule, pkg, function string
+}
+
+// hasSeen reports whether the job of c would have found what r is about, if that still existed.
+func (res *Result) hasSeen(c coverage, r record) bool {
+	if !c.read(r.pkg) {
+		return false
+	}
+	exists := res.inventory.Has(match.Function(r.pkg, r.function))
+	roots := append(slices.Sorted(maps.Keys(c.Roots)), res.repository.All()...) // of two with one path, the first counts
+	switch dir, module := res.repository.DirOf(roots, r.pkg); {
+	case module == nil: // a package of file arguments, which may be others this time
+		return exists
+	case !c.Roots[module.Dir]: // the path of another module starts with that of this one
+		return false
+	case c.skips(dir, module.Dir, r):
+		return false
+	case exists && !res.hasJudged(r): // its handler, or the other half of its fault, may be behind a build tag
+		return !slices.ContainsFunc(append(res.repository.Users(module.Dir), module.Dir), res.hasUnbuiltFiles)
+	}
+	return true
+}
+
+// skips reports whether the function of r may be declared in a file of dir on which c does not
+// report its rule: one that is outside the build or the patterns, or that the settings leave out.
+func (c coverage) skips(dir, module string, r record) bool {
+	rule, category, _ := strings.Cut(r.rule, "/")
+	name := simpleName(r.function)
+	return slices.ContainsFunc(repo.GoFiles(dir), func(file string) bool {
+		there := &finding.Finding{Rule: rule, Category: category, Pos: token.Position{Filename: file}}
+		if c.Files[file] && !c.settings.Excludes(file, module) && !c.settings.Disables(there) {
+			return false
+		}
+		isInAnyFile := name == "" || name == "init" // outside a function, as the value of a variable is
+		return isInAnyFile || slices.Contains(load.DeclaredNames(file), name)
+	})
+}
+
+// simpleName returns the identifier that declares a function such as (*Store[T]).Save$1 or init#2.
+func simpleName(function string) string {
+	name := ir.DeclaredName(function)
+	if _, method, ok := strings.Cut(name, ")."); ok {
+		name = method
+	}
+	name, _, _ = strings.Cut(name, "[")
+	name, _, _ = strings.Cut(name, "#")
+	return name[strings.LastIndex(name, ".")+1:]
+}
+
+// hasJudged reports whether the rule of r has sites in its function, and has decided them all.
+func (res *Result) hasJudged(r record) (judged bool) {
+	rule, _, _ := strings.Cut(r.rule, "/")
+	for _, s := range res.Sites {
+		if s.Rule != rule || s.Package != r.pkg || ir.DeclaredName(s.Function) != ir.DeclaredName(r.function) {
+			continue
+		}
+		if s.Verdict == verdict.Unknown {
+			return false
+		}
+		judged = true
+	}
+	return judged
+}
+
+// hasUnbuiltFiles reports whether other build tags would add code to the module at root.
+func (res *Result) hasUnbuiltFiles(root string) bool {
+	return memo.Get(&res.unbuilt.byModule, root, func(root string) bool {
+		var loaded []string
+		for _, c := range res.covered {
+			loaded = slices.AppendSeq(loaded, maps.Keys(c.Files))
+		}
+		return len(res.unbuiltBelow(res.unbuilt.cfg, []string{root}, loaded)) > 0
+	})
+}
+
+// An unbuiltIndex remembers the results of hasUnbuiltFiles for a run with cfg.
+type unbuiltIndex struct {
+	cfg      Config
+	byModule memo.Map[string, bool]
+}
