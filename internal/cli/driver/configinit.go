@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/analyzers/requirements"
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -17,16 +20,22 @@ import (
 
 // initConfig writes a settings file where there is none.
 func (o *options) initConfig(ctx context.Context, env Env) (int, error) {
-	file := o.Abs(o.SettingsFile)
+	file, inherited := o.Abs(o.SettingsFile), ""
 	if o.SettingsFile == "" {
 		file = filepath.Join(runner.ModuleRoot(o.Dir), settings.FileName)
 		if existing := settings.Find(o.Dir); filepath.Dir(existing) == filepath.Dir(file) {
 			file = existing
+		} else {
+			inherited = existing
 		}
 	}
 	shown := o.Paths().Show(file)
 	if _, err := os.Lstat(file); err == nil {
 		return exitFailed, fmt.Errorf("%s is there already", shown)
+	}
+	if inherited != "" && hasSettings(inherited) {
+		return exitFailed, fmt.Errorf("%s applies here, and a new %s would replace it: edit that file or copy it, "+
+			"or add -config FILE to write the proposals to another file", o.Paths().Show(inherited), shown)
 	}
 	proposed, err := o.proposeRequirements(ctx)
 	switch {
@@ -39,6 +48,9 @@ func (o *options) initConfig(ctx context.Context, env Env) (int, error) {
 		return exitFailed, fmt.Errorf("%s: %w", shown, err)
 	}
 	fmt.Fprintln(env.Stdout, shown)
+	if inherited != "" {
+		fmt.Fprintf(env.Stderr, "deliverylint: %s, which has only comments, no longer applies here\n", report.Printable(o.Paths().Show(inherited)))
+	}
 	if len(proposed.Routes) > 0 {
 		fmt.Fprintln(env.Stderr, "deliverylint: the file lists routes that store a state from the request; uncomment those that receive events")
 	}
@@ -46,6 +58,17 @@ func (o *options) initConfig(ctx context.Context, env Env) (int, error) {
 		fmt.Fprintln(env.Stderr, "deliverylint: the file proposes requirements; uncomment those that you want")
 	}
 	return exitClean, nil
+}
+
+// hasSettings reports whether a settings file may hold anything but comments.
+func hasSettings(file string) bool {
+	data, err := textfile.Read(file, yamlfile.MaxSize)
+	for line := range strings.Lines(string(data)) {
+		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+			return true
+		}
+	}
+	return err != nil
 }
 
 // proposeRequirements returns the proposals for the module or workspace, and the first problem in reading it.
