@@ -47,7 +47,9 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
-	if _, err := os.Stat(opts.Abs(baseline.FileName)); err == nil && opts.Baseline == "" && len(out.Findings) > 0 {
+	// The findings of a comparison are new. A baseline could hide one, since an entry stands for all callers of its code.
+	mayUseBaseline := opts.Baseline == "" && opts.Compare == ""
+	if _, err := os.Stat(opts.Abs(baseline.FileName)); err == nil && mayUseBaseline && len(out.Findings) > 0 {
 		fmt.Fprintf(env.Stderr, "note: add -baseline %s to hide the findings listed there\n", baseline.FileName)
 	}
 	if out.Patch != nil {
