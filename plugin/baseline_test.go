@@ -49,6 +49,8 @@ func TestBaseline(t *testing.T) {
 	}{
 		{object{}, []string{"new.go", "old.go"}, "add baseline: .deliverylint-baseline.yml"},
 		{object{"baseline": ".deliverylint-baseline.yml"}, []string{"new.go"}, "Gone has no missinginbox/no-dedupe any more"},
+		{object{"baseline": ".deliverylint-baseline.yml"}, []string{"new.go"}, "run `deliverylint -tags pro baseline -prune"},
+		{object{"baseline": ".deliverylint-baseline.yml", "rules": object{"earlyack": "off"}}, []string{"new.go"}, "To fix it, delete the entry"},
 		{object{"paths": object{"disable": object{"missinginbox": []any{"new.go"}}}}, []string{"old.go"}, ""},
 	} {
 		p, err := New(test.conf)
@@ -56,7 +58,7 @@ func TestBaseline(t *testing.T) {
 			t.Fatal(err)
 		}
 		var stderr strings.Builder
-		list, err := p.(plugin).analyzers([]string{"run"}, &stderr)
+		list, err := p.(plugin).analyzers([]string{"run", "--build-tags=pro"}, &stderr)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -67,6 +69,9 @@ func TestBaseline(t *testing.T) {
 		var files []string
 		for _, act := range graph.Roots {
 			for _, d := range act.Diagnostics {
+				if !strings.Contains(d.Message, "`deliverylint -tags pro -") {
+					t.Errorf("the command lacks the build tags: %s", d.Message)
+				}
 				files = append(files, filepath.Base(act.Package.Fset.Position(d.Pos).Filename))
 			}
 		}

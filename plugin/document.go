@@ -31,7 +31,9 @@ func document(conf, written any) ([]byte, error) {
 		return nil, errors.New(part + ": a mapping is wanted")
 	}
 	doc := maps.Clone(given)
-	delete(doc, baselineKey)
+	if delete(doc, baselineKey); len(doc) == 0 {
+		return nil, nil
+	}
 	for _, key := range []string{"functions", "types", "messages", "tables", "publishers", "topics"} {
 		// A topic's name may well be one word in lower case, which stays as it is.
 		if _, isMapping := doc[key].(map[string]any); doc[key] == nil || isMapping && (isExact || key == "topics") {

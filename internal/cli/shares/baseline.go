@@ -18,11 +18,15 @@ func applyBaseline(ctx context.Context, cfg runner.Config, res *runner.Result) (
 	}
 	var kept []finding.Finding
 	for _, f := range res.Findings {
-		if f.Name() == finding.BaselineName {
-			res.Warnings = append(res.Warnings, fmt.Sprintf("%s:%d: %s", cfg.RepoPaths().Show(f.Pos.Filename), f.Pos.Line, finding.WithSuggestion(f.Message, f.Suggest())))
-		} else {
+		if f.Name() != finding.BaselineName {
 			kept = append(kept, f)
+			continue
 		}
+		advice := suggest(cfg, &f)
+		if cfg.MoreSettings.Text != "" { // the command lacks them, and would also prune the entries that they cause
+			advice = "To fix it, delete the entry"
+		}
+		res.Warnings = append(res.Warnings, fmt.Sprintf("%s:%d: %s", cfg.RepoPaths().Show(f.Pos.Filename), f.Pos.Line, finding.WithSuggestion(f.Message, advice)))
 	}
 	res.Findings = kept
 	return res, nil

@@ -72,7 +72,7 @@ func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module
 		file := f.Pos.Filename
 		m.Findings[file] = append(m.Findings[file], finding.Finding{
 			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow,
-			Fixes: localFix(&f), Suggestion: f.Suggest(), Tier: f.Tier, Cause: f.Cause, ServiceCalls: f.ServiceCalls,
+			Fixes: localFix(&f), Suggestion: suggest(cfg, &f), Tier: f.Tier, Cause: f.Cause, ServiceCalls: f.ServiceCalls,
 		})
 	}
 	for list := range maps.Values(m.Findings) {
@@ -80,6 +80,16 @@ func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module
 	}
 	m.Problems, m.Notice, m.Warnings = res.Problems, notice(cfg, res.Problems), res.Warnings
 	return m, nil
+}
+
+// suggest is [finding.Finding.Suggest] with the build tags of the driver, without which the command
+// would not see the code.
+func suggest(cfg runner.Config, f *finding.Finding) string {
+	var opts report.Options
+	if cfg.Tags != "" {
+		opts.Command = "deliverylint -tags " + relpath.Argument(cfg.Tags)
+	}
+	return opts.WithFlags(f.Suggest())
 }
 
 // checkChange returns an error if the changed files could not be checked, for a cause outside them.
