@@ -74,7 +74,7 @@ func (c *checker) claimWithoutKey(g *guard.Check) verdict.Reason {
 		return verdict.Reason{}
 	}
 	insert := g.Claims[0]
-	if guard.IsClaimingInsert(insert.Effect) || c.p.Store.Schema().Table(insert.Effect.Table) == nil {
+	if guard.IsClaimingInsert(insert.Effect) || c.p.Store.TableOf(insert.Effect) == nil {
 		return verdict.Reason{}
 	}
 	lacksKey := slices.ContainsFunc(c.guards.To(insert.Func, insert.Node), func(chain paths.Chain) bool {

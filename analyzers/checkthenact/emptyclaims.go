@@ -38,7 +38,7 @@ func (w claimedWork) takenClaim() *report {
 func (w claimedWork) mayFollowSameClaim() bool {
 	path := w.claim.Chain.Path
 	return w.hasOnlyMessageKey() && slices.ContainsFunc(w.guards.Claims(), func(other *guard.Claim) bool {
-		if !other.Effect.SharesTable(w.claim.Effect) || other.Chain.Path[0].Func != path[0].Func {
+		if !other.Effect.SeemsToShareTable(w.claim.Effect) || other.Chain.Path[0].Func != path[0].Func {
 			return false
 		}
 		level, forks := ir.CommonPrefix(other.Chain.Path, path)

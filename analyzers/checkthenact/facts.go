@@ -238,7 +238,7 @@ func (a *assessment) uniqueBehindCache(s *paths.Candidate) verdict.Reason {
 	case e.Statement == nil, e.Statement.Conflict != sqltext.ConflictNone:
 		return verdict.Reason{}
 	}
-	table, chain := a.p.Store.Schema().Table(e.Table), a.guards.FromFrames(s.First.Path)
+	table, chain := a.p.Store.TableOf(e), a.guards.FromFrames(s.First.Path)
 	if table == nil || !a.isRequired(s.First) {
 		return verdict.Reason{}
 	}

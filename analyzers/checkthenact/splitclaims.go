@@ -80,7 +80,7 @@ func (w claimedWork) repeatsAfterRollback(e claimedEffect) bool {
 // transaction. That claim answers for e, even if the schema does not show its key.
 func (w claimedWork) hasOwnInbox(e claimedEffect) bool {
 	isOtherInbox := func(other *guard.Claim) bool {
-		return other.IsInbox && !other.Effect.SharesTable(w.claim.Effect) && other.KeyDefect() == guard.NoDefect
+		return other.IsInbox && !other.Effect.SeemsToShareTable(w.claim.Effect) && other.KeyDefect() == guard.NoDefect
 	}
 	for p := range w.guards.Protections(e.chain) {
 		if isOtherInbox(p.Claim) && p.Sharing == paths.Together && p.Stops() {

@@ -292,7 +292,7 @@ func readModifyWrite(s statement) verdict.Reason {
 	}
 	isChanged := func(r valueflow.Read) bool {
 		isRead := func(c sqltext.Column) bool { return store.SameColumn(r.Field, c.Name) }
-		return r.SharesTable(e) && (r.Field == "" || slices.ContainsFunc(e.Statement.Set, isRead))
+		return r.SeemsToShareTable(e) && (r.Field == "" || slices.ContainsFunc(e.Statement.Set, isRead))
 	}
 	isStored := func(field valueflow.Assignment) bool { return field.From.Has(ir.FromStored) }
 	for _, column := range e.Statement.Set {

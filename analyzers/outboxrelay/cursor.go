@@ -59,7 +59,9 @@ func (c *checker) isCursor(s recovery.Statement, bound *ir.Lineage) bool {
 	if from := tracer.At(s.Path, bound); !from.Has(ir.FromStored) || from.Has(ir.FromMessage) {
 		return false
 	}
-	isOfOtherTable := func(r valueflow.Read) bool { return r.Table != "" && s.Effect.Table != "" && !r.SharesTable(s.Effect) }
+	isOfOtherTable := func(r valueflow.Read) bool {
+		return r.Table != "" && s.Effect.Table != "" && !r.SeemsToShareTable(s.Effect)
+	}
 	if slices.ContainsFunc(tracer.ReadsAt(s.Path, bound), isOfOtherTable) {
 		return s.Table.IsOutbox || c.index.IsPeriodic(s.Path[0].Func.Symbol) // a stored checkpoint
 	}

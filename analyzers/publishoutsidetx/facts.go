@@ -220,7 +220,7 @@ func runsClosure(n *ir.Node) bool {
 
 // mayBeTableOf reports whether table is that of q, or one of them is unknown.
 func mayBeTableOf(q recovery.Query, table ir.TableID) bool {
-	return table.Guess == "" || q.Effect.Table == "" || slices.ContainsFunc(q.Effect.TableIDs(), table.Is)
+	return table.Guess == "" || q.Effect.Table == "" || slices.ContainsFunc(q.Effect.TableIDs(), table.IsLikely)
 }
 
 // isAside reports whether the message of s is also sent without any of the writes, and does not

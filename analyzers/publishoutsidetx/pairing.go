@@ -179,7 +179,7 @@ func observeOutboxWrite(p *paths.Path, ev paths.Event) {
 //	WITH paid AS (UPDATE invoices ... RETURNING id) INSERT INTO outbox SELECT ... FROM paid
 func hasOtherChange(n *ir.Node, e *ir.Effect) bool {
 	return n.HasEffect(func(other *ir.Effect) bool {
-		return other.Kind == catalog.Write && other.Statement != nil && !other.SharesTable(e) && !other.IsAuxiliary()
+		return other.Kind == catalog.Write && other.Statement != nil && !other.SeemsToShareTable(e) && !other.IsAuxiliary()
 	})
 }
 

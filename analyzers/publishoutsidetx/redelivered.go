@@ -262,7 +262,7 @@ func (s candidate) writesColumnOf(r valueflow.Read) bool {
 	for query := range s.prog.Recovery.EffectsBefore(s.Candidate) {
 		e := query.Effect
 		columns, _ := e.Columns()
-		if e.Kind == catalog.Write && r.SharesTable(e) && slices.ContainsFunc(columns, isColumn) {
+		if e.Kind == catalog.Write && r.SeemsToShareTable(e) && slices.ContainsFunc(columns, isColumn) {
 			return true
 		}
 	}

@@ -70,7 +70,7 @@ func recordInsert(p *paths.Path, ev paths.Event, role role) {
 func followsDelete(ev paths.Event) bool {
 	return ev.Effect.Table != "" && slices.ContainsFunc(ev.Func.Nodes[:ev.Node.ID], func(n *ir.Node) bool {
 		return n != nil && n.HasEffect(func(e *ir.Effect) bool {
-			return e.Kind == catalog.Write && e.Op == catalog.Delete && e.SharesTable(ev.Effect)
+			return e.Kind == catalog.Write && e.Op == catalog.Delete && e.SeemsToShareTable(ev.Effect)
 		})
 	})
 }

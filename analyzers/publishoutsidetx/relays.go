@@ -214,7 +214,9 @@ func (c *checker) changesAround(row []ir.Call) (changes []paths.Witness) {
 		g := cfg.GraphOf(at.Func)
 		for q := range c.prog.Recovery.EffectsUnder(at.Func, n) {
 			change := paths.Witness{Path: q.Path, Effect: q.Effect}
-			isSameTable := func(e *ir.Effect) bool { return e.SharesTable(q.Effect) && e.TableID().MayBe(q.Effect.TableID()) }
+			isSameTable := func(e *ir.Effect) bool {
+				return e.SeemsToShareTable(q.Effect) && e.TableID().Resembles(q.Effect.TableID())
+			}
 			switch {
 			case q.Effect.Kind != catalog.Write, q.Effect.IsAuxiliary(), row[len(row)-1].Node.HasEffect(isSameTable):
 			case n.Kind != ir.NodeCall, g.OnErrorPath(n):

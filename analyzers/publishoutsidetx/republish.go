@@ -176,7 +176,7 @@ func (c *checker) resendsStored(n, site *ir.Node) bool {
 func (c *checker) detectsDuplicates(s *paths.Candidate) bool {
 	var lookups []recovery.Query
 	for q := range c.prog.Recovery.EffectsBefore(s) {
-		findsRow := q.SharesTable
+		findsRow := q.SeemsToShareTable
 		rejectsRow := func(read recovery.Query) bool { // if exists(id) { return errDuplicate }
 			return findsRow(read) && s.Func.ErrResult >= 0 &&
 				c.prog.Outcomes.After(read.Path, outcome.OneRow).Succeeds() == outcome.Never

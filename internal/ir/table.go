@@ -14,12 +14,31 @@ import (
 // first kind decide: job is not jobs, and two models that are both called Entity are two tables if their
 // TableName methods say so. Only if such a name is missing is the table guessed, from the type of the
 // rows or another hint. A guess may raise a doubt or support a finding, but no safe verdict rests on one.
+//
+// A caller picks its test by what the answer is used for:
+//
+//	MustBe     permits an edit or a safe verdict because two tables are one
+//	MayBe      forbids either because they could be one, so only its negation permits
+//	IsLikely   supports a finding or a doubt
+//	Resembles  is a weaker IsLikely, for a doubt that keeps a finding from being reported
+//
+// The text of a name is for messages.
 
 // A TableName is the way in which code names a table. The zero value is no name.
 type TableName struct {
 	By Naming
 	// Text is the constant, the key of the setting, or the name of the type.
 	Text string
+	// Schema qualifies a constant. It is "" for the default schema.
+	Schema string
+}
+
+// ConstantName returns the name of a table in a schema, which may be "".
+func ConstantName(schema, table string) TableName {
+	if schema = strings.ToLower(schema); schema == "public" || schema == "main" || schema == "dbo" {
+		schema = ""
+	}
+	return TableName{ByConstant, table, schema}
 }
 
 // A Naming is a kind of [TableName].
@@ -63,7 +82,7 @@ func TableNamed(name string) TableID {
 	if name == "" {
 		return TableID{}
 	}
-	return NewTableID(TableName{ByConstant, name}, name)
+	return NewTableID(ConstantName("", name), name)
 }
 
 // TableLike returns a table of which only a hint is known.
@@ -72,7 +91,7 @@ func TableLike(guess string) TableID { return NewTableID(TableName{}, guess) }
 // TableName returns the name of the table of e, if the code gives one.
 func (e *Effect) TableName() TableName {
 	if e.Statement != nil && e.Statement.Table != "" {
-		return TableName{ByConstant, e.Statement.Table}
+		return ConstantName(e.Statement.Schema, e.Statement.Table)
 	}
 	return e.Named
 }
@@ -88,14 +107,37 @@ func (e *Effect) TableID() TableID {
 
 // KnownTable is like [Effect.TableID], but returns the zero value if only hints suggest the table.
 func (e *Effect) KnownTable() TableID {
-	if e.Table == "" {
+	if e.Table == "" && e.Named.By != ByConstant && e.Named.By != ByModel {
 		return TableID{}
 	}
 	return e.TableID()
 }
 
-// SharesTable reports whether e and other use one table, or neither table is known.
-func (e *Effect) SharesTable(other *Effect) bool { return e.KnownTable().Matches(other.KnownTable()) }
+// SeemsToShareTable reports whether e and other are likely to use one table, or neither table is known.
+func (e *Effect) SeemsToShareTable(other *Effect) bool {
+	return e.KnownTable().IsLikelyOrBothUnknown(other.KnownTable())
+}
+
+// OtherTables returns the tables that e uses besides its own, as in a join or a subquery. Those that
+// the chain of an ORM adds are not known.
+func (e *Effect) OtherTables() (tables []TableID) {
+	if s := e.Statement; s != nil {
+		for _, name := range s.Tables {
+			if name != e.Table {
+				tables = append(tables, TableNamed(name))
+			}
+		}
+	}
+	if e.Data.Joins {
+		tables = append(tables, TableID{})
+	}
+	return tables
+}
+
+// MayUse reports whether nothing rules out that e reads or writes a table.
+func (e *Effect) MayUse(table TableID) bool {
+	return e.TableID().MayBe(table) || slices.ContainsFunc(e.OtherTables(), table.MayBe)
+}
 
 // isTableHint reports whether a hint is something else than a fragment of SQL.
 func isTableHint(hint string) bool { return !strings.ContainsAny(hint, " ?=") }
@@ -120,8 +162,10 @@ type Sameness uint8
 
 // The degrees of sameness.
 const (
-	// OtherTable means that the names differ, or nothing that is known of the tables agrees.
+	// OtherTable means that the names differ.
 	OtherTable Sameness = iota
+	// UnlikelySame means that a name is missing, and the guesses differ.
+	UnlikelySame
 	// PossiblySame means that nothing is known of one table, or that one guess is a part of the other,
 	// as Order is of shop_orders.
 	PossiblySame
@@ -135,29 +179,95 @@ const (
 func (t TableID) Compare(u TableID) Sameness {
 	switch {
 	case t.Name.By != 0 && t.Name.By == u.Name.By && strings.EqualFold(t.Name.Text, u.Name.Text):
-		return SameTable
+		return t.compareSchemas(u)
 	case t.Name.By == ByConstant && u.Name.By == ByConstant:
 		return OtherTable
-	case t.isDefaultFor(u), u.isDefaultFor(t):
-		return SameTable
-	case t.isMapped() && u.isMapped(): // the ORM may be set up to derive other names, but other hints add nothing
-		return compareStems(t.nameStem, u.nameStem)
+	case t.Name.By == ByModel && u.Name.By == ByModel:
+		return compareModels(t.Name.Text, u.Name.Text)
+	case t.Name.By == ByConstant && u.Name.By == ByModel:
+		return t.compareWithModel(u)
+	case t.Name.By == ByModel && u.Name.By == ByConstant:
+		return u.compareWithModel(t)
 	}
 	a, b := t.guesses(), u.guesses()
 	return max(compareStems(a[0], b[0]), compareStems(a[0], b[1]), compareStems(a[1], b[0]), compareStems(a[1], b[1]))
 }
 
-// Is reports whether t and u have the same name, or a missing name is guessed to be the same.
-func (t TableID) Is(u TableID) bool { return t.Compare(u) >= LikelySame }
+// compareSchemas is Compare for tables whose names agree. The search path may lead to either schema.
+func (t TableID) compareSchemas(u TableID) Sameness {
+	if t.Name.Schema != u.Name.Schema {
+		return LikelySame
+	}
+	return SameTable
+}
 
-// Matches is like [TableID.Is], but also holds if nothing is known of either table.
-func (t TableID) Matches(u TableID) bool { return t == u || t.Is(u) }
+// compareModels is Compare for two models. One rule derives both names, so Payment is not PaymentRecord.
+func compareModels(a, b string) Sameness {
+	if a, b = heuristic.Normalize(a), heuristic.Normalize(b); a == b || isPlural(a, b) || isPlural(b, a) {
+		return LikelySame
+	}
+	return OtherTable
+}
+
+// compareWithModel is Compare for a constant name and a model. The ORM may be set up to add a prefix,
+// to use the singular, or to drop a suffix such as Model.
+func (t TableID) compareWithModel(model TableID) Sameness {
+	name := heuristic.Normalize(model.Name.Text)
+	switch table := heuristic.Normalize(t.Name.Text); {
+	case isPlural(table, name):
+		return t.compareSchemas(model)
+	case t.nameStem == model.nameStem:
+		return LikelySame
+	case strings.HasSuffix(t.nameStem, model.nameStem), strings.HasSuffix(table, irregularPlural(name)):
+		return PossiblySame
+	}
+	return OtherTable
+}
+
+// isPlural reports whether table is the plural of model, which is the name that ORMs document for it.
+// Both are normalized.
+func isPlural(table, model string) bool {
+	return table == model+"s" || table == model+"es" || table == strings.TrimSuffix(model, "y")+"ies"
+}
+
+// irregularPlural returns the plural that an ORM may form of a normalized name, or the name if that is regular.
+func irregularPlural(name string) string {
+	for _, ending := range [][2]string{
+		{"person", "people"}, {"child", "children"}, {"man", "men"}, {"ouse", "ice"}, {"quiz", "quizzes"}, {"sis", "ses"},
+		{"um", "a"}, {"us", "i"}, {"ex", "ices"}, {"ix", "ices"}, {"fe", "ves"}, {"f", "ves"},
+	} {
+		if rest, ok := strings.CutSuffix(name, ending[0]); ok {
+			return rest + ending[1]
+		}
+	}
+	return name
+}
+
+// MustBe reports whether the names of t and u show that they are one table.
+func (t TableID) MustBe(u TableID) bool { return t.Compare(u) == SameTable }
+
+// MayBe reports whether nothing rules out that t and u are one table.
+func (t TableID) MayBe(u TableID) bool { return t.Compare(u) != OtherTable }
+
+// IsLikely reports whether t and u have the same name, or a missing name is guessed to be the same.
+func (t TableID) IsLikely(u TableID) bool { return t.Compare(u) >= LikelySame }
+
+// IsLikelyOrBothUnknown is like [TableID.IsLikely], but also holds if nothing is known of either table.
+func (t TableID) IsLikelyOrBothUnknown(u TableID) bool { return t == u || t.IsLikely(u) }
 
 // IsUnknown reports whether nothing is known of t.
 func (t TableID) IsUnknown() bool { return t == TableID{} }
 
-// MayBe reports whether nothing rules out that t and u are one table.
-func (t TableID) MayBe(u TableID) bool { return t.Compare(u) >= PossiblySame }
+// Resembles reports whether neither the names nor the guesses tell t from u.
+func (t TableID) Resembles(u TableID) bool { return t.Compare(u) >= PossiblySame }
+
+// String returns what a message calls t, or "".
+func (t TableID) String() string {
+	if t.Guess == "" && t.isMapped() {
+		return t.Name.Text
+	}
+	return t.Guess
+}
 
 // IsNamedLike reports whether t and u have names of one kind that settle the question either way.
 func (t TableID) IsNamedLike(u TableID) bool { return t.isMapped() && t.Name.By == u.Name.By }
@@ -175,22 +285,13 @@ func CompareTables(a, b []TableID) (best Sameness) {
 // Key returns a string that groups the statements of one table, or "". Tables with similar names share it.
 func (t TableID) Key() string { return cmp.Or(t.nameStem, t.guessStem) }
 
-// Keys returns the keys under which an index finds t. Two tables for which [TableID.Is] holds have one in common.
+// Keys returns the keys under which an index finds t. Two tables for which [TableID.IsLikely] holds have one in common.
 func (t TableID) Keys() []string {
 	return slices.Compact([]string{t.Key(), cmp.Or(t.guessStem, t.nameStem)})
 }
 
 // isMapped reports whether the name of t follows from the code alone.
 func (t TableID) isMapped() bool { return t.Name.By == ByConstant || t.Name.By == ByModel }
-
-// isDefaultFor reports whether t has the name that ORMs document for the model of u, which is its plural.
-func (t TableID) isDefaultFor(u TableID) bool {
-	if t.Name.By != ByConstant || u.Name.By != ByModel || t.nameStem != u.nameStem {
-		return false
-	}
-	table, model := heuristic.Normalize(t.Name.Text), heuristic.Normalize(u.Name.Text)
-	return table == model+"s" || table == model+"es" || table == strings.TrimSuffix(model, "y")+"ies"
-}
 
 // guesses returns the stems that stand for t if a name is missing. The key of a setting is none.
 func (t TableID) guesses() [2]string {
@@ -207,7 +308,7 @@ func compareStems(a, b string) Sameness {
 	case strings.Contains(a, b), strings.Contains(b, a):
 		return PossiblySame
 	}
-	return OtherTable
+	return UnlikelySame
 }
 
 // tableStem maps a table and the type of its rows to one string, as it does order_records and OrderRecord.
@@ -235,9 +336,9 @@ func (s *TableSet) Add(t TableID) {
 	}
 }
 
-// Has reports whether a member of s [TableID.Matches] t.
+// Has reports whether a member of s [TableID.IsLikelyOrBothUnknown] t.
 func (s TableSet) Has(t TableID) bool {
-	return slices.ContainsFunc(t.Keys(), func(key string) bool { return slices.ContainsFunc(s.byKey[key], t.Matches) })
+	return slices.ContainsFunc(t.Keys(), func(key string) bool { return slices.ContainsFunc(s.byKey[key], t.IsLikelyOrBothUnknown) })
 }
 
 // Any reports whether a member of s satisfies f.

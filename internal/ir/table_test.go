@@ -28,16 +28,27 @@ func TestCompareTables(t *testing.T) {
 		{ir.TableLike("OrderRecord"), ir.TableNamed("order_records"), ir.LikelySame},
 		{ir.TableLike("Order"), ir.TableLike("Order"), ir.LikelySame},
 		{ir.TableLike("Order"), ir.TableNamed("shop_orders"), ir.PossiblySame},
-		{ir.TableLike("Order"), ir.TableNamed("users"), ir.OtherTable},
+		{ir.TableLike("Order"), ir.TableNamed("users"), ir.UnlikelySame},
+		{setting("a.table"), ir.TableNamed("users"), ir.UnlikelySame},
+		{model("Payment"), model("PaymentRecord"), ir.OtherTable},
+		{model("PaymentRecord"), ir.TableNamed("payments"), ir.LikelySame},
+		{model("Order"), ir.TableNamed("order_items"), ir.OtherTable},
+		{model("Order"), ir.TableNamed("shop_orders"), ir.PossiblySame},
+		{model("Person"), ir.TableNamed("people"), ir.PossiblySame},
+		{ir.NewTableID(ir.ConstantName("public", "users"), ""), ir.TableNamed("users"), ir.SameTable},
+		{ir.NewTableID(ir.ConstantName("audit", "users"), ""), ir.TableNamed("users"), ir.LikelySame},
 		{ir.TableID{}, ir.TableNamed("users"), ir.PossiblySame},
 	}
 	for _, test := range tests {
 		if ab, ba := test.a.Compare(test.b), test.b.Compare(test.a); ab != test.want || ba != test.want {
 			t.Errorf("%v and %v: got %d and %d, want %d", test.a, test.b, ab, ba, test.want)
 		}
+		if must, may := test.a.MustBe(test.b), test.a.MayBe(test.b); must != (test.want == ir.SameTable) || may != (test.want != ir.OtherTable) {
+			t.Errorf("%v and %v: MustBe is %t, and MayBe is %t", test.a, test.b, must, may)
+		}
 		var m ir.TableMap[int]
 		m.Add([]ir.TableID{test.a}, 1)
-		if found := slices.Contains(m.Find([]ir.TableID{test.b}), 1); found != test.a.Is(test.b) {
+		if found := slices.Contains(m.Find([]ir.TableID{test.b}), 1); found != test.a.IsLikely(test.b) {
 			t.Errorf("%v is found under %v: %t", test.a, test.b, found)
 		}
 	}

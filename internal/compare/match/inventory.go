@@ -46,7 +46,7 @@ func sameTable(a, b string) bool {
 		return a != "" && a == b
 	}
 	model := ir.NewTableID(ir.TableName{By: ir.ByModel, Text: catalog.BareName(a)}, "")
-	return model.Compare(ir.TableNamed(catalog.BareName(b))) == ir.SameTable
+	return model.MustBe(ir.TableNamed(catalog.BareName(b)))
 }
 
 // Inventories are those of the two revisions.

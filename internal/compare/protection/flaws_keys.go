@@ -87,7 +87,7 @@ func missesKeyInORM(o *occurrence) bool {
 //	CREATE TABLE inbox (id text, tenant text, UNIQUE (id, tenant))
 //	INSERT INTO inbox ... ON CONFLICT (id) DO NOTHING
 func (b *builder) missesKeyInSQL(o *occurrence) bool {
-	statement, table := o.effect.Statement, b.Store.Schema().Table(o.Table)
+	statement, table := o.effect.Statement, b.Store.TableOf(o.effect)
 	switch {
 	case statement == nil, table == nil: // the SQL or the schema is not known
 		return false

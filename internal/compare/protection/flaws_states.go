@@ -52,7 +52,7 @@ func (b *builder) setStates(o *occurrence) {
 
 // defaultStates returns the schema's defaults for the state columns that o leaves out, if o is an insert.
 func (b *builder) defaultStates(o *occurrence) (states []string) {
-	table, _ := b.Store.Schema().Of(o.Table)
+	table := b.Store.TableOf(o.effect)
 	if table == nil || o.Verb != verbInsert {
 		return nil
 	}

@@ -204,4 +204,4 @@ func (f *Flow) callsOf(s *Step) []Call {
 func sorted(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 
 // sameTable compares two targets. A step does not record whether its target is a name or a hint.
-func sameTable(a, b string) bool { return a == b || ir.TableLike(a).Is(ir.TableLike(b)) }
+func sameTable(a, b string) bool { return a == b || ir.TableLike(a).IsLikely(ir.TableLike(b)) }

@@ -194,7 +194,7 @@ func (x *extractor) singlesOut(path []ir.Call, t guard.Test, r valueflow.Read) b
 	isOnly := func(path []ir.Call, o *ir.Lineage) bool {
 		reads := x.tests.ReadsAt(path, o)
 		isOther := func(other valueflow.Read) bool {
-			return other.Field != r.Field && other.KnownTable().Matches(r.KnownTable())
+			return other.Field != r.Field && other.KnownTable().IsLikelyOrBothUnknown(r.KnownTable())
 		}
 		return slices.Contains(reads, r) && !slices.ContainsFunc(reads, isOther)
 	}

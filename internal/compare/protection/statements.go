@@ -250,10 +250,7 @@ func (x *extractor) inserted(o *occurrence, column string) ir.Sources {
 // addKeys adds the unique keys whose columns the insert o supplies.
 func (x *extractor) addKeys(s *Statement, o *occurrence) {
 	var keys [][]string
-	table := x.Store.Schema().Table(o.Table)
-	if table == nil && o.effect.Statement == nil {
-		table, _ = x.Store.Schema().Of(o.Target)
-	}
+	table := x.Store.TableOf(o.effect)
 	if table != nil {
 		keys, s.KeysKnown = table.Keys, true
 	} else if entity := o.effect.Entity; entity != nil && !entity.Document {
@@ -292,7 +289,7 @@ func (x *extractor) repeatsKey(o *occurrence, table *sqltext.Table, key []string
 
 // setColumns sets o.Columns and o.RejectsNull.
 func (x *extractor) setColumns(o *occurrence) {
-	table, _ := x.Store.Schema().Of(o.Table)
+	table := x.Store.TableOf(o.effect)
 	if table == nil || !o.Handled || o.Role != change {
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -74,7 +75,7 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 // mayMergeKeys reports whether a claim is an INSERT IGNORE into a table whose key is a text.
 func mayMergeKeys(s *edit.Site, insert *sqltext.Statement) bool {
 	text, _ := facts.FirstText(s.Package, s.Call)
-	table := facts.Of(s.Package).Table(insert.Table)
+	table := facts.Of(s.Package).Table(ir.TableNamed(insert.Table))
 	isText := func(column string) bool { return strings.HasSuffix(table.Types[column], "char") }
 	return table != nil && strings.EqualFold(strings.Fields(text)[1], "ignore") && slices.ContainsFunc(slices.Concat(table.Keys...), isText)
 }
@@ -135,7 +136,7 @@ func claimOf(p *fix.Package, f *finding.Finding) (claim *edit.Site, stmts, rest 
 		return nil, nil, nil
 	}
 	h := facts.WideHandling(claim)
-	if h == nil || !h.Returns() {
+	if h == nil || h.Distant || !h.Returns() { // a distant test is shared with other branches, and cannot move with the claim
 		return nil, nil, nil
 	}
 	// The branch for a duplicate has nothing to keep, since the claim has changed no row.
@@ -237,10 +238,10 @@ func insertOf(s *edit.Site) (*sqltext.Statement, []ast.Expr) {
 // sharesKey reports whether another statement inserts into the table of a claim, without a constant in the
 // key that tells the two apart. Only one of them would then handle a message.
 func sharesKey(claim *edit.Site, insert *sqltext.Statement) bool {
-	table := facts.Of(claim.Package).Table(insert.Table)
-	return slices.ContainsFunc(facts.Of(claim.Package).Writes(insert.Table), func(w facts.Write) bool {
+	table := facts.Of(claim.Package).Table(ir.TableNamed(insert.Table))
+	return slices.ContainsFunc(facts.Of(claim.Package).PossibleWrites(ir.TableNamed(insert.Table)), func(w facts.Write) bool {
 		other := claim.CallAt(w.Pos)
-		if w.Verb != sqltext.VerbInsert || other != nil && other.Call == claim.Call {
+		if !w.Inserts() || other != nil && other.Call == claim.Call {
 			return false
 		}
 		for column, value := range constantsOf(claim) {

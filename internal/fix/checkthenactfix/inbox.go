@@ -12,7 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -45,11 +45,11 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 		r.Exclude = steps
 		return claim.Fix(r), nil
 	}
-	r.Include, r.Key = steps, permanentKey(r.Write, d, steps)
+	r.Include, r.Key = steps, permanentKey(r.Write, f, steps)
 	var assumptions []string
 	if d.MarksFirst {
-		for _, w := range facts.Of(p).Writes(d.Table) {
-			if w.Verb == sqltext.VerbDelete {
+		for _, w := range facts.Of(p).CertainWrites(facts.CheckedTable(p, f)) {
+			if w.Op == catalog.Delete {
 				r.Releases = append(r.Releases, w.Pos)
 			}
 		}
@@ -147,15 +147,15 @@ func callIn(fn ast.Node, s *edit.Site, seen map[*ast.CallExpr]bool) *edit.Site {
 // permanentKey returns the arguments of the check if the code already skips every later
 // message that has the same ones: success always inserts the record, and nothing
 // changes or deletes it. Otherwise it returns nil.
-func permanentKey(s *edit.Site, d *finding.DuplicateCheck, steps []ast.Node) []ast.Expr {
-	check, record := steps[0], steps[len(steps)-1]
-	changesRecords := func(w facts.Write) bool { return w.Verb != sqltext.VerbInsert || len(w.ConflictSet) > 0 }
+func permanentKey(s *edit.Site, f *finding.Finding, steps []ast.Node) []ast.Expr {
+	d, check, record := f.Check, steps[0], steps[len(steps)-1]
+	changesRecords := func(w facts.Write) bool { return !w.OnlyInserts() }
 	switch {
 	case d.Table == "":
 		return nil
 	case check == record && !d.MarksFirst, record == ast.Node(s.Call): // no step of its own records the message
 		return nil
-	case !alwaysRecords(s, check, record), slices.ContainsFunc(facts.Of(s.Package).Writes(d.Table), changesRecords):
+	case !alwaysRecords(s, check, record), slices.ContainsFunc(facts.Of(s.Package).PossibleWrites(facts.CheckedTable(s.Package, f)), changesRecords):
 		return nil
 	}
 	var key []ast.Expr

@@ -109,7 +109,6 @@ func (m *marker) requireKey() error {
 			return !slices.Contains(slicex.Map(key, heuristic.Normalize), heuristic.Normalize(c))
 		})
 	}
-	hasRules := m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0
 	isMySQL := slices.Contains(facts.Databases(m.Call.Module), "mysql")
 	isOptional := !facts.AfterFailure(m.Call).IsReported()
 	switch {
@@ -121,7 +120,7 @@ func (m *marker) requireKey() error {
 		return errors.New(name + " has a unique key on other columns than the check compares, so the record of a new message could fail")
 	case !m.recordsCheckedValues():
 		return errors.New("the record may store another key than the check looks for, so that of a new message could conflict")
-	case hasRules && (m.counts || isOptional):
+	case m.MayHaveRules() && (m.counts || isOptional):
 		return errors.New("a foreign key or trigger of " + name + " may refuse a record unnoticed, which would now undo the work")
 	case isOptional && m.MayBeRefused():
 		return errors.New("the handler succeeds if " + name + " refuses the data of its record, which would now undo the work")
@@ -137,15 +136,15 @@ func (m *marker) requireKey() error {
 	// Without the key the code works as it did, so a migration that fails on old duplicates does no harm.
 	insert := m.Written.Statement
 	isOtherInsert := func(w facts.Write) bool {
-		if w.Verb != sqltext.VerbInsert || w.Statement == insert {
+		if !w.Inserts() || w.Effect == m.Written || insert != nil && w.Statement == insert {
 			return false
 		}
 		// The key would make it fail or drop a row, unless it too records a message and allows for a conflict.
 		other := m.Call.CallAt(w.Pos)
-		isRecord := other != nil && (len(w.Set) == len(m.Key) || facts.RecordsMessage(other))
-		return !isRecord || w.Conflict == sqltext.ConflictNone && facts.AfterFailure(other).IsReported()
+		isRecord := other != nil && w.Statement != nil && (len(w.Statement.Set) == len(m.Key) || facts.RecordsMessage(other))
+		return !isRecord || w.Statement.Conflict == sqltext.ConflictNone && facts.AfterFailure(other).IsReported()
 	}
-	hasOtherWriter := m.Statement == nil || slices.ContainsFunc(facts.Of(m.Call.Package).Writes(name), isOtherInsert)
+	hasOtherWriter := m.Statement == nil || slices.ContainsFunc(facts.Of(m.Call.Package).PossibleWrites(m.Written.TableID()), isOtherInsert)
 	switch {
 	case m.Table == nil && (insert == nil || hasOtherWriter):
 		m.assumptions = append(m.assumptions, name+" has a unique key on "+strings.Join(m.Key, ", "))

@@ -43,7 +43,7 @@ func chooseInbox(r Request) (inbox, error) {
 	}
 	// Any table with room will do, but one with a column for the consumer is meant to be shared.
 	slices.SortFunc(own, func(a, b *facts.Inbox) int {
-		return cmp.Or(cmp.Compare(b.Consumer, a.Consumer), cmp.Compare(a.Table, b.Table))
+		return cmp.Or(cmp.Compare(b.Consumer, a.Consumer), cmp.Compare(a.Table.String(), b.Table.String()))
 	})
 	best := own[max(0, slices.IndexFunc(own, func(in *facts.Inbox) bool { return checkRoom(r.Write, in) == nil }))]
 	return inbox{own: best}, checkRoom(r.Write, best)
@@ -85,7 +85,7 @@ func checkRoom(s *edit.Site, in *facts.Inbox) error {
 	default:
 		return nil
 	}
-	return errors.New("the service's inbox, " + in.Table + ", " + obstacle)
+	return errors.New("the service's inbox, " + in.Table.String() + ", " + obstacle)
 }
 
 // takesDigest reports whether an inbox, whose table may be nil, can store 32 hexadecimal digits as an ID.
@@ -100,16 +100,16 @@ func takesDigest(table *sqltext.Table, in *facts.Inbox) bool {
 func (c *onceClaim) fitTo(in *facts.Inbox) error {
 	s, id, table := c.site, c.message, facts.Of(c.site.Package).Table(in.Table)
 	if table == nil {
-		c.assumptions = append(c.assumptions, in.Table+", whose schema was not found, has a unique key for its records, and no foreign key")
+		c.assumptions = append(c.assumptions, in.Table.String()+", whose schema was not found, has a unique key for its records, and no foreign key")
 	}
 	switch {
-	case facts.UsesTable(s, in.Table):
-		return errors.New("the work uses " + in.Table + ", and would see the claim there")
+	case facts.MayUseTable(s, in.Table):
+		return errors.New("the work uses " + in.Table.String() + ", and would see the claim there")
 	case table != nil && widthOf(table, in.ID) == math.MaxInt, in.Consumer != "" && getsSameField(s, id, in):
 	case takesDigest(table, in): // a longer ID would fail the message, and MySQL may also ignore its case
 		c.hashes = true
 	default:
-		return errors.New("the column " + in.ID + " of the service's inbox, " + in.Table + ", is not known to hold " + id.String())
+		return errors.New("the column " + in.ID + " of the service's inbox, " + in.Table.String() + ", is not known to hold " + id.String())
 	}
 	return nil
 }
@@ -251,7 +251,7 @@ func (c call) insert(e *edit.Edits, in *facts.Inbox, consumer string) (string, e
 	databases := facts.Databases(s.Module)
 	isMySQL := slices.Contains(databases, "mysql")
 	if driver == nil || isMySQL && (len(databases) > 1 || driver.IsGorm()) { // gorm may translate the error for a duplicate
-		return "", errors.New("the service's inbox, " + in.Table + ", has no function that takes " + c.tx.Text + " and reports whether a message is new")
+		return "", errors.New("the service's inbox, " + in.Table.String() + ", has no function that takes " + c.tx.Text + " and reports whether a message is new")
 	}
 	placeholder, conflict := driver.Placeholder, " ON CONFLICT DO NOTHING"
 	if isMySQL { // INSERT IGNORE would also take other errors for a duplicate
@@ -267,7 +267,7 @@ func (c call) insert(e *edit.Edits, in *facts.Inbox, consumer string) (string, e
 		columns, values = append(columns, column.Name), append(values, value)
 	}
 	query := fmt.Sprintf("`INSERT INTO %s (%s) VALUES (%s)%s`",
-		strings.TrimPrefix(in.Insert.Schema+"."+in.Table, "."), strings.Join(columns, ", "), strings.Join(values, ", "), conflict)
+		strings.TrimPrefix(in.Insert.Schema+"."+in.Insert.Table, "."), strings.Join(columns, ", "), strings.Join(values, ", "), conflict)
 	exec, results := driver.Exec(c.tx, c.ctx, query+", "+strings.Join(args, ", "))
 	if isMySQL {
 		v := s.FreeName("refusal")

@@ -110,21 +110,19 @@ func (p *Program) describedActions(x step) (list []action) {
 	return list
 }
 
+// table returns the table that a reads or writes.
+func (a action) table() ir.TableID { return a.effect.TableID() }
+
+// tables returns all the tables that a uses, its own first.
+func (a action) tables() []ir.TableID {
+	return append([]ir.TableID{a.table()}, a.effect.OtherTables()...)
+}
+
 // mayUseTableOf reports whether the statement a may read or write the table that other writes.
 func (p *Program) mayUseTableOf(a, other action) bool {
-	tables, written := []string{a.effect.Table}, p.Table(other.effect.Table)
-	if s := a.effect.Statement; s != nil {
-		tables = s.Tables
-	}
-	return slices.ContainsFunc(tables, func(name string) bool {
-		switch {
-		case name == "", other.effect.Table == "":
-			return true
-		case a.kind == readsRows && written != nil && p.Table(name) == nil: // it may be a view
-			return true
-		}
-		return firesWrites(written) || ir.TableLike(name).Is(other.effect.TableID())
-	})
+	written := other.table()
+	mayShowWritten := func(table ir.TableID) bool { return a.kind == readsRows && p.mayBeView(table, written) }
+	return a.effect.MayUse(written) || p.mayFireWrites(written) || slices.ContainsFunc(a.tables(), mayShowWritten)
 }
 
 // onlyInserts reports whether the write a changes no existing row.

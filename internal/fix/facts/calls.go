@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -45,9 +46,8 @@ type Call struct {
 
 // A Statement is a SQL statement or an operation of an ORM.
 type Statement struct {
-	Form StatementForm
-	// Table is "" if it is not known.
-	Table string
+	Form  StatementForm
+	Table ir.TableID
 	// Locks reports whether the statement locks existing rows, and Deferred whether it
 	// writes to a table with a constraint that is checked at the commit.
 	Locks, Deferred bool

@@ -18,8 +18,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/classify"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -28,18 +26,7 @@ import (
 // This file decides, from the schema and the table's writers, whether a guard can rely on a column.
 
 // Schema returns the definition of the written table, or nil if it is not fully known.
-func (w *RowWrite) Schema() *sqltext.Table {
-	t, _ := w.schema()
-	return t
-}
-
-func (w *RowWrite) schema() (t *sqltext.Table, isMentioned bool) {
-	name := cmp.Or(tableName(w.own[0].effect), w.Table)
-	if t := w.q.Table(name); t != nil {
-		return t, true
-	}
-	return w.q.prog.Store.Schema().Of(name)
-}
+func (w *RowWrite) Schema() *sqltext.Table { return w.q.Table(w.table()) }
 
 // A Column is a column of the schema. The zero value stands for one that is not known.
 type Column struct {
@@ -74,7 +61,7 @@ func (c Column) Accepts(state string) bool {
 
 // checkTriggers returns an error if skipping the update would skip the work of a trigger.
 func (w *RowWrite) checkTriggers() error {
-	if t := w.Schema(); t != nil {
+	for _, t := range w.q.possibleTables(w.table()) {
 		for _, trigger := range t.Triggers {
 			if trigger.Writes && slices.Contains(trigger.Verbs, sqltext.VerbUpdate) {
 				return errors.New("a trigger on " + t.Name + " may write other rows, and would not run for a skipped message")
@@ -87,8 +74,8 @@ func (w *RowWrite) checkTriggers() error {
 // CheckOnlyCodeSets returns an error if the database may change a column by itself.
 func (w *RowWrite) CheckOnlyCodeSets(name string) error {
 	c := w.ColumnOf(name)
-	switch t, isMentioned := w.schema(); {
-	case t == nil && isMentioned:
+	switch t := w.Schema(); {
+	case t == nil && w.Table != "" && len(w.q.possibleTables(w.table())) > 0 && w.LibraryWithoutSQL() == "":
 		return errors.New("the definition of " + w.Table + " is only partly known")
 	case c.Name == "":
 	case c.OnUpdate, c.Generated:
@@ -226,46 +213,27 @@ func ClockCall(p *edit.Package, x ast.Expr) *ast.CallExpr {
 
 // CheckNewColumn returns an error if a statement of the code or the schema depends on the number of the table's columns.
 func (w *RowWrite) CheckNewColumn() error {
-	if t := w.Schema(); firesWrites(t) {
-		return errors.New("a new column for the version could break a trigger that copies the rows of " + t.Name)
+	table := w.table()
+	if w.q.mayFireWrites(table) {
+		return errors.New("a new column for the version could break a trigger that copies the rows of " + table.String())
 	}
-	if name := w.q.prog.Store.Schema().WholeRowRoutine(cmp.Or(tableName(w.own[0].effect), w.Table)); name != "" {
-		return errors.New("a new column for the version could break the function " + name + " of the schema, which does not list its columns")
+	for _, t := range w.q.possibleTables(table) {
+		if name := w.q.prog.Store.Schema().WholeRowRoutine(t.Name); name != "" {
+			return errors.New("a new column for the version could break the function " + name + " of the schema, which does not list its columns")
+		}
 	}
-	for _, table := range []string{catalog.BareName(w.Table), ""} {
-		if at := w.q.wholeRows()[table]; at != "" {
-			return errors.New("a new column for the version could break the statement at " + at + ", which does not list its columns")
+	for _, s := range w.q.allStatements() {
+		if takesWholeRows(s.effect) && s.effect.MayUse(table) {
+			return errors.New("a new column for the version could break the statement at " + placeOfCall(s.Call) + ", which does not list its columns")
 		}
 	}
 	return nil
 }
 
-// findWholeRows returns, for each table, the place of a SELECT * or of an INSERT without a list
-// of columns. The key "" stands for an unknown table.
-func (p *Program) findWholeRows() map[string]string {
-	places := map[string]string{}
-	for f, n := range p.prog.IR.Calls() {
-		effects := slices.Clip(n.Effects)
-		for _, arg := range n.Args {
-			if arg != nil && arg.Kind == ir.ValueSQL && len(n.Effects) == 0 { // a helper runs it
-				effects = append(effects, classify.EffectsOfSQL(n, new(ir.Effect), arg.Name)...)
-			}
-		}
-		for i := range effects {
-			s := store.StatementOf(&effects[i])
-			if s == nil {
-				continue
-			}
-			if isPositional := s.Table != "" && len(s.Set) > 0 && s.Set[0].Name == ""; !s.Star && !isPositional {
-				continue
-			}
-			for _, table := range append([]string{s.Table}, s.Tables...) {
-				name := catalog.BareName(table)
-				places[name] = cmp.Or(places[name], placeOfCall(ir.Call{Func: f, Node: n}))
-			}
-		}
-	}
-	return places
+// takesWholeRows reports whether e is a SELECT *, or an INSERT without a list of columns.
+func takesWholeRows(e *ir.Effect) bool {
+	s := e.Statement
+	return s != nil && (s.Star || s.Table != "" && len(s.Set) > 0 && s.Set[0].Name == "")
 }
 
 // Rivals describes the other updates that handlers make to the table of a write.

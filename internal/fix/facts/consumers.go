@@ -6,11 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
-
-// Table returns a table of the migrations, or nil if it is not fully known.
-func (p *Program) Table(name string) *sqltext.Table { return p.prog.Store.Schema().Table(name) }
 
 // ProducerWithoutID returns a place that builds a message of the given type, if the module
 // never sets the ID of one.

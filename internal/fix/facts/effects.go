@@ -6,7 +6,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // Effects is a set of operations that code may perform.
@@ -50,12 +49,6 @@ type Callers struct {
 
 // AtMostOnce reports whether there are handlers and none of them gets redeliveries.
 func (c Callers) AtMostOnce() bool { return c.Chains > 0 && c.redelivered == 0 }
-
-// A Write is a SQL statement and the position of the call that runs it.
-type Write struct {
-	Pos token.Position
-	*sqltext.Statement
-}
 
 // EffectsOf returns what the calls in a node may do.
 func EffectsOf(p *edit.Package, n ast.Node) Effects {

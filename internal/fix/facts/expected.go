@@ -161,8 +161,10 @@ func (ec *errorCollector) violationsAt(a attempt, st step) (causes []errorCause)
 	if ec.mayLackParent(a, st) {
 		addFailure("a foreign key that finds no row")
 	}
-	if table := ec.Table(st.table()); table != nil && table.Checked && ec.ownEffects(st.Call).Any(WritesStore) {
-		addFailure("a row that a CHECK of " + table.Name + " refuses")
+	for _, table := range ec.possibleTables(st.table()) {
+		if table.Checked && ec.ownEffects(st.Call).Any(WritesStore) {
+			addFailure("a row that a CHECK of " + table.Name + " refuses")
+		}
 	}
 	return causes
 }
@@ -212,15 +214,13 @@ func (ec *errorCollector) mayConflict(a attempt, st step) bool {
 // mayLackParent reports whether st inserts a row whose foreign key may find no parent row.
 // The parent is assumed to exist if an earlier step has read or written its table.
 func (ec *errorCollector) mayLackParent(a attempt, st step) bool {
-	table := ec.Table(st.table())
-	inserts := func(e *ir.Effect) bool { return e.Op == catalog.Insert || e.Op == catalog.Upsert }
-	if table == nil || !st.Node.HasEffect(inserts) {
+	if !st.Node.HasEffect(addsRow) {
 		return false
 	}
 	hasUsed := func(name string) bool {
-		return slices.ContainsFunc(a.steps, func(y step) bool { return y.tableID().Is(ir.TableNamed(name)) && y.precedes(st) })
+		return slices.ContainsFunc(a.steps, func(y step) bool { return y.table().MustBe(ir.TableNamed(name)) && y.precedes(st) })
 	}
-	return slices.ContainsFunc(table.ForeignKeys, func(key sqltext.ForeignKey) bool {
+	return slices.ContainsFunc(ec.foreignKeys(st.table()), func(key sqltext.ForeignKey) bool {
 		return !hasUsed(key.Table) && !writesBack(a, st, key.Columns)
 	})
 }
@@ -238,7 +238,9 @@ func writesBack(a attempt, st step, columns []string) bool {
 			if !slices.Contains(columns, set.Name) || chain.Sources(value)&^ir.FromConst != ir.FromStored {
 				return false
 			}
-			isOther := func(r valueflow.Read) bool { return !r.SharesTable(e) || !store.SameColumn(r.Field, set.Name) }
+			isOther := func(r valueflow.Read) bool {
+				return !r.TableID().MustBe(e.TableID()) || !store.SameColumn(r.Field, set.Name)
+			}
 			reads := chain.Reads(value)
 			return len(reads) > 0 && !slices.ContainsFunc(reads, isOther)
 		}

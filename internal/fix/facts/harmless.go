@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
 	"slices"
@@ -128,7 +129,7 @@ func (s split) suitsDuplicate(a action) bool {
 	}
 	// What is left must store the same values again, in a table of its own.
 	isAbsolute := !kindOfWrite(a.effect).Any(Adds|Inserts) && a.effect.Op != catalog.Delete
-	return isAbsolute && a.runsFirst() && !s.meetsSkipped(a) && !firesWrites(s.Table(a.effect.Table))
+	return isAbsolute && a.runsFirst() && !s.meetsSkipped(a) && !s.mayFireWrites(a.table())
 }
 
 // MaySkip returns an error unless a duplicate can skip the code around s, and run the rest of its handler.
@@ -153,7 +154,7 @@ func MaySkip(s *edit.Site, code ast.Node) error {
 			switch {
 			case parts.suitsDuplicate(a):
 			case a.kind == readsRows:
-				return errors.New("the handler reads " + a.effect.Table + " afterwards, and may ask for a redelivery to finish the work")
+				return errors.New("the handler reads " + cmp.Or(a.table().String(), "the database") + " afterwards, and may ask for a redelivery to finish the work")
 			default:
 				return errors.New("a duplicate would repeat " + a.describe() + ", and the fix cannot show that this is harmless")
 			}
@@ -174,7 +175,7 @@ func (s split) suitsLateMessage(a action) bool {
 	case a.kind != writesRows:
 		return false
 	case s.meetsSkipped(a): // it may only create the row if that is missing
-		return kindOfWrite(a.effect) == Claims && (a.effect.Statement == nil || len(a.effect.Statement.Tables) == 1)
+		return kindOfWrite(a.effect) == Claims && len(a.effect.OtherTables()) == 0
 	}
 	return a.recordsArrival()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -56,16 +57,14 @@ func evidenceFor(s *edit.Site, message, owner, field *types.Var, use guard.Field
 	return ByNameOnly // BetSettled.EventID, for example, may identify a sports event
 }
 
-// writesTableOf reports whether a SQL statement changes a table that is named after the entity, in the
-// singular or the plural. It misses a table that only an ORM writes, whose IDs may then rank too high.
+// writesTableOf reports whether the program changes a table that is named after the entity, in the
+// singular or the plural.
 func (p *Program) writesTableOf(entity string) bool {
 	names := []string{entity, heuristic.EntityName(entity)} // an EventRecord may be in event_records or events
-	for table := range p.writesByTable() {
-		if slices.Contains(names, heuristic.EntityName(table)) {
-			return true
-		}
-	}
-	return false
+	return p.hasStatement(func(e *ir.Effect) bool {
+		table := e.TableName()
+		return isRowWrite(e) && table.By != 0 && slices.Contains(names, heuristic.EntityName(table.Text))
+	})
 }
 
 // subjectOf returns what the name of a field says that it identifies: "order" for OrderID, and "" for ID.

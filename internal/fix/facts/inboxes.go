@@ -10,18 +10,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // An Inbox is a table in which a service records the messages that it has handled.
 type Inbox struct {
-	Table string
+	Table ir.TableID
 	// Pos is that of an insert. Insert is its statement, or nil if an ORM builds it.
 	Pos    token.Position
 	Insert *sqltext.Statement
@@ -69,7 +69,7 @@ func keepsOtherData(p *edit.Package, insert ir.Call) bool {
 	q := Of(p)
 	work := slices.DeleteFunc(insert.Func.CallSites(), func(c ir.Call) bool { return c == insert })
 	isShared := func(e *ir.Effect) bool {
-		return slices.ContainsFunc(q.Writes(e.Table), func(w Write) bool {
+		return slices.ContainsFunc(q.CertainWrites(e.TableID()), func(w Write) bool {
 			home := p.Module.PackageOf(w.Pos.Filename)
 			return home != nil && home.Types.Path() == p.Types.Path()
 		})
@@ -90,11 +90,13 @@ func bareRecords(p *edit.Package) (list []ir.Call) {
 		if stored == nil {
 			continue
 		}
-		usesTable := func(e *ir.Effect) bool { return e.Statement != nil && slices.Contains(e.Statement.Tables, in.Table) }
+		usesTable := func(e *ir.Effect) bool {
+			return mayTarget(e, in.Table) || slices.ContainsFunc(e.OtherTables(), in.Table.MayBe)
+		}
 		usesTableToo := func(other *ir.Node) bool { return other != n && other.HasEffect(usesTable) }
 		id, _ := MessageID(s)
 		storesID := id != nil && id.String() == s.Source(stored)
-		if heuristic.InboxTable.Matches(in.Table) || storesID && q.prog.IR.Select(usesTableToo) == nil {
+		if heuristic.InboxTable.Matches(in.Table.String()) || storesID && q.prog.IR.Select(usesTableToo) == nil {
 			list = append(list, ir.Call{Func: f, Node: n})
 		}
 	}
@@ -135,7 +137,7 @@ func mayShareProgram(p *edit.Package, path string) bool {
 
 // addInbox adds one insert to a list that has an element for each table.
 func addInbox(list []*Inbox, in *Inbox) []*Inbox {
-	i := slices.IndexFunc(list, func(other *Inbox) bool { return other.Table == in.Table })
+	i := slices.IndexFunc(list, func(other *Inbox) bool { return other.Table == in.Table || other.Table.MustBe(in.Table) })
 	if i < 0 {
 		return append(list, in)
 	}
@@ -147,7 +149,7 @@ func addInbox(list []*Inbox, in *Inbox) []*Inbox {
 
 func describeInbox(p *edit.Package, insert ir.Call) *Inbox {
 	q, e := Of(p), cmp.Or(insertEffect(insert.Node), &insert.Node.Effects[0])
-	in := &Inbox{Table: cmp.Or(e.Table, classify.EntityName(e.Hints)), Pos: insert.Node.Pos.Start(), Insert: e.Statement, ConsumerParam: -1}
+	in := &Inbox{Table: e.TableID(), Pos: insert.Node.Pos.Start(), Insert: e.Statement, ConsumerParam: -1}
 	isPlain := in.Insert != nil && in.readColumns(e)
 	if !isPlain {
 		in.ID = ""
@@ -209,15 +211,12 @@ func (p *Program) reportsFirst(insert ir.Call) bool {
 
 // IsScanned reports whether a query reads the inbox other than by an ID, and so would see the records of a new consumer.
 func (in *Inbox) IsScanned(p *edit.Package) bool {
-	isByID := func(c sqltext.Column) bool { return c.Name == in.ID && c.Op == "=" }
+	isByID := func(c store.Comparison) bool { return c.Name == in.ID && c.Op == "=" }
 	scans := func(e *ir.Effect) bool {
-		s := e.Statement
-		if s == nil || !slices.Contains(s.Tables, in.Table) {
-			return false
-		}
-		return e.Kind == catalog.Read && !slices.ContainsFunc(s.Compared, isByID)
+		usesInbox := mayTarget(e, in.Table) || slices.ContainsFunc(e.OtherTables(), in.Table.MustBe)
+		return e.Kind == catalog.Read && usesInbox && !slices.ContainsFunc(store.FilterOf(e).Comparisons, isByID)
 	}
-	return Of(p).prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(scans) }) != nil
+	return Of(p).hasStatement(scans)
 }
 
 // RecordsMessage reports whether the call of s is an insert into an inbox.
@@ -230,16 +229,16 @@ func InsertedTables(s *edit.Site) (tables []*sqltext.Table) {
 	q := Of(s.Package)
 	for _, c := range operationOf(s) {
 		for _, x := range q.guards().Changes(c) {
-			if e := x.Effect; e != nil && (e.Op == catalog.Insert || guard.IsClaimingInsert(e)) && q.prog.Store.TableOf(e) != nil {
-				tables = append(tables, q.prog.Store.TableOf(e))
+			if e := x.Effect; e != nil && (e.Op == catalog.Insert || guard.IsClaimingInsert(e)) {
+				tables = append(tables, q.possibleTables(e.TableID())...)
 			}
 		}
 	}
 	return tables
 }
 
-// UsesTable reports whether the function of s, or one that it calls, may read or write a table.
-func UsesTable(s *edit.Site, table string) bool {
+// MayUseTable reports whether the function of s, or one that it calls, may read or write a table.
+func MayUseTable(s *edit.Site, table ir.TableID) bool {
 	f := funcOf(s)
-	return f == nil || Of(s.Package).guards().UsesTable(f, table)
+	return f == nil || Of(s.Package).guards().MayUseTable(f, table)
 }

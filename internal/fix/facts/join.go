@@ -220,8 +220,10 @@ func MayShareTx(s *edit.Site, code ast.Node, postponed []ast.Node) error {
 	q := Of(s.Package)
 	writes, delays, err := delaysIn(s, code)
 	for _, write := range writes {
-		if table := q.Table(write.effect.Table); table != nil && table.NoRollback {
-			return errors.New(table.Name + " was created with a storage engine that has no transactions")
+		for _, table := range q.possibleTables(write.table()) {
+			if table.NoRollback {
+				return errors.New(table.Name + " was created with a storage engine that has no transactions")
+			}
 		}
 		if st := write.effect.Statement; st != nil && st.Rereads && write.onlyInserts() { // as for the next number
 			return errMisses(write, "its own table")
@@ -276,32 +278,33 @@ func errMisses(statement action, table string) error {
 
 // checkDelay fails unless the later action has one of the accepted forms. writes holds all writes of the transaction.
 func (p *Program) checkDelay(s *edit.Site, d delay, writes []action) error {
-	write, later, name := d.write, d.later, d.write.effect.Table
+	write, later, table := d.write, d.later, d.write.table()
+	name := cmp.Or(table.String(), "the table of "+write.place())
 	switch {
 	case later.kind == writesKey: // a reader would fill the cache again from the old row
 		return errTooEarly(later.place())
 	case later.kind != readsRows && later.kind != writesRows:
 		return nil
-	case name == "" && later.kind == readsRows:
-		return errMisses(later, "what may be the table of "+write.place())
-	case name == "":
+	case table.IsUnknown() && later.kind == readsRows:
+		return errMisses(later, "what may be "+name)
+	case table.IsUnknown() && later.recordsArrival(): // the work has no use for such a table
 		return nil
-	case firesWrites(p.Table(name)) && !later.recordsArrival(), later.kind == writesRows && firesWrites(p.Table(later.effect.Table)):
+	case p.mayFireWrites(table) && !later.recordsArrival(), later.kind == writesRows && p.mayFireWrites(later.table()):
 		return errors.New("it is not known what a trigger would lock or see with " + later.place() + " and the write to " + name + " in one transaction")
-	case later.effect.SharesTable(write.effect) && later.kind == writesRows && !write.onlyInserts() && later.onlyInserts():
+	case later.table().MayBe(table) && later.kind == writesRows && !write.onlyInserts() && later.onlyInserts():
 		return errors.New("the code replaces rows of " + name + ", and would miss the rows that others have not committed yet")
 	case p.needsLaterTime(write, later):
 		return errors.New("rows of " + name + " may have to differ in their time, but now() is constant in a transaction")
 	case p.readsOtherRows(write, later):
 		return errMisses(later, name)
-	case write.onlyInserts() && p.mayWait(later) && p.isTailed(name):
+	case write.onlyInserts() && p.mayWait(later) && p.isTailed(table):
 		return errors.New("other code reads " + name + " from its last serial key on, and would pass a row that waits for " + later.place())
 	}
 	if err := p.checkLocks(s, write, later); err != nil {
 		return err
 	}
-	if table := p.contestedTable(d, writes); table != "" {
-		return errMisses(later, table)
+	if contested, ok := p.contestedTable(d, writes); ok {
+		return errMisses(later, cmp.Or(contested.String(), "another table"))
 	}
 	return nil
 }
@@ -310,84 +313,76 @@ func (p *Program) checkDelay(s *edit.Site, d delay, writes []action) error {
 // is committed later than one with a higher key, such a reader never sees it.
 //
 //	SELECT ... FROM entries WHERE id > $1 ORDER BY id
-func (p *Program) isTailed(name string) bool {
-	table := p.Table(name)
+func (p *Program) isTailed(table ir.TableID) bool {
 	resumes := func(c store.Comparison) bool {
-		return (c.Op == ">" || c.Op == ">=") && c.From != sqltext.FromLiteral && table.Defs[c.Name].Generated
+		generates := func(t *sqltext.Table) bool { return t.Defs[c.Name].Generated }
+		return (c.Op == ">" || c.Op == ">=") && c.From != sqltext.FromLiteral && slices.ContainsFunc(p.possibleTables(table), generates)
 	}
-	return table != nil && len(p.callsWith(func(e *ir.Effect) bool {
-		return e.Kind == catalog.Read && usesTable(e, name) && slices.ContainsFunc(store.FilterOf(e).Comparisons, resumes)
-	})) > 0
+	return p.hasStatement(func(e *ir.Effect) bool {
+		return e.Kind == catalog.Read && mayTarget(e, table) && slices.ContainsFunc(store.FilterOf(e).Comparisons, resumes)
+	})
 }
 
 // contestedTable returns another table that the later statement looks at, and that other code may
-// write before it looks for the earlier write. It returns "" if there is none.
+// write before it looks for the earlier write.
 //
 //	INSERT INTO payments ...             INSERT INTO reservations ...
 //	SELECT ... FROM reservations         SELECT ... FROM payments
-func (p *Program) contestedTable(d delay, writes []action) string {
-	first, later := d.write.effect.Table, d.later
+func (p *Program) contestedTable(d delay, writes []action) (_ ir.TableID, ok bool) {
+	first, later := d.write.table(), d.later
 	looksForFirst := func(e *ir.Effect) bool {
-		return slices.Contains(tablesReadBy(e), first) || e.SharesTable(d.write.effect) && !(action{effect: e}).onlyInserts()
+		selectsRows := e.Kind == catalog.Read || !(action{effect: e}).onlyInserts()
+		return selectsRows && mayTarget(e, first) || slices.ContainsFunc(e.OtherTables(), first.MayBe)
 	}
 	isMirroredBy := func(writes func(*ir.Effect) bool) bool {
 		return runInOrder(p.callsWith(writes), p.callsWith(looksForFirst), func(ir.Call) bool { return true })
 	}
-	for _, name := range tablesReadBy(later.effect) {
+	for _, table := range later.tablesRead() {
 		holdsRow := func(w action) bool {
-			return w.effect.KnownTable().Is(ir.TableNamed(name)) && w.precedes(later.step) && !p.readsOtherRows(w, later)
+			return w.table().MustBe(table) && w.precedes(later.step) && !p.readsOtherRows(w, later)
 		}
-		if name == first || slices.ContainsFunc(writes, holdsRow) {
+		if table.MustBe(first) || slices.ContainsFunc(writes, holdsRow) {
 			continue
 		}
 		// A handler may look for the first table in a later message, so its write is enough.
-		changes := func(e *ir.Effect) bool { return paths.IsWrite(e) && usesTable(e, name) }
-		isInOtherHandler := func(c ir.Call) bool {
-			isOwn := slices.ContainsFunc(writes, func(w action) bool { return slices.Contains(w.path, c) })
-			return !isOwn && c.Node.HasEffect(changes) && !slices.Contains(p.inboxInserts(), c) && p.prog.Handlers.Reaches(c.Func.Symbol)
+		changes := func(e *ir.Effect) bool { return paths.IsWrite(e) && mayTarget(e, table) }
+		isInOtherHandler := func(s statementAt) bool {
+			isOwn := func(w action) bool { return slices.Contains(w.path, s.Call) }
+			return changes(s.effect) && !slices.ContainsFunc(writes, isOwn) && !slices.Contains(p.inboxInserts(), s.Call) && p.prog.Handlers.Reaches(s.Func.Symbol)
 		}
-		if slices.ContainsFunc(p.callsWith(changes), isInOtherHandler) || isMirroredBy(changes) {
-			return name
+		if slices.ContainsFunc(p.allStatements(), isInOtherHandler) || isMirroredBy(changes) {
+			return table, true
 		}
 	}
 	// An update or delete waits for a row that is being changed, but misses one that is being inserted.
-	inserts := func(e *ir.Effect) bool {
-		return (e.Op == catalog.Insert || e.Op == catalog.Upsert) && e.SharesTable(later.effect)
-	}
+	inserts := func(e *ir.Effect) bool { return addsRow(e) && mayTarget(e, later.table()) }
 	selectsRows := later.kind == writesRows && later.effect.Op != catalog.Upsert && !later.onlyInserts()
-	hasOwnRow := func(w action) bool { return w.effect.SharesTable(later.effect) && w.precedes(later.step) }
-	if selectsRows && !later.recordsArrival() && !slices.ContainsFunc(writes, hasOwnRow) && isMirroredBy(inserts) {
-		return later.effect.Table
-	}
-	return ""
+	hasOwnRow := func(w action) bool { return w.table().MustBe(later.table()) && w.precedes(later.step) }
+	return later.table(), selectsRows && !later.recordsArrival() && !slices.ContainsFunc(writes, hasOwnRow) && isMirroredBy(inserts)
 }
 
-// usesTable reports whether e is likely to use the table that has the given name or row type.
-func usesTable(e *ir.Effect, name string) bool { return e.KnownTable().Matches(ir.TableLike(name)) }
-
-// tablesReadBy returns the tables of a query, or those that a write reads besides its target.
-func tablesReadBy(e *ir.Effect) []string {
-	tables := []string{e.Table}
-	if e.Statement != nil {
-		tables = slices.Clone(e.Statement.Tables)
+// tablesRead returns the tables of a query, or those that a write reads besides its target.
+func (a action) tablesRead() []ir.TableID {
+	if a.kind == readsRows {
+		return a.tables()
 	}
-	return slices.DeleteFunc(tables, func(name string) bool { return name == "" || name == e.Table && e.Kind != catalog.Read })
+	return a.effect.OtherTables()
 }
 
 // readsOtherRows reports whether a statement may read rows that an earlier write has not locked, as a sum does.
 func (p *Program) readsOtherRows(write, later action) bool {
-	name, s := write.effect.Table, later.effect.Statement
-	mayShowTable := func(other string) bool {
-		isTarget, mayBeView := later.kind == writesRows && other == later.effect.Table, p.Table(name) != nil && p.Table(other) == nil
-		return !isTarget && (other == name || mayBeView)
-	}
-	switch {
-	case !later.effect.SharesTable(write.effect):
-		return s != nil && slices.ContainsFunc(s.Tables, mayShowTable)
+	written := write.table()
+	mayShowWritten := func(table ir.TableID) bool { return table.MayBe(written) || p.mayBeView(table, written) }
+	switch s := later.effect.Statement; {
+	case !later.table().MustBe(written):
+		return slices.ContainsFunc(later.tablesRead(), mayShowWritten) || later.table().MayBe(written) && s != nil && s.Rereads
+	case slices.ContainsFunc(later.effect.OtherTables(), mayShowWritten):
+		return true
 	case later.kind == readsRows:
 		return !p.readsBack(write, later) && (write.onlyInserts() || !locksSameRows(write, later))
+	default:
+		return s != nil && s.Rereads
 	}
-	return s != nil && s.Rereads
 }
 
 // readsBack reports whether a query selects one row, by fields that an earlier write has selected it by or stored.
@@ -410,30 +405,27 @@ func (p *Program) readsBack(write, query action) bool {
 			return fieldOf(key) != "" && fieldOf(key) == fieldOf(c.Value)
 		})
 	}
-	return p.fixesKey(query.effect.Table, slices.DeleteFunc(store.FilterOf(query.effect).Comparisons, isOther))
+	return p.fixesKey(query.table(), slices.DeleteFunc(store.FilterOf(query.effect).Comparisons, isOther))
 }
 
 // needsLaterTime reports whether a statement may rely on a later now() than an earlier write to its table.
 func (p *Program) needsLaterTime(write, later action) bool {
-	table, s := p.Table(write.effect.Table), later.effect.Statement
+	tables, s := p.possibleTables(write.table()), later.effect.Statement
 	isNow := func(c sqltext.Column) bool { return c.From == sqltext.FromNow }
-	isTime := func(column string) bool { return strings.HasPrefix(table.Types[column], "timestamp") }
+	hasTime := func(table *sqltext.Table) bool {
+		return slices.ContainsFunc(table.Columns, func(column string) bool { return strings.HasPrefix(table.Types[column], "timestamp") })
+	}
 	switch {
-	case !later.effect.SharesTable(write.effect):
+	case !later.table().MayBe(write.table()):
 		return false
 	case s != nil && slices.ContainsFunc(s.Compared, isNow):
 		return true
 	case later.kind != writesRows, !write.onlyInserts(), !later.onlyInserts():
 		return false
-	case table == nil:
-		return s != nil && slices.ContainsFunc(s.Set, isNow)
+	case s != nil && slices.ContainsFunc(s.Set, isNow):
+		return true
 	}
-	return slices.ContainsFunc(table.Columns, isTime) // it may order the two rows
-}
-
-// firesWrites reports whether a table, which may be nil, has a trigger that changes other rows. The rules do not see those.
-func firesWrites(table *sqltext.Table) bool {
-	return table != nil && slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool { return t.Writes })
+	return slices.ContainsFunc(tables, hasTime) // it may order the two rows
 }
 
 // IsFailureDropped reports whether a caller of the function of s may let a message succeed although that function fails.

@@ -134,7 +134,7 @@ func InsertsGivenValues(s *edit.Site) bool {
 	case slices.ContainsFunc(insert.Set, isComputed): // now() would be the start of the transaction
 		return false
 	}
-	table := Of(s.Package).Table(insert.Table)
+	table := Of(s.Package).Table(actions[0].table())
 	if table == nil { // the table is unknown, and is assumed to have no trigger or default
 		return true
 	}

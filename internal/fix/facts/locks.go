@@ -19,24 +19,24 @@ import (
 
 // checkLocks fails unless a statement can take its locks while those of an earlier write are held.
 func (p *Program) checkLocks(s *edit.Site, write, later action) error {
-	first, second := write.effect.Table, later.effect.Table
+	first, second := write.table(), later.table()
 	var obstacle string
 	switch {
 	case later.kind != writesRows && !later.effect.Lock:
 	case slices.Contains(Databases(s.Module), "mysql") && !p.suitsInnoDB(write, later):
-		obstacle = later.place() + " may need rows or gaps that MySQL has locked for the write to " + first
-	case first != second && p.mayWait(write) && p.mayWait(later) && p.mayLockInOrder(second, first):
-		obstacle = "other code locks " + second + " before " + first
+		obstacle = later.place() + " may need rows or gaps that MySQL has locked for the write to " + first.String()
+	case !first.MustBe(second) && p.mayWait(write) && p.mayWait(later) && p.mayLockInOrder(second, first):
+		obstacle = "other code locks " + second.String() + " before " + first.String()
 	case later.onlyInserts():
-		if first == second && kindOfWrite(write.effect) == Claims { // each waits for the other's row
-			obstacle = "one transaction would create several rows of " + first + " that other messages create too"
+		if first.MayBe(second) && kindOfWrite(write.effect) == Claims { // each waits for the other's row
+			obstacle = "one transaction would create several rows of " + first.String() + " that other messages create too"
 		}
-	case first != second && slices.Contains(p.lockedTables(write), second) && !p.keepsKeys(later.effect):
-		obstacle = "the write to " + first + " may take a shared lock on " + second + " that a later statement must raise"
+	case !first.MustBe(second) && slices.ContainsFunc(p.lockedTables(write), second.MayBe) && !p.keepsKeys(later.effect):
+		obstacle = "the write to " + first.String() + " may take a shared lock on " + second.String() + " that a later statement must raise"
 	case write.onlyInserts():
-	case first == second:
-		if !locksSameRows(write, later) {
-			obstacle = "one transaction would lock several rows of " + first
+	case first.MayBe(second):
+		if !first.MustBe(second) || !locksSameRows(write, later) {
+			obstacle = "one transaction would lock several rows of " + first.String()
 		}
 	}
 	if obstacle == "" {
@@ -56,15 +56,18 @@ func (p *Program) mayWait(a action) bool {
 // createsSharedRow reports whether e is an insert that ignores duplicates, and so waits for another one like a
 // lock. The record of a message does not count, since no other message has that row.
 func (p *Program) createsSharedRow(e *ir.Effect) bool {
-	isRecord := func(c ir.Call) bool { return c.Node.HasEffect(e.SharesTable) }
+	isRecord := func(c ir.Call) bool {
+		return c.Node.HasEffect(func(record *ir.Effect) bool { return record.TableID().MustBe(e.TableID()) })
+	}
 	return classify.IgnoresDuplicates(e) && !(action{kind: writesRows, effect: e}).recordsArrival() && !slices.ContainsFunc(p.inboxInserts(), isRecord)
 }
 
 // keepsKeys reports whether e is an update of no unique key. In PostgreSQL, only that passes the lock of a reference.
 func (p *Program) keepsKeys(e *ir.Effect) bool {
 	columns, _ := e.Columns()
-	table := p.Table(e.Table)
-	isKey := func(column string) bool { return table != nil && slices.Contains(slices.Concat(table.Keys...), column) }
+	isKey := func(column string) bool {
+		return slices.ContainsFunc(p.possibleTables(e.TableID()), func(t *sqltext.Table) bool { return slices.Contains(slices.Concat(t.Keys...), column) })
+	}
 	return e.Op == catalog.Update && !slices.ContainsFunc(columns, isKey)
 }
 
@@ -72,41 +75,36 @@ func (p *Program) keepsKeys(e *ir.Effect) bool {
 // locks gaps, the rows that it reads, and those that it refers to.
 func (p *Program) suitsInnoDB(write, later action) bool {
 	addsOnlyItsRow := func(a action) bool {
-		return a.kind == writesRows && a.onlyInserts() && (a.effect.Statement == nil || len(a.effect.Statement.Tables) == 1)
+		return a.kind == writesRows && a.onlyInserts() && len(a.effect.OtherTables()) == 0
 	}
-	needs := func(a, of action) bool { return slices.Contains(p.lockedTables(a), of.effect.Table) }
+	needs := func(a, of action) bool { return slices.ContainsFunc(p.lockedTables(a), of.table().MayBe) }
 	switch {
 	case !needs(write, later) && !needs(later, write), addsOnlyItsRow(write) && addsOnlyItsRow(later):
 		return true
-	case write.effect.SharesTable(later.effect):
-		return !write.onlyInserts() && locksSameRows(write, later)
+	case write.table().MayBe(later.table()):
+		return write.table().MustBe(later.table()) && !write.onlyInserts() && locksSameRows(write, later)
 	}
 	return addsOnlyItsRow(later) && !needs(write, later) && !p.mayReferToOtherRow(later, write) // a child of the locked row
 }
 
 // lockedTables returns the tables that a statement names, and those to which its own refers.
-func (p *Program) lockedTables(a action) []string {
-	tables := []string{a.effect.Table}
-	if s := a.effect.Statement; s != nil {
-		tables = append(tables, s.Tables...)
-	}
-	if table := p.Table(a.effect.Table); table != nil {
-		for _, key := range table.ForeignKeys {
-			tables = append(tables, key.Table)
-		}
+func (p *Program) lockedTables(a action) []ir.TableID {
+	tables := a.tables()
+	for _, key := range p.foreignKeys(a.table()) {
+		tables = append(tables, ir.TableNamed(key.Table))
 	}
 	return tables
 }
 
 // mayReferToOtherRow reports whether an insert has a foreign key to the table of a write, with a value by which that does not select.
 func (p *Program) mayReferToOtherRow(insert, write action) bool {
-	table, s := p.Table(insert.effect.Table), insert.effect.Statement
-	return table != nil && slices.ContainsFunc(table.ForeignKeys, func(key sqltext.ForeignKey) bool {
+	s := insert.effect.Statement
+	return slices.ContainsFunc(p.foreignKeys(insert.table()), func(key sqltext.ForeignKey) bool {
 		isOther := func(c sqltext.Column) bool {
 			selects := func(by store.Comparison) bool { return reflect.DeepEqual(by.Value, insert.effect.LineageOf(c)) }
 			return slices.Contains(key.Columns, c.Name) && !slices.ContainsFunc(store.FilterOf(write.effect).Comparisons, selects)
 		}
-		return key.Table == write.effect.Table && (s == nil || slices.ContainsFunc(s.Set, isOther))
+		return ir.TableNamed(key.Table).MayBe(write.table()) && (s == nil || slices.ContainsFunc(s.Set, isOther))
 	})
 }
 
@@ -123,11 +121,11 @@ func locksSameRows(a, b action) bool {
 }
 
 // mayLockInOrder reports whether a transaction, or a handler that a fix may give one, locks rows of two tables in that order.
-func (p *Program) mayLockInOrder(first, second string) bool {
-	callsThatLock := func(table string) []ir.Call {
+func (p *Program) mayLockInOrder(first, second ir.TableID) bool {
+	callsThatLock := func(table ir.TableID) []ir.Call {
 		return p.callsWith(func(e *ir.Effect) bool {
 			locks := func(s Statement) bool { return s.Locks || p.createsSharedRow(e) }
-			return usesTable(e, table) && slices.ContainsFunc(p.statementsWith([]ir.Effect{*e}), locks)
+			return mayTarget(e, table) && slices.ContainsFunc(p.statementsWith([]ir.Effect{*e}), locks)
 		})
 	}
 	return runInOrder(callsThatLock(first), callsThatLock(second), func(c ir.Call) bool {
@@ -148,9 +146,9 @@ func runInOrder(earlier, later []ir.Call, counts func(ir.Call) bool) bool {
 // callsWith returns the statements that have a matching effect, and the calls of their functions.
 // It stops at a callback, whose helper also runs those of other code.
 func (p *Program) callsWith(matches func(*ir.Effect) bool) (calls []ir.Call) {
-	for f, n := range p.prog.IR.Calls() {
-		if n.HasEffect(matches) {
-			calls = append(calls, ir.Call{Func: f, Node: n})
+	for _, s := range p.allStatements() {
+		if matches(s.effect) {
+			calls = append(calls, s.Call)
 		}
 	}
 	seen := map[*ir.Func]bool{}

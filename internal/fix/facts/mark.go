@@ -45,7 +45,7 @@ func MarkOf(p *edit.Package, f *finding.Finding) *Mark {
 	}
 	isCited := func(c ir.Call) bool { return c.Node.Pos.Start() == f.Pos || c.Node.Pos.Start() == f.Flow[0].Pos }
 	for _, found := range Of(p).guards().MarksIn(fn) {
-		m := &Mark{Mark: found, Table: Of(p).prog.Store.TableOf(found.Written)}
+		m := &Mark{Mark: found, Table: Of(p).Table(found.Written.TableID())}
 		var below []ir.Call
 		m.Check, _ = lastCallIn(at, m.Lookup)
 		m.Call, below = lastCallIn(at, m.Write)
@@ -143,10 +143,17 @@ func (m *Mark) MayBeRefused() bool {
 	return m.StoresData || m.KeyWidth() < math.MaxInt || lacksColumn || isChecked
 }
 
+// MayHaveRules reports whether the table of m may have a foreign key or a trigger.
+func (m *Mark) MayHaveRules() bool {
+	return slices.ContainsFunc(Of(m.Call.Package).possibleTables(m.Written.TableID()), func(t *sqltext.Table) bool {
+		return len(t.ForeignKeys)+len(t.Triggers) > 0
+	})
+}
+
 // IsIndependentOf reports whether the insert m and some work in its function may run in either order. A
 // foreign key needs a row that the work may add, and its shared lock may deadlock with the work.
 func (m *Mark) IsIndependentOf(work ast.Node) bool {
-	if m.Table != nil && len(m.Table.ForeignKeys)+len(m.Table.Triggers) > 0 {
+	if m.MayHaveRules() {
 		return false
 	}
 	actions, err := actionsIn(m.Call, work)

@@ -125,7 +125,7 @@ func TestOwnInboxes(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			f := fixtest.Build(t, "func Note(id string, tx *sql.Tx, name string) (bool, error) { "+test.body+" }")
 			list := facts.OwnInboxes(f.Package)
-			if len(list) != 1 || list[0].Table != "inbox" || (list[0].Claim != nil) != test.claims {
+			if len(list) != 1 || list[0].Table.String() != "inbox" || (list[0].Claim != nil) != test.claims {
 				t.Fatalf("got %+v", list)
 			}
 			if in := list[0]; test.claims && [3]int{in.IDParam, in.TxParam, in.ConsumerParam} != [3]int{0, 1, 2} {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -55,6 +56,8 @@ func WriterFunc(p *edit.Package, w outboxes.Writer) *types.Func {
 type Relay struct {
 	Table, Package string
 	Pos            token.Position
+
+	id ir.TableID
 }
 
 // OwnRelays returns the relays of the service that p belongs to: those that run in one of its programs,
@@ -67,7 +70,7 @@ func OwnRelays(p *edit.Package) []Relay {
 	}
 	return slices.DeleteFunc(slices.Clone(q.Relays()), func(r Relay) bool {
 		isInProgram := paths.SameService(home, r.Package) && q.prog.Calls.BinariesOf(home).Intersects(q.prog.Calls.BinariesOf(r.Package))
-		return !isInProgram && !slices.ContainsFunc(q.Writes(r.Table), isNear)
+		return !isInProgram && !slices.ContainsFunc(q.CertainWrites(r.id), isNear)
 	})
 }
 
@@ -76,7 +79,7 @@ func (p *Program) relays() (list []Relay) {
 	for _, r := range p.prog.Recovery.OutboxRelays() {
 		if !seen[r.Table.Name] {
 			seen[r.Table.Name] = true
-			list = append(list, Relay{Table: r.Table.Name, Package: r.Func.Package, Pos: r.Func.Pos.Start()})
+			list = append(list, Relay{Table: r.Table.Name, Package: r.Func.Package, Pos: r.Func.Pos.Start(), id: r.Reads[0].Effect.TableID()})
 		}
 	}
 	return list
@@ -111,7 +114,7 @@ func StoresMessage(s *edit.Site) bool {
 		if a.kind == publishes {
 			return true
 		}
-		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool { return usesTable(a.effect, r.Table) })
+		isDrained := slices.ContainsFunc(Of(s.Package).Relays(), func(r Relay) bool { return a.table().MustBe(r.id) })
 		isInsert := a.kind == writesRows && a.onlyInserts()
 		return isInsert && (isDrained || heuristic.OutboxTable.Matches(a.effect.Table))
 	})

@@ -47,15 +47,15 @@ func (r retry) mayHitNewRows(e *ir.Effect) bool {
 		return false
 	}
 	adds := func(other *ir.Effect) bool {
-		return (other.Op == catalog.Insert || other.Op == catalog.Upsert) && other.SharesTable(e)
+		return addsRow(other) && mayTarget(other, e.TableID())
 	}
-	return !r.fixesKey(e.Table, comparisons) && r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(adds) }) != nil
+	return !r.fixesKey(e.TableID(), comparisons) && r.hasStatement(adds)
 }
 
-// fixesKey reports whether comparisons fix each column of a unique key of the named table.
-func (p *Program) fixesKey(name string, comparisons []store.Comparison) bool {
+// fixesKey reports whether comparisons fix each column of a unique key of a table.
+func (p *Program) fixesKey(id ir.TableID, comparisons []store.Comparison) bool {
 	keys := [][]string{{"id"}}
-	if table := p.Table(name); table != nil && len(table.Keys) > 0 {
+	if table := p.Table(id); table != nil && len(table.Keys) > 0 {
 		keys = table.Keys
 	}
 	isOpen := func(column string) bool {
@@ -96,14 +96,14 @@ func (r retry) hasRival(e *ir.Effect, isOnlyValue bool) bool {
 		adds := slices.Contains(store.IncrementedColumns(e), column)
 		isRival := func(other *ir.Effect) bool {
 			switch {
-			case other == e, !other.SharesTable(e), !slices.Contains(updated(other), column):
+			case other == e, !mayTarget(other, e.TableID()), !slices.Contains(updated(other), column):
 				return false
 			case adds != slices.Contains(store.IncrementedColumns(other), column):
 				return true
 			}
 			return !adds && !isOnlyValue && !heuristic.ModificationTime.Matches(column)
 		}
-		if r.prog.IR.Select(func(n *ir.Node) bool { return n.HasEffect(isRival) }) != nil {
+		if r.hasStatement(isRival) {
 			return true
 		}
 	}
@@ -144,7 +144,13 @@ const anyState = "\x00"
 // nextStates returns a function that lists the states which the program may put in the place of one.
 func (r retry) nextStates(x step, table ir.TableID, column *valueflow.Assignment) func(string) []string {
 	writes := r.guards().CompetingWrites(x.Func.Package, table, column)
+	// Those are only the writes that are likely to have the same table.
+	isLeftOut := func(w Write) bool { return !w.OnlyInserts() && !w.TableID().IsLikely(table) }
+	mayBeAny := slices.ContainsFunc(r.PossibleWrites(table), isLeftOut)
 	return func(state string) (next []string) {
+		if mayBeAny {
+			return []string{anyState}
+		}
 		for _, w := range writes {
 			switch {
 			case !w.Statement().Node.HasEffect(func(e *ir.Effect) bool { return admits(e, column.Name, state) }):
@@ -183,9 +189,11 @@ func admits(e *ir.Effect, column, state string) bool {
 
 // isDeletedByOthers reports whether one message fills a table and another deletes from it. A late insert
 // then brings back a deleted row.
-func (r retry) isDeletedByOthers(table string) bool {
+func (r retry) isDeletedByOthers(table ir.TableID) bool {
 	for _, list := range r.order() {
-		if slices.ContainsFunc(list, func(o observation) bool { return o.Code == verdict.RecreatedRow && o.Detail == table }) {
+		if slices.ContainsFunc(list, func(o observation) bool {
+			return o.Code == verdict.RecreatedRow && table.Resembles(ir.TableLike(o.Detail))
+		}) {
 			return true
 		}
 	}

@@ -123,7 +123,7 @@ func (r retry) checkTwice(st step) error {
 // checkWriteTwice is checkTwice for a write to a store.
 func (r retry) checkWriteTwice(st step) error {
 	if r.firesTriggerAgain(st) {
-		return errors.New("a retry may fire a trigger of " + st.table() + " twice")
+		return errors.New("a retry may fire a trigger of " + st.table().String() + " twice")
 	}
 	// A subquery on the same table may select another row the second time.
 	rereads := st.Node.HasEffect(func(e *ir.Effect) bool {
@@ -138,15 +138,10 @@ func (r retry) checkWriteTwice(st step) error {
 
 // firesTriggerAgain reports whether a second run of the write st may fire a trigger whose effects add up.
 func (r retry) firesTriggerAgain(st step) bool {
-	table := r.Table(st.table())
-	if table == nil {
-		return false
-	}
 	chain := r.chainOf(st)
 	mayMatchAgain := func(e *ir.Effect) bool { return !store.ChangesRowOnce(e, chain) }
-	return slices.ContainsFunc(table.Triggers, func(t sqltext.Trigger) bool {
-		return t.Accumulates && (!t.PerRow || st.Node.HasEffect(mayMatchAgain))
-	})
+	addsUp := func(t sqltext.Trigger) bool { return t.Accumulates && (!t.PerRow || st.Node.HasEffect(mayMatchAgain)) }
+	return slices.ContainsFunc(r.possibleTables(st.table()), func(t *sqltext.Table) bool { return slices.ContainsFunc(t.Triggers, addsUp) })
 }
 
 // checkSkipped requires that st is not work that runs after the failure today. With the fix,
@@ -207,7 +202,8 @@ func (r retry) checkRecorded(st step) error {
 			return true
 		}
 		if r.ownEffects(other.Call).Any(ReadsStore) {
-			return other.precedes(st) && (other.tableID().IsUnknown() || other.tableID().Is(st.tableID()))
+			mayRead := func(e *ir.Effect) bool { return e.MayUse(st.table()) }
+			return other.precedes(st) && (other.table().IsUnknown() || other.Node.HasEffect(mayRead))
 		}
 		isLaterWrite := r.writes(other) && st.precedes(other)
 		return isLaterWrite && r.guards().DuplicateGuard(r.guards().FromFrames(other.path)).IsValid()
@@ -314,12 +310,10 @@ func (p *Program) printsHarmlessly(c ir.Call) bool {
 	return writer != nil && writer.Pkg().Path() == "os"
 }
 
-// table returns the table that st reads or writes, or "".
-func (st step) table() string { return st.tableID().Guess }
-
-func (st step) tableID() ir.TableID {
+// table returns the table that st reads or writes.
+func (st step) table() ir.TableID {
 	for _, e := range st.Node.Effects {
-		if e.Table != "" {
+		if !e.KnownTable().IsUnknown() || e.TableName().By != 0 {
 			return e.TableID()
 		}
 	}
@@ -328,8 +322,8 @@ func (st step) tableID() ir.TableID {
 
 // describe names st in a message to the user.
 func (st step) describe() string {
-	if st.table() != "" && st.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.Read }) {
-		return "the write to " + st.table()
+	if st.table().String() != "" && st.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.Read }) {
+		return "the write to " + st.table().String()
 	}
 	return cmp.Or(st.Node.Text, "a statement") + " in " + ir.DeclaredName(st.Func.Name)
 }

@@ -63,21 +63,29 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 	if body := w.Site.Body(); len(w.Calls) == 0 {
 		w.Shared = w.q.Callers(p.Fset.Position(body.Pos()), p.Fset.Position(body.End())).Others
 	}
-	for _, x := range memo.Get(&w.q.tableWrites, w.Table, w.q.findTableWrites) {
-		switch isOwn := w.isAt(x, f.Pos); {
-		case isOwn && x.inHandler:
+	// The finding has only a name for messages, which is enough to find its write.
+	for _, x := range memo.Get(&w.q.tableWrites, ir.TableLike(w.Table), w.q.findTableWrites) {
+		switch {
+		case !w.isAt(x, f.Pos):
+		case x.inHandler:
 			w.own = append(w.own, x)
-		case isOwn:
+		default:
 			w.shared = append(w.shared, x)
-		case x.effect.Table != "" && paths.SameService(x.chain.Path[0].Func.Package, p.Types.Path()):
-			w.others = append(w.others, x)
 		}
 	}
 	if len(w.own) == 0 {
 		return nil, errors.New("the calls from the handler to the write could not be followed")
 	}
+	for _, x := range memo.Get(&w.q.tableWrites, w.table(), w.q.findTableWrites) {
+		if !w.isAt(x, f.Pos) && mayTarget(x.effect, w.table()) && paths.SameService(x.chain.Path[0].Func.Package, p.Types.Path()) {
+			w.others = append(w.others, x)
+		}
+	}
 	return w, nil
 }
+
+// table returns the table of w.
+func (w *RowWrite) table() ir.TableID { return w.own[0].effect.TableID() }
 
 // LibraryWithoutSQL returns the library that makes w, unless that is unknown or w may be written in SQL.
 func (w *RowWrite) LibraryWithoutSQL() string {
@@ -98,10 +106,14 @@ func (w *RowWrite) isAt(x tableWrite, pos token.Position) bool {
 	})
 }
 
-// findTableWrites returns the writes to a table or entity, and those whose table is not known.
-func (p *Program) findTableWrites(table string) (all []tableWrite) {
-	chains, like := paths.NewChains(p.prog.Program), ir.TableLike(table)
-	mayWrite := func(e *ir.Effect) bool { return e.Table == "" || like.Is(e.TableID()) }
+// findTableWrites returns the writes that may change a table, and those whose table is not known.
+// A table without a name could be any, so it has only those that resemble it.
+func (p *Program) findTableWrites(table ir.TableID) (all []tableWrite) {
+	chains, mayBe := paths.NewChains(p.prog.Program), table.MayBe
+	if table.Name.By == 0 {
+		mayBe = table.Resembles
+	}
+	mayWrite := func(e *ir.Effect) bool { return e.Table == "" || mayBe(e.TableID()) }
 	add := func(chain paths.Chain, e *ir.Effect, inHandler bool) {
 		effects, _, data := chain.Statements(e)
 		for i := range effects {
@@ -135,14 +147,6 @@ func (p *Program) findTableWrites(table string) (all []tableWrite) {
 	})
 	chains.VisitWrites(false, addForAnyCaller)
 	return all
-}
-
-// tableName prefers the table that an entity declares to the entity's name.
-func tableName(e *ir.Effect) string {
-	if e.Entity == nil {
-		return e.Table
-	}
-	return cmp.Or(e.Entity.Table, e.Table)
 }
 
 func sameColumn(a, b string) bool {
@@ -275,9 +279,14 @@ func (w *RowWrite) HoldsRow(v *types.Var) bool {
 	if v == nil || edit.NameOf(v.Type()) == nil || heuristic.EntityName(edit.NameOf(v.Type()).Name()) != heuristic.EntityName(w.Table) {
 		return false
 	}
+	readsTable := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.TableID().MustBe(w.table()) }
 	isOther := func(value origin.Origin) bool {
 		call, _ := value.Call()
-		return call == nil || EffectsOf(value.Pkg, call)&(ReadsStore|WritesStore) != ReadsStore
+		if call == nil || EffectsOf(value.Pkg, call)&(ReadsStore|WritesStore) != ReadsStore {
+			return true
+		}
+		calls := w.q.withCallsBelow(w.q.callsIn(value.Pkg.Fset.Position(call.Pos()), value.Pkg.Fset.Position(call.End())))
+		return !slices.ContainsFunc(calls, func(c ir.Call) bool { return c.Node.HasEffect(readsTable) })
 	}
 	values := origin.Assignments(w.Site.Module, v)
 	return len(values) > 0 && !slices.ContainsFunc(values, isOther)

@@ -77,7 +77,7 @@ func (p *Program) statementsWith(effects []ir.Effect) (list []Statement) {
 		isLockingRead := e.Kind == catalog.Read && e.Lock // SELECT ... FOR UPDATE
 		list = append(list, Statement{
 			Form:     formOf(e),
-			Table:    e.Table,
+			Table:    e.TableID(),
 			Locks:    changesRows || isLockingRead,
 			Deferred: p.defers(e),
 		})
@@ -102,7 +102,9 @@ func formOf(e *ir.Effect) StatementForm {
 
 // defers reports whether e writes to a table with a constraint that is checked at the commit.
 func (p *Program) defers(e *ir.Effect) bool {
-	return isRowWrite(e) && p.prog.Store.Schema().Defers(e.Table)
+	schema := p.prog.Store.Schema()
+	defers := func(t *sqltext.Table) bool { return schema.Defers(t.Name) }
+	return isRowWrite(e) && (schema.Defers(e.Table) || slices.ContainsFunc(p.possibleTables(e.TableID()), defers))
 }
 
 func isRowWrite(e *ir.Effect) bool { return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite }

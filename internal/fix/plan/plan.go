@@ -49,7 +49,7 @@ func ownMeans(pkg *edit.Package, f *finding.Finding) (places []finding.PlanStep)
 	case f.Rule == rulename.MissingInbox, f.Category == category.VolatileStore:
 		for _, inbox := range facts.OwnInboxes(pkg) {
 			if inbox.ID != "" && !inbox.IsForeign { // any other may hold business data, or be in another database
-				places = append(places, finding.PlanStep{Pos: inbox.Pos, Text: "handled messages are already recorded in " + inbox.Table})
+				places = append(places, finding.PlanStep{Pos: inbox.Pos, Text: "handled messages are already recorded in " + inbox.Table.String()})
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package txregion
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -10,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -18,15 +20,20 @@ import (
 // A tableSet has one bit for each element of walker.tables.
 type tableSet uint64
 
-// tableSetOf returns the set of one table. An unknown table may be any.
-func (w *walker) tableSetOf(name string) tableSet {
-	if !slices.Contains(w.tables, name) {
-		w.tables = append(w.tables, name)
+// tableSetOf returns the set of a table, and of the earlier ones that it may be. An unknown table may be any.
+func (w *walker) tableSetOf(table ir.TableID) (set tableSet) {
+	if !slices.Contains(w.tables, table) {
+		w.tables = append(w.tables, table)
 	}
-	if i := slices.Index(w.tables, name); name != "" && i < 64 {
-		return 1 << i
+	if table.IsUnknown() || len(w.tables) > 64 {
+		return ^tableSet(0)
 	}
-	return ^tableSet(0)
+	for i, other := range w.tables {
+		if other.MayBe(table) && !other.IsUnknown() {
+			set |= 1 << i
+		}
+	}
+	return set
 }
 
 const (
@@ -45,7 +52,7 @@ func (f *frame) checkStatements(call *ast.CallExpr, list []facts.Statement) {
 		case s.Form == facts.StatefulStatement, s.Form == facts.AdvisoryLock:
 			f.fail(call, notOrdinary)
 		case s.Deferred:
-			f.fail(call, "writes to "+s.Table+", whose deferred constraint would now fail at a later commit")
+			f.fail(call, "writes to "+cmp.Or(s.Table.String(), "a table")+", whose deferred constraint would now fail at a later commit")
 		}
 		if s.Locks && !f.releasing {
 			f.lock(call, f.tableSetOf(s.Table))

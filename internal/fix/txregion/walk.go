@@ -17,6 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -99,7 +100,7 @@ type walker struct {
 	derived map[ast.Expr]bool
 	// statementsRun, writes and messages count the operations moved into the transaction so far.
 	statementsRun, writes, messages int
-	tables                          []string
+	tables                          []ir.TableID
 	// laterWrite labels the first write whose failure would undo one that the original code keeps, or is "".
 	laterWrite string
 	// laterCalls holds the calls of the region that make this write or one after it.

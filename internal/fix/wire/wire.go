@@ -256,7 +256,9 @@ func (p *planner) neededParts(around []ir.Call) scaffold.Parts {
 // Such rows are relayed like those from Enqueue.
 func (p *planner) insertsRows() bool {
 	table := cmp.Or(p.outbox.Table("outbox"), "outbox")
-	insertsRow := func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.TableID().Is(ir.TableNamed(table)) }
+	insertsRow := func(e *ir.Effect) bool {
+		return e.Kind == catalog.OutboxWrite && e.TableID().MayBe(ir.TableNamed(table))
+	}
 	for _, f := range p.prog.IR.Funcs {
 		for _, c := range callsOf(f) {
 			if c.Node.HasEffect(insertsRow) && p.syntaxOf(c.Node) != nil {

@@ -52,7 +52,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	base.Data = b.queries.operands(links)
 	base.Hints, base.Guesses = b.queries.hints(links)
 	if e.Kind == catalog.Read || e.Kind == catalog.Write {
-		base.Named = b.queries.tableName(links)
+		base.Named, base.Data.Joins = b.queries.tableName(links), b.queries.joins(links, base.Data.Clauses)
 	}
 	base.Auxiliary = auxiliaryLabel(e, base.Hints)
 	base.Lock = e.Kind == catalog.Read && slices.ContainsFunc(inCatalog(links), locksRows)

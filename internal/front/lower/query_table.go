@@ -15,7 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// This file finds the name of a query's table where SQL text does not spell it out.
+// This file finds the tables of a query where SQL text does not spell them out.
 
 // tableName returns the name that a query chain gives its table. A call that names the table overrides the model.
 func (q *queryReader) tableName(links []link) ir.TableName {
@@ -80,7 +80,7 @@ func (q *queryReader) tableOfModel(t *types.Named) ir.TableName {
 	return ir.TableName{By: ir.ByModel, Text: t.Obj().Name()}
 }
 
-// tableFromTexts returns the name of a table, given the texts that the name may be. It drops a schema and an alias.
+// tableFromTexts returns the name of a table, given the texts that the name may be. It drops an alias.
 func tableFromTexts(texts []ir.Text) ir.TableName {
 	if len(texts) != 1 {
 		return ir.TableName{}
@@ -92,7 +92,9 @@ func tableFromTexts(texts []ir.Text) ir.TableName {
 	case !isConst:
 		return ir.TableName{By: ir.BySetting, Text: texts[0].String()}
 	case len(words) > 0 && !strings.ContainsAny(text, "(?"): // neither a subquery nor a placeholder
-		return ir.TableName{By: ir.ByConstant, Text: strings.Trim(words[0][strings.LastIndexByte(words[0], '.')+1:], "\"`")}
+		name := strings.NewReplacer(`"`, "", "`", "").Replace(words[0])
+		dot := strings.LastIndexByte(name, '.')
+		return ir.ConstantName(name[:max(dot, 0)], name[dot+1:])
 	}
 	return ir.TableName{}
 }
@@ -151,4 +153,28 @@ func soleSetting(v ssa.Value) (setting ssa.Value) {
 		return nil
 	}
 	return setting
+}
+
+// joiningMethod matches the methods with which the chain of an ORM reads another table.
+var joiningMethod = regexp.MustCompile(`Join|^(Preload|Relation|Association|Eager)`)
+
+// subquery matches SQL text that has one.
+var subquery = regexp.MustCompile(`(?i)\(\s*select\b`)
+
+// joins reports whether a chain, which has the given clauses, may read other rows than those of its model:
+//
+//	db.Model(&Order{}).Joins("JOIN items ON ...")
+//	db.Model(&Order{}).Where("NOT EXISTS (SELECT ... FROM items ...)")
+//	db.Model(&Order{}).Where("id IN (?)", db.Model(&Item{}).Select("order_id"))
+func (q *queryReader) joins(links []link, clauses []ir.Clause) bool {
+	for _, l := range inCatalog(links) {
+		recv, _ := ssax.ReceiverAndArgs(l.call)
+		isQuery := func(arg ssa.Value) bool {
+			return arg != nil && recv != nil && arg != recv && types.Identical(ssax.Unbox(arg).Type(), recv.Type())
+		}
+		if joiningMethod.MatchString(l.entry.Symbol.Name) || slices.ContainsFunc(flatArgs(l.call), isQuery) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(clauses, func(c ir.Clause) bool { return subquery.MatchString(c.Text) })
 }

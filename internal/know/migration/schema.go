@@ -184,14 +184,20 @@ func (s *Schema) WholeRowRoutine(table string) string {
 	return s.wholeRows()[strings.ToLower(table)]
 }
 
-// Of returns the table in which an ORM stores an entity: order_lines for OrderLine.
-// If the table exists but its keys are unknown, the results are nil and true.
+// Of returns the table whose name is like that of an entity: order_lines for OrderLine.
+// If the table exists but its keys are unknown, or several names fit, the results are nil and true.
 func (s *Schema) Of(entity string) (t *sqltext.Table, found bool) {
 	s.load()
-	for _, name := range s.byStem[heuristic.TableStem(entity)] {
-		if t, found = s.Table(name), true; t != nil {
-			break
-		}
+	names := s.byStem[heuristic.TableStem(entity)]
+	if len(names) != 1 {
+		return nil, len(names) > 0
 	}
-	return t, found
+	return s.Table(names[0]), true
+}
+
+// All returns the tables that the scripts mention, by name. Unlike [Schema.Table], it includes those
+// that are only partly known.
+func (s *Schema) All() []*sqltext.Table {
+	s.load()
+	return slices.SortedFunc(maps.Values(s.tables), func(a, b *sqltext.Table) int { return strings.Compare(a.Name, b.Name) })
 }

@@ -82,7 +82,7 @@ func (v *StoredValues) Others(table, column string, consts []string, in func(pkg
 	like := ir.TableLike(table)
 	var out []string
 	for _, x := range v.of[heuristic.Normalize(column)] {
-		if like.MayBe(x.table) && in(x.pkg) && !slices.Contains(consts, x.value) {
+		if like.Resembles(x.table) && in(x.pkg) && !slices.Contains(consts, x.value) {
 			out = append(out, x.value)
 		}
 	}
@@ -95,7 +95,7 @@ func (v *StoredValues) In(table, column string, of func(pkg string) bool) []stri
 	like := ir.TableLike(table)
 	var out []string
 	for _, x := range v.of[heuristic.Normalize(column)] {
-		if like.Is(x.table) && of(x.pkg) && !slices.Contains(out, x.value) {
+		if like.IsLikely(x.table) && of(x.pkg) && !slices.Contains(out, x.value) {
 			out = append(out, x.value)
 		}
 	}

@@ -25,7 +25,7 @@ func addsToColumn(d *ir.Delta, e *ir.Effect, column string) bool {
 	if heuristic.Normalize(d.Field) != heuristic.Normalize(column) {
 		return false
 	}
-	return d.Table == "" || e.Table == "" || ir.TableLike(d.Table).Is(e.TableID())
+	return d.Table == "" || e.Table == "" || ir.TableLike(d.Table).IsLikely(e.TableID())
 }
 
 // addsInDocument reports whether c holds a serialized entity, one of whose fields is the sum d.

@@ -502,10 +502,10 @@ func isFixedExclusion(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 func mayAddToColumn(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 	value := e.LineageOf(c)
 	return len(a.Sums(value)) > 0 && slices.ContainsFunc(a.Reads(value), func(r valueflow.Read) bool {
-		if r.Statement == nil || !slices.Contains(r.Statement.Tables, e.Table) {
+		if r.Statement == nil || !slices.ContainsFunc(r.Statement.Tables, func(name string) bool { return e.TableID().MayBe(ir.TableNamed(name)) }) {
 			return false
 		}
-		if !r.SharesTable(e) {
+		if !r.SeemsToShareTable(e) {
 			return SameColumn(r.Field, c.Name)
 		}
 		isField := func(column string) bool { return SameColumn(r.Field, column) }
@@ -532,7 +532,7 @@ func isComputed(c sqltext.Column) bool {
 
 // sumRepeat returns a Repeat if the value of c is computed from an old value that the program has read.
 func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
-	isOldValue := func(r valueflow.Read) bool { return SameColumn(r.Field, c.Name) && r.SharesTable(e) }
+	isOldValue := func(r valueflow.Read) bool { return SameColumn(r.Field, c.Name) && r.SeemsToShareTable(e) }
 	if c.AddsParams && slices.ContainsFunc(a.Reads(e.LineageOf(c)), isOldValue) {
 		return &Repeat{Kind: RepeatAdd, Column: c.Name}
 	}
@@ -618,7 +618,7 @@ func saveRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 func onlyReadsBack(e *ir.Effect, a Resolver) bool {
 	isOwn := func(r valueflow.Read) bool { return r.Update != nil && r.Update == e.Data.Whole }
 	isEarlier := func(r valueflow.Read) bool {
-		return !isOwn(r) && (r.TableID().IsUnknown() || r.TableID().Is(e.KnownTable()))
+		return !isOwn(r) && (r.TableID().IsUnknown() || r.TableID().IsLikely(e.KnownTable()))
 	}
 	reads := a.Reads(e.Data.Whole)
 	return slices.ContainsFunc(reads, isOwn) && !slices.ContainsFunc(reads, isEarlier)

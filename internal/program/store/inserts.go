@@ -379,7 +379,7 @@ func followsLastRow(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 		if s == nil || len(s.Selected) == 0 { // the query of a builder may count
 			return a.IsSum(e.LineageOf(c))
 		}
-		return r.Table == e.Table && (s.Numbers && len(s.Selected) == 1 || sumRepeat(e, c, a) != nil)
+		return r.SeemsToShareTable(e) && (s.Numbers && len(s.Selected) == 1 || sumRepeat(e, c, a) != nil)
 	})
 }
 
@@ -453,27 +453,6 @@ func (m *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 		return nil, why
 	}
 	return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
-}
-
-// TableOf returns the table of the migrations that e uses, or nil if that is not fully known.
-func (m *Model) TableOf(e *ir.Effect) *sqltext.Table {
-	t, _ := m.Schema().Of(e.Table)
-	if e.Statement != nil {
-		t = m.Schema().Table(e.Table)
-	} else if e.Entity != nil {
-		t, _ = m.tableOf(e)
-	}
-	return t
-}
-
-// tableOf is like [migration.Schema.Of] for the entity of e, which may declare its table.
-func (m *Model) tableOf(e *ir.Effect) (t *sqltext.Table, found bool) {
-	if e.Entity.Table != "" {
-		if t, found := m.Schema().Of(e.Entity.Table); found {
-			return t, true
-		}
-	}
-	return m.Schema().Of(e.Table)
 }
 
 // unlistedKeys returns the reason for an insert of an entity whose table may have more keys
@@ -629,7 +608,9 @@ func isBuiltWithout(e *ir.Effect, field string, a Resolver) bool {
 // isReadBack reports whether a key of an insert is read only from the same column, as it is
 // if the variable also serves a lookup before or after the insert.
 func isReadBack(e *ir.Effect, key string, a Resolver) bool {
-	isOther := func(r valueflow.Read) bool { return r.Field != key || !ir.TableLike(r.Entity).Matches(e.KnownTable()) }
+	isOther := func(r valueflow.Read) bool {
+		return r.Field != key || !ir.TableLike(r.Entity).IsLikelyOrBothUnknown(e.KnownTable())
+	}
 	reads := a.Reads(e.Data.Whole.Field(key))
 	return len(reads) > 0 && !slices.ContainsFunc(reads, isOther) && len(a.Sums(e.Data.Whole.Field(key))) == 0
 }

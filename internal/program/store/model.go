@@ -3,9 +3,11 @@ package store
 import (
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // A Model describes the tables and queues that a program uses. Each part is
@@ -15,6 +17,7 @@ type Model struct {
 
 	moduleDirs         func() []string
 	schema             func() *migration.Schema
+	possibleTables     memo.Map[ir.TableID, []*sqltext.Table]
 	queues             func() queueConfig
 	libraryQueues      func() queueConfig
 	repository         func() Repository

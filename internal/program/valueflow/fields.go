@@ -37,14 +37,16 @@ func (r Read) TableID() ir.TableID { return ir.NewTableID(r.Named, cmp.Or(r.Tabl
 
 // KnownTable is like [Read.TableID], but returns the zero value if only the row type suggests the table.
 func (r Read) KnownTable() ir.TableID {
-	if r.Table == "" {
+	if r.Table == "" && r.Named.By != ir.ByConstant && r.Named.By != ir.ByModel {
 		return ir.TableID{}
 	}
 	return r.TableID()
 }
 
-// SharesTable reports whether r is from the table of e, or neither table is known.
-func (r Read) SharesTable(e *ir.Effect) bool { return r.KnownTable().Matches(e.KnownTable()) }
+// SeemsToShareTable reports whether r is likely to be from the table of e, or neither table is known.
+func (r Read) SeemsToShareTable(e *ir.Effect) bool {
+	return r.KnownTable().IsLikelyOrBothUnknown(e.KnownTable())
+}
 
 // ReadOf returns a read of a column of a table.
 func ReadOf(table ir.TableID, column string) Read {

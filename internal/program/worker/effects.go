@@ -30,8 +30,8 @@ func (q Query) Tables() []ir.TableID {
 	return q.Effect.TableIDs()
 }
 
-// SharesTable reports whether q and other use one table, by its name or else by a guess.
-func (q Query) SharesTable(other Query) bool {
+// SeemsToShareTable reports whether q and other use one table, by its name or else by a guess.
+func (q Query) SeemsToShareTable(other Query) bool {
 	return ir.CompareTables(q.Tables(), other.Tables()) >= ir.LikelySame
 }
 

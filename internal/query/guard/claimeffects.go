@@ -260,5 +260,5 @@ func (c claimEffect) unreadStatement() Evidence {
 // isOnGuardedTable reports whether the effect and the guarded write have the same table.
 // findTableUse must list each effect for which that matters.
 func (c claimEffect) isOnGuardedTable() bool {
-	return c.table.Is(c.e.KnownTable())
+	return c.table.IsLikely(c.e.KnownTable())
 }

@@ -35,7 +35,7 @@ func (fd *claimFinder) generalized(q claimQuery) claimQuery {
 func (fd *claimFinder) tableMatters(f *ir.Func, table ir.TableID) bool {
 	return memo.Visit(&fd.tables.below, claimQuery{f: f, table: table}, func() bool {
 		use := memo.Get(&fd.tables.own, f, fd.findTableUse)
-		return slices.ContainsFunc(use.tables, table.Is) ||
+		return slices.ContainsFunc(use.tables, table.IsLikely) ||
 			slices.ContainsFunc(use.callees, func(g *ir.Func) bool { return fd.tableMatters(g, table) })
 	})
 }

@@ -77,7 +77,7 @@ func (q *orderingQuery) skipsOnlyEqual(upper *paths.Chain, d cfg.Decision) bool 
 func (q *orderingQuery) isUnrelated(r valueflow.Read) bool {
 	isMessageID := func(c sqltext.Column) bool { return c.Op == "=" && heuristic.MessageIDColumn.Matches(c.Name) }
 	switch s := r.Statement; {
-	case r.Table == "", r.TableID().MayBe(q.table), s != nil && len(s.Tables) > 1:
+	case r.Table == "", r.TableID().Resembles(q.table), s != nil && len(s.Tables) > 1:
 		return false
 	case heuristic.DeliveryTable.Matches(r.Table), s != nil && len(s.Compared) == 1 && isMessageID(s.Compared[0]):
 		return true
@@ -107,7 +107,7 @@ func (q *orderingQuery) testsKey(f *ir.Func, branch *ir.Predicate) bool {
 }
 
 func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
-	return r.Table == "" || q.table.Guess == "" || r.TableID().Is(q.table)
+	return r.Table == "" || q.table.Guess == "" || r.TableID().IsLikely(q.table)
 }
 
 // ageReads returns the stored values by which branch f may tell a late message from a new one.
@@ -170,7 +170,7 @@ func (q *orderingQuery) isOtherState(r valueflow.Read) bool {
 		isAlias := r.Statement == nil && store.SameColumn(r.Field, set.Name) // the field Status for the column order_status
 		return q.isState(set.Name) && set.From.Has(ir.FromMessage) && !isAlias
 	}
-	isThisRow := r.TableID().MayBe(q.table)
+	isThisRow := r.TableID().Resembles(q.table)
 	isSuperseded := slices.ContainsFunc(q.o.Sets, isReported) || q.storesVersion()
 	return isThisRow && isSuperseded && !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r)
 }

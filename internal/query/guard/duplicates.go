@@ -381,5 +381,5 @@ func (c *guardedCall) clearsInLoop(n *ir.Node) bool {
 		return false
 	}
 	accesses := c.fd.checks.callAccesses(c.Func, n)
-	return len(accesses) == 1 && accesses[0].Op == ir.KeyDelete && !accesses[0].External && c.table.Matches(accesses[0].Effect.KnownTable())
+	return len(accesses) == 1 && accesses[0].Op == ir.KeyDelete && !accesses[0].External && c.table.IsLikelyOrBothUnknown(accesses[0].Effect.KnownTable())
 }

@@ -75,7 +75,7 @@ func (t *footprint) detectsRepeat(reads []valueflow.Read) bool {
 			return t.setsConstant(r)
 		}
 		holder := holderOf(r)
-		mayHold := func(table ir.TableID) bool { return holder.MayBe(table) && !isChildTable(table, r) }
+		mayHold := func(table ir.TableID) bool { return holder.Resembles(table) && !isChildTable(table, r) }
 		return slices.ContainsFunc(t.tablesOf(heuristic.NormalizeColumn(r.Field)), mayHold) && !t.accumulates(r.Field)
 	})
 }
@@ -104,7 +104,7 @@ func (t *footprint) leaves(r valueflow.Read) bool {
 		isColumn := r.Statement != nil && len(r.Statement.Tables) == 1 && slices.Contains(r.Statement.Origins, r.Field)
 		return isColumn && len(t.values(r)) == 0
 	}
-	return !t.written.Any(holderOf(r).MayBe) && !t.written.Any(ir.TableLike(r.TableID().Guess).MayBe)
+	return !t.written.Any(holderOf(r).Resembles) && !t.written.Any(ir.TableLike(r.TableID().Guess).Resembles)
 }
 
 // isChildTable reports whether a table is named after that of r, as order_lines is
@@ -120,7 +120,7 @@ func (t *footprint) changesSelection(r valueflow.Read) bool {
 	table := r.TableID()
 	addsOrRemoves := func(e *ir.Effect) bool {
 		inserts := e.Op == catalog.Insert || e.Op == catalog.Upsert || IsClaimingInsert(e)
-		return (inserts || e.Op == catalog.Delete) && table.Is(e.TableID())
+		return (inserts || e.Op == catalog.Delete) && table.IsLikely(e.TableID())
 	}
 	if slices.ContainsFunc(t.statements, func(at ir.Call) bool { return at.Node.HasEffect(addsOrRemoves) }) {
 		return true
@@ -148,7 +148,7 @@ func (t *footprint) mayChangeResult(r valueflow.Read, bound bool) bool {
 // onlyAccumulates reports whether the handler changes table only by increments.
 func (t *footprint) onlyAccumulates(table ir.TableID) bool {
 	assigns := func(e *ir.Effect) bool {
-		return paths.IsWrite(e) && e.TableID().MayBe(table) && !store.OnlyIncrements(e)
+		return paths.IsWrite(e) && e.TableID().Resembles(table) && !store.OnlyIncrements(e)
 	}
 	return !slices.ContainsFunc(t.statements, func(at ir.Call) bool { return at.Node.HasEffect(assigns) })
 }
@@ -238,7 +238,7 @@ func (t *footprint) collectValues(r valueflow.Read, assignments func(statement) 
 		effects := EffectsOf(at.Node)
 		for i := range effects {
 			e := &effects[i]
-			if !paths.IsWrite(e) || !e.TableID().MayBe(table) {
+			if !paths.IsWrite(e) || !e.TableID().Resembles(table) {
 				continue
 			}
 			before := len(out)
@@ -335,7 +335,7 @@ func (t *footprint) writesUnknownTable() bool { return t.written.Has(ir.TableID{
 // mayChange reports whether the handler sets the column of r or unknown columns of
 // its table.
 func (t *footprint) mayChange(r valueflow.Read) bool {
-	mayHold := holderOf(r).MayBe
+	mayHold := holderOf(r).Resembles
 	return slices.ContainsFunc(t.tablesOf(heuristic.NormalizeColumn(r.Field)), mayHold) || slices.ContainsFunc(t.tablesOf(""), mayHold)
 }
 
@@ -479,7 +479,7 @@ func (fd *footprintFinder) changedColumns(f *ir.Func, e *ir.Effect) (names []str
 		if e.Op != catalog.Update || c.From != sqltext.FromParam || tracer.Of(f, e.LineageOf(c)) != ir.FromStored {
 			continue
 		}
-		if reads := tracer.ReadsOf(f, e.LineageOf(c)); len(reads) == 1 && reads[0].SharesTable(e) && catalog.SameName(reads[0].Field, c.Name) &&
+		if reads := tracer.ReadsOf(f, e.LineageOf(c)); len(reads) == 1 && reads[0].SeemsToShareTable(e) && catalog.SameName(reads[0].Field, c.Name) &&
 			!tracer.HasDeltaAt([]ir.Call{{Func: f}}, e.LineageOf(c)) {
 			names = slices.DeleteFunc(names, func(name string) bool { return name == c.Name })
 		}

@@ -80,7 +80,7 @@ func (w *repeatedWrite) insertAfterUpdate() verdict.Reason {
 		return verdict.Reason{}
 	}
 	updates := func(x Access) bool {
-		return x.Effect != nil && x.Effect.Op == catalog.Update && x.Effect.TableID().Is(w.e.TableID())
+		return x.Effect != nil && x.Effect.Op == catalog.Update && x.Effect.TableID().IsLikely(w.e.TableID())
 	}
 	for _, at := range w.chain.Path {
 		for n := range at.Func.Calls() {
@@ -175,7 +175,7 @@ func (w *repeatedWrite) changedOperand() verdict.Reason {
 	for _, reads := range w.inputs() {
 		for _, r := range reads {
 			table := r.TableID()
-			own := table.Is(w.e.TableID())
+			own := table.IsLikely(w.e.TableID())
 			writesTable := func(t *footprint) bool { return t.written.Has(w.e.KnownTable()) }
 			if own && w.e.Op == catalog.Insert && !w.fd.changesOnPath(w.chain.Path, writesTable) {
 				continue // only another kind of message consumes the rows
@@ -283,7 +283,7 @@ func isTested(f *ir.Func, n *ir.Node, kinds ...ir.TestKind) bool {
 func (t *footprint) consumes(table ir.TableID) bool {
 	return memo.Get(&t.consumed, table, func(table ir.TableID) bool {
 		return slices.ContainsFunc(t.filtered, func(e *ir.Effect) bool {
-			return table.Is(e.TableID()) &&
+			return table.IsLikely(e.TableID()) &&
 				(e.Op == catalog.Delete || slices.ContainsFunc(store.ConditionColumns(e), func(column string) bool {
 					return t.setsConstant(valueflow.ReadOf(table, column))
 				}))
@@ -295,7 +295,7 @@ func (t *footprint) consumes(table ir.TableID) bool {
 // assigns a constant to a column by which e selects them.
 func (t *footprint) emptiesResult(e *ir.Effect) bool {
 	table := e.TableID()
-	deletes := func(x *ir.Effect) bool { return x.Op == catalog.Delete && table.Is(x.TableID()) }
+	deletes := func(x *ir.Effect) bool { return x.Op == catalog.Delete && table.IsLikely(x.TableID()) }
 	changes := func(column string) bool { return t.setsConstant(valueflow.ReadOf(table, column)) }
 	return table.Guess != "" && (slices.ContainsFunc(t.filtered, deletes) || slices.ContainsFunc(store.ConditionColumns(e), changes))
 }

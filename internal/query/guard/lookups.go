@@ -223,7 +223,7 @@ func (fd *Finder) FlaggingLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 				continue
 			}
 			isStored := slices.ContainsFunc(at.Node.ArgLineage, func(arg *ir.Lineage) bool { return arg.DependsOnCall(n.ID) })
-			if isStored && fd.looksUpRow(at.Func, n, e) && fd.lacksKeyFor(at.Func, n, e.Table) {
+			if isStored && fd.looksUpRow(at.Func, n, e) && fd.lacksKeyFor(at.Func, n, e) {
 				look, insert = ir.Call{Func: at.Func, Node: n}, at
 			}
 		}
@@ -231,10 +231,10 @@ func (fd *Finder) FlaggingLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 	return look, insert, look.Node != nil && !fd.holdsLock(chain)
 }
 
-// lacksKeyFor reports whether the lookups of n select rows of a known table by columns that
+// lacksKeyFor reports whether the lookups of n select rows of the table of e by columns that
 // include none of its unique keys.
-func (fd *Finder) lacksKeyFor(f *ir.Func, n *ir.Node, table string) bool {
-	t := fd.prog.Store.Schema().Table(table)
+func (fd *Finder) lacksKeyFor(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	t := fd.prog.Store.TableOf(e)
 	return t != nil && !fd.checks.callAccesses(f, n).has(func(x Access) bool {
 		if x.Effect == nil {
 			return true

@@ -28,7 +28,7 @@ func (q *orderingQuery) neverStores(column string) bool {
 		return false
 	}
 	mayStore := func(e *ir.Effect) bool {
-		if !paths.IsWrite(e) || isPlainInsert(e) || !e.TableID().MayBe(q.table) {
+		if !paths.IsWrite(e) || isPlainInsert(e) || !e.TableID().Resembles(q.table) {
 			return false
 		}
 		names, all := e.Columns()

@@ -45,7 +45,7 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 func (c *guardedCall) recordsFor(query step, column string) []step {
 	tables := query.effect().TableIDs()
 	changes := func(e *ir.Effect) bool {
-		if len(tables) > 0 && !slices.ContainsFunc(tables, e.TableID().MayBe) {
+		if len(tables) > 0 && !slices.ContainsFunc(tables, e.TableID().Resembles) {
 			return false
 		}
 		names, all := e.Columns()
@@ -131,7 +131,7 @@ func (cd *code) constsOf(c rowColumn) []string {
 func (c *otherCall) clearingStrength() (best Strength) {
 	write := step(c.chain.Path)
 	deletes := func(x Access) bool {
-		return x.Op == ir.KeyDelete && x.Effect != nil && c.table.Matches(x.Effect.KnownTable())
+		return x.Op == ir.KeyDelete && x.Effect != nil && c.table.IsLikelyOrBothUnknown(x.Effect.KnownTable())
 	}
 	isRange := func(test store.Comparison) bool { return strings.ContainsAny(test.Op, "<>") }
 	haveOtherConsts := func(x, y rowColumn) bool {

@@ -67,7 +67,7 @@ func (fd *claimFinder) FieldUseIn(f *ir.Func, from, to int) (use FieldUse) {
 }
 
 func (s step) hasTableOf(other step) bool {
-	return s.effect().TableID().Is(other.effect().TableID())
+	return s.effect().TableID().MustBe(other.effect().TableID())
 }
 
 // messageFieldsOf is like fieldsOf, but returns the names in all functions, and none unless x depends on the message.
@@ -134,12 +134,9 @@ func (s step) alwaysPrecedes(next step) bool {
 	return i >= 0 && cfg.GraphOf(s[i].Func).AlwaysPrecedes(s[i].Node, next[i].Node) && !slices.ContainsFunc(s[i+1:], isOptional)
 }
 
-// UsesTable reports whether a statement of f or its callees names a table, if only in a subquery.
-func (cd *code) UsesTable(f *ir.Func, table string) bool {
-	return slices.ContainsFunc(cd.databaseSteps(f), func(s step) bool {
-		e := s.effect()
-		return e.TableID().Is(ir.TableLike(table)) || e.Statement != nil && slices.Contains(e.Statement.Tables, table)
-	})
+// MayUseTable reports whether a statement of f or its callees may use a table, if only in a subquery.
+func (cd *code) MayUseTable(f *ir.Func, table ir.TableID) bool {
+	return slices.ContainsFunc(cd.databaseSteps(f), func(s step) bool { return s.effect().MayUse(table) })
 }
 
 // mayWriteElsewhere reports whether s may change more than its table, through a trigger, a routine or a WITH query.
@@ -208,7 +205,7 @@ func (cd *code) comparedKey(s step, row []rowColumn) (key []string) {
 			return heuristic.Normalize(c.Name) == heuristic.Normalize(other.Name) && cd.areEqual(c, other)
 		}
 		readsColumn := func(r valueflow.Read) bool {
-			return sameField(r.Field, c.Name) && r.TableID().Is(e.TableID())
+			return sameField(r.Field, c.Name) && r.TableID().MustBe(e.TableID())
 		}
 		reads := cd.tracer.ReadsAt(c.path, c.value)
 		isLoaded := len(reads) == 1 && readsColumn(reads[0])

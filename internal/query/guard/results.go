@@ -43,7 +43,7 @@ func (cs *Checks) IsIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 
 // readsAfter reports whether f reads the table of insert again after the call claim.
 func readsAfter(f *ir.Func, claim *ir.Node, insert *ir.Effect) bool {
-	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.SharesTable(insert) }
+	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.SeemsToShareTable(insert) }
 	g := cfg.GraphOf(f)
 	return f.Any(func(n *ir.Node) bool { return n.HasEffect(reads) && g.Before(claim, n) })
 }
@@ -62,7 +62,7 @@ func (cs *Checks) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	}
 	// Creating a row after other writes, or one that the function then updates, is not a claim.
 	g := cfg.GraphOf(f)
-	updatesRow := func(x *ir.Effect) bool { return x.Op == catalog.Update && x.SharesTable(e) }
+	updatesRow := func(x *ir.Effect) bool { return x.Op == catalog.Update && x.SeemsToShareTable(e) }
 	for m := range f.Calls() {
 		writesEarlier := m.Kind == ir.NodeCall && g.Before(m, n) && summary.CallReaches(cs.prog.Summary, m, ir.Writes)
 		if m != n && (writesEarlier || m.HasEffect(updatesRow)) {
@@ -79,7 +79,7 @@ func (cs *Checks) IsKeyedByMessage(e *ir.Effect) bool {
 	if e.Statement != nil {
 		keys = append(keys, e.Statement.ConflictColumns)
 	}
-	if table := cs.prog.Store.Schema().Table(e.Table); table != nil && (e.Op == catalog.Insert || IsClaimingInsert(e)) {
+	if table := cs.prog.Store.TableOf(e); table != nil && (e.Op == catalog.Insert || IsClaimingInsert(e)) {
 		keys = append(keys, table.Keys...)
 	}
 	// With a further ID, the row links an event of the domain to something else.

@@ -149,7 +149,7 @@ func (s rowState) successor(f *ir.Func, b *ir.Block) int {
 // column has the given value, and so may resume unfinished work.
 func (fd *stateFinder) IsStateScanned(table ir.TableID, column, value string) bool {
 	return slices.ContainsFunc(fd.prog.Handlers.TableWorkers().Statements(), func(s worker.Statement) bool {
-		mayBeTable := table.Guess == "" || s.Effect.Table == "" || s.Effect.TableID().Is(table)
+		mayBeTable := table.Guess == "" || s.Effect.Table == "" || s.Effect.TableID().IsLikely(table)
 		return mayBeTable && !s.Effect.OnlyCounts() && fd.scansState(s, column, value) && fd.prog.Handlers.IsStarted(s.Path[0].Func)
 	})
 }

@@ -36,7 +36,7 @@ func (fd *writeFinder) rowWrites(chain *paths.Chain, table ir.TableID, ops ...ca
 	var out []rowWrite
 	for _, i := range slices.Compact(indices) {
 		w := fd.writes().all[i]
-		if slices.Contains(ops, w.effect.Op) && w.table.Is(table) && fd.SharesStore(home, w.data.Path[0].Func.Package) {
+		if slices.Contains(ops, w.effect.Op) && w.table.IsLikely(table) && fd.SharesStore(home, w.data.Path[0].Func.Package) {
 			out = append(out, rowWrite{w.data, w.effect})
 		}
 	}
@@ -153,7 +153,7 @@ func (fd *writeFinder) updatesCreatedEntity(chain *paths.Chain, o *store.Overwri
 	for insert := range update.Func.Calls() {
 		inserts := insert.HasEffect(func(e *ir.Effect) bool {
 			createsOne := e.Op == catalog.Insert && e.Entity != nil && !e.Data.OnConflict && !e.Data.Many
-			return createsOne && update.Node.HasEffect(e.SharesTable)
+			return createsOne && update.Node.HasEffect(e.SeemsToShareTable)
 		})
 		if inserts && len(insert.DirectOrigins) > 0 && namesEntity(update, insert.DirectOrigins[0]) && fd.requiresResult(update, insert, ir.TestsSuccess) {
 			return true
@@ -250,7 +250,7 @@ func (fd *writeFinder) MessageKeys(chain *paths.Chain, table ir.TableID) []strin
 		return keys
 	}
 	for _, query := range fd.queriesOf(chain, valueflow.ReadOf(table, "")) {
-		if query.effect().TableID().Is(table) {
+		if query.effect().TableID().IsLikely(table) {
 			keys = append(keys, fd.messageKeysOf(query)...)
 		}
 	}
@@ -356,6 +356,6 @@ func (fd *writeFinder) WritesNewRow(path []ir.Call, e *ir.Effect) bool {
 		return i < 0 && heuristic.PrimaryKeyColumn.Matches(name) || i >= 0 && isNewID(e.Statement.Set[i])
 	}
 	mayRepeat := func(key []string) bool { return !slices.ContainsFunc(key, isNew) }
-	table := fd.prog.Store.Schema().Table(e.Table)
+	table := fd.prog.Store.TableOf(e)
 	return e.Op == catalog.Insert && table != nil && !slices.ContainsFunc(table.Keys, mayRepeat)
 }

@@ -49,7 +49,7 @@ func (cd *code) queriesOf(chain *paths.Chain, r valueflow.Read) []step {
 			return true
 		}
 		isExact := r.Statement != nil && !r.Statement.Partial && x.Effect.Statement != nil && len(x.Node.Variants()) == 0
-		return !isExact && isLookup(x) && x.Effect.TableID().MayBe(kind.table)
+		return !isExact && isLookup(x) && x.Effect.TableID().Resembles(kind.table)
 	}))
 }
 

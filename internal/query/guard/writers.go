@@ -226,7 +226,7 @@ func (fd *writeFinder) CompetingWrites(home string, table ir.TableID, set *value
 	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
 	isOwner := func(other ir.TableID) bool {
 		bothUnknown := table.Key() == "" && other.Key() == ""
-		return bothUnknown || slices.ContainsFunc(owners, other.Is)
+		return bothUnknown || slices.ContainsFunc(owners, other.IsLikely)
 	}
 	return memo.Get(&fd.writes().competing, columnKey{table, home, owners[len(owners)-1].Guess, column}, func(columnKey) (out []ColumnWrite) {
 		var entities []string
@@ -250,7 +250,7 @@ func (fd *writeFinder) CompetingWrites(home string, table ir.TableID, set *value
 // IsIncremented reports whether a write in the store of package home adds to a column. CompetingWrites omits those.
 func (fd *writeFinder) IsIncremented(home string, table ir.TableID, column string) bool {
 	return slices.ContainsFunc(fd.writes().to(home, table.Keys()), func(w *indexedWrite) bool {
-		return w.table.Is(table) && slices.Contains(store.IncrementedColumns(w.effect), column) && fd.SharesStore(home, w.pkg)
+		return w.table.IsLikely(table) && slices.Contains(store.IncrementedColumns(w.effect), column) && fd.SharesStore(home, w.pkg)
 	})
 }
 

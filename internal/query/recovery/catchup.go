@@ -120,7 +120,7 @@ func (ix *Index) leavesRowWaiting(loss Loss, read Statement) bool {
 func (ix *Index) finishingWrites(f *ir.Func, read Statement) (writes []Query) {
 	conditions, _ := store.Conditions(read.Effect)
 	for q := range ix.EffectsUnder(f, f.Nodes...) {
-		if q.Effect.Kind != catalog.Write || q.Effect.Op == catalog.Insert || !read.SharesTable(q) {
+		if q.Effect.Kind != catalog.Write || q.Effect.Op == catalog.Insert || !read.SeemsToShareTable(q) {
 			continue
 		}
 		columns, all := q.Effect.Columns()

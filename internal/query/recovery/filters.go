@@ -22,7 +22,7 @@ func (ix *Index) rowAfter(write Query) []valueflow.Assignment {
 	e := write.Effect
 	sets := store.AssignedColumns(e, ix.chain(write.Path))
 	written, isComplete := e.Columns()
-	table := ix.prog.Store.Schema().Table(e.Table)
+	table := ix.prog.Store.TableOf(e)
 	if table == nil || e.Statement == nil || !appends(e) || !isComplete || len(table.Triggers) > 0 {
 		return sets
 	}
@@ -43,7 +43,7 @@ func (ix *Index) rowAfter(write Query) []valueflow.Assignment {
 
 // startsSet reports whether the schema gives a column of the table of e a default other than NULL, false or 0.
 func (ix *Index) startsSet(e *ir.Effect, column string) bool {
-	table := ix.prog.Store.Schema().Table(e.Table)
+	table := ix.prog.Store.TableOf(e)
 	if table == nil {
 		return false
 	}
@@ -120,7 +120,7 @@ func filterOf(e *ir.Effect) ([]sqltext.Column, func(sqltext.Column) *ir.Lineage)
 // Without a schema, only a due time is suspected of that.
 func (ix *Index) mayLeaveNull(insert *ir.Effect, c sqltext.Column) bool {
 	written, isComplete := insert.Columns()
-	switch table := ix.prog.Store.Schema().Table(insert.Table); {
+	switch table := ix.prog.Store.TableOf(insert); {
 	case insert.Statement == nil, !isComplete, hasFold(written, c.Name), heuristic.PrimaryKeyColumn.Matches(c.Name):
 		return false
 	case table != nil && table.Created:

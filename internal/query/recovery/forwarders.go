@@ -174,7 +174,7 @@ func (ff *forwarderFinder) writesOtherState(f *ir.Func, nodes []*ir.Node, scan Q
 		if q.Effect.Kind != catalog.Write || q.Effect.IsAuxiliary() {
 			continue
 		}
-		isOtherTable := len(q.Tables()) > 0 && !scan.SharesTable(q)
+		isOtherTable := len(q.Tables()) > 0 && !scan.SeemsToShareTable(q)
 		if isOtherTable || !marksRows(q.Effect) {
 			return true
 		}
@@ -191,7 +191,7 @@ func (fw *Forwarders) add(w *Relay, scan, send, mark Query) {
 	fw.marksAfter[sendCall] = append(fw.marksAfter[sendCall], markCall)
 
 	// A hint that only one of the statements has is no evidence of the table.
-	table := slices.DeleteFunc(scan.Tables(), func(t ir.TableID) bool { return !slices.ContainsFunc(mark.Tables(), t.Is) })
+	table := slices.DeleteFunc(scan.Tables(), func(t ir.TableID) bool { return !slices.ContainsFunc(mark.Tables(), t.IsLikely) })
 	if len(table) > 0 {
 		fw.outboxes.Add(table, &forwardedTable{toBroker: send.Effect.Kind != catalog.SideEffect})
 	}

@@ -116,7 +116,7 @@ func isInboxWork(q Query, read Statement) bool {
 	case e.Kind == catalog.SideEffect:
 		return true
 	default:
-		return paths.IsWrite(e) && !e.IsAuxiliary() && !q.SharesTable(read.Query)
+		return paths.IsWrite(e) && !e.IsAuxiliary() && !q.SeemsToShareTable(read.Query)
 	}
 }
 

@@ -48,7 +48,7 @@ func (s *Steps) mayMarkOthers(mark Statement) bool {
 		return !s.takesRow(mark.Path)
 	}
 	isUnbound := func(column string) bool { return !s.holdsColumn(mark.Path, equals[column], column) }
-	if table := s.index.prog.Store.Schema().Table(worker.SQLTable(mark.Effect)); table != nil && len(table.Keys) > 0 {
+	if table := s.index.prog.Store.TableOf(mark.Effect); table != nil && len(table.Keys) > 0 {
 		return !slices.ContainsFunc(table.Keys, func(key []string) bool { return !slices.ContainsFunc(key, isUnbound) })
 	}
 	for column := range equals {
@@ -274,7 +274,7 @@ func (s *Steps) takesRow(path []ir.Call) bool {
 // holdsColumn reports whether value, an operand at the end of path, may be what the query has read from column.
 func (s *Steps) holdsColumn(path []ir.Call, value *ir.Lineage, column string) bool {
 	return value != nil && slices.ContainsFunc(s.index.tracer.ReadsAt(path, value), func(r valueflow.Read) bool {
-		isOwn := func(read Statement) bool { return r.Table == "" || r.SharesTable(read.Effect) }
+		isOwn := func(read Statement) bool { return r.Table == "" || r.SeemsToShareTable(read.Effect) }
 		isColumn := r.Field == "" || heuristic.NormalizeColumn(r.Field) == heuristic.NormalizeColumn(column)
 		return isColumn && slices.ContainsFunc(s.Reads, isOwn)
 	})

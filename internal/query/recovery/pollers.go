@@ -53,7 +53,7 @@ func (ix *Index) selectPollers() *ir.TableMap[Poller] {
 					continue
 				}
 				x := Poller{Worker: ix.workerOf(w.Func, read), publish: c}
-				isMark := func(m Statement) bool { return read.SharesTable(m.Query) && ix.marksPublished(x, m) }
+				isMark := func(m Statement) bool { return read.SeemsToShareTable(m.Query) && ix.marksPublished(x, m) }
 				x.marking = &marking{sync.OnceValue(func() bool { return slices.ContainsFunc(marks(), isMark) })}
 				pollers.Add(read.Tables(), x)
 			}
@@ -379,7 +379,7 @@ func flagsAfterChange(x poll) verdict.Reason {
 		}
 		for q := range x.EffectsUnder(at.Func, at.Func.Nodes...) {
 			isEarlierWrite := q.Effect.Kind == catalog.Write && cfg.GraphOf(at.Func).Before(q.Path[0].Node, at.Node)
-			if isEarlierWrite && x.Reads[0].SharesTable(q) && !slices.ContainsFunc(x.rowAfter(q), isFlag) {
+			if isEarlierWrite && x.Reads[0].SeemsToShareTable(q) && !slices.ContainsFunc(x.rowAfter(q), isFlag) {
 				return verdict.PollerUnresolved.With("the row is flagged after its change is stored").At(at.Node.Pos.Start())
 			}
 		}

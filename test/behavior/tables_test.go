@@ -1,0 +1,162 @@
+package behavior
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// A tableProgram is a handler and a request that name the same or similar tables in different ways.
+type tableProgram struct {
+	name string
+	fix  applicability
+	// work and request hold statements. One that starts with "db." is a call whose error is returned.
+	work, request string
+	// wrong counts the entities that end in a wrong state.
+	wrong string
+	// isPrefixed reports whether gorm adds shop_ to the name of each model.
+	isPrefixed bool
+	// isUnchecked reports whether the handler has no duplicate check.
+	isUnchecked bool
+}
+
+// TestTableIdentity checks that no fix goes wrong because of the way in which a table is named. Each
+// program is a module of its own, since the statements of one could keep another from being edited.
+// Any program that is edited is executed, and must then also survive concurrent duplicates.
+func TestTableIdentity(t *testing.T) {
+	postgres := servers.Postgres(t, "fsync=off")
+	if postgres == "" {
+		t.Skip("PostgreSQL is not installed")
+	}
+	// The last two items of an order are picked at once. In a transaction, neither sees the other.
+	const (
+		pickByModel = `db.Model(&OrderItem{}).Where("id = ?", e.ItemID).Update("picked", gorm.Expr("picked + 1"))` + "\n"
+		pickBySQL   = `db.Exec("UPDATE order_items SET picked = picked + 1 WHERE id = ?", e.ItemID)` + "\n"
+		order       = `db.Model(&Order{}).Where("id = ?", e.ID)`
+		complete    = `.Update("complete", true)`
+		ifNoneOpen  = "\n" + `db.Model(&Order{}).Where("id = ?", e.ID).Update("complete", gorm.Expr("complete OR ?", n == 0))`
+		incomplete  = "SELECT count(*) FROM orders WHERE NOT complete"
+	)
+	// Money arrives while its payment is registered. In a transaction, each side can miss the other.
+	const (
+		record   = `db.Create(&PaymentRecord{PaymentID: e.ID})` + "\n"
+		pay      = `db.Model(&Payment{}).Where("id = ?", e.ID).Update("paid", true)`
+		register = `db.Create(&Payment{ID: id})` + "\n"
+		ifFound  = "\nif n == 0 {\nreturn nil\n}\n" + `db.Model(&Payment{}).Where("id = ?", id).Update("paid", true)`
+		unpaid   = "SELECT count(*) FROM payments WHERE NOT paid"
+	)
+	// Each of the two messages adds a cent.
+	const (
+		add      = order + `.Update("cents", gorm.Expr("cents + ?", e.Cents))` + "\n"
+		miscount = "SELECT count(*) FROM orders WHERE cents <> 2"
+	)
+	const setPrice = `db.Model(&Payment{}).Where("id = ?", e.ID).Updates(map[string]any{"cents": e.Cents, "version": e.Version})`
+	tool := linter(t)
+	for _, p := range []tableProgram{
+		{name: "model and SQL subquery", wrong: incomplete, work: pickByModel +
+			`db.Exec("UPDATE orders SET complete = true WHERE id = ? AND NOT EXISTS (SELECT 1 FROM order_items WHERE order_id = orders.id AND picked < quantity)", e.ID)`},
+		{name: "subquery in a condition", wrong: incomplete, work: pickByModel +
+			order + `.Where("NOT EXISTS (SELECT 1 FROM order_items WHERE order_id = orders.id AND picked < quantity)")` + complete},
+		{name: "subquery of gorm", wrong: incomplete, work: pickBySQL +
+			order + `.Where("id NOT IN (?)", db.Model(&OrderItem{}).Select("order_id").Where("picked < quantity"))` + complete},
+		{name: "count by the model", wrong: incomplete, work: pickByModel + `db.Model(&OrderItem{}).Where("order_id = ? AND picked < quantity", e.ID).Count(&n)` + ifNoneOpen},
+		{name: "count by TableName", wrong: incomplete, work: pickBySQL + `db.Model(&Line{}).Where("order_id = ? AND picked < quantity", e.ID).Count(&n)` + ifNoneOpen},
+		{name: "join", wrong: incomplete, work: pickByModel +
+			`db.Model(&Order{}).Joins("JOIN order_items i ON i.order_id = orders.id AND i.picked < i.quantity").Where("orders.id = ?", e.ID).Count(&n)` + ifNoneOpen},
+		{name: "model of a view", wrong: incomplete, work: pickByModel + `db.Model(&OpenItem{}).Where("order_id = ?", e.ID).Count(&n)` + ifNoneOpen},
+		{name: "prefix and SQL count", wrong: incomplete, isPrefixed: true, work: pickByModel +
+			`db.Raw("SELECT count(*) FROM shop_order_items WHERE order_id = ? AND picked < quantity", e.ID).Scan(&n)` + ifNoneOpen},
+
+		{name: "similar models", wrong: unpaid, work: record + pay, request: register + `db.Model(&PaymentRecord{}).Where("payment_id = ?", id).Count(&n)` + ifFound},
+		{name: "Find by TableName", wrong: unpaid, work: record + pay, request: register +
+			"var found []Transfer\n" + `db.Where("payment_id = ?", id).Find(&found)` + "\nn = int64(len(found))" + ifFound},
+		{name: "model and sqlc", wrong: unpaid, work: record + pay, request: register +
+			"n, err := queries.New(db.ConnPool).CountRecords(context.Background(), id)\nif err != nil {\nreturn err\n}" + ifFound},
+		{name: "irregular plural", wrong: unpaid, work: `db.Create(&Person{PaymentID: e.ID})` + "\n" + pay,
+			request: register + `db.Raw("SELECT count(*) FROM people WHERE payment_id = ?", id).Scan(&n)` + ifFound},
+		{name: "singular beside the plural", wrong: unpaid, work: `db.Exec("INSERT INTO payment (id) VALUES (?)", e.ID)` + "\n" + pay,
+			request: register + `db.Table("payment").Where("id = ?", id).Count(&n)` + ifFound},
+
+		{name: "version that SQL increments", isUnchecked: true, isPrefixed: true, work: setPrice, wrong: "SELECT count(*) FROM payments WHERE cents = 0",
+			request: `db.Exec("UPDATE shop_payments SET version = version + 1 WHERE id = ?", id)`},
+
+		{name: "model with a longer name", fix: unsafe, wrong: miscount, work: add + pickByModel},
+		{name: "model with a suffix", fix: unsafe, wrong: miscount, work: add + `db.Create(&OrderRecord{OrderID: e.ID})`},
+		{name: "TableName reads back the row of SQL", fix: unsafe, wrong: "SELECT count(*) FROM order_items WHERE picked <> 1",
+			work: pickBySQL + `db.Model(&Line{}).Where("id = ?", e.ItemID).Count(&n)`},
+		{name: "sqlc reads a similar table", fix: unsafe, wrong: miscount, work: record + add, request: `db.Create(&Order{ID: "x" + id, Cents: 2})` +
+			"\nif _, err := queries.New(db.ConnPool).CountHistory(context.Background(), id); err != nil {\nreturn err\n}"},
+		{name: "prefix with models only", fix: unsafe, wrong: miscount, isPrefixed: true, work: add + `db.Create(&OrderRecord{OrderID: e.ID})`},
+	} {
+		t.Run(p.name, func(t *testing.T) { p.test(t, tool, postgres) })
+	}
+}
+
+func (p tableProgram) test(t *testing.T, tool, postgres string) {
+	dir := copyModule(t, filepath.Join("testdata", "tables"), "example.com/services")
+	ddl := p.prefixed(readFile(t, filepath.Join(dir, "schema.sql")))
+	check(t, os.WriteFile(filepath.Join(dir, "schema.sql"), []byte(ddl), 0o666))
+	check(t, os.WriteFile(filepath.Join(dir, "handle.go"), []byte(p.source()), 0o666))
+	command(t, dir, 0, "gofmt", "-w", "handle.go")
+	original := readFile(t, filepath.Join(dir, "handle.go"))
+
+	report, notes := outputs(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
+	isEdited := readFile(t, filepath.Join(dir, "handle.go")) != original
+	if isEdited != (p.fix != declined) || !isEdited && !strings.Contains(report, "handle.go") {
+		t.Errorf("want a finding whose fix is %v:\n%s%s", p.fix, report, notes)
+	}
+	if !isEdited {
+		return
+	}
+	const rows = `INSERT INTO orders (id) SELECT i FROM generate_series(0, 59) i;
+		INSERT INTO order_items (id, order_id) SELECT part || id, id FROM orders, unnest('{a,b}'::text[]) part`
+	program := filepath.Join(t.TempDir(), "after")
+	command(t, dir, 0, "go", "build", "-ldflags=-s -w", "-o", program, ".")
+	for _, copies := range []string{"1", "2"} {
+		db, url := newSchema(t, postgres, ddl+p.prefixed(rows))
+		command(t, dir, 0, program, url, copies)
+		if got := queryValue(t, db, p.prefixed(p.wrong)); got != "0" {
+			t.Errorf("with %s of each message, %s entities are wrong after the fix", copies, got)
+		}
+	}
+}
+
+// prefixed returns SQL with the names that the tables have in p.
+func (p tableProgram) prefixed(sql string) string {
+	if !p.isPrefixed {
+		return sql
+	}
+	return regexp.MustCompile(`\b(orders|order_items|order_records|payments)\b`).ReplaceAllString(sql, "shop_$1")
+}
+
+// source returns the file that completes testdata/tables.
+func (p tableProgram) source() string {
+	prefix, work := "", p.work
+	if p.isPrefixed {
+		prefix = "shop_"
+	}
+	if !p.isUnchecked {
+		work = "var seen int64\n" + `db.Model(&ProcessedMessage{}).Where("message_id = ?", e.EventID).Count(&seen)` + "\nif seen > 0 {\nreturn nil\n}\n" +
+			strings.TrimSpace(work) + "\ndb.Create(&ProcessedMessage{MessageID: e.EventID})"
+	}
+	body := func(statements string) string {
+		if regexp.MustCompile(`&n\b|\bn = `).MatchString(statements) {
+			statements = "var n int64\n" + statements
+		}
+		checked := regexp.MustCompile(`(?m)^db\..*`).ReplaceAllString(statements, "if err := $0.Error; err != nil {\nreturn err\n}")
+		return "{\n" + checked + "\nreturn nil\n}\n"
+	}
+	imports := `"gorm.io/gorm"; "gorm.io/gorm/schema"`
+	if strings.Contains(p.request, "queries.") {
+		imports += `; "context"; queries "example.com/services/db"`
+	}
+	return "package main\nimport (" + imports + ")\n" +
+		`var naming = schema.NamingStrategy{TablePrefix: "` + prefix + `"}` + "\n" +
+		"//deliverylint:handler ack=return on-error=redeliver message=1\n" +
+		"func handle(db *gorm.DB, e Event) error " + body(work) +
+		"func request(db *gorm.DB, id string) error " + body(p.request)
+}
