@@ -238,7 +238,8 @@ func passClaimDown(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	}
 	rollback, err := rewrite.RollbackOf(tx)
 	begin := facts.HandlingOf(tx.Begin)
-	if err != nil || rollback != "" || begin == nil || begin.Stmt != rest[0] || rest[len(begin.Stmts())] != tx.Rollback {
+	opensRest := begin != nil && begin.Stmt == rest[0] && slices.Index(rest, ast.Stmt(tx.Rollback)) == len(begin.Stmts())
+	if err != nil || rollback != "" || !opensRest {
 		return nil, cmp.Or(err, errors.New("the claim is not directly followed by the start of the transaction and its deferred rollback"))
 	}
 	opening := rest[:len(begin.Stmts())+1]

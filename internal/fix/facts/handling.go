@@ -37,6 +37,7 @@ type Handling struct {
 func (h *Handling) Discards() bool { return h.If == nil && h.Return == nil }
 
 // Stmts returns the statement of the call and, if it is another, the one that uses the error.
+// They are in different blocks if h is Distant, and need not be adjacent otherwise.
 func (h *Handling) Stmts() []ast.Stmt {
 	switch {
 	case h.If != nil && h.Stmt != h.If:
