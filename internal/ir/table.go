@@ -209,14 +209,14 @@ func compareModels(a, b string) Sameness {
 	return OtherTable
 }
 
-// compareWithModel is Compare for a constant name and a model. The ORM may be set up to add a prefix,
-// to use the singular, or to drop a suffix such as Model.
+// compareWithModel is Compare for a constant name and a model. The ORM may be set up to use the singular
+// or to add a prefix. It seldom drops a suffix, so PaymentRecord only resembles payments.
 func (t TableID) compareWithModel(model TableID) Sameness {
 	name := heuristic.Normalize(model.Name.Text)
 	switch table := heuristic.Normalize(t.Name.Text); {
 	case isPlural(table, name):
 		return t.compareSchemas(model)
-	case t.nameStem == model.nameStem:
+	case table == name, isPlural(name, table):
 		return LikelySame
 	case strings.HasSuffix(t.nameStem, model.nameStem), strings.HasSuffix(table, irregularPlural(name)):
 		return PossiblySame

@@ -31,7 +31,7 @@ func TestCompareTables(t *testing.T) {
 		{ir.TableLike("Order"), ir.TableNamed("users"), ir.UnlikelySame},
 		{setting("a.table"), ir.TableNamed("users"), ir.UnlikelySame},
 		{model("Payment"), model("PaymentRecord"), ir.OtherTable},
-		{model("PaymentRecord"), ir.TableNamed("payments"), ir.LikelySame},
+		{model("PaymentRecord"), ir.TableNamed("payments"), ir.PossiblySame},
 		{model("Order"), ir.TableNamed("order_items"), ir.OtherTable},
 		{model("Order"), ir.TableNamed("shop_orders"), ir.PossiblySame},
 		{model("Person"), ir.TableNamed("people"), ir.PossiblySame},

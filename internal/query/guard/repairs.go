@@ -113,8 +113,10 @@ type Mark struct {
 func (cd *code) MarksIn(f *ir.Func) (marks []*Mark) {
 	steps := cd.databaseSteps(f)
 	for _, lookup := range steps {
-		writes := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.effect().Kind == catalog.Read || !s.hasTableOf(lookup) })
-		if lookup.effect().Kind != catalog.Read || len(writes) != 1 || !lookup.alwaysPrecedes(writes[0]) {
+		writes := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+			return s.effect().Kind == catalog.Read || !s.effect().TableID().MayBe(lookup.effect().TableID())
+		})
+		if lookup.effect().Kind != catalog.Read || len(writes) != 1 || !writes[0].hasTableOf(lookup) || !lookup.alwaysPrecedes(writes[0]) {
 			continue
 		}
 		mayMarkFirst := func(s step) bool { return writes[0].mayFollow(s) && cd.mayWriteElsewhere(s) }
