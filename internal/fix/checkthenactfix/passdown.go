@@ -138,8 +138,11 @@ func (m *marker) passOpenTx(tx *facts.Tx, write *edit.Site, h *facts.Handling, s
 	if err != nil {
 		return err
 	}
-	if err := route.CheckJoins(tx); err != nil && route.Bind(write) != nil {
-		return err
+	// The work may have a copy of the repository that is bound to the transaction already.
+	notJoined := route.CheckJoins(tx)
+	hasCopy := s.Var(edit.ReceiverOf(write.Call)) != nil && s.Sees(edit.ReceiverOf(write.Call), stmts[0].Pos())
+	if isBound := (hasCopy || notJoined != nil) && route.Bind(write) == nil; !isBound && notJoined != nil {
+		return notJoined
 	}
 	rollback, err := rewrite.RollbackOf(tx)
 	if err = cmp.Or(err, checkInside(s, stmts)); err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -115,7 +116,7 @@ func (m *marker) requireKey() error {
 	case hasQuery(m.Written.Statement):
 		return errQuery
 	case !m.Skips:
-		return errors.New("the handler may go on although it has found its record, which could then not be inserted")
+		return errors.New("the fix cannot show that the handler stops once it has found its record, which could not be inserted again")
 	case slices.ContainsFunc(keys, lacksPart):
 		return errors.New(name + " has a unique key on other columns than the check compares, so the record of a new message could fail")
 	case !m.recordsCheckedValues():
@@ -307,8 +308,11 @@ func (m *marker) afterWork() error {
 		return m.intoCallback(write, stmts[1:], func(o rewrite.Outcome) (string, error) {
 			o.Then = "return nil"
 			before, after, err := o.Around(s, s.ResultsOf(s.Call))
-			if edit.IsError(s.Info.TypeOf(s.Call)) {
+			switch {
+			case edit.IsError(s.Info.TypeOf(s.Call)):
 				before, after = "return ", ""
+			case facts.IsGormResult(s) && o.OnNoRow == "" && o.OnError == "return err":
+				before, after = "return ", ".Error"
 			}
 			return before + s.Rewritten(s.Call, func(in *edit.Edits) { in.Replace(m.pool(), tx.Var.Name()) }) + after, err
 		})
@@ -426,13 +430,36 @@ func (m *marker) intoCallback(write *edit.Site, between []ast.Stmt, ending func(
 		return err
 	}
 	if h.Return != nil {
-		e.Replace(edit.SpanOf(h.Stmts()), "return nil")
+		returnAfter(e, runner, h)
 	} else {
 		for _, stmt := range h.Stmts() {
 			e.Remove(stmt)
 		}
 	}
 	return rewrite.ContinueWith(e, s.File, edit.FinalReturn(body), text)
+}
+
+// returnAfter replaces the statements of h, which return the error of the mark, by a return without an error.
+// If they follow a check of runner that only returns its error, the function returns that instead.
+func returnAfter(e *edit.Edits, runner *edit.Site, h *facts.Handling) {
+	check, replaced := facts.PlainCheck(runner), edit.SpanOf(h.Stmts())
+	if check == nil {
+		e.Replace(replaced, "return nil")
+		return
+	}
+	returnErr := "return " + runner.Source(check.Err)
+	code := runner.Source(edit.Span{From: check.If.Body.Pos(), To: replaced.From})
+	switch {
+	case strings.Join(strings.Fields(code), " ") != "{ "+returnErr+" }", runner.Info.TypeOf(check.Err) != runner.Results().At(0).Type():
+		e.Replace(replaced, "return nil")
+	case check.Stmt != check.If:
+		e.Between(check.If.Pos(), replaced.To, returnErr)
+	case check.Made.Tok == token.DEFINE && len(check.Made.Lhs) == 1:
+		e.Between(check.If.Pos(), check.Made.Rhs[0].Pos(), "return ")
+		e.Between(check.Made.End(), replaced.To, "")
+	default:
+		e.Replace(replaced, "return nil")
+	}
 }
 
 // isAnswer reports whether the check assigns v, other than its error.

@@ -216,7 +216,10 @@ func (c *call) columnDestination(i, width int) *value {
 
 // onlyDestination returns the pointer into which c reads a single row, or nil if it has none or several.
 func (c *call) onlyDestination() *value {
-	if catalog.RowCounters.Has(c.in.Name) { // Count(&n), whose parameter may be an interface
+	query := c.run.subjectStatement()
+	// The Scan of gorm fills a variable, a struct or a slice, so only the query shows that it reads one value.
+	scansNumber := strings.HasSuffix(c.in.Name, "gorm.DB).Scan") && (query.Counts || query.Scalar == sqltext.ScalarExists)
+	if catalog.RowCounters.Has(c.in.Name) || scansNumber { // Count(&n), whose parameter may be an interface
 		to := c.args[len(c.args)-1]
 		if to.kind == boxed {
 			return to.unboxed()
