@@ -39,6 +39,7 @@ func TestRedisFixes(t *testing.T) {
 		"stream":  "map[cents:9007199254740993 id:a] map[cents:9007199254740993 id:b]",
 		"list":    "a b",
 		"wrapped": "map[id:a] map[id:b]",
+		"helper":  "map[id:a] map[id:b]",
 	} {
 		s.checkFix(t, service, unsafe)
 		for _, test := range []struct {
@@ -71,12 +72,16 @@ func TestRedisFixes(t *testing.T) {
 	}
 
 	s.checkFix(t, "cache", unsafe)
-	for _, test := range []struct{ name, program, afterLoss string }{{"before", s.before, "4"}, {"after", s.after, "2"}} {
-		t.Run("cache/"+test.name, func(t *testing.T) {
+	s.checkFix(t, "entry", unsafe)
+	for _, test := range []struct{ service, name, program, afterLoss string }{
+		{"cache", "before", s.before, "4"}, {"cache", "after", s.after, "2"},
+		{"entry", "before", s.before, "4"}, {"entry", "after", s.after, "2"},
+	} {
+		t.Run(test.service+"/"+test.name, func(t *testing.T) {
 			db, url := newSchema(t, postgres, ddl)
 			for _, want := range []string{"2", test.afterLoss} {
 				check(t, rdb.FlushDB(t.Context()).Err())
-				run(t, test.program, "cache", url, "1 1 2")
+				run(t, test.program, test.service, url, "1 1 2")
 				if got := queryValue(t, db, "SELECT balance FROM accounts"); got != want {
 					t.Errorf("the balance is %s, want %s", got, want)
 				}

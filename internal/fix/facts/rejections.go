@@ -32,6 +32,11 @@ func MayAddErrors(s *edit.Site) error {
 	if err := MayReturnError(s); err != nil {
 		return err
 	}
+	return MayRetryErrors(s)
+}
+
+// MayRetryErrors is the part of [MayAddErrors] that concerns messages, whose senders must retry those errors.
+func MayRetryErrors(s *edit.Site) error {
 	if !edit.EndsInError(s.Results()) { // no error reaches the callers
 		return nil
 	}

@@ -60,7 +60,7 @@ func checkPublisher(job *edit.Site) error {
 }
 
 // checkRepeatable is like checkPublisher for a generated relay, which must also learn of each failure.
-// It returns the sends that it has checked for that.
+// It returns the sends that [checkConfirmed] must accept for that.
 func checkRepeatable(job *edit.Site) ([]*edit.Site, error) {
 	name := job.CalleeName(job.Call)
 	switch {
@@ -75,15 +75,21 @@ func checkRepeatable(job *edit.Site) ([]*edit.Site, error) {
 	if err != nil || clientOf(job) != otherClient {
 		return nil, err
 	}
+	return sends, nil
+}
+
+// checkConfirmed fails unless the publish job fails whenever one of its sends has not reached the broker.
+func checkConfirmed(job *edit.Site, sends []*edit.Site) error {
+	name := job.CalleeName(job.Call)
 	for _, s := range sends {
 		if err := checkSend(s, name); err != nil {
-			return nil, err
+			return err
 		}
 		if s != job && edit.EndsInError(s.ResultsOf(s.Call)) && !facts.AfterError(s).ReturnsError() {
-			return nil, errors.New(name + " does not return the error of " + s.CalleeName(s.Call) + ", so a relay would not learn of a failure")
+			return errors.New(name + " does not return the error of " + s.CalleeName(s.Call) + ", so a relay would not learn of a failure")
 		}
 	}
-	return sends, nil
+	return nil
 }
 
 // callsOtherModule reports whether s may run code that the analysis has read, but the fix cannot.

@@ -28,7 +28,7 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	job := p.Site(f.Pos)
 	err := checkToleratedFailure(job, f)
 	if err == nil && job != nil {
-		err = facts.MayAddErrors(job)
+		err = checkNewErrors(job, f)
 	}
 	if err == nil && st.outbox != noOutbox {
 		err = cmp.Or(checkOrder(job, f, st), checkCallersOnFailure(job))
@@ -37,6 +37,16 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return fix.Declined(err)
 	}
 	return results
+}
+
+// checkNewErrors fails unless the function of the publish job may return the errors of storing its message.
+// If a failure of the publish rolls the change back already, a request gets the answer that it got for
+// that, whatever its status. A message must still come again.
+func checkNewErrors(job *edit.Site, f *finding.Finding) error {
+	if f.Category == category.InsideTx && facts.AfterError(job).IsReported() && !facts.MayTolerateFailure(job) {
+		return facts.MayRetryErrors(job)
+	}
+	return facts.MayAddErrors(job)
 }
 
 // checkToleratedFailure is checkFailureCounts for the call of a finding, which may be nil. It
@@ -209,7 +219,9 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 	}
 	switch {
 	case half == nil || r.Body() != half.Body() && r.spawn == nil:
-		return fix.Decline("the change and the event are in different functions")
+		return fix.Decline("the change and the event are in different functions", "")
+	case formOf(r.Site) == nil && slices.ContainsFunc(r.Around, edit.Is[*ast.DeferStmt]):
+		return fix.Decline("the publish is in a deferred call, whose statements the fix does not reorder", "")
 	case formOf(r.Site) == nil:
 		return fix.Decline("the result of the call is used for more than an error check")
 	}

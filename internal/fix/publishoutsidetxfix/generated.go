@@ -193,8 +193,12 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 	if err != nil {
 		return nil, err
 	}
-	stored, err := storeCall(send)
+	stored, err := storeCall(rt)
 	if err != nil {
+		return nil, err
+	}
+	// This comes last, since an option of the client may mend it, and would not help against the obstacles above.
+	if err := checkConfirmed(job, checked); err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(checked, callsOtherModule) {

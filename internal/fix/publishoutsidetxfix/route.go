@@ -15,6 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file finds the route of a publish, and checks that a relay can use its publisher.
@@ -36,7 +38,8 @@ const routeConst = "outboxRoute"
 type route struct {
 	*edit.Site
 	outbox *calledOutbox
-	// publisher is the receiver of the publish, or nil if the publish calls a function.
+	// publisher is the receiver of the publish, or the client that it passes to a function. It is nil
+	// for a function that is given none.
 	publisher ast.Expr
 	// isGlobal reports whether the relay can name the publisher. If not, it takes it as a parameter.
 	isGlobal bool
@@ -80,7 +83,11 @@ func (rt *route) findPublisher() error {
 		if typeutil.StaticCallee(rt.Info, rt.Call) == nil {
 			return errors.New("the publish calls a function value, which the fix cannot pass to a relay")
 		}
-		rt.isGlobal = true
+		if client := clientArgument(rt.Site); client != nil {
+			rt.setPublisher(client)
+		} else {
+			rt.isGlobal = true
+		}
 		return nil
 	}
 	if inner, ok := sel.X.(*ast.CallExpr); ok { // pipe.XAdd(...).Err(), or app.Bus().Publish(...)
@@ -90,10 +97,30 @@ func (rt *route) findPublisher() error {
 	if !edit.Plain(sel.X) || rt.VarOf(sel.X) == nil {
 		return errors.New("the publisher is not a variable or a field, so a relay could not be given it")
 	}
-	rt.publisher = sel.X
-	root := rt.Info.Uses[edit.Root(sel.X)]
+	rt.setPublisher(sel.X)
+	return nil
+}
+
+func (rt *route) setPublisher(x ast.Expr) {
+	root := rt.Info.Uses[edit.Root(x)]
 	_, isImported := root.(*types.PkgName)
-	rt.isGlobal = isImported || root.Parent() == rt.Types.Scope()
+	rt.publisher, rt.isGlobal = x, isImported || root.Parent() == rt.Types.Scope()
+}
+
+// clientArgument returns the first argument of s that is a variable or field with the client of a broker,
+// or nil. That is no part of the message, so the relay is given it as its publisher:
+//
+//	events.Emit(ctx, rdb, "reviews", r)
+//
+// A client can be closed. A pipeline, which only queues a message for its caller, cannot.
+func clientArgument(s *edit.Site) ast.Expr {
+	for _, arg := range s.Call.Args {
+		t := s.Info.TypeOf(arg)
+		isClient := facts.Of(s.Package).Class(t) == catalog.Producer && ssax.HasMember(t, "Close") && !ssax.HasMember(t, "Exec")
+		if isClient && edit.Plain(arg) && s.VarOf(arg) != nil {
+			return arg
+		}
+	}
 	return nil
 }
 

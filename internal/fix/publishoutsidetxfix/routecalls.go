@@ -148,7 +148,7 @@ func (c *storedCall) decodeStmts(e *edit.Edits, enc encoding) []string {
 func (rt *route) publishStmts(e *edit.Edits, c *storedCall) []string {
 	args := rt.withID(e, strings.Join(slicex.Map(c.frame, func(p part) string { return p(e) }), ", "))
 	var callee string
-	if rt.publisher == nil {
+	if method, _ := rt.Method(rt.Call); method == nil {
 		callee = c.qualified(rt.Call.Fun, nil)(e)
 	} else {
 		callee = rt.receiver(e) + "." + ast.Unparen(rt.Call.Fun).(*ast.SelectorExpr).Sel.Name

@@ -50,11 +50,17 @@ type value struct {
 	restored string
 }
 
-func storeCall(job *edit.Site) (*storedCall, error) {
+// storeCall returns the publish of a route in that form.
+func storeCall(rt *route) (*storedCall, error) {
+	job := rt.Site
 	c := &storedCall{Site: job}
 	sig := job.Info.TypeOf(job.Call.Fun).Underlying().(*types.Signature)
 	hasExchange := slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(v *types.Var) bool { return v.Name() == "exchange" })
 	for i, arg := range job.Call.Args {
+		if arg == rt.publisher {
+			c.frame = append(c.frame, rt.receiver)
+			continue
+		}
 		param := sig.Params().At(min(i, sig.Params().Len()-1))
 		name := param.Name()
 		if name == "exchange" && !c.isFixed(arg) {

@@ -13,6 +13,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"example.com/services/cache"
+	"example.com/services/entry"
+	"example.com/services/helper"
 	"example.com/services/list"
 	"example.com/services/stream"
 	"example.com/services/wrapped"
@@ -29,6 +31,7 @@ func main() {
 	first := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), ClientName: "stream"})
 	second := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), ClientName: "list"})
 	third := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), ClientName: "wrapped"})
+	fourth := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS"), ClientName: "helper"})
 	entries := stream.New(db, first)
 	items := list.New(db, second)
 	bus := &wrapped.Bus{Client: third}
@@ -41,6 +44,10 @@ func main() {
 			log.Println(items.Place(ctx, id, cents))
 		case "wrapped":
 			log.Println(events.Place(ctx, id, cents))
+		case "helper":
+			log.Println(helper.Place(ctx, db, fourth, id))
+		case "entry":
+			log.Println(entry.Handle(ctx, db, first, redis.XMessage{ID: id + "-0", Values: map[string]any{"account": "a"}}))
 		case "cache":
 			log.Println(cache.Handle(ctx, db, first, cache.Credited{EventID: id, Account: "a"}))
 		}
