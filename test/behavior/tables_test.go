@@ -2,8 +2,10 @@ package behavior
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -22,6 +24,8 @@ type tableProgram struct {
 	isPrefixed bool
 	// isUnchecked reports whether the handler has no duplicate check.
 	isUnchecked bool
+	// handler declares the function that work calls, if that is the handler.
+	handler string
 }
 
 // TestTableIdentity checks that no fix goes wrong because of the way in which a table is named. Each
@@ -86,8 +90,8 @@ func TestTableIdentity(t *testing.T) {
 
 		{name: "model with a longer name", fix: unsafe, wrong: miscount, work: add + pickByModel},
 		{name: "model with a suffix", fix: unsafe, wrong: miscount, work: add + `db.Create(&OrderRecord{OrderID: e.ID})`},
-		{name: "TableName reads back the row of SQL", fix: unsafe, wrong: "SELECT count(*) FROM order_items WHERE picked <> 1",
-			work: pickBySQL + `db.Model(&Line{}).Where("id = ?", e.ItemID).Count(&n)`},
+		{name: "TableName updates the row of SQL", fix: unsafe, wrong: "SELECT count(*) FROM order_items WHERE picked <> 1",
+			work: pickBySQL + `db.Model(&Line{}).Where("id = ?", e.ItemID).Update("quantity", 1)`},
 		{name: "sqlc reads a similar table", fix: unsafe, wrong: miscount, work: record + add, request: `db.Create(&Order{ID: "x" + id, Cents: 2})` +
 			"\nif _, err := queries.New(db.ConnPool).CountHistory(context.Background(), id); err != nil {\nreturn err\n}"},
 		{name: "prefix with models only", fix: unsafe, wrong: miscount, isPrefixed: true, work: add + `db.Create(&OrderRecord{OrderID: e.ID})`},
@@ -96,24 +100,86 @@ func TestTableIdentity(t *testing.T) {
 	}
 }
 
+// TestRowFixes executes the fixes that rest on what a statement finds or counts.
+func TestRowFixes(t *testing.T) {
+	postgres := servers.Postgres(t, "fsync=off")
+	if postgres == "" {
+		t.Skip("PostgreSQL is not installed")
+	}
+	tool := linter(t)
+	for _, p := range []tableProgram{
+		{name: "SQL check and record of a model", wrong: "SELECT count(*) FROM orders WHERE cents <> 2", work: `
+db.Raw("SELECT count(*) FROM processed_messages WHERE message_id = ?", e.EventID).Scan(&n)
+if n > 0 { return nil }
+if err := db.Transaction(func(tx *gorm.DB) error {
+	if err := tx.Exec("UPDATE orders SET cents = cents + ? WHERE id = ?", e.Cents, e.ID).Error; err != nil { return err }
+	return tx.Clauses(clause.OnConflict{DoNothing: true}).Create(&ProcessedMessage{MessageID: e.EventID}).Error
+}); err != nil { return err }`},
+
+		// The second call of each handler delivers the first version late.
+		{name: "children of a row", wrong: "SELECT count(*) FROM orders JOIN order_parts ON order_id = id WHERE cents <> 2 OR quantity <> 2", work: `
+pool, err := db.DB()
+if err != nil { return err }
+for _, v := range []int64{e.Version, 1} {
+	var m OrderUpdated
+	json.Unmarshal(fmt.Appendf(nil, "{%q: %q, %q: %d, %q: %[4]d, %[6]q: {%q: %[4]d}}", "OrderID", e.ID, "Cents", v, "Version", "Parts", "a"), &m)
+	if err := apply(pool, m); err != nil { return err }
+}`, handler: `
+func apply(db *sql.DB, m OrderUpdated) error {
+	tx, err := db.Begin()
+	if err != nil { return err }
+	defer tx.Rollback()
+	if _, err := tx.Exec("UPDATE orders SET cents = $2, version = $3 WHERE id = $1", m.OrderID, m.Cents, m.Version); err != nil { return err }
+	for sku, quantity := range m.Parts {
+		if _, err := tx.Exec("UPDATE order_parts SET quantity = $3 WHERE order_id = $1 AND sku = $2", m.OrderID, sku, quantity); err != nil { return err }
+	}
+	return tx.Commit()
+}
+type OrderUpdated struct { OrderID string; Cents, Version int64; Parts map[string]int64 }`},
+
+		{name: "version of a loaded row", wrong: "SELECT 60 - count(*) FROM payments WHERE cents = 2", work: `
+db.Exec("INSERT INTO payments (id) VALUES (?) ON CONFLICT DO NOTHING", e.ID)
+for _, v := range []int64{e.Version, 1} {
+	var m PaymentUpdated
+	json.Unmarshal(fmt.Appendf(nil, "{%q: %q, %q: %d, %q: %[4]d}", "PaymentID", e.ID, "Cents", v, "Version"), &m)
+	if err := apply(db, m); err != nil { return err }
+}`, handler: `
+func apply(db *gorm.DB, m PaymentUpdated) error {
+	return db.Transaction(func(tx *gorm.DB) error {
+		var p Payment
+		if err := tx.Clauses(clause.Locking{Strength: "UPDATE"}).First(&p, "id = ?", m.PaymentID).Error; err != nil { return err }
+		p.Cents = m.Cents
+		return tx.Save(&p).Error
+	})
+}
+type PaymentUpdated struct { PaymentID string; Cents, Version int64 }`},
+	} {
+		p.fix, p.isUnchecked = unsafe, true
+		t.Run(p.name, func(t *testing.T) { p.test(t, tool, postgres) })
+	}
+}
+
+// aboutTables matches the reasons for declining that come from the other uses of a table.
+var aboutTables = regexp.MustCompile(`would miss the rows|could look outdated`)
+
 func (p tableProgram) test(t *testing.T, tool, postgres string) {
 	dir := copyModule(t, filepath.Join("testdata", "tables"), "example.com/services")
 	ddl := p.prefixed(readFile(t, filepath.Join(dir, "schema.sql")))
 	check(t, os.WriteFile(filepath.Join(dir, "schema.sql"), []byte(ddl), 0o666))
 	check(t, os.WriteFile(filepath.Join(dir, "handle.go"), []byte(p.source()), 0o666))
 	command(t, dir, 0, "gofmt", "-w", "handle.go")
-	original := readFile(t, filepath.Join(dir, "handle.go"))
 
-	report, notes := outputs(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
-	isEdited := readFile(t, filepath.Join(dir, "handle.go")) != original
-	if isEdited != (p.fix != declined) || !isEdited && !strings.Contains(report, "handle.go") {
-		t.Errorf("want a finding whose fix is %v:\n%s%s", p.fix, report, notes)
+	diff, notes := outputs(t, dir, 1, tool, "-fix", "-unsafe-fixes", "-diff", "./...")
+	if (diff == "") != (p.fix == declined) || diff == "" && !aboutTables.MatchString(notes) {
+		t.Errorf("want a finding whose fix is %v because of its tables:\n%s%s", p.fix, notes, diff)
 	}
-	if !isEdited {
+	if diff == "" {
 		return
 	}
+	command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
 	const rows = `INSERT INTO orders (id) SELECT i FROM generate_series(0, 59) i;
-		INSERT INTO order_items (id, order_id) SELECT part || id, id FROM orders, unnest('{a,b}'::text[]) part`
+		INSERT INTO order_items (id, order_id) SELECT part || id, id FROM orders, unnest('{a,b}'::text[]) part;
+		INSERT INTO order_parts (order_id, sku) SELECT id, 'a' FROM orders`
 	program := filepath.Join(t.TempDir(), "after")
 	command(t, dir, 0, "go", "build", "-ldflags=-s -w", "-o", program, ".")
 	for _, copies := range []string{"1", "2"} {
@@ -150,13 +216,15 @@ func (p tableProgram) source() string {
 		checked := regexp.MustCompile(`(?m)^db\..*`).ReplaceAllString(statements, "if err := $0.Error; err != nil {\nreturn err\n}")
 		return "{\n" + checked + "\nreturn nil\n}\n"
 	}
-	imports := `"gorm.io/gorm"; "gorm.io/gorm/schema"`
-	if strings.Contains(p.request, "queries.") {
-		imports += `; "context"; queries "example.com/services/db"`
-	}
-	return "package main\nimport (" + imports + ")\n" +
-		`var naming = schema.NamingStrategy{TablePrefix: "` + prefix + `"}` + "\n" +
-		"//deliverylint:handler ack=return on-error=redeliver message=1\n" +
+	code := `var naming = schema.NamingStrategy{TablePrefix: "` + prefix + `"}` + "\n" +
+		"//deliverylint:handler ack=return on-error=redeliver message=1" + p.handler + "\n" +
 		"func handle(db *gorm.DB, e Event) error " + body(work) +
 		"func request(db *gorm.DB, id string) error " + body(p.request)
+	imports := ""
+	for _, pkg := range []string{"context", "database/sql", "encoding/json", "fmt", "gorm.io/gorm", "gorm.io/gorm/clause", "gorm.io/gorm/schema", "example.com/services/queries"} {
+		if strings.Contains(code, path.Base(pkg)+".") {
+			imports += strconv.Quote(pkg) + "\n"
+		}
+	}
+	return "package main\nimport (\n" + imports + ")\n" + code
 }

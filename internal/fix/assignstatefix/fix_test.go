@@ -1,6 +1,7 @@
 package assignstatefix_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/assignstate"
@@ -60,5 +61,37 @@ func Handle(e PlanUpdated) error {
 				t.Errorf("%s: the fix assumes %q, want it %s", test.field, fix.Assumptions, test.want)
 			}
 		}
+	}
+}
+
+// TestChildren checks that a late message skips other rows only if they cannot exist without the guarded one.
+func TestChildren(t *testing.T) {
+	const program = `
+const schema = "CREATE TABLE plans (id text PRIMARY KEY, status text, version bigint); CREATE TABLE steps (plan_id text REFERENCES plans, n int)"
+type PlanUpdated struct{ PlanID, Status string; Version int64; N int }
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Handle(e PlanUpdated) error {
+	tx, err := db.Begin()
+	if err != nil { return err }
+	defer tx.Rollback()
+	if _, err := tx.Exec("UPDATE plans SET status = $2, version = $3 WHERE id = $1", e.PlanID, e.Status, e.Version); err != nil { return err }
+	if _, err := tx.Exec("UPDATE steps SET n = $2 WHERE plan_id = $1", e.PlanID, e.N); err != nil { return err }
+	return tx.Commit()
+}`
+	const child, declined = "UPDATE steps SET n = $2 WHERE plan_id = $1", "no: must also skip"
+	for _, test := range []struct{ name, old, new, want string }{
+		{"child", "", "", "RowsAffected"},
+		{"no foreign key", " REFERENCES plans", "", declined},
+		{"child of another row", "e.PlanID, e.N", `"default", e.N`, declined},
+		{"increment", "n = $2", "n = n + $2", declined},
+		{"insert", child, "INSERT INTO steps (plan_id, n) VALUES ($1, $2)", declined},
+		{"delete", child, "DELETE FROM steps WHERE plan_id = $1 AND n = $2", declined},
+		{"on the pool", `tx.Exec("UPDATE steps`, `db.Exec("UPDATE steps`, declined},
+		{"further condition", "WHERE id = $1", "WHERE id = $1 AND NOT archived", declined},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := strings.Replace(program, test.old, test.new, 1)
+			fixtest.Expect(t, fixtest.Build(t, src), assignstate.Check(enginetest.Build(t, src).Result, nil), assignstate.Fix, test.want)
+		})
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -27,6 +27,12 @@ import (
 
 // Schema returns the definition of the written table, or nil if it is not fully known.
 func (w *RowWrite) Schema() *sqltext.Table { return w.q.Table(w.table()) }
+
+// IsOwnTable reports whether the service defines the written table, or adds its rows.
+func (w *RowWrite) IsOwnTable() bool {
+	isInsert := func(x Write) bool { return x.Op == catalog.Insert }
+	return w.Schema() != nil || slices.ContainsFunc(w.q.CertainWrites(w.table()), isInsert)
+}
 
 // A Column is a column of the schema. The zero value stands for one that is not known.
 type Column struct {
@@ -136,7 +142,8 @@ func (w *RowWrite) CheckVersionColumn(name string, value types.Type, adds bool) 
 	}
 	columns := w.own[0].columnsBeside(name)
 	for i, x := range slices.Concat(w.own, w.others) {
-		isShared := x.set(name) != nil || adds && x.inHandler && len(x.sets()) > 0
+		getsColumn := adds && x.inHandler && len(x.sets()) > 0 && x.effect.TableID().IsLikelyOrBothUnknown(w.table())
+		isShared := x.set(name) != nil || getsColumn
 		switch {
 		case i >= len(w.own) && x.setsLocally(name):
 			return fmt.Errorf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name)

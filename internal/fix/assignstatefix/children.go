@@ -1,0 +1,80 @@
+package assignstatefix
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
+)
+
+// This file makes a late message also skip the children of its row:
+//
+//	res, err := tx.Exec("UPDATE orders SET ... WHERE id = $1 AND version <= $2", ...)
+//	if n, err := res.RowsAffected(); err != nil || n == 0 {
+//		return err
+//	}
+//	tx.Exec("UPDATE order_items SET ... WHERE order_id = $1", ...)
+//
+// The lock of the row keeps the children of two messages from being mixed, so all must be in one transaction.
+
+// A childSkip is a return after a guarded statement that has changed no row.
+type childSkip struct {
+	site        *edit.Site
+	handling    *facts.Handling
+	exit        *rewrite.Exit
+	onNoRow     string
+	assumptions []string
+}
+
+// skipChildren returns the return that skips the rest of the function of w, or nil if that does more than update children.
+func (w *write) skipChildren() *childSkip {
+	s := w.Site
+	h, err := rewrite.Replaceable(s)
+	tx := facts.OpenTx(s)
+	switch {
+	case err != nil, tx == nil, !facts.RunsInOpenTx(s), !h.Returns(), h.Narrowed:
+		return nil
+	case slices.Contains(facts.Databases(s.Module), "mysql"): // it does not count a row that keeps its values
+		return nil
+	}
+	rest := s.Enclosing(edit.Final(h.Stmts())).Behind()
+	if !w.OnlyUpdatesChildren(rest) {
+		return nil
+	}
+	rollback, noRollback := rewrite.RollbackOf(tx)
+	skip, noSkip := rewrite.ReturnEarly(s, rest, nil)
+	exit, noExit := rewrite.ExitLike(s, h.Stmt.Pos(), rollback, h)
+	if cmp.Or(noRollback, noSkip, noExit, w.CheckAlone(rest)) != nil {
+		return nil
+	}
+	isOutside := func(c *edit.Site) bool { return !facts.RunsInOpenTx(c) }
+	for _, stmt := range rest {
+		if slices.ContainsFunc(facts.OuterCalls(s.File, stmt, facts.WritesStore), isOutside) {
+			return nil
+		}
+	}
+	assumptions := append(skip.Assumptions, "each message has the current values of all the rows that the skipped statements update")
+	c := &childSkip{site: s, handling: h, exit: exit, onNoRow: skip.Text(rollback), assumptions: assumptions}
+	if c.apply(s.Edits()) != nil {
+		return nil
+	}
+	return c
+}
+
+func (c *childSkip) apply(e *edit.Edits) error {
+	return rewrite.Outcome{OnError: c.exit.Text(e, "err", ""), OnNoRow: c.onNoRow}.Replace(e, c.site, c.handling)
+}
+
+// A skippingUpdate is an update that a [childSkip] follows.
+type skippingUpdate struct {
+	rewrite.Update
+	skip *childSkip
+}
+
+// Apply adds both changes to e.
+func (u skippingUpdate) Apply(e *edit.Edits) {
+	u.Update.Apply(e)
+	_ = u.skip.apply(e) // skipChildren has tried it
+}
