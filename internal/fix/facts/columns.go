@@ -224,8 +224,12 @@ func (w *RowWrite) CheckNewColumn() error {
 	if w.q.mayFireWrites(table) {
 		return errors.New("a new column for the version could break a trigger that copies the rows of " + table.String())
 	}
+	names := []string{table.Name.Text} // a function may use a table that the migrations do not create
 	for _, t := range w.q.possibleTables(table) {
-		if name := w.q.prog.Store.Schema().WholeRowRoutine(t.Name); name != "" {
+		names = append(names, t.Name)
+	}
+	for _, used := range names {
+		if name := w.q.prog.Store.Schema().WholeRowRoutine(used); name != "" {
 			return errors.New("a new column for the version could break the function " + name + " of the schema, which does not list its columns")
 		}
 	}

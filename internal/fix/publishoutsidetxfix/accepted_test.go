@@ -73,7 +73,11 @@ func (p *Publisher) Publish(ctx context.Context, e Event) error {
 	`+body+`
 }
 func Place(ctx context.Context, p *Publisher) error { return p.Publish(ctx, Event{ID: newID()}) }`)
-		_, err := checkRepeatable(fixtest.Call(t, f, "p.Publish"))
+		job := fixtest.Call(t, f, "p.Publish")
+		sends, err := checkRepeatable(job)
+		if err == nil {
+			err = checkConfirmed(job, sends)
+		}
 		if (err == nil) != (want == plain) || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %q", body, err, want)
 		}
