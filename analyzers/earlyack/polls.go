@@ -35,7 +35,7 @@ func (c *checker) assessPollCommits() {
 		if !c.pass.InScope(at.Func) || c.pass.Covers(at.Node) {
 			continue
 		}
-		path, work := c.recordLoopAround([]ir.Call{at})
+		path, work := c.recordLoopAround([]ir.Call{at}, map[ir.Call]bool{at: true})
 		if work == nil || !c.p.IR.Own[path[0].Func.Package] || c.declaredLoss(c.p.IR.Outermost(path[0].Func)).IsValid() {
 			continue
 		}
@@ -87,8 +87,8 @@ func (r rule) callsBeside(at ir.Call, kind catalog.Kind) []ir.Call {
 }
 
 // recordLoopAround extends path upwards to a loop that does work for each record, and receives none.
-// It returns that work, or nil if a receive comes first.
-func (c *checker) recordLoopAround(path []ir.Call) (_ []ir.Call, work *ir.Node) {
+// It returns that work, or nil if a receive comes first. It skips the calls in seen, and adds those that it tries.
+func (c *checker) recordLoopAround(path []ir.Call, seen map[ir.Call]bool) (_ []ir.Call, work *ir.Node) {
 	f, commit := path[0].Func, path[0].Node
 	receives := func(n *ir.Node) bool { return n.Delivery || n != commit && c.receives.At(ir.Call{Func: f, Node: n}) }
 	findWork := func(isInLoop func(*ir.Node) bool) *ir.Node {
@@ -113,13 +113,14 @@ func (c *checker) recordLoopAround(path []ir.Call) (_ []ir.Call, work *ir.Node) 
 		return nil, nil
 	}
 	for _, caller := range c.p.Calls.Edges().Callers[f] {
-		if caller.Node.Kind != ir.NodeCall || slices.Contains(path, caller) {
+		if caller.Node.Kind != ir.NodeCall || seen[caller] {
 			continue
 		}
+		seen[caller] = true
 		if classify.IteratesRecords(caller.Func, caller.Node) { // f is the body of the loop
 			return path, findWork(func(*ir.Node) bool { return true })
 		}
-		if longer, work := c.recordLoopAround(slices.Concat([]ir.Call{caller}, path)); work != nil {
+		if longer, work := c.recordLoopAround(slices.Concat([]ir.Call{caller}, path), seen); work != nil {
 			return longer, work
 		}
 	}

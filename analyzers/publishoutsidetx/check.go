@@ -171,6 +171,7 @@ type checker struct {
 	// Searches that confirm a safe verdict.
 	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
 	commits                                                *check.Probe
+	buses                                                  memo.Search[*ir.Func, verdict.Reason] // see busBehind
 	// rows finds the outbox writes, and otherEffects what else a function does.
 	rows, otherEffects *check.Probe
 	schemaChanges      *check.Probe

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -215,16 +216,26 @@ func (c *checker) unfollowedBus(path []ir.Call) verdict.Reason {
 	if c.prog.IsWiredOutbox(path[0].Func.Package) {
 		return verdict.Reason{} // only its relay calls the senders in its registry
 	}
-	calls := c.prog.Calls
-	callers := func(at ir.Call) []ir.Call {
+	return c.busBehind(path)
+}
+
+// busBehind searches the functions of the calls, and their callers as long as they only wrap the publish.
+func (c *checker) busBehind(calls []ir.Call) verdict.Reason {
+	for _, at := range slices.Backward(calls) {
 		if !c.isWrapper(at.Func) {
-			return nil
+			continue
 		}
-		return calls.Edges().Callers[at.Func]
-	}
-	for at := range cfg.Reachable(callers, path...) {
-		if c.isWrapper(at.Func) && (c.drainsUnknownChannel(at) || c.isUnknownListener(at.Func)) {
+		if c.drainsUnknownChannel(at) {
 			return verdict.CallerUnresolved.With(at.Func.Name)
+		}
+		why := memo.Visit(&c.buses, at.Func, func() verdict.Reason {
+			if c.isUnknownListener(at.Func) {
+				return verdict.CallerUnresolved.With(at.Func.Name)
+			}
+			return c.busBehind(c.prog.Calls.Edges().Callers[at.Func])
+		})
+		if why.IsValid() {
+			return why
 		}
 	}
 	return verdict.Reason{}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -16,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file follows the error of a publish through the functions that wrap it.
@@ -61,6 +64,12 @@ func (c *checker) ignoredRejection(r route) verdict.Reason {
 		return verdict.Reason{}
 	}
 	for i := range slices.Backward(r.path) {
+		// A publish below many wrappers has a thousand paths, and each evaluation covers a whole one.
+		if _, isKnown := memo.Lookup(&c.fates, newFateKey(r.path[i:], outcome.Rejected)); !isKnown {
+			if c.rejections[r.Publish]++; c.pass.Limits.Exceeds(limit.RejectionPaths, c.rejections[r.Publish], r.Func.Symbol) {
+				break
+			}
+		}
 		if c.fateOf(r.path[i:], outcome.Rejected) != mayBeLost {
 			return verdict.Reason{}
 		}
@@ -77,8 +86,22 @@ const (
 	returned       // each path acts on it or returns an error, and some do the latter
 )
 
+type fateKey struct {
+	path    string
+	outcome outcome.Outcome
+}
+
+func newFateKey(path []ir.Call, o outcome.Outcome) fateKey {
+	return fateKey{settlement.PathKey(path), o}
+}
+
 // fateOf returns what the first function of path does if the last call has the outcome o.
+// The paths to one publish share their ends, so most questions come again.
 func (c *checker) fateOf(path []ir.Call, o outcome.Outcome) fate {
+	return memo.Get(&c.fates, newFateKey(path, o), func(fateKey) fate { return c.evaluateFate(path, o) })
+}
+
+func (c *checker) evaluateFate(path []ir.Call, o outcome.Outcome) fate {
 	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, c.actsOnFailure(e) }
 	after := c.prog.Outcomes.Ask(outcome.Question{Path: path, Outcome: o, Watch: watch})
 	fails := func(e outcome.Ending) bool { return e.How == outcome.Returns && e.Err == ir.Yes }

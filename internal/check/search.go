@@ -42,6 +42,7 @@ type Search struct {
 	atCall func(ir.Call) verdict.Reason
 
 	within, above memo.Search[*ir.Func, verdict.Reason]
+	earlier       memo.Map[ir.Call, verdict.Reason]
 }
 
 // NewSearch returns a search for a function or call for which inFunc or atCall
@@ -81,8 +82,9 @@ func (s *Search) Before(path []ir.Call) verdict.Reason {
 
 // Earlier is like Before but does not search the callers of the path.
 func (s *Search) Earlier(path []ir.Call) verdict.Reason {
+	search := func(at ir.Call) verdict.Reason { return s.nodes(at.Func, predecessors(at)) }
 	for _, at := range slices.Backward(path) {
-		if r := s.nodes(at.Func, predecessors(at)); r.IsValid() {
+		if r := memo.Get(&s.earlier, at, search); r.IsValid() {
 			return r
 		}
 	}

@@ -81,6 +81,7 @@ const (
 	CopiedRefs
 	FlowInputs
 	RecursiveCalls
+	CycleCalls
 	FieldSteps
 	NearbyFlows
 
@@ -124,11 +125,13 @@ const (
 	// Call chains.
 	CallChains
 	LongChains
+	ChainSteps
 	ChainLength
 	FlowSize
 	GuardHelpers
 	CallChainContext
 	PublishPaths
+	RejectionPaths
 	RetriedCallers
 
 	// The evaluator of outcomes. Beyond these, its answer is less precise or unknown.
@@ -152,6 +155,7 @@ const (
 	FootprintFunctions
 	EffectSearch
 	EffectSearchCallees
+	RelayPairs
 	StoreAccesses
 	WideStatement
 	LeaseSeconds
@@ -218,6 +222,7 @@ var table = [count]struct {
 	CopiedRefs:     {"copied-refs", 8, NarrowsSearch, "parameters and calls that a struct may be a copy of"},
 	FlowInputs:     {"flow-inputs", 64, NarrowsSearch, "fields of parameters that one value depends on"},
 	RecursiveCalls: {"recursive-calls", 8, NarrowsSearch, "recursive calls of a function through which the fields of a parameter are kept apart"},
+	CycleCalls:     {"cycle-calls", 64, NarrowsSearch, "calls in a cycle of functions through which nested fields are kept apart"},
 	NearbyFlows:    {"nearby-flows", 300, NarrowsSearch, "dependences tried first in the search for any sum"},
 	FieldSteps:     {"field-steps", 2000, NarrowsSearch, "references followed to the assignments of a struct"},
 
@@ -256,11 +261,13 @@ var table = [count]struct {
 
 	CallChains:       {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
 	LongChains:       {"long-chains", 20, SkipsCode, "long call chains from handlers to a write"},
+	ChainSteps:       {"chain-steps", 100000, SkipsCode, "callers visited in the search for the call chains to a write"},
 	ChainLength:      {"chain-length", 25, NarrowsSearch, "calls in a chain that does not count as long"},
 	FlowSize:         {"flow-size", 1000, NarrowsSearch, "functions and effects below one entry point that -compare relates"},
 	GuardHelpers:     {"guard-helpers", 3, NarrowsSearch, "nested helpers that are searched for a test"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
+	RejectionPaths:   {"rejection-paths", 100, NarrowsSearch, "call paths on which the broker's answer to one publish is followed"},
 	RetriedCallers:   {"retried-callers", 16, NarrowsSearch, "callers of a publish that are examined for a retry"},
 
 	OutcomeSteps:        {"outcome-steps", 12000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
@@ -281,6 +288,7 @@ var table = [count]struct {
 	FootprintFunctions:  {"footprint-functions", 600, NarrowsSearch, "functions with effects below a handler that is searched for guards"},
 	EffectSearch:        {"effect-search", 500, NarrowsSearch, "calls entered in the search for a relay, poller or sweeper"},
 	EffectSearchCallees: {"effect-search-callees", 2000, NarrowsSearch, "callees of the calls entered in that search"},
+	RelayPairs:          {"relay-pairs", 1000, NarrowsSearch, "pairs of a send and an update in a relay whose marks are checked"},
 	StoreAccesses:       {"store-accesses", 2000, NarrowsSearch, "store accesses below a call that may be a duplicate check"},
 	MiddlewareCalls:     {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
 	OrderingValues:      {"ordering-values", 5000, NarrowsSearch, "branches and stored values that may be an ordering guard of one write"},

@@ -49,14 +49,11 @@ func Statements(prog *engine.Result, all ...Violation) (removing, touching []fin
 		}
 		removing, touching = s.removing, append(touching, s.touching...)
 	}
-	var distinct []finding.Statement
-	for _, s := range touching {
-		isKnown := func(other finding.Statement) bool { return s.Same(&other) }
-		if !slices.ContainsFunc(removing, isKnown) && !slices.ContainsFunc(distinct, isKnown) {
-			distinct = append(distinct, finding.Statement{Kind: s.Kind, Subjects: s.Subjects, Pos: s.Pos})
-		}
+	touching = finding.Distinct(touching, removing)
+	for i, s := range touching {
+		touching[i] = finding.Statement{Kind: s.Kind, Subjects: s.Subjects, Pos: s.Pos}
 	}
-	return removing, distinct
+	return removing, touching
 }
 
 // common returns the statements that remove two violations, given those for each.

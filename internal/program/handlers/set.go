@@ -43,12 +43,14 @@ type Set struct {
 
 	// startup holds the calls that run before the receive loop of their function.
 	startup      map[*ir.Node]bool
+	takeovers    memo.Search[string, bool] // see mayTakeOverWork
 	reached      map[string]bool
 	reach        *reachSearch
 	feeding      map[string]bool // the envelopes whose feeders are being searched
 	contexts     map[string]Context
 	valueCallers func() map[string][]string // see indirectCallers
 	channelEnds  func() []channelEnd
+	sendsTo      func() map[*ir.Node][]ir.Call // see indexSends
 	sources      func() map[string]*receiver
 	unsent       func() map[string]UnsentJob // see findUnsent
 	takers       func() *takerIndex
@@ -84,6 +86,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, outc
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
 	p.workers = worker.Find(prog, calls, effects, p.values.Resolver)
+	p.sendsTo = sync.OnceValue(p.indexSends)
 	p.sources, p.presumed = sync.OnceValue(p.findSources), sync.OnceValue(p.findPresumed)
 	p.valueCallers, p.channelEnds = sync.OnceValue(p.indirectCallers), sync.OnceValue(p.findChannelEnds)
 	p.unsent, p.takers = sync.OnceValue(p.findUnsent), sync.OnceValue(p.indexTakers)

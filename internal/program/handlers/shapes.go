@@ -299,9 +299,12 @@ func (set *Set) findPresumed() map[string]*ir.Func {
 	}
 	callees, out := set.calleeMap(), map[string]*ir.Func{}
 	next := func(s string) []string { return callees[s] }
-	for _, root := range presumed {
-		if f := set.prog.Funcs[root]; f != nil && !f.Synthetic {
-			for s := range cfg.Reachable(next, root) {
+	unclaimed := func(s string) []string {
+		return slices.DeleteFunc(slices.Clone(callees[s]), func(callee string) bool { return out[callee] != nil })
+	}
+	for _, root := range slices.Backward(presumed) { // a function belongs to the last one that runs it
+		if f := set.prog.Funcs[root]; f != nil && !f.Synthetic && out[root] == nil {
+			for s := range cfg.Reachable(unclaimed, root) {
 				out[s] = f
 			}
 		}

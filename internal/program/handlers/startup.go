@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
@@ -61,13 +62,15 @@ func (set *Set) mayTakeOverWork(f *ir.Func, n *ir.Node) bool {
 	if n.Dynamic.IsFunc() || slices.ContainsFunc(n.Args, mayGetDeliveries) {
 		return true
 	}
-	callees := func(symbol string) (out []string) {
-		for _, c := range set.prog.Funcs[symbol].CallSites() {
-			out = append(out, set.runBy(c.Func, c.Node)...)
-		}
-		return out
-	}
-	return cfg.Reaches(set.readsQueuedWork, callees, set.runBy(f, n)...)
+	return slices.ContainsFunc(set.runBy(f, n), set.leadsToQueuedWork)
+}
+
+// leadsToQueuedWork reports whether a function, or one that it runs, reads queued work.
+func (set *Set) leadsToQueuedWork(symbol string) bool {
+	leads := func(c ir.Call) bool { return slices.ContainsFunc(set.runBy(c.Func, c.Node), set.leadsToQueuedWork) }
+	return memo.Visit(&set.takeovers, symbol, func() bool {
+		return set.readsQueuedWork(symbol) || slices.ContainsFunc(set.prog.Funcs[symbol].CallSites(), leads)
+	})
 }
 
 // readsQueuedWork reports whether a function receives data from a channel in a loop, or

@@ -123,13 +123,26 @@ func (set *Set) receiversOf(send *ir.Node) (ends []channelEnd) {
 
 // sendersTo returns the functions that send on a channel of receive.
 func (set *Set) sendersTo(receive *ir.Node) (senders []*ir.Func) {
-	isTarget := func(end channelEnd) bool { return end.at == receive }
-	for f, n := range set.prog.Nodes() {
-		if n.Kind == ir.NodeSend && slices.ContainsFunc(set.receiversOf(n), isTarget) {
-			senders = append(senders, f)
-		}
+	for _, send := range set.sendsTo()[receive] {
+		senders = append(senders, send.Func)
 	}
 	return senders
+}
+
+// indexSends returns the sends that each receive may take a value from.
+func (set *Set) indexSends() map[*ir.Node][]ir.Call {
+	sends := map[*ir.Node][]ir.Call{}
+	for f, n := range set.prog.Nodes() {
+		if n.Kind != ir.NodeSend {
+			continue
+		}
+		for _, end := range set.receiversOf(n) {
+			if list := sends[end.at]; len(list) == 0 || list[len(list)-1].Node != n { // a select has several ends
+				sends[end.at] = append(list, ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return sends
 }
 
 // yields reports whether o, a lineage in e.in, derives from a received value.

@@ -20,7 +20,7 @@
 // known function gets summaries of its own. Recursive summaries are iterated to a
 // fixpoint, so no answer depends on the order of queries. A value that depends on very
 // many fields of its inputs is taken to depend on those inputs whole, and a field of a node
-// in a recursive walk of a tree on the whole node.
+// in a recursive walk of a tree on the whole node. On a long cycle of calls, nested fields are not kept apart.
 //
 // A [Resolver] answers the stronger question of which values an [ir.Value] is a copy
 // of. It crosses the same edges, and summarizes each result within one query.

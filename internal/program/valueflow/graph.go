@@ -3,7 +3,6 @@ package valueflow
 import (
 	"sync"
 
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -14,8 +13,8 @@ type Graph struct {
 	*Resolver
 	summary  Effects
 	handlers Handlers
-	// treeWalks holds the results of treeWalkOf.
-	treeWalks memo.Map[*ir.Func, map[*ir.Node]bool]
+	// These return the recursive calls that shorten the path of a field; see recursion.go.
+	treeWalks, longCycles func() map[*ir.Node]bool
 
 	mu        sync.Mutex // guards the following fields
 	frames    map[frameKey]*frame
@@ -54,6 +53,7 @@ type Handlers interface {
 // NewGraph returns the value-flow graph of prog.
 func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects Effects, handlers Handlers) *Graph {
 	g := &Graph{Resolver: NewResolver(prog, calls), summary: effects, handlers: handlers}
+	g.treeWalks, g.longCycles = sync.OnceValue(g.findTreeWalks), sync.OnceValue(g.findLongCycles)
 	g.DropCaches()
 	return g
 }

@@ -95,7 +95,11 @@ func (tr *Tracer) argumentsOfCallers(param input) (args []framedLineage) {
 		if ref.Field != "" && tr.graph.descends(call, param) {
 			ref.Field = "" // in a recursion such as walk(node.Left), the field path would grow with each call
 		}
-		args = append(args, framedLineage{frame: &frame{f: call.Func}, lineage: argumentOf(call.Node, ref)})
+		caller, lost := &frame{f: call.Func}, ir.Sources(0)
+		if ref.Field, lost = tr.graph.shorten(call.Node, ref.Field); lost != 0 {
+			args = append(args, framedLineage{frame: caller, lineage: &ir.Lineage{Sources: lost}})
+		}
+		args = append(args, framedLineage{frame: caller, lineage: argumentOf(call.Node, ref)})
 	}
 	return args
 }

@@ -339,6 +339,11 @@ func (e *evaluation) ref(c *frame, in input) {
 			e.inputs = append(e.inputs, in)
 		}
 	default:
+		if r.Kind == ir.RefCall || r.Kind == ir.RefMutation {
+			var lost ir.Sources
+			r.Field, lost = e.graph.shorten(c.f.Node(r.Index), r.Field)
+			e.sources |= lost
+		}
 		first := len(e.graph.unsolved)
 		p := part{c, e.summary(c, r)}
 		if e.reach == allCallers {

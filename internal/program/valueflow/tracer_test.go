@@ -134,6 +134,48 @@ func start(root *node) { visit(root) }
 	}
 }
 
+// The cycle passes through a table of functions, an interface or a callback, so no function calls itself.
+// Each type adds a name, and the flows must not grow with the cube of their number.
+func TestFieldsOnLongCycle(t *testing.T) {
+	for name, test := range map[string]struct{ perType, common string }{
+		"results": {`
+func encodeN(n *node) *node { encode(n); encode(n); encode(n); encode(n); return encode(n).CN }
+func init() { table["N"] = encodeN }`, `
+var table = map[string]func(*node) *node{}
+func encode(n *node) *node { if n == nil { return n }; return table[n.Name](n) }
+func start(n *node) { sink(encode(n).Name) }`},
+		"callbacks": {`
+func scanN(n *node) { *n = *n.CN }
+func init() { each(nil, scanN) }`, `
+func each(n *node, scan func(*node)) { for range 3 { scan(n) } }
+func start(n *node, scan func(*node)) { each(n, scan); sink(n.Name) }`},
+		"arguments": {`
+type walkerN struct{}
+func (walkerN) walk(n *node) { next.walk(n.CN); next.walk(n); next.walk(n); next.walk(n); next.walk(n); start(n) }
+func init() { next = walkerN{} }`, `
+var next interface{ walk(*node) }
+func start(n *node) { sink(n.Name) }`},
+	} {
+		for _, types := range []int{14, 22} {
+			var fields, funcs string
+			for i := range types {
+				fields += fmt.Sprintf("C%d *node; ", i)
+				funcs += strings.ReplaceAll(test.perType, "N", fmt.Sprint(i))
+			}
+			p := enginetest.Build(t, "type node struct { "+fields+"Name string }"+funcs+test.common+`
+func sink(name string) { db.Exec("UPDATE orders SET name = $1", name) }`)
+			c, tracer := p.Call("p.start", "sink"), valueflow.NewTracer(p.Values)
+			if got := tracer.Of(c.Func, c.Node.ArgLineage[0]); !got.Has(ir.FromUnknown) {
+				t.Errorf("%s, %d types: the sources are %v, want untraced among them", name, types, got)
+			}
+			// Each function may have a flow for each path of two names, but none has three.
+			if got, most := tracer.FlowCount(), 2*types*types*types; got > most {
+				t.Errorf("%s, %d types: %d flows, want at most %d", name, types, got, most)
+			}
+		}
+	}
+}
+
 // Every source that enters a cycle of callers reaches all of it, wherever the first query starts.
 func TestCycleOfCallers(t *testing.T) {
 	p := enginetest.Build(t, `

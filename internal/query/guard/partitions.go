@@ -36,8 +36,9 @@ import (
 // A partitionFinder answers whether a broker delivers messages in order.
 type partitionFinder struct {
 	*code
-	consuming memo.Search[*ir.Func, bool]
-	orders    memo.Map[*ir.Func, verdict.Reason] // see publicationOrder
+	consuming  memo.Search[*ir.Func, bool]
+	orders     memo.Map[*ir.Func, verdict.Reason] // see publicationOrder
+	concurrent memo.Map[*ir.Func, bool]           // see runsConcurrently
 	// Indexes of the whole module, built on first use.
 	watermillCalls func() []ir.Call
 	kafkaPublishes func() []kafkaPublish
@@ -106,12 +107,14 @@ func isSpawn(n *ir.Node) bool {
 // runsConcurrently reports whether f runs in several goroutines that are started in
 // a loop and share a consumer.
 func (fd *partitionFinder) runsConcurrently(f *ir.Func) bool {
-	for call, callee := range fd.transitiveCallers(f, fd.allCallers) {
-		if call.Node.InLoop && isSpawn(call.Node) && !fd.hasOwnConsumer(call, callee) {
-			return true
+	return memo.Get(&fd.concurrent, f, func(f *ir.Func) bool {
+		for call, callee := range fd.transitiveCallers(f, fd.allCallers) {
+			if call.Node.InLoop && isSpawn(call.Node) && !fd.hasOwnConsumer(call, callee) {
+				return true
+			}
 		}
-	}
-	return false
+		return false
+	})
 }
 
 // PoolWorkers returns the handlers that run in several goroutines and take deliveries

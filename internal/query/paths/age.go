@@ -19,7 +19,8 @@ func (w *Walker) withAge(act *activation, s *State, v *ir.Value, a value) value 
 		return a
 	}
 	if a.from != older {
-		if w.aging = (ageQuery{w: w, act: act, s: s, seen: w.aging.seen[:0]}); !w.aging.isOlder(v) {
+		w.aging = ageQuery{w: w, act: act, s: s, seen: w.aging.seen[:0], choices: w.aging.choices[:0], known: w.nested.ages}
+		if !w.aging.decide(v) {
 			return a
 		}
 	}
@@ -56,6 +57,37 @@ type ageQuery struct {
 	s   *State
 	// seen holds the calls that have been visited. None has been found to be younger.
 	seen []*ir.Node
+	// choices does the same for the values that merge others, which many paths of an expression may share.
+	choices []*ir.Value
+	// known, if not nil, holds what earlier queries in the same state have found out about such values.
+	known map[*ir.Value]bool
+}
+
+// decide is isOlder for the subject of the query. If that is older, so are all the values that it has visited.
+func (q *ageQuery) decide(v *ir.Value) bool {
+	isOlder := q.isOlder(v)
+	if isOlder && q.known != nil {
+		for _, choice := range q.choices {
+			q.known[choice] = true
+		}
+	}
+	return isOlder
+}
+
+// isOlderChoice is isOlder for one of several values.
+func (q *ageQuery) isOlderChoice(v *ir.Value) bool {
+	if isOlder, ok := q.known[v]; ok {
+		return isOlder
+	}
+	if slices.Contains(q.choices, v) {
+		return true
+	}
+	q.choices = append(q.choices, v)
+	isOlder := len(v.Of) > 0 && q.areOlder(v.Of)
+	if !isOlder && q.known != nil {
+		q.known[v] = false
+	}
+	return isOlder
 }
 
 // isOlder reports whether v is made only of values that are older than the open transactions.
@@ -81,7 +113,7 @@ func (q *ageQuery) isOlder(v *ir.Value) bool {
 	case ir.ValueCell, ir.ValueCtxValue:
 		return !isData(v.Of[0]) && q.isOlder(v.Of[0])
 	case ir.ValueChoice:
-		return len(v.Of) > 0 && q.areOlder(v.Of)
+		return q.isOlderChoice(v)
 	case ir.ValueStruct:
 		return !q.w.setters().holders[v.Owner] && q.areOlder(v.Of) && !slices.ContainsFunc(q.act.params, value.isTxOption)
 	case ir.ValueWithValue, ir.ValueClosure:

@@ -281,6 +281,9 @@ func (cs *Chains) search(to ir.Call) (set chainSet) {
 	extended := []ir.Call{{}} // a caller, followed by the current path
 	long := 0
 	for i := 0; i < len(work); i++ {
+		if len(work) > limit.ChainSteps.Max() { // each of many callers starts a search of its own
+			return chainSet{exceeded: limit.ChainSteps}
+		}
 		extended = extended[:1]
 		for at := i; at >= 0; at = work[at].callee {
 			extended = append(extended, work[at].call)

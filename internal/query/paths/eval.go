@@ -117,7 +117,38 @@ func (w *Walker) eval(act *activation, s *State, v *ir.Value) value {
 	if v.Unit != nil {
 		return w.evalJoined(act, s, v)
 	}
+	if v.Kind == ir.ValueChoice {
+		return w.evalOnce(act, s, v)
+	}
 	return w.withAge(act, s, v, w.evalKind(act, s, v))
+}
+
+// nestedChoices holds the results for the choices inside the one that is being evaluated. Each of
+// these statements doubles the paths through the expression for ctx, but adds only two values:
+//
+//	if id != "" { ctx = context.WithValue(ctx, idKey, id) }
+type nestedChoices struct {
+	depth  int
+	values map[*ir.Value]value
+	ages   map[*ir.Value]bool
+}
+
+// evalOnce is eval for a choice. The state does not change until the outermost one is done.
+func (w *Walker) evalOnce(act *activation, s *State, v *ir.Value) value {
+	nested := &w.nested
+	if a, ok := nested.values[v]; ok {
+		return a
+	}
+	if nested.depth++; nested.depth == 2 && nested.values == nil { // most choices contain none
+		nested.values, nested.ages = map[*ir.Value]value{}, map[*ir.Value]bool{}
+	}
+	a := w.withAge(act, s, v, w.evalKind(act, s, v))
+	if nested.depth--; nested.depth == 0 {
+		*nested = nestedChoices{}
+	} else {
+		nested.values[v] = a
+	}
+	return a
 }
 
 // evalKind is like eval, but does not determine the age of v itself.

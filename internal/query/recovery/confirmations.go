@@ -91,43 +91,6 @@ func (s *Steps) checkBrokerCommit(send Query, mark Statement) Marking {
 	return unresolvedMarking("the mark may not depend on the call that commits the send")
 }
 
-// brokerCommitAfter returns the call that commits the broker's transaction after a successful send.
-func (s *Steps) brokerCommitAfter(send Query) (commit Query, ok bool) {
-	for level, at := range slices.Backward(send.Path) {
-		g := cfg.GraphOf(at.Func)
-		for n := range at.Func.Calls() {
-			if n == at.Node || n.StartsGoroutine() || n.Kind != ir.NodeDefer && !g.Precedes(at.Node, n) {
-				continue
-			}
-			if below := s.pathToBrokerCommit(send, ir.Call{Func: at.Func, Node: n}, map[*ir.Func]bool{}); below != nil {
-				return Query{Path: slices.Concat(send.Path[:level], below), Library: below[len(below)-1].Node}, true
-			}
-		}
-	}
-	return Query{}, false
-}
-
-func isPipelined(send Query) bool { return catalog.Pipelines.Has(send.Library.Iface) }
-
-// pathToBrokerCommit returns the calls from at to such a commit, or nil.
-func (s *Steps) pathToBrokerCommit(send Query, at ir.Call, seen map[*ir.Func]bool) []ir.Call {
-	if n := at.Node; n.Mode().Commits || isPipelined(send) && catalog.PipelineRunners.Has(n.Iface+"."+n.Method) {
-		return []ir.Call{at}
-	}
-	for _, f := range s.index.prog.Calls.Edges().Callees[at.Node] {
-		if seen[f] || s.index.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) { // it has a transaction of its own
-			continue
-		}
-		seen[f] = true
-		for _, call := range f.CallSites() {
-			if below := s.pathToBrokerCommit(send, call, seen); below != nil {
-				return slices.Concat([]ir.Call{at}, below)
-			}
-		}
-	}
-	return nil
-}
-
 // mayOnlyBuffer reports whether send is a publish of core NATS that no flush follows. It succeeds while
 // the client is disconnected, and the message then waits in memory.
 func mayOnlyBuffer(send Query) bool {

@@ -20,3 +20,9 @@ func (ix *Index) CandidateCount() int { return len(ix.Workers()) }
 func (ix *Index) EffectsBelow(f *ir.Func) []Query {
 	return slices.Collect(ix.EffectsUnder(f, f.Nodes...))
 }
+
+// HasBrokerCommit reports whether a call after send commits it.
+func (s *Steps) HasBrokerCommit(send Query) bool {
+	_, ok := s.brokerCommitAfter(send)
+	return ok
+}

@@ -102,10 +102,15 @@ func (ff *forwarderFinder) isAnnouncedDirectly(insert Statement) bool {
 		if ff.Reaches(ir.Publishes)(write.Node) {
 			continue // the callee both inserts and publishes, and is examined itself
 		}
-		for _, send := range graph.PathsFrom(write.Func, graph.Publishes) {
-			publish := send.Path[0].Node
+		announces := func(publish *ir.Node) bool {
 			sharesData := publish.SharesOrigin(write.Node) || publish.UsesResultOf(write.Node)
-			if sharesData && cfg.GraphOf(write.Func).Precedes(write.Node, publish) && !ff.mayForward(insert, send) {
+			return sharesData && cfg.GraphOf(write.Func).Precedes(write.Node, publish)
+		}
+		if !write.Func.Any(func(n *ir.Node) bool { return graph.Publishes.Leading[n] && announces(n) }) {
+			continue // the paths are costly, and most callers have no such call
+		}
+		for _, send := range graph.PathsFrom(write.Func, graph.Publishes) {
+			if announces(send.Path[0].Node) && !ff.mayForward(insert, send) {
 				return true
 			}
 		}

@@ -2,7 +2,9 @@ package recovery
 
 import (
 	"slices"
+	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -138,10 +140,15 @@ func (ff *forwarderFinder) addIfForwarder(w *Relay, scan Query) {
 		return
 	}
 	followsScan := func(q Query) bool { return slices.Contains(afterScan, q.Path[0].Node) }
+	var storesData memo.Map[int, bool] // by the index of a mark
 	for _, send := range w.Sends() {
-		for _, mark := range w.Marks() {
-			isInOrder := followsScan(send) && Precedes(send, mark.Query)
-			if isInOrder && ff.sendsStoredData(send) && !ff.storesData(mark.Query) {
+		if !followsScan(send) {
+			continue
+		}
+		sendsStoredData := sync.OnceValue(func() bool { return ff.sendsStoredData(send) })
+		for i, mark := range w.Marks() {
+			stores := func(int) bool { return ff.storesData(mark.Query) }
+			if Precedes(send, mark.Query) && sendsStoredData() && !memo.Get(&storesData, i, stores) {
 				ff.found.add(w, scan, send, mark.Query)
 				ff.scansAndMarks[scan.Leaf()] = true
 			}

@@ -7,6 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
@@ -80,5 +82,24 @@ func TestCalleesOfSearchAreBounded(t *testing.T) {
 		} else if first := found[0].Leaf().Func.Name; first != "Run" {
 			t.Errorf("%d callees: the first write is in %s, want Run", callees, first)
 		}
+	}
+}
+
+// A relay makes many calls after its send, each of which leads to much of the program.
+func TestSearchForBrokerCommitIsShared(t *testing.T) {
+	steps := func(n int) float64 {
+		relay := `func Relay() { db.Query("SELECT id FROM outbox FOR UPDATE SKIP LOCKED"); for range 3 { send(); ` +
+			strings.Repeat(fmt.Sprintf("f%d(); ", n), n) + `db.Exec("DELETE FROM outbox") } }`
+		index := enginetest.Build(t, chain(n, "CALLEE()")+relay).Recovery
+		drainers := index.WorkersOn(worker.OutboxNamed(ir.TableName{Text: "outbox", By: ir.ByConstant}))
+		s := index.StepsOf(drainers[0])
+		return testing.AllocsPerRun(1, func() {
+			if s.HasBrokerCommit(s.Sends()[0]) {
+				t.Error("found a commit of the send")
+			}
+		})
+	}
+	if small, large := steps(20), steps(80); large > small {
+		t.Errorf("%.0f steps for 20 functions, %.0f for 80", small, large)
 	}
 }

@@ -31,18 +31,18 @@ type Index struct {
 	prog   *model.Program
 	tracer *valueflow.Tracer
 
-	faulty       memo.Map[*Relay, bool] // see losesRows
-	abandonments memo.Map[*Relay, string]
-	droppedSends memo.Map[*Relay, *ir.Node]
-	steps        memo.Map[*Relay, *Steps]                 // see StepsOf
-	drainerLists memo.Map[ir.TableName, []*Relay]         // see drainers
-	described    memo.Map[ir.TableName, []outboxes.Relay] // see describeRelays
-	workers      memo.Map[*ir.Func, []*Relay]             // see workersAt
-	swept        memo.Map[string, []sweeper]              // see selectSweepers
-	sentTopics   memo.Map[*ir.Func, []ir.Text]            // see topicsSentBy
-	onlyResends  memo.Map[*ir.Func, bool]                 // see recoversMessages
-	brokenBoxes  memo.Map[*Mailbox, verdict.Reason]       // see brokenMailbox
-	idleRelays   memo.Map[*Mailbox, string]               // see idleRelayOf
+	faulty        memo.Map[*Relay, bool]                   // see losesRows
+	losses        memo.Map[*Relay, verdict.Reason]         // see lossyRelay
+	steps         memo.Map[*Relay, *Steps]                 // see StepsOf
+	drainerLists  memo.Map[ir.TableName, []*Relay]         // see drainers
+	described     memo.Map[ir.TableName, []outboxes.Relay] // see describeRelays
+	workers       memo.Map[*ir.Func, []*Relay]             // see workersAt
+	swept         memo.Map[string, []sweeper]              // see selectSweepers
+	sentTopics    memo.Map[*ir.Func, []ir.Text]            // see topicsSentBy
+	onlyResends   memo.Map[*ir.Func, bool]                 // see recoversMessages
+	brokenBoxes   memo.Map[*Mailbox, verdict.Reason]       // see brokenMailbox
+	brokerCommits memo.Map[bool, leadingCalls]             // see findBrokerCommits
+	idleRelays    memo.Map[*Mailbox, string]               // see idleRelayOf
 
 	periodic       func() map[string]bool // see IsPeriodic
 	scheduled      func() map[string]bool // see IsScheduled

@@ -1,7 +1,7 @@
 package recovery
 
 import (
-	"slices"
+	"cmp"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -17,7 +17,7 @@ func (ix *Index) writerHandle(f *ir.Func) (handleParam, bool) {
 	if !ix.prog.Summary.Reach(f.Symbol).Has(ir.WritesOutbox) || strings.ContainsAny(f.Name, "[$") || ix.hasOtherEffects(f) {
 		return handleParam{}, false
 	}
-	at, ok := ix.outboxHandle(f)
+	at, ok := ix.outboxHandle(f, map[*ir.Func]*handleParam{})
 	if at.Param -= ir.Btoi(f.Method); at.Param < 0 {
 		at.way = outboxes.ByReceiver
 	}
@@ -49,16 +49,17 @@ type handleParam struct {
 }
 
 // outboxHandle returns the parameter through which f makes all of its outbox
-// writes.
-func (ix *Index) outboxHandle(f *ir.Func, callers ...*ir.Func) (at handleParam, ok bool) {
-	if slices.Contains(callers, f) {
-		return handleParam{}, false
+// writes. found holds the results so far, with nil for a function that has none or is in progress.
+func (ix *Index) outboxHandle(f *ir.Func, found map[*ir.Func]*handleParam) (at handleParam, ok bool) {
+	if known, seen := found[f]; seen {
+		return *cmp.Or(known, new(handleParam)), known != nil
 	}
+	found[f] = nil
 	for n := range f.All() {
 		if n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer {
 			continue
 		}
-		one, stores, known := ix.outboxHandleOfCall(f, n, callers)
+		one, stores, known := ix.outboxHandleOfCall(f, n, found)
 		switch {
 		case !stores:
 		case !known || ok && one != at:
@@ -67,12 +68,15 @@ func (ix *Index) outboxHandle(f *ir.Func, callers ...*ir.Func) (at handleParam, 
 			at, ok = one, true
 		}
 	}
+	if ok {
+		found[f] = &at
+	}
 	return at, ok
 }
 
 // outboxHandleOfCall reports whether n writes to an outbox and, if known, through
 // which parameter of f.
-func (ix *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) (at handleParam, stores, known bool) {
+func (ix *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, found map[*ir.Func]*handleParam) (at handleParam, stores, known bool) {
 	for i := range n.Effects {
 		if e := &n.Effects[i]; e.Kind == catalog.OutboxWrite {
 			at, known = HandleParamOf(ix.prog.Values, f, e.Handle)
@@ -83,7 +87,7 @@ func (ix *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) 
 	if callee == nil || ix.prog.Summary.Reach(n.Static)&ir.WritesOutbox == 0 {
 		return handleParam{}, false, false
 	}
-	inner, ok := ix.outboxHandle(callee, append(callers, f)...)
+	inner, ok := ix.outboxHandle(callee, found)
 	if !ok || inner.Param >= len(n.Args) {
 		return handleParam{}, true, false
 	}

@@ -47,12 +47,13 @@ func (ix *Index) selectPollers() *ir.TableMap[Poller] {
 		publishes := slices.DeleteFunc(slices.Collect(w.Func.Calls()), func(n *ir.Node) bool { return !ix.Reaches(ir.Publishes)(n) })
 		for _, read := range w.Reads {
 			marks := ix.workerOf(w.Func, read, read.JoinedTables()...).Marks
+			ofRead := ix.workerOf(w.Func, read) // its pollers share what is cached for it
 			for _, n := range publishes {
 				c := ir.Call{Func: w.Func, Node: n}
 				if !ix.RunsPerRow(read, c) {
 					continue
 				}
-				x := Poller{Worker: ix.workerOf(w.Func, read), publish: c}
+				x := Poller{Worker: ofRead, publish: c}
 				isMark := func(m Statement) bool { return read.SeemsToShareTable(m.Query) && ix.marksPublished(x, m) }
 				x.marking = &marking{sync.OnceValue(func() bool { return slices.ContainsFunc(marks(), isMark) })}
 				pollers.Add(read.Tables(), x)
@@ -430,6 +431,9 @@ func marksUnsentRow(x poll) verdict.Reason {
 	steps := x.StepsOf(x.Worker)
 	mayLose := func(send Query) bool {
 		return send.Path[0] == x.publish && (steps.mayDropRow(send) || x.marksRows() && mayOnlyBuffer(send))
+	}
+	if steps.hasTooManyPairs {
+		return verdict.RelayUnresolved.With("a loop over this table might send the message later, but is too large to be checked").At(x.Func.Pos.Start())
 	}
 	if !x.losesRows(x.Worker) && !slices.ContainsFunc(x.Deliveries(), mayLose) {
 		return verdict.Reason{}

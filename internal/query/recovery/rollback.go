@@ -4,9 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -65,7 +67,18 @@ func RunsAt(s Statement, ev paths.Event) bool {
 	return s.Library == ev.Node && mayBeSame
 }
 
+// A commitQuestion holds all that a [commitState] depends on. Many paths may lead to the same two calls.
+type commitQuestion struct {
+	write, send *ir.Node
+	statement   *sqltext.Statement
+}
+
 func (s *Steps) commitState(write Statement, send Query) commitState {
+	question := commitQuestion{write.Library, send.Library, write.Effect.Statement}
+	return memo.Get(&s.commitStates, question, func(commitQuestion) commitState { return s.walkCommitState(write, send) })
+}
+
+func (s *Steps) walkCommitState(write Statement, send Query) commitState {
 	rule := &commitRule{write: write, send: send}
 	for _, f := range []*ir.Func{s.index.prog.IR.Outermost(s.Func), s.Func} {
 		if !rule.pending && !rule.durable {

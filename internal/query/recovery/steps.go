@@ -2,7 +2,9 @@ package recovery
 
 import (
 	"slices"
+	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -18,7 +20,15 @@ type Steps struct {
 	// Claims hide rows from the query before they are sent, and Updates follow a send.
 	Claims, Updates []Statement
 
-	index *Index
+	// FinalMarks returns the updates that may complete a row, as opposed to recording a failure or
+	// pruning other rows. The caller must not modify them.
+	FinalMarks func() []Statement
+
+	index        *Index
+	commitStates memo.Map[commitQuestion, commitState]
+	// hasTooManyPairs reports whether the sends cannot each be checked against each write. Such a
+	// function usually runs a whole program, of which one part reads the table.
+	hasTooManyPairs bool
 }
 
 // StepsOf returns the steps of r.
@@ -26,10 +36,12 @@ func (ix *Index) StepsOf(r *Relay) *Steps { return memo.Get(&ix.steps, r, ix.fin
 
 func (ix *Index) findSteps(r *Relay) *Steps {
 	s := &Steps{Relay: r, index: ix}
+	s.FinalMarks = sync.OnceValue(s.findFinalMarks)
 	read, sends := r.Reads[0], r.Deliveries()
+	tree := newCallTree(sends)
 	for _, m := range r.Marks() {
-		follows := slices.ContainsFunc(sends, func(send Query) bool { return Precedes(send, m.Query) })
-		leads := slices.ContainsFunc(sends, func(send Query) bool { return leadsTo(m.Query, send) })
+		follows := tree.anyBeside(m.Query, func(send Query) bool { return Precedes(send, m.Query) })
+		leads := tree.anyBeside(m.Query, func(send Query) bool { return leadsTo(m.Query, send) })
 		switch {
 		case slices.ContainsFunc(r.Reads, m.Is):
 			s.Claims = append(s.Claims, m)
@@ -44,16 +56,15 @@ func (ix *Index) findSteps(r *Relay) *Steps {
 			s.Claims = append(s.Claims, m)
 		}
 	}
+	s.hasTooManyPairs = len(sends)*(len(s.Claims)+len(s.Updates)) > limit.RelayPairs.Max()
 	s.Claims, s.Updates = slices.Clip(s.Claims), slices.Clip(s.Updates)
 	return s
 }
 
-// FinalMarks returns the updates that may complete a row, as opposed to recording a failure or
-// pruning other rows.
-func (s *Steps) FinalMarks() []Statement {
-	return slices.DeleteFunc(slices.Clone(s.Updates), func(m Statement) bool {
+func (s *Steps) findFinalMarks() []Statement {
+	return slices.Clip(slices.DeleteFunc(slices.Clone(s.Updates), func(m Statement) bool {
 		return s.Transition(s.Reads[0], m) == StillSelected || isUpkeep(m) || s.answersFailure(m)
-	})
+	}))
 }
 
 // isUpkeep reports whether the write m picks its rows by age or state, and not by their key.

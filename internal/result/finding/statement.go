@@ -127,6 +127,20 @@ func yamlKey(name string) string {
 // Same reports whether two statements say the same, whatever their wording.
 func (s *Statement) Same(other *Statement) bool { return s.key() == other.key() }
 
+// Distinct returns the first of each statement in list that is not among except.
+func Distinct(list, except []Statement) (distinct []Statement) {
+	seen := map[statementKey]bool{}
+	for _, s := range except {
+		seen[s.key()] = true
+	}
+	for _, s := range list {
+		if key := s.key(); !seen[key] {
+			seen[key], distinct = true, append(distinct, s)
+		}
+	}
+	return distinct
+}
+
 // A statementKey identifies a statement.
 type statementKey struct {
 	kind     StatementKind
