@@ -61,7 +61,8 @@ func (a *assessment) violations(outcome *verdict.Result) (out []violation) {
 		outcome.Add(verdict.CallerTransaction.With(a.check.Node.Text))
 	}
 	isRace := func(v violation) bool { return v.reportedAs == checkOutside }
-	if slicex.Count(out, isRace) < len(out) { // the transaction that closes the crash window also ends the race
+	isReportedCrash := func(v violation) bool { return !isRace(v) && !v.IsGuess() }
+	if slices.ContainsFunc(out, isReportedCrash) { // the transaction that closes the crash window also ends the race
 		out = slices.DeleteFunc(out, isRace)
 	}
 	return out
@@ -96,7 +97,9 @@ func (a *assessment) violationsAmong(candidates []*paths.Candidate, outcome *ver
 			out = append(out, v)
 		} else {
 			switch {
-			case v.reportedAs == recordOutside, // the last late record is the one to report
+			case v.IsGuess() && !out[at].IsGuess(): // it would not be reported
+			case out[at].IsGuess() && !v.IsGuess(),
+				v.reportedAs == recordOutside,   // the last late record is the one to report
 				out[at].Category == soleGuard,   // any later candidate of the category replaces it
 				a.isWorseAtSameSite(v, out[at]): // the message cites the worst effect
 				out[at] = v

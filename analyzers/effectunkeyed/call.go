@@ -323,8 +323,10 @@ func (x *call) reportKey(key *ir.RetryOption, repetition string) {
 }
 
 func (x *call) warn(category, message string, steps []finding.Step) {
-	f := x.pass.Warn(x.site, category, message, append(steps, check.Step(x.site.At.Node, "cannot be undone"), check.Step(x.leaf(), x.action))...)
-	if f != nil && x.isGeneratedPost(x.leaf()) {
+	steps = append(steps, check.Step(x.site.At.Node, "cannot be undone"), check.Step(x.leaf(), x.action))
+	f := x.pass.Warning(x.site, category, message, steps...)
+	if x.isGeneratedPost(x.leaf()) {
 		f.Evidence = finding.ByName
 	}
+	x.pass.Report(x.site, f)
 }

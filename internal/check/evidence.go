@@ -40,15 +40,6 @@ func (p *Pass) Findings() []finding.Finding {
 	return out
 }
 
-// restsOnName reports whether an effect of s, or the handler of a consumer's site,
-// was inferred from a name.
-func (p *Pass) restsOnName(s Site) bool {
-	return slices.ContainsFunc(slices.Concat(s.Calls, s.Related), func(at ir.Call) bool {
-		h, _ := p.Prog.Handlers.HandlerFor(at.Func.Symbol)
-		return h.ByName && s.Kind != verdict.Publish || at.Node.HasEffect(func(e *ir.Effect) bool { return e.ByName || e.Inferred })
-	})
-}
-
 // restsOnPossibleCallee reports whether one of the calls may instead run a function
 // that cannot have the effect to which the call leads. calls is a sequence of call
 // paths, each of which ends in an effect. A dispatcher runs all of its handlers in

@@ -50,16 +50,21 @@ func NewFinding(at ir.Call, rule, category, message string, flow ...finding.Step
 	}
 }
 
-// Warn reports a warning at s. The failure occurs at the last of the steps; of
-// consecutive steps at one position, only the last is kept.
+// Warn reports the result of [Pass.Warning].
 func (p *Pass) Warn(s Site, category, message string, steps ...finding.Step) *finding.Finding {
+	return p.Report(s, p.Warning(s, category, message, steps...))
+}
+
+// Warning returns a warning at s. The failure occurs at the last of the steps; of
+// consecutive steps at one position, only the last is kept.
+func (p *Pass) Warning(s Site, category, message string, steps ...finding.Step) finding.Finding {
 	f := NewFinding(s.At, p.rule, category, message)
 	for i, step := range steps {
 		if step.Crash = i == len(steps)-1; step.Pos.IsValid() && (step.Crash || steps[i+1].Pos != step.Pos) {
 			f.Flow = append(f.Flow, step)
 		}
 	}
-	return p.Report(s, f)
+	return f
 }
 
 // Place describes pos for a message about a call in f.

@@ -146,6 +146,8 @@ type Result struct {
 	UnrelayedTable string
 	// Offered is the optional category that would report the unknown site if it were turned on, or "".
 	Offered string
+	// Guesses are those that keep an unknown site from being reported; see [UnconfirmedGuess].
+	Guesses []Guess
 	// Triage is set for an unknown site once the answers have been applied.
 	Triage Triage
 	// Suppressed reports whether a comment, a setting or a generated-file
@@ -153,6 +155,15 @@ type Result struct {
 	Suppressed bool
 	// Footprint is set by the runner, to find the site in another revision.
 	Footprint Footprint
+}
+
+// A Guess is what the name of a function suggests.
+type Guess struct {
+	// Symbol is the function, spelled as in the settings file, and Pos its declaration or a call.
+	Symbol string
+	Pos    token.Position
+	// Claim is a clause such as "bus.Send publishes a message".
+	Claim string
 }
 
 // Add merges the evidence of one more path into r. It keeps the first reason of

@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/pkgfacts"
@@ -108,12 +111,20 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *pkgfacts.
 	lowerer.Run(linker)
 	pkg.Link()
 	r = newResult(model.Build(lowerer.Program(), linker, summary.Options{PublishingChannels: pkg.ImportedChannels()}))
+	r.IR.Large = isOwn(pass) && isInLargeModule(pass)
 	if pass.Pkg.Name() != "main" && len(r.IR.Failures) == 0 {
 		if err := pkg.Export(imported, r.Summary, pkgfacts.ExportedKinds(isOwn(pass))); err != nil {
 			r.IR.Failures = append(r.IR.Failures, ir.Failure{Package: unit.Path, Message: err.Error()})
 		}
 	}
 	return r
+}
+
+// isInLargeModule reports whether the files of pass are in a large module. In a sandbox without
+// its go.mod, they are not.
+func isInLargeModule(pass *analysis.Pass) bool {
+	root := textfile.ModuleRoot(filepath.Dir(pass.Fset.Position(pass.Files[0].Package).Filename))
+	return root != "" && repo.New(root, os.Environ()).IsLarge(root)
 }
 
 // emptyResult returns the result for a package that was not analyzed.

@@ -34,13 +34,14 @@ const (
 	AckMode      Kind = "ack-mode"      // it is not known whether a handler's messages are redelivered
 	Library      Kind = "library"       // calls of a library were not understood
 	Callee       Kind = "callee"        // an interface or function value has no known implementation
+	Guess        Kind = "guess"         // in a large module, only its name suggests what a function does
 	Statement    Kind = "statement"     // the statement of a call could not be determined
 	Schema       Kind = "schema"        // the unique keys of tables are not known
 	Value        Kind = "value"         // keys or values could not be traced to the message
 	Limit        Kind = "limit"         // the analysis stopped at a limit
 )
 
-var order = []Kind{NoHandlers, DeadHandlers, Memory, NoPublishes, Client, AckMode, Library, Callee, Statement, Schema, Value, Limit}
+var order = []Kind{NoHandlers, DeadHandlers, Memory, NoPublishes, Client, AckMode, Library, Callee, Guess, Statement, Schema, Value, Limit}
 
 // A Gap is one cause of missing verdicts.
 type Gap struct {
@@ -83,7 +84,10 @@ type Choice struct{ Entry, Condition string }
 // YAML returns the settings of g as a settings file, or "" if there are none. Choices are
 // commented out, so that the file assumes nothing about them.
 func (g *Gap) YAML() string {
-	if len(g.Settings) == 0 {
+	switch {
+	case g.Kind == Guess:
+		return fmt.Sprintf("guesses:\n  %q: confirmed\n", g.Subject)
+	case len(g.Settings) == 0:
 		return ""
 	}
 	text := "functions:\n"
@@ -129,6 +133,7 @@ func Find(p *engine.Result, sites []verdict.Result, whole bool) []Gap {
 			for _, why := range s.Reasons {
 				f.addSite(s, why)
 			}
+			f.addGuesses(s)
 		}
 	}
 	if whole {

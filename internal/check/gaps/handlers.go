@@ -189,7 +189,7 @@ func (f *finder) addWrappedClients() {
 			switch {
 			case !slices.ContainsFunc(f.prog.Calls.PossibleCallees(fn, n), receives), f.isDrained(n):
 				continue
-			case hasHandler && !heuristic.LibrarySubscribe.Matches(spell(callee)):
+			case hasHandler && !heuristic.LibrarySubscribe.Matches(callee.Qualified()):
 				continue // beside the handlers that were found, it may be a client that waits for its reply
 			}
 			c := f.cause(Gap{Kind: Client, Subject: callee.Package, Pos: n.Pos.Start()}, func(names, _ string) string {

@@ -59,17 +59,6 @@ func calleeOf(n *ir.Node) catalog.Symbol {
 	return symbolOf(n.Static)
 }
 
-// spell returns s as the settings name it, or "" if s is zero.
-func spell(s catalog.Symbol) string {
-	switch {
-	case s.Name == "":
-		return ""
-	case s.Type == "":
-		return s.Package + "." + s.Name
-	}
-	return "(" + s.Package + "." + s.Type + ")." + s.Name
-}
-
 func shortName(s catalog.Symbol) string {
 	return cmp.Or(s.Type, catalog.Stem(s.Package)) + "." + s.Name
 }
@@ -105,7 +94,7 @@ func writeSetting(s catalog.Symbol, record int) Setting {
 	choices := []Choice{{statementFor(op), "it stores data"}}
 	switch {
 	case op == "" && heuristic.ReadVerb.Matches(s.Name):
-		return Setting{Symbol: spell(s), Likely: reads, Harmless: reads, Advice: "check the guess: `kind: read` says that it changes nothing"}
+		return Setting{Symbol: s.Qualified(), Likely: reads, Harmless: reads, Advice: "check the guess: `kind: read` says that it changes nothing"}
 	case op == "":
 		op = catalog.Save
 	case op == catalog.Increment: // not a value of the settings
@@ -115,7 +104,7 @@ func writeSetting(s catalog.Symbol, record int) Setting {
 	if record >= 0 {
 		keys = append(keys, fmt.Sprint("entity: ", record))
 	}
-	return Setting{Symbol: spell(s), Likely: "{" + strings.Join(keys, ", ") + "}", Harmless: ignored, Choices: choices, Advice: writeAdvice}
+	return Setting{Symbol: s.Qualified(), Likely: "{" + strings.Join(keys, ", ") + "}", Harmless: ignored, Choices: choices, Advice: writeAdvice}
 }
 
 // statementFor returns an entry for a write, with blanks for what only its code shows.
@@ -135,7 +124,7 @@ func statementFor(op catalog.Op) string {
 }
 
 func publishSetting(s catalog.Symbol) Setting {
-	return Setting{Symbol: spell(s), Likely: "{kind: publish}", Harmless: ignored, Advice: guessAdvice}
+	return Setting{Symbol: s.Qualified(), Likely: "{kind: publish}", Harmless: ignored, Advice: guessAdvice}
 }
 
 // namesAccess reports whether the name of s says that it reads, or how it writes.
@@ -149,7 +138,7 @@ func changeSetting(s catalog.Symbol, record int) Setting {
 	switch {
 	case namesAccess(s):
 		return setting
-	case heuristic.LibraryPublish.Matches(spell(s)):
+	case heuristic.LibraryPublish.Matches(s.Qualified()):
 		return publishSetting(s)
 	}
 	setting.Choices = []Choice{
@@ -179,5 +168,5 @@ func receiveSetting(s catalog.Symbol, n *ir.Node) Setting {
 		}
 		list = append(list, Choice{entry, m.Condition})
 	}
-	return Setting{Symbol: spell(s), Likely: list[len(list)-1].Entry, Harmless: list[0].Entry, Choices: list, Advice: chooseAdvice}
+	return Setting{Symbol: s.Qualified(), Likely: list[len(list)-1].Entry, Harmless: list[0].Entry, Choices: list, Advice: chooseAdvice}
 }

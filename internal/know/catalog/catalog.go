@@ -26,6 +26,8 @@ type Catalog struct {
 	required []Requirement
 	// schemaPaths lists the patterns under paths.schema.
 	schemaPaths []Named
+	// confirmed lists the functions under guesses.
+	confirmed []NamedSymbol
 }
 
 // Builtin returns the libraries that deliverylint knows. The file of a library
@@ -66,7 +68,7 @@ func (c *Catalog) With(file string, data []byte) (*Catalog, *Config, error) {
 	return &Catalog{
 		shelf: c.shelf, own: own.over(c.own), outbox: names,
 		inboxes: slices.Concat(c.inboxes, cfg.Inbox.Tables), required: slices.Concat(c.required, cfg.Required),
-		schemaPaths: slices.Concat(c.schemaPaths, cfg.Schema),
+		schemaPaths: slices.Concat(c.schemaPaths, cfg.Schema), confirmed: slices.Concat(c.confirmed, cfg.Confirmed),
 	}, cfg, nil
 }
 
@@ -76,6 +78,14 @@ func (c *Catalog) SchemaPaths() (patterns []relpath.Pattern) {
 		patterns = append(patterns, relpath.NewPattern(entry.Name))
 	}
 	return patterns
+}
+
+// Confirmed returns the functions under guesses.
+func (c *Catalog) Confirmed() []NamedSymbol { return c.confirmed }
+
+// Confirms reports whether the settings confirm what is guessed about a function.
+func (c *Catalog) Confirms(function Symbol) bool {
+	return slices.ContainsFunc(c.confirmed, func(n NamedSymbol) bool { return n.Symbol == function })
 }
 
 // inherit completes a user's entry from the built-in one that it overrides. The options of a call

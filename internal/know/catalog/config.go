@@ -24,6 +24,8 @@ type Config struct {
 	Outbox, Inbox Names
 	// Required are the entries under require.
 	Required []Requirement
+	// Confirmed are the functions under guesses.
+	Confirmed []NamedSymbol
 }
 
 // RuleSetting turns a rule on or off, or sets its tier.
@@ -89,6 +91,8 @@ func sections(rules []string) []field[userFile] {
 			mapOf(intentSchema()), func(p *problems, c *userFile, v pair) { p.readTopics(&c.entries, v) }},
 		{"publishers", "The guarantees that messages need or have, by the full name of the function that sends them.",
 			keyedBy(schema{"pattern": symbolPattern}, intentSchema()), func(p *problems, c *userFile, v pair) { p.readPublishers(&c.entries, v) }},
+		{"guesses", "The functions whose role, guessed from a name, may make a finding in a large module.",
+			keyedBy(schema{"pattern": symbolPattern}, enum(confirmed)), (*problems).readGuesses},
 		{"require", "The rules that all code must follow. What cannot be verified is reported too.",
 			objectOf(requireFields()), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Config, requireFields()) }},
 		{"version", "The version of this format. It may be left out.", schema{"const": 1}, (*problems).readVersion},
@@ -156,6 +160,20 @@ func (p *problems) readRules(cfg *userFile, section pair) {
 func (p *problems) readDisabledPaths(cfg *Config, section pair) {
 	for _, v := range p.mapping(section.value, section.key) {
 		cfg.Disabled = append(cfg.Disabled, RulePaths{Named{v.key, p.source(v.line)}, p.named(v)})
+	}
+}
+
+// confirmed is the only value under guesses. A wrong guess needs no entry.
+const confirmed = "confirmed"
+
+func (p *problems) readGuesses(cfg *userFile, section pair) {
+	for _, v := range p.mapping(section.value, section.key) {
+		sym, err := ParseSymbol(v.key)
+		if err != nil {
+			p.add(v.line, "%v", err)
+		} else if p.oneOf(v, confirmed) != "" {
+			cfg.Confirmed = append(cfg.Confirmed, NamedSymbol{Symbol: sym, Source: p.source(v.line)})
+		}
 	}
 }
 

@@ -31,6 +31,17 @@ func ParseSymbol(s string) (Symbol, error) {
 	return checked(sym, s)
 }
 
+// Qualified returns s in the form that [ParseSymbol] reads without ambiguity, or "" if s is zero.
+func (s Symbol) Qualified() string {
+	switch {
+	case s.Name == "":
+		return ""
+	case s.Type == "":
+		return s.Package + "." + s.Name
+	}
+	return "(" + s.Package + "." + s.Type + ")." + s.Name
+}
+
 func parseMethod(s, rest string) (Symbol, error) {
 	receiver, name, ok := strings.Cut(strings.TrimPrefix(rest, "*"), ").")
 	dot := strings.LastIndex(receiver, ".")

@@ -63,6 +63,7 @@ func (set *Set) addWebhook(f *ir.Func, broker string, basis webhookBasis) {
 	set.addHandler(f.Symbol, h)
 	if stored := set.roots[f.Symbol]; stored.Discovery == ByWebhook { // another check may have added it first
 		stored.addSender(broker)
+		stored.ByName = stored.ByName && h.ByName
 		set.roots[f.Symbol] = stored
 	}
 }

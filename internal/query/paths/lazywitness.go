@@ -20,10 +20,22 @@ type lazyWitness struct {
 	// sites holds the numbers of the reported calls if all members are adopted, or is nil.
 	// Such witnesses accumulate through callers, so their sets can be large.
 	sites *big.Int
+	// isGuess reports whether all members are guesses.
+	isGuess bool
+}
+
+// replaces reports whether l takes the place of old. If both or neither are guesses, the result is preferred.
+func (l *lazyWitness) replaces(old *lazyWitness, preferred bool) bool {
+	if l.isGuess != old.isGuess {
+		return old.isGuess
+	}
+	return preferred
 }
 
 // lazy wraps w, whose path must not be empty.
-func lazy(w Witness) *lazyWitness { return &lazyWitness{call: w.Path[0], built: &w} }
+func lazy(w Witness) *lazyWitness {
+	return &lazyWitness{call: w.Path[0], built: &w, isGuess: w.isGuess}
+}
 
 // get returns the first member of l.
 func (l *lazyWitness) get() Witness {
@@ -73,7 +85,7 @@ func (l *lazyWitness) union(other *lazyWitness) *lazyWitness {
 		}
 		sites = new(big.Int).Or(l.sites, other.sites)
 	}
-	return &lazyWitness{call: l.call, inner: l, other: other, sites: sites}
+	return &lazyWitness{call: l.call, inner: l, other: other, sites: sites, isGuess: l.isGuess && other.isGuess}
 }
 
 func isSubset(a, b *big.Int) bool {
@@ -88,7 +100,7 @@ func isSubset(a, b *big.Int) bool {
 // seenFrom returns the members of l, prefixed with a call of their function.
 func (l *lazyWitness) seenFrom(call ir.Call) *lazyWitness {
 	if l.outer == nil || l.outer.call != call {
-		l.outer = &lazyWitness{call: call, inner: l, sites: l.sites}
+		l.outer = &lazyWitness{call: call, inner: l, sites: l.sites, isGuess: l.isGuess}
 	}
 	return l.outer
 }

@@ -102,11 +102,13 @@ func (p *Path) SuspectAlways(category string, tx int, bit Bits) {
 func (p *Path) Mark(category string, bit Bits) { p.Suspect(category, -1, bit, true) }
 
 func (p *Path) pair(x pending) {
-	switch {
-	case p.local(x.tx)&x.bit != 0:
+	if p.local(x.tx)&x.bit != 0 {
 		first, _ := p.witnessOf(x.tx, x.bit)
-		p.w.report(p.act, x.category, first, p.now, x.atFirst, p.Local)
-	case p.act.inherits(p.State, x.tx, x.bit):
+		if p.w.report(p.act, x.category, first, p.now, x.atFirst, p.Local); !first.isGuess {
+			return // otherwise a caller may have a real witness
+		}
+	}
+	if p.act.inherits(p.State, x.tx, x.bit) {
 		x.second, x.bits = p.now, p.Local
 		p.act.addPending(x)
 	}

@@ -326,11 +326,14 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 		if tx >= len(s.Txs) {
 			continue
 		}
-		switch at := (ir.Call{Func: act.f, Node: n}); {
-		case s.local(tx)&p.bit != 0:
+		at := ir.Call{Func: act.f, Node: n}
+		if s.local(tx)&p.bit != 0 {
 			first, _ := s.witnessOf(tx, p.bit)
-			w.report(act, p.category, first, r.secondAt(i, at), p.atFirst, p.bits|s.Local)
-		case act.inherits(s, tx, p.bit) && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)):
+			if w.report(act, p.category, first, r.secondAt(i, at), p.atFirst, p.bits|s.Local); !first.isGuess {
+				continue
+			}
+		}
+		if act.inherits(s, tx, p.bit) && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)) {
 			act.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, always: p.always, second: r.secondAt(i, at), bits: p.bits | s.Local})
 		}
 	}
@@ -442,7 +445,11 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 	}
 	replaced := offered &^ merged
 	for _, old := range out.witness {
-		if int(old.tx) == id && old.bit&had&replaced != 0 && (old.bit&w.opts.LatestWitness == 0 || w.latestAt(act.f, n) == 0) {
+		if int(old.tx) != id || old.bit&had&replaced == 0 {
+			continue
+		}
+		isLatest := old.bit&w.opts.LatestWitness != 0 && w.latestAt(act.f, n) != 0
+		if !e.witness.find(scopedBit{int32(innerID), old.bit}).replaces(old.lazyWitness, isLatest) {
 			replaced &^= old.bit
 		}
 	}

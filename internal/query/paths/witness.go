@@ -13,6 +13,9 @@ type Witness struct {
 	Effect *ir.Effect
 	// Dropped reports whether a call on the path discards its error.
 	Dropped bool
+	// isGuess reports whether the effect is a guess that makes no finding; see [ir.Program.DistrustsCall].
+	// Such a witness never takes the place of another.
+	isGuess bool
 	// owner is the number of frames from the function that adopted the witness to the
 	// end of the path, or 0 if none did.
 	owner int
@@ -139,11 +142,11 @@ func (ws witnesses) find(k scopedBit) *lazyWitness {
 }
 
 // put records w for k. An existing witness is replaced only if the bit is in
-// latest.
+// latest, or if it is a guess.
 func (ws *witnesses) put(k scopedBit, w *lazyWitness, latest Bits) {
-	for i := range *ws {
-		if (*ws)[i].scopedBit == k {
-			if k.bit&latest != 0 {
+	for i, old := range *ws {
+		if old.scopedBit == k {
+			if w.replaces(old.lazyWitness, k.bit&latest != 0) {
 				(*ws)[i].lazyWitness = w
 			}
 			return
@@ -159,7 +162,7 @@ func (ws *witnesses) mergeLatest(other witnesses, latest Bits) {
 		if x.bit&latest == 0 {
 			continue
 		}
-		if old := ws.find(x.scopedBit); old != nil && x.call.Node.ID > old.call.Node.ID {
+		if old := ws.find(x.scopedBit); old != nil && x.replaces(old, x.call.Node.ID > old.call.Node.ID) {
 			ws.put(x.scopedBit, x.lazyWitness, latest)
 		}
 	}

@@ -25,7 +25,7 @@ func Comments(m Module, reportsOn func(file string) bool) (warnings []string) {
 		funcs := map[catalog.Symbol][]*ir.Func{}
 		for f := range m.Program.IR.All() {
 			if f.Parent == "" && !f.Synthetic {
-				funcs[settingsSymbol(f.Symbol)] = append(funcs[settingsSymbol(f.Symbol)], f)
+				funcs[ir.SettingsSymbol(f.Symbol)] = append(funcs[ir.SettingsSymbol(f.Symbol)], f)
 			}
 		}
 		return funcs
@@ -47,7 +47,7 @@ func Comments(m Module, reportsOn func(file string) bool) (warnings []string) {
 						why = "it must stand directly above a declared function or method"
 					case *ast.FuncDecl:
 						if fn, ok := p.Info.Defs[owner.Name].(*types.Func); ok {
-							why = idleFunction(m.Program, d, declared()[settingsSymbol(ssax.FuncKey(fn))])
+							why = idleFunction(m.Program, d, declared()[ir.SettingsSymbol(ssax.FuncKey(fn))])
 						}
 					case *ast.Field:
 						if _, isMethod := p.Info.Defs[owner.Names[0]].(*types.Func); d.Verb == directive.Periodic && !isMethod {
@@ -101,7 +101,7 @@ func idleFunction(prog *engine.Result, d directive.Directive, instances []*ir.Fu
 	// Code that was not read may do anything.
 	mayMatter := func(c ir.Call) bool {
 		n := c.Node
-		isRead := prog.IR.Funcs[n.Static] != nil || n.IsBuiltin() || n.Static != "" && catalog.HasStdlibForm(settingsSymbol(n.Static).Package)
+		isRead := prog.IR.Funcs[n.Static] != nil || n.IsBuiltin() || n.Static != "" && catalog.HasStdlibForm(ir.SettingsSymbol(n.Static).Package)
 		return len(n.Effects) > 0 || !isRead
 	}
 	if prog.Summary.Reach(f.Symbol) == 0 && !cfg.Reaches(mayMatter, callees, f.CallSites()...) {

@@ -70,6 +70,11 @@ func Entries(m Module, sites []verdict.Result) (idle []Entry) {
 			idle = append(idle, e)
 		}
 	}
+	for _, entry := range m.Settings.Catalog.Confirmed() {
+		if why := c.guess(entry.Symbol); why != "" {
+			idle = append(idle, Entry{catalog.Named{Name: entry.Symbol.String(), Source: entry.Source}, why, true})
+		}
+	}
 	slices.SortStableFunc(idle, func(a, b Entry) int { return settings.CompareSources(a.Source, b.Source) })
 	return idle
 }
@@ -237,6 +242,22 @@ func (c *entryChecker) function(entry catalog.Fact) (why string, isAbsent bool) 
 	return "", false
 }
 
+// guess checks an entry under guesses. A rule may guess the role of any function of the module.
+func (c *entryChecker) guess(function catalog.Symbol) (why string) {
+	if !c.Program.IR.Large {
+		return fmt.Sprintf("the entry for %s has no effect: the module is small, so guesses need no confirmation", function)
+	}
+	for f := range c.Program.IR.All() {
+		isGuessed := func(n *ir.Node) bool {
+			return n.HasEffect((*ir.Effect).IsGuess) && ir.Call{Func: f, Node: n}.CalleeSymbol() == function
+		}
+		if f.Any(isGuessed) || strings.Contains(f.Symbol, function.Name) && f.DeclaredSymbol() == function {
+			return ""
+		}
+	}
+	return fmt.Sprintf("the entry for %s has no effect: nothing is guessed about that name", function)
+}
+
 // passesThrough reports whether a function is on the path to a publish.
 func (c *entryChecker) passesThrough(path []ir.Call, function catalog.Symbol) bool {
 	return slices.ContainsFunc(path, func(at ir.Call) bool {
@@ -269,7 +290,7 @@ func usedFunctions(prog *engine.Result) map[catalog.Symbol]bool {
 	}
 	for name, isUsed := range names {
 		if isUsed {
-			used[settingsSymbol(name)] = true
+			used[ir.SettingsSymbol(name)] = true
 		}
 	}
 	return used

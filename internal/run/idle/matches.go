@@ -23,7 +23,7 @@ func Matches(p *engine.Result, fact catalog.Fact) (list []token.Position) {
 		if f := p.IR.Funcs[name]; f != nil && f.Parent != "" {
 			return false
 		}
-		return settingsSymbol(name) == fact.Function
+		return ir.SettingsSymbol(name) == fact.Function
 	}
 	isOnTable := func(e ir.Effect) bool {
 		return slices.ContainsFunc(e.TableNames(), func(name string) bool {
@@ -55,10 +55,4 @@ func Matches(p *engine.Result, fact catalog.Fact) (list []token.Position) {
 // calleeNames returns the names of the function, method or field that n calls, and of its possible callees.
 func calleeNames(p *engine.Result, f *ir.Func, n *ir.Node) []string {
 	return append([]string{n.Static, "(" + n.Iface + ")." + n.Method, ir.WithoutTypeArgs(n.Dynamic.FieldKey())}, p.Calls.PossibleCallees(f, n)...)
-}
-
-// settingsSymbol returns the declaration that has the given name in the IR, or the zero Symbol.
-func settingsSymbol(name string) catalog.Symbol {
-	symbol, _ := catalog.ParseSymbol(ir.WithoutTypeArgs(ir.DeclaredName(name)))
-	return symbol
 }

@@ -165,5 +165,6 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 	if err != nil {
 		return nil, nil, err
 	}
+	program.IR.Large = j.isLarge(cfg)
 	return &Module{set, res, program, j}, slices.Concat(res.Errors, errs), nil
 }

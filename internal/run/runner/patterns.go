@@ -49,6 +49,9 @@ func (j job) module(cfg Config) *repo.Module { return cfg.repository().Module(Mo
 // inputs returns the roots of the modules whose directories j reads.
 func (j job) inputs(cfg Config) []string { return cfg.repository().Inputs(ModuleRoot(j.dir)) }
 
+// isLarge reports whether guesses from names make no findings in the module of j.
+func (j job) isLarge(cfg Config) bool { return cfg.repository().IsLarge(ModuleRoot(j.dir)) }
+
 // environ returns the environment in which the go command loads j.
 func (j job) environ(cfg Config) []string {
 	if j.module(cfg).IsOmitted {

@@ -48,6 +48,10 @@ const Template = `## Settings of deliverylint. "deliverylint config check" valid
 # publishers:
 #   (example.com/shop/search.Feed).Send: {delivery: repaired, reason: nightly reindex}
 
+## Guesses from names that may make findings in a large module. -unknown lists them.
+# guesses:
+#   (example.com/shop/events.Sink).Emit: confirmed
+
 ## Rules and categories: on (with the default severity), off, error or warning.
 # rules:
 #   earlyack/on-failure: "off"
