@@ -29,6 +29,9 @@ func (c *Cases) Run(t *testing.T) {
 	for _, topic := range c.topics(list) {
 		t.Run(topic, func(t *testing.T) { c.runTopic(t, topic, now, list) })
 	}
+	if !testing.Short() {
+		t.Run("package patterns", c.checkPatterns)
+	}
 }
 
 func (c *Cases) differences(found []finding.Finding) []observed {

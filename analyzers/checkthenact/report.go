@@ -77,7 +77,7 @@ func (c *checker) violationFinding(g *guard.Check, v violation, at ir.Call) find
 // callerSteps returns a step for each call of a helper that may handle a message, if there are several.
 func (c *checker) callerSteps(helper *ir.Func) (steps []finding.Step) {
 	for _, call := range c.p.Calls.Edges().Callers[helper] {
-		if call.Node.Pos.Line > 0 && c.pass.InScope(call.Func) && c.p.Handlers.Reaches(call.Func.Symbol) {
+		if call.Node.Pos.Line > 0 && c.pass.IsOwn(call.Func) && c.p.Handlers.Reaches(call.Func.Symbol) {
 			steps = append(steps, check.Step(call.Node, "relies on this check"))
 		}
 	}

@@ -46,7 +46,7 @@ func (c *checker) reportLostRetries() {
 		}
 	}
 	for f := range c.p.IR.All() {
-		if !c.pass.InScope(f) || !c.p.Handlers.Reaches(f.Symbol) || c.declaredLoss(f).IsValid() {
+		if !c.pass.IsOwn(f) || !c.p.Handlers.Reaches(f.Symbol) || c.declaredLoss(f).IsValid() {
 			continue
 		}
 		h, _ := c.p.Handlers.Root(f.Symbol)

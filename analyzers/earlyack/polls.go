@@ -32,7 +32,7 @@ func commitsAtNextPoll(h handlers.Handler) bool {
 //	for _, r := range fetches.Records() { save(r); client.CommitUncommittedOffsets(ctx) }
 func (c *checker) assessPollCommits() {
 	for _, at := range c.p.IR.Select(settle.CommitsPoll) {
-		if !c.pass.InScope(at.Func) || c.pass.Covers(at.Node) {
+		if !c.pass.IsOwn(at.Func) || c.pass.Covers(at.Node) {
 			continue
 		}
 		path, work := c.recordLoopAround([]ir.Call{at}, map[ir.Call]bool{at: true})

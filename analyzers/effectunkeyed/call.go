@@ -44,7 +44,7 @@ func (c *checker) newCall(chain *paths.Chain, level int) *call {
 		}
 		wraps := c.prog.Summary.Reach(callee.Symbol)&(ir.Reads|ir.Writes|ir.Receives) == 0 && (external < 2 || callee.Package != at.Func.Package)
 		canBeSite := at.Node.Pos.Line > 0 && callee.Parent != at.Func.Symbol
-		if canBeSite && (wraps || !c.pass.InScope(callee) || c.prog.IR.Generated[callee.Pos.File]) {
+		if canBeSite && (wraps || !c.pass.IsOwn(callee) || c.prog.IR.Generated[callee.Pos.File]) {
 			break
 		}
 		level++

@@ -168,7 +168,7 @@ func (r inTransaction) Handle(p *paths.Path, ev paths.Event) {
 func (c *checker) checkTransactions() {
 	roots := slices.DeleteFunc(slices.Clone(c.prog.IR.Order), func(symbol string) bool {
 		f := c.prog.IR.Funcs[symbol]
-		return !c.prog.Summary.Reach(symbol).Has(ir.Transacts) || !c.pass.InScope(f) || !f.Any(c.callsOut)
+		return !c.prog.Summary.Reach(symbol).Has(ir.Transacts) || !c.pass.IsOwn(f) || !f.Any(c.callsOut)
 	})
 	for rule := (inTransaction{map[*ir.Node]bool{}}); len(roots) > 0; {
 		candidates := c.pass.NewWalker(rule).WalkFunc(roots...)

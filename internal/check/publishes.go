@@ -92,7 +92,7 @@ func (p *Pass) ReportSetting(s producer.Setting, category, message string, affec
 	for _, path := range affected {
 		at := path[len(path)-1]
 		step := finding.Step{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " publishes through that producer"}
-		if p.InScope(at.Func) && !slices.Contains(f.Flow, step) {
+		if p.IsOwn(at.Func) && !slices.Contains(f.Flow, step) {
 			f.Flow = append(f.Flow, step)
 		}
 	}

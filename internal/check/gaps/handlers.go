@@ -246,13 +246,13 @@ func (f *finder) libraryReceivers(wanted func(broker string) bool) map[*ir.Func]
 	}
 	var direct []*ir.Func
 	for fn := range f.prog.IR.All() {
-		if !f.prog.IR.Targets[fn.Package] && fn.Any(receives) {
+		if !f.prog.IR.Own[fn.Package] && fn.Any(receives) {
 			direct = append(direct, fn)
 		}
 	}
 	callers := func(fn *ir.Func) (list []*ir.Func) {
 		for _, call := range f.prog.Calls.Edges().Callers[fn] {
-			if !f.prog.IR.Targets[call.Func.Package] {
+			if !f.prog.IR.Own[call.Func.Package] {
 				list = append(list, call.Func)
 			}
 		}

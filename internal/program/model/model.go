@@ -51,8 +51,10 @@ func Shared[T any](p *Program) *T {
 	return memo.Get(&p.shared, any((*T)(nil)), func(any) any { return new(T) }).(*T)
 }
 
-// IsTarget reports whether results in f are wanted. In a shared module, they are only if this
-// service can run f.
-func (p *Program) IsTarget(f *ir.Func) bool {
-	return p.IR.Targets[f.Package] && !(p.IR.Shared[f.Package] && p.Handlers.IsDeadCode(f))
+// IsOwn reports whether f is part of the service. In a shared module, it is only if the service can run it.
+func (p *Program) IsOwn(f *ir.Func) bool {
+	return p.IR.Own[f.Package] && !(p.IR.Shared[f.Package] && p.Handlers.IsDeadCode(f))
 }
+
+// IsTarget reports whether results in f are wanted.
+func (p *Program) IsTarget(f *ir.Func) bool { return p.IR.Targets[f.Package] && p.IsOwn(f) }
