@@ -5,6 +5,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -119,9 +121,12 @@ func (w claimedWork) commitsWithWork() bool {
 // mayReopen reports whether a committed claim may still admit a redelivery: the module updates its table,
 // as for a state or a lease, or the handler deletes the row again. Such claims are left to analyzeCheck.
 func (w claimedWork) mayReopen(e claimedEffect) bool {
+	changesValue := func(c sqltext.Column) bool { // unlike SET id = t.id, which only lets RETURNING yield the old row
+		return c.From != sqltext.FromColumnRef || heuristic.Unqualified(c.Ref) != c.Name
+	}
 	updates := func(x guard.Access) bool {
 		if s := x.Effect.Statement; s != nil && len(s.ConflictSet) > 0 {
-			return true
+			return s.Partial || slices.ContainsFunc(s.ConflictSet, changesValue)
 		}
 		return x.Effect.Op == catalog.Update || x.Op == ir.KeySet
 	}
