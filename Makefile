@@ -168,7 +168,8 @@ snapshot:
 	$(call tool,snapshot) -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # Time, memory, limits, unknown sites and gaps of each checkout in REPOS. ARGS='-old main'
-# adds the same for another build. Then runs each command on each checkout, and reports the crashes.
+# adds the same for another build. Then runs each command on each checkout. It fails for a crash, an
+# internal error, a timeout or a costly module, so run it before a release; see test/corpus/README.md.
 survey:
 	$(call tool,snapshot) -survey -new $(NEW) -repos $(REPOS) $(ARGS)
 

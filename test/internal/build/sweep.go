@@ -41,6 +41,9 @@ var briefCommands = []string{
 // internalError matches the line that reports a panic, recovered or not.
 var internalError = regexp.MustCompile(`.*(internal error (in|while) |runtime error: ).*|(?m)^(panic: |fatal error: |goroutine \d+ \[).*`)
 
+// InternalError returns the first line of text that reports a panic, or "".
+func InternalError(text string) string { return internalError.FindString(text) }
+
 // Sweep runs each command on a copy of m that has one uncommitted change, and looks for faults
 // of deliverylint itself. Findings, and packages that do not load, are no such faults.
 // Each command gets the flags too.
@@ -87,7 +90,7 @@ func (b *Build) sweepOne(m Module, command string, flags []string, cache string)
 		return SweptRun{}, err
 	}
 	run := SweptRun{Command: command, Exit: cmd.ProcessState.ExitCode(), Stderr: stderr.String()}
-	if line := internalError.FindString(run.Stderr); line != "" {
+	if line := InternalError(run.Stderr); line != "" {
 		run.Faults = append(run.Faults, line)
 	}
 	if run.Exit < 0 || run.Exit > 2 {
@@ -111,7 +114,7 @@ func reportFaults(text string) (faults []string) {
 		return []string{err.Error()}
 	}
 	for _, e := range report.Errors {
-		if line := internalError.FindString(e.Message); line != "" {
+		if line := InternalError(e.Message); line != "" {
 			faults = append(faults, line)
 		}
 	}

@@ -18,8 +18,11 @@
 //	make survey REPOS=~/checkouts
 //
 // The exit code is 0 if the builds agree, 1 if they differ, and 2 if a module
-// could not be compared or, in a survey, gave no complete report, an internal error or a finding
-// without a position, or has a write that missinginbox leaves to checkthenact and that rule does not examine.
+// could not be compared. A survey exits with 2 if a module
+//
+//   - crashes, times out, or gives an internal error or a finding without a position;
+//   - has over 50,000 lines, and takes more than 1.5 times the CPU time for each line that -reference takes; or
+//   - has a write that missinginbox leaves to checkthenact, and that this rule does not examine.
 package main
 
 import (
@@ -51,6 +54,7 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 		names    = flags.String("parts", "findings,fingerprints,messages,fixes,verdicts,handlers,effects", "comma-separated `list` of parts to compare; add vet to run go vet too")
 		repos    = flags.String("repos", "", "compare every module of the checkouts in `folder`")
 		isSurvey = flags.Bool("survey", false, "print the cost, limits and unknown sites of each checkout instead of differences")
+		standard = flags.String("reference", "element-hq+dendrite", "with -survey, the `checkout` with whose cost those of the others are compared")
 		isSweep  = flags.Bool("sweep", true, "with -survey, also run each command on a copy of each checkout, and report the crashes")
 		testdata = flags.Bool("testdata", true, "compare the test data and the example")
 		save     = flags.String("save", "", "save the results of the new build in `folder` (default below bin/builds)")
@@ -79,7 +83,7 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 			}
 		})
 		modules = outermost(modules)
-		err := survey(w, specs, *save, modules)
+		err := survey(w, specs, *save, *standard, modules)
 		if *isSweep {
 			err = errors.Join(err, sweep(w, *newSpec, modules))
 		}

@@ -54,6 +54,7 @@ func measure(r build.Result) measurement {
 	for _, match := range limitLine.FindAllStringSubmatch(r.Stderr, -1) {
 		m.limits = append(m.limits, match[1])
 	}
+	m.failure = build.InternalError(r.Stderr) // such as that of a fix, which is only a warning
 	report, err := build.ParseReport(r.Output)
 	if err != nil {
 		line, _, _ := strings.Cut(r.Stderr, "\n")
@@ -94,8 +95,8 @@ func droppedWrites(report *build.Report) (dropped []build.Position) {
 }
 
 // survey runs each build on each module and prints the measurements. The results of the
-// last build go to saveDir, if that is set.
-func survey(w io.Writer, specs []string, saveDir string, modules []build.Module) error {
+// last build go to saveDir, if that is set, and its costs are compared with that of the module reference.
+func survey(w io.Writer, specs []string, saveDir, reference string, modules []build.Module) error {
 	if len(modules) == 0 {
 		return errors.New("-survey needs -repos")
 	}
@@ -113,6 +114,7 @@ func survey(w io.Writer, specs []string, saveDir string, modules []build.Module)
 		builds, unknown, causes = append(builds, b), append(unknown, map[string]int{}), append(causes, map[string]int{})
 	}
 	var errs []error
+	var costs []cost
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "module\tbuild\tlines\texit\tCPU s\tload\tlower\trules\tfixes\tMB\tfindings\tunknown\twrites\tgaps\tlimits")
 	for _, module := range modules {
@@ -127,6 +129,9 @@ func survey(w io.Writer, specs []string, saveDir string, modules []build.Module)
 			m, sites := measure(r), 0
 			if m.failure != "" {
 				errs = append(errs, fmt.Errorf("%s with %s: %s", module.Name(), specs[i], m.failure))
+			}
+			if i == len(builds)-1 {
+				costs = append(costs, cost{module.Name(), lines, r.CPU})
 			}
 			for _, write := range m.dropped {
 				errs = append(errs, fmt.Errorf("%s with %s: %s: missinginbox leaves this write to checkthenact, which says nothing", module.Name(), specs[i], write))
@@ -147,7 +152,7 @@ func survey(w io.Writer, specs []string, saveDir string, modules []build.Module)
 			fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\t%s\n", m.memory, m.findings, sites, m.census, strings.Join(m.census.gaps, ","), strings.Join(m.limits, ","))
 		}
 	}
-	errs = append(errs, table.Flush())
+	errs = append(errs, table.Flush(), checkCosts(w, costs, reference))
 	for i, spec := range specs {
 		printCounts(w, "unknown sites of "+spec, unknown[i])
 		printCounts(w, "modules by what "+spec+" read of their handlers' writes", causes[i])
@@ -172,14 +177,20 @@ func outermost(modules []build.Module) []build.Module {
 	})
 }
 
-// countLines counts the lines of Go in m outside tests and vendored code.
+// countLines counts the lines of Go in m outside tests, vendored code and other modules.
 func countLines(m build.Module) (lines int, err error) {
 	files := os.DirFS(filepath.Join(m.Checkout, m.Path))
+	hasGoMod := func(dir string) bool {
+		_, err := fs.Stat(files, path.Join(dir, "go.mod"))
+		return err == nil
+	}
 	err = fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
 		case d.IsDir() && slices.Contains(build.SkippedFolders, path.Base(name)):
+			return fs.SkipDir
+		case d.IsDir() && name != "." && hasGoMod(name):
 			return fs.SkipDir
 		case !d.Type().IsRegular(), path.Ext(name) != ".go", strings.HasSuffix(name, "_test.go"):
 			return nil

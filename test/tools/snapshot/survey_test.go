@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"reflect"
 	"strings"
 	"testing"
@@ -23,9 +24,10 @@ func TestMeasure(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	for want, r := range map[string]build.Result{
-		"no report: panic": {Stderr: "panic: oops\ngoroutine 1"},
-		"earlyack failed":  {Output: `{"errors": [{"message": "earlyack failed: nil map"}]}`},
-		"timed out":        {Output: `{"errors": [{"message": "timed out after 5m0s: earlyack did not finish"}]}`},
+		"no report: panic":                     {Stderr: "panic: oops\ngoroutine 1"},
+		"warning: the search for fixes failed": {Stderr: "warning: the search for fixes failed: internal error in f", Output: "{}"},
+		"earlyack failed":                      {Output: `{"errors": [{"message": "earlyack failed: nil map"}]}`},
+		"timed out":                            {Output: `{"errors": [{"message": "timed out after 5m0s: earlyack did not finish"}]}`},
 	} {
 		if got := measure(r).failure; !strings.HasPrefix(got, want) {
 			t.Errorf("failure = %q, want %q", got, want)
@@ -69,5 +71,23 @@ func TestOutermost(t *testing.T) {
 	got := outermost([]build.Module{root, {Checkout: "a", Path: "tools"}, sibling})
 	if want := []build.Module{root, sibling}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestCosts(t *testing.T) {
+	reference := cost{"a", 100_000, 20 * time.Second}
+	for _, test := range []struct {
+		costs []cost
+		want  string
+	}{
+		{[]cost{reference, {"b", 200_000, 59 * time.Second}, {"small", 50_000, time.Hour}}, ""},
+		{[]cost{reference, {"b", 200_000, 62 * time.Second}}, "b: a line costs 1.55 times as much as in a"},
+		{[]cost{{"b", 200_000, time.Second}}, "the costs were not checked"},
+		{[]cost{{"small", 1_000, time.Hour}}, ""},
+	} {
+		err := checkCosts(io.Discard, test.costs, "a")
+		if (err == nil) != (test.want == "") || err != nil && !strings.HasPrefix(err.Error(), test.want) {
+			t.Errorf("%v: got %v, want %q", test.costs, err, test.want)
+		}
 	}
 }
