@@ -7,37 +7,43 @@ import "github.com/deliverylint/deliverylint/internal/ir"
 // The order of two queries depends only on the two calls at which their paths part. So one query
 // stands for all below a call, and a comparison with thousands costs only as much as the calls along one path.
 type callTree struct {
-	first    Query // the first that has passed through this call
+	// queries are those whose paths begin with the same depth calls.
+	queries []Query
+	depth   int
+	// children holds them by their next call, once split has run. in lists the children by the function
+	// of that call, since paths that enter different callees have no order.
 	children map[ir.Call]*callTree
-	// in holds the children by their function, since paths that part at a dynamic call have no order.
-	in map[*ir.Func][]*callTree
+	in       map[*ir.Func][]*callTree
 }
 
-func newCallTree(queries []Query) *callTree {
-	root := new(callTree)
-	for _, q := range queries {
-		t := root
-		for _, call := range q.Path {
-			if t.children == nil {
-				t.children, t.in = map[ir.Call]*callTree{}, map[*ir.Func][]*callTree{}
-			}
-			if t.children[call] == nil {
-				t.children[call] = &callTree{first: q}
-				t.in[call.Func] = append(t.in[call.Func], t.children[call])
-			}
-			t = t.children[call]
-		}
+// split fills in the children of t, unless it has them. Most branches of a tree are never entered.
+func (t *callTree) split() {
+	if t.children != nil {
+		return
 	}
-	return root
+	t.children, t.in = map[ir.Call]*callTree{}, map[*ir.Func][]*callTree{}
+	for _, q := range t.queries {
+		if len(q.Path) == t.depth {
+			continue
+		}
+		call := q.Path[t.depth]
+		child := t.children[call]
+		if child == nil {
+			child = &callTree{depth: t.depth + 1}
+			t.children[call], t.in[call.Func] = child, append(t.in[call.Func], child)
+		}
+		child.queries = append(child.queries, q)
+	}
 }
 
 // anyBeside reports whether match holds for a query of t whose path parts from that of q within a
 // function. Its result must depend only on the calls at which they part.
 func (t *callTree) anyBeside(q Query, match func(Query) bool) bool {
 	for _, call := range q.Path {
+		t.split()
 		next := t.children[call]
 		for _, child := range t.in[call.Func] {
-			if child != next && match(child.first) {
+			if child != next && match(child.queries[0]) {
 				return true
 			}
 		}

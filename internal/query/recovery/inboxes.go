@@ -125,7 +125,7 @@ func (ix *Index) describeWork(w *Relay, q Query) InboxWork {
 	work, steps := InboxWork{Query: q}, ix.stepsAround(w, q)
 	txs := paths.TransactionsOf(ix.prog)
 	mayStayHidden := false
-	for _, claim := range steps.Claims {
+	for _, claim := range steps.Claims() {
 		if txs.Share(claim.Path, q.Path) == paths.Together {
 			work.Mark, work.Sharing = claim, paths.Together
 			return work

@@ -42,7 +42,7 @@ func (ix *Index) JobClaims() (claims []JobClaim) {
 				continue
 			}
 			steps := ix.stepsAround(w, work)
-			for _, claim := range steps.Claims {
+			for _, claim := range steps.Claims() {
 				claims = append(claims, JobClaim{Claim: claim, Work: call, Marking: steps.checkClaim(work, claim)})
 			}
 		}
@@ -154,7 +154,7 @@ func (ix *Index) stuckJobOf(w *Relay) (job StuckJob, ok bool) {
 			continue // it records a failure or cleans up the table
 		}
 		steps := ix.stepsAround(w, end.Query)
-		for _, claim := range steps.Claims {
+		for _, claim := range steps.Claims() {
 			if steps.isOnlyEndedBy(claim, end) {
 				return StuckJob{Claim: claim, End: end}, true
 			}

@@ -31,7 +31,7 @@ func (s *Steps) leasesToConsumer() bool {
 	isCompletion := func(m Statement) bool {
 		return m.Changes() && m.ComparesKey() && s.index.prog.Handlers.Reaches(m.Leaf().Func.Symbol) && s.completes(m)
 	}
-	return len(s.Claims) > 0 && !slices.ContainsFunc(s.Marks(), isNoLease) && len(s.index.StatementsOn(s.Table, isCompletion)) > 0
+	return len(s.Claims()) > 0 && !slices.ContainsFunc(s.Marks(), isNoLease) && len(s.index.StatementsOn(s.Table, isCompletion)) > 0
 }
 
 // mayNotExpire reports whether m takes rows before they are sent, and the query may not find them again

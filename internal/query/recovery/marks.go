@@ -29,7 +29,7 @@ func (s *Steps) marksAllWaiting(mark Statement) bool {
 		return false
 	case sql.Limited && sql.Verb == sqltext.VerbDelete, len(sql.Tables) > 1, !s.completes(mark):
 		return false
-	case len(sql.Compared) > 0 && (len(s.Claims) > 0 || !mark.Path[0].Node.InLoop): // they may be the batch that was sent
+	case len(sql.Compared) > 0 && (len(s.Claims()) > 0 || !mark.Path[0].Node.InLoop): // they may be the batch that was sent
 		return false
 	}
 	for i := range data.Params {
@@ -303,7 +303,7 @@ func (s *Steps) marksFailureAsSent(send Query, mark Statement) bool {
 		runs := func(r *Relay) bool { return slices.ContainsFunc(r.Marks(), other.Is) }
 		return other.Changes() && !runs(s.Relay) && !slices.ContainsFunc(s.index.Relays(), runs)
 	})
-	isOnlyMark := !s.countsAttempts(mark) && !slices.ContainsFunc(slices.Concat(s.Updates, elsewhere), mayMeanSent)
+	isOnlyMark := !s.countsAttempts(mark) && !slices.ContainsFunc(slices.Concat(s.Updates(), elsewhere), mayMeanSent)
 	return slices.ContainsFunc(s.completions(send), isSame) || isOnlyMark && len(s.reclaimers(mark, true)) == 0
 }
 
@@ -329,7 +329,7 @@ func (s *Steps) selectsOnlySent(read Statement, inserted []valueflow.Assignment)
 		asked := s.index.constants(read.Query, tests[0], operand)
 		return (tests[0].Op == "=" || tests[0].Op == "is") && len(set.Consts) == 1 && slices.Equal(set.Consts, asked)
 	}
-	return len(s.FinalMarks()) == 0 && slices.ContainsFunc(s.Updates, func(mark Statement) bool {
+	return len(s.FinalMarks()) == 0 && slices.ContainsFunc(s.Updates(), func(mark Statement) bool {
 		needsSuccess := func(send Query) bool {
 			return Precedes(send, mark.Query) && s.afterFailure(send, mark) == outcome.Never
 		}

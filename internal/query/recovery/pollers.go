@@ -432,7 +432,7 @@ func marksUnsentRow(x poll) verdict.Reason {
 	mayLose := func(send Query) bool {
 		return send.Path[0] == x.publish && (steps.mayDropRow(send) || x.marksRows() && mayOnlyBuffer(send))
 	}
-	if steps.hasTooManyPairs {
+	if steps.hasTooManyPairs() {
 		return verdict.RelayUnresolved.With("a loop over this table might send the message later, but is too large to be checked").At(x.Func.Pos.Start())
 	}
 	if !x.losesRows(x.Worker) && !slices.ContainsFunc(x.Deliveries(), mayLose) {

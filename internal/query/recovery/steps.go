@@ -14,55 +14,71 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
-// Steps orders the writes of a relay relative to its sends. It is read-only.
+// Steps orders the writes of a relay relative to its sends. It is read-only, and its lists must not be modified.
+//
+// They are found on first use. A function that runs a whole program is a worker of hundreds of
+// queries, each with thousands of sends, and most questions about it need neither.
 type Steps struct {
 	*Relay
-	// Claims hide rows from the query before they are sent, and Updates follow a send.
-	Claims, Updates []Statement
-
+	// Deliveries caches the method of the relay.
+	Deliveries func() []Query
 	// FinalMarks returns the updates that may complete a row, as opposed to recording a failure or
-	// pruning other rows. The caller must not modify them.
+	// pruning other rows.
 	FinalMarks func() []Statement
 
 	index        *Index
+	writes       func() orderedWrites
 	commitStates memo.Map[commitQuestion, commitState]
-	// hasTooManyPairs reports whether the sends cannot each be checked against each write. Such a
-	// function usually runs a whole program, of which one part reads the table.
-	hasTooManyPairs bool
 }
 
-// StepsOf returns the steps of r.
-func (ix *Index) StepsOf(r *Relay) *Steps { return memo.Get(&ix.steps, r, ix.findSteps) }
+type orderedWrites struct{ claims, updates []Statement }
 
-func (ix *Index) findSteps(r *Relay) *Steps {
-	s := &Steps{Relay: r, index: ix}
-	s.FinalMarks = sync.OnceValue(s.findFinalMarks)
-	read, sends := r.Reads[0], r.Deliveries()
-	tree := newCallTree(sends)
-	for _, m := range r.Marks() {
+// StepsOf returns the steps of r.
+func (ix *Index) StepsOf(r *Relay) *Steps {
+	return memo.Get(&ix.steps, r, func(r *Relay) *Steps {
+		s := &Steps{Relay: r, Deliveries: sync.OnceValue(r.Deliveries), index: ix}
+		s.writes, s.FinalMarks = sync.OnceValue(s.orderWrites), sync.OnceValue(s.findFinalMarks)
+		return s
+	})
+}
+
+// Claims returns the writes that hide rows from the query before they are sent.
+func (s *Steps) Claims() []Statement { return s.writes().claims }
+
+// Updates returns the writes that follow a send.
+func (s *Steps) Updates() []Statement { return s.writes().updates }
+
+// hasTooManyPairs reports whether the sends cannot each be checked against each write.
+func (s *Steps) hasTooManyPairs() bool {
+	return len(s.Deliveries())*(len(s.Claims())+len(s.Updates())) > limit.RelayPairs.Max()
+}
+
+func (s *Steps) orderWrites() orderedWrites {
+	var claims, updates []Statement
+	read, sends := s.Reads[0], s.Deliveries()
+	tree := &callTree{queries: sends}
+	for _, m := range s.Marks() {
 		follows := tree.anyBeside(m.Query, func(send Query) bool { return Precedes(send, m.Query) })
 		leads := tree.anyBeside(m.Query, func(send Query) bool { return leadsTo(m.Query, send) })
 		switch {
-		case slices.ContainsFunc(r.Reads, m.Is):
-			s.Claims = append(s.Claims, m)
+		case slices.ContainsFunc(s.Reads, m.Is):
+			claims = append(claims, m)
 		case Precedes(m.Query, read.Query):
 			// The update takes the rows, and the query finds them by their new owner.
 			if read.ComparesKey() || s.selectsByOwner(read, m) {
-				s.Claims = append(s.Claims, m)
+				claims = append(claims, m)
 			}
 		case follows, len(sends) == 0 && m.Path[0] != read.Path[0]:
-			s.Updates = append(s.Updates, m)
+			updates = append(updates, m)
 		case (leads || len(sends) == 0) && !cfg.OnErrorPath(m.Path) && s.Transition(read, m) != StillSelected:
-			s.Claims = append(s.Claims, m)
+			claims = append(claims, m)
 		}
 	}
-	s.hasTooManyPairs = len(sends)*(len(s.Claims)+len(s.Updates)) > limit.RelayPairs.Max()
-	s.Claims, s.Updates = slices.Clip(s.Claims), slices.Clip(s.Updates)
-	return s
+	return orderedWrites{slices.Clip(claims), slices.Clip(updates)}
 }
 
 func (s *Steps) findFinalMarks() []Statement {
-	return slices.Clip(slices.DeleteFunc(slices.Clone(s.Updates), func(m Statement) bool {
+	return slices.Clip(slices.DeleteFunc(slices.Clone(s.Updates()), func(m Statement) bool {
 		return s.Transition(s.Reads[0], m) == StillSelected || isUpkeep(m) || s.answersFailure(m)
 	}))
 }

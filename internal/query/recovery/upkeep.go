@@ -158,7 +158,7 @@ func liveRelay(m mailbox) verdict.Reason {
 func (m mailbox) nullColumn(r *Relay) string {
 	read := r.Reads[0]
 	conditions, _ := store.Conditions(read.Effect)
-	if slices.ContainsFunc(m.StepsOf(r).Claims, func(c Statement) bool { return Precedes(c.Query, read.Query) }) {
+	if slices.ContainsFunc(m.StepsOf(r).Claims(), func(c Statement) bool { return Precedes(c.Query, read.Query) }) {
 		return "" // the query asks for what the claim has set
 	}
 	for _, c := range required(conditions) {
@@ -174,7 +174,7 @@ func (m mailbox) nullColumn(r *Relay) string {
 // maySelect reports whether r may select some of the inserted rows.
 func (m mailbox) maySelect(r *Relay) bool {
 	steps := m.StepsOf(r)
-	claimsFirst := slices.ContainsFunc(steps.Claims, func(claim Statement) bool { return Precedes(claim.Query, r.Reads[0].Query) })
+	claimsFirst := slices.ContainsFunc(steps.Claims(), func(claim Statement) bool { return Precedes(claim.Query, r.Reads[0].Query) })
 	return claimsFirst || len(m.box.Inserts) == 0 || slices.ContainsFunc(m.box.Inserts, func(s Statement) bool { return !steps.skips(s) })
 }
 
