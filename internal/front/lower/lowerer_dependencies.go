@@ -17,7 +17,7 @@ import (
 // shared in-house library does.
 func NeedsBodies(cat *catalog.Catalog) func(importPath string, imports []string, sources [][]byte) bool {
 	return func(importPath string, imports []string, sources [][]byte) bool {
-		if cat.HasPackage(importPath) {
+		if isKnown(cat, importPath) {
 			return false
 		}
 		names := map[string]bool{}
@@ -39,8 +39,14 @@ func NeedsBodies(cat *catalog.Catalog) func(importPath string, imports []string,
 // alone.
 func MayNeedBodies(cat *catalog.Catalog) func(importPath string, imports []string) bool {
 	return func(importPath string, imports []string) bool {
-		return !cat.HasPackage(importPath) && slices.ContainsFunc(imports, cat.HasPackage)
+		return !isKnown(cat, importPath) && slices.ContainsFunc(imports, cat.HasPackage)
 	}
+}
+
+// isKnown reports whether the bodies of a package would add nothing to what the catalog says.
+// An embedded broker is often larger than the program, and sends no message on its behalf.
+func isKnown(cat *catalog.Catalog, importPath string) bool {
+	return cat.HasPackage(importPath) || catalog.EmbeddedBrokers.Has(importPath)
 }
 
 // callsAny reports whether a file calls a method or an imported function with one of the names.

@@ -28,3 +28,15 @@ func TestNeedsBodies(t *testing.T) {
 		}
 	}
 }
+
+func TestEmbeddedBrokerNeedsNoBodies(t *testing.T) {
+	cat, err := catalog.Builtin()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const server = "github.com/nats-io/nats-server/v2/server"
+	imports, sources := []string{"database/sql"}, [][]byte{[]byte("package p; func f() { db.ExecContext(ctx, q) }")}
+	if NeedsBodies(cat)(server, imports, sources) || MayNeedBodies(cat)(server, imports) {
+		t.Errorf("the bodies of %s are loaded", server)
+	}
+}

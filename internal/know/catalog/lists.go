@@ -37,6 +37,7 @@ const (
 	topicFeeds          List = "topic-feeds"          // holds "a>b" if a topic of broker a can feed the queues of b
 	PortableBrokers     List = "portable-brokers"     // run on top of any broker
 	StoreBrokers        List = "store-brokers"        // are a part of a database, so their package is no sign of a broker
+	EmbeddedBrokers     List = "embedded-brokers"     // are servers that a program starts, and then reaches only through a client (package)
 )
 
 // Web frameworks and Lambda.

@@ -14,6 +14,7 @@ subscription-brokers: [pubsub, servicebus]
 topic-feeds: ["sns>sqs"]
 portable-brokers: [watermill, gocloud, go-micro, dapr, cloudevents, outbox]
 store-brokers: [mongodb]
+embedded-brokers: [github.com/nats-io/nats-server/v2/server]
 
 # The names that the APIs of broker clients share.
 record-iterators: ["...kgo.Fetches).EachRecord", "...kgo.Fetches).EachPartition", "...kgo.Fetches).EachTopic", "...kgo.Fetches).RecordsAll",
