@@ -4,6 +4,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"iter"
 	"maps"
 	"os"
 	"path/filepath"
@@ -22,7 +23,7 @@ func (mod *Module) Imports() []string { return slices.Sorted(maps.Keys(mod.impor
 // readImports reads the packages that ./... matches, and those of mod that they import. A directory
 // that the pattern skips can still be imported.
 func (mod *Module) readImports() map[string]bool {
-	imports, isRead, ignored := map[string]bool{}, map[string]bool{}, readIgnores(nil, mod.Dir)
+	imports, isRead := map[string]bool{}, map[string]bool{}
 	var read func(dir string)
 	read = func(dir string) {
 		if isRead[dir] {
@@ -38,18 +39,28 @@ func (mod *Module) readImports() map[string]bool {
 			}
 		}
 	}
-	root := mod.Dir + string(filepath.Separator) // follow it if it is a symbolic link
-	_ = filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil, !d.IsDir():
-		case name != root && (isSkipped(name) || IsModule(name) || ignored.match(name)):
-			return fs.SkipDir
-		default:
-			read(filepath.Clean(name))
-		}
-		return nil
-	})
+	for dir := range mod.packageDirs() {
+		read(dir)
+	}
 	return imports
+}
+
+// packageDirs yields the directories of mod that ./... matches.
+func (mod *Module) packageDirs() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		ignored := readIgnores(nil, mod.Dir)
+		root := mod.Dir + string(filepath.Separator) // follow it if it is a symbolic link
+		_ = filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
+			switch {
+			case err != nil, !d.IsDir():
+			case name != root && (isSkipped(name) || IsModule(name) || ignored.match(name)):
+				return fs.SkipDir
+			case !yield(filepath.Clean(name)):
+				return fs.SkipAll
+			}
+			return nil
+		})
+	}
 }
 
 // GoFiles returns the Go files in dir other than tests, under any build tags.

@@ -29,8 +29,11 @@ func (m *Model) findLarge(dir string) bool {
 		if slices.ContainsFunc(service.replaced, isForeign) {
 			continue
 		}
-		for name := range goFiles(root) {
-			if lines += handwrittenLines(name); lines > LargeLines {
+		for pkg := range m.Module(root).packageDirs() {
+			for _, name := range GoFiles(pkg) {
+				lines += handwrittenLines(name)
+			}
+			if lines > LargeLines {
 				return true
 			}
 		}
