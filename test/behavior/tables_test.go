@@ -122,7 +122,7 @@ pool, err := db.DB()
 if err != nil { return err }
 for _, v := range []int64{e.Version, 1} {
 	var m OrderUpdated
-	json.Unmarshal(fmt.Appendf(nil, "{%q: %q, %q: %d, %q: %[4]d, %[6]q: {%q: %[4]d}}", "OrderID", e.ID, "Cents", v, "Version", "Parts", "a"), &m)
+	json.Unmarshal(fmt.Appendf(nil, "{%q: %q, %q: %d, %q: %[4]d, %[6]q: %[4]d}", "OrderID", e.ID, "Cents", v, "Version", "Quantity"), &m)
 	if err := apply(pool, m); err != nil { return err }
 }`, handler: `
 func apply(db *sql.DB, m OrderUpdated) error {
@@ -130,12 +130,10 @@ func apply(db *sql.DB, m OrderUpdated) error {
 	if err != nil { return err }
 	defer tx.Rollback()
 	if _, err := tx.Exec("UPDATE orders SET cents = $2, version = $3 WHERE id = $1", m.OrderID, m.Cents, m.Version); err != nil { return err }
-	for sku, quantity := range m.Parts {
-		if _, err := tx.Exec("UPDATE order_parts SET quantity = $3 WHERE order_id = $1 AND sku = $2", m.OrderID, sku, quantity); err != nil { return err }
-	}
+	if _, err := tx.Exec("UPDATE order_parts SET quantity = $2 WHERE order_id = $1", m.OrderID, m.Quantity); err != nil { return err }
 	return tx.Commit()
 }
-type OrderUpdated struct { OrderID string; Cents, Version int64; Parts map[string]int64 }`},
+type OrderUpdated struct { OrderID string; Cents, Version, Quantity int64 }`},
 
 		{name: "version of a loaded row", wrong: "SELECT 60 - count(*) FROM payments WHERE cents = 2", work: `
 db.Exec("INSERT INTO payments (id) VALUES (?) ON CONFLICT DO NOTHING", e.ID)

@@ -2,6 +2,7 @@ package assignstatefix
 
 import (
 	"cmp"
+	"go/ast"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -49,18 +50,31 @@ func (w *write) skipChildren() *childSkip {
 	if cmp.Or(noRollback, noSkip, noExit, w.CheckAlone(rest)) != nil {
 		return nil
 	}
-	isOutside := func(c *edit.Site) bool { return !facts.RunsInOpenTx(c) }
-	for _, stmt := range rest {
-		if slices.ContainsFunc(facts.OuterCalls(s.File, stmt, facts.WritesStore), isOutside) {
-			return nil
-		}
+	if !alwaysWrites(s, rest) {
+		return nil
 	}
-	assumptions := append(skip.Assumptions, "each message has the current values of all the rows that the skipped statements update")
-	c := &childSkip{site: s, handling: h, exit: exit, onNoRow: skip.Text(rollback), assumptions: assumptions}
+	c := &childSkip{site: s, handling: h, exit: exit, onNoRow: skip.Text(rollback), assumptions: skip.Assumptions}
 	if c.apply(s.Edits()) != nil {
 		return nil
 	}
 	return c
+}
+
+// alwaysWrites reports whether each message makes all the writes of rest, in the transaction of s.
+// Only then has a newer message overwritten whatever a late one would store. The writes must
+// come first, each with the return of its error and nothing else.
+func alwaysWrites(s *edit.Site, rest []ast.Stmt) bool {
+	next := 0 // the index in rest at which the next write must be
+	for _, stmt := range rest {
+		for _, write := range facts.OuterCalls(s.File, stmt, facts.WritesStore) {
+			h := facts.HandlingOf(write)
+			if h == nil || !h.Returns() || slices.Index(rest, h.Stmt) != next || !facts.RunsInOpenTx(write) {
+				return false
+			}
+			next += len(h.Stmts())
+		}
+	}
+	return next > 0
 }
 
 func (c *childSkip) apply(e *edit.Edits) error {

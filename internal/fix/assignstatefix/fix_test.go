@@ -64,7 +64,8 @@ func Handle(e PlanUpdated) error {
 	}
 }
 
-// TestChildren checks that a late message skips other rows only if they cannot exist without the guarded one.
+// TestChildren checks that a late message skips other rows only if they cannot exist without the guarded one,
+// and every message overwrites them.
 func TestChildren(t *testing.T) {
 	const program = `
 const schema = "CREATE TABLE plans (id text PRIMARY KEY, status text, version bigint); CREATE TABLE steps (plan_id text REFERENCES plans, n int)"
@@ -79,10 +80,15 @@ func Handle(e PlanUpdated) error {
 	return tx.Commit()
 }`
 	const child, declined = "UPDATE steps SET n = $2 WHERE plan_id = $1", "no: must also skip"
+	const update = `if _, err := tx.Exec("` + child + `", e.PlanID, e.N); err != nil { return err }`
 	for _, test := range []struct{ name, old, new, want string }{
 		{"child", "", "", "RowsAffected"},
 		{"no foreign key", " REFERENCES plans", "", declined},
 		{"child of another row", "e.PlanID, e.N", `"default", e.N`, declined},
+		{"some children", "WHERE plan_id = $1", "WHERE plan_id = $1 AND n < $2", declined},
+		{"in a loop", update, "for range e.N { " + update + " }", declined},
+		{"in a branch", update, "if e.N > 0 { " + update + " }", declined},
+		{"after an early commit", update, "if e.N == 0 { return tx.Commit() }\n" + update, declined},
 		{"increment", "n = $2", "n = n + $2", declined},
 		{"insert", child, "INSERT INTO steps (plan_id, n) VALUES ($1, $2)", declined},
 		{"delete", child, "DELETE FROM steps WHERE plan_id = $1 AND n = $2", declined},

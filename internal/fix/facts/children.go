@@ -13,13 +13,14 @@ import (
 )
 
 // OnlyUpdatesChildren reports whether w updates one row by its key, and all that some later statements
-// of its function do is to store given values in rows that refer to that one:
+// of its function do is to store given values in all the rows that refer to that one:
 //
 //	UPDATE orders SET status = $2 WHERE id = $1
-//	UPDATE order_items SET quantity = $3 WHERE order_id = $1 AND sku = $2
+//	UPDATE order_items SET status = $2 WHERE order_id = $1
 //
 // If the row is missing, so are its children. Skipping those statements then changes nothing, whereas
-// skipping an insert would hide its error.
+// skipping an insert would hide its error. A statement that selects some of the children does not
+// count, since a newer message may name other ones.
 func (w *RowWrite) OnlyUpdatesChildren(later []ast.Stmt) bool {
 	own, err := actionsIn(w.Site, w.Site.Call)
 	if err != nil || len(own) != 1 || len(later) == 0 || !w.q.isPlainUpdate(own[0]) {
@@ -30,11 +31,12 @@ func (w *RowWrite) OnlyUpdatesChildren(later []ast.Stmt) bool {
 		return false // a further condition may fail although the row exists
 	}
 	isOther := func(a action) bool {
+		filter := store.FilterOf(a.effect).Comparisons
 		refersToParent := func(foreign sqltext.ForeignKey) bool {
 			selects := func(c store.Comparison) bool {
 				return c.Op == "=" && c.Bypass == sqltext.NoBypass && slices.Equal(foreign.Columns, []string{c.Name}) && reflect.DeepEqual(c.Value, key[0].Value)
 			}
-			return ir.TableNamed(foreign.Table).MustBe(parent.table()) && slices.ContainsFunc(store.FilterOf(a.effect).Comparisons, selects)
+			return ir.TableNamed(foreign.Table).MustBe(parent.table()) && len(filter) == 1 && selects(filter[0])
 		}
 		return !w.q.isPlainUpdate(a) || a.Func != parent.Func || !slices.ContainsFunc(w.q.Table(a.table()).ForeignKeys, refersToParent)
 	}
