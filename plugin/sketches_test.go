@@ -20,6 +20,9 @@ func TestSketches(t *testing.T) { checkSketches(t, "testdata/sketches", "plugin"
 // TestWholeSketches checks the shapes that count only if the whole module is read.
 func TestWholeSketches(t *testing.T) { checkSketches(t, "testdata/wholesketches", "plugin") }
 
+// TestStubSketches checks stubs of a store. They count as writes only in a module that imports no database.
+func TestStubSketches(t *testing.T) { checkSketches(t, "testdata/stubsketches", "plugin") }
+
 func checkSketches(t *testing.T, dir string, drivers ...string) {
 	t.Chdir(dir)
 	t.Setenv("GOWORK", "off")
