@@ -127,7 +127,9 @@ func (r *runner) edits(t *testing.T) {
 		if step.cold {
 			results["cold golangci-lint"], _ = r.withEmptyCaches(t).lintLines(t)
 			// A new flag value is a new key in the go command's cache, but needs no compilation.
-			results["cold go vet"] = r.withEmptyCaches(t).vetLines(t, fmt.Sprint("-tags=cold", i))
+			// The suggested commands repeat the tag.
+			tagged := r.withEmptyCaches(t).vetLines(t, fmt.Sprint("-tags=cold", i))
+			results["cold go vet"] = strings.ReplaceAll(tagged, fmt.Sprint(" -tags cold", i), "")
 		}
 		for driver, got := range results {
 			if withoutSuggestions(got) != want || got != cached {
