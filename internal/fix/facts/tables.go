@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -126,7 +127,11 @@ func addsRow(e *ir.Effect) bool {
 }
 
 // PossibleWrites returns the writes that may change a table.
-func (p *Program) PossibleWrites(table ir.TableID) (writes []Write) {
+func (p *Program) PossibleWrites(table ir.TableID) []Write {
+	return slices.Clone(memo.Get(&p.possibleWrites, table, p.findPossibleWrites))
+}
+
+func (p *Program) findPossibleWrites(table ir.TableID) (writes []Write) {
 	for _, s := range p.allStatements() {
 		if isRowWrite(s.effect) && mayTarget(s.effect, table) {
 			writes = append(writes, Write{s.Node.Pos.Start(), s.effect})
@@ -137,5 +142,9 @@ func (p *Program) PossibleWrites(table ir.TableID) (writes []Write) {
 
 // CertainWrites returns the writes that are known to change a table.
 func (p *Program) CertainWrites(table ir.TableID) []Write {
+	return slices.Clone(memo.Get(&p.certainWrites, table, p.findCertainWrites))
+}
+
+func (p *Program) findCertainWrites(table ir.TableID) []Write {
 	return slices.DeleteFunc(p.PossibleWrites(table), func(w Write) bool { return !w.TableID().MustBe(table) })
 }
