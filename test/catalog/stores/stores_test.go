@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -23,11 +24,19 @@ var rules = map[string][]string{
 	"claim":       {"missinginbox", "checkthenact"},
 }
 
+// scriptsWrite confirms the guess that a Redis script writes. Together, the programs make a large module.
+const scriptsWrite = `guesses:
+  (github.com/redis/go-redis/v9.Script).Run: confirmed
+  (github.com/redis/go-redis/v9.cmdable).Eval: confirmed
+  (github.com/redis/go-redis/v9.cmdable).EvalSha: confirmed
+`
+
 // TestConformance checks that each bug is reported, or unknown where its idiom says so, and that no twin
 // is reported.
 func TestConformance(t *testing.T) {
 	dir := cmp.Or(*keep, t.TempDir())
 	idioms := writeModule(t, dir)
+	write(t, filepath.Join(dir, ".deliverylint.yml"), scriptsWrite)
 	report, err := deliverylint.Run(t.Context(), deliverylint.Config{
 		Dir: dir, Env: []string{"GOWORK=off"}, Enable: []string{"missinginbox", "assignstate", "checkthenact"},
 		SkipPlans: true,
