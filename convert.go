@@ -3,6 +3,7 @@ package deliverylint
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -14,13 +15,19 @@ import (
 // This file copies internal results into the public types, so that the internal
 // ones can change without breaking the API.
 
-func newReport(r *runner.Result) Report {
+// A converter copies the results that hold commands, and prints those for its run.
+type converter struct {
+	cfg   runner.Config
+	flags hint.Flags
+}
+
+func (c converter) report(r *runner.Result) Report {
 	return Report{
-		Findings: convert(r.Findings, newFinding),
-		Notes:    convert(r.Notes, newFinding),
+		Findings: convert(r.Findings, c.finding),
+		Notes:    convert(r.Notes, c.finding),
 		Gone:     convert(r.Gone, newGone),
 		Sites:    convert(r.Sites, newSite),
-		Gaps:     convert(r.Gaps, newGap),
+		Gaps:     convert(r.Gaps, c.gap),
 		Errors:   convert(r.Problems, func(p runner.Problem) Error { return Error(p) }),
 		Warnings: r.Warnings, TurnedOff: r.TurnedOff,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
@@ -32,18 +39,19 @@ func newReport(r *runner.Result) Report {
 	}
 }
 
-func newFinding(f finding.Finding) Finding {
+func (c converter) finding(f finding.Finding) Finding {
+	c.flags.Patterns = c.cfg.PatternsFor(f.Package, f.Pos.Filename)
 	return Finding{
 		Rule: f.Rule, Category: f.Category, Tier: Tier(f.Tier), Evidence: Evidence(f.Evidence),
 		Pos: f.Pos, End: f.End, Package: f.Package, Function: f.Function, Message: f.Message,
 		Flow:  convert(slices.Concat(f.Lead, f.Flow), func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
-		Fixes: convert(f.Fixes, newFix), NoFix: newNoFix(f.NoFix), Fingerprint: f.Fingerprint,
-		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(plan.Completed(&f)),
+		Fixes: convert(f.Fixes, newFix), NoFix: c.noFix(f.NoFix), Fingerprint: f.Fingerprint,
+		Publisher: f.Publisher, Topic: f.Topic, Plan: c.plan(&f),
 		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},
 		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons, Precedence: int(f.Rank.Precedence)},
 		Accept:    convert(f.Accept, func(a finding.Acceptance) Acceptance { return Acceptance{a.Condition, a.Line, a.Places, a.Findings} }),
-		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(), Suggestion: f.Suggest(),
-		FixSetting: (*FixSetting)(f.FixSetting), FixHint: newFixHint(f.FixHint), FixedWith: f.FixedWith, SharesLine: f.SharesLine,
+		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(), Suggestion: c.flags.Render(f.Suggest()),
+		FixSetting: (*FixSetting)(f.FixSetting), FixHint: c.fixHint(f.FixHint), FixedWith: f.FixedWith, SharesLine: f.SharesLine,
 	}
 }
 
@@ -58,27 +66,37 @@ func newConsumers(f *finding.Finding) []Consumer {
 	return list
 }
 
-func newNoFix(no *finding.NoFix) *NoFix {
+func (c converter) noFix(no *finding.NoFix) *NoFix {
 	if no == nil {
 		return nil
 	}
-	return &NoFix{Reason: no.Reason, Next: no.Next}
+	return &NoFix{Reason: no.Reason, Next: c.flags.Render(no.Next)}
 }
 
-func newFixHint(h *finding.FixHint) *FixHint {
+func (c converter) fixHint(h *finding.FixHint) *FixHint {
 	if h == nil {
 		return nil
 	}
-	steps := convert(h.Steps, func(s finding.PlanStep) PlanStep { return PlanStep(s) })
-	return &FixHint{Steps: steps, SettingsFile: h.SettingsFile, MovesFinding: h.MovesFinding}
+	return &FixHint{Steps: convert(h.Steps, c.step), SettingsFile: h.SettingsFile, MovesFinding: h.MovesFinding}
 }
 
-func newPlan(p *finding.Plan) *Plan {
+func (c converter) plan(f *finding.Finding) *Plan {
+	p := plan.Completed(f)
 	if p == nil {
 		return nil
 	}
-	step := func(s finding.PlanStep) PlanStep { return PlanStep(s) }
-	return &Plan{Steps: convert(p.Steps, step), Cautions: p.Cautions, Automatic: convert(p.Automatic, step), Command: p.Command, Expect: p.Expect}
+	inModule := c.cfg.ModuleFlags(f.Pos.Filename)
+	return &Plan{
+		Steps: convert(p.Steps, c.step), Cautions: p.Cautions, Automatic: convert(p.Automatic, c.step),
+		Command: inModule.GoBuild() + " && " + inModule.Line(p.Command), Expect: p.Expect,
+	}
+}
+
+func (c converter) step(s finding.PlanStep) PlanStep {
+	if s.Command != nil {
+		s.Code = c.flags.Line(*s.Command)
+	}
+	return PlanStep{Pos: s.Pos, Text: s.Text, Code: s.Code}
 }
 
 func newFix(f finding.Fix) Fix {
@@ -98,14 +116,14 @@ func newFix(f finding.Fix) Fix {
 	return out
 }
 
-func newPatch(p *edit.Plan) *Patch {
+func (c converter) patch(p *edit.Plan) *Patch {
 	return &Patch{
-		Fixed:   convert(p.Fixed, newFinding),
-		Dropped: convert(p.Dropped, func(d edit.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
-		Hidden:  convert(p.Hidden, newFinding),
-		Old:     p.Old, New: p.New, Steps: p.Steps, Unstarted: p.Unstarted,
+		Fixed:   convert(p.Fixed, c.finding),
+		Dropped: convert(p.Dropped, func(d edit.Dropped) DroppedFix { return DroppedFix{c.finding(d.Finding), d.Why} }),
+		Hidden:  convert(p.Hidden, c.finding),
+		Old:     p.Old, New: p.New, Steps: convert(p.Steps, c.flags.Render), Unstarted: p.Unstarted,
 		Unproven: convert(p.Unproven, func(u edit.Unproven) UnprovenFix {
-			return UnprovenFix{newFinding(u.Finding), u.Why}
+			return UnprovenFix{c.finding(u.Finding), u.Why}
 		}),
 	}
 }

@@ -23,6 +23,9 @@ import (
 type Config struct {
 	// Dir is the directory that patterns and file names are relative to.
 	Dir string
+	// ShellDir is the directory from which the commands in the report are to be run. They get -C if
+	// it is not Dir, which is the default. They also repeat the tags, the settings file and the choice of rules.
+	ShellDir string
 	// Patterns name the packages or Go files to report on. The rest of their
 	// modules is read too. A pattern of the form FILE:LINE, or at least 8 characters of a
 	// fingerprint, names a finding. Only the named findings are then reported and fixed.
@@ -136,7 +139,8 @@ func analyze(ctx, limited context.Context, cfg Config, rc runner.Config) (Report
 	if err != nil {
 		return Report{}, err
 	}
-	out := newReport(shown)
+	c := converter{rc, rc.Flags()}
+	out := c.report(shown)
 	if cfg.Fix == FixNone {
 		return out, nil
 	}
@@ -148,13 +152,13 @@ func analyze(ctx, limited context.Context, cfg Config, rc runner.Config) (Report
 	if err != nil {
 		return Report{}, err
 	}
-	out = newReport(shown) // some fixes may have been withdrawn
-	out.Patch = newPatch(plan)
+	out = c.report(shown) // some fixes may have been withdrawn
+	out.Patch = c.patch(plan)
 	if cfg.NewFrom == "" || len(plan.New) == 0 {
 		if after, err = after.Filter(ctx, rc); err != nil {
 			return Report{}, err
 		}
-		out.Patch.After = new(newReport(after))
+		out.Patch.After = new(c.report(after))
 	}
 	return out, nil
 }
@@ -168,8 +172,11 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 		repairs = runner.OnlyFixes
 	}
 	dir, err := filepath.Abs(cfg.Dir)
+	if err == nil && cfg.ShellDir != "" {
+		cfg.ShellDir, err = filepath.Abs(cfg.ShellDir)
+	}
 	return runner.Config{
-		Dir: dir, Patterns: runner.SlashPatterns(cfg.Patterns), Changed: cfg.Changed,
+		Dir: dir, ShellDir: cfg.ShellDir, Patterns: runner.SlashPatterns(cfg.Patterns), Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable,
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, RequireRepaired: cfg.RequireRepaired, ErrorsOnly: cfg.ErrorsOnly,

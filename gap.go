@@ -46,18 +46,19 @@ const (
 	GapLimit        = GapKind(gaps.Limit)        // the analysis stopped at a limit
 )
 
-// newGap converts g to the public type, whose Advice includes the command.
-func newGap(g gaps.Gap) Gap {
-	advice := g.Advice
-	if g.Command != "" {
-		advice += " in `" + g.Command + "`"
+// gap converts g to the public type, whose Advice includes the command.
+func (c converter) gap(g gaps.Gap) Gap {
+	advice, command := g.Advice, ""
+	if g.Command != nil {
+		command = c.flags.Line(*g.Command)
+		advice += " in `" + command + "`"
 	}
 	return Gap{
 		Kind:     GapKind(g.Kind),
 		Subject:  g.Subject,
 		Message:  g.Message,
 		Advice:   advice,
-		Command:  g.Command,
+		Command:  command,
 		Major:    g.Major,
 		Pos:      g.Pos,
 		Sites:    len(g.Sites),

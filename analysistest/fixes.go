@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/plan"
@@ -195,7 +196,7 @@ func (c *Cases) FixesWithCRLF(t *testing.T) {
 // describeFixes returns the lines of f in fixes.txt.
 func describeFixes(f *finding.Finding) []string {
 	if f.NoFix != nil {
-		return []string{"no fix: " + f.NoFix.Reason, "next: " + f.NoFix.Next}
+		return []string{"no fix: " + f.NoFix.Reason, "next: " + hint.Flags{}.Render(f.NoFix.Next)}
 	}
 	var lines []string
 	for _, safe := range f.FixesOf(finding.Safe) {

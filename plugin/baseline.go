@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -24,9 +26,10 @@ func baselineFile(conf any, dir string, lint lintRun) (string, error) {
 		return "", fmt.Errorf("%s: %s: want the name of a file", part, baselineKey)
 	}
 	file := inDir(cmp.Or(lint.configDir, dir), name)
+	cfg := runner.Config{Dir: runner.ModuleRoot(dir), ShellDir: dir, Tags: strings.Join(lint.buildTags(), ",")}
 	_, err := runner.Config{Dir: dir}.ReadBaseline(file)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("%s: %s: no file %s (deliverylint baseline writes one)", part, baselineKey, file)
+		return "", fmt.Errorf("%s: %s: no file %s (%s writes it)", part, baselineKey, file, cfg.Command(hint.Baseline.With("-o", file)))
 	}
 	return file, err
 }

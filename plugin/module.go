@@ -44,7 +44,7 @@ func (p plugin) moduleAnalyzers(ctx context.Context, dir string, lint lintRun, s
 	changed, _ := lint.changes(ctx, dir) // golangci-lint reports a wrong revision or patch
 	run := &moduleRun{root: runner.ModuleRoot(dir), stderr: stderr}
 	run.module, err = shares.Analyze(ctx, runner.Config{
-		Dir: run.root, Tags: strings.Join(lint.buildTags(), ","), Env: os.Environ(), CacheDir: cacheDir,
+		Dir: run.root, ShellDir: dir, Tags: strings.Join(lint.buildTags(), ","), Env: os.Environ(), CacheDir: cacheDir,
 		MoreSettings: runner.SettingsText{Name: part, Text: string(p.text)}, Baseline: p.baseline,
 	}, changed.Files()...)
 	if err != nil {

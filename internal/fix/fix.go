@@ -7,11 +7,11 @@
 package fix
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -34,10 +34,9 @@ func Decline(reason string) []finding.Fix {
 // Declined is like [Decline] for the error of a fact or a rewrite.
 func Declined(err error) []finding.Fix { return Decline(err.Error()) }
 
-// Require is like [Decline] if a prerequisite would remove the obstacle. Package plan shows next, which
-// asks for it, only if a fix then follows. A fixer may concatenate several results as alternatives.
-func Require(reason, next string, need finding.Prerequisite) []finding.Fix {
-	need.Next = next
+// Require is like [Decline] if a prerequisite would remove the obstacle. Package plan asks for it
+// only if a fix then follows. A fixer may concatenate several results as alternatives.
+func Require(reason string, need finding.Prerequisite) []finding.Fix {
 	results := Decline(reason)
 	results[0].Requires = &need
 	return results
@@ -56,7 +55,7 @@ type Proposal struct {
 // Propose is like [Require] for a setting.
 func Propose(reason string, p Proposal) []finding.Fix {
 	settings := fmt.Sprintf("%s: {%q: %s}", p.Fact.Section, p.Fact.Key, p.Value)
-	return Require(reason, p.Fact.Next(), finding.Prerequisite{Fact: &p.Fact, Settings: settings, Likely: p.Likely})
+	return Require(reason, finding.Prerequisite{Fact: &p.Fact, Settings: settings, Likely: p.Likely})
 }
 
 // NoForm is the reason for a finding whose fixer returns nothing.
@@ -84,7 +83,7 @@ func Suggest(p *Package, by Fixer, f *finding.Finding) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("the fix for %s failed: %w", f.Name(), crash.New(r))
-			f.NoFix = &finding.NoFix{Reason: "the search for one failed", Next: FollowPlan}
+			f.NoFix = &finding.NoFix{Reason: "the search for one failed", Next: hint.Say(FollowPlan)}
 		}
 	}()
 	results := by(p, f)
@@ -108,6 +107,8 @@ func Suggest(p *Package, by Fixer, f *finding.Finding) (err error) {
 	case !file.IsFormatted(): // an edit is dropped if it adds lines that gofmt would change
 		f.NoFix.Reason += ", perhaps because gofmt has not formatted its file"
 	}
-	f.NoFix.Next = cmp.Or(f.NoFix.Next, FollowPlan)
+	if f.NoFix.Next == nil {
+		f.NoFix.Next = hint.Say(FollowPlan)
+	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
@@ -25,7 +26,7 @@ func TestSuggest(t *testing.T) {
 		{name: "unsafe", results: e.Unsafe("m", "it holds"), unsafe: 1},
 		{name: "fix beats decline", results: slices.Concat(fix.Decline("no"), e.Safe("m")), safe: 1},
 		{name: "first decline", results: slices.Concat(fix.Decline("first"), fix.Decline("second")), reason: "first"},
-		{name: "untried prerequisite", results: fix.Require("none", "generate one", finding.Prerequisite{Scaffold: finding.Inbox}), reason: "none"},
+		{name: "untried prerequisite", results: fix.Require("none", finding.Prerequisite{Scaffold: finding.Inbox}), reason: "none"},
 		{name: "unrecognized", reason: "knows no edit"},
 	} {
 		f := finding.Finding{Pos: token.Position{Filename: file.Name}}
@@ -35,7 +36,7 @@ func TestSuggest(t *testing.T) {
 		if len(f.SuggestedFixes(p.Fset)) != test.safe || len(f.FixesOf(finding.Unsafe)) != test.unsafe {
 			t.Errorf("%s: fixes %+v", test.name, f.Fixes)
 		}
-		if (f.NoFix != nil) != (test.reason != "") || f.NoFix != nil && (!strings.Contains(f.NoFix.Reason, test.reason) || f.NoFix.Next != fix.FollowPlan) {
+		if (f.NoFix != nil) != (test.reason != "") || f.NoFix != nil && (!strings.Contains(f.NoFix.Reason, test.reason) || !f.NoFix.Next.Equal(hint.Say(fix.FollowPlan))) {
 			t.Errorf("%s: no fix because %+v", test.name, f.NoFix)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -52,11 +53,11 @@ type Builder struct {
 	tables            []*table
 }
 
-// NewBuilder returns a Builder for the repository at root that shows file names with paths.
-func NewBuilder(root string, paths relpath.Paths) *Builder {
+// NewBuilder returns a Builder for the repository at root that shows file names with paths, and commands with flags.
+func NewBuilder(root string, paths relpath.Paths, flags hint.Flags) *Builder {
 	b := &Builder{root: root, paths: paths, settings: deployment.New(root), lines: map[string][]string{}}
 	b.out = Map{
-		Version: 1, Name: filepath.Base(paths.Dir), Sources: map[string]map[int]string{},
+		Version: 1, Flags: flags, Name: filepath.Base(paths.Dir), Sources: map[string]map[int]string{},
 		Flows: []Flow{}, Tables: []Table{}, Findings: []Finding{}, Warnings: []string{},
 	}
 	for _, kind := range metricKinds {
@@ -212,13 +213,13 @@ func (m *module) addFinding(f *finding.Finding, optIn bool) {
 	}
 	for _, fix := range f.Fixes {
 		if len(fix.Packages) > 0 { // the map could show only a part of it
-			out.NoFix = "the repair needs generated code; run `deliverylint -fix -unsafe-fixes`"
+			out.NoFix = m.out.Flags.Render(hint.Say("the repair needs generated code; run ").Quote(hint.Lint.With("-fix", "-unsafe-fixes")))
 			continue
 		}
 		out.Fixes = append(out.Fixes, Fix{fix.Message, fix.Applicability == finding.Safe, fix.Assumptions, m.diff(fix.Edits)})
 	}
 	if f.NoFix != nil {
-		out.NoFix = ir.JoinNonEmpty(f.NoFix.Reason, f.NoFix.Next, "; ")
+		out.NoFix = ir.JoinNonEmpty(f.NoFix.Reason, m.out.Flags.Render(f.NoFix.Next), "; ")
 	}
 	m.out.Findings, m.findingIDs[out.ID] = append(m.out.Findings, out), true
 }

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
@@ -28,6 +29,8 @@ type Map struct {
 	Warnings []string `json:"warnings"`
 	// Sources holds the lines around each place, by file and line number.
 	Sources map[string]map[int]string `json:"-"`
+	// Flags are those of the commands that a report suggests.
+	Flags hint.Flags `json:"-"`
 }
 
 // A Place is a line of a file. The zero value is no place.

@@ -7,7 +7,6 @@ package relpath
 import (
 	"path/filepath"
 	"strings"
-	"unicode"
 )
 
 // Paths turns absolute file names into printed ones.
@@ -34,24 +33,6 @@ func (p Paths) Show(name string) string {
 		return filepath.ToSlash(name)
 	}
 	return filepath.ToSlash(rel)
-}
-
-// Argument returns a file name or package pattern as one word of a command, in a form that
-// can be pasted into a shell.
-func Argument(name string) string {
-	if strings.HasPrefix(name, "-") { // it would be read as a flag
-		name = "./" + name
-	}
-	isSpecial := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./_-+:", r)
-	}
-	switch {
-	case !strings.ContainsFunc(name, isSpecial):
-		return name
-	case !strings.ContainsAny(name, "\"$`!\\"): // these quotes also work on Windows
-		return `"` + name + `"`
-	}
-	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
 }
 
 // Compare orders file names in the same way on every system. A slash sorts before digits

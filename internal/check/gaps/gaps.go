@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -50,8 +50,8 @@ type Gap struct {
 	Subject string
 	// Message says what was not read, and Advice how to close the gap.
 	Message, Advice string
-	// Command is the review that Advice refers to, or "".
-	Command string
+	// Command is the review that Advice refers to, or nil.
+	Command *hint.Command
 	// Major reports whether the gap hides a whole publisher, handler or store.
 	Major bool
 	// Pos is the first place that was not read.
@@ -114,12 +114,12 @@ const (
 func (g *Gap) NarrowReview(show func(file string) string) {
 	var files []string
 	for _, pos := range g.Sites {
-		files = append(files, relpath.Argument(show(pos.Filename)))
+		files = append(files, show(pos.Filename))
 	}
-	if files = slices.Compact(slices.Sorted(slices.Values(files))); g.Command == "" || len(files) > maxReviewFiles {
+	if files = slices.Compact(slices.Sorted(slices.Values(files))); g.Command == nil || len(files) > maxReviewFiles {
 		return
 	}
-	g.Command += " " + strings.Join(files, " ")
+	g.Command = new(g.Command.On(files...))
 }
 
 // Find returns the gaps of a program in which the rules have found the given sites. The gaps
@@ -215,11 +215,11 @@ func (c *cause) gap() Gap {
 	}
 	c.Advice = cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(advice))), "; "), c.Advice)
 	switch {
-	case c.Command == "":
+	case c.Command == nil:
 	case c.isAsked:
 		c.Advice += `; answer the questions with the label "` + ReviewMark + `"`
 	default:
-		c.Advice, c.Command = c.Advice+"; "+readAdvice(c.Rules), ""
+		c.Advice, c.Command = c.Advice+"; "+readAdvice(c.Rules), nil
 	}
 	return c.Gap
 }
@@ -234,7 +234,7 @@ func (f *finder) isMajor(c *cause) bool {
 	case Client: // beside a known broker, another Subscribe is likely to be a stream or a bus in memory
 		return !c.isGuess || !f.knowsBroker()
 	case AckMode:
-		return c.Command == "" // otherwise it is a question about single sites
+		return c.Command == nil // otherwise it is a question about single sites
 	case Library:
 		return !heuristic.ServiceClient.Matches(c.Subject) && (c.hidesPublish || heuristic.StoreLibrary.Matches(c.Subject) || f.hidesMostWrites(c))
 	case Callee, Statement:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
@@ -102,7 +103,7 @@ func Work() { for { run(next()) } }`,
 			list, _ := find(t, test.settings, test.src)
 			got := ""
 			for _, g := range list {
-				got += fmt.Sprintf("%d: %s\n%s\n%s", g.Pos.Line, g.Message, g.Advice+" "+g.Command, g.YAML())
+				got += fmt.Sprintf("%d: %s\n%s\n%s", g.Pos.Line, g.Message, g.Advice+" "+commandOf(g), g.YAML())
 			}
 			for _, want := range test.want {
 				if !strings.Contains(got, want) {
@@ -163,17 +164,17 @@ func TestAdviceNamesReviewOnlyIfItAsks(t *testing.T) {
 			Rule: "missinginbox", Kind: verdict.Write, Verdict: verdict.Unknown, Triage: triage,
 			Reasons: []verdict.Reason{verdict.ValueUnresolved.Reason()},
 		}
-		if list := gaps.Find(p.Result, []verdict.Result{site}, false); len(list) != 1 || !strings.Contains(list[0].Advice+list[0].Command, want) {
+		if list := gaps.Find(p.Result, []verdict.Result{site}, false); len(list) != 1 || !strings.Contains(list[0].Advice+commandOf(list[0]), want) {
 			t.Errorf("%s: got %+v, want advice with %q", triage, list, want)
 		}
 	}
 }
 
 func TestReviewCommandCanBePasted(t *testing.T) {
-	g := gaps.Gap{Command: "deliverylint review", Sites: []token.Position{{Filename: "a.go"}, {Filename: "(v2)/b.go"}}}
+	g := gaps.Gap{Command: new(hint.Review.With()), Sites: []token.Position{{Filename: "a.go"}, {Filename: "(v2)/b.go"}}}
 	g.NarrowReview(func(file string) string { return file })
-	if want := `deliverylint review "(v2)/b.go" a.go`; g.Command != want {
-		t.Errorf("got %s, want %s", g.Command, want)
+	if want := `deliverylint review "(v2)/b.go" a.go`; commandOf(g) != want {
+		t.Errorf("got %s, want %s", commandOf(g), want)
 	}
 }
 
@@ -259,3 +260,5 @@ func main() { b := newBus(); b.listen("paid", forward()); (&crates{b.raise}).pay
 		t.Errorf("got the gaps %+v for %+v, want one for the listener", list, pass.Results())
 	}
 }
+
+func commandOf(g gaps.Gap) string { return hint.Flags{}.Render(hint.Text{{Command: g.Command}}) }

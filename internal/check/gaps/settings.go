@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -15,13 +16,14 @@ import (
 // This file guesses the settings of a function from its name and arguments.
 
 const (
-	guessAdvice   = "check the guess: use `kind: notify` for a message that may be lost, and `kind: ignore` if nothing changes outside the process"
-	writeAdvice   = "uncomment the line that applies, and give a write the SQL that it amounts to: `$0` is its first argument, and `$1.ID` a field of the second"
-	chooseAdvice  = "uncomment the line that applies"
-	reviewCommand = "deliverylint review"
-	ignored       = "{kind: ignore}"
-	reads         = "{kind: read}"
+	guessAdvice  = "check the guess: use `kind: notify` for a message that may be lost, and `kind: ignore` if nothing changes outside the process"
+	writeAdvice  = "uncomment the line that applies, and give a write the SQL that it amounts to: `$0` is its first argument, and `$1.ID` a field of the second"
+	chooseAdvice = "uncomment the line that applies"
+	ignored      = "{kind: ignore}"
+	reads        = "{kind: read}"
 )
+
+var reviewCommand = &hint.Command{Sub: hint.Review}
 
 // modes are the ways in which a client may deliver, from the most harmless. The code of an
 // unknown client shows none of them, and a wrong one causes false findings or hides true ones.

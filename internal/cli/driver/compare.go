@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 )
 
@@ -44,8 +44,8 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 		return "check what is not proven by hand; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
 	case required >= 0: // a line names all of its findings, so say which one is left
 		f := out.Remaining[required]
-		place := relpath.Argument(fmt.Sprintf("%s:%d", opts.Paths().Show(f.Pos.Filename), f.Pos.Line))
-		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.commandPrefix() + " -plan " + place + "` shows how")
+		place := fmt.Sprintf("%s:%d", opts.Paths().Show(f.Pos.Filename), f.Pos.Line)
+		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.Flags().Line(hint.Lint.With("-plan").For(place)) + "` shows how")
 	case report.CountOpenPlaces(out).NotChecked() > 0 && !opts.unknown:
 		return "add -unknown to see the new code that was not checked"
 	}

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
@@ -78,7 +79,7 @@ func runDeclare(ctx context.Context, env Env, args []string) (int, error) {
 		d.print(env.Stdout, o.options)
 	}
 	if o.check && len(list) > 0 {
-		fmt.Fprintf(env.Stderr, "deliverylint: %s; deliverylint declare -w writes them\n", phrase.Count(len(list), "missing or stale declaration"))
+		fmt.Fprintf(env.Stderr, "deliverylint: %s; %s writes them\n", phrase.Count(len(list), "missing or stale declaration"), o.command(hint.Declare, "-w"))
 		return exitFindings, nil
 	}
 	return exitClean, nil

@@ -30,7 +30,7 @@ func printFixNotes(w io.Writer, opts options, list []deliverylint.Finding) {
 		if previous = notes; isRepeated {
 			notes = []string{notes[0] + ", with the same assumptions as above"}
 		}
-		text := strings.ReplaceAll(strings.Join(notes, "\n    "), "deliverylint scaffold", report.Printable(opts.scaffoldCommand(f.Pos.Filename)))
+		text := strings.Join(notes, "\n    ")
 		fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", opts.Paths().Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), text)
 	}
 }

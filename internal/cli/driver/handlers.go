@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
@@ -51,7 +52,7 @@ type handler struct {
 }
 
 const handlersAdvice = `to add a missing handler, put //deliverylint:handler above it
-if a listed function is no handler and gets a finding, dismiss that finding with deliverylint review
+if a listed function is no handler and gets a finding, dismiss that finding with %s
 `
 
 func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
@@ -75,7 +76,7 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 		err = writeHandlers(env.Stdout, list)
 	} else {
 		printHandlers(env, list)
-		fmt.Fprint(env.Stderr, handlersAdvice)
+		fmt.Fprintf(env.Stderr, handlersAdvice, opts.command(hint.Review))
 	}
 	if err != nil {
 		return exitFailed, err

@@ -7,12 +7,19 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
 // This file prints the advice that ends a text report: the next step, and how to accept or put off findings.
+
+// command returns a printable command line for the packages of this run.
+func (o *options) command(sub hint.Subcommand, args ...string) string {
+	return report.Printable(o.Command(sub.With(args...)))
+}
 
 // repairCounts holds the number of findings by the easiest way to repair them.
 type repairCounts struct {
@@ -46,7 +53,7 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	case len(out.Errors) > 0:
 		opts.say(w, "next: correct the problems above, which may hide findings")
 	case opts.unknown && hasQuestions:
-		opts.sayWithCode(w, "next: to answer questions about this code, run", opts.command("review"))
+		opts.sayWithCode(w, "next: to answer questions about this code, run", opts.command(hint.Review))
 	case opts.plan && onlyManual:
 		opts.say(w, "next: repair each finding, and run the check in its plan")
 	case repairs.safe > 0 && opts.diff:
@@ -90,7 +97,7 @@ func printBaselineHint(w io.Writer, opts options, out *deliverylint.Report) {
 	}
 	opts.say(w, "to start from a baseline, so that only new findings fail, "+
 		"run the first command once and the second from then on:")
-	fmt.Fprintf(w, "    %s\n    %s\n", opts.command("baseline"), opts.command("-baseline "+baseline.FileName))
+	fmt.Fprintf(w, "    %s\n    %s\n", opts.command(hint.Baseline), opts.command(hint.Lint, "-baseline", baseline.FileName))
 }
 
 // canStartBaseline reports whether the baseline command would create a first baseline with the findings of out.

@@ -41,9 +41,6 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 		opts.outputs = outputs{{format: format, file: standard}}
 		err = errors.Join(err, writeOutputs(env, opts, &deliverylint.Report{Errors: []deliverylint.Error{{Message: err.Error()}}}))
 	}
-	if errors.Is(err, runner.ErrNoBaseline) {
-		return exitFailed, errors.New(report.Options{Command: opts.commandPrefix()}.WithFlags(err.Error()))
-	}
 	if err != nil {
 		return exitFailed, err
 	}
@@ -82,7 +79,7 @@ func (o *options) showsPlans() bool {
 // lintConfig translates the flags for the public API.
 func (o *options) lintConfig() deliverylint.Config {
 	cfg := deliverylint.Config{
-		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
+		Dir: o.Dir, ShellDir: o.ShellDir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
 		SettingsFile: o.SettingsFile, Enable: o.Enable, Also: o.Also, Disable: o.Disable,
 		Baseline: o.Baseline, NewFrom: o.NewFrom, Compare: o.Compare, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
 		RequireRepaired: o.RequireRepaired, CacheDir: o.CacheDir, Timeout: o.timeout, SkipPlans: !o.showsPlans(),
@@ -107,7 +104,7 @@ func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
 		return exitFailed, err
 	}
 	if opts.outputs.standard() != "json" {
-		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown, Command: opts.commandPrefix()})
+		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
 		printWarnings(env.Stderr, out.Warnings)
 	}
 	if opts.stats {

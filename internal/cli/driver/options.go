@@ -37,8 +37,6 @@ type options struct {
 	version      bool
 	timeout      time.Duration
 	cache        string
-	// startDir is the working directory before -C.
-	startDir string
 	// columns is the width of the terminal, or 0.
 	columns int
 }
@@ -47,8 +45,8 @@ type options struct {
 // follow -C. If -C leaves the directory in which the command was started, they are as usual.
 func (o *options) pipedPaths() relpath.Paths {
 	paths := o.Paths()
-	if relpath.Within(o.startDir, o.Dir) {
-		paths.Dir = o.startDir
+	if start := runner.RepoDir(o.ShellDir); relpath.Within(start, o.Dir) {
+		paths.Dir = start
 	}
 	return paths
 }
@@ -109,7 +107,7 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 	}
 	o.Progress = newProgress(env, o.quiet).show
 	o.Patterns = runner.SlashPatterns(o.Patterns)
-	o.Dir, o.startDir = resolve(env.Dir, o.Dir), runner.RepoDir(env.Dir)
+	o.Dir, o.ShellDir = resolve(env.Dir, o.Dir), env.Dir
 	o.Config = o.WithoutLinks()
 	if o.timeout < 0 {
 		return errors.New("-timeout must not be negative")

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // standard is the file name that stands for standard output.
@@ -118,8 +119,12 @@ func reportOptions(env Env, opts options, o output, out *deliverylint.Report) re
 		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(), Compared: opts.Compare != "",
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
-		Command: opts.commandPrefix(), EntryCommand: opts.entryCommandPrefix(), Patterns: opts.rerunPatterns(out),
-		PortableCommand: opts.portableCommandPrefix(), ScaffoldCommand: opts.scaffoldCommand,
+		Flags: opts.Flags(),
+	}
+	for _, f := range out.Findings {
+		if options.Flags.Patterns == nil && f.Rule != finding.DirectiveRule { // no command names a comment or a baseline entry
+			options.Flags.Patterns = opts.PatternsFor(f.Package, f.Pos.Filename)
+		}
 	}
 	if o.file == standard {
 		options.Width = opts.columns

@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/cli/dialog"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/reviewreport"
@@ -83,7 +83,7 @@ func runReview(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, err
 	}
 	printWarnings(env.Stderr, slices.Compact(out.Warnings))
-	printer := reviewreport.Printer{Paths: r.Paths(), Color: env.color(), Width: env.width(), Full: r.full}
+	printer := reviewreport.Printer{Paths: r.Paths(), Color: env.color(), Width: env.width(), Full: r.full, Flags: r.Flags()}
 	switch {
 	case r.prune:
 		err = r.store(env, out.Prune, phrase.Count(out.Obsolete, "obsolete answer")+" deleted")
@@ -202,7 +202,7 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 	}
 	fmt.Fprintln(env.Stderr, text)
 	if out.Obsolete > 0 {
-		fmt.Fprintf(env.Stderr, "%s: %s deletes those whose sites are gone or safe\n", phrase.Count(out.Obsolete, "obsolete answer"), r.command("review -prune"))
+		fmt.Fprintf(env.Stderr, "%s: %s deletes those whose sites are gone or safe\n", phrase.Count(out.Obsolete, "obsolete answer"), r.command(hint.Review, "-prune"))
 	}
 	if len(out.Questions) == 0 {
 		return nil
@@ -216,7 +216,7 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 	if len(closing) > 0 {
 		fmt.Fprintln(env.Stderr, "to close the gaps, answer", strings.Join(closing, ", "))
 	}
-	next := r.command(r.listing()+" -fine ID -reason TEXT") + " for yes, -bug ID for no, or -accept ID -reason TEXT"
+	next := r.again("-fine", "ID", "-reason", "TEXT") + " for yes, -bug ID for no, or -accept ID -reason TEXT"
 	if r.format == "" { // the user may have expected the dialog
 		next = "the dialog needs a terminal, so answer with " + next
 	}
@@ -224,16 +224,16 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 	return nil
 }
 
-// listing returns the subcommand with the flags that select its questions, on which their IDs depend.
-func (r *reviewRun) listing() string {
-	words := "review"
+// again returns a review with args and the flags that select the questions, on which their IDs depend.
+func (r *reviewRun) again(args ...string) string {
+	var listing []string
 	if r.NewFrom != "" {
-		words += " -new-from " + relpath.Argument(r.NewFrom)
+		listing = append(listing, "-new-from", r.NewFrom)
 	}
 	if r.answered {
-		words += " -answered"
+		listing = append(listing, "-answered")
 	}
-	return words
+	return r.command(hint.Review, append(listing, args...)...)
 }
 
 // converse runs the dialog with the terminal in raw mode.
@@ -267,9 +267,9 @@ func (r *reviewRun) record(env Env, asked []review.Question, replies []review.Re
 		fmt.Fprintf(env.Stderr, "the other sites of question %s now have a new ID and new numbers\n", id)
 	}
 	if open {
-		fmt.Fprintf(env.Stderr, "next: %s lists the open questions\n", r.command(r.listing()))
+		fmt.Fprintf(env.Stderr, "next: %s lists the open questions\n", r.again())
 	} else {
-		fmt.Fprintf(env.Stderr, "next: no question is open; run %s to see the findings that remain\n", r.commandPrefix())
+		fmt.Fprintf(env.Stderr, "next: no question is open; run %s to see the findings that remain\n", r.command(hint.Lint))
 	}
 	return nil
 }

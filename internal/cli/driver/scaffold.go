@@ -12,8 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 // scaffoldUsage prints the help text of scaffold.
@@ -72,6 +74,8 @@ type scaffoldOptions struct {
 	ignoreRelays bool
 	// defaultDir is set if -dir was not given, and the package is not placed in internal.
 	defaultDir bool
+	// flags are those of the suggested commands.
+	flags hint.Flags
 }
 
 func runScaffold(ctx context.Context, env Env, args []string) (int, error) {
@@ -107,7 +111,7 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 		plan.Notes = append(plan.Notes, "Other modules can import this package, and a Dockerfile that copies only some folders will miss it. To keep it with your internal ones, pass -dir internal/"+o.Kind+".")
 	}
 	for _, note := range plan.Notes {
-		fmt.Fprintln(env.Stderr, o.withFlags(env, note))
+		fmt.Fprintln(env.Stderr, o.shorten(note))
 	}
 	if o.dryRun {
 		existing, err := scaffold.Existing(plan.Files)
@@ -133,14 +137,8 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	for _, f := range plan.Edits {
 		fmt.Fprintln(env.Stdout, filepath.ToSlash(o.rel(f.Name)), "(edited)")
 	}
-	fmt.Fprint(env.Stderr, o.withFlags(env, plan.NextSteps()))
+	fmt.Fprint(env.Stderr, o.shorten(plan.NextSteps(o.flags)))
 	return nil
-}
-
-// withFlags shortens the paths in text, and makes its commands work in the directory of the shell.
-func (o *scaffoldOptions) withFlags(env Env, text string) string {
-	program := commandIn(env.Dir, o.base, o.tags)
-	return strings.NewReplacer("deliverylint -", program+" -", "deliverylint scaffold", program+" scaffold").Replace(o.shorten(text))
 }
 
 // suggestsInternal reports whether a new package is about to be placed beside a directory named internal.
@@ -181,6 +179,7 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 // place makes the folders absolute.
 func (o *scaffoldOptions) place(env Env) error {
 	o.base = resolve(env.Dir, o.base)
+	o.flags = runner.Config{Dir: filepath.Clean(o.base), ShellDir: env.Dir, Tags: o.tags}.Flags()
 	if o.Dir == "" {
 		dir, err := scaffold.DefaultDir(o.base, o.Kind, o.wire, o.Force)
 		if err != nil {

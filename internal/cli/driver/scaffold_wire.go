@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -57,6 +58,8 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 		for _, line := range slices.Concat(warnings, declined.Obstacles) {
 			fmt.Fprintln(env.Stderr, o.shorten(line))
 		}
+		custom := o.flags.Line(hint.Scaffold.With("outbox", "-broker", "custom"))
+		return nil, fmt.Errorf("%w; to relay through a publisher of your own, run `%s` and call Enqueue", err, custom)
 	}
 	if err != nil {
 		return nil, err
@@ -120,10 +123,11 @@ func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan, rule
 	})
 	if total > 0 {
 		note := fmt.Sprintf("With this %s, -fix -unsafe-fixes can fix %d of %d findings of %s.", o.Kind, fixable, total, strings.Join(rules, " and "))
+		showPlans := o.flags.Line(hint.Lint.With("-plan"))
 		if plan.FixesNothing = fixable == 0; plan.FixesNothing {
-			note += " deliverylint -plan names the obstacles."
+			note += " " + showPlans + " names the obstacles."
 		} else if fixable < total {
-			note += " deliverylint -plan names the obstacles to the others."
+			note += " " + showPlans + " names the obstacles to the others."
 		}
 		plan.Notes = slices.Insert(plan.Notes, 0, note)
 	}

@@ -44,7 +44,7 @@ func (c checkstyleWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	}
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		add(f.Pos.Filename, checkstyleError{f.Pos.Line, f.Pos.Column, string(f.Tier), c.opts.withSuggestion(f), f.Name()})
+		add(f.Pos.Filename, checkstyleError{f.Pos.Line, f.Pos.Column, string(f.Tier), withSuggestion(f), f.Name()})
 	}
 	for _, p := range r.Errors {
 		add(p.File, checkstyleError{p.Line, p.Column, "error", p.Message, notAnalysed})

@@ -100,9 +100,6 @@ type entry struct {
 
 // newEntry starts an entry with its heading, whose form editors parse.
 func (t textWriter) newEntry(f *deliverylint.Finding) *entry {
-	if t.opts.ScaffoldCommand != nil {
-		t.opts.scaffold = t.opts.ScaffoldCommand(f.Pos.Filename)
-	}
 	paint := t.paint()
 	heading := fmt.Sprintf("%s: %s (%s)", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), paint.tier(f.Tier, string(f.Tier)), f.Name())
 	message := slicex.Map(Wrap(Printable(f.Message), "  ", "  ", t.opts.width()), paint.bold)

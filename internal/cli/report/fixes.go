@@ -13,8 +13,8 @@ import (
 )
 
 // withSuggestion returns the message of f for a format that has no other place for its repair.
-func (o Options) withSuggestion(f *deliverylint.Finding) string {
-	return finding.WithSuggestion(f.Message, Options{Command: o.PortableCommand}.WithFlags(f.Suggestion))
+func withSuggestion(f *deliverylint.Finding) string {
+	return finding.WithSuggestion(f.Message, f.Suggestion)
 }
 
 // maxPreview is the number of changed lines in existing files up to which the text report shows a fix.

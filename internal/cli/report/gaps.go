@@ -21,7 +21,7 @@ func WriteGaps(w io.Writer, list []deliverylint.Gap, opts Options) {
 	}
 	list = slices.DeleteFunc(slices.Clone(list), func(g deliverylint.Gap) bool { return !g.Major })
 	for _, g := range list[:min(len(list), maxBriefGaps)] {
-		advice := "    to do: " + Printable(opts.WithFlags(briefAdvice(g)))
+		advice := "    to do: " + Printable(briefAdvice(g))
 		if g.Command == "" { // a wrapped command could not be pasted
 			advice = opts.Fit(advice, "    ")
 		}
@@ -54,7 +54,7 @@ func writeGapsInFull(w io.Writer, list []deliverylint.Gap, opts Options) {
 		switch {
 		case g.Command != "": // a wrapped command could not be pasted
 			wrap("to do: "+strings.TrimSuffix(g.Advice, " `"+g.Command+"`"), "    ")
-			fmt.Fprintln(w, "      "+Printable(opts.WithFlags(g.Command)))
+			fmt.Fprintln(w, "      "+Printable(g.Command))
 		case g.Settings == "":
 			wrap("to do: "+g.Advice, "    ")
 		default:

@@ -142,7 +142,7 @@ func (g githubWriter) annotate(f *deliverylint.Finding) annotation {
 	return annotation{
 		level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
 		line: f.Pos.Line, column: f.Pos.Column, endLine: f.End.Line, endColumn: f.End.Column,
-		title: f.Name(), message: strings.Join(slices.Concat([]string{g.opts.withSuggestion(f)}, slicex.Map(f.Flow, g.step), stakes), "\n"),
+		title: f.Name(), message: strings.Join(slices.Concat([]string{withSuggestion(f)}, slicex.Map(f.Flow, g.step), stakes), "\n"),
 	}
 }
 

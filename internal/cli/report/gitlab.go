@@ -47,7 +47,7 @@ func (g gitlabWriter) Write(w io.Writer, r *deliverylint.Report) error {
 
 func (g gitlabWriter) finding(f deliverylint.Finding) gitlabIssue {
 	return gitlabIssue{
-		Description: g.opts.withSuggestion(&f), CheckName: f.Name(), Fingerprint: f.Fingerprint, Severity: gitlabSeverity(f.Tier),
+		Description: withSuggestion(&f), CheckName: f.Name(), Fingerprint: f.Fingerprint, Severity: gitlabSeverity(f.Tier),
 		Location: gitlabLocation{g.opts.Repo.Show(f.Pos.Filename), gitlabLines{max(f.Pos.Line, 1), f.End.Line}},
 	}
 }

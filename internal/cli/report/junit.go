@@ -77,6 +77,6 @@ func (j junitWriter) finding(f deliverylint.Finding) junitCase {
 	file := j.opts.Paths.Show(f.Pos.Filename)
 	return junitCase{
 		Name: fmt.Sprintf("%s at %s:%d", f.Name(), file, f.Pos.Line), ClassName: f.Package, File: file, Line: f.Pos.Line,
-		Failure: &junitFailure{j.opts.withSuggestion(&f), f.Name(), story},
+		Failure: &junitFailure{withSuggestion(&f), f.Name(), story},
 	}
 }

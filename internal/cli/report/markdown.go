@@ -23,7 +23,7 @@ const maxItems = 30
 func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	var items []remark
 	for _, f := range r.Findings {
-		items = append(items, remark{pos: f.Pos, label: string(f.Tier), message: m.opts.withSuggestion(&f), rule: f.Name()})
+		items = append(items, remark{pos: f.Pos, label: string(f.Tier), message: withSuggestion(&f), rule: f.Name()})
 	}
 	for _, p := range r.Errors {
 		items = append(items, remark{pos: token.Position{Filename: p.File, Line: p.Line}, label: "not checked", message: p.Message})

@@ -17,19 +17,19 @@ func (e *entry) addPlan() {
 	e.add("repair", repairByHand(f))
 	e.lines = append(e.lines, e.planLines(f)...)
 	if fix := preferredFix(f); fix != nil {
-		label, flags := "fix", "-fix"
+		label := "fix"
 		if fix.Applicability != deliverylint.ApplicabilitySafe {
-			label, flags = "unsafe fix", "-fix -unsafe-fixes"
+			label = "unsafe fix"
 		}
 		e.add(label, fix.Message)
-		e.appendCommand("(edit: " + e.command(flags, append(e.arguments([]deliverylint.Finding{*f}), neededIDs([]deliverylint.Finding{*f})...)) + ")")
+		e.appendCommand("(edit: " + e.fixCommand(fix, *f) + ")")
 		for _, a := range fix.Assumptions {
 			e.lines = append(e.lines, Wrap(Printable(a), "    assumes that ", indent, e.opts.width())...)
 		}
 	} else if f.NoFix != nil {
-		e.add("no automatic fix", e.opts.WithFlags(f.NoFix.Reason))
+		e.add("no automatic fix", f.NoFix.Reason)
 		if next := nextStep(f); next != "" {
-			e.add("next", e.opts.WithFlags(next))
+			e.add("next", next)
 		}
 	}
 }
@@ -98,7 +98,7 @@ func (t textWriter) stepLines(steps []deliverylint.PlanStep) (lines []string) {
 
 // codeLines indents code. It is not wrapped, so that it can be copied.
 func (t textWriter) codeLines(code, indent string) (lines []string) {
-	for line := range strings.Lines(t.opts.WithFlags(code)) {
+	for line := range strings.Lines(code) {
 		line = indent + strings.ReplaceAll(line, "\t", "    ")
 		lines = append(lines, Printable(strings.TrimRight(line, " \n")))
 	}

@@ -85,7 +85,7 @@ func (d rdjsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 
 func (d rdjsonWriter) finding(src *source, f *deliverylint.Finding) rdDiagnostic {
 	out := rdDiagnostic{
-		Message: d.opts.withSuggestion(f), Location: d.location(f.Pos, f.End),
+		Message: withSuggestion(f), Location: d.location(f.Pos, f.End),
 		Severity: strings.ToUpper(string(f.Tier)), Code: rdCode{f.Name()},
 	}
 	for _, s := range f.Flow {

@@ -43,15 +43,17 @@ func repairByHand(f *deliverylint.Finding) string {
 // addRepair says how to repair the first finding of a group, and which command makes the edit or lists the steps.
 func (e *entry) addRepair(group []deliverylint.Finding) {
 	switch f := e.f; {
+	case f.Name() == finding.BaselineName: // its advice is a command, which could not be pasted if it were wrapped
+		e.lines = append(e.lines, "  repair: "+Printable(f.Advice))
 	case e.opts.Plans:
 		e.addPlan()
 		return
 	case preferredFix(f) != nil:
 		e.addFixCommand(group)
 	case f.Rule == finding.DirectiveRule, f.Category == finding.RemovedCategory: // these have no plan
-		e.add("repair", e.opts.WithFlags(repair(f)))
+		e.add("repair", repair(f))
 	default:
-		e.addRepairLine("(steps: " + e.command("-plan", e.arguments(group[:1])) + ")")
+		e.addRepairLine("(steps: " + e.command(e.arguments(group[:1]), "-plan") + ")")
 		if f.FixSetting != nil {
 			e.addFixSetting(group)
 		} else if f.FixHint != nil {
@@ -71,14 +73,9 @@ func (e *entry) addFixCommand(group []deliverylint.Finding) {
 		fix := preferredFix(&f)
 		return fix == nil || f.Rule != e.f.Rule || fix.Applicability != shown.Applicability
 	})
-	flags := "-fix"
-	if shown.Applicability != deliverylint.ApplicabilitySafe {
-		flags += " -unsafe-fixes"
-	}
-	needed := neededIDs(alike)
-	e.addRepairLine("(edit: " + e.command(flags, append(e.arguments(alike), needed...)) + ")")
+	e.addRepairLine("(edit: " + e.fixCommand(shown, alike...) + ")")
 
-	scope := describeFixScope(len(alike), len(group), len(needed))
+	scope := describeFixScope(len(alike), len(group), len(neededIDs(alike)))
 	if scope == "" {
 		return
 	}
@@ -122,7 +119,7 @@ func (e *entry) addFixSetting(group []deliverylint.Finding) {
 	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
 		return f.FixSetting == nil || *f.FixSetting != *setting
 	})
-	command := e.command("-fix -unsafe-fixes", e.arguments(alike))
+	command := e.command(e.arguments(alike), "-fix", "-unsafe-fixes")
 	e.add("to get an edit", fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
 	e.lines = append(e.lines, indent+Printable(setting.Text), indent+"then run: "+Printable(command))
 	e.addContinuation("caution: " + setting.Risk)
@@ -147,7 +144,7 @@ func (e *entry) addFixHint(group []deliverylint.Finding) {
 	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
 		return f.FixHint == nil || f.FixHint.SettingsFile != hint.SettingsFile || !slices.Equal(f.FixHint.Steps, hint.Steps)
 	})
-	e.lines = append(e.lines, indent+"then run: "+Printable(e.command("-fix -unsafe-fixes", e.arguments(alike))))
+	e.lines = append(e.lines, indent+"then run: "+Printable(e.command(e.arguments(alike), "-fix", "-unsafe-fixes")))
 }
 
 // addContinuation adds indented prose below the last line.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 )
 
@@ -41,29 +42,16 @@ type Options struct {
 	Plans bool
 	// Full prints every finding of the text format in full, instead of one entry for each group.
 	Full bool
-	// Command starts the command lines that the text format suggests. It has the flags without which
-	// another run would not have the same findings. The default is "deliverylint".
-	Command string
-	// EntryCommand replaces Command in the entries of a run with -disable. It lacks that flag, because
-	// scripts search the report for rule names. It gets IDs, because a disabled finding may share a line.
-	EntryCommand string
-	// PortableCommand replaces Command in the message of a finding, whose reader need not stand where the
-	// run started. It has only the flags that say which code and settings to read.
-	PortableCommand string
-	// ScaffoldCommand, if set, returns the start of a scaffold command for the module of a file.
-	ScaffoldCommand func(file string) string
-	// Patterns are added to those commands. They are needed only for code that ./... does not match.
-	Patterns []string
+	// Flags are those of the commands that the text format suggests.
+	Flags hint.Flags
 	// Width is the number of columns of the text format, or 0 for [DefaultWidth].
 	Width int
 	// ReadFile reads a source file.
 	ReadFile func(name string) ([]byte, error)
 
-	// scaffold is the result of ScaffoldCommand for the entry that is being written, or "".
-	scaffold string
 	// omitsRank leaves out the reasons for a priority, for a report that is not in that order.
 	omitsRank bool
-	// namesByID is for a report whose paths are not relative to the directory of Command.
+	// namesByID is for a report whose paths are not relative to the directory of the run.
 	namesByID bool
 }
 

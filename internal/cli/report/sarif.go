@@ -92,7 +92,7 @@ func (s sarifWriter) result(f deliverylint.Finding) sarifResult {
 		site.Logical = []sarifLogical{{f.Package + "." + f.Function, "function"}}
 	}
 	out := sarifResult{
-		RuleID: f.Name(), Level: string(f.Tier), Message: sarifMessage{Text: s.opts.withSuggestion(&f)},
+		RuleID: f.Name(), Level: string(f.Tier), Message: sarifMessage{Text: withSuggestion(&f)},
 		Locations: []sarifLocation{site},
 		Props:     sarifProps{Evidence: string(f.Evidence), Group: f.Group.ID, Priority: string(f.Rank.Priority)},
 	}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/review"
 )
@@ -20,8 +21,9 @@ func (p Printer) Markdown(w io.Writer, list []review.Question) error {
 		return nil
 	}
 	p.Color, p.Width = false, 0
+	command := report.CodeSpan(p.Flags.Line(hint.Review.With()))
 	var b strings.Builder
-	b.WriteString("## Delivery review\n\nThe code does not settle these questions. Answer them with `deliverylint review`, and commit the answers.\n\n")
+	b.WriteString("## Delivery review\n\nThe code does not settle these questions. Answer them with " + command + ", and commit the answers.\n\n")
 	for i := range list {
 		q := &list[i]
 		fmt.Fprintf(&b, "- [ ] %s: %s\n", report.CodeSpan(p.place(q.Sites[0].Pos)), report.CodeSpan(q.Failure+". "+q.Text))

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
@@ -26,6 +27,8 @@ type Printer struct {
 	Width int
 	// Full adds the source around the marked lines to JSON.
 	Full bool
+	// Flags are those of the suggested commands.
+	Flags hint.Flags
 }
 
 // Text writes the questions for reading.

@@ -22,7 +22,7 @@ func applyBaseline(ctx context.Context, cfg runner.Config, res *runner.Result) (
 			kept = append(kept, f)
 			continue
 		}
-		advice := suggest(cfg, &f)
+		advice := cfg.Flags().Render(f.Suggest())
 		if cfg.MoreSettings.Text != "" { // the command lacks them, and would also prune the entries that they cause
 			advice = "To fix it, delete the entry"
 		}

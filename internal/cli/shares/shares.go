@@ -68,11 +68,12 @@ func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module
 	for _, p := range res.Analyzed {
 		m.Packages[p.Dir] = p
 	}
+	suggest := suggester(cfg)
 	for _, f := range res.Findings {
 		file := f.Pos.Filename
 		m.Findings[file] = append(m.Findings[file], finding.Finding{
 			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow,
-			Fixes: localFix(&f), Suggestion: suggest(cfg, &f), Tier: f.Tier, Cause: f.Cause, ServiceCalls: f.ServiceCalls,
+			Fixes: localFix(&f), Suggestion: suggest(&f), Tier: f.Tier, Cause: f.Cause, ServiceCalls: f.ServiceCalls,
 		})
 	}
 	for list := range maps.Values(m.Findings) {
@@ -82,14 +83,17 @@ func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module
 	return m, nil
 }
 
-// suggest is [finding.Finding.Suggest] with the build tags of the driver, without which the command
-// would not see the code.
-func suggest(cfg runner.Config, f *finding.Finding) string {
-	var opts report.Options
-	if cfg.Tags != "" {
-		opts.Command = "deliverylint -tags " + relpath.Argument(cfg.Tags)
+// suggester returns a function that says how to repair a finding of a run with cfg.
+func suggester(cfg runner.Config) func(*finding.Finding) string {
+	if cfg.MoreSettings.DescribesCode() { // the command lacks them, so it may have neither the finding nor its fix
+		return (*finding.Finding).SuggestWithoutCommand
 	}
-	return opts.WithFlags(f.Suggest())
+	cfg.ShellDir = "" // the driver caches its messages for all directories, and an ID needs no -C
+	flags := cfg.Flags()
+	return func(f *finding.Finding) string {
+		flags.Patterns = cfg.PatternsFor(f.Package, f.Pos.Filename)
+		return flags.Render(f.Suggest())
+	}
 }
 
 // checkChange returns an error if the changed files could not be checked, for a cause outside them.

@@ -72,7 +72,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
 		return nil, errors.New("the fix cannot tell which statement stores the row that the duplicate check looks for")
 	case len(p.Inbox) == 0:
-		return fix.Require(noJoin, "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), nil
+		return fix.Require(noJoin, finding.Prerequisite{Scaffold: finding.Inbox}), nil
 	case !claim.HasDo(p):
 		return nil, errors.New(noJoin)
 	case r.Key == nil:

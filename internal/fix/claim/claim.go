@@ -137,7 +137,7 @@ func (p *planner) decline() []finding.Fix {
 	case p.inbox.own != nil, p.inbox.once != nil:
 		return fix.Declined(p.obstacle)
 	}
-	return append(fix.Require(p.obstacle.Error(), "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox}), proposals...)
+	return append(fix.Require(p.obstacle.Error(), finding.Prerequisite{Scaffold: finding.Inbox}), proposals...)
 }
 
 var errNoID = errors.New("the fix cannot tell which field identifies the message")

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -16,7 +17,7 @@ import (
 type Change struct {
 	files     []*Edits
 	packages  []finding.NewPackage
-	steps     []string
+	steps     []hint.Text
 	unstarted []string
 }
 
@@ -44,7 +45,10 @@ func (c *Change) Include(e *Edits) { c.files = append(c.files, e) }
 func (c *Change) Needs(g *Generated) { c.packages = append(c.packages, g.NewPackage) }
 
 // Leaves adds a step that remains for the user.
-func (c *Change) Leaves(step string) { c.steps = append(c.steps, step) }
+func (c *Change) Leaves(step string) { c.LeavesHint(hint.Say(step)) }
+
+// LeavesHint is like Leaves, for a step with a command.
+func (c *Change) LeavesHint(step hint.Text) { c.steps = append(c.steps, step) }
 
 // LeavesUnstarted records that the change adds a relay, and no call of start, the function that runs it.
 func (c *Change) LeavesUnstarted(start string) {

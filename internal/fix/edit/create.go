@@ -177,7 +177,7 @@ func (p *Plan) AddGenerated(now time.Time) error {
 			}
 		}
 		for _, step := range fix.Steps {
-			if !slices.Contains(p.Steps, step) {
+			if !slices.ContainsFunc(p.Steps, step.Equal) {
 				p.Steps = append(p.Steps, step)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -27,7 +28,7 @@ type Plan struct {
 	// Old and New are the bytes of the files that change.
 	Old, New map[string][]byte
 	// Steps remain for the user, such as applying a migration.
-	Steps []string
+	Steps []hint.Text
 	// Unstarted names the functions that start its relays, if nothing calls them.
 	Unstarted []string
 

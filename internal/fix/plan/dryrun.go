@@ -1,11 +1,10 @@
 package plan
 
 import (
-	"cmp"
 	"go/token"
 	"slices"
-	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -86,30 +85,46 @@ func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (find
 			return m.Scaffold == r.Requires.Scaffold && m.Settings == r.Requires.Settings
 		}
 		if r.Requires == nil {
-			deadEnd = cmp.Or(deadEnd, *r.Declined)
+			deadEnd = firstObstacle(deadEnd, *r.Declined)
 			continue
 		}
 		if slices.ContainsFunc(met, isSame) {
 			continue
 		}
-		need, next := *r.Requires, r.Requires.Next
+		need := *r.Requires
 		if need.Scaffold != "" {
-			need.Command = scaffoldCommand(s.pkg, need.Scaffold, when(need.Scaffold == finding.Outbox, " -wire"))
-			next = quotedScaffold.ReplaceAllLiteralString(next, need.Command)
-			if s.suppose(need.Scaffold).needsLines {
-				next = strings.Replace(next, need.Command+"`", need.Command+"` and the startup lines that it prints", 1)
-			}
+			need.Command = new(scaffoldCommand(s.pkg, need.Scaffold))
 		}
 		rest, route := s.try(append(slices.Clip(met), need))
 		if route != nil {
-			return finding.NoFix{Reason: results[0].Declined.Reason, Next: next + when(rest.Next != "", "; then "+rest.Next)}, route
+			next := s.askFor(need)
+			if rest.Next != nil {
+				next = append(next.Say("; then "), rest.Next...)
+			}
+			return finding.NoFix{Reason: results[0].Declined.Reason, Next: next}, route
 		}
 		if need.Scaffold != "" { // a missing startup presumes the scaffold, which the plan may not need
 			rest = finding.NoFix{Reason: rest.Reason}
 		}
-		deadEnd = cmp.Or(deadEnd, rest)
+		deadEnd = firstObstacle(deadEnd, rest)
 	}
-	return cmp.Or(deadEnd, finding.NoFix{Reason: results[0].Declined.Reason}), nil
+	return firstObstacle(deadEnd, finding.NoFix{Reason: results[0].Declined.Reason}), nil
+}
+
+// firstObstacle returns a if it names an obstacle, and otherwise b.
+func firstObstacle(a, b finding.NoFix) finding.NoFix {
+	if a.Reason != "" {
+		return a
+	}
+	return b
+}
+
+// askFor returns the clause that asks the user to meet a prerequisite.
+func (s *search) askFor(need finding.Prerequisite) hint.Text {
+	if need.Scaffold == "" {
+		return hint.Say(need.Fact.Next())
+	}
+	return hint.Say("run ").Quote(*need.Command).Say(when(s.suppose(need.Scaffold).needsLines, " and the startup lines that it prints"))
 }
 
 // try runs the fixer as if the prerequisites were met, and follows its results.

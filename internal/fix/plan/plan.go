@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -81,8 +82,8 @@ func Completed(f *finding.Finding) *finding.Plan {
 	}
 	plan := *f.Plan
 	plan.Steps = slices.Concat(placesOf(f), plan.Steps, []finding.PlanStep{requirements(f)}, plan.Example, []finding.PlanStep{{
-		Text: "Check it before you commit:",
-		Code: f.ModuleCommand("-compare HEAD -require-repaired " + finding.ID(f.Fingerprint)),
+		Text:    "Check it before you commit:",
+		Command: new(f.ModuleCommand("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint))),
 	}})
 	if len(f.ServiceCalls) > 0 || f.InHelper != nil && f.Cause.Line > 0 {
 		plan.Cautions = []string{"The fault is in shared code, so a change there affects each service or handler that uses it."}
@@ -95,7 +96,7 @@ func Completed(f *finding.Finding) *finding.Plan {
 		enable = f.Name()
 	}
 	// Unlike the check, this command needs no git revision. Scripts rely on that.
-	plan.Command = "go build ./... && deliverylint -sites -enable " + enable + " ./..."
+	plan.Command = hint.Lint.With("-sites", "-enable", enable).On("./...")
 	plan.Expect = "If the repair is not proven, this command gives the reason for each site."
 	return &plan
 }

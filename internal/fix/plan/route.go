@@ -15,10 +15,10 @@ const (
 
 // routeSteps returns the steps after which -fix makes the edit, if f has a fix or lacks only scaffolds and settings for one.
 func routeSteps(f *finding.Finding) []finding.PlanStep {
-	apply := finding.PlanStep{Text: applyFix, Code: f.Command("-fix -unsafe-fixes")}
+	apply := finding.PlanStep{Text: applyFix, Command: new(f.Command("-fix", "-unsafe-fixes"))}
 	switch {
 	case len(f.FixesOf(finding.Safe)) > 0:
-		return []finding.PlanStep{{Text: "Apply the fix:", Code: f.Command("-fix")}}
+		return []finding.PlanStep{{Text: "Apply the fix:", Command: new(f.Command("-fix"))}}
 	case len(f.Fixes) > 0:
 		return []finding.PlanStep{apply}
 	}
@@ -42,7 +42,7 @@ func Hint(f *finding.Finding) *finding.FixHint {
 	}
 	var hint finding.FixHint
 	for _, need := range f.FixRoute.Needs {
-		step := finding.PlanStep{Code: need.Command}
+		step := finding.PlanStep{Command: need.Command}
 		switch need.Scaffold {
 		case finding.Outbox:
 			step.Text = "Generate a larger outbox that wraps the module's publishers, and follow the steps that this prints:"

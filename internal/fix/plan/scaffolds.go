@@ -3,9 +3,9 @@ package plan
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
@@ -22,15 +22,17 @@ type supposition struct {
 }
 
 // scaffoldCommand returns the command that generates a package where a fix in pkg would put it.
-func scaffoldCommand(pkg *edit.Package, kind finding.Scaffold, flags string) string {
-	command := "deliverylint scaffold " + string(kind) + flags
-	if root, dir := pkg.GeneratedDir(kind); filepath.Dir(dir) != root {
-		command += " -dir internal/" + string(kind)
+func scaffoldCommand(pkg *edit.Package, kind finding.Scaffold) hint.Command {
+	args := []string{string(kind)}
+	if kind == finding.Outbox {
+		args = append(args, "-wire")
 	}
-	return command
+	root, dir := pkg.GeneratedDir(kind)
+	if filepath.Dir(dir) != root {
+		args = append(args, "-dir", "internal/"+string(kind))
+	}
+	return hint.Scaffold.With(args...).In(root)
 }
-
-var quotedScaffold = regexp.MustCompile("deliverylint scaffold [^`]*")
 
 // suppose returns the module with a generated package.
 func (s *search) suppose(kind finding.Scaffold) supposition {

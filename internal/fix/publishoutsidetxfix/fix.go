@@ -173,7 +173,6 @@ func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	const (
 		noTx    = "the fix found no transaction of the write that it could use at this publish"
 		noMatch = "the fix found no outbox function that takes the arguments of this publish"
-		wire    = "`deliverylint scaffold outbox -wire`"
 	)
 	writers, wired := facts.Of(p).Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
 	switch {
@@ -182,9 +181,9 @@ func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	case publish == nil:
 		return fix.Decline("the publish is in code that cannot be edited")
 	case len(writers) > 0, len(facts.Of(p).Relays()) > 0:
-		return fix.Require(noMatch, "run "+wire, wired)
+		return fix.Require(noMatch, wired)
 	}
-	return fix.Require(noTx, "run "+wire, wired)
+	return fix.Require(noTx, wired)
 }
 
 // byEvidence adds an assumption to the fixes of a finding that rests on names.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -21,7 +22,7 @@ import (
 func declineRegion(err error) []finding.Fix {
 	results := fix.Declined(err)
 	if obstacles, ok := errors.AsType[txregion.Obstacles](err); ok && obstacles.OnlyLackRelay() { // the walk has ended, and found no other
-		results[0].Declined.Next, results[0].Declined.LacksStartup = "add the lines that scaffold printed to the program's startup", true
+		results[0].Declined.Next, results[0].Declined.LacksStartup = hint.Say("add the lines that scaffold printed to the program's startup"), true
 	}
 	return results
 }

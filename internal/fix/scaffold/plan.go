@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 )
 
 // Options are the arguments of the scaffold command. Empty fields other than Kind and
@@ -185,8 +186,9 @@ func (p *Plan) MissingImports() []string {
 	return slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return p.module.imports[path] })
 }
 
-// NextSteps returns what the user has to do after the files are written.
-func (p *Plan) NextSteps() string {
+// NextSteps returns what the user has to do after the files are written. Its commands have
+// the given flags.
+func (p *Plan) NextSteps(flags hint.Flags) string {
 	s := p.spec
 	steps := []string{"Run go mod tidy."}
 	if added := p.module.newImports(p.Files); len(added) > 0 {
@@ -195,7 +197,7 @@ func (p *Plan) NextSteps() string {
 	}
 	if !p.isUpgrade() {
 		steps = append(steps, p.migrationStep())
-		steps = append(steps, p.usage()...)
+		steps = append(steps, p.usage(flags)...)
 	}
 	if s.Kind == "outbox" && s.DB == "sqlite" && !slices.Contains(p.uses, "DSN") {
 		steps = append(steps, openWithDSN(s.Package))
@@ -238,10 +240,10 @@ func (p *Plan) migrationStep() string {
 }
 
 // usage returns the steps that put a new package to use.
-func (p *Plan) usage() []string {
-	command := "deliverylint -fix -unsafe-fixes ./..."
+func (p *Plan) usage(flags hint.Flags) []string {
+	command := flags.Line(hint.Lint.With("-fix", "-unsafe-fixes").On("./..."))
 	if p.FixesNothing {
-		command = "follow the steps of deliverylint -plan ./..."
+		command = "follow the steps of " + flags.Line(hint.Lint.With("-plan").On("./..."))
 	}
 	if p.wired {
 		return slices.Concat([]string{

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 )
 
 // tree maps the file names of a module to their content.
@@ -205,7 +207,7 @@ func TestMigrationStep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if steps := p.NextSteps(); !regexp.MustCompile(want).MatchString(steps) {
+		if steps := p.NextSteps(hint.Flags{}); !regexp.MustCompile(want).MatchString(steps) {
 			t.Errorf("want %q in:\n%s", want, steps)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 )
 
 // Needs are the packages and schema changes that the fixes of one run rely on.
@@ -29,7 +31,7 @@ type Alteration struct {
 }
 
 // Provide returns the files that meet the needs, and the steps that are then left to the user.
-func Provide(needs Needs, now time.Time) (files []File, steps []string, err error) {
+func Provide(needs Needs, now time.Time) (files []File, steps []hint.Text, err error) {
 	b := &batch{now: now, latest: map[string]string{}}
 	for _, o := range needs.Packages {
 		if err := b.addPackage(o, needs.Sources); err != nil {
@@ -53,10 +55,13 @@ func Provide(needs Needs, now time.Time) (files []File, steps []string, err erro
 type batch struct {
 	now   time.Time
 	files []File
-	steps []string
+	steps []hint.Text
 	// latest holds the version of the last migration that the batch adds to each directory.
 	latest map[string]string
 }
+
+// leave adds a step for the user.
+func (b *batch) leave(step string) { b.steps = append(b.steps, hint.Say(step)) }
 
 func (b *batch) addPackage(o Options, sources []string) error {
 	callsDo := slices.ContainsFunc(sources, func(source string) bool { return strings.Contains(source, o.Kind+".Do(") })
@@ -84,21 +89,22 @@ func (b *batch) addPackage(o Options, sources []string) error {
 		planned := migration[0].Name // addMigration may renumber it
 		step = strings.Replace(step, planned, b.addMigration(migration), 1)
 	}
-	b.steps = append(b.steps, step)
+	b.leave(step)
 	if len(p.module.newImports(p.Files)) > 0 {
-		b.steps = append(b.steps, "Run go mod tidy.")
+		b.leave("Run go mod tidy.")
 	}
 	if p.guessedDB {
-		b.steps = append(b.steps, "Check that the database is "+p.spec.DB+". If not, run deliverylint scaffold "+o.Kind+" -force with -db and -dir.")
+		again := hint.Scaffold.With(o.Kind, "-force").In(p.target.Root)
+		b.steps = append(b.steps, hint.Say("Check that the database is "+p.spec.DB+". If not, run ").Run(again).Say(" with -db and -dir."))
 	}
 	if o.Kind == "outbox" && p.spec.DB == "sqlite" && !slices.Contains(p.uses, "DSN") {
-		b.steps = append(b.steps, openWithDSN(p.spec.Package))
+		b.leave(openWithDSN(p.spec.Package))
 	}
 	if o.Kind == "outbox" {
-		b.steps = append(b.steps, "Alert on the Age and Parked of the outbox's Relay.Stats, because callers no longer see the broker's errors.")
+		b.leave("Alert on the Age and Parked of the outbox's Relay.Stats, because callers no longer see the broker's errors.")
 	}
 	if o.Kind == "inbox" {
-		b.steps = append(b.steps, "Run inbox.PruneEvery with a window longer than the broker's retention, or the table grows.")
+		b.leave("Run inbox.PruneEvery with a window longer than the broker's retention, or the table grows.")
 	}
 	return nil
 }
@@ -150,13 +156,13 @@ func (b *batch) addAlterations(list []Alteration, title, why string) error {
 		if s.isLoose {
 			name := filepath.Join(dir, title+".sql")
 			b.files = append(b.files, File{name, []byte(readText(name) + s.up)})
-			b.steps = append(b.steps, "Add "+name+" to your migrations"+why)
+			b.leave("Add " + name + " to your migrations" + why)
 			continue
 		}
 		h := readHistory(dir)
 		h.tool = cmp.Or(h.tool, plainFiles)
 		name := b.addMigration(h.files(title, s.up, s.down, b.now))
-		b.steps = append(b.steps, "Apply "+name+why+h.checksumStep())
+		b.leave("Apply " + name + why + h.checksumStep())
 	}
 	return nil
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 )
 
 // TestProvideNumbersMigrations checks that the steps name the files that are written, although
@@ -24,8 +26,8 @@ func TestProvideNumbersMigrations(t *testing.T) {
 		if !slices.ContainsFunc(files, func(f File) bool { return f.Name == name }) {
 			t.Errorf("%s is not written", base)
 		}
-		if !slices.ContainsFunc(steps, func(step string) bool { return strings.HasPrefix(step, "Apply "+name) }) {
-			t.Errorf("no step applies %s: %q", base, steps)
+		if !slices.ContainsFunc(steps, func(step hint.Text) bool { return strings.HasPrefix(hint.Flags{}.Render(step), "Apply "+name) }) {
+			t.Errorf("no step applies %s: %v", base, steps)
 		}
 	}
 }
@@ -66,8 +68,8 @@ func TestProvideNamesChecksum(t *testing.T) {
 	o := module.options(t, Options{Spec: Spec{Broker: "custom"}})
 	column := Alteration{Dir: o.Dir, Table: "a", Up: "ALTER TABLE a ADD b int", Down: "ALTER TABLE a DROP b"}
 	for _, needs := range []Needs{{Packages: []Options{o}}, {Alterations: []Alteration{column}}} {
-		if _, steps, err := Provide(needs, o.Now); err != nil || !strings.Contains(steps[0], "atlas migrate hash") {
-			t.Errorf("got %q, %v", steps, err)
+		if _, steps, err := Provide(needs, o.Now); err != nil || !strings.Contains(hint.Flags{}.Render(steps[0]), "atlas migrate hash") {
+			t.Errorf("got %v, %v", steps, err)
 		}
 	}
 }

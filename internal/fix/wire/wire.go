@@ -140,8 +140,7 @@ func (e *NothingWiredError) Error() string {
 	if len(e.Obstacles) == 0 {
 		reason = "no call of a broker client was found"
 	}
-	return "nothing was written, because " + reason + "; to relay through a publisher of your own, " +
-		"run `deliverylint scaffold outbox -broker custom` and call Enqueue"
+	return "nothing was written, because " + reason
 }
 
 // Survey is like NewPlan, but also returns a plan that wires nothing.

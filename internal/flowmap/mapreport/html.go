@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 )
 
@@ -40,17 +41,21 @@ func HTML(w io.Writer, m *flowmap.Map) error {
 	}
 	type data struct {
 		*flowmap.Map
-		Graph   graph                     `json:"graph"`
-		Sources map[string]map[int]string `json:"sources"`
+		Graph     graph                     `json:"graph"`
+		Sources   map[string]map[int]string `json:"sources"`
+		SafeFix   string                    `json:"safeFix"`
+		UnsafeFix string                    `json:"unsafeFix"`
 	}
+	safeFix, unsafeFix := m.Flags.Line(hint.Lint.With("-fix")), m.Flags.Line(hint.Lint.With("-fix", "-unsafe-fixes"))
 	return t.Execute(w, struct {
-		Policy string
-		Style  template.CSS
-		Script template.JS
-		Data   data
+		Policy, Markdown string
+		Style            template.CSS
+		Script           template.JS
+		Data             data
 	}{
 		fmt.Sprintf("default-src 'none'; style-src %s; script-src %s", hashSource(pageStyle), hashSource(script)),
-		template.CSS(pageStyle), template.JS(script), data{m, newGraph(m.Flows), m.Sources},
+		m.Flags.Line(hint.Map.With("-f", "markdown")),
+		template.CSS(pageStyle), template.JS(script), data{m, newGraph(m.Flows), m.Sources, safeFix, unsafeFix},
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 )
 
@@ -33,7 +34,7 @@ func Markdown(w io.Writer, m *flowmap.Map) error {
 	var out strings.Builder
 	fmt.Fprintf(&out, "## Delivery map of %s\n\n%s.\n\n", escape(m.Name), countFlows(len(m.Flows)))
 	if len(m.Warnings) > 0 {
-		out.WriteString("The map is incomplete:\n\n" + list(m.Warnings))
+		out.WriteString("The map is incomplete:\n\n" + list(m.Flags, m.Warnings))
 	}
 	if len(m.Flows) > 0 {
 		out.WriteString("| Can a message be | Flows |\n|---|---|\n")
@@ -52,9 +53,9 @@ func Markdown(w io.Writer, m *flowmap.Map) error {
 		for i := range flows {
 			rows = append(rows, tableRow(&flows[i]))
 		}
-		out.WriteString(within(maxTableBytes, rows))
+		out.WriteString(within(m.Flags, maxTableBytes, rows))
 	}
-	out.WriteString("### Operations\n\n" + list(operations(m)))
+	out.WriteString("### Operations\n\n" + list(m.Flags, operations(m)))
 	_, err := io.WriteString(w, out.String())
 	return err
 }
@@ -72,20 +73,20 @@ func tableRow(f *flowmap.Flow) string {
 	return "| " + strings.Join(append(cells, escape(describeFact(f.Ordering)), escape(describeFact(f.DeadLetters))), " | ") + " |"
 }
 
-func list(items []string) string {
+func list(flags hint.Flags, items []string) string {
 	var lines []string
 	for _, item := range items {
 		lines = append(lines, "- "+escape(item))
 	}
-	return within(maxListBytes, lines)
+	return within(flags, maxListBytes, lines)
 }
 
 // within returns a block of as many lines as fit in size bytes.
-func within(size int, lines []string) string {
+func within(flags hint.Flags, size int, lines []string) string {
 	var out strings.Builder
 	for i, line := range lines {
 		if out.Len()+len(line) > size {
-			fmt.Fprintf(&out, "\n%d more are omitted; `deliverylint map -f html` shows all.\n", len(lines)-i)
+			fmt.Fprintf(&out, "\n%d more are omitted; `%s` shows all.\n", len(lines)-i, flags.Line(hint.Map.With("-f", "html")))
 			break
 		}
 		out.WriteString(line + "\n")

@@ -63,7 +63,7 @@
 
   function fix(f) {
     const style = (line) => (/^\+(?!\+\+ )/.test(line) ? "safe" : /^-(?!-- )/.test(line) ? "unsafe" : "");
-    return item("fix", [html("strong", {}, "Fix: "), f.message, small(f.safe ? "deliverylint -fix" : "deliverylint -fix -unsafe-fixes")],
+    return item("fix", [html("strong", {}, "Fix: "), f.message, small(f.safe ? map.safeFix : map.unsafeFix)],
       f.assumptions?.map((a) => html("p", {}, `Assumes that ${a}.`)),
       html("pre", {}, f.diff.split("\n").map((line) => html("span", { class: style(line) }, line))));
   }

@@ -2,8 +2,9 @@ package finding
 
 import (
 	"cmp"
-	"strings"
+	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 )
@@ -31,39 +32,53 @@ func (f *Finding) Advice() string {
 }
 
 // Suggest returns one sentence that says how to repair f, with the command that applies or plans
-// the repair. It is "" for a finding about a comment, whose message says it all.
-func (f *Finding) Suggest() string {
-	command := func(flags string) string { return "`" + f.Command(flags) + "`" }
+// the repair. It is empty for a finding about a comment, whose message says it all.
+func (f *Finding) Suggest() hint.Text {
+	repair := f.SuggestWithoutCommand()
+	switch text := hint.Say(repair); {
+	case repair == "":
+		return nil
+	case len(f.FixesOf(Safe)) > 0:
+		return text.Say(": run ").Quote(f.Command("-fix"))
+	case len(f.Fixes) > 0:
+		return text.Say(": run ").Quote(f.Command("-fix", "-unsafe-fixes")).Say(" and review the edit")
+	case f.Category == BaselineCategory: // its advice is a command
+		return text
+	case f.Category == RemovedCategory: // the earlier revision is its plan
+		return text
+	default:
+		return text.Say(": ").Quote(f.Command("-plan")).Say(" lists the steps")
+	}
+}
+
+// SuggestWithoutCommand is like Suggest, for a driver whose findings the command may not have.
+func (f *Finding) SuggestWithoutCommand() string {
+	const lead = "To fix it, "
 	switch safe := f.FixesOf(Safe); {
 	case len(safe) > 0:
-		return "To fix it, " + safe[0].Message + ": run " + command("-fix")
+		return lead + safe[0].Message
 	case len(f.Fixes) > 0:
-		return "To fix it, " + f.Fixes[0].Message + ": run " + command("-fix -unsafe-fixes") + " and review the edit"
-	case f.Category == BaselineCategory: // its advice is a command
-		return "To fix it, " + f.Advice()
-	case f.Rule == DirectiveRule, f.Advice() == "":
+		return lead + f.Fixes[0].Message
+	case f.Name() == DirectiveName, f.Advice() == "":
 		return ""
-	case f.Category == RemovedCategory: // the earlier revision is its plan
-		return "To fix it, " + f.Advice()
 	}
-	return "To fix it, " + f.Advice() + ": " + command("-plan") + " lists the steps"
+	return lead + f.Advice()
 }
 
-// Command returns a command line that applies the given flags to f, and to the findings that must be
+// Command returns the command that applies the given flags to f, and to the findings that must be
 // fixed with it. It names them by ID, since its reader may stand in any directory.
-func (f *Finding) Command(flags string) string {
-	ids := slicex.Map(append([]string{f.Fingerprint}, f.FixedWith...), ID)
-	return f.commandLine(flags, strings.Join(ids, " "))
+func (f *Finding) Command(flags ...string) hint.Command {
+	return f.lint(flags).For(slicex.Map(append([]string{f.Fingerprint}, f.FixedWith...), ID)...)
 }
 
-// ModuleCommand returns a command line with the given flags that reports f and the rest of its module.
-func (f *Finding) ModuleCommand(flags string) string { return f.commandLine(flags, "./...") }
+// ModuleCommand returns a command with the given flags that reports f and the rest of its module.
+func (f *Finding) ModuleCommand(flags ...string) hint.Command { return f.lint(flags).On("./...") }
 
-func (f *Finding) commandLine(flags, arguments string) string {
+func (f *Finding) lint(flags []string) hint.Command {
 	if f.Optional || f.OnRequest {
-		flags += " -also " + f.Name()
+		flags = append(slices.Clip(flags), "-also", f.Name())
 	}
-	return "deliverylint " + flags + " " + arguments
+	return hint.Lint.With(flags...)
 }
 
 // WithSuggestion appends the result of [Finding.Suggest] to a message. Users exclude findings by

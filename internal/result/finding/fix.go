@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -53,7 +54,7 @@ type Fix struct {
 	// Files are the source files that the fix creates. Edits may add to them.
 	Files []NewFile
 	// Steps are what the user must still do after the fix. Each is a sentence.
-	Steps []string
+	Steps []hint.Text
 	// Unstarted names the functions that start the relays of the fix, if nothing calls them.
 	Unstarted []string
 	// NewContexts lists the interface calls that get a derived context, which mocks in
@@ -82,11 +83,9 @@ type Preview struct {
 
 // A Prerequisite is something outside the code of a finding that its fix needs.
 type Prerequisite struct {
-	// Next is the clause that asks for it.
-	Next     string
 	Scaffold Scaffold
 	// Command generates the scaffold. A dry run sets it.
-	Command string
+	Command *hint.Command
 	// Fact is the missing setting if Scaffold is not set, and Settings an example of it, in YAML.
 	Fact     *Fact
 	Settings string
@@ -178,7 +177,7 @@ func (k NewKey) name() string {
 type NoFix struct {
 	Reason string
 	// Next is what the user should do, in the imperative. It is a step towards a fix only if that is known to follow.
-	Next string
+	Next hint.Text
 	// LacksStartup reports whether the only obstacle is that no program starts the wired outbox.
 	LacksStartup bool
 }

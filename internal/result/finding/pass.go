@@ -18,10 +18,10 @@ func Report(pass *analysis.Pass, list []Finding) {
 // ReportAll hands over all findings, whatever the comments say.
 func ReportAll(pass *analysis.Pass, list []Finding) {
 	list = Dedup(list)
-	Fingerprint(list) // for the suggested commands
 	for _, f := range list {
 		if pos, end := locate(pass.Fset, pass.Files, &f); pos.IsValid() {
-			f.Suggestion = f.Suggest()
+			// The command sees the whole module, and may report the fault elsewhere or not at all.
+			f.Suggestion = f.SuggestWithoutCommand()
 			pass.Report(f.Diagnostic(pos, end, f.SuggestedFixes(pass.Fset)))
 		}
 	}

@@ -1,6 +1,10 @@
 package finding
 
-import "go/token"
+import (
+	"go/token"
+
+	"github.com/deliverylint/deliverylint/internal/base/hint"
+)
 
 // A Plan tells a developer how to repair a finding by hand.
 type Plan struct {
@@ -13,15 +17,18 @@ type Plan struct {
 	Automatic []PlanStep
 	// Command checks the result, and Expect describes its output after a correct repair. They are
 	// set once the finding has its fingerprint.
-	Command, Expect string
+	Command hint.Command
+	Expect  string
 }
 
 // A PlanStep is a place in the code if Pos is valid, and otherwise a heading with a list or code.
 type PlanStep struct {
 	Pos  token.Position
 	Text string
-	// Code is a shell command, an entry of the settings, a statement or a piece of Go, or "".
+	// Code is an entry of the settings, a statement or a piece of Go, or "".
 	Code string
+	// Command, if not nil, stands in place of Code.
+	Command *hint.Command
 }
 
 // A Call is one call on the way to an effect that a finding is about.

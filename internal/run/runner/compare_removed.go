@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
@@ -268,7 +269,7 @@ func (r removal) finding() finding.Finding {
 	}
 	f.Remedy = cmp.Or(r.Remedy, "restore the protection")
 	next := fmt.Sprintf("%s, or accept its removal with %sdeliverylint:ignore %s REASON", f.Remedy, opener, f.Name())
-	f.NoFix = &finding.NoFix{Reason: "-fix does not undo a change", Next: next}
+	f.NoFix = &finding.NoFix{Reason: "-fix does not undo a change", Next: hint.Say(next)}
 	f.Group = finding.Group{Kind: finding.ByFunction, Subject: f.Package + "." + f.Function, Problem: f.Name()}
 	f.Rank = finding.Rank{Likely: !r.IsNote, Reasons: []string{"the previous revision had the protection"}}
 	return f

@@ -25,6 +25,8 @@ import (
 type Config struct {
 	// Dir is the absolute directory that patterns and file names are relative to.
 	Dir string
+	// ShellDir is the absolute directory from which suggested commands are run, or "" for Dir.
+	ShellDir string
 	// Patterns name packages, or with Changed, files that have changed.
 	Patterns []string
 	Changed  bool
@@ -93,6 +95,18 @@ const (
 
 // A SettingsText holds settings that are not in a file, and the name that errors give them.
 type SettingsText struct{ Name, Text string }
+
+// DescribesCode reports whether the settings state a fact or a requirement, and do not only select findings.
+func (s SettingsText) DescribesCode() bool {
+	if s.Text == "" {
+		return false
+	}
+	cat, err := builtinCatalog()
+	if err == nil {
+		cat, _, err = cat.With(s.Name, []byte(s.Text))
+	}
+	return err != nil || len(cat.Facts())+len(cat.Requirements()) > 0
+}
 
 func (cfg Config) progress(status string) {
 	if cfg.Progress != nil {

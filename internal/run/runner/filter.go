@@ -9,7 +9,7 @@ import (
 	"io/fs"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -20,9 +20,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
-// ErrNoBaseline starts the error for a baseline that does not exist.
-var ErrNoBaseline = errors.New("-baseline: no file")
-
 // prepare reads the baseline and resolves the revision, so that mistakes in them are
 // reported before the analysis starts.
 func (res *Result) prepare(ctx context.Context, cfg Config) error {
@@ -32,7 +29,7 @@ func (res *Result) prepare(ctx context.Context, cfg Config) error {
 	if cfg.Baseline != "" {
 		known, err := cfg.ReadBaseline(cfg.Baseline)
 		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%w %s (deliverylint baseline -o %s writes it)", ErrNoBaseline, cfg.Baseline, relpath.Argument(cfg.Baseline))
+			return fmt.Errorf("-baseline: no file %s (%s writes it)", cfg.Baseline, cfg.Command(hint.Baseline.With("-o", cfg.Baseline)))
 		}
 		if err != nil {
 			return err
@@ -144,10 +141,11 @@ func hasNewStep(changed *changes.Changes, f *finding.Finding) bool {
 
 // stale returns a finding for each baseline entry that no longer matches.
 func (res *Result) stale(cfg Config, entries []baseline.Entry) []finding.Finding {
-	prune := "run `deliverylint baseline -prune`"
+	args := []string{"-prune"}
 	if cfg.Baseline != baseline.FileName {
-		prune = "run `deliverylint baseline -prune -o " + relpath.Argument(cfg.Baseline) + "`"
+		args = append(args, "-o", cfg.Baseline)
 	}
+	prune := "run `" + cfg.Command(hint.Baseline.With(args...)) + "`" // these findings are not cached
 	var list []finding.Finding
 	for _, e := range entries {
 		where := e.Function
@@ -157,7 +155,7 @@ func (res *Result) stale(cfg Config, entries []baseline.Entry) []finding.Finding
 		f := finding.Finding{
 			Rule: finding.DirectiveRule, Category: finding.BaselineCategory, Tier: finding.Warning, Evidence: finding.Proven,
 			Pos:     token.Position{Filename: cfg.Abs(cfg.Baseline), Line: e.Line, Column: 1},
-			NoFix:   &finding.NoFix{Reason: "-fix does not edit the baseline", Next: prune},
+			NoFix:   &finding.NoFix{Reason: "-fix does not edit the baseline", Next: hint.Say(prune)},
 			Remedy:  prune,
 			Group:   finding.Group{Kind: finding.ByRepair, Subject: "prune the baseline", Problem: finding.BaselineName},
 			Package: e.Package, Function: e.Function, Callee: e.Fingerprint,

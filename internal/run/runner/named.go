@@ -35,7 +35,7 @@ func (cfg Config) ResolveNames(ctx context.Context) (Config, error) {
 	}
 	var patterns []string
 	for _, arg := range cfg.Patterns {
-		if cfg.NamesFinding(arg) {
+		if cfg.namesFinding(arg) {
 			cfg.named = append(cfg.named, arg)
 		} else {
 			patterns = append(patterns, arg)
@@ -64,8 +64,8 @@ func (cfg Config) ResolveNames(ctx context.Context) (Config, error) {
 	return cfg, nil
 }
 
-// NamesFinding reports whether an argument is FILE:LINE or an ID, and not a package or file.
-func (cfg Config) NamesFinding(arg string) bool {
+// namesFinding reports whether an argument is FILE:LINE or an ID, and not a package or file.
+func (cfg Config) namesFinding(arg string) bool {
 	if fileAndLine.MatchString(arg) {
 		return true
 	}

@@ -109,7 +109,7 @@ func sourceFilesBelow(dirs []string) (files []string) {
 			case err != nil: // the go command reports unreadable directories
 			case path == dir: // the root is searched whatever its name is
 			case d.IsDir():
-				if holdsForeignCode(path) || IsSkippedName(d.Name()) {
+				if holdsForeignCode(path) || isSkippedName(d.Name()) {
 					return fs.SkipDir
 				}
 			case d.Type().IsRegular() && isSourceName(d.Name()):
@@ -128,11 +128,11 @@ func holdsForeignCode(dir string) bool {
 
 // isSourceName reports whether go build considers a file with this base name.
 func isSourceName(name string) bool {
-	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !IsSkippedName(name)
+	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !isSkippedName(name)
 }
 
-// IsSkippedName reports whether ./... skips a file or directory with this base name.
-func IsSkippedName(name string) bool {
+// isSkippedName reports whether ./... skips a file or directory with this base name.
+func isSkippedName(name string) bool {
 	return name == "testdata" || strings.HasPrefix(name, "_") || strings.HasPrefix(name, ".")
 }
 

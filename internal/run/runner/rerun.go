@@ -1,0 +1,83 @@
+package runner
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+)
+
+// This file says which flags and patterns a suggested command must repeat to see the findings of this run.
+
+// Flags returns the flags that suggested commands repeat.
+func (cfg Config) Flags() hint.Flags {
+	given := cmp.Or(cfg.ShellDir, cfg.Dir)
+	shell := relpath.Paths{Dir: RepoDir(given)}
+	isBehindLink := shell.Dir != given // then .. leads elsewhere
+	if root := cfg.repository().Root(); relpath.Within(root, shell.Dir) && !isBehindLink {
+		shell.Root = root
+	}
+	return hint.Flags{
+		Shell: shell, Dir: RepoDir(cfg.Dir), Tags: cfg.Tags, Config: cfg.SettingsFile,
+		Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable, All: cfg.All,
+	}
+}
+
+// ModuleFlags returns the flags with which a command in the root of the module of file reads the same code and settings.
+func (cfg Config) ModuleFlags(file string) hint.Flags {
+	flags := hint.Flags{Tags: cfg.Tags, Config: cfg.SettingsFile, All: cfg.All}
+	if flags.Config != "" && !filepath.IsAbs(flags.Config) {
+		flags.Config = cfg.configFrom(ModuleRoot(filepath.Dir(file)))
+	}
+	return flags
+}
+
+// configFrom returns the path from dir to cfg.SettingsFile.
+func (cfg Config) configFrom(dir string) string {
+	file := cfg.Abs(cfg.SettingsFile)
+	return relpath.Paths{Dir: dir, Root: filepath.Dir(file)}.Show(file)
+}
+
+// Command returns the line that runs c on the packages of this run.
+func (cfg Config) Command(c hint.Command) string {
+	return cfg.Flags().Line(c.On(cfg.packagePatterns()...))
+}
+
+// PatternsFor returns the patterns that a command needs to see a finding in a file of pkg again.
+// It returns nil if the default pattern ./... is enough.
+func (cfg Config) PatternsFor(pkg, file string) []string {
+	if patterns := cfg.packagePatterns(); patterns != nil && cfg.needsPattern(pkg, file) {
+		return patterns
+	}
+	return nil
+}
+
+// needsPattern reports whether ./... does not match a file of pkg.
+func (cfg Config) needsPattern(pkg, file string) bool {
+	switch {
+	case pkg == "command-line-arguments": // the go command's name for a package made of file arguments
+		return true
+	case !relpath.Within(ModuleRoot(cfg.Dir), file): // as in ../billing, of the same workspace
+		return true
+	}
+	// Look for a directory such as testdata or _examples below the module's root.
+	module := relpath.Paths{Dir: ModuleRoot(filepath.Dir(file))}
+	return slices.ContainsFunc(strings.Split(module.Show(file), "/"), isSkippedName)
+}
+
+// packagePatterns returns the arguments that name packages and files.
+// It leaves out the default pattern, the files of -changed, and the names of findings.
+func (cfg Config) packagePatterns() (patterns []string) {
+	if cfg.Changed || slices.Equal(cfg.Patterns, []string{"./..."}) {
+		return nil
+	}
+	for _, pattern := range cfg.Patterns {
+		if !cfg.namesFinding(pattern) {
+			patterns = append(patterns, filepath.ToSlash(pattern))
+		}
+	}
+	return patterns
+}
