@@ -97,13 +97,7 @@ func (b *baselineRun) read() (*baseline.File, error) {
 }
 
 func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) error {
-	old = out.FollowMoves(old)
-	_, met := old.Split(out.ForBaseline())
-	gone := old.Stale(met, out.Covers)
-	next := old.Without(gone)
-	if !b.prune {
-		next = next.With(out.ForBaseline())
-	}
+	next, gone := out.UpdateBaseline(b.Config, b.file, old, b.prune)
 	text, err := next.Bytes()
 	if err != nil {
 		return err
@@ -111,7 +105,7 @@ func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) err
 	if err := atomicfile.WriteFile(b.Abs(b.file), text); err != nil {
 		return fmt.Errorf("-o %s: %w", b.file, err)
 	}
-	added := len(next.Entries) - (len(old.Entries) - len(gone))
-	fmt.Fprintf(env.Stderr, "%s: %s (%d new, %d gone)\n", b.file, phrase.Count(len(next.Entries), "finding"), added, len(gone))
+	added := len(next.Entries) - (len(old.Entries) - gone)
+	fmt.Fprintf(env.Stderr, "%s: %s (%d new, %d gone)\n", b.file, phrase.Count(len(next.Entries), "finding"), added, gone)
 	return nil
 }

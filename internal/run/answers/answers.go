@@ -65,6 +65,8 @@ type Entry struct {
 	Overrides Override `yaml:"overrides"`
 	Answer    Answer   `yaml:"answer"`
 	Reason    string   `yaml:"reason"`
+	// Config is the file that -config named when the answer was given, relative to the answers.
+	Config string `yaml:"config"`
 }
 
 // A Key identifies the sites of one rule at equally spelled calls in a function.

@@ -147,6 +147,7 @@ func format(e *Entry, indent string) string {
 		fmt.Fprintf(&b, "%s  index: %d\n", indent, e.Index)
 	}
 	field("overrides", string(e.Overrides))
+	field("config", e.Config)
 	field("answer", string(e.Answer))
 	field("reason", e.Reason)
 	return b.String()

@@ -32,8 +32,10 @@ type Entry struct {
 	Package     string `yaml:"package"`
 	Function    string `yaml:"function,omitempty"`
 	Fingerprint string `yaml:"fingerprint"`
-	State       State  `yaml:"state"`
-	Reason      string `yaml:"reason,omitempty"`
+	// Config is the file that -config named when the finding was last recorded, relative to the baseline.
+	Config string `yaml:"config,omitempty"`
+	State  State  `yaml:"state"`
+	Reason string `yaml:"reason,omitempty"`
 	// Line is where it stands in the file.
 	Line int `yaml:"-"`
 

@@ -20,6 +20,8 @@ type Files struct {
 	Answers                   *answers.File
 	// Settings is the content of the settings file, or nil.
 	Settings []byte
+	// Config is the value of [answers.Entry.Config] for new answers.
+	Config string
 }
 
 // A Reply is a new answer to a question.
@@ -146,7 +148,7 @@ func (e *Edits) add(r Reply) error {
 		change := answers.Change{Old: site.Stored}
 		if r.Scope == ScopeSites {
 			change.New = new(site.Entry)
-			change.New.Answer, change.New.Reason = r.Answer, reason
+			change.New.Answer, change.New.Reason, change.New.Config = r.Answer, reason, q.Files.Config
 		}
 		if r.Answer == answers.Fine && site.Entry.Overrides != "" {
 			change.New = nil // the rule reports nothing there by itself

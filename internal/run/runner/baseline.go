@@ -10,9 +10,30 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
-// FollowMoves returns a copy of a baseline in which the entries of refactored code have their
-// present categories, functions and fingerprints.
-func (res *Result) FollowMoves(known *baseline.File) *baseline.File {
+// UpdateBaseline returns old, the baseline in the named file, without its stale entries, and their number.
+// Unless onlyPrune is set, it also records the present findings.
+func (res *Result) UpdateBaseline(cfg Config, file string, old *baseline.File, onlyPrune bool) (_ *baseline.File, gone int) {
+	config, found := res.baselineConfig(cfg, file), res.ForBaseline()
+	old = res.followMoves(old, func(e baseline.Entry) bool { return res.reportsOn(e, config) })
+	_, met := old.Split(found)
+	stale := old.Stale(met, func(e baseline.Entry) bool { return res.covers(e, config) })
+	next := old.Without(stale)
+	if onlyPrune {
+		return next, len(stale)
+	}
+	next = next.With(found)
+	_, met = next.Split(found)
+	for i, e := range next.Entries {
+		if met[e.Fingerprint] {
+			next.Entries[i].Config = config
+		}
+	}
+	return next, len(stale)
+}
+
+// followMoves returns a copy of a baseline in which the entries of refactored code have their
+// present categories, functions and fingerprints. It changes only those for which isSeen holds.
+func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry) bool) *baseline.File {
 	// An entry does not say what its code does, but its fingerprint shows the call.
 	hasSameCall := func(e baseline.Entry, f finding.Finding) bool {
 		f.Package, f.Function = e.Package, e.Function
@@ -23,10 +44,10 @@ func (res *Result) FollowMoves(known *baseline.File) *baseline.File {
 
 	file := known.Clone()
 	for _, fits := range []refactoring{isInSameFunction, res.isExtracted, isMoved, isRenamed} {
-		res.follow(file, func(e baseline.Entry, f finding.Finding) bool { return f.Name() == e.Rule && fits(e, f) })
+		res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool { return f.Name() == e.Rule && fits(e, f) })
 	}
 	// Another release may give the finding of a call another category.
-	res.follow(file, func(e baseline.Entry, f finding.Finding) bool {
+	res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool {
 		_, f.Category, _ = strings.Cut(e.Rule, "/")
 		return e.Function == f.Function && f.Identity().Matches(e.Fingerprint, len(known.Entries))
 	})
@@ -48,9 +69,9 @@ func (res *Result) isExtracted(e baseline.Entry, f finding.Finding) bool {
 
 // follow gives the stale entries of file to the unlisted findings that fit them. If more
 // findings than entries fit, one of them is a new copy, and none gets an entry.
-func (res *Result) follow(file *baseline.File, fits refactoring) {
+func (res *Result) follow(file *baseline.File, isSeen func(baseline.Entry) bool, fits refactoring) {
 	left, met := file.Split(res.ForBaseline())
-	stale := file.Stale(met, res.reportsOn)
+	stale := file.Stale(met, isSeen)
 	for i, e := range stale {
 		var fitting []int
 		for at, f := range left {

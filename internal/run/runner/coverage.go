@@ -1,9 +1,11 @@
 package runner
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -64,11 +66,42 @@ func newScope(j job, res *load.Result, affected map[string]bool) scope {
 	return c
 }
 
-// Covers reports whether the run would have produced the finding of e if it still
-// existed. After any problem, that is unknown. So it is in a shared module, unless the run has
-// read each service that uses it.
-func (res *Result) Covers(e baseline.Entry) bool {
-	return len(res.Problems) == 0 && res.reportsOn(e) && res.coversUsers(res.moduleDirOf(e.Package))
+// covers reports whether the run would have produced the finding of e if it still existed. config is
+// the result of baselineConfig.
+func (res *Result) covers(e baseline.Entry, config string) bool {
+	switch {
+	case len(res.Problems) > 0:
+		return false
+	case !res.coversUsers(res.moduleDirOf(e.Package)): // a service may have the finding in this shared module
+		return false
+	case res.isOnRequest(e):
+		return false
+	case e.Rule == finding.DirectiveName && !res.judgesComments():
+		return false
+	}
+	return res.reportsOn(e, config)
+}
+
+// isOnRequest reports whether the function of e has a finding of its category that only -also would show.
+func (res *Result) isOnRequest(e baseline.Entry) bool {
+	isOff := func(why verdict.Reason) bool { return why.Code == verdict.CategoryOff && why.Symbol == e.Rule }
+	return slices.ContainsFunc(res.Sites, func(s verdict.Result) bool {
+		return s.Package == e.Package && s.Function == e.Function && slices.ContainsFunc(s.Reasons, isOff)
+	})
+}
+
+// judgesComments reports whether the flags and patterns let the run tell that a comment hides nothing.
+func (res *Result) judgesComments() bool {
+	return len(res.TurnedOff) == 0 && !slices.ContainsFunc(res.covered, func(c coverage) bool { return len(c.Modules) == 0 })
+}
+
+// baselineConfig returns the value of [baseline.Entry.Config] for this run and the named baseline.
+func (res *Result) baselineConfig(cfg Config, file string) string {
+	var roots []string
+	for _, c := range res.covered {
+		roots = slices.AppendSeq(roots, maps.Keys(c.Roots))
+	}
+	return cfg.recordedConfig(cfg.Abs(file), roots...)
 }
 
 // moduleDirOf returns the root of the innermost module of the run that may contain pkg, or "".
@@ -84,9 +117,9 @@ func (res *Result) moduleDirOf(pkg string) (root string) {
 	return root
 }
 
-// reportsOn reports whether the run includes the rule and the code of e.
-func (res *Result) reportsOn(e baseline.Entry) bool {
-	stored := record{e.Rule, e.Package, e.Function}
+// reportsOn reports whether the run, under the named -config, includes the rule and the code of e.
+func (res *Result) reportsOn(e baseline.Entry, config string) bool {
+	stored := record{e.Rule, e.Package, e.Function, e.Config != config}
 	return slices.ContainsFunc(res.covered, func(c coverage) bool { return c.settings.Runs(e.Rule) && res.hasSeen(c, stored) })
 }
 

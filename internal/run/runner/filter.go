@@ -75,11 +75,14 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	}
 	var stale []finding.Finding
 	if res.baseline != nil {
-		known := res.FollowMoves(res.baseline)
+		// Nothing is written here, so an entry follows its code whichever -config has recorded it.
+		known := res.followMoves(res.baseline, func(e baseline.Entry) bool { return res.reportsOn(e, e.Config) })
 		if res.reportsStale() && cfg.named == nil {
 			_, met := known.Split(res.ForBaseline())
+			config := res.baselineConfig(cfg, cfg.Baseline)
+			isCovered := func(e baseline.Entry) bool { return res.covers(e, config) }
 			isExcused := func(e baseline.Entry) bool { return res.isSideStep(e) || res.isTwin(e) }
-			stale = res.stale(cfg, slices.DeleteFunc(known.Stale(met, res.Covers), isExcused))
+			stale = res.stale(cfg, slices.DeleteFunc(known.Stale(met, isCovered), isExcused))
 		}
 		if res.comparison != nil {
 			known = res.baseline // the comparison has better evidence of what has moved

@@ -164,7 +164,7 @@ func (out *Review) findObsolete() {
 				return other.files.AnswersPath == own.files.AnswersPath && slices.ContainsFunc(other.inUse, e.SameSite)
 			}
 			switch {
-			case !own.settings.Selects(e.Rule), !out.seen.hasSeen(own.coverage, record{e.Rule, e.Package, e.Function}):
+			case !own.settings.Selects(e.Rule), !out.seen.hasSeen(own.coverage, record{e.Rule, e.Package, e.Function, e.Config != own.files.Config}):
 			case slices.ContainsFunc(out.stored, needsIt):
 			case slices.ContainsFunc(out.seen.unreadUsers(out.seen.moduleDirOf(e.Package)), sharesFile):
 			default:
@@ -182,6 +182,7 @@ func (m *Module) answerFiles(cfg Config) (*review.Files, error) {
 		Module: cfg.RepoPaths().Show(ModuleRoot(dir)), Answers: m.Settings.Answers, AnswersPath: settings.AnswersPath(dir),
 		SettingsPath: cfg.settingsToEdit(dir),
 	}
+	files.Config = cfg.recordedConfig(files.AnswersPath, dir)
 	var err error
 	if files.Settings, err = textfile.Read(files.SettingsPath, yamlfile.MaxSize); errors.Is(err, fs.ErrNotExist) {
 		err = nil

@@ -3,6 +3,7 @@ package runner
 import (
 	"go/token"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
 // This file decides whether a run has seen the code that a baseline entry or an answer is about.
@@ -23,6 +25,19 @@ import (
 type record struct {
 	// rule is a rule or rule/category.
 	rule, pkg, function string
+	// hasOtherSettings reports whether it was made under another -config, which may declare handlers and
+	// effects that this run does not know, or lack its excuses.
+	hasOtherSettings bool
+}
+
+// recordedConfig returns the name of cfg.SettingsFile for the records in a file. It is "" if the
+// modules in dirs would use those settings without -config.
+func (cfg Config) recordedConfig(file string, dirs ...string) string {
+	isReplaced := func(dir string) bool { return settings.Find(dir) != filepath.Clean(cfg.SettingsPath(dir)) }
+	if cfg.SettingsFile == "" || !slices.ContainsFunc(dirs, isReplaced) {
+		return ""
+	}
+	return cfg.configFrom(filepath.Dir(file))
 }
 
 // hasSeen reports whether the job of c would have found what r is about, if that still existed.
@@ -34,7 +49,7 @@ func (res *Result) hasSeen(c coverage, r record) bool {
 	roots := append(slices.Sorted(maps.Keys(c.Roots)), res.repository.All()...) // of two with one path, the first counts
 	switch dir, module := res.repository.DirOf(roots, r.pkg); {
 	case module == nil: // a package of file arguments, which may be others this time
-		return exists
+		return exists && !r.hasOtherSettings
 	case !c.Roots[module.Dir]: // the path of another module starts with that of this one
 		return false
 	case c.skips(dir, module.Dir, r):
@@ -47,12 +62,14 @@ func (res *Result) hasSeen(c coverage, r record) bool {
 
 // skips reports whether the function of r may be declared in a file of dir on which c does not
 // report its rule: one that is outside the build or the patterns, or that the settings leave out.
+// If r has other settings, that holds for every file.
 func (c coverage) skips(dir, module string, r record) bool {
 	rule, category, _ := strings.Cut(r.rule, "/")
 	name := simpleName(r.function)
 	return slices.ContainsFunc(repo.GoFiles(dir), func(file string) bool {
 		there := &finding.Finding{Rule: rule, Category: category, Pos: token.Position{Filename: file}}
-		if c.Files[file] && !c.settings.Excludes(file, module) && !c.settings.Disables(there) {
+		isReported := c.Files[file] && !c.settings.Excludes(file, module) && !c.settings.Disables(there)
+		if isReported && !r.hasOtherSettings {
 			return false
 		}
 		isInAnyFile := name == "" || name == "init" // outside a function, as the value of a variable is
