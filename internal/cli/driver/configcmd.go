@@ -132,6 +132,8 @@ func (o *options) printEffect(w io.Writer, e runner.EntryEffect) {
 		outcome = fmt.Sprintf("%d of %d places comply", e.Complying, len(e.Matches))
 	case len(e.Changes) > 0:
 		outcome = "changes " + phrase.Count(len(e.Changes), "verdict")
+	case len(e.Findings) > 0:
+		outcome = "changes " + phrase.Count(len(e.Findings), "finding")
 	case len(e.Matches) > 0:
 		outcome = "no effect on a verdict"
 	}
@@ -142,6 +144,9 @@ func (o *options) printEffect(w io.Writer, e runner.EntryEffect) {
 	}
 	if len(places) > 0 {
 		printf("    matches %s", phrase.Abbreviate(slices.Compact(places)))
+	}
+	for _, c := range e.Findings {
+		printf("    %s: %v", place(c.Pos), c)
 	}
 	for _, c := range e.Changes {
 		printf("    %s: %v", place(c.Site().Site), c)

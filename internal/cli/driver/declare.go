@@ -63,7 +63,7 @@ func runDeclare(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, errors.New("declare: -check changes nothing, -w does: give one")
 	}
 	var list []declaration
-	problems, err := views(ctx, o.options, o.Dir, func(v *view) { list = append(list, v.declarations()...) })
+	problems, err := views(ctx, o.options, func(v *view) { list = append(list, v.declarations()...) })
 	if err != nil {
 		return exitFailed, err
 	}

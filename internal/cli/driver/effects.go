@@ -1,14 +1,17 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"go/token"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
 const effectsUsage = `Usage: deliverylint effects [flags] FILE:LINE | PACKAGE
@@ -45,7 +48,7 @@ func runEffects(ctx context.Context, env Env, args []string) (int, error) {
 	if strings.HasSuffix(opts.Patterns[0], ".go") {
 		return exitFailed, fmt.Errorf("%s: effects takes a package or FILE:LINE", opts.Patterns[0])
 	}
-	problems, err := views(ctx, opts, opts.Dir, func(v *view) { v.printEffects(env.Stdout) })
+	problems, err := views(ctx, opts, func(v *view) { v.printEffects(env.Stdout) })
 	if err != nil {
 		return exitFailed, err
 	}
@@ -65,11 +68,22 @@ func effectsAt(ctx context.Context, env Env, opts options, file string, line int
 	}
 	opts.AnalyzeTests = strings.HasSuffix(file, "_test.go")
 	opts.Tests = opts.Tests || opts.AnalyzeTests
-	opts.Patterns = []string{"."}
-	q := &lineQuery{file: abs, line: line, source: strings.TrimSpace(lines[line-1])}
-	problems, err := views(ctx, opts, filepath.Dir(abs), func(v *view) { q.print(env.Stdout, v) })
+	q := &lineQuery{file: abs, line: line}
+	var crashes []runner.Problem
+	shown := 0
+	problems, err := runner.InspectAt(ctx, opts.Config, token.Position{Filename: abs, Line: line}, func(m *runner.Module, service string) {
+		if shown++; shown == 1 {
+			fmt.Fprintf(env.Stdout, "%s:%d\n    %s\n", opts.Paths().Show(abs), line, strings.TrimSpace(lines[line-1]))
+		}
+		if service != "" || shown > 1 {
+			fmt.Fprintf(env.Stdout, "\nas part of %s:\n", cmp.Or(service, "its own module"))
+		}
+		v := newView(opts, m)
+		q.print(env.Stdout, v)
+		crashes = append(crashes, v.crashes...)
+	})
 	if err != nil {
 		return exitFailed, err
 	}
-	return complain(env, opts, problems), nil
+	return complain(env, opts, append(problems, crashes...)), nil
 }

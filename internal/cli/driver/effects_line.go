@@ -18,14 +18,12 @@ import (
 
 // lineQuery is the argument FILE:LINE of the effects command.
 type lineQuery struct {
-	file   string
-	line   int
-	source string
+	file string
+	line int
 }
 
 // print prints how each call on the line was resolved, and the verdicts.
 func (q *lineQuery) print(w io.Writer, v *view) {
-	fmt.Fprintf(w, "%s\n    %s\n", v.place(ir.Position{File: q.file, Line: q.line}), q.source)
 	owners := v.functions(q.covers)
 	seen := false
 	for _, f := range owners {

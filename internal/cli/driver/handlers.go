@@ -61,7 +61,7 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, err
 	}
 	list := []handler{}
-	problems, err := views(ctx, opts, opts.Dir, func(v *view) { list = append(list, v.handlers()...) })
+	problems, err := views(ctx, opts, func(v *view) { list = append(list, v.handlers()...) })
 	if err != nil {
 		return exitFailed, err
 	}

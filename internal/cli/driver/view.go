@@ -19,16 +19,21 @@ type view struct {
 	crashes []runner.Problem
 }
 
-// views calls show for each module that the patterns, relative to at, reach.
-func views(ctx context.Context, opts options, at string, show func(*view)) ([]runner.Problem, error) {
-	var crashes []runner.Problem
-	problems, err := runner.Inspect(ctx, opts.Config, at, func(m *runner.Module) {
-		v := &view{Module: m, opts: opts, targets: map[string]bool{}}
-		for _, p := range m.Loaded.Packages {
-			if p.Target {
-				v.targets[p.Path] = true
-			}
+func newView(opts options, m *runner.Module) *view {
+	v := &view{Module: m, opts: opts, targets: map[string]bool{}}
+	for _, p := range m.Loaded.Packages {
+		if p.Target {
+			v.targets[p.Path] = true
 		}
+	}
+	return v
+}
+
+// views calls show for each module that the patterns reach.
+func views(ctx context.Context, opts options, show func(*view)) ([]runner.Problem, error) {
+	var crashes []runner.Problem
+	problems, err := runner.Inspect(ctx, opts.Config, opts.Dir, func(m *runner.Module) {
+		v := newView(opts, m)
 		show(v)
 		crashes = append(crashes, v.crashes...)
 	})

@@ -78,6 +78,11 @@ func (ig *Ignores) silence(f *Finding) (silent bool) {
 	return silent
 }
 
+// Covers reports whether the comment at pos would silence f.
+func (ig *Ignores) Covers(pos token.Position, f *Finding) bool {
+	return slices.ContainsFunc(ig.byFile[f.Pos.Filename], func(d *directive) bool { return d.pos == pos && d.silences(f) != "" })
+}
+
 // Complaints are the findings about the comments themselves: malformed ones,
 // ones without a reason, and names that silenced nothing although sure says
 // that the rule has run over all of the file's code. Call it after Filter.

@@ -149,16 +149,24 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	if err := s.ReadAnswers(dir, cfg.show); err != nil {
 		return nil, err
 	}
-	if err := s.Enable(cfg.Enable); err != nil {
-		return nil, fmt.Errorf("-enable: %w", err)
-	}
-	if err := s.Also(cfg.Also); err != nil {
-		return nil, fmt.Errorf("-also: %w", err)
-	}
-	if err := s.Disable(cfg.Disable); err != nil {
-		return nil, fmt.Errorf("-disable: %w", err)
+	if err := cfg.chooseRules(s); err != nil {
+		return nil, err
 	}
 	return s, nil
+}
+
+// chooseRules applies the flags that turn rules on and off.
+func (cfg Config) chooseRules(s *settings.Settings) error {
+	if err := s.Enable(cfg.Enable); err != nil {
+		return fmt.Errorf("-enable: %w", err)
+	}
+	if err := s.Also(cfg.Also); err != nil {
+		return fmt.Errorf("-also: %w", err)
+	}
+	if err := s.Disable(cfg.Disable); err != nil {
+		return fmt.Errorf("-disable: %w", err)
+	}
+	return nil
 }
 
 // readFile reads the settings file that applies in dir, if any.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"go/token"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -129,6 +131,38 @@ func inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([
 	return out.Problems, ctx.Err()
 }
 
+// InspectAt is like Inspect for the modules whose verdicts at pos a run in cfg.Dir reports. For shared code
+// those are the services that run it, whose names visit is given. Otherwise it is the module of pos, with "".
+func InspectAt(ctx context.Context, cfg Config, pos token.Position, visit func(m *Module, service string)) (problems []Problem, _ error) {
+	cfg.model, cfg.OneModule, cfg.Patterns = cfg.repository(), true, []string{"./..."}
+	sharingOf := func(m *Module) sharing {
+		return newSharing(m.Loaded, m.Program, func(_, _ string) bool { return true })
+	}
+	home, isJudged := ModuleRoot(filepath.Dir(pos.Filename)), false
+	for _, root := range cfg.withUsers(home) {
+		if root == home {
+			continue
+		}
+		more, err := Inspect(ctx, cfg, root, func(m *Module) {
+			if sharingOf(m).judges(pos) {
+				isJudged = true
+				visit(m, serviceName(ModulePath(root)))
+			}
+		})
+		if err != nil && !errors.Is(err, load.ErrNoPackages) {
+			more = append(more, job{dir: root}.failure(err))
+		}
+		problems = append(problems, more...)
+	}
+	cfg.Patterns = []string{"."}
+	more, err := Inspect(ctx, cfg, filepath.Dir(pos.Filename), func(m *Module) {
+		if !isJudged || sharingOf(m).links(pos) {
+			visit(m, "")
+		}
+	})
+	return sortProblems(append(problems, more...)), err
+}
+
 // A Module is a loaded and linked module.
 type Module struct {
 	Settings *settings.Settings
@@ -141,9 +175,14 @@ type Module struct {
 // Analyze runs the rules and applies ignore comments and settings, as the function
 // Analyze does. If traceAt is not nil, it selects positions to trace.
 func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
-	a := runRules(context.Background(), m.Program, m.Settings.Rules(), traceAt, nil)
-	a.suppress(m.Settings, m.job, m.Loaded, m.Program, a.Errors)
-	a.applyAnswers(m.Settings, m.Program)
+	return m.analyzeUnder(context.Background(), m.Settings, traceAt)
+}
+
+// analyzeUnder is like Analyze, with other settings that have the same catalog.
+func (m *Module) analyzeUnder(ctx context.Context, s *settings.Settings, traceAt func(ir.Position) bool) *Analysis {
+	a := runRules(ctx, m.Program, s.Rules(), traceAt, nil)
+	a.suppress(s, m.job, m.Loaded, m.Program, a.Errors)
+	a.applyAnswers(s, m.Program)
 	return a
 }
 

@@ -127,6 +127,12 @@ func (res *Result) mergeParts(cfg Config) {
 				res.superseded = append(res.superseded, f)
 			}
 		}
+		for _, c := range p.SiteComments { // dropSharedComplaints spares those that a service needs
+			stands := func(s verdict.Result) bool { return !isSuperseded(s.Rule, s.Site) }
+			if len(c.Sites) > 0 && !slices.ContainsFunc(c.Sites, stands) {
+				res.Findings = append(res.Findings, c.Complaint)
+			}
+		}
 		for _, s := range p.Sites {
 			if !isSuperseded(s.Rule, s.Site) {
 				s.Suppressed = s.Suppressed || s.Verdict != verdict.Safe && isTurnedOff(s.Rule+"/"+s.Category, s.Site)

@@ -38,17 +38,27 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, progr
 	for _, f := range a.Findings {
 		reported[place{f.Pos, f.Rule}] = f
 	}
-	for i, site := range a.Sites {
-		suppressSite(s, ignores, &a.Sites[i], reported[place{site.Site, site.Rule}])
-	}
 	found := ignores.Filter(a.Findings)
 	broken := brokenPackages(slices.Concat(res.Errors, failed))
 	complete := j.whole && len(a.Errors) == 0 && len(a.Unfinished) == 0
-	found = append(found, ignores.Complaints(func(name, file string) bool {
+	isSure := func(name, file string) bool {
 		p := files[file]
 		hasNoErrors := p != nil && !broken[p.Path] && len(p.Broken) == 0
 		return complete && s.Whole(name) && hasNoErrors && !p.Shared // another service may need the comment
-	})...)
+	}
+	withoutFinding := ignores.Complaints(isSure) // before a site counts as a use
+	for i, site := range a.Sites {
+		suppressSite(s, ignores, &a.Sites[i], reported[place{site.Site, site.Rule}])
+	}
+	complaints := ignores.Complaints(isSure)
+	found = append(found, complaints...)
+	for _, f := range withoutFinding {
+		isReported := slices.ContainsFunc(complaints, func(other finding.Finding) bool { return other.Pos == f.Pos })
+		if !isReported && !excluded(f.Pos.Filename) && s.Reports(&f) {
+			s.Retier(&f)
+			a.siteComments = append(a.siteComments, newSiteComment(res, f, ignores, a.Sites))
+		}
+	}
 	a.usedComments = slices.DeleteFunc(ignores.Used(), func(pos token.Position) bool { return !files[pos.Filename].Shared })
 	var kept []finding.Finding
 	for _, f := range found {
@@ -63,6 +73,27 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, progr
 		}
 	}
 	a.Findings = a.dropTwins(s, kept, a.Findings)
+}
+
+// A siteComment is an ignore comment that hides no finding, but accepts undecided sites. In a shared
+// module it is unused if the services decide those.
+type siteComment struct {
+	// Complaint is the finding for that case.
+	Complaint finding.Finding
+	Sites     []verdict.Result
+}
+
+func newSiteComment(res *load.Result, complaint finding.Finding, ignores *finding.Ignores, sites []verdict.Result) siteComment {
+	complaint.NoFix = new(commentsAreNotEdited)
+	list := []finding.Finding{complaint}
+	completeGroups(res, list)
+	c := siteComment{Complaint: list[0]}
+	for _, r := range sites {
+		if r.Suppressed && ignores.Covers(complaint.Pos, &finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}) {
+			c.Sites = append(c.Sites, r)
+		}
+	}
+	return c
 }
 
 func brokenPackages(list []load.Error) map[string]bool {

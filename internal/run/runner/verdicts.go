@@ -51,13 +51,11 @@ func (o *outcome) addVerdicts(p *engine.Result, sites []verdict.Result, wanted f
 			o.Sites = append(o.Sites, r)
 		}
 	}
-	seen := map[ir.Position]bool{}
 	for _, h := range Handlers(p) {
 		if wanted(h.Func.Package, h.Func.Pos.File) {
-			seen[h.Func.Pos] = true
+			o.Handlers = append(o.Handlers, h.Func.Pos)
 		}
 	}
-	o.Handlers = len(seen)
 	o.UsesBroker = slices.ContainsFunc(p.IR.Order, func(symbol string) bool {
 		return p.IR.Own[p.IR.Funcs[symbol].Package] && (p.Summary.Reach(symbol)&messaging != 0 || p.Handlers.Reaches(symbol))
 	})

@@ -43,7 +43,8 @@ func settingsWarnings(cfg Config, j job, s *settings.Settings) []string {
 	for _, place := range s.Placeholders {
 		warnings = append(warnings, place+": "+finding.PlaceholderWarning)
 	}
-	for _, pattern := range s.UnusedExcludes(ModuleRoot(j.configDir())) {
+	root := ModuleRoot(j.configDir())
+	for _, pattern := range s.UnusedExcludes(root, func() []string { return cfg.repository().Inputs(root) }) {
 		warnings = append(warnings, fmt.Sprintf("%s: the pattern %q matches no file", pattern.Source, pattern.Name))
 	}
 	return warnings

@@ -81,8 +81,9 @@ func (s *Settings) Excludes(file, module string) bool {
 }
 
 // UnusedExcludes returns the patterns of exclude and disable that match nothing on disk below the module
-// or workspace root dir, nor in other modules that share the settings file.
-func (s *Settings) UnusedExcludes(dir string) []catalog.Named {
+// or workspace root dir, nor in other modules that share the settings file. shared returns the
+// roots of further modules whose code these settings apply to.
+func (s *Settings) UnusedExcludes(dir string, shared func() []string) []catalog.Named {
 	if rel, err := filepath.Rel(s.root, dir); err == nil && filepath.IsLocal(rel) {
 		dir = s.root
 	}
@@ -105,5 +106,10 @@ func (s *Settings) UnusedExcludes(dir string) []catalog.Named {
 		}
 	}
 	walk(dir, "")
+	if len(unused) > 0 {
+		for _, root := range shared() {
+			walk(root, root)
+		}
+	}
 	return slicex.Map(unused, func(p pathPattern) catalog.Named { return p.Named })
 }
