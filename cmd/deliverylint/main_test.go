@@ -79,6 +79,7 @@ func runScripts(t *testing.T, dir string, withVet bool) {
 		UpdateScripts:       os.Getenv("UPDATE") != "",
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits":     exits,
+			"paste":     paste,
 			"slashes":   slashes,
 			"ids":       ids,
 			"replace":   replace,
@@ -103,6 +104,19 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if code != args[0] {
 		ts.Fatalf("exit code %s, want %s", code, args[0])
 	}
+}
+
+// paste gives a shell the command that the last program has printed, and checks its exit code.
+// The command is the first group of the pattern: paste CODE PATTERN
+func paste(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: paste CODE PATTERN")
+	}
+	m := regexp.MustCompile(args[1]).FindStringSubmatch(ts.ReadFile("stdout") + ts.ReadFile("stderr"))
+	if m == nil {
+		ts.Fatalf("no command matches %s", args[1])
+	}
+	exits(ts, false, []string{args[0], "sh", "-c", m[1]})
 }
 
 // repeat puts copies of a line in place of the comment "// repeat": repeat FILE COUNT LINE
