@@ -71,7 +71,7 @@ func (p *Pass) OmittedCallees(at ir.Call) verdict.Reason {
 // module's interfaces, or through a function value, and has no known target.
 func (p *Pass) Unresolved(at ir.Call) verdict.Reason {
 	n, graph := at.Node, p.Prog.Calls
-	isFallibleDynamicCall := n.IsCall() && n.ErrResult && n.Static == ""
+	isFallibleDynamicCall := n.IsCall() && n.ErrResult && n.Static == "" && !n.IsBuiltin()
 	if !isFallibleDynamicCall || hasMeaning(n) || !p.Prog.IR.Own[at.Func.Package] || len(graph.PossibleCallees(at.Func, n)) > 0 {
 		return verdict.Reason{}
 	}

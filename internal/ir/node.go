@@ -54,10 +54,13 @@ func (n *Node) Arg(i int) *Value {
 	return nil
 }
 
-// IsBuiltin reports whether n calls a built-in function.
+// IsBuiltin reports whether n calls a built-in function of Go, or one that SSA adds, such as ssa:wrapnilchk.
 func (n *Node) IsBuiltin() bool {
 	if n.Static != "" || n.Iface != "" {
 		return false
+	}
+	if strings.HasPrefix(n.Text, "ssa:") {
+		return true
 	}
 	_, ok := types.Universe.Lookup(n.Text).(*types.Builtin)
 	return ok && (n.Dynamic == nil || n.Dynamic.Kind == ValueUnknown)
