@@ -18,6 +18,12 @@ var AuxiliaryTable = define("auxiliary-table", Rule{
 	examples: "delivery_logs AuditEntry otel_spans", counterexamples: "orders product_catalog hotels motel_bookings patient_encounters audit_engagements quotas",
 })
 
+// StoredInbox recognizes a table in which a consumer may keep its messages for a worker.
+var StoredInbox = define("stored-inbox", Rule{
+	match:    patterns{lastWord("inbox")},
+	examples: "inbox order_inbox", counterexamples: "inbox_log",
+})
+
 // RowType recognizes a type that its package names, as in outbox.Event.
 var RowType = define("row-type", Rule{
 	fold:     strings.ToLower,

@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -28,6 +29,9 @@ func (tab *Table) ApplyRole(e *ir.Effect) {
 	if e.Auxiliary.Kind == ir.LabelByName && tab.isAnnounced(cmp.Or(e.Table, e.Auxiliary.Match.Name)) {
 		e.Auxiliary = ir.Label{IsState: true}
 	}
+	if storesMessageInInbox(e) {
+		e.Auxiliary = ir.Label{}
+	}
 	if slices.ContainsFunc(e.TableNames(), tab.prog.Catalog.InboxTable) {
 		e.Auxiliary = ir.Label{Kind: ir.LabelAnnotated, Reason: "inbox.tables"}
 	}
@@ -37,6 +41,20 @@ func (tab *Table) ApplyRole(e *ir.Effect) {
 	case catalog.RoleState, catalog.RoleCDC:
 		e.Auxiliary = ir.Label{}
 	}
+}
+
+// storesMessageInInbox reports whether e is labelled only because its table is named like an inbox, and
+// inserts more than the keys and the state of a message. The row may be the only copy of that message.
+func storesMessageInInbox(e *ir.Effect) bool {
+	addsRow := e.Kind == catalog.Write && (e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == catalog.Conditional)
+	if !addsRow || e.Auxiliary.Kind != ir.LabelByName || !heuristic.StoredInbox.Matches(e.Auxiliary.Match.Name) {
+		return false
+	}
+	columns, _ := e.Columns()
+	return slices.ContainsFunc(columns, func(column string) bool {
+		column = strings.Join(heuristic.Words(column), "_") // it may be the field of a model
+		return column != "" && !heuristic.InboxColumn.Matches(column) && !heuristic.StateColumn.Matches(column)
+	})
 }
 
 // isAnnounced reports whether a table that is named like a log is the subject of an event type.
