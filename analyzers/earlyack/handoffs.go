@@ -36,7 +36,7 @@ func (c *checker) reportFanOuts() {
 			c.hasCandidate[f] = true
 			message := check.CallName(n) + " may still handle the message when the handler returns, which acks it: a crash loses it"
 			remedy := "wait for the goroutines and return their errors, or store the message before the acknowledgement"
-			c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, handoffFinding(at, message, remedy))
+			c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, c.handoffFinding(at, message, remedy))
 		}
 	}
 }
@@ -58,11 +58,11 @@ func (c *checker) reportForwarders() {
 		case !c.p.Handlers.Reaches(f.Symbol) && !acked[f], !c.messages.PassesMessage(f, n): // it sends no message
 		case c.declaredLoss(f).IsValid(): // the settings accept the loss
 		case mayAwaitTaskAfter(at), c.helperReceivesReply(f, n): // it may wait for the reader
-		case acked[f], c.messages.ReturnAcks(f), ackAfter(at) != nil:
+		case acked[f], c.messages.ReturnAcks(f), c.ackAfter(at) != nil:
 			c.hasCandidate[f] = true
 			message := "the message is acked once it is in this channel, before its reader has handled it: a crash loses it"
 			remedy := "acknowledge the message only after the code that reads the channel has handled it"
-			c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, handoffFinding(at, message, remedy))
+			c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, c.handoffFinding(at, message, remedy))
 		}
 	}
 }
@@ -93,12 +93,20 @@ func (c *checker) channelsWithWork() map[ir.Position]bool {
 	worked := map[ir.Position]bool{}
 	for at := range c.pass.Nodes() {
 		for _, use := range at.Node.Channels() {
-			if !use.Sends && at.Node.InLoop && len(at.Node.Consumed()) > 0 && c.messages.WorksWithin(at.Func) {
+			if !use.Sends && at.Node.InLoop && len(at.Node.Consumed()) > 0 && c.worksOrDispatches(at.Func) {
 				worked[use.Made] = true
 			}
 		}
 	}
 	return worked
+}
+
+// worksOrDispatches reports whether f does work itself, or calls in a loop a function that it was given and that writes.
+func (c *checker) worksOrDispatches(f *ir.Func) bool {
+	dispatches := func(n *ir.Node) bool {
+		return n.IsCall() && n.InLoop && len(n.Args) > 0 && n.CallsFuncValue() && c.pass.CallbackMayWrite(f, n)
+	}
+	return c.messages.WorksWithin(f) || f.Any(dispatches)
 }
 
 // ackedFuncs returns the functions whose message is acknowledged by other code: the stored
@@ -117,7 +125,7 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 			if n.Kind != ir.NodeCall || !n.CallsFuncValue() || !c.messages.PassesMessage(f, n) {
 				continue
 			}
-			if at := (ir.Call{Func: f, Node: n}); !mayAwaitTaskAfter(at) && (c.messages.ReturnAcks(f) || ackAfter(at) != nil) {
+			if at := (ir.Call{Func: f, Node: n}); !mayAwaitTaskAfter(at) && (c.messages.ReturnAcks(f) || c.ackAfter(at) != nil) {
 				for _, callback := range c.possibleCallees(f, n) {
 					acked[callback] = true
 				}
@@ -129,10 +137,11 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 
 // ackAfter returns an acknowledgement that follows a node in its function, or nil. One in a branch
 // after a send does not count: a select may take it for the messages that it drops.
-func ackAfter(at ir.Call) *ir.Node {
+func (c *checker) ackAfter(at ir.Call) *ir.Node {
 	graph := cfg.GraphOf(at.Func)
 	for n := range at.Func.All() {
-		if !n.HasEffect(acks) || !graph.Before(at.Node, n) {
+		isAck := n.HasEffect(acks) || c.acksInHelper(ir.Call{Func: at.Func, Node: n})
+		if !isAck || !graph.Before(at.Node, n) {
 			continue
 		}
 		if at.Node.Kind != ir.NodeSend || graph.BlockOf(n) == graph.BlockOf(at.Node) {
@@ -142,6 +151,20 @@ func ackAfter(at ir.Call) *ir.Node {
 	return nil
 }
 
+// acksInHelper reports whether a call passes the message to a function that always acknowledges it,
+// without waiting for anything:
+//
+//	func finish(m Message) { if err := m.Ack(); err != nil { log.Print(err) } }
+func (c *checker) acksInHelper(at ir.Call) bool {
+	helpers := c.pass.Callees(at.Node)
+	if at.Node.Kind != ir.NodeCall || len(helpers) != 1 {
+		return false
+	}
+	helper := helpers[0]
+	alwaysAcks := helper.Any(func(n *ir.Node) bool { return n.HasEffect(acks) && cfg.MustCall(helper, n) })
+	return alwaysAcks && !helper.Any((*ir.Node).MayAwaitTask) && c.messages.PassesMessage(at.Func, at.Node)
+}
+
 // mayAwaitTaskAfter reports whether the function of a node may go on to wait for another goroutine.
 func mayAwaitTaskAfter(at ir.Call) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
@@ -149,14 +172,14 @@ func mayAwaitTaskAfter(at ir.Call) bool {
 	})
 }
 
-func handoffFinding(at ir.Call, message, remedy string) finding.Finding {
+func (c *checker) handoffFinding(at ir.Call, message, remedy string) finding.Finding {
 	f := check.NewFinding(at, Name, beforeEffect, message)
 	f.Remedy = remedy
 	f.Flow = []finding.Step{
 		{Pos: f.Pos, Message: "the message is handed off to another goroutine"},
 		{Pos: f.Pos, Message: ackedUnfinished, Crash: true},
 	}
-	if ack := ackAfter(at); ack != nil && at.Node.Kind == ir.NodeSend {
+	if ack := c.ackAfter(at); ack != nil && at.Node.Kind == ir.NodeSend {
 		f.Flow[1].Pos = ack.Pos.Start()
 	}
 	return f

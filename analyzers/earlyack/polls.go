@@ -175,7 +175,7 @@ func (c *checker) reportBatchHandoff(receive ir.Call, h handlers.Handler) {
 			continue
 		}
 		message := fmt.Sprintf("%s hands the message off, and %s commits it without waiting: a crash loses it", check.CallName(n), check.Cite(ack, n))
-		finding := handoffFinding(at, message, "acknowledge a batch only after all of its work is done, or each message where it is handled")
+		finding := c.handoffFinding(at, message, "acknowledge a batch only after all of its work is done, or each message where it is handled")
 		finding.Flow[1].Pos = ack.Pos.Start()
 		c.pass.Report(check.Site{Kind: verdict.Ack, At: at, Calls: []ir.Call{at, {Func: f, Node: ack}}}, finding)
 		c.hasCandidate[f] = true

@@ -110,6 +110,8 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 		return !n.IsBuiltin()
 	case w.anyCallee(n, w.setters().isSetter), catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method):
 		return true
+	case n.DataResult && w.anyCallee(n, w.dequeuesForCaller):
+		return true
 	}
 	callees := w.Prog.Calls.Resolve(n)
 	if len(callees.Symbols) == 0 && callees.Entry == nil {

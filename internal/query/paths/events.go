@@ -63,8 +63,17 @@ func (w *Walker) hasEvents(f *ir.Func) bool {
 	if f.LoopBody { // it decides where the path goes on
 		return true
 	}
+	if w.opts.Handoffs && w.dequeuesForCaller(f) {
+		return true
+	}
 	return f == w.opts.Watch || w.Prog.Summary.IsRelevant(f.Symbol) ||
 		w.opts.KeyAccesses && w.Prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
+}
+
+// dequeuesForCaller reports whether f, which may be nil, takes a message from a channel and returns it.
+// That is no effect, but starts a delivery.
+func (w *Walker) dequeuesForCaller(f *ir.Func) bool {
+	return f != nil && f.Any(func(n *ir.Node) bool { return n.Delivery }) && w.Prog.Handlers.WrapsReceive(f)
 }
 
 // callWithEvents interprets a call or map operation and emits the events around it.
