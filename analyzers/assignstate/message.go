@@ -132,9 +132,7 @@ func isNumber(s string) bool {
 }
 
 func newFinding(s *candidate) finding.Finding {
-	f := check.NewFinding(s.site().At, Name, s.category(), message(s), steps(s)...)
-	f.Upserts = s.upserts()
-	return f
+	return check.NewFinding(s.site().At, Name, s.category(), message(s), steps(s)...)
 }
 
 // steps returns the handler's call, the site and the library call.

@@ -68,7 +68,7 @@ func (r *rule) offerUnvalidated() {
 		}
 		text := fmt.Sprintf("a message sets %s with no version or transition guard; the default rule assumes that %s", target(&s), assumption)
 		found := check.NewFinding(s.site().At, Name, unvalidated, text, steps(&s)...)
-		found.Upserts = s.upserts()
+		found.Upserts = r.upserts(&s)
 		found.HeedsOrder = !r.guards.LosesOrder(&s.chain)
 		if f := r.pass.Offer(s.site(), found); f != nil {
 			f.Overwrite = r.overwrite(&s)

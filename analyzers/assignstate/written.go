@@ -73,7 +73,7 @@ func (s *candidate) assignments(chain *paths.Chain) []valueflow.Assignment {
 	var out []valueflow.Assignment
 	es, _, data := chain.Statements(s.write.e)
 	for i := range es {
-		if o := store.AnyOverwrite(&es[i], data); o != nil && es[i].Table == s.table {
+		if o := store.AnyOverwrite(&es[i], data); o != nil && es[i].TableID().IsLikelyOrBothUnknown(s.tableID) {
 			out = append(out, o.Sets...)
 		}
 	}
@@ -81,10 +81,10 @@ func (s *candidate) assignments(chain *paths.Chain) []valueflow.Assignment {
 }
 
 // upserts reports whether the write of s also creates its row.
-func (s *candidate) upserts() bool {
+func (r *rule) upserts(s *candidate) bool {
 	if s.write == nil {
 		return false
 	}
 	es, _, data := s.chain.Statements(s.write.e)
-	return slices.ContainsFunc(es, func(e ir.Effect) bool { return store.CreatesRow(&e, data) })
+	return slices.ContainsFunc(es, func(e ir.Effect) bool { return r.guards.CreatesRow(data, &e) })
 }

@@ -61,13 +61,16 @@ func CreatesRow(e *ir.Effect, a FieldResolver) bool {
 		return true
 	case e.Data.InRequest: // DynamoDB also creates the item of an update
 		return e.Op != catalog.Delete
-	case e.Op != catalog.Save:
-		return false
-	case slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind == "where" }): // it replaces what its filter finds
+	case !SavesByKey(e):
 		return false
 	}
 	_, whole := a.Parts(e.Data.Whole)
 	return !whole.Has(ir.FromStored) // an entity that was loaded exists
+}
+
+// SavesByKey reports whether e stores an entity under its own key, and does not replace what a filter finds.
+func SavesByKey(e *ir.Effect) bool {
+	return e.Op == catalog.Save && !slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind == "where" })
 }
 
 // MayLackField reports whether o writes a document of MongoDB, and does not store a field under
