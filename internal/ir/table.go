@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file decides whether two statements use the same table or collection.
@@ -83,6 +84,14 @@ func TableNamed(name string) TableID {
 		return TableID{}
 	}
 	return NewTableID(ConstantName("", name), name)
+}
+
+// TableIn returns the table of a statement, with its schema.
+func TableIn(s *sqltext.Statement) TableID {
+	if s.Table == "" {
+		return TableID{}
+	}
+	return NewTableID(ConstantName(s.Schema, s.Table), s.Table)
 }
 
 // TableLike returns a table of which only a hint is known.

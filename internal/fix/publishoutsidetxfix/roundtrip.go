@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -37,7 +38,7 @@ func (r replacement) RoundTrips(send *edit.Site) bool {
 		}
 		j, ok := r.Params[i]
 		query, column := scannedColumn(send.Module, origin.OriginOf(send.Module, send.Package, arg))
-		if !ok || column == "" || query.Table != table {
+		if !ok || column == "" || !ir.TableIn(&query).MustBe(table) {
 			return false
 		}
 		param := r.Func.Signature().Params().At(j)
@@ -114,14 +115,14 @@ func (r replacement) Violates(param *types.Var, column sqltext.ColumnDef) bool {
 
 // StoredColumns returns the table of the writer's INSERT and the variables that it stores
 // unchanged, by column. The INSERT must run unconditionally, as the first statement.
-func (r replacement) StoredColumns() (table string, columns map[string]*types.Var) {
+func (r replacement) StoredColumns() (table ir.TableID, columns map[string]*types.Var) {
 	insert := r.Publish.Module.Site(r.Writer.Insert)
 	if insert == nil {
-		return "", nil
+		return ir.TableID{}, nil
 	}
 	stmt, args := plainStatement(insert.Package, insert.Call)
 	if list, i := insert.Block(); list == nil || list[i] != insert.Body().List[0] || stmt.Conflict != "" {
-		return "", nil
+		return ir.TableID{}, nil
 	}
 	columns = map[string]*types.Var{}
 	for _, c := range stmt.Set {
@@ -132,7 +133,7 @@ func (r replacement) StoredColumns() (table string, columns map[string]*types.Va
 			columns[c.Name] = v
 		}
 	}
-	return stmt.Table, columns
+	return ir.TableIn(&stmt), columns
 }
 
 // scannedColumn returns the query and the column that a value is scanned from, or "".

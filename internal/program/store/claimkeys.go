@@ -44,11 +44,11 @@ func (m *Model) addedKeyConflict(e *ir.Effect, a Resolver) verdict.Reason {
 	var why verdict.Reason
 	switch s := e.Statement; {
 	case s != nil && s.Verb == sqltext.VerbInsert && !s.Partial && len(s.OtherRows) == 0:
-		if t := m.Schema().Altered(s.Table); t != nil && t.Name == s.Table {
+		if t := m.Schema().Altered(s.Table); t != nil && isNamed(t, e.TableID()) {
 			why = keyConflict(e, s, t, nil, a)
 		}
 	case s == nil && e.Entity != nil && !e.Entity.Document && e.Data.Whole != nil:
-		if t := m.Schema().Altered(cmp.Or(e.Entity.Table, e.Table)); t != nil {
+		if t := m.Schema().Altered(cmp.Or(e.Entity.Table, e.Table)); t != nil && m.names(e.TableID(), t) {
 			why = entityKeyConflict(e, t, nil, a)
 		}
 	}

@@ -40,15 +40,20 @@ func isNamed(t *sqltext.Table, id ir.TableID) bool {
 	return id.MustBe(ir.TableNamed(t.Name))
 }
 
+// names reports whether id is certain to name t. A model names its plural, or its singular if there is no other candidate.
+func (m *Model) names(id ir.TableID, t *sqltext.Table) bool {
+	isSingular := id.Name.By == ir.ByModel && heuristic.Normalize(t.Name) == heuristic.Normalize(id.Name.Text)
+	return isNamed(t, id) || isSingular && len(m.PossibleTables(id)) == 1
+}
+
 // Definition returns the table of the migrations that id names, or nil if that is not certain, or the table
-// is not fully known. A model names its plural, or its singular if there is no other candidate.
+// is not fully known.
 func (m *Model) Definition(id ir.TableID) *sqltext.Table {
 	switch id.Name.By {
 	case ir.ByConstant:
 		return m.Schema().Table(id.Name.Text)
 	case ir.ByModel:
-		possible := m.PossibleTables(id)
-		if len(possible) == 1 && (isNamed(possible[0], id) || heuristic.Normalize(possible[0].Name) == heuristic.Normalize(id.Name.Text)) {
+		if possible := m.PossibleTables(id); len(possible) == 1 && m.names(id, possible[0]) {
 			return m.Schema().Table(possible[0].Name)
 		}
 	}

@@ -45,6 +45,35 @@ func (t *Access) SameStore(o *Access) bool {
 	return slices.ContainsFunc(t.Names, func(n string) bool { return slices.Contains(o.Names, n) })
 }
 
+// mayShareStore reports whether nothing rules out that t and o access the same store.
+func (t *Access) mayShareStore(o *Access) bool {
+	if t.isOnTable() && o.isOnTable() {
+		return t.Effect.TableID().MayBe(o.Effect.TableID())
+	}
+	return t.SameStore(o)
+}
+
+func (t *Access) isOnTable() bool { return t.Effect != nil && !t.External }
+
+// GuessesRecord reports whether the call test only reads tables, and nothing but a guess says that its
+// function writes one of them.
+func (cs *Checks) GuessesRecord(test ir.Call) (isGuessed bool) {
+	lookups := cs.callAccesses(test.Func, test.Node)
+	if lookups.has(func(x Access) bool { return !isLookup(x) || !x.isOnTable() }) {
+		return false
+	}
+	for _, record := range cs.funcAccesses(test.Func.Symbol) {
+		if isLookup(*record) || !record.isOnTable() || !slices.ContainsFunc(lookups, record.SameStore) {
+			continue
+		}
+		if lookups.has(func(x Access) bool { return x.Effect.TableID().MustBe(record.Effect.TableID()) }) {
+			return false
+		}
+		isGuessed = true
+	}
+	return isGuessed
+}
+
 // EffectsOf returns the effects of n, with the query fragments from its callers if
 // they all pass the same.
 func EffectsOf(n *ir.Node) []ir.Effect {

@@ -536,7 +536,7 @@ func ReadsDisjointTables(p *model.Program, f *ir.Func) bool {
 	isWritten := func(read Access) bool {
 		return readsTable(read) && accesses.has(func(x Access) bool {
 			isUnnamed := read.Names[0] == read.Func.Package || read.Names[0] == receiverOrPackage(x.Func)
-			return !isLookup(x) && !x.External && (isUnnamed || x.SameStore(&read))
+			return !isLookup(x) && !x.External && (isUnnamed || x.mayShareStore(&read))
 		})
 	}
 	return len(accesses) < limit.StoreAccesses.Max() && accesses.has(readsTable) && !accesses.has(isWritten)

@@ -51,7 +51,7 @@ func (fd *claimFinder) mayFindInstead(f *ir.Func, n *ir.Node) bool {
 	if len(insert) != 1 || f.BoolResult >= 0 || cfg.MustCall(f, n) {
 		return false
 	}
-	return fd.checks.funcAccesses(f.Symbol).has(func(x Access) bool { return isLookup(x) && x.SameStore(insert[0]) })
+	return fd.checks.funcAccesses(f.Symbol).has(func(x Access) bool { return isLookup(x) && x.mayShareStore(insert[0]) })
 }
 
 // followsMissedUpdate reports whether n only inserts a row that a plain update has not found.

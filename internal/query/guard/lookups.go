@@ -88,7 +88,8 @@ func (q *duplicateQuery) lookupUnderLock() (found Evidence) {
 		}
 		excludesOthers := func(lock step) bool { return fd.makesOthersWait(lock, query, write) }
 		admitsFirst := !skipsAfter(outcome.NoRow) || query.effect().Statement == nil && !skipsAfter(outcome.NotFound)
-		if slices.ContainsFunc(locks, excludesOthers) && skipsAfter(outcome.Fails) && admitsFirst && !fd.mayConfuseKeys(query, write) {
+		findsRow := query.hasTableOf(write) && !fd.mayConfuseKeys(query, write)
+		if findsRow && slices.ContainsFunc(locks, excludesOthers) && skipsAfter(outcome.Fails) && admitsFirst {
 			return proven(atCall(verdict.StoredStateCheck, query[level].Node))
 		}
 		found = suspected(atCall(verdict.PossibleGuard, query[level].Node))

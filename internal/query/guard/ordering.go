@@ -211,18 +211,21 @@ func (q *orderingQuery) ownRow() verdict.Reason {
 		}
 		return generatesKey(chain, key) || (isUnset(key) && fd.followsInsert(chain))
 	}
+	why := verdict.OwnRow.Reason()
 	switch {
 	case slices.ContainsFunc(q.o.Compared, isNewKey):
-	case fd.followsOwnInsert(chain, q.o, q.table):
+	case fd.followsOwnInsert(chain, q.o, q.table, ir.SameTable):
 	case fd.updatesCreatedEntity(chain, q.o):
 	case fd.takesKeyFromInsert(chain, q.o, q.table):
+	case fd.followsOwnInsert(chain, q.o, q.table, ir.LikelySame):
+		why = verdict.PossibleGuard.With("an insert that may be into the same table")
 	default:
 		return verdict.Reason{}
 	}
 	if slices.ContainsFunc(chain.Path, fd.publishesBefore) {
 		return verdict.Reason{}
 	}
-	return verdict.OwnRow.Reason()
+	return why
 }
 
 // documentFilter recognizes the parts of a condition that were not read as comparisons, such as

@@ -56,7 +56,7 @@ func (c *guardedCall) recordsFor(query step, column string) []step {
 	kind := columnChangeSteps.onTableOf(query.effect())
 	kind.column = column
 	return slices.DeleteFunc(c.fd.stepsWith(c.chain, c.fd.indexed(kind, changesColumn)), func(record step) bool {
-		return c.fd.mayHaveOtherRow(query, record) || c.fd.areApart(record, c.chain.Path) || c.isOptional(record)
+		return !query.mustRead(record) || c.fd.mayHaveOtherRow(query, record) || c.fd.areApart(record, c.chain.Path) || c.isOptional(record)
 	})
 }
 
@@ -142,7 +142,7 @@ func (c *otherCall) clearingStrength() (best Strength) {
 		prunes := slices.ContainsFunc(store.FilterOf(s.effect()).Comparisons, isRange)
 		switch follows := !runsBefore(c.n, c.Call); {
 		case follows && prunes && write.effect().Op != catalog.Insert:
-		case follows, prunes, c.fd.mayHaveOtherRow(s, write), anyColumn(s.row(), write.row(), haveOtherConsts):
+		case !s.hasTableOf(write), follows, prunes, c.fd.mayHaveOtherRow(s, write), anyColumn(s.row(), write.row(), haveOtherConsts):
 			best = Suspected
 		default:
 			return Proven

@@ -66,6 +66,12 @@ func (fd *claimFinder) FieldUseIn(f *ir.Func, from, to int) (use FieldUse) {
 	return use
 }
 
+// mustRead reports whether the query s is known to read the table of write, if only in a join.
+func (s step) mustRead(write step) bool {
+	return s.hasTableOf(write) || slices.ContainsFunc(s.effect().OtherTables(), write.effect().TableID().MustBe)
+}
+
+// hasTableOf reports whether the two steps are known to have one table.
 func (s step) hasTableOf(other step) bool {
 	return s.effect().TableID().MustBe(other.effect().TableID())
 }

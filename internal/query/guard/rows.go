@@ -77,11 +77,11 @@ func (fd *writeFinder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effec
 }
 
 // followsOwnInsert reports whether o runs only after the delivery has inserted the
-// row that it updates.
-func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table ir.TableID) bool {
+// row that it updates. The two tables must be at least as sure to be one as least says.
+func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table ir.TableID, least ir.Sameness) bool {
 	return slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Insert, catalog.Upsert, catalog.Conditional), func(w rowWrite) bool {
 		level := fd.precedes(w.chain, chain)
-		if level < 0 || !w.insertsKey(chain, o.Compared, o.ComparedWith) {
+		if level < 0 || w.effect.TableID().Compare(table) < least || !w.insertsKey(chain, o.Compared, o.ComparedWith) {
 			return false
 		}
 		insert, update := w.chain.Path[level].Node, chain.Path[level]

@@ -25,7 +25,7 @@ func (fd *claimFinder) SharesKey(c *Claim) bool {
 		return false
 	}
 	return slices.ContainsFunc(fd.Claims(), func(other *Claim) bool {
-		return other.IsInbox && tableOf(other.Effect) == tableOf(c.Effect) && fd.getSameMessages(c, other)
+		return other.IsInbox && other.Effect.TableID().IsLikelyOrBothUnknown(c.Effect.TableID()) && fd.getSameMessages(c, other)
 	})
 }
 

@@ -38,7 +38,7 @@ func (st *step) addWrite(s *State, ev Event, at placement) {
 		w.joins = Outside
 	}
 	isKnown := slices.ContainsFunc(st.writes, func(old stepWrite) bool {
-		isSame := old.effect.Statement == w.effect.Statement && old.effect.Table == w.effect.Table
+		isSame := old.effect.Statement == w.effect.Statement && old.effect.TableID() == w.effect.TableID()
 		old.effect = w.effect // the walk copies some effects
 		return isSame && old == w
 	})
