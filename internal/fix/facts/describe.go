@@ -55,7 +55,12 @@ func (p *Program) describe(end token.Position) Call {
 		out.WritesBody = n.WritesBody()
 		if n.Intercept != nil {
 			out.Outbox = n.Intercept.Package
-			out.Relayed = func(caller string) (some, all bool) { return p.wiring().Relays(c, caller) }
+			out.Relayed = func(caller string) (some, all bool) {
+				if p.supposesStartup {
+					return true, true
+				}
+				return p.wiring().Relays(c, caller)
+			}
 		}
 		p.addCallees(&out, c, map[string]bool{})
 	}

@@ -23,7 +23,7 @@ import (
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	results, st := fixAlone(p, f)
 	if len(fix.Offered(results)) == 0 {
-		return results
+		return withTriedStartup(p, f, results)
 	}
 	job := p.Site(f.Pos)
 	err := checkToleratedFailure(job, f)
@@ -37,6 +37,19 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return fix.Declined(err)
 	}
 	return results
+}
+
+// withTriedStartup returns the declines of f. If they ask for the startup of the wired outbox, it runs the
+// whole fix as if a program had that, and returns instead any obstacle that would remain.
+func withTriedStartup(p *edit.Package, f *finding.Finding, declined []finding.Fix) []finding.Fix {
+	if !slices.ContainsFunc(declined, func(r finding.Fix) bool { return r.Declined.LacksStartup }) {
+		return declined
+	}
+	defer facts.Of(p).SupposeStartup()()
+	if results := Fix(p, f); len(fix.Offered(results)) == 0 {
+		return results
+	}
+	return declined
 }
 
 // checkNewErrors fails unless the function of the publish job may return the errors of storing its message.

@@ -120,7 +120,8 @@ func (o *orderCheck) storingFinding(s *edit.Site) *finding.Finding {
 		if job == nil || job.TopLevel() != s.TopLevel() {
 			continue
 		}
-		st := memo.Get(edit.Shared[memo.Map[*finding.Finding, storage]](s.Module), other, func(*finding.Finding) storage {
+		key := storageKey{other, facts.Of(s.Package).SupposesStartup()}
+		st := memo.Get(edit.Shared[memo.Map[storageKey, storage]](s.Module), key, func(storageKey) storage {
 			if results, st := fixAlone(s.Package, other); len(fix.Offered(results)) > 0 {
 				return st
 			}
@@ -131,6 +132,12 @@ func (o *orderCheck) storingFinding(s *edit.Site) *finding.Finding {
 		}
 	}
 	return nil
+}
+
+// A storageKey keeps the storage of a finding in a dry run apart from its real one.
+type storageKey struct {
+	finding         *finding.Finding
+	supposesStartup bool
 }
 
 // nearby returns the senders that follow the publish in its function, or have its one topic in its package.
