@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"regexp"
 	"slices"
@@ -235,6 +236,7 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		return name + "(" + strings.Join(args, ", ") + ")"
 	}
 	r.finish = func(e *edit.Edits, at *place, v review) []finding.Fix {
+		rt.blankUnusedParam(e)
 		change := job.Change()
 		change.Include(e)
 		if out.generated != nil {
@@ -287,6 +289,19 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		return change.Unsafe("store the event in an outbox, in the transaction of the change", slices.Concat(assumptions, started, v.assumptions)...)
 	}
 	return r, nil
+}
+
+// blankUnusedParam renames the publisher to _ if it is a parameter that only the stored publish has used.
+// Removing the parameter would break the callers.
+func (rt *route) blankUnusedParam(e *edit.Edits) {
+	param := rt.Var(rt.publisher)
+	if param == nil || param.Kind() != types.ParamVar {
+		return
+	}
+	isOtherUse := func(id *ast.Ident) bool { return id != rt.publisher && rt.Info.Uses[id] == param }
+	if !edit.Contains(rt.TopLevel(), isOtherUse) {
+		e.Between(param.Pos(), param.Pos()+token.Pos(len(param.Name())), "_")
+	}
 }
 
 // waitForSQLite has the programs of job open their database with the options that a relay needs.
