@@ -17,16 +17,39 @@ func TestGeneratedOutbox(t *testing.T) {
 	s := buildSuite(t, "generated")
 	// A repeated order must fail at the commit. No fix begins a transaction if it sees such a constraint.
 	ddl := strings.Replace(readMigrations(t, s.dir), "orders (id text UNIQUE", "orders (id text UNIQUE DEFERRABLE INITIALLY DEFERRED", 1)
-	for _, service := range []string{"channel", "carried", "spawned", "request"} {
+	const refuseB = "ALTER TABLE outbox ADD CHECK (id <> 3);" // the rows of a have had the first two IDs
+	type scenario struct{ name, program, outage, constraint, orders, messages, statuses string }
+	// afterCommit returns the scenarios of a service that publishes after its commit, given the statuses that it logs.
+	afterCommit := func(normal, inOutage string) []scenario {
+		return []scenario{
+			{"no fault/before", s.before, "", "", "a b c", "a b c", normal},
+			{"no fault/after", s.after, "", "", "a b c", "a b c", normal},
+			{"outage/before", s.before, "yes", "", "a b c", "c", inOutage},
+			{"outage/after", s.after, "yes", "", "a b c", "a b c", normal},
+		}
+	}
+	if !strings.Contains(s.fullDiff, "db *sql.DB, _ *amqp.Channel, queue") {
+		t.Error("the parameter that deferred.Place no longer uses has kept its name")
+	}
+	for service, scenarios := range map[string][]scenario{
+		"channel": afterCommit("", ""),
+		"carried": afterCommit("", ""),
+		"spawned": afterCommit("", ""),
+		"request": afterCommit("201 409 201", "502 409 502"),
+		"deferred": append(afterCommit("true false true", "false false false"),
+			scenario{"refused row/after", s.after, "", refuseB, "a c", "a c", "true false false"}),
+		"blamed": {
+			{"no fault/before", s.before, "", "", "a b c", "a a b c", "201 400 201"},
+			{"no fault/after", s.after, "", "", "a b c", "a b c", "201 400 201"},
+			{"outage/before", s.before, "yes", "", "c", "c", "400 400 400"},
+			{"outage/after", s.after, "yes", "", "a b c", "a b c", "201 400 201"},
+			{"refused row/after", s.after, "", refuseB, "a c", "a c", "201 400 400"},
+		},
+	} {
 		s.checkFix(t, service, unsafe)
-		for _, test := range []struct{ name, program, outage, want, statuses string }{
-			{"no fault/before", s.before, "", "a b c", "201 409 201"},
-			{"no fault/after", s.after, "", "a b c", "201 409 201"},
-			{"outage/before", s.before, "yes", "c", "502 409 502"},
-			{"outage/after", s.after, "yes", "a b c", "201 409 201"},
-		} {
+		for _, test := range scenarios {
 			t.Run(service+"/"+test.name, func(t *testing.T) {
-				db, url := newSchema(t, postgres, ddl)
+				db, url := newSchema(t, postgres, ddl+test.constraint)
 				name := uniqueName()
 				address := rabbitMQ(t, name, db).address
 				place := func(orders, outage string) (output string) {
@@ -35,13 +58,13 @@ func TestGeneratedOutbox(t *testing.T) {
 					return readFile(t, log)
 				}
 				output := place("a a b", test.outage) // the second order fails at its commit
-				if got := statusesIn(output); service == "request" && got != test.statuses {
+				if got := statusesIn(output); got != test.statuses {
 					t.Errorf("answered with %s, want %s", got, test.statuses)
 				}
 				place("c", "")
 				eventually(t, "unsent rows", "0", func() string { return queryValue(t, db, "SELECT count(*) - count(published_at) FROM outbox") })
-				eventually(t, "messages", test.want, collect(t, address, name))
-				if got := queryValue(t, db, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders"); got != "a b c" {
+				eventually(t, "messages", test.messages, collect(t, address, name))
+				if got := queryValue(t, db, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders"); got != test.orders {
 					t.Errorf("stored orders: %s", got)
 				}
 			})
@@ -49,7 +72,7 @@ func TestGeneratedOutbox(t *testing.T) {
 	}
 }
 
-// statusesIn returns the HTTP statuses that a service has logged.
+// statusesIn returns the statuses that a service has logged.
 func statusesIn(log string) string {
 	var statuses []string
 	for line := range strings.Lines(log) {

@@ -96,6 +96,17 @@ func RejectsAfter(s *edit.Site) bool {
 	})
 }
 
+// CallerExaminesError reports whether the function of s, or a caller that gets its error, may act on the kind of an error from s.
+func CallerExaminesError(s *edit.Site) bool {
+	p := Of(s.Package)
+	for c := range p.receiversOfError(s) {
+		if c.Node.ErrResult && memo.Get(&p.reactions, [2]ir.Call{c}, p.reactionsTo).isExamined {
+			return true
+		}
+	}
+	return false
+}
+
 // receiversOfError yields the call of s, and the calls above it that may get an error from its function.
 func (p *Program) receiversOfError(s *edit.Site) iter.Seq[ir.Call] {
 	callers := func(c ir.Call) []ir.Call {

@@ -233,7 +233,7 @@ func (r *row) offer(kind string, half *edit.Site) []finding.Fix {
 	case half == nil || r.Body() != half.Body() && r.spawn == nil:
 		return fix.Decline("the change and the event are in different functions")
 	case formOf(r.Site) == nil && slices.ContainsFunc(r.Around, edit.Is[*ast.DeferStmt]):
-		return fix.Decline("the publish is in a deferred call, whose statements the fix does not reorder")
+		return r.aboveDeferredCommit(half)
 	case formOf(r.Site) == nil:
 		return fix.Decline("the result of the call is used for more than an error check")
 	}

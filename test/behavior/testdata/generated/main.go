@@ -14,8 +14,10 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"example.com/services/blamed"
 	"example.com/services/carried"
 	"example.com/services/channel"
+	"example.com/services/deferred"
 	"example.com/services/request"
 	"example.com/services/spawned"
 )
@@ -34,6 +36,10 @@ func main() {
 	check(err)
 	fourth, err := conn.Channel()
 	check(err)
+	fifth, err := conn.Channel()
+	check(err)
+	sixth, err := conn.Channel()
+	check(err)
 	if os.Getenv("OUTAGE") != "" {
 		check(conn.Close())
 	}
@@ -42,6 +48,8 @@ func main() {
 	background := spawned.New(db, third)
 	endpoint := request.New(db, fourth)
 	http.HandleFunc("POST /orders", endpoint.Place)
+	strict := blamed.New(db, fifth)
+	http.HandleFunc("POST /blamed", strict.Place)
 	for _, id := range strings.Fields(os.Getenv("ORDERS")) {
 		switch os.Args[1] {
 		case "channel":
@@ -50,6 +58,10 @@ func main() {
 			log.Println(background.Place(ctx, os.Getenv("QUEUE"), id))
 		case "request":
 			log.Println("status", post("/orders?id="+id+"&queue="+os.Getenv("QUEUE")))
+		case "blamed":
+			log.Println("status", post("/blamed?id="+id+"&queue="+os.Getenv("QUEUE")))
+		case "deferred":
+			log.Println("status", deferred.Place(ctx, db, sixth, os.Getenv("QUEUE"), id) == nil)
 		default:
 			log.Println(layered.Place(ctx, os.Getenv("QUEUE"), id))
 		}
