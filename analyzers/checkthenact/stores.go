@@ -19,7 +19,7 @@ func (c *checker) narrowToRecord(g *guard.Check) bool {
 	}
 	records := slices.DeleteFunc(append(c.otherAccesses(g), g.Claims...), func(x guard.Access) bool { return x.Op == ir.KeyGet || x.External })
 	lookups := slices.DeleteFunc(slices.Clone(g.Lookups), func(x guard.Access) bool {
-		return !slices.ContainsFunc(records, func(r guard.Access) bool { return r.SameStore(&x) })
+		return !slices.ContainsFunc(records, func(r guard.Access) bool { return r.SeemsToShareStore(&x) })
 	})
 	if len(records) == 0 || !isSingleStore(slices.Concat(lookups, g.Claims)) || !c.p.Handlers.Reaches(g.Func.Symbol) {
 		return false
@@ -30,7 +30,7 @@ func (c *checker) narrowToRecord(g *guard.Check) bool {
 
 // isSingleStore reports whether all accesses are to one store.
 func isSingleStore(ts []guard.Access) bool {
-	return !slices.ContainsFunc(ts, func(t guard.Access) bool { return !t.SameStore(&ts[0]) })
+	return !slices.ContainsFunc(ts, func(t guard.Access) bool { return !t.SeemsToShareStore(&ts[0]) })
 }
 
 // hasExternalClaim reports whether g is a claim such as SETNX.

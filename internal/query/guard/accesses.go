@@ -34,8 +34,8 @@ type Access struct {
 	merge  int          // the latest call of mergeAccesses that has included it
 }
 
-// SameStore reports whether t and o access the same store.
-func (t *Access) SameStore(o *Access) bool {
+// SeemsToShareStore reports whether t and o are likely to access the same store.
+func (t *Access) SeemsToShareStore(o *Access) bool {
 	switch {
 	case t.External != o.External:
 		return false
@@ -50,7 +50,7 @@ func (t *Access) mayShareStore(o *Access) bool {
 	if t.isOnTable() && o.isOnTable() {
 		return t.Effect.TableID().MayBe(o.Effect.TableID())
 	}
-	return t.SameStore(o)
+	return t.SeemsToShareStore(o)
 }
 
 func (t *Access) isOnTable() bool { return t.Effect != nil && !t.External }
@@ -63,7 +63,7 @@ func (cs *Checks) GuessesRecord(test ir.Call) (isGuessed bool) {
 		return false
 	}
 	for _, record := range cs.funcAccesses(test.Func.Symbol) {
-		if isLookup(*record) || !record.isOnTable() || !slices.ContainsFunc(lookups, record.SameStore) {
+		if isLookup(*record) || !record.isOnTable() || !slices.ContainsFunc(lookups, record.SeemsToShareStore) {
 			continue
 		}
 		if lookups.has(func(x Access) bool { return x.Effect.TableID().MustBe(record.Effect.TableID()) }) {

@@ -70,7 +70,7 @@ type Check struct {
 
 // Uses reports whether a accesses the store of the check.
 func (g *Check) Uses(a *Access) bool {
-	same := func(own Access) bool { return own.SameStore(a) }
+	same := func(own Access) bool { return own.SeemsToShareStore(a) }
 	return slices.ContainsFunc(g.Lookups, same) || slices.ContainsFunc(g.Claims, same)
 }
 

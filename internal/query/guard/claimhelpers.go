@@ -84,7 +84,7 @@ func (fd *claimFinder) signalToCallers(f *ir.Func, n *ir.Node, by signal) signal
 		return byValue | rowEitherWay
 	}
 	readsRow := func(x Access) bool {
-		return isLookup(x) && fd.checks.callAccesses(f, n).has(func(y Access) bool { return y.SameStore(&x) })
+		return isLookup(x) && fd.checks.callAccesses(f, n).has(func(y Access) bool { return y.SeemsToShareStore(&x) })
 	}
 	if returnsRow && fd.checks.funcAccesses(f.Symbol).has(readsRow) { // create or get
 		return by | rowEitherWay

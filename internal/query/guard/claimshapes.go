@@ -40,7 +40,7 @@ func (t storeTest) isCachePredicate() bool {
 		return false
 	}
 	first := &t.accesses[0]
-	usesOtherStore := func(x Access) bool { return !x.SameStore(first) }
+	usesOtherStore := func(x Access) bool { return !x.SeemsToShareStore(first) }
 	startsWithLookup := first.External && isLookup(*first)
 	return startsWithLookup && len(t.with(usesOtherStore)) == 0 && !t.cs.HasEffectfulCallee(t.Func, t.Node)
 }
@@ -94,7 +94,7 @@ func (t storeTest) onlyEnsuresRow() bool {
 	case isInboxAccess(insert), t.cs.IsKeyedByMessage(insert.Effect):
 		return false
 	}
-	onTable := t.with(func(x Access) bool { return x.SameStore(&insert) })
+	onTable := t.with(func(x Access) bool { return x.SeemsToShareStore(&insert) })
 	mayChangeRow := func(x Access) bool { return !isLookup(x) }
 	return len(onTable) > 1 && onTable[0].Node == insert.Node && !slices.ContainsFunc(onTable[1:], mayChangeRow)
 }
@@ -183,7 +183,7 @@ func (t storeTest) failsForDuplicate(x *Access) bool {
 		}
 	}
 	// After a lookup, a duplicate does not reach the insert.
-	looksUp := cs.funcAccesses(t.Func.Symbol).has(func(y Access) bool { return isLookup(y) && y.SameStore(x) })
+	looksUp := cs.funcAccesses(t.Func.Symbol).has(func(y Access) bool { return isLookup(y) && y.SeemsToShareStore(x) })
 	return !looksUp && cs.prog.Store.UniqueViolation(e, anyCaller(cs.tracer, x.Func)).IsSafe()
 }
 

@@ -106,7 +106,7 @@ func (q *orderingQuery) testsKey(f *ir.Func, branch *ir.Predicate) bool {
 	})
 }
 
-func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
+func (q *orderingQuery) seemsToReadTable(r valueflow.Read) bool {
 	return r.Table == "" || q.table.Guess == "" || r.TableID().IsLikely(q.table)
 }
 
@@ -142,7 +142,7 @@ func (q *orderingQuery) resultShowsAge(f *ir.Predicate, r valueflow.Read, from i
 	if boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written.Has(r.KnownTable()) {
 		return true // an aggregate, such as the greatest sequence number that was applied
 	}
-	return f.ComparesTimes || q.mayReadTable(r) && !testsExistence(f, &r)
+	return f.ComparesTimes || q.seemsToReadTable(r) && !testsExistence(f, &r)
 }
 
 // onlyFiltersDuplicates reports whether branch f compares a field with the value about to be stored in it.
@@ -253,7 +253,7 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *
 // readsByState reports whether n or its callees read rows filtered by their state.
 func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
 	return !callsParameter(n) && q.finder.checks.callAccesses(f, n).has(func(x Access) bool {
-		readsTable := isLookup(x) && x.Effect != nil && q.mayReadTable(valueflow.Read{Table: x.Effect.Table, Named: x.Effect.TableName()})
+		readsTable := isLookup(x) && x.Effect != nil && q.seemsToReadTable(valueflow.Read{Table: x.Effect.Table, Named: x.Effect.TableName()})
 		return readsTable && slices.ContainsFunc(store.ConditionColumns(x.Effect), func(column string) bool {
 			state := valueflow.ReadOf(x.Effect.TableID(), column)
 			return heuristic.StateColumn.Matches(column) && !(q.storesVersion() && q.isOtherState(state))

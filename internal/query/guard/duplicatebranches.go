@@ -218,7 +218,7 @@ func (c *guardedCall) testsKeyStore(branch *ir.Predicate) bool {
 		if k := x.Node.KeyAccess; k != nil && c.fd.hasNoIdentity(x.Func, k.Key) {
 			return false
 		}
-		fills := func(y Access) bool { return y.Op != ir.KeyGet && y.SameStore(&x) }
+		fills := func(y Access) bool { return y.Op != ir.KeyGet && y.SeemsToShareStore(&x) }
 		return x.External && (!x.Memory || c.fd.checks.funcAccesses(c.Func.Symbol).has(fills))
 	}
 	return slices.ContainsFunc(branch.Calls, func(t ir.CallTest) bool {

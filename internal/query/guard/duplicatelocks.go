@@ -59,7 +59,7 @@ func (c *guardedCall) locksMissingRow(n *ir.Node) bool {
 	if len(accesses) != 1 || !isLookup(*accesses[0]) || !c.hasWrite() {
 		return false
 	}
-	isInbox := func(claim *Claim) bool { return claim.IsInbox && accesses[0].hasTableOf(claim.Effect) }
+	isInbox := func(claim *Claim) bool { return claim.IsInbox && accesses[0].seemsToHaveTableOf(claim.Effect) }
 	if !slices.ContainsFunc(c.fd.Claims(), isInbox) {
 		return false
 	}

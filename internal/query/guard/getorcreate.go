@@ -61,7 +61,7 @@ func (fd *claimFinder) followsMissedUpdate(f *ir.Func, n *ir.Node) bool {
 		return false
 	}
 	updatesRow := func(x Access) bool {
-		return x.Op == ir.KeySet && x.SameStore(insert[0]) && x.Effect.Op == catalog.Update
+		return x.Op == ir.KeySet && x.SeemsToShareStore(insert[0]) && x.Effect.Op == catalog.Update
 	}
 	decisions := cfg.GraphOf(f).Decisions(n)
 	return f.Any(func(m *ir.Node) bool {

@@ -72,7 +72,7 @@ func (q *duplicateQuery) lookupUnderLock() (found Evidence) {
 	if !isPlainInsert(write.effect()) || !q.locked() {
 		return found
 	}
-	readsTable := func(x Access) bool { return isLookup(x) && x.hasTableOf(write.effect()) }
+	readsTable := func(x Access) bool { return isLookup(x) && x.seemsToHaveTableOf(write.effect()) }
 	for _, query := range fd.stepsWith(q.chain, fd.indexed(tableLookupSteps.onTableOf(write.effect()), readsTable)) {
 		if !query.alwaysPrecedes(write) {
 			continue
@@ -167,13 +167,13 @@ func (cd *code) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 		if t.Op != ir.KeyGet || t.Effect != nil && t.Effect.Statement != nil && t.Effect.Statement.Sums {
 			return false
 		}
-		reads = reads || t.hasTableOf(e)
+		reads = reads || t.seemsToHaveTableOf(e)
 	}
 	return reads && cd.checks.CallUsesMessage(f, n)
 }
 
-// hasTableOf reports whether t accesses the table of e.
-func (t *Access) hasTableOf(e *ir.Effect) bool {
+// seemsToHaveTableOf reports whether t is likely to access the table of e.
+func (t *Access) seemsToHaveTableOf(e *ir.Effect) bool {
 	switch {
 	case t.Effect == nil:
 		return false

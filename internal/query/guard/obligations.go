@@ -122,7 +122,7 @@ func (fd *claimFinder) HasUntracedKey(c *Claim) bool {
 // all but the first are lost, or includes a total that the first delivery changes.
 func (fd *claimFinder) isUnfitKey(c *Claim, key []ir.FieldLineage) bool {
 	increments := fd.stepsWith(c.Chain, fd.indexed(otherIncrementSteps.onTableOf(c.Effect), func(x Access) bool {
-		return x.Effect != nil && !x.hasTableOf(c.Effect) && len(store.IncrementedColumns(x.Effect)) > 0
+		return x.Effect != nil && !x.seemsToHaveTableOf(c.Effect) && len(store.IncrementedColumns(x.Effect)) > 0
 	}))
 	key = slices.DeleteFunc(key, func(part ir.FieldLineage) bool { return c.Chain.Sources(part.Of) == ir.FromConst })
 	isShared := true
@@ -373,7 +373,7 @@ func (fd *claimFinder) lostAt(c *Claim, level int) *lostClaim {
 // IsLookedUp reports whether a function on the chain of c branches on a query of its table, which
 // may stop a duplicate in place of the outcome.
 func (fd *claimFinder) IsLookedUp(c *Claim) bool {
-	readsTable := func(x Access) bool { return isLookup(x) && x.hasTableOf(c.Effect) }
+	readsTable := func(x Access) bool { return isLookup(x) && x.seemsToHaveTableOf(c.Effect) }
 	for _, at := range c.Chain.Path {
 		for _, b := range at.Func.Blocks {
 			for _, test := range b.CallTests() {
@@ -393,7 +393,7 @@ func (fd *claimFinder) ReversedLookup(c *Claim) (lookup, claim ir.Call, ok bool)
 	for _, at := range c.Chain.Path {
 		for n := range at.Func.Calls() {
 			accesses := fd.checks.callAccesses(at.Func, n)
-			if len(accesses) != 1 || !accesses[0].hasTableOf(c.Effect) || !asksForRow(accesses[0]) {
+			if len(accesses) != 1 || !accesses[0].seemsToHaveTableOf(c.Effect) || !asksForRow(accesses[0]) {
 				continue
 			}
 			if fd.checks.claimBelow(at.Func, n, accesses[0]).isRequiredFor(at) {

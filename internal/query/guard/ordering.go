@@ -259,7 +259,7 @@ func (q *orderingQuery) documentFilter() verdict.Reason {
 //
 // It is only likely, because the entries are not examined.
 func (q *orderingQuery) transitionTable() verdict.Reason {
-	isWrittenState := func(r valueflow.Read) bool { return q.isState(r.Field) && q.assigns(r.Field) && q.mayReadTable(r) }
+	isWrittenState := func(r valueflow.Read) bool { return q.isState(r.Field) && q.assigns(r.Field) && q.seemsToReadTable(r) }
 	for _, c := range q.orderedCalls() {
 		for _, d := range c.graph.Decisions(c.Node) {
 			for _, t := range q.finder.TestsOf(c.Func, d) {
@@ -285,7 +285,7 @@ func (q *orderingQuery) forbiddenMove() verdict.Reason {
 				continue
 			}
 			getsTestedValue := func(r valueflow.Read) bool {
-				isWritten := q.mayReadTable(r) && q.isState(r.Field) && q.assignmentTo(r.Field) != nil
+				isWritten := q.seemsToReadTable(r) && q.isState(r.Field) && q.assignmentTo(r.Field) != nil
 				return isWritten && q.finder.carries(q.newValue(r.Field), operand{c.upper.Path, d.If.From})
 			}
 			for _, first := range c.graph.DecisionsAt(d.Index) {

@@ -155,7 +155,7 @@ func (cs *Checks) bypassingLookups(insert ir.Call) (lookups [][]ir.Call) {
 		if len(reads) != 1 || !isLookup(*reads[0]) || !skipsIfFound(cfg.GraphOf(f), n, insert.Node) {
 			continue
 		}
-		if slices.ContainsFunc(cs.callAccesses(f, insert.Node), reads[0].SameStore) {
+		if slices.ContainsFunc(cs.callAccesses(f, insert.Node), reads[0].SeemsToShareStore) {
 			lookups = append(lookups, cs.claimBelow(f, n, reads[0]).path)
 		}
 	}

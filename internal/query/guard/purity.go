@@ -74,7 +74,7 @@ func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
 	return slices.ContainsFunc(cs.In(f), func(g Check) bool {
 		checksKey := g.Keyed && g.Form != ir.TestsState && len(g.Lookups) > 0
 		return checksKey && g.Node != n && !slices.ContainsFunc(accesses, func(t Access) bool {
-			return (t.Op != ir.KeySet && t.Op != ir.KeySetIfAbsent) || !slices.ContainsFunc(g.Lookups, func(l Access) bool { return l.SameStore(&t) })
+			return (t.Op != ir.KeySet && t.Op != ir.KeySetIfAbsent) || !slices.ContainsFunc(g.Lookups, func(l Access) bool { return l.SeemsToShareStore(&t) })
 		})
 	})
 }

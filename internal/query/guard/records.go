@@ -98,7 +98,7 @@ func (c *guardedCall) storesOtherBound(record step, branch *ir.Predicate, column
 // restore the state that the claim requires. The claim then only excludes a concurrent delivery.
 func (cd *code) isTakenBack(c *Claim) bool {
 	claim := step(c.Chain.Path)
-	changesTable := func(x Access) bool { return !isLookup(x) && x.hasTableOf(c.Effect) }
+	changesTable := func(x Access) bool { return !isLookup(x) && x.seemsToHaveTableOf(c.Effect) }
 	restores := func(required, set rowColumn) bool {
 		states := cd.constsOf(set)
 		return len(states) == 1 && slices.Equal(states, cd.constsOf(required))

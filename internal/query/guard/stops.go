@@ -117,7 +117,7 @@ func (cd *code) isReleasedLock(f *ir.Func, n *ir.Node) bool {
 // releases computes isReleasedLock, given the accesses of n.
 func (cd *code) releases(f *ir.Func, n *ir.Node, taken accessList) bool {
 	lock := taken[0]
-	isElsewhere := func(x Access) bool { return !x.SameStore(lock) }
+	isElsewhere := func(x Access) bool { return !x.SeemsToShareStore(lock) }
 	// A map has one purpose. One Redis holds both locks and records, which a lookup may be for.
 	if taken.has(isElsewhere) || !lock.Memory && (len(taken) > 1 || lock.Op != ir.KeySetIfAbsent) {
 		return false
