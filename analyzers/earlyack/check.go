@@ -185,5 +185,18 @@ func (c *checker) walk() []paths.Candidate {
 		t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !c.p.Handlers.Reaches(s.Path[0].Func.Symbol) })
 	}
 	c.observations = w.Observations()
+	for i := range candidates {
+		c.pointAtOption(&candidates[i])
+	}
 	return candidates
+}
+
+// pointAtOption moves an automatic acknowledgement from a helper that only reads the library's channel
+// to the call that turns it on, where it is if the handler reads that channel itself.
+func (c *checker) pointAtOption(s *paths.Candidate) {
+	h, _ := c.p.Handlers.Root(s.Func.Symbol)
+	dequeuesInHelper := h.Receive != nil && h.Receive.Delivery && h.Receive != h.Loop
+	if s.Category == autoAck && dequeuesInHelper && s.First.Node() == h.Loop && s.First.Leaf() == h.ModeCall.Node {
+		s.First = paths.Witness{Path: []ir.Call{h.ModeCall}}
+	}
 }
