@@ -48,20 +48,22 @@ type Rank struct {
 	Score int
 	// Reasons describe the evidence, including each name that counted.
 	Reasons []string
-	// Precedence orders the groups, highest first, before their priority does. Its scale may change.
+	// Precedence orders the groups of one tier, highest first, before their priority does. Its scale may change.
 	Precedence int
 }
 
 // Groups returns the findings of r by group.
 //
 // Within a group, findings are ordered by their likely harm: errors first, then by priority and score.
-// Groups are ordered by their highest [Rank.Precedence], and then by the harm of their first findings.
-// As an exception, groups that a single [Acceptance] removes together follow the first of them.
+// The groups with an error come first. Those of one tier are ordered by their highest [Rank.Precedence], and then by
+// the harm of their first findings. As an exception, those that a single [Acceptance] removes together follow the first of them.
 func (r Report) Groups() [][]Finding {
 	ranked := slices.Clone(r.Findings)
 	slices.SortStableFunc(ranked, compareHarm)
 	groups := groupByID(ranked)
-	slices.SortStableFunc(groups, func(a, b []Finding) int { return precedence(b) - precedence(a) })
+	slices.SortStableFunc(groups, func(a, b []Finding) int {
+		return cmp.Or(tierWeight[b[0].Tier]-tierWeight[a[0].Tier], precedence(b)-precedence(a))
+	})
 	return joinAcceptedTogether(groups)
 }
 
@@ -100,17 +102,18 @@ func precedence(group []Finding) int {
 	return slices.Max(slicex.Map(group, func(f Finding) int { return f.Rank.Precedence }))
 }
 
-// joinAcceptedTogether moves each group up to the first group that has the same wider acceptance,
+// joinAcceptedTogether moves each group up to the first group of its tier that has the same wider acceptance,
 // which is the second element of [Finding.Accept].
 func joinAcceptedTogether(groups [][]Finding) [][]Finding {
 	type key struct {
+		tier  Tier
 		text  string
 		place token.Position
 		alone *Finding // makes the key unique for a group without a wider acceptance
 	}
 	keyOf := func(group []Finding) key {
 		if accept := group[0].Accept; len(accept) > 1 && len(accept[1].Places) > 0 {
-			return key{text: accept[1].Text, place: accept[1].Places[0]}
+			return key{tier: group[0].Tier, text: accept[1].Text, place: accept[1].Places[0]}
 		}
 		return key{alone: &group[0]}
 	}

@@ -24,7 +24,7 @@ func TestOwnPublisher(t *testing.T) {
 	t.Parallel()
 	tool, dir := build(t), ownModule(t, "")
 	install(t, dir, "own/typed.go")
-	wantAll(t, lint(tool, dir, "-plan", "./..."), "to get an edit:", " scaffold outbox -wire")
+	wantAll(t, lint(tool, dir, "-plan", "./..."), "to enable a fix:", " scaffold outbox -wire")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
 	wantAll(t, run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./..."), "returns nil only once the broker has the message")
 	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire"), "Nothing to change.")

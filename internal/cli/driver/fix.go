@@ -98,7 +98,7 @@ func whyUnchanged(out *deliverylint.Report) string {
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }):
 		return "the available fixes need -unsafe-fixes"
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return f.FixSetting != nil }):
-		return `a fix needs one setting first, which the report shows under "to get an edit"`
+		return `a fix needs one setting first, which the report shows under "to enable a fix"`
 	}
 	return "no finding has an automatic fix; -plan says what each one needs"
 }

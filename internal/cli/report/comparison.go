@@ -59,7 +59,7 @@ func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) string {
 	add(places.NotChecked(), "new place not checked", "new places not checked")
 	add(places[AssumedHarmless], "new place assumed harmless", "new places assumed harmless")
 	text += Withheld(r, paths)
-	add(len(MergeErrors(r.Errors)), "error kept code from being checked", "errors kept code from being checked")
+	add(len(MergeErrors(r.Errors)), "problem that kept code from being checked", "problems that kept code from being checked")
 	return text
 }
 

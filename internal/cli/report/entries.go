@@ -21,9 +21,11 @@ import (
 const (
 	// lineBudget is the number of lines after which further entries are printed without their source.
 	lineBudget = 160
-	// maxPlaceLines and maxConsumers bound the lists in an entry.
-	maxPlaceLines = 3
-	maxConsumers  = 2
+	// maxPreviews is the number of entries that show what their fix changes.
+	maxPreviews = 3
+	// maxPlaces and maxConsumers bound the lists in an entry.
+	maxPlaces    = 5
+	maxConsumers = 2
 	// indent is that of the lines which continue a paragraph such as "  accept: ...".
 	indent = "          "
 )
@@ -40,10 +42,14 @@ func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
 // writeEachFinding prints a whole entry for every finding.
 func (t textWriter) writeEachFinding(w io.Writer, groups [][]deliverylint.Finding) {
 	src := newSource(t.opts.ReadFile)
+	previews := 0
 	for _, group := range groups {
 		for i := range group {
 			e := t.newEntry(&group[i])
 			e.addStory(src)
+			if e.choosePreview(previews) {
+				previews++
+			}
 			e.addRepair(group[i : i+1])
 			switch {
 			case t.opts.Compared: // each finding has an acceptance of its own
@@ -61,6 +67,7 @@ func (t textWriter) writeEachFinding(w io.Writer, groups [][]deliverylint.Findin
 // of the entry above with another topic or function, or if the report has used up lineBudget.
 func (t textWriter) writeGroups(w io.Writer, groups [][]deliverylint.Finding) {
 	src := newSource(t.opts.ReadFile)
+	previews := 0
 	printed := 0
 	for i, group := range groups {
 		e := t.newEntry(&group[0])
@@ -72,6 +79,9 @@ func (t textWriter) writeGroups(w io.Writer, groups [][]deliverylint.Finding) {
 			e.addStory(src)
 		}
 		e.addOthers(group)
+		if e.choosePreview(previews) {
+			previews++
+		}
 		e.addRepair(group)
 		e.addAcceptance(!isSequel)
 		fmt.Fprintln(w, e.String())
@@ -93,6 +103,8 @@ type entry struct {
 	f *deliverylint.Finding
 	// isShort leaves out the story, and the diff of a fix.
 	isShort bool
+	// fixPreview shows what the fix changes, or is empty.
+	fixPreview []string
 	// repeatsRepair reports whether the entry above has the same repair.
 	repeatsRepair bool
 	lines         []string
@@ -111,6 +123,14 @@ func (e *entry) String() string { return strings.Join(e.lines, "\n") + "\n" }
 // add appends a paragraph with a label, such as "repair".
 func (e *entry) add(label, text string) {
 	e.lines = append(e.lines, Wrap(Printable(text), "  "+label+": ", indent, e.opts.width())...)
+}
+
+// choosePreview sets fixPreview unless enough earlier entries have one, and reports whether it did.
+func (e *entry) choosePreview(earlier int) bool {
+	if !e.isShort && (earlier < maxPreviews || e.opts.Full) {
+		e.fixPreview = e.preview(e.f)
+	}
+	return len(e.fixPreview) > 0
 }
 
 // addStory shows the steps of the finding in its source, and what is at stake.
@@ -209,8 +229,7 @@ func (e *entry) addOthers(group []deliverylint.Finding) {
 			e.add("also", fmt.Sprintf("%s: %s (%s); to repair it, %s", e.line(f.Pos), f.Message, f.Name(), repair(f)))
 		}
 		for _, alike := range slicex.Group(list[1:], func(f deliverylint.Finding) string { return f.Category }) {
-			places := e.placeList(slicex.Map(alike, func(f deliverylint.Finding) token.Position { return f.Pos }))
-			text := abbreviate(places, maxPlaceLines*(e.opts.width()-len(indent)))
+			text := e.placeList(slicex.Map(alike, func(f deliverylint.Finding) token.Position { return f.Pos }))
 			if len(e.f.Accept) > 0 && len(e.f.Accept[0].Places) >= len(group) { // a comment for each
 				text = phrase.Count(len(alike), "more place") + ", listed under accept"
 			}
@@ -222,8 +241,9 @@ func (e *entry) addOthers(group []deliverylint.Finding) {
 	}
 }
 
-// placeList names each file once, as in a.go:10, :25, b.go:7.
-func (t textWriter) placeList(list []token.Position) (places []string) {
+// placeList names each file once, as in a.go:10, :25, b.go:7, and counts the places after the first few.
+func (t textWriter) placeList(list []token.Position) string {
+	var places []string
 	for _, inFile := range slicex.Group(list, func(pos token.Position) string { return pos.Filename }) {
 		slices.SortFunc(inFile, func(a, b token.Position) int { return a.Line - b.Line })
 		places = append(places, t.line(inFile[0]))
@@ -231,20 +251,10 @@ func (t textWriter) placeList(list []token.Position) (places []string) {
 			places = append(places, fmt.Sprintf(":%d", pos.Line))
 		}
 	}
-	return places
-}
-
-// abbreviate joins as many places as fit into length columns, and counts the rest.
-func abbreviate(places []string, length int) string {
-	const roomForCount = 40
-	text := places[0]
-	for i, place := range places[1:] {
-		if rest := len(places) - 1 - i; columns(text+place) > length-roomForCount && rest > 1 {
-			return fmt.Sprintf("%s and %d more", text, rest)
-		}
-		text += ", " + place
+	if rest := len(places) - maxPlaces; rest > 0 && !t.opts.Full {
+		return fmt.Sprintf("%s and %d more (see -full)", strings.Join(places[:maxPlaces], ", "), rest)
 	}
-	return text
+	return strings.Join(places, ", ")
 }
 
 // addAcceptance shows the line that accepts the group of the finding, and if asked, a wider one.
@@ -270,7 +280,7 @@ func (t textWriter) instruction(a deliverylint.Acceptance) string {
 	return fmt.Sprintf("if %s%s, %s:", a.Condition, count, t.whereToPaste(a.Places))
 }
 
-// whereToPaste names all the places, however many: the line is of no use without them.
+// whereToPaste says where the line of an acceptance goes.
 func (t textWriter) whereToPaste(places []token.Position) string {
 	switch first := places[0]; {
 	case first.Line == 0:
@@ -278,5 +288,5 @@ func (t textWriter) whereToPaste(places []token.Position) string {
 	case len(places) == 1:
 		return "put this above " + t.line(first)
 	}
-	return "put this above each of " + strings.Join(t.placeList(places), ", ")
+	return "put this above each of " + t.placeList(places)
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // ranked returns a finding at a line, in the group with the given number.
@@ -145,7 +146,7 @@ func TestManyErrorsAreCut(t *testing.T) {
 	if err := (textWriter{}).Write(&out, &deliverylint.Report{Errors: make([]deliverylint.Error, 58)}); err != nil {
 		t.Fatal(err)
 	}
-	if strings.Count(out.String(), "not checked") != 10 || !strings.Contains(out.String(), "and 48 more errors") {
+	if strings.Count(out.String(), "not checked") != 10 || !strings.Contains(out.String(), "and 48 more problems") {
 		t.Error(&out)
 	}
 }
@@ -177,4 +178,49 @@ func TestPlacesAreListedOnce(t *testing.T) {
 			t.Errorf("want %q once in:\n%s", part, out)
 		}
 	}
+}
+
+// Neither its precedence nor a line that it shares with an error puts a warning before another error.
+func TestErrorsComeFirst(t *testing.T) {
+	list := []deliverylint.Finding{ranked(1, 1, ""), ranked(2, 2, ""), ranked(3, 3, "")}
+	list[0].Rank.Precedence, list[1].Tier, list[2].Tier = 1, deliverylint.TierError, deliverylint.TierError
+	wider := deliverylint.Acceptance{Text: "publishers: {}", Places: []token.Position{{Filename: "/repo/.deliverylint.yml"}}}
+	list[0].Accept, list[1].Accept = append(list[0].Accept, wider), append(list[1].Accept, wider)
+	if out := render(t, "text", Options{}, list...); strings.Index(out, ": warning") < strings.LastIndex(out, ": error") {
+		t.Error(out)
+	}
+}
+
+func TestFirstFixesAreShownUnwrapped(t *testing.T) {
+	code := strings.Repeat("a + ", 40) + "b"
+	list := []deliverylint.Finding{ranked(1, 1, "")} // it has no fix, and so does not count
+	for i := 2; i <= 6; i++ {
+		f := ranked(i, i, "")
+		f.Fixes = []deliverylint.Fix{{Preview: deliverylint.Preview{Files: 1, Diff: "--- a.go\n+++ a.go\n@@ -1,0 +1,1 @@\n+" + code + "\n"}}}
+		list = append(list, f)
+	}
+	for _, test := range []struct {
+		opts Options
+		want int
+	}{{Options{}, 3}, {Options{Compared: true}, 3}, {Options{Full: true}, 5}} {
+		if out := render(t, "text", test.opts, list...); strings.Count(out, code) != test.want || strings.Count(out, "(fix: ") != 5 {
+			t.Errorf("want %d diffs and 5 commands in:\n%s", test.want, out)
+		}
+	}
+}
+
+func TestManyPlacesAreCounted(t *testing.T) {
+	var list []deliverylint.Finding
+	for line := 1; line <= 8; line++ {
+		list = append(list, ranked(line, 1, ""))
+	}
+	check := func(opts Options, want string) {
+		if out := render(t, "text", opts, list...); !strings.Contains(out, want) {
+			t.Errorf("%q is not in:\n%s", want, out)
+		}
+	}
+	check(Options{}, "also at: svc/order/pay.go:2, :3, :4, :5, :6 and 2 more")
+	list[0].Accept[0].Places = slicex.Map(list, func(f deliverylint.Finding) token.Position { return f.Pos })
+	check(Options{}, ":4, :5 and 3 more")
+	check(Options{Full: true}, ":6, :7, :8:\n")
 }

@@ -37,7 +37,7 @@ func MergeErrors(list []deliverylint.Error) (merged []deliverylint.Error) {
 func (t textWriter) writeErrors(w io.Writer, list []deliverylint.Error) {
 	for i, e := range list {
 		if i == maxErrors && len(list) > maxErrors+1 && t.opts.Context >= 0 {
-			fmt.Fprintf(w, "and %d more errors (-c -1 lists them all)\n", len(list)-i)
+			fmt.Fprintf(w, "and %d more problems (-c -1 lists them all)\n", len(list)-i)
 			break
 		}
 		fmt.Fprintln(w, printableLines(t.problem(e)))

@@ -30,12 +30,12 @@ func (t textWriter) preview(f *deliverylint.Finding) (lines []string) {
 	changed := changedLines(t.withDistinctNames(fix))
 	added := slicex.Count(changed, func(line string) bool { return strings.HasPrefix(line, "+") })
 	removed := slicex.Count(changed, isChange) - added
-	subject := "the edit also "
+	subject := "the fix also "
 	var clauses []string
 	if added+removed <= maxPreview {
 		lines = t.diffLines(changed)
 	} else {
-		subject = "the edit "
+		subject = "the fix "
 		clauses = append(clauses, fmt.Sprintf("adds %s to your code and removes %d", phrase.Count(added, "line"), removed))
 	}
 	if len(fix.Creates) > 0 {
@@ -78,18 +78,11 @@ func (t textWriter) createdName(name string) string {
 	return t.opts.Paths.Show(name) + "/"
 }
 
-// diffLines wraps and colors the result of changedLines.
-func (t textWriter) diffLines(changed []string) (lines []string) {
-	for _, line := range changed {
-		continued := " "
-		if isChange(line) {
-			continued = line[:1]
-		}
-		for _, part := range Wrap(strings.TrimRight(Printable(line), " "), "", continued+"   … ", t.opts.width()-len(indent)) {
-			lines = append(lines, strings.TrimRight(indent+t.paint().change(part), " "))
-		}
-	}
-	return lines
+// diffLines indents and colors the result of changedLines. It wraps none, since wrapped code looks broken.
+func (t textWriter) diffLines(changed []string) []string {
+	return slicex.Map(changed, func(line string) string {
+		return strings.TrimRight(indent+t.paint().change(strings.TrimRight(Printable(line), " ")), " ")
+	})
 }
 
 func isChange(line string) bool { return strings.HasPrefix(line, "+") || strings.HasPrefix(line, "-") }

@@ -9,7 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// This file lays out a plan: its places, requirements, example and check, and then the way to an edit.
+// This file lays out a plan: its places, requirements, example and check, and then the way to a fix.
 
 // addPlan adds the repair of the entry's finding with its plan, and its fix or why it has none.
 func (e *entry) addPlan() {
@@ -22,7 +22,7 @@ func (e *entry) addPlan() {
 			label = "unsafe fix"
 		}
 		e.add(label, fix.Message)
-		e.appendCommand("(edit: " + e.fixCommand(fix, *f) + ")")
+		e.appendCommand("(run: " + e.fixCommand(fix, *f) + ")")
 		for _, a := range fix.Assumptions {
 			e.lines = append(e.lines, Wrap(Printable(a), "    assumes that ", indent, e.opts.width())...)
 		}
@@ -56,7 +56,7 @@ func (t textWriter) planLines(f *deliverylint.Finding) []string {
 		lines = append(lines, Wrap(Printable(caution), "  caution: ", indent, t.opts.width())...)
 	}
 	if len(f.Plan.Automatic) > 0 && len(f.Fixes) == 0 {
-		lines = append(append(lines, "  or, to get an edit:"), t.stepLines(t.opts.withSettingsFile(f.Plan.Automatic, f))...)
+		lines = append(append(lines, "  or, to enable a fix:"), t.stepLines(t.opts.withSettingsFile(f.Plan.Automatic, f))...)
 	}
 	return lines
 }

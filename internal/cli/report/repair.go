@@ -14,7 +14,7 @@ import (
 // This file writes the part of an entry that says how to repair it. An entry of the text format shows
 // the first finding of a group. Its repair ends with a command that names findings of that group:
 //
-//	repair: ... (edit: deliverylint -fix orders.go:42)     if the finding has a fix
+//	repair: ... (fix: deliverylint -fix orders.go:42)      if the finding has a fix
 //	repair: ... (steps: deliverylint -plan orders.go:42)   if it has none
 
 // preferredFix returns the fix that -fix would choose: the first safe one, or else the first, or nil.
@@ -40,7 +40,7 @@ func repairByHand(f *deliverylint.Finding) string {
 	return cmp.Or(f.Advice, "see deliverylint explain "+f.Rule)
 }
 
-// addRepair says how to repair the first finding of a group, and which command makes the edit or lists the steps.
+// addRepair says how to repair the first finding of a group, and which command applies the fix or lists the steps.
 func (e *entry) addRepair(group []deliverylint.Finding) {
 	switch f := e.f; {
 	case f.Name() == finding.BaselineName: // its advice is a command, which could not be pasted if it were wrapped
@@ -60,9 +60,7 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 			e.addFixHint(group)
 		}
 	}
-	if !e.isShort {
-		e.lines = append(e.lines, e.preview(e.f)...)
-	}
+	e.lines = append(e.lines, e.fixPreview...)
 }
 
 // addFixCommand adds the repair with a -fix command, which names the findings of the group that have the
@@ -73,14 +71,14 @@ func (e *entry) addFixCommand(group []deliverylint.Finding) {
 		fix := preferredFix(&f)
 		return fix == nil || f.Rule != e.f.Rule || fix.Applicability != shown.Applicability
 	})
-	e.addRepairLine("(edit: " + e.fixCommand(shown, alike...) + ")")
+	e.addRepairLine("(fix: " + e.fixCommand(shown, alike...) + ")")
 
 	scope := describeFixScope(len(alike), len(group), len(neededIDs(alike)))
 	if scope == "" {
 		return
 	}
-	if !e.isShort && shown.Preview.Files > 0 { // the diff of the first fix follows
-		scope += " Below is the edit for the first."
+	if len(e.fixPreview) > 0 {
+		scope += " Below is the fix for the first."
 	}
 	e.addContinuation(scope)
 }
@@ -96,7 +94,7 @@ func describeFixScope(fixed, total, others int) string {
 		sentences = append(sentences, fmt.Sprintf("The command fixes these %d findings.", total))
 	}
 	if others > 0 {
-		sentences = append(sentences, "This also fixes "+phrase.Count(others, "other finding")+", because the edits need each other.")
+		sentences = append(sentences, "This also fixes "+phrase.Count(others, "other finding")+", because the fixes need each other.")
 	}
 	return strings.Join(sentences, " ")
 }
@@ -120,7 +118,7 @@ func (e *entry) addFixSetting(group []deliverylint.Finding) {
 		return f.FixSetting == nil || *f.FixSetting != *setting
 	})
 	command := e.command(e.arguments(alike), "-fix", "-unsafe-fixes")
-	e.add("to get an edit", fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
+	e.add("to enable a fix", fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
 	e.lines = append(e.lines, indent+Printable(setting.Text), indent+"then run: "+Printable(command))
 	e.addContinuation("caution: " + setting.Risk)
 }
@@ -131,7 +129,7 @@ func (e *entry) addFixHint(group []deliverylint.Finding) {
 	for i, step := range e.opts.withSettingsFile(hint.Steps, e.f) {
 		text := phrase.LowerFirst(step.Text)
 		if i == 0 {
-			e.add("to get an edit", text)
+			e.add("to enable a fix", text)
 		} else {
 			e.addContinuation("then " + text)
 		}

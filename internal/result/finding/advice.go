@@ -41,7 +41,7 @@ func (f *Finding) Suggest() hint.Text {
 	case len(f.FixesOf(Safe)) > 0:
 		return text.Say(": run ").Quote(f.Command("-fix"))
 	case len(f.Fixes) > 0:
-		return text.Say(": run ").Quote(f.Command("-fix", "-unsafe-fixes")).Say(" and review the edit")
+		return text.Say(": run ").Quote(f.Command("-fix", "-unsafe-fixes")).Say(" and review the fix")
 	case f.Category == BaselineCategory: // its advice is a command
 		return text
 	case f.Category == RemovedCategory: // the earlier revision is its plan
