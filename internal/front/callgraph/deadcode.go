@@ -471,6 +471,9 @@ func (l *liveness) addInterface(t types.Type, generic bool) {
 // //encore:api, through which a tool may call it.
 func hasToolDirective(d *ast.FuncDecl) bool {
 	return d.Doc != nil && slices.ContainsFunc(d.Doc.List, func(c *ast.Comment) bool {
+		if strings.HasPrefix(c.Text, "//deliverylint:ignore") || strings.HasPrefix(c.Text, "//nolint:deliverylint") {
+			return false // it would create the sites that it then hides
+		}
 		tool, _, ok := strings.Cut(strings.TrimPrefix(c.Text, "//"), ":")
 		return strings.HasPrefix(c.Text, "//export ") || ok && tool != "" && strings.Trim(tool, "abcdefghijklmnopqrstuvwxyz") == ""
 	})
