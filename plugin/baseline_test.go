@@ -52,6 +52,7 @@ func TestBaseline(t *testing.T) {
 		{object{"baseline": ".deliverylint-baseline.yml"}, []string{"new.go"}, "run `deliverylint -tags pro baseline -prune"},
 		{object{"baseline": ".deliverylint-baseline.yml", "rules": object{"earlyack": "off"}}, []string{"new.go"}, "To fix it, delete the entry"},
 		{object{"paths": object{"disable": object{"missinginbox": []any{"new.go"}}}}, []string{"old.go"}, ""},
+		{object{"topics": object{"hints": object{"delivery": "best-effort", "reason": "polled"}}}, []string{"new.go", "old.go"}, ""},
 	} {
 		p, err := New(test.conf)
 		if err != nil {
@@ -69,7 +70,11 @@ func TestBaseline(t *testing.T) {
 		var files []string
 		for _, act := range graph.Roots {
 			for _, d := range act.Diagnostics {
-				if !strings.Contains(d.Message, "`deliverylint -tags pro -") {
+				if test.conf["topics"] != nil {
+					if strings.Contains(d.Message, "`deliverylint") {
+						t.Errorf("a command is suggested that would lack the plugin's settings: %s", d.Message)
+					}
+				} else if !strings.Contains(d.Message, "`deliverylint -tags pro -") {
 					t.Errorf("the command lacks the build tags: %s", d.Message)
 				}
 				files = append(files, filepath.Base(act.Package.Fset.Position(d.Pos).Filename))

@@ -49,7 +49,7 @@ func edit(t *testing.T, f *File, changes ...Change) string {
 
 func TestReadVersion1(t *testing.T) {
 	want := []Entry{
-		{"earlyack", "p", "B", "m.Ack", []string{"insert a", "update b (set state)"}, []string{"B"}, 1, "", Fine, "two lines"},
+		{"earlyack", "p", "B", "m.Ack", []string{"insert a", "update b (set state)"}, []string{"B"}, 1, "", Fine, "two lines", ""},
 		{Rule: "missinginbox/no-dedupe", Package: "p", Function: "D", Call: "f", Answer: Bug},
 	}
 	if got := read(t, version1).Entries; !reflect.DeepEqual(got, want) {
