@@ -33,13 +33,19 @@ func Run(pass *check.Pass) {
 	for _, r := range c.index.Relays() {
 		c.checkRelay(r)
 	}
-	for _, job := range c.index.JobClaims() {
+	for _, job := range c.jobs {
 		c.checkJobClaim(job)
 	}
 	if pass.Reports(category.NoLease) {
 		for _, job := range c.index.StuckJobs() {
 			c.reportStuckJob(job)
 		}
+	}
+	for _, read := range c.index.UnfollowedPolls() {
+		pass.Add(siteOf(verdict.RelayStep, read.Query), verdict.ValueUnresolved.With("the rows of "+read.Table.Name))
+	}
+	for _, m := range c.index.IdleQueues() {
+		c.checkDraining(m)
 	}
 	for _, m := range c.index.Mailboxes() {
 		if m.Table.IsOutbox {
@@ -55,12 +61,14 @@ type checker struct {
 	index    *recovery.Index
 	guards   *guard.Finder
 	commits  *check.Commits
+	jobs     []recovery.JobClaim
 	election func() verdict.Reason
 }
 
 func newChecker(pass *check.Pass) *checker {
 	c := &checker{pass: pass, index: pass.Prog.Recovery, guards: guard.NewFinder(pass.Prog.Program), commits: pass.NewCommits()}
 	c.election = sync.OnceValue(c.guards.ElectionLibrary)
+	c.jobs = c.index.JobClaims()
 	return c
 }
 
@@ -104,7 +112,8 @@ func (c *checker) reportStuckJob(job recovery.StuckJob) {
 		check.Step(job.Claim.Leaf().Node, "hides the row from the workers, and no code releases it after a crash"), check.Step(job.End.Leaf().Node, "ends the job"))
 }
 
-func (c *checker) checkOutbox(m recovery.Mailbox) {
+// checkDraining gives each insert into m the reason why its row is sent, and returns that reason.
+func (c *checker) checkDraining(m recovery.Mailbox) verdict.Reason {
 	draining := c.index.Draining(m)
 	for _, s := range m.Inserts {
 		switch site := c.tableSite(s); {
@@ -119,7 +128,11 @@ func (c *checker) checkOutbox(m recovery.Mailbox) {
 			c.pass.NoteUnseenRelay(c.tableSite(s), m.Table.Name)
 		}
 	}
-	if !draining.IsValid() || c.pass.SkipOptional {
+	return draining
+}
+
+func (c *checker) checkOutbox(m recovery.Mailbox) {
+	if !c.checkDraining(m).IsValid() || c.pass.SkipOptional {
 		return
 	}
 	var marks []recovery.Statement

@@ -22,14 +22,13 @@
 //	}
 //	return tx.Commit()
 //
-// The categories mark-before-confirm and no-relay are on by default. For the others, add
-// "outboxrelay: on" under rules in the settings.
+// The categories mark-before-confirm, no-relay and lock-ends-early are on by default. For the
+// others, add "outboxrelay: on" under rules in the settings.
 //
 // # Categories
 //
 // not-locked: two instances of a relay can publish the same rows. No lock, lease or leader
-// election lasts until the rows are marked as sent. A row lock outside a transaction ends
-// with its statement, and a mutex covers only one process.
+// election lasts until the rows are marked as sent. A mutex covers only one process.
 //
 //	row := o.db.QueryRowContext(ctx, `SELECT id, payload FROM outgoing_events ORDER BY id LIMIT 1`)
 //
@@ -37,11 +36,21 @@
 //
 //	row := tx.QueryRowContext(ctx, `SELECT id, payload FROM outgoing_events ORDER BY id LIMIT 1 FOR UPDATE`)
 //
+// lock-ends-early: a relay locks its rows, but the lock ends before they are sent or claimed,
+// so two instances send the same rows. A row lock outside a transaction ends with its statement.
+// Settings, comments and baselines that name not-locked cover these findings too.
+//
+// Instead, select, send and mark the rows in one transaction, or claim them before it ends.
+//
 // mark-before-confirm: an outbox row can be marked as sent although its publish has not
 // succeeded. The relay never selects it again, so the event is lost.
 //
 // The mark may come first only if a failed publish rolls it back. A relay that reserves a row
 // before the publish must let the reservation expire, or a crash loses the event.
+//
+// A relay also loses the event if one failed send gives the row a state, such as "failed", that no
+// query selects and no code resets. Keep the row waiting until its last attempt. Giving it up at once
+// is right for a malformed payload, a disabled endpoint or a 4xx answer, and is not reported.
 //
 // A publish of core NATS, or of AMQP without publisher confirms, succeeds before the broker has
 // the message. Before the mark, wait for the confirm, or use JetStream or a checked Flush. A Kafka
@@ -98,8 +107,12 @@
 //
 // # Settings
 //
-// A relay is recognized by what it does, so its table may have any name. List other
-// outboxes under "outbox.tables". Under "tables", the role "cdc" says that change data
+// A relay polls a table, sends the rows to a broker or as webhooks, mail or SMS, and marks them.
+// Its table may have any name if the relay does nothing else. If it does more, it must claim
+// rows, count attempts or record their delivery, and the names of the table or its columns must
+// suggest messages, as "payload" and "recipient" do.
+//
+// List other outboxes under "outbox.tables". Under "tables", the role "cdc" says that change data
 // capture delivers the rows, and the roles "log" and "state" say that old rows are kept on
 // purpose. If a topic's delivery is declared "best-effort" or "repaired", its rows may be
 // marked before the publish.
@@ -111,6 +124,8 @@
 //   - A caller may hold a lock or be the leader, or another file may read or prune the table.
 //   - A mark after a failed publish may be deliberate, as after the last attempt.
 //   - The table belongs to a job library.
+//   - The rows reach their sender through a channel. If they look like messages, this is a gap.
+//   - A send is retried in place before its row is given up, or other code can reset that row.
 //
 // Deployments and other repositories are not read. If only one instance ever runs, or an
 // external job prunes the table, say so in an ignore comment. A mark is safe only if it is

@@ -259,3 +259,18 @@ func TestMarksRowThatIsOnlyQueued(t *testing.T) {
 		t.Errorf("got %v, want a relay with an unknown mark", got)
 	}
 }
+
+func TestSavedEntity(t *testing.T) {
+	checkVariants(t, `"gorm.io/gorm"`, `var orm *gorm.DB
+func pending() (list []*row) { orm.Where("state = 'new'").Find(&list); return list }
+func publish(r *row) error { _, err := js.Publish(ctx, "q", []byte(r.ID)); return err }
+func (r *NAMEOutbox) fail() { r.State = "failed" }
+func send(r *row) error { PART; return err }
+func mark(r *row) { r.State = "sent"; orm.Save(r) }`, []variant{
+		{`err := publish(r); if err != nil { r.fail(); orm.Save(r) }`, unsafe},
+		{`err := publish(r); if err != nil { r.State = "failed"; orm.Save(r) }`, unsafe},
+		{`err := publish(r); if err != nil { if r.OrderID == "" { r.fail() }; orm.Save(r) }`, unknown},
+		{`r.State = "sending"; orm.Save(r); err := publish(r)`, unsafe},
+		{`r.OrderID = owner; orm.Save(r); err := publish(r)`, unknown},
+	})
+}

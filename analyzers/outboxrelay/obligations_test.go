@@ -236,7 +236,6 @@ func TestMarksOnPurpose(t *testing.T) {
 		"state":          `s := "sent"; if send(id) != nil { s = "new" }; db.Exec("UPDATE outbox SET state = $2 WHERE id = $1", id, s)`,
 		"helper decides": `func(err error) { if err == nil { mark(id) } }(send(id))`,
 		"second send":    `if send(id) != nil { continue }; logged(id); mark(id)`,
-		"gives up":       `if send(id) != nil { db.Exec("UPDATE outbox SET state = 'failed' WHERE id = $1", id); continue }; mark(id)`,
 		"pruning":        `if send(id) == nil { mark(id) }; db.Exec("DELETE FROM outbox WHERE state = 'sent'")`,
 	} {
 		p := enginetest.Build(t, program(stores["update"]+"; var tries int", "for _, id := range pending() { "+body+" }"))

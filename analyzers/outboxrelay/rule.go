@@ -25,6 +25,8 @@ type timeline struct {
 	sendHeld, sendReleased bool
 	// held holds the library calls that mark a row while that transaction is open.
 	held map[*ir.Node]bool
+	// writeHeld reports whether any write does, which may be a claim that was not understood.
+	writeHeld bool
 	// markOutside reports whether a mark runs outside that transaction.
 	markOutside bool
 }
@@ -52,6 +54,7 @@ func (t *timeline) Handle(p *paths.Path, ev paths.Event) {
 			p.SetTx(ev.Tx, selected)
 		}
 	}
+	t.writeHeld = t.writeHeld || ir.KindOf(ev.Effect)&(ir.Writes|ir.WritesOutbox) != 0 && open()
 	if slices.ContainsFunc(t.relay.Marks(), is) {
 		t.held[ev.Node], t.markOutside = t.held[ev.Node] || open(), t.markOutside || ev.Tx < 0 || !p.Txs[ev.Tx].Has(selected)
 	}

@@ -36,6 +36,7 @@ var (
 	aspectByCategory = map[string]aspect{
 		"checkthenact/mark-before-effect":  loss,
 		"outboxrelay/not-locked":           locking,
+		"outboxrelay/lock-ends-early":      locking,
 		"outboxrelay/overtaking":           transport,
 		"outboxrelay/no-prune":             pruning,
 		"outboxrelay/short-retention":      duplicate,

@@ -156,6 +156,7 @@ const (
 	EffectSearch
 	EffectSearchCallees
 	RelayPairs
+	SharedMarks
 	StoreAccesses
 	WideStatement
 	LeaseSeconds
@@ -289,6 +290,7 @@ var table = [count]struct {
 	EffectSearch:        {"effect-search", 500, NarrowsSearch, "calls entered in the search for a relay, poller or sweeper"},
 	EffectSearchCallees: {"effect-search-callees", 2000, NarrowsSearch, "callees of the calls entered in that search"},
 	RelayPairs:          {"relay-pairs", 1000, NarrowsSearch, "pairs of a send and an update in a relay whose marks are checked"},
+	SharedMarks:         {"shared-marks", 64, NarrowsSearch, "repeated uses of helpers that are followed to the updates of one worker"},
 	StoreAccesses:       {"store-accesses", 2000, NarrowsSearch, "store accesses below a call that may be a duplicate check"},
 	MiddlewareCalls:     {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
 	OrderingValues:      {"ordering-values", 5000, NarrowsSearch, "branches and stored values that may be an ordering guard of one write"},

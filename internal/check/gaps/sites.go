@@ -131,7 +131,11 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 	case verdict.SchemaUnresolved:
 		c = f.unknownKeys(s, why)
 	case verdict.ValueUnresolved:
-		c = f.untracedValue(s)
+		if s.Kind == verdict.RelayStep {
+			c = f.unfollowedRows(s, why)
+		} else {
+			c = f.untracedValue(s)
+		}
 	case verdict.ColumnsUnresolved:
 		c = f.unreadColumns(s)
 	case verdict.LimitReached:
@@ -167,6 +171,16 @@ func (c *cause) add(s *verdict.Result) {
 	if !slices.Contains(c.Rules, s.Rule) {
 		c.Rules = append(c.Rules, s.Rule)
 	}
+}
+
+// unfollowedRows returns the cause of a query for waiting messages whose relay was not found.
+func (f *finder) unfollowedRows(s *verdict.Result, why verdict.Reason) *cause {
+	g := Gap{Kind: Value, Subject: "relay", Pos: s.Site, Advice: "check that each row is marked only after it was sent, and is taken again after a failure"}
+	c := f.cause(g, func(names, _ string) string {
+		return names + " were not followed to a send, so their relay is not checked"
+	})
+	c.cite(why.Detail)
+	return c
 }
 
 func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {

@@ -12,7 +12,7 @@ import (
 // Fix locks the rows of a relay that already selects, publishes and marks them in one
 // transaction.
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
-	if f.Category != category.NotLocked {
+	if f.Category != category.NotLocked && f.Category != category.LockEndsEarly {
 		return nil
 	}
 	if len(f.Flow) == 0 || !f.UnlockedInTx {

@@ -197,6 +197,7 @@ const (
 	TimerStarts        List = "timer-starts"        // start a wait for the time (func)
 	MembershipTests    List = "membership-tests"    // report whether a value is one of the given ones (func)
 	LogFuncs           List = "log-funcs"           // only write a log (func)
+	RowPlumbing        List = "row-plumbing"        // decode rows, build errors or wait, and pass nothing out of the process (func)
 	LogEntries         List = "log-entries"         // are the entries of chaining loggers, as in log.Fatal().Msg(text) (qualified)
 	FatalLevels        List = "fatal-levels"        // start an entry that ends the goroutine
 	exitingLoggers     List = "exiting-loggers"     // exit or panic in the functions that start with Fatal or Panic (package)

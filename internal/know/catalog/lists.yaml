@@ -316,6 +316,7 @@ servers:
 timer-starts: [time.NewTimer, time.NewTicker, time.Tick, time.After, time.Sleep, (*time.Timer).Reset]
 membership-tests: [slices.Contains, "slices.Contains[...", strings.EqualFold]
 log-funcs: [log.Print..., (*log.Logger).Print..., "...log/slog...", "...go.uber.org/zap...", "...github.com/rs/zerolog...", "...github.com/sirupsen/logrus..."]
+row-plumbing: ["...database/sql.Row...", "...github.com/jackc/pgx/v5.Row...", errors.Is, errors.New, fmt.Errorf, time.Now, time.Sleep, time.Tick]
 log-entries: [github.com/rs/zerolog.Event, github.com/phuslu/log.Entry]
 fatal-levels: [Fatal, Panic]
 exiting-loggers: [log, testing, go.uber.org/zap, github.com/sirupsen/logrus, github.com/golang/glog, k8s.io/klog, k8s.io/klog/v2,

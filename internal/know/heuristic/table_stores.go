@@ -207,6 +207,40 @@ var WriteTimeColumn = define("write-time-column", Rule{
 	examples: "o.utime gmt_modified", counterexamples: "occurred_at updates.total",
 })
 
+// MessageTable recognizes a table of messages to people or to other services.
+var MessageTable = define("message-table", Rule{
+	match: patterns{
+		lastWord("message notification email mail sms callback deliveryattempt"),
+		word(`webhookdeliver* webhookqueue webhookjob webhookattempt emailqueue emailjob emaildeliver* mailqueue mailjob
+			smsqueue messagequeue notificationqueue notificationjob notificationdeliver* eventdeliver* eventqueue`),
+	},
+	examples: "scheduled_messages webhook_deliveries EmailJob", counterexamples: "deliveries email_templates webhooks",
+})
+
+// BodyColumn recognizes the content of a message.
+var BodyColumn = define("body-column", Rule{
+	fold:     Normalize,
+	match:    patterns{word("payload body"), exact("content message text html data eventdata htmlcontent messagecontent messagetext")},
+	examples: "payload_json html_body content", counterexamples: "error_message content_type",
+})
+
+// RecipientColumn recognizes the address to which a message is sent.
+var RecipientColumn = define("recipient-column", Rule{
+	fold: Normalize,
+	match: patterns{
+		word("recipient receiver endpoint webhook callback destination"),
+		exact("to toemail toaddress toaddr tophone tonumber phone phonenumber chatid targeturl"),
+	},
+	examples: "recipient_email endpoint_id to", counterexamples: "user_id valid_to",
+})
+
+// SentState recognizes the state or flag of a message that has been sent.
+var SentState = define("sent-state", Rule{
+	fold:     Normalize,
+	match:    patterns{exact("sent issent sentat delivered isdelivered deliveredat dispatched dispatchedat")},
+	examples: "SENT delivered_at", counterexamples: "unsent reminder_sent",
+})
+
 // WaitingState recognizes a row that still awaits processing.
 var WaitingState = define("waiting-state", Rule{
 	fold:     strings.ToLower,

@@ -79,7 +79,14 @@ type Worker struct {
 	// HasPublish, HasSend and HasMark report whether Func has such a call. The last two are
 	// false if it only drives another worker.
 	HasPublish, HasSend, HasMark bool
+
+	// These are set for a relay. DrainsTable reports whether the name or the use of its table shows it to
+	// be one, and TracksDelivery whether its bookkeeping does.
+	DrainsTable, TracksDelivery bool
 }
+
+// SendsMessages reports whether each row stands for a message, so that its send is not optional.
+func (w *Worker) SendsMessages() bool { return w.TracksDelivery || w.Table.HoldsMessages() }
 
 // Deliveries returns the calls by which the rows are passed on. Dead letters do not count.
 func (w *Worker) Deliveries() []Query {
@@ -146,7 +153,7 @@ func (set *Set) NewWorker(f *ir.Func, tables ...Table) *Worker {
 		},
 		Marks: sync.OnceValue(func() (marks []Statement) {
 			for _, t := range tables {
-				find := func() []Query { return g.PathsFrom(f, set.marksOf(t)) }
+				find := func() []Query { return g.pathsFrom(f, set.marksOf(t), limit.SharedMarks.Max()) }
 				for _, q := range memo.GetOnce(&set.markPaths, tableBelow{cacheKey(t), f}, find) {
 					marks = append(marks, Statement{Query: q, Table: t})
 				}

@@ -35,7 +35,7 @@ func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
 // checkAnswered checks that the row of an event is not completed after a send that succeeds whether or not
 // the broker gets it. It returns the zero Marking if that is in order, or not known.
 func (s *Steps) checkAnswered(send Query) Marking {
-	if !s.Table.HoldsMessages() || !s.isUnanswered(send) {
+	if !s.SendsMessages() || !s.isUnanswered(send) {
 		return Marking{}
 	}
 	if slices.ContainsFunc(s.Sends(), func(other Query) bool { return !s.isUnanswered(other) }) {

@@ -4,7 +4,8 @@
 //
 // Package worker finds the functions that take rows from a table. Four kinds are selected from them:
 //
-//   - A relay delivers the waiting rows of an outbox and marks or deletes them.
+//   - A relay delivers the waiting rows of an outbox and marks or deletes them. On another
+//     table of messages, it is recognized by its bookkeeping.
 //   - A forwarder scans a table, sends the rows and marks them. A table that other
 //     code only appends to is then an outbox, whatever its name.
 //   - A poller reads rows of a table and publishes each, until it or other code moves the row on.

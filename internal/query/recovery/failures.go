@@ -5,6 +5,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -66,8 +68,28 @@ func (s *Steps) marksAfter(send Query, o outcome.Outcome, mark Statement) outcom
 		return outcome.Unknown
 	case s.isOptionalPart(send, mark):
 		return outcome.Unknown
+	case mayBeRefused(send) && s.mayKeepCopy(send):
+		return outcome.Unknown
+	case s.alwaysSaysSent(mark):
+		return runs
+	case mayBeRefused(send) && Precedes(send, mark.Query) && s.mayRecordRefusal(send, mark):
+		return outcome.Unknown
 	}
 	return after.RunsUnchanged(mark.Path) // as opposed to save(row, err)
+}
+
+// alwaysSaysSent reports whether the text of mark says that the row was sent, whatever answer it stores beside that:
+//
+//	UPDATE callbacks SET state = 'delivered', last_code = $2 WHERE id = $1
+func (s *Steps) alwaysSaysSent(mark Statement) bool {
+	sql := mark.Effect.Statement
+	isSent := func(c sqltext.Column) bool {
+		return c.From == sqltext.FromLiteral && heuristic.SentState.Matches(c.Literal)
+	}
+	if sql == nil || !slices.ContainsFunc(sql.Set, isSent) || len(sql.Compared) != 1 || sql.Compared[0].Op != "=" {
+		return false // a list of keys may leave the row out
+	}
+	return s.parks(mark) && !s.mayBeRevived(mark)
 }
 
 // hasUnfollowedFailure reports whether the evaluator gives up on the failure of a send, so that
@@ -81,11 +103,15 @@ func (s *Steps) hasUnfollowedFailure() bool {
 // keepsCopy reports whether c sends a message or adds a row.
 func (s *Steps) keepsCopy(c ir.Call) bool {
 	for q := range s.index.EffectsUnder(c.Func, c.Node) {
-		if ir.KindOf(q.Effect)&sendKinds != 0 || (Statement{Query: q}).Inserts() && !q.Effect.IsAuxiliary() {
+		if isCopy(q) {
 			return true
 		}
 	}
 	return false
+}
+
+func isCopy(q Query) bool {
+	return ir.KindOf(q.Effect)&sendKinds != 0 || (Statement{Query: q}).Inserts() && !q.Effect.IsAuxiliary()
 }
 
 // isOptionalPart reports whether send belongs to a job that also changes state, and whose own

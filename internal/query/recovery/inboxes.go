@@ -78,7 +78,7 @@ func (ix *Index) findStoredInboxes() (inboxes []*StoredInbox) {
 			continue
 		}
 		intakes := ix.StatementsOn(w.Table, ix.storesMessage)
-		hasTable := func(r *Relay) bool { return r.Table.Is(w.Table) }
+		hasTable := func(r *Relay) bool { return r.DrainsTable && r.Table.Is(w.Table) }
 		if len(intakes) == 0 || !ix.pollsForJobs(w) || slices.ContainsFunc(ix.Relays(), hasTable) {
 			continue
 		}

@@ -53,7 +53,7 @@ func (ix *Index) JobClaims() (claims []JobClaim) {
 // takesSharedJobs reports whether w is a started worker that gets jobs from a query with SKIP LOCKED.
 func (ix *Index) takesSharedJobs(w *Relay) bool {
 	read := w.Reads[0]
-	hasSameTable := func(r *Relay) bool { return r.Table.Is(w.Table) }
+	hasSameTable := func(r *Relay) bool { return r.DrainsTable && r.Table.Is(w.Table) }
 	switch {
 	case !read.Effect.SkipLocked, !ix.IsStarted(w.Func):
 		return false

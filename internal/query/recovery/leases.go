@@ -73,6 +73,34 @@ func (s *Steps) releases(other Statement) bool {
 	return other.ReturnsRows() || !s.setsAside(other)
 }
 
+// awaitsUnsetTime reports whether other finds claimed rows by a time that claim may leave NULL:
+//
+//	UPDATE outbox SET state = 'sending' WHERE id = $1
+//	UPDATE outbox SET state = 'new' WHERE state = 'sending' AND tried_at < $1
+func (s *Steps) awaitsUnsetTime(other, claim Statement) bool {
+	columns, _ := store.Conditions(other.Effect)
+	return slices.ContainsFunc(required(columns), func(c sqltext.Column) bool {
+		allowsNull := func(test sqltext.Column) bool { return test.Name == c.Name && admitsNull(test) }
+		isSet := assigns(s.assignments(claim), c.Name) || heuristic.WriteTimeColumn.Matches(c.Name) || filtersOn(s.Reads[0], c.Name)
+		return IsUpperBound(c) && !isSet && !slices.ContainsFunc(columns, allowsNull)
+	})
+}
+
+// listsAnyState reports whether other only shows rows, in whatever state a request asks for.
+func (s *Steps) listsAnyState(other Statement) bool {
+	if other.Changes() || ComparesAge(other) || s.index.IsPeriodic(other.Leaf().Func.Symbol) {
+		return false
+	}
+	columns, operand := store.Conditions(other.Effect)
+	isFixedState := func(c sqltext.Column) bool {
+		return filtersOn(s.Reads[0], c.Name) && len(s.index.constants(other.Query, c, operand)) > 0
+	}
+	marksRows := func(w *worker.Worker) bool {
+		return w.HasMark && slices.ContainsFunc(w.Reads, func(read Statement) bool { return read.Is(other) && !startsService(read.Path[1:]) })
+	}
+	return len(columns) > 0 && !slices.ContainsFunc(columns, isFixedState) && !slices.ContainsFunc(s.index.WorkersOn(s.Table), marksRows)
+}
+
 // reclaimers returns the other statements that may return to the rows that claim has
 // taken. isLast reports whether claim is also the final mark, whose rows any report may list.
 func (s *Steps) reclaimers(claim Statement, isLast bool) []Statement {

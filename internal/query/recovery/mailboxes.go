@@ -42,7 +42,7 @@ func (ix *Index) findMailboxes() []Mailbox {
 		return &out[i]
 	}
 	for _, r := range ix.Relays() {
-		if t := r.Table; t.IsOutbox || heuristic.EventLogTable.Matches(t.Name) && ix.isPrivateTo(r) {
+		if t := r.Table; t.IsOutbox || r.DrainsTable && heuristic.EventLogTable.Matches(t.Name) && ix.isPrivateTo(r) {
 			t.IsOutbox = true
 			m := add(t)
 			m.Relays = append(m.Relays, r)
@@ -136,7 +136,10 @@ func ComparesAge(s Statement) bool {
 // IsUpperBound reports whether c requires a column to be below a value that may be a time.
 func IsUpperBound(c sqltext.Column) bool {
 	mayBeTime := c.From != sqltext.FromLiteral && c.From != sqltext.FromColumnRef
-	return (c.Op == "<" || c.Op == "<=") && mayBeTime && !heuristic.AttemptCounter.Matches(c.Name)
+	isCounter := func() bool { // as opposed to next_attempt_at
+		return heuristic.AttemptCounter.Matches(c.Name) && c.From != sqltext.FromNow && !heuristic.StateTimeColumn.Matches(c.Name)
+	}
+	return (c.Op == "<" || c.Op == "<=") && mayBeTime && !isCounter()
 }
 
 // Retention returns the age at which the delete s removes rows, or 0 if it is not constant.

@@ -210,7 +210,7 @@ func unrecognizedUse(m mailbox) verdict.Reason {
 func (m mailbox) runsOutsideRelays(s Statement) bool {
 	return cfg.Reaches(isMain, func(f *ir.Func) (callers []*ir.Func) {
 		isRelay := slices.ContainsFunc(m.Relays(), func(r *Relay) bool { return r.Func == f })
-		if isRelay || m.prog.Handlers.ServesRequest(f) || m.marksOwnRow(f) {
+		if isRelay || m.prog.Handlers.ServesRequest(f) || m.marksOwnRow(f) || m.onlyDiscards(f) {
 			return nil
 		}
 		for _, c := range m.Graph().Callers[f] {
@@ -218,6 +218,39 @@ func (m mailbox) runsOutsideRelays(s Statement) bool {
 		}
 		return callers
 	}, s.Leaf().Func)
+}
+
+// onlyDiscards reports whether f takes rows from the table, but only logs and deletes them.
+func (m mailbox) onlyDiscards(f *ir.Func) bool {
+	drains := func(w *Relay) bool {
+		return w.HasMark && w.Table.Is(m.box.Table) && slices.ContainsFunc(w.Marks(), Statement.Deletes)
+	}
+	if len(f.Results) > ir.Btoi(f.ErrResult >= 0) || f.Parent != "" || !slices.ContainsFunc(m.WorkersIn(f), drains) {
+		return false
+	}
+	mayPassOn := func(n *ir.Node) bool {
+		switch {
+		case sendsOnChannel(n), n.Kind == ir.NodeBuffer, n.Kind == ir.NodeMap:
+			return true
+		case !n.IsCall(), n.IsBuiltin(), catalog.LogFuncs.Has(n.Static), len(m.calleesOf(n)) > 0:
+			return false
+		case n.Entry != nil:
+			return m.Reaches(sendKinds)(n) || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && !m.box.Table.IsOf(e) })
+		}
+		return !catalog.RowPlumbing.Has(cmp.Or(n.Static, n.Iface+"."+n.Method))
+	}
+	callees := func(g *ir.Func) (list []*ir.Func) {
+		for n := range g.Calls() {
+			list = append(list, m.calleesOf(n)...)
+		}
+		return list
+	}
+	return !cfg.Reaches(func(g *ir.Func) bool { return g.Any(mayPassOn) }, callees, f)
+}
+
+// calleesOf returns the functions of the program that n may call.
+func (ix *Index) calleesOf(n *ir.Node) []*ir.Func {
+	return ix.prog.IR.Lookup(ix.prog.Calls.Resolve(n).Symbols...)
 }
 
 // marksOwnRow reports whether f stores a row and passes the result of that call on to a publish. Such a
@@ -303,11 +336,6 @@ func (ix *Index) MayBeDrained(insert paths.Witness) bool {
 
 // storesEnvelope reports whether an insert has the columns of a message: a payload, and one to route it by.
 func storesEnvelope(insert *ir.Effect) bool {
-	columns, _ := insert.Columns()
-	if insert.Entity != nil {
-		for _, c := range insert.Entity.Columns {
-			columns = append(columns, c.Column)
-		}
-	}
+	columns := columnsOf(insert)
 	return heuristic.DocumentColumn.Find(columns...).OK() && heuristic.RoutingColumn.Find(columns...).OK()
 }

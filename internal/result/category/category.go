@@ -45,6 +45,7 @@ const (
 // The categories of outboxrelay.
 const (
 	NotLocked         = "not-locked"
+	LockEndsEarly     = "lock-ends-early"
 	MarkBeforeConfirm = "mark-before-confirm"
 	CursorGap         = "cursor-gap"
 	NoRelay           = "no-relay"

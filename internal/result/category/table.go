@@ -86,6 +86,7 @@ var rows = map[string][]Row{
 	},
 	rulename.OutboxRelay: {
 		{Name: NotLocked, Optional: true, Advice: "lock the rows with FOR UPDATE SKIP LOCKED until they are marked"},
+		{Name: LockEndsEarly, Advice: "select, send and mark the rows in one transaction, or claim them with a lease before it ends"},
 		{Name: MarkBeforeConfirm, Advice: "mark a row as done only after its message is confirmed, or its work has succeeded"},
 		{Name: CursorGap, Optional: true, Advice: "mark each row that was sent, instead of keeping a cursor"},
 		{Name: NoRelay, Advice: "start a relay that publishes the rows"},

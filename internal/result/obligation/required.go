@@ -63,6 +63,7 @@ var requiredByCategory = map[string][]string{
 		"a row is taken again after a failure or a crash",
 	},
 	category.NotLocked:          {"two relays do not hold the same row at once", "a row is taken again after a failure or a crash"},
+	category.LockEndsEarly:      {"two relays do not hold the same row at once", "a row is taken again after a failure or a crash"},
 	category.CursorGap:          {"a row is sent even if it commits after one with a higher position"},
 	category.NoPrune:            {"old rows are deleted, but none that is unsent, or whose message may come again"},
 	category.ShortRetention:     {"the record of a message is kept for as long as the message may come again"},

@@ -54,7 +54,8 @@ func (s *Settings) applyPaths(cfg *catalog.Config) error {
 
 // Disables reports whether paths.disable covers the place of f, or the helper that is at fault.
 func (s *Settings) Disables(f *finding.Finding) bool {
-	return s.isOffIn(f.Pos.Filename, f.Name()) || f.InHelper != nil && s.isOffIn(f.InHelper.Pos.Filename, f.Name())
+	isOff := func(file string) bool { return s.isOffIn(file, f.Name()) || s.isOffIn(file, f.FormerName()) }
+	return isOff(f.Pos.Filename) || f.InHelper != nil && isOff(f.InHelper.Pos.Filename)
 }
 
 // isOffIn reports whether paths.disable turns off a rule or rule/category in a file.

@@ -93,7 +93,7 @@ func (s *Settings) Reports(f *finding.Finding) bool {
 	if s.Disables(f) {
 		return false
 	}
-	if former := f.FormerName(); former != f.Name() && (s.off[former] || s.only[former]) {
+	if former := f.FormerName(); former != f.Name() && (s.off[former] || s.only[former] || s.added[former]) {
 		return s.Runs(former)
 	}
 	return s.Runs(f.Name()) && (!f.OnRequest || s.wanted[f.Name()] || s.wanted[f.Rule])

@@ -281,3 +281,27 @@ func FuzzSettings(f *testing.F) {
 		}
 	})
 }
+
+func TestFormerCategory(t *testing.T) {
+	f := &finding.Finding{Rule: "r", Category: "a", FormerCategory: "o"}
+	for _, test := range []struct {
+		file string
+		also []string
+		want bool
+	}{
+		{want: true},
+		{file: "rules: {r/o: off}"},
+		{file: "rules: {r/o: on}", want: true},
+		{file: "rules: {r: off}"},
+		{file: "rules: {r: off}", also: []string{"r/o"}, want: true},
+	} {
+		s := newSettings(t)
+		readFile(t, s, test.file)
+		if err := s.Also(test.also); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.Reports(f); got != test.want {
+			t.Errorf("%+v: got %t", test, got)
+		}
+	}
+}

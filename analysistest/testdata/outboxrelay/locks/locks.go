@@ -68,7 +68,7 @@ func (r *Relay) WrongMutex(ctx context.Context) error {
 
 func (r *Relay) WrongAutocommit(ctx context.Context) error {
 	var rows []row
-	if err := r.db.SelectContext(ctx, &rows, `SELECT id, body FROM pool_outbox LIMIT 100 FOR UPDATE SKIP LOCKED`); err != nil { // want not-locked "the lock ends"
+	if err := r.db.SelectContext(ctx, &rows, `SELECT id, body FROM pool_outbox LIMIT 100 FOR UPDATE SKIP LOCKED`); err != nil { // want lock-ends-early "the lock ends"
 		return err
 	}
 	for _, e := range rows {
@@ -89,7 +89,7 @@ func (r *Relay) WrongCommitFirst(ctx context.Context) error {
 	}
 	defer tx.Rollback()
 	var rows []row
-	if err := tx.SelectContext(ctx, &rows, `SELECT id, body FROM early_outbox LIMIT 100 FOR UPDATE SKIP LOCKED`); err != nil { // want not-locked "the lock ends"
+	if err := tx.SelectContext(ctx, &rows, `SELECT id, body FROM early_outbox LIMIT 100 FOR UPDATE SKIP LOCKED`); err != nil { // want lock-ends-early "the lock ends"
 		return err
 	}
 	if err := tx.Commit(); err != nil {

@@ -154,7 +154,7 @@ func (r *Relay) RightErrorSkips(ctx context.Context) error {
 	return tx.Commit()
 }
 
-func (r *Relay) UnknownGivesUp(ctx context.Context) error {
+func (r *Relay) BadGivesUp(ctx context.Context) error {
 	tx, err := r.db.BeginTxx(ctx, nil)
 	if err != nil {
 		return err
@@ -165,7 +165,7 @@ func (r *Relay) UnknownGivesUp(ctx context.Context) error {
 		return err
 	}
 	for _, e := range rows {
-		if err := r.w.WriteMessages(ctx, kafka.Message{Value: e.Body}); err != nil { // verdict relay-unresolved
+		if err := r.w.WriteMessages(ctx, kafka.Message{Value: e.Body}); err != nil { // want mark-before-confirm "gives the row up"
 			tx.MustExec(`UPDATE abandoned_outbox SET status = 'failed' WHERE id = $1`, e.ID)
 			continue
 		}

@@ -1,0 +1,85 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// This file deals with sends whose success includes a refusal, as that of an HTTP request includes
+// the status 500. The code that handles a failure then follows a success too, so comparing the two
+// does not show what is a reaction. The function that turns both into an error does, if there is one.
+
+// mayBeRefused reports whether send calls a service that answers with more than an error.
+func mayBeRefused(send Query) bool {
+	return send.Effect.Kind == catalog.SideEffect && send.Library.DataResult
+}
+
+// afterAnyFailure returns what follows a failure of send, as compared with a success that is no refusal.
+// It returns nil if no call tells the two apart.
+func (s *Steps) afterAnyFailure(send Query) *outcome.Result {
+	if !mayBeRefused(send) {
+		return s.after(send, outcome.Fails)
+	}
+	if wrapper := s.withoutPublisher(send.Path); len(wrapper) < len(send.Path) && !wrapper[len(wrapper)-1].Node.DataResult {
+		return s.index.prog.Outcomes.After(wrapper, outcome.Fails)
+	}
+	return nil
+}
+
+// mayKeepCopy reports whether a failure of send may lead to a dead letter or a fallback.
+func (s *Steps) mayKeepCopy(send Query) bool {
+	if failure := s.afterAnyFailure(send); failure != nil {
+		return failure.Reacts(s.keepsCopy)
+	}
+	for q := range s.index.EffectsUnder(s.Func, s.Func.Nodes...) {
+		if isCopy(q) && Precedes(send, q) && s.after(send, outcome.Fails).Runs(q.Path) != outcome.Never {
+			return true
+		}
+	}
+	return false
+}
+
+// mayRecordRefusal reports whether mark, which follows each failure of send, may store something else after a real success.
+func (s *Steps) mayRecordRefusal(send Query, mark Statement) bool {
+	if failure := s.afterAnyFailure(send); failure != nil {
+		return failure.RunsUnchanged(mark.Path) != outcome.Always
+	}
+	mayVary := func(set valueflow.Assignment) bool {
+		return s.hides(s.Reads[0], set) && (!isFixed(set) || mayKeepLoaded(mark, set) || heuristic.FailureState.Find(set.Consts...).OK())
+	}
+	fork := Fork(send, mark.Query)
+	f := send.Path[fork].Func
+	coversBatch := cfg.InnermostLoop(f, f.BlockOf(send.Path[fork].Node)) != cfg.InnermostLoop(f, f.BlockOf(mark.Path[fork].Node))
+	return coversBatch || slices.ContainsFunc(s.assignments(mark), mayVary) || s.mayAwaitLastAttempt(send, mark)
+}
+
+// mayAwaitLastAttempt reports whether a test of data decides about m after send, and package outcome
+// may overlook it because a refusal meets it too.
+func (s *Steps) mayAwaitLastAttempt(send Query, m Statement) bool {
+	if failure := s.afterAnyFailure(send); failure != nil {
+		return failure.Runs(m.Path) == outcome.Sometimes
+	}
+	fork := Fork(send, m.Query)
+	sending := send.Path[fork]
+	return slices.ContainsFunc(m.Path[fork:], func(at ir.Call) bool {
+		graph := cfg.GraphOf(at.Func)
+		return s.index.AttemptTest(at.Func).IsValid() || slices.ContainsFunc(graph.Decisions(at.Node), func(d cfg.Decision) bool {
+			isSame := func(other cfg.Decision) bool { return other.Index == d.Index }
+			if at.Func == sending.Func && slices.ContainsFunc(graph.Decisions(sending.Node), isSame) {
+				return false
+			}
+			test := d.Block.DataTest()
+			if test == nil || test.TestsError() {
+				return false
+			}
+			testsAnswer := at.Func == sending.Func && test.From.DependsOnCall(sending.Node.ID)
+			return !testsAnswer
+		})
+	})
+}
