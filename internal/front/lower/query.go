@@ -51,7 +51,11 @@ func (q *queryReader) operands(links []link) ir.Operands {
 	var v ir.Operands
 	switch e.Kind {
 	case catalog.SQL:
-		v.Params, v.Whole = q.params(links[0], e.SQL+1)
+		text := e.SQL
+		if _, args := ssax.ReceiverAndArgs(c); text >= 0 { // a look-alike of the method may take a context first
+			text = max(text, slices.Index(args, sqlArg(c, text)))
+		}
+		v.Params, v.Whole = q.params(links[0], text+1)
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
 		if e.Library == catalog.SQLBoilerModels {
 			q.modelOperands(c, &v)
