@@ -42,6 +42,35 @@ func (r *reader) where() {
 		}
 		r.st.Compared = append(r.st.Compared, found...)
 	}
+	r.st.Compared = append(r.st.Compared, r.feedingConditions()...)
+}
+
+// feedingConditions returns the conditions of an earlier table expression from which an update
+// in a later one takes the rows of its own table:
+//
+//	WITH due AS (SELECT id FROM t WHERE ...), taken AS (UPDATE t SET ... FROM due WHERE t.id = due.id) ...
+func (r *reader) feedingConditions() []Column {
+	if r.paren < 0 || r.st.Verb != VerbUpdate {
+		return nil
+	}
+	from := r.find(r.s, "FROM")
+	// Only the expression just before is read, which ends in: ) , name AS (
+	last := r.paren - 5
+	if from == r.s.hi || last < 0 {
+		return nil
+	}
+	g := r.parent[last]
+	for g >= 0 && r.parent[g] != r.parent[r.paren] {
+		g = r.parent[g]
+	}
+	if g < 2 || r.at(g-2).up == "" || r.at(g-2).up != r.at(from+1).up || !r.sameTable(g) {
+		return nil
+	}
+	query := r.group(g)
+	if where := r.find(query, "WHERE"); where < query.hi {
+		return r.compared(r.clause(span{where + 1, query.hi}))
+	}
+	return nil
 }
 
 // consult records the other tables that the condition s reads.

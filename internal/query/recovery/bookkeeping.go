@@ -188,10 +188,13 @@ func (ix *Index) UnfollowedPolls() (polls []Statement) {
 	return polls
 }
 
-// isMarkedAsSent reports whether read selects messages that some statement marks as sent, or whose attempts it counts.
+// isMarkedAsSent reports whether read selects messages that some statement marks as sent, or completes
+// after attempts or a hand-off.
 func (ix *Index) isMarkedAsSent(w *Relay, read Statement) bool {
 	s := ix.StepsOf(ix.workerOf(w.Func, read))
-	isMark := func(m Statement) bool { return m.Changes() && (s.saysSent(m) || s.completes(m) && s.countsAttempts(m)) }
+	isMark := func(m Statement) bool {
+		return m.Changes() && (s.saysSent(m) || s.completes(m) && (s.countsAttempts(m) || w.Func.Any(sendsOnChannel)))
+	}
 	return (w.Table.IsOutbox || w.Table.HoldsDocuments() || ix.contentOf(read) == message) && len(ix.StatementsOn(w.Table, isMark)) > 0
 }
 

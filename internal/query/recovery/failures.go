@@ -64,6 +64,8 @@ func (s *Steps) marksAfter(send Query, o outcome.Outcome, mark Statement) outcom
 	switch {
 	case runs != outcome.Always:
 		return runs
+	case s.marksOnlyNextRow(send, o, mark):
+		return outcome.Unknown
 	case after.Reacts(s.keepsCopy): // a dead letter or a fallback
 		return outcome.Unknown
 	case s.isOptionalPart(send, mark):
@@ -76,6 +78,17 @@ func (s *Steps) marksAfter(send Query, o outcome.Outcome, mark Statement) outcom
 		return outcome.Unknown
 	}
 	return after.RunsUnchanged(mark.Path) // as opposed to save(row, err)
+}
+
+// marksOnlyNextRow reports whether a helper that both sends and marks a row returns without the mark.
+// If the mark still follows, it belongs to a later call, whose row was not told apart from this one.
+func (s *Steps) marksOnlyNextRow(send Query, o outcome.Outcome, mark Statement) bool {
+	fork := Fork(send, mark.Query)
+	if fork <= 0 {
+		return false
+	}
+	send.Path = send.Path[fork:]
+	return s.after(send, o).Runs(mark.Path[fork:]) == outcome.Never
 }
 
 // alwaysSaysSent reports whether the text of mark says that the row was sent, whatever answer it stores beside that:

@@ -26,7 +26,7 @@ func (s *Steps) checkParking(send Query) Marking {
 	var parking []Statement
 	for _, m := range s.Updates() {
 		switch {
-		case !Precedes(send, m.Query), failure.Runs(m.Path) == outcome.Never:
+		case !Precedes(send, m.Query), failure.Runs(m.Path) == outcome.Never, s.marksOnlyNextRow(send, outcome.Fails, m):
 		case s.parks(m):
 			parking = append(parking, m)
 		case s.mayRequeue(m):

@@ -83,3 +83,13 @@ func (s *Steps) mayAwaitLastAttempt(send Query, m Statement) bool {
 		})
 	})
 }
+
+// ignoresStatus reports whether send is a request of net/http, for which no status is an error, and
+// no function on the way to it reads one.
+func (s *Steps) ignoresStatus(send Query) bool {
+	if entry := send.Library.Entry; entry == nil || entry.Symbol.Package != "net/http" {
+		return false
+	}
+	readsStatus := func(f *ir.Func) bool { return slices.Contains(f.Code.Names, "StatusCode") }
+	return !slices.ContainsFunc(send.Path, func(at ir.Call) bool { return cfg.Reaches(readsStatus, s.index.Helpers, at.Func) })
+}
