@@ -17,7 +17,7 @@ import (
 
 // mayBeRefused reports whether send calls a service that answers with more than an error.
 func mayBeRefused(send Query) bool {
-	return send.Effect.Kind == catalog.SideEffect && send.Library.DataResult
+	return send.Effect != nil && send.Effect.Kind == catalog.SideEffect && send.Library.DataResult
 }
 
 // afterAnyFailure returns what follows a failure of send, as compared with a success that is no refusal.
