@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -18,7 +19,7 @@ import (
 
 // SetFootprints sets the footprint of each site.
 func (r *Run) SetFootprints(sites []verdict.Result) {
-	c, pass := r.code(), check.NewPass("", r.Program)
+	c := r.code()
 	entries, callers := map[*ir.Func][]string{}, map[*ir.Func][]string{}
 	for i := range sites {
 		s := &sites[i]
@@ -41,7 +42,7 @@ func (r *Run) SetFootprints(sites []verdict.Result) {
 		}
 		if f := c.functionOf(s); f != nil {
 			if _, ok := entries[f]; !ok {
-				entries[f], callers[f] = c.entriesOf(pass, f), c.callerNames(f)
+				entries[f], callers[f] = names(slicex.Map(c.Ascend(f).Entries, engine.EntryName)), c.callerNames(f)
 			}
 			s.Footprint.Entries, s.Footprint.Callers = entries[f], callers[f]
 		}
@@ -90,65 +91,13 @@ func workOf(n *ir.Node) (work []verdict.Operation) {
 	return work
 }
 
-// callersOf returns the functions that call f or, for a closure, create it. A helper that
-// is given the closure does not count, since it would lead to every other user of that helper.
-func (c *code) callersOf(f *ir.Func) []*ir.Func {
-	var callers []*ir.Func
-	for _, call := range c.Calls.Edges().Callers[f] {
-		if f.Parent == "" || !call.Node.CallsParameter() {
-			callers = append(callers, call.Func)
-		}
-	}
-	if parent := c.IR.Funcs[f.Parent]; parent != nil {
-		callers = append(callers, parent)
-	}
-	return callers
-}
-
-// sourceCallersOf is like callersOf, but looks through synthetic wrappers.
-func (c *code) sourceCallersOf(f *ir.Func) []*ir.Func {
-	throughWrapper := func(g *ir.Func) []*ir.Func {
-		if g.Synthetic {
-			return c.callersOf(g)
-		}
-		return nil
-	}
-	callers := slices.Collect(cfg.Reachable(throughWrapper, c.callersOf(f)...))
-	return slices.DeleteFunc(callers, func(g *ir.Func) bool { return g.Synthetic })
-}
-
 // callerNames names the callers of the declared function that contains f.
 func (c *code) callerNames(f *ir.Func) []string {
 	var list []string
-	for _, g := range c.sourceCallersOf(c.IR.Outermost(f)) {
+	for _, g := range c.SourceUsersOf(c.IR.Outermost(f)) {
 		list = append(list, match.Function(g.Package, g.Name))
 	}
 	return names(list)
-}
-
-// entriesOf names the nearest entry points that reach f.
-func (c *code) entriesOf(pass *check.Pass, f *ir.Func) []string {
-	upward := func(g *ir.Func) []*ir.Func {
-		if pass.Prog.IsEntry(g) {
-			return nil
-		}
-		return c.sourceCallersOf(g)
-	}
-	var list []string
-	for g := range cfg.Reachable(upward, f) {
-		if len(upward(g)) == 0 {
-			list = append(list, entryName(g))
-		}
-	}
-	return names(list)
-}
-
-// entryName names f without the number of a closure, which any other closure may change.
-func entryName(f *ir.Func) string {
-	if f.Parent != "" {
-		return match.Function(f.Package, f.Name) + "$"
-	}
-	return match.Function(f.Package, f.Name)
 }
 
 // Inventory returns the user's functions and their work.
@@ -164,9 +113,12 @@ func (r *Run) Inventory() match.Inventory {
 			}
 		}
 	}
+	users := func(f *ir.Func) []*ir.Func {
+		return slicex.Map(r.Program.UsesOf(f), func(use ir.Call) *ir.Func { return use.Func })
+	}
 	for work, funcs := range doers {
-		for f := range cfg.Reachable(r.code().callersOf, funcs...) {
-			if name := entryName(f); inv.Has(ir.DeclaredName(name)) {
+		for f := range cfg.Reachable(users, funcs...) {
+			if name := engine.EntryName(f); inv.Has(ir.DeclaredName(name)) {
 				inv[name] = append(inv[name], work)
 			}
 		}
