@@ -15,12 +15,13 @@ import (
 // Findings returns the reported findings in source order. A finding is an error only
 // if no step rests on a name, on a merely possible callee, or on a limit.
 func (p *Pass) Findings() []finding.Finding {
-	skipped := p.NewSearch(p.skippedCallee, p.OmittedCallees)
+	skipped, entries := p.NewSearch(p.skippedCallee, p.OmittedCallees), p.newEntryFinder()
 	var out []finding.Finding
 	for r := range crash.Each(p.reports, func(d decision) string { return d.site.At.Func.Symbol }) {
 		f, s := *r.finding, r.site
 		f.Chains, f.AckStyle = p.Chains(s), p.ackStyle(s)
 		p.addCallers(&f, s)
+		f.EntryPoints = entries.entryPoints(&f, s)
 		impact.Assess(p.Prog, &f, s.code())
 		f.Statements, f.Touched = impact.Statements(p.Prog, p.violations[f.Pos]...)
 		calls := s.frames()

@@ -214,6 +214,8 @@ type Finding struct {
 	Cause Helper
 	// ServiceCalls lead to the finding if it is in shared code, nearest first.
 	ServiceCalls []ServiceCall
+	// EntryPoints are the handlers and endpoints that depend on the faulty code.
+	EntryPoints []EntryPoint
 	// Callers are steps at the other calls that lead to the same fault. They follow Flow in a report.
 	Callers []Step
 	// Through lists the packages on the faulty call chains, if the rule has judged each chain.

@@ -49,17 +49,37 @@ func (ig *Ignores) Filter(list []Finding) []Finding {
 			silent = ig.silence(at) || silent
 		}
 		for _, call := range f.ServiceCalls {
-			at := f // only the first line counts, since the arguments may hold a handler with its own comments
-			if at.Pos, at.End = call.Pos, call.Pos; ig.silence(&at) {
+			if ig.silenceAtCall(&f, call.Pos) {
 				f.dropService(call.Service)
 				silent = silent || len(f.ServiceCalls) == 0
 			}
 		}
+		ig.acceptEntryPoints(&f)
 		if !silent {
 			kept = append(kept, f)
 		}
 	}
 	return kept
+}
+
+// silenceAtCall is like silence for a call that leads to f. Only its first line counts, since the
+// arguments may hold a handler with its own comments.
+func (ig *Ignores) silenceAtCall(f *Finding, call token.Position) bool {
+	return ig.silence(&Finding{Rule: f.Rule, Category: f.Category, FormerCategory: f.FormerCategory, Pos: call, End: call})
+}
+
+// acceptEntryPoints marks the entry points of f that have a comment, but not those of its copies. Such a
+// comment lets a comparison pass a further caller. The finding stays, since the others still have the fault.
+func (ig *Ignores) acceptEntryPoints(f *Finding) {
+	if len(f.EntryPoints) < 2 {
+		return
+	}
+	for i, e := range f.EntryPoints {
+		if slices.ContainsFunc(e.Calls, func(call token.Position) bool { return ig.silenceAtCall(f, call) }) {
+			f.EntryPoints = slices.Clone(f.EntryPoints)
+			f.EntryPoints[i].IsAccepted = true
+		}
+	}
 }
 
 // dropService removes the calls of a service from f, but not from its copies.

@@ -16,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // facts holds what only a comparison needs to know of a revision.
@@ -199,6 +200,10 @@ func (res *Result) adoptImportPaths(now *Result) {
 	pkg := func(path string) string { return strings.TrimSuffix(symbol(path+"."), ".") }
 	for i, f := range res.Findings {
 		res.Findings[i].Package = pkg(f.Package)
+		res.Findings[i].EntryPoints = slicex.Map(f.EntryPoints, func(e finding.EntryPoint) finding.EntryPoint {
+			e.Name = symbol(e.Name)
+			return e
+		})
 	}
 	for i, s := range res.Sites {
 		s.Package = pkg(s.Package)

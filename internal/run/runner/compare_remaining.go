@@ -42,6 +42,8 @@ func (res *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing) 
 		case slices.Contains(c.required, fingerprint):
 		case cfg.ErrorsOnly && f.Tier != finding.Error:
 			continue
+		case len(c.base.newCalls(&f, pairs, i)) > 0: // the edit is a further caller, and no repair
+			continue
 		case was.Category != is.Category, !slices.Equal(was.Footprint.Effects, is.Footprint.Effects): // as by the edit of a constant
 		case res.editsPathOf(c.base, &f, is):
 		case match.SameHarm(f.Rule, rulename.MissingInbox) && diff.migrates(is.Footprint.Work): // it may be meant to add a key

@@ -29,8 +29,9 @@ type removal struct {
 	comment finding.CommentPlace
 }
 
-// addRemovals reports the protections of the base revision that out lacks. out must hold only the new findings.
-func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing) {
+// addRemovals reports the protections of the base revision that res lacks. res must hold only the new findings.
+// accepted holds the old ones whose new callers the user has accepted.
+func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing, accepted []finding.Finding) {
 	if c.timedOut {
 		return
 	}
@@ -50,7 +51,7 @@ func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing) {
 		r.comment = diff.places[r.at.Pos.File][r.at.Pos.Line]
 		switch {
 		case slices.ContainsFunc(c.addedProblems, mayHide): // the protection may be in the broken code
-		case r.isAccepted, slices.ContainsFunc(hidden, r.isToldBy):
+		case r.isAccepted, slices.ContainsFunc(hidden, r.isToldBy), slices.ContainsFunc(accepted, r.isToldBy):
 			settled = append(settled, r)
 		case r.isInSQL() && !r.IsNote: // the findings in the Go code do not name the migration
 			failing = append(failing, r)

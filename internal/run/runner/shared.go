@@ -196,18 +196,25 @@ func dedupAcrossServices(list []finding.Finding) (merged []finding.Finding) {
 		f.ShareStatements(deciders(alike))
 		for _, other := range alike {
 			f.ServiceCalls = append(f.ServiceCalls, other.ServiceCalls...)
+			f.EntryPoints = finding.JoinEntryPoints(f.EntryPoints, other.EntryPoints)
 			for _, caller := range other.Callers {
 				if !slices.ContainsFunc(f.Flow, func(s finding.Step) bool { return s.Pos == caller.Pos }) {
 					f.Flow = append(slices.Clip(f.Flow), caller)
 				}
 			}
 		}
-		if services := f.Services(); len(services) > 0 {
-			f.Message += " (affects " + phrase.Abbreviate(services) + ")"
-		}
+		f.Message += affectsClause(&f)
 		merged = append(merged, f)
 	}
 	return merged
+}
+
+// affectsClause returns the end of a message that names the services of f, or "" if it has none.
+func affectsClause(f *finding.Finding) string {
+	if len(f.ServiceCalls) == 0 {
+		return ""
+	}
+	return " (affects " + phrase.Abbreviate(f.Services()) + ")"
 }
 
 // deciders returns those of the findings for one fault whose jobs keep it in the report. The finding
