@@ -114,6 +114,8 @@ var rounds = []round{
 	{anywhere, []test{sameVerdict, sameFlow, mayShareObject}},
 	// The table or topic was renamed.
 	{inFunction, []test{sameVerdict, sameCall}},
+	// The table was renamed, and the call extracted or inlined.
+	{anywhere, []test{sameVerdict, sameCall, sameCode, bothVacated}},
 	// The function has a new name, and also does more or less than it did.
 	{anywhere, []test{sameBug, bothOrphaned, sameCall, sameLine}},
 	{anywhere, []test{sameBug, bothOrphaned, sameCall, sharesObject}},
@@ -431,7 +433,8 @@ func joinShared(helpers, callers []*site) {
 				continue
 			}
 			isSameEvent := h.isOld && h.Kind == verdict.Publish && sameBug(h, c) && mayIntersect(h.topics(), c.topics())
-			if c.Rule == h.Rule && (sameVerdict(h, c) || isSameEvent) && mayShareObject(h, c) {
+			isSameWork := mayShareObject(h, c) || sameCall(h, c) && bothVacated(h, c) // their tables may have been merged too
+			if c.Rule == h.Rule && (sameVerdict(h, c) || isSameEvent) && isSameWork {
 				c.other, covered = h, append(covered, c.function)
 			}
 		}

@@ -81,7 +81,17 @@ func Compare(ctx context.Context, old, now []Flow) []Loss {
 			losses = append(losses, c.losses...)
 		}
 	}
-	return losses
+	return slices.DeleteFunc(losses, func(l Loss) bool { return l.IsUnread && isStillHandled(l, now) })
+}
+
+// isStillHandled reports whether some handler makes the write that one flow has lost sight of. A receive loop
+// includes the steps of its only handler, but not those of several, which are compared by themselves.
+func isStillHandled(l Loss, now []Flow) bool {
+	return slices.ContainsFunc(find(now, func(s *Step) bool { return s.Handled && s.String() == l.Subject }), func(at located) bool {
+		calls := at.calls()
+		isSame := func(a, b Call) bool { return a.Package == b.Package && a.Function == b.Function }
+		return len(calls) < len(l.Former) && slices.EqualFunc(calls, l.Former[len(l.Former)-len(calls):], isSame)
+	})
 }
 
 // compareWithCaller compares a flow whose entry point has gained a caller, as it does if that

@@ -141,6 +141,8 @@ type Outcomes struct {
 	IsForwarded bool
 	// IsDiscarded reports whether its failure always makes the handler tell the broker to give up the message.
 	IsDiscarded bool
+	// IsLost reports whether its failure always ends in an acknowledgement, with no copy of the message kept.
+	IsLost bool
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
 	Unaware int
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether

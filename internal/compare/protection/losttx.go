@@ -175,6 +175,7 @@ func (c *comparison) compareLock(was, is *Step) {
 		switch {
 		case after == nil, !before.Role.writes(), before.Tx != was.Tx:
 		case was.Place == paths.Outside && before != was: // the lock ended with its statement
+		case was.Place == paths.Inside && before != was && !slices.Contains(was.Partners, i): // they are on different branches
 		case gainsCondition(before, after):
 			return
 		case before == was && slices.ContainsFunc(after.Conditions, func(k Condition) bool { return after.sets(k.Column) && !slices.Contains(was.Conditions, k) }):

@@ -16,13 +16,14 @@ import (
 // This file finds the failures that no longer lead to another delivery, although they are not acknowledged.
 // earlyack takes such code to be deliberate, but here the previous revision retried.
 
-// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded and Unaware, once the sequels and flaws of o are set.
+// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, IsLost and Unaware, once the sequels and flaws of o are set.
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
 	if withholdsAck || b.isAckedByDefault(o) || o.mayForwardRequest() {
 		isKept, isDiscarded := b.afterFailure(o.path)
 		o.IsKept, o.IsDiscarded = isKept && o.InSettlement == "", isDiscarded
 	}
+	o.IsLost = o.Handled && !o.IsRetried && !o.IsKept && b.losesMessage(o.path)
 	publishesAfterError := func(next *occurrence) bool { return next.Role == publish && cfg.OnErrorPath(next.path) }
 	if o.Handled && slices.ContainsFunc(b.steps, publishesAfterError) {
 		path := b.fromHandler(o.path)
@@ -72,6 +73,13 @@ func (x *extractor) afterFailure(path []ir.Call) (isKept, isDiscarded bool) {
 		return false, x.messages.Of(paths.Witness{Path: path}, outcome.Fails).AlwaysGivesUp
 	}
 	return false, false
+}
+
+// losesMessage computes [Outcomes.IsLost] for the last call of path.
+func (x *extractor) losesMessage(path []ir.Call) bool {
+	path = x.fromHandler(path)
+	return path != nil && x.messages.After(path, outcome.Fails) == settlement.Acknowledged &&
+		x.messages.Of(paths.Witness{Path: path}, outcome.Fails).IsLoss()
 }
 
 // isAckedByDefault reports whether o is work of a webhook that states only its failures. No step

@@ -1,0 +1,35 @@
+package protection
+
+import (
+	"go/token"
+	"slices"
+	"sync"
+)
+
+// LostAlready returns a function that reports whether each failure below the call at pos has lost its
+// message in the old revision too. A rule may have passed over it there, as with a discarded error:
+//
+//	_ = park(m); m.Ack()                                       // before
+//	if err := park(m); err != nil { log.Print(err) }; m.Ack()  // after, and no worse
+func LostAlready(old, now []Flow) func(pos token.Position) bool {
+	flows := sync.OnceValue(func() matching { return matchFlows(old, now) })
+	return func(pos token.Position) (found bool) {
+		isAt := func(c Call) bool { return c.IsOnLine(pos) }
+		for j := range now {
+			f, i := &now[j], flows().backward[j]
+			steps := sync.OnceValue(func() matching { return matchSteps(&old[i], f) })
+			for k := range f.Steps {
+				switch s := &f.Steps[k]; {
+				case !s.Handled, !slices.ContainsFunc(f.callsOf(s), isAt):
+				case i < 0, steps().backward[k] < 0: // the handler or the step is new
+					return false
+				case !old[i].Steps[steps().backward[k]].IsLost:
+					return false
+				default:
+					found = true
+				}
+			}
+		}
+		return found
+	}
+}
