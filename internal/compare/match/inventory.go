@@ -119,6 +119,11 @@ func (inv Inventories) gainWork() bool {
 	return false
 }
 
+// GainsWork reports whether the function of the site now does work that the function of old did not.
+func (p Pairing) GainsWork(old, now *verdict.Result) bool {
+	return !p.inv.Old.does(Function(old.Package, old.Function), p.inv.Now[Function(now.Package, now.Function)])
+}
+
 // writesLike reports whether a function writes one of the tables of s. Unknown tables count as one.
 func (inv Inventory) writesLike(function string, s *site) bool {
 	return slices.ContainsFunc(s.Footprint.Work, func(w verdict.Operation) bool {

@@ -78,6 +78,7 @@ func Compare(ctx context.Context, old, now []Flow) []Loss {
 			for step := range c.old.Steps {
 				c.compareStep(&c.old.Steps[step], c.successor(step))
 			}
+			c.compareMarks()
 			losses = append(losses, c.losses...)
 		}
 	}
@@ -133,6 +134,7 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareVersions(was, is)
 	c.compareSequels(was, is)
 	c.compareRetries(was, is)
+	c.compareOutages(was, is)
 	c.compareFeed(was, is)
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // A Flow holds the effects below one entry point. It can be stored in the cache.
@@ -92,6 +93,8 @@ type Step struct {
 	Dead bool
 	// Requeues reports whether the step is a call that asks for another delivery.
 	Requeues bool
+	// Marks says which rows the write of a relay completes.
+	Marks recovery.MarkKind
 
 	// Place and Tx identify the transaction. Partners are the steps that may run in it with this one.
 	Place    paths.Place
@@ -141,8 +144,8 @@ type Outcomes struct {
 	IsForwarded bool
 	// IsDiscarded reports whether its failure always makes the handler tell the broker to give up the message.
 	IsDiscarded bool
-	// IsLost reports whether its failure always ends in an acknowledgement, with no copy of the message kept.
-	IsLost bool
+	// InOutage says whether a handler gives up its message, with no copy kept, if the step meets an outage.
+	InOutage fate
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
 	Unaware int
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether

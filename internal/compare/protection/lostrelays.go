@@ -1,8 +1,11 @@
 package protection
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -50,4 +53,64 @@ func stoppedRelays(old, now []Flow) []Loss {
 		l.Related = append(l.Related, s.calls()...)
 	}
 	return []Loss{l}
+}
+
+// kindOfMark computes [Step.Marks] for the write at the end of path.
+func (x *extractor) kindOfMark(path []ir.Call) recovery.MarkKind {
+	isElsewhere := func(c ir.Call) bool { return !slices.Contains(path, c) }
+	for _, c := range path {
+		for _, r := range x.relays[c.Func] {
+			for _, m := range r.Marks() {
+				if !slices.ContainsFunc(m.Path, isElsewhere) {
+					return x.Recovery.StepsOf(r).KindOf(m)
+				}
+			}
+		}
+	}
+	return recovery.OtherMark
+}
+
+// marks returns the steps of f that mark rows of a table, and have one of the given kinds.
+func (f *Flow) marks(table string, kinds ...recovery.MarkKind) (steps []*Step) {
+	for i := range f.Steps {
+		if s := &f.Steps[i]; s.Target == table && slices.Contains(kinds, s.Marks) {
+			steps = append(steps, s)
+		}
+	}
+	return steps
+}
+
+// compareMarks reports a relay that has come to complete rows which it has not sent. It counts the marks
+// of each kind, since those that share a helper look alike.
+func (c *comparison) compareMarks() {
+	for i := range c.now.Steps {
+		is := &c.now.Steps[i]
+		if is.Marks < recovery.MarksRange {
+			continue
+		}
+		gained := func(kinds ...recovery.MarkKind) int {
+			return len(c.now.marks(is.Target, kinds...)) - len(c.old.marks(is.Target, kinds...))
+		}
+		l := Loss{Rule: rulename.OutboxRelay, Before: fmt.Sprintf("%s needed a successful send", is), Harm: "the event is never sent"}
+		switch {
+		case gained(is.Marks) <= 0, len(c.old.marks(is.Target, recovery.MarksSent, recovery.MarksUnsure)) == 0:
+			continue
+		case is.Marks == recovery.MarksRange:
+			if gained(recovery.MarksSent, recovery.MarksUnsure) >= 0 { // it only prunes old rows
+				continue
+			}
+			l.Before, l.After = fmt.Sprintf("%s named the sent rows", is), "it covers others too"
+			l.Harm = "their events are never sent"
+		case gained(recovery.MarksUnsure) < 0: // a mark that several paths shared has been copied to each
+			continue
+		case gained(recovery.MarksSkipped, recovery.MarksInvalid, recovery.MarksFailed) <= 0: // the same rows are given up elsewhere
+			continue
+		case is.Marks == recovery.MarksFailed:
+			l.After = "it also follows a failed one"
+		default:
+			mayKeepCopy := c.gains(func(s *Step) bool { return s.Verb == verbInsert })
+			l.After, l.IsNote = "it also runs without one", is.Marks == recovery.MarksInvalid || mayKeepCopy
+		}
+		c.report(is, l)
+	}
 }

@@ -23,7 +23,7 @@ func LostAlready(old, now []Flow) func(pos token.Position) bool {
 				case !s.Handled, !slices.ContainsFunc(f.callsOf(s), isAt):
 				case i < 0, steps().backward[k] < 0: // the handler or the step is new
 					return false
-				case !old[i].Steps[steps().backward[k]].IsLost:
+				case old[i].Steps[steps().backward[k]].InOutage != runs:
 					return false
 				default:
 					found = true

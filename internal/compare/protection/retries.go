@@ -16,14 +16,16 @@ import (
 // This file finds the failures that no longer lead to another delivery, although they are not acknowledged.
 // earlyack takes such code to be deliberate, but here the previous revision retried.
 
-// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, IsLost and Unaware, once the sequels and flaws of o are set.
+// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, InOutage and Unaware, once the sequels and flaws of o are set.
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
 	if withholdsAck || b.isAckedByDefault(o) || o.mayForwardRequest() {
 		isKept, isDiscarded := b.afterFailure(o.path)
 		o.IsKept, o.IsDiscarded = isKept && o.InSettlement == "", isDiscarded
 	}
-	o.IsLost = o.Handled && !o.IsRetried && !o.IsKept && b.losesMessage(o.path)
+	if path := b.fromHandler(o.path); o.Handled && o.Role != reject && path != nil {
+		o.InOutage = fates[b.messages.DropsInOutage(path)]
+	}
 	publishesAfterError := func(next *occurrence) bool { return next.Role == publish && cfg.OnErrorPath(next.path) }
 	if o.Handled && slices.ContainsFunc(b.steps, publishesAfterError) {
 		path := b.fromHandler(o.path)
@@ -73,13 +75,6 @@ func (x *extractor) afterFailure(path []ir.Call) (isKept, isDiscarded bool) {
 		return false, x.messages.Of(paths.Witness{Path: path}, outcome.Fails).AlwaysGivesUp
 	}
 	return false, false
-}
-
-// losesMessage computes [Outcomes.IsLost] for the last call of path.
-func (x *extractor) losesMessage(path []ir.Call) bool {
-	path = x.fromHandler(path)
-	return path != nil && x.messages.After(path, outcome.Fails) == settlement.Acknowledged &&
-		x.messages.Of(paths.Witness{Path: path}, outcome.Fails).IsLoss()
 }
 
 // isAckedByDefault reports whether o is work of a webhook that states only its failures. No step
@@ -136,12 +131,28 @@ func (c *comparison) compareRetries(was, is *Step) {
 		for _, i := range is.Rejections {
 			l.Related = append(l.Related, c.now.callsOf(&c.now.Steps[i])...)
 		}
-		// While other failures are still retried, the author may know that this one is permanent.
-		l.IsNote = slices.ContainsFunc(c.now.Steps, func(s Step) bool { return s.Requeues || !s.Auxiliary && c.now.retries(&s) })
 	case limit != nil:
 		l.After, l.Related, l.IsNote = "it is delivered only once", []Call{limit.At}, !limit.Discards
 	default:
 		return
 	}
 	c.report(is, l)
+}
+
+// compareOutages reports a step whose outage has kept the message, and now may not:
+//
+//	if err != nil && !errors.Is(err, context.DeadlineExceeded) { m.Nak(); return } // was err != nil
+func (c *comparison) compareOutages(was, is *Step) {
+	isAboutStep := func(l Loss) bool { return l.Rule == rulename.EarlyAck && slices.Equal(l.Path, c.now.callsOf(is)) }
+	switch {
+	case was.InOutage != skipped, is.InOutage != sometimes, !c.old.retries(was):
+	case !is.Role.isEffect(), is.Auxiliary: // the work may be done without it
+	case slices.ContainsFunc(c.losses, isAboutStep):
+	default:
+		c.report(is, Loss{
+			Rule:   rulename.EarlyAck,
+			Before: fmt.Sprintf("a failure of %s kept the message", is), After: "some failures do not",
+			Harm: "an outage may lose it",
+		})
+	}
 }

@@ -1,6 +1,7 @@
 package protection
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
@@ -27,8 +28,21 @@ var unprotected = []verdict.Code{
 	verdict.RecreatedRow, verdict.StableValueName, verdict.UnrelatedWrite,
 }
 
+// showsLoss reports whether the doubt about an acknowledgement or a relay is a way to lose a message that
+// was seen in its code, rather than a part of it that was not understood.
+func showsLoss(doubt verdict.Reason) bool {
+	switch doubt.Code {
+	case verdict.RelayUnresolved, verdict.CategoryOff, verdict.OptionalStep, verdict.AtMostOnce, verdict.WriteUnconfirmed:
+		return true
+	case verdict.ErrorIgnored: // the error of a particular step is compared with what it did before
+		return !doubt.Pos.IsValid()
+	}
+	return false
+}
+
 // Unproven returns the loss of a site that a protection made safe, and that is now unknown.
-func Unproven(was, is *verdict.Result) (Loss, bool) {
+// gainsWork reports whether its function has a write, publish or external call that it lacked.
+func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 	i := slices.IndexFunc(was.Reasons, func(r verdict.Reason) bool { return proofs[r.Code] != "" })
 	if i < 0 || is.Verdict != verdict.Unknown || is.Suppressed {
 		return Loss{}, false
@@ -50,15 +64,19 @@ func Unproven(was, is *verdict.Result) (Loss, bool) {
 		Before: fmt.Sprintf("%s was safe (%s)", is.Callee, proof.ID()), After: fmt.Sprintf("it is unknown (%s)", doubt.ID()),
 		Harm: proofs[proof.Code], Subject: is.Callee, Path: []Call{at(is.Site)}, Former: []Call{at(proof.Pos)},
 	}
+	settles := proof.Code == verdict.AckAfterEffects || proof.Code == verdict.MarkAfterPublish
 	switch {
-	case is.Triage == verdict.Unread, !slices.Contains(unprotected, doubt.Code): // the protection may remain
-		l.IsNote = true
-	case proof.Code == verdict.AckAfterEffects: // the handler may only have gained an optional step
-		l.IsNote = true
 	case len(is.Handlers) > len(was.Handlers): // the doubt may be about a new caller
 		l.IsNote = true
+	case settles: // a new step may be optional, or a dead letter
+		l.IsNote = gainsWork || !showsLoss(doubt)
+	case is.Triage == verdict.Unread, !slices.Contains(unprotected, doubt.Code): // the protection may remain
+		l.IsNote = true
 	}
-	if l.IsNote { // the message of a finding keeps its codes, which users may match
+	switch {
+	case settles && !l.IsNote:
+		l.Before, l.After = is.Callee+" was safe", "it is not ("+cmp.Or(doubt.Detail, doubt.Code.Description())+")"
+	case l.IsNote: // the message of any other finding keeps its codes, which users may match
 		l.Before, l.After = is.Callee+" was safe", "it is not checked ("+doubt.Code.Description()+")"
 	}
 	for _, pos := range is.Calls {

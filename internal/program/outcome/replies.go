@@ -101,6 +101,8 @@ func replyError(outcome Outcome) *value {
 		return faultOf(refusal)
 	case failsInServer:
 		return faultOf(serverOutage)
+	case failsPlainly:
+		return faultOf(plainOutage)
 	case Conflicts:
 		return faultOf(conflict)
 	case NotFound:

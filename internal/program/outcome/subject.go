@@ -45,6 +45,8 @@ const (
 	failsWithRefusal
 	// failsInServer stands for Fails in a reply if the [ErrorKind] is ServerOutage.
 	failsInServer
+	// failsPlainly stands for Fails in a reply if the [ErrorKind] is PlainOutage.
+	failsPlainly
 )
 
 // An ErrorKind says with which errors a subject fails.
@@ -62,6 +64,8 @@ const (
 	Outage
 	// ServerOutage is like Outage, but is not the cancellation or the deadline of a context.
 	ServerOutage
+	// PlainOutage is like Outage, but has only a message or code that is known to stand for one.
+	PlainOutage
 )
 
 // subjectReply returns the reply of a subject that has the outcome o, with the kind of error that r asks about.
@@ -73,6 +77,8 @@ func (r *run) subjectReply(o Outcome) *value {
 		return replyOf(failsWithRefusal)
 	case o == Fails && r.Error == ServerOutage:
 		return replyOf(failsInServer)
+	case o == Fails && r.Error == PlainOutage:
+		return replyOf(failsPlainly)
 	}
 	return replyOf(o)
 }

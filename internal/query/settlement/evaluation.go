@@ -69,6 +69,7 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 	s := Settlement{
 		HearsRefusal:     result.HearsRejection(),
 		mayDependOnError: !result.IsComplete() || result.IsExamined(),
+		isExamined:       result.IsComplete() && result.IsExamined(),
 		Rejected:         anyMarked(settle.GivenBack),
 		Requeued:         anyMarked(settle.Refused),
 		AsksAgain:        slices.ContainsFunc(endings, d.asksAgain),
@@ -89,8 +90,15 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		s.At = loss.At.Path()
 	}
 	s.ByLaterMessage = d.endsWithoutAck(loss)
-	if s.Lost == outcome.Never && d.mayLoseOtherwise(result) {
+	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
+	switch { // a message may be lost in a way that the endings do not show
+	case s.Lost != outcome.Never:
+	case d.mayBeResumed(result): // a caller restarts the consumer, which reads on
 		s.Lost = outcome.Unknown
+	case d.mayOmitFailures(result): // other messages of the batch are neither handled nor listed
+		s.Lost = outcome.Unknown
+	case result.MayEndOtherwise(mayLose):
+		s.Lost, s.losesAtOtherTime = outcome.Unknown, true
 	}
 
 	s.Acked, _ = d.acksWithout(result, 0)
@@ -124,14 +132,6 @@ func (d delivery) acksWithout(result *outcome.Result, marks outcome.Marks) (acke
 	certain, end := result.Ends(func(e outcome.Ending) bool { return e.Marks&marks == 0 && d.acks(e) == ir.Yes })
 	possible, _ := result.Ends(func(e outcome.Ending) bool { return e.Marks&marks == 0 && d.acks(e) == ir.Unknown })
 	return max(certain, min(possible, outcome.Unknown)), end // a possible ack counts as unknown at most
-}
-
-// mayLoseOtherwise reports whether a message may be lost in a way that the endings of result do not show.
-func (d delivery) mayLoseOtherwise(result *outcome.Result) bool {
-	mayLose := func(e outcome.Ending) bool { return e.Marks&copied == 0 && d.acks(e) != ir.No }
-	return d.mayBeResumed(result) || // a caller restarts the consumer, which reads on
-		d.mayOmitFailures(result) || // other messages of the batch are neither handled nor listed
-		result.MayEndOtherwise(mayLose) // the call fails at another time, such as during a shutdown
 }
 
 // innermostHandler returns the last call of path that a handler makes, or else the first.

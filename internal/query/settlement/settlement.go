@@ -68,6 +68,8 @@ type Settlement struct {
 	// These limit what the settlement shows.
 	IsOutOfReach     bool // the evaluation ran out of steps, or did not get to the call
 	mayDependOnError bool // another error may have another result
+	isExamined       bool // all paths were followed, and some depend on the kind of the error
+	losesAtOtherTime bool // the message is kept, unless the call fails at another time, such as during a shutdown
 }
 
 // IsLoss reports whether the message is certainly acknowledged with nothing done about the failure.

@@ -142,7 +142,7 @@ func withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []pr
 			f.Rule, f.Category = is.Rule, is.Category
 			hidden = append(hidden, *f)
 		case was != nil:
-			if l, ok := protection.Unproven(was, is); ok {
+			if l, ok := protection.Unproven(was, is, pairs.GainsWork(was, is)); ok {
 				losses = append(losses, l)
 			}
 		}
