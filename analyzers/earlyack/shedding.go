@@ -29,7 +29,7 @@ func (c *checker) loadSheddingDoubt(f *ir.Func) verdict.Reason {
 		}
 		for branch := range f.Blocks {
 			if testsGate(f, branch, gate) && c.bypassesWork(f, branch) {
-				return verdict.OptionalStep.With("the work depends on " + gate.Text).At(gate.Pos.Start())
+				return verdict.OptionalStep.With("the work depends on " + gate.Text).At(gate.Pos.Start()).Observed()
 			}
 		}
 	}

@@ -36,7 +36,7 @@ func (c *checker) unrunTask(w paths.Witness) verdict.Reason {
 			maySkip = true
 		}
 		if maySkip && settlement.RequestedEffect(w.Path[len(w.Path)-1]) && c.carriesMessage(paths.Witness{Path: w.Path[i+1:]}) {
-			return verdict.OptionalStep.With(at.Node.Text + " may not run its function").At(at.Node.Pos.Start())
+			return verdict.OptionalStep.With(at.Node.Text + " may not run its function").At(at.Node.Pos.Start()).Observed()
 		}
 	}
 	return verdict.Reason{}

@@ -74,6 +74,9 @@ type Reason struct {
 	IfHandler Code
 	// Limit is set if Code is LimitReached.
 	Limit limit.Limit
+	// IsObserved reports whether a doubt is a way to lose a message that the code shows, and that may be
+	// intended. Other doubts are about code that was not understood.
+	IsObserved bool
 	// Pos is the position of the evidence, if it is not at the site.
 	Pos token.Position
 	// Detail identifies the evidence. For a name, it holds the identifier and
@@ -103,6 +106,12 @@ func (r Reason) At(pos token.Position) Reason {
 	if r.IsValid() {
 		r.Pos = pos
 	}
+	return r
+}
+
+// Observed returns r with IsObserved set.
+func (r Reason) Observed() Reason {
+	r.IsObserved = true
 	return r
 }
 

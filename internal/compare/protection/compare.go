@@ -27,6 +27,8 @@ type Loss struct {
 	// IsUnread reports whether the step can no longer be read, so that nothing is known of its
 	// protections. Only Subject and Former are then set.
 	IsUnread bool
+	// Clue is a word that the causing edit has probably touched, or "".
+	Clue string
 	// Table is set if the change is in the definition of that table.
 	Table string
 	// IsNote reports whether such a change is too often harmless to fail a build.

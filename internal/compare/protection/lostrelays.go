@@ -3,6 +3,7 @@ package protection
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
@@ -34,14 +35,36 @@ func (s *Step) relays() bool {
 	return !s.Role.writes() && slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role == mark && q.OnFailure != unrelated })
 }
 
-// stoppedRelays returns a loss if the code of a relay remains but none is started, while
-// events are still stored.
+// markedBy returns the sequel that marks the row of s, a step that relays.
+func (s *Step) markedBy() Sequel {
+	return s.Sequels[slices.IndexFunc(s.Sequels, func(q Sequel) bool { return q.Role == mark })]
+}
+
+// sharesRelay reports whether two sends may belong to one relay, which the function that marks their rows identifies.
+func (l located) sharesRelay(other located) bool {
+	a, b := l.step.markedBy(), other.step.markedBy()
+	return a.Name == b.Name && a.At.Package == b.At.Package
+}
+
+// notIn returns the sends of the relays that others lacks.
+func notIn(sends, others []located) []located {
+	return slices.DeleteFunc(slices.Clone(sends), func(l located) bool { return slices.ContainsFunc(others, l.sharesRelay) })
+}
+
+// stoppedRelays returns a loss if the code of a relay remains but is no longer started, while
+// events are still stored. The relays of other services do not make up for it, but a new one may.
 func stoppedRelays(old, now []Flow) []Loss {
 	isStarted := func(s *Step) bool { return s.relays() && !s.Dead }
-	was, idle := find(old, isStarted), find(now, (*Step).relays)
-	stores := find(now, func(s *Step) bool { return s.Role == outbox && !s.Dead })
-	wasIdle := len(find(old, (*Step).relays)) - len(was)
-	if len(was) == 0 || len(idle) <= wasIdle || len(stores) == 0 || len(find(now, isStarted)) > 0 {
+	isIdle := func(s *Step) bool { return s.relays() && s.Dead }
+	isStore := func(s *Step) bool { return s.Role == outbox && !s.Dead }
+	wasStarted, started, stores := find(old, isStarted), find(now, isStarted), find(now, isStore)
+	was, idle := notIn(wasStarted, started), notIn(find(now, isIdle), started)
+	switch {
+	case len(was) == 0, len(idle) == 0, len(find(now, isIdle)) <= len(find(old, isIdle)):
+		return nil
+	case len(notIn(started, wasStarted)) > 0: // it was replaced
+		return nil
+	case len(stores) == 0, len(started) > 0 && len(stores) < len(find(old, isStore)): // its events may be gone too
 		return nil
 	}
 	l := Loss{
@@ -85,22 +108,24 @@ func (f *Flow) marks(table string, kinds ...recovery.MarkKind) (steps []*Step) {
 func (c *comparison) compareMarks() {
 	for i := range c.now.Steps {
 		is := &c.now.Steps[i]
-		if is.Marks < recovery.MarksRange {
+		if is.Marks < recovery.MarksGroup {
 			continue
 		}
 		gained := func(kinds ...recovery.MarkKind) int {
 			return len(c.now.marks(is.Target, kinds...)) - len(c.old.marks(is.Target, kinds...))
 		}
+		keyed := c.old.marks(is.Target, recovery.MarksSent, recovery.MarksUnsure, recovery.MarksGroup)
 		l := Loss{Rule: rulename.OutboxRelay, Before: fmt.Sprintf("%s needed a successful send", is), Harm: "the event is never sent"}
 		switch {
-		case gained(is.Marks) <= 0, len(c.old.marks(is.Target, recovery.MarksSent, recovery.MarksUnsure)) == 0:
+		case gained(is.Marks) <= 0, len(keyed) == 0:
 			continue
-		case is.Marks == recovery.MarksRange:
-			if gained(recovery.MarksSent, recovery.MarksUnsure) >= 0 { // it only prunes old rows
-				continue
-			}
-			l.Before, l.After = fmt.Sprintf("%s named the sent rows", is), "it covers others too"
-			l.Harm = "their events are never sent"
+		case is.Marks == recovery.MarksGroup && !slices.ContainsFunc(keyed, is.swapsKeyOf): // its operand is only harder to trace
+			continue
+		case is.Marks == recovery.MarksRange && gained(recovery.MarksSent, recovery.MarksUnsure, recovery.MarksGroup) >= 0: // it prunes old rows
+			continue
+		case is.Marks == recovery.MarksGroup, is.Marks == recovery.MarksRange:
+			l.Before, l.After = fmt.Sprintf("%s named the sent rows", is), "it may cover others"
+			l.Harm, l.Clue = "their events are never sent", "where"
 		case gained(recovery.MarksUnsure) < 0: // a mark that several paths shared has been copied to each
 			continue
 		case gained(recovery.MarksSkipped, recovery.MarksInvalid, recovery.MarksFailed) <= 0: // the same rows are given up elsewhere
@@ -113,4 +138,12 @@ func (c *comparison) compareMarks() {
 		}
 		c.report(is, l)
 	}
+}
+
+// swapsKeyOf reports whether the mark s picks its rows by another column, where was had their key.
+func (s *Step) swapsKeyOf(was *Step) bool {
+	isGone := func(column string) bool {
+		return strings.HasSuffix(column, "id") && !slices.Contains(s.Compared, column)
+	}
+	return was.Marks != recovery.MarksGroup && s.Opaque == 0 && len(s.Compared) > 0 && slices.ContainsFunc(was.Compared, isGone)
 }

@@ -135,10 +135,13 @@ func (c *comparison) missingClaim(was *Step) {
 	if c.gainsClaim() || c.gainsExclusion() || c.gains((*Step).appliesOnce) { // another guard may replace it
 		return
 	}
-	guarded := c.remaining(func(s *Step) bool {
-		follows := slices.ContainsFunc(was.Sequels, func(q Sequel) bool { return q.Name == s.String() && (q.OnDuplicate == skipped || was.Handled) })
-		return s.Role.isEffect() && (follows || was.Tx > 0 && s.Tx == was.Tx)
-	})
+	sharesTx := func(s *Step) bool { return s.Role.isEffect() && was.Tx > 0 && s.Tx == was.Tx }
+	follows := func(s *Step) bool { // by its name, which a step on another branch may share
+		return s.Role.isEffect() && slices.ContainsFunc(was.Sequels, func(q Sequel) bool {
+			return q.Name == s.String() && (q.OnDuplicate == skipped || was.Handled)
+		})
+	}
+	guarded := cmp.Or(c.remaining(sharesTx), c.remaining(follows))
 	isLike := func(s Step) bool { return s.String() == was.String() }
 	if guarded == nil || slices.ContainsFunc(c.now.Steps, isLike) && !c.losesPartner(was, guarded) {
 		return
@@ -191,7 +194,7 @@ func (c *comparison) compareLock(was, is *Step) {
 	l := Loss{
 		Rule:   rulename.CheckThenAct,
 		Before: fmt.Sprintf("%s ran under a lock", written), After: "the lock is not taken",
-		Harm: "concurrent runs act on the same state", Former: c.old.callsOf(was),
+		Harm: "concurrent runs act on the same state", Former: c.old.callsOf(was), Clue: "for update",
 	}
 	if written.Role == mark {
 		l.Rule = rulename.OutboxRelay

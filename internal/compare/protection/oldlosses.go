@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// LostAlready returns a function that reports whether each failure below the call at pos has lost its
-// message in the old revision too. A rule may have passed over it there, as with a discarded error:
+// LostAlready returns a function that reports whether a failure below the call at pos has lost its message in the
+// old revision too, and no other is handled worse now. A rule may have passed over it, as it does for a discarded error:
 //
 //	_ = park(m); m.Ack()                                       // before
 //	if err := park(m); err != nil { log.Print(err) }; m.Ack()  // after, and no worse
@@ -23,10 +23,10 @@ func LostAlready(old, now []Flow) func(pos token.Position) bool {
 				case !s.Handled, !slices.ContainsFunc(f.callsOf(s), isAt):
 				case i < 0, steps().backward[k] < 0: // the handler or the step is new
 					return false
-				case old[i].Steps[steps().backward[k]].InOutage != runs:
-					return false
-				default:
+				case old[i].Steps[steps().backward[k]].InOutage == runs:
 					found = true
+				case old[i].Steps[steps().backward[k]].InOutage < s.InOutage:
+					return false
 				}
 			}
 		}

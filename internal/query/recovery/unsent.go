@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -21,6 +22,7 @@ const (
 	OtherMark   MarkKind = iota // it completes none, or that is not known
 	MarksSent                   // the rows that were sent, by their key
 	MarksUnsure                 // the same, but some path to it may have sent nothing
+	MarksGroup                  // the rows that were sent, by a column that others may share
 	MarksRange                  // all rows in some state or range
 	// The next are the same write as a MarksSent, on a path without a successful send.
 	MarksSkipped // a row that no send was tried for
@@ -38,6 +40,10 @@ func (s *Steps) KindOf(mark Statement) MarkKind {
 		switch {
 		case s.picksByRange(mark):
 			return MarksRange
+		case s.followsSomeFailures(sends[i], mark):
+			return MarksFailed
+		case s.mayMarkOthers(mark):
+			return MarksGroup
 		case s.mayMarkUnsent(sends[i]), s.afterFailure(sends[i], mark) != outcome.Never:
 			return MarksUnsure
 		}
@@ -65,6 +71,26 @@ func (s *Steps) followsSuccess(send Query, mark Statement) bool {
 	return Precedes(send, mark.Query) && s.after(send, outcome.Succeeds).Runs(mark.Path) != outcome.Never
 }
 
+// followsSomeFailures reports whether mark, which follows a success of send, stores the same after some of its outages:
+//
+//	if err != nil && row.Attempts < 3 { continue }; markSent(row)
+func (s *Steps) followsSomeFailures(send Query, mark Statement) bool {
+	isComputed := func(a valueflow.Assignment) bool { return !isFixed(a) } // it may record the failure
+	isPerRow := !s.Reads[0].Many || s.index.RunsPerRow(s.Reads[0], mark.Path[0])
+	if s.afterFailure(send, mark) == outcome.Never || !isPerRow || slices.ContainsFunc(s.assignments(mark), isComputed) {
+		return false
+	}
+	after := s.index.prog.Outcomes.Ask(outcome.Question{Path: send.Path, Outcome: outcome.Fails, Error: outcome.PlainOutage})
+	switch runs := after.Runs(mark.Path); {
+	case !after.IsComplete(), after.Reacts(s.keepsCopy):
+		return false
+	case runs == outcome.Unknown: // the kind of the error decides only if a definite one gives an answer
+		return after.IsExamined() && s.after(send, outcome.Conflicts).Runs(mark.Path) != outcome.Unknown
+	default:
+		return runs == outcome.Sometimes
+	}
+}
+
 // picksByRange reports whether the whole condition of mark is known, and names no particular rows:
 //
 //	WHERE sent_at IS NULL
@@ -89,7 +115,20 @@ func (s *Steps) storesSame(a, b Statement) bool {
 	isSame := func(x, y valueflow.Assignment) bool {
 		return x.Name == y.Name && x.From == y.From && slices.Equal(x.Consts, y.Consts) && len(x.Consts) <= 1
 	}
-	return a.Deletes() == b.Deletes() && slices.EqualFunc(s.assignments(a), s.assignments(b), isSame)
+	return a.Deletes() == b.Deletes() && slices.EqualFunc(s.assignments(a), s.assignments(b), isSame) &&
+		slices.Equal(constantsTo(a), constantsTo(b)) // a helper may choose its statement by them
+}
+
+// constantsTo returns the constant arguments of the helpers that lead to m.
+func constantsTo(m Statement) (list []string) {
+	for _, at := range m.Path[:len(m.Path)-1] {
+		for _, arg := range at.Node.Args {
+			if arg != nil && arg.Kind == ir.ValueConst {
+				list = append(list, arg.Name)
+			}
+		}
+	}
+	return list
 }
 
 // endsRow reports whether claim is on a branch that never gets to send:

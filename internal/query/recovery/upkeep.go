@@ -146,7 +146,7 @@ func liveRelay(m mailbox) verdict.Reason {
 		switch column := m.nullColumn(r); {
 		case !m.maySelect(r):
 		case column != "":
-			doubt = verdict.RelayUnresolved.With("the relay skips a row whose " + column + " is NULL").At(r.Func.Pos.Start())
+			doubt = verdict.RelayUnresolved.With("the relay skips a row whose " + column + " is NULL").At(r.Func.Pos.Start()).Observed()
 		default:
 			return verdict.Relayed.With(r.Func.Name).At(r.Func.Pos.Start())
 		}

@@ -30,7 +30,10 @@ func (c *Evaluator) DropsInOutage(path []ir.Call) outcome.Answer {
 		return outcome.Sometimes
 	case !s.AcksRegardless, s.mayStall, s.mayAckByUntracedError:
 		return outcome.Unknown
-	case s.Lost == outcome.Sometimes, s.isExamined:
+	case s.Lost == outcome.Sometimes:
+		return outcome.Sometimes
+	case s.isExamined && c.Of(paths.Witness{Path: path}, outcome.Conflicts).Acked != outcome.Unknown:
+		// A definite error gives an answer, so only its kind has left this one open.
 		return outcome.Sometimes
 	}
 	return outcome.Unknown

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -35,9 +37,9 @@ func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing, a
 	if c.timedOut {
 		return
 	}
-	losses, hidden := withSiteLosses(c.losses, pairs)
+	losses, hidden := c.base.withSiteLosses(c.losses, pairs)
 	if c.merged != nil && c.fork != nil { // the other branch answers for its own removals
-		theirs, _ := withSiteLosses(c.mergedLosses, c.fork.pairWith(c.merged.Result))
+		theirs, _ := c.fork.withSiteLosses(c.mergedLosses, c.fork.pairWith(c.merged.Result))
 		losses = slices.DeleteFunc(losses, func(l protection.Loss) bool {
 			return slices.ContainsFunc(theirs, func(m protection.Loss) bool { return l.Before == m.Before && l.After == m.After })
 		})
@@ -87,9 +89,15 @@ func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing, a
 // protection, such as a claim that several handlers share. The others become notes.
 // For an edit of a migration it keeps the finding there, or none if a comment there accepts the edit.
 func (res *Result) foldConsequences(cfg Config) {
-	for _, edit := range slicex.Group(res.removals, func(r removal) ir.Position { return r.at.Pos }) {
+	edits := slicex.Group(res.removals, func(r removal) ir.Position { return r.at.Pos })
+	inSQL := slicex.Count(edits, func(edit []removal) bool { return edit[0].isInSQL() })
+	for _, edit := range edits {
+		isOnlyCause := edit[0].isInSQL() && inSQL == 1 && res.comparison.changesOnlySQL(cfg)
 		links := make([]link, len(res.Findings))
 		for i, f := range res.Findings {
+			if isOnlyCause && isAboutGuards(edit[0].Rule) && isAboutGuards(f.Rule) {
+				links[i] = otherHarm
+			}
 			for _, r := range edit {
 				links[i] = max(links[i], r.linkTo(f))
 			}
@@ -118,6 +126,16 @@ func (res *Result) foldConsequences(cfg Config) {
 	}
 }
 
+// changesOnlySQL reports whether no Go code has changed since the base, nor any settings.
+func (c *comparison) changesOnlySQL(cfg Config) bool {
+	for file := range c.base.Files {
+		if kindOfInput(cfg.RepoPaths().Root, file) != notInput && !migration.IsFileName(filepath.Base(file)) {
+			return false
+		}
+	}
+	return true
+}
+
 // representative returns the index of the finding that stands for all linked ones: an error if
 // there is one, and the most closely linked among equals.
 func representative(list []finding.Finding, links []link) int {
@@ -130,9 +148,9 @@ func representative(list []finding.Finding, links []link) int {
 	return best
 }
 
-// withSiteLosses returns the protections that flows and sites have lost, and the new findings
+// withSiteLosses returns the protections that flows and sites have lost since r, and the new findings
 // that a comment or setting hides.
-func withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []protection.Loss, hidden []finding.Finding) {
+func (r *revision) withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []protection.Loss, hidden []finding.Finding) {
 	losses = slices.DeleteFunc(slices.Clone(ofFlows), func(l protection.Loss) bool { return l.IsUnread })
 	for was, is := range pairs.All {
 		switch {
@@ -142,12 +160,20 @@ func withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []pr
 			f.Rule, f.Category = is.Rule, is.Category
 			hidden = append(hidden, *f)
 		case was != nil:
-			if l, ok := protection.Unproven(was, is, pairs.GainsWork(was, is)); ok {
+			if l, ok := protection.Unproven(was, is, pairs.GainsWork(was, is) || slices.ContainsFunc(is.Reasons, r.lacksIgnoredCall)); ok {
 				losses = append(losses, l)
 			}
 		}
 	}
 	return losses, hidden
+}
+
+// lacksIgnoredCall reports whether why is about the ignored error of a call that r does not make in that file.
+func (r *revision) lacksIgnoredCall(why verdict.Reason) bool {
+	if why.Code != verdict.ErrorIgnored || !r.adds(why.Pos) {
+		return false
+	}
+	return !bytes.Contains(r.Files[r.Lines.Origin(why.Pos.Filename)], []byte(why.Detail+"("))
 }
 
 // isInSQL reports whether the change that caused r is in a migration.
@@ -175,10 +201,13 @@ func (r removal) linkTo(f finding.Finding) link {
 	}
 	// A broken claim is reported at the work that it protected.
 	isAtWork := match.SameHarm(r.Rule, rulename.MissingInbox) && slices.ContainsFunc(r.Partners, isSite)
+	hasStepOn := func(calls []protection.Call) bool {
+		return slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
+			return slices.ContainsFunc(calls, func(c protection.Call) bool { return c.IsOnLine(s.Pos) })
+		})
+	}
 	// Without its outbox row, a change is the first half of a finding at a direct publish.
-	isFirstHalf := r.Rule == rulename.PublishOutsideTx && slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
-		return slices.ContainsFunc(r.Path, func(c protection.Call) bool { return c.IsOnLine(s.Pos) })
-	})
+	isFirstHalf := r.Rule == rulename.PublishOutsideTx && hasStepOn(r.Path)
 	switch {
 	case f.Category == finding.RemovedCategory && !isSite(r.at): // another edit
 		return unlinked
@@ -186,6 +215,8 @@ func (r removal) linkTo(f finding.Finding) link {
 		return sameRule
 	case match.SameHarm(r.Rule, f.Rule) && (isAtStep || isAtWork):
 		return sameHarm
+	case r.Table != "" && f.Category == category.CheckOutsideTx && hasStepOn(slices.Concat(r.Path, r.Partners)):
+		return otherHarm // the key has backed up a lookup
 	case !isAtStep:
 		return unlinked
 	case f.Rule == rulename.AssignState && r.Overwrites():
