@@ -76,7 +76,7 @@ CONCURRENT := . ./test/compare ./internal/base/atomicfile ./internal/base/cache 
 
 # These run only without the race detector. They take long with it, and TestSketches
 # and TestCompareUsesCache start the same goroutines.
-NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestRepairs$$|^TestRegionCalleesAreBounded$$|^TestCacheChangesNoReport$$
+NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestChanges$$|^TestRepairs$$|^TestRegionCalleesAreBounded$$|^TestCacheChangesNoReport$$
 
 # The quick suite needs only Go.
 test:

@@ -277,10 +277,12 @@ func moduleWithLibraries(t *testing.T) string {
 	return dir
 }
 
-func writePackage(t *testing.T, dir, name, code string) {
+func writePackage(t *testing.T, dir, name, code string) { writeSource(t, dir, name, header+code) }
+
+func writeSource(t *testing.T, dir, name, src string) {
 	err := os.MkdirAll(filepath.Join(dir, name), 0o777)
 	if err == nil {
-		err = os.WriteFile(filepath.Join(dir, name, "p.go"), []byte(strings.ReplaceAll(header+code, "@", name)), 0o666)
+		err = os.WriteFile(filepath.Join(dir, name, "p.go"), []byte(strings.ReplaceAll(src, "@", name)), 0o666)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -114,6 +114,15 @@ func isDown(path string, files map[string]string) bool {
 	return files[base+separator+"up"+ext] != "" || files[base+ext] != ""
 }
 
+// UpPart returns the text of one of the files, which are given by their paths, with empty lines in place of
+// its down sections. It is "" for a file that only reverts a migration.
+func UpPart(path string, files map[string]string) string {
+	if isDown(path, files) {
+		return ""
+	}
+	return upSections(files[path])
+}
+
 // upSections returns a script with empty lines in place of its down sections.
 func upSections(script string) string {
 	var b strings.Builder

@@ -5,12 +5,12 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
-	"math"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
@@ -26,10 +26,16 @@ type diffReader struct {
 	ignores *finding.Ignores
 	// places holds, for each Go file that was read, where a comment for each line goes.
 	places map[string]map[int]finding.CommentPlace
+	// decls holds the declarations of those files.
+	decls    map[string][]declaration
+	replaced memo.Map[string, map[int]string] // see replacedCode
 }
 
 func newDiffReader(r *changes.Revision) *diffReader {
-	return &diffReader{r, map[string][]string{}, finding.NewIgnores(nil), map[string]map[int]finding.CommentPlace{}}
+	return &diffReader{
+		Revision: r, texts: map[string][]string{}, ignores: finding.NewIgnores(nil),
+		places: map[string]map[int]finding.CommentPlace{}, decls: map[string][]declaration{},
+	}
 }
 
 // read returns the lines of a file in the work tree, and takes in its comments.
@@ -45,7 +51,7 @@ func (d *diffReader) read(file string) []string {
 	fset := token.NewFileSet()
 	if syntax, err := parser.ParseFile(fset, file, data, parser.ParseComments|parser.SkipObjectResolution); err == nil {
 		d.ignores.Read(fset, "", []*ast.File{syntax})
-		d.places[file] = finding.CommentPlaces(fset, syntax)
+		d.places[file], d.decls[file] = finding.CommentPlaces(fset, syntax), declarationsOf(fset, syntax)
 	}
 	return d.texts[file]
 }
@@ -63,34 +69,6 @@ func (d *diffReader) changedLines(file string) (lines []int) {
 		}
 	}
 	return lines
-}
-
-// locate returns the changed line that is nearest to the code of l, or else that of its step.
-func (d *diffReader) locate(l protection.Loss) protection.Call {
-	places := slices.Concat(l.Related, l.Path, d.renumbered(l.Former))
-	slices.Reverse(places) // prefer what is gone, and then the innermost call
-	best := l.Path[0]
-	for _, c := range l.Path {
-		if c.Editable {
-			best = c
-		}
-	}
-	if at, ok := d.definition(best, l.Table); ok {
-		return at
-	}
-	least := math.MaxInt
-	for _, c := range places {
-		if !c.Editable {
-			continue
-		}
-		for _, line := range d.changedLines(c.Pos.File) {
-			if distance := max(0, c.Pos.Line-line, line-max(c.Pos.Line, c.Pos.EndLine)); distance < least {
-				best, least = c, distance
-				best.Pos.Line = line
-			}
-		}
-	}
-	return d.wholeLine(best, best.Pos.File, best.Pos.Line)
 }
 
 // renumbered returns the places of the revision at their present lines.
@@ -122,15 +100,23 @@ func (d *diffReader) definition(c protection.Call, table string) (at protection.
 	if table == "" {
 		return c, false
 	}
-	best := 0
+	best, scripts := 0, map[string]string{}
+	for file := range d.Files {
+		if migration.IsFileName(filepath.Base(file)) {
+			scripts[file] = strings.Join(d.read(file), "\n")
+		}
+	}
 	for _, file := range slices.Sorted(maps.Keys(d.Files)) {
-		isMigration := migration.IsFileName(filepath.Base(file))
+		_, isMigration := scripts[file]
 		if !isMigration && filepath.Ext(file) != ".go" {
 			continue
 		}
 		lostKey := len(declaresKey.FindAll(d.Files[file], -1)) > len(declaresKey.FindAllString(strings.Join(d.read(file), "\n"), -1))
+		lines, up := d.read(file), strings.Split(migration.UpPart(file, scripts), "\n")
 		for _, line := range d.changedLines(file) {
-			lines := d.read(file)
+			if isDown := line > len(up) || up[line-1] != lines[line-1]; isMigration && isDown {
+				continue
+			}
 			drops := dropsKey.MatchString(lines[line-1])
 			score := ir.Btoi(isMigration) + ir.Btoi(drops || lostKey)
 			if score > 0 && statementMentions(lines[:line], table) {
