@@ -23,6 +23,8 @@ func LostAlready(old, now []Flow) func(pos token.Position) bool {
 				case !s.Handled, !slices.ContainsFunc(f.callsOf(s), isAt):
 				case i < 0, steps().backward[k] < 0: // the handler or the step is new
 					return false
+				case old[i].Entry != f.Entry && hasEntry(now, old[i].Entry): // it only resembles a handler that is still there
+					return false
 				case old[i].Steps[steps().backward[k]].InOutage == runs:
 					found = true
 				case old[i].Steps[steps().backward[k]].InOutage < s.InOutage:
@@ -32,4 +34,8 @@ func LostAlready(old, now []Flow) func(pos token.Position) bool {
 		}
 		return found
 	}
+}
+
+func hasEntry(flows []Flow, entry string) bool {
+	return slices.ContainsFunc(flows, func(f Flow) bool { return f.Entry == entry })
 }
