@@ -17,7 +17,7 @@ func TestGeneratedOutbox(t *testing.T) {
 	s := buildSuite(t, "generated")
 	// A repeated order must fail at the commit. No fix begins a transaction if it sees such a constraint.
 	ddl := strings.Replace(readMigrations(t, s.dir), "orders (id text UNIQUE", "orders (id text UNIQUE DEFERRABLE INITIALLY DEFERRED", 1)
-	const refuseB = "ALTER TABLE outbox ADD CHECK (id <> 3);" // the rows of a have had the first two IDs
+	const refuseB = "ALTER TABLE outbox ADD CHECK (payload <> 'b');"
 	type scenario struct{ name, program, outage, constraint, orders, messages, statuses string }
 	// afterCommit returns the scenarios of a service that publishes after its commit, given the statuses that it logs.
 	afterCommit := func(normal, inOutage string) []scenario {
