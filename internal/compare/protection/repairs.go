@@ -127,7 +127,15 @@ func RejectsExistingRows(old, now []Flow, was, is token.Position) string {
 // DroppedInsert describes an upsert at was whose handler no longer creates a row in that table. The
 // first message about each entity is then acknowledged, and stores nothing. It returns "" if there is none.
 func DroppedInsert(old, now []Flow, was, is token.Position) string {
-	for _, before := range stepsAt(old, was) {
+	// A site without a step assigns a field of an entity, which a later call saves.
+	former, current := stepsAt(old, was), stepsAt(now, is)
+	if len(current) == 0 {
+		current = stepsBehind(now, is)
+	}
+	if len(former) == 0 {
+		former = formerSteps(old, current)
+	}
+	for _, before := range former {
 		isPlainInsert := before.step.Verb == verbInsert && before.step.Conflict == sqltext.ConflictNone
 		if !before.step.Creates || isPlainInsert || before.step.Role != change {
 			continue
@@ -135,7 +143,7 @@ func DroppedInsert(old, now []Flow, was, is token.Position) string {
 		isOnTable := func(s *Step) bool {
 			return s.Target == before.step.Target || ir.TableLike(s.Target).MayBe(ir.TableLike(before.step.Target))
 		}
-		for _, after := range stepsAt(now, is) {
+		for _, after := range current {
 			creates := func(s Step) bool { return s.Creates && isOnTable(&s) }
 			if after.step.Role == change && isOnTable(after.step) && !slices.ContainsFunc(after.flow.Steps, creates) {
 				return fmt.Sprintf("%s stores nothing for a new row, which the old write inserted", after.step)
@@ -143,6 +151,31 @@ func DroppedInsert(old, now []Flow, was, is token.Position) string {
 		}
 	}
 	return ""
+}
+
+// stepsBehind returns the steps that have a call after pos, in the function of the first such call in its file.
+func stepsBehind(flows []Flow, pos token.Position) []located {
+	follows := func(c Call) bool { return c.Pos.File == pos.Filename && c.Pos.Line > pos.Line }
+	var next Call
+	for i := range flows {
+		for _, c := range flows[i].Calls {
+			if follows(c) && (!follows(next) || c.Pos.Line < next.Pos.Line) {
+				next = c
+			}
+		}
+	}
+	isBehind := func(c Call) bool { return follows(c) && c.Function == next.Function }
+	all := find(flows, func(s *Step) bool { return !s.Dead })
+	return slices.DeleteFunc(all, func(l located) bool { return !slices.ContainsFunc(l.flow.callsOf(l.step), isBehind) })
+}
+
+// formerSteps returns the steps of old that have the entry point, and seem to have the table, of one of the given steps.
+func formerSteps(old []Flow, steps []located) []located {
+	return slices.DeleteFunc(find(old, func(s *Step) bool { return !s.Dead }), func(before located) bool {
+		return !slices.ContainsFunc(steps, func(l located) bool {
+			return l.flow.Entry == before.flow.Entry && sameTable(l.step.Target, before.step.Target)
+		})
+	})
 }
 
 // LeavesRelayToImporter reports whether the row that is stored at pos is sent only if another module starts the relay.
