@@ -35,7 +35,9 @@ func (fd *claimFinder) leavesIndex(chain *paths.Chain, e *ir.Effect) ir.Outcome 
 		return ir.No
 	}
 	insert, answer := step(chain.Path), ir.No
-	updatesTable := func(x Access) bool { return x.Effect != nil && x.Effect.Op == catalog.Update && x.seemsToHaveTableOf(e) }
+	updatesTable := func(x Access) bool {
+		return x.Effect != nil && x.Effect.Op == catalog.Update && x.seemsToHaveTableOf(e)
+	}
 	for _, update := range fd.stepsWith(chain, fd.indexed(tableUpdateSteps.onTableOf(e), updatesTable)) {
 		switch {
 		case !update.mayFollow(insert):
