@@ -122,7 +122,7 @@ func (x *extractor) statementOf(o *occurrence) Statement {
 	if o.Role == read {
 		return s
 	}
-	s.Creates = store.CreatesRow(e, &paths.Chain{Path: o.data, Tracer: x.values})
+	s.Creates = x.guards.CreatesRow(&paths.Chain{Path: o.data, Tracer: x.values}, e)
 	x.addComparisons(&s, o)
 	columns, _ := e.Columns()
 	for _, column := range sorted(columns) {
