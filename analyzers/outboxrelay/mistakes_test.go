@@ -44,7 +44,7 @@ func relay() { for _, r := range pending() { if send(r) == nil { mark(r) } } }
 	outboxrelay.Run(pass)
 	for i, v := range variants {
 		got := slices.DeleteFunc(pass.Results(), func(r verdict.Result) bool {
-			return !strings.HasSuffix(r.Package, name(i))
+			return !strings.HasSuffix(r.Package, name(i)) || r.Reasons[0].Code == verdict.RelayLocked
 		})
 		if len(got) != 1 || got[0].Verdict != v.want {
 			t.Errorf("%s: want %v, got %v", v.code, v.want, got)
@@ -234,7 +234,7 @@ func thrice(f func() error) (err error) { for range 3 { if err = f(); err == nil
 		{`if ctx.Err() != nil { return ctx.Err() }; ` + publish, safe},
 		{`if ctx.Err() != nil { return nil }; ` + publish, unknown},
 		{onFailure("UPDATE NAME_outbox SET attempts = attempts + 1"), safe},
-		{onFailure("UPDATE NAME_outbox SET state = 'failed', attempts = attempts + 1"), unknown},
+		{onFailure("UPDATE NAME_outbox SET state = 'failed', attempts = attempts + 1"), unsafe},
 		{publish + `; db.Exec("DELETE FROM NAME_outbox WHERE id = $1", r.ID)`, unsafe},
 	})
 	const old = " now() - interval '1 hour'"
@@ -272,5 +272,18 @@ func mark(r *row) { r.State = "sent"; orm.Save(r) }`, []variant{
 		{`err := publish(r); if err != nil { if r.OrderID == "" { r.fail() }; orm.Save(r) }`, unknown},
 		{`r.State = "sending"; orm.Save(r); err := publish(r)`, unsafe},
 		{`r.OrderID = owner; orm.Save(r); err := publish(r)`, unknown},
+	})
+}
+
+func TestSlowMarkReleasesNoClaim(t *testing.T) {
+	const (
+		schema = `func init() { db.Exec("CREATE TABLE NAME_outbox (serial bigint PRIMARY KEY, order_id text, owner text, ends timestamp, sent_at timestamp)") };`
+		mark   = `func mark(r row) { db.Exec("UPDATE NAME_outbox SET sent_at = now(), owner = NULL WHERE serial = $1 AND owner = $2", r.ID, owner) };`
+	)
+	claim := pendingBy(`"UPDATE NAME_outbox SET owner = $1, ends = now() + interval '1 minute' WHERE serial IN ` +
+		`(SELECT serial FROM NAME_outbox WHERE sent_at IS NULL AND PART FOR UPDATE SKIP LOCKED) RETURNING serial, order_id", owner`)
+	checkVariants(t, "", schema+sendRow+mark+claim, []variant{
+		{"(ends IS NULL OR ends < now())", safe},
+		{"owner IS NULL", unsafe},
 	})
 }

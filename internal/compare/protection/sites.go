@@ -66,7 +66,7 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 		Before: fmt.Sprintf("%s was safe (%s)", is.Callee, proof.ID()), After: fmt.Sprintf("it is unknown (%s)", doubt.ID()),
 		Harm: proofs[proof.Code], Subject: is.Callee, Path: []Call{at(is.Site)}, Former: []Call{at(proof.Pos)},
 	}
-	settles := slices.Contains([]verdict.Code{verdict.AckAfterEffects, verdict.MarkAfterPublish, verdict.Relayed}, proof.Code)
+	settles := proof.Code == verdict.AckAfterEffects || proof.Code == verdict.MarkAfterPublish || doubt.IsObserved
 	switch {
 	case len(is.Handlers) > len(was.Handlers): // the doubt may be about a new caller
 		l.IsNote = true
@@ -87,7 +87,7 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 	case l.IsNote: // the message of any other finding keeps its codes, which users may match
 		l.Before, l.After = is.Callee+" was safe", "it is not checked ("+doubt.Code.Description()+")"
 	}
-	if proof.Code == verdict.MarkAfterPublish && !l.IsNote { // the fault of another relay does not explain it
+	if proof.Code != verdict.Relayed && !l.IsNote { // the fault of another relay does not explain it
 		l.InRelay = false
 	}
 	for _, pos := range is.Calls {

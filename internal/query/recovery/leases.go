@@ -113,7 +113,9 @@ func (s *Steps) reclaimers(claim Statement, isLast bool) []Statement {
 		case isLast && !other.Changes() && !s.index.SendsRows(other): // it only looks at them
 			return false
 		}
-		return s.findsClaimed(other, claim)
+		// The mark of a row may check its owner too, and its key may have any name.
+		isOwnMark := func(m Statement) bool { return m.Is(other) && !s.mayMarkOthers(m) }
+		return s.findsClaimed(other, claim) && !slices.ContainsFunc(s.Updates(), isOwnMark)
 	})
 }
 
