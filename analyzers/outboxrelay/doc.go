@@ -1,9 +1,8 @@
 // Package outboxrelay reports relays that repeat, lose or skip events, and outbox and
 // inbox tables that are not maintained.
 //
-// An outbox is a table of events that wait to be sent. Its relay selects the waiting rows,
-// publishes them, and marks them as sent or deletes them. It must deliver every row, even
-// if several instances run and any of them can crash.
+// An outbox is a table of unsent events. Its relay publishes each row, then marks or deletes it.
+// It must lose none, even if any of its instances crashes.
 //
 //	if _, err := o.db.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {
 //		return err
