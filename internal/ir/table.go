@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -321,7 +322,12 @@ func compareStems(a, b string) Sameness {
 }
 
 // tableStem maps a table and the type of its rows to one string, as it does order_records and OrderRecord.
-func tableStem(name string) string {
+func tableStem(name string) string { return memo.Get(&tableStems, name, computeTableStem) }
+
+// tableStems caches tableStem, which each comparison of two statements needs.
+var tableStems memo.Map[string, string]
+
+func computeTableStem(name string) string {
 	singular := heuristic.NormalizeColumn(name)
 	if rest, ok := strings.CutSuffix(singular, "ies"); ok {
 		singular = rest + "y"
@@ -330,34 +336,22 @@ func tableStem(name string) string {
 	return cmp.Or(strings.TrimRight(entity, "iesy"), entity)
 }
 
-// A TableSet is a set of tables, under their [TableID.Keys]. The zero value is empty.
-type TableSet struct{ byKey map[string][]TableID }
+// A TableSet is a set of tables. The zero value is empty.
+type TableSet struct{ members tableList }
 
 // Add adds t, which may be unknown.
 func (s *TableSet) Add(t TableID) {
-	if s.byKey == nil {
-		s.byKey = map[string][]TableID{}
-	}
-	for _, key := range t.Keys() {
-		if !slices.Contains(s.byKey[key], t) {
-			s.byKey[key] = append(s.byKey[key], t)
-		}
+	if !s.members.hasNear(t, func(member TableID) bool { return member == t }) {
+		s.members.add([]TableID{t})
 	}
 }
 
 // Has reports whether a member of s [TableID.IsLikelyOrBothUnknown] t.
-func (s TableSet) Has(t TableID) bool {
-	return slices.ContainsFunc(t.Keys(), func(key string) bool { return slices.ContainsFunc(s.byKey[key], t.IsLikelyOrBothUnknown) })
-}
+func (s TableSet) Has(t TableID) bool { return s.members.hasNear(t, t.IsLikelyOrBothUnknown) }
 
 // Any reports whether a member of s satisfies f.
 func (s TableSet) Any(f func(TableID) bool) bool {
-	for _, tables := range s.byKey {
-		if slices.ContainsFunc(tables, f) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.members.tables, func(table []TableID) bool { return f(table[0]) })
 }
 
 // A TableMap holds values by table. The zero value is empty.
@@ -383,7 +377,7 @@ func (m *TableMap[V]) Find(table []TableID) (values []V) {
 // IsEmpty reports whether m has no values.
 func (m *TableMap[V]) IsEmpty() bool { return len(m.values) == 0 }
 
-// A tableList is the part of a [TableMap] that is not generic, and so is compiled only once.
+// A tableList indexes tables by their [TableID.Keys]. It is not generic, and so is compiled only once.
 type tableList struct {
 	tables [][]TableID
 	byKey  map[string][]int
@@ -409,4 +403,16 @@ func (l *tableList) find(table []TableID) (indices []int) {
 	}
 	slices.Sort(indices)
 	return slices.DeleteFunc(slices.Compact(indices), func(i int) bool { return CompareTables(l.tables[i], table) < LikelySame })
+}
+
+// hasNear reports whether match holds for an identity of a table that shares a key with t.
+func (l *tableList) hasNear(t TableID, match func(TableID) bool) bool {
+	for _, key := range t.Keys() {
+		for _, i := range l.byKey[key] {
+			if slices.ContainsFunc(l.tables[i], match) {
+				return true
+			}
+		}
+	}
+	return false
 }
