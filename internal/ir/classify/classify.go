@@ -142,7 +142,9 @@ func applyWrite(e *ir.Effect, s *sqltext.Statement) {
 	if s.Verb == sqltext.VerbUpdate {
 		LabelByName(e, heuristic.HeartbeatUpdate(s.Set))
 	}
-	if heuristic.OutboxTable.Matches(s.Table) && !IsRelayLocks(s.Table) || HasRouterColumns(s) {
+	isNamedOutbox := heuristic.OutboxTable.Matches(s.Table) && !IsRelayLocks(s.Table) // the locks of a relay hold no events
+	feedsRouter := HasRouterColumns(s)                                                // Debezium reads a table of any name
+	if isNamedOutbox || feedsRouter {
 		OutboxWrite(e, "")
 	}
 }

@@ -11,32 +11,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
-// OrderColumns is a set of columns and fields that the program compares by order. It holds
-// the tables of each.
-type OrderColumns map[orderColumn]ir.TableSet
+// OrderColumns holds the columns and fields whose order matters to the program.
+type OrderColumns struct{ compared, increasing columnSet }
 
-type orderColumn struct {
-	name      string // normalized
-	increases bool
-}
-
-// Has reports whether the set contains the column of table. A field of that name whose table is not
-// known does not count, since many tables have a column such as cancelled_at.
+// Has reports whether the program compares the column of table by order.
+// A field of that name whose table is not known does not count, since
+// many tables have a column such as cancelled_at.
 func (o OrderColumns) Has(table ir.TableID, column string) bool {
-	return o[orderColumn{name: heuristic.NormalizeColumn(column)}].Has(table)
+	return o.compared.has(table, column)
 }
 
 // Increases reports whether some write keeps the greater of the old and new values
 // of column.
 func (o OrderColumns) Increases(table ir.TableID, column string) bool {
-	return o[orderColumn{name: heuristic.NormalizeColumn(column), increases: true}].Has(table)
+	return o.increasing.has(table, column)
 }
 
-func (o OrderColumns) add(table ir.TableID, column orderColumn) {
-	if column.name = heuristic.NormalizeColumn(column.name); column.name != "" {
-		tables := o[column]
+// A columnSet holds the tables of each normalized column name.
+type columnSet map[string]ir.TableSet
+
+func (s columnSet) has(table ir.TableID, column string) bool {
+	return s[heuristic.NormalizeColumn(column)].Has(table)
+}
+
+func (s columnSet) add(table ir.TableID, column string) {
+	if column = heuristic.NormalizeColumn(column); column != "" {
+		tables := s[column]
 		tables.Add(table)
-		o[column] = tables
+		s[column] = tables
 	}
 }
 
@@ -74,7 +76,7 @@ func countColumns(reads []valueflow.Read) int {
 // such as with < or time.Time.Before, in the store of package home. A comparison with the
 // clock does not count: it takes the age of a cache entry or lease, which starts at the write.
 func (fd *writeFinder) ComparedColumns(home string) OrderColumns {
-	out := OrderColumns{}
+	out := OrderColumns{compared: columnSet{}, increasing: columnSet{}}
 	for f := range fd.prog.IR.All() {
 		if !fd.SharesStore(home, f.Package) {
 			continue
@@ -82,7 +84,7 @@ func (fd *writeFinder) ComparedColumns(home string) OrderColumns {
 		for i := range f.Blocks {
 			if branch := f.Blocks[i].DataTest(); branch != nil && branch.ComparesTimes && !branch.From.Flatten().Sources.Has(ir.FromNondeterministic) {
 				for _, r := range fd.comparedReads(f, branch) {
-					out.add(r.KnownTable(), orderColumn{name: r.Field})
+					out.compared.add(r.KnownTable(), r.Field)
 				}
 			}
 		}
@@ -101,7 +103,7 @@ func (fd *writeFinder) addOrderComparisons(f *ir.Func, e *ir.Effect, out OrderCo
 	}
 	for _, c := range slices.Concat(e.Statement.Set, e.Statement.ConflictSet) {
 		if c.From == sqltext.FromExpr && (c.Ref == "greatest" || c.Ref == "max") {
-			out.add(e.KnownTable(), orderColumn{name: c.Name, increases: true})
+			out.increasing.add(e.KnownTable(), c.Name)
 		}
 	}
 	for _, c := range e.Statement.Compared {
@@ -111,7 +113,7 @@ func (fd *writeFinder) addOrderComparisons(f *ir.Func, e *ir.Effect, out OrderCo
 				continue
 			}
 			for _, t := range append([]string{e.Statement.Table}, e.Statement.Tables...) {
-				out.add(ir.TableNamed(t), orderColumn{name: c.Name})
+				out.compared.add(ir.TableNamed(t), c.Name)
 			}
 		}
 	}

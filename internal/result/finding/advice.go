@@ -42,9 +42,7 @@ func (f *Finding) Suggest() hint.Text {
 		return text.Say(": run ").Quote(f.Command("-fix"))
 	case len(f.Fixes) > 0:
 		return text.Say(": run ").Quote(f.Command("-fix", "-unsafe-fixes")).Say(" and review the fix")
-	case f.Category == BaselineCategory: // its advice is a command
-		return text
-	case f.Category == RemovedCategory: // the earlier revision is its plan
+	case f.Category == BaselineCategory, f.Category == RemovedCategory: // these have no plan
 		return text
 	default:
 		return text.Say(": ").Quote(f.Command("-plan")).Say(" lists the steps")

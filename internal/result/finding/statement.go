@@ -163,7 +163,8 @@ func (s *Statement) names(other *Statement, subject string) bool {
 }
 
 // ShareStatements gives f, which stands for the same finding of several services, the statements that
-// remove all of those. A setting does so only if they have one settings file; otherwise it only touches f.
+// remove all of those. A setting does so only if they have one settings file. A statement that would
+// leave the finding of some service is not offered, and goes to f.Touched.
 func (f *Finding) ShareStatements(alike []Finding) {
 	f.Statements, f.Touched = nil, nil
 	for i, each := range alike {
