@@ -24,6 +24,18 @@ func Fork(a, b []Call) int {
 	return -1
 }
 
+// ConstantArgs returns the constant arguments of the calls, as they are written in Go.
+func ConstantArgs(calls []Call) (list []string) {
+	for _, at := range calls {
+		for _, arg := range at.Node.Args {
+			if arg != nil && arg.Kind == ValueConst {
+				list = append(list, arg.Name)
+			}
+		}
+	}
+	return list
+}
+
 // CommonPrefix returns the number of calls with which both paths begin, and whether they
 // continue with different calls of one function.
 func CommonPrefix(a, b []Call) (level int, forks bool) {

@@ -40,7 +40,7 @@ func (s *Step) markedBy() Sequel {
 	return s.Sequels[slices.IndexFunc(s.Sequels, func(q Sequel) bool { return q.Role == mark })]
 }
 
-// sharesRelay reports whether two sends may belong to one relay, which the function that marks their rows identifies.
+// sharesRelay reports whether two sends may belong to one relay: one package marks their rows with the same operation.
 func (l located) sharesRelay(other located) bool {
 	a, b := l.step.markedBy(), other.step.markedBy()
 	return a.Name == b.Name && a.At.Package == b.At.Package
@@ -81,13 +81,10 @@ func stoppedRelays(old, now []Flow) []Loss {
 // kindOfMark computes [Step.Marks] for the write at the end of path.
 func (x *extractor) kindOfMark(path []ir.Call) recovery.MarkKind {
 	isElsewhere := func(c ir.Call) bool { return !slices.Contains(path, c) }
-	for _, c := range path {
-		for _, r := range x.relays[c.Func] {
-			for _, m := range r.Marks() {
-				if !slices.ContainsFunc(m.Path, isElsewhere) {
-					return x.Recovery.StepsOf(r).KindOf(m)
-				}
-			}
+	isOnPath := func(m recovery.Statement) bool { return !slices.ContainsFunc(m.Path, isElsewhere) }
+	for _, r := range x.relaysOn(path) {
+		if i := slices.IndexFunc(r.Marks(), isOnPath); i >= 0 {
+			return x.Recovery.StepsOf(r).KindOf(i)
 		}
 	}
 	return recovery.OtherMark
@@ -108,7 +105,7 @@ func (f *Flow) marks(table string, kinds ...recovery.MarkKind) (steps []*Step) {
 func (c *comparison) compareMarks() {
 	for i := range c.now.Steps {
 		is := &c.now.Steps[i]
-		if is.Marks < recovery.MarksGroup {
+		if !is.Marks.MayCoverUnsent() {
 			continue
 		}
 		gained := func(kinds ...recovery.MarkKind) int {

@@ -156,7 +156,15 @@ func (x *extractor) isRelayed(path []ir.Call) bool {
 	marks := func(r *recovery.Relay) bool {
 		return isActive(path, r.Func) && slices.ContainsFunc(r.Marks(), func(s recovery.Statement) bool { return s.Leaf() == last(path) })
 	}
-	return slices.ContainsFunc(path, func(c ir.Call) bool { return slices.ContainsFunc(x.relays[c.Func], marks) })
+	return slices.ContainsFunc(x.relaysOn(path), marks)
+}
+
+// relaysOn returns the relays of the functions on path, outermost first.
+func (x *extractor) relaysOn(path []ir.Call) (relays []*recovery.Relay) {
+	for _, c := range path {
+		relays = append(relays, x.relays[c.Func]...)
+	}
+	return relays
 }
 
 func (b *builder) addKeyAccess(path []ir.Call) {

@@ -291,11 +291,7 @@ func (s *Steps) marksFailureAsSent(send Query, mark Statement) bool {
 	case s.checkMark(send, mark).Fault != MarksAfterFailure:
 		return false
 	}
-	isSame := func(other Statement) bool {
-		return other.Deletes() == mark.Deletes() && slices.EqualFunc(s.assignments(other), s.assignments(mark), func(a, b valueflow.Assignment) bool {
-			return a.Name == b.Name && a.From == b.From && slices.Equal(a.Consts, b.Consts)
-		})
-	}
+	isSame := func(other Statement) bool { return s.assignsAlike(other, mark) }
 	mayMeanSent := func(other Statement) bool {
 		return !slices.Equal(other.Path, mark.Path) && !isUpkeep(other) && !s.countsAttempts(other) && s.Transition(s.Reads[0], other) != StillSelected
 	}

@@ -29,6 +29,7 @@ type Steps struct {
 	index        *Index
 	writes       func() orderedWrites
 	commitStates memo.Map[commitQuestion, commitState]
+	markKinds    memo.Map[int, MarkKind]
 }
 
 type orderedWrites struct{ claims, updates []Statement }

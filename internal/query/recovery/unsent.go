@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -30,8 +31,21 @@ const (
 	MarksFailed  // a row whose send has failed
 )
 
-// KindOf returns the kind of one of the marks of s.
-func (s *Steps) KindOf(mark Statement) MarkKind {
+// MayCoverUnsent reports whether such a mark is seen to admit a row that was not sent.
+func (k MarkKind) MayCoverUnsent() bool {
+	switch k {
+	case MarksGroup, MarksRange, MarksSkipped, MarksInvalid, MarksFailed:
+		return true
+	}
+	return false
+}
+
+// KindOf returns the kind of s.Marks()[i]. Each entry point that reaches the relay asks again.
+func (s *Steps) KindOf(i int) MarkKind {
+	return memo.Get(&s.markKinds, i, func(i int) MarkKind { return s.findKind(s.Marks()[i]) })
+}
+
+func (s *Steps) findKind(mark Statement) MarkKind {
 	if s.hasTooManyPairs() || !s.completes(mark) {
 		return OtherMark
 	}
@@ -95,6 +109,8 @@ func (s *Steps) followsSomeFailures(send Query, mark Statement) bool {
 //
 //	WHERE sent_at IS NULL
 //	WHERE id <= $1
+//
+// Those may be just the rows that were sent. Only [Steps.marksAllWaiting] shows that they are not.
 func (s *Steps) picksByRange(mark Statement) bool {
 	filter, sql := store.FilterOf(mark.Effect), mark.Effect.Statement
 	mayNameRows := func(c store.Comparison) bool {
@@ -112,23 +128,17 @@ func (s *Steps) picksByRange(mark Statement) bool {
 
 // storesSame reports whether nothing in the row tells a from b.
 func (s *Steps) storesSame(a, b Statement) bool {
-	isSame := func(x, y valueflow.Assignment) bool {
-		return x.Name == y.Name && x.From == y.From && slices.Equal(x.Consts, y.Consts) && len(x.Consts) <= 1
-	}
-	return a.Deletes() == b.Deletes() && slices.EqualFunc(s.assignments(a), s.assignments(b), isSame) &&
-		slices.Equal(constantsTo(a), constantsTo(b)) // a helper may choose its statement by them
+	hasChoice := func(set valueflow.Assignment) bool { return len(set.Consts) > 1 }
+	helperArgs := func(m Statement) []string { return ir.ConstantArgs(m.Path[:len(m.Path)-1]) } // they may choose the statement
+	return s.assignsAlike(a, b) && !slices.ContainsFunc(s.assignments(a), hasChoice) && slices.Equal(helperArgs(a), helperArgs(b))
 }
 
-// constantsTo returns the constant arguments of the helpers that lead to m.
-func constantsTo(m Statement) (list []string) {
-	for _, at := range m.Path[:len(m.Path)-1] {
-		for _, arg := range at.Node.Args {
-			if arg != nil && arg.Kind == ir.ValueConst {
-				list = append(list, arg.Name)
-			}
-		}
+// assignsAlike reports whether a and b both delete, or set the same columns from the same possible values.
+func (s *Steps) assignsAlike(a, b Statement) bool {
+	isAlike := func(x, y valueflow.Assignment) bool {
+		return x.Name == y.Name && x.From == y.From && slices.Equal(x.Consts, y.Consts)
 	}
-	return list
+	return a.Deletes() == b.Deletes() && slices.EqualFunc(s.assignments(a), s.assignments(b), isAlike)
 }
 
 // endsRow reports whether claim is on a branch that never gets to send:

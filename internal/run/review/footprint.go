@@ -28,7 +28,9 @@ func (r *Run) SetFootprints(sites []verdict.Result) {
 		for _, p := range c.pathsOf(r.withBothHalves(*s)) {
 			work = append(work, workOf(p.last().Node)...)
 			if s.Kind == verdict.Publish {
-				constants = append(constants, constantsOn(p)...)
+				for _, arg := range ir.ConstantArgs(p) {
+					constants = append(constants, strings.Trim(arg, `"`))
+				}
 			}
 			for _, o := range c.operations([]path{p}) {
 				columns = slices.Concat(columns, o.sets, o.adds)
@@ -47,17 +49,6 @@ func (r *Run) SetFootprints(sites []verdict.Result) {
 			s.Footprint.Entries, s.Footprint.Callers = entries[f], callers[f]
 		}
 	}
-}
-
-func constantsOn(p path) (list []string) {
-	for _, call := range p {
-		for _, arg := range call.Node.Args {
-			if arg != nil && arg.Kind == ir.ValueConst {
-				list = append(list, strings.Trim(arg.Name, `"`))
-			}
-		}
-	}
-	return list
 }
 
 // withBothHalves adds the calls of its finding to s, such as the write before a publish.
