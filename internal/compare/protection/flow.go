@@ -144,8 +144,8 @@ type Outcomes struct {
 	IsForwarded bool
 	// IsDiscarded reports whether its failure always makes the handler tell the broker to give up the message.
 	IsDiscarded bool
-	// InOutage says whether a handler gives up its message, with no copy kept, if the step meets an outage.
-	InOutage fate
+	// InOutage says what a handler does with its message if the step meets an outage.
+	InOutage outageFate
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
 	Unaware int
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether

@@ -25,7 +25,7 @@ func LostAlready(old, now []Flow) func(pos token.Position) bool {
 					return false
 				case old[i].Entry != f.Entry && hasEntry(now, old[i].Entry): // it only resembles a handler that is still there
 					return false
-				case old[i].Steps[steps().backward[k]].InOutage == runs:
+				case old[i].Steps[steps().backward[k]].InOutage == alwaysLost:
 					found = true
 				case old[i].Steps[steps().backward[k]].InOutage < s.InOutage:
 					return false

@@ -16,6 +16,21 @@ import (
 // This file finds the failures that no longer lead to another delivery, although they are not acknowledged.
 // earlyack takes such code to be deliberate, but here the previous revision retried.
 
+// An outageFate says whether a message is given up, with no copy kept. A greater value is worse.
+type outageFate uint8
+
+const (
+	noMessage outageFate = iota // no handler waits for the step
+	alwaysKept
+	mayBeLost
+	sometimesLost
+	alwaysLost
+)
+
+var outageFates = [...]outageFate{
+	outcome.Never: alwaysKept, outcome.Unknown: mayBeLost, outcome.Sometimes: sometimesLost, outcome.Always: alwaysLost,
+}
+
 // setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, InOutage and Unaware, once the sequels and flaws of o are set.
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
@@ -24,7 +39,7 @@ func (b *builder) setFateOfMessage(o *occurrence) {
 		o.IsKept, o.IsDiscarded = isKept && o.InSettlement == "", isDiscarded
 	}
 	if path := b.fromHandler(o.path); o.Handled && o.Role != reject && path != nil {
-		o.InOutage = fates[b.messages.DropsInOutage(path)]
+		o.InOutage = outageFates[b.messages.DropsInOutage(path)]
 	}
 	publishesAfterError := func(next *occurrence) bool { return next.Role == publish && cfg.OnErrorPath(next.path) }
 	if o.Handled && slices.ContainsFunc(b.steps, publishesAfterError) {
@@ -145,7 +160,7 @@ func (c *comparison) compareRetries(was, is *Step) {
 func (c *comparison) compareOutages(was, is *Step) {
 	isAboutStep := func(l Loss) bool { return l.Rule == rulename.EarlyAck && slices.Equal(l.Path, c.now.callsOf(is)) }
 	switch {
-	case was.InOutage != skipped, is.InOutage != sometimes, !c.old.retries(was):
+	case was.InOutage != alwaysKept, is.InOutage != sometimesLost, !c.old.retries(was):
 	case !is.Role.isEffect(), is.Auxiliary: // the work may be done without it
 	case slices.ContainsFunc(c.losses, isAboutStep):
 	default:

@@ -46,50 +46,35 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 	if i < 0 || is.Verdict != verdict.Unknown || is.Suppressed {
 		return Loss{}, false
 	}
-	switch is.Reasons[0].Code {
-	case verdict.Unreachable, verdict.UnlockedGuard: // the feature is gone, or checkthenact judges the new guard
-		return Loss{}, false
-	case verdict.AuxiliaryName:
-		if is.Kind == verdict.Ack { // the handler has gained a log or an inbox; compareSequels covers the steps that it had
-			return Loss{}, false
-		}
-	}
-	if was.Reasons[i].Code == verdict.Relayed && !is.Reasons[0].IsObserved { // publishoutsidetx has the same doubt
+	proof, doubt := was.Reasons[i], is.Reasons[0]
+	if needsNoReport(is.Kind, proof, doubt) {
 		return Loss{}, false
 	}
 	at := func(pos token.Position) Call {
 		return Call{is.Package, ir.DeclaredName(is.Function), ir.Position{File: pos.Filename, Line: pos.Line, Col: pos.Column}, pos.IsValid()}
 	}
-	proof, doubt := was.Reasons[i], is.Reasons[0]
 	l := Loss{
-		Rule: is.Rule, IsGeneral: true, InRelay: doubt.Code == verdict.RelayUnresolved,
-		Before: fmt.Sprintf("%s was safe (%s)", is.Callee, proof.ID()), After: fmt.Sprintf("it is unknown (%s)", doubt.ID()),
+		Rule: is.Rule, IsGeneral: true, Before: is.Callee + " was safe",
 		Harm: proofs[proof.Code], Subject: is.Callee, Path: []Call{at(is.Site)}, Former: []Call{at(proof.Pos)},
 	}
 	settles := proof.Code == verdict.AckAfterEffects || proof.Code == verdict.MarkAfterPublish || doubt.IsObserved
 	switch {
 	case len(is.Handlers) > len(was.Handlers): // the doubt may be about a new caller
-		l.IsNote = true
+		l.describeDoubt(doubt)
 	case proof.Code == verdict.MarkAfterPublish && doubt.Code == verdict.CategoryOff: // the rule has found a fault
 		settles = false
+		l.describeLostProof(proof, doubt)
+	case settles && showsLoss(doubt) && !gainsWork:
+		l.describeLostMessage(doubt)
 	case settles: // a new step may be optional, or a dead letter
-		l.IsNote = gainsWork || !showsLoss(doubt)
+		l.describeDoubt(doubt)
 	case is.Triage == verdict.Unread, !slices.Contains(unprotected, doubt.Code): // the protection may remain
-		l.IsNote = true
+		l.describeDoubt(doubt)
+	default:
+		l.describeLostProof(proof, doubt)
 	}
-	switch {
-	case settles && !l.IsNote && doubt.Code == verdict.ErrorIgnored:
-		l.Before, l.After = is.Callee+" was safe", "it follows an ignored failure ("+cmp.Or(doubt.Detail, is.Callee)+")"
-	case settles && !l.IsNote && doubt.IsObserved:
-		l.Before, l.After = is.Callee+" was safe", doubt.Detail
-	case settles && !l.IsNote:
-		l.Before, l.After = is.Callee+" was safe", "it is not ("+doubt.Code.Description()+")"
-	case l.IsNote: // the message of any other finding keeps its codes, which users may match
-		l.Before, l.After = is.Callee+" was safe", "it is not checked ("+doubt.Code.Description()+")"
-	}
-	if proof.Code != verdict.Relayed && !l.IsNote { // the fault of another relay does not explain it
-		l.InRelay = false
-	}
+	isOwnFault := proof.Code != verdict.Relayed && !l.IsNote // the fault of another relay does not explain it
+	l.InRelay = doubt.Code == verdict.RelayUnresolved && !isOwnFault
 	for _, pos := range is.Calls {
 		l.Related = append(l.Related, at(pos))
 	}
@@ -100,4 +85,40 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 		l.Table = work[0].Object
 	}
 	return l, true
+}
+
+// needsNoReport reports whether a doubt that replaces a proof is harmless, or is reported elsewhere.
+func needsNoReport(site verdict.Kind, proof, doubt verdict.Reason) bool {
+	switch {
+	case doubt.Code == verdict.Unreachable: // the feature is gone
+		return true
+	case doubt.Code == verdict.UnlockedGuard: // checkthenact judges the new guard
+		return true
+	case doubt.Code == verdict.AuxiliaryName && site == verdict.Ack:
+		// The handler has gained a log or an inbox. compareSequels covers the steps that it had.
+		return true
+	}
+	return proof.Code == verdict.Relayed && !doubt.IsObserved // publishoutsidetx has the same doubt
+}
+
+// describeDoubt makes l a note that its site is no longer checked.
+func (l *Loss) describeDoubt(doubt verdict.Reason) {
+	l.IsNote, l.After = true, "it is not checked ("+doubt.Code.Description()+")"
+}
+
+// describeLostProof names both reasons by their codes, which users may match.
+func (l *Loss) describeLostProof(proof, doubt verdict.Reason) {
+	l.Before, l.After = fmt.Sprintf("%s (%s)", l.Before, proof.ID()), fmt.Sprintf("it is unknown (%s)", doubt.ID())
+}
+
+// describeLostMessage says how an acknowledgement or a relay loses a message; see [showsLoss].
+func (l *Loss) describeLostMessage(doubt verdict.Reason) {
+	switch {
+	case doubt.Code == verdict.ErrorIgnored:
+		l.After = "it follows an ignored failure (" + cmp.Or(doubt.Detail, l.Subject) + ")"
+	case doubt.IsObserved:
+		l.After = doubt.Detail
+	default:
+		l.After = "it is not (" + doubt.Code.Description() + ")"
+	}
 }
