@@ -63,11 +63,12 @@ type comparison struct {
 	losses []Loss
 }
 
-// Compare returns the protections of old that now lacks. A loss in shared code is listed for each flow.
+// Losses returns the protections that the change removes. A loss in shared code is listed for each flow.
 // It stops early if ctx is done.
-func Compare(ctx context.Context, old, now []Flow) []Loss {
+func (ch *Change) Losses(ctx context.Context) []Loss {
+	old, now := ch.old, ch.now
 	losses := stoppedRelays(old, now)
-	for i, j := range matchFlows(old, now).forward {
+	for i, j := range ch.flows().forward {
 		if ctx.Err() != nil {
 			return nil
 		}

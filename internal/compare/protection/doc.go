@@ -8,7 +8,7 @@
 // changes no row. Inlining makes them independent of how the code is divided into functions,
 // and needs no handler.
 //
-// [Compare] pairs the flows and steps of two revisions by operation and table. Names only
+// A [Change] pairs the flows and steps of two revisions by operation and table. Names only
 // break ties. It returns a [Loss] for each fact that a remaining step has lost, unless the
 // step has gained a protection of the same purpose.
 //

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // A matching pairs the elements of two revisions by index. An element without a partner has -1.
@@ -107,6 +108,20 @@ func matchSteps(old, now *Flow) matching {
 	}
 	m.pair(withoutTable(old), withoutTable(now), false)
 	return m
+}
+
+// A Change holds the flows of two revisions. It pairs them once for all questions, since that is costly.
+type Change struct {
+	old, now []Flow
+	flows    func() matching
+	dropped  func() map[*Step]bool // see stillDropped
+}
+
+// NewChange returns the change from old to now, which must not be modified afterwards.
+func NewChange(old, now []Flow) *Change {
+	ch := &Change{old: old, now: now, flows: sync.OnceValue(func() matching { return matchFlows(old, now) })}
+	ch.dropped = sync.OnceValue(ch.stillDropped)
+	return ch
 }
 
 // matchFlows pairs the flows of two revisions.

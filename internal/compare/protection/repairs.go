@@ -210,9 +210,10 @@ func ClaimsWriteOutsideTx(flows []Flow, pos token.Position) bool {
 // could be acknowledged, now leaves the message with its sender.
 // A step whose error is dropped again further down, at one of others, is left to that finding.
 // Nor does a step count whose error never got to that call in the old revision; see [Retry.Caveats].
-func RetriesFailure(old, now []Flow, pos token.Position, others []token.Position) (found bool) {
+func (ch *Change) RetriesFailure(pos token.Position, others []token.Position) (found bool) {
+	old, now := ch.old, ch.now
 	isHandled := slices.ContainsFunc(stepsAt(old, pos), func(l located) bool { return l.step.Handled })
-	for i, j := range matchFlows(old, now).forward {
+	for i, j := range ch.flows().forward {
 		steps := stepsAt(old[i:i+1], pos)
 		onlyReads := !slices.ContainsFunc(steps, func(l located) bool { return l.step.Role != read })
 		seesAck := slices.ContainsFunc(steps, func(l located) bool { return l.step.hasAck() })
@@ -290,9 +291,9 @@ func (s *Step) mayForwardRequest() bool { return s.Role == publish && !s.Handled
 // RetriesAllWork reports whether, in the flows through a function, each failure of an effect
 // leaves the message with its sender. Logs and caches do not count. A step whose error a callee
 // dropped in the old revision too need only precede the acknowledgement.
-func RetriesAllWork(old, now []Flow, function string) (found bool) {
-	dropped := stillDropped(old, now)
-	for _, f := range now {
+func (ch *Change) RetriesAllWork(function string) (found bool) {
+	dropped := ch.dropped()
+	for _, f := range ch.now {
 		if !slices.ContainsFunc(f.Calls, func(c Call) bool { return c.Package+"."+c.Function == function }) {
 			continue
 		}
@@ -310,10 +311,11 @@ func RetriesAllWork(old, now []Flow, function string) (found bool) {
 }
 
 // stillDropped returns the steps of now whose error a callee of the handler drops in both revisions.
-func stillDropped(old, now []Flow) map[*Step]bool {
+func (ch *Change) stillDropped() map[*Step]bool {
+	old, now := ch.old, ch.now
 	dropped := map[*Step]bool{}
 	isDropped := func(s Step) bool { return s.Unaware > 0 && !s.Auxiliary }
-	for i, j := range matchFlows(old, now).forward {
+	for i, j := range ch.flows().forward {
 		if j < 0 || !slices.ContainsFunc(old[i].Steps, isDropped) {
 			continue
 		}

@@ -27,9 +27,10 @@ type Retry struct {
 // RetryOf returns the Retry for a finding at pos, a call in the old revision. It has the steps
 // that this call led to or acknowledged, as far as the new revision still has them.
 // acks are the sites that have taken its place.
-func RetryOf(old, now []Flow, pos token.Position, acks []token.Position) Retry {
-	r := Retry{dropped: stillDropped(old, now)}
-	for i, j := range matchFlows(old, now).forward {
+func (ch *Change) RetryOf(pos token.Position, acks []token.Position) Retry {
+	old, now := ch.old, ch.now
+	r := Retry{dropped: ch.dropped()}
+	for i, j := range ch.flows().forward {
 		lost := stepsAckedAt(old[i:i+1], []token.Position{pos})
 		if len(lost) == 0 || j < 0 {
 			continue

@@ -86,11 +86,10 @@ func (r *revision) addsCallOf(f *finding.Finding) bool {
 		slices.ContainsFunc(f.ServiceCalls, func(c finding.ServiceCall) bool { return r.adds(c.Pos) })
 }
 
-// newCalls is like [revision.newCalls] for all the revisions of c. It omits the calls that a comment
-// accepts, and reports whether there are any.
-func (c *comparison) newCalls(cfg Config, now *Result, pairs match.Pairing, i int) (open []newCall, hasAccepted bool) {
-	f := &now.Findings[i]
-	for _, call := range c.base.newCalls(f, pairs, i) {
+// openCalls returns those of the new calls of f for which the change must answer. It omits the calls
+// that a comment accepts, and reports whether there are any.
+func (c *comparison) openCalls(cfg Config, now *Result, f *finding.Finding, calls []newCall) (open []newCall, hasAccepted bool) {
+	for _, call := range calls {
 		at := now.findingAt(*f, call.pos)
 		switch {
 		case c.mayLackFindings(cfg, call.pos.Filename): // the base may have had this caller

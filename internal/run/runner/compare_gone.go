@@ -102,11 +102,11 @@ func (res *Result) retriesNow(base *revision, f *finding.Finding, fate match.Fat
 	case !isAboutOtherStep(fate):
 		return false
 	case f.Category == category.OnFailure:
-		return protection.RetriesFailure(base.facts.Flows, res.facts.Flows, f.Pos, base.droppedErrors())
+		return base.changeTo(res).RetriesFailure(f.Pos, base.droppedErrors())
 	}
 	// The acknowledgement came too early. Now the only doubt is about a dropped error.
 	dropsError := fate.Code == verdict.AuxiliaryName || fate.Code == verdict.ErrorIgnored
-	return dropsError && protection.RetriesAllWork(base.facts.Flows, res.facts.Flows, fate.Function)
+	return dropsError && base.changeTo(res).RetriesAllWork(fate.Function)
 }
 
 // isAboutOtherStep reports whether the reason why an earlyack finding is not proven repaired may

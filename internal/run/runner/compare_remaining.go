@@ -29,7 +29,8 @@ type Remaining struct {
 }
 
 // addRemaining lists the findings of the base that survive although their code was edited, or their repair is required.
-func (res *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing) {
+// callers holds the new calls of each finding.
+func (res *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing, callers [][]newCall) {
 	diff := newDiffReader(c.base.Revision)
 	oldSites, sites := c.base.comparableSites(), res.comparableSites()
 	for i, f := range res.Findings {
@@ -42,7 +43,7 @@ func (res *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing) 
 		case slices.Contains(c.required, fingerprint):
 		case cfg.ErrorsOnly && f.Tier != finding.Error:
 			continue
-		case len(c.base.newCalls(&f, pairs, i)) > 0: // the edit is a further caller, and no repair
+		case len(callers[i]) > 0: // the edit is a further caller, and no repair
 			continue
 		case was.Category != is.Category, !slices.Equal(was.Footprint.Effects, is.Footprint.Effects): // as by the edit of a constant
 		case res.editsPathOf(c.base, &f, is):
