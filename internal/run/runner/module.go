@@ -200,10 +200,9 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 		return nil, nil, err
 	}
 	cfg.progress("building the call graph")
-	program, errs, err := buildAroundPanics(cfg, res, set.Catalog)
+	program, errs, err := buildAroundPanics(cfg, j, res, set.Catalog)
 	if err != nil {
 		return nil, nil, err
 	}
-	program.IR.Large = j.isLarge(cfg)
 	return &Module{set, res, program, j}, slices.Concat(res.Errors, errs), nil
 }

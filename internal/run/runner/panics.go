@@ -25,10 +25,10 @@ func (res *Result) analyzeAroundPanics(ctx context.Context, cfg Config, j job, s
 }
 
 // buildAroundPanics is buildProgram under [crash.Retry].
-func buildAroundPanics(cfg Config, res *load.Result, cat *catalog.Catalog) (program *engine.Result, failed []load.Error, err error) {
+func buildAroundPanics(cfg Config, j job, res *load.Result, cat *catalog.Catalog) (program *engine.Result, failed []load.Error, err error) {
 	program, err = crash.Retry(func(omitted crash.Omissions) (program *engine.Result, err error) {
 		cfg.omitted = omitted
-		program, failed, err = buildProgram(cfg, res, cat)
+		program, failed, err = buildProgram(cfg, j, res, cat)
 		return program, err
 	})
 	return program, failed, err
