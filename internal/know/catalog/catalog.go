@@ -80,9 +80,6 @@ func (c *Catalog) SchemaPaths() (patterns []relpath.Pattern) {
 	return patterns
 }
 
-// Confirmed returns the functions under guesses.
-func (c *Catalog) Confirmed() []NamedSymbol { return c.confirmed }
-
 // Confirms reports whether the settings confirm what is guessed about a function.
 func (c *Catalog) Confirms(function Symbol) bool {
 	return slices.ContainsFunc(c.confirmed, func(n NamedSymbol) bool { return n.Symbol == function })

@@ -46,6 +46,9 @@ func (c *Catalog) Facts() (all []Fact) {
 	for i, p := range c.own.publishers {
 		function("publishers", p.NamedSymbol, func(c *Catalog) { drop(&c.own.publishers, i) })
 	}
+	for i, f := range c.confirmed {
+		function("guesses", f, func(c *Catalog) { drop(&c.confirmed, i) })
+	}
 	for i, t := range c.own.tables {
 		table("tables", Named{t.Name, t.Source}, func(c *Catalog) { drop(&c.own.tables, i) })
 	}

@@ -59,6 +59,8 @@ func Entries(m Module, sites []verdict.Result) (idle []Entry) {
 		switch {
 		case fact.Topic != nil:
 			e.Why, e.IsAbsent = c.topic(fact)
+		case fact.Key == "guesses":
+			e.Why, e.IsAbsent = c.guess(fact.Function), true
 		case fact.Function.Name != "":
 			e.Why, e.IsAbsent = c.function(fact)
 		case fact.Key == "tables" && !slices.Contains(unknownTables, fact.Named):
@@ -68,11 +70,6 @@ func Entries(m Module, sites []verdict.Result) (idle []Entry) {
 		}
 		if e.Why != "" {
 			idle = append(idle, e)
-		}
-	}
-	for _, entry := range m.Settings.Catalog.Confirmed() {
-		if why := c.guess(entry.Symbol); why != "" {
-			idle = append(idle, Entry{catalog.Named{Name: entry.Symbol.String(), Source: entry.Source}, why, true})
 		}
 	}
 	slices.SortStableFunc(idle, func(a, b Entry) int { return settings.CompareSources(a.Source, b.Source) })
