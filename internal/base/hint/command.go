@@ -10,6 +10,7 @@ package hint
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 	"unicode"
@@ -81,8 +82,9 @@ type Flags struct {
 
 // Line returns c as a line for a shell, with those of the flags that apply to it.
 func (f Flags) Line(c Command) string {
-	if c.Sub == Scaffold { // it takes neither settings nor rules
-		f = Flags{Shell: f.Shell, Dir: cmp.Or(c.Dir, f.Dir), Tags: f.Tags}
+	if c.Sub == Scaffold { // it takes no choice of rules
+		dir := cmp.Or(c.Dir, f.Dir)
+		f = Flags{Shell: f.Shell, Dir: dir, Tags: f.Tags, Config: f.ConfigFrom(dir)}
 	}
 	if len(c.Findings) > 0 {
 		c.Targets = slices.Concat(f.Patterns, c.Targets, c.Findings)
@@ -94,9 +96,7 @@ func (f Flags) Line(c Command) string {
 			words = append(words, flag, value)
 		}
 	}
-	if f.Shell.Dir != "" && f.Shell.Dir != f.Dir {
-		add("-C", f.Shell.Show(f.Dir))
-	}
+	add("-C", f.dirFromShell())
 	add("-tags", f.Tags)
 	add("-config", f.Config)
 	add("-enable", f.Enable...)
@@ -116,6 +116,31 @@ func (f Flags) Line(c Command) string {
 		words = append(words, target)
 	}
 	return strings.Join(slicex.Map(words, quote), " ")
+}
+
+// dirFromShell returns the value of -C, or "" if none is needed.
+func (f Flags) dirFromShell() string {
+	if f.Shell.Dir == "" || f.Shell.Dir == f.Dir {
+		return ""
+	}
+	return f.Shell.Show(f.Dir)
+}
+
+// ConfigFrom returns the value of -config that names the same file for a command that works in dir.
+func (f Flags) ConfigFrom(dir string) string {
+	if f.Config == "" || filepath.IsAbs(f.Config) {
+		return f.Config
+	}
+	file := filepath.Join(f.Dir, f.Config)
+	return relpath.Paths{Dir: dir, Root: filepath.Dir(file)}.Show(file)
+}
+
+// Go returns the start of a go command that works in the directory of the run.
+func (f Flags) Go() string {
+	if dir := f.dirFromShell(); dir != "" {
+		return "go -C " + quote(dir)
+	}
+	return "go"
 }
 
 // GoBuild returns the line that compiles the code which the run reads.

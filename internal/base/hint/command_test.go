@@ -34,8 +34,8 @@ func TestEachCommandGetsItsFlags(t *testing.T) {
 	for want, c := range map[string]Command{
 		`-C "my shop" -tags a -config c.yml -disable earlyack baseline -prune`: Baseline.With("-prune"),
 		`-C "my shop" -tags a -config c.yml -fix ./_old 3f9a61c0`:              Lint.With("-fix").For("3f9a61c0"),
-		`-C "my shop" -tags a scaffold inbox`:                                  Scaffold.With("inbox"),
-		`-tags a scaffold inbox`:                                               Scaffold.With("inbox").In(root),
+		`-C "my shop" -tags a -config c.yml scaffold inbox`:                    Scaffold.With("inbox"),
+		`-tags a -config "my shop/c.yml" scaffold inbox`:                       Scaffold.With("inbox").In(root),
 	} {
 		if got := flags.Line(c); got != "deliverylint "+want {
 			t.Errorf("got %s, want the arguments %s", got, want)

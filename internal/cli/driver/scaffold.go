@@ -36,7 +36,8 @@ Flags that are detected from the module if omitted:
 Other flags:
   -wire                put the outbox behind your publisher and start its relay
   -ignore-relays       wire although the module seems to have an outbox already
-  -tags list           build tags for -wire
+  -tags list           build tags for reading the module
+  -config file         settings for that, and for the commands that it suggests
   -dir dir             package directory (default ./outbox or ./inbox, or in
                        ./internal if a Dockerfile copies that by name); an
                        existing outbox is found, and with -force an inbox too
@@ -69,7 +70,9 @@ already has another outbox. Run it again to upgrade the generated files.
 // scaffoldOptions are the flags of a scaffold.
 type scaffoldOptions struct {
 	scaffold.Options
-	base, tags   string
+	base, tags string
+	// settingsFile is the value of -config, which place makes absolute.
+	settingsFile string
 	dryRun, wire bool
 	ignoreRelays bool
 	// defaultDir is set if -dir was not given, and the package is not placed in internal.
@@ -160,6 +163,7 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	set.BoolVar(&o.wire, "wire", false, "")
 	set.BoolVar(&o.ignoreRelays, "ignore-relays", false, "")
 	set.StringVar(&o.tags, "tags", "", "")
+	set.StringVar(&o.settingsFile, "config", "", "")
 	set.BoolVar(&o.Tests, "tests", false, "")
 	set.BoolVar(&o.Force, "force", false, "")
 	set.BoolVar(&o.dryRun, "dry-run", false, "")
@@ -179,7 +183,13 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 // place makes the folders absolute.
 func (o *scaffoldOptions) place(env Env) error {
 	o.base = resolve(env.Dir, o.base)
-	o.flags = runner.Config{Dir: filepath.Clean(o.base), ShellDir: env.Dir, Tags: o.tags}.Flags()
+	o.flags = runner.Config{Dir: filepath.Clean(o.base), ShellDir: env.Dir, Tags: o.tags, SettingsFile: o.settingsFile}.Flags()
+	if o.settingsFile != "" {
+		o.settingsFile = resolve(o.base, o.settingsFile)
+		if _, err := os.Stat(o.settingsFile); err != nil { // an inbox is written even if the analysis fails
+			return fmt.Errorf("-config: %w", err)
+		}
+	}
 	if o.Dir == "" {
 		dir, err := scaffold.DefaultDir(o.base, o.Kind, o.wire, o.Force)
 		if err != nil {

@@ -58,8 +58,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 		for _, line := range slices.Concat(warnings, declined.Obstacles) {
 			fmt.Fprintln(env.Stderr, o.shorten(line))
 		}
-		custom := o.flags.Line(hint.Scaffold.With("outbox", "-broker", "custom"))
-		return nil, fmt.Errorf("%w; to relay through a publisher of your own, run `%s` and call Enqueue", err, custom)
+		return nil, fmt.Errorf("%w; to relay through a publisher of your own, pass -broker custom in place of -wire, and call Enqueue", err)
 	}
 	if err != nil {
 		return nil, err
@@ -95,7 +94,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 }
 
 func (o *scaffoldOptions) moduleConfig(target scaffold.Target) runner.Config {
-	return runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags}
+	return runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags, SettingsFile: o.settingsFile}
 }
 
 // preview analyzes the module as plan would leave it, and returns its errors. It starts the notes

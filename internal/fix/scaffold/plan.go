@@ -190,10 +190,10 @@ func (p *Plan) MissingImports() []string {
 // the given flags.
 func (p *Plan) NextSteps(flags hint.Flags) string {
 	s := p.spec
-	steps := []string{"Run go mod tidy."}
+	steps := []string{"Run " + flags.Go() + " mod tidy."}
 	if added := p.module.newImports(p.Files); len(added) > 0 {
-		steps[0] = fmt.Sprintf("Run go mod tidy -go=%s, which fails rather than raise your go line. New imports:\n      %s",
-			p.module.file.Go.Version, strings.Join(added, "\n      "))
+		steps[0] = fmt.Sprintf("Run %s mod tidy -go=%s, which fails rather than raise your go line. New imports:\n      %s",
+			flags.Go(), p.module.file.Go.Version, strings.Join(added, "\n      "))
 	}
 	if !p.isUpgrade() {
 		steps = append(steps, p.migrationStep())
@@ -202,7 +202,7 @@ func (p *Plan) NextSteps(flags hint.Flags) string {
 	if s.Kind == "outbox" && s.DB == "sqlite" && !slices.Contains(p.uses, "DSN") {
 		steps = append(steps, openWithDSN(s.Package))
 	}
-	test := "go test " + p.target.ImportPath
+	test := flags.Go() + " test " + p.target.ImportPath
 	if s.DB != "sqlite" {
 		test = s.TestEnv() + "=... " + test
 	}

@@ -28,11 +28,8 @@ func (cfg Config) Flags() hint.Flags {
 
 // ModuleFlags returns the flags with which a command in the root of the module of file reads the same code and settings.
 func (cfg Config) ModuleFlags(file string) hint.Flags {
-	flags := hint.Flags{Tags: cfg.Tags, Config: cfg.SettingsFile, All: cfg.All}
-	if flags.Config != "" && !filepath.IsAbs(flags.Config) {
-		flags.Config = cfg.configFrom(ModuleRoot(filepath.Dir(file)))
-	}
-	return flags
+	config := hint.Flags{Dir: cfg.Dir, Config: cfg.SettingsFile}.ConfigFrom(ModuleRoot(filepath.Dir(file)))
+	return hint.Flags{Tags: cfg.Tags, Config: config, All: cfg.All}
 }
 
 // configFrom returns the path from dir to cfg.SettingsFile.
