@@ -81,7 +81,7 @@ func (c converter) fixHint(h *finding.FixHint) *FixHint {
 }
 
 func (c converter) plan(f *finding.Finding) *Plan {
-	p := plan.Completed(f)
+	p := plan.Completed(f, c.cfg.PatternsAround(f.Package, f.Pos.Filename))
 	if p == nil {
 		return nil
 	}

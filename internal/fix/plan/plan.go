@@ -75,15 +75,15 @@ func versionOf(pkg *edit.Package, f *finding.Finding) string {
 }
 
 // Completed returns the whole plan of f, or nil if it has none. It needs the fingerprint and all
-// callers, which are known only when all findings are.
-func Completed(f *finding.Finding) *finding.Plan {
+// callers, which are known only when all findings are. The check runs on the given package patterns.
+func Completed(f *finding.Finding, patterns []string) *finding.Plan {
 	if f.Plan == nil {
 		return nil
 	}
 	plan := *f.Plan
 	plan.Steps = slices.Concat(placesOf(f), plan.Steps, []finding.PlanStep{requirements(f)}, plan.Example, []finding.PlanStep{{
 		Text:    "Check it before you commit:",
-		Command: new(f.ModuleCommand("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint))),
+		Command: new(f.Lint("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint)).On(patterns...)),
 	}})
 	if len(f.ServiceCalls) > 0 || f.InHelper != nil && f.Cause.Line > 0 {
 		plan.Cautions = []string{"The fault is in shared code, so a change there affects each service or handler that uses it."}

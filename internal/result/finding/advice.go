@@ -66,13 +66,11 @@ func (f *Finding) SuggestWithoutCommand() string {
 // Command returns the command that applies the given flags to f, and to the findings that must be
 // fixed with it. It names them by ID, since its reader may stand in any directory.
 func (f *Finding) Command(flags ...string) hint.Command {
-	return f.lint(flags).For(slicex.Map(append([]string{f.Fingerprint}, f.FixedWith...), ID)...)
+	return f.Lint(flags...).For(slicex.Map(append([]string{f.Fingerprint}, f.FixedWith...), ID)...)
 }
 
-// ModuleCommand returns a command with the given flags that reports f and the rest of its module.
-func (f *Finding) ModuleCommand(flags ...string) hint.Command { return f.lint(flags).On("./...") }
-
-func (f *Finding) lint(flags []string) hint.Command {
+// Lint returns a command with the given flags that also reports the category of f.
+func (f *Finding) Lint(flags ...string) hint.Command {
 	if f.Optional || f.OnRequest {
 		flags = append(slices.Clip(flags), "-also", f.Name())
 	}

@@ -129,6 +129,9 @@ func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error)
 
 // requiredAdvice says how to name one of the findings of a revision, given a name that matches none.
 func (cfg Config) requiredAdvice(list []finding.Finding, name string) string {
+	if fingerprintPrefix.MatchString(name) {
+		return "give a commit that has it, or leave out -require-repaired if it was never committed"
+	}
 	file, _, _ := cfg.splitFileAndLine(name)
 	var places []string
 	for _, f := range list {

@@ -52,6 +52,17 @@ func (cfg Config) PatternsFor(pkg, file string) []string {
 	return nil
 }
 
+// PatternsAround returns the patterns for a check of a finding in a file of pkg, and of the code around it.
+func (cfg Config) PatternsAround(pkg, file string) []string {
+	if patterns := cfg.PatternsFor(pkg, file); patterns != nil {
+		return patterns
+	}
+	if root := ModuleRoot(cfg.Dir); root != cfg.Dir && relpath.Within(root, file) && !relpath.Within(cfg.Dir, file) { // the run is in a sibling package
+		return []string{relpath.Paths{Dir: cfg.Dir, Root: root}.Show(root) + "/..."}
+	}
+	return []string{"./..."}
+}
+
 // needsPattern reports whether ./... does not match a file of pkg.
 func (cfg Config) needsPattern(pkg, file string) bool {
 	switch {
