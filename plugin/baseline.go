@@ -28,8 +28,12 @@ func baselineFile(conf any, dir string, lint lintRun) (string, error) {
 	file := inDir(cmp.Or(lint.configDir, dir), name)
 	cfg := runner.Config{Dir: runner.ModuleRoot(dir), ShellDir: dir, Tags: strings.Join(lint.buildTags(), ",")}
 	_, err := runner.Config{Dir: dir}.ReadBaseline(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("%s: %s: no file %s (%s writes it)", part, baselineKey, file, cfg.Command(hint.Baseline.With("-o", file)))
+	if !errors.Is(err, fs.ErrNotExist) {
+		return file, err
 	}
-	return file, err
+	advice := cfg.Command(hint.Baseline.With("-o", file)) + " writes it"
+	if len(given) > 1 { // the command does not read them, and would record other findings
+		advice = "move the plugin's other settings to .deliverylint.yml; then " + advice
+	}
+	return "", fmt.Errorf("%s: %s: no file %s (%s)", part, baselineKey, file, advice)
 }

@@ -84,6 +84,10 @@ func TestBaseline(t *testing.T) {
 			t.Errorf("%v: findings in %q, want %q; standard error: %s", test.conf, files, test.files, &stderr)
 		}
 	}
+	_, err = New(object{"baseline": "missing.yml", "rules": object{"poisonretry": "on"}})
+	if err == nil || !strings.Contains(err.Error(), "other settings to .deliverylint.yml") {
+		t.Errorf("a missing baseline beside other settings: got the error %v", err)
+	}
 	for want, value := range map[string]any{"no file": "missing.yml", "bad.yml:1": "bad.yml", "want the name of a file": true} {
 		if _, err := New(object{"baseline": value}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("baseline: %v: got the error %v, want %q", value, err, want)
