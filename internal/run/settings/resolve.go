@@ -86,7 +86,12 @@ func (s *Settings) named() []catalog.NamedSymbol {
 	for _, p := range s.Catalog.Publishers() {
 		check(p.Symbol, p.Source)
 	}
-	return slices.Concat(list, s.Config.Outbox.Functions, s.Config.Inbox.Functions)
+	for _, f := range slices.Concat(s.Config.Outbox.Functions, s.Config.Inbox.Functions) {
+		if !slices.Contains(list, f) { // a writer of the outbox is among the entries too
+			list = append(list, f)
+		}
+	}
+	return list
 }
 
 // missingError lists what doesn't exist, in the order of the file.
