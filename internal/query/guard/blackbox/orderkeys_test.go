@@ -63,7 +63,7 @@ func TestComparisonInUnknownTable(t *testing.T) {
 		db.QueryRow("SELECT seen FROM " + table).Scan(&seen)
 		if seen.After(since) { println() }
 	}`)
-	if got := guard.NewFinder(p.Program).ComparedColumns("p"); len(got) == 0 || got.Has(ir.TableNamed("t"), "seen") {
+	if got := guard.NewFinder(p.Program).ComparedColumns("p"); !got.Has(ir.TableID{}, "seen") || got.Has(ir.TableNamed("t"), "seen") {
 		t.Errorf("got %v, want a column of an unknown table", got)
 	}
 }
