@@ -114,6 +114,16 @@ func pluginAnalyzers(t *testing.T) []*analysis.Analyzer {
 	return list
 }
 
+// TestPluginBaseline checks the plugin's setting baseline, which names a file that the command wrote.
+func TestPluginBaseline(t *testing.T) {
+	t.Chdir(copyDir(t, "testdata/v12/mono"))
+	for file, exists := range map[string]bool{"workspace.yml": true, "missing.yml": false} {
+		if _, err := plugin.New(map[string]any{"baseline": file}); (err == nil) != exists {
+			t.Errorf("baseline: %s: got the error %v", file, err)
+		}
+	}
+}
+
 func TestAnalysistest(t *testing.T) {
 	dir := copyService(t, "analysistest/testdata")
 	t.Chdir(dir)

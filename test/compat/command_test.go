@@ -42,6 +42,9 @@ func TestCommand(t *testing.T) {
 	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
 	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
 	t.Run("v11", func(t *testing.T) { runScripts(t, "testdata/v11", overlay(t, "testdata/v10", "testdata/v11"), vars) })
+	t.Run("v12", func(t *testing.T) {
+		runScripts(t, "testdata/v12", overlay(t, overlay(t, "testdata/v10", "testdata/v11"), "testdata/v12"), vars)
+	})
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
 

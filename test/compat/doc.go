@@ -66,6 +66,9 @@
 // module, with the baselines of its root in two layouts and of one service. The files in ignored
 // have the comments that its reports offered.
 //
+// The fixtures in testdata/v12 belong to commit b5e79636, and hold what differs from v10 and v11 together.
+// disabled.yml has paths.disable, and the baseline of the workspace names each caller of a shared function.
+//
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once
 // that release has fixed it. A changed encoding needs a new type of row, and a new file.
