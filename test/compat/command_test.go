@@ -41,10 +41,11 @@ func TestCommand(t *testing.T) {
 	t.Run("v8", func(t *testing.T) { runScripts(t, "testdata/v8", "testdata/v8", vars) })
 	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
 	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
-	t.Run("v11", func(t *testing.T) { runScripts(t, "testdata/v11", overlay(t, "testdata/v10", "testdata/v11"), vars) })
-	t.Run("v12", func(t *testing.T) {
-		runScripts(t, "testdata/v12", overlay(t, overlay(t, "testdata/v10", "testdata/v11"), "testdata/v12"), vars)
-	})
+	files := "testdata/v10"
+	for _, release := range []string{"v11", "v12", "v13"} { // each holds only what differs from the one before
+		files = overlay(t, files, "testdata/"+release)
+		t.Run(release, func(t *testing.T) { runScripts(t, "testdata/"+release, files, vars) })
+	}
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
 
@@ -95,6 +96,12 @@ func runScripts(t *testing.T, dir, files string, vars []string) {
 					ts.Fatalf("exit code %d, want %s", code, args[0])
 				}
 			},
+			// grow FILE writes a Go file that makes its module large.
+			"grow": func(ts *testscript.TestScript, _ bool, args []string) {
+				name := ts.MkAbs(args[0])
+				ts.Check(os.MkdirAll(filepath.Dir(name), 0o777))
+				ts.Check(os.WriteFile(name, []byte("package filler\n"+strings.Repeat("// A line.\n", 41_000)), 0o666))
+			},
 			// extends GOT WANT KEY... compares two files with [extends].
 			"extends": func(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(extends([]byte(ts.ReadFile(args[0])), []byte(ts.ReadFile(args[1])), args[2:]...))
@@ -115,6 +122,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v8/action.yml": "action.yml", "v8/hooks.yml": ".pre-commit-hooks.yaml",
 		"v9/action.yml": "action.yml", "v9/hooks.yml": ".pre-commit-hooks.yaml",
 		"v10/action.yml": "action.yml", "v10/hooks.yml": ".pre-commit-hooks.yaml",
+		"v13/action.yml": "action.yml", "v13/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

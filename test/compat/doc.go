@@ -69,6 +69,10 @@
 // The fixtures in testdata/v12 belong to commit b5e79636, and hold what differs from v10 and v11 together.
 // disabled.yml has paths.disable, and the baseline of the workspace names each caller of a shared function.
 //
+// The fixtures in testdata/v13 belong to commit 1d1b49ed, and hold what differs from v12. In large, that commit
+// wrote small.yml before the module was made large, and large.yml and guesses.json, a part of its report,
+// afterwards. It wrote configured.yml and answers.yml with -config ci.yml, which confirms a guess.
+//
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once
 // that release has fixed it. A changed encoding needs a new type of row, and a new file.

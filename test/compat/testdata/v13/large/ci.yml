@@ -1,0 +1,2 @@
+guesses:
+  (example.org/large/crates.Bus).Publish: confirmed

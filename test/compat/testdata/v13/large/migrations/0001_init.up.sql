@@ -1,0 +1,1 @@
+CREATE TABLE crates (id text PRIMARY KEY, label text NOT NULL);
