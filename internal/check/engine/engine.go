@@ -139,22 +139,6 @@ func newResult(p *model.Program) *Result {
 	return &Result{Program: p, Recovery: recovery.Find(p)}
 }
 
-// IsHandler reports whether f receives deliveries.
-func (p *Result) IsHandler(f *ir.Func) bool {
-	_, ok := p.Handlers.HandlerFor(f.Symbol)
-	return ok
-}
-
-// IsEntry reports whether f starts a unit of work: it handles a message or a request,
-// or only generated code, such as an RPC stub, calls it.
-func (p *Result) IsEntry(f *ir.Func) bool {
-	handwritten := func(c ir.Call) bool { return !p.IR.Generated[c.Func.Pos.File] }
-	if callers := p.Calls.Edges().Callers[f]; len(callers) > 0 && !p.IR.Generated[f.Pos.File] && !slices.ContainsFunc(callers, handwritten) {
-		return true
-	}
-	return p.IsHandler(f) || f.Parent == "" && p.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
-}
-
 // Err joins the failures of the packages whose analysis did not finish.
 func (p *Result) Err() error {
 	var errs []error

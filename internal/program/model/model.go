@@ -4,6 +4,7 @@
 package model
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
@@ -58,3 +59,19 @@ func (p *Program) IsOwn(f *ir.Func) bool {
 
 // IsTarget reports whether results in f are wanted.
 func (p *Program) IsTarget(f *ir.Func) bool { return p.IR.Targets[f.Package] && p.IsOwn(f) }
+
+// IsHandler reports whether f receives deliveries.
+func (p *Program) IsHandler(f *ir.Func) bool {
+	_, ok := p.Handlers.HandlerFor(f.Symbol)
+	return ok
+}
+
+// IsEntry reports whether f starts a unit of work: it handles a message or a request,
+// or only generated code, such as an RPC stub, calls it.
+func (p *Program) IsEntry(f *ir.Func) bool {
+	handwritten := func(c ir.Call) bool { return !p.IR.Generated[c.Func.Pos.File] }
+	if callers := p.Calls.Edges().Callers[f]; len(callers) > 0 && !p.IR.Generated[f.Pos.File] && !slices.ContainsFunc(callers, handwritten) {
+		return true
+	}
+	return p.IsHandler(f) || f.Parent == "" && p.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
+}
