@@ -108,7 +108,7 @@ runs:
           if [ -f "$comparison" ]; then cat "$comparison" >> "$GITHUB_STEP_SUMMARY"; fi
         else
           # The checklist and the map take only the flags that select code and rules. They never fail the step.
-          shared='^--?(C|tags|config|enable|disable|cache|timeout)(=.*)?$'
+          shared='^--?(C|tags|config|enable|also|disable|doubtful|cache|timeout)(=.*)?$'
           summary=(-f markdown -timeout 5m)
           for i in "${!flags[@]}"; do
             if [[ ${flags[i]} =~ $shared ]]; then

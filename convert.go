@@ -32,11 +32,22 @@ func (c converter) report(r *runner.Result) Report {
 		Warnings: r.Warnings, TurnedOff: r.TurnedOff,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
 		Baselined: r.Baselined, Unchanged: r.Unchanged, BelowTier: r.BelowTier, Unnamed: r.Unnamed,
+		Withheld: len(r.Withheld), WithheldCause: withheldCause(r.Withheld),
 		Unreached: r.Unreached, Unvalidated: r.Unvalidated, UnseenRelays: r.UnseenRelays,
 		Unbuilt:   convert(r.Unbuilt, func(f runner.UnbuiltFile) UnbuiltFile { return UnbuiltFile(f) }),
 		Remaining: convert(r.Remaining, newRemaining), Unrepaired: r.Unrepaired,
 		Comparison: newComparison(r.Account), Stats: newStats(r.Stats),
 	}
+}
+
+func withheldCause(list []finding.Finding) WithheldCause {
+	switch {
+	case len(list) == 0:
+		return ""
+	case slices.ContainsFunc(list, func(f finding.Finding) bool { return f.Doubt.Withheld == finding.BySize }):
+		return WithheldBySize
+	}
+	return WithheldOnRequest
 }
 
 func (c converter) finding(f finding.Finding) Finding {
@@ -146,6 +157,7 @@ func newStats(s runner.Stats) Stats {
 	out := Stats{
 		Packages: s.Packages, Functions: s.Functions, SkippedPackages: s.Skipped, SkippedFunctions: s.Read - s.Functions,
 		Phases: convert(s.Phases, func(p runner.Phase) Phase { return Phase(p) }),
+		Sizes:  convert(s.Sizes, func(m runner.ModuleSize) ModuleSize { return ModuleSize{m.Module, int(m.Size), m.Size.IsLarge()} }),
 	}
 	for _, l := range limit.All() {
 		if functions := s.Reached(l); len(functions) > 0 {

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -49,6 +50,8 @@ type Config struct {
 	Enable, Disable []string
 	// Also lists names to run in addition to those that the settings or Enable select.
 	Also []string
+	// Doubtful, if not "", overrides the setting of that name.
+	Doubtful Doubtful
 
 	// Baseline is a file of known findings to omit.
 	Baseline string
@@ -81,6 +84,16 @@ type Config struct {
 	// after each module. Calls are not concurrent.
 	Progress func(status string)
 }
+
+// A Doubtful says what becomes of the findings that rest on a guess from a name or on a possible callee.
+type Doubtful string
+
+// The choices. Withheld findings are only counted, in [Report.Withheld].
+const (
+	DoubtfulAuto     Doubtful = "auto" // withhold them in a large module
+	DoubtfulShow     Doubtful = "show"
+	DoubtfulWithhold Doubtful = "withhold"
+)
 
 // A FixMode selects the fixes of a [Patch].
 type FixMode uint8
@@ -178,7 +191,7 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 	return runner.Config{
 		Dir: dir, ShellDir: cfg.ShellDir, Patterns: runner.SlashPatterns(cfg.Patterns), Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
-		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable,
+		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable, Doubtful: catalog.Doubtful(cfg.Doubtful),
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, RequireRepaired: cfg.RequireRepaired, ErrorsOnly: cfg.ErrorsOnly,
 		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir, Repairs: repairs,
 	}.WithoutLinks(), err

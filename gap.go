@@ -39,7 +39,7 @@ const (
 	GapAckMode      = GapKind(gaps.AckMode)      // it is not known whether messages are redelivered
 	GapLibrary      = GapKind(gaps.Library)      // calls of a library were not understood
 	GapCallee       = GapKind(gaps.Callee)       // an interface or function value has no known implementation
-	GapGuess        = GapKind(gaps.Guess)        // in a large module, only its name suggests what a function does
+	GapGuess        = GapKind(gaps.Guess)        // findings are withheld because only its name suggests what a function does
 	GapStatement    = GapKind(gaps.Statement)    // statements could not be determined
 	GapSchema       = GapKind(gaps.Schema)       // the unique keys of tables are not known
 	GapValue        = GapKind(gaps.Value)        // keys or values could not be traced to the message

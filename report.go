@@ -48,6 +48,10 @@ type Report struct {
 	BelowTier int
 	// Unnamed counts the findings omitted because Config.Patterns names other findings.
 	Unnamed int
+	// Withheld counts the doubtful findings that no other filter has omitted; see [Doubtful]. In a comparison
+	// they are among Notes. WithheldCause is "" if there are none.
+	Withheld      int
+	WithheldCause WithheldCause
 	// Unreached holds the places that would be findings if a main function reached them.
 	Unreached []token.Position
 	// Unvalidated counts the writes that the optional category assignstate/unvalidated would report.
@@ -60,6 +64,15 @@ type Report struct {
 	Patch *Patch
 	Stats Stats
 }
+
+// A WithheldCause says why doubtful findings are withheld.
+type WithheldCause string
+
+// The causes.
+const (
+	WithheldBySize    WithheldCause = "large-module" // a module is large, and nothing else decides
+	WithheldOnRequest WithheldCause = "requested"    // the settings or Config.Doubtful say so
+)
 
 // An UnbuiltFile is a Go file that was not read. Constraint is the expression of its //go:build line,
 // or "cgo" if it has none and imports "C".
@@ -91,6 +104,15 @@ type Stats struct {
 	// Limits are the limits of the analysis that were reached.
 	Limits []Limit
 	Phases []Phase
+	// Sizes has an entry for each module that was analyzed.
+	Sizes []ModuleSize
+}
+
+// A ModuleSize is the number of handwritten lines that are linted with a module.
+type ModuleSize struct {
+	Module  string
+	Lines   int
+	IsLarge bool
 }
 
 // A Limit is a bound of the analysis, with the functions in which it was reached.

@@ -60,12 +60,16 @@ func (a *assessment) violations(outcome *verdict.Result) (out []violation) {
 	if a.recordsInParam && a.worksElsewhere {
 		outcome.Add(verdict.CallerTransaction.With(a.check.Node.Text))
 	}
-	isRace := func(v violation) bool { return v.reportedAs == checkOutside }
-	isReportedCrash := func(v violation) bool { return !isRace(v) && !v.IsGuess() }
-	if slices.ContainsFunc(out, isReportedCrash) { // the transaction that closes the crash window also ends the race
-		out = slices.DeleteFunc(out, isRace)
+	var crashes []violation
+	for _, v := range out {
+		if v.reportedAs != checkOutside {
+			crashes = append(crashes, v)
+		}
 	}
-	return out
+	// The transaction that closes the crash window also ends the race.
+	return slices.DeleteFunc(out, func(v violation) bool {
+		return v.reportedAs == checkOutside && slices.ContainsFunc(crashes, func(crash violation) bool { return crash.Covers(v.Candidate) })
+	})
 }
 
 // violationsAmong returns the first violation of each category, except that the last
@@ -97,8 +101,8 @@ func (a *assessment) violationsAmong(candidates []*paths.Candidate, outcome *ver
 			out = append(out, v)
 		} else {
 			switch {
-			case v.IsGuess() && !out[at].IsGuess(): // it would not be reported
-			case out[at].IsGuess() && !v.IsGuess(),
+			case !v.Covers(out[at].Candidate):
+			case !out[at].Covers(v.Candidate),
 				v.reportedAs == recordOutside,   // the last late record is the one to report
 				out[at].Category == soleGuard,   // any later candidate of the category replaces it
 				a.isWorseAtSameSite(v, out[at]): // the message cites the worst effect

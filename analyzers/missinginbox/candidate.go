@@ -111,7 +111,8 @@ func (c *checker) addGuarded(g *group, s *candidate) {
 
 func (c *checker) addUnguarded(g *group, s *candidate) {
 	g.unguarded = true
-	if g.violation == nil && !c.mayBeOverridden(g, s) {
+	isBetter := g.violation == nil || c.pass.IsDoubtful(g.violation.checkedSite()) && !c.pass.IsDoubtful(s.checkedSite())
+	if isBetter && !c.mayBeOverridden(g, s) {
 		g.violation = s
 	}
 }

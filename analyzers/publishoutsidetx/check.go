@@ -3,6 +3,7 @@ package publishoutsidetx
 import (
 	"cmp"
 	"go/token"
+	"slices"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
@@ -243,32 +244,39 @@ func (c *checker) report(violations []paths.Candidate) {
 	inHelper := map[*ir.Node]*finding.Finding{}
 	// A call has one finding: that of the first category in this order.
 	for _, category := range []string{insideTx, outsideTx, uncommitted, errorIgnored, afterCommit, dualWrite, beforeWrite} {
-		var found []finding.Finding
-		sites := map[token.Position]check.Site{}
-		for _, s := range violations {
-			if s.Category == category {
-				f := c.newFinding(&s)
-				markDatabaseJob(&f, &s)
-				f.Flow = append(f.Flow, c.otherSteps(&s)...)
-				at := s.Site().Path[s.Site().GoroutineDepth()]
-				if inHelper[at.Node] == nil {
-					first := check.NewFinding(at, Name, category, "")
-					inHelper[at.Node] = &first
-				}
-				if at != s.ReportedFrame() {
-					f.InHelper = inHelper[at.Node]
-				}
-				site := publishSite(&s)
-				site.HasMoreSends = !c.allSendsOf(&s, func(send []ir.Call) bool {
-					site.Sends = append(site.Sends, send)
-					return true
-				})
-				found, sites[f.Pos] = append(found, f), site
-			}
+		for _, isDoubtful := range []bool{true, false} { // the pass lets a proven finding replace a doubtful one
+			c.reportAlike(inHelper, slices.DeleteFunc(slices.Clone(violations), func(s paths.Candidate) bool {
+				return s.Category != category || s.IsDoubtful() != isDoubtful
+			}))
 		}
-		for _, f := range finding.Dedup(found) {
-			c.pass.Report(sites[f.Pos], f)
+	}
+}
+
+// reportAlike reports violations of one category. inHelper holds the findings that several callers share.
+func (c *checker) reportAlike(inHelper map[*ir.Node]*finding.Finding, violations []paths.Candidate) {
+	var found []finding.Finding
+	sites := map[token.Position]check.Site{}
+	for _, s := range violations {
+		f := c.newFinding(&s)
+		markDatabaseJob(&f, &s)
+		f.Flow = append(f.Flow, c.otherSteps(&s)...)
+		at := s.Site().Path[s.Site().GoroutineDepth()]
+		if inHelper[at.Node] == nil {
+			first := check.NewFinding(at, Name, s.Category, "")
+			inHelper[at.Node] = &first
 		}
+		if at != s.ReportedFrame() {
+			f.InHelper = inHelper[at.Node]
+		}
+		site := publishSite(&s)
+		site.HasMoreSends = !c.allSendsOf(&s, func(send []ir.Call) bool {
+			site.Sends = append(site.Sends, send)
+			return true
+		})
+		found, sites[f.Pos] = append(found, f), site
+	}
+	for _, f := range finding.Dedup(found) {
+		c.pass.Report(sites[f.Pos], f)
 	}
 }
 

@@ -7,23 +7,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// This file says which guesses from names may make a finding.
+// This file says which guesses from names make a finding doubtful.
 //
 // In a small service, an interface Bus without an implementation usually stands for its broker. A large
-// product has many functions with such names, and few of them do what the names suggest. So there, a guess
-// counts only if the settings confirm it. Until then it keeps its effect, which may excuse other code.
+// product has many functions with such names, and few of them do what the names suggest. So a guess is
+// trusted only if the settings confirm it. Either way it keeps its effect, which may excuse other code.
 
 // IsGuess reports whether e was inferred from names, or from the API of an unknown library.
 func (e *Effect) IsGuess() bool { return e.ByName || e.Inferred }
 
-// Distrusts reports whether a guess about the named function must not make a finding.
-func (p *Program) Distrusts(function catalog.Symbol) bool {
-	return p.Large && !p.Catalog.Confirms(function)
-}
-
-// DistrustsCall reports whether the effect of a call is such a guess.
+// DistrustsCall reports whether the effect of a call is a guess that the settings do not confirm.
 func (p *Program) DistrustsCall(at Call) bool {
-	return p.Large && at.Node.HasEffect((*Effect).IsGuess) && p.Distrusts(at.CalleeSymbol())
+	return at.Node.HasEffect((*Effect).IsGuess) && !p.Catalog.Confirms(at.CalleeSymbol())
 }
 
 // CalleeSymbol returns the name by which the settings refer to the function, method or field that c calls.

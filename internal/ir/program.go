@@ -29,8 +29,6 @@ type Program struct {
 	// Whole reports whether every package of the module was read. It is false
 	// under drivers such as nogo, which analyze one package at a time.
 	Whole bool
-	// Large reports whether the module is so large that a guess from a name makes no finding; see guesses.go.
-	Large bool
 	// Targets is the set of packages for which findings are reported.
 	Targets map[string]bool
 	// Own is the set of packages in the module under analysis.

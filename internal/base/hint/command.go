@@ -75,6 +75,7 @@ type Flags struct {
 	Dir                   string
 	Tags, Config          string
 	Enable, Also, Disable []string
+	Doubtful              string
 	All                   bool
 	// Patterns accompany the names of findings. They are needed only for code that ./... does not match.
 	Patterns []string
@@ -102,6 +103,7 @@ func (f Flags) Line(c Command) string {
 	add("-enable", f.Enable...)
 	add("-also", f.Also...)
 	add("-disable", f.Disable...)
+	add("-doubtful", f.Doubtful)
 	if f.All {
 		words = append(words, "-all")
 	}

@@ -23,7 +23,7 @@ type Model struct {
 	all         func() []string
 	modules     memo.Map[string, *Module]
 	inputs      memo.Map[string, []string]
-	large       memo.Map[string, bool]
+	sizes       memo.Map[string, map[string]Size]
 }
 
 // New returns the model for a run in dir. Of environ, only GOWORK matters.

@@ -23,9 +23,9 @@ type GitFilter struct {
 	Keep []relpath.Pattern
 }
 
-// omitter returns a function that reports whether f leaves out a file of the work tree at root.
+// Omitter returns a function that reports whether f leaves out a file of the work tree at root.
 // A nil filter leaves out nothing.
-func (f *GitFilter) omitter(root string, overlay Overlay) func(file string) bool {
+func (f *GitFilter) Omitter(root string, overlay Overlay) func(file string) bool {
 	ignored := sync.OnceValue(func() pathSet { return ignoredPaths(root) })
 	isIgnoredModule := func(dir string) bool { return ignored().covers(filepath.Join(dir, "go.mod")) }
 	embedded := EmbedIndex{}

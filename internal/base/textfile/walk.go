@@ -60,7 +60,7 @@ func walk(root string, search Search, overlay Overlay, visit func(path, text str
 		size += int64(len(text))
 		visit(path, text)
 	}
-	isOmitted := search.Git.omitter(root, overlay)
+	isOmitted := search.Git.Omitter(root, overlay)
 	root += string(filepath.Separator) // follow root if it is a symbolic link
 	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		switch {

@@ -23,6 +23,7 @@ const (
 	EffectByName
 	HandlerByName
 	UnconfirmedGuess
+	PossibleCallee
 	UnreadPublish
 	UnreadWrite
 	UnreadSubscribe
@@ -197,7 +198,8 @@ var codes = [numCodes]struct {
 	NotVisited:        {"not-visited", Unknown, Source, "no analyzed path reaches the call", review},
 	EffectByName:      {"effect-by-name", Unknown, Name, "an interface method has no implementation, so its effect is inferred from its name", "add `//deliverylint:publish`, `//deliverylint:outbox` or `//deliverylint:write` to the method"},
 	HandlerByName:     {"handler-by-name", Unknown, Name, "the code appears harmless, but its function only looks like a handler", "add `//deliverylint:handler` to the function"},
-	UnconfirmedGuess:  {"unconfirmed-guess", Unknown, Name, "this would be reported, but it rests on a name, which is not trusted in a large module", "add `guesses: {\"SYMBOL\": confirmed}` to the settings if the guess is right"},
+	UnconfirmedGuess:  {"unconfirmed-guess", Unknown, Name, "this finding is withheld, as by default in a large module, because it rests on a name", "add `guesses: {\"SYMBOL\": confirmed}` to the settings if the guess is right"},
+	PossibleCallee:    {"possible-callee", Unknown, Source, "this finding is withheld, as by default in a large module, because a call in it may run other code", "run with `-doubtful show` to see it, or " + review},
 	UnreadPublish:     {"unread-publish", Unknown, Name, "a call into a library that was not read looks like a publish", "add `functions: {\"SYMBOL\": {kind: publish}}` to the settings, or `kind: ignore` if it does not publish"},
 	UnreadWrite:       {"unread-write", Unknown, Name, "a call into a library that was not read looks like a write", "add `functions: {\"SYMBOL\": {sql: STATEMENT}}` to the settings, with the SQL that it amounts to, or `kind: ignore` if it does not write"},
 	UnreadSubscribe:   {"unread-subscribe", Unknown, Name, "a call into a library that was not read looks like a subscription", "add `functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}` to the settings, where N is the index of the handler argument; use `ack: auto, on-error: drop` if no message comes twice, or `kind: ignore`"},

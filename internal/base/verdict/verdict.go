@@ -155,8 +155,6 @@ type Result struct {
 	UnrelayedTable string
 	// Offered is the optional category that would report the unknown site if it were turned on, or "".
 	Offered string
-	// Guesses are those that keep an unknown site from being reported; see [UnconfirmedGuess].
-	Guesses []Guess
 	// Triage is set for an unknown site once the answers have been applied.
 	Triage Triage
 	// Suppressed reports whether a comment, a setting or a generated-file

@@ -3,6 +3,8 @@ package engine
 import (
 	"go/ast"
 	"go/types"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -11,26 +13,45 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/pkgfacts"
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // Analyzer makes the effect graphs of a package for the rules, on the catalog as
 // it is.
-var Analyzer = New(sync.OnceValues(catalog.Builtin))
+var Analyzer = New(sync.OnceValues(catalog.Builtin), withholdingBySize)
+
+func withholdingBySize(model *repo.Model, module string) finding.Withholding {
+	if model.Size(module, nil, nil).IsLarge() {
+		return finding.BySize
+	}
+	return finding.NotWithheld
+}
 
 // New is the same on a catalog of the caller's. The result is a *Program of the
 // package's functions and of those below that they may reach; the fact of a
 // package, a *Summary, carries the graphs to the packages that import it.
-func New(cat func() (*catalog.Catalog, error)) *analysis.Analyzer {
+// withholding is asked about the root of the package's module, if that has doubtful findings.
+func New(cat func() (*catalog.Catalog, error), withholding func(*repo.Model, string) finding.Withholding) *analysis.Analyzer {
 	return &analysis.Analyzer{
-		Name:       "deliveryeffects",
-		Doc:        "summarize what functions do to transactions, tables and brokers\n\nThe rules of deliverylint stand on it; it reports nothing itself.",
-		Run:        func(pass *analysis.Pass) (any, error) { return run(pass, cat) },
+		Name: "deliveryeffects",
+		Doc:  "summarize what functions do to transactions, tables and brokers\n\nThe rules of deliverylint stand on it; it reports nothing itself.",
+		Run: func(pass *analysis.Pass) (any, error) {
+			r, err := run(pass, cat)
+			if err == nil && len(r.IR.Funcs) > 0 && isOwn(pass) {
+				dir := filepath.Dir(pass.Fset.Position(pass.Files[0].Package).Filename)
+				root := textfile.ModuleRoot(dir) // "" in a sandbox without go.mod, where the size is 0
+				r.Withholding = sync.OnceValue(func() finding.Withholding { return withholding(repo.New(dir, os.Environ()), root) })
+			}
+			return r, err
+		},
 		FactTypes:  []analysis.Fact{(*pkgfacts.Fact)(nil)},
 		ResultType: reflect.TypeFor[*Result](),
 	}

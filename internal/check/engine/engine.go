@@ -5,15 +5,12 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
-	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/pkgfacts"
@@ -28,6 +25,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A Result holds the output of every stage. Rules only read it.
@@ -39,6 +37,8 @@ type Result struct {
 	Sites func() []explain.Site
 	// Lowerer gives access to the SSA form until it is released. It is nil if Sites is.
 	Lowerer *lower.Lowerer
+	// Withholding says whether doubtful findings are withheld. It changes no verdict of a rule.
+	Withholding func() finding.Withholding
 }
 
 // Units returns the loaded packages that have types. Test variants, which repeat the code of
@@ -111,20 +111,12 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *pkgfacts.
 	lowerer.Run(linker)
 	pkg.Link()
 	r = newResult(model.Build(lowerer.Program(), linker, summary.Options{PublishingChannels: pkg.ImportedChannels()}))
-	r.IR.Large = isOwn(pass) && isInLargeModule(pass)
 	if pass.Pkg.Name() != "main" && len(r.IR.Failures) == 0 {
 		if err := pkg.Export(imported, r.Summary, pkgfacts.ExportedKinds(isOwn(pass))); err != nil {
 			r.IR.Failures = append(r.IR.Failures, ir.Failure{Package: unit.Path, Message: err.Error()})
 		}
 	}
 	return r
-}
-
-// isInLargeModule reports whether the files of pass are in a large module. In a sandbox without
-// its go.mod, they are not.
-func isInLargeModule(pass *analysis.Pass) bool {
-	root := textfile.ModuleRoot(filepath.Dir(pass.Fset.Position(pass.Files[0].Package).Filename))
-	return root != "" && repo.New(root, os.Environ()).IsLarge(root)
 }
 
 // emptyResult returns the result for a package that was not analyzed.
@@ -136,7 +128,7 @@ func emptyResult(cat *catalog.Catalog, failures ...ir.Failure) *Result {
 }
 
 func newResult(p *model.Program) *Result {
-	return &Result{Program: p, Recovery: recovery.Find(p)}
+	return &Result{Program: p, Recovery: recovery.Find(p), Withholding: func() finding.Withholding { return finding.NotWithheld }}
 }
 
 // Err joins the failures of the packages whose analysis did not finish.

@@ -34,7 +34,7 @@ const (
 	AckMode      Kind = "ack-mode"      // it is not known whether a handler's messages are redelivered
 	Library      Kind = "library"       // calls of a library were not understood
 	Callee       Kind = "callee"        // an interface or function value has no known implementation
-	Guess        Kind = "guess"         // in a large module, only its name suggests what a function does
+	Guess        Kind = "guess"         // findings are withheld because only its name suggests what a function does
 	Statement    Kind = "statement"     // the statement of a call could not be determined
 	Schema       Kind = "schema"        // the unique keys of tables are not known
 	Value        Kind = "value"         // keys or values could not be traced to the message
@@ -133,7 +133,6 @@ func Find(p *engine.Result, sites []verdict.Result, whole bool) []Gap {
 			for _, why := range s.Reasons {
 				f.addSite(s, why)
 			}
-			f.addGuesses(s)
 		}
 	}
 	if whole {

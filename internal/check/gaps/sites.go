@@ -149,19 +149,6 @@ func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
 	c.add(s)
 }
 
-// addGuesses adds s to a gap for each function whose confirmation it needs to be reported.
-func (f *finder) addGuesses(s *verdict.Result) {
-	if s.Verdict != verdict.Unknown { // another path has a finding
-		return
-	}
-	for _, guess := range s.Guesses {
-		g := Gap{Kind: Guess, Subject: guess.Symbol, Pos: guess.Pos, Advice: "do that only if the guess is right"}
-		f.cause(g, func(_, sites string) string {
-			return "only a name suggests that " + guess.Claim + "; in a large module, that makes no finding at " + sites
-		}).add(s)
-	}
-}
-
 // add counts s among the sites of c.
 func (c *cause) add(s *verdict.Result) {
 	c.isAsked = c.isAsked || s.Triage != verdict.Unread

@@ -79,6 +79,7 @@ const Confirmed = "confirmed in review"
 
 // Confirm gives f the rank of a finding that a user has called a bug.
 func Confirm(f *finding.Finding) {
+	f.Doubt = finding.Doubt{}
 	f.Rank.Add(harmfulKindScore, Confirmed)
 	f.Rank.Likely, f.Rank.Precedence = true, finding.Demanded
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -26,7 +28,7 @@ Flags:
   -o file           the baseline file (default %s)
   -prune            remove stale entries and add none
   -q                print only errors
-  -C, -tags, -test, -all, -enable, -also, -disable, -config:
+  -C, -tags, -test, -all, -enable, -also, -disable, -doubtful, -config:
       see deliverylint lint -h
 
 Entries do not depend on line numbers. Their state is todo, or accepted with a
@@ -107,5 +109,8 @@ func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) err
 	}
 	added := len(next.Entries) - (len(old.Entries) - gone)
 	fmt.Fprintf(env.Stderr, "%s: %s (%d new, %d gone)\n", b.file, phrase.Count(len(next.Entries), "finding"), added, gone)
+	if n := slicex.Count(out.ForBaseline(), finding.IsWithheld); n > 0 && !b.prune {
+		fmt.Fprintf(env.Stderr, "note: that includes %s, which only -doubtful show reports\n", phrase.Count(n, "doubtful finding"))
+	}
 	return nil
 }

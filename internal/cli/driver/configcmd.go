@@ -28,7 +28,7 @@ Usage:
   deliverylint config print              print the settings in effect
   deliverylint config schema             print a JSON Schema for editors
 
-Flags: -C, -tags, -test, -enable, -also, -disable, -config:
+Flags: -C, -tags, -test, -enable, -also, -disable, -doubtful, -config:
        see deliverylint lint -h
 
 A module uses the first file found from its root up to the repository root.

@@ -22,7 +22,7 @@ you report a wrong result.
 
 With a package, it lists what each call does to a database or broker.
 
-  -C, -tags, -test, -all, -enable, -also, -disable, -config:
+  -C, -tags, -test, -all, -enable, -also, -disable, -doubtful, -config:
       see deliverylint lint -h
 `
 

@@ -27,7 +27,7 @@ The rules for consumers check only these handlers and the code that they call.
 If a handler is missing, put //deliverylint:handler above its function.
 
   -f format   text (default) or json
-  -C, -tags, -test, -all, -enable, -also, -disable, -config:
+  -C, -tags, -test, -all, -enable, -also, -disable, -doubtful, -config:
       see deliverylint lint -h
 `
 

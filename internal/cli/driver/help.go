@@ -80,6 +80,9 @@ Rules (deliverylint explain lists them):
   -also list        run these in addition to those that are on
   -disable list     skip these rules or rule/category pairs
   -tier tier        lowest severity to report: error or warning (the default)
+  -doubtful mode    show or withhold the findings that rest on a guess or a
+                    possible callee; auto, the default, withholds them in a
+                    module of over 40,000 lines
   -config file      settings file (default: the nearest .deliverylint.yml)
 
 Coverage (a site is a place that a rule checks):

@@ -80,7 +80,7 @@ func (o *options) showsPlans() bool {
 func (o *options) lintConfig() deliverylint.Config {
 	cfg := deliverylint.Config{
 		Dir: o.Dir, ShellDir: o.ShellDir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
-		SettingsFile: o.SettingsFile, Enable: o.Enable, Also: o.Also, Disable: o.Disable,
+		SettingsFile: o.SettingsFile, Enable: o.Enable, Also: o.Also, Disable: o.Disable, Doubtful: deliverylint.Doubtful(o.Doubtful),
 		Baseline: o.Baseline, NewFrom: o.NewFrom, Compare: o.Compare, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
 		RequireRepaired: o.RequireRepaired, CacheDir: o.CacheDir, Timeout: o.timeout, SkipPlans: !o.showsPlans(),
 	}

@@ -160,6 +160,7 @@ func (o *options) registerReading(set *flag.FlagSet) {
 	set.Func("enable", "", func(list string) error { o.Enable = split(list); return nil })
 	set.Func("also", "", func(list string) error { o.Also = append(o.Also, split(list)...); return nil })
 	set.Func("disable", "", func(list string) error { o.Disable = split(list); return nil })
+	set.StringVar((*string)(&o.Doubtful), "doubtful", "", "")
 	set.StringVar(&o.SettingsFile, "config", "", "")
 	set.BoolVar(&o.All, "all", false, "")
 	set.StringVar(&o.cache, "cache", "on", "")

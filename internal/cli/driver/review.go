@@ -55,7 +55,7 @@ Answering without the dialog (repeat the flags that listed the question):
                   "at": "FILE:LINE" and "rule" in the place of "id".
   -prune          delete the answers whose sites are gone or safe
 
-  -C, -tags, -enable, -also, -disable, -config, -timeout:
+  -C, -tags, -enable, -also, -disable, -doubtful, -config, -timeout:
       see deliverylint lint -h
 
 Exit codes: 0 whatever the questions, 2 invalid input or incomplete analysis.

@@ -10,11 +10,20 @@ import (
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 )
 
 func printStats(w io.Writer, s deliverylint.Stats, sites []deliverylint.Site) {
 	fmt.Fprintf(w, "packages analyzed:  %d (%d skipped)\n", s.Packages, s.SkippedPackages)
 	fmt.Fprintf(w, "functions analyzed: %d of %d\n", s.Functions, s.Functions+s.SkippedFunctions)
+	for _, m := range s.Sizes {
+		class := "not large"
+		if m.IsLarge {
+			class = "large"
+		}
+		fmt.Fprintf(w, "module size:        %s in %s (%s: the limit is %d)\n", phrase.Count(m.Lines, "line"), report.Printable(m.Module), class, repo.LargeLines)
+	}
 	byRule := map[string][]deliverylint.Site{}
 	for _, r := range sites {
 		byRule[r.Rule] = append(byRule[r.Rule], r)

@@ -31,6 +31,9 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 		if opts.failsStrict(out) { // nothing else explains the exit code
 			printTotals(w, opts, out)
 		}
+		if out.Withheld > 0 && format != "json" && format != "markdown" { // those say it themselves
+			opts.say(w, report.DescribeWithheld(out))
+		}
 		return
 	}
 	if opts.wantsTotals() || opts.strict {
@@ -133,9 +136,9 @@ func printTurnedOff(w io.Writer, opts options, out *deliverylint.Report) {
 // wantsTotals reports whether a flag asks for the number of sites with each verdict.
 func (o *options) wantsTotals() bool { return o.unknown || o.sites || o.stats }
 
-// failsStrict reports whether -strict makes the run fail because of unresolved sites.
+// failsStrict reports whether -strict makes the run fail because of unresolved sites or withheld findings.
 func (o *options) failsStrict(out *deliverylint.Report) bool {
-	return o.strict && slices.ContainsFunc(out.Sites, isUnresolved)
+	return o.strict && (out.Withheld > 0 || slices.ContainsFunc(out.Sites, isUnresolved))
 }
 
 // isUnresolved reports whether the verdict on s is unknown, and the user has not suppressed it.
@@ -165,7 +168,9 @@ func describeOmissions(opts options, out *deliverylint.Report) string {
 // printTotals prints the number of sites with each verdict, and the reasons for the unknown ones.
 // If no flag asks for the totals, it prints only why -strict fails, if it does.
 func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
-	open := describeOpen(report.CountOpenPlaces(out))
+	places := report.CountOpenPlaces(out)
+	places[report.InWithheld] = max(places[report.InWithheld], out.Withheld) // a new caller has no site
+	open := describeOpen(places)
 	failsStrict := opts.failsStrict(out)
 	if !opts.wantsTotals() {
 		if failsStrict {
@@ -212,6 +217,7 @@ func describeOpen(places report.OpenPlaces) string {
 	}
 	add(places.NotChecked(), notChecked)
 	add(places[report.InFinding], "already shown in a finding")
+	add(places[report.InWithheld], "with a withheld finding")
 	add(places[report.Unreached], "that no main reaches")
 	add(places[report.OnRequest], "reported only on request")
 	add(places[report.AssumedHarmless], "assumed harmless")

@@ -24,6 +24,7 @@ const (
 	ForUser         OpenKind = iota // the result depends on the user's intent
 	NotUnderstood                   // the code could not be read
 	InFinding                       // a finding shows the place already
+	InWithheld                      // a withheld finding is about it
 	Unreached                       // it would be a finding if a main function reached it
 	OnRequest                       // it would be a finding if the settings asked for its category
 	AssumedHarmless                 // it is taken to do no harm, without proof
@@ -51,6 +52,11 @@ func CountOpenPlaces(r *deliverylint.Report) (counts OpenPlaces) {
 			add(s.Pos, openKindOf(s, shown, r.Unreached))
 		}
 	}
+	for _, s := range r.Sites {
+		if isWithheld(s) { // as for a finding that is shown, the doubts of other rules add nothing
+			kinds[s.Pos] = InWithheld
+		}
+	}
 	for _, g := range r.Gaps {
 		if g.Sites == 0 { // no site stands for this gap, as when a handler was not found
 			add(g.Pos, NotUnderstood)
@@ -60,6 +66,12 @@ func CountOpenPlaces(r *deliverylint.Report) (counts OpenPlaces) {
 		counts[kind]++
 	}
 	return counts
+}
+
+// isWithheld reports whether s is unknown because its finding is withheld.
+func isWithheld(s deliverylint.Site) bool {
+	code := string(s.Reasons[0].Code)
+	return code == verdict.UnconfirmedGuess.String() || code == verdict.PossibleCallee.String()
 }
 
 // openKindOf classifies the unknown site s, given the places that findings show and that no main reaches.
@@ -101,6 +113,9 @@ func shownPlaces(r *deliverylint.Report) map[token.Position]bool {
 // Withheld returns the clauses of a summary about the findings and files that r leaves out.
 // Each starts with a semicolon, as in "; 2 warnings hidden by -tier".
 func Withheld(r *deliverylint.Report, paths relpath.Paths) (text string) {
+	if r.Withheld > 0 {
+		text += "; " + DescribeWithheld(r)
+	}
 	if r.BelowTier > 0 {
 		text += "; " + phrase.Count(r.BelowTier, "warning") + " hidden by -tier"
 	}
@@ -117,4 +132,13 @@ func Withheld(r *deliverylint.Report, paths relpath.Paths) (text string) {
 			phrase.Count(n, "file"), Printable(phrase.Abbreviate(files)))
 	}
 	return text
+}
+
+// DescribeWithheld counts the doubtful findings that r withholds, and says why and how to see them.
+func DescribeWithheld(r *deliverylint.Report) string {
+	cause := " on request"
+	if r.WithheldCause == deliverylint.WithheldBySize {
+		cause = ", since the module is large"
+	}
+	return phrase.Count(r.Withheld, "doubtful finding") + " withheld" + cause + " (see -doubtful show)"
 }

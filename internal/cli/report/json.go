@@ -28,6 +28,7 @@ type jsonDocument struct {
 	Errors   []jsonMessage `json:"errors"`
 	// These are present if the run has left something out.
 	BelowTier int           `json:"belowTier,omitempty"`
+	Withheld  *jsonWithheld `json:"withheld,omitempty"`
 	Unreached []jsonLine    `json:"unreached,omitempty"`
 	Unbuilt   []jsonUnbuilt `json:"unbuilt,omitempty"`
 	// These are present in a comparison.
@@ -118,6 +119,12 @@ type jsonFixSetting struct {
 	File      string `json:"file"`
 }
 
+type jsonWithheld struct {
+	Findings int                        `json:"findings"`
+	Cause    deliverylint.WithheldCause `json:"cause"`
+	Message  string                     `json:"message"`
+}
+
 type jsonUnbuilt struct {
 	File       string `json:"file"`
 	Constraint string `json:"constraint"`
@@ -143,6 +150,9 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		Unbuilt:      slicex.Map(r.Unbuilt, j.unbuilt),
 		Comparison:   j.comparison(r.Comparison),
 		jsonVerdicts: j.verdicts(r),
+	}
+	if r.Withheld > 0 {
+		doc.Withheld = &jsonWithheld{r.Withheld, r.WithheldCause, DescribeWithheld(r)}
 	}
 	if j.opts.Compared {
 		doc.Notes = slicex.Map(r.Notes, j.finding)

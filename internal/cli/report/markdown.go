@@ -33,6 +33,9 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	if old := oldFindings(r); len(old) > 0 {
 		summary += " (not listed: " + strings.Join(old, ", ") + ")"
 	}
+	if r.Withheld > 0 {
+		summary += "; " + DescribeWithheld(r)
+	}
 	if r.Comparison != nil {
 		summary = "Result: " + ComparisonSummary(r, m.opts.Repo)
 		for _, g := range r.Gaps {

@@ -69,7 +69,7 @@ func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module
 		m.Packages[p.Dir] = p
 	}
 	suggest := suggester(cfg)
-	for _, f := range res.Findings {
+	for _, f := range slices.DeleteFunc(res.Findings, finding.IsWithheld) {
 		file := f.Pos.Filename
 		m.Findings[file] = append(m.Findings[file], finding.Finding{
 			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Flow: f.Flow,

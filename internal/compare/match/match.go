@@ -477,6 +477,11 @@ func (p Pairing) WasSafe(i int) bool {
 	return old != nil && old.Verdict == verdict.Safe
 }
 
+// WasProtected reports whether the new site i was safe in the old revision, although it had something to lose.
+func (p Pairing) WasProtected(i int) bool {
+	return p.WasSafe(i) && slices.ContainsFunc(p.now[i].other.Reasons, func(why verdict.Reason) bool { return !isVacuous(why) })
+}
+
 // All yields each new site after its counterpart in the old revision, which may be nil.
 func (p Pairing) All(yield func(old, now *verdict.Result) bool) {
 	for _, s := range p.now {

@@ -85,6 +85,16 @@ func (c *Catalog) Confirms(function Symbol) bool {
 	return slices.ContainsFunc(c.confirmed, func(n NamedSymbol) bool { return n.Symbol == function })
 }
 
+// Confirmed returns the functions under guesses.
+func (c *Catalog) Confirmed() []NamedSymbol { return c.confirmed }
+
+// WithConfirmed returns c with other functions under guesses.
+func (c *Catalog) WithConfirmed(functions []NamedSymbol) *Catalog {
+	out := *c
+	out.confirmed = functions
+	return &out
+}
+
 // inherit completes a user's entry from the built-in one that it overrides. The options of a call
 // still select a mode, but where they leave it unknown, e decides.
 func (e *Entry) inherit(builtin Entry) {

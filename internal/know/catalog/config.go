@@ -26,6 +26,23 @@ type Config struct {
 	Required []Requirement
 	// Confirmed are the functions under guesses.
 	Confirmed []NamedSymbol
+	// Doubtful is the value of the key doubtful, or "".
+	Doubtful Doubtful
+}
+
+// A Doubtful says what becomes of the findings that rest on a guess or on a possible callee.
+type Doubtful string
+
+// The values of the key doubtful.
+const (
+	DoubtfulBySize   Doubtful = "auto" // they are withheld in a large module
+	DoubtfulShown    Doubtful = "show"
+	DoubtfulWithheld Doubtful = "withhold"
+)
+
+// DoubtfulValues returns those values.
+func DoubtfulValues() []string {
+	return []string{string(DoubtfulBySize), string(DoubtfulShown), string(DoubtfulWithheld)}
 }
 
 // RuleSetting turns a rule on or off, or sets its tier.
@@ -91,7 +108,9 @@ func sections(rules []string) []field[userFile] {
 			mapOf(intentSchema()), func(p *problems, c *userFile, v pair) { p.readTopics(&c.entries, v) }},
 		{"publishers", "The guarantees that messages need or have, by the full name of the function that sends them.",
 			keyedBy(schema{"pattern": symbolPattern}, intentSchema()), func(p *problems, c *userFile, v pair) { p.readPublishers(&c.entries, v) }},
-		{"guesses", "The functions whose role, guessed from a name, may make a finding in a large module.",
+		{"doubtful", "Whether to show the findings that rest on a guess or a possible callee; auto withholds them in a large module.",
+			enum(DoubtfulValues()...), func(p *problems, c *userFile, v pair) { c.Doubtful = Doubtful(p.oneOf(v, DoubtfulValues()...)) }},
+		{"guesses", "The functions whose role, guessed from a name, is right, so that their findings are never withheld.",
 			keyedBy(schema{"pattern": symbolPattern}, enum(confirmed)), (*problems).readGuesses},
 		{"require", "The rules that all code must follow. What cannot be verified is reported too.",
 			objectOf(requireFields()), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Config, requireFields()) }},
@@ -168,7 +187,7 @@ const confirmed = "confirmed"
 
 func (p *problems) readGuesses(cfg *userFile, section pair) {
 	for _, v := range p.mapping(section.value, section.key) {
-		sym, err := ParseSymbol(v.key)
+		sym, err := parseFuncName(v.key)
 		if err != nil {
 			p.add(v.line, "%v", err)
 		} else if p.oneOf(v, confirmed) != "" {

@@ -111,5 +111,6 @@ func (c *Catalog) Renamed(rename func(sym Symbol, isType bool) Symbol) (*Catalog
 	}
 	out := *c
 	out.own, out.outbox.Functions = newBook(), slicex.Map(c.outbox.Functions, function)
+	out.confirmed = slicex.Map(c.confirmed, function)
 	return &out, out.own.add(lib)
 }

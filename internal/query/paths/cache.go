@@ -20,6 +20,7 @@ type codeCache struct {
 	setters         setterIndex
 	workers         memo.Map[*ir.Func, bool]
 	groupWaits      memo.Map[*ir.Node, bool]
+	possibleEdges   memo.Map[effectEdge, bool]
 	sharedSends     memo.Map[*ir.Node, bool]
 	publishingSends memo.Map[*ir.Node, bool]
 	resolved        memo.Map[*ir.Node, []*ir.Func]

@@ -31,7 +31,8 @@
 // If a caller set the bit, the pair stays pending in the summary and completes
 // in that caller. A [Candidate] therefore belongs to the innermost function that
 // contains both events. Bits set in one loop iteration are hidden from the next
-// and restored after the loop.
+// and restored after the loop. A witness that rests on a guess never hides a proven
+// one; see doubts.go.
 //
 // # Transactions
 //

@@ -29,6 +29,8 @@ type activation struct {
 	// here is the call path of the latest event, which the states at its node share.
 	here     []ir.Call
 	pendings []pending
+	// done holds the library calls that have a candidate, and pendSeen the keys of pendings.
+	// The values say whether one of those is proven.
 	done     map[*ir.Node]bool
 	pendSeen map[pendingKey]bool
 
@@ -58,38 +60,48 @@ type activation struct {
 }
 
 type pendingKey struct {
-	category string
-	tx       int
-	bit      Bits
-	node     *ir.Node
+	category   string
+	tx         int
+	bit        Bits
+	node       *ir.Node
+	isFallback bool
 }
 
+// addPending keeps the first pair with the key of p, and a proven one as the fallback of a doubtful one.
 func (act *activation) addPending(p pending) {
-	k := pendingKey{p.category, p.tx, p.bit, p.second.Node()}
-	if act.pendSeen[k] {
-		return
+	k := pendingKey{p.category, p.tx, p.bit, p.second.Node(), p.isFallback}
+	switch isProven, isSeen := act.pendSeen[k]; {
+	case isProven, p.second.isDoubtful && (isSeen || p.isFallback):
+	case isSeen:
+		p.isFallback = true
+		act.addPending(p)
+	default:
+		if act.pendSeen == nil {
+			act.pendSeen = map[pendingKey]bool{}
+		}
+		act.pendSeen[k] = !p.second.isDoubtful
+		act.pendings = append(act.pendings, p)
 	}
-	if act.pendSeen == nil {
-		act.pendSeen = map[pendingKey]bool{}
-	}
-	act.pendSeen[k] = true
-	act.pendings = append(act.pendings, p)
 }
 
-// markReported records that the effect of site has a candidate in this function, so
+// markReported records that the effect of c has a candidate in this function, so
 // that callers do not report it again.
-func (act *activation) markReported(site Witness) {
+func (act *activation) markReported(c *Candidate) {
 	if act.done == nil {
 		act.done = map[*ir.Node]bool{}
 	}
-	act.done[site.Path[len(site.Path)-1].Node] = true
+	act.done[c.leaf()] = act.done[c.leaf()] || !c.IsDoubtful()
 }
 
 // unresolved returns the pending pairs that a caller may complete.
 func (act *activation) unresolved() []pending {
 	var out []pending
 	for _, p := range act.pendings {
-		if path := p.second.Path; p.atFirst || len(path) == 0 || !act.done[path[len(path)-1].Node] {
+		switch isProven, isDone := act.done[p.second.Leaf()]; {
+		case p.atFirst, !isDone:
+			out = append(out, p)
+		case !isProven && !p.second.isDoubtful:
+			p.isFallback = true
 			out = append(out, p)
 		}
 	}

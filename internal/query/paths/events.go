@@ -21,7 +21,7 @@ func (w *Walker) emit(act *activation, s *State, n *ir.Node, ev Event) {
 	}
 	p := &w.event
 	*p = Path{State: s, w: w, act: act, now: Witness{Path: act.here, Effect: ev.Effect, Dropped: n.ErrIgnored}}
-	p.now.isGuess = w.Prog.IR.DistrustsCall(ir.Call{Func: act.f, Node: n})
+	p.now.isDoubtful = w.Prog.IR.DistrustsCall(ir.Call{Func: act.f, Node: n})
 	if ev.Kind == Sent {
 		p.now.owner = 1 // report at the send, not at its callers
 	}

@@ -54,6 +54,7 @@ func (s *State) join(old *State, opts *Options) {
 	own := append(make(witnesses, 0, 16), s.witness...)
 	s.witness = append(s.witness[:0], old.witness...)
 	s.witness.fill(own, opts.May)
+	s.witness.mergeSingles(own, 0, opts.AllWitnesses)
 	s.witness.merge(own, opts.AllWitnesses)
 	s.Local, s.Inherited = join(s.Local, old.Local), join(s.Inherited, old.Inherited)
 	for i, o := range old.Txs {
@@ -86,7 +87,7 @@ func (w *Walker) mergeWith(states []*State, latest Bits) []*State {
 	set := stateSet{states[:0], w.keys}
 	for _, s := range states {
 		if i, grown := set.add(s, 0, &w.opts); !grown {
-			set.states[i].witness.mergeLatest(s.witness, latest&^w.opts.AllWitnesses)
+			set.states[i].witness.mergeSingles(s.witness, latest, w.opts.AllWitnesses)
 			set.states[i].witness.merge(s.witness, w.opts.AllWitnesses)
 		}
 	}

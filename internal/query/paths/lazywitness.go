@@ -20,21 +20,18 @@ type lazyWitness struct {
 	// sites holds the numbers of the reported calls if all members are adopted, or is nil.
 	// Such witnesses accumulate through callers, so their sets can be large.
 	sites *big.Int
-	// isGuess reports whether all members are guesses.
-	isGuess bool
-}
-
-// replaces reports whether l takes the place of old. If both or neither are guesses, the result is preferred.
-func (l *lazyWitness) replaces(old *lazyWitness, preferred bool) bool {
-	if l.isGuess != old.isGuess {
-		return old.isGuess
-	}
-	return preferred
+	// effect is the kind of effect of the first member, and isSet reports whether there may be others.
+	effect ir.Kinds
+	isSet  bool
+	// isDoubtful reports whether all members are, and isPossible whether call makes them so.
+	// A single doubtful witness may have a fallback; see doubts.go.
+	isDoubtful, isPossible bool
+	fallback               *lazyWitness
 }
 
 // lazy wraps w, whose path must not be empty.
 func lazy(w Witness) *lazyWitness {
-	return &lazyWitness{call: w.Path[0], built: &w, isGuess: w.isGuess}
+	return &lazyWitness{call: w.Path[0], built: &w, effect: w.effectKind(), isDoubtful: w.isDoubtful}
 }
 
 // get returns the first member of l.
@@ -48,9 +45,18 @@ func (l *lazyWitness) get() Witness {
 		w := *rest
 		w.Path = slices.Clip(slices.Clone(path))
 		w.Dropped = w.Dropped || slices.ContainsFunc(path[:len(path)-len(rest.Path)], func(c ir.Call) bool { return c.Node.ErrIgnored })
+		w.isDoubtful = l.isFirstDoubtful()
 		l.built = &w
 	}
 	return *l.built
+}
+
+// isFirstDoubtful reports whether the first member of l is doubtful.
+func (l *lazyWitness) isFirstDoubtful() bool {
+	for l.isSet && !l.isDoubtful {
+		l = l.inner
+	}
+	return l.isDoubtful
 }
 
 // usualDepth is a length that few paths exceed.
@@ -85,7 +91,7 @@ func (l *lazyWitness) union(other *lazyWitness) *lazyWitness {
 		}
 		sites = new(big.Int).Or(l.sites, other.sites)
 	}
-	return &lazyWitness{call: l.call, inner: l, other: other, sites: sites, isGuess: l.isGuess && other.isGuess}
+	return &lazyWitness{call: l.call, inner: l, other: other, sites: sites, effect: l.effect, isSet: true, isDoubtful: l.isDoubtful && other.isDoubtful}
 }
 
 func isSubset(a, b *big.Int) bool {
@@ -97,10 +103,18 @@ func isSubset(a, b *big.Int) bool {
 	return true
 }
 
-// seenFrom returns the members of l, prefixed with a call of their function.
-func (l *lazyWitness) seenFrom(call ir.Call) *lazyWitness {
-	if l.outer == nil || l.outer.call != call {
-		l.outer = &lazyWitness{call: call, inner: l, sites: l.sites, isGuess: l.isGuess}
+// seenFrom returns the members of l, prefixed with a call of their function. isPossible says
+// whether that function is only a possible callee.
+func (l *lazyWitness) seenFrom(call ir.Call, isPossible bool) *lazyWitness {
+	if l.outer != nil && l.outer.call == call && l.outer.isPossible == isPossible {
+		return l.outer
+	}
+	l.outer = &lazyWitness{
+		call: call, inner: l, sites: l.sites, effect: l.effect, isSet: l.isSet,
+		isDoubtful: l.isDoubtful || isPossible, isPossible: isPossible,
+	}
+	if l.fallback != nil && !isPossible {
+		l.outer.fallback = l.fallback.seenFrom(call, false)
 	}
 	return l.outer
 }
@@ -129,20 +143,20 @@ func (l *lazyWitness) collect(seen *big.Int) []*lazyWitness {
 		return nil
 	case l.other != nil:
 		return append(l.inner.collect(seen), l.other.collect(seen)...)
-	case l.inner == nil:
+	case !l.isSet:
 		seen.Or(seen, l.sites)
 		return []*lazyWitness{l}
 	}
 	members := l.inner.collect(seen)
 	for i, m := range members {
-		members[i] = m.seenFrom(l.call)
+		members[i] = m.seenFrom(l.call, l.isPossible)
 	}
 	return members
 }
 
-// all returns one member of l for each reported call.
+// all returns one member of l for each reported call. It may keep another as its fallback.
 func (l *lazyWitness) all() []*lazyWitness {
-	if l.inner == nil {
+	if !l.isSet {
 		return []*lazyWitness{l}
 	}
 	if l.members == nil {
@@ -151,16 +165,18 @@ func (l *lazyWitness) all() []*lazyWitness {
 			members = slices.Concat(l.inner.all(), l.other.all())
 		} else {
 			for _, inner := range l.inner.all() {
-				members = append(members, inner.seenFrom(l.call))
+				members = append(members, inner.seenFrom(l.call, l.isPossible))
 			}
 		}
-		seen := map[*ir.Node]bool{}
-		l.members = new(slices.DeleteFunc(members, func(m *lazyWitness) bool {
-			at := m.site()
-			duplicate := seen[at]
-			seen[at] = true
-			return duplicate
-		}))
+		index, distinct := map[*ir.Node]int{}, members[:0]
+		for _, m := range members {
+			if i, ok := index[m.site()]; ok {
+				distinct[i] = distinct[i].orElse(m)
+			} else {
+				index[m.site()], distinct = len(distinct), append(distinct, m)
+			}
+		}
+		l.members = &distinct
 	}
 	return *l.members
 }

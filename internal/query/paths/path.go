@@ -24,7 +24,7 @@ func (p *Path) Clear(b Bits) { p.act.clear(p.State, b) }
 // Set sets a bit of the path, witnessed by the current effect.
 func (p *Path) Set(b Bits) {
 	p.dropStaleWitnesses(^Bits(0))
-	p.set(-1, b, p.now, p.w.latestAt(p.act.f, p.now.Node()))
+	p.set(-1, b, lazy(p.now), p.w.latestAt(p.act.f, p.now.Node()), p.w.opts.AllWitnesses)
 }
 
 // Regard makes e the effect in the witnesses of the current event.
@@ -32,11 +32,13 @@ func (p *Path) Regard(e *ir.Effect) { p.now.Effect = e }
 
 // SetAt sets b on the path with the call at as its witness.
 func (p *Path) SetAt(b Bits, at ir.Call) {
-	p.set(-1, b, Witness{Path: []ir.Call{at}}, p.w.opts.LatestWitness)
+	p.set(-1, b, lazy(Witness{Path: []ir.Call{at}}), p.w.opts.LatestWitness, p.w.opts.AllWitnesses)
 }
 
 // SetTx sets a bit of a transaction.
-func (p *Path) SetTx(tx int, b Bits) { p.set(tx, b, p.now, p.w.latestAt(p.act.f, p.now.Node())) }
+func (p *Path) SetTx(tx int, b Bits) {
+	p.set(tx, b, lazy(p.now), p.w.latestAt(p.act.f, p.now.Node()), 0)
+}
 
 // OnErrorPath reports whether the path follows an unexpected error with no durable
 // effect since.
@@ -58,15 +60,12 @@ func (p *Path) Reset() {
 
 // Move sets a bit of the path with the witness of a transaction's bit.
 func (p *Path) Move(tx int, from, to Bits) {
-	t := &p.Txs[tx]
-	w, ok := p.witnessOf(tx, from)
-	if !ok {
-		w = p.now
+	t, w := &p.Txs[tx], p.findWitness(tx, from)
+	if w == nil || t.Local&from == 0 {
+		w = lazy(p.now)
 	}
-	if t.Local&from != 0 {
-		p.set(-1, to, w, p.w.opts.LatestWitness)
-	} else if t.Inherited&from != 0 {
-		p.set(-1, to, p.now, p.w.opts.LatestWitness)
+	if (t.Local|t.Inherited)&from != 0 {
+		p.set(-1, to, w, p.w.opts.LatestWitness, p.w.opts.AllWitnesses)
 	}
 }
 
@@ -102,14 +101,14 @@ func (p *Path) SuspectAlways(category string, tx int, bit Bits) {
 func (p *Path) Mark(category string, bit Bits) { p.Suspect(category, -1, bit, true) }
 
 func (p *Path) pair(x pending) {
+	x.second, x.bits = p.now, p.Local
 	if p.local(x.tx)&x.bit != 0 {
-		first, _ := p.witnessOf(x.tx, x.bit)
-		if p.w.report(p.act, x.category, first, p.now, x.atFirst, p.Local); !first.isGuess {
-			return // otherwise a caller may have a real witness
+		if p.w.complete(p.act, x, p.findWitness(x.tx, x.bit)) {
+			return
 		}
+		x.isFallback = true
 	}
 	if p.act.inherits(p.State, x.tx, x.bit) {
-		x.second, x.bits = p.now, p.Local
 		p.act.addPending(x)
 	}
 }
@@ -130,6 +129,8 @@ type pending struct {
 	// onlyOnError and notOnError restrict the candidate to error paths or to other
 	// paths.
 	onlyOnError, notOnError bool
+	// isFallback reports whether a doubtful pair precedes this one, which counts only if it is proven.
+	isFallback bool
 }
 
 // Appended reports whether the current iteration of the innermost loop has appended
@@ -142,20 +143,30 @@ func (p *Path) Appended() bool { return p.appends }
 func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
 	var owned witnesses
 	for _, l := range p.witness.all(from) {
-		if x := l.get(); counts(x) {
-			if x.owner == 0 {
-				x.owner = len(x.Path) - x.syntheticPrefix()
-				if own := x.Path; len(own) > 1 && own[0].Node.Kind == ir.NodeDefer && own[1].Func.Parent == own[0].Func.Symbol {
-					x.owner-- // report inside the deferred closure
-				}
-			}
-			owned = append(owned, bitWitness{scopedBit{-1, to}, p.w.numbered(lazy(x))})
+		if !counts(l.get()) {
+			continue
 		}
+		x := lazy(l.get().adopted())
+		if l.fallback != nil && counts(l.fallback.get()) {
+			x.fallback = lazy(l.fallback.get().adopted())
+		}
+		owned = append(owned, bitWitness{scopedBit{-1, to}, p.w.numbered(x)})
 	}
 	if len(owned) > 0 {
 		p.Local |= to
 		p.witness.merge(owned, to)
 	}
+}
+
+// adopted returns w with its outermost function as the owner, unless it has one.
+func (w Witness) adopted() Witness {
+	if w.owner == 0 {
+		w.owner = len(w.Path) - w.syntheticPrefix()
+		if own := w.Path; len(own) > 1 && own[0].Node.Kind == ir.NodeDefer && own[1].Func.Parent == own[0].Func.Symbol {
+			w.owner-- // report inside the deferred closure
+		}
+	}
+	return w
 }
 
 // ReportEach records a candidate for every witness of bit, paired with the current
@@ -199,16 +210,17 @@ func (w *Walker) reportEach(act *activation, s *State, p pending) {
 		w.reported[key] = new(big.Int)
 	}
 	done := w.reported[key]
+	p.atFirst = true
 	if set.sites != nil {
 		for _, l := range set.adopted(done, p.second.Leaf()) {
-			w.report(act, p.category, l.get(), p.second, true, p.bits)
+			w.complete(act, p, l)
 		}
 		return
 	}
 	for _, l := range set.all() {
-		if i := w.siteNumber(l.site()); done.Bit(i) == 0 && l.get().Leaf() != p.second.Leaf() {
-			done.SetBit(done, i, 1)
-			w.report(act, p.category, l.get(), p.second, true, p.bits)
+		if i, j := w.siteNumbersOf(l); done.Bit(j) == 0 && l.get().Leaf() != p.second.Leaf() {
+			done.SetBit(done, i, 1).SetBit(done, j, 1)
+			w.complete(act, p, l)
 		}
 	}
 }
@@ -219,16 +231,20 @@ type eachKey struct {
 	call, leaf *ir.Node
 }
 
-// siteNumber returns a small number that identifies a reported call.
-func (w *Walker) siteNumber(n *ir.Node) int {
+// siteNumbersOf returns two small numbers that identify the reported call of the single witness l. They
+// differ if l has a proven witness, so that the site is paired again once it gets one.
+func (w *Walker) siteNumbersOf(l *lazyWitness) (site, proven int) {
+	n := l.site()
 	if _, ok := w.siteNumbers[n]; !ok {
-		w.siteNumbers[n] = len(w.siteNumbers)
+		w.siteNumbers[n] = 2 * len(w.siteNumbers)
 	}
-	return w.siteNumbers[n]
+	return w.siteNumbers[n], w.siteNumbers[n] + ir.Btoi(l.proven() != nil)
 }
 
 // numbered sets the site of the adopted witness l and returns l.
 func (w *Walker) numbered(l *lazyWitness) *lazyWitness {
-	l.sites = new(big.Int).SetBit(new(big.Int), w.siteNumber(l.site()), 1)
+	i, j := w.siteNumbersOf(l)
+	l.sites = new(big.Int)
+	l.sites.SetBit(l.sites, i, 1).SetBit(l.sites, j, 1)
 	return l
 }

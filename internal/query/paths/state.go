@@ -134,7 +134,8 @@ func overwrite[S ~[]E, E any](to *S, from S) {
 }
 
 // set sets a bit of the path (tx -1) or of the transaction at an index.
-func (s *State) set(tx int, b Bits, w Witness, latest Bits) {
+// The bits in sets have a witness for each site, so theirs need no fallback from another.
+func (s *State) set(tx int, b Bits, w *lazyWitness, latest, sets Bits) {
 	id, have := -1, &s.Local
 	if tx >= 0 {
 		id, have = s.Txs[tx].id, &s.Txs[tx].Local
@@ -143,10 +144,15 @@ func (s *State) set(tx int, b Bits, w Witness, latest Bits) {
 		if b&bit == 0 {
 			continue
 		}
-		if *have&bit == 0 { // discard the witness of an earlier iteration
-			s.witness.drop(func(k scopedBit) bool { return k == scopedBit{int32(id), bit} })
+		switch k := (scopedBit{int32(id), bit}); {
+		case *have&bit == 0: // discard the witness of an earlier iteration
+			s.witness.drop(func(other scopedBit) bool { return other == k })
+			s.witness.put(k, w, latest)
+		case bit&latest&sets != 0:
+			s.witness.replace(k, w)
+		default:
+			s.witness.put(k, w, latest)
 		}
-		s.witness.put(scopedBit{int32(id), bit}, lazy(w), latest)
 	}
 	*have |= b
 }
@@ -190,7 +196,7 @@ func (s *State) clearOnSuccess(node int, bits Bits) {
 			}
 		}
 		if others != nil {
-			s.witness.put(scopedBit{-1, bit}, others, bit)
+			s.witness.replace(scopedBit{-1, bit}, others)
 		} else {
 			s.Local &^= bit
 			s.witness.drop(func(k scopedBit) bool { return k == scopedBit{-1, bit} })
@@ -225,12 +231,17 @@ func (s *State) resetAll() {
 	}
 }
 
-func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
+// findWitness returns the witness of a bit of the path (tx -1) or of the transaction at an index, or nil.
+func (s *State) findWitness(tx int, b Bits) *lazyWitness {
 	id := -1
 	if tx >= 0 {
 		id = s.Txs[tx].id
 	}
-	if l := s.witness.find(scopedBit{int32(id), b}); l != nil {
+	return s.witness.find(scopedBit{int32(id), b})
+}
+
+func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
+	if l := s.findWitness(tx, b); l != nil {
 		return l.get(), true
 	}
 	return Witness{}, false

@@ -275,6 +275,7 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	s.outcomes.keep(func(k ir.Key) bool { return k.Kind == ir.KeyFree || isCarried(k) })
 	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
 	case !grown:
+		r.exits[i].state.witness.mergeSingles(s.witness, 0, w.opts.AllWitnesses)
 		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
 		w.pool.discard(s)
 	case i < len(r.exits):
@@ -309,7 +310,7 @@ func (w *Walker) closeLeaks(act *activation, e *exit) {
 func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target, r *funcSummary) {
 	for i, p := range r.pendings {
 		if p.each {
-			p.second, p.lifted = r.secondAt(i, ir.Call{Func: act.f, Node: n}), Witness{}
+			p.second, p.lifted = w.secondAt(&r.pendings[i], ir.Call{Func: act.f, Node: n}), Witness{}
 			w.resolveEach(act, s, p)
 			continue
 		}
@@ -326,24 +327,27 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 		if tx >= len(s.Txs) {
 			continue
 		}
-		at := ir.Call{Func: act.f, Node: n}
+		lifted := func() pending {
+			second := w.secondAt(&r.pendings[i], ir.Call{Func: act.f, Node: n})
+			return pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, always: p.always, isFallback: p.isFallback, second: second, bits: p.bits | s.Local}
+		}
 		if s.local(tx)&p.bit != 0 {
-			first, _ := s.witnessOf(tx, p.bit)
-			if w.report(act, p.category, first, r.secondAt(i, at), p.atFirst, p.bits|s.Local); !first.isGuess {
+			if w.complete(act, lifted(), s.findWitness(tx, p.bit)) {
 				continue
 			}
+			p.isFallback = true
 		}
 		if act.inherits(s, tx, p.bit) && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)) {
-			act.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, always: p.always, second: r.secondAt(i, at), bits: p.bits | s.Local})
+			act.addPending(lifted())
 		}
 	}
 }
 
-// secondAt returns the event of pending pair i, prefixed with a call of its function.
-func (r *funcSummary) secondAt(i int, call ir.Call) Witness {
-	p := &r.pendings[i]
+// secondAt returns the event of p, prefixed with a call of its function.
+func (w *Walker) secondAt(p *pending, call ir.Call) Witness {
 	if p.lifted.Node() != call.Node {
 		p.lifted = p.second.calledFrom(call)
+		p.lifted.isDoubtful = p.second.isDoubtful || w.isPossible(effectEdge{call, p.second.Path[0].Func, p.second.effectKind()})
 	}
 	return p.lifted
 }
@@ -443,26 +447,24 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 	if id < 0 {
 		merged = offered & w.opts.AllWitnesses
 	}
-	replaced := offered &^ merged
-	for _, old := range out.witness {
-		if int(old.tx) != id || old.bit&had&replaced == 0 {
+	var latest Bits
+	if offered&had&w.opts.LatestWitness != 0 {
+		latest = w.latestAt(act.f, n)
+	}
+	if added := offered &^ merged &^ had; added != 0 { // discard the witnesses of an earlier iteration
+		out.witness.drop(func(k scopedBit) bool { return int(k.tx) == id && k.bit&added != 0 })
+	}
+	call := ir.Call{Func: act.f, Node: n}
+	for _, x := range e.witness {
+		if int(x.tx) != innerID || x.bit&offered == 0 {
 			continue
 		}
-		isLatest := old.bit&w.opts.LatestWitness != 0 && w.latestAt(act.f, n) != 0
-		if !e.witness.find(scopedBit{int32(innerID), old.bit}).replaces(old.lazyWitness, isLatest) {
-			replaced &^= old.bit
-		}
-	}
-	if replaced != 0 {
-		out.witness.drop(func(k scopedBit) bool { return int(k.tx) == id && k.bit&replaced != 0 })
-	}
-	for _, x := range e.witness {
-		switch k := (scopedBit{int32(id), x.bit}); {
-		case int(x.tx) != innerID:
-		case x.bit&replaced != 0:
-			out.witness = append(out.witness, bitWitness{k, x.seenFrom(ir.Call{Func: act.f, Node: n})})
+		k := scopedBit{int32(id), x.bit}
+		switch old := out.witness.find(k); {
 		case x.bit&merged != 0:
-			out.witness.put(k, out.witness.find(k).union(x.seenFrom(ir.Call{Func: act.f, Node: n})), merged)
+			out.witness.replace(k, old.union(w.lift(x.lazyWitness, call)))
+		case old == nil, x.bit&latest != 0, old.lacksProof():
+			out.witness.put(k, w.lift(x.lazyWitness, call), latest)
 		}
 	}
 }

@@ -13,9 +13,8 @@ type Witness struct {
 	Effect *ir.Effect
 	// Dropped reports whether a call on the path discards its error.
 	Dropped bool
-	// isGuess reports whether the effect is a guess that makes no finding; see [ir.Program.DistrustsCall].
-	// Such a witness never takes the place of another.
-	isGuess bool
+	// isDoubtful reports whether it rests on a guess or on a possible callee; see doubts.go.
+	isDoubtful bool
 	// owner is the number of frames from the function that adopted the witness to the
 	// end of the path, or 0 if none did.
 	owner int
@@ -141,29 +140,43 @@ func (ws witnesses) find(k scopedBit) *lazyWitness {
 	return nil
 }
 
-// put records w for k. An existing witness is replaced only if the bit is in
-// latest, or if it is a guess.
+// put records w for k. An existing witness is replaced only if the bit is in latest.
+// The one that stays may keep the other as its fallback.
 func (ws *witnesses) put(k scopedBit, w *lazyWitness, latest Bits) {
+	switch old := ws.find(k); {
+	case old == nil:
+		*ws = append(*ws, bitWitness{k, w})
+	case k.bit&latest != 0:
+		ws.replace(k, w.orElse(old))
+	default:
+		ws.replace(k, old.orElse(w))
+	}
+}
+
+// replace makes w the witness of k.
+func (ws *witnesses) replace(k scopedBit, w *lazyWitness) {
 	for i, old := range *ws {
 		if old.scopedBit == k {
-			if w.replaces(old.lazyWitness, k.bit&latest != 0) {
-				(*ws)[i].lazyWitness = w
-			}
+			(*ws)[i].lazyWitness = w
 			return
 		}
 	}
 	*ws = append(*ws, bitWitness{k, w})
 }
 
-// mergeLatest takes from other the witnesses of the bits in latest that come from
-// a later call.
-func (ws *witnesses) mergeLatest(other witnesses, latest Bits) {
-	for _, x := range other {
-		if x.bit&latest == 0 {
+// mergeSingles combines the witnesses of another path to the same state, except those of the bits
+// in sets. For the bits in latest, that of the later call stays.
+func (ws *witnesses) mergeSingles(other witnesses, latest, sets Bits) {
+	for _, old := range *ws {
+		if old.bit&sets != 0 || old.bit&latest == 0 && !old.lacksProof() {
 			continue
 		}
-		if old := ws.find(x.scopedBit); old != nil && x.replaces(old, x.call.Node.ID > old.call.Node.ID) {
-			ws.put(x.scopedBit, x.lazyWitness, latest)
+		switch x := other.find(old.scopedBit); {
+		case x == nil:
+		case x.call.Node.ID > old.call.Node.ID:
+			ws.put(old.scopedBit, x, latest)
+		default:
+			ws.put(old.scopedBit, x, 0)
 		}
 	}
 }
@@ -172,7 +185,7 @@ func (ws *witnesses) mergeLatest(other witnesses, latest Bits) {
 func (ws *witnesses) merge(from witnesses, bits Bits) {
 	for _, x := range from {
 		if x.tx < 0 && x.bit&bits != 0 {
-			ws.put(x.scopedBit, ws.find(x.scopedBit).union(x.lazyWitness), bits)
+			ws.replace(x.scopedBit, ws.find(x.scopedBit).union(x.lazyWitness))
 		}
 	}
 }

@@ -136,6 +136,7 @@ type Finding struct {
 	FormerCategory string
 	Tier           Tier
 	Evidence       Evidence
+	Doubt          Doubt
 	// Presumed says which handler or store is known only by its shape, or is "". A fix assumes it.
 	Presumed string
 	// Pos and End delimit the call that the finding points at.
@@ -279,6 +280,9 @@ const (
 	DirectiveCategory = "directive"
 	DirectiveName     = DirectiveRule + "/" + DirectiveCategory
 )
+
+// SizeCategory names the note that a change has taken a module across the limit of its size.
+const SizeCategory = "size"
 
 // BaselineCategory names the findings about entries of a baseline that nothing is
 // found of any more.

@@ -22,6 +22,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
@@ -241,7 +242,14 @@ func (c *entryChecker) function(entry catalog.Fact) (why string, isAbsent bool) 
 
 // guess checks an entry under guesses. A rule may guess the role of any function of the module.
 func (c *entryChecker) guess(function catalog.Symbol) (why string) {
-	if !c.Program.IR.Large {
+	choice, isFlag := c.Settings.Doubtful()
+	switch flaw := c.Settings.FlawOf(function); {
+	case flaw != "":
+		return "the entry under guesses has no effect: " + flaw
+	case isFlag, c.Program.Withholding() != finding.NotWithheld: // a run without the flag may need it
+	case choice == catalog.DoubtfulShown:
+		return fmt.Sprintf("the entry for %s has no effect: the settings show all doubtful findings", function)
+	default:
 		return fmt.Sprintf("the entry for %s has no effect: the module is small, so guesses need no confirmation", function)
 	}
 	for f := range c.Program.IR.All() {

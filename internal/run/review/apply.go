@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
@@ -145,12 +146,30 @@ func (r *Run) subjectsOf(key answers.Key) []*subject {
 		s := &subject{Result: r.original[i], at: i}
 		s.ops = r.code().operations(r.code().pathsOf(&s.Result))
 		s.entry, s.finding = r.code().describe(&s.Result, s.ops), r.findingAt(&s.Result)
-		s.entry.Index = slicex.Count(list, func(earlier *subject) bool { return slices.Equal(earlier.entry.Effects, s.entry.Effects) })
 		list = append(list, s)
 	}
+	r.number(key, list)
 	r.subjects[key] = list
 	r.match(key, list)
 	return list
+}
+
+// number gives an index to each of the sites of one key that have the same effects, in source order.
+// Release 0.13 did not count the sites of withheld guesses. If the answers fit more of the other sites in
+// that way, they are of that release, and those sites come last.
+func (r *Run) number(key answers.Key, list []*subject) {
+	isWithheld := func(s *subject) bool { return s.finding != nil && s.finding.IsWithheldGuess() }
+	numberInOrder := func(list []*subject) (answered int) {
+		for i, s := range list {
+			s.entry.Index = slicex.Count(list[:i], func(earlier *subject) bool { return slices.Equal(earlier.entry.Effects, s.entry.Effects) })
+			answered += ir.Btoi(!isWithheld(s) && slices.ContainsFunc(r.given[key], s.entry.SameSite))
+		}
+		return answered
+	}
+	withheldLast := slices.SortedStableFunc(slices.Values(list), func(a, b *subject) int { return ir.Btoi(isWithheld(a)) - ir.Btoi(isWithheld(b)) })
+	if former, present := numberInOrder(withheldLast), numberInOrder(list); former > present {
+		numberInOrder(withheldLast)
+	}
 }
 
 // match pairs the sites of one key with their answers. An answer whose site no longer

@@ -66,7 +66,7 @@ func (s *subject) isOpen(answered bool) bool {
 	case s.Verdict == verdict.Unknown:
 		return s.Triage == verdict.Question
 	}
-	return s.finding != nil
+	return s.finding != nil && !finding.IsWithheld(*s.finding)
 }
 
 func (r *Run) newQuestion(d decision, list []*subject, opts Options) Question {

@@ -14,7 +14,7 @@ var unread = []verdict.Code{
 	verdict.UnreadSubscribe, verdict.CalleeUnresolved, verdict.SQLUnresolved, verdict.NoHandler, verdict.NoCallChain,
 	verdict.CallerTransaction, verdict.HandleUnresolved, verdict.CallerUnresolved, verdict.ProducerUnresolved, verdict.ErrorUnfollowed,
 	verdict.FaultElsewhere, verdict.OrderingKeyUnresolved, verdict.RelayUnresolved, verdict.NeedsModule,
-	verdict.ActionUnresolved, verdict.LibraryUnresolved, verdict.DeclaredPartly, verdict.OutboxUnresolved, verdict.UnconfirmedGuess,
+	verdict.ActionUnresolved, verdict.LibraryUnresolved, verdict.DeclaredPartly, verdict.OutboxUnresolved,
 }
 
 // assumed lists the reasons whose sites seldom held a bug that no finding pointed at,

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -43,6 +44,7 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 	isRenamed := func(e baseline.Entry, f finding.Finding) bool { return e.Package == f.Package && hasSameCall(e, f) }
 
 	file := known.Clone()
+	res.renumber(file, isSeen)
 	for _, fits := range []refactoring{isInSameFunction, res.isExtracted, isMoved, isRenamed} {
 		res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool { return f.Name() == e.Rule && fits(e, f) })
 	}
@@ -52,6 +54,28 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 		return e.Function == f.Function && f.Identity().Matches(e.Fingerprint, len(known.Entries))
 	})
 	return file
+}
+
+// renumber migrates the entries that release 0.13 wrote for a large module. Findings with one identity are
+// numbered in source order, and that release did not count the withheld guesses among them. Its entries
+// have only the first numbers, and leave a later finding that it reported without one.
+func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) bool) {
+	entryOf := func(f finding.Finding) int {
+		return slices.IndexFunc(file.Entries, func(e baseline.Entry) bool { return e.Fingerprint == f.Fingerprint && isSeen(e) })
+	}
+	hasEntry := func(f finding.Finding) bool { return entryOf(f) >= 0 }
+	for _, all := range slicex.Group(res.Findings, func(f finding.Finding) finding.Identity { return f.Identity() }) {
+		counted := slices.DeleteFunc(slices.Clone(all), func(f finding.Finding) bool { return f.IsWithheldGuess() })
+		first, rest := all[:len(counted)], all[len(counted):]
+		if len(rest) == 0 || slices.ContainsFunc(rest, hasEntry) || slicex.Count(first, hasEntry) <= slicex.Count(counted, hasEntry) {
+			continue
+		}
+		for i, entry := range slicex.Map(first, entryOf) {
+			if entry >= 0 {
+				file.Entries[entry].Fingerprint = counted[i].Fingerprint
+			}
+		}
+	}
 }
 
 // A refactoring reports whether it can have turned the finding of e into f.

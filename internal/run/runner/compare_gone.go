@@ -26,8 +26,9 @@ type Gone struct {
 	match.Fate
 }
 
-// addGone sets res.Gone to the findings of base that res lacks, those that need attention first.
-func (res *Result) addGone(base *revision, pairs match.Pairing) {
+// addGone sets res.Gone to the findings of the base that res lacks, those that need attention first.
+func (res *Result) addGone(c *comparison, pairs match.Pairing) {
+	base := c.base
 	sites := base.comparableSites()
 	for i, f := range base.Findings {
 		fate, isGone := pairs.Fate(i)
@@ -41,6 +42,9 @@ func (res *Result) addGone(base *revision, pairs match.Pairing) {
 			fate = res.weighRetry(base, &f, fate)
 		case fate.Code == verdict.OutboxInTx && protection.LeavesRelayToImporter(res.facts.Flows, fate.Pos):
 			fate.Evidence += "; no main package of the module starts the relay, so the program that imports it must"
+		}
+		if finding.IsWithheld(f) && fate.Status != match.Repaired && !slices.Contains(c.required, f.Fingerprint) {
+			continue // nobody was asked to repair it
 		}
 		res.Gone = append(res.Gone, Gone{Finding: f, Fate: fate})
 	}

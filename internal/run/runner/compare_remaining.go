@@ -41,7 +41,7 @@ func (res *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing, 
 		was, is, fingerprint := &oldSites[origin], &sites[i], c.base.Findings[origin].Fingerprint
 		switch {
 		case slices.Contains(c.required, fingerprint):
-		case cfg.ErrorsOnly && f.Tier != finding.Error:
+		case cfg.ErrorsOnly && f.Tier != finding.Error, finding.IsWithheld(f):
 			continue
 		case len(callers[i]) > 0: // the edit is a further caller, and no repair
 			continue

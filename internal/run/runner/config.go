@@ -45,6 +45,8 @@ type Config struct {
 	// SettingsFile replaces each module's own file. Enable, Also and Disable override both.
 	SettingsFile          string
 	Enable, Also, Disable []string
+	// Doubtful, if not "", overrides that key of the settings.
+	Doubtful catalog.Doubtful
 	// MoreSettings is read after the settings file.
 	MoreSettings SettingsText
 
@@ -152,10 +154,18 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	if err := cfg.chooseRules(s); err != nil {
 		return nil, err
 	}
+	if cfg.reverted != nil {
+		cfg.reverted = nil
+		newer, err := configure(cat, cfg, dir)
+		if err != nil {
+			return nil, err
+		}
+		s.Follow(newer)
+	}
 	return s, nil
 }
 
-// chooseRules applies the flags that turn rules on and off.
+// chooseRules applies the flags that choose rules and findings.
 func (cfg Config) chooseRules(s *settings.Settings) error {
 	if err := s.Enable(cfg.Enable); err != nil {
 		return fmt.Errorf("-enable: %w", err)
@@ -165,6 +175,9 @@ func (cfg Config) chooseRules(s *settings.Settings) error {
 	}
 	if err := s.Disable(cfg.Disable); err != nil {
 		return fmt.Errorf("-disable: %w", err)
+	}
+	if err := s.SetDoubtful(cfg.Doubtful); err != nil {
+		return fmt.Errorf("-doubtful: %w", err)
 	}
 	return nil
 }

@@ -20,7 +20,7 @@
 // are merged (services.go, shared.go). unloaded.go tells whether a broken package concerns a change.
 //
 // [Result.Filter] then removes the findings that the caller did not ask for (filter.go,
-// baseline.go), and [Result.PlanFixes] verifies a set of fixes by analyzing the edited code.
+// baseline.go) and those that are withheld (withheld.go), and [Result.PlanFixes] verifies a set of fixes by analyzing the edited code.
 // A baseline entry or an answer is stale only if the run has seen its code (coverage.go, unseen.go).
 //
 // # Comparing revisions

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
@@ -81,7 +82,9 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 			_, met := known.Split(res.ForBaseline())
 			config := res.baselineConfig(cfg, cfg.Baseline)
 			isCovered := func(e baseline.Entry) bool { return res.covers(e, config) }
-			isExcused := func(e baseline.Entry) bool { return res.isSideStep(e) || res.isTwin(e) }
+			isExcused := func(e baseline.Entry) bool {
+				return res.isSideStep(e) || res.isTwin(e) || filtered.suspended[match.Function(e.Package, e.Function)]
+			}
 			stale = res.stale(cfg, slices.DeleteFunc(known.Stale(met, isCovered), isExcused))
 		}
 		if res.comparison != nil {
@@ -102,6 +105,7 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		filtered.Gaps = changedGaps(changed, filtered.Gaps)
 		filtered.Unchanged += before - len(filtered.Findings)
 	}
+	filtered.withhold()
 	filtered.Findings = append(filtered.Findings, stale...)
 	finding.Sort(filtered.Findings)
 	filtered.Unreached = filtered.unreached()

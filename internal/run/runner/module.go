@@ -173,7 +173,7 @@ type Module struct {
 }
 
 // Analyze runs the rules and applies ignore comments and settings, as the function
-// Analyze does. If traceAt is not nil, it selects positions to trace.
+// Analyze does, and leaves out the withheld findings. If traceAt is not nil, it selects positions to trace.
 func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
 	return m.analyzeUnder(context.Background(), m.Settings, traceAt)
 }
@@ -183,7 +183,7 @@ func (m *Module) analyzeUnder(ctx context.Context, s *settings.Settings, traceAt
 	a := runRules(ctx, m.Program, s.Rules(), traceAt, nil)
 	a.suppress(s, m.job, m.Loaded, m.Program, a.Errors)
 	a.applyAnswers(s, m.Program)
-	return a
+	return a.withhold()
 }
 
 func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (*Module, []load.Error, error) {
@@ -200,7 +200,7 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 		return nil, nil, err
 	}
 	cfg.progress("building the call graph")
-	program, errs, err := buildAroundPanics(cfg, j, res, set.Catalog)
+	program, errs, err := buildAroundPanics(cfg, j, res, set)
 	if err != nil {
 		return nil, nil, err
 	}

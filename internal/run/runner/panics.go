@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
@@ -25,10 +24,10 @@ func (res *Result) analyzeAroundPanics(ctx context.Context, cfg Config, j job, s
 }
 
 // buildAroundPanics is buildProgram under [crash.Retry].
-func buildAroundPanics(cfg Config, j job, res *load.Result, cat *catalog.Catalog) (program *engine.Result, failed []load.Error, err error) {
+func buildAroundPanics(cfg Config, j job, res *load.Result, set *settings.Settings) (program *engine.Result, failed []load.Error, err error) {
 	program, err = crash.Retry(func(omitted crash.Omissions) (program *engine.Result, err error) {
 		cfg.omitted = omitted
-		program, failed, err = buildProgram(cfg, j, res, cat)
+		program, failed, err = buildProgram(cfg, res, set.Catalog, j.withholding(cfg, set))
 		return program, err
 	})
 	return program, failed, err

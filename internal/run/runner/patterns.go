@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
@@ -49,8 +50,10 @@ func (j job) module(cfg Config) *repo.Module { return cfg.repository().Module(Mo
 // inputs returns the roots of the modules whose directories j reads.
 func (j job) inputs(cfg Config) []string { return cfg.repository().Inputs(ModuleRoot(j.dir)) }
 
-// isLarge reports whether guesses from names make no findings in the module of j.
-func (j job) isLarge(cfg Config) bool { return cfg.repository().IsLarge(ModuleRoot(j.dir)) }
+// withholding says whether the doubtful findings of j are withheld under its settings.
+func (j job) withholding(cfg Config, set *settings.Settings) finding.Withholding {
+	return set.Withholding(cfg.repository(), ModuleRoot(j.dir))
+}
 
 // environ returns the environment in which the go command loads j.
 func (j job) environ(cfg Config) []string {

@@ -22,7 +22,7 @@ func (cfg Config) Flags() hint.Flags {
 	}
 	return hint.Flags{
 		Shell: shell, Dir: RepoDir(cfg.Dir), Tags: cfg.Tags, Config: cfg.SettingsFile,
-		Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable, All: cfg.All,
+		Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable, Doubtful: string(cfg.Doubtful), All: cfg.All,
 	}
 }
 

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"go/token"
 	"path/filepath"
 	"slices"
@@ -194,6 +195,7 @@ func dedupAcrossServices(list []finding.Finding) (merged []finding.Finding) {
 		f := alike[max(withFix, 0)]
 		f.ServiceCalls = nil
 		f.ShareStatements(deciders(alike))
+		f.Doubt = slices.MinFunc(deciders(alike), func(a, b finding.Finding) int { return cmp.Compare(a.Doubt.Withheld, b.Doubt.Withheld) }).Doubt
 		for _, other := range alike {
 			f.ServiceCalls = append(f.ServiceCalls, other.ServiceCalls...)
 			f.EntryPoints = finding.JoinEntryPoints(f.EntryPoints, other.EntryPoints)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
 
 // Stats describes the work of a run. Only -stats prints it, so that timings do not
@@ -18,6 +19,14 @@ type Stats struct {
 	Limits []LimitHit
 	// Phases are the parts of the work, in order.
 	Phases []Phase
+	// Sizes has an entry for each module of the run.
+	Sizes []ModuleSize
+}
+
+// A ModuleSize is the size of the module with the given path.
+type ModuleSize struct {
+	Module string
+	Size   repo.Size
 }
 
 // A LimitHit is a limit that was reached in the named function.

@@ -112,7 +112,7 @@ func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Res
 	}
 	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
 	f.FormerCategory, f.OnRequest, f.InHelper = reported.FormerCategory, reported.OnRequest, reported.InHelper
-	f.ServiceCalls = reported.ServiceCalls
+	f.ServiceCalls, f.Alike = reported.ServiceCalls, reported.Alike
 	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
 	if s.Disables(&f) {
 		r.Suppressed = true

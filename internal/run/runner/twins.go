@@ -33,7 +33,8 @@ func (a *Analysis) dropTwins(s *settings.Settings, reported, all []finding.Findi
 		isTwin := slices.ContainsFunc(all, func(f finding.Finding) bool {
 			s.Retier(&f)
 			isLessSevere := mark.Tier == finding.Error && f.Tier != finding.Error
-			return losesEventAfter(&f, &mark) && s.Reports(&f) && !isLessSevere
+			isLessSure := f.IsDoubtful() && !mark.IsDoubtful()
+			return losesEventAfter(&f, &mark) && s.Reports(&f) && !isLessSevere && !isLessSure
 		})
 		for i, site := range a.Sites {
 			if isTwin && site.Rule == mark.Rule && site.Site == mark.Pos {

@@ -3,12 +3,12 @@ package runner
 import (
 	"errors"
 	"fmt"
-	"go/build/constraint"
 	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
@@ -20,15 +20,11 @@ import (
 // An UnbuiltFile is a Go file that was not read because of its //go:build line, or because cgo is off.
 type UnbuiltFile struct{ File, Constraint string }
 
-var (
-	// toolTags by convention mark files that are never part of a service.
-	toolTags = strings.Fields("ignore tools generate wireinject mage")
-	// platformTags are set by the go command, and not by -tags.
-	platformTags = strings.Fields(`
+// platformTags are set by the go command, and not by -tags.
+var platformTags = strings.Fields(`
 		aix android darwin dragonfly freebsd illumos ios js linux netbsd openbsd plan9 solaris unix wasip1 windows zos
 		386 amd64 arm arm64 loong64 mips mips64 mips64le mipsle ppc64 ppc64le riscv64 s390x wasm
 		gc gccgo race`)
-)
 
 // unbuiltFiles returns the files that the jobs would have read with other tags.
 func (res *Result) unbuiltFiles(cfg Config, list []job) []UnbuiltFile {
@@ -54,13 +50,14 @@ func (res *Result) unbuiltBelow(cfg Config, trees, loaded []string) (unbuilt []U
 		if slices.Contains(siblings, filepath.Base(file)) || res.excludes(file) {
 			continue
 		}
-		switch expr := buildConstraint(file); {
+		text, _ := textfile.Read(file, 16*textfile.MiB) // an unreadable file has no constraint
+		switch expr := repo.BuildConstraint(text); {
 		case cfg.repository().IsIgnored(nil, file): // no tags would add it
 		case expr == nil && cfg.lacksCgoFor(file):
 			unbuilt = append(unbuilt, UnbuiltFile{File: file, Constraint: "cgo"})
 		case expr == nil: // something else excludes the file, such as the suffix _windows.go
-		case hasTag(expr, isToolTag): // the file is no part of the service
-		case len(siblings) > 0 && !hasTag(expr, isUserTag): // the package's variant for this platform was read
+		case repo.HasTag(expr, repo.IsToolTag): // the file is no part of the service
+		case len(siblings) > 0 && !repo.HasTag(expr, isUserTag): // the package's variant for this platform was read
 		default:
 			unbuilt = append(unbuilt, UnbuiltFile{File: file, Constraint: expr.String()})
 		}
@@ -84,20 +81,9 @@ func (cfg Config) withCgoCause(err error, list []job) error {
 	return err
 }
 
-func isToolTag(tag string) bool { return slices.Contains(toolTags, tag) }
-
 // isUserTag reports whether tag names neither a platform nor a Go version.
 func isUserTag(tag string) bool {
 	return !slices.Contains(platformTags, tag) && !strings.HasPrefix(tag, "go1.")
-}
-
-// hasTag reports whether a tag of expr satisfies match.
-func hasTag(expr constraint.Expr, match func(tag string) bool) (found bool) {
-	expr.Eval(func(tag string) bool { // Eval does not short-circuit, so it visits all tags
-		found = found || match(tag)
-		return false
-	})
-	return found
 }
 
 // sourceFilesBelow returns the sorted Go files, other than tests, that ./... may match in the directories.
@@ -112,7 +98,7 @@ func sourceFilesBelow(dirs []string) (files []string) {
 				if holdsForeignCode(path) || isSkippedName(d.Name()) {
 					return fs.SkipDir
 				}
-			case d.Type().IsRegular() && isSourceName(d.Name()):
+			case d.Type().IsRegular() && repo.IsSourceName(d.Name()):
 				files = append(files, path)
 			}
 			return nil
@@ -126,28 +112,7 @@ func holdsForeignCode(dir string) bool {
 	return textfile.HoldsDependencies(dir) || exists(filepath.Join(dir, "go.mod"))
 }
 
-// isSourceName reports whether go build considers a file with this base name.
-func isSourceName(name string) bool {
-	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !isSkippedName(name)
-}
-
 // isSkippedName reports whether ./... skips a file or directory with this base name.
 func isSkippedName(name string) bool {
 	return name == "testdata" || strings.HasPrefix(name, "_") || strings.HasPrefix(name, ".")
-}
-
-// buildConstraint returns the //go:build line of a file, or nil if it has no valid one.
-func buildConstraint(file string) constraint.Expr {
-	const maxSize = 16 * textfile.MiB
-	data, _ := textfile.Read(file, maxSize) // an unreadable file has no constraint
-	for line := range strings.Lines(string(data)) {
-		switch line = strings.TrimSpace(line); {
-		case strings.HasPrefix(line, "package "):
-			return nil
-		case constraint.IsGoBuild(line):
-			expr, _ := constraint.Parse(line)
-			return expr
-		}
-	}
-	return nil
 }

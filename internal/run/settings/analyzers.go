@@ -15,7 +15,7 @@ import (
 // Analyzers are the rules for a driver that goes package by package, with these
 // settings.
 func (s *Settings) Analyzers() []*analysis.Analyzer {
-	effects := engine.New(func() (*catalog.Catalog, error) { return s.Catalog, nil })
+	effects := engine.New(func() (*catalog.Catalog, error) { return s.Catalog, nil }, s.Withholding)
 	list := []*analysis.Analyzer{s.directives()}
 	for _, r := range s.Rules() {
 		if r.New != nil {

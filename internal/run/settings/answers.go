@@ -100,7 +100,7 @@ func (s *Settings) packageRun(program *engine.Result, pkg string) *review.Run {
 			rule.Run(pass)
 			run.Sites = append(run.Sites, pass.Results()...)
 			for _, f := range pass.Findings() {
-				if s.Reports(&f) {
+				if s.Reports(&f) && !finding.IsWithheld(f) {
 					run.Findings = append(run.Findings, f)
 				} else {
 					run.Optional = append(run.Optional, f)

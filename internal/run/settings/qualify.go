@@ -60,7 +60,7 @@ func (s *Settings) qualify(own []*types.Package, loaded map[string]*types.Packag
 			}
 		}
 	}
-	s.Catalog = cat
+	s.Catalog, s.flaws = cat, flaws
 	return errors.Join(errs...)
 }
 
@@ -88,3 +88,7 @@ func expansions(packages []*types.Package, sym catalog.Symbol, isType bool) (fou
 func isPackage(pkg *types.Package, qualifier string) bool {
 	return pkg.Name() == qualifier || strings.HasSuffix("/"+pkg.Path(), "/"+qualifier)
 }
+
+// FlawOf says why a short name under guesses stands for no single declaration, or returns "".
+// That is no error, since an entry that confirms nothing hides nothing.
+func (s *Settings) FlawOf(name catalog.Symbol) string { return s.flaws[name] }

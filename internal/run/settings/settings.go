@@ -55,6 +55,12 @@ type Settings struct {
 	read []byte
 	// optionalRules is set by IncludeOptionalRules.
 	optionalRules bool
+	// doubtful is the choice of the files, and doubtfulFlag that of a flag. Either may be "".
+	doubtful, doubtfulFlag catalog.Doubtful
+	// newer is set by Follow.
+	newer *Settings
+	// flaws says why a short name was not expanded.
+	flaws map[catalog.Symbol]string
 }
 
 // New are the settings without a file or flags: all rules run on the catalog as
@@ -136,6 +142,7 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 			s.turnOn(name, all)
 		}
 	}
+	s.doubtful = cmp.Or(cfg.Doubtful, s.doubtful)
 	return s.applyPaths(cfg)
 }
 

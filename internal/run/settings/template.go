@@ -48,7 +48,11 @@ const Template = `## Settings of deliverylint. "deliverylint config check" valid
 # publishers:
 #   (example.com/shop/search.Feed).Send: {delivery: repaired, reason: nightly reindex}
 
-## Guesses from names that may make findings in a large module. -unknown lists them.
+## Findings that rest on a guess or a possible callee: show, withhold, or auto,
+## which withholds them in a large module.
+# doubtful: show
+
+## Guesses from names that are right, so that their findings are shown. -unknown lists them.
 # guesses:
 #   (example.com/shop/events.Sink).Emit: confirmed
 

@@ -1,33 +1,40 @@
 package analyzers_test
 
 import (
-	"reflect"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-type size bool
-
-const small, large size = false, true
-
-// lint runs one rule on src, as part of a module of the given size.
-func lint(t *testing.T, rule, settings, src string, s size) ([]finding.Finding, []verdict.Result, []gaps.Gap) {
+// lint runs one rule on src, and returns the findings that are shown and those that are withheld.
+func lint(t *testing.T, rule, settings, src string, w finding.Withholding) (shown, withheld []finding.Finding) {
 	t.Helper()
 	p := enginetest.BuildWith(t, settings, src)
-	p.IR.Large = bool(s)
+	p.Withholding = func() finding.Withholding { return w }
 	rules := analyzers.All()
 	pass := check.NewPass(rule, p.Result)
 	rules[slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == rule })].Run(pass)
-	guesses := slices.DeleteFunc(gaps.Find(p.Result, pass.Results(), false), func(g gaps.Gap) bool { return g.Kind != gaps.Guess })
-	return pass.Findings(), pass.Results(), guesses
+	for _, f := range pass.Findings() {
+		if finding.IsWithheld(f) {
+			withheld = append(withheld, f)
+		} else {
+			shown = append(shown, f)
+		}
+	}
+	return shown, withheld
+}
+
+const small, large = finding.NotWithheld, finding.BySize
+
+func sameFindings(a, b []finding.Finding) bool {
+	return slices.EqualFunc(a, b, func(x, y finding.Finding) bool { return x.Pos == y.Pos && x.Message == y.Message })
 }
 
 const guessable = `
@@ -72,33 +79,27 @@ func HandleOrderPaid(ctx context.Context, e OrderPaidEvent) error { return credi
 	} {
 		t.Run(name, func(t *testing.T) {
 			src := guessable + test.src
-			want, _, guesses := lint(t, test.rule, "", src, small)
-			if len(want) == 0 || want[0].Evidence != finding.ByName || len(guesses) > 0 {
-				t.Fatalf("small module: got %v and the gaps %v, want findings by name", want, guesses)
+			want, withheld := lint(t, test.rule, "", src, small)
+			if len(want) == 0 || want[0].Evidence != finding.ByName || len(withheld) > 0 {
+				t.Fatalf("small module: got %v, and %v withheld; want findings by name", want, withheld)
 			}
 
-			found, sites, guesses := lint(t, test.rule, "", src, large)
-			if len(found) > 0 {
-				t.Errorf("large module: got %v, want no finding", found)
-			}
-			for _, f := range want {
-				isUnknown := func(s verdict.Result) bool { return s.Site == f.Pos && s.Verdict == verdict.Unknown }
-				if !slices.ContainsFunc(sites, isUnknown) {
-					t.Errorf("large module: %v is not unknown", f.Pos)
-				}
+			found, withheld := lint(t, test.rule, "", src, large)
+			if len(found) > 0 || !sameFindings(withheld, want) {
+				t.Errorf("large module: got %v, and %v withheld; want %v withheld", found, withheld, want)
 			}
 			var guessed, settings []string
-			for _, g := range guesses {
+			for _, g := range gaps.OfGuesses(withheld) {
 				guessed, settings = append(guessed, g.Subject), append(settings, g.YAML())
 			}
 			if slices.Sort(guessed); !slices.Equal(guessed, test.guessed) {
 				t.Fatalf("large module: the guessed functions are %q, want %q", guessed, test.guessed)
 			}
 
-			if found, _, _ := lint(t, test.rule, strings.Join(settings[1:], ""), src, large); len(found) > 0 {
+			if found, _ := lint(t, test.rule, strings.Join(settings[1:], ""), src, large); len(found) > 0 {
 				t.Errorf("with a guess left: got %v, want no finding", found)
 			}
-			if found, _, _ := lint(t, test.rule, strings.Join(settings, ""), src, large); !reflect.DeepEqual(found, want) {
+			if found, _ := lint(t, test.rule, strings.Join(settings, ""), src, large); !sameFindings(found, want) {
 				t.Errorf("confirmed: got %v, want %v", found, want)
 			}
 		})
@@ -137,10 +138,76 @@ func webhook(c webkit.Context) error { println(requestOf(c).Headers["svix-id"]);
 func Start(r *webkit.Router) { r.Post("/webhook", webhook) }`, "cents"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			found, _, _ := lint(t, test.rule, "", guessable+test.src, large)
+			found, _ := lint(t, test.rule, "", guessable+test.src, large)
 			if len(found) != 1 || found[0].Evidence == finding.ByName || !strings.Contains(found[0].Message, test.cited) {
 				t.Errorf("got %v, want one finding without a guess that cites %s", found, test.cited)
 			}
 		})
+	}
+}
+
+// doubtfulCalls declares a write and a publish that rest on a guess, and two that rest on a possible callee.
+const doubtfulCalls = `
+type Sink interface{ Put(id string) error; Tell(id string) error }
+type (
+	live  struct{}
+	quiet struct{}
+)
+func (live) Put(id string) error { _, err := db.Exec("UPDATE stock SET count = count + 1, status = $2 WHERE id = $1", id, id); return err }
+func (live) Tell(id string) error { return ch.Publish("", "stock", false, false, amqp.Publishing{Body: []byte(id)}) }
+func (quiet) Put(id string) error { return nil }
+func (quiet) Tell(id string) error { return nil }
+var sinks = []Sink{live{}, quiet{}}
+func guessedWrite(id string) error { return orders.SaveOrder(id) }
+func guessedPublish(id string) error { return bus.Publish("placed", id) }
+func possibleWrite(id string) error { return sinks[len(id)].Put(id) }
+func possiblePublish(id string) error { return sinks[len(id)].Tell(id) }
+`
+
+// TestDoubtHidesNoProof puts a doubtful call beside a proven one, in each order and on separate branches.
+// The proven finding must be shown in a module of any size. Without the proven call, a large module shows nothing.
+func TestDoubtHidesNoProof(t *testing.T) {
+	const (
+		stop    = "; err != nil { return err }; "
+		consume = `func Start() { deliveries, _ := ch.Consume("parcels", "", %t, false, false, false, nil); for d := range deliveries { id := string(d.Body); %s } }`
+	)
+	arrangements := map[string]string{
+		"first":        "if err := %[1]s(id)" + stop + "return %[2]s(id)",
+		"last":         "if err := %[2]s(id)" + stop + "return %[1]s(id)",
+		"first branch": "if len(id) > 9 { return %[1]s(id) }; return %[2]s(id)",
+		"last branch":  "if len(id) > 9 { return %[2]s(id) }; return %[1]s(id)",
+	}
+	for name, test := range map[string]struct{ rule, effect, proven, src string }{
+		"write before a publish": {"publishoutsidetx", "Write", "insert", "func Place(id string) error { if err := both(id)" + stop + "return send(id) }"},
+		"publish after a write":  {"publishoutsidetx", "Publish", "send", "func Place(id string) error { if err := insert(id)" + stop + "return both(id) }"},
+		"acknowledged failure":   {"earlyack", "Write", "insert", fmt.Sprintf(consume, false, "if err := both(id); err != nil { println(err) }; d.Ack(false)")},
+		"early acknowledgement":  {"earlyack", "Write", "insert", fmt.Sprintf(consume, false, "d.Ack(false); if both(id) != nil { return }")},
+		"automatic":              {"earlyack", "Write", "insert", fmt.Sprintf(consume, true, "if both(id) != nil { return }")},
+	} {
+		for _, doubtful := range []string{"guessed" + test.effect, "possible" + test.effect} {
+			program := func(body string) string {
+				return guessable + doubtfulCalls + "func both(id string) error { " + body + " }\n" + test.src
+			}
+			t.Run(name+"/"+doubtful+"/alone", func(t *testing.T) {
+				shown, withheld := lint(t, test.rule, "", program("return "+doubtful+"(id)"), large)
+				if len(shown) > 0 || len(withheld) == 0 {
+					t.Errorf("got %v, and %v withheld; want only withheld findings", shown, withheld)
+				}
+			})
+			for order, body := range arrangements {
+				t.Run(name+"/"+doubtful+"/"+order, func(t *testing.T) {
+					src := program(fmt.Sprintf(body, doubtful, test.proven))
+					shown, withheld := lint(t, test.rule, "", src, large)
+					if len(shown) != 1 || shown[0].Evidence != finding.Proven {
+						t.Errorf("got %v, and %v withheld; want one proven finding", shown, withheld)
+					}
+					all := append(shown, withheld...)
+					finding.Sort(all)
+					if inSmall, _ := lint(t, test.rule, "", src, small); !sameFindings(inSmall, all) {
+						t.Errorf("a small module has %v, and a large one %v", inSmall, all)
+					}
+				})
+			}
+		}
 	}
 }

@@ -1,0 +1,79 @@
+package runner
+
+import (
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+// This file takes the withheld findings out of a result. That is the last step: until then they are
+// findings like any other, so that the size of a module decides only what is shown.
+
+// partition divides a list of findings.
+func partition(list []finding.Finding) (shown, withheld []finding.Finding) {
+	for _, f := range list {
+		if finding.IsWithheld(f) {
+			withheld = append(withheld, f)
+		} else {
+			shown = append(shown, f)
+		}
+	}
+	return shown, withheld
+}
+
+// withUnknownSites returns a copy of sites in which those that have only withheld findings are unknown.
+func withUnknownSites(sites []verdict.Result, shown, withheld []finding.Finding) []verdict.Result {
+	type place struct {
+		rule string
+		pos  token.Position
+	}
+	doubts := map[place]verdict.Reason{}
+	for _, f := range withheld {
+		doubts[place{f.Rule, f.Pos}] = f.Doubt.Reason
+	}
+	for _, f := range shown { // another service may have a proven way to shared code
+		delete(doubts, place{f.Rule, f.Pos})
+	}
+	sites = slices.Clone(sites)
+	for i, s := range sites {
+		if why, ok := doubts[place{s.Rule, s.Site}]; ok {
+			s.Verdict, s.Category, s.Reasons, s.Triage = verdict.Unknown, "", []verdict.Reason{why}, verdict.Unread
+			sites[i] = s
+		}
+	}
+	return sites
+}
+
+// withhold leaves only the findings that are shown.
+func (a *Analysis) withhold() *Analysis {
+	shown, withheld := partition(a.Findings)
+	a.Findings, a.Sites = shown, withUnknownSites(a.Sites, shown, withheld)
+	return a
+}
+
+// withhold moves the withheld findings that the filters have left to res.Withheld. In a comparison
+// they are new, and so become notes.
+func (res *Result) withhold() {
+	res.Findings, res.Withheld = partition(res.Findings)
+	if len(res.Withheld) == 0 {
+		return
+	}
+	res.Sites = withUnknownSites(res.Sites, res.Findings, res.Withheld)
+	res.Gaps = slices.Concat(res.Gaps, gaps.OfGuesses(res.Withheld))
+	gaps.Sort(res.Gaps)
+	res.Withheld = FoldHelpers(res.Withheld)
+	if res.comparison == nil {
+		return
+	}
+	for _, f := range res.Withheld {
+		f.Message += " (withheld as doubtful)"
+		f.Fixes, f.NoFix = nil, new(noFixWhileWithheld)
+		res.Notes = append(slices.Clip(res.Notes), f)
+	}
+}
+
+var noFixWhileWithheld = finding.NoFix{Reason: "no fix was looked for, because the finding is doubtful", Next: hint.Say("run again with -doubtful show")}
