@@ -2,13 +2,16 @@ package facts
 
 import (
 	"slices"
-	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file runs the linter's rules to learn their verdicts on the steps of a handler. Unlike findings,
@@ -19,7 +22,7 @@ import (
 type Rules struct{ MissingInbox, CheckThenAct, AssignState, EffectUnkeyed func(*check.Pass) }
 
 // ruleVerdicts holds what the rules say, whether or not the settings turn them on or hide their findings.
-// A rule covers the whole module, so it runs only when a check first needs its verdicts.
+// A rule covers the whole module, so one that [Record] has not seen runs only when a check first needs its verdicts.
 type ruleVerdicts struct {
 	pass       *check.Pass         // of no rule; it tells which calls the analysis cannot follow
 	duplicates func() observations // of missinginbox: may a write run twice?
@@ -32,15 +35,17 @@ type ruleVerdicts struct {
 func (p *Program) verdictsOf(m *edit.Module, rules Rules) *ruleVerdicts {
 	verdicts := edit.Shared[ruleVerdicts](m.Original())
 	if verdicts.pass == nil {
-		onDemand := func(rule func(*check.Pass)) func() observations {
-			return sync.OnceValue(func() observations { return p.observe(rule) })
+		onDemand := func(name string, rule func(*check.Pass)) func() observations {
+			return func() observations {
+				return memo.Get(&model.Shared[recorded](p.prog.Program).byRule, name, func(string) observations { return observe(check.NewPass("", p.prog), rule) })
+			}
 		}
 		*verdicts = ruleVerdicts{
 			pass:       check.NewPass("", p.prog),
-			duplicates: onDemand(rules.MissingInbox),
-			claims:     onDemand(rules.CheckThenAct),
-			order:      onDemand(rules.AssignState),
-			requests:   onDemand(rules.EffectUnkeyed),
+			duplicates: onDemand(rulename.MissingInbox, rules.MissingInbox),
+			claims:     onDemand(rulename.CheckThenAct, rules.CheckThenAct),
+			order:      onDemand(rulename.AssignState, rules.AssignState),
+			requests:   onDemand(rulename.EffectUnkeyed, rules.EffectUnkeyed),
 		}
 	}
 	return verdicts
@@ -55,9 +60,27 @@ type observation struct {
 // observations holds the verdicts of one rule by the last call of their chains.
 type observations map[*ir.Node][]observation
 
+// recorded holds the verdicts of the rules that have run on a program.
+type recorded struct {
+	byRule memo.Map[string, observations]
+}
+
+// Record runs the named rule, and keeps its verdicts if a fix may need them.
+func Record(name string, rule func(*check.Pass), pass *check.Pass) {
+	switch name {
+	case rulename.MissingInbox, rulename.CheckThenAct, rulename.AssignState, rulename.EffectUnkeyed:
+		all := observe(pass, rule)
+		if !slices.Contains(pass.On, category.Unvalidated) { // its findings are no verdicts on the code
+			memo.Get(&model.Shared[recorded](pass.Prog.Program).byRule, name, func(string) observations { return all })
+		}
+	default:
+		rule(pass)
+	}
+}
+
 // observe runs a rule and returns its verdicts.
-func (p *Program) observe(rule func(*check.Pass)) observations {
-	all, pass := observations{}, check.NewPass("", p.prog)
+func observe(pass *check.Pass, rule func(*check.Pass)) observations {
+	all := observations{}
 	pass.Observe = func(s check.Site, why verdict.Reason) {
 		if len(s.Calls) == 0 {
 			s.Calls = []ir.Call{s.At}

@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
+	fixfacts "github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -73,7 +74,7 @@ func (runs ruleRuns) start(ctx context.Context) <-chan ruleEnd {
 					return
 				}
 				r.hasStarted.Store(true)
-				ended <- ruleEnd{r, crash.Try(func() { r.rule.Run(r.pass) })}
+				ended <- ruleEnd{r, crash.Try(func() { fixfacts.Record(r.rule.Name, r.rule.Run, r.pass) })}
 			}
 		}()
 	}
