@@ -128,6 +128,10 @@ const (
 	ChainSteps
 	ChainLength
 	FlowSize
+	SmallFlowSize
+	LargeFlowSteps
+	SharedFlowSize
+	SharedFlowCalls
 	GuardHelpers
 	CallChainContext
 	PublishPaths
@@ -265,6 +269,10 @@ var table = [count]struct {
 	ChainSteps:       {"chain-steps", 100000, SkipsCode, "callers visited in the search for the call chains to a write"},
 	ChainLength:      {"chain-length", 25, NarrowsSearch, "calls in a chain that does not count as long"},
 	FlowSize:         {"flow-size", 1000, NarrowsSearch, "functions and effects below one entry point that -compare relates"},
+	SmallFlowSize:    {"small-flow-size", 200, NarrowsSearch, "functions and effects below an entry point that -compare relates whatever its budget"},
+	LargeFlowSteps:   {"large-flow-steps", 10000, NarrowsSearch, "effects below all larger entry points that -compare relates"},
+	SharedFlowSize:   {"shared-flow-size", 100, NarrowsSearch, "functions and effects below a function that -compare relates for each of many callers"},
+	SharedFlowCalls:  {"shared-flow-calls", 20, NarrowsSearch, "call paths to a larger function for each of which -compare relates it"},
 	GuardHelpers:     {"guard-helpers", 3, NarrowsSearch, "nested helpers that are searched for a test"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},

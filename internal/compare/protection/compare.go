@@ -121,6 +121,12 @@ func compareWithCaller(old *Flow, now []Flow) []Loss {
 }
 
 func (c *comparison) compareStep(was, is *Step) {
+	if is == nil && c.now.omits(c.old.callsOf(was)) { // its function has become shared
+		if was.Role.writes() {
+			c.losses = append(c.losses, Loss{IsUnread: true, Subject: was.String(), Former: c.old.callsOf(was)})
+		}
+		return
+	}
 	c.compareLock(was, is)
 	if is == nil {
 		c.missingOutbox(was)

@@ -6,7 +6,7 @@
 // the writes, locks and publishes as the steps of a [Flow]. A [Step] holds facts: its
 // transaction, its conditions, the tests that guard it, and what runs after it fails or
 // changes no row. Inlining makes them independent of how the code is divided into functions,
-// and needs no handler.
+// and needs no handler. Large code that many entry points share is related once (shared.go).
 //
 // A [Change] pairs the flows and steps of two revisions by operation and table. Names only
 // break ties. It returns a [Loss] for each fact that a remaining step has lost, unless the

@@ -20,6 +20,8 @@ type Flow struct {
 	Steps []Step
 	// Unread counts the calls whose callee is not known, and which may hide steps.
 	Unread int
+	// Omitted names the shared functions whose steps only another flow has; see shared.go.
+	Omitted []Call
 	// Isolated reports whether a transaction may run above read committed.
 	Isolated bool
 	// OneDelivery is set if the broker appears to deliver each message of a handler only once.
