@@ -140,8 +140,8 @@ type Result struct {
 	// test of another package is listed by its ID. Test variants of the targets are
 	// in Packages only.
 	Types map[string]*types.Package
-	// Imports holds the direct imports of every package in the import graph.
-	Imports map[string][]string
+	// Imports is the import graph of all packages, loaded or not.
+	Imports ImportGraph
 	// Partial holds those of Types that declare only what other packages need: those
 	// that no package with bodies imports.
 	Partial map[string]bool

@@ -45,7 +45,7 @@ func (l *loader) result() *Result {
 			res.Partial[n.meta.ID] = !n.whole
 		}
 	}
-	res.Imports = map[string][]string{}
+	res.Imports = ImportGraph{}
 	for _, n := range l.nodes {
 		if n.meta.ForTest == "" {
 			res.Imports[n.meta.PkgPath] = n.metaImports()

@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -19,6 +18,9 @@ import (
 // changedJobs returns a job for each module with a changed file, and for each that uses one. The
 // whole module is loaded, since an interface may be implemented anywhere in it.
 func changedJobs(cfg Config) ([]job, error) {
+	if len(cfg.Patterns) == 0 {
+		return nil, errors.New("-changed wants the names of files")
+	}
 	files := map[string][]string{}
 	var roots []string
 	for _, name := range cfg.Patterns {
@@ -36,9 +38,6 @@ func changedJobs(cfg Config) ([]job, error) {
 		j := cfg.newJob(r)
 		j.changed = files[r]
 		list = append(list, j)
-	}
-	if len(cfg.Patterns) == 0 {
-		return nil, errors.New("-changed wants the names of files")
 	}
 	return list, nil
 }
@@ -76,7 +75,7 @@ func (j job) affected(res *load.Result) map[string]bool {
 		return nil
 	}
 	var changed []string
-	isOwn, imports, importers := map[string]bool{}, map[string][]string{}, map[string][]string{}
+	isOwn := map[string]bool{}
 	for _, p := range res.Packages {
 		if !p.IsOwn() {
 			continue
@@ -88,17 +87,12 @@ func (j job) affected(res *load.Result) map[string]bool {
 		if slices.ContainsFunc(j.changed, affects) {
 			changed = append(changed, p.Path)
 		}
-		isOwn[p.Path], imports[p.Path] = true, append(imports[p.Path], p.Imports...)
-		for _, path := range p.Imports {
-			importers[path] = append(importers[path], p.Path)
-		}
+		isOwn[p.Path] = true
 	}
 	out := map[string]bool{}
-	for _, edges := range []map[string][]string{imports, importers} {
-		for path := range cfg.Reachable(func(path string) []string { return edges[path] }, changed...) {
-			if isOwn[path] {
-				out[path] = true
-			}
+	for _, path := range slices.Concat(res.Imports.Below(changed...), res.Imports.Above(changed...)) {
+		if isOwn[path] {
+			out[path] = true
 		}
 	}
 	return out

@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 )
 
 // This file decides whether a change needs a package that fails to load. A changed package needs
@@ -41,12 +40,6 @@ func findUnloaded(res *load.Result, errs []load.Error, counts func(*load.Package
 	if len(errs) == 0 {
 		return nil
 	}
-	importers := map[string][]string{}
-	for path, imports := range res.Imports {
-		for _, imported := range imports {
-			importers[imported] = append(importers[imported], path)
-		}
-	}
 	own := map[string]*load.Package{}
 	for _, p := range res.Packages {
 		if p.IsOwn() && p.ForTest == "" {
@@ -68,9 +61,9 @@ func findUnloaded(res *load.Result, errs []load.Error, counts func(*load.Package
 			continue // any change may need it
 		}
 		// Two packages need each other or neither does, so search from the broken one.
-		related := slices.Collect(cfg.Reachable(func(path string) []string { return importers[path] }, first.Package))
+		related := res.Imports.Above(first.Package)
 		mains := slices.DeleteFunc(slices.Clone(related), func(path string) bool { return own[path] == nil || own[path].Name != "main" })
-		related = slices.AppendSeq(related, cfg.Reachable(func(path string) []string { return res.Imports[path] }, append(mains, first.Package)...))
+		related = append(related, res.Imports.Below(append(mains, first.Package)...)...)
 
 		u := unloaded{Package: first.Package, Problems: slicex.Map(group, problem), Remedy: first.Remedy}
 		if p := own[first.Package]; p != nil {
