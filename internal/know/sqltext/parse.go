@@ -85,7 +85,8 @@ func (t *text) statement(g int) Statement {
 	}
 	r.st.Generates = (r.st.Verb == VerbInsert || r.st.Verb == VerbSelect) && t.isGenerating
 	r.st.Star, r.st.PicksFromGroups = t.hasStar, t.hasGroups
-	r.st.Limited = r.st.Verb == VerbDelete && t.limitsDelete || r.st.Verb == VerbUpdate && t.limitsUpdate
+	r.st.Limited = (r.st.Verb == VerbDelete || r.st.Verb == VerbUpdate) && t.hasLimit
+	r.st.Batched = r.st.Limited && !t.hasOtherLimit
 	r.st.Rereads = r.st.Writes && r.rereads()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
@@ -93,10 +94,13 @@ func (t *text) statement(g int) Statement {
 	return r.st
 }
 
-// limitsRows reports whether the text has a LIMIT other than the constant size of a batch to purge.
-func (t *text) limitsRows(verb Verb) bool {
+// limitsRows reports whether a token begins a limit on the number of rows.
+func limitsRows(t token) bool { return oneOf(t.up, "LIMIT", "FETCH", "TOP") }
+
+// limitsToOneOrVariable reports whether the text has a LIMIT other than the constant size of a batch.
+func (t *text) limitsToOneOrVariable() bool {
 	for i, tok := range t.toks {
-		if n := t.at(i + 1); tok.up == "LIMIT" && (verb == VerbUpdate || n.kind != isNumber || n.text == "1") {
+		if n := t.at(i + 1); tok.up == "LIMIT" && (n.kind != isNumber || n.text == "1") {
 			return true
 		}
 	}
@@ -110,11 +114,11 @@ func (r *reader) rereads() bool {
 
 // An overview holds what each of the statements in a text asks about the whole text.
 type overview struct {
-	feeding                    map[int]bool     // the parentheses of the CTEs that are read
-	namedAt                    map[string][]int // where each table is named
-	isGenerating, hasStar      bool
-	limitsUpdate, limitsDelete bool
-	hasGroups                  bool
+	feeding                 map[int]bool     // the parentheses of the CTEs that are read
+	namedAt                 map[string][]int // where each table is named
+	isGenerating, hasStar   bool
+	hasLimit, hasOtherLimit bool
+	hasGroups               bool
 }
 
 // survey computes the overview, once for all the statements in t.
@@ -122,7 +126,7 @@ func (t *text) survey() {
 	t.overview = overview{
 		feeding: map[int]bool{}, namedAt: map[string][]int{},
 		isGenerating: t.generates(), hasStar: t.returnsStar(), hasGroups: slices.ContainsFunc(t.toks, relatesRows),
-		limitsUpdate: t.limitsRows(VerbUpdate), limitsDelete: t.limitsRows(VerbDelete),
+		hasLimit: slices.ContainsFunc(t.toks, limitsRows), hasOtherLimit: t.limitsToOneOrVariable(),
 	}
 	for _, r := range t.refs {
 		t.namedAt[r.name] = append(t.namedAt[r.name], r.at)

@@ -22,7 +22,8 @@ func TestLimited(t *testing.T) {
 	for text, want := range map[string]bool{
 		"DELETE FROM seats WHERE event = ? LIMIT 1":                   true,
 		"DELETE FROM seats WHERE id = (SELECT id FROM seats LIMIT 1)": true,
-		"DELETE FROM seats WHERE expired LIMIT 1000":                  false,
+		"DELETE FROM seats WHERE expired LIMIT 1000":                  true,
+		"DELETE TOP (5) FROM seats WHERE event = @p1":                 true,
 		"SELECT id FROM seats LIMIT 1":                                false,
 	} {
 		if got := ParseText(text)[0].Limited; got != want {

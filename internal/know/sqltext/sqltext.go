@@ -222,8 +222,8 @@ type Statement struct {
 	Feeds bool
 	// Gates reports whether, moreover, no other part changes a row unless this one returns a row.
 	Gates bool
-	// Limited reports whether an UPDATE has a LIMIT, or a DELETE has one of 1 or a variable.
-	Limited bool
+	// Limited reports whether an UPDATE or DELETE has a LIMIT, and Batched whether that is a constant above 1.
+	Limited, Batched bool
 	// Rereads reports whether the text of a write names its table again, as in a subquery.
 	Rereads bool
 	// Routine reports whether the statement only runs a stored procedure or a user-defined

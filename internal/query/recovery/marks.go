@@ -27,7 +27,7 @@ func (s *Steps) marksAllWaiting(mark Statement) bool {
 		return false
 	case data.Params == nil && s.index.tracer.At(mark.Path, data.Whole)&^ir.FromConst != 0: // it forwards a list of operands
 		return false
-	case sql.Limited && sql.Verb == sqltext.VerbDelete, len(sql.Tables) > 1, !s.completes(mark):
+	case sql.Limited && !sql.Batched && sql.Verb == sqltext.VerbDelete, len(sql.Tables) > 1, !s.completes(mark):
 		return false
 	case len(sql.Compared) > 0 && (len(s.Claims()) > 0 || !mark.Path[0].Node.InLoop): // they may be the batch that was sent
 		return false
