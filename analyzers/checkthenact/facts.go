@@ -29,7 +29,7 @@ import (
 //  4. in a job, its store has no other use (storeWithOtherUse),
 //  5. if the record comes too late, a redelivery repeats the effect (harmlessForCaller, stoppedByMark,
 //     checkedEffect, guardedEffect, uniqueBehindCache), and
-//  6. if it comes too early, it is durable by then (uncommittedMark).
+//  6. if it comes too early, it is durable by then (uncommittedMark), and changes the answer (unchangedAnswer).
 //
 // A claim that fails an obligation needs no such facts, since its author has stated its purpose.
 
@@ -42,7 +42,7 @@ func (a *assessment) missingFact(s *paths.Candidate) verdict.Reason {
 	case recordOutside:
 		why = cmp.Or(why, verdict.FirstCase(s, a.harmlessForCaller, a.stoppedByMark, a.checkedEffect, a.guardedEffect, a.uniqueBehindCache))
 	case markBefore, stateBefore, soleGuard:
-		why = cmp.Or(why, verdict.FirstCase(s, a.uncommittedMark))
+		why = cmp.Or(why, verdict.FirstCase(s, a.uncommittedMark), verdict.FirstCase(g, a.unchangedAnswer))
 	}
 	if why.IsValid() || a.isInbox() {
 		return why
@@ -276,4 +276,32 @@ func (a *assessment) uncommittedMark(s *paths.Candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.CallerTransaction.With(mark.Node().Text)
+}
+
+// unchangedAnswer recognizes a test for the presence of data that a helper loads after its claim:
+//
+//	func activate(id string) (*Plan, error) { ...; setActive(id); return load(id) }
+//
+// The first delivery then sees what a redelivery does, unless the helper withholds the data from one of them.
+func (c *checker) unchangedAnswer(g *guard.Check) verdict.Reason {
+	helpers := c.guards.Callees(g.Func, g.Node)
+	if g.Form != ir.TestsPresence || len(g.Claims) == 0 || len(helpers) != 1 {
+		return verdict.Reason{}
+	}
+	f := helpers[0]
+	does := func(n *ir.Node, kind []guard.Access) bool {
+		return n.Kind == ir.NodeCall && slices.ContainsFunc(c.checks.Accesses(f, n), func(x guard.Access) bool {
+			return slices.ContainsFunc(kind, func(y guard.Access) bool { return x.Node == y.Node })
+		})
+	}
+	reloads := func(claim *ir.Node) bool {
+		return does(claim, g.Claims) && f.Any(func(n *ir.Node) bool { return cfg.GraphOf(f).Before(claim, n) && does(n, g.Lookups) })
+	}
+	withholds := func(n *ir.Node) bool {
+		return n.Kind == ir.NodeReturn && n.Results[0].Kind == ir.ValueNil && !cfg.MayReturnError(f, n)
+	}
+	if !f.Any(reloads) || f.Any(withholds) {
+		return verdict.Reason{}
+	}
+	return verdict.FailureUnproven.With(g.Node.Text + " may return the same to a redelivery")
 }

@@ -9,3 +9,7 @@ import (
 func TestSlowProtections(t *testing.T) {
 	enginetest.Twins(t, "testdata/protections.txtar", Name, Run)
 }
+
+func TestSlowReloads(t *testing.T) {
+	enginetest.Twins(t, "testdata/reloads.txtar", Name, Run)
+}

@@ -183,7 +183,8 @@ func (r *rule) onAccess(p *paths.Path, ev paths.Event, a *guard.Access) {
 		r.recordsInParam = r.recordsInParam || a.Op != ir.KeyGet
 	case a.Op == ir.KeyGet && ev.Tx >= 0:
 		p.SetTx(ev.Tx, lookedUp)
-		if !p.Has(checking) || a.IsIsolated() { // a second lookup is a check of its own
+		isSerializable := a.IsIsolated() || r.usesSQLite()
+		if !p.Has(checking) || isSerializable { // a second lookup is a check of its own
 			p.SetTx(ev.Tx, exclusive)
 		}
 	case a.Op == ir.KeyGet:

@@ -29,10 +29,7 @@ func (c *guardedCall) seesRecord(branch *ir.Predicate, reads []valueflow.Read) b
 			}
 			records := c.recordsFor(query, r.Field)
 			records = slices.DeleteFunc(records, func(s step) bool { return c.storesOtherBound(s, branch, r.Field) })
-			protectsRecord := func(lock step) bool {
-				return slices.ContainsFunc(records, func(record step) bool { return c.holdsRow(lock, query, record) })
-			}
-			if slices.ContainsFunc(locks, protectsRecord) {
+			if slices.ContainsFunc(locks, func(lock step) bool { return c.holdsRow(lock, query, records) }) {
 				return true
 			}
 		}

@@ -94,10 +94,27 @@ func (fd *Finder) RaceGuard(chain *paths.Chain, racy Evidence) verdict.Reason {
 	if paths.TransactionsOf(fd.prog).Place(chain.Path) != paths.Outside {
 		why = cmp.Or(why, verdict.FirstCase(racy.Test, fd.isolatedRead))
 	}
+	if !why.IsValid() && fd.sharesSQLiteTx(fd.queriesBehind(toTest.Path), chain.Path) {
+		return verdict.PossibleGuard.With("SQLite has one writer at a time")
+	}
 	if fd.mayHaveReadVersion(&toTest) {
 		why = cmp.Or(why, verdict.FirstCase(chain, fd.OptimisticLock))
 	}
 	return why
+}
+
+// sharesSQLiteTx reports whether the queries run in the transaction of write, and the database appears to be
+// SQLite. Its transactions are serializable: of two that read and then write, one fails with SQLITE_BUSY.
+func (cd *code) sharesSQLiteTx(queries []step, write step) bool {
+	mayBeApart := func(query step) bool { return paths.TransactionsOf(cd.prog).Share(query, write) != paths.Together }
+	return len(queries) > 0 && !slices.ContainsFunc(queries, mayBeApart) && cd.prog.Store.UsesOnlySQLite()
+}
+
+// queriesBehind returns the reads that the last call of path makes, itself or in its callees.
+func (cd *code) queriesBehind(path step) []step {
+	return slices.DeleteFunc(slices.Clone(cd.databaseSteps(path[0].Func)), func(s step) bool {
+		return len(s) < len(path) || !slices.Equal(s[:len(path)], path) || s.effect().Kind != catalog.Read
+	})
 }
 
 // isolatedRead recognizes a test that reads through an open transaction of a store such as Firestore,
