@@ -93,6 +93,9 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 	if writesOthersBack && (why.Code == verdict.NoOverwrite || why.Code == verdict.OnlyValue) {
 		return nil, verdict.ReadModifyWrite.With(s.table)
 	}
+	if o.Unread != "" && why.IsSafe() { // that reason holds only for the other columns
+		return nil, verdict.ColumnsUnresolved.With(o.Unread)
+	}
 	return nil, why
 }
 
@@ -266,13 +269,32 @@ func (r *rule) uncontestedState(c *column) verdict.Reason {
 // conditionalAssignment recognizes a field that is assigned depending on its own value:
 //
 //	if order.Owner == "" { order.Owner = e.Owner }
+//	if order.Status == "open" { order.Status = "paid" }; db.Updates(map[string]any{"status": order.Status})
 //
 // It is only likely, because nothing shows that the row is locked.
 func conditionalAssignment(c *column) verdict.Reason {
-	if c.set.At == nil || !c.set.At.Conditional {
+	if isConditional := c.set.At != nil && c.set.At.Conditional; !isConditional && !c.replacesTestedValue() {
 		return verdict.Reason{}
 	}
 	return verdict.PossibleGuard.With("the assignment to " + c.set.Name)
+}
+
+// replacesTestedValue reports whether c is either written back or set to a constant, and its stored value
+// is compared with another constant. A comparison with the new one would only filter duplicates.
+func (c *column) replacesTestedValue() bool {
+	if c.set.From != ir.FromStored|ir.FromConst {
+		return false
+	}
+	value := c.o.ValueOf(c.set.Name)
+	isOwn := func(r valueflow.Read) bool { return store.SameColumn(r.Field, c.set.Name) }
+	isNew := func(state string) bool { return slices.Contains(c.chain.Consts(value), state) }
+	return slices.ContainsFunc(c.chain.Reads(value), isOwn) && slices.ContainsFunc(c.chain.Path, func(at ir.Call) bool {
+		return slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool {
+			test := b.DataTest()
+			return test != nil && len(test.Consts) > 0 && !slices.ContainsFunc(test.Consts, isNew) &&
+				slices.ContainsFunc(c.chain.UpTo(at.Func).Reads(test.From), isOwn)
+		})
+	})
 }
 
 // metadataColumn recognizes a column such as last_error or updated_at, in which an older

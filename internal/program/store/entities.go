@@ -110,7 +110,7 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 			out.Sets = append(out.Sets, x)
 		}
 	}
-	out.Sets = withConflictValues(out.Sets, e, a)
+	out.applyConflictValues(e, a)
 	if len(parts) == 0 && whole&(ir.FromMessage|ir.FromStored) == ir.FromMessage {
 		out.Sets = []valueflow.Assignment{{From: whole}}
 	}
@@ -122,6 +122,11 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	}
 	if s, lineage := e.BuilderStatement(); s != nil {
 		out.Compared, out.lineage = s.Compared, lineage
+		for _, c := range s.Set {
+			if e.SetsExpression(c.Name) && columnAssignment(c, lineage, a) == nil {
+				out.noteUnread(e, c, a)
+			}
+		}
 	}
 	return out
 }
@@ -136,9 +141,9 @@ func writesField(e *ir.Effect, field string) bool {
 	return isIncluded && !slices.ContainsFunc(e.Data.Except, holdsField)
 }
 
-// withConflictValues returns the assignments of an upserted entity, with the values that its conflict
+// applyConflictValues replaces the assignments of an upserted entity by the values that its conflict
 // clause has for an existing row.
-func withConflictValues(sets []valueflow.Assignment, e *ir.Effect, a FieldResolver) []valueflow.Assignment {
+func (o *Overwrite) applyConflictValues(e *ir.Effect, a FieldResolver) {
 	for _, clause := range e.Data.Clauses {
 		if clause.Kind != classify.ConflictUpdate {
 			continue
@@ -147,15 +152,16 @@ func withConflictValues(sets []valueflow.Assignment, e *ir.Effect, a FieldResolv
 			if c.From == sqltext.FromExcluded {
 				continue
 			}
-			sets = slices.DeleteFunc(sets, func(x valueflow.Assignment) bool {
+			o.Sets = slices.DeleteFunc(o.Sets, func(x valueflow.Assignment) bool {
 				return catalog.SameName(x.Name, c.Name)
 			})
 			if set := columnAssignment(c, clause.LineageOf, a); set != nil {
-				sets = append(sets, *set)
+				o.Sets = append(o.Sets, *set)
+			} else {
+				o.noteUnread(e, c, a)
 			}
 		}
 	}
-	return sets
 }
 
 // savesNewRow reports whether e saves a struct whose primary key is unset,

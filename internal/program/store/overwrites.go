@@ -24,6 +24,8 @@ type FieldResolver interface {
 // Overwrite describes how a write changes a row that may already exist.
 type Overwrite struct {
 	Sets []valueflow.Assignment
+	// Unread names a column that Sets lacks although its value may be replaced, or is "".
+	Unread string
 	// Compared and Set are the columns in the statement's condition and assignments.
 	// Keys are the names in a non-SQL condition.
 	Compared, Set []sqltext.Column
@@ -149,10 +151,7 @@ func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 		updates := e.Data.Overwrites || updatesOnConflict(e) || hasConflictCondition(e)
 		return !updates && (e.Op == catalog.Insert || e.Data.OnConflict)
 	}
-	assigns := func(c sqltext.Column) bool {
-		sum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), func(d *ir.Delta) bool { return addsToColumn(d, e, c.Name) })
-		return !sum && !c.Commutes() && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
-	}
+	assigns := func(c sqltext.Column) bool { return mayReplace(e, c, a) }
 	switch {
 	case s.Partial:
 	case s.Verb == sqltext.VerbInsert:
@@ -161,6 +160,13 @@ func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 		return len(s.Set) > 0 && !slices.ContainsFunc(s.Set, assigns)
 	}
 	return false
+}
+
+// mayReplace reports whether the assignment c of e may store something other than a sum, an extreme or the time.
+func mayReplace(e *ir.Effect, c sqltext.Column, a Resolver) bool {
+	addsToItself := func(d *ir.Delta) bool { return addsToColumn(d, e, c.Name) }
+	isSum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), addsToItself)
+	return !isSum && !c.Commutes() && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
 }
 
 // AuxiliaryReason returns the reason for the auxiliary label of e, if it has one.
@@ -288,6 +294,7 @@ func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext
 	for _, c := range out.Set {
 		set := columnAssignment(c, lineage, a)
 		if set == nil {
+			out.noteUnread(e, c, a)
 			continue
 		}
 		if parts := assignedFields(c, lineage, a); len(parts) > 0 {
@@ -297,6 +304,13 @@ func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext
 		out.Sets = append(out.Sets, *set)
 	}
 	return cmp.Or(out.withChoicesAsCondition(s, a), out)
+}
+
+// noteUnread records that Sets lacks the assignment c of e.
+func (o *Overwrite) noteUnread(e *ir.Effect, c sqltext.Column, a Resolver) {
+	if o.Unread == "" && mayReplace(e, c, a) {
+		o.Unread = c.Name
+	}
 }
 
 // upsertColumns returns the columns that an upsert sets on conflict, with

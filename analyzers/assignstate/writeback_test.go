@@ -1,0 +1,11 @@
+package assignstate
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+func TestSlowWriteBack(t *testing.T) {
+	enginetest.Twins(t, "testdata/writeback.txtar", Name, Run)
+}
