@@ -93,10 +93,9 @@ func (c *checker) reportSkippedCommits() {
 	}
 }
 
-// needsCommit reports whether h is a change of state whose loss a caller would have to be told of.
+// needsCommit reports whether h is a change of state that must not be lost in silence.
 func (h held) needsCommit() bool {
 	switch root := h.change.Path[0]; {
-	case root.Func.ErrResult < 0: // nothing tells a success from a failure
 	case h.change.Effect == nil, h.change.Effect.ByName: // it is not known to be a write
 	case h.change.Effect.IsAuxiliary(): // a log or counter is no state
 	case h.change.Async(): // the function does not wait for it
@@ -115,9 +114,13 @@ func (h held) successWithoutCommit() (exit *ir.Node, isCertain bool) {
 	for _, e := range after.Endings() {
 		switch {
 		case e.How != outcome.Stops, e.At.Node.Kind != ir.NodeReturn: // watch has not ended the path at a return
-		case e.Marks&rolledBack == 0: // the transaction may be a caller's
+		case e.Marks&rolledBack == 0 && !alwaysBegins(h.change.Path[0]): // the transaction may be a caller's
 		case e.Marks&mayHaveLostClaim != 0: // a duplicate rightly undoes what came before its claim
 		case e.At.ReturnedError() != ir.No: // the caller may learn of the loss
+		case e.Marks&rolledBack == 0, e.At.Func.ErrResult < 0: // other code may commit, or the return may mean a failure
+			if h.followsRow(e.At.Call) {
+				exit = e.At.Node
+			}
 		case !after.IsComplete(), e.IsDoubtful(): // the evaluator is not sure of the path
 			exit = e.At.Node
 		case !h.inUnit && h.mayBeOnPurpose(e): // the author may want the rollback
@@ -127,6 +130,14 @@ func (h held) successWithoutCommit() (exit *ir.Node, isCertain bool) {
 		}
 	}
 	return exit, false
+}
+
+// followsRow reports whether a function may have stored an outbox row before it returns at exit.
+func (h held) followsRow(exit ir.Call) bool {
+	return exit.Func.Any(func(n *ir.Node) bool {
+		mayStoreRow := n.IsCall() && (n.CallsParameter() || summary.CallReaches(h.prog.Summary, n, ir.WritesOutbox))
+		return mayStoreRow && cfg.GraphOf(exit.Func).Before(n, exit.Node)
+	})
 }
 
 // watch ends a path at a commit, and at the return of the function that ends the transaction.
@@ -216,7 +227,7 @@ func skippedCommit(o observation) verdict.Reason {
 		return verdict.Reason{}
 	}
 	var why verdict.Reason
-	for _, at := range o.Path {
+	for _, at := range slices.Concat(o.Path, o.prog.Calls.Edges().Callers[o.Path[0].Func]) { // a helper may run it as a callback
 		why = cmp.Or(why, o.skippedCommits[o.prog.IR.Outermost(at.Func)])
 	}
 	return why

@@ -222,11 +222,12 @@ func (c *checker) unfollowedBus(path []ir.Call) verdict.Reason {
 // busBehind searches the functions of the calls, and their callers as long as they only wrap the publish.
 func (c *checker) busBehind(calls []ir.Call) verdict.Reason {
 	for _, at := range slices.Backward(calls) {
+		isWorker := at.Func.Any(func(n *ir.Node) bool { return n.Envelope() != "" }) // it counts as a handler
+		if (c.isWrapper(at.Func) || isWorker) && c.drainsUnknownChannel(at) {
+			return verdict.CallerUnresolved.With(at.Func.Name)
+		}
 		if !c.isWrapper(at.Func) {
 			continue
-		}
-		if c.drainsUnknownChannel(at) {
-			return verdict.CallerUnresolved.With(at.Func.Name)
 		}
 		why := memo.Visit(&c.buses, at.Func, func() verdict.Reason {
 			if c.isUnknownListener(at.Func) {
@@ -247,7 +248,8 @@ func (c *checker) busBehind(calls []ir.Call) verdict.Reason {
 func (c *checker) drainsUnknownChannel(at ir.Call) bool {
 	isUnknown := func(ch *ir.Value) bool { return !c.prog.Summary.ChannelPublishes(at.Func, ch) }
 	return at.Node.InLoop && at.Func.Any(func(n *ir.Node) bool {
-		isBrokerOrTimer := n.Delivery || n.WaitsOnTimer
+		// A type that carries messages on one channel may carry other data on this one.
+		isBrokerOrTimer := n.Delivery && n.Envelope() == "" || n.WaitsOnTimer
 		return n.InLoop && !isBrokerOrTimer && slices.ContainsFunc(n.Consumed(), isUnknown)
 	})
 }

@@ -37,9 +37,9 @@ func (tab *Table) markJobTables() {
 	}
 }
 
-// ClassifyJobInsert turns e into an outbox write if it inserts into a job table.
+// ClassifyJobInsert turns e into an outbox write if it inserts into a job table that is not declared to hold state.
 func (tab *Table) ClassifyJobInsert(e *ir.Effect) {
-	if e.Kind == catalog.Write && e.Op == catalog.Insert && tab.IsJobTable(e.Table) {
+	if e.Kind == catalog.Write && e.Op == catalog.Insert && tab.IsJobTable(e.Table) && tab.DeclaredTable(e).Role != catalog.RoleState {
 		e.Kind, e.Broker = catalog.OutboxWrite, JobTableBroker
 	}
 }
