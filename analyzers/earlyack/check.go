@@ -151,6 +151,7 @@ type checker struct {
 	judged                  map[*ir.Node]bool
 	unchecked, hidden       *check.Search
 	keyWrites, scripts      *check.Probe
+	counters                *check.Probe
 	preconditions           *check.Probe
 	givenHandlers           *check.Probe
 	receives, brokerCommits *check.Probe
@@ -170,7 +171,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewProbe(writesKey)
 	c.preconditions = pass.NewProbe(isPrecondition)
-	c.scripts = pass.NewProbe(runsScript)
+	c.scripts, c.counters = pass.NewProbe(runsScript), pass.NewProbe(mayCount)
 	c.givenHandlers = pass.NewProbe(r.callsGivenHandler)
 	c.receives, c.brokerCommits = pass.NewProbe(check.HasEffect(catalog.Receive)), pass.NewProbe(commitsTransaction)
 	c.workedChannels = sync.OnceValue(c.channelsWithWork)

@@ -278,7 +278,7 @@ func (s step) isOnlyLogged() bool {
 
 // describeWrite is like describe for the loss of s.write.
 func (s step) describeWrite() string {
-	if s.failure.Effect == precondition {
+	if s.isGate() {
 		return s.describeSkipped()
 	}
 	if skipped := s.write.Node(); s.isLookup() {

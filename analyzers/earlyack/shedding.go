@@ -17,6 +17,7 @@ import (
 //	select { case slots <- struct{}{}: default: return nil }
 //	if breaker.State() == gobreaker.StateOpen { return nil }
 //	tx.QueryRow("SELECT pg_try_advisory_xact_lock($1)", id).Scan(&locked); if !locked { return nil }
+//	if rdb.Incr(ctx, tenant).Val() > limit { return nil }
 //
 // The evaluator cannot assume that such a gate is closed, as it does for those of skipped.go. So only
 // the control flow of one function is read, and the result is never a finding.
@@ -24,17 +25,32 @@ import (
 // loadSheddingDoubt returns a reason if f may report a success without its work, depending on such a gate.
 func (c *checker) loadSheddingDoubt(f *ir.Func) verdict.Reason {
 	for gate := range f.All() {
-		if !c.isSilentGate(gate) {
+		isGate, mayBeLimiter := c.isSilentGate(gate), c.asksCounter(ir.Call{Func: f, Node: gate})
+		if !isGate && !mayBeLimiter {
 			continue
 		}
 		for branch := range f.Blocks {
-			if testsGate(f, branch, gate) && c.bypassesWork(f, branch) {
-				return verdict.OptionalStep.With("the work depends on " + gate.Text).At(gate.Pos.Start()).Observed()
+			decides := testsGate(f, branch, gate) || mayBeLimiter && cfg.MayTestErrorOf(f.Blocks[branch].If, ir.Call{Func: f, Node: gate})
+			if !decides || !c.bypassesWork(f, branch) {
+				continue
 			}
+			why := verdict.OptionalStep.With("the work depends on " + gate.Text).At(gate.Pos.Start())
+			if !isGate { // it may as well filter duplicates
+				return why
+			}
+			return why.Observed()
 		}
 	}
 	return verdict.Reason{}
 }
+
+// asksCounter reports whether a call does no work, but changes a counter or runs a script in a key-value store.
+func (c *checker) asksCounter(at ir.Call) bool {
+	return at.Node.Kind == ir.NodeCall && c.counters.At(at) && !c.messages.DoesWork(at)
+}
+
+// mayCount reports whether a call may change a counter in a key-value store.
+func mayCount(at ir.Call) bool { return at.Node.Entry.IsIn(catalog.Counters) || runsScript(at) }
 
 // isSilentGate reports whether n tries to take a lock or a slot of a channel, or asks for the state of a gate.
 func (c *checker) isSilentGate(n *ir.Node) bool {

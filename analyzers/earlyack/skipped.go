@@ -47,6 +47,13 @@ func isPrecondition(at ir.Call) bool {
 	return fetchesData && catalog.ProviderClients.Has(cmp.Or(n.Static, n.Iface))
 }
 
+// isGate reports whether s is a precondition, or only runs a script, as a rate limiter does, and its
+// function gives up after an error.
+func (s step) isGate() bool {
+	asksScript := runsScript(s.failure.Path[len(s.failure.Path)-1]) && !s.messages.DoesWork(s.Call)
+	return s.failure.Effect == precondition || asksScript && isTested(s.Call) && !cfg.ContinuesAfterError(s.Func, s.Node)
+}
+
 // workBehindPrecondition returns the work for a message that does not run if the precondition w fails, as seen
 // from the function at the given level of its path. It returns a zero Witness if there is none.
 func (c *checker) workBehindPrecondition(w paths.Witness, level int) paths.Witness {
@@ -67,7 +74,7 @@ func (c *checker) workBehindPrecondition(w paths.Witness, level int) paths.Witne
 				return work
 			}
 		case forks && cfg.GraphOf(path[fork].Func).Precedes(path[fork].Node, work.Path[fork].Node): // it comes later
-			if c.p.Outcomes.After(path, outcome.Declined).Runs(work.Path) == outcome.Never {
+			if c.p.Outcomes.After(path, failureOf(w)).Runs(work.Path) == outcome.Never {
 				return work
 			}
 		}

@@ -212,6 +212,7 @@ const (
 	MustFuncs          List = "must-funcs"          // panic if the argument before their message is an error or false (origin)
 	Gates              List = "gates"               // ask a limiter, semaphore, lock or breaker for permission to go on (func)
 	GateStates         List = "gate-states"         // only tell whether it would refuse, unless they take a function (func)
+	Counters           List = "counters"            // change a number in a key-value store, as a rate limiter does (library)
 	ProviderClients    List = "provider-clients"    // call other services, such as those that send webhooks (func or qualified)
 	FetchMethods       List = "fetch-methods"       // are their methods that only fetch data
 	MemoryCaches       List = "memory-caches"       // are packages that keep values by key in the process (package)

@@ -292,6 +292,7 @@ gates: ["(*golang.org/x/time/rate.Limiter).Allow...", "(*golang.org/x/time/rate.
   "...gobreaker.TwoStepCircuitBreaker).Allow", "...gobreaker/v2.TwoStepCircuitBreaker..."]
 gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens...",
   "(*golang.org/x/time/rate.Reservation).Delay..."]
+counters: [go-redis.Incr..., go-redis.Decr..., go-redis.HIncrBy..., go-redis-v7.Incr..., go-redis-v7.Decr..., go-redis-v7.HIncrBy...]
 provider-clients: ["...github.com/stripe/stripe-go...", "...github.com/PaddleHQ/paddle-go-sdk...", "...github.com/plutov/paypal...",
   "...github.com/bold-commerce/go-shopify...", "...github.com/google/go-github...", "...gitlab.com/gitlab-org/api/client-go...",
   "...github.com/xanzy/go-gitlab...", net/http.Get, "(*net/http.Client).Get"]

@@ -149,10 +149,10 @@ const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.C
 // markHandlers finds the functions that a library calls with deliveries, and
 // those that read deliveries in a loop.
 func (set *Set) markHandlers(types []catalog.HandlerType) {
-	setters, dropping := set.findModeSetters(), set.findDroppingMiddleware()
+	setters, middleware := set.findModeSetters(), set.findMiddleware()
 	for f, n := range set.prog.Nodes() {
 		if n.Entry != nil && n.Entry.Kind == catalog.Handler {
-			set.addRegisteredHandlers(f, n, setters, dropping)
+			set.addRegisteredHandlers(f, n, setters, middleware)
 		}
 	}
 	for _, t := range types {
@@ -203,12 +203,14 @@ func (set *Set) addInterfaceHandlers(t catalog.HandlerType) {
 }
 
 // addRegisteredHandlers adds the functions that n registers with a library.
-func (set *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters, dropping []ir.Call) {
+func (set *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call, middleware middlewareSet) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
 	h.Subscriber = n.Entry.Symbol.String()
 	set.configureConsumer(&h, append(set.consumerConfigCalls(f, n), set.settersOf(f, n, setters)...))
-	if set.isBehind(f, n, dropping) {
+	if set.isBehind(f, n, middleware.dropping) {
 		h.dropFailures()
+	} else if h.Ack == ir.AckReturn && len(set.settersOf(f, n, middleware.swallowing)) > 0 {
+		h.Doubt = catalog.DoubtUnresolved
 	}
 	for _, t := range set.funcsRegisteredBy(f, n) {
 		if g := set.prog.Funcs[t]; g == nil || !isSynchronous(g) {
@@ -328,6 +330,9 @@ func (set *Set) completeHandler(symbol string, h *Handler) {
 		h.Messages = messageParams(f, h.Discovery)
 	}
 	h.MayRepeat = h.MayRepeat || h.OnError == ir.Drop && set.showsRedelivery(f, h)
+	if h.IsWebhook() && f.ErrResult >= 0 && set.mayDropErrorOf(f) {
+		h.Doubt = catalog.DoubtUnresolved
+	}
 	set.refineOnError(f, h)
 	h.PartialBatch = h.Broker == catalog.LambdaBroker && lambdaResultUse(f.Exchange) == ResultListsFailures
 }

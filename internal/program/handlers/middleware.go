@@ -38,31 +38,75 @@ func detaches(at ir.Call) bool {
 	return at.Node.StartsGoroutine() && !at.Func.Any((*ir.Node).MayWait)
 }
 
-// findDroppingMiddleware returns the library calls that install a middleware which turns every
-// error into one that is not retried:
+// A middlewareSet holds the library calls that install a middleware which may keep a failed message from coming again.
+type middlewareSet struct {
+	// dropping turn every error into one that is not retried, as asynq.SkipRetry is.
+	dropping []ir.Call
+	// swallowing may return nil after an error. They may have kept the message in another way.
+	swallowing []ir.Call
+}
+
+func (set *Set) findMiddleware() middlewareSet {
+	swallows := func(f *ir.Func, n *ir.Node) bool {
+		return n.ErrResult && f.ErrResult >= 0 && f.Message >= 0 && !set.outcomes.PropagatesOutage(f, n)
+	}
+	return middlewareSet{set.installsOf(set.outcomes.StopsRedelivery), set.installsOf(swallows)}
+}
+
+// installsOf returns the library calls that install a middleware whose call of the next handler satisfies match:
 //
-//	mux.Use(func(next asynq.Handler) asynq.Handler { ... asynq.SkipRetry ... })
-func (set *Set) findDroppingMiddleware() (installs []ir.Call) {
-	var dropping []string
+//	mux.Use(func(next asynq.Handler) asynq.Handler { ... })
+func (set *Set) installsOf(match func(*ir.Func, *ir.Node) bool) (installs []ir.Call) {
+	var middleware []string
 	for f, n := range set.prog.Calls() {
-		if callsCaptured(n) && set.outcomes.StopsRedelivery(f, n) {
-			dropping = append(dropping, f.Parent)
+		if callsCaptured(n) && match(f, n) {
+			middleware = append(middleware, f.Parent)
 		}
 	}
-	if len(dropping) == 0 {
+	if len(middleware) == 0 {
 		return nil
 	}
 	for f := range set.prog.All() {
-		drops := func(v *ir.Value) bool {
-			return slices.ContainsFunc(set.calls.PossibleFuncs(v, f.Symbol), func(fn string) bool { return slices.Contains(dropping, fn) })
+		matches := func(v *ir.Value) bool {
+			funcs := set.unwrapAll(set.calls.PossibleFuncs(v, f.Symbol))
+			return slices.ContainsFunc(funcs, func(fn string) bool { return slices.Contains(middleware, fn) })
 		}
 		for n := range f.Calls() {
-			if n.Recv && set.prog.Funcs[n.Static] == nil && slices.ContainsFunc(n.Args[1:], drops) {
+			if n.Recv && set.prog.Funcs[n.Static] == nil && slices.ContainsFunc(n.Args[1:], matches) {
 				installs = append(installs, ir.Call{Func: f, Node: n})
 			}
 		}
 	}
 	return installs
+}
+
+// mayDropErrorOf reports whether the program calls the webhook f itself, and may answer its error with a success:
+//
+//	func paid(w http.ResponseWriter, r *http.Request) { if err := gateway.Accept(r); err != nil { log.Print(err) } }
+func (set *Set) mayDropErrorOf(f *ir.Func) bool {
+	refuses := func(n *ir.Node) bool { return n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown }
+	callsOf := func(callee *ir.Func) (calls []ir.Call) {
+		for _, g := range set.prog.Lookup(slices.Concat(set.calls.Callers(callee.Symbol), set.valueCallers()[callee.Symbol])...) {
+			_, isHandler := set.roots[g.Symbol] // it is assessed on its own
+			for n := range g.Calls() {
+				if (!isHandler || g.Synthetic) && n.ErrResult && slices.Contains(set.calls.PossibleCallees(g, n), callee.Symbol) {
+					calls = append(calls, ir.Call{Func: g, Node: n})
+				}
+			}
+		}
+		return calls
+	}
+	returnsError := func(at ir.Call) bool { return at.Func.Synthetic || set.outcomes.PropagatesOutage(at.Func, at.Node) }
+	drops := func(at ir.Call) bool {
+		return takesRequest(at.Func) && !returnsError(at) && !set.outcomes.FailureOf(at.Func, at.Node).MayLeadTo(refuses)
+	}
+	above := func(at ir.Call) []ir.Call {
+		if !returnsError(at) {
+			return nil
+		}
+		return callsOf(at.Func)
+	}
+	return cfg.Reaches(drops, above, callsOf(f)...)
 }
 
 // callsCaptured reports whether n calls a captured function, or a method of a captured interface.

@@ -35,8 +35,10 @@ func (set *Set) findWebhooks() {
 		}
 	}
 	for _, f := range set.namedWebhooks() {
-		set.addWebhook(f, catalog.AnySender, basisName)
-		set.hasWebhookName[f.Symbol] = true
+		if !set.adaptsOtherRoutes(f) {
+			set.addWebhook(f, catalog.AnySender, basisName)
+			set.hasWebhookName[f.Symbol] = true
+		}
 	}
 }
 
@@ -76,7 +78,9 @@ func (set *Set) addCheckedWebhooks(check senderCheck) {
 		switch {
 		case isMiddleware(endpoint):
 			set.addWebhooksWrappedBy(endpoint, check)
-		case set.isWebhook(endpoint, check):
+		case !set.isWebhook(endpoint, check):
+		case set.adaptsOtherRoutes(endpoint) && set.addAdaptedWebhooks(endpoint, check):
+		default:
 			set.addWebhook(endpoint, check.broker, basisCode)
 		}
 	}
