@@ -164,8 +164,15 @@ func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 
 // mayReplace reports whether the assignment c of e may store something other than a sum, an extreme or the time.
 func mayReplace(e *ir.Effect, c sqltext.Column, a Resolver) bool {
-	addsToItself := func(d *ir.Delta) bool { return addsToColumn(d, e, c.Name) }
-	isSum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), addsToItself)
+	var sums []*ir.Delta
+	if e.Statement != nil && c.From == sqltext.FromParam {
+		sums = a.Sums(e.LineageOf(c))
+	}
+	// The stored value may be just one of the inputs of another column's sum, as when both are in one entity.
+	isOfOther := func(d *ir.Delta) bool { return !addsToColumn(d, e, c.Name) }
+	isSum := slices.ContainsFunc(sums, func(d *ir.Delta) bool {
+		return !isOfOther(d) && (!d.Indirect || !slices.ContainsFunc(sums, isOfOther))
+	})
 	return !isSum && !c.Commutes() && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
 }
 
