@@ -8,62 +8,94 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
-// On a transaction, selected records that it has read the rows. On the path, it records that such
-// a transaction has committed.
-const selected paths.Bits = 1
+const (
+	// selectionEnded is a bit of the path: a transaction that has read the rows has committed.
+	selectionEnded paths.Bits = 1 << iota
+	// txSelected is a bit of a transaction: it has read the rows.
+	txSelected
+)
 
-// A timeline records how the steps of a relay relate to its transactions. Each
-// field reports what happens on at least one path.
+// A timeline records how the steps of a relay relate to the transaction that selects its rows.
+// Each flag reports what happens on at least one path.
 type timeline struct {
 	relay *recovery.Relay
 
-	reads, sends bool
-	// readInTx and readInPool report where the rows are certainly selected.
-	readInTx, readInPool bool
-	// sendHeld and sendReleased report whether the selecting transaction is open, or has
-	// committed, during a send.
-	sendHeld, sendReleased bool
-	// held holds the library calls that mark a row while that transaction is open.
-	held map[*ir.Node]bool
-	// writeHeld reports whether any write does, which may be a claim that was not understood.
+	read struct {
+		seen   bool
+		inTx   bool // it certainly runs in a transaction
+		inPool bool // it certainly runs outside any
+	}
+	send struct {
+		seen     bool
+		held     bool // the transaction is open
+		released bool // it has committed
+	}
+	mark struct {
+		held    map[*ir.Node]bool // the library calls during which the transaction is open
+		outside bool              // it runs outside the transaction
+	}
+	// writeHeld reports whether any write runs while the transaction is open. It may be a claim that was not understood.
 	writeHeld bool
-	// markOutside reports whether a mark runs outside that transaction.
-	markOutside bool
+}
+
+func newTimeline(r *recovery.Relay) timeline {
+	t := timeline{relay: r}
+	t.mark.held = map[*ir.Node]bool{}
+	return t
 }
 
 func (*timeline) Options() paths.Options {
-	return paths.Options{PerIteration: selected}
+	return paths.Options{PerIteration: selectionEnded | txSelected}
 }
 
 func (t *timeline) Handle(p *paths.Path, ev paths.Event) {
-	if ev.Kind == paths.Committed && p.Txs[ev.Tx].Has(selected) {
-		p.Set(selected)
+	if ev.Kind == paths.Committed && p.Txs[ev.Tx].Has(txSelected) {
+		p.Set(selectionEnded)
 	}
 	if ev.Kind != paths.Applied {
 		return
 	}
 	is := func(s recovery.Statement) bool { return recovery.RunsAt(s, ev) }
-	open := func() bool { return slices.ContainsFunc(p.Txs, func(tx paths.Tx) bool { return tx.Has(selected) }) }
 	if slices.ContainsFunc(t.relay.Sends(), func(q recovery.Query) bool { return q.Library == ev.Node }) {
-		t.sends, t.sendHeld = true, t.sendHeld || open()
-		t.sendReleased = t.sendReleased || p.Has(selected) && !open()
-	}
-	if slices.ContainsFunc(t.relay.Reads, is) {
-		t.reads, t.readInTx, t.readInPool = true, t.readInTx || ev.Tx >= 0, t.readInPool || ev.Place == paths.Outside
-		if ev.Tx >= 0 {
-			p.SetTx(ev.Tx, selected)
+		t.send.seen = true
+		if isSelectionOpen(p) {
+			t.send.held = true
+		} else if p.Has(selectionEnded) {
+			t.send.released = true
 		}
 	}
-	t.writeHeld = t.writeHeld || ir.KindOf(ev.Effect)&(ir.Writes|ir.WritesOutbox) != 0 && open()
-	if slices.ContainsFunc(t.relay.Marks(), is) {
-		t.held[ev.Node], t.markOutside = t.held[ev.Node] || open(), t.markOutside || ev.Tx < 0 || !p.Txs[ev.Tx].Has(selected)
+	if slices.ContainsFunc(t.relay.Reads, is) {
+		t.read.seen = true
+		if ev.Place == paths.Outside {
+			t.read.inPool = true
+		}
+		if ev.Tx >= 0 {
+			t.read.inTx = true
+			p.SetTx(ev.Tx, txSelected)
+		}
 	}
+	if ir.KindOf(ev.Effect)&(ir.Writes|ir.WritesOutbox) != 0 && isSelectionOpen(p) {
+		t.writeHeld = true
+	}
+	if slices.ContainsFunc(t.relay.Marks(), is) {
+		if isSelectionOpen(p) {
+			t.mark.held[ev.Node] = true
+		}
+		if ev.Tx < 0 || !p.Txs[ev.Tx].Has(txSelected) {
+			t.mark.outside = true
+		}
+	}
+}
+
+// isSelectionOpen reports whether a transaction that has read the rows is open.
+func isSelectionOpen(p *paths.Path) bool {
+	return slices.ContainsFunc(p.Txs, func(tx paths.Tx) bool { return tx.Has(txSelected) })
 }
 
 // holds reports whether one of the marks runs before the selecting transaction ends.
 func (t *timeline) holds(marks ...recovery.Statement) bool {
-	return slices.ContainsFunc(marks, func(m recovery.Statement) bool { return t.held[m.Library] })
+	return slices.ContainsFunc(marks, func(m recovery.Statement) bool { return t.mark.held[m.Library] })
 }
 
 // holdsSends reports whether the selecting transaction lasts until the rows are sent.
-func (t *timeline) holdsSends() bool { return t.sendHeld && !t.sendReleased }
+func (t *timeline) holdsSends() bool { return t.send.held && !t.send.released }
