@@ -96,7 +96,7 @@ type Step struct {
 	// Requeues reports whether the step is a call that asks for another delivery.
 	Requeues bool
 	// Marks says which rows the write of a relay completes.
-	Marks recovery.MarkKind
+	Marks recovery.Completion
 
 	// Place and Tx identify the transaction. Partners are the steps that may run in it with this one.
 	Place    paths.Place

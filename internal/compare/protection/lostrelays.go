@@ -78,22 +78,35 @@ func stoppedRelays(old, now []Flow) []Loss {
 	return []Loss{l}
 }
 
-// kindOfMark computes [Step.Marks] for the write at the end of path.
-func (x *extractor) kindOfMark(path []ir.Call) recovery.MarkKind {
+// completionOf computes [Step.Marks] for the write at the end of path.
+func (x *extractor) completionOf(path []ir.Call) recovery.Completion {
 	isElsewhere := func(c ir.Call) bool { return !slices.Contains(path, c) }
 	isOnPath := func(m recovery.Statement) bool { return !slices.ContainsFunc(m.Path, isElsewhere) }
 	for _, r := range x.relaysOn(path) {
 		if i := slices.IndexFunc(r.Marks(), isOnPath); i >= 0 {
-			return x.Recovery.StepsOf(r).KindOf(i)
+			return x.Recovery.StepsOf(r).CompletionOf(i)
 		}
 	}
-	return recovery.OtherMark
+	return recovery.Completion{}
 }
 
-// marks returns the steps of f that mark rows of a table, and have one of the given kinds.
-func (f *Flow) marks(table string, kinds ...recovery.MarkKind) (steps []*Step) {
+// markFault returns the fault under which the comparison counts the mark s: the first of these that it has.
+func (s *Step) markFault() recovery.Fault {
+	for _, fault := range []recovery.Fault{
+		recovery.MarksRange, recovery.MarksSomeFailed, recovery.MarksGroup, recovery.MarksSkipped, recovery.MarksInvalid,
+		recovery.MayMarkUnsent, recovery.MayMarkFailed,
+	} {
+		if s.Marks.Faults.Has(fault) {
+			return fault
+		}
+	}
+	return recovery.NoFault
+}
+
+// marks returns the steps of f that complete rows of a table, and are counted under one of the given faults.
+func (f *Flow) marks(table string, faults ...recovery.Fault) (steps []*Step) {
 	for i := range f.Steps {
-		if s := &f.Steps[i]; s.Target == table && slices.Contains(kinds, s.Marks) {
+		if s := &f.Steps[i]; s.Target == table && s.Marks.Completes && slices.Contains(faults, s.markFault()) {
 			steps = append(steps, s)
 		}
 	}
@@ -101,37 +114,40 @@ func (f *Flow) marks(table string, kinds ...recovery.MarkKind) (steps []*Step) {
 }
 
 // compareMarks reports a relay that has come to complete rows which it has not sent. It counts the marks
-// of each kind, since those that share a helper look alike.
+// with each fault, since those that share a helper look alike.
 func (c *comparison) compareMarks() {
+	unsure := []recovery.Fault{recovery.MayMarkUnsent, recovery.MayMarkFailed}
+	byKey := append([]recovery.Fault{recovery.NoFault, recovery.MarksGroup}, unsure...)
 	for i := range c.now.Steps {
 		is := &c.now.Steps[i]
-		if !is.Marks.MayCoverUnsent() {
+		fault := is.markFault()
+		if fault == recovery.NoFault || slices.Contains(unsure, fault) {
 			continue
 		}
-		gained := func(kinds ...recovery.MarkKind) int {
-			return len(c.now.marks(is.Target, kinds...)) - len(c.old.marks(is.Target, kinds...))
+		gained := func(faults ...recovery.Fault) int {
+			return len(c.now.marks(is.Target, faults...)) - len(c.old.marks(is.Target, faults...))
 		}
-		keyed := c.old.marks(is.Target, recovery.MarksSent, recovery.MarksUnsure, recovery.MarksGroup)
+		keyed := c.old.marks(is.Target, byKey...)
 		l := Loss{Rule: rulename.OutboxRelay, Before: fmt.Sprintf("%s needed a successful send", is), Harm: "the event is never sent"}
 		switch {
-		case gained(is.Marks) <= 0, len(keyed) == 0:
+		case gained(fault) <= 0, len(keyed) == 0:
 			continue
-		case is.Marks == recovery.MarksGroup && !slices.ContainsFunc(keyed, is.swapsKeyOf): // its operand is only harder to trace
+		case fault == recovery.MarksGroup && !slices.ContainsFunc(keyed, is.swapsKeyOf): // its operand is only harder to trace
 			continue
-		case is.Marks == recovery.MarksRange && gained(recovery.MarksSent, recovery.MarksUnsure, recovery.MarksGroup) >= 0: // it prunes old rows
+		case fault == recovery.MarksRange && gained(byKey...) >= 0: // it prunes old rows
 			continue
-		case is.Marks == recovery.MarksGroup, is.Marks == recovery.MarksRange:
+		case fault == recovery.MarksGroup, fault == recovery.MarksRange:
 			l.Before, l.After = fmt.Sprintf("%s named the sent rows", is), "it may cover others"
 			l.Harm, l.Clue = "their events are never sent", "where"
-		case gained(recovery.MarksUnsure) < 0: // a mark that several paths shared has been copied to each
+		case gained(unsure...) < 0: // a mark that several paths shared has been copied to each
 			continue
-		case gained(recovery.MarksSkipped, recovery.MarksInvalid, recovery.MarksFailed) <= 0: // the same rows are given up elsewhere
+		case gained(recovery.MarksSkipped, recovery.MarksInvalid, recovery.MarksSomeFailed) <= 0: // the same rows are given up elsewhere
 			continue
-		case is.Marks == recovery.MarksFailed:
+		case fault == recovery.MarksSomeFailed:
 			l.After = "it also follows a failed one"
 		default:
 			mayKeepCopy := c.gains(func(s *Step) bool { return s.Verb == verbInsert })
-			l.After, l.IsNote = "it also runs without one", is.Marks == recovery.MarksInvalid || mayKeepCopy
+			l.After, l.IsNote = "it also runs without one", fault == recovery.MarksInvalid || mayKeepCopy
 		}
 		c.report(is, l)
 	}
@@ -142,5 +158,5 @@ func (s *Step) swapsKeyOf(was *Step) bool {
 	isGone := func(column string) bool {
 		return strings.HasSuffix(column, "id") && !slices.Contains(s.Compared, column)
 	}
-	return was.Marks != recovery.MarksGroup && s.Opaque == 0 && len(s.Compared) > 0 && slices.ContainsFunc(was.Compared, isGone)
+	return was.markFault() != recovery.MarksGroup && s.Opaque == 0 && len(s.Compared) > 0 && slices.ContainsFunc(was.Compared, isGone)
 }

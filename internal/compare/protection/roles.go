@@ -118,7 +118,7 @@ func (b *builder) identifyStatement(o *occurrence) {
 		o.Role = mark
 	}
 	if o.Role == mark {
-		o.unit, o.Marks = b.unitOf(o.path), b.kindOfMark(o.path)
+		o.unit, o.Marks = b.unitOf(o.path), b.completionOf(o.path)
 	}
 }
 

@@ -11,42 +11,42 @@ import (
 )
 
 // checkConfirmation checks that mark waits for the broker if send returns before the broker has answered.
-// It returns the zero Marking if that is in order.
-func (s *Steps) checkConfirmation(send Query, mark Statement) Marking {
+// It returns the zero Judgment if that is in order.
+func (s *Steps) checkConfirmation(send Query, mark Statement) Judgment {
 	p := s.index.producers().At(send.Library)
 	if p == nil || !p.IsAnsweredLater() {
-		return Marking{}
+		return Judgment{}
 	}
 	switch c := p.Confirmation(); {
 	case p.DiscardsAnswer() && s.completes(mark):
-		return Marking{Fault: MarksUnconfirmed, Mark: mark}
+		return Judgment{Fault: MarksUnconfirmed, Mark: mark}
 	case c != producer.Confirmed:
-		return unresolvedMarking(c.String())
+		return unresolvedMark(c.String())
 	}
 	switch runs := s.marksAfter(send, outcome.Rejected, mark); {
 	case runs == outcome.Never:
-		return Marking{}
+		return Judgment{}
 	case runs == outcome.Always && s.completes(mark) && s.after(send, outcome.Rejected).HearsRejection():
-		return Marking{Fault: MarksUnconfirmed, Mark: mark}
+		return Judgment{Fault: MarksUnconfirmed, Mark: mark}
 	}
-	return unresolvedMarking("the broker's answer may not prevent the mark")
+	return unresolvedMark("the broker's answer may not prevent the mark")
 }
 
 // checkAnswered checks that the row of an event is not completed after a send that succeeds whether or not
-// the broker gets it. It returns the zero Marking if that is in order, or not known.
-func (s *Steps) checkAnswered(send Query) Marking {
+// the broker gets it. It returns the zero Judgment if that is in order, or not known.
+func (s *Steps) checkAnswered(send Query) Judgment {
 	if !s.SendsMessages() || !s.isUnanswered(send) {
-		return Marking{}
+		return Judgment{}
 	}
 	if slices.ContainsFunc(s.Sends(), func(other Query) bool { return !s.isUnanswered(other) }) {
-		return Marking{} // an option may select the publisher that waits
+		return Judgment{} // an option may select the publisher that waits
 	}
 	for _, mark := range s.completions(send) {
 		if s.completes(mark) {
-			return Marking{Fault: MarksUnanswered, Mark: mark}
+			return Judgment{Fault: MarksUnanswered, Mark: mark}
 		}
 	}
-	return Marking{}
+	return Judgment{}
 }
 
 // isUnanswered reports whether nothing asks the broker whether it has the message of send, although the client could.
@@ -69,26 +69,26 @@ func (s *Steps) isUnanswered(send Query) bool {
 //
 //	producer.BeginTxn(); producer.SendMessage(m); producer.CommitTxn(); markSent(row)
 //
-// The same holds for the Exec of a pipeline. It returns the zero Marking if that is in order.
-func (s *Steps) checkBrokerCommit(send Query, mark Statement) Marking {
+// The same holds for the Exec of a pipeline. It returns the zero Judgment if that is in order.
+func (s *Steps) checkBrokerCommit(send Query, mark Statement) Judgment {
 	commit, ok := s.brokerCommitAfter(send)
 	if !ok {
-		return Marking{}
+		return Judgment{}
 	}
 	switch runs := s.after(commit, outcome.Fails).Runs(mark.Path); {
 	case Precedes(commit, mark.Query) && (runs == outcome.Never || isPipelined(send)): // a command has its own error then
-		return Marking{}
+		return Judgment{}
 	case !s.completes(mark):
 	case Precedes(commit, mark.Query):
 		if s.marksAfter(commit, outcome.Fails, mark) == outcome.Always {
-			return Marking{Fault: MarksUncommitted, Mark: mark}
+			return Judgment{Fault: MarksUncommitted, Mark: mark}
 		}
 	case s.commitState(mark, commit) == committed:
-		return Marking{Fault: MarksUncommitted, Mark: mark}
+		return Judgment{Fault: MarksUncommitted, Mark: mark}
 	case s.commitState(mark, commit) == uncommitted && s.commitAfterFailure(commit) == outcome.Never:
-		return Marking{}
+		return Judgment{}
 	}
-	return unresolvedMarking("the mark may not depend on the call that commits the send")
+	return unresolvedMark("the mark may not depend on the call that commits the send")
 }
 
 // mayOnlyBuffer reports whether send is a publish of core NATS that no flush follows. It succeeds while

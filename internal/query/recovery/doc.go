@@ -21,7 +21,8 @@
 //
 // Each must be started ([Index.IsStarted]), run again and again, and mark a row only after a successful publish
 // ([Steps.Marking]). That check asks package outcome whether the mark, or the commit of an earlier
-// mark, follows a failure. If it never does, the work is retried: see [Index.Repeating].
+// mark, follows a failure. If it never does, the work is retried: see [Index.Repeating]. The result has a
+// [FaultSet], which also holds the faults that only a comparison of two revisions reports.
 //
 // [Index.Mailboxes] lists the outbox and inbox tables, and [Index.RetryPolicy] matches the
 // options that limit redelivery with a handler's subscription. Before either concludes

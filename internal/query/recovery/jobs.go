@@ -25,8 +25,8 @@ type JobClaim struct {
 	Claim Statement
 	// Work is the call of the job's handler.
 	Work ir.Call
-	// Marking has the fault [MarksFirst] if nothing gives the job to another worker after a crash.
-	Marking
+	// Judgment has the fault [MarksFirst] if nothing gives the job to another worker after a crash.
+	Judgment
 }
 
 // JobClaims returns the claims of the workers that take jobs with SKIP LOCKED and pass them to a handler.
@@ -43,7 +43,7 @@ func (ix *Index) JobClaims() (claims []JobClaim) {
 			}
 			steps := ix.stepsAround(w, work)
 			for _, claim := range steps.Claims() {
-				claims = append(claims, JobClaim{Claim: claim, Work: call, Marking: steps.checkClaim(work, claim)})
+				claims = append(claims, JobClaim{Claim: claim, Work: call, Judgment: steps.checkClaim(work, claim)})
 			}
 		}
 	}

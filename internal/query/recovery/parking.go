@@ -17,10 +17,10 @@ import (
 // attempt, none of which follows from the outage that package outcome assumes.
 
 // checkParking checks that a row whose send has failed once is sent again.
-// It returns the zero Marking if that is in order, or not known.
-func (s *Steps) checkParking(send Query) Marking {
+// It returns the zero Judgment if that is in order, or not known.
+func (s *Steps) checkParking(send Query) Judgment {
 	if !s.SendsMessages() || !s.index.prog.IR.Whole {
-		return Marking{}
+		return Judgment{}
 	}
 	failure := s.after(send, outcome.Fails)
 	var parking []Statement
@@ -30,23 +30,23 @@ func (s *Steps) checkParking(send Query) Marking {
 		case s.parks(m):
 			parking = append(parking, m)
 		case s.mayRequeue(m):
-			return Marking{}
+			return Judgment{}
 		}
 	}
 	if len(parking) == 0 || !failure.IsComplete() || s.mayRollBack(send) || slices.ContainsFunc(parking, s.mayBeRevived) {
-		return Marking{}
+		return Judgment{}
 	}
 	for _, m := range parking {
 		runs := failure.Runs(m.Path)
 		switch isCertain := runs == outcome.Always && !s.mayAwaitLastAttempt(send, m); {
 		case runs < outcome.Sometimes, !s.recordsFailure(send, m), s.mayRetryInPlace(send, m):
 		case s.preparesRetry(m) && (isCertain || s.countsOnlyWhenParking()):
-			return Marking{Fault: RetriesUnselected, Mark: m}
+			return Judgment{Fault: RetriesUnselected, Mark: m}
 		case isCertain && !s.mayKeepCopy(send):
-			return Marking{Fault: ParksAtOnce, Mark: m}
+			return Judgment{Fault: ParksAtOnce, Mark: m}
 		}
 	}
-	return Marking{}
+	return Judgment{}
 }
 
 // parks reports whether m is known to take its row out of each query of the relay.

@@ -29,7 +29,8 @@ type Steps struct {
 	index        *Index
 	writes       func() orderedWrites
 	commitStates memo.Map[commitQuestion, commitState]
-	markKinds    memo.Map[int, MarkKind]
+	markFaults   memo.Map[sendAndMark, FaultSet]
+	completed    memo.Map[int, Completion]
 }
 
 type orderedWrites struct{ claims, updates []Statement }

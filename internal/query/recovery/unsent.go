@@ -12,57 +12,67 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/worker"
 )
 
-// This file says which rows a mark completes. A relay may give up a row on purpose, so the rule
-// reports few of these kinds. They show a fault when a change turns one into another.
+// This file says which rows a mark completes. A relay may give up a row on purpose, so these faults are
+// at most a doubt for the rule. They show a loss when a change adds one.
 
-// A MarkKind says which rows a write of a relay completes.
-type MarkKind uint8
-
-// The kinds.
-const (
-	OtherMark   MarkKind = iota // it completes none, or that is not known
-	MarksSent                   // the rows that were sent, by their key
-	MarksUnsure                 // the same, but some path to it may have sent nothing
-	MarksGroup                  // the rows that were sent, by a column that others may share
-	MarksRange                  // all rows in some state or range
-	// The next are the same write as a MarksSent, on a path without a successful send.
-	MarksSkipped // a row that no send was tried for
-	MarksInvalid // such a row, which has caused another error or is deleted
-	MarksFailed  // a row whose send has failed
-)
-
-// MayCoverUnsent reports whether such a mark is seen to admit a row that was not sent.
-func (k MarkKind) MayCoverUnsent() bool {
-	switch k {
-	case MarksGroup, MarksRange, MarksSkipped, MarksInvalid, MarksFailed:
-		return true
-	}
-	return false
+// A Completion describes a write that completes rows, as the mark of a sent row does.
+type Completion struct {
+	// Completes is false for any other write, and if that is not known.
+	Completes bool
+	// Faults holds the ways in which it may cover a row that was not sent.
+	Faults FaultSet
 }
 
-// KindOf returns the kind of s.Marks()[i]. Each entry point that reaches the relay asks again.
-func (s *Steps) KindOf(i int) MarkKind {
-	return memo.Get(&s.markKinds, i, func(i int) MarkKind { return s.findKind(s.Marks()[i]) })
-}
-
-func (s *Steps) findKind(mark Statement) MarkKind {
-	if s.hasTooManyPairs() || !s.completes(mark) {
-		return OtherMark
-	}
-	sends := s.Deliveries()
-	if i := slices.IndexFunc(sends, func(send Query) bool { return s.followsSuccess(send, mark) }); i >= 0 {
-		switch {
-		case s.picksByRange(mark):
-			return MarksRange
-		case s.followsSomeFailures(sends[i], mark):
-			return MarksFailed
-		case s.mayMarkOthers(mark):
-			return MarksGroup
-		case s.mayMarkUnsent(sends[i]), s.afterFailure(sends[i], mark) != outcome.Never:
-			return MarksUnsure
+// CompletionOf describes s.Marks()[i]. Each entry point that reaches the relay asks again.
+func (s *Steps) CompletionOf(i int) Completion {
+	return memo.Get(&s.completed, i, func(i int) (c Completion) {
+		mark := s.Marks()[i]
+		if s.hasTooManyPairs() || !s.completes(mark) {
+			return c
 		}
-		return MarksSent
+		for _, send := range s.Deliveries() {
+			if s.followsSuccess(send, mark) {
+				return Completion{true, s.faultsAfter(send, mark)}
+			}
+		}
+		c.Faults.Add(s.faultWithoutSuccess(mark))
+		c.Completes = c.Faults != 0
+		return c
+	})
+}
+
+// A sendAndMark identifies the arguments of [Steps.faultsAfter] by their indices in Deliveries and Marks.
+type sendAndMark struct{ send, mark int }
+
+// faultsAfter returns the ways in which mark, which follows a success of send, may cover other rows too.
+func (s *Steps) faultsAfter(send Query, mark Statement) FaultSet {
+	key := sendAndMark{
+		slices.IndexFunc(s.Deliveries(), func(q Query) bool { return slices.Equal(q.Path, send.Path) }),
+		slices.IndexFunc(s.Marks(), func(m Statement) bool { return m.Effect == mark.Effect && slices.Equal(m.Path, mark.Path) }),
 	}
+	return memo.Get(&s.markFaults, key, func(sendAndMark) (faults FaultSet) {
+		if s.picksByRange(mark) {
+			faults.Add(MarksRange)
+		}
+		if s.followsSomeFailures(send, mark) {
+			faults.Add(MarksSomeFailed)
+		}
+		if s.mayMarkOthers(mark) {
+			faults.Add(MarksGroup)
+		}
+		if s.mayMarkUnsent(send) {
+			faults.Add(MayMarkUnsent)
+		}
+		if s.afterFailure(send, mark) != outcome.Never {
+			faults.Add(MayMarkFailed)
+		}
+		return faults
+	})
+}
+
+// faultWithoutSuccess returns the fault of a mark that follows no successful send, but stores the same as one that does.
+func (s *Steps) faultWithoutSuccess(mark Statement) Fault {
+	sends := s.Deliveries()
 	isFailure := func(send Query) bool {
 		after := s.after(send, outcome.Fails)
 		return after.Runs(mark.Path) >= outcome.Sometimes && !after.Reacts(s.keepsCopy)
@@ -70,11 +80,11 @@ func (s *Steps) findKind(mark Statement) MarkKind {
 	isBeside := func(send Query) bool { return Precedes(send, mark.Query) || leadsTo(mark.Query, send) }
 	switch {
 	case !slices.ContainsFunc(s.FinalMarks(), func(sent Statement) bool { return s.storesSame(mark, sent) }):
-		return OtherMark
+		return NoFault
 	case slices.ContainsFunc(sends, isFailure):
-		return MarksFailed
+		return MarksSomeFailed
 	case slices.ContainsFunc(sends, isBeside), isUpkeep(mark), !Precedes(s.Reads[0].Query, mark.Query):
-		return OtherMark
+		return NoFault
 	case mark.Deletes(), cfg.OnErrorPath(mark.Path):
 		return MarksInvalid
 	}
