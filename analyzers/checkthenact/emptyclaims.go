@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -23,7 +22,7 @@ import (
 //	e := nextPending("inbox"); if !insertIfAbsent("inbox", e.ID) { return nil }; credit(e)
 func (w claimedWork) takenClaim() *report {
 	queue := w.claim.Chain.Handler.Queue
-	if queue == "" || queue != heuristic.TableStem(w.claim.Effect.Table) || !w.hasOnlyMessageKey() {
+	if queue == "" || queue != w.claim.Effect.TableID().Key() || !w.hasOnlyMessageKey() {
 		return nil
 	}
 	i := slices.IndexFunc(w.effects, claimedEffect.reliesOnClaim)

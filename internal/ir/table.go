@@ -253,6 +253,36 @@ func irregularPlural(name string) string {
 	return name
 }
 
+// Pick returns the index of the table that t stands for among those of a database, or -1 if that is not certain.
+//
+// An exact name wins over all that only resemble it. For a model that is its plural, and else the name
+// itself, as for an uncountable one or an ORM that is set up to use the singular. Where only a guess
+// is known, the one table that is likely to be meant will also do.
+func (t TableID) Pick(tables []string) int {
+	if t.Name.By == ByConstant {
+		return slices.IndexFunc(tables, func(table string) bool { return strings.EqualFold(table, t.Name.Text) })
+	}
+	model := t.Guess
+	if t.Name.By == ByModel {
+		model = t.Name.Text
+	}
+	model = heuristic.Normalize(model)
+	for _, isName := range []func(table string) bool{
+		func(table string) bool { return isPlural(table, model) },
+		func(table string) bool { return table == irregularPlural(model) },
+		func(table string) bool { return table == model },
+	} {
+		if i := slices.IndexFunc(tables, func(table string) bool { return isName(heuristic.Normalize(table)) }); i >= 0 && model != "" {
+			return i
+		}
+	}
+	isLikely := func(table string) bool { return t.IsLikely(TableNamed(table)) }
+	if i := slices.IndexFunc(tables, isLikely); i >= 0 && t.Name.By != ByModel && !slices.ContainsFunc(tables[i+1:], isLikely) {
+		return i
+	}
+	return -1
+}
+
 // MustBe reports whether the names of t and u show that they are one table.
 func (t TableID) MustBe(u TableID) bool { return t.Compare(u) == SameTable }
 
@@ -273,14 +303,14 @@ func (t TableID) Resembles(u TableID) bool { return t.Compare(u) >= PossiblySame
 
 // String returns what a message calls t, or "".
 func (t TableID) String() string {
-	if t.Guess == "" && t.isMapped() {
+	if t.Guess == "" && t.IsMapped() {
 		return t.Name.Text
 	}
 	return t.Guess
 }
 
 // IsNamedLike reports whether t and u have names of one kind that settle the question either way.
-func (t TableID) IsNamedLike(u TableID) bool { return t.isMapped() && t.Name.By == u.Name.By }
+func (t TableID) IsNamedLike(u TableID) bool { return t.IsMapped() && t.Name.By == u.Name.By }
 
 // CompareTables returns the best result of [TableID.Compare] for an element of a and one of b.
 func CompareTables(a, b []TableID) (best Sameness) {
@@ -300,12 +330,12 @@ func (t TableID) Keys() []string {
 	return slices.Compact([]string{t.Key(), cmp.Or(t.guessStem, t.nameStem)})
 }
 
-// isMapped reports whether the name of t follows from the code alone.
-func (t TableID) isMapped() bool { return t.Name.By == ByConstant || t.Name.By == ByModel }
+// IsMapped reports whether the name of t follows from the code alone.
+func (t TableID) IsMapped() bool { return t.Name.By == ByConstant || t.Name.By == ByModel }
 
 // guesses returns the stems that stand for t if a name is missing. The key of a setting is none.
 func (t TableID) guesses() [2]string {
-	if !t.isMapped() {
+	if !t.IsMapped() {
 		return [2]string{t.guessStem, t.guessStem}
 	}
 	return [2]string{t.nameStem, cmp.Or(t.guessStem, t.nameStem)}

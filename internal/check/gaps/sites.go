@@ -176,13 +176,13 @@ func (f *finder) unknownKeys(s *verdict.Result, why verdict.Reason) *cause {
 	})
 	g := Gap{Kind: Schema, Pos: s.Site}
 	problem := "the table has no CREATE TABLE statement in the repository"
-	switch _, defined := f.prog.Store.Schema().Of(why.Detail); {
+	switch {
 	case isDocument:
 		g.Subject, problem = "documents", "the collection may have a unique index"
 		g.Advice, g.Command = "no setting describes one", reviewCommand
 	case why.Detail == "": // no migration would match a table without a name
 		return f.unreadStatement(s, why)
-	case !defined:
+	case !f.prog.Store.Resolve(ir.TableLike(why.Detail)).IsMentioned:
 		g.Advice = "put it in a .sql file anywhere in the repository, such as migrations/schema.sql"
 	default: // as after CREATE TABLE ... LIKE, or beside a file that was too large
 		g.Subject, problem = "open", "the table may have more unique keys than the SQL files show"

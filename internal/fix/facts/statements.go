@@ -102,9 +102,8 @@ func formOf(e *ir.Effect) StatementForm {
 
 // defers reports whether e writes to a table with a constraint that is checked at the commit.
 func (p *Program) defers(e *ir.Effect) bool {
-	schema := p.prog.Store.Schema()
-	defers := func(t *sqltext.Table) bool { return schema.Defers(t.Name) }
-	return isRowWrite(e) && (schema.Defers(e.Table) || slices.ContainsFunc(p.possibleTables(e.TableID()), defers))
+	mayBe := func(name string) bool { return e.Table == "" || e.TableID().MayBe(ir.TableNamed(name)) }
+	return isRowWrite(e) && slices.ContainsFunc(p.prog.Store.Schema().Deferring(), mayBe)
 }
 
 func isRowWrite(e *ir.Effect) bool { return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite }

@@ -25,7 +25,7 @@ func (p *Program) possibleTables(table ir.TableID) []*sqltext.Table {
 	if table.IsUnknown() {
 		return nil
 	}
-	return p.prog.Store.PossibleTables(table)
+	return p.prog.Store.Resolve(table).Possible
 }
 
 // mayFireWrites reports whether a table may have a trigger that changes other rows. The rules do not see those.

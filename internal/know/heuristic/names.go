@@ -144,14 +144,5 @@ func FieldMatchesColumn(field, column string) bool {
 	return strings.HasSuffix(f, c) || strings.HasSuffix(c, f)
 }
 
-// TableStem maps an entity and the table that an ORM derives from it to the same string.
-func TableStem(name string) string {
-	name = Normalize(name)
-	for _, suffix := range []string{"model", "entity"} {
-		name = strings.TrimSuffix(name, suffix)
-	}
-	return strings.TrimRight(name, "iesy")
-}
-
 // NamesJobs reports whether an identifier or a qualified name mentions jobs, tasks or a queue.
 func NamesJobs(name string) bool { return JobTable.Matches(strings.Join(Words(name), "_")) }

@@ -21,7 +21,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -49,10 +48,7 @@ type Schema struct {
 	skipped   []textfile.Skipped
 	cutOff    []token.Position
 	conflicts []Conflict
-	// byStem holds the sorted names of the tables under their stems.
-	byStem map[string][]string
-	// deferring holds the stems of the names in the statements that defer a constraint.
-	deferring map[string]bool
+	deferring []string
 	routines  func() map[string]*sqltext.Routine
 	wholeRows func() map[string]string
 }
@@ -85,31 +81,25 @@ func (s *Schema) load() {
 		applying = append(applying, history{scripts: []string{upSections(script)}})
 	}
 	all := scriptsOf(applying)
-	s.tables, s.conflicts, s.deferring = tablesOf(applying), s.findConflicts(applying), map[string]bool{}
+	s.tables, s.conflicts = tablesOf(applying), s.findConflicts(applying)
 	for _, c := range s.conflicts {
 		s.tables[c.Table].Open = true
 	}
-	s.byStem = map[string][]string{}
 	inChangelog := sync.OnceValue(s.changelogWords) // not searched for if there is no table
 	for _, name := range slices.Sorted(maps.Keys(s.tables)) {
 		s.tables[name].Open = s.tables[name].Open || inChangelog()[name]
-		stem := heuristic.TableStem(name)
-		s.byStem[stem] = append(s.byStem[stem], name)
 	}
 	s.routines = sync.OnceValue(func() map[string]*sqltext.Routine { return sqltext.Routines(all...) })
 	s.wholeRows = sync.OnceValue(func() map[string]string { return sqltext.WholeRowRoutines(all...) })
 	for _, script := range slices.Concat(all...) {
-		for _, name := range sqltext.DeferringNames(script) {
-			s.deferring[heuristic.TableStem(name)] = true
-		}
+		s.deferring = append(s.deferring, sqltext.DeferringNames(script)...)
 	}
 }
 
-// Defers reports whether a write to a table or entity may break a constraint that is checked
-// only at the commit. The name "" stands for any table.
-func (s *Schema) Defers(name string) bool {
+// Deferring returns the names in the statements that defer a constraint to the commit. They include their tables.
+func (s *Schema) Deferring() []string {
 	s.load()
-	return s.deferring[heuristic.TableStem(name)] || name == "" && len(s.deferring) > 0
+	return s.deferring
 }
 
 // IsEmpty reports whether the repository is known to define no table.
@@ -145,15 +135,11 @@ func (s *Schema) Table(name string) *sqltext.Table {
 	return t
 }
 
-// Altered returns the table of the given name or entity if the scripts change it but do not create
+// Altered returns the named table if the scripts change it but do not create
 // it, and nil otherwise. It has the listed keys, and may have more.
 func (s *Schema) Altered(name string) *sqltext.Table {
 	s.load()
-	names := s.byStem[heuristic.TableStem(name)]
-	if len(names) != 1 || len(s.skipped) > 0 {
-		return nil
-	}
-	if t := s.tables[names[0]]; !t.Created && !t.Open {
+	if t := s.tables[strings.ToLower(name)]; t != nil && !t.Created && !t.Open && len(s.skipped) == 0 {
 		return t
 	}
 	return nil
@@ -182,17 +168,6 @@ func (s *Schema) Routine(name string) *sqltext.Routine {
 func (s *Schema) WholeRowRoutine(table string) string {
 	s.load()
 	return s.wholeRows()[strings.ToLower(table)]
-}
-
-// Of returns the table whose name is like that of an entity: order_lines for OrderLine.
-// If the table exists but its keys are unknown, or several names fit, the results are nil and true.
-func (s *Schema) Of(entity string) (t *sqltext.Table, found bool) {
-	s.load()
-	names := s.byStem[heuristic.TableStem(entity)]
-	if len(names) != 1 {
-		return nil, len(names) > 0
-	}
-	return s.Table(names[0]), true
 }
 
 // All returns the tables that the scripts mention, by name. Unlike [Schema.Table], it includes those

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -42,15 +41,13 @@ func (m *Model) KeyOf(e *ir.Effect, a Resolver) KeyState {
 // adds to a table which is created elsewhere, as by an ORM. The keys that are unknown cannot prevent that.
 func (m *Model) addedKeyConflict(e *ir.Effect, a Resolver) verdict.Reason {
 	var why verdict.Reason
-	switch s := e.Statement; {
+	id := e.TableID()
+	switch s, t := e.Statement, m.Resolve(id).Altered; {
+	case t == nil, !id.IsMapped(): // a guess proves nothing
 	case s != nil && s.Verb == sqltext.VerbInsert && !s.Partial && len(s.OtherRows) == 0:
-		if t := m.Schema().Altered(s.Table); t != nil && isNamed(t, e.TableID()) {
-			why = keyConflict(e, s, t, nil, a)
-		}
+		why = keyConflict(e, s, t, nil, a)
 	case s == nil && e.Entity != nil && !e.Entity.Document && e.Data.Whole != nil:
-		if t := m.Schema().Altered(cmp.Or(e.Entity.Table, e.Table)); t != nil && m.names(e.TableID(), t) {
-			why = entityKeyConflict(e, t, nil, a)
-		}
+		why = entityKeyConflict(e, t, nil, a)
 	}
 	if !why.IsSafe() {
 		return verdict.Reason{}

@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // A Model describes the tables and queues that a program uses. Each part is
@@ -17,7 +16,7 @@ type Model struct {
 
 	moduleDirs         func() []string
 	schema             func() *migration.Schema
-	possibleTables     memo.Map[ir.TableID, []*sqltext.Table]
+	resolutions        memo.Map[ir.TableID, Resolution]
 	queues             func() queueConfig
 	libraryQueues      func() queueConfig
 	repository         func() Repository

@@ -1,12 +1,9 @@
 package store
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -22,42 +19,47 @@ func (m *Model) readSchema() *migration.Schema {
 	return schema
 }
 
-// PossibleTables returns the tables of the migrations that a table may be, even if they are only partly
-// known. What one of them has, such as a trigger, forbids an edit. The caller must not modify the result.
-func (m *Model) PossibleTables(id ir.TableID) []*sqltext.Table {
-	return memo.Get(&m.possibleTables, id, func(id ir.TableID) []*sqltext.Table {
-		all := m.Schema().All()
-		if i := slices.IndexFunc(all, func(t *sqltext.Table) bool { return isNamed(t, id) }); i >= 0 {
-			return []*sqltext.Table{all[i]}
+// A Resolution says which tables of the migrations a table of the code may be.
+type Resolution struct {
+	// Definition is the table that it stands for, or nil if that is not certain or not fully known.
+	Definition *sqltext.Table
+	// Altered takes the place of Definition if the migrations change that table, but do not create it.
+	Altered *sqltext.Table
+	// Possible holds all that it may be, even if they are only partly known. What one of them has,
+	// such as a trigger, forbids an edit.
+	Possible []*sqltext.Table
+	// IsMentioned reports whether it is likely to be one of those.
+	IsMentioned bool
+}
+
+// Resolve matches a table with the migrations. The caller must not modify the result.
+func (m *Model) Resolve(id ir.TableID) Resolution {
+	id.Name.Schema = "" // the migrations are read without regard to it
+	return memo.Get(&m.resolutions, id, func(id ir.TableID) (r Resolution) {
+		var names []string
+		for _, t := range m.Schema().All() {
+			if sameness := id.Compare(ir.TableNamed(t.Name)); sameness != ir.OtherTable {
+				r.Possible, names = append(r.Possible, t), append(names, t.Name)
+				r.IsMentioned = r.IsMentioned || sameness >= ir.LikelySame
+			}
 		}
-		return slices.DeleteFunc(all, func(t *sqltext.Table) bool { return !id.MayBe(ir.TableNamed(t.Name)) })
+		if i := id.Pick(names); i >= 0 {
+			r.Definition, r.Altered, r.IsMentioned = m.Schema().Table(names[i]), m.Schema().Altered(names[i]), true
+			if id.MustBe(ir.TableNamed(names[i])) {
+				r.Possible = r.Possible[i : i+1]
+			}
+		}
+		return r
 	})
 }
 
-// isNamed reports whether id names t. The migrations are read without regard to the schema of a table.
-func isNamed(t *sqltext.Table, id ir.TableID) bool {
-	id.Name.Schema = ""
-	return id.MustBe(ir.TableNamed(t.Name))
-}
-
-// names reports whether id is certain to name t. A model names its plural, or its singular if there is no other candidate.
-func (m *Model) names(id ir.TableID, t *sqltext.Table) bool {
-	isSingular := id.Name.By == ir.ByModel && heuristic.Normalize(t.Name) == heuristic.Normalize(id.Name.Text)
-	return isNamed(t, id) || isSingular && len(m.PossibleTables(id)) == 1
-}
-
-// Definition returns the table of the migrations that id names, or nil if that is not certain, or the table
+// Definition returns the table of the migrations that id names, or nil if that is only guessed, or the table
 // is not fully known.
 func (m *Model) Definition(id ir.TableID) *sqltext.Table {
-	switch id.Name.By {
-	case ir.ByConstant:
-		return m.Schema().Table(id.Name.Text)
-	case ir.ByModel:
-		if possible := m.PossibleTables(id); len(possible) == 1 && m.names(id, possible[0]) {
-			return m.Schema().Table(possible[0].Name)
-		}
+	if !id.IsMapped() {
+		return nil
 	}
-	return nil
+	return m.Resolve(id).Definition
 }
 
 // TableOf returns the table of the migrations that e uses, or nil if that is not fully known.
@@ -72,12 +74,12 @@ func (m *Model) tableOf(e *ir.Effect) (t *sqltext.Table, found bool) {
 	switch {
 	case e.Statement != nil:
 		id = ir.TableNamed(e.Table)
-	case id.Name.By == ir.ByConstant, id.Name.By == ir.ByModel:
+	case id.IsMapped():
 	case e.Entity != nil && e.Entity.Table != "":
 		id = ir.TableNamed(e.Entity.Table)
 	default: // nothing but the type of the rows is known
-		return m.Schema().Of(e.Table)
+		id = ir.TableLike(e.Table)
 	}
-	isLikely := func(t *sqltext.Table) bool { return id.IsLikely(ir.TableNamed(t.Name)) }
-	return m.Definition(id), slices.ContainsFunc(m.PossibleTables(id), isLikely)
+	r := m.Resolve(id)
+	return r.Definition, r.IsMentioned
 }

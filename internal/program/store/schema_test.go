@@ -2,7 +2,10 @@ package store
 
 import (
 	"reflect"
+	"strings"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // TestSchema: migrations of all modules of a working tree count, and the texts in the
@@ -33,14 +36,41 @@ func TestSchema(t *testing.T) {
 			t.Errorf("%s is %+v", name, got)
 		}
 	}
-	if got, found := s.Of("LineItem"); got == nil || !found {
+	if got := p.Resolve(ir.TableLike("LineItem")); got.Definition == nil || !got.IsMentioned {
 		t.Errorf("LineItem is kept in %+v", got)
 	}
-	if got, found := s.Of("Legacy"); got != nil || !found {
-		t.Errorf("Legacy is kept in %+v, %v", got, found)
+	if got := p.Resolve(ir.TableLike("Legacy")); got.Definition != nil || !got.IsMentioned {
+		t.Errorf("Legacy is kept in %+v", got)
 	}
-	if got, found := s.Of("Note"); got != nil || found {
+	if got := p.Resolve(ir.TableLike("Note")); got.Definition != nil || got.IsMentioned {
 		t.Errorf("Note is kept in %+v", got)
+	}
+}
+
+func TestResolveModel(t *testing.T) {
+	for _, test := range []struct{ model, tables, want string }{
+		{"Payment", "order_payment payment", "payment"},
+		{"Payment", "order_payments payment payments", "payments"},
+		{"Payment", "order_payment", ""},
+		{"PaymentRecord", "payments", ""},
+		{"LedgerEntry", "ledger_entries old_ledger_entries", "ledger_entries"},
+		{"Address", "addresses", "addresses"},
+		{"APIKey", "api_keys", "api_keys"},
+		{"Analysis", "analyses risk_analyses", "analyses"},
+		{"SalesPerson", "people sales_people", "sales_people"},
+		{"Equipment", "equipment room_equipment", "equipment"},
+	} {
+		p := programIn(t, map[string]string{"svc/main.go": "package main"})
+		for _, name := range strings.Fields(test.tables) {
+			p.prog.DDL = append(p.prog.DDL, "CREATE TABLE "+name+" (id int PRIMARY KEY)")
+		}
+		got := ""
+		if table := p.Definition(ir.NewTableID(ir.TableName{By: ir.ByModel, Text: test.model}, test.model)); table != nil {
+			got = table.Name
+		}
+		if got != test.want {
+			t.Errorf("%+v: got %q", test, got)
+		}
 	}
 }
 

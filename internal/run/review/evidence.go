@@ -140,10 +140,9 @@ func (r *Run) addTable(q *Question, o *operation) {
 
 // uniqueKeys returns the keys of o's table from the migrations or the entity's tags.
 func (r *Run) uniqueKeys(o *operation) [][]string {
-	schema := r.Program.Store.Schema()
-	table := schema.Table(o.object)
+	table := r.Program.Store.Definition(ir.TableNamed(o.object))
 	if table == nil {
-		table, _ = schema.Of(o.object)
+		table = r.Program.Store.Resolve(ir.TableLike(o.object)).Definition
 	}
 	if table != nil {
 		return append([][]string{}, table.Keys...)
