@@ -318,10 +318,11 @@ type Delta struct {
 	Base, All *Lineage
 	// Others is the lineage of the operands that may be stored values, such as local
 	// variables. A query resolves them to deltas of the columns that they were read
-	// from, which have Indirect and, if it is known, Table set.
+	// from, which have Indirect and, if they are known, Table and Named set.
 	Others   *Lineage
 	Indirect bool
 	Table    string
+	Named    TableName
 	Pos      Position
 	// Offset is the integer constant that is added, or 0 if there is none.
 	Offset int

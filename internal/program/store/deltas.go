@@ -25,7 +25,7 @@ func addsToColumn(d *ir.Delta, e *ir.Effect, column string) bool {
 	if heuristic.Normalize(d.Field) != heuristic.Normalize(column) {
 		return false
 	}
-	return d.Table == "" || e.Table == "" || ir.TableLike(d.Table).IsLikely(e.TableID())
+	return d.Table == "" || e.Table == "" || ir.NewTableID(d.Named, d.Table).IsLikely(e.TableID())
 }
 
 // addsInDocument reports whether c holds a serialized entity, one of whose fields is the sum d.
@@ -173,14 +173,14 @@ func isRebuilt(e *ir.Effect, column string, a Resolver) (rebuilt bool) {
 	if column == "" || table == "" || len(IncrementedColumns(e)) > 0 {
 		return false
 	}
-	own := append(e.TableNames(), table)
-	if e.Entity != nil {
-		own = append(own, e.Entity.Table)
+	own := append(e.TableIDs(), ir.NewTableID(e.TableName(), table))
+	if e.Entity != nil && e.Entity.Table != "" {
+		own = append(own, ir.TableNamed(e.Entity.Table))
 	}
 	for _, value := range e.Data.Values() {
 		for _, r := range a.Reads(value) {
 			source := cmp.Or(r.Table, r.Shown, r.Entity)
-			isSource := func(name string) bool { return heuristic.EntityName(name) == heuristic.EntityName(source) }
+			isSource := ir.NewTableID(r.Named, source).IsLikely
 			_, inner, isNested := strings.Cut(r.Field, ".")
 			switch {
 			case r.Field != "" && !SameColumn(r.Field, column) && !SameColumn(inner, column): // another column

@@ -106,7 +106,7 @@ func (g *Graph) internRead(r Read) *markedRead {
 		read = &markedRead{Read: r}
 		g.reads[r] = read
 		if read.column = g.internRead(Read{Table: r.Table, Field: r.Field}); read.column == read {
-			read.indirect = &ir.Delta{Field: r.Field, Indirect: true, Table: r.Table}
+			read.indirect = &ir.Delta{Field: r.Field, Indirect: true, Table: r.Table, Named: r.Named}
 		}
 	}
 	return read
