@@ -219,8 +219,9 @@ var MessageTable = define("message-table", Rule{
 
 // BodyColumn recognizes the content of a message.
 var BodyColumn = define("body-column", Rule{
-	fold:     Normalize,
-	match:    patterns{word("payload body"), exact("content message text html data eventdata htmlcontent messagecontent messagetext")},
+	fold: Normalize,
+	match: patterns{word("payload body"), exact(`content message text html data eventdata htmlcontent messagecontent messagetext
+		messagedata eventjson envelope raw rawdata rawevent rawmessage`)},
 	examples: "payload_json html_body content", counterexamples: "error_message content_type",
 })
 
