@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 )
 
 // Each program acknowledges a message whose write has failed, and its near miss may not.
@@ -48,5 +49,39 @@ func TestAckOfFailedItem(t *testing.T) {
 		flush(list, `if save(id) != nil { failed = append(failed, id)<<~; batch[i] = amqp.Delivery{}>> }`, ``, `m.Ack(false)`),
 	} {
 		enginetest.NearMiss(t, "lost", src, stepAnswers)
+	}
+}
+
+// The first of each pair of programs acknowledges only the messages that it has collected after a success.
+func TestAckOfCollectedItems(t *testing.T) {
+	const save = `func save(id string) error { _, err := db.Exec("DELETE FROM carts WHERE id = $1", id); return err }; `
+	stream := func(work, ack string) string {
+		return save + `func Run(ctx context.Context, rdb redis.StreamCmdable) {
+			for {
+				streams, err := rdb.XReadGroup(ctx, &redis.XReadGroupArgs{}).Result()
+				if err != nil { return }
+				for _, s := range streams { var ids []string; for _, m := range s.Messages { ` + work + ` }; ` + ack + ` }
+			} }`
+	}
+	const (
+		skips   = `if err := save(m.ID); err != nil { println(err); <<continue~>> }; ids = append(ids, m.ID)`
+		collect = `ids = append(ids, m.ID)`
+		ackAll  = `rdb.XAck(ctx, s.Stream, "g", ids...)`
+	)
+	for name, src := range map[string]string{
+		"list":            stream(skips, ackAll),
+		"unless empty":    stream(skips, `if len(ids) > 0 { `+ackAll+` }`),
+		"one by one":      stream(skips, `for _, id := range ids { rdb.XAck(ctx, s.Stream, "g", id) }`),
+		"before the work": stream(`<<~`+collect+`>>; if err := save(m.ID); err != nil { println(err); continue }; <<`+collect+`~>>`, ackAll),
+		"cumulative": save + `func Run() {
+			in, _ := ch.Consume("in", "", false, false, false, false, nil)
+			var batch []amqp.Delivery
+			for m := range in { if batch = append(batch, m); len(batch) > 9 { flush(batch); batch = nil } } }
+			func flush(batch []amqp.Delivery) {
+			var done []amqp.Delivery
+			for _, m := range batch { if err := save(m.MessageId); err != nil { println(err); continue }; done = append(done, m) }
+			for _, m := range done { m.Ack(<<false~true>>) } }`,
+	} {
+		enginetest.Broken(t, name, category.OnFailure, src, Name, Run)
 	}
 }

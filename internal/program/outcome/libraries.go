@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
@@ -81,11 +82,17 @@ func (c *call) skip() []*state {
 	if ctx := c.argument(code.Context); ctx != nil && s.cancellation(ctx) != zero && c.entry() != nil {
 		s.doubt(c.in) // most libraries refuse the call
 	}
-	if !c.notify(c.at, s, operands, true) {
+	if !c.notify(c.at, s, c.withoutStream(operands), true) {
 		return nil
 	}
+	clauses := c.clauses(operands)
 	if s.result = c.readReply(); s.result == nil {
 		s.result = c.succeed(operands)
+	}
+	if clauses != nil && s.result.kind == symbol {
+		s.result = clauses
+	} else if clauses != nil && s.result.kind == reply && s.result.outcome == Succeeds {
+		s.result = newValue(value{kind: reply, root: clauses.id, tags: clauses.tags, outcome: Succeeds})
 	}
 	c.failPipeline()
 	rolledBack := c.receiver().id.named("rollback")
@@ -102,6 +109,38 @@ func (c *call) skip() []*state {
 		s.result, s.aborted = c.withError(s.result, faultOf(outage)), false
 	}
 	return c.run.arena.only(s)
+}
+
+// withoutStream returns the operands of c without the names of the stream and the group, if c acknowledges a list of
+// entries of Redis. An outer loop may take the name from the same reply as the entries, but it names none of them:
+//
+//	for _, s := range streams { for _, m := range s.Messages { ... }; rdb.XAck(ctx, s.Stream, group, done...) }
+func (c *call) withoutStream(operands []*value) []*value {
+	switch entry := c.entry(); {
+	case entry == nil, entry.Kind != catalog.Ack, entry.Broker != catalog.RedisBroker:
+		return operands
+	case entry.Declared, entry.Inferred, c.class(len(c.args)-1) != code.Ref: // a string may name the entry
+		return operands
+	}
+	operands = slices.Clone(operands)
+	for i := range c.args {
+		if c.class(i) == code.String {
+			operands[i] = newSymbol(hash(i), 0)
+		}
+	}
+	return operands
+}
+
+// clauses returns a digest of the operands of c if it extends a query after the subject, and otherwise nil.
+// The result of c must hold it, so that the call which runs the query is seen to get them:
+//
+//	db.Model(&Row{}).Where("id IN ?", sent).Update("state", "sent")
+func (c *call) clauses(operands []*value) *value {
+	isBuilder := len(c.in.Results) == 1 && (c.in.Class() == code.Ref || c.in.Class() == code.Data)
+	if entry := c.entry(); entry == nil || entry.Kind != catalog.Bind || !isBuilder || !c.state.struck {
+		return nil
+	}
+	return c.state.digest(c.fresh(), operands...)
 }
 
 // succeed returns the results of a call that does not fail by itself, and forgets what it may change.

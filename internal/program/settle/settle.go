@@ -100,7 +100,7 @@ func (m Mode) ack(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop b
 		return marks, false
 	case n.AcksPrefix() && !e.ForOtherItem: // it covers only the messages before this one
 		return marks, false
-	case e.ForOtherItem && !m.IsCumulative(BrokerOf(n)):
+	case e.ForOtherItem && !m.IsCumulative(BrokerOf(n)) && n.Mode().Covers != catalog.CoversEarlier:
 		return marks, false
 	case e.ForOtherItem && marks&Listed != 0, e.Told: // the code may have picked what it acknowledges
 		return marks | MayBeForgotten, true
