@@ -265,12 +265,15 @@ func TestSavedEntity(t *testing.T) {
 func pending() (list []*row) { orm.Where("state = 'new'").Find(&list); return list }
 func publish(r *row) error { _, err := js.Publish(ctx, "q", []byte(r.ID)); return err }
 func (r *NAMEOutbox) fail() { r.State = "failed" }
+func (r *NAMEOutbox) finish() { r.enter("sent") }
+func (r *NAMEOutbox) enter(state string) { r.State = state }
 func send(r *row) error { PART; return err }
 func mark(r *row) { r.State = "sent"; orm.Save(r) }`, []variant{
 		{`err := publish(r); if err != nil { r.fail(); orm.Save(r) }`, unsafe},
 		{`err := publish(r); if err != nil { r.State = "failed"; orm.Save(r) }`, unsafe},
 		{`err := publish(r); if err != nil { if r.OrderID == "" { r.fail() }; orm.Save(r) }`, unknown},
 		{`r.State = "sending"; orm.Save(r); err := publish(r)`, unsafe},
+		{`r.finish(); orm.Save(r); err := publish(r)`, unsafe},
 		{`r.OrderID = owner; orm.Save(r); err := publish(r)`, unknown},
 	})
 }
@@ -285,5 +288,31 @@ func TestSlowMarkReleasesNoClaim(t *testing.T) {
 	checkVariants(t, "", schema+sendRow+mark+claim, []variant{
 		{"(ends IS NULL OR ends < now())", safe},
 		{"owner IS NULL", unsafe},
+	})
+}
+
+// TestSlowCollectedRows checks relays that mark a list of rows after the batch.
+func TestSlowCollectedRows(t *testing.T) {
+	const (
+		skips  = `for _, r := range rows { if publish(r) != nil { continue }; ids = append(ids, r.ID) }; `
+		update = `orm.Model(&row{}).Where("id IN ?", ids).Update("state", "sent")`
+		upTo   = `if len(ids) > 0 { orm.Model(&row{}).Where("id <= ?", ids[len(ids)-1]).Update("state", "sent") }`
+	)
+	checkVariants(t, `"gorm.io/gorm"`, `var orm *gorm.DB
+func pending() []row { flush(); return nil }
+func send(row) error { return nil }
+func mark(row) {}
+func publish(r row) error { _, err := js.Publish(ctx, "q", []byte(r.ID)); return err }
+func markAll(ids []string) { if len(ids) > 0 { `+update+` } }
+func flush() { var rows []row; var ids []string; orm.Where("state = 'new'").Find(&rows); PART }`, []variant{
+		{skips + update, safe},
+		{skips + `markAll(ids)`, safe},
+		{strings.Replace(skips, "if", `if r.OrderID == "" { continue }; if`, 1) + update, safe},
+		{skips + `orm.Where("id IN ?", ids).Delete(&row{})`, safe},
+		{strings.Replace(skips, "continue", "println()", 1) + `markAll(ids)`, unsafe},
+		{`for _, r := range rows { ids = append(ids, r.ID); if publish(r) != nil { println() } }; ` + update, unsafe},
+		{skips + `ids = nil; for _, r := range rows { ids = append(ids, r.ID) }; ` + update, unsafe},
+		{skips + upTo, unsafe},
+		{strings.Replace(skips, "continue", "break", 1) + upTo, unknown},
 	})
 }

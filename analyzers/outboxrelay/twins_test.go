@@ -18,3 +18,11 @@ func TestQueues(t *testing.T) {
 		Run(pass)
 	})
 }
+
+// TestRequests checks outboxes that are relayed over HTTP, where a refusal is no error.
+func TestRequests(t *testing.T) {
+	enginetest.Cases(t, "testdata/requests.txtar", Name, func(pass *check.Pass) {
+		pass.SkipOptional = true
+		Run(pass)
+	})
+}

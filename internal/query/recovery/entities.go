@@ -63,11 +63,20 @@ func (s *Steps) savesUnchangedState(claim Statement) bool {
 		assignsFirst := func(at ir.Call) bool {
 			isField := func(a ir.Assign) bool { return a.Field == set.At.Field }
 			isEarlier := func(a ir.Assign) bool { return isField(a) && a.Pos.Line <= at.Node.Pos.Line }
+			assignsField := func(f *ir.Func) bool { return slices.ContainsFunc(f.Assigns, isField) }
 			return slices.ContainsFunc(at.Func.Assigns, isEarlier) || at.Func.Any(func(n *ir.Node) bool {
 				callee := s.index.prog.IR.Funcs[n.Static]
-				return callee != nil && cfg.GraphOf(at.Func).Before(n, at.Node) && slices.ContainsFunc(callee.Assigns, isField)
+				return callee != nil && cfg.GraphOf(at.Func).Before(n, at.Node) && cfg.Reaches(assignsField, s.index.helpersAfterLoading, callee)
 			})
 		}
 		return s.hides(s.Reads[0], set) && (!mayKeepLoaded(claim, set) || slices.ContainsFunc(claim.Path, assignsFirst))
 	})
+}
+
+// helpersAfterLoading is like [Index.Helpers], but omits those of a function that reads rows. They restore a stored state.
+func (ix *Index) helpersAfterLoading(f *ir.Func) []*ir.Func {
+	if ix.prog.Summary.Reach(f.Symbol).Has(ir.Reads) {
+		return nil
+	}
+	return ix.Helpers(f)
 }

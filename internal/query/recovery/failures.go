@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -89,6 +90,21 @@ func (s *Steps) marksOnlyNextRow(send Query, o outcome.Outcome, mark Statement) 
 	}
 	send.Path = send.Path[fork:]
 	return s.after(send, o).Runs(mark.Path[fork:]) == outcome.Never
+}
+
+// marksUpToLaterRow reports whether the relay skips a row whose send has failed, and mark then completes
+// all rows up to a later one:
+//
+//	if publish(row) != nil { continue }; db.Exec("UPDATE outbox SET sent_at = now() WHERE id <= $1", row.ID)
+func (s *Steps) marksUpToLaterRow(send Query, mark Statement) bool {
+	tests, _ := store.Conditions(mark.Effect)
+	boundsKey := func(c sqltext.Column) bool { return IsUpperBound(c) && heuristic.IdentifierColumn.Matches(c.Name) }
+	if !slices.ContainsFunc(tests, boundsKey) || !s.picksByRange(mark) || !s.completes(mark) {
+		return false
+	}
+	after := s.after(send, outcome.Fails)
+	savesRow := func(c ir.Call) bool { return s.runsJob(c) || s.keepsCopy(c) }
+	return after.RunsForLaterItem(mark.Path) && !after.Reacts(savesRow)
 }
 
 // alwaysSaysSent reports whether the text of mark says that the row was sent, whatever answer it stores beside that:

@@ -38,11 +38,28 @@ func (s *Steps) mayKeepCopy(send Query) bool {
 		return failure.Reacts(s.keepsCopy)
 	}
 	for q := range s.index.EffectsUnder(s.Func, s.Func.Nodes...) {
-		if isCopy(q) && Precedes(send, q) && s.after(send, outcome.Fails).Runs(q.Path) != outcome.Never {
+		if !isCopy(q) || !Precedes(send, q) || s.after(send, outcome.Fails).Runs(q.Path) == outcome.Never {
+			continue
+		}
+		// The mark of an outbox means that the row was sent, so what is added after each send only logs the attempt.
+		if !s.Table.IsOutbox || !followsEachSend(send, q) {
 			return true
 		}
 	}
 	return false
+}
+
+// followsEachSend reports whether q runs once for each send, whatever its result.
+func followsEachSend(send, q Query) bool {
+	isAny := func(ir.Call, *ir.Predicate) bool { return true }
+	return sharesLoop(send, q) && !cfg.OnErrorPath(q.Path) && !hasOwnTest(send, q, isAny)
+}
+
+// sharesLoop reports whether a and b have the same innermost loop, or none, where their paths fork.
+func sharesLoop(a, b Query) bool {
+	fork := Fork(a, b)
+	f := a.Path[fork].Func
+	return cfg.InnermostLoop(f, f.BlockOf(a.Path[fork].Node)) == cfg.InnermostLoop(f, f.BlockOf(b.Path[fork].Node))
 }
 
 // mayRecordRefusal reports whether mark, which follows each failure of send, may store something else after a real success.
@@ -53,11 +70,17 @@ func (s *Steps) mayRecordRefusal(send Query, mark Statement) bool {
 	mayVary := func(set valueflow.Assignment) bool {
 		return s.hides(s.Reads[0], set) && (!isFixed(set) || mayKeepLoaded(mark, set) || heuristic.FailureState.Find(set.Consts...).OK())
 	}
-	fork := Fork(send, mark.Query)
-	f := send.Path[fork].Func
-	coversBatch := cfg.InnermostLoop(f, f.BlockOf(send.Path[fork].Node)) != cfg.InnermostLoop(f, f.BlockOf(mark.Path[fork].Node))
-	return coversBatch || slices.ContainsFunc(s.assignments(mark), mayVary) || s.mayAwaitLastAttempt(send, mark)
+	switch {
+	case slices.ContainsFunc(s.assignments(mark), mayVary):
+		return true
+	case s.Table.IsOutbox: // nothing else suggests that its mark is more than it seems
+		return slices.ContainsFunc(mark.Path[Fork(send, mark.Query):], s.testsAttempts)
+	}
+	return !sharesLoop(send, mark.Query) || s.mayAwaitLastAttempt(send, mark)
 }
+
+// testsAttempts reports whether the function of c tests a number of attempts.
+func (s *Steps) testsAttempts(c ir.Call) bool { return s.index.AttemptTest(c.Func).IsValid() }
 
 // mayAwaitLastAttempt reports whether a test of data decides about m after send, and package outcome
 // may overlook it because a refusal meets it too.
@@ -67,19 +90,25 @@ func (s *Steps) mayAwaitLastAttempt(send Query, m Statement) bool {
 	}
 	fork := Fork(send, m.Query)
 	sending := send.Path[fork]
-	return slices.ContainsFunc(m.Path[fork:], func(at ir.Call) bool {
+	isNoAnswer := func(at ir.Call, test *ir.Predicate) bool {
+		return at.Func != sending.Func || !test.From.DependsOnCall(sending.Node.ID)
+	}
+	return slices.ContainsFunc(m.Path[fork:], s.testsAttempts) || hasOwnTest(send, m.Query, isNoAnswer)
+}
+
+// hasOwnTest reports whether a test of data that satisfies match decides about q, and not about send.
+func hasOwnTest(send, q Query, match func(at ir.Call, test *ir.Predicate) bool) bool {
+	fork := Fork(send, q)
+	sending := send.Path[fork]
+	return slices.ContainsFunc(q.Path[fork:], func(at ir.Call) bool {
 		graph := cfg.GraphOf(at.Func)
-		return s.index.AttemptTest(at.Func).IsValid() || slices.ContainsFunc(graph.Decisions(at.Node), func(d cfg.Decision) bool {
+		return slices.ContainsFunc(graph.Decisions(at.Node), func(d cfg.Decision) bool {
 			isSame := func(other cfg.Decision) bool { return other.Index == d.Index }
 			if at.Func == sending.Func && slices.ContainsFunc(graph.Decisions(sending.Node), isSame) {
 				return false
 			}
 			test := d.Block.DataTest()
-			if test == nil || test.TestsError() {
-				return false
-			}
-			testsAnswer := at.Func == sending.Func && test.From.DependsOnCall(sending.Node.ID)
-			return !testsAnswer
+			return test != nil && !test.TestsError() && match(at, test)
 		})
 	})
 }
