@@ -79,15 +79,6 @@ func (w *write) isField() bool { return len(w.Calls) == 0 }
 
 // update returns the statement of w, unless skipping it would lose or split the work of a message.
 func (w *write) update() (rewrite.Update, error) {
-	u, err := w.absoluteUpdate()
-	if err != nil {
-		return u, err
-	}
-	return u, w.CheckAlone(nil)
-}
-
-// absoluteUpdate is like update, but disregards the rest of the handler.
-func (w *write) absoluteUpdate() (rewrite.Update, error) {
 	u, err := rewrite.Amend(w.Site)
 	if library := w.LibraryWithoutSQL(); err != nil && library != "" { // err would speak of SQL
 		return nil, errors.New("the fix cannot add this guard to a write of " + library)
@@ -95,7 +86,7 @@ func (w *write) absoluteUpdate() (rewrite.Update, error) {
 	if err != nil {
 		return nil, err
 	}
-	return u, checkAbsolute(cmp.Or(u.RelativeColumn(), w.RelativeColumn()))
+	return u, cmp.Or(checkAbsolute(cmp.Or(u.RelativeColumn(), w.RelativeColumn())), w.CheckAlone(nil))
 }
 
 func checkAbsolute(relativeColumn string) error {

@@ -1,7 +1,6 @@
 package assignstatefix_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/assignstate"
@@ -64,10 +63,10 @@ func Handle(e PlanUpdated) error {
 	}
 }
 
-// TestChildren checks that a late message skips other rows only if they cannot exist without the guarded one,
-// and every message overwrites them.
+// TestChildren checks that no guard makes a late message skip the children of its row. The newer
+// message may have gone to another handler, which sets other columns of them.
 func TestChildren(t *testing.T) {
-	const program = `
+	const src = `
 const schema = "CREATE TABLE plans (id text PRIMARY KEY, status text, version bigint); CREATE TABLE steps (plan_id text REFERENCES plans, n int)"
 type PlanUpdated struct{ PlanID, Status string; Version int64; N int }
 //deliverylint:handler ack=return on-error=redeliver message=0
@@ -79,25 +78,5 @@ func Handle(e PlanUpdated) error {
 	if _, err := tx.Exec("UPDATE steps SET n = $2 WHERE plan_id = $1", e.PlanID, e.N); err != nil { return err }
 	return tx.Commit()
 }`
-	const child, declined = "UPDATE steps SET n = $2 WHERE plan_id = $1", "no: must also skip"
-	const update = `if _, err := tx.Exec("` + child + `", e.PlanID, e.N); err != nil { return err }`
-	for _, test := range []struct{ name, old, new, want string }{
-		{"child", "", "", "RowsAffected"},
-		{"no foreign key", " REFERENCES plans", "", declined},
-		{"child of another row", "e.PlanID, e.N", `"default", e.N`, declined},
-		{"some children", "WHERE plan_id = $1", "WHERE plan_id = $1 AND n < $2", declined},
-		{"in a loop", update, "for range e.N { " + update + " }", declined},
-		{"in a branch", update, "if e.N > 0 { " + update + " }", declined},
-		{"after an early commit", update, "if e.N == 0 { return tx.Commit() }\n" + update, declined},
-		{"increment", "n = $2", "n = n + $2", declined},
-		{"insert", child, "INSERT INTO steps (plan_id, n) VALUES ($1, $2)", declined},
-		{"delete", child, "DELETE FROM steps WHERE plan_id = $1 AND n = $2", declined},
-		{"on the pool", `tx.Exec("UPDATE steps`, `db.Exec("UPDATE steps`, declined},
-		{"further condition", "WHERE id = $1", "WHERE id = $1 AND NOT archived", declined},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			src := strings.Replace(program, test.old, test.new, 1)
-			fixtest.Expect(t, fixtest.Build(t, src), assignstate.Check(enginetest.Build(t, src).Result, nil), assignstate.Fix, test.want)
-		})
-	}
+	fixtest.Expect(t, fixtest.Build(t, src), assignstate.Check(enginetest.Build(t, src).Result, nil), assignstate.Fix, "no: must also skip")
 }

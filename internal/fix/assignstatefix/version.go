@@ -116,9 +116,7 @@ func (w *write) columnFor(v facts.Version) (column string, added *facts.Version,
 		}
 	}
 	same, foreign := w.WritersOf(column, v.Message)
-	// The Version of a loaded row is free for that of the message if nothing sets it, and no other service keeps the table.
-	isSpare := w.isField() && !edit.IsTime(v.Type) && heuristic.RowVersionColumn.Matches(column) && w.IsOwnTable()
-	isProven = foreign == 0 && (added == nil || same > 0 || isSpare) && !catalog.SameName(column, w.Column)
+	isProven = foreign == 0 && (added == nil || same > 0) && !catalog.SameName(column, w.Column)
 	if edit.IsTime(v.Type) && (w.Schema() == nil || heuristic.ModificationTime.Matches(column)) {
 		isProven = false // scripts and the triggers of other tables often set such a column
 	}
@@ -173,7 +171,7 @@ func (w *write) stored(column string) facts.Operand {
 		if row, err := w.loadedRow(); err == nil {
 			return row.assigned(column)
 		}
-	} else if u, _ := w.absoluteUpdate(); u != nil {
+	} else if u, _ := w.update(); u != nil {
 		return u.Stored(column)
 	}
 	return facts.Operand{}
@@ -188,15 +186,9 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 		return w.returnIfOlder(column, added)
 	}
 	column = cmp.Or(w.ColumnOf(column).Name, column)
-	u, err := w.absoluteUpdate()
+	u, err := w.update()
 	if err != nil {
 		return fix.Declined(err)
-	}
-	var skip *childSkip
-	if err := w.CheckAlone(nil); err != nil {
-		if skip = w.skipChildren(); skip == nil {
-			return fix.Declined(err)
-		}
 	}
 	if w.CountsRows() { // this would remain after any other obstacle
 		return fix.Declined(errCounted)
@@ -217,9 +209,6 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 		assumptions = append(assumptions, "the column exists before this code runs: "+migration.Add())
 	} else if added != nil {
 		assumptions = append(assumptions, column+" holds only values of "+value.Text)
-	}
-	if skip != nil {
-		u, assumptions = skippingUpdate{u, skip}, append(assumptions, skip.assumptions...)
 	}
 	fixes := w.offerUpdate(change, u, versionMessage, assumptions...)
 	if fix.Offered(fixes) != nil {

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"go/ast"
 	"go/token"
-	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -44,7 +42,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return nil, errors.New("the status may also keep a call to another service from repeating, which a rollback would allow")
 	case d.Record == finding.CacheEntry:
-		r.Exclude, r.Key = steps, cachedID(write, steps[0])
+		r.Exclude = steps
 		return claim.Fix(r), nil
 	}
 	r.Include, r.Key = steps, permanentKey(r.Write, f, steps)
@@ -84,48 +82,6 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 // isDeferred reports whether s, which may be nil, is in a defer statement.
 func isDeferred(s *edit.Site) bool {
 	return s != nil && slices.ContainsFunc(s.Around, edit.Is[*ast.DeferStmt])
-}
-
-// cachedID returns the broker's ID of the message if no other ID is known at s, and the check looks in
-// its cache for that alone. Otherwise it returns nil.
-//
-//	rdb.Exists(ctx, "processed:"+m.ID)
-//
-// Another key will not do. It may expire on purpose, as for a daily reward, whereas a claim stays.
-func cachedID(s *edit.Site, check ast.Node) []ast.Expr {
-	call, ok := check.(*ast.CallExpr)
-	if known, err := facts.MessageID(s); !ok || known != nil || err != nil {
-		return nil
-	}
-	var parts []ast.Expr
-	for _, operand := range operandsOf(s.Enclosing(call)) {
-		if v := s.Var(operand); v != nil && v.Kind() == types.LocalVar && len(origin.Assignments(s.Module, v)) == 1 {
-			operand = cmp.Or(origin.Assignments(s.Module, v)[0].Expr, operand)
-		}
-		parts = append(parts, variableParts(s, operand)...)
-	}
-	if len(parts) != 1 {
-		return nil
-	}
-	id, ok := parts[0].(*ast.SelectorExpr)
-	if !ok || id.Sel.Name != "ID" || facts.Of(s.Package).Class(s.Info.TypeOf(id.X)) != catalog.Message {
-		return nil
-	}
-	if message := s.Var(id.X); message == nil || len(origin.Assignments(s.Module, message)) > 1 || !s.Sees(id, s.Call.Pos()) {
-		return nil
-	}
-	return parts
-}
-
-// variableParts returns the operands of a concatenation that are not constant.
-func variableParts(s *edit.Site, x ast.Expr) []ast.Expr {
-	if s.Info.Types[x].Value != nil {
-		return nil
-	}
-	if sum, ok := x.(*ast.BinaryExpr); ok && sum.Op == token.ADD {
-		return append(variableParts(s, sum.X), variableParts(s, sum.Y)...)
-	}
-	return []ast.Expr{x}
 }
 
 const noJoin = "the fix cannot pass one transaction to both the work and the record"

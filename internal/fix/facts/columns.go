@@ -18,7 +18,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -27,12 +26,6 @@ import (
 
 // Schema returns the definition of the written table, or nil if it is not fully known.
 func (w *RowWrite) Schema() *sqltext.Table { return w.q.Table(w.table()) }
-
-// IsOwnTable reports whether the service defines the written table, or adds its rows.
-func (w *RowWrite) IsOwnTable() bool {
-	isInsert := func(x Write) bool { return x.Op == catalog.Insert }
-	return w.Schema() != nil || slices.ContainsFunc(w.q.CertainWrites(w.table()), isInsert)
-}
 
 // A Column is a column of the schema. The zero value stands for one that is not known.
 type Column struct {
