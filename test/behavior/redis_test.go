@@ -72,16 +72,13 @@ func TestRedisFixes(t *testing.T) {
 	}
 
 	s.checkFix(t, "cache", unsafe)
-	s.checkFix(t, "entry", unsafe)
-	for _, test := range []struct{ service, name, program, afterLoss string }{
-		{"cache", "before", s.before, "4"}, {"cache", "after", s.after, "2"},
-		{"entry", "before", s.before, "4"}, {"entry", "after", s.after, "2"},
-	} {
-		t.Run(test.service+"/"+test.name, func(t *testing.T) {
+	s.checkFix(t, "entry", declined) // two streams may have an entry with the same ID
+	for _, test := range []struct{ name, program, afterLoss string }{{"before", s.before, "4"}, {"after", s.after, "2"}} {
+		t.Run("cache/"+test.name, func(t *testing.T) {
 			db, url := newSchema(t, postgres, ddl)
 			for _, want := range []string{"2", test.afterLoss} {
 				check(t, rdb.FlushDB(t.Context()).Err())
-				run(t, test.program, test.service, url, "1 1 2")
+				run(t, test.program, "cache", url, "1 1 2")
 				if got := queryValue(t, db, "SELECT balance FROM accounts"); got != want {
 					t.Errorf("the balance is %s, want %s", got, want)
 				}

@@ -1,6 +1,7 @@
 package behavior
 
 import (
+	"cmp"
 	"os"
 	"path"
 	"path/filepath"
@@ -26,6 +27,10 @@ type tableProgram struct {
 	isUnchecked bool
 	// handler declares the function that work calls, if that is the handler.
 	handler string
+	// more holds further declarations.
+	more string
+	// reason is a part of the reason for declining, if that does not match aboutTables.
+	reason string
 }
 
 // TestTableIdentity checks that no fix goes wrong because of the way in which a table is named. Each
@@ -108,7 +113,7 @@ func TestRowFixes(t *testing.T) {
 	}
 	tool := linter(t)
 	for _, p := range []tableProgram{
-		{name: "SQL check and record of a model", wrong: "SELECT count(*) FROM orders WHERE cents <> 2", work: `
+		{name: "SQL check and record of a model", fix: unsafe, wrong: "SELECT count(*) FROM orders WHERE cents <> 2", work: `
 db.Raw("SELECT count(*) FROM processed_messages WHERE message_id = ?", e.EventID).Scan(&n)
 if n > 0 { return nil }
 if err := db.Transaction(func(tx *gorm.DB) error {
@@ -116,32 +121,18 @@ if err := db.Transaction(func(tx *gorm.DB) error {
 	return tx.Clauses(clause.OnConflict{DoNothing: true}).Create(&ProcessedMessage{MessageID: e.EventID}).Error
 }); err != nil { return err }`},
 
-		// The second call of each handler delivers the first version late.
-		{name: "children of a row", wrong: "SELECT count(*) FROM orders JOIN order_parts ON order_id = id WHERE cents <> 2 OR quantity <> 2", work: `
-pool, err := db.DB()
-if err != nil { return err }
-for _, v := range []int64{e.Version, 1} {
-	var m OrderUpdated
-	json.Unmarshal(fmt.Appendf(nil, "{%q: %q, %q: %d, %q: %[4]d, %[6]q: %[4]d}", "OrderID", e.ID, "Cents", v, "Version", "Quantity"), &m)
-	if err := apply(pool, m); err != nil { return err }
-}`, handler: `
-func apply(db *sql.DB, m OrderUpdated) error {
-	tx, err := db.Begin()
-	if err != nil { return err }
-	defer tx.Rollback()
-	if _, err := tx.Exec("UPDATE orders SET cents = $2, version = $3 WHERE id = $1", m.OrderID, m.Cents, m.Version); err != nil { return err }
-	if _, err := tx.Exec("UPDATE order_parts SET quantity = $2 WHERE order_id = $1", m.OrderID, m.Quantity); err != nil { return err }
-	return tx.Commit()
-}
-type OrderUpdated struct { OrderID string; Cents, Version, Quantity int64 }`},
+		// A newer message may go to another handler, which sets other columns of the children.
+		{name: "children of a row", reason: "must also skip", work: `
+if err := db.Transaction(func(tx *gorm.DB) error {
+	if err := tx.Exec("UPDATE orders SET cents = ?, version = ? WHERE id = ?", e.Cents, e.Version, e.ID).Error; err != nil { return err }
+	return tx.Exec("UPDATE order_parts SET quantity = ? WHERE order_id = ?", e.Cents, e.ID).Error
+}); err != nil { return err }`},
 
-		{name: "version of a loaded row", wrong: "SELECT 60 - count(*) FROM payments WHERE cents = 2", work: `
-db.Exec("INSERT INTO payments (id) VALUES (?) ON CONFLICT DO NOTHING", e.ID)
-for _, v := range []int64{e.Version, 1} {
-	var m PaymentUpdated
-	json.Unmarshal(fmt.Appendf(nil, "{%q: %q, %q: %d, %q: %[4]d}", "PaymentID", e.ID, "Cents", v, "Version"), &m)
-	if err := apply(db, m); err != nil { return err }
-}`, handler: `
+		// Nothing shows that the field is meant for the version of these messages.
+		{name: "unused version of a loaded row", reason: "version may hold other values", work: `
+var m PaymentUpdated
+json.Unmarshal([]byte(e.ID), &m)
+if err := apply(db, m); err != nil { return err }`, handler: `
 func apply(db *gorm.DB, m PaymentUpdated) error {
 	return db.Transaction(func(tx *gorm.DB) error {
 		var p Payment
@@ -152,7 +143,52 @@ func apply(db *gorm.DB, m PaymentUpdated) error {
 }
 type PaymentUpdated struct { PaymentID string; Cents, Version int64 }`},
 	} {
-		p.fix, p.isUnchecked = unsafe, true
+		p.isUnchecked = true
+		t.Run(p.name, func(t *testing.T) { p.test(t, tool, postgres) })
+	}
+}
+
+// TestVersionWriters checks that no guard compares a message with a version that a request changes.
+func TestVersionWriters(t *testing.T) {
+	postgres := servers.Postgres(t, "fsync=off")
+	if postgres == "" {
+		t.Skip("PostgreSQL is not installed")
+	}
+	const (
+		payment = `db.Model(&Payment{}).Where("id = ?", id)`
+		load    = "var p Payment\n" + `db.First(&p, "id = ?", id)` + "\n"
+		byModel = `db.Model(&Payment{}).Where("id = ?", m.PaymentID).Updates(map[string]any{"cents": m.Cents, "version": m.Version})`
+		bySQL   = `db.Exec("UPDATE payments SET cents = ?, version = ? WHERE id = ?", m.Cents, m.Version, m.PaymentID)`
+	)
+	tool := linter(t)
+	for _, p := range []tableProgram{
+		{name: "other column", fix: unsafe, request: payment + `.Update("paid", true)`},
+		{name: "own column", fix: unsafe, handler: bySQL, request: payment + `.Update("version", gorm.Expr("version + 9"))`},
+
+		{name: "expression in a map", request: payment + `.UpdateColumns(map[string]any{"version": gorm.Expr("version + 1")})`},
+		{name: "upsert", request: `db.Clauses(clause.OnConflict{DoUpdates: clause.Assignments(map[string]any{"version": gorm.Expr("payments.version + 1")})}).Create(&Payment{ID: id})`},
+		{name: "saved field", request: load + "p.Version++\ndb.Save(&p)"},
+		{name: "insert", request: `db.Create(&Payment{ID: id, Version: 1})`},
+		{name: "any table", request: `db.Table(id).Where("id = ?", id).Update("version", gorm.Expr("version + 1"))`},
+		{name: "any column", request: payment + `.Updates(map[string]any{id: 7})`},
+		{name: "decoded row", request: load + "json.Unmarshal([]byte(os.Args[1]), &p)\ndb.Save(&p)"},
+		{name: "hook", request: payment + `.Update("paid", true)`,
+			more: `func (*Payment) BeforeUpdate(tx *gorm.DB) error { tx.Statement.SetColumn("version", gorm.Expr("version + 1")); return nil }`},
+		{name: "type of the field", request: `db.Model(&Locked{ID: id}).Update("paid", true)`,
+			more: `type Locked struct { ID string; Paid bool; Version lock }; type lock sql.NullInt64; func (Locked) TableName() string { return "payments" }`},
+	} {
+		// The second call of the handler delivers the first version late.
+		p.work = `
+db.Exec("INSERT INTO payments (id) VALUES (?) ON CONFLICT DO NOTHING", e.ID)
+if err := request(db, e.ID); err != nil { return err }
+for _, v := range []int64{e.Version, 1} {
+	var m PaymentUpdated
+	json.Unmarshal(fmt.Appendf(nil, "{%q: %q, %q: %d, %q: %[4]d}", "PaymentID", e.ID, "Cents", v, "Version"), &m)
+	if err := apply(db, m); err != nil { return err }
+}`
+		p.handler = "\nfunc apply(db *gorm.DB, m PaymentUpdated) error {\nreturn " + cmp.Or(p.handler, byModel) + ".Error\n}\n" +
+			"type PaymentUpdated struct { PaymentID string; Cents, Version int64 }"
+		p.wrong, p.isUnchecked = "SELECT 60 - count(*) FROM payments WHERE cents = 2", true
 		t.Run(p.name, func(t *testing.T) { p.test(t, tool, postgres) })
 	}
 }
@@ -168,13 +204,20 @@ func (p tableProgram) test(t *testing.T, tool, postgres string) {
 	command(t, dir, 0, "gofmt", "-w", "handle.go")
 
 	diff, notes := outputs(t, dir, 1, tool, "-fix", "-unsafe-fixes", "-diff", "./...")
-	if (diff == "") != (p.fix == declined) || diff == "" && !aboutTables.MatchString(notes) {
+	hasReason := aboutTables.MatchString(notes)
+	if p.reason != "" {
+		hasReason = strings.Contains(notes, p.reason)
+	}
+	if (diff == "") != (p.fix == declined) || diff == "" && !hasReason {
 		t.Errorf("want a finding whose fix is %v because of its tables:\n%s%s", p.fix, notes, diff)
 	}
 	if diff == "" {
 		return
 	}
 	command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
+	if added, err := os.ReadFile(filepath.Join(dir, "add_version_columns.sql")); err == nil {
+		ddl += string(added)
+	}
 	const rows = `INSERT INTO orders (id) SELECT i FROM generate_series(0, 59) i;
 		INSERT INTO order_items (id, order_id) SELECT part || id, id FROM orders, unnest('{a,b}'::text[]) part;
 		INSERT INTO order_parts (order_id, sku) SELECT id, 'a' FROM orders`
@@ -217,9 +260,9 @@ func (p tableProgram) source() string {
 	code := `var naming = schema.NamingStrategy{TablePrefix: "` + prefix + `"}` + "\n" +
 		"//deliverylint:handler ack=return on-error=redeliver message=1" + p.handler + "\n" +
 		"func handle(db *gorm.DB, e Event) error " + body(work) +
-		"func request(db *gorm.DB, id string) error " + body(p.request)
+		"func request(db *gorm.DB, id string) error " + body(p.request) + p.more
 	imports := ""
-	for _, pkg := range []string{"context", "database/sql", "encoding/json", "fmt", "gorm.io/gorm", "gorm.io/gorm/clause", "gorm.io/gorm/schema", "example.com/services/queries"} {
+	for _, pkg := range []string{"context", "database/sql", "encoding/json", "fmt", "os", "gorm.io/gorm", "gorm.io/gorm/clause", "gorm.io/gorm/schema", "example.com/services/queries"} {
 		if strings.Contains(code, path.Base(pkg)+".") {
 			imports += strconv.Quote(pkg) + "\n"
 		}

@@ -1,6 +1,7 @@
 package assignstatefix_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/assignstate"
@@ -35,6 +36,58 @@ func Handle(e ` + test.message + ") error {\n" + test.before + `
 }
 ` + test.more
 			fixtest.Expect(t, fixtest.Build(t, src), assignstate.Check(enginetest.Build(t, src).Result, nil), assignstate.Fix, test.want)
+		})
+	}
+}
+
+// TestWriters checks that a guard has a column of its own unless all that writes the existing one is known.
+func TestWriters(t *testing.T) {
+	const reused, own = "OR version <= $3", "event_version <= $4"
+	const helpers = `
+func run(query string, args ...any) { exec(query, args...) }
+func exec(query string, args ...any) { db.Exec(query, args...) }`
+	const load = `var v int64; db.QueryRow("SELECT version FROM plans WHERE id = $1", id).Scan(&v); `
+	for _, test := range []struct{ name, code, more, want string }{
+		{"other column", `db.Exec("UPDATE plans SET name = $2 WHERE id = $1", id, text)`, "", reused},
+		{"other table", `db.Exec("UPDATE teams SET version = version + 1 WHERE id = $1", id)`, "", reused},
+		{"other column of any table", `db.Exec("UPDATE " + text + " SET name = '' WHERE id = $1", id)`, "", reused},
+		{"other column in a helper", `run("UPDATE plans SET name = $2 WHERE id = $1", id, text)`, helpers, reused},
+		{"earliest version", `db.Exec("INSERT INTO plans (id, version) VALUES ($1, 0)", id)`, "", reused},
+		{"written back", load + `db.Exec("UPDATE plans SET name = $2, version = $3 WHERE id = $1", id, text, v)`, "", reused},
+		{"delete", `db.Exec("DELETE FROM plans WHERE " + text)`, "", reused},
+		{"routine of another table", "", `const f = "CREATE TABLE teams (version int); CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ UPDATE teams SET version = 1 $$"`, reused},
+
+		{"increment", `db.Exec("UPDATE plans SET version = version + 1 WHERE id = $1", id)`, "", own},
+		{"increment in Go", load + `db.Exec("UPDATE plans SET version = $2 WHERE id = $1", id, v+1)`, "", own},
+		{"increment on conflict", `db.Exec("INSERT INTO plans (id) VALUES ($1) ON CONFLICT (id) DO UPDATE SET version = plans.version + 1", id)`, "", own},
+		{"increment in a helper", `run("UPDATE plans SET version = version + 1 WHERE id = $1", id)`, helpers, own},
+		{"increment of any table", `db.Exec("UPDATE " + text + " SET version = version + 1 WHERE id = $1", id)`, "", own},
+		{"second row", `db.Exec("INSERT INTO plans (id, version) VALUES ('a', 0), ('b', 7)")`, "", own},
+		{"unread assignments", `db.Exec("UPDATE plans SET " + text + " WHERE id = $1", id)`, "", own},
+		{"unread statement", `db.Exec(queries[id], id)`, "", own},
+		{"unread statement in a helper", `run(queries[id], id)`, helpers, own},
+		{"unread query", `db.QueryRow(queries[id], id)`, "", own},
+		{"unknown routine", `db.Exec("CALL touch($1)", id)`, "", own},
+		{"routine", "", `const f = "CREATE TABLE teams (id text); CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ UPDATE plans SET version = version + 1 $$"`, own},
+		{"trigger of another table", "", `const t = "CREATE TABLE teams (id text); CREATE TRIGGER t AFTER UPDATE ON teams FOR EACH ROW UPDATE plans SET version = version + 1"`, own},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := `type PlanUpdated struct{ PlanID, Status string; Version int64 }
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Handle(e PlanUpdated) error {
+	_, err := db.Exec("UPDATE plans SET status = $2, version = $3 WHERE id = $1", e.PlanID, e.Status, e.Version)
+	return err
+}
+var queries map[string]string
+func Edit(id, text string) { ` + test.code + " }\n" + test.more
+			findings := assignstate.Check(enginetest.Build(t, src).Result, nil)
+			fixtest.Expect(t, fixtest.Build(t, src), findings, assignstate.Fix, test.want)
+			if t.Failed() || test.want != reused {
+				return
+			}
+			if assumed := findings[0].Fixes[0].Assumptions; !slices.Contains(assumed, "no other service or script writes version") {
+				t.Errorf("the fix assumes only %q", assumed)
+			}
 		})
 	}
 }

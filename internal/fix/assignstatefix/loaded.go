@@ -180,6 +180,7 @@ func (w *write) returnIfOlder(column string, added *facts.Version) []finding.Fix
 	if added != nil {
 		list, i := row.Block()
 		e.InsertAfter(list[i], stored+" = "+value.Text)
+		assumptions = append(assumptions, noOtherWriter(column))
 	}
 	test := value.Text + " < " + stored
 	if edit.IsTime(value.Type) {

@@ -25,7 +25,7 @@ func (w *write) proposeColumn(reason, column, source string) []finding.Fix {
 	value := "{version: " + column + "}"
 	return fix.Propose(reason, fix.Proposal{Value: value, Likely: true, Fact: finding.Fact{
 		What:      "the column for " + source + " as the row's version",
-		Condition: source + " grows with each change of a row" + strings.TrimSuffix(" of "+w.Table, " of "),
+		Condition: source + " grows with each change of a row" + strings.TrimSuffix(" of "+w.Table, " of ") + ", and " + noOtherWriter(column),
 		Section:   "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: "{version: <column>}",
 		Candidates: []string{column}, Cost: droppedChanges,
 	}})

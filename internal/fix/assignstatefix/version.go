@@ -60,7 +60,7 @@ func (w *write) assumeVersionIsSet(column string) []string {
 	if slices.ContainsFunc(w.Versions(), isStoredTime) {
 		return nil
 	}
-	return []string{"every message has a value for " + column + ", since one without it would be skipped"}
+	return []string{"every message has a value for " + column + ", since one without it would be skipped", noOtherWriter(column)}
 }
 
 // isAboutRow reports whether v, if it orders its messages, orders the changes of the row. A declared
@@ -96,7 +96,7 @@ func (w *write) guardUndeclared() []finding.Fix {
 	case !isProven:
 		return w.proposeColumn(column+" may hold other values than "+v.Name(), column, v.Name())
 	case added == nil:
-		return edit.Assuming(fixes, grows(v))
+		return edit.Assuming(fixes, grows(v), noOtherWriter(column))
 	}
 	return fixes
 }
@@ -104,6 +104,8 @@ func (w *write) guardUndeclared() []finding.Fix {
 func grows(v facts.Version) string {
 	return "every message has " + v.Name() + ", which grows with each change of its row"
 }
+
+func noOtherWriter(column string) string { return "no other service or script writes " + column }
 
 // columnFor chooses the column for a version. added is nil if the write stores it there already.
 // isProven reports whether the column is known to hold nothing else.
@@ -208,7 +210,7 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 	if migration != nil {
 		assumptions = append(assumptions, "the column exists before this code runs: "+migration.Add())
 	} else if added != nil {
-		assumptions = append(assumptions, column+" holds only values of "+value.Text)
+		assumptions = append(assumptions, column+" holds only values of "+value.Text, noOtherWriter(column))
 	}
 	fixes := w.offerUpdate(change, u, versionMessage, assumptions...)
 	if fix.Offered(fixes) != nil {

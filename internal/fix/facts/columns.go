@@ -89,7 +89,7 @@ func (w *RowWrite) CheckOnlyCodeSets(name string) error {
 // may reject the newer one.
 func (w *RowWrite) CheckKeepsOrder(name string, value types.Type) error {
 	if err := w.CheckOnlyCodeSets(name); err != nil {
-		return errors.New(err.Error() + ", so new messages could look outdated")
+		return errors.New(err.Error() + looksOutdated)
 	}
 	const microseconds = 6
 	c, isTime, flaw := w.ColumnOf(name), edit.IsTime(value), ""
@@ -110,7 +110,7 @@ func (w *RowWrite) CheckKeepsOrder(name string, value types.Type) error {
 		flaw = "rounds the time"
 	}
 	if flaw != "" {
-		return errors.New(name + " " + flaw + ", so new messages could look outdated")
+		return errors.New(name + " " + flaw + looksOutdated)
 	}
 	return nil
 }
@@ -133,51 +133,20 @@ func (w *RowWrite) CheckVersionColumn(name string, value types.Type, adds bool) 
 	if err := w.CheckKeepsOrder(name, value); err != nil {
 		return err
 	}
+	// Without a schema, only a name that the fix has chosen is taken to be new.
+	same, other := w.WritersOf(name, "")
+	isNew := w.ColumnOf(name).Name == "" && !w.Changes(name) && same+other == 0 && (w.Schema() != nil || !adds)
+	if err := w.checkWriters(name, isNew); err != nil {
+		return err
+	}
 	columns := w.own[0].columnsBeside(name)
-	for i, x := range slices.Concat(w.own, w.others) {
+	for _, x := range slices.Concat(w.own, w.others) {
 		getsColumn := adds && x.inHandler && len(x.sets()) > 0 && x.effect.TableID().IsLikelyOrBothUnknown(w.table())
-		isShared := x.set(name) != nil || getsColumn
-		switch {
-		case i >= len(w.own) && x.setsLocally(name):
-			return fmt.Errorf("the write at %s sets %s to a value that is not from a message, so new messages could look outdated", x.place(), name)
-		case isShared && !slices.EqualFunc(x.columnsBeside(name), columns, sameColumn):
+		if isShared := x.set(name) != nil || getsColumn; isShared && !slices.EqualFunc(x.columnsBeside(name), columns, sameColumn) {
 			return fmt.Errorf("the write at %s would share %s but changes other columns, so a late change would be lost", x.place(), name)
 		}
 	}
 	return nil
-}
-
-// setsLocally reports whether x may store a clock, a counter or a user's input in a column.
-func (x tableWrite) setsLocally(column string) bool {
-	isLocal := func(from ir.Sources) bool {
-		return from != ir.FromConst && (!x.inHandler || from&^ir.FromConst != ir.FromMessage)
-	}
-	isAhead := func(constant string) bool {
-		_, parseErr := strconv.Atoi(constant)
-		return !isEarliest(constant, parseErr != nil)
-	}
-	s := x.effect.Statement
-	if s == nil {
-		isStamped := sameColumn(column, "updated_at") && !x.effect.ByName // by gorm, pop and sqlboiler
-		return isStamped || x.set(column) != nil && isLocal(x.set(column).From)
-	}
-	return slices.ContainsFunc(slices.Concat(s.Set, s.ConflictSet), func(c sqltext.Column) bool {
-		switch {
-		case c.Name == "": // an INSERT without a list of columns
-			return c.From == sqltext.FromNow
-		case !sameColumn(c.Name, column):
-			return false
-		case c.From == sqltext.FromLiteral:
-			return isAhead(c.Literal)
-		case c.From != sqltext.FromParam:
-			return c.From != sqltext.FromNull && c.From != sqltext.FromExcluded
-		case x.effect.LineageOf(c) != nil && x.effect.LineageOf(c).IsConstant():
-			return slices.ContainsFunc(x.effect.LineageOf(c).Constants(), isAhead)
-		case s.Verb == sqltext.VerbUpdate: // it may write back what it has loaded
-			return x.set(column) != nil && isLocal(x.set(column).From)
-		}
-		return isLocal(x.data.Sources(x.effect.LineageOf(c)))
-	})
 }
 
 // VersionField returns the field of a row type for a column, unless the ORM or the code generates its values.
@@ -189,13 +158,22 @@ func (w *RowWrite) VersionField(row types.Type, column string) (*types.Var, erro
 	}
 	field, tag := fields[i], strings.ToLower(ssax.StructOf(row).Tag(i))
 	isStamped := w.own[0].effect.Statement == nil && (field.Name() == "UpdatedAt" || field.Name() == "CreatedAt")
+	if isGenerated(w.Site.Module, field, tag) || isStamped && !strings.Contains(tag, "time:false") {
+		return nil, generatedError(field)
+	}
+	return field, nil
+}
+
+// isGenerated reports whether the tag of a field has the ORM fill it, or code computes its value.
+func isGenerated(m *edit.Module, field *types.Var, tag string) bool {
 	isComputed := func(value origin.Origin) bool {
 		return value.Expr == nil || edit.Is[*ast.BinaryExpr](value.Expr) || !value.Out && ClockCall(value.Pkg, value.Expr) != nil
 	}
-	if generatingTag.MatchString(tag) || isStamped && !strings.Contains(tag, "time:false") || slices.ContainsFunc(origin.Assignments(w.Site.Module, field), isComputed) {
-		return nil, errors.New("the ORM or other code sets " + field.Name() + " from the local clock or a counter, so new messages could look outdated")
-	}
-	return field, nil
+	return generatingTag.MatchString(strings.ToLower(tag)) || slices.ContainsFunc(origin.Assignments(m, field), isComputed)
+}
+
+func generatedError(field *types.Var) error {
+	return errors.New("the ORM or other code sets " + field.Name() + " from the local clock or a counter" + looksOutdated)
 }
 
 // generatingTag matches the lower-case struct tags with which gorm, bun and xorm fill a field.
@@ -217,11 +195,7 @@ func (w *RowWrite) CheckNewColumn() error {
 	if w.q.mayFireWrites(table) {
 		return errors.New("a new column for the version could break a trigger that copies the rows of " + table.String())
 	}
-	names := []string{table.Name.Text} // a function may use a table that the migrations do not create
-	for _, t := range w.q.possibleTables(table) {
-		names = append(names, t.Name)
-	}
-	for _, used := range names {
+	for _, used := range w.tableNames() {
 		if name := w.q.prog.Store.Schema().WholeRowRoutine(used); name != "" {
 			return errors.New("a new column for the version could break the function " + name + " of the schema, which does not list its columns")
 		}
@@ -232,6 +206,15 @@ func (w *RowWrite) CheckNewColumn() error {
 		}
 	}
 	return nil
+}
+
+// tableNames returns the names by which the code of the schema may use the written table.
+func (w *RowWrite) tableNames() []string {
+	names := []string{w.table().Name.Text} // a function may use a table that the migrations do not create
+	for _, t := range w.q.possibleTables(w.table()) {
+		names = append(names, t.Name)
+	}
+	return names
 }
 
 // takesWholeRows reports whether e is a SELECT *, or an INSERT without a list of columns.

@@ -35,6 +35,8 @@ type RowWrite struct {
 	q *Program
 	// own holds the write for each handler, shared for each other caller, and others the table's other writes.
 	own, shared, others []tableWrite
+	// anywhere holds the writes whose table is not known.
+	anywhere []tableWrite
 }
 
 // A tableWrite is a write on one call chain.
@@ -77,8 +79,12 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 		return nil, errors.New("the calls from the handler to the write could not be followed")
 	}
 	for _, x := range memo.Get(&w.q.tableWrites, w.table(), w.q.findTableWrites) {
-		if !w.isAt(x, f.Pos) && mayTarget(x.effect, w.table()) && paths.SameService(x.chain.Path[0].Func.Package, p.Types.Path()) {
+		switch {
+		case w.isAt(x, f.Pos), !paths.SameService(x.chain.Path[0].Func.Package, p.Types.Path()):
+		case mayTarget(x.effect, w.table()):
 			w.others = append(w.others, x)
+		case x.effect.KnownTable().IsUnknown() && w.sharesStore(x):
+			w.anywhere = append(w.anywhere, x)
 		}
 	}
 	return w, nil
@@ -88,13 +94,17 @@ func RowWriteOf(p *edit.Package, f *finding.Finding) (*RowWrite, error) {
 func (w *RowWrite) table() ir.TableID { return w.own[0].effect.TableID() }
 
 // LibraryWithoutSQL returns the library that makes w, unless that is unknown or w may be written in SQL.
-func (w *RowWrite) LibraryWithoutSQL() string {
-	path := w.own[0].chain.Path
-	if entry := path[len(path)-1].Node.Entry; entry != nil && !catalog.TraitsOf(entry.Library).IsSQL {
+func (w *RowWrite) LibraryWithoutSQL() string { return w.own[0].libraryWithoutSQL() }
+
+func (x tableWrite) libraryWithoutSQL() string {
+	if entry := x.entry(); entry != nil && !catalog.TraitsOf(entry.Library).IsSQL {
 		return entry.Library
 	}
 	return ""
 }
+
+// entry returns the catalog's entry for the call that makes x, or nil.
+func (x tableWrite) entry() *catalog.Entry { return x.chain.Path[len(x.chain.Path)-1].Node.Entry }
 
 // isAt reports whether x runs the statement of w, or saves the field that is assigned at pos.
 func (w *RowWrite) isAt(x tableWrite, pos token.Position) bool {
@@ -114,8 +124,23 @@ func (p *Program) findTableWrites(table ir.TableID) (all []tableWrite) {
 		mayBe = table.Resembles
 	}
 	mayWrite := func(e *ir.Effect) bool { return e.Table == "" || mayBe(e.TableID()) }
-	add := func(chain paths.Chain, e *ir.Effect, inHandler bool) {
+	climbed := map[statementAt]bool{}
+	var add func(chain paths.Chain, e *ir.Effect, inHandler bool)
+	add = func(chain paths.Chain, e *ir.Effect, inHandler bool) {
 		effects, _, data := chain.Statements(e)
+		if len(effects) == 0 && e.SQLParam != nil {
+			top := statementAt{chain.Path[0], e}
+			callers := p.from.NonHandlerCallers(top.Func)
+			switch {
+			case inHandler, len(callers) == 0, len(p.prog.Summary.SQLParams(top.Func.Symbol)) == 0: // the text is not known
+				effects = []ir.Effect{{Kind: catalog.Write, Statement: e.Statement}}
+			case !climbed[top]: // each caller supplies one
+				climbed[top] = true
+				for _, caller := range callers {
+					add(paths.Chain{Path: slices.Concat([]ir.Call{caller}, chain.Path), Tracer: p.from}, e, false)
+				}
+			}
+		}
 		for i := range effects {
 			x := tableWrite{effect: &effects[i], chain: &chain, data: data, inHandler: inHandler}
 			if !paths.IsWrite(x.effect) || !mayWrite(x.effect) {
@@ -298,7 +323,7 @@ func (w *RowWrite) Through(s *edit.Site) *RowWrite {
 	bypasses := func(x tableWrite) bool {
 		return !slices.ContainsFunc(x.chain.Path, func(c ir.Call) bool { return slices.Contains(calls, c) })
 	}
-	part := &RowWrite{Overwrite: new(*w.Overwrite), Site: s, q: w.q, others: w.others}
+	part := &RowWrite{Overwrite: new(*w.Overwrite), Site: s, q: w.q, others: w.others, anywhere: w.anywhere}
 	part.own, part.shared = slices.DeleteFunc(slices.Clone(w.own), bypasses), slices.DeleteFunc(slices.Clone(w.shared), bypasses)
 	part.Values, part.Open, part.Shared = nil, false, CallersOf(s).Others
 	for _, x := range part.own {

@@ -51,6 +51,7 @@ type Schema struct {
 	deferring []string
 	routines  func() map[string]*sqltext.Routine
 	wholeRows func() map[string]string
+	writers   func() []sqltext.StoredWriter
 }
 
 // New returns the schema defined by the SQL files below roots and by the inline scripts.
@@ -91,6 +92,7 @@ func (s *Schema) load() {
 	}
 	s.routines = sync.OnceValue(func() map[string]*sqltext.Routine { return sqltext.Routines(all...) })
 	s.wholeRows = sync.OnceValue(func() map[string]string { return sqltext.WholeRowRoutines(all...) })
+	s.writers = sync.OnceValue(func() []sqltext.StoredWriter { return sqltext.StoredWriters(slices.Concat(all...)) })
 	for _, script := range slices.Concat(all...) {
 		s.deferring = append(s.deferring, sqltext.DeferringNames(script)...)
 	}
@@ -162,6 +164,12 @@ func (s *Schema) Routine(name string) *sqltext.Routine {
 		return nil
 	}
 	return s.routines()[strings.ToLower(name)]
+}
+
+// StoredWriters returns the routines, triggers and events that have a write. The caller must not modify the slice.
+func (s *Schema) StoredWriters() []sqltext.StoredWriter {
+	s.load()
+	return s.writers()
 }
 
 // WholeRowRoutine returns a procedure or function that may depend on the number of a table's columns, or "".

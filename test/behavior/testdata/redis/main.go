@@ -13,7 +13,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"example.com/services/cache"
-	"example.com/services/entry"
 	"example.com/services/helper"
 	"example.com/services/list"
 	"example.com/services/stream"
@@ -46,8 +45,6 @@ func main() {
 			log.Println(events.Place(ctx, id, cents))
 		case "helper":
 			log.Println(helper.Place(ctx, db, fourth, id))
-		case "entry":
-			log.Println(entry.Handle(ctx, db, first, redis.XMessage{ID: id + "-0", Values: map[string]any{"account": "a"}}))
 		case "cache":
 			log.Println(cache.Handle(ctx, db, first, cache.Credited{EventID: id, Account: "a"}))
 		}
