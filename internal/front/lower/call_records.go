@@ -74,6 +74,9 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 		return unreadCommand("the command")
 	}
 	op := sent.op()
+	if sent.compares() {
+		op = catalog.Upsert
+	}
 	if op == "" || len(sent.operands) == 0 {
 		return nil
 	}
@@ -100,6 +103,9 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	for i := range effects {
 		effects[i].Auxiliary = cmp.Or(label, effects[i].Auxiliary)
 		effects[i].WithMessage = b.commitsWithPublishes(c)
+		if sent.compares() { // it is work like any SET, but its condition may stop a duplicate or a late message
+			effects[i].Op, effects[i].Data = "", ir.Operands{Unread: "the condition of " + sent.name}
+		}
 	}
 	return effects
 }

@@ -49,6 +49,12 @@ func (c command) op() catalog.Op {
 	return catalog.CommandNamed(c.name).Op
 }
 
+// compares reports whether c is a SET that depends on the stored value, as with IFEQ.
+func (c command) compares() bool {
+	isComparison := func(word string) bool { return catalog.CommandNamed(word).Compares }
+	return isComparison(c.name) || c.op() == catalog.Upsert && slices.ContainsFunc(c.words(), isComparison)
+}
+
 // addsScored reports whether c adds members to a sorted set, each with a score or position.
 func (c command) addsScored() bool {
 	name := strings.ToUpper(c.name)

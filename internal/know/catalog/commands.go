@@ -32,6 +32,8 @@ type Command struct {
 	Contents bool
 	// Opaque reports whether it changes a record in a way that no Op describes.
 	Opaque bool
+	// Compares reports whether it stores a value only if the stored one passes a comparison.
+	Compares bool
 	// HasOptions reports whether an operand may be an option, such as NX, rather than data.
 	HasOptions bool
 	// Uncertain reports whether a publish may store nothing, or a failed message never come again.
@@ -72,6 +74,8 @@ var commands = sync.OnceValue(func() map[string]Command {
 				c.Contents = true
 			case group.key == "opaque":
 				c.Opaque = true
+			case group.key == "compares":
+				c.Compares = true
 			case group.key == "uncertain":
 				c.Uncertain = true
 			case group.key == "options":

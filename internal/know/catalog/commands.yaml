@@ -13,8 +13,9 @@ increment: [INCR, INCRBY, INCRBYFLOAT, DECR, DECRBY, HINCRBY, HINCRBYFLOAT, ZINC
 delete: [HDEL, SREM, ZREM]
 # What a second run of these changes depends on the stored data.
 opaque: [SPOP, SPOPN, ZPOPMIN, ZPOPMAX, ZUNIONSTORE, ZINTERSTORE, BITOPXOR, BITOPNOT, CMSMERGE, TDIGESTMERGE, TSADD,
-  TSADDWITHARGS, TSMADD, SETIFEQ, SETIFEQGET, SETIFNE, SETIFNEGET, SETIFDEQ, SETIFDEQGET, SETIFDNE, SETIFDNEGET,
-  LTRIM, ZREMRANGEBYRANK]
+  TSADDWITHARGS, TSMADD, LTRIM, ZREMRANGEBYRANK]
+# The commands, and the options of SET, that store a value depending on a comparison with the stored one.
+compares: [SETIFEQ, SETIFEQGET, SETIFNE, SETIFNEGET, SETIFDEQ, SETIFDEQGET, SETIFDNE, SETIFDNEGET, IFEQ, IFNE, IFDEQ, IFDNE]
 
 # What follows the key: its value, fields with their values, members of a set, or its value and further keys.
 value: [GET, GETEX, SET, SETEX, SETXX, SETARGS, GETSET, SETNX]

@@ -217,6 +217,9 @@ functions:
   cmdable.Del: {kind: forget, key: 1}
   Cmdable.Del: {kind: forget, key: 1}
   GenericCmdable.Del: {kind: forget, key: 1, only: [github.com/redis/go-redis/v9]}
+  cmdable.DelExArgs: {kind: forget, key: 1, only: [github.com/redis/go-redis/v9]}
+  Cmdable.DelExArgs: {kind: forget, key: 1, only: [github.com/redis/go-redis/v9]}
+  StringCmdable.DelExArgs: {kind: forget, key: 1, only: [github.com/redis/go-redis/v9]}
   cmdable.Unlink: {kind: forget, key: 1}
   Cmdable.Unlink: {kind: forget, key: 1}
   cmdable.Exists: {kind: recall, key: 1}
