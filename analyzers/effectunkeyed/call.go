@@ -228,9 +228,14 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 	if n := x.leaf(); entry != nil && entry.Kind == catalog.SideEffect && entry.Key >= 0 {
 		return &ir.RetryOption{Name: "key", Value: n.ArgumentLineage(ir.LineageRef{Index: entry.Key + ir.Btoi(n.Recv)}), Pos: n.Pos}, x.Path
 	}
+	return x.findOption(catalog.IdempotencyKey, x.callsOut)
+}
+
+// findOption is like findKey for a key that an option sets. sameKind recognizes the other calls that it may be meant for.
+func (x *call) findOption(purpose catalog.Purpose, sameKind func(*ir.Node) bool) (*ir.RetryOption, []ir.Call) {
 	for i, l := range slices.Backward(x.Path) {
 		for _, key := range l.Func.RetryOptions {
-			if key.Purpose == catalog.IdempotencyKey && (i > x.level || belongsTo(key, l, x.callsOut)) {
+			if key.Purpose == purpose && (i > x.level || belongsTo(key, l, sameKind)) {
 				// Outside the client, only a key in an argument of the site is certain to reach it.
 				key.ByName = key.ByName || i < x.level || i == x.level && !slices.Contains(key.CarriedBy, l.Node.ID)
 				return &key, x.Path[:i+1]
@@ -246,7 +251,7 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 			}
 			for _, helper := range x.helpers(l.Func, n) {
 				for _, key := range helper.RetryOptions {
-					if key.Purpose == catalog.IdempotencyKey {
+					if key.Purpose == purpose {
 						return &key, append(x.Path[:i:i], ir.Call{Func: l.Func, Node: n}, ir.Call{Func: helper})
 					}
 				}

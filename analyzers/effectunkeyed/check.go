@@ -31,10 +31,16 @@ func Run(pass *check.Pass) {
 			continue
 		}
 		for n := range f.Calls() {
-			if at := (ir.Call{Func: f, Node: n}); c.isExternal(at) {
+			at := ir.Call{Func: f, Node: n}
+			if c.isExternal(at) {
 				c.eachChain(at, c.checkHandler)
-			} else if len(f.RetryOptions) > 0 && summary.CallReaches(c.prog.Summary, n, ir.Publishes) {
+				continue
+			}
+			if len(f.RetryOptions) > 0 && c.publishes(n) {
 				c.eachChain(at, c.checkCommand)
+			}
+			if c.hasMessageKeys && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Publish }) {
+				c.eachChain(at, c.checkMessageKey)
 			}
 		}
 	}
@@ -45,11 +51,19 @@ type checker struct {
 	prog   *engine.Result
 	guards *guard.Finder
 	checks *guard.Checks
+	// hasMessageKeys reports whether the program sets a key by which a broker drops duplicates.
+	hasMessageKeys bool
 }
 
 func newChecker(pass *check.Pass) *checker {
-	return &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), checks: guard.NewChecks(pass.Prog.Program)}
+	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), checks: guard.NewChecks(pass.Prog.Program)}
+	for f := range c.prog.IR.All() {
+		c.hasMessageKeys = c.hasMessageKeys || slices.ContainsFunc(f.RetryOptions, isMessageKey)
+	}
+	return c
 }
+
+func isMessageKey(o ir.RetryOption) bool { return o.Purpose == catalog.MessageKey }
 
 func (c *checker) isExternal(at ir.Call) bool {
 	return slices.ContainsFunc(c.prog.Recovery.EffectsOf(at), func(e ir.Effect) bool { return e.Kind == catalog.SideEffect && !e.ByName }) || c.isGeneratedPost(at.Node)
@@ -116,21 +130,39 @@ func withoutRedelivery(chain *paths.Chain) verdict.Reason {
 // checkCommand reports a publish whose message gets a new idempotency key in each delivery,
 // which defeats the deduplication of whoever acts on it.
 func (c *checker) checkCommand(chain *paths.Chain) {
-	level := len(chain.Path) - 1
-	at := chain.Path[level]
+	at := chain.Path[len(chain.Path)-1]
 	for _, key := range at.Func.RetryOptions {
 		inMessage := slices.ContainsFunc(at.Node.ArgLineage, func(arg *ir.Lineage) bool {
 			return slices.Contains(arg.FieldNames(), key.Name) && isGenerated(chain.Sources(arg.Field(key.Name)))
 		})
-		if key.Purpose != catalog.IdempotencyKey || !inMessage || !belongsTo(key, at, func(n *ir.Node) bool { return summary.CallReaches(c.prog.Summary, n, ir.Publishes) }) || !isRedelivered(&chain.Handler) {
+		if key.Purpose != catalog.IdempotencyKey || !inMessage || !belongsTo(key, at, c.publishes) || !isRedelivered(&chain.Handler) {
 			continue
 		}
-		x := &call{checker: c, Chain: chain, level: level, site: check.Site{Kind: verdict.ExternalCall, At: at, Calls: chain.Path}, action: "publishes a command"}
-		if why := c.guards.DuplicateGuard(chain); why.IsValid() && why.Code != verdict.StoredStateCheck && why.Code != verdict.PossibleGuard {
-			c.pass.Add(x.site, verdict.PossibleGuard.With(why.Detail).At(why.Pos))
-		} else {
-			x.reportKey(&key, "redelivery")
-		}
+		c.reportPublish(chain, &key)
+	}
+}
+
+// checkMessageKey reports a publish that gets a new key in each delivery, if the broker drops duplicates by that key.
+func (c *checker) checkMessageKey(chain *paths.Chain) {
+	x := &call{checker: c, Chain: chain, level: len(chain.Path) - 1}
+	key, path := x.findOption(catalog.MessageKey, c.publishes)
+	if key != nil && !key.ByName && isGenerated(x.Tracer.At(path, key.Value)) && isRedelivered(&chain.Handler) {
+		c.reportPublish(chain, key)
+	}
+}
+
+func (c *checker) publishes(n *ir.Node) bool {
+	return summary.CallReaches(c.prog.Summary, n, ir.Publishes)
+}
+
+// reportPublish reports the last call of a chain for its key, unless a duplicate may not get there.
+func (c *checker) reportPublish(chain *paths.Chain, key *ir.RetryOption) {
+	level := len(chain.Path) - 1
+	x := &call{checker: c, Chain: chain, level: level, site: check.Site{Kind: verdict.ExternalCall, At: chain.Path[level], Calls: chain.Path}, action: "publishes a command"}
+	if why := c.guards.DuplicateGuard(chain); why.IsValid() && why.Code != verdict.StoredStateCheck && why.Code != verdict.PossibleGuard {
+		c.pass.Add(x.site, verdict.PossibleGuard.With(why.Detail).At(why.Pos))
+	} else {
+		x.reportKey(key, "redelivery")
 	}
 }
 

@@ -22,7 +22,7 @@
 //
 // key-per-attempt: the idempotency key is random or comes from the clock, so the service
 // takes a retry for a new request. The rule also reports a handler that publishes a message
-// with such an idempotency key in it.
+// with such an idempotency key in it, or enqueues a task with such an asynq.TaskID.
 //
 //	req.Header.Set("Idempotency-Key", uuid.NewString())
 //

@@ -102,7 +102,7 @@ func (b *funcBuilder) setOption(name catalog.Symbol, value ssa.Value, instr ssa.
 		return
 	}
 	use := ir.RetryOption{Purpose: o.Purpose, Broker: o.Broker, Name: name.Name, ByName: !known, Pos: b.syntax.position(instr.Pos())}
-	if o.Purpose == catalog.IdempotencyKey {
+	if o.Purpose == catalog.IdempotencyKey || o.Purpose == catalog.MessageKey {
 		use.Value = b.deps.lineage(value)
 		b.linkKey(&use, instr)
 	} else if value != nil {

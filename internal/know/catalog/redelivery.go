@@ -79,6 +79,7 @@ const (
 	AttemptCount   Purpose = "attempts"        // tells a handler how often a message was delivered
 	RequeueResult  Purpose = "requeue"         // requests a redelivery when a handler returns it
 	IdempotencyKey Purpose = "idempotency-key" // lets a service recognize a repeated request
+	MessageKey     Purpose = "message-key"     // lets the broker recognize a repeated publish
 )
 
 // A RetryOption is a field, function, type or string key that bears on redelivery.
@@ -121,7 +122,7 @@ var redelivery = sync.OnceValue(func() *redeliveryTable {
 				r.Counted = p.texts(v)
 			case "keywords":
 				r.Keywords = p.texts(v)
-			case DeclaresQueue, AttachesQueue, DeliveryLimit, DeadLetter, DeadLetterKey, MessageExpiry, AttemptCount, RequeueResult, IdempotencyKey:
+			case DeclaresQueue, AttachesQueue, DeliveryLimit, DeadLetter, DeadLetterKey, MessageExpiry, AttemptCount, RequeueResult, IdempotencyKey, MessageKey:
 				for _, text := range p.texts(v) {
 					o, err := parseRetryOption(text)
 					if err != nil {

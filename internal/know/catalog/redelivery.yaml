@@ -99,6 +99,7 @@ neoq:
   after-error: backoff
 redis:
   after-error: backoff
+  message-key: [github.com/hibiken/asynq.TaskID]
 taskq:
   after-error: backoff
 http:

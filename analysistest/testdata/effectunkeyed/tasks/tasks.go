@@ -1,0 +1,36 @@
+// Package tasks enqueues a further task, whose ID lets the queue drop a duplicate.
+package tasks
+
+import (
+	"context"
+
+	"github.com/google/uuid"
+	"github.com/hibiken/asynq"
+)
+
+var client *asynq.Client
+
+func Register(mux *asynq.ServeMux) {
+	mux.HandleFunc("option", wrongOption)
+	mux.HandleFunc("helper", wrongHelper)
+	mux.HandleFunc("derived", rightDerived)
+}
+
+func wrongOption(ctx context.Context, t *asynq.Task) error {
+	_, err := client.EnqueueContext(ctx, asynq.NewTask("next", t.Payload()), asynq.TaskID(uuid.NewString())) // want key-per-attempt "new TaskID"
+	return err
+}
+
+func wrongHelper(_ context.Context, t *asynq.Task) error {
+	_, err := client.Enqueue(newTask(uuid.NewString(), t.Payload())) // want key-per-attempt "new TaskID"
+	return err
+}
+
+func rightDerived(_ context.Context, t *asynq.Task) error {
+	_, err := client.Enqueue(newTask(string(t.Payload()), t.Payload()))
+	return err
+}
+
+func newTask(id string, body []byte) *asynq.Task {
+	return asynq.NewTask("next", body, asynq.TaskID("next:"+id))
+}
