@@ -123,6 +123,35 @@ func (c *Clicks) Popped(ctx context.Context) error {
 	}
 }
 
+func (c *Clicks) borrow(use func(redis.Cmdable) error) error { return use(c.rdb) }
+
+// take gets its element from a callback, by a captured variable.
+func (c *Clicks) take(ctx context.Context) (string, error) {
+	var click string
+	err := c.borrow(func(p redis.Cmdable) error {
+		got, err := p.BRPop(ctx, time.Second, "clicks").Result() // want auto-ack "before c.keep"
+		if err != nil {
+			return err
+		}
+		click = got[1]
+		return nil
+	})
+	return click, err
+}
+
+// PoppedInCallback loses the element as Popped does.
+func (c *Clicks) PoppedInCallback(ctx context.Context) error {
+	for {
+		click, err := c.take(ctx)
+		if err != nil {
+			return err
+		}
+		if err := c.keep(ctx, click); err != nil {
+			return err
+		}
+	}
+}
+
 // Moved keeps it on a second list until it is stored.
 func (c *Clicks) Moved(ctx context.Context) error {
 	for {
