@@ -129,7 +129,7 @@ func (c *Clicks) borrow(use func(redis.Cmdable) error) error { return use(c.rdb)
 func (c *Clicks) take(ctx context.Context) (string, error) {
 	var click string
 	err := c.borrow(func(p redis.Cmdable) error {
-		got, err := p.BRPop(ctx, time.Second, "clicks").Result() // want auto-ack "before c.keep"
+		got, err := p.BRPop(ctx, time.Second, "clicks").Result()
 		if err != nil {
 			return err
 		}
@@ -139,8 +139,8 @@ func (c *Clicks) take(ctx context.Context) (string, error) {
 	return click, err
 }
 
-// PoppedInCallback loses the element as Popped does.
-func (c *Clicks) PoppedInCallback(ctx context.Context) error {
+// PoppedInCallback is the handler of that element, which does not come again.
+func (c *Clicks) PoppedInCallback(ctx context.Context) error { // verdict at-most-once
 	for {
 		click, err := c.take(ctx)
 		if err != nil {
