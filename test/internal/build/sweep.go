@@ -63,11 +63,8 @@ func (b *Build) sweep(m Module, commands, flags []string) ([]SweptRun, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	copied := Module{Checkout: filepath.Join(dir, "checkout"), Path: m.Path}
-	if err := commitCopy(m, copied); err != nil {
-		return nil, err
-	}
-	if err := addInit(copied); err != nil {
+	copied, err := editedCopy(m, dir)
+	if err != nil {
 		return nil, err
 	}
 	var runs []SweptRun
@@ -124,6 +121,15 @@ func reportFaults(text string) (faults []string) {
 		}
 	}
 	return faults
+}
+
+// editedCopy makes a copy of m below dir that has one uncommitted line.
+func editedCopy(m Module, dir string) (Module, error) {
+	copied := Module{Checkout: filepath.Join(dir, "checkout"), Path: m.Path}
+	if err := commitCopy(m, copied); err != nil {
+		return Module{}, err
+	}
+	return copied, addInit(copied)
 }
 
 // commitCopy copies a checkout into a new repository with one commit.

@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 	"time"
+
+	"github.com/deliverylint/deliverylint/test/internal/build"
 )
 
 // This file checks that no large module of a survey costs much more than its size explains. The
@@ -17,6 +19,8 @@ const (
 	minLines = 50_000
 	// maxCost is the allowed CPU time for each line, as a multiple of that of the reference.
 	maxCost = 1.5
+	// maxComparison is the allowed CPU time of -compare without a cache, in plain runs.
+	maxComparison = 2.5
 )
 
 // A cost is the CPU time of one run on a module.
@@ -24,6 +28,8 @@ type cost struct {
 	module string
 	lines  int
 	cpu    time.Duration
+	// comparison is zero if it was not measured, as for saved results.
+	comparison build.ComparisonCost
 }
 
 func (c cost) perLine() float64 { return c.cpu.Seconds() / float64(c.lines) }
@@ -51,5 +57,22 @@ func checkCosts(w io.Writer, costs []cost, reference string) error {
 	median, worst := (large[(n-1)/2].perLine()+large[n/2].perLine())/2, large[n-1]
 	fmt.Fprintf(w, "\nCPU time for each line of %d large modules, as a multiple of %s: median %.2f, worst %.2f (%s)\n",
 		n, reference, median/unit, worst.perLine()/unit, worst.module)
+	return errors.Join(errs...)
+}
+
+// checkComparisons prints the worst cost of -compare, and returns an error for each that exceeds maxComparison.
+func checkComparisons(w io.Writer, costs []cost) error {
+	measured := slices.DeleteFunc(slices.Clone(costs), func(c cost) bool { return c.comparison.Plain == 0 })
+	if len(measured) == 0 {
+		return nil
+	}
+	var errs []error
+	for _, c := range measured {
+		if ratio := c.comparison.Ratio(); ratio > maxComparison {
+			errs = append(errs, fmt.Errorf("%s: -compare costs %.2f plain runs; at most %.1f are allowed", c.module, ratio, maxComparison))
+		}
+	}
+	worst := slices.MaxFunc(measured, func(a, b cost) int { return cmp.Compare(a.comparison.Ratio(), b.comparison.Ratio()) })
+	fmt.Fprintf(w, "CPU time of -compare with a one-line edit, in plain runs: worst %.2f (%s)\n", worst.comparison.Ratio(), worst.module)
 	return errors.Join(errs...)
 }

@@ -21,7 +21,8 @@
 // could not be compared. A survey exits with 2 if a module
 //
 //   - crashes, times out, or gives an internal error or a finding without a position;
-//   - has over 50,000 lines, and takes more than 1.5 times the CPU time for each line that -reference takes; or
+//   - has over 50,000 lines, and takes more than 1.5 times the CPU time for each line that -reference takes,
+//     or more than 2.5 plain runs for -compare with a one-line edit; or
 //   - has a write that missinginbox leaves to checkthenact, and that this rule does not examine.
 package main
 

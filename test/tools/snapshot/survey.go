@@ -131,7 +131,13 @@ func survey(w io.Writer, specs []string, saveDir, reference string, modules []bu
 				errs = append(errs, fmt.Errorf("%s with %s: %s", module.Name(), specs[i], m.failure))
 			}
 			if i == len(builds)-1 {
-				costs = append(costs, cost{module.Name(), lines, r.CPU})
+				c := cost{module: module.Name(), lines: lines, cpu: r.CPU}
+				if lines > minLines && b.CanRun() {
+					if c.comparison, err = b.TimeComparison(module); err != nil {
+						errs = append(errs, fmt.Errorf("%s: %w", module.Name(), err))
+					}
+				}
+				costs = append(costs, c)
 			}
 			for _, write := range m.dropped {
 				errs = append(errs, fmt.Errorf("%s with %s: %s: missinginbox leaves this write to checkthenact, which says nothing", module.Name(), specs[i], write))
@@ -152,7 +158,7 @@ func survey(w io.Writer, specs []string, saveDir, reference string, modules []bu
 			fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\t%s\n", m.memory, m.findings, sites, m.census, strings.Join(m.census.gaps, ","), strings.Join(m.limits, ","))
 		}
 	}
-	errs = append(errs, table.Flush(), checkCosts(w, costs, reference))
+	errs = append(errs, table.Flush(), checkCosts(w, costs, reference), checkComparisons(w, costs))
 	for i, spec := range specs {
 		printCounts(w, "unknown sites of "+spec, unknown[i])
 		printCounts(w, "modules by what "+spec+" read of their handlers' writes", causes[i])

@@ -75,19 +75,36 @@ func TestOutermost(t *testing.T) {
 }
 
 func TestCosts(t *testing.T) {
-	reference := cost{"a", 100_000, 20 * time.Second}
+	run := func(module string, lines int, cpu time.Duration) cost {
+		return cost{module: module, lines: lines, cpu: cpu}
+	}
+	reference := run("a", 100_000, 20*time.Second)
 	for _, test := range []struct {
 		costs []cost
 		want  string
 	}{
-		{[]cost{reference, {"b", 200_000, 59 * time.Second}, {"small", 50_000, time.Hour}}, ""},
-		{[]cost{reference, {"b", 200_000, 62 * time.Second}}, "b: a line costs 1.55 times as much as in a"},
-		{[]cost{{"b", 200_000, time.Second}}, "the costs were not checked"},
-		{[]cost{{"small", 1_000, time.Hour}}, ""},
+		{[]cost{reference, run("b", 200_000, 59*time.Second), run("small", 50_000, time.Hour)}, ""},
+		{[]cost{reference, run("b", 200_000, 62*time.Second)}, "b: a line costs 1.55 times as much as in a"},
+		{[]cost{run("b", 200_000, time.Second)}, "the costs were not checked"},
+		{[]cost{run("small", 1_000, time.Hour)}, ""},
 	} {
 		err := checkCosts(io.Discard, test.costs, "a")
 		if (err == nil) != (test.want == "") || err != nil && !strings.HasPrefix(err.Error(), test.want) {
 			t.Errorf("%v: got %v, want %q", test.costs, err, test.want)
 		}
+	}
+}
+
+func TestComparisonCosts(t *testing.T) {
+	measured := func(module string, compared time.Duration) cost {
+		return cost{module: module, comparison: build.ComparisonCost{Plain: 10 * time.Second, Compared: compared}}
+	}
+	var out strings.Builder
+	err := checkComparisons(&out, []cost{{module: "small"}, measured("a", 25*time.Second), measured("b", 26*time.Second)})
+	if want := "b: -compare costs 2.60 plain runs; at most 2.5 are allowed"; err == nil || err.Error() != want {
+		t.Errorf("got %v, want %q", err, want)
+	}
+	if want := "worst 2.60 (b)"; !strings.Contains(out.String(), want) {
+		t.Errorf("got %q, want %q in it", &out, want)
 	}
 }
