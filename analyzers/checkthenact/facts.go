@@ -282,7 +282,7 @@ func (a *assessment) uncommittedMark(s *paths.Candidate) verdict.Reason {
 //
 //	func activate(id string) (*Plan, error) { ...; setActive(id); return load(id) }
 //
-// The first delivery then sees what a redelivery does, unless the helper withholds the data from one of them.
+// The first delivery then sees what a redelivery does, unless the helper may succeed with anything but what it has loaded.
 func (c *checker) unchangedAnswer(g *guard.Check) verdict.Reason {
 	helpers := c.guards.Callees(g.Func, g.Node)
 	if g.Form != ir.TestsPresence || len(g.Claims) == 0 || len(helpers) != 1 {
@@ -298,7 +298,10 @@ func (c *checker) unchangedAnswer(g *guard.Check) verdict.Reason {
 		return does(claim, g.Claims) && f.Any(func(n *ir.Node) bool { return cfg.GraphOf(f).Before(claim, n) && does(n, g.Lookups) })
 	}
 	withholds := func(n *ir.Node) bool {
-		return n.Kind == ir.NodeReturn && n.Results[0].Kind == ir.ValueNil && !cfg.MayReturnError(f, n)
+		if n.Kind != ir.NodeReturn || cfg.GraphOf(f).OnErrorPath(n) || f.ErrResult >= 0 && cfg.ReturnedError(f, n).Const == ir.Yes {
+			return false
+		}
+		return len(n.Results) == 0 || n.Results[0].Kind != ir.ValueCall
 	}
 	if !f.Any(reloads) || f.Any(withholds) {
 		return verdict.Reason{}
