@@ -279,22 +279,20 @@ func conditionalAssignment(c *column) verdict.Reason {
 	return verdict.PossibleGuard.With("the assignment to " + c.set.Name)
 }
 
-// replacesTestedValue reports whether c is either written back or set to a constant, and its stored value
-// is compared with another constant. A comparison with the new one would only filter duplicates.
+// replacesTestedValue reports whether c is either written back, or set to a constant where its stored value equals another.
 func (c *column) replacesTestedValue() bool {
 	if c.set.From != ir.FromStored|ir.FromConst {
 		return false
 	}
-	value := c.o.ValueOf(c.set.Name)
-	isOwn := func(r valueflow.Read) bool { return store.SameColumn(r.Field, c.set.Name) }
-	isNew := func(state string) bool { return slices.Contains(c.chain.Consts(value), state) }
-	return slices.ContainsFunc(c.chain.Reads(value), isOwn) && slices.ContainsFunc(c.chain.Path, func(at ir.Call) bool {
-		return slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool {
-			test := b.DataTest()
-			return test != nil && len(test.Consts) > 0 && !slices.ContainsFunc(test.Consts, isNew) &&
-				slices.ContainsFunc(c.chain.UpTo(at.Func).Reads(test.From), isOwn)
-		})
-	})
+	var assigns []ir.Assign
+	for _, at := range c.chain.Path {
+		for _, a := range at.Func.Assigns {
+			if a.Const != "" && store.SameColumn(a.Field, c.set.Name) {
+				assigns = append(assigns, a)
+			}
+		}
+	}
+	return len(assigns) > 0 && !slices.ContainsFunc(assigns, func(a ir.Assign) bool { return !a.Conditional })
 }
 
 // metadataColumn recognizes a column such as last_error or updated_at, in which an older
