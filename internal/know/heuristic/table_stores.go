@@ -219,9 +219,8 @@ var MessageTable = define("message-table", Rule{
 
 // BodyColumn recognizes the content of a message.
 var BodyColumn = define("body-column", Rule{
-	fold: Normalize,
-	match: patterns{word("payload body"), exact(`content message text html data eventdata htmlcontent messagecontent messagetext
-		messagedata eventjson envelope raw rawdata rawevent rawmessage`)},
+	fold:     Normalize,
+	match:    patterns{word("payload body"), exact("content message text html data eventdata htmlcontent messagecontent messagetext")},
 	examples: "payload_json html_body content", counterexamples: "error_message content_type",
 })
 

@@ -52,8 +52,8 @@ func storesMessageInInbox(e *ir.Effect) bool {
 	}
 	columns, _ := e.Columns()
 	return slices.ContainsFunc(columns, func(column string) bool {
-		column = strings.Join(heuristic.Words(column), "_")                                   // it may be the field of a model
-		return heuristic.BodyColumn.Matches(column) && !heuristic.InboxColumn.Matches(column) // payload_hash is a key
+		column = strings.Join(heuristic.Words(column), "_") // it may be the field of a model
+		return heuristic.StoredMessageColumn.Matches(column) && !heuristic.InboxColumn.Matches(column)
 	})
 }
 
