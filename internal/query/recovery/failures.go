@@ -95,11 +95,14 @@ func (s *Steps) marksOnlyNextRow(send Query, o outcome.Outcome, mark Statement) 
 // marksUpToLaterRow reports whether the relay skips a row whose send has failed, and mark then completes
 // all rows up to a later one:
 //
-//	if publish(row) != nil { continue }; db.Exec("UPDATE outbox SET sent_at = now() WHERE id <= $1", row.ID)
+//	for _, row := range rows { if publish(row) != nil { continue }; last = row.ID }
+//	db.Exec("UPDATE outbox SET sent_at = now() WHERE id <= $1", last)
+//
+// A mark within the loop does not count, since the next iteration may retry the same row.
 func (s *Steps) marksUpToLaterRow(send Query, mark Statement) bool {
 	tests, _ := store.Conditions(mark.Effect)
 	boundsKey := func(c sqltext.Column) bool { return IsUpperBound(c) && heuristic.IdentifierColumn.Matches(c.Name) }
-	if !slices.ContainsFunc(tests, boundsKey) || !s.picksByRange(mark) || !s.completes(mark) {
+	if !slices.ContainsFunc(tests, boundsKey) || sharesLoop(send, mark.Query) || !s.picksByRange(mark) || !s.completes(mark) {
 		return false
 	}
 	after := s.after(send, outcome.Fails)

@@ -41,8 +41,9 @@ func (s *Steps) mayKeepCopy(send Query) bool {
 		if !isCopy(q) || !Precedes(send, q) || s.after(send, outcome.Fails).Runs(q.Path) == outcome.Never {
 			continue
 		}
-		// The mark of an outbox means that the row was sent, so what is added after each send only logs the attempt.
-		if !s.Table.IsOutbox || !followsEachSend(send, q) {
+		// The mark of an outbox means that the row was sent. A row without the body that is added after each send only logs the attempt.
+		columns, _ := q.Effect.Columns()
+		if !s.Table.IsOutbox || !followsEachSend(send, q) || heuristic.BodyColumn.Find(columns...).OK() {
 			return true
 		}
 	}
@@ -51,7 +52,7 @@ func (s *Steps) mayKeepCopy(send Query) bool {
 
 // followsEachSend reports whether q runs once for each send, whatever its result.
 func followsEachSend(send, q Query) bool {
-	isAny := func(ir.Call, *ir.Predicate) bool { return true }
+	isAny := func(ir.Call, cfg.Decision) bool { return true }
 	return sharesLoop(send, q) && !cfg.OnErrorPath(q.Path) && !hasOwnTest(send, q, isAny)
 }
 
@@ -73,10 +74,34 @@ func (s *Steps) mayRecordRefusal(send Query, mark Statement) bool {
 	switch {
 	case slices.ContainsFunc(s.assignments(mark), mayVary):
 		return true
-	case s.Table.IsOutbox: // nothing else suggests that its mark is more than it seems
-		return slices.ContainsFunc(mark.Path[Fork(send, mark.Query):], s.testsAttempts)
+	case s.mayAwaitLastAttempt(send, mark):
+		return true
+	case sharesLoop(send, mark.Query):
+		return false
 	}
-	return !sharesLoop(send, mark.Query) || s.mayAwaitLastAttempt(send, mark)
+	// The mark covers a batch. That of an outbox is what it seems, unless the answers may have picked its rows.
+	return !s.Table.IsOutbox || !s.ignoresStatus(send) && !collectsEachRow(send, mark)
+}
+
+// collectsEachRow reports whether the loop of send adds to a list or map, and does so whenever it sends.
+func collectsEachRow(send Query, mark Statement) (collects bool) {
+	at := send.Path[Fork(send, mark.Query)]
+	graph, head := cfg.GraphOf(at.Func), cfg.InnermostLoop(at.Func, at.Func.BlockOf(at.Node))
+	isOwn := func(d cfg.Decision) bool { return !isAmong(d, graph.Decisions(at.Node)) }
+	for i, b := range at.Func.Blocks {
+		if b.Appends && cfg.InLoop(at.Func, i, head) {
+			if slices.ContainsFunc(graph.DecisionsAt(i), isOwn) {
+				return false
+			}
+			collects = true
+		}
+	}
+	return collects
+}
+
+// isAmong reports whether one of the decisions is made by the branch of d.
+func isAmong(d cfg.Decision, decisions []cfg.Decision) bool {
+	return slices.ContainsFunc(decisions, func(other cfg.Decision) bool { return other.Index == d.Index })
 }
 
 // testsAttempts reports whether the function of c tests a number of attempts.
@@ -90,25 +115,30 @@ func (s *Steps) mayAwaitLastAttempt(send Query, m Statement) bool {
 	}
 	fork := Fork(send, m.Query)
 	sending := send.Path[fork]
-	isNoAnswer := func(at ir.Call, test *ir.Predicate) bool {
-		return at.Func != sending.Func || !test.From.DependsOnCall(sending.Node.ID)
+	maySpareFailure := func(at ir.Call, d cfg.Decision) bool {
+		switch test := d.DataTest(); {
+		case at.Func == sending.Func && test.From.DependsOnCall(sending.Node.ID): // it tests the answer itself
+			return false
+		case s.Table.IsOutbox && d.Dominates && test.Key.Kind != ir.KeyPhi: // each row meets it, so it is about something else
+			return false
+		}
+		return true
 	}
-	return slices.ContainsFunc(m.Path[fork:], s.testsAttempts) || hasOwnTest(send, m.Query, isNoAnswer)
+	return slices.ContainsFunc(m.Path[fork:], s.testsAttempts) || hasOwnTest(send, m.Query, maySpareFailure)
 }
 
 // hasOwnTest reports whether a test of data that satisfies match decides about q, and not about send.
-func hasOwnTest(send, q Query, match func(at ir.Call, test *ir.Predicate) bool) bool {
+func hasOwnTest(send, q Query, match func(ir.Call, cfg.Decision) bool) bool {
 	fork := Fork(send, q)
 	sending := send.Path[fork]
 	return slices.ContainsFunc(q.Path[fork:], func(at ir.Call) bool {
 		graph := cfg.GraphOf(at.Func)
 		return slices.ContainsFunc(graph.Decisions(at.Node), func(d cfg.Decision) bool {
-			isSame := func(other cfg.Decision) bool { return other.Index == d.Index }
-			if at.Func == sending.Func && slices.ContainsFunc(graph.Decisions(sending.Node), isSame) {
+			if at.Func == sending.Func && isAmong(d, graph.Decisions(sending.Node)) {
 				return false
 			}
 			test := d.Block.DataTest()
-			return test != nil && !test.TestsError() && match(at, test)
+			return test != nil && !test.TestsError() && match(at, d)
 		})
 	})
 }
