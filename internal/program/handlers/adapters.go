@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file finds the webhooks behind an adapter: an endpoint that serves many routes, and leaves all
@@ -30,23 +31,34 @@ func (set *Set) routeMethods(f *ir.Func) (methods []*ir.Func) {
 
 // adaptsOtherRoutes reports whether f is an adapter of routes that check their sender, and of others.
 func (set *Set) adaptsOtherRoutes(f *ir.Func) bool {
+	if set.servesOnlyWebhooks(f) {
+		return false
+	}
 	methods := set.routeMethods(f)
 	checked := set.routesThatRun(methods, func(g *ir.Func) bool { return len(set.findSenderChecks(g)) > 0 })
 	isUnchecked := func(m *ir.Func) bool { return takesRequest(m) && !slices.Contains(checked, ownerOf(m)) }
 	return len(checked) > 0 && slices.ContainsFunc(methods, isUnchecked)
 }
 
-// addAdaptedWebhooks adds the methods that do the work in those routes of adapter that run check.
+// servesOnlyWebhooks reports whether f, or each path to which it is posted, is named like a webhook. Those need not be signed.
+func (set *Set) servesOnlyWebhooks(f *ir.Func) bool {
+	paths := set.routes.posts(f.Symbol)
+	isOther := func(path string) bool { return !heuristic.WebhookName.Matches(path) }
+	return heuristic.WebhookName.Matches(set.prog.Outermost(f).Name) || len(paths) > 1 && !slices.ContainsFunc(paths, isOther)
+}
+
+// addAdaptedWebhooks adds the methods that read the request or do the work in those routes of adapter that run check.
 // It reports whether there is such a route. Otherwise the adapter makes the check for all of them.
 func (set *Set) addAdaptedWebhooks(adapter *ir.Func, check senderCheck) bool {
 	methods := set.routeMethods(adapter)
 	checked := set.routesThatRun(methods, func(g *ir.Func) bool { return g == check.in })
 	for _, m := range methods {
-		if !slices.Contains(checked, ownerOf(m)) || set.summary.Reach(m.Symbol)&durable == 0 {
+		doesWork := set.summary.Reach(m.Symbol)&durable != 0
+		if !slices.Contains(checked, ownerOf(m)) || !doesWork && !takesRequest(m) {
 			continue
 		}
 		set.addWebhook(m, check.broker, basisCode)
-		if h := set.roots[m.Symbol]; h.Discovery == ByWebhook {
+		if h := set.roots[m.Symbol]; h.Discovery == ByWebhook && doesWork {
 			const receiver = 0 // another method has parsed the request into it
 			h.Ack, h.Messages = ir.AckResponse, append([]int{receiver}, messageParams(m, ByRegistration)...)
 			set.roots[m.Symbol] = h
