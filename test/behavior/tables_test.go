@@ -172,6 +172,15 @@ func TestVersionWriters(t *testing.T) {
 		{name: "any table", request: `db.Table(id).Where("id = ?", id).Update("version", gorm.Expr("version + 1"))`},
 		{name: "any column", request: payment + `.Updates(map[string]any{id: 7})`},
 		{name: "decoded row", request: load + "json.Unmarshal([]byte(os.Args[1]), &p)\ndb.Save(&p)"},
+		{name: "column of another table", request: `db.Exec("UPDATE payments SET version = o.version FROM orders o WHERE o.id = payments.id")`},
+		{name: "computed by a query", request: "var next int64\n" + `db.Raw("SELECT version + 1 AS version FROM payments WHERE id = ?", id).Scan(&next)` + "\n" +
+			`db.Exec("UPDATE payments SET version = ? WHERE id = ?", next, id)`},
+		{name: "join", request: `db.Exec("UPDATE orders o JOIN payments p ON p.id = o.id SET p.version = p.version + 1 WHERE o.id = ?", id)`},
+		{name: "view", request: `db.Exec("UPDATE open_payments SET version = version + 1 WHERE id = ?", id)`},
+		{name: "insert of another message", reason: "version may hold other values", more: `
+type Imported struct { ID string; Edition int64 }
+//deliverylint:handler ack=return on-error=redeliver message=1
+func Import(db *gorm.DB, m Imported) error { return db.Exec("INSERT INTO payments (id, version) VALUES (?, ?) ON CONFLICT DO NOTHING", m.ID, m.Edition).Error }`},
 		{name: "hook", request: payment + `.Update("paid", true)`,
 			more: `func (*Payment) BeforeUpdate(tx *gorm.DB) error { tx.Statement.SetColumn("version", gorm.Expr("version + 1")); return nil }`},
 		{name: "type of the field", request: `db.Model(&Locked{ID: id}).Update("paid", true)`,

@@ -53,7 +53,7 @@ func exec(query string, args ...any) { db.Exec(query, args...) }`
 		{"other column of any table", `db.Exec("UPDATE " + text + " SET name = '' WHERE id = $1", id)`, "", reused},
 		{"other column in a helper", `run("UPDATE plans SET name = $2 WHERE id = $1", id, text)`, helpers, reused},
 		{"earliest version", `db.Exec("INSERT INTO plans (id, version) VALUES ($1, 0)", id)`, "", reused},
-		{"written back", load + `db.Exec("UPDATE plans SET name = $2, version = $3 WHERE id = $1", id, text, v)`, "", reused},
+		{"written back", load + `db.Exec("UPDATE plans SET name = $2, version = $3 WHERE id = $1", id, text, v)`, "", own},
 		{"delete", `db.Exec("DELETE FROM plans WHERE " + text)`, "", reused},
 		{"routine of another table", "", `const f = "CREATE TABLE teams (version int); CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ UPDATE teams SET version = 1 $$"`, reused},
 

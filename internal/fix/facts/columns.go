@@ -247,7 +247,7 @@ func (w *RowWrite) Rivals() (r Rivals) {
 }
 
 // WritersOf counts the other updates of a column: those in functions that have a message of the given
-// type, and the rest. Two types of message need not count their versions together.
+// type, and the rest, with the inserts of other messages. Two types of message need not count their versions together.
 func (w *RowWrite) WritersOf(column, message string) (same, other int) {
 	hasMessage := func(c ir.Call) bool {
 		s := w.Site.CallAt(c.Node.Pos.Start())
@@ -255,11 +255,11 @@ func (w *RowWrite) WritersOf(column, message string) (same, other int) {
 	}
 	for _, x := range w.others {
 		switch {
-		case x.set(column) == nil:
-		case slices.ContainsFunc(x.chain.Path, hasMessage):
-			same++
-		default:
+		case x.set(column) == nil && x.useOf(column) != storesMessage:
+		case !slices.ContainsFunc(x.chain.Path, hasMessage):
 			other++
+		case x.set(column) != nil:
+			same++
 		}
 	}
 	return same, other

@@ -15,7 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
-	"github.com/deliverylint/deliverylint/internal/program/store"
 )
 
 // This file decides whether all the writers of a version column are known.
@@ -28,8 +27,10 @@ import (
 type columnUse uint8
 
 const (
-	// keepsOrder means that it stores nothing there, or the loaded value, the earliest one or that of a message.
+	// keepsOrder means that it stores nothing there, the earliest value, or that of the row which it has loaded.
 	keepsOrder columnUse = iota
+	// storesMessage means that it stores the value of a message there, whose type [RowWrite.WritersOf] checks.
+	storesMessage
 	// unreadColumns means that some of its columns are not known.
 	unreadColumns
 	// storesOther means that it names the column, and may store a clock, a counter or a user's input.
@@ -48,7 +49,7 @@ func (w *RowWrite) checkWriters(column string, isNew bool) error {
 		switch use := x.useOf(column); {
 		case use == storesOther:
 			return fmt.Errorf("the write at %s may set %s to a value that is not from a message"+looksOutdated, x.place(), column)
-		case use == keepsOrder, isNew, !w.sharesStore(x):
+		case use <= storesMessage, isNew, !w.sharesStore(x):
 		case !x.effect.TableID().Resembles(w.table()) && !x.effect.KnownTable().IsUnknown(): // nothing points to the table or the column
 		case isDeclared && x.effect.KnownTable().IsUnknown():
 		case doubt == nil:
@@ -62,11 +63,29 @@ func (w *RowWrite) checkWriters(column string, isNew bool) error {
 		return doubt
 	}
 	for _, s := range w.q.allStatements() {
-		if !isDeclared && w.LibraryWithoutSQL() == "" && w.q.runsUnreadCode(s.effect) {
+		switch {
+		case isDeclared, w.LibraryWithoutSQL() != "":
+		case w.q.runsUnreadCode(s.effect):
 			return fmt.Errorf("the statement at %s was not fully read and may set %s"+looksOutdated, placeOfCall(s.Call), column)
+		case w.maySetIndirectly(s.effect, column):
+			return fmt.Errorf("the statement at %s may set %s through a join, a view or a partition"+looksOutdated, placeOfCall(s.Call), column)
 		}
 	}
 	return cmp.Or(w.checkModels(column), w.checkStoredCode(column))
+}
+
+// maySetIndirectly reports whether e sets a column of that name in another table, which may stand for that of w.
+func (w *RowWrite) maySetIndirectly(e *ir.Effect, column string) bool {
+	isColumn := func(name string) bool { return sameColumn(name, column) }
+	isOwn := func(table string) bool { return w.table().MayBe(ir.TableNamed(table)) }
+	names, _ := e.Columns()
+	switch {
+	case e.Statement == nil, !isRowWrite(e), mayTarget(e, w.table()), !slices.ContainsFunc(names, isColumn):
+		return false
+	case e.Statement.Verb == sqltext.VerbUpdate && slices.ContainsFunc(e.Statement.Tables, isOwn): // MySQL updates each table of a join
+		return true
+	}
+	return w.Schema() != nil && w.q.Table(e.TableID()) == nil // the migrations define no plain table of that name
 }
 
 // runsUnreadCode reports whether e is a query that may hide a write: its text is not known, or it
@@ -139,13 +158,16 @@ func (x tableWrite) useByStatement(s *sqltext.Statement, valueOf func(sqltext.Co
 			continue
 		case !x.isColumn(c.Name, column), c.From == sqltext.FromNull:
 			continue
-		case c.From == sqltext.FromExcluded, c.From == sqltext.FromColumnRef: // the proposed or the stored value
-			isHarmless = sameColumn(c.Ref, column) && (c.From == sqltext.FromExcluded || s.Verb == sqltext.VerbUpdate)
+		case c.From == sqltext.FromExcluded: // the proposed value
+			isHarmless = sameColumn(c.Ref, column)
 		case c.From == sqltext.FromLiteral:
 			isHarmless = !isAhead(c.Literal)
 		case c.From == sqltext.FromParam && c.Offset == 0:
 			value := valueOf(c)
-			isHarmless = store.IsUnchanged(column, value, x.data) || !x.data.IsSum(value) && x.isHarmless(x.data.Sources(value), x.data.Consts(value))
+			isHarmless = !x.data.IsSum(value) && x.isHarmless(x.data.Sources(value), x.data.Consts(value))
+			if x.data.Sources(value).Has(ir.FromMessage) {
+				use = max(use, storesMessage)
+			}
 		}
 		if !isHarmless {
 			return storesOther
@@ -165,10 +187,15 @@ func (x tableWrite) useByEntity(column string) columnUse {
 	if slices.ContainsFunc(e.Data.Operators, isColumn) && x.set(column) == nil { // under another operator than $set
 		return storesOther
 	}
+	use := keepsOrder
 	fields, rest := x.data.Parts(e.Data.Whole)
 	for _, field := range fields {
-		if isColumn(field.Name) && !field.Unchanged && !x.isHarmless(field.From, field.Consts) {
+		switch {
+		case !isColumn(field.Name), field.Unchanged:
+		case !x.isHarmless(field.From, field.Consts):
 			return storesOther
+		case field.From.Has(ir.FromMessage):
+			use = storesMessage
 		}
 	}
 	switch rest &^= ir.FromConst; {
@@ -177,9 +204,9 @@ func (x tableWrite) useByEntity(column string) columnUse {
 	case rest == 0 && len(fields) == 0 && e.Op == catalog.Update: // the keys of a map are computed
 		return unreadColumns
 	case rest == 0, rest == ir.FromStored: // the other fields are empty, or as they were loaded
-		return keepsOrder
+		return use
 	case x.inHandler && rest&^ir.FromStored == ir.FromMessage:
-		return keepsOrder
+		return storesMessage
 	}
 	return unreadColumns
 }
