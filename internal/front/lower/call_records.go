@@ -100,6 +100,9 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 		label = transient("Redis is used beside another database")
 	}
 	effects := b.redisWrite(op, sent)
+	if len(effects) == 0 && sent.compares() && isOnlyStore { // its key only looks transient
+		return unreadCommand("the result of " + sent.name)
+	}
 	for i := range effects {
 		effects[i].Auxiliary = cmp.Or(label, effects[i].Auxiliary)
 		effects[i].WithMessage = b.commitsWithPublishes(c)
