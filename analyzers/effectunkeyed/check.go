@@ -146,9 +146,18 @@ func (c *checker) checkCommand(chain *paths.Chain) {
 func (c *checker) checkMessageKey(chain *paths.Chain) {
 	x := &call{checker: c, Chain: chain, level: len(chain.Path) - 1}
 	key, path := x.findOption(catalog.MessageKey, c.publishes)
-	if key != nil && !key.ByName && isGenerated(x.Tracer.At(path, key.Value)) && isRedelivered(&chain.Handler) {
+	if key == nil || key.ByName || hasOtherMessageKey(slices.Concat(chain.Path, path), key) {
+		return
+	}
+	if isGenerated(x.Tracer.At(path, key.Value)) && isRedelivered(&chain.Handler) {
 		c.reportPublish(chain, key)
 	}
+}
+
+// hasOtherMessageKey reports whether a function of the calls sets a further key, which may override key or drop the duplicate itself.
+func hasOtherMessageKey(calls []ir.Call, key *ir.RetryOption) bool {
+	isOther := func(o ir.RetryOption) bool { return isMessageKey(o) && o.Pos != key.Pos }
+	return slices.ContainsFunc(calls, func(at ir.Call) bool { return slices.ContainsFunc(at.Func.RetryOptions, isOther) })
 }
 
 func (c *checker) publishes(n *ir.Node) bool {

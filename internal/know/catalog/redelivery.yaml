@@ -99,7 +99,7 @@ neoq:
   after-error: backoff
 redis:
   after-error: backoff
-  message-key: [github.com/hibiken/asynq.TaskID]
+  message-key: [github.com/hibiken/asynq.TaskID, github.com/hibiken/asynq.Unique]
 taskq:
   after-error: backoff
 http:

@@ -3,6 +3,7 @@ package tasks
 
 import (
 	"context"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/hibiken/asynq"
@@ -14,6 +15,8 @@ func Register(mux *asynq.ServeMux) {
 	mux.HandleFunc("option", wrongOption)
 	mux.HandleFunc("helper", wrongHelper)
 	mux.HandleFunc("derived", rightDerived)
+	mux.HandleFunc("unique", rightUnique)
+	mux.HandleFunc("overridden", rightOverridden)
 }
 
 func wrongOption(ctx context.Context, t *asynq.Task) error {
@@ -33,4 +36,18 @@ func rightDerived(_ context.Context, t *asynq.Task) error {
 
 func newTask(id string, body []byte) *asynq.Task {
 	return asynq.NewTask("next", body, asynq.TaskID("next:"+id))
+}
+
+func rightUnique(_ context.Context, t *asynq.Task) error {
+	_, err := client.Enqueue(asynq.NewTask("next", t.Payload()), asynq.TaskID(uuid.NewString()), asynq.Unique(time.Hour))
+	return err
+}
+
+func rightOverridden(_ context.Context, t *asynq.Task) error {
+	return enqueue(t.Payload(), asynq.TaskID(string(t.Payload())))
+}
+
+func enqueue(body []byte, options ...asynq.Option) error {
+	_, err := client.Enqueue(asynq.NewTask("next", body), append([]asynq.Option{asynq.TaskID(uuid.NewString())}, options...)...)
+	return err
 }
