@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/settlement"
@@ -79,7 +80,7 @@ func takesMessage(p *engine.Result, f *ir.Func) bool {
 // fetchesForCaller reports whether f receives a message and returns it, with or without
 // acknowledging it, rather than handling it.
 func (r rule) fetchesForCaller(f *ir.Func) bool {
-	if r.p.Handlers.WrapsReceive(f) {
+	if r.p.Handlers.WrapsReceive(f) || r.receivesOnlyInCallback(f) {
 		return true
 	}
 	h, _ := r.p.Handlers.Root(f.Symbol)
@@ -88,6 +89,15 @@ func (r rule) fetchesForCaller(f *ir.Func) bool {
 	}
 	hasData := len(f.Results) > 0 && f.ErrResult != 0 && f.BoolResult != 0
 	return hasData && len(f.ResultLineage) > 0 && r.tracer.Local(f, f.ResultLineage[0]).Has(ir.FromMessage)
+}
+
+// receivesOnlyInCallback reports whether f merely runs a function of its caller that receives, as when it lends a connection.
+func (r rule) receivesOnlyInCallback(f *ir.Func) bool {
+	receivesItself := func(n *ir.Node) bool {
+		return n.Delivery || n.IsCall() && !n.CallsParameter() && summary.CallReaches(r.p.Summary, n, ir.Receives)
+	}
+	_, isHandler := r.p.Handlers.Root(f.Symbol)
+	return !isHandler && f.Any((*ir.Node).CallsParameter) && !f.Any(receivesItself)
 }
 
 // isOnlyWork reports whether the handler of w checks no other work. Discarding the error of

@@ -139,10 +139,10 @@ func (c *Clicks) take(ctx context.Context) (string, error) {
 	return click, err
 }
 
-// PoppedInCallback is the handler of that element, which does not come again.
-func (c *Clicks) PoppedInCallback(ctx context.Context) error { // verdict at-most-once
+// PoppedInCallback loses the element as Popped does.
+func (c *Clicks) PoppedInCallback(ctx context.Context) error {
 	for {
-		click, err := c.take(ctx)
+		click, err := c.take(ctx) // want auto-ack "before c.keep"
 		if err != nil {
 			return err
 		}
