@@ -61,6 +61,8 @@ type comparison struct {
 	old, now *Flow
 	matching
 	losses []Loss
+	// withOthers pairs old with further new flows, by their index; see [comparison.compareOmitted].
+	withOthers map[int]*comparison
 }
 
 // Losses returns the protections that the change removes. A loss in shared code is listed for each flow.
@@ -77,9 +79,13 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 			losses = append(losses, compareWithCaller(&old[i], now)...)
 		case reflect.DeepEqual(&old[i], &now[j]): // most flows are as they were, and matching their steps is costly
 		case !now[j].isPartOf(&old[i]):
-			c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j])}
+			c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j]), withOthers: map[int]*comparison{}}
 			for step := range c.old.Steps {
-				c.compareStep(&c.old.Steps[step], c.successor(step))
+				if was, is := &c.old.Steps[step], c.successor(step); is == nil && c.now.omits(c.old.callsOf(was)) {
+					c.compareOmitted(step, now)
+				} else {
+					c.compareStep(was, is)
+				}
 			}
 			c.compareMarks()
 			losses = append(losses, c.losses...)
@@ -121,12 +127,6 @@ func compareWithCaller(old *Flow, now []Flow) []Loss {
 }
 
 func (c *comparison) compareStep(was, is *Step) {
-	if is == nil && c.now.omits(c.old.callsOf(was)) { // its function has become shared
-		if was.Role.writes() {
-			c.losses = append(c.losses, Loss{IsUnread: true, Subject: was.String(), Former: c.old.callsOf(was)})
-		}
-		return
-	}
 	c.compareLock(was, is)
 	if is == nil {
 		c.missingOutbox(was)

@@ -44,23 +44,27 @@ func (x *extractor) measure(entries []*ir.Func) {
 	x.footprints = footprints
 }
 
-// isShared reports whether f is large, and is reached on many call paths.
-func (x *extractor) isShared(f *ir.Func) bool {
-	fp := x.footprints[f]
-	return fp.size > limit.SharedFlowSize.Max() && fp.calls > limit.SharedFlowCalls.Max()
+func (x *extractor) isLarge(f *ir.Func) bool {
+	return x.footprints[f].size > limit.SharedFlowSize.Max()
 }
 
-// leavesToOwnFlow reports whether the steps of f, which is called through callers, belong to the flow
-// of a shared function among those, and not to this one.
-func (b *builder) leavesToOwnFlow(callers []ir.Call, f *ir.Func) bool {
-	if len(callers) == 0 || b.isShared(callers[0].Func) || !b.isShared(f) {
-		return false
-	}
+// isShared reports whether f is large, and is reached on many call paths.
+func (x *extractor) isShared(f *ir.Func) bool {
+	return x.isLarge(f) && x.footprints[f].calls > limit.SharedFlowCalls.Max()
+}
+
+// leavesToOtherFlow reports whether the steps of f, which is called through callers, belong to another flow than this one.
+func (b *builder) leavesToOtherFlow(callers []ir.Call, f *ir.Func) bool {
 	outer := slices.IndexFunc(callers, func(c ir.Call) bool { return b.isShared(c.Func) })
-	if outer < 0 {
+	switch {
+	case len(callers) == 0:
+		return false
+	case outer > 0 && b.isShared(f): // the flow of that caller has them
+		b.ownFlows[callers[outer].Func] = true
+	case b.bound == limit.SmallFlowSize && b.isLarge(f): // the budget is spent; an earlier flow has them, or f starts one
+	default:
 		return false
 	}
-	b.ownFlows[callers[outer].Func] = true
 	if at := b.place(f, ir.Position{}); !slices.Contains(b.flow.Omitted, at) {
 		b.flow.Omitted = append(b.flow.Omitted, at)
 	}
@@ -75,4 +79,28 @@ func (f *Flow) omits(calls []Call) bool {
 	return slices.ContainsFunc(f.Omitted, func(omitted Call) bool {
 		return slices.ContainsFunc(calls, func(c Call) bool { return c.Package == omitted.Package && c.Function == omitted.Function })
 	})
+}
+
+// compareOmitted compares a step that the new flow has come to leave out with its counterpart in another one.
+// As for [compareWithCaller], only its conditions mean the same in both.
+func (c *comparison) compareOmitted(step int, flows []Flow) {
+	was := &c.old.Steps[step]
+	calls := c.old.callsOf(was)
+	leaf := calls[len(calls)-1]
+	isLeaf := func(at Call) bool { return at.Package == leaf.Package && at.Function == leaf.Function }
+	if j := slices.IndexFunc(flows, func(f Flow) bool { return slices.ContainsFunc(f.Calls, isLeaf) }); j >= 0 {
+		other := c.withOthers[j]
+		if other == nil {
+			other = &comparison{old: c.old, now: &flows[j], matching: matchSteps(c.old, &flows[j])}
+			c.withOthers[j] = other
+		}
+		if is := other.successor(step); is != nil && slices.ContainsFunc(other.now.callsOf(is), isLeaf) {
+			other.compareConditions(was, is)
+			c.losses, other.losses = append(c.losses, other.losses...), nil
+			return
+		}
+	}
+	if was.Role.writes() {
+		c.losses = append(c.losses, Loss{IsUnread: true, Subject: was.String(), Former: calls})
+	}
 }

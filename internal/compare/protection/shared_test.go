@@ -44,11 +44,11 @@ func countSteps(flows []protection.Flow) (n int) {
 	return n
 }
 
-// failing returns the subjects of the losses that fail a comparison.
+// failing returns the subjects of the losses that fail a strict comparison.
 func failing(t *testing.T, old, now []protection.Flow) map[string]bool {
 	subjects := map[string]bool{}
 	for _, l := range protection.NewChange(old, now).Losses(t.Context()) {
-		if !l.IsNote && !l.IsUnread {
+		if !l.IsNote {
 			subjects[l.Subject] = true
 		}
 	}
@@ -70,6 +70,9 @@ func TestSharedCodeIsRelatedOnce(t *testing.T) {
 	if gained, lost := failing(t, fewer, old), failing(t, old, fewer); len(gained)+len(lost) > 0 {
 		t.Errorf("an endpoint that makes the code shared, or its removal, loses %v and %v", gained, lost)
 	}
+	if got := failing(t, fewer, product(t, endpoints, actions, true, "actions7")); len(got) != 1 || !got["the update of actions7"] {
+		t.Errorf("a change that makes the code shared and drops a condition in it: got the losses %v", got)
+	}
 }
 
 func TestLargeFlowsShareBudget(t *testing.T) {
@@ -79,13 +82,10 @@ func TestLargeFlowsShareBudget(t *testing.T) {
 	if got, most := countSteps(flows), limit.LargeFlowSteps.Max()+limit.FlowSize.Max(); got > most {
 		t.Errorf("the flows have %d steps, want at most %d", got, most)
 	}
-	covered := 0
-	for _, f := range flows {
-		if strings.Contains(f.Entry, "Endpoint") || f.Abandoned.Line > 0 {
-			covered++
+	for _, endpoint := range []int{0, endpoints - 1} { // one of them comes after the budget is spent
+		table := fmt.Sprint("things", endpoint)
+		if got := failing(t, flows, product(t, endpoints, actions, false, table)); len(got) != 1 || !got["the update of "+table] {
+			t.Errorf("without the condition on %s: got the losses %v", table, got)
 		}
-	}
-	if covered != endpoints {
-		t.Errorf("%d of %d endpoints are either related or named as abandoned", covered, endpoints)
 	}
 }
