@@ -3,6 +3,7 @@ package runner
 import (
 	"errors"
 	"go/token"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -75,7 +76,7 @@ func (j job) affected(res *load.Result) map[string]bool {
 		return nil
 	}
 	var changed []string
-	isOwn := map[string]bool{}
+	isOwn, graph := map[string]bool{}, maps.Clone(res.Imports)
 	for _, p := range res.Packages {
 		if !p.IsOwn() {
 			continue
@@ -88,9 +89,12 @@ func (j job) affected(res *load.Result) map[string]bool {
 			changed = append(changed, p.Path)
 		}
 		isOwn[p.Path] = true
+		if p.ForTest != "" { // with -test, the imports of a test count too
+			graph[p.Path] = slices.Concat(graph[p.Path], p.Imports)
+		}
 	}
 	out := map[string]bool{}
-	for _, path := range slices.Concat(res.Imports.Below(changed...), res.Imports.Above(changed...)) {
+	for _, path := range slices.Concat(graph.Below(changed...), graph.Above(changed...)) {
 		if isOwn[path] {
 			out[path] = true
 		}
