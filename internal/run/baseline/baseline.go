@@ -26,6 +26,9 @@ const (
 	Accepted State = "accepted"
 )
 
+// WithheldReason is the reason of an entry that was added while its finding was withheld. Release 0.13 added none.
+const WithheldReason = "withheld as doubtful"
+
 // Entry is a known finding.
 type Entry struct {
 	Rule        string `yaml:"rule"`
@@ -118,6 +121,9 @@ func (f *File) With(list []finding.Finding) *File {
 			continue
 		}
 		e := Entry{Rule: one.Name(), Package: one.Package, Function: one.Function, Fingerprint: one.Fingerprint, State: Todo}
+		if finding.IsWithheld(one) {
+			e.Reason = WithheldReason
+		}
 		if one.InHelper != nil {
 			if old, ok := known[one.InHelper.Fingerprint]; ok {
 				e.State, e.Reason, e.comments = old.State, old.Reason, old.comments

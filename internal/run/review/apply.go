@@ -155,21 +155,33 @@ func (r *Run) subjectsOf(key answers.Key) []*subject {
 }
 
 // number gives an index to each of the sites of one key that have the same effects, in source order.
-// Release 0.13 did not count the sites of withheld guesses. If the answers fit more of the other sites in
-// that way, they are of that release, and those sites come last.
+// Release 0.13 did not count some of them. If the answers fit more of the other sites in that way, they
+// are of that release, and those sites come last.
 func (r *Run) number(key answers.Key, list []*subject) {
-	isWithheld := func(s *subject) bool { return s.finding != nil && s.finding.IsWithheldGuess() }
 	numberInOrder := func(list []*subject) (answered int) {
 		for i, s := range list {
 			s.entry.Index = slicex.Count(list[:i], func(earlier *subject) bool { return slices.Equal(earlier.entry.Effects, s.entry.Effects) })
-			answered += ir.Btoi(!isWithheld(s) && slices.ContainsFunc(r.given[key], s.entry.SameSite))
+			answered += ir.Btoi(!r.hadOtherEffects(s) && slices.ContainsFunc(r.given[key], s.entry.SameSite))
 		}
 		return answered
 	}
-	withheldLast := slices.SortedStableFunc(slices.Values(list), func(a, b *subject) int { return ir.Btoi(isWithheld(a)) - ir.Btoi(isWithheld(b)) })
-	if former, present := numberInOrder(withheldLast), numberInOrder(list); former > present {
-		numberInOrder(withheldLast)
+	countedFirst := slices.SortedStableFunc(slices.Values(list), func(a, b *subject) int {
+		return ir.Btoi(r.hadOtherEffects(a)) - ir.Btoi(r.hadOtherEffects(b))
+	})
+	if former, present := numberInOrder(countedFirst), numberInOrder(list); former > present {
+		numberInOrder(countedFirst)
 	}
+}
+
+// hadOtherEffects reports whether release 0.13 described s otherwise. The site of a withheld guess
+// was unknown there, and its effects included that of the guess.
+func (r *Run) hadOtherEffects(s *subject) bool {
+	if s.finding == nil || !s.finding.IsWithheldGuess() {
+		return false
+	}
+	former := s.Result
+	former.Verdict, former.Reasons = verdict.Unknown, []verdict.Reason{s.finding.Doubt.Reason}
+	return !slices.Equal(r.code().describe(&former, s.ops).Effects, s.entry.Effects)
 }
 
 // match pairs the sites of one key with their answers. An answer whose site no longer

@@ -61,7 +61,9 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 // have only the first numbers, and leave a later finding that it reported without one.
 func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) bool) {
 	entryOf := func(f finding.Finding) int {
-		return slices.IndexFunc(file.Entries, func(e baseline.Entry) bool { return e.Fingerprint == f.Fingerprint && isSeen(e) })
+		return slices.IndexFunc(file.Entries, func(e baseline.Entry) bool {
+			return e.Fingerprint == f.Fingerprint && isSeen(e) && e.Reason != baseline.WithheldReason
+		})
 	}
 	hasEntry := func(f finding.Finding) bool { return entryOf(f) >= 0 }
 	for _, all := range slicex.Group(res.Findings, func(f finding.Finding) finding.Identity { return f.Identity() }) {
