@@ -68,6 +68,18 @@ A bug that the change adds there is not reported, so review the file yourself.
 It is not a finding, and fails the run only with -strict.
 `
 
+// sizePage explains the note about a module that has become large or small.
+const sizePage = `deliverylint/size
+
+Says that a change takes a module across the limit of 40,000 lines. A large module
+withholds its doubtful findings: those that rest on a guess from a name, or on a
+possible callee. To decide that at any size, and end this note, add one of these
+to the settings:
+
+    doubtful: show
+    doubtful: withhold
+`
+
 func runExplain(_ context.Context, env Env, args []string) (int, error) {
 	set := flag.NewFlagSet("deliverylint explain", flag.ContinueOnError)
 	full := set.Bool("full", false, "")
@@ -94,8 +106,11 @@ func runExplain(_ context.Context, env Env, args []string) (int, error) {
 
 // explanation returns the text for a rule, a rule/category pair or a reason code.
 func explanation(name string, full bool) (string, error) {
-	if name == report.NotComparedName {
+	switch name {
+	case report.NotComparedName:
 		return notComparedPage, nil
+	case finding.SizeName:
+		return sizePage, nil
 	}
 	rules := analyzers.All()
 	if err := settings.CheckName(rules, name); err != nil {

@@ -282,7 +282,10 @@ const (
 )
 
 // SizeCategory names the note that a change has taken a module across the limit of its size.
-const SizeCategory = "size"
+const (
+	SizeCategory = "size"
+	SizeName     = DirectiveRule + "/" + SizeCategory
+)
 
 // BaselineCategory names the findings about entries of a baseline that nothing is
 // found of any more.

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -29,8 +30,8 @@ func (c *comparison) crossings(cfg Config, cat *catalog.Catalog) (notes []findin
 			continue
 		}
 		const (
-			grown  = "the change makes the module large (%d lines, over %d), so its doubtful findings are now withheld; `doubtful: show` in the settings keeps them"
-			shrunk = "the module is no longer large (%d lines, not over %d), so its doubtful findings are now shown; `doubtful: withhold` in the settings hides them"
+			grown  = "the change makes the module large (%s, over %d), so its doubtful findings are now withheld; `doubtful: show` in the settings keeps them"
+			shrunk = "the module is no longer large (%s, not over %d), so its doubtful findings are now shown; `doubtful: withhold` in the settings hides them"
 		)
 		format := shrunk
 		if size.IsLarge() {
@@ -39,9 +40,9 @@ func (c *comparison) crossings(cfg Config, cat *catalog.Catalog) (notes []findin
 		pos := token.Position{Filename: goMod, Line: 1, Column: 1}
 		notes = append(notes, finding.Finding{
 			Rule: finding.DirectiveRule, Category: finding.SizeCategory, Tier: finding.Warning, Evidence: finding.Proven,
-			Pos: pos, End: pos, Package: ModulePath(root), Message: fmt.Sprintf(format, size, repo.LargeLines),
+			Pos: pos, End: pos, Package: ModulePath(root), Message: fmt.Sprintf(format, phrase.Count(int(size), "line"), repo.LargeLines),
 			NoFix: &finding.NoFix{Reason: "-fix does not edit the settings", Next: hint.Say("set doubtful in the settings, or accept the default")},
-			Group: finding.Group{Kind: finding.ByRepair, Subject: "choose what is shown", Problem: finding.DirectiveRule + "/" + finding.SizeCategory},
+			Group: finding.Group{Kind: finding.ByRepair, Subject: "choose what is shown", Problem: finding.SizeName},
 		})
 	}
 	finding.Fingerprint(notes)

@@ -105,7 +105,7 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		filtered.Gaps = changedGaps(changed, filtered.Gaps)
 		filtered.Unchanged += before - len(filtered.Findings)
 	}
-	filtered.withhold()
+	filtered.withhold(cfg)
 	filtered.Findings = append(filtered.Findings, stale...)
 	finding.Sort(filtered.Findings)
 	filtered.Unreached = filtered.unreached()

@@ -57,12 +57,15 @@ func (a *Analysis) withhold() *Analysis {
 
 // withhold moves the withheld findings that the filters have left to res.Withheld. In a comparison
 // they are new, and so become notes.
-func (res *Result) withhold() {
+func (res *Result) withhold(cfg Config) {
 	res.Findings, res.Withheld = partition(res.Findings)
 	if len(res.Withheld) == 0 {
 		return
 	}
 	res.Sites = withUnknownSites(res.Sites, res.Findings, res.Withheld)
+	if cfg.ErrorsOnly { // showing them would not add these
+		res.Withheld = slices.DeleteFunc(res.Withheld, func(f finding.Finding) bool { return f.Tier != finding.Error })
+	}
 	res.Gaps = slices.Concat(res.Gaps, gaps.OfGuesses(res.Withheld))
 	gaps.Sort(res.Gaps)
 	res.Withheld = FoldHelpers(res.Withheld)
