@@ -182,7 +182,11 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 		return
 	}
 	s.frame.counted &^= bit
-	if side := a.onlySideToSubject(s, index); side >= 0 {
+	side := a.onlySideToSubject(s, index)
+	if side < 0 && a.run.EntersLoops && s.struck {
+		side = a.sideToFirstRound(s, index)
+	}
+	if side >= 0 {
 		a.assume(s, index, in.Args[0], side == 0)
 		a.jump(s, index, succs[side])
 		return

@@ -183,6 +183,23 @@ func (fn *function) countedLoop(index int) uint8 {
 	return 1 << fn.loopLevel(index)
 }
 
+// sideToFirstRound returns the side of a block's branch that starts a counted loop, or -1 if the branch does not decide that.
+func (a *activation) sideToFirstRound(s *state, index int) int {
+	succs := a.blocks[index].succs
+	if a.isLoopCondition(index) && a.countedLoop(index) != 0 && s.frame.turns[a.loopLevel(index)] == 0 {
+		return slices.IndexFunc(succs, func(to int) bool { return cfg.InLoop(a.Func, to, index) })
+	}
+	// A range over an integer has its test at the end of each round, and a copy of it before the loop.
+	head := succs[0]
+	endsRound := func(from int) bool {
+		return cfg.InLoop(a.Func, from, head) && slices.Equal(a.blocks[from].succs, succs)
+	}
+	if !cfg.InLoop(a.Func, index, head) && slices.ContainsFunc(a.Blocks[head].Preds, endsRound) {
+		return 0
+	}
+	return -1
+}
+
 // isLoopVariable reports whether the instruction at is a number or a pointer that changes from one round
 // of a loop to the next, or tells whether a range has another element.
 func (fn *function) isLoopVariable(at, head int) bool {

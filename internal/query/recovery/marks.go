@@ -92,7 +92,9 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 // mayMarkUnsent reports whether a mark of send also follows a path that sends nothing:
 //
 //	if connected { err = publish(row) }; if err == nil { markSent(row) }
-func (s *Steps) mayMarkUnsent(send Query) bool {
+//
+// If entersLoops is set, a path does not count that skips a whole loop, such as that of the attempts.
+func (s *Steps) mayMarkUnsent(send Query, entersLoops bool) bool {
 	read := s.Reads[0]
 	var marks []Statement
 	for _, m := range s.completions(send) {
@@ -119,7 +121,7 @@ func (s *Steps) mayMarkUnsent(send Query) bool {
 		})
 	}
 	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, isSend[e.Node] || isMark(e) }
-	question := outcome.Question{Path: read.Path, Outcome: outcome.Succeeds, Watch: watch, Watched: watched}
+	question := outcome.Question{Path: read.Path, Outcome: outcome.Succeeds, Watch: watch, Watched: watched, EntersLoops: entersLoops}
 	after := s.index.prog.Outcomes.Ask(question)
 	endsAtMark := func(e outcome.Ending) bool { return e.How == outcome.Stops && isMark(e.At) }
 	return slices.ContainsFunc(after.Endings(), endsAtMark) || after.IsComplete() && after.MayEndOtherwise(endsAtMark)

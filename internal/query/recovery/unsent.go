@@ -60,7 +60,7 @@ func (s *Steps) faultsAfter(send Query, mark Statement) FaultSet {
 		if s.mayMarkOthers(mark) {
 			faults.Add(MarksGroup)
 		}
-		if s.mayMarkUnsent(send) {
+		if s.mayMarkUnsent(send, false) {
 			faults.Add(MayMarkUnsent)
 		}
 		if s.afterFailure(send, mark) != outcome.Never {
