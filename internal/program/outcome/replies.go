@@ -103,6 +103,8 @@ func replyError(outcome Outcome) *value {
 		return faultOf(serverOutage)
 	case failsPlainly:
 		return faultOf(plainOutage)
+	case failsUnnamed:
+		return faultOf(unnamed)
 	case Conflicts:
 		return faultOf(conflict)
 	case NotFound:

@@ -47,6 +47,8 @@ const (
 	failsInServer
 	// failsPlainly stands for Fails in a reply if the [ErrorKind] is PlainOutage.
 	failsPlainly
+	// failsUnnamed stands for Fails in a reply if the [ErrorKind] is UnnamedError.
+	failsUnnamed
 )
 
 // An ErrorKind says with which errors a subject fails.
@@ -66,6 +68,9 @@ const (
 	ServerOutage
 	// PlainOutage is like Outage, but has only a message or code that is known to stand for one.
 	PlainOutage
+	// UnnamedError is a server's error that equals no sentinel, code or message. A test that it leaves
+	// open is one that the evaluator cannot decide for any error.
+	UnnamedError
 )
 
 // subjectReply returns the reply of a subject that has the outcome o, with the kind of error that r asks about.
@@ -79,6 +84,8 @@ func (r *run) subjectReply(o Outcome) *value {
 		return replyOf(failsInServer)
 	case o == Fails && r.Error == PlainOutage:
 		return replyOf(failsPlainly)
+	case o == Fails && r.Error == UnnamedError:
+		return replyOf(failsUnnamed)
 	}
 	return replyOf(o)
 }

@@ -11,7 +11,8 @@ import (
 //
 //	if err != nil && !errors.Is(err, context.DeadlineExceeded) { m.Nak(); return }; m.Ack()
 //
-// It is Never for a test that only picks out invalid messages, since no outage passes that.
+// It is Never for a test that only picks out invalid messages, since no outage passes that, and Unknown
+// for a test that the evaluator cannot decide.
 func (c *Evaluator) DropsInOutage(path []ir.Call) outcome.Answer {
 	clear(c.steps) // the answer must not depend on how much earlier questions have cost
 	discards := func(s Settlement) bool { return s.discardsSome && !c.recovery.KeepsRejected(path[0].Func).IsValid() }
@@ -21,6 +22,11 @@ func (c *Evaluator) DropsInOutage(path []ir.Call) outcome.Answer {
 	}
 	switch {
 	case s.isExamined && discards(s):
+		// An error that passes no test must be settled in a definite way. Otherwise the test itself was not
+		// understood, as with a list of errors in a variable.
+		if c.Evaluate(Scenario{Path: c.FromSettler(path), Outcome: outcome.Fails, Error: outcome.UnnamedError}).discardsSome {
+			return outcome.Unknown
+		}
 		return outcome.Sometimes
 	case s.Lost == outcome.Never:
 		return outcome.Never
