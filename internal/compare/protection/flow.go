@@ -146,6 +146,8 @@ type Outcomes struct {
 	IsForwarded bool
 	// IsDiscarded reports whether its failure always makes the handler tell the broker to give up the message.
 	IsDiscarded bool
+	// IsArchived reports whether the library then keeps the message, so that it can be run again by hand.
+	IsArchived bool
 	// InOutage says what a handler does with its message if the step meets an outage.
 	InOutage outageFate
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.

@@ -31,12 +31,13 @@ var outageFates = [...]outageFate{
 	outcome.Never: alwaysKept, outcome.Unknown: mayBeLost, outcome.Sometimes: sometimesLost, outcome.Always: alwaysLost,
 }
 
-// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, InOutage and Unaware, once the sequels and flaws of o are set.
+// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, IsArchived, InOutage and Unaware, once the sequels and flaws of o are set.
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
 	if withholdsAck || b.isAckedByDefault(o) || o.mayForwardRequest() {
 		isKept, isDiscarded := b.afterFailure(o.path)
 		o.IsKept, o.IsDiscarded = isKept && o.InSettlement == "", isDiscarded
+		o.IsArchived = isDiscarded && b.archivesAfterFailure(b.fromHandler(o.path))
 	}
 	if path := b.fromHandler(o.path); o.Handled && o.Role != reject && path != nil {
 		o.InOutage = outageFates[b.messages.DropsInOutage(path)]
@@ -92,6 +93,13 @@ func (x *extractor) afterFailure(path []ir.Call) (isKept, isDiscarded bool) {
 	return false, false
 }
 
+// archivesAfterFailure reports whether the handler that starts path gives up a task in Redis by the error
+// that it returns. That is asynq.SkipRetry, which moves the task to the archive of its queue.
+func (x *extractor) archivesAfterFailure(path []ir.Call) bool {
+	h, _ := x.Handlers.HandlerFor(path[0].Func.Symbol)
+	return h.Broker == "redis" && !x.messages.Of(paths.Witness{Path: path}, outcome.Fails).Rejected
+}
+
 // isAckedByDefault reports whether o is work of a webhook that states only its failures. No step
 // stands for the status 200 that the server sends otherwise.
 func (b *builder) isAckedByDefault(o *occurrence) bool {
@@ -141,6 +149,8 @@ func (c *comparison) compareRetries(was, is *Step) {
 	}
 	l := Loss{Rule: rulename.EarlyAck, Before: fmt.Sprintf("a failure of %s kept the message", is), Harm: "its work is never done"}
 	switch limit := c.now.OneDelivery; {
+	case is.IsArchived: // like a dead letter
+		l.After, l.Harm, l.IsNote = "it is archived", "its work waits until the task is run by hand", true
 	case is.IsDiscarded:
 		l.After = "it is discarded"
 		for _, i := range is.Rejections {
