@@ -36,6 +36,12 @@ func (res *Result) addGone(c *comparison, pairs match.Pairing) {
 			continue
 		}
 		fate = res.correctFate(base, &f, &sites[i], fate)
+		if fate.Code == verdict.Unreachable && len(c.baseProblems) > 0 { // such a base cannot tell dead code
+			if !slices.Contains(c.required, f.Fingerprint) {
+				continue
+			}
+			fate.Evidence = "no program runs the code"
+		}
 		switch {
 		case fate.Status != match.Repaired:
 		case f.Rule == rulename.EarlyAck:
