@@ -26,7 +26,7 @@ func (ch *Change) LostAlready(pos token.Position) (found bool) {
 				return false
 			case old[i].Steps[steps().backward[k]].InOutage == alwaysLost:
 				found = true
-			case old[i].Steps[steps().backward[k]].InOutage < s.InOutage:
+			case s.InOutage.isWorseThan(old[i].Steps[steps().backward[k]].InOutage):
 				return false
 			}
 		}

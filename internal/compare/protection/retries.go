@@ -27,6 +27,12 @@ const (
 	alwaysLost
 )
 
+// isWorseThan reports whether f shows a loss that old does not. An evaluation that ran out of steps may
+// hide one on some paths, so a change in the length of a handler must not decide.
+func (f outageFate) isWorseThan(old outageFate) bool {
+	return f > old && (old != mayBeLost || f == alwaysLost)
+}
+
 var outageFates = [...]outageFate{
 	outcome.Never: alwaysKept, outcome.Unknown: mayBeLost, outcome.Sometimes: sometimesLost, outcome.Always: alwaysLost,
 }
