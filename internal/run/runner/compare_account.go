@@ -185,10 +185,8 @@ func (a accountant) whyNotCompared(file string) string {
 			return "the module could not be analyzed in full"
 		}
 	}
-	for _, p := range a.baseProblems {
-		if p.mayAffect(a.cfg, file) {
-			return "the base could not be analyzed in full: " + p.describe(a.cfg)
-		}
+	if problems := a.baseProblemsOf(a.cfg, file); len(problems) > 0 {
+		return "the base could not be analyzed in full: " + problems[0].describe(a.cfg)
 	}
 	if !isGoFile(file) {
 		return a.whySQLNotCompared(file)
