@@ -15,6 +15,8 @@ type Flaws struct {
 	// Gate describes an earlier write that makes a redelivery skip the step, and that commits
 	// separately from the step. It is "" if there is none.
 	Gate string
+	// RetriesRejected reports whether a message that the condition of a write rejects is always delivered again.
+	RetriesRejected bool
 	// HasFixedBody reports whether a publish has an empty or constant body.
 	HasFixedBody bool
 
@@ -30,7 +32,7 @@ func (b *builder) setFlaws(o *occurrence) {
 	isHandlerWork := o.Handled && !o.Auxiliary && o.Role.isEffect()
 	if isHandlerWork {
 		o.InSettlement = cmp.Or(b.flawInSettlement(o), b.flawInCommit(o))
-		o.Gate = b.gateOf(o)
+		o.Gate, o.RetriesRejected = b.gateOf(o), b.retriesRejected(o)
 	}
 	o.HasFixedBody = o.Role == publish && hasFixedBody(o.path)
 	if o.effect != nil { // a database statement

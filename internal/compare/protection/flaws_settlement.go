@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file finds mistakes in how a handler settles a message, that is, how it acknowledges or
@@ -63,6 +64,32 @@ func (b *builder) flawInSettlement(o *occurrence) string {
 		return fmt.Sprintf("the delivery may be rejected for good when %s fails", o)
 	case len(o.Rejections) == 0 && b.goesOnAfterFailure(o.path[ackLevel:]):
 		return fmt.Sprintf("the delivery is neither rejected nor acknowledged when %s fails", o)
+	}
+	return ""
+}
+
+// retriesRejected computes [Flaws.RetriesRejected]. A write that compares a column with a variable for
+// equality may be an optimistic lock, which is meant to be tried again.
+func (b *builder) retriesRejected(o *occurrence) bool {
+	maySwap := func(k Condition) bool { return o.rejectsBy(k) && k.Op == "=" && k.Literal == "" }
+	if o.Role != change || !slices.ContainsFunc(o.Conditions, o.rejectsBy) || slices.ContainsFunc(o.Conditions, maySwap) {
+		return false
+	}
+	path := b.fromHandler(o.path)
+	if given, certain := duplicateOutcome(o); path != nil && certain && given != outcome.Conflicts {
+		s := b.messages.Of(paths.Witness{Path: path}, given)
+		return s.Acked == outcome.Never && s.AsksAgain
+	}
+	return false
+}
+
+// RetriedRejection describes a conditional write at pos whose late message is never acknowledged, or returns "".
+// An earlier test of the stored row may acknowledge it in the next delivery.
+func RetriedRejection(flows []Flow, pos token.Position) string {
+	for _, l := range stepsAt(flows, pos) {
+		if l.step.RetriesRejected && len(l.step.Guards) == 0 {
+			return fmt.Sprintf("a message that %s rejects is not acknowledged, so it is delivered again", l.step)
+		}
 	}
 	return ""
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"go/token"
 	"slices"
 
@@ -98,7 +99,7 @@ func (res *Result) doubtGuard(base *revision, old *verdict.Result, reason verdic
 		}
 	}
 	if old.Rule == rulename.AssignState {
-		if why := protection.UnversionedEnd(flows, pos); why != "" {
+		if why := cmp.Or(protection.UnversionedEnd(flows, pos), protection.RetriedRejection(flows, pos)); why != "" {
 			return why
 		}
 	}
