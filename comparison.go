@@ -87,6 +87,8 @@ type RemainingFinding struct {
 	Function, Message string
 	// Obligation is what the code has yet to show.
 	Obligation string
+	// Edited reports whether the change edits the finding's own steps, and not only the code around them.
+	Edited bool
 }
 
 // Name returns rule/category.
@@ -95,6 +97,6 @@ func (r RemainingFinding) Name() string { return r.Rule + "/" + r.Category }
 func newRemaining(r runner.Remaining) RemainingFinding {
 	return RemainingFinding{
 		Fingerprint: r.Fingerprint, Rule: r.Rule, Category: r.Category, Pos: r.Pos, Function: r.Function, Message: r.Message,
-		Obligation: obligation.Unmet(r.Rule, r.Category),
+		Obligation: obligation.Unmet(r.Rule, r.Category), Edited: r.IsEdited,
 	}
 }

@@ -54,7 +54,7 @@ func (g githubWriter) log(w io.Writer, r *deliverylint.Report) {
 		file, text := t.opts.Paths.Show(list[0].Pos.Filename), t.render(&deliverylint.Report{Findings: list})
 		fmt.Fprintf(w, "::group::%s (%d)\n%s::endgroup::\n", escapeData(file), len(list), harmless(text))
 	}
-	fmt.Fprint(w, harmless(t.render(&deliverylint.Report{Notes: r.Notes, Gone: r.Gone, Remaining: r.Remaining, Comparison: r.Comparison})))
+	fmt.Fprint(w, harmless(t.render(&deliverylint.Report{Notes: r.Notes, Gone: r.Gone, Remaining: r.Remaining, Unrepaired: r.Unrepaired, Comparison: r.Comparison})))
 }
 
 // compilerPosition matches what the problem matcher of actions/setup-go takes for a compile error.

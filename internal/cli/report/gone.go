@@ -28,9 +28,13 @@ func remarks(r *deliverylint.Report) []remark {
 		list = append(list, remark{pos: f.Pos, label: "note", message: f.Message, rule: f.Name(), steps: f.Flow, urgent: true})
 	}
 	for _, f := range r.Remaining {
+		isRequired := slices.Contains(r.Unrepaired, f.Fingerprint)
+		if !f.Edited && !isRequired { // the summary counts it
+			continue
+		}
 		list = append(list, remark{
 			pos: f.Pos, label: "still reported", message: f.Message + "; a repair must ensure that " + f.Obligation, rule: f.Name(),
-			urgent: slices.Contains(r.Unrepaired, f.Fingerprint),
+			urgent: isRequired,
 		})
 	}
 	for _, g := range r.Gone {

@@ -3,6 +3,7 @@ package runner
 import (
 	"errors"
 	"fmt"
+	"go/scanner"
 	"go/token"
 	"path/filepath"
 	"regexp"
@@ -26,6 +27,8 @@ type Remaining struct {
 	Fingerprint                       string
 	Rule, Category, Function, Message string
 	Pos                               token.Position
+	// IsEdited reports whether the change edits the finding's own steps, and not only the code around them.
+	IsEdited bool
 }
 
 // addRemaining lists the findings of the base that survive although their code was edited, or their repair is required.
@@ -39,19 +42,20 @@ func (res *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing, 
 			continue
 		}
 		was, is, fingerprint := &oldSites[origin], &sites[i], c.base.Findings[origin].Fingerprint
+		isEdited := was.Category != is.Category || !slices.Equal(was.Footprint.Effects, is.Footprint.Effects) // as by the edit of a constant
+		isEdited = isEdited || diff.editsSteps(&f)
+		mayAddKey := func() bool { return match.SameHarm(f.Rule, rulename.MissingInbox) && diff.migrates(is.Footprint.Work) }
 		switch {
 		case slices.Contains(c.required, fingerprint):
 		case cfg.ErrorsOnly && f.Tier != finding.Error, finding.IsWithheld(f):
 			continue
 		case len(callers[i]) > 0: // the edit is a further caller, and no repair
 			continue
-		case was.Category != is.Category, !slices.Equal(was.Footprint.Effects, is.Footprint.Effects): // as by the edit of a constant
-		case res.editsPathOf(c.base, &f, is):
-		case match.SameHarm(f.Rule, rulename.MissingInbox) && diff.migrates(is.Footprint.Work): // it may be meant to add a key
+		case isEdited, res.editsPathOf(c.base, &f, is), mayAddKey():
 		default:
 			continue
 		}
-		res.Remaining = append(res.Remaining, Remaining{fingerprint, f.Rule, f.Category, f.Function, f.Message, f.Pos})
+		res.Remaining = append(res.Remaining, Remaining{fingerprint, f.Rule, f.Category, f.Function, f.Message, f.Pos, isEdited})
 		if f.Fingerprint != fingerprint && slices.Contains(c.required, f.Fingerprint) && !slices.Contains(c.required, fingerprint) {
 			// Like findings are numbered, so the second takes the fingerprint of a repaired first one.
 			res.warn(fmt.Sprintf("-require-repaired names another finding than the one at %s:%d, which was %.8s in %s",
@@ -73,6 +77,47 @@ func (res *Result) editsPathOf(base *revision, f *finding.Finding, site *verdict
 			return isAround && (base.Lines.Added(pos.Filename, body) || base.Lines.Removed(pos.Filename, inner))
 		})
 	})
+}
+
+// editsSteps reports whether the change edits the code of the call that f is reported at, or of one of its steps.
+func (d *diffReader) editsSteps(f *finding.Finding) bool {
+	for line := f.Pos.Line; line <= max(f.Pos.Line, f.End.Line); line++ {
+		if d.editsCode(f.Pos.Filename, line) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(f.Flow, func(s finding.Step) bool { return d.editsCode(s.Pos.Filename, s.Pos.Line) })
+}
+
+// editsCode reports whether a line is new, and differs from the lines that it replaces in more than comments and spaces.
+func (d *diffReader) editsCode(file string, line int) bool {
+	isAdded := func(line int) bool { return line > 0 && d.Lines.Added(file, changes.Place{From: line, To: line}) }
+	if !isAdded(line) || line > len(d.read(file)) {
+		return false
+	}
+	first := line // of the hunk
+	for isAdded(first - 1) {
+		first--
+	}
+	code, lastKept := tokensOf(d.read(file)[line-1]), 0
+	for i, old := range strings.Split(string(d.Files[d.Lines.Origin(file)]), "\n") {
+		if kept := d.Lines.Renumber(file, i+1); kept > 0 {
+			lastKept = kept
+		} else if lastKept == first-1 && slices.Equal(tokensOf(old), code) {
+			return false
+		}
+	}
+	return len(code) > 0
+}
+
+// tokensOf returns the tokens of a line of Go, without its comments.
+func tokensOf(line string) (tokens []string) {
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(line)), []byte(line), nil, 0)
+	for _, tok, text := s.Scan(); tok != token.EOF; _, tok, text = s.Scan() {
+		tokens = append(tokens, tok.String()+text)
+	}
+	return tokens
 }
 
 // migrates reports whether a changed statement of a migration names one of the written tables.
