@@ -63,6 +63,7 @@ func (c converter) finding(f finding.Finding) Finding {
 		Accept:    convert(f.Accept, func(a finding.Acceptance) Acceptance { return Acceptance{a.Condition, a.Line, a.Places, a.Findings} }),
 		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: f.Advice(), Suggestion: c.flags.Render(f.Suggest()),
 		FixSetting: (*FixSetting)(f.FixSetting), FixHint: c.fixHint(f.FixHint), FixedWith: f.FixedWith, SharesLine: f.SharesLine,
+		SameEditAs: f.SameEditAs,
 	}
 }
 

@@ -56,6 +56,8 @@ type Finding struct {
 	Fingerprint string
 	// SharesLine reports whether FILE:LINE also names another finding, which the report may omit.
 	SharesLine bool
+	// SameEditAs is, in a note of a comparison, the position of the finding that the same edit has caused.
+	SameEditAs token.Position
 }
 
 // Name returns rule/category, as used in settings and comments.

@@ -32,7 +32,7 @@ const (
 
 // writeEntries prints the groups in their order, with an entry for each group or for each finding.
 func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
-	if t.opts.Full || t.opts.Plans || t.opts.Compared {
+	if t.opts.Full || t.opts.Plans {
 		t.writeEachFinding(w, groups)
 	} else {
 		t.writeGroups(w, groups)

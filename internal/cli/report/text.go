@@ -20,12 +20,16 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 
 func (t textWriter) render(r *deliverylint.Report) string {
 	buf := new(strings.Builder)
-	if t.opts.Context < 0 {
+	rest := *r
+	switch {
+	case t.opts.Context < 0:
 		t.writeLines(buf, r.Findings)
-	} else {
+	case t.opts.Compared && !t.opts.Full && !t.opts.Plans:
+		rest.Notes = t.writeByLine(buf, r)
+	default:
 		t.writeEntries(buf, r.Groups())
 	}
-	t.writeRemarks(buf, remarks(r))
+	t.writeRemarks(buf, remarks(&rest))
 	WriteOmissions(buf, r, t.opts)
 	t.writeVerdicts(buf, r.Sites)
 	t.writeErrors(buf, r.Errors)

@@ -179,6 +179,8 @@ type Finding struct {
 	PlanOnly bool
 	// Undecodable reports whether the message is retried because it cannot be decoded.
 	Undecodable bool
+	// SameEditAs is, in a note, the position of the finding that the same edit has caused.
+	SameEditAs token.Position
 	// Remedy is the repair of a finding whose cause is not at one of its calls, or "".
 	Remedy string
 	// Sender describes who calls the webhook that the finding is in. It is nil outside webhooks.

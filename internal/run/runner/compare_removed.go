@@ -120,6 +120,7 @@ func (res *Result) foldConsequences(cfg Config) {
 				continue
 			}
 			f.Message += fmt.Sprintf(" (same cause as %s:%d)", cfg.show(cause.Filename), cause.Line)
+			f.SameEditAs = cause
 			res.Notes = append(slices.Clip(res.Notes), f)
 		}
 		res.Findings = kept
