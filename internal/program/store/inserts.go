@@ -559,7 +559,6 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 	primary := slices.Compact(slices.Clone(e.Entity.Primary))
 	// The database or a hook fills in a sole primary key, which may be a part of other keys.
 	isGenerated := func(field string) bool { return len(primary) == 1 && primary[0] == field }
-	isSet := func(constant string) bool { return constant != "" && constant != "0" } // such a key is stored as it is
 	for _, field := range key {
 		s, isStored := storedSources(e, field, a)
 		switch {
@@ -574,7 +573,7 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 			return keyMissing
 		case s == ir.FromNondeterministic:
 			return keyFresh
-		case s == 0 && !e.Entity.Put && isGenerated(field) && !slices.ContainsFunc(a.Consts(e.Data.Whole.Field(field)), isSet):
+		case s == 0 && !e.Entity.Put && isGenerated(field):
 			return keyMissing
 		case s == 0 && slices.Contains(e.Entity.Nullable, field) && len(a.Consts(e.Data.Whole.Field(field))) == 0:
 			return keyMissing // null conflicts with nothing
