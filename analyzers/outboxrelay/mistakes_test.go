@@ -314,6 +314,6 @@ func flush() { var rows []row; var ids []string; orm.Where("state = 'new'").Find
 		{skips + `ids = nil; for _, r := range rows { ids = append(ids, r.ID) }; ` + update, unsafe},
 		{skips + upTo, unsafe},
 		{strings.Replace(skips, "continue", "break", 1) + upTo, unknown},
-		{`for len(rows) > 0 { if publish(rows[0]) != nil { continue }; orm.Model(&row{}).Where("id <= ?", rows[0].ID).Update("state", "sent"); rows = rows[1:] }`, unknown},
+		{`_ = ids; for len(rows) > 0 { if publish(rows[0]) != nil { continue }; orm.Model(&row{}).Where("id <= ?", rows[0].ID).Update("state", "sent"); rows = rows[1:] }`, unknown},
 	})
 }

@@ -74,7 +74,7 @@ type Seats struct {
 
 // Book publishes when the one store has committed, or the other has written: in
 // neither is a transaction open, since what one store has begun is not the
-// other's.
+// other's. Both stores write, so that is proven, whereas only one commits.
 func (s *Seats) Book(ctx context.Context, seat string) error {
 	tx, err := s.store.NewTx(ctx)
 	if err != nil {
@@ -84,5 +84,5 @@ func (s *Seats) Book(ctx context.Context, seat string) error {
 	if err := tx.Book(ctx, seat); err != nil {
 		return err
 	}
-	return s.nc.Publish("seats.booked", []byte(seat)) // want after-commit "runs after"
+	return s.nc.Publish("seats.booked", []byte(seat)) // want dual-write "follows tx.Book"
 }
