@@ -84,10 +84,11 @@ func (b *builder) retriesRejected(o *occurrence) bool {
 }
 
 // RetriedRejection describes a conditional write at pos whose late message is never acknowledged, or returns "".
-// An earlier test of the stored row may acknowledge it in the next delivery.
+// A read of the stored row may acknowledge it in the next delivery.
 func RetriedRejection(flows []Flow, pos token.Position) string {
 	for _, l := range stepsAt(flows, pos) {
-		if l.step.RetriesRejected && len(l.step.Guards) == 0 {
+		readsTable := func(s Step) bool { return s.Role == read && (s.Target == l.step.Target || s.Target == "") }
+		if l.step.RetriesRejected && len(l.step.Guards) == 0 && !slices.ContainsFunc(l.flow.Steps, readsTable) {
 			return fmt.Sprintf("a message that %s rejects is not acknowledged, so it is delivered again", l.step)
 		}
 	}

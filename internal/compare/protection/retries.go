@@ -175,15 +175,20 @@ func (c *comparison) compareRetries(was, is *Step) {
 //	if err != nil && !errors.Is(err, context.DeadlineExceeded) { m.Nak(); return } // was err != nil
 func (c *comparison) compareOutages(was, is *Step) {
 	isAboutStep := func(l Loss) bool { return l.Rule == rulename.EarlyAck && slices.Equal(l.Path, c.now.callsOf(is)) }
+	isNewDiscard := func(j int) bool { return c.backward[j] < 0 && !c.now.Steps[j].Requeues }
+	l := Loss{
+		Rule:   rulename.EarlyAck,
+		Before: fmt.Sprintf("a failure of %s kept the message", is), After: "some failures do not",
+		Harm: "an outage may lose it",
+	}
 	switch {
-	case was.InOutage != alwaysKept, is.InOutage != sometimesLost, !c.old.retries(was):
+	case was.InOutage != alwaysKept, !c.old.retries(was):
 	case !is.Role.isEffect(), is.Auxiliary: // the work may be done without it
 	case slices.ContainsFunc(c.losses, isAboutStep):
-	default:
-		c.report(is, Loss{
-			Rule:   rulename.EarlyAck,
-			Before: fmt.Sprintf("a failure of %s kept the message", is), After: "some failures do not",
-			Harm: "an outage may lose it",
-		})
+	case is.InOutage == sometimesLost:
+		c.report(is, l)
+	case is.InOutage == mayBeLost && slices.ContainsFunc(is.Rejections, isNewDiscard): // the test of the error was not understood
+		l.After, l.IsNote = "some failures may not", true
+		c.report(is, l)
 	}
 }

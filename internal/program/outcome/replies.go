@@ -105,6 +105,8 @@ func replyError(outcome Outcome) *value {
 		return faultOf(plainOutage)
 	case failsUnnamed:
 		return faultOf(unnamed)
+	case failsUnnamedInServer:
+		return faultOf(unnamedInServer)
 	case Conflicts:
 		return faultOf(conflict)
 	case NotFound:

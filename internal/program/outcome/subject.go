@@ -47,8 +47,9 @@ const (
 	failsInServer
 	// failsPlainly stands for Fails in a reply if the [ErrorKind] is PlainOutage.
 	failsPlainly
-	// failsUnnamed stands for Fails in a reply if the [ErrorKind] is UnnamedError.
+	// failsUnnamed stands for Fails in a reply if the [ErrorKind] is UnnamedError, and the next for UnnamedServerError.
 	failsUnnamed
+	failsUnnamedInServer
 )
 
 // An ErrorKind says with which errors a subject fails.
@@ -68,9 +69,11 @@ const (
 	ServerOutage
 	// PlainOutage is like Outage, but has only a message or code that is known to stand for one.
 	PlainOutage
-	// UnnamedError is a server's error that equals no sentinel, code or message. A test that it leaves
-	// open is one that the evaluator cannot decide for any error.
+	// UnnamedError equals no sentinel, code or message, and has no type that a test names. A test that
+	// it leaves open is one that the evaluator cannot decide for any error.
 	UnnamedError
+	// UnnamedServerError is like UnnamedError, but has the type of a server's error.
+	UnnamedServerError
 )
 
 // subjectReply returns the reply of a subject that has the outcome o, with the kind of error that r asks about.
@@ -86,6 +89,8 @@ func (r *run) subjectReply(o Outcome) *value {
 		return replyOf(failsPlainly)
 	case o == Fails && r.Error == UnnamedError:
 		return replyOf(failsUnnamed)
+	case o == Fails && r.Error == UnnamedServerError:
+		return replyOf(failsUnnamedInServer)
 	}
 	return replyOf(o)
 }

@@ -22,12 +22,7 @@ func (c *Evaluator) DropsInOutage(path []ir.Call) outcome.Answer {
 	}
 	switch {
 	case s.isExamined && discards(s):
-		// An error that passes no test must be settled in a definite way. Otherwise the test itself was not
-		// understood, as with a list of errors in a variable.
-		if c.Evaluate(Scenario{Path: c.FromSettler(path), Outcome: outcome.Fails, Error: outcome.UnnamedError}).discardsSome {
-			return outcome.Unknown
-		}
-		return outcome.Sometimes
+		return c.discardsOutage(path)
 	case s.Lost == outcome.Never:
 		return outcome.Never
 	case s.IsLoss():
@@ -43,4 +38,19 @@ func (c *Evaluator) DropsInOutage(path []ir.Call) outcome.Answer {
 		return outcome.Sometimes
 	}
 	return outcome.Unknown
+}
+
+// discardsOutage decides for a handler that discards some failures of the last call of path. An error that no
+// test names must be settled in a definite way. Otherwise the test was not understood, as with a list of errors in a variable.
+func (c *Evaluator) discardsOutage(path []ir.Call) outcome.Answer {
+	after := func(kind outcome.ErrorKind) Settlement {
+		return c.Evaluate(Scenario{Path: c.FromSettler(path), Outcome: outcome.Fails, Error: kind})
+	}
+	switch s := after(outcome.UnnamedError); {
+	case s.AlwaysGivesUp: // as for a refused connection, if only some codes of the server are retried
+		return outcome.Sometimes
+	case s.discardsSome, after(outcome.UnnamedServerError).discardsSome:
+		return outcome.Unknown
+	}
+	return outcome.Sometimes
 }
