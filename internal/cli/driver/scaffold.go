@@ -98,11 +98,15 @@ func (o *scaffoldOptions) plan(ctx context.Context, env Env) (*scaffold.Plan, er
 		return o.planWired(ctx, env)
 	}
 	plan, err := scaffold.NewPlan(o.Options)
-	if err == nil && o.Kind == "inbox" && plan.HasCode() {
-		// The inbox does not depend on the module, so it is written even if that does not load.
-		_, _ = o.preview(ctx, plan, rulename.MissingInbox, rulename.CheckThenAct)
+	if err != nil || o.Kind != "inbox" {
+		return plan, err
 	}
-	return plan, err
+	plan.Rules = []string{rulename.MissingInbox, rulename.CheckThenAct}
+	if plan.HasCode() {
+		// The inbox does not depend on the module, so it is written even if that does not load.
+		_, _ = o.preview(ctx, plan)
+	}
+	return plan, nil
 }
 
 func (o *scaffoldOptions) run(ctx context.Context, env Env) error {

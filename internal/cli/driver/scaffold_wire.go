@@ -80,7 +80,8 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 	if len(plan.Files)+len(plan.Edits)+len(plan.Obsolete) == 0 {
 		return plan, nil
 	}
-	after, err := o.preview(ctx, plan, rulename.PublishOutsideTx)
+	plan.Rules = []string{rulename.PublishOutsideTx}
+	after, err := o.preview(ctx, plan)
 	if err == nil && len(after) == 0 && len(warnings) > 0 { // the code has called what is generated only now
 		plan.Notes[slices.Index(plan.Notes, warnings[0])] = "Some code compiles only with the new package. " +
 			"Run the command again to wire it too."
@@ -98,8 +99,9 @@ func (o *scaffoldOptions) moduleConfig(target scaffold.Target) runner.Config {
 }
 
 // preview analyzes the module as plan would leave it, and returns its errors. It starts the notes
-// of plan with how many findings of the rules will have a fix.
-func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan, rules ...string) ([]runner.Problem, error) {
+// of plan with how many findings of its rules will have a fix, and drops the rules that are off.
+func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan) ([]runner.Problem, error) {
+	rules := plan.Rules
 	target, err := scaffold.Locate(o.Dir)
 	if err != nil {
 		return nil, err
@@ -116,10 +118,18 @@ func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan, rule
 		cfg.Overlay[f.Name] = f.Data
 	}
 	var fixable, total int
+	isOn := map[string]bool{}
 	problems, err := runner.Inspect(ctx, cfg, cfg.Dir, func(m *runner.Module) {
 		some, all := m.CountFixable(cfg, rules)
 		fixable, total = fixable+some, total+all
+		for _, rule := range m.Settings.Rules() {
+			isOn[rule.Name] = true
+		}
 	})
+	// -enable would override the settings that turn one of the rules off.
+	if on := slices.DeleteFunc(slices.Clone(rules), func(rule string) bool { return !isOn[rule] }); len(on) > 0 {
+		plan.Rules = on
+	}
 	if total > 0 {
 		note := fmt.Sprintf("With this %s, -fix -unsafe-fixes can fix %d of %d findings of %s.", o.Kind, fixable, total, strings.Join(rules, " and "))
 		showPlans := o.flags.Line(hint.Lint.With("-plan"))

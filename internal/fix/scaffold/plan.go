@@ -51,6 +51,8 @@ type Plan struct {
 	Notes []string
 	// FixesNothing is set if there are findings for the package to repair, and none will have a fix.
 	FixesNothing bool
+	// Rules names the rules whose findings the package repairs. The next steps fix no others.
+	Rules []string
 
 	spec   Spec
 	target Target
@@ -241,6 +243,7 @@ func (p *Plan) migrationStep() string {
 
 // usage returns the steps that put a new package to use.
 func (p *Plan) usage(flags hint.Flags) []string {
+	flags.Enable = p.Rules
 	command := flags.Line(hint.Lint.With("-fix", "-unsafe-fixes").On("./..."))
 	if p.FixesNothing {
 		command = "follow the steps of " + flags.Line(hint.Lint.With("-plan").On("./..."))
