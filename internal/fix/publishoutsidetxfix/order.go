@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"iter"
 	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
@@ -66,10 +67,15 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 		return s != nil && !o.isInPublisher(s)
 	})
 	named := direct[max(i, 0)]
-	if s := o.siteAt(named.Pos); s != nil && s.Call != nil {
+	s := o.siteAt(named.Pos)
+	if s != nil && s.Call != nil {
 		named.Callee = s.CalleeName(facts.SendIn(s.File, s.Call))
 	}
-	return fmt.Errorf("the fix cannot move %s (%s) to the outbox too, so its messages could overtake the stored ones", named.Callee, edit.Place(named.Pos))
+	call := fmt.Sprintf("%s (%s)", named.Callee, job.PlaceInModule(named.Pos))
+	for other, st := range o.storagesOf(s) { // it has a fix of its own, but for another relay
+		return fmt.Errorf("%s %s, so it would get another relay, and the messages of the two could overtake each other", call, o.whyApart(other, st))
+	}
+	return fmt.Errorf("the fix cannot move %s to the outbox too, so its messages could overtake the stored ones", call)
 }
 
 type orderCheck struct {
@@ -107,31 +113,61 @@ func (st storage) holds(s *edit.Site) bool {
 
 // storingFinding returns another finding whose fix stores the messages of s for the same relay, or nil.
 func (o *orderCheck) storingFinding(s *edit.Site) *finding.Finding {
-	if s == nil || o.own.holds(s) {
-		return nil
-	}
-	all := edit.Findings(s.Module)
-	for i := range all {
-		other := &all[i]
-		if other.Rule != o.f.Rule || other.PlanOnly || other.Pos.Filename != s.Name {
-			continue
-		}
-		job := s.Package.Site(other.Pos)
-		if job == nil || job.TopLevel() != s.TopLevel() {
-			continue
-		}
-		key := storageKey{other, facts.Of(s.Package).SupposesStartup()}
-		st := memo.Get(edit.Shared[memo.Map[storageKey, storage]](s.Module), key, func(storageKey) storage {
-			if results, st := fixAlone(s.Package, other); len(fix.Offered(results)) > 0 {
-				return st
-			}
-			return storage{}
-		})
-		if st.outbox == o.own.outbox && st.holds(s) && (st.outbox != generatedOutbox || sharesRoute(o.job, commandOf(job))) {
-			return other
+	for other, st := range o.storagesOf(s) {
+		if o.whyApart(other, st) == "" {
+			return other.Finding
 		}
 	}
 	return nil
+}
+
+// A reportedPublish is a finding with its code.
+type reportedPublish struct {
+	*finding.Finding
+	job *edit.Site
+}
+
+// whyApart returns why the storage st of another finding has another relay than that of o, or "" if they share one.
+func (o *orderCheck) whyApart(other reportedPublish, st storage) string {
+	switch {
+	case st.outbox != o.own.outbox:
+		return "would be stored in another outbox"
+	case st.outbox != generatedOutbox || sharesRoute(o.job, commandOf(other.job)):
+		return ""
+	case o.job.Types != commandOf(other.job).Types:
+		return "is in another package"
+	}
+	return "may use the same publisher, but the fix cannot trace both to one variable or field"
+}
+
+// storagesOf yields the other findings whose fixes, each taken alone, store the messages of s.
+func (o *orderCheck) storagesOf(s *edit.Site) iter.Seq2[reportedPublish, storage] {
+	return func(yield func(reportedPublish, storage) bool) {
+		if s == nil || o.own.holds(s) {
+			return
+		}
+		all := edit.Findings(s.Module)
+		for i := range all {
+			other := &all[i]
+			if other.Rule != o.f.Rule || other.PlanOnly || other.Pos.Filename != s.Name {
+				continue
+			}
+			job := s.Package.Site(other.Pos)
+			if job == nil || job.TopLevel() != s.TopLevel() {
+				continue
+			}
+			key := storageKey{other, facts.Of(s.Package).SupposesStartup()}
+			st := memo.Get(edit.Shared[memo.Map[storageKey, storage]](s.Module), key, func(storageKey) storage {
+				if results, st := fixAlone(s.Package, other); len(fix.Offered(results)) > 0 {
+					return st
+				}
+				return storage{}
+			})
+			if st.holds(s) && !yield(reportedPublish{other, job}, st) {
+				return
+			}
+		}
+	}
 }
 
 // A storageKey keeps the storage of a finding in a dry run apart from its real one.
