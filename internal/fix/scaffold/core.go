@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
 )
 
 // This file relates the core of an outbox, which is what a fix generates, to the whole package.
@@ -60,10 +61,27 @@ func (p *Plan) growCore() error {
 		name := filepath.Join(p.target.Dir, original.Name)
 		old := readText(name)
 		text := strings.TrimPrefix(strings.ReplaceAll(old, "\r\n", "\n"), versionConstraint)
-		if i := slices.IndexFunc(p.Files, func(f File) bool { return f.Name == name }); i >= 0 && text == string(original.Data) {
+		if i := slices.IndexFunc(p.Files, func(f File) bool { return f.Name == name }); i >= 0 && withoutAnnotations(text) == withoutAnnotations(string(original.Data)) {
+			if text != string(original.Data) {
+				p.note("The new " + name + " lacks the annotations that declare -w has added. Run that command again.")
+			}
 			p.Edits = append(p.Edits, atomicfile.File{Name: name, Old: []byte(old), Data: p.Files[i].Data})
 			p.Files = slices.Delete(p.Files, i, i+1)
 		}
 	}
 	return err
+}
+
+// withoutAnnotations returns source without the comments that declare writes, and the empty
+// comment lines that set them off. It keeps those that only a user can have written.
+func withoutAnnotations(source string) string {
+	var kept strings.Builder
+	for line := range strings.Lines(source) {
+		comment := strings.TrimSpace(line)
+		d, flaw, ok := directive.Parse(comment)
+		if isDeclared := ok && flaw == "" && !d.IsHandwritten(); !isDeclared && comment != "//" {
+			kept.WriteString(line)
+		}
+	}
+	return kept.String()
 }
