@@ -93,7 +93,11 @@ func checkAbsolute(relativeColumn string) error {
 	if relativeColumn == "" {
 		return nil
 	}
-	return errors.New("the new value of the column " + relativeColumn + " depends on the stored one, so a guard that skips a late message would lose its change")
+	column := "the column " + relativeColumn
+	if relativeColumn == facts.UnnamedColumn {
+		column = "a column"
+	}
+	return errors.New("the new value of " + column + " depends on the stored one, so a guard that skips a late message would lose its change")
 }
 
 var (

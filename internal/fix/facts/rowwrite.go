@@ -242,6 +242,9 @@ func (w *RowWrite) isOptimisticLock(column string) bool {
 	return w.Optimistic && heuristic.RowVersionColumn.Matches(column)
 }
 
+// UnnamedColumn stands for a column of a row that is written whole.
+const UnnamedColumn = "*"
+
 // RelativeColumn returns a column whose new value may depend on what is stored, or "". A newer
 // message does not make up for such a change.
 func (w *RowWrite) RelativeColumn() string {
@@ -259,7 +262,7 @@ func (w *RowWrite) RelativeColumn() string {
 				}
 			}
 		} else if whole := x.effect.Data.Whole; whole != nil && !w.Optimistic && x.data.HasSum(whole) {
-			return "a column"
+			return UnnamedColumn
 		}
 	}
 	return ""
