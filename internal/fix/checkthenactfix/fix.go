@@ -70,8 +70,8 @@ func checkRejections(p *fix.Package, f *finding.Finding) error {
 // failed message; once it is rolled back, only the consumer's own policy does.
 func checkRetries(claim *edit.Site) (assumptions []string, err error) {
 	if how, unknown := facts.RetriesOf(claim); unknown != nil || how == facts.OnlyDeadLetter {
-		if facts.RetriesWithoutEnd(claim) {
-			return nil, errors.New("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back")
+		if err := facts.CheckRetriesEnd(claim); err != nil {
+			return nil, err
 		}
 		assumptions = append(assumptions, "the consumer limits the redeliveries of a message that always fails")
 	}

@@ -45,21 +45,25 @@ func RetriesOf(s *edit.Site) (how Retries, err error) {
 	return how, err
 }
 
-// RetriesWithoutEnd reports whether the code shows how the messages that reach s are retried, and
-// neither a limit nor a place for one that always fails.
-func RetriesWithoutEnd(s *edit.Site) bool {
+// CheckRetriesEnd fails if the code shows how the messages that reach s are retried, and neither
+// a limit nor a place for one that always fails. It is asked before the claim at s is rolled back.
+func CheckRetriesEnd(s *edit.Site) (err error) {
 	q := Of(s.Package)
 	chains, _ := q.chainsTo(s)
-	return slices.ContainsFunc(chains, func(chain paths.Chain) bool {
+	for _, chain := range chains {
 		policy := q.prog.Recovery.RetryPolicy(chain.Path[0].Func)
 		isUnlimited := policy.Declared && !policy.Limit.IsValid() || catalog.OffsetBrokers.Has(policy.Broker) // which counts no deliveries
 		h := chain.Handler
 		loops := h.Ack == ir.AckReturn && catalog.RedeliveryOf(h.Broker).AfterError == catalog.NoDelay || q.reachable(chain.Path[0].Func.CallSites()).Any(Requeues)
-		if loops && !policy.Limit.IsSafe() { // a dead-letter queue never gets a message that is requeued
-			return true
+		mayLoop := loops && !policy.Limit.IsSafe() // a dead-letter queue never gets a message that is requeued
+		switch {
+		case isUnlimited && (mayLoop || !policy.Counter.IsValid() && !policy.DeadLetter.IsValid()):
+			return errors.New("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back")
+		case mayLoop: // the consumer may be configured elsewhere
+			err = errors.New("the fix cannot see a limit for the consumer's redeliveries, so a message that always fails might never end once its claim is rolled back")
 		}
-		return isUnlimited && !policy.Counter.IsValid() && !policy.DeadLetter.IsValid()
-	})
+	}
+	return err
 }
 
 func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
