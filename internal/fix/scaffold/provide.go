@@ -41,10 +41,13 @@ func Provide(needs Needs, now time.Time) (files []File, steps []hint.Text, err e
 	// A key fails on old duplicates, so it comes last, where it holds up nothing else.
 	columns := slices.DeleteFunc(slices.Clone(needs.Alterations), func(a Alteration) bool { return a.AddsKey })
 	keys := slices.DeleteFunc(slices.Clone(needs.Alterations), func(a Alteration) bool { return !a.AddsKey })
+	whyKey := ", or two deliveries at once can still both apply. Delete duplicate rows first."
+	if slices.ContainsFunc(keys, Alteration.mayBeForPostgres) {
+		whyKey += " PostgreSQL blocks writes while it builds a key, so for a large table add CONCURRENTLY and run it outside a transaction."
+	}
 	err = errors.Join(
 		b.addAlterations(columns, "add_version_columns", " before you deploy, or the repaired writes will fail."),
-		b.addAlterations(keys, "guard_message_writes", ", or two deliveries at once can still both apply. Delete duplicate rows first. "+
-			"PostgreSQL blocks writes while it builds a key, so for a large table add CONCURRENTLY and run it outside a transaction."))
+		b.addAlterations(keys, "guard_message_writes", whyKey))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -183,4 +186,18 @@ func (a Alteration) home() (dir string, isRoot bool, err error) {
 		return dirs[0], false, nil
 	}
 	return root, true, nil
+}
+
+// mayBeForPostgres reports false if the module has only the drivers of other databases.
+func (a Alteration) mayBeForPostgres() bool {
+	root, err := ModuleRoot(a.Dir)
+	if err != nil {
+		return true
+	}
+	m, err := inspect(Target{Root: root})
+	if err != nil {
+		return true
+	}
+	dbs := m.find(dbSignature)
+	return len(dbs) == 0 || dbs["postgres"] != ""
 }

@@ -73,3 +73,17 @@ func TestProvideNamesChecksum(t *testing.T) {
 		}
 	}
 }
+
+func TestProvideAdvisesForOwnDatabase(t *testing.T) {
+	for driver, want := range map[string]bool{"github.com/lib/pq": true, "github.com/go-sql-driver/mysql": false, "modernc.org/sqlite": false} {
+		o := tree{"a.go": importing(driver)}.options(t, Options{})
+		key := Alteration{Dir: o.Dir, Table: "a", Up: "CREATE UNIQUE INDEX b ON a (id)", Down: "DROP INDEX b", AddsKey: true}
+		_, steps, err := Provide(Needs{Alterations: []Alteration{key}}, o.Now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if step := (hint.Flags{}).Render(steps[0]); strings.Contains(step, "CONCURRENTLY") != want {
+			t.Errorf("%s: %s", driver, step)
+		}
+	}
+}
