@@ -22,6 +22,15 @@ func (e *Edits) Safe(message string) []finding.Fix {
 	return nil
 }
 
+// WhyInvalid returns the reason to decline if [Edits.Safe] has returned nil. Edits of a
+// formatted file are formatted with it, so only another file can fail for its layout.
+func (e *Edits) WhyInvalid() string {
+	if e.file.IsFormatted() {
+		return "the fix could not write code that compiles here"
+	}
+	return "the rewritten code would not compile, or would need gofmt, which has not formatted its file"
+}
+
 // Unsafe is like [Edits.Safe] for a fix that is correct only under an assumption.
 func (e *Edits) Unsafe(message, assumption string, more ...string) []finding.Fix {
 	return Assuming(e.Safe(message), append([]string{assumption}, more...)...)

@@ -89,3 +89,13 @@ func BenchmarkFixes(b *testing.B) {
 		})
 	}
 }
+
+func TestWhyInvalidBlamesGofmtOnlyIfUnformatted(t *testing.T) {
+	for source, want := range map[string]bool{"package p\n\nvar a = 1\n": false, "package p\n\nvar a=1\n": true} {
+		p, _ := load(t, map[string]string{"a.go": source})
+		why := p.File(p.Fset.File(p.Files[0].FileStart).Name()).Edits().WhyInvalid()
+		if strings.Contains(why, "gofmt") != want {
+			t.Errorf("%q: %s", source, why)
+		}
+	}
+}

@@ -49,7 +49,7 @@ func (v review) offer(e *edit.Edits, message string) []finding.Fix {
 	if fixes := e.Safe(message); fixes != nil {
 		return edit.Assuming(fixes, v.assumptions...)
 	}
-	return fix.Decline("the rewritten code would not compile or would need reformatting")
+	return fix.Decline(e.WhyInvalid())
 }
 
 // sameDatabase checks that a store, which uses the pool own, can be written through a
