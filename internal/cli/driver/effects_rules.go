@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
@@ -65,7 +66,11 @@ func printSite(w io.Writer, v *view, r verdict.Result) {
 		label += " (suppressed)"
 	}
 	for _, why := range r.Reasons {
-		text := why.String()
+		text, advice := why.String(), why.Advice(r.Rule)
+		if why.Code == verdict.FaultElsewhere { // no argument makes this command judge a second package
+			text = "the publish has a fault outside this package, the only one that effects judges: " + why.Detail
+			advice = "run `" + v.opts.Flags().Line(hint.Lint.With("-unknown").On("./...")) + "`, which reports that fault or says why it does not"
+		}
 		if r.Verdict == verdict.Unsafe {
 			text = fmt.Sprintf("%s (%s/%s)", why.Detail, r.Rule, r.Category)
 		} else if why.Pos.IsValid() {
@@ -75,7 +80,7 @@ func printSite(w io.Writer, v *view, r verdict.Result) {
 		if why.Case != "" {
 			fmt.Fprintf(w, "    case: %s\n", why.Case)
 		}
-		if advice := why.Advice(r.Rule); advice != "" {
+		if advice != "" {
 			fmt.Fprintf(w, "    to resolve: %s\n", report.Printable(advice))
 		}
 	}
