@@ -49,6 +49,18 @@ type handler struct {
 	Does string `json:"does"`
 	// Verdicts counts the sites whose call chains include the handler.
 	Verdicts verdict.Totals `json:"verdicts"`
+	// sites is their text, which sets apart those that a comment or a setting hides.
+	sites string
+}
+
+// describeSites counts sites by their verdicts, and the hidden ones by themselves.
+func describeSites(sites []verdict.Result) string {
+	shown := slices.DeleteFunc(slices.Clone(sites), func(r verdict.Result) bool { return r.Suppressed && r.Verdict != verdict.Safe })
+	text := verdict.Count(shown).String()
+	if hidden := len(sites) - len(shown); hidden > 0 {
+		text += fmt.Sprintf(", %d suppressed", hidden)
+	}
+	return text
 }
 
 const handlersAdvice = `to add a missing handler, put //deliverylint:handler above it
@@ -105,7 +117,7 @@ func (v *view) handlers() []handler {
 			File: v.opts.Paths().Show(f.Pos.File), Line: f.Pos.Line,
 			Function: explain.Title(v.Program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
 			Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.Program.Program, f.Symbol)),
-			Verdicts: verdict.Count(sites[f.Symbol]),
+			Verdicts: verdict.Count(sites[f.Symbol]), sites: describeSites(sites[f.Symbol]),
 		})
 	}
 	return list
@@ -120,7 +132,7 @@ func printHandlers(env Env, list []handler) {
 	fmt.Fprintln(tab, "position\thandler\tbroker\tack mode\ton error\tfound by\teffects\tsites")
 	for _, h := range list {
 		fmt.Fprintf(tab, "%s:%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
-			report.Printable(h.File), h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does), h.Verdicts)
+			report.Printable(h.File), h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does), h.sites)
 	}
 	tab.Flush()
 }
