@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -109,6 +110,11 @@ func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) err
 	}
 	added := len(next.Entries) - (len(old.Entries) - gone)
 	fmt.Fprintf(env.Stderr, "%s: %s (%d new, %d gone)\n", b.file, phrase.Count(len(next.Entries), "finding"), added, gone)
+	for _, kept := range slicex.Group(out.KeptForMissingConfig(b.Config, b.file, next), func(e baseline.Entry) string { return e.Config }) {
+		fmt.Fprintf(env.Stderr, "note: kept %s that this run does not have, recorded with -config %s, which does not exist; "+
+			"if you have renamed that file, correct or delete its config lines in %s, and run again\n",
+			phrase.Count(len(kept), "finding"), report.Printable(kept[0].Config), b.file)
+	}
 	if n := slicex.Count(out.ForBaseline(), finding.IsWithheld); n > 0 && !b.prune {
 		fmt.Fprintf(env.Stderr, "note: that includes %s, which only -doubtful show reports\n", phrase.Count(n, "doubtful finding"))
 	}

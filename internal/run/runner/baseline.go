@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -30,6 +31,19 @@ func (res *Result) UpdateBaseline(cfg Config, file string, old *baseline.File, o
 		}
 	}
 	return next, len(stale)
+}
+
+// KeptForMissingConfig returns the entries of known, the baseline in the named file, that would be
+// stale but for their -config file, which does not exist. It may have been renamed, or be written only in CI.
+func (res *Result) KeptForMissingConfig(cfg Config, file string, known *baseline.File) []baseline.Entry {
+	_, met := known.Split(res.ForBaseline())
+	return known.Stale(met, func(e baseline.Entry) bool {
+		config := filepath.FromSlash(e.Config)
+		if !filepath.IsAbs(config) {
+			config = filepath.Join(filepath.Dir(cfg.Abs(file)), config)
+		}
+		return e.Config != "" && !exists(config) && res.covers(e, e.Config)
+	})
 }
 
 // followMoves returns a copy of a baseline in which the entries of refactored code have their
