@@ -22,8 +22,12 @@ const maxItems = 30
 
 func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	var items []remark
-	for _, f := range r.Findings {
-		items = append(items, remark{pos: f.Pos, label: string(f.Tier), message: withSuggestion(&f), rule: f.Name()})
+	for _, isError := range []bool{true, false} { // errors first, since the list may be cut
+		for _, f := range r.Findings {
+			if (f.Tier == deliverylint.TierError) == isError {
+				items = append(items, remark{pos: f.Pos, label: string(f.Tier), message: withSuggestion(&f), rule: f.Name()})
+			}
+		}
 	}
 	for _, p := range r.Errors {
 		items = append(items, remark{pos: token.Position{Filename: p.File, Line: p.Line}, label: "not checked", message: p.Message})
@@ -80,8 +84,21 @@ func prose(text string) string {
 			return word
 		}
 		parts := punctuated.FindStringSubmatch(word)
-		return parts[1] + CodeSpan(parts[2]) + parts[3]
+		before, code, after := parts[1], parts[2], parts[3]
+		if before != "" && closesFirst(code) { // as in (*T).m
+			before, code = "", before+code
+		}
+		if strings.HasPrefix(after, ")") && strings.Count(code, "(") > strings.Count(code, ")") { // as in f()
+			code, after = code+")", after[1:]
+		}
+		return before + CodeSpan(code) + after
 	})
+}
+
+// closesFirst reports whether the first parenthesis of text is a closing one.
+func closesFirst(text string) bool {
+	i := strings.IndexAny(text, "()")
+	return i >= 0 && text[i] == ')'
 }
 
 // CodeSpan returns a Markdown code span that text cannot end.
