@@ -175,9 +175,9 @@ const (
 
 // Advice that several codes share.
 const (
-	review = "if the code is correct, accept it with `//deliverylint:ignore RULE reason`"
+	review = "if the code is correct, accept it with `//deliverylint:ignore RULE REASON`"
 	rename = "change the name if it is misleading, or " + review
-	notify = "if the message may be lost, add `//deliverylint:notify reason` to the function that publishes it; otherwise use an outbox"
+	notify = "if the message may be lost, add `//deliverylint:notify REASON` to the function that publishes it; otherwise use an outbox"
 )
 
 var codes = [numCodes]struct {
