@@ -216,7 +216,7 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 	if len(closing) > 0 {
 		fmt.Fprintln(env.Stderr, "to close the gaps, answer", strings.Join(closing, ", "))
 	}
-	next := r.again("-fine", "ID", "-reason", "TEXT") + " for yes, -bug ID for no, or -accept ID -reason TEXT"
+	next := r.again("-fine", "ID", "-reason", "TEXT") + " if the code is fine, -bug ID if it is a bug, or -accept ID -reason TEXT to accept the risk"
 	if r.format == "" { // the user may have expected the dialog
 		next = "the dialog needs a terminal, so answer with " + next
 	}
