@@ -188,7 +188,7 @@ func (a Alteration) home() (dir string, isRoot bool, err error) {
 	return root, true, nil
 }
 
-// mayBeForPostgres reports false if the module has only the drivers of other databases.
+// mayBeForPostgres reports false if the module imports only the drivers of other databases.
 func (a Alteration) mayBeForPostgres() bool {
 	root, err := ModuleRoot(a.Dir)
 	if err != nil {
@@ -198,6 +198,6 @@ func (a Alteration) mayBeForPostgres() bool {
 	if err != nil {
 		return true
 	}
-	dbs := m.find(dbSignature)
+	dbs := dbSignature.match(slices.Sorted(maps.Keys(m.imports)))
 	return len(dbs) == 0 || dbs["postgres"] != ""
 }
