@@ -89,7 +89,9 @@ func TestSlowGrowth(t *testing.T) {
 	}
 
 	add("", "Answered")
-	var questions struct{ Questions []struct{ ID, Concern string } }
+	var questions struct {
+		Questions []struct{ ID, Concern string }
+	}
 	if err := json.Unmarshal([]byte(output(t, dir, "review", "-f", "json", "-enable", "publishoutsidetx", "./extra")), &questions); err != nil {
 		t.Fatal(err)
 	}
