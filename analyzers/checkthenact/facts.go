@@ -282,7 +282,7 @@ func (a *assessment) uncommittedMark(s *paths.Candidate) verdict.Reason {
 //
 //	func activate(id string) (*Plan, error) { ...; setActive(id); return load(id) }
 //
-// The first delivery then sees what a redelivery does, unless the helper may succeed with anything but what it has loaded.
+// The first delivery then sees what a redelivery does, unless the helper may also succeed without the data.
 func (c *checker) unchangedAnswer(g *guard.Check) verdict.Reason {
 	helpers := c.guards.Callees(g.Func, g.Node)
 	if g.Form != ir.TestsPresence || len(g.Claims) == 0 || len(helpers) != 1 {
@@ -301,7 +301,7 @@ func (c *checker) unchangedAnswer(g *guard.Check) verdict.Reason {
 		if n.Kind != ir.NodeReturn || cfg.GraphOf(f).OnErrorPath(n) || f.ErrResult >= 0 && cfg.ReturnedError(f, n).Const == ir.Yes {
 			return false
 		}
-		return len(n.Results) == 0 || n.Results[0].Kind != ir.ValueCall
+		return len(n.Results) == 0 || n.Results[0].Kind == ir.ValueNil || n.Results[0].Kind == ir.ValueConst
 	}
 	if !f.Any(reloads) || f.Any(withholds) {
 		return verdict.Reason{}
