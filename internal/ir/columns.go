@@ -70,6 +70,8 @@ type Operands struct {
 	Upserts bool
 	// Limited reports whether a write without SQL text may change only some of the rows that it matches.
 	Limited bool
+	// Order holds the keys by which a read without SQL text sorts its rows. It is nil only if there are none.
+	Order []sqltext.SortKey
 	// Joins reports whether the chain of an ORM may read other rows than those of its model, by a join or a subquery.
 	Joins bool
 	// Unread names a part of the write that was not understood, or is "". Such a write is never safe.

@@ -58,6 +58,7 @@ const (
 	NameLength
 	ExpressionSteps
 	TableElements
+	TableConstants
 
 	// SQL text. The reader has no function in which to record these.
 	SQLNesting
@@ -83,6 +84,7 @@ const (
 	RecursiveCalls
 	CycleCalls
 	FieldSteps
+	OriginRefs
 	NearbyFlows
 
 	// Handler discovery.
@@ -150,6 +152,7 @@ const (
 	OutcomeCallees
 	OutcomeValues
 	OutcomeText
+	OutcomeRows
 
 	// Rules.
 	CheckRoots
@@ -207,6 +210,7 @@ var table = [count]struct {
 	ConstLength:     {"const-length", 80, NarrowsSearch, "bytes in a retained string constant"},
 	NameLength:      {"name-length", 59, NarrowsSearch, "bytes in a string that may name a table or field"},
 	ExpressionSteps: {"expression-steps", 8, NarrowsSearch, "steps in an expression that a message quotes"},
+	TableConstants:  {"table-constants", 200, NarrowsSearch, "constants in a package-level map or list that the evaluator knows"},
 	TableElements:   {"table-elements", 1000, NarrowsSearch, "elements that are read of a global table of numbers"},
 
 	SQLNesting:        {"sql-nesting", 8, NarrowsSearch, "nested statements, table expressions or functions in SQL"},
@@ -229,6 +233,7 @@ var table = [count]struct {
 	RecursiveCalls: {"recursive-calls", 8, NarrowsSearch, "recursive calls of a function through which the fields of a parameter are kept apart"},
 	CycleCalls:     {"cycle-calls", 64, NarrowsSearch, "calls in a cycle of functions through which nested fields are kept apart"},
 	NearbyFlows:    {"nearby-flows", 300, NarrowsSearch, "dependences tried first in the search for any sum"},
+	OriginRefs:     {"origin-refs", 200, NarrowsSearch, "references followed to the fields that make up a key"},
 	FieldSteps:     {"field-steps", 2000, NarrowsSearch, "references followed to the assignments of a struct"},
 
 	Endpoints: {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
@@ -289,6 +294,7 @@ var table = [count]struct {
 	OutcomeTurns:        {"outcome-turns", 12, NarrowsSearch, "iterations of a loop, or elements of a list, that it follows one by one"},
 	OutcomeCallees:      {"outcome-callees", 4, NarrowsSearch, "functions that it enters for one dynamic call"},
 	OutcomeValues:       {"outcome-values", 96, NarrowsSearch, "values that it examines in one argument"},
+	OutcomeRows:         {"outcome-rows", 120, NarrowsSearch, "stored values for which one flow is evaluated"},
 	OutcomeText:         {"outcome-text", 200, NarrowsSearch, "bytes in a string constant that it knows"},
 
 	SmallCallTree:       {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},

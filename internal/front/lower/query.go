@@ -96,6 +96,9 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		}
 	}
 	selectColumns(links, &v)
+	if e.Kind == catalog.Read {
+		v.Order = q.order(links)
+	}
 	if e.Op == catalog.Save && catalog.ForcingSaves.Has(e.Symbol.String()) && !hasCall(links, "Select") {
 		v.Clauses = slices.DeleteFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "where" })
 	}

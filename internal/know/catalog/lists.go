@@ -126,6 +126,8 @@ const (
 	RowCopiers            List = "row-copiers"            // load rows in bulk, given a table, columns and rows (library)
 	CopyRenderers         List = "copy-renderers"         // return a COPY statement for the table and columns that they take last (func)
 	SQLRenderers          List = "sql-renderers"          // return the text and operands of a query builder
+	SortMethods           List = "sort-methods"           // give a query, or its options, an order
+	QueryExtenders        List = "query-extenders"        // are the methods that may add any clause to a query
 	NullableValues        List = "nullable-values"        // are the fields that hold the value of a type such as sql.NullTime
 	OrMethods             List = "or-methods"             // join a condition to a query with OR
 	NegatingMethods       List = "negating-methods"       // add the negation of a condition to a query
@@ -247,7 +249,9 @@ const (
 	Pipelines        List = "pipelines"          // are the interfaces whose methods only queue a command (qualified)
 	PipelineRunners  List = "pipeline-runners"   // send the queued commands and return their error (qualified)
 	ResultHolders    List = "result-holders"     // return the place in which the next statement leaves its row count (origin)
+	ReplyFields      List = "reply-fields"       // are the fields of a result that tell its outcome, and hold no column
 	UnrelatedAnswers List = "unrelated-answers"  // are the bools and numbers of a result that do not tell its outcome
+	PositionFields   List = "position-fields"    // are the parts that differ if the same message is published again
 	AttemptFields    List = "attempt-fields"     // are the parts of an envelope that differ in a redelivery
 	DeliveryReports  List = "delivery-reports"   // are the types in which a channel tells that a publish was refused (qualified)
 	SuccessReports   List = "success-reports"    // are those that it yields only for an accepted one (qualified)
@@ -276,6 +280,7 @@ const (
 	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver
 	FileWrites         List = "file-writes"         // create or replace a file (func)
 	SocketWrites       List = "socket-writes"       // send data on a network connection (func or qualified)
+	SortFuncs          List = "sort-funcs"          // sort a list (origin)
 	TimeRounders       List = "time-rounders"       // are the methods of package time that lower the precision
 	SumFuncs           List = "sum-funcs"           // add up their arguments, or the elements of a list (origin)
 	ProductFuncs       List = "product-funcs"       // multiply or divide their receiver by their argument (origin)
@@ -295,6 +300,7 @@ const (
 	UUIDLibraries          List = "uuid-libraries"            // make UUIDs
 	UUIDGenerators         List = "uuid-generators"           // are their functions that do so
 	NameBasedUUIDs         List = "name-based-uuids"          // are those among them that only hash their input
+	SortableIDs            List = "sortable-ids"              // are the generators whose IDs grow with the time (func)
 	IDLibraries            List = "id-libraries"              // make other IDs
 	IDGenerators           List = "id-generators"             // are their functions that do so, as library.Name
 )

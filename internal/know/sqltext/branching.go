@@ -12,6 +12,8 @@ type Branching struct {
 	Inputs []Column
 	// Compared holds those of their comparisons that were understood.
 	Compared []Column
+	// Changes is the condition under which the column does not keep its value.
+	Changes Formula
 }
 
 // branching reads s, the value that is assigned to the column own. It reports false if s has
@@ -40,7 +42,11 @@ func (r *reader) branching(s span, own string) (Branching, bool) {
 		}
 		b.Compared = append(b.Compared, r.compared(test)...)
 	}
-	return b, len(results) > 0
+	if len(results) == 0 {
+		return b, false
+	}
+	b.Changes = r.changeFormula(s, own, 0)
+	return b, true
 }
 
 // branches returns the parts of s if it is a CASE or IF. The operand after CASE counts as a test.

@@ -90,6 +90,7 @@ func (t *text) statement(g int) Statement {
 	r.st.Rereads = r.st.Writes && r.rereads()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
+		r.st.Order = r.order()
 	}
 	return r.st
 }

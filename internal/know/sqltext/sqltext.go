@@ -183,6 +183,10 @@ type Statement struct {
 	// Compared is what WHERE compares, ConflictCompared included; of the queries
 	// inside it, those that read the target too. An OR shows only in their Bypass.
 	Compared []Column
+	// Where is the condition that a row must meet to be read or changed. For an upsert, it is that of the update.
+	Where Formula
+	// Order is the order in which the statement takes its rows.
+	Order []SortKey
 	// Filtered reports whether there is a WHERE, even if none of its comparisons was understood.
 	Filtered bool
 	// Alternatives holds the comparisons of each operand if WHERE is a disjunction.

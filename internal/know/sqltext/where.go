@@ -34,6 +34,9 @@ func (r *reader) where() {
 		if i == r.conflict || g == r.paren && r.st.Verb == VerbUpdate {
 			r.st.CaseGuards = r.caseGuards(s, 0)
 		}
+		if i == r.conflict || r.st.Verb != VerbInsert && (g == r.paren || r.picksOwnRows(g)) {
+			r.st.Where.Operands = append(r.st.Where.Operands, r.formula(s, false, 0))
+		}
 		if i == r.conflict {
 			r.st.ConflictCompared = found
 		}
@@ -42,35 +45,38 @@ func (r *reader) where() {
 		}
 		r.st.Compared = append(r.st.Compared, found...)
 	}
-	r.st.Compared = append(r.st.Compared, r.feedingConditions()...)
+	if s, ok := r.feedingCondition(); ok {
+		r.st.Compared = append(r.st.Compared, r.compared(s)...)
+		r.st.Where.Operands = append(r.st.Where.Operands, r.formula(s, false, 0))
+	}
 }
 
-// feedingConditions returns the conditions of an earlier table expression from which an update
+// feedingCondition returns the condition of an earlier table expression from which an update
 // in a later one takes the rows of its own table:
 //
 //	WITH due AS (SELECT id FROM t WHERE ...), taken AS (UPDATE t SET ... FROM due WHERE t.id = due.id) ...
-func (r *reader) feedingConditions() []Column {
+func (r *reader) feedingCondition() (_ span, ok bool) {
 	if r.paren < 0 || r.st.Verb != VerbUpdate {
-		return nil
+		return span{}, false
 	}
 	from := r.find(r.s, "FROM")
 	// Only the expression just before is read, which ends in: ) , name AS (
 	last := r.paren - 5
 	if from == r.s.hi || last < 0 {
-		return nil
+		return span{}, false
 	}
 	g := r.parent[last]
 	for g >= 0 && r.parent[g] != r.parent[r.paren] {
 		g = r.parent[g]
 	}
 	if g < 2 || r.at(g-2).up == "" || r.at(g-2).up != r.at(from+1).up || !r.sameTable(g) {
-		return nil
+		return span{}, false
 	}
 	query := r.group(g)
 	if where := r.find(query, "WHERE"); where < query.hi {
-		return r.compared(r.clause(span{where + 1, query.hi}))
+		return r.clause(span{where + 1, query.hi}), true
 	}
-	return nil
+	return span{}, false
 }
 
 // consult records the other tables that the condition s reads.

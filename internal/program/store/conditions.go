@@ -82,9 +82,12 @@ func (f *Filter) addDocument(clause ir.Clause) {
 }
 
 // parseCondition returns the comparisons of a condition, which may refer to the row that an upsert proposes.
-func parseCondition(text string) []sqltext.Column {
+func parseCondition(text string) []sqltext.Column { return parseUpsert(text).ConflictCompared }
+
+// parseUpsert returns an upsert that updates under the given condition.
+func parseUpsert(condition string) sqltext.Statement {
 	const upsert = "INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1 WHERE "
-	return sqltext.ParseText(upsert + text)[0].ConflictCompared
+	return sqltext.ParseText(upsert + condition)[0]
 }
 
 // A Condition is a comparison that a row must pass to be overwritten. It has the same form for
