@@ -125,7 +125,7 @@ func (f *function) constant(v ssa.Value) code.Instr {
 	case *ssa.Function:
 		return code.Instr{Op: code.Function, Name: memo.Get(&f.symbols, v, ssax.FuncSymbol)}
 	case *ssa.Global:
-		return code.Instr{Op: code.Global, Name: v.String(), Results: single[code.Ref]}
+		return code.Instr{Op: code.Global, Name: v.String(), Args: f.initialValue(v), Results: single[code.Ref]}
 	case *ssa.Const:
 		in := literal(v.Value)
 		in.Results = f.classesOf(v.Type())

@@ -62,8 +62,11 @@ const (
 	Number   // N, which is 1 for true
 	Text     // Name
 	Function // the function with the symbol Name
-	Global   // the address of the variable Name
-	Opaque   // the constant Name, of another type
+	Global   // the address of the variable Name; x is its initial value, if that is a literal of constants
+	// These occur only as such a value, after their parts.
+	MapLiteral  // {x: y, ...}
+	ListLiteral // {x, y, ...}
+	Opaque      // the constant Name, of another type
 
 	Sentinel  // the error in the variable Name; x is its message if errors.New made it
 	Phi       // has one operand for each predecessor

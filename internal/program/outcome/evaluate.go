@@ -29,6 +29,11 @@ func (a *activation) evaluate(at int, s *state) *value {
 		root, _ := x.object()
 		a.run.assignsOutside = a.run.assignsOutside || !arena.allocated.has(root)
 	}
+	if a.run.row != nil {
+		if v := a.evaluateOnRow(at, s, x, y); v != nil {
+			return v
+		}
+	}
 	switch in.Op {
 	case code.Copy:
 		return x

@@ -176,6 +176,7 @@ func (a *activation) branch(index int, in *code.Instr, s *state) {
 	succs, cond := a.blocks[index].succs, a.get(s, in.Args[0])
 	holds, bit := cond.isSet(), a.countedLoop(index)
 	s.meet(test{branch: in})
+	a.run.row.meet(cond)
 	if holds != maybe {
 		s.frame.counted |= bit
 		a.jump(s, index, succs[ir.Btoi(holds == no)])
@@ -232,7 +233,7 @@ func (s *state) choose(branch *code.Instr, cond *value, side bool) {
 	if s.run.isBaseline() {
 		s.meet(test{branch, cond.id})
 	}
-	c := choice{branch, cond.id, side, cond.tags&told != 0}
+	c := choice{branch, cond.id, side, cond.tags&told != 0 && !isFreeSide(cond, side)}
 	s.run.examined = s.run.examined || c.told
 	if (c.told || !s.isAtOtherItem()) && !slices.Contains(s.choices, c) {
 		s.choices = slices.Concat(s.choices, []choice{c})

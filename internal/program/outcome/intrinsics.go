@@ -44,6 +44,8 @@ func (c *call) intrinsic() *value {
 		return c.listFunc()
 	case pkg == "strings":
 		return c.textFunc()
+	case strings.HasPrefix(name, "time.Time)."):
+		return c.timeMethod()
 	}
 	return c.errorFunc()
 }
@@ -128,6 +130,7 @@ func (c *call) listFunc() *value {
 	case !all: // the remaining functions need to know every element
 		return nil
 	case c.in.Name == "slices.Contains":
+		c.run.row.meet(c.args[1], elems...)
 		found := no
 		for _, elem := range elems {
 			found = max(found, sameKey(elem, c.args[1]))
@@ -163,6 +166,7 @@ func (c *call) textFunc() *value {
 	}
 	switch tested, pattern := c.args[0], c.args[1]; {
 	case tested.isConstant():
+		c.run.row.meet(tested, pattern)
 		return boolOf(test.passes(tested.name, pattern.name))
 	case tested.kind == detail:
 		err := tested.describedError()

@@ -67,6 +67,8 @@ func (a *activation) add(states []*state, s *state) []*state {
 		room = 1
 	case isHurried, !s.struck: // the latter differ only in how they get to the subject
 		room = 2
+	case s.run.row != nil: // each way to reject a message may have a result of its own
+		room *= 3
 	}
 	if rivals < room {
 		return append(states, s)
@@ -158,6 +160,9 @@ func newJoin(s, t *state, why purpose) join {
 	s.run.steps += 4 + (len(s.heap)+len(s.facts))/8
 	j := join{s: s, t: t, out: takeCopy(&s.run.arena.states, *s), widen: why == fixpoint}
 	if slices.ContainsFunc(s.choices, func(c choice) bool { return c.told && slices.Contains(t.choices, c.opposite()) }) {
+		j.cause = told
+	}
+	if s.run.row != nil && s.struck && why != trial { // the joined values may allow a path that neither state does
 		j.cause = told
 	}
 	j.out.frame = j.frames(s.frame, t.frame)

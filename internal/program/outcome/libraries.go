@@ -157,6 +157,8 @@ func (c *call) succeed(operands []*value) *value {
 	mayWrapFailure := why.tags&told != 0 && c.node.HasEffect(func(e *ir.Effect) bool { return e.ByName })
 	if hasEffect {
 		why.id, why.tags = id, 0
+	} else if c.run.row != nil {
+		why.tags = c.afterSkippedCall(why.tags)
 	}
 	if !hasEffect || c.run.does(c.node, catalog.Receive) {
 		why = why.ofItem(c.itemAt(s, c.at))

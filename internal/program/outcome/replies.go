@@ -51,9 +51,14 @@ func (c *call) resultsOfReply(r *value) *value {
 		// and gets a root that tells its data from that of other calls.
 		r = newValue(value{kind: reply, root: c.fresh(), outcome: r.outcome})
 	}
-	c.forgetDestinations(outcome)
-	hasRow := c.scanOnlyColumn(outcome)
-	c.scanInsertFlag(outcome)
+	hasRow := c.run.row != nil && outcome == OneRow && len(c.args) > 0
+	if hasRow {
+		c.fillRow()
+	} else {
+		c.forgetDestinations(outcome)
+		hasRow = c.scanOnlyColumn(outcome)
+		c.scanInsertFlag(outcome)
+	}
 	result := c.results(func(_ int, class code.Class) *value { return r.answer(c.method(), class) })
 	switch {
 	case outcome == NoRow && !hasRow && catalog.SingleRowReaders.Has(c.in.Name): // row.Scan returns sql.ErrNoRows
@@ -248,11 +253,14 @@ func (c *call) onlyDestination() *value {
 
 // variadicDestination returns destination i of a call such as Scan(&a, &b), or nil unless there are count of them.
 func (c *call) variadicDestination(i, count int) *value {
-	destinations, allKnown := c.state.elements(c.args[len(c.args)-1])
-	if !allKnown || len(destinations) != count || destinations[i].kind != boxed {
+	s, list := c.state, c.args[len(c.args)-1]
+	if n := s.length(list, code.Ref); !n.isInteger() || int(n.integer()) != count {
 		return nil
 	}
-	return destinations[i].unboxed()
+	if to := s.load(s.element(list, numberOf(i))); to.kind == boxed {
+		return to.unboxed()
+	}
+	return nil
 }
 
 // subjectStatement returns the first SQL statement of the subject, or an empty one.

@@ -167,7 +167,9 @@ func (s *state) stored(root hash) *value {
 }
 
 // initial returns the contents of an object that the evaluated code has not changed.
-func (s *state) initial(root hash, t tags) *value { return s.run.arena.symbol(root.named("*"), t&told) }
+func (s *state) initial(root hash, t tags) *value {
+	return s.run.arena.symbol(root.named("*"), t&(told|inRow))
+}
 
 func (s *state) load(p *value) *value {
 	if p == zero || p.kind == detail || p.kind == reply {

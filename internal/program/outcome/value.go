@@ -50,6 +50,10 @@ const (
 	// unread marks a value with code that was not read: a wrapper that a library has made, or a boxed
 	// value that may have further methods.
 	unread
+	// mayBeTrue and mayBeFalse mark a symbol that compares an assumed state with a part of the message.
+	// Some message differs from that state, and so gives the comparison this value.
+	mayBeTrue
+	mayBeFalse
 )
 
 // traitIf returns t if a value has it, and otherwise none.
@@ -67,6 +71,7 @@ const (
 	told      tags = 1 << iota // the outcome of the subject
 	ownItem                    // the item of a batch for which the subject was called
 	otherItem                  // a later item
+	inRow                      // the row that the subject has found, if the run assumes one of its columns
 
 	anyItem = ownItem | otherItem
 )
