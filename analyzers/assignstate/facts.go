@@ -152,7 +152,7 @@ func (r *rule) answersRequest(s *candidate) bool {
 // sendsReply reports whether a call answers a request, or sends something to its reply address.
 func (r *rule) sendsReply(at ir.Call) bool {
 	isAddress := func(arg *ir.Lineage) bool {
-		return arg != nil && arg.Sources.Has(ir.FromMessage) && heuristic.ReplyAddressField.Matches(arg.MessageField)
+		return arg != nil && arg.Sources.Has(ir.FromMessage) && heuristic.ReplyAddressField.Matches(arg.MessageField())
 	}
 	sends := at.Node.Entry != nil && at.Node.Entry.Kind == catalog.Publish || summary.CallReaches(r.p.Summary, at.Node, ir.Publishes)
 	return catalog.Repliers.Has(at.Node.Static) || sends && slices.ContainsFunc(at.Node.ArgLineage, isAddress)

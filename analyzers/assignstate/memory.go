@@ -210,7 +210,7 @@ func (r *rule) entryOfOneMessage(w *memoryWrite) verdict.Reason {
 	if w.Key == nil {
 		return verdict.Reason{}
 	}
-	names := []string{heuristic.Unqualified(w.Key.MessageField)}
+	names := []string{heuristic.Unqualified(w.Key.MessageField())}
 	for _, ref := range w.Key.Refs {
 		names = append(names, heuristic.Unqualified(ref.Field))
 	}

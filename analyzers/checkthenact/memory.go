@@ -26,7 +26,7 @@ func marksMessageID(s *paths.Candidate) bool {
 	}
 	isID := func(field string) bool { return heuristic.MessageIDColumn.Matches(heuristic.Unqualified(field)) }
 	refersToID := func(ref ir.LineageRef) bool { return isID(ref.Field) }
-	return isID(access.Key.MessageField) || slices.ContainsFunc(access.Key.Refs, refersToID)
+	return isID(access.Key.MessageField()) || slices.ContainsFunc(access.Key.Refs, refersToID)
 }
 
 // losesOnlyRetry reports whether a skipped redelivery is the only harm shown for v. A mark in memory

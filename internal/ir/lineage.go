@@ -68,8 +68,8 @@ type Lineage struct {
 	Fields []FieldLineage
 	// Consts holds a bounded sample of the constants that the value may be.
 	Consts []string
-	// MessageField is the field that FromMessage in Sources stands for, or "" if it is not a single one.
-	MessageField string
+	// MessageFields lists, with commas, the fields that FromMessage in Sources stands for. It is "" for the whole message.
+	MessageFields string
 }
 
 // Scaling is a set of the operations that change the unit or precision of a number or time.
@@ -155,9 +155,9 @@ func (o *Lineage) Add(x *Lineage) {
 		return
 	}
 	if !o.Sources.Has(FromMessage) {
-		o.MessageField = x.MessageField
-	} else if x.Sources.Has(FromMessage) && x.MessageField != o.MessageField {
-		o.MessageField = ""
+		o.MessageFields = x.MessageFields
+	} else if x.Sources.Has(FromMessage) && x.MessageFields != o.MessageFields {
+		o.MessageFields = joinFields(o.MessageFields, x.MessageFields)
 	}
 	o.Sources |= x.Sources
 	o.Scaling |= x.Scaling
@@ -170,6 +170,27 @@ func (o *Lineage) Add(x *Lineage) {
 	for _, f := range x.Fields {
 		o.AddField(f.Name, f.Of, f.At)
 	}
+}
+
+// joinFields returns the union of two values of [Lineage.MessageFields]. Many fields count as the whole message.
+func joinFields(a, b string) string {
+	const maxFields = 6
+	if a == "" || b == "" {
+		return ""
+	}
+	fields := slices.Compact(slices.Sorted(strings.SplitSeq(a+","+b, ",")))
+	if len(fields) > maxFields {
+		return ""
+	}
+	return strings.Join(fields, ",")
+}
+
+// MessageField returns the field that FromMessage in Sources stands for, or "" if it is not a single one.
+func (o *Lineage) MessageField() string {
+	if strings.Contains(o.MessageFields, ",") {
+		return ""
+	}
+	return o.MessageFields
 }
 
 // AddConst records c as a possible constant, unless the sample is full.
@@ -255,7 +276,7 @@ func (o *Lineage) DependsOnCall(id int) bool {
 
 // Clone returns a copy of o that can be extended independently.
 func (o *Lineage) Clone() *Lineage {
-	return &Lineage{o.Sources, o.Scaling, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts), o.MessageField}
+	return &Lineage{o.Sources, o.Scaling, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts), o.MessageFields}
 }
 
 // Flatten returns the lineage of the value as a whole, with its fields merged in.
@@ -286,7 +307,7 @@ func (o *Lineage) Field(name string) *Lineage {
 	}
 	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Consts: slices.Clip(o.Consts)}
 	if o.Sources.Has(FromMessage) {
-		out.MessageField = truncatePath(JoinNonEmpty(o.MessageField, name, "."))
+		out.MessageFields = truncatePath(JoinNonEmpty(o.MessageField(), name, "."))
 	}
 	out.Refs = slices.Grow(out.Refs, len(o.Refs))
 	for _, r := range o.Refs {

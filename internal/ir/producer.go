@@ -47,6 +47,8 @@ type ClientCall struct {
 	AtMostOnce bool
 	// Keys holds the ordering key, once for each chain of callers that determines it.
 	Keys []OrderingKey
+	// KeyValue is the lineage of that key, or nil if it is not known.
+	KeyValue *Lineage
 }
 
 // ResultUse says what a function does with the outcome of a publish.

@@ -32,6 +32,35 @@ func (ix *funcIndex) orderingKeys(e *catalog.Entry, c *ssa.CallCommon, block *ss
 	return r.keys(ix.fn, nil)
 }
 
+// orderingKey computes [ir.ClientCall.KeyValue].
+func (lb *lineageBuilder) orderingKey(e *catalog.Entry, c *ssa.CallCommon) *ir.Lineage {
+	if arg := argAt(c, e.Client.KeyArg); arg != nil {
+		return lb.lineage(arg)
+	}
+	payload := argAt(c, e.Payload)
+	if payload == nil || e.Client.Batch != "" {
+		return nil
+	}
+	messages := []defs.Member{{Value: defs.Local(payload)}}
+	if ssax.IsSlice(payload.Type()) { // the lineage of a list does not keep the fields of its messages apart
+		messages = lb.tracer.Contents(defs.Local(payload)).Members
+	}
+	key := new(ir.Lineage)
+	for _, m := range messages {
+		switch {
+		case !m.Value.In(lb.fn):
+			return nil
+		case slices.Contains(e.Client.Key, m.Field): // batch[i].Key = key
+			key.Add(lb.lineage(m.Value.SSA))
+		case m.Field == "":
+			for _, field := range e.Client.Key {
+				key.Add(lb.lineage(m.Value.SSA).Field(field))
+			}
+		}
+	}
+	return key
+}
+
 // keys returns the keys of the publish when it is reached from fn through via.
 func (r *orderingReader) keys(fn *ssa.Function, via []ir.CallSite) []ir.OrderingKey {
 	r.unbound = false

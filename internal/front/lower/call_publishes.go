@@ -94,6 +94,7 @@ func (b *funcBuilder) describePublish(n *ir.Node, e catalog.Entry, i ssa.CallIns
 	}
 	if spec.HasKey() {
 		n.Client.Keys = b.orderingKeys(&e, &c, i.Block())
+		n.Client.KeyValue = b.deps.orderingKey(&e, &c)
 	}
 }
 

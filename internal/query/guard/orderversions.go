@@ -221,7 +221,7 @@ func (cd *code) isSuccessor(next, expected operand, offset int) bool {
 func (cd *code) requiresPredecessor(path []ir.Call, test *ir.Predicate, next operand) bool {
 	// The predicate has the union of both sides.
 	stored := new(ir.Lineage)
-	expected := &ir.Lineage{Sources: test.From.Sources &^ ir.FromStored, MessageField: test.From.MessageField}
+	expected := &ir.Lineage{Sources: test.From.Sources &^ ir.FromStored, MessageFields: test.From.MessageField()}
 	for _, r := range test.From.Refs {
 		if cd.tracer.At(path, &ir.Lineage{Refs: []ir.LineageRef{r}}).Has(ir.FromStored) {
 			stored.AddRef(r)

@@ -97,10 +97,11 @@ func (fd *partitionFinder) sameProgram(f, g *ir.Func) bool {
 // crossesGoroutine reports whether the chain starts a goroutine, which the next
 // message does not wait for.
 func crossesGoroutine(chain *paths.Chain) bool {
-	return slices.ContainsFunc(chain.Path, func(l ir.Call) bool { return isSpawn(l.Node) })
+	return slices.ContainsFunc(chain.Path, func(l ir.Call) bool { return IsSpawn(l.Node) })
 }
 
-func isSpawn(n *ir.Node) bool {
+// IsSpawn reports whether n starts a goroutine, or passes work to a pool of them.
+func IsSpawn(n *ir.Node) bool {
 	return n.StartsGoroutine() || n.Callback().Parallel || n.Kind == ir.NodeCall && n.Entry == nil && heuristic.WorkerPoolCall.Matches(n.Text)
 }
 
@@ -109,7 +110,7 @@ func isSpawn(n *ir.Node) bool {
 func (fd *partitionFinder) runsConcurrently(f *ir.Func) bool {
 	return memo.Get(&fd.concurrent, f, func(f *ir.Func) bool {
 		for call, callee := range fd.transitiveCallers(f, fd.allCallers) {
-			if call.Node.InLoop && isSpawn(call.Node) && !fd.hasOwnConsumer(call, callee) {
+			if call.Node.InLoop && IsSpawn(call.Node) && !fd.hasOwnConsumer(call, callee) {
 				return true
 			}
 		}
@@ -128,7 +129,7 @@ func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 		}
 		if sent := n.Sent()[0]; handlers.HasMessageArg(n) || sent != nil && sent.Class == catalog.Message {
 			feeds[f.Package] = true
-			selects[f.Package] = selects[f.Package] || slices.ContainsFunc(n.Args, isSelected)
+			selects[f.Package] = selects[f.Package] || slices.ContainsFunc(n.Args, IsSelected)
 		}
 	}
 	out := map[*ir.Func]bool{}
@@ -138,7 +139,7 @@ func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 			if f := fd.prog.IR.Funcs[s]; f != nil && takesDeliveries && feeds[f.Package] && !selects[f.Package] {
 				out[f] = slices.ContainsFunc(fd.allCallers(f), func(c ir.Call) bool {
 					// A loop that also fills a collection gives each worker its own channel.
-					return c.Node.InLoop && isSpawn(c.Node) && !fd.hasOwnConsumer(c, f) && !c.Func.Blocks[c.Func.BlockOf(c.Node)].Appends
+					return c.Node.InLoop && IsSpawn(c.Node) && !fd.hasOwnConsumer(c, f) && !c.Func.Blocks[c.Func.BlockOf(c.Node)].Appends
 				})
 			}
 		}
@@ -146,13 +147,13 @@ func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 	return out
 }
 
-// isSelected reports whether v is an element of a collection, the result of a call, or
+// IsSelected reports whether v is an element of a collection, the result of a call, or
 // a field of either.
-func isSelected(v *ir.Value) bool {
+func IsSelected(v *ir.Value) bool {
 	if v == nil {
 		return false
 	}
-	return v.Name == "[]" || v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice || slices.ContainsFunc(v.Of, isSelected)
+	return v.Name == "[]" || v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice || slices.ContainsFunc(v.Of, IsSelected)
 }
 
 // hasOwnConsumer reports whether each goroutine started by c receives or creates

@@ -198,12 +198,12 @@ func (a attemptResolver) Sources(value *ir.Lineage) ir.Sources {
 	describesAttempt := func(field string) bool { return catalog.AttemptFields.Has(lastElement(field)) }
 	for level := range a.Path {
 		local := a.fd.localsOf(operand{a.Path, value}, level)
-		fields := []string{local.MessageField}
+		fields := []string{local.MessageField()}
 		for _, r := range local.Refs {
 			fields = append(fields, r.Field)
 		}
 		if slices.ContainsFunc(fields, describesAttempt) {
-			if local.MessageField == "" && len(local.Refs) != 1 { // it may only be a fallback for a missing ID
+			if local.MessageField() == "" && len(local.Refs) != 1 { // it may only be a fallback for a missing ID
 				return from | ir.FromNondeterministic
 			}
 			return ir.FromNondeterministic

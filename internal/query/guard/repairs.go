@@ -86,7 +86,7 @@ func (cd *code) messageFieldsOf(x operand) (names []string) {
 	}
 	for level := range x.path {
 		for _, local := range []*ir.Lineage{cd.inputsOf(x, level), cd.localsOf(x, level)} {
-			add(local.MessageField)
+			add(local.MessageField())
 			for _, r := range local.Refs {
 				add(r.Field)
 			}

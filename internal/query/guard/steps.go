@@ -122,7 +122,7 @@ func (cd *code) fieldPathsOf(x operand) []string {
 		for _, local := range []*ir.Lineage{cd.inputsOf(x, level), cd.localsOf(x, level)} {
 			var names []string
 			if local.Sources.Has(ir.FromMessage) {
-				names = append(names, local.MessageField)
+				names = append(names, local.MessageField())
 			}
 			for _, r := range local.Refs {
 				names = append(names, r.Field)
@@ -162,7 +162,7 @@ func includes(whole, part *ir.Lineage) bool {
 	case whole == nil, part == nil, !whole.Sources.Has(part.Sources &^ ir.FromConst):
 		return false
 	case len(part.Refs) == 0:
-		return part.MessageField != "" && part.MessageField == whole.MessageField
+		return part.MessageField() != "" && part.MessageField() == whole.MessageField()
 	}
 	return !slices.ContainsFunc(part.Refs, func(r ir.LineageRef) bool { return !slices.Contains(whole.Refs, r) })
 }

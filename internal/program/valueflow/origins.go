@@ -1,0 +1,138 @@
+package valueflow
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// Origins names the fields and columns that a value is made of, however many functions pass it on.
+type Origins struct {
+	// Fields is sorted.
+	Fields []Origin
+	Consts []string
+	// IsGenerated reports whether a part is random, is the time, or was assigned to a new row by the database.
+	IsGenerated bool
+	// IsPartial reports whether a part has no known name, such as a whole message or a setting.
+	IsPartial bool
+	// HasAlternatives reports whether several callers or callees each supply a value.
+	HasAlternatives bool
+	// Funcs lists the functions through which the value passes.
+	Funcs []*ir.Func
+}
+
+// An Origin is a column, or a field of a message or request.
+type Origin struct {
+	// Path is the column, or the dotted path of the field.
+	Path string
+	// Table is the table of a column, if that is known.
+	Table    string
+	IsStored bool
+}
+
+// OriginsAt returns the origins of o, a lineage in the last function of path.
+func (tr *Tracer) OriginsAt(path []ir.Call, o *ir.Lineage) Origins {
+	w := &originWalk{Tracer: tr, seen: map[activeRef]bool{}}
+	w.visit(framesOf(path), o)
+	slices.SortFunc(w.Fields, func(a, b Origin) int {
+		return cmp.Or(strings.Compare(a.Path, b.Path), strings.Compare(a.Table, b.Table))
+	})
+	w.Fields, w.Consts = slices.Compact(w.Fields), slices.Compact(slices.Sorted(slices.Values(w.Consts)))
+	w.IsPartial = w.IsPartial || o.IsEmpty()
+	return w.Origins
+}
+
+// An originWalk follows references until it finds a value that was selected by name from data that the program has not made.
+type originWalk struct {
+	*Tracer
+	Origins
+	seen map[activeRef]bool
+}
+
+func (w *originWalk) visit(c *frame, o *ir.Lineage) {
+	if o == nil || c == nil || c.f == nil {
+		return
+	}
+	if !slices.Contains(w.Funcs, c.f) {
+		w.Funcs = append(w.Funcs, c.f)
+	}
+	w.Consts = append(w.Consts, o.Consts...)
+	w.IsGenerated = w.IsGenerated || o.Sources.Has(ir.FromNondeterministic)
+	w.IsPartial = w.IsPartial || o.Sources&(ir.FromUnknown|ir.FromRemote) != 0
+	switch {
+	case len(o.Refs) > 0 && o.MessageFields == "": // the references say which part of the message or row it is
+	case o.Sources.Has(ir.FromMessage):
+		for name := range strings.SplitSeq(o.MessageFields, ",") {
+			w.add(Origin{Path: name})
+		}
+	case o.Sources.Has(ir.FromStored):
+		w.IsPartial = true
+	}
+	for _, r := range o.Refs {
+		w.follow(c, r)
+	}
+	for _, f := range o.Fields {
+		w.visit(c, f.Content())
+	}
+}
+
+func (w *originWalk) add(o Origin) {
+	if o.Path == "" {
+		w.IsPartial = true
+	} else {
+		w.Fields = append(w.Fields, o)
+	}
+}
+
+func (w *originWalk) follow(c *frame, r ir.LineageRef) {
+	key := activeRef{c.f, c.node, r}
+	if w.seen[key] {
+		return
+	}
+	if w.seen[key] = true; len(w.seen) > limit.OriginRefs.Max() {
+		w.IsPartial = true
+		return
+	}
+	switch n := c.f.Node(r.Index); {
+	case r.Kind == ir.RefRead && n != nil:
+		read := readOf(n, r.Field)
+		if n.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert }) {
+			w.IsGenerated = true
+		} else {
+			w.add(Origin{read.Field, cmp.Or(read.Table, read.Entity), true})
+		}
+		return
+	case r.Kind == ir.RefDelta && r.Index < len(c.f.Deltas): // a concatenation
+		w.visit(c, c.f.Deltas[r.Index].All)
+		return
+	}
+	targets := w.resolveRef(c, r)
+	for _, x := range targets {
+		w.HasAlternatives = w.HasAlternatives || x.frame.f != targets[0].frame.f && x.frame != c
+		w.visit(x.frame, x.lineage)
+	}
+	if len(targets) == 0 {
+		w.addUnresolved(c, r)
+	}
+}
+
+// addUnresolved adds a reference to an input of the program, or to a function without a body.
+func (w *originWalk) addUnresolved(c *frame, r ir.LineageRef) {
+	n := c.f.Node(r.Index)
+	switch {
+	case r.Kind == ir.RefParam && (r.Index > 0 || !c.f.Method): // the fields of a receiver are settings
+		w.add(Origin{Path: r.Field})
+	case r.Kind != ir.RefCall && r.Kind != ir.RefMutation, n == nil:
+		w.IsPartial = true
+	case r.Field != "":
+		w.add(Origin{Path: r.Field, IsStored: w.queryRef(c, r).Has(ir.FromStored)})
+	case readsMessage(n) && len(n.Args) == 1: // msg.Subject()
+		w.add(Origin{Path: n.Method})
+	default:
+		w.IsPartial = true
+	}
+}
