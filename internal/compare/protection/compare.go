@@ -29,6 +29,10 @@ type Loss struct {
 	IsUnread bool
 	// Clue is a word that the causing edit has probably touched, or "".
 	Clue string
+	// NewState and NewNames are a state, and fields or columns, that the old flow does not name. Nothing is lost
+	// if the change introduces one of them, which only its text shows.
+	NewState string
+	NewNames []string
 	// Table is set if the change is in the definition of that table.
 	Table string
 	// IsNote reports whether such a change is too often harmless to fail a build.
@@ -69,7 +73,7 @@ type comparison struct {
 // It stops early if ctx is done.
 func (ch *Change) Losses(ctx context.Context) []Loss {
 	old, now := ch.old, ch.now
-	losses := stoppedRelays(old, now)
+	losses := slices.Concat(stoppedRelays(old, now), changedPolls(old, now), sharedScopes(ch.claims()))
 	for i, j := range ch.flows().forward {
 		if ctx.Err() != nil {
 			return nil
@@ -145,6 +149,12 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareRetries(was, is)
 	c.compareOutages(was, is)
 	c.compareFeed(was, is)
+	c.compareAdmissions(was, is)
+	c.compareIdentity(was, is)
+	c.comparePartition(was, is)
+	c.compareLookup(was, is)
+	c.compareReturns(was, is)
+	c.compareOverlap(was, is)
 }
 
 // successor returns what became of an old step, or nil.

@@ -116,6 +116,16 @@ type Step struct {
 	// Assigned lists the fields that are set before a step whose guards include an inequality.
 	Assigned []string
 
+	// Admissions says for which stored states and versions a handler's step takes effect. DependsOn lists the normalized
+	// columns, and the tables of whole rows, on which the tests before it depend.
+	Admissions []Admission
+	DependsOn  []string
+	// Poll is set for the query of a relay. For one of its updates, Returns says whether the row is selected again.
+	Poll    *Poll
+	Returns ir.Outcome
+	Overlap overlap
+	KeyFacts
+
 	// Names lists the constants that may name the event of a publish or outbox write. Filters
 	// describes the branches that may leave out that event although its change is stored.
 	Names, Filters []string
@@ -175,6 +185,7 @@ func (s *Step) String() string {
 const (
 	verbInsert  = "insert"
 	verbPublish = "publish"
+	verbHandler = "handler call"
 )
 
 // appliesOnce reports whether s is written to take no effect for a duplicate or late message.

@@ -41,6 +41,7 @@ func (g Guard) subject() string {
 type guardSet struct {
 	guards            []Guard
 	branches, deepest int
+	tested            []string // see Step.DependsOn
 }
 
 // setGuards sets the guards of each write. Neighboring steps share those of their common callers.
@@ -48,7 +49,7 @@ func (b *builder) setGuards() {
 	var previous []ir.Call
 	var levels []*guardSet
 	for _, o := range b.steps {
-		if !o.Role.writes() && o.Role != work { // an edit elsewhere may give a write another role
+		if !o.Role.writes() && o.Role != work && !(o.Role == publish && o.Handled) { // an edit elsewhere may give a write another role
 			continue
 		}
 		shared, _ := ir.CommonPrefix(previous, o.path)
@@ -60,11 +61,15 @@ func (b *builder) setGuards() {
 		for _, set := range levels {
 			o.Branches += set.branches
 			o.Deepest += set.deepest
+			o.DependsOn = append(o.DependsOn, set.tested...)
 			for _, g := range set.guards {
 				if !seen[g] && b.protects(g, o) {
 					o.Guards, seen[g] = append(o.Guards, g), true
 				}
 			}
+		}
+		if o.DependsOn = sorted(o.DependsOn); !o.Handled { // only admissions need them
+			o.DependsOn = nil
 		}
 		if slices.ContainsFunc(o.Guards, func(g Guard) bool { return g.Requires.orders() }) {
 			o.Assigned = b.assignedBefore(o.path)
@@ -91,7 +96,13 @@ func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 		set.branches += ir.Btoi(!x.testsOnlyMessage(toTest, t))
 		set.deepest += ir.Btoi(len(t.Via) == limit.GuardHelpers.Max())
 		set.guards = append(set.guards, x.guardsOf(toTest, t)...)
+		if t.From != nil && t.Kind != ir.TestsSuccess {
+			for _, r := range x.tests.ReadsAt(toTest, t.From) {
+				set.tested = append(set.tested, normalize(cmp.Or(r.Field, r.Table, r.Entity)))
+			}
+		}
 	}
+	set.tested = sorted(set.tested)
 	return set
 }
 

@@ -30,6 +30,8 @@ type Statement struct {
 	Locks    bool
 	// Creates reports whether it stores a row that does not exist yet.
 	Creates bool
+	// Increments reports whether it adds to a column other than a version.
+	Increments bool
 	// Feeds reports whether it is part of a WITH query, and another part reads its rows.
 	Feeds bool
 	// ExpectsError reports whether the code tests the kind of an insert's error.
@@ -123,6 +125,7 @@ func (x *extractor) statementOf(o *occurrence) Statement {
 		return s
 	}
 	s.Creates = x.guards.CreatesRow(&paths.Chain{Path: o.data, Tracer: x.values}, e)
+	s.Increments = slices.ContainsFunc(store.IncrementedColumns(e), func(name string) bool { return !heuristic.VersionColumn.Matches(name) })
 	x.addComparisons(&s, o)
 	columns, _ := e.Columns()
 	for _, column := range sorted(columns) {

@@ -53,6 +53,7 @@ func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing, a
 		r.comment = diff.places[r.at.Pos.File][r.at.Pos.Line]
 		switch {
 		case slices.ContainsFunc(c.addedProblems, mayHide): // the protection may be in the broken code
+		case diff.introduces(r):
 		case r.isAccepted, slices.ContainsFunc(hidden, r.isToldBy), slices.ContainsFunc(accepted, r.isToldBy):
 			settled = append(settled, r)
 		case r.isInSQL() && !r.IsNote: // the findings in the Go code do not name the migration

@@ -1,0 +1,237 @@
+package protection
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// This file records what the keys of a flow are made of: those that identify a message, and those that choose its partition.
+
+// A Key describes a value by the fields and constants that it comes from. The zero value is no key.
+type Key struct {
+	Fields []valueflow.Origin
+	Consts []string
+	// IsGenerated and IsPartial are those of [valueflow.Origins].
+	IsGenerated, IsPartial bool
+	// HasFallback reports whether some fields may only stand in for others, rather than be parts of one value.
+	HasFallback bool
+	// Via holds the functions through which the value passes.
+	Via []Call
+}
+
+// A ColumnKey is the value that a step stores in a column, or looks for in it.
+type ColumnKey struct {
+	// Column is the normalized Name.
+	Column, Name string
+	Key
+}
+
+// KeyFacts holds the keys of a step.
+type KeyFacts struct {
+	// Identity is the key by which an insert or claim recognizes a duplicate, and Topics says whose messages it gets.
+	Identity Key
+	Topics   []string
+	// Partition is the partition key of a publish, or what an outbox row holds for it.
+	Partition Key
+	// Record holds the columns by which a lookup finds the row of a later insert, or that insert's values for them.
+	Record []ColumnKey
+	// Window names the column that such a lookup requires to be recent, or is "".
+	Window string
+}
+
+// setKeys sets the KeyFacts of o, once its sequels are known.
+func (b *builder) setKeys(o *occurrence) {
+	switch n := last(o.path).Node; {
+	case o.Role == publish:
+		o.Partition = b.partitionKeyOf(o.path)
+	case o.Role == outbox:
+		o.Partition = b.keyOfColumns(o, b.partitionColumns(o.Target))
+	case o.Role == inbox && o.effect == nil:
+		o.Identity = b.keyAt(o.path, n.KeyAccess.Key)
+		o.Identity.Consts = sorted(append(o.Identity.Consts, strings.Fields(n.KeyAccess.Text)...))
+	case o.Role == read && o.Handled:
+		b.setRecord(o)
+	case o.Verb != verbInsert, o.Auxiliary && !o.isClaim():
+	case o.isClaim(), o.Handled && (o.detectsDuplicate() || o.Conflict == sqltext.ConflictNothing):
+		o.Identity = b.keyOfColumns(o, b.identifyingColumns(o))
+	}
+	if o.Handled && len(o.Identity.Fields) > 0 {
+		o.Topics = b.topicsOf(o)
+	}
+}
+
+// topicsOf returns the topics of the innermost handler of o, or nil if one of them is not known.
+func (b *builder) topicsOf(o *occurrence) (names []string) {
+	for _, c := range slices.Backward(o.path) {
+		if !b.IsHandler(c.Func) {
+			continue
+		}
+		for _, topic := range b.Handlers.Topics(c.Func.Symbol) {
+			name, isConst := topic.Const()
+			if !isConst || strings.ContainsAny(name, "*>#") {
+				return nil
+			}
+			names = append(names, name)
+		}
+		break
+	}
+	return names
+}
+
+// identifyingColumns returns the columns on which a second run of the insert o conflicts.
+func (x *extractor) identifyingColumns(o *occurrence) []string {
+	if columns := slices.Concat(slices.Concat(o.Keys...), o.effect.Data.ConflictColumns); len(columns) > 0 || o.KeysKnown {
+		return columns
+	}
+	columns, _ := o.effect.Columns()
+	return slices.DeleteFunc(columns, func(name string) bool { return !heuristic.MessageIDColumn.Matches(name) })
+}
+
+// setRecord relates the lookup o to the inserts into its table that follow.
+func (b *builder) setRecord(lookup *occurrence) {
+	inserts := slices.DeleteFunc(slices.Clone(b.steps), func(o *occurrence) bool {
+		return o.Verb != verbInsert || o.Conflict == sqltext.ConflictUpdate || lookup.Target == "" || o.Target != lookup.Target || !b.leadsTo(lookup, o)
+	})
+	if len(inserts) == 0 {
+		return
+	}
+	for _, k := range store.FilterOf(lookup.effect).Comparisons {
+		switch {
+		case k.Bypass != sqltext.NoBypass:
+		case isLowerBound(k.Column):
+			lookup.Window = k.Name
+		case k.Op == "=" && (k.From == sqltext.FromParam || k.From == sqltext.FromLiteral):
+			lookup.Record = append(lookup.Record, ColumnKey{normalize(k.Name), k.Name, b.keyAt(lookup.data, operandOf(k.Column, k.Value))})
+			for _, o := range inserts {
+				if _, isKnown := o.recordOf(normalize(k.Name)); !isKnown {
+					o.Record = append(o.Record, ColumnKey{normalize(k.Name), k.Name, b.keyOfColumns(o, []string{k.Name})})
+				}
+			}
+		}
+	}
+}
+
+func (s *Step) recordOf(column string) (Key, bool) {
+	if i := slices.IndexFunc(s.Record, func(k ColumnKey) bool { return k.Column == column }); i >= 0 {
+		return s.Record[i].Key, true
+	}
+	return Key{}, false
+}
+
+// operandOf returns the lineage of the value of c, which includes a constant of the SQL text.
+func operandOf(c sqltext.Column, value *ir.Lineage) *ir.Lineage {
+	if c.From == sqltext.FromLiteral {
+		return &ir.Lineage{Sources: ir.FromConst, Consts: []string{c.Literal}}
+	}
+	return value
+}
+
+// keyOfColumns returns the key that the insert o stores in the columns.
+func (x *extractor) keyOfColumns(o *occurrence, columns []string) Key {
+	var values []*ir.Lineage
+	for _, column := range sorted(columns) {
+		values = append(values, x.valueOf(o, column))
+	}
+	return x.keyAt(o.data, values...)
+}
+
+// valueOf returns the value that the insert o stores in a column, or nil if that is not known.
+func (x *extractor) valueOf(o *occurrence, column string) *ir.Lineage {
+	e := o.effect
+	if s := e.Statement; s != nil {
+		i := slices.IndexFunc(s.Set, func(c sqltext.Column) bool { return normalize(c.Name) == normalize(column) })
+		if i < 0 || s.Set[i].From != sqltext.FromLiteral && len(e.Data.Params) == 0 { // the arguments are not told apart
+			return nil
+		}
+		return operandOf(s.Set[i], e.LineageOf(s.Set[i]))
+	}
+	if e.Entity != nil {
+		if i := slices.IndexFunc(e.Entity.Columns, func(c ir.EntityColumn) bool { return c.Column == column }); i >= 0 {
+			column = e.Entity.Columns[i].Field
+		}
+	}
+	fields, _ := x.values.FieldsAt(o.data, e.Data.Whole)
+	if i := slices.IndexFunc(fields, func(a valueflow.Assignment) bool { return heuristic.Normalize(a.Name) == heuristic.Normalize(column) }); i >= 0 {
+		return e.Data.Whole.Field(fields[i].Name)
+	}
+	return nil
+}
+
+// partitionKeyOf returns the partition key of the publish at the end of path, unless it has none that takes effect.
+func (x *extractor) partitionKeyOf(path []ir.Call) Key {
+	n := last(path).Node
+	if p := producer.Find(x.Program).At(n); p == nil || n.Client == nil || n.Client.KeyValue == nil || p.Has(catalog.IgnoresKey) {
+		return Key{IsPartial: true}
+	}
+	return x.keyAt(path, n.Client.KeyValue)
+}
+
+// partitionColumns returns the columns of an outbox from which its relays take the partition key.
+func (x *extractor) partitionColumns(table string) []string {
+	return memo.Get(&x.partitionedBy, table, func(table string) (columns []string) {
+		for _, r := range x.Recovery.OutboxRelays() {
+			if !sameTable(r.Table.Name, table) {
+				continue
+			}
+			for _, send := range r.Deliveries() {
+				for _, field := range x.partitionKeyOf(send.Path).Fields {
+					if field.IsStored {
+						columns = append(columns, field.Path)
+					}
+				}
+			}
+		}
+		return columns
+	})
+}
+
+// keyAt returns the key that consists of the values at the end of path.
+func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
+	for _, value := range values {
+		origins := x.values.OriginsAt(path, value)
+		for _, field := range origins.Fields {
+			if !slices.Contains(k.Fields, field) {
+				k.Fields = append(k.Fields, field)
+			}
+		}
+		k.Consts = sorted(append(k.Consts, origins.Consts...))
+		k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
+		k.HasFallback = k.HasFallback || origins.HasAlternatives
+		for _, f := range origins.Funcs {
+			k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
+			if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
+				k.Via = append(k.Via, at)
+			}
+		}
+	}
+	return k
+}
+
+// asksIfEmpty reports whether f tests one of the fields for being empty, as it does to choose a fallback.
+func (x *extractor) asksIfEmpty(f *ir.Func, fields []valueflow.Origin) bool {
+	isKeyField := func(o valueflow.Origin) bool {
+		return slices.ContainsFunc(fields, func(field valueflow.Origin) bool { return nameOf(field) == nameOf(o) })
+	}
+	testsField := func(b ir.Block) bool {
+		test := b.DataTest()
+		if test == nil || test.Key.IsTracked() || !isEmptyConst(test.Consts) { // the first is the outcome of a call
+			return false
+		}
+		tested := x.values.OriginsAt([]ir.Call{{Func: f}}, test.From).Fields
+		return slices.ContainsFunc(tested, isKeyField) && !slices.ContainsFunc(tested, func(o valueflow.Origin) bool { return !isKeyField(o) })
+	}
+	return slices.ContainsFunc(f.Blocks, testsField) || f.Any(func(n *ir.Node) bool { return strings.HasPrefix(n.Static, "cmp.Or") })
+}
+
+func isEmptyConst(consts []string) bool {
+	return !slices.ContainsFunc(consts, func(c string) bool { return c != "" && c != "0" })
+}

@@ -1,0 +1,146 @@
+package protection
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file finds the sends and handlers that ran one after another, and now run in goroutines:
+//
+//	for _, row := range rows { go send(row) }             // any two rows
+//	for _, rows := range byKey { go sendInTurn(rows) }    // not known: they may be split by key
+
+// An overlap says whether a step may run for two messages with one key at the same time.
+type overlap uint8
+
+const (
+	mayOverlap overlap = iota // or it belongs to no handler or relay
+	inTurn
+	atOnce
+)
+
+// overlapOf computes [Step.Overlap].
+func (x *extractor) overlapOf(o *occurrence) overlap {
+	path := o.path[x.unitOf(o.path):]
+	switch {
+	case o.Handled && o.Role.isEffect():
+		return x.overlapInHandler(path)
+	case !o.Role.writes() && o.Role.isEffect() && x.relaysInOrder(o.path):
+		return x.overlapOfItems(path, func(ir.Call) bool { return true })
+	}
+	return mayOverlap
+}
+
+// relaysInOrder reports whether path leads through a relay whose batch is sorted, and may have several rows of one key.
+func (x *extractor) relaysInOrder(path []ir.Call) bool {
+	for _, r := range x.relaysOn(path) {
+		query := r.Reads[0].Effect
+		if picksByKey := query.Statement != nil && query.Statement.PicksFromGroups; r.DrainsTable && orderOf(query) != nil && !picksByKey {
+			return true
+		}
+	}
+	return false
+}
+
+// overlapInHandler is like overlapOf for a path that starts in a handler.
+func (x *extractor) overlapInHandler(path []ir.Call) overlap {
+	h, _ := x.Handlers.HandlerFor(path[0].Func.Symbol)
+	hasSeveralCopies := x.guards.LosesOrder(&paths.Chain{Path: []ir.Call{{Func: path[0].Func, Node: new(ir.Node)}}, Handler: h})
+	switch isPooled := func(c ir.Call) bool { return x.poolWorkers()[c.Func] }; {
+	case slices.ContainsFunc(path, isPooled), hasSeveralCopies && h.Receive != nil:
+		return atOnce
+	case hasSeveralCopies, x.Handlers.RespondsToWebhook(path[0].Func): // a server handles requests at the same time
+		return mayOverlap
+	}
+	receives := h.Receive != nil || h.Loop != nil
+	return x.overlapOfItems(path, func(c ir.Call) bool { return receives && c.Func == path[0].Func })
+}
+
+// overlapOfItems follows the first goroutine of path back to the loop that takes the messages or rows, for
+// which takesItems holds, or else to the start of path. Unless one of those functions waits, the next item starts at once.
+func (x *extractor) overlapOfItems(path []ir.Call, takesItems func(ir.Call) bool) overlap {
+	spawn := slices.IndexFunc(path, func(c ir.Call) bool { return guard.IsSpawn(c.Node) })
+	switch {
+	case spawn < 0:
+		return inTurn
+	case x.maySplitByKey(path, spawn):
+		return mayOverlap
+	}
+	for _, c := range slices.Backward(path[:spawn+1]) {
+		if isItemLoop := c.Node.InLoop && takesItems(c); waitsAfter(c, isItemLoop) {
+			return mayOverlap
+		} else if isItemLoop {
+			break
+		}
+	}
+	return atOnce
+}
+
+// waitsAfter reports whether the function of c may wait for a goroutine after c; if inRound is set, before its loop goes on.
+func waitsAfter(c ir.Call, inRound bool) bool {
+	f, g := c.Func, cfg.GraphOf(c.Func)
+	head := cfg.InnermostLoop(f, f.BlockOf(c.Node))
+	return f.Any(func(n *ir.Node) bool {
+		if inRound {
+			return n.MayWait() && g.Before(c.Node, n) && cfg.InLoop(f, f.BlockOf(n), head)
+		}
+		return n.MayWait() && (n.Kind == ir.NodeDefer || g.Precedes(c.Node, n))
+	})
+}
+
+// maySplitByKey reports whether the goroutine that path starts at the given level may get all the items of a key.
+// It then has a loop over a list or channel of its own, or waits for its turn.
+func (x *extractor) maySplitByKey(path []ir.Call, spawn int) bool {
+	picksChannel := func(c ir.Call) bool {
+		return c.Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeSend && slices.ContainsFunc(n.Args, guard.IsSelected) })
+	}
+	sharesChannel := path[spawn].Node.InLoop && !slices.ContainsFunc(path[:spawn+1], picksChannel) &&
+		path[spawn].Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeSend })
+	for level := spawn + 1; level < len(path); level++ {
+		c := path[level]
+		receivesFirst := c.Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeReceive && cfg.GraphOf(c.Func).Before(n, c.Node) })
+		switch {
+		case receivesFirst && c.Node.InLoop && sharesChannel: // a pool
+		case receivesFirst, c.Node.InLoop && x.Outcomes.After(path[level:], outcome.Succeeds).MovesOn(c):
+			return true
+		}
+	}
+	return false
+}
+
+// dependsOnOrder reports whether the result of s may differ if two messages change places.
+func (s *Step) dependsOnOrder() bool {
+	rejectsOlder := func(a Admission) bool { return a.IsVersion && a.Older == sqltext.Fails }
+	switch {
+	case !s.Handled:
+		return s.relays()
+	case s.Role == work:
+		return s.Verb == verbHandler
+	case s.Role != change, s.Auxiliary, s.Increments, slices.ContainsFunc(s.Admissions, rejectsOlder):
+		return false
+	}
+	return s.Verb != verbInsert || s.Conflict == sqltext.ConflictUpdate || s.Conflict == sqltext.ConflictReplace
+}
+
+// compareOverlap reports a step that needs its messages in order, and now runs for several at once.
+func (c *comparison) compareOverlap(was, is *Step) {
+	if was.Overlap != inTurn || is.Overlap != atOnce || !was.dependsOnOrder() || is.Handled && !is.dependsOnOrder() {
+		return
+	}
+	l := Loss{
+		Rule:   rulename.AssignState,
+		Before: fmt.Sprintf("%s ran for one message at a time", is), After: "goroutines run it", Harm: harmOverwrites, Clue: "go",
+	}
+	if !is.Handled {
+		l.Rule, l.Harm = rulename.OutboxRelay, harmReordered
+	}
+	c.report(is, l)
+}

@@ -1,0 +1,187 @@
+package protection
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// This file records which rows of an outbox its relay selects, and in which order.
+
+// A Poll describes the query of a relay.
+type Poll struct {
+	// Order is nil if the query has none.
+	Order    []sqltext.SortKey
+	Sequence sequence
+	// Columns lists the normalized columns of all its comparisons.
+	Columns []string
+	// Restrictions are those that can keep a waiting row from ever being selected.
+	Restrictions []Restriction
+}
+
+// A sequence says whether a poll takes the rows of one key in the order in which they were stored.
+type sequence uint8
+
+const (
+	unknownSequence sequence = iota
+	inSequence
+	outOfSequence
+)
+
+// A Restriction is a comparison that each selected row must pass.
+type Restriction struct {
+	Column string
+	Kind   restrictionKind
+}
+
+type restrictionKind uint8
+
+const (
+	cursor       restrictionKind = iota // id > $1, which passes a row that commits late
+	subset                              // topic = 'orders', on a column that no update changes
+	pages                               // a cursor that may start anew in each round
+	shard                               // tenant = $1, for which other processes may have other values
+	attemptLimit                        // attempts < 5
+)
+
+// setRelayFacts sets o.Poll and o.Returns, if o is a statement of a relay that sends messages.
+func (b *builder) setRelayFacts(o *occurrence) {
+	isElsewhere := func(c ir.Call) bool { return !slices.Contains(o.path, c) }
+	isOwn := func(s recovery.Statement) bool {
+		return !slices.ContainsFunc(s.Path, isElsewhere)
+	}
+	for _, r := range b.relaysOn(o.path) {
+		if o.effect == nil || !r.SendsMessages() {
+			continue
+		}
+		if slices.ContainsFunc(r.Reads, isOwn) && o.Poll == nil {
+			o.Poll = b.pollOf(o)
+		}
+		if i := slices.IndexFunc(r.Marks(), isOwn); i >= 0 {
+			m := r.Marks()[i]
+			m.Path, m.Effect = o.data, o.effect // a caller may supply the text
+			o.Returns = b.Recovery.StepsOf(r).Returns(m)
+		}
+	}
+}
+
+func (x *extractor) pollOf(o *occurrence) *Poll {
+	p := &Poll{Order: orderOf(o.effect), Columns: sorted(o.comparedColumns())}
+	sorts := func(c ir.Call) bool {
+		return c.Func.Any(func(n *ir.Node) bool { return catalog.SortFuncs.Has(ir.WithoutTypeArgs(n.Static)) })
+	}
+	if slices.ContainsFunc(o.path, sorts) {
+		p.Order = []sqltext.SortKey{{}}
+	}
+	p.Sequence = x.sequenceOf(o, p.Order)
+	for _, k := range store.FilterOf(o.effect).Comparisons {
+		failsOnColumn := func(other store.Comparison) sqltext.Match { return matchIf(other.Name != k.Name) }
+		if kind, ok := x.restrictionOf(o, k); ok && store.Passes(o.effect, failsOnColumn) == sqltext.Fails {
+			p.Restrictions = append(p.Restrictions, Restriction{k.Name, kind})
+		}
+	}
+	return p
+}
+
+// orderOf returns the order of the query e. A key without a column stands for what is not known.
+func orderOf(e *ir.Effect) []sqltext.SortKey {
+	switch s := e.Statement; {
+	case s != nil && s.Order != nil:
+		return s.Order
+	case s != nil && s.Partial, s == nil && e.Kind != catalog.Read:
+		return []sqltext.SortKey{{}}
+	}
+	return e.Data.Order
+}
+
+// sequenceOf classifies the order of the poll o by its first key that does more than group the rows.
+func (x *extractor) sequenceOf(o *occurrence, order []sqltext.SortKey) sequence {
+	table := x.Store.TableOf(o.effect)
+	for _, key := range order {
+		name, columnType, def := key.Column, "", sqltext.ColumnDef{}
+		if table != nil {
+			columnType, def = table.Types[name], table.Defs[name]
+		}
+		isID := heuristic.PrimaryKeyColumn.Matches(name) || heuristic.MessageIDColumn.Matches(name)
+		isUpdated := heuristic.WriteTimeColumn.Matches(name) && !heuristic.CreationTimeField.Matches(name)
+		grows := def.Generated || heuristic.CreationTimeField.Matches(name) || heuristic.VersionColumn.Matches(name) && !isUpdated
+		groups := heuristic.IdentifierColumn.Matches(name) || heuristic.DestinationName.Matches(name)
+		switch {
+		case name == "":
+			return unknownSequence
+		case key.Descending && (grows || isID):
+			return outOfSequence
+		case grows:
+			return inSequence
+		case isID && isText(columnType) && !x.makesSortableIDs():
+			return outOfSequence
+		case isID:
+			return unknownSequence
+		case groups:
+		case x.isUpdated(o, name), key.Descending, heuristic.MessageTypeName.Matches(name): // a due time, a priority or a type
+			return outOfSequence
+		default:
+			return unknownSequence
+		}
+	}
+	return outOfSequence
+}
+
+func isText(columnType string) bool {
+	return columnType == "uuid" || columnType == "text" || strings.Contains(columnType, "char")
+}
+
+func (x *extractor) makesSortableIDs() bool {
+	return len(x.IR.Select(func(n *ir.Node) bool { return n.Static != "" && catalog.SortableIDs.Has(n.Static) })) > 0
+}
+
+// isUpdated reports whether a relay of the poll o may assign a column.
+func (x *extractor) isUpdated(o *occurrence, column string) bool {
+	assigns := func(m recovery.Statement) bool {
+		names, _ := m.Effect.Columns()
+		return !m.Inserts() && slices.ContainsFunc(names, func(name string) bool { return normalize(name) == normalize(column) })
+	}
+	return slices.ContainsFunc(x.relaysOn(o.path), func(r *recovery.Relay) bool { return slices.ContainsFunc(r.Marks(), assigns) })
+}
+
+// isLowerBound reports whether c requires a column to be above a variable or a time.
+func isLowerBound(c sqltext.Column) bool {
+	return directionOf(c.Op) == greater && c.From != sqltext.FromLiteral && c.From != sqltext.FromColumnRef
+}
+
+// restrictionOf returns the way in which the comparison k of the poll o may leave a row behind, if there is one.
+func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrictionKind, ok bool) {
+	consts := x.constantsOf(o, k)
+	isInitial := func(c string) bool { return c == "false" || c == "0" }
+	switch d := directionOf(k.Op); {
+	case isLowerBound(k.Column) && slices.ContainsFunc(o.path, isInBusyLoop):
+		return pages, true
+	case isLowerBound(k.Column):
+		return cursor, true
+	case d == -greater:
+		return attemptLimit, heuristic.AttemptCounter.Matches(k.Name) && !recovery.IsUpperBound(k.Column)
+	case k.From == sqltext.FromNull, slices.ContainsFunc(consts, isInitial): // a new row passes
+		return 0, false
+	case x.isUpdated(o, k.Name), heuristic.StateColumn.Matches(k.Name): // see Step.Returns
+		return 0, false
+	case consts != nil:
+		return subset, true
+	}
+	return shard, k.From == sqltext.FromParam
+}
+
+// isInBusyLoop reports whether the innermost loop around c goes on without waiting, as one over the pages of a query does.
+func isInBusyLoop(c ir.Call) bool {
+	f := c.Func
+	head := cfg.InnermostLoop(f, f.BlockOf(c.Node))
+	return c.Node.InLoop && !c.Node.StartsGoroutine() && !f.Any(func(n *ir.Node) bool {
+		return (n.WaitsOnTimer || n.MayWait()) && cfg.InLoop(f, f.BlockOf(n), head)
+	})
+}
