@@ -27,35 +27,39 @@ func TestRelayUnderFaults(t *testing.T) {
 		t.Skip("no PostgreSQL")
 	}
 	tool := build(t)
-	for name, newBroker := range map[string]func(*testing.T) broker{"amqp": rabbitBroker, "nats": natsBroker, "kafka": kafkaBroker} {
+	for name, newBroker := range map[string]func(*testing.T) broker{
+		"amqp": rabbitBroker, "nats": natsBroker, "kafka": kafkaBroker, "kafka-go": kafkaBroker, "sarama": kafkaBroker,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := newBroker(t)
 			injectFaults(t, newFaultRelay(t, tool, dsn, name, b.address), b)
 		})
 	}
-	// franz-go ignores the context of a record that it has sent.
-	t.Run("unanswered", func(t *testing.T) {
-		t.Parallel()
-		cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, orderTopic))
-		must(t, err)
-		defer cluster.Close()
-		cluster.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
-			cluster.KeepControl()
-			return nil, nil, true
+	// No client cancels a record that it has sent. The settings of kafka-go and sarama ask for no answer.
+	for _, name := range []string{"kafka", "kafka-go", "sarama"} {
+		t.Run("unanswered-"+name, func(t *testing.T) {
+			t.Parallel()
+			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, orderTopic))
+			must(t, err)
+			defer cluster.Close()
+			cluster.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
+				cluster.KeepControl()
+				return nil, nil, true
+			})
+			c := newFaultRelay(t, tool, dsn, name, cluster.ListenAddrs()[0])
+			c.exec(t, insertRows+"VALUES (gen_random_uuid(), 'order', '1', 'healthy', '')")
+			c.start(t, c.relay)
+			c.await(t, "SELECT count(*) FROM outbox WHERE attempts > 0", 1)
+			c.await(t, "SELECT count(published_at) + sum(refusals) FROM outbox", 0)
 		})
-		c := newFaultRelay(t, tool, dsn, "kafka", cluster.ListenAddrs()[0])
-		c.exec(t, insertRows+"VALUES (gen_random_uuid(), 'order', '1', 'healthy', '')")
-		c.start(t, c.relay)
-		c.await(t, "SELECT count(*) FROM outbox WHERE attempts > 0", 1)
-		c.await(t, "SELECT count(published_at) + sum(refusals) FROM outbox", 0)
-	})
+	}
 }
 
 // newFaultRelay builds a relay for the broker and creates its tables.
 func newFaultRelay(t *testing.T, tool, dsn, broker, address string) *crash {
 	t.Helper()
-	dir, schema := module(t), "faults_"+filepath.Base(t.Name())
+	dir, schema := module(t), "faults_"+strings.ReplaceAll(filepath.Base(t.Name()), "-", "_")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-db", "postgres", "-driver", "pgx", "-broker", broker)
 	install(t, dir, "faults/main.go")
 	install(t, dir, "faults/"+broker+".go")

@@ -33,7 +33,7 @@ func combinations() []written {
 			all = append(all, written{"outbox", db, driver, "nats"}, written{"inbox", db, driver, ""})
 		}
 	}
-	for _, broker := range []string{"kafka", "amqp", "watermill", "custom"} {
+	for _, broker := range []string{"kafka", "kafka-go", "sarama", "amqp", "watermill", "custom"} {
 		all = append(all, written{"outbox", "postgres", "sql", broker})
 	}
 	return all

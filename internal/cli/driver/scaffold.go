@@ -29,7 +29,8 @@ Usage:
 Flags that are detected from the module if omitted:
   -db db               %s (default postgres)
   -driver driver       source of transactions: %s (default sql)
-  -broker broker       %s (your own publisher)
+  -broker broker       %s;
+                       kafka is franz-go, and custom is your own publisher
   -migrations tool     %s
   -migrations-dir dir  directory to add the migration to
 

@@ -36,11 +36,12 @@ var (
 	}
 	brokerSignature = signature{
 		"kafka":     {"github.com/twmb/franz-go/..."},
+		"kafka-go":  {KafkaGoPath},
+		"sarama":    SaramaPaths(),
 		"nats":      {"github.com/nats-io/nats.go/..."},
 		"amqp":      {"github.com/rabbitmq/amqp091-go"},
 		"watermill": {"github.com/ThreeDotsLabs/watermill/..."},
 		"custom": {
-			"github.com/IBM/sarama", "github.com/Shopify/sarama", "github.com/segmentio/kafka-go",
 			"github.com/confluentinc/confluent-kafka-go/...", "github.com/streadway/amqp", "github.com/wagslane/go-rabbitmq",
 			"github.com/aws/aws-sdk-go-v2/service/sqs", "github.com/aws/aws-sdk-go-v2/service/sns",
 			"github.com/aws/aws-sdk-go/service/sqs", "github.com/aws/aws-sdk-go/service/sns",
@@ -53,7 +54,7 @@ var (
 
 // oldestClient has the oldest client version that each publisher is known to work with.
 // amqp091-go 1.7 compiles but can miss a confirmation.
-var oldestClient = map[string]string{"kafka": "v1.15.0", "nats": "v1.31.0", "amqp": "v1.8.1"}
+var oldestClient = map[string]string{"kafka": "v1.15.0", "kafka-go": OldestKafkaGo, "nats": "v1.31.0", "amqp": "v1.8.1"}
 
 // evidence maps flag values to a package of the module that indicates them.
 type evidence map[string]string
@@ -160,7 +161,7 @@ func (p *Plan) keepPrevious() {
 func (p *Plan) detectBroker() error {
 	clients, generated := p.module.find(brokerSignature), evidence{}
 	for _, broker := range Brokers() {
-		if name := "publisher_" + broker + ".go"; readText(filepath.Join(p.target.Dir, name)) != "" {
+		if name, _ := publisherFiles(broker); readText(filepath.Join(p.target.Dir, name)) != "" {
 			generated[broker] = name
 		}
 		r := p.module.requirement(clients[broker])
@@ -172,10 +173,14 @@ func (p *Plan) detectBroker() error {
 	if p.replacesCore() { // it sends through the module's own publishers
 		p.spec.Broker = cmp.Or(p.spec.Broker, "custom")
 	}
+	p.spec.wasCustom = p.needsOrdered() || generated["custom"] != ""
 	if len(generated) > 0 {
 		clients = generated
 	} else if b := p.spec.Broker; b != "" && b != "custom" && len(clients) > 0 && clients[b] == "" {
 		p.note(fmt.Sprintf("-broker %s needs a client that the module does not use; consider -broker %s.", b, clients))
+	}
+	if len(generated) == 0 {
+		p.keepCustom(clients)
 	}
 	if p.spec.Broker == "" && len(clients) > 1 {
 		return fmt.Errorf("scaffold: the module suggests %s: choose one with -broker", clients)
@@ -186,7 +191,39 @@ func (p *Plan) detectBroker() error {
 			p.note(fmt.Sprintf("%s is not regenerated: delete it and its test, or run again with -broker %s.", generated[broker], broker))
 		}
 	}
+	p.spec.client = p.publisherClient()
 	return nil
+}
+
+// keepCustom chooses custom where a publisher for kafka-go or sarama is in doubt, provided that custom
+// is the only other candidate. Earlier releases chose it for these clients, and their commands must keep working.
+func (p *Plan) keepCustom(clients evidence) {
+	for broker := range clients {
+		if broker != "kafka-go" && broker != "sarama" && broker != "custom" {
+			return
+		}
+	}
+	switch {
+	case len(clients) > 1:
+		p.choose(&p.spec.Broker, "-broker", clients, "custom")
+	case len(clients) == 1 && p.previous != "": // the user has replaced the package's publisher
+		p.spec.Broker = cmp.Or(p.spec.Broker, "custom")
+	}
+}
+
+// publisherClient returns the client of the publisher, if its code depends on the client's path or version.
+func (p *Plan) publisherClient() Client {
+	switch p.spec.Broker {
+	case "kafka-go":
+		return p.target.Client(KafkaGo, KafkaGoPath)
+	case "sarama":
+		// The existing publisher comes first, because the module passes it types of that path.
+		name, _ := publisherFiles("sarama")
+		paths := signature{"sarama": SaramaPaths()}
+		existing := paths.match(importsOf(readText(filepath.Join(p.target.Dir, name))))
+		return p.target.Client(Sarama, cmp.Or(existing["sarama"], p.module.find(paths)["sarama"], SaramaPaths()[0]))
+	}
+	return Client{}
 }
 
 // choose sets an empty value to the only candidate, or else to the flag's default.

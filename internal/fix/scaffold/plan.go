@@ -208,13 +208,18 @@ func (p *Plan) NextSteps(flags hint.Flags) string {
 	if s.DB != "sqlite" {
 		test = s.TestEnv() + "=... " + test
 	}
-	if env := map[string]string{"nats": "NATS_URL", "kafka": "KAFKA_BROKERS", "amqp": "AMQP_URL"}[s.Broker]; env != "" && s.Kind == "outbox" {
+	if env := brokerEnv[s.Broker]; env != "" && s.Kind == "outbox" {
 		test = env + "=... " + test
 	}
 	if p.tests {
 		steps = append(steps, "Run its tests: "+test)
 	}
 	return fmt.Sprintf("\nWrote package %s. Next steps:\n  - %s\n", p.target.ImportPath, strings.Join(steps, "\n  - "))
+}
+
+// brokerEnv has the variable from which the tests of a publisher take the broker's address.
+var brokerEnv = map[string]string{
+	"nats": "NATS_URL", "kafka": "KAFKA_BROKERS", "kafka-go": "KAFKA_BROKERS", "sarama": "KAFKA_BROKERS", "amqp": "AMQP_URL",
 }
 
 func openWithDSN(pkg string) string {

@@ -49,6 +49,7 @@ func TestDetect(t *testing.T) {
 		sqlx      = "github.com/jmoiron/sqlx"
 		nats      = "github.com/nats-io/nats.go"
 		sarama    = "github.com/IBM/sarama"
+		earlier   = "package outbox\nconst insertMessage = ``"
 	)
 	for name, c := range map[string]struct {
 		files tree
@@ -56,7 +57,7 @@ func TestDetect(t *testing.T) {
 		want  string // part of the error, or of the result and its notes
 	}{
 		"imports":                {tree{"a.go": importing(pool, pgx+"/stdlib", nats, "database/sql")}, Spec{}, "postgres pgx nats"},
-		"requirements":           {tree{"go.mod": "require (\n" + mysql + " v1.8.0\n" + sqlx + " v1.4.0\n" + sarama + " v1.43.0\n" + nats + " v1.40.0 // indirect\n)\n"}, Spec{}, "mysql sqlx custom"},
+		"requirements":           {tree{"go.mod": "require (\n" + mysql + " v1.8.0\n" + sqlx + " v1.4.0\n" + sarama + " v1.43.0\n" + nats + " v1.40.0 // indirect\n)\n"}, Spec{}, "mysql sqlx sarama"},
 		"pgx under database/sql": {tree{"a.go": importing(pgx, pgx+"/stdlib", nats), "go.mod": "require " + pgx + " v5.5.0\n"}, Spec{}, "postgres sql nats"},
 		"goose in Go":            {tree{"a.go": importing(pool, nats), "m.go": importing("database/sql", "github.com/pressly/goose/v3") + "var _ *sql.Tx"}, Spec{}, "postgres pgx nats"},
 		"other code": {tree{
@@ -66,16 +67,22 @@ func TestDetect(t *testing.T) {
 		"generated code": {tree{
 			"a.go": importing(sqlx, mysql, nats), "inbox/inbox.go": importing("database/sql") + "var _ *sql.Tx\nconst insertRecord = ``",
 		}, Spec{}, "mysql sqlx nats"},
-		"driver name":       {tree{"a.go": importing("database/sql", nats) + `var db, _ = sql.Open("sqlite3", "")`}, Spec{}, "sqlite sql nats"},
-		"flags win":         {tree{"a.go": importing(pool, nats)}, Spec{DB: "mysql", Broker: "custom"}, "mysql sql custom"},
-		"old client":        {tree{"go.mod": "require " + nats + " v1.11.0\n"}, Spec{}, "postgres sql custom"},
-		"second client":     {tree{"a.go": importing(sarama)}, Spec{Broker: "kafka"}, "consider -broker custom"},
-		"unknown database":  {tree{"a.go": importing(nats), "db/1_a.up.sql": ""}, Spec{}, "No migration is added: confirm the database with -db"},
-		"no broker":         {tree{}, Spec{}, "needs -broker"},
-		"two brokers":       {tree{"a.go": importing(nats, sarama)}, Spec{}, "choose one with -broker"},
-		"two databases":     {tree{"a.go": importing(mysql, sqlite, nats)}, Spec{}, "choose one with -db"},
-		"two drivers":       {tree{"a.go": importing(pool, sqlx, nats)}, Spec{}, "choose one with -driver"},
-		"both transactions": {tree{"a.go": importing(pool, nats, "database/sql") + "var _ *sql.Tx"}, Spec{}, "or sql (database/sql): choose one with -driver. Using the default, sql."},
+		"driver name":        {tree{"a.go": importing("database/sql", nats) + `var db, _ = sql.Open("sqlite3", "")`}, Spec{}, "sqlite sql nats"},
+		"flags win":          {tree{"a.go": importing(pool, nats)}, Spec{DB: "mysql", Broker: "custom"}, "mysql sql custom"},
+		"old client":         {tree{"go.mod": "require " + nats + " v1.11.0\n"}, Spec{}, "postgres sql custom"},
+		"second client":      {tree{"a.go": importing(sarama)}, Spec{Broker: "kafka"}, "consider -broker sarama"},
+		"kafka-go":           {tree{"a.go": importing(KafkaGoPath)}, Spec{}, "postgres sql kafka-go"},
+		"old kafka-go":       {tree{"go.mod": "require " + KafkaGoPath + " v0.4.8\n"}, Spec{}, "postgres sql custom"},
+		"two Kafka clients":  {tree{"a.go": importing(KafkaGoPath, sarama)}, Spec{}, "postgres sql custom"},
+		"sarama and another": {tree{"a.go": importing(sarama, "github.com/hibiken/asynq")}, Spec{}, "postgres sql custom"},
+		"earlier publisher":  {tree{"a.go": importing(KafkaGoPath), "outbox/outbox.go": earlier, "outbox/publisher_custom.go": "package outbox"}, Spec{}, "sql custom"},
+		"replaced publisher": {tree{"a.go": importing(sarama), "outbox/outbox.go": earlier}, Spec{}, "sql custom"},
+		"unknown database":   {tree{"a.go": importing(nats), "db/1_a.up.sql": ""}, Spec{}, "No migration is added: confirm the database with -db"},
+		"no broker":          {tree{}, Spec{}, "needs -broker"},
+		"two brokers":        {tree{"a.go": importing(nats, sarama)}, Spec{}, "choose one with -broker"},
+		"two databases":      {tree{"a.go": importing(mysql, sqlite, nats)}, Spec{}, "choose one with -db"},
+		"two drivers":        {tree{"a.go": importing(pool, sqlx, nats)}, Spec{}, "choose one with -driver"},
+		"both transactions":  {tree{"a.go": importing(pool, nats, "database/sql") + "var _ *sql.Tx"}, Spec{}, "or sql (database/sql): choose one with -driver. Using the default, sql."},
 	} {
 		p, err := NewPlan(c.files.options(t, Options{Spec: c.flags}))
 		got := fmt.Sprint(err)
@@ -85,6 +92,35 @@ func TestDetect(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
+	}
+}
+
+// A second publisher leaves the messages of the first one valid, and takes the module's path of sarama.
+func TestPublisherBesideCustom(t *testing.T) {
+	const shopify = "github.com/Shopify/sarama"
+	o := tree{"a.go": importing(shopify)}.options(t, Options{Spec: Spec{Broker: "custom"}})
+	texts := func() map[string]string {
+		p, err := NewPlan(o)
+		if err == nil {
+			err = Write(p.Files, true)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		byName := map[string]string{}
+		for _, f := range p.Files {
+			byName[filepath.Base(f.Name)] = string(f.Data)
+		}
+		return byName
+	}
+	before := texts()
+	o.Broker = "sarama"
+	after := texts()
+	if before["outbox.go"] != after["outbox.go"] {
+		t.Errorf("Enqueue has changed:\n%s", after["outbox.go"])
+	}
+	if imports := importsOf(after["publisher_sarama.go"]); !slices.Contains(imports, shopify) {
+		t.Errorf("the publisher imports %v", imports)
 	}
 }
 

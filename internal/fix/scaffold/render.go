@@ -33,6 +33,9 @@ func Render(s Spec) ([]File, error) {
 	if s.Core {
 		return renderCore(s)
 	}
+	if s.Broker == "sarama" {
+		s.client.Path = cmp.Or(s.client.Path, SaramaPaths()[0])
+	}
 	return render(s, slices.Sorted(slices.Values(fileNames(s)))...)
 }
 
@@ -64,8 +67,9 @@ func render(s Spec, names ...string) ([]File, error) {
 func fileNames(s Spec) []string {
 	names := []string{s.Kind + ".up.sql", s.Kind + ".down.sql", s.Kind + ".go", s.Kind + "_test.go", "db_test.go"}
 	if s.Kind == "outbox" {
+		publisher, test := publisherFiles(s.Broker)
 		names = append(names, "relay.go", "sweep.go", "lanes.go", "policy.go", "store.go", "parked.go",
-			"relay_test.go", "failure_test.go", "publisher_"+s.Broker+".go", "publisher_"+s.Broker+"_test.go")
+			"relay_test.go", "failure_test.go", publisher, test)
 		if s.isOrdered {
 			names = append(names, orderedFile)
 		}
@@ -82,6 +86,9 @@ type view struct{ Spec }
 func (v view) Postgres() bool { return v.DB == "postgres" }
 func (v view) MySQL() bool    { return v.DB == "mysql" }
 func (v view) SQLite() bool   { return v.DB == "sqlite" }
+
+// Custom reports whether a publisher of the module's own may send the messages, which then need no topic.
+func (v view) Custom() bool { return v.Broker == "custom" || v.wasCustom }
 
 // Server tells whether the tests need a database server.
 func (v view) Server() bool { return v.DB != "sqlite" }

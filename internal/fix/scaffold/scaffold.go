@@ -39,7 +39,9 @@ type Spec struct {
 	severalDBs bool
 	// settings holds the initial values of a wired outbox's settings.
 	settings settings
-	// client is set while the file of a wrapped client is rendered.
+	// wasCustom is set if the module may rely on what an outbox for its own publisher accepts.
+	wasCustom bool
+	// client is that of the publisher, or the wrapped one whose file is being rendered.
 	client Client
 }
 
@@ -63,7 +65,15 @@ func DBs() []string { return []string{"postgres", "mysql", "sqlite"} }
 func Drivers() []string { return []string{"sql", "pgx", "sqlx", "gorm", "bun"} }
 
 // Brokers are what a relay can publish to.
-func Brokers() []string { return []string{"kafka", "nats", "amqp", "watermill", "custom"} }
+func Brokers() []string {
+	return []string{"kafka", "kafka-go", "sarama", "nats", "amqp", "watermill", "custom"}
+}
+
+// publisherFiles returns the file that holds the publisher for a broker, and that of its tests.
+func publisherFiles(broker string) (source, test string) {
+	name := "publisher_" + strings.ReplaceAll(broker, "-", "")
+	return name + ".go", name + "_test.go"
+}
 
 // databases are those that a driver can be used with here.
 func databases(driver string) []string {

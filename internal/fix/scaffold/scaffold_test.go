@@ -31,7 +31,7 @@ func all() []Spec {
 // TestRender makes each spec; the written code keeps to the measures of ours.
 func TestRender(t *testing.T) {
 	specs := all()
-	if want := 2 * 12 * 5; len(specs) != want {
+	if want := 2 * 12 * 7; len(specs) != want {
 		t.Errorf("%d combinations, want %d", len(specs), want)
 	}
 	for _, s := range specs {
@@ -74,13 +74,13 @@ func checkFile(t *testing.T, s Spec, f File) {
 
 func TestCheckRefuses(t *testing.T) {
 	for text, s := range map[string]Spec{
-		`scaffold: unknown "box" (known: outbox, inbox)`:                                {Kind: "box"},
-		`scaffold: unknown -db "oracle" (known: postgres, mysql, sqlite)`:               {Kind: "inbox", DB: "oracle"},
-		`scaffold: unknown -driver "ent" (known: sql, pgx, sqlx, gorm, bun)`:            {Kind: "inbox", DB: "mysql", Driver: "ent"},
-		`scaffold: unknown -broker "sqs" (known: kafka, nats, amqp, watermill, custom)`: {Kind: "inbox", DB: "mysql", Driver: "sql", Broker: "sqs"},
-		`scaffold outbox needs -broker: kafka, nats, amqp, watermill or custom`:         {Kind: "outbox", DB: "mysql", Driver: "sql"},
-		`scaffold: -driver pgx is written for postgres only, not for sqlite`:            {Kind: "inbox", DB: "sqlite", Driver: "pgx"},
-		`scaffold: -driver bun is written for postgres or sqlite only, not for mysql`:   {Kind: "inbox", DB: "mysql", Driver: "bun"},
+		`scaffold: unknown "box" (known: outbox, inbox)`:                                                  {Kind: "box"},
+		`scaffold: unknown -db "oracle" (known: postgres, mysql, sqlite)`:                                 {Kind: "inbox", DB: "oracle"},
+		`scaffold: unknown -driver "ent" (known: sql, pgx, sqlx, gorm, bun)`:                              {Kind: "inbox", DB: "mysql", Driver: "ent"},
+		`scaffold: unknown -broker "sqs" (known: kafka, kafka-go, sarama, nats, amqp, watermill, custom)`: {Kind: "inbox", DB: "mysql", Driver: "sql", Broker: "sqs"},
+		`scaffold outbox needs -broker: kafka, kafka-go, sarama, nats, amqp, watermill or custom`:         {Kind: "outbox", DB: "mysql", Driver: "sql"},
+		`scaffold: -driver pgx is written for postgres only, not for sqlite`:                              {Kind: "inbox", DB: "sqlite", Driver: "pgx"},
+		`scaffold: -driver bun is written for postgres or sqlite only, not for mysql`:                     {Kind: "inbox", DB: "mysql", Driver: "bun"},
 	} {
 		if err := s.Check(); err == nil || err.Error() != text {
 			t.Errorf("%+v: %v, want %s", s, err, text)

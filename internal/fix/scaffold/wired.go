@@ -33,6 +33,12 @@ const (
 	Own       ClientName = "own" // any [Method]
 )
 
+// KafkaGoPath is the import path of kafka-go, and OldestKafkaGo the first version that the generated code works with.
+const KafkaGoPath, OldestKafkaGo = "github.com/segmentio/kafka-go", "v0.4.17"
+
+// SaramaPaths returns the import paths of sarama, the current one first.
+func SaramaPaths() []string { return []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"} }
+
 // orderedMessages describes the messages of the client that a relay keeps in order.
 func (name ClientName) orderedMessages() string {
 	switch name {
@@ -189,7 +195,8 @@ func (p *Plan) usesOfDBTx() []string {
 func (p *Plan) findObsolete() {
 	names := []string{"relay.go", "lanes.go", "store.go", "parked.go", orderedFile, "outbox_test.go", "relay_test.go", "failure_test.go", "client_nats.go"}
 	for _, broker := range Brokers() {
-		names = append(names, "publisher_"+broker+".go", "publisher_"+broker+"_test.go")
+		publisher, test := publisherFiles(broker)
+		names = append(names, publisher, test)
 	}
 	for _, name := range names {
 		name = filepath.Join(p.target.Dir, name)

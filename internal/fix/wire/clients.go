@@ -55,7 +55,7 @@ func (c *client) isNATS() bool {
 
 const kafkaGoWriter = "github.com/segmentio/kafka-go.Writer"
 
-var saramaPaths = []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"}
+var saramaPaths = scaffold.SaramaPaths()
 
 // natsConditions names the headers that make a stream compare a message with its last one.
 var natsConditions = []string{
@@ -92,7 +92,7 @@ var clients = []*client{{
 	wrappers: map[string]string{"SendMessage": "WrapSarama", "SendMessages": "WrapSaramaBatch"}, marker: "ProducerMessage",
 	constructor: names("NewSyncProducer|NewClient"), derived: names("NewSyncProducerFromClient"), use: "UseSarama", form: constructorArgs, caveat: keyOrder,
 }, {
-	template: scaffold.KafkaGo, paths: []string{"github.com/segmentio/kafka-go"}, oldest: "v0.4.17",
+	template: scaffold.KafkaGo, paths: []string{scaffold.KafkaGoPath}, oldest: scaffold.OldestKafkaGo,
 	wrappers: map[string]string{"WriteMessages": "WrapKafkaGo"}, marker: "Message",
 	constructor: names("NewWriter"), use: "UseKafkaGo", form: clientSettings, caveat: keyOrder,
 }, {
