@@ -221,6 +221,7 @@ clients:
 # Regenerates the excerpts of the examples, the rule pages, the library list, the reason codes, the JSON Schema
 # and the help in the command reference.
 docs:
+	$(GO) test ./internal/fix/scaffold -run Recipe -update
 	$(GO) test ./internal/result/example -run Excerpts -update
 	$(GO) test ./internal/cli/docgen -update
 	$(GO) test ./internal/run/settings -run Schema -update

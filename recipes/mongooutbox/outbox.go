@@ -1,5 +1,5 @@
-// Package mongooutbox is a transactional outbox for MongoDB, meant to be copied into a
-// service. Transactions need a replica set or a sharded cluster.
+// Package mongooutbox is a transactional outbox for MongoDB.
+// Transactions need a replica set or a sharded cluster.
 package mongooutbox
 
 import (

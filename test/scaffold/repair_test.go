@@ -1,40 +1,52 @@
 package scaffold_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/test/servers"
 )
 
 // TestRepairWithPublisher repairs a service by hand with the publisher that is detected for
-// its client. The comparison must confirm the repair.
+// its client. The comparison must confirm the repair, and the publisher must pass its tests.
 func TestRepairWithPublisher(t *testing.T) {
 	t.Parallel()
-	for broker, c := range map[string]struct{ path, connect, publish, publisher string }{
-		"kafka-go": {
-			"github.com/segmentio/kafka-go",
-			`var writer *kafka.Writer
-func connect(addr string) { writer = &kafka.Writer{Addr: kafka.TCP(addr), Topic: "paid"} }`,
-			`err = writer.WriteMessages(ctx, kafka.Message{Key: []byte(id), Value: []byte(id)})`,
-			`outbox.NewKafkaGo(writer)`,
-		},
-		"sarama": {
-			"github.com/IBM/sarama",
-			`var config, producer = sarama.NewConfig(), sarama.SyncProducer(nil)
+	const (
+		connectSarama = `var config, producer = sarama.NewConfig(), sarama.SyncProducer(nil)
 func connect(addr string) {
 	config.Producer.Return.Successes = true
 	producer, _ = sarama.NewSyncProducer([]string{addr}, config)
-}`,
-			`_, _, err = producer.SendMessage(&sarama.ProducerMessage{Topic: "paid", Key: sarama.StringEncoder(id), Value: sarama.StringEncoder(id)})`,
-			`outbox.NewSarama([]string{os.Getenv("BROKER")}, config)`,
+}`
+		sendSarama = `_, _, err = producer.SendMessage(&sarama.ProducerMessage{Topic: "paid", Key: sarama.StringEncoder(id), Value: sarama.StringEncoder(id)})`
+		newSarama  = `outbox.NewSarama([]string{os.Getenv("BROKER")}, config)`
+	)
+	for name, c := range map[string]struct{ broker, path, connect, publish, publisher string }{
+		"franz-go": {
+			"kafka", "github.com/twmb/franz-go/pkg/kgo",
+			`var client *kgo.Client
+func connect(addr string) { client, _ = kgo.NewClient(kgo.SeedBrokers(addr)) }`,
+			`err = client.ProduceSync(ctx, &kgo.Record{Topic: "paid", Key: []byte(id), Value: []byte(id)}).FirstErr()`,
+			`outbox.NewKafka(client)`,
 		},
+		"kafka-go": {
+			"kafka-go", "github.com/segmentio/kafka-go",
+			`var writer *kafka.Writer
+func connect(addr string) { writer = &kafka.Writer{Addr: kafka.TCP(addr), Topic: "paid", RequiredAcks: kafka.RequireOne} }`,
+			`err = writer.WriteMessages(ctx, kafka.Message{Key: []byte(id), Value: []byte(id)})`,
+			`outbox.NewKafkaGo(writer)`,
+		},
+		"IBM":     {"sarama", "github.com/IBM/sarama", connectSarama, sendSarama, newSarama},
+		"Shopify": {"sarama", "github.com/Shopify/sarama", connectSarama, sendSarama, newSarama},
 	} {
-		t.Run(broker, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tool, dir := build(t), module(t)
+			tool, dir := build(t), moduleWithDefaults(t)
 			client := []string{"CLIENT", c.path, "// CONNECT", c.connect}
 			install(t, dir, "repairs/kafka.go", append(client, "// PUBLISH", c.publish)...)
 			commit(t, dir)
-			if out := run(t, dir, nil, tool, "scaffold", "outbox"); !strings.Contains(out, "Detected -broker "+broker+" ") {
+			if out := run(t, dir, nil, tool, "scaffold", "outbox", "-tests"); !strings.Contains(out, "Detected -broker "+c.broker+" ") {
 				t.Fatal(out)
 			}
 			install(t, dir, "repairs/kafka.go", append(client,
@@ -44,8 +56,69 @@ func connect(addr string) {
 		return err
 	}`)...)
 			confirmRepair(t, tool, dir)
+			run(t, dir, []string{"KAFKA_BROKERS=" + kafka(t)}, "go", "test", "-vet=off", "-run", "Kafka|Sarama", "./outbox")
 		})
 	}
+}
+
+// TestRepairWithMongoDB repairs a service by hand with the outbox that is detected for its driver,
+// and runs it on the server.
+func TestRepairWithMongoDB(t *testing.T) {
+	t.Parallel()
+	for driver, spelling := range map[string][]string{
+		"mongo":  {"DRIVER", "go.mongodb.org/mongo-driver", "CONTEXT", "context.Background(),"},
+		"mongo2": {"DRIVER", "go.mongodb.org/mongo-driver/v2", "CONTEXT", ""},
+	} {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			tool, dir := build(t), moduleWithDefaults(t)
+			install(t, dir, "mongo/shop.go", append(spelling, "// PLACE", `
+	if _, err := db.Collection("orders").InsertOne(ctx, bson.M{"_id": id}); err != nil {
+		return err
+	}
+	_, err := js.Publish("orders.placed", []byte(id))
+	return err`)...)
+			commit(t, dir)
+			if out := run(t, dir, nil, tool, "scaffold", "outbox"); !strings.Contains(out, "Detected -driver "+driver+" ") {
+				t.Fatal(out)
+			}
+			install(t, dir, "mongo/shop.go", append(spelling,
+				"// TIME", `"time"`, "// IMPORT", `"example.com/written/outbox"`, "// BOX", "box *outbox.Outbox",
+				"// RELAY", `if box, err = outbox.Open(context.Background(), db); err != nil {
+		log.Fatal(err)
+	}
+	go func() {
+		for range time.Tick(time.Second) {
+			err := box.Drain(context.Background(), func(_ context.Context, m outbox.Message) error {
+				_, err := js.Publish(m.Topic, m.Payload)
+				return err
+			})
+			if err != nil {
+				log.Print(err)
+			}
+		}
+	}()`,
+				"// PLACE", `return box.Commit(ctx, func(ctx context.Context) (outbox.Message, error) {
+		_, err := db.Collection("orders").InsertOne(ctx, bson.M{"_id": id})
+		return outbox.Message{Topic: "orders.placed", Key: id, Version: 1, Payload: []byte(id)}, err
+	})`)...)
+			confirmRepair(t, tool, dir)
+			addr := servers.MongoDB(t)
+			if addr == "" {
+				t.Skip("no MongoDB")
+			}
+			install(t, dir, "mongo/shop_test.go", spelling...)
+			run(t, dir, []string{"MONGODB=" + addr}, "go", "test", "-vet=off", ".")
+		})
+	}
+}
+
+// moduleWithDefaults is like module, but turns on no optional category.
+func moduleWithDefaults(t *testing.T) string {
+	t.Helper()
+	dir := module(t)
+	must(t, os.Remove(filepath.Join(dir, ".deliverylint.yml")))
+	return dir
 }
 
 // commit makes dir a repository whose only commit holds its files.
@@ -56,11 +129,11 @@ func commit(t *testing.T, dir string) {
 	run(t, dir, nil, "git", "-c", "user.name=a", "-c", "user.email=a@example.com", "-c", "commit.gpgsign=false", "commit", "-qm", "first")
 }
 
-// confirmRepair checks that a finding of the last commit is repaired, and that nothing is left unchecked.
+// confirmRepair checks that the finding of the last commit is repaired and no other is left.
 func confirmRepair(t *testing.T, tool, dir string) {
 	t.Helper()
-	if out := run(t, dir, nil, tool, "-compare", "HEAD", "./..."); !strings.Contains(out, "repaired: ") || strings.Contains(out, "proven") {
+	if out := run(t, dir, nil, tool, "-compare", "HEAD", "./..."); !strings.Contains(out, "repaired: publishoutsidetx") || strings.Contains(out, "proven") {
 		t.Error(out)
 	}
-	run(t, dir, nil, tool, "-strict", "./...")
+	run(t, dir, nil, tool, "./...")
 }

@@ -5,6 +5,7 @@ package tools
 
 import (
 	_ "github.com/IBM/sarama"
+	_ "github.com/Shopify/sarama"
 	_ "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	_ "github.com/ThreeDotsLabs/watermill-kafka/v3/pkg/kafka"
 	_ "github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
@@ -24,6 +25,8 @@ import (
 	_ "github.com/twmb/franz-go/pkg/kmsg"
 	_ "github.com/uptrace/bun/dialect/pgdialect"
 	_ "github.com/uptrace/bun/dialect/sqlitedialect"
+	_ "go.mongodb.org/mongo-driver/mongo"
+	_ "go.mongodb.org/mongo-driver/v2/mongo"
 	_ "gorm.io/driver/mysql"
 	_ "gorm.io/driver/postgres"
 	_ "gorm.io/gorm"

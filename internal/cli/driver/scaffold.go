@@ -28,7 +28,8 @@ Usage:
 
 Flags that are detected from the module if omitted:
   -db db               %s (default postgres)
-  -driver driver       source of transactions: %s (default sql)
+  -driver driver       source of transactions: %s (default sql);
+                       for mongodb, mongo (version 1) or mongo2
   -broker broker       %s;
                        kafka is franz-go, and custom is your own publisher
   -migrations tool     %s
@@ -49,7 +50,8 @@ Other flags:
   -C dir               change to dir first
 
 pgx requires postgres; bun requires postgres or sqlite. The code for mysql is
-tested on MariaDB.
+tested on MariaDB. For mongodb there is only an outbox that you call, without a
+publisher or tests.
 
 -wire wraps these client methods:
   sarama     SendMessage, SendMessages     JetStream  Publish, PublishMsg
@@ -65,7 +67,7 @@ types of yours whose fields are exported.
 
 It writes nothing and exits with 2 if it can wire no call, or if the module
 already has another outbox. Run it again to upgrade the generated files.
-`, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
+`, words(append(scaffold.DBs(), scaffold.MongoDB)), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
 }
 
 // scaffoldOptions are the flags of a scaffold.
@@ -95,6 +97,9 @@ func runScaffold(ctx context.Context, env Env, args []string) (int, error) {
 
 func (o *scaffoldOptions) plan(ctx context.Context, env Env) (*scaffold.Plan, error) {
 	o.Now = time.Now()
+	if plan, err := scaffold.NewMongoPlan(o.Options, o.wire); plan != nil || err != nil {
+		return plan, err
+	}
 	if target, err := scaffold.Locate(o.Dir); o.wire || err == nil && o.Kind == "outbox" && target.IsWired() {
 		return o.planWired(ctx, env)
 	}

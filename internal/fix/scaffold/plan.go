@@ -197,7 +197,9 @@ func (p *Plan) NextSteps(flags hint.Flags) string {
 		steps[0] = fmt.Sprintf("Run %s mod tidy -go=%s, which fails rather than raise your go line. New imports:\n      %s",
 			flags.Go(), p.module.file.Go.Version, strings.Join(added, "\n      "))
 	}
-	if !p.isUpgrade() {
+	if s.DB == MongoDB {
+		steps = append(steps, mongoSteps(flags)...)
+	} else if !p.isUpgrade() {
 		steps = append(steps, p.migrationStep())
 		steps = append(steps, p.usage(flags)...)
 	}

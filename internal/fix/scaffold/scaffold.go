@@ -58,10 +58,10 @@ type Parts struct {
 // Kinds are the things that can be written.
 func Kinds() []string { return []string{"outbox", "inbox"} }
 
-// DBs are the databases that code can be written for.
+// DBs are the SQL databases that code can be written for.
 func DBs() []string { return []string{"postgres", "mysql", "sqlite"} }
 
-// Drivers are what transactions can come from.
+// Drivers are what their transactions can come from.
 func Drivers() []string { return []string{"sql", "pgx", "sqlx", "gorm", "bun"} }
 
 // Brokers are what a relay can publish to.
@@ -103,8 +103,8 @@ func (s Spec) Check() error {
 
 // checkValues rejects unknown values. It accepts empty ones, which may yet be detected.
 func (s Spec) checkValues() error {
-	return cmp.Or(oneOf("", s.Kind, Kinds()), optional("-db ", s.DB, DBs()),
-		optional("-driver ", s.Driver, Drivers()), optional("-broker ", s.Broker, Brokers()))
+	return cmp.Or(oneOf("", s.Kind, Kinds()), optional("-db ", s.DB, append(DBs(), MongoDB)),
+		optional("-driver ", s.Driver, append(Drivers(), MongoDrivers()...)), optional("-broker ", s.Broker, Brokers()))
 }
 
 func optional(flag, value string, known []string) error {

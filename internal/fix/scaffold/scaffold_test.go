@@ -75,8 +75,8 @@ func checkFile(t *testing.T, s Spec, f File) {
 func TestCheckRefuses(t *testing.T) {
 	for text, s := range map[string]Spec{
 		`scaffold: unknown "box" (known: outbox, inbox)`:                                                  {Kind: "box"},
-		`scaffold: unknown -db "oracle" (known: postgres, mysql, sqlite)`:                                 {Kind: "inbox", DB: "oracle"},
-		`scaffold: unknown -driver "ent" (known: sql, pgx, sqlx, gorm, bun)`:                              {Kind: "inbox", DB: "mysql", Driver: "ent"},
+		`scaffold: unknown -db "oracle" (known: postgres, mysql, sqlite, mongodb)`:                        {Kind: "inbox", DB: "oracle"},
+		`scaffold: unknown -driver "ent" (known: sql, pgx, sqlx, gorm, bun, mongo, mongo2)`:               {Kind: "inbox", DB: "mysql", Driver: "ent"},
 		`scaffold: unknown -broker "sqs" (known: kafka, kafka-go, sarama, nats, amqp, watermill, custom)`: {Kind: "inbox", DB: "mysql", Driver: "sql", Broker: "sqs"},
 		`scaffold outbox needs -broker: kafka, kafka-go, sarama, nats, amqp, watermill or custom`:         {Kind: "outbox", DB: "mysql", Driver: "sql"},
 		`scaffold: -driver pgx is written for postgres only, not for sqlite`:                              {Kind: "inbox", DB: "sqlite", Driver: "pgx"},
