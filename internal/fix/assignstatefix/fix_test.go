@@ -116,6 +116,34 @@ func Handle(e PlanUpdated) error {
 	}
 }
 
+// TestDeclaredVersionWriters checks that a declaration does not vouch against a statement that names the column.
+// After its increment, the guard would skip the next message.
+func TestDeclaredVersionWriters(t *testing.T) {
+	const settings, guarded, declined = "tables: {plans: {version: version}}", "version <= $3", "no: through a join, a view or a partition"
+	for _, test := range []struct{ name, query, want string }{
+		{"join", `"UPDATE teams t JOIN plans p ON p.team = t.id SET p.version = p.version + 1"`, declined},
+		{"view", `"UPDATE live_plans SET version = version + 1"`, declined},
+		{"other column", `"UPDATE live_plans SET team = ''"`, guarded},
+		{"other table", `"UPDATE teams SET version = version + 1"`, guarded},
+		{"unread", `query`, guarded},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			src := `const schema = "CREATE TABLE plans (id text PRIMARY KEY, team text, status text, version bigint); " +
+	"CREATE TABLE teams (id text PRIMARY KEY, version bigint); CREATE VIEW live_plans AS SELECT * FROM plans"
+type PlanUpdated struct{ PlanID, Status string; Version int64 }
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Handle(e PlanUpdated) error {
+	_, err := db.Exec("UPDATE plans SET status = $2, version = $3 WHERE id = $1", e.PlanID, e.Status, e.Version)
+	return err
+}
+var query string
+func Edit() { db.Exec(` + test.query + `) }`
+			findings := assignstate.Check(enginetest.BuildWith(t, settings, src).Result, nil)
+			fixtest.Expect(t, fixtest.BuildWith(t, settings, src), findings, assignstate.Fix, test.want)
+		})
+	}
+}
+
 // TestChildren checks that no guard makes a late message skip the children of its row. The newer
 // message may have gone to another handler, which sets other columns of them.
 func TestChildren(t *testing.T) {

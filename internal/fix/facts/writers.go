@@ -64,8 +64,8 @@ func (w *RowWrite) checkWriters(column string, isNew bool) error {
 	}
 	for _, s := range w.q.allStatements() {
 		switch {
-		case isDeclared, w.LibraryWithoutSQL() != "":
-		case w.q.runsUnreadCode(s.effect):
+		case w.LibraryWithoutSQL() != "":
+		case !isDeclared && w.q.runsUnreadCode(s.effect):
 			return fmt.Errorf("the statement at %s was not fully read and may set %s"+looksOutdated, placeOfCall(s.Call), column)
 		case w.maySetIndirectly(s.effect, column):
 			return fmt.Errorf("the statement at %s may set %s through a join, a view or a partition"+looksOutdated, placeOfCall(s.Call), column)
