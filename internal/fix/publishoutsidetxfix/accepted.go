@@ -82,7 +82,7 @@ func checkRepeatable(job *edit.Site) ([]*edit.Site, error) {
 func checkConfirmed(job *edit.Site, sends []*edit.Site) error {
 	name := job.CalleeName(job.Call)
 	for _, s := range sends {
-		if err := checkSend(s, name); err != nil {
+		if err := checkSend(commandOf(s), name); err != nil {
 			return err
 		}
 		if s != job && edit.EndsInError(s.ResultsOf(s.Call)) && !facts.AfterError(s).ReturnsError() {

@@ -29,7 +29,11 @@ const (
 	natsConn client = "nats"
 )
 
-const amqpPath, natsPath = "github.com/rabbitmq/amqp091-go", "github.com/nats-io/nats.go"
+const (
+	amqpPath  = "github.com/rabbitmq/amqp091-go"
+	natsPath  = "github.com/nats-io/nats.go"
+	franzPath = "github.com/twmb/franz-go/pkg/kgo"
+)
 
 func clientOf(job *edit.Site) client {
 	fn, sel := job.Method(job.Call)
@@ -45,14 +49,39 @@ func clientOf(job *edit.Site) client {
 	return otherClient
 }
 
-// commandOf returns the Redis command whose outcome job reads, as in rdb.XAdd(ctx, entry).Err(), or else job.
+// commandOf returns the send whose outcome job reads, or else job:
+//
+//	rdb.XAdd(ctx, entry).Err()
+//	client.ProduceSync(ctx, record).FirstErr()
 func commandOf(job *edit.Site) *edit.Site {
 	read, _ := job.Method(job.Call)
 	send := job.Enclosing(facts.SendIn(job.File, job.Call))
-	if isRedisSend(send) && read != nil && (read.Name() == "Err" || read.Name() == "Result") {
+	switch {
+	case read == nil:
+	case read.Name() == errorMethodOf(send), read.Name() == "Result" && isRedisSend(send):
 		return send
 	}
 	return job
+}
+
+// errorMethodOf returns the method that gets the error from the result of the send s, or "" if the
+// fix knows none.
+func errorMethodOf(s *edit.Site) string {
+	switch {
+	case isRedisSend(s):
+		return "Err"
+	case isFranzSend(s) && len(s.Call.Args) == 2: // a row has one key, so it could not keep several records in order
+		return "FirstErr"
+	}
+	return ""
+}
+
+func isFranzSend(s *edit.Site) bool { return s.Is(s.Call, franzPath, "Client", "ProduceSync") }
+
+// usesKafkaTransactions reports whether the module may give a client of franz-go a transactional ID.
+func usesKafkaTransactions(s *edit.Site) bool {
+	option := s.Lookup(franzPath, "TransactionalID")
+	return option != nil && origin.Uses(s.Module, option) > 0
 }
 
 // isRedisSend reports whether s makes a client of go-redis send a message at once and without a condition.
@@ -75,6 +104,8 @@ func checkSend(s *edit.Site, name string) error {
 		return errors.New(name + " can return nil for a message that is lost (" + why + "), and a relay would mark it as sent")
 	case s.Is(s.Call, kafkaGo, "Writer", "WriteMessages") && waitsForBatch(s.Module, s.Lookup(kafkaGo, "Writer")):
 		return errors.New(name + " waits up to a second for its kafka.Writer to fill a batch, which a relay would do for each message unless BatchSize is 1")
+	case isFranzSend(s) && usesKafkaTransactions(s):
+		return errors.New("the module uses the transactions of Kafka, and a relay would send outside them or in one that may be aborted")
 	}
 	return nil
 }

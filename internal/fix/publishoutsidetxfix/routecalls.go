@@ -159,8 +159,8 @@ func (rt *route) publishStmts(e *edit.Edits, c *storedCall) []string {
 		return []string{"return sender.send(ctx, " + strings.TrimPrefix(args, "ctx, ") + ")"}
 	case rt.client == natsConn: // the client only buffers the message
 		return []string{returnIfFails(call), "return sender.publisher.FlushWithContext(ctx)"}
-	case isRedisSend(rt.Site):
-		return []string{"return " + call + ".Err()"}
+	case errorMethodOf(rt.Site) != "":
+		return []string{"return " + call + "." + errorMethodOf(rt.Site) + "()"}
 	case otherResults > 0:
 		return []string{strings.Repeat("_, ", otherResults) + "err := " + call, "return err"}
 	}

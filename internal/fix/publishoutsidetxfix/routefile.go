@@ -66,6 +66,9 @@ func (rt *route) subjectOf(c *storedCall) string {
 			return name.Name()
 		}
 	}
+	if isFranzSend(rt.Site) { // the rest of ProduceSync says nothing about the message
+		return "Record"
+	}
 	callee := heuristic.Unqualified(rt.CalleeName(rt.Call))
 	return cmp.Or(publishWords.ReplaceAllString(callee, "$2"), "Message")
 }

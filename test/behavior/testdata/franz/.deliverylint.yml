@@ -1,0 +1,1 @@
+topics: {"*": {ordered: false, reason: "each run uses only one service"}}

@@ -1,0 +1,25 @@
+// Package headed builds a record with a header first, and checks the error.
+package headed
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+type Service struct {
+	DB    *sql.DB
+	Kafka *kgo.Client
+}
+
+func (s *Service) Place(ctx context.Context, id string) error {
+	if _, err := s.DB.ExecContext(ctx, "INSERT INTO orders (id) VALUES ($1)", id); err != nil {
+		return err
+	}
+	record := &kgo.Record{Topic: "orders", Value: []byte(id), Headers: []kgo.RecordHeader{{Key: "order", Value: []byte(id)}}}
+	if err := s.Kafka.ProduceSync(ctx, record).FirstErr(); err != nil {
+		return err
+	}
+	return nil
+}
