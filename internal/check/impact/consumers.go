@@ -61,6 +61,8 @@ func Consumers(p *engine.Result) []finding.Consumer {
 			}
 			if _, dispatched := p.Handlers.Dispatched(symbol); dispatched && len(c.Topics) > 1 {
 				narrow(&c, registered()[symbol])
+			} else if len(c.Topics) > 1 {
+				c.Topics = subscribedBy(p, f, c.Topics)
 			}
 			out = append(out, c)
 		}
@@ -81,6 +83,46 @@ func narrow(c *finding.Consumer, constants []string) {
 	}
 }
 
+// subscribedBy returns those of the topics that the loop f, or the function around it, passes to a helper
+// which subscribes, or else all of them. They are those of all the helper's callers:
+//
+//	for d := range consume("stock") { ... }
+func subscribedBy(p *engine.Result, f *ir.Func, topics []string) []string {
+	subscribes := func(symbol string) bool {
+		g := p.IR.Funcs[symbol]
+		return g != nil && g.Any(func(n *ir.Node) bool {
+			return n.Entry != nil && (n.Entry.Kind == catalog.Consumer || n.Entry.Kind == catalog.Receive) && len(n.Topics()) > 0
+		})
+	}
+	for ; f != nil; f = p.IR.Funcs[f.Parent] {
+		var own []string
+		for n := range f.Calls() {
+			if !slices.ContainsFunc(p.Calls.PossibleCallees(f, n), subscribes) {
+				continue
+			}
+			named := slices.DeleteFunc(constantsOf(n), func(name string) bool { return !slices.Contains(topics, name) })
+			if len(named) == 0 { // it may subscribe to any of them
+				return topics
+			}
+			own = append(own, named...)
+		}
+		if len(own) > 0 {
+			return slices.Compact(slices.Sorted(slices.Values(own)))
+		}
+	}
+	return topics
+}
+
+// constantsOf returns the constant arguments of a call.
+func constantsOf(n *ir.Node) (list []string) {
+	for _, arg := range n.Args {
+		if arg != nil && arg.Kind == ir.ValueConst {
+			list = append(list, strings.Trim(arg.Name, `"`))
+		}
+	}
+	return list
+}
+
 // constantsBesideFuncs maps each function that is passed to a call to the call's constant arguments.
 func constantsBesideFuncs(p *engine.Result) map[string][]string {
 	out := map[string][]string{}
@@ -90,11 +132,7 @@ func constantsBesideFuncs(p *engine.Result) map[string][]string {
 				continue
 			}
 			name := strings.TrimSuffix(fn.Name, "$bound")
-			for _, arg := range n.Args {
-				if arg != nil && arg.Kind == ir.ValueConst {
-					out[name] = append(out[name], strings.Trim(arg.Name, `"`))
-				}
-			}
+			out[name] = append(out[name], constantsOf(n)...)
 		}
 	}
 	return out
