@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
@@ -15,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -117,11 +119,10 @@ func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan) ([]r
 	for _, f := range plan.Edits {
 		cfg.Overlay[f.Name] = f.Data
 	}
-	var fixable, total int
+	var findings []finding.Finding
 	isOn := map[string]bool{}
 	problems, err := runner.Inspect(ctx, cfg, cfg.Dir, func(m *runner.Module) {
-		some, all := m.CountFixable(cfg, rules)
-		fixable, total = fixable+some, total+all
+		findings = append(findings, m.WithFixes(cfg, rules)...)
 		for _, rule := range m.Settings.Rules() {
 			isOn[rule.Name] = true
 		}
@@ -130,6 +131,9 @@ func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan) ([]r
 	if on := slices.DeleteFunc(slices.Clone(rules), func(rule string) bool { return !isOn[rule] }); len(on) > 0 {
 		plan.Rules = on
 	}
+	total := len(findings)
+	findings = slices.DeleteFunc(findings, func(f finding.Finding) bool { return len(f.Fixes) == 0 })
+	fixable := len(findings)
 	if total > 0 {
 		note := fmt.Sprintf("With this %s, -fix -unsafe-fixes can fix %d of %d findings of %s.", o.Kind, fixable, total, strings.Join(rules, " and "))
 		showPlans := o.flags.Line(hint.Lint.With("-plan"))
@@ -140,7 +144,26 @@ func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan) ([]r
 		}
 		plan.Notes = slices.Insert(plan.Notes, 0, note)
 	}
+	// A rule of the inbox also has fixes that use the module's own table. A wired outbox serves its whole
+	// rule, some of whose findings get a fix only after the steps before it.
+	if served := idsOfCallers(findings, target); o.Kind == "inbox" && len(served) < fixable {
+		plan.Findings, plan.FixesNothing = served, len(served) == 0
+	}
 	return problems, err
+}
+
+// idsOfCallers returns the IDs of the findings whose fixes use the package at target.
+func idsOfCallers(findings []finding.Finding, target scaffold.Target) (ids []string) {
+	uses := func(e finding.Edit) bool {
+		return strings.Contains(e.NewText, strconv.Quote(target.ImportPath)) ||
+			strings.Contains(e.NewText, target.Package+".Once(") || strings.Contains(e.NewText, target.Package+".Do(")
+	}
+	for _, f := range findings {
+		if slices.ContainsFunc(f.Fixes, func(fix finding.Fix) bool { return slices.ContainsFunc(fix.Edits, uses) }) {
+			ids = append(ids, finding.ID(f.Fingerprint))
+		}
+	}
+	return ids
 }
 
 func problemText(p runner.Problem) string {

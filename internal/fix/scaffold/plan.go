@@ -53,6 +53,8 @@ type Plan struct {
 	FixesNothing bool
 	// Rules names the rules whose findings the package repairs. The next steps fix no others.
 	Rules []string
+	// Findings holds the IDs of the findings that it repairs, if others of those rules have a fix too.
+	Findings []string
 
 	spec   Spec
 	target Target
@@ -252,6 +254,9 @@ func (p *Plan) migrationStep() string {
 func (p *Plan) usage(flags hint.Flags) []string {
 	flags.Enable = p.Rules
 	command := flags.Line(hint.Lint.With("-fix", "-unsafe-fixes").On("./..."))
+	if len(p.Findings) > 0 {
+		command = flags.Line(hint.Lint.With("-fix", "-unsafe-fixes").For(p.Findings...))
+	}
 	if p.FixesNothing {
 		command = "follow the steps of " + flags.Line(hint.Lint.With("-plan").On("./..."))
 	}
