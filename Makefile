@@ -218,8 +218,8 @@ proof:
 clients:
 	cd test/clients && $(GO) test -count=1 -timeout 60m . -rows . $(ARGS)
 
-# Regenerates the excerpts of the examples, the rule pages, the library list, the reason codes, the JSON Schema
-# and the help in the command reference.
+# Regenerates the excerpts of the examples, the rule pages, the library list, the reason codes, the JSON Schema,
+# the recipe for MongoDB and the help in the command reference.
 docs:
 	$(GO) test ./internal/fix/scaffold -run Recipe -update
 	$(GO) test ./internal/result/example -run Excerpts -update
