@@ -80,7 +80,7 @@ func checkRepeatable(job *edit.Site) ([]*edit.Site, error) {
 
 // checkConfirmed fails unless the publish job fails whenever one of its sends has not reached the broker.
 func checkConfirmed(job *edit.Site, sends []*edit.Site) error {
-	name := job.CalleeName(job.Call)
+	name := job.CalleeName(commandOf(job).Call)
 	for _, s := range sends {
 		if err := checkSend(commandOf(s), name); err != nil {
 			return err

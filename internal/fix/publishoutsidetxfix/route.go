@@ -91,6 +91,9 @@ func (rt *route) findPublisher() error {
 		return nil
 	}
 	if inner, ok := sel.X.(*ast.CallExpr); ok { // pipe.XAdd(...).Err(), or app.Bus().Publish(...)
+		if method.Name() == "FirstErr" && isFranzSend(rt.Enclosing(inner)) {
+			return errors.New("the fix stores " + rt.CalleeName(inner) + " only with one record, since a row keeps the order of one key")
+		}
 		return errors.New(method.Name() + " is called on the result of " + rt.CalleeName(inner) +
 			", and the fix stores only a single call")
 	}
