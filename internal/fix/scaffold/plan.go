@@ -53,6 +53,8 @@ type Plan struct {
 	FixesNothing bool
 	// Rules names the rules whose findings the package repairs. The next steps fix no others.
 	Rules []string
+	// Findings holds the IDs of the findings that it repairs, if others of those rules have a fix too.
+	Findings []string
 
 	spec   Spec
 	target Target
@@ -197,7 +199,9 @@ func (p *Plan) NextSteps(flags hint.Flags) string {
 		steps[0] = fmt.Sprintf("Run %s mod tidy -go=%s, which fails rather than raise your go line. New imports:\n      %s",
 			flags.Go(), p.module.file.Go.Version, strings.Join(added, "\n      "))
 	}
-	if !p.isUpgrade() {
+	if s.DB == MongoDB {
+		steps = append(steps, mongoSteps(flags)...)
+	} else if !p.isUpgrade() {
 		steps = append(steps, p.migrationStep())
 		steps = append(steps, p.usage(flags)...)
 	}
@@ -208,13 +212,18 @@ func (p *Plan) NextSteps(flags hint.Flags) string {
 	if s.DB != "sqlite" {
 		test = s.TestEnv() + "=... " + test
 	}
-	if env := map[string]string{"nats": "NATS_URL", "kafka": "KAFKA_BROKERS", "amqp": "AMQP_URL"}[s.Broker]; env != "" && s.Kind == "outbox" {
+	if env := brokerEnv[s.Broker]; env != "" && s.Kind == "outbox" {
 		test = env + "=... " + test
 	}
 	if p.tests {
 		steps = append(steps, "Run its tests: "+test)
 	}
 	return fmt.Sprintf("\nWrote package %s. Next steps:\n  - %s\n", p.target.ImportPath, strings.Join(steps, "\n  - "))
+}
+
+// brokerEnv has the variable from which the tests of a publisher take the broker's address.
+var brokerEnv = map[string]string{
+	"nats": "NATS_URL", "kafka": "KAFKA_BROKERS", "kafka-go": "KAFKA_BROKERS", "sarama": "KAFKA_BROKERS", "amqp": "AMQP_URL",
 }
 
 func openWithDSN(pkg string) string {
@@ -245,6 +254,9 @@ func (p *Plan) migrationStep() string {
 func (p *Plan) usage(flags hint.Flags) []string {
 	flags.Enable = p.Rules
 	command := flags.Line(hint.Lint.With("-fix", "-unsafe-fixes").On("./..."))
+	if len(p.Findings) > 0 {
+		command = flags.Line(hint.Lint.With("-fix", "-unsafe-fixes").For(p.Findings...))
+	}
 	if p.FixesNothing {
 		command = "follow the steps of " + flags.Line(hint.Lint.With("-plan").On("./..."))
 	}

@@ -39,7 +39,9 @@ type Spec struct {
 	severalDBs bool
 	// settings holds the initial values of a wired outbox's settings.
 	settings settings
-	// client is set while the file of a wrapped client is rendered.
+	// wasCustom is set if the module may rely on what an outbox for its own publisher accepts.
+	wasCustom bool
+	// client is that of the publisher, or the wrapped one whose file is being rendered.
 	client Client
 }
 
@@ -56,14 +58,22 @@ type Parts struct {
 // Kinds are the things that can be written.
 func Kinds() []string { return []string{"outbox", "inbox"} }
 
-// DBs are the databases that code can be written for.
+// DBs are the SQL databases that code can be written for.
 func DBs() []string { return []string{"postgres", "mysql", "sqlite"} }
 
-// Drivers are what transactions can come from.
+// Drivers are what their transactions can come from.
 func Drivers() []string { return []string{"sql", "pgx", "sqlx", "gorm", "bun"} }
 
 // Brokers are what a relay can publish to.
-func Brokers() []string { return []string{"kafka", "nats", "amqp", "watermill", "custom"} }
+func Brokers() []string {
+	return []string{"kafka", "kafka-go", "sarama", "nats", "amqp", "watermill", "custom"}
+}
+
+// publisherFiles returns the file that holds the publisher for a broker, and that of its tests.
+func publisherFiles(broker string) (source, test string) {
+	name := "publisher_" + strings.ReplaceAll(broker, "-", "")
+	return name + ".go", name + "_test.go"
+}
 
 // databases are those that a driver can be used with here.
 func databases(driver string) []string {
@@ -93,8 +103,8 @@ func (s Spec) Check() error {
 
 // checkValues rejects unknown values. It accepts empty ones, which may yet be detected.
 func (s Spec) checkValues() error {
-	return cmp.Or(oneOf("", s.Kind, Kinds()), optional("-db ", s.DB, DBs()),
-		optional("-driver ", s.Driver, Drivers()), optional("-broker ", s.Broker, Brokers()))
+	return cmp.Or(oneOf("", s.Kind, Kinds()), optional("-db ", s.DB, append(DBs(), MongoDB)),
+		optional("-driver ", s.Driver, append(Drivers(), MongoDrivers()...)), optional("-broker ", s.Broker, Brokers()))
 }
 
 func optional(flag, value string, known []string) error {
