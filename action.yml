@@ -29,7 +29,7 @@ inputs:
     description: Whether findings fail the step, true or false; exit code 2 always does
     default: "true"
   cache:
-    description: Whether to keep deliverylint's cache between workflow runs, true or false
+    description: Whether to keep the built linter and its cache between workflow runs, true or false
     default: "true"
   summary:
     description: Whether to write a job summary, true or false; it has the result of compare, or else the delivery map and, with new-from, the review checklist
@@ -37,7 +37,8 @@ inputs:
 runs:
   using: composite
   steps:
-    - name: Build deliverylint
+    - name: Identify the build
+      id: build
       shell: bash
       env:
         ACTION_PATH: ${{ github.action_path }}
@@ -56,7 +57,41 @@ runs:
         # The next step reports a directory or module that cannot be read.
         newest=$(toolchains 2> /dev/null | grep -oE '^go1[0-9.rc]+' | sort -V | tail -n 1) || true
         if [ -n "$newest" ]; then export GOTOOLCHAIN=$newest+auto; fi
-        GOWORK=off go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/deliverylint$(go env GOEXE)" ./cmd/deliverylint
+        cd -- "$ACTION_PATH"
+        export GOWORK=off
+        target=$(go env GOVERSION GOOS GOARCH | tr -cs '[:alnum:].' -)
+        # The source is identified by its content: the runner has no commit for an action, and a branch moves.
+        if command -v sha256sum > /dev/null; then sum=(sha256sum); else sum=(shasum -a 256); fi
+        source=$(find action.yml go.mod go.sum ./*.go analyzers cmd internal -type f -print0 | LC_ALL=C sort -z | xargs -0 "${sum[@]}" | "${sum[@]}")
+        {
+          echo "toolchain=$GOTOOLCHAIN"
+          echo "file=deliverylint$(go env GOEXE)"
+          echo "key=deliverylint-binary-$target${source%% *}"
+        } >> "$GITHUB_OUTPUT"
+    - name: Restore the binary
+      id: binary
+      if: ${{ inputs.cache != 'false' }}
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ runner.temp }}/${{ steps.build.outputs.file }}
+        key: ${{ steps.build.outputs.key }}
+    - name: Build deliverylint
+      if: ${{ steps.binary.outputs.cache-hit != 'true' }}
+      shell: bash
+      env:
+        ACTION_PATH: ${{ github.action_path }}
+        FILE: ${{ steps.build.outputs.file }}
+        GOFLAGS: ""
+        GOTOOLCHAIN: ${{ steps.build.outputs.toolchain }}
+      run: |
+        GOWORK=off go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/$FILE" ./cmd/deliverylint
+    # This precedes the run, so that neither findings nor a cancellation discard the build.
+    - name: Save the binary
+      if: ${{ steps.binary.outcome == 'success' && steps.binary.outputs.cache-hit != 'true' }}
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ runner.temp }}/${{ steps.build.outputs.file }}
+        key: ${{ steps.build.outputs.key }}
     - name: Restore the cache
       id: cache
       if: ${{ inputs.cache != 'false' }}
