@@ -3,6 +3,7 @@ package project
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,14 +22,17 @@ type action struct {
 	Runs   struct {
 		Using string
 		Steps []struct {
-			Shell, Run, Uses, If string
-			Env, With            map[string]string
+			ID, Shell, Run, Uses, If string
+			Env, With                map[string]string
 		}
 	}
 }
 
 const (
-	buildStep = iota
+	identifyStep = iota
+	restoreBinaryStep
+	buildStep
+	saveBinaryStep
 	cacheStep
 	lintStep
 	saveStep
@@ -87,6 +91,80 @@ func TestActionSavesCache(t *testing.T) {
 	}
 }
 
+// TestActionBuildsOnce checks that the binary is built only if it was not restored, and is saved before
+// findings can fail the job. A binary under another key would be another linter.
+func TestActionBuildsOnce(t *testing.T) {
+	steps := readAction(t).Runs.Steps
+	restore, build, save := steps[restoreBinaryStep], steps[buildStep], steps[saveBinaryStep]
+	place := map[string]string{"path": "${{ runner.temp }}/" + build.Env["FILE"], "key": "${{ steps." + steps[identifyStep].ID + ".outputs.key }}"}
+	if !strings.Contains(restore.Uses, "/restore@") || !maps.Equal(restore.With, place) || restore.If != "${{ inputs.cache != 'false' }}" {
+		t.Errorf("restores with %+v", restore)
+	}
+	missed := "steps." + restore.ID + ".outputs.cache-hit != 'true'"
+	if build.If != "${{ "+missed+" }}" {
+		t.Errorf("builds if %s", build.If)
+	}
+	tried := "steps." + restore.ID + ".outcome == 'success'"
+	if !strings.Contains(save.Uses, "/save@") || !maps.Equal(save.With, place) || save.If != "${{ "+tried+" && "+missed+" }}" {
+		t.Errorf("saves with %+v", save)
+	}
+}
+
+// TestActionBinaryKey checks that the key changes with the source, the Go version and the platform, and with nothing else.
+func TestActionBinaryKey(t *testing.T) {
+	a, tools := readAction(t), t.TempDir()
+	if err := os.WriteFile(filepath.Join(tools, "go"), []byte("#!/bin/sh\nshift\nfor name; do printenv FAKE_$name || echo; done\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", tools+string(os.PathListSeparator)+os.Getenv("PATH"))
+	sources := []string{"action.yml", "go.mod", "go.sum", "a.go", "analyzers/a/a.go", "cmd/a/a.go", "internal/a/a.go", "internal/a/a b.yaml"}
+	// keyAfter returns the key of a new copy of the action, in which one file is edited.
+	keyAfter := func(edited string) string {
+		files, temp := fstest.MapFS{}, t.TempDir()
+		for _, name := range sources {
+			files[name] = &fstest.MapFile{}
+		}
+		files[edited] = &fstest.MapFile{Data: []byte("edited")}
+		if err := os.CopyFS(temp, files); err != nil {
+			t.Fatal(err)
+		}
+		a.Runs.Steps[identifyStep].Env["ACTION_PATH"] = temp
+		if out, code := a.step(t, identifyStep, temp, map[string]string{"working-directory": tools}); code != 0 {
+			t.Fatalf("exit code %d: %s", code, out)
+		}
+		return outputs(temp)["key"]
+	}
+	first := keyAfter("README.md")
+	if key := keyAfter("docs/ci.md"); key != first {
+		t.Errorf("a copy with another manual has the key %s, want %s", key, first)
+	}
+	for _, name := range append(slices.Clone(sources), "internal/new.go") {
+		if keyAfter(name) == first {
+			t.Errorf("an edit of %s keeps the key", name)
+		}
+	}
+	for name, value := range map[string]string{"GOVERSION": "go1.27.3 X:a,b", "GOOS": "darwin", "GOARCH": "arm64"} {
+		t.Setenv("FAKE_"+name, value)
+		if key := keyAfter("README.md"); key == first || strings.ContainsAny(key, ", ") { // GitHub refuses a comma
+			t.Errorf("%s=%s gives the key %s", name, value, key)
+		}
+		t.Setenv("FAKE_"+name, "")
+	}
+}
+
+var output = regexp.MustCompile(`\$\{\{ steps\.build\.outputs\.([a-z]+) \}\}`)
+
+// outputs returns the outputs of the steps that have run in temp.
+func outputs(temp string) map[string]string {
+	text, _ := os.ReadFile(filepath.Join(temp, "output")) // it is missing if no step has any
+	values := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		values[name] = value
+	}
+	return values
+}
+
 // step runs a step of the action as the runner does.
 func (a action) step(t *testing.T, i int, temp string, with map[string]string) (string, int) {
 	t.Helper()
@@ -95,7 +173,9 @@ func (a action) step(t *testing.T, i int, temp string, with map[string]string) (
 		t.Skip("bash is not installed")
 	}
 	env := append(os.Environ(), "RUNNER_TEMP="+temp, "DELIVERYLINT_CACHE=", "GITHUB_STEP_SUMMARY="+filepath.Join(temp, "summary"))
+	env = append(env, "GITHUB_OUTPUT="+filepath.Join(temp, "output"))
 	for name, value := range a.Runs.Steps[i].Env {
+		value = output.ReplaceAllStringFunc(value, func(ref string) string { return outputs(temp)[output.FindStringSubmatch(ref)[1]] })
 		value = input.ReplaceAllStringFunc(value, func(ref string) string {
 			key := input.FindStringSubmatch(ref)[1]
 			if text, ok := with[key]; ok {
@@ -125,8 +205,10 @@ func TestSlowActionLints(t *testing.T) {
 		t.Error("the build step does not clear the job's GOFLAGS")
 	}
 	delete(env, "GOFLAGS") // with the flags of this test, the packages are already compiled
-	if out, code := a.step(t, buildStep, temp, nil); code != 0 {
-		t.Fatalf("building: %s", out)
+	for _, i := range []int{identifyStep, buildStep} {
+		if out, code := a.step(t, i, temp, nil); code != 0 {
+			t.Fatalf("building: %s", out)
+		}
 	}
 	sarif := filepath.Join(temp, "out.sarif")
 	with := map[string]string{"working-directory": "examples/shop", "sarif": sarif}
@@ -177,8 +259,8 @@ func TestActionFlags(t *testing.T) {
 }
 
 func TestActionSummaryKeepsExitCode(t *testing.T) {
-	const args = "-tier error\n-config a b.yml\n-strict\n-tags=x"
-	const mapped = "map|-f|markdown|-timeout|5m|-C|.|-config|a b.yml|-tags=x|./...|"
+	const args = "-tier error\n-config a b.yml\n-strict\n-also earlyack/no-reclaim\n-tags=x"
+	const mapped = "map|-f|markdown|-timeout|5m|-C|.|-config|a b.yml|-also|earlyack/no-reclaim|-tags=x|./...|"
 	reviewed := strings.Replace(mapped, "map|", "review|-new-from|main|", 1)
 	for _, test := range []struct {
 		lintCode, mapCode    int
@@ -244,6 +326,9 @@ esac
 	t.Setenv("GOTOOLCHAIN", "local")
 	for dir, want := range map[string]string{".": "go1.27.3+auto", "old": "go1.9.7+auto", "missing": "auto"} {
 		with := map[string]string{"working-directory": filepath.Join(temp, dir)}
+		if out, code := a.step(t, identifyStep, temp, with); code != 0 {
+			t.Fatalf("%s: exit code %d: %s", dir, code, out)
+		}
 		if out, _ := a.step(t, buildStep, temp, with); out != want+"\n" {
 			t.Errorf("%s: the build runs with GOTOOLCHAIN=%q, want %s", dir, out, want)
 		}
