@@ -1,7 +1,6 @@
 package driver
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -87,23 +86,20 @@ func printIgnoreHint(w io.Writer, opts options, out *deliverylint.Report) {
 	}
 }
 
-// longReport is the number of groups of findings that a user is unlikely to deal with at once.
-const longReport = 10
-
-// printBaselineHint ends a long report with the commands that record its findings in a baseline.
-func printBaselineHint(w io.Writer, opts options, out *deliverylint.Report) {
-	if !canStartBaseline(opts, out) || len(out.Groups()) < longReport {
-		return
+// printAdoptionHint ends a first report with the command under which its findings do not fail the run.
+func printAdoptionHint(w io.Writer, opts options, out *deliverylint.Report) {
+	if isFirstReport(opts, out) {
+		opts.sayWithCode(w, "to leave these findings for later, and fail only for those that a branch adds, run",
+			opts.command(hint.Lint, "-compare", "merge-base"))
 	}
-	opts.say(w, "to start from a baseline, so that only new findings fail, "+
-		"run the first command once and the second from then on:")
-	fmt.Fprintf(w, "    %s\n    %s\n", opts.command(hint.Baseline), opts.command(hint.Lint, "-baseline", baseline.FileName))
 }
 
-// canStartBaseline reports whether the baseline command would create a first baseline with the findings of out.
-func canStartBaseline(opts options, out *deliverylint.Report) bool {
+// isFirstReport reports whether out is a full report with findings, for a user who has not yet chosen how to deal with them.
+func isFirstReport(opts options, out *deliverylint.Report) bool {
 	_, err := os.Stat(opts.Abs(baseline.FileName))
 	hasBaseline := err == nil || opts.Baseline != ""
-	showsSubset := opts.NewFrom != "" || opts.Changed || out.Unnamed > 0
-	return !hasBaseline && !showsSubset && len(out.Errors) == 0
+	showsSubset := opts.NewFrom != "" || opts.Changed || out.Unnamed > 0 || len(opts.Enable)+len(opts.Disable) > 0
+	isRepairing := opts.fix || opts.plan
+	isTerse := opts.context < 0 // -c=-1
+	return len(out.Findings) > 0 && len(out.Errors) == 0 && !hasBaseline && !showsSubset && !isRepairing && !isTerse
 }

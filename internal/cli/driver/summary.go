@@ -48,7 +48,7 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 	printTurnedOff(w, opts, out)
 	printNextStep(w, opts, out)
 	printIgnoreHint(w, opts, out)
-	printBaselineHint(w, opts, out)
+	printAdoptionHint(w, opts, out)
 }
 
 // summary says how many findings there are, and how many the flags have hidden.
