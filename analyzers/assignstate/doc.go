@@ -77,7 +77,7 @@
 //     ignores, or two topics set the same state.
 //   - State, version and time columns are recognized by name unless they are declared. The
 //     previous states that a guard allows are checked only against declared transitions.
-//   - In memory, any earlier test of the entity is taken for a guard, and leaves the site unknown.
+//   - In memory, any earlier test of the entity is taken for a guard, and the write is not checked.
 //     Constants, caches and the Apply method of event sourcing are not reported.
 //   - Late deletes, ent's upserts, and values that cannot be traced produce no finding.
 package assignstate

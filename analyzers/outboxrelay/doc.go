@@ -123,7 +123,8 @@
 //   - A caller may hold a lock or be the leader, or another file may read or prune the table.
 //   - A mark after a failed publish may be deliberate, as after the last attempt.
 //   - The table belongs to a job library.
-//   - The rows reach their sender through a channel. If they look like messages, this is a gap.
+//   - The rows reach their sender through a channel. If they look like messages, they count as
+//     not checked.
 //   - A send is retried in place before its row is given up, or other code can reset that row.
 //
 // Deployments and other repositories are not read. If only one instance ever runs, or an

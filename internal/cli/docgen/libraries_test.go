@@ -177,7 +177,7 @@ A scheduler counts as started if the module starts any scheduler of that library
 
 **Redis.** A command counts as a database write if the program has no other database, or if its caller is named like a repository.
 Keys that expire or are named like a cache or lock are ignored, unless the command adds an amount. RPUSH, LPUSH and XADD are publishes.
-Reading a stream with XRANGE does not count as receiving, and neither does watching a NATS key-value bucket. They leave no gap, so declare their handlers.
+Reading a stream with XRANGE does not count as receiving, and neither does watching a NATS key-value bucket. Neither is listed as not checked, so declare their handlers.
 
 **DynamoDB.** The keys of a table are not known. So a put with attribute_not_exists proves its transaction safe only if the whole item
 comes from the message. If the code reads the failed items of a batch, that batch is not checked.
