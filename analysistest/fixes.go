@@ -19,6 +19,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/plan"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/editable"
 )
@@ -35,6 +36,11 @@ func (c *Cases) Fixes(t *testing.T) {
 	before, plan := c.sharedPlan(t)
 	for _, d := range plan.Dropped {
 		t.Errorf("%s:%d: the fix is left out: %s", c.rel(d.Finding.Pos.Filename), d.Finding.Pos.Line, d.Why)
+	}
+	for _, f := range before {
+		if len(f.Fixes) > 0 && !category.Of(f.Category).HasFix {
+			t.Errorf("%s:%d: the table of categories says that %s has no fix", c.rel(f.Pos.Filename), f.Pos.Line, f.Category)
+		}
 	}
 	c.compareGolden(t, plan)
 	c.compareApplicability(t, before)

@@ -201,14 +201,9 @@ func TestDocumentedRules(t *testing.T) {
 		if !strings.Contains(texts["README.md"], "["+r.Name+"](docs/rules/"+r.Name+".md)") {
 			t.Errorf("README.md does not list %s", r.Name)
 		}
-		for category, tier := range r.Tier {
-			want := string(tier)
-			if slices.Contains(r.Optional, category) {
-				want = "off"
-			}
-			row := regexp.MustCompile(regexp.QuoteMeta("| "+r.Name+" | "+want+" |") + ".*`" + category + "`")
-			if !row.MatchString(texts["docs/configuration.md"]) {
-				t.Errorf("docs/configuration.md does not list %s/%s as %s", r.Name, category, want)
+		for category := range r.Tier {
+			if !strings.Contains(texts["docs/rules/"+r.Name+".md"], "\n| "+category+" | ") {
+				t.Errorf("the table on the page of %s does not list %s", r.Name, category)
 			}
 		}
 	}

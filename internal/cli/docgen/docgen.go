@@ -39,7 +39,7 @@ func Parse(source string) (*Page, error) {
 
 // Text is the page for a terminal.
 func (p *Page) Text() string {
-	return p.Name + "\n\n" + string(printer().Text(p.doc))
+	return p.Name + "\n\n" + p.withTable(string(printer().Text(p.doc)), "# "+categories, textRow, "")
 }
 
 func printer() *comment.Printer {
@@ -53,7 +53,7 @@ const categories = "Categories"
 // Markdown is the page for docs/rules.
 func (p *Page) Markdown() []byte {
 	head := fmt.Sprintf("<!-- Made from analyzers/%s/doc.go by `make docs`; change it there. -->\n\n# %s\n\n", p.Name, p.Name)
-	return append([]byte(head), p.sections()...)
+	return []byte(head + p.withTable(string(p.sections()), "## "+categories, markdownRow, "|---|---|---|---|\n"))
 }
 
 // sections are the page's blocks, an empty line between them.

@@ -83,6 +83,24 @@ func TestText(t *testing.T) {
 	}
 }
 
+func TestTableOfCategories(t *testing.T) {
+	page, err := Parse(strings.ReplaceAll(sample, "demo", "earlyack"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct{ page, want string }{
+		{string(page.Markdown()), "## Categories\n\n| Category | Severity | Default | Has a fix |\n|---|---|---|---|\n"},
+		{string(page.Markdown()), "\n| on-failure | up to error | on | yes |\n"},
+		{string(page.Markdown()), "\n| no-reclaim | warning | off | no |\n\n### after-commit\n"},
+		{page.Text(), "# Categories\n\n    Category              Severity     Default  Has a fix\n"},
+		{page.Text(), "\n    no-reclaim            warning      off      no\n\nafter-commit: "},
+	} {
+		if !strings.Contains(test.page, test.want) {
+			t.Errorf("no %q in:\n%s", test.want, test.page)
+		}
+	}
+}
+
 func TestParseRejects(t *testing.T) {
 	for _, source := range []string{"", "package demo\n", "// Something else.\npackage demo\n"} {
 		if _, err := Parse(source); err == nil {
