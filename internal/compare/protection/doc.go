@@ -8,6 +8,10 @@
 // changes no row. Inlining makes them independent of how the code is divided into functions,
 // and needs no handler. Large code that many entry points share is related once (shared.go).
 //
+// Some facts say what a protection means: which fields make up a key (keys.go), which stored states
+// and versions a guard admits (admissions.go), which rows a relay selects and in which order
+// (polls.go), and whether messages take their turn (overlap.go).
+//
 // A [Change] pairs the flows and steps of two revisions by operation and table. Names only
 // break ties. It returns a [Loss] for each fact that a remaining step has lost, unless the
 // step has gained a protection of the same purpose.

@@ -37,9 +37,11 @@ type ColumnKey struct {
 
 // KeyFacts holds the keys of a step.
 type KeyFacts struct {
-	// Identity is the key by which an insert or claim recognizes a duplicate, and Topics says whose messages it gets.
+	// Identity is the key by which an insert or claim recognizes a duplicate.
 	Identity Key
-	Topics   []string
+	// Handler is the innermost handler that runs such a step. Topics lists its topics, if all are known.
+	Handler string
+	Topics  []string
 	// Partition is the partition key of a publish, or what an outbox row holds for it.
 	Partition Key
 	// Record holds the columns by which a lookup finds the row of a later insert, or that insert's values for them.
@@ -65,24 +67,23 @@ func (b *builder) setKeys(o *occurrence) {
 		o.Identity = b.keyOfColumns(o, b.identifyingColumns(o))
 	}
 	if o.Handled && len(o.Identity.Fields) > 0 {
-		o.Topics = b.topicsOf(o)
+		for _, c := range o.path {
+			if b.IsHandler(c.Func) {
+				o.Handler = c.Func.Symbol
+			}
+		}
+		o.Topics = b.topicsOf(o.Handler)
 	}
 }
 
-// topicsOf returns the topics of the innermost handler of o, or nil if one of them is not known.
-func (b *builder) topicsOf(o *occurrence) (names []string) {
-	for _, c := range slices.Backward(o.path) {
-		if !b.IsHandler(c.Func) {
-			continue
+// topicsOf returns the topics of a handler, or nil if one of them is not known.
+func (x *extractor) topicsOf(handler string) (names []string) {
+	for _, topic := range x.Handlers.Topics(handler) {
+		name, isConst := topic.Const()
+		if !isConst || strings.ContainsAny(name, "*>#") {
+			return nil
 		}
-		for _, topic := range b.Handlers.Topics(c.Func.Symbol) {
-			name, isConst := topic.Const()
-			if !isConst || strings.ContainsAny(name, "*>#") {
-				return nil
-			}
-			names = append(names, name)
-		}
-		break
+		names = append(names, name)
 	}
 	return names
 }
@@ -199,7 +200,9 @@ func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
 	for _, value := range values {
 		origins := x.values.OriginsAt(path, value)
 		for _, field := range origins.Fields {
-			if !slices.Contains(k.Fields, field) {
+			if !field.IsStored && catalog.BodyFields.Has(nameOf(field)) { // it holds all the other fields
+				k.IsPartial = true
+			} else if !slices.Contains(k.Fields, field) {
 				k.Fields = append(k.Fields, field)
 			}
 		}

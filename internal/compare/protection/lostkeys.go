@@ -221,6 +221,8 @@ func sharedScopes(claims []scoped) (losses []Loss) {
 				Rule: rulename.CheckThenAct, Subject: a.is.step.String(), Path: a.is.calls(), Related: a.is.step.Identity.Via,
 				Before: fmt.Sprintf("%s had a scope of its own", a.is.step), After: "another handler shares it",
 				Harm: "one of them skips each message", Clue: a.was.step.Identity.Consts[0],
+				// Handlers of different events need no scope at all.
+				IsNote: len(a.is.step.Identity.Consts) == 0 && (a.is.step.Topics == nil || b.is.step.Topics == nil),
 			})
 			break
 		}
@@ -239,7 +241,7 @@ func (l located) sharesScope(other located) bool {
 	a, b := l.step, other.step
 	isShared := func(topic string) bool { return slices.Contains(b.Topics, topic) }
 	switch {
-	case a.String() != b.String(), a.Identity.IsPartial, b.Identity.IsPartial:
+	case a.String() != b.String(), a.Handler == b.Handler, a.Identity.IsPartial, b.Identity.IsPartial:
 		return false
 	case a.Topics != nil && b.Topics != nil && !slices.ContainsFunc(a.Topics, isShared):
 		return false

@@ -69,6 +69,16 @@ func protections(f *Flow, s *Step) string {
 	return fmt.Sprint(s.Statement, s.CountDropped, s.Assigned, sorted(facts))
 }
 
+// meaning describes what s admits and what its keys are made of, so that steps which differ only in that may change places.
+func meaning(_ *Flow, s *Step) string {
+	facts := []string{fmt.Sprint(s.Identity.Fields, s.Identity.Consts, s.Partition.Fields)}
+	for _, a := range s.Admissions {
+		admitted := slices.DeleteFunc(slices.Clone(a.States), func(answer StateAnswer) bool { return answer.Match == a.Other })
+		facts = append(facts, fmt.Sprint(a.Column, admitted, a.Other, a.Older))
+	}
+	return strings.Join(facts, " ")
+}
+
 func (f *Flow) describe(step int, aspects ...aspect) string {
 	key := operation(f, &f.Steps[step])
 	for _, a := range aspects {
@@ -86,10 +96,12 @@ func matchSteps(old, now *Flow) matching {
 	// A step that has become like its neighbors must not take the partner of one of them.
 	inPlace := func(f *Flow) func(int) string {
 		return func(i int) string {
-			return fmt.Sprint(i, f.describe(i, target, columns, protections, constants, functions))
+			return fmt.Sprint(i, f.describe(i, target, columns, protections, meaning, constants, functions))
 		}
 	}
 	m.pair(inPlace(old), inPlace(now), true)
+	by(true, target, columns, protections, meaning, constants, functions)
+	by(true, target, columns, protections, meaning)
 	by(true, target, columns, protections, constants, functions)
 	by(true, target, columns, protections)
 	by(false, target, columns, constants, functions)
