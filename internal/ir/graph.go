@@ -78,6 +78,8 @@ type Func struct {
 	Assigns []Assign
 	// RetryOptions lists the delivery limits, idempotency keys and similar options in use.
 	RetryOptions []RetryOption
+	// Declarations lists the options that make a queue, message or consumer more or less durable.
+	Declarations []Declaration
 	// Synthetic reports whether the function has no source, as with a method wrapper.
 	Synthetic bool
 	// LoopBody reports whether the function is the body of a range over a function.

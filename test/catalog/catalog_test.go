@@ -60,6 +60,7 @@ func TestLibraries(t *testing.T) {
 	s.checkMessages(c)
 	s.checkFinalErrors(c)
 	s.checkRetryOptions(options)
+	s.checkRankedOptions()
 	s.checkClients(c)
 	s.checkMethods(c)
 	s.checkLists(c)

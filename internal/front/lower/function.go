@@ -77,6 +77,7 @@ func (b *funcBuilder) build(parent *ir.Func) {
 	b.joinReturns()
 	b.deps.recordOutflows()
 	b.recordRetryOptions()
+	b.recordDeclarations()
 	b.deps.resolveDeltas()
 	b.recordStores()
 	b.recordPayloads()

@@ -157,7 +157,12 @@ func (r *ddlReader) alterTable(t *tableDef) {
 			r.alterColumn(t.column(r.word()))
 		}
 	case "SET":
-		if r.accept("SCHEMA") {
+		switch {
+		case r.accept("UNLOGGED"):
+			t.storage = StorageUnlogged
+		case r.accept("LOGGED"):
+			t.storage = StorageDurable
+		case r.accept("SCHEMA"):
 			r.db.remove(t)
 			t.schema = schemaName(r.word())
 			r.db.move(t, t.objectName)

@@ -4,13 +4,17 @@ package sqltext
 
 // create applies what follows CREATE. It ignores other objects than those below, such as a non-unique index.
 func (r *ddlReader) create() {
-	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "UNLOGGED", "FOREIGN", "CONSTRAINT")
+	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "FOREIGN", "CONSTRAINT")
+	storage := StorageDurable
+	if r.accept("UNLOGGED") {
+		storage = StorageUnlogged
+	}
 	if r.accept("DEFINER") {
 		r.skipTo("FUNCTION", "PROCEDURE", "TRIGGER", "EVENT")
 	}
 	switch {
 	case r.accept("TABLE"):
-		r.createTable()
+		r.createTable(storage)
 	case r.accept("UNIQUE"):
 		r.skip("CLUSTERED", "NONCLUSTERED", "NULL_FILTERED", "INDEX")
 		r.createIndex()
@@ -31,8 +35,11 @@ func (r *ddlReader) create() {
 // createTable applies what follows CREATE TABLE:
 //
 //	orders (id int PRIMARY KEY, total int) ENGINE = InnoDB
-func (r *ddlReader) createTable() {
+func (r *ddlReader) createTable(storage Storage) {
 	t := r.db.table(r.objectName())
+	if !t.created { // IF NOT EXISTS leaves a table as it is
+		t.storage = storage
+	}
 	t.created = true
 	if !r.accept("(") {
 		t.open = true // AS SELECT, PARTITION OF, LIKE
@@ -68,7 +75,11 @@ func (r *ddlReader) engine(t *tableDef) {
 	if option.skipTo("ENGINE"); option.accept("ENGINE") {
 		option.accept("=")
 		t.mysql = true
-		t.noRollback = oneOf(option.word(), "myisam", "aria", "memory", "archive", "csv")
+		name := option.word()
+		t.noRollback, t.storage = oneOf(name, "myisam", "aria", "memory", "archive", "csv"), StorageDurable
+		if oneOf(name, "memory", "heap") {
+			t.storage = StorageMemory
+		}
 	}
 }
 

@@ -33,6 +33,8 @@ type Table struct {
 	Partitioned bool
 	// NoRollback reports whether it was created with a storage engine of MySQL that has no transactions.
 	NoRollback bool
+	// Storage says whether its rows survive a crash.
+	Storage Storage
 	// Checked reports whether it has a CHECK constraint.
 	Checked bool
 	// Columns are the known columns.
@@ -101,7 +103,7 @@ func MergeSchemas(histories [][]string, overrules func(creator, other int) bool)
 	}
 	merged, enums := map[string]*Table{}, enumValues(all)
 	for name, defs := range namesakes {
-		t := &Table{Name: name, Types: map[string]string{}, Defs: map[string]ColumnDef{}}
+		t := &Table{Name: name, Storage: storageOf(defs), Types: map[string]string{}, Defs: map[string]ColumnDef{}}
 		for _, def := range defs {
 			t.merge(def)
 			t.Open = t.Open || def.isNamedIn(doubted)
@@ -248,6 +250,7 @@ type tableDef struct {
 	mysql         bool
 	partitioned   bool
 	noRollback    bool
+	storage       Storage
 	columns       []*column // including the dropped ones
 	byName        map[string]*column
 	keys          []uniqueKey

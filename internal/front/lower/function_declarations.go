@@ -1,0 +1,231 @@
+package lower
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file ranks the options that decide whether a message outlives a failure. A literal or a
+// constructor has a default, which an option in the same function may override:
+//
+//	jetstream.StreamConfig{Name: "ORDERS"}                                      // strong by default
+//	cfg := sarama.NewConfig(); cfg.Consumer.Offsets.Initial = sarama.OffsetOldest // weak, and then strong
+//
+// An option for a value from another function is loose: it stands by itself.
+
+// A rankedUse is an instruction that matches a [catalog.RankedOption].
+type rankedUse struct {
+	ir.Declaration
+	block *ssa.BasicBlock
+	// owner is the value that has the default, or whose field is set. It is nil for any other option.
+	owner ssa.Value
+}
+
+// recordDeclarations sets Func.Declarations.
+func (b *funcBuilder) recordDeclarations() {
+	var defaults, options []rankedUse
+	for instr := range ssax.AllInstrs(b.fn) {
+		for _, use := range b.rankedUses(instr) {
+			if use.IsDefault {
+				defaults = append(defaults, use)
+			} else {
+				options = append(options, use)
+			}
+		}
+	}
+	for _, option := range options {
+		if i := overridden(defaults, option); i >= 0 {
+			defaults[i].override(option)
+		} else {
+			option.IsLoose = true
+			b.out.Declarations = append(b.out.Declarations, option.Declaration)
+		}
+	}
+	for _, use := range defaults {
+		b.out.Declarations = append(b.out.Declarations, use.Declaration)
+	}
+}
+
+// overridden returns the index of the default that option replaces, or -1 if that is not known.
+func overridden(defaults []rankedUse, option rankedUse) int {
+	var candidates []int
+	for i, d := range defaults {
+		switch _, isCall := d.owner.(*ssa.Call); {
+		case d.Guarantee != option.Guarantee, d.Library != option.Library:
+		case option.owner == d.owner, startsAsCopyOf(option.owner, d.owner):
+			return i
+		case option.owner == nil && isCall:
+			candidates = append(candidates, i)
+		}
+	}
+	// A call follows its arguments, so the first one around the option is the innermost.
+	if i := slices.IndexFunc(candidates, func(i int) bool { return encloses(defaults[i].Pos, option.Pos) }); i >= 0 {
+		return candidates[i]
+	}
+	if len(candidates) == 1 {
+		return candidates[0]
+	}
+	return -1
+}
+
+func encloses(outer, inner ir.Position) bool {
+	return cmp.Or(outer.Line-inner.Line, outer.Col-inner.Col) <= 0 && cmp.Or(inner.Line-outer.EndLine, inner.Col-outer.EndCol) <= 0
+}
+
+// override applies option to the default d. The result is unknown unless it is the only option, and always applies.
+func (d *rankedUse) override(option rankedUse) {
+	if !d.IsDefault || !option.alwaysAppliesTo(d) {
+		option.Strength = catalog.UnknownStrength
+	}
+	d.Strength, d.IsDefault = option.Strength, false
+	if option.owner != nil {
+		d.Pos = option.Pos
+	}
+}
+
+// alwaysAppliesTo reports whether the option u runs before each use of the value that has the default d.
+func (u rankedUse) alwaysAppliesTo(d *rankedUse) bool {
+	if u.owner == nil || u.block == d.block {
+		return u.block.Dominates(d.block)
+	}
+	return !slices.ContainsFunc(*u.owner.Referrers(), func(use ssa.Instruction) bool {
+		_, selectsField := use.(*ssa.FieldAddr)
+		return !selectsField && !assignsWhole(use, u.owner) && !u.block.Dominates(use.Block())
+	})
+}
+
+// startsAsCopyOf reports whether the only assignment to a variable as a whole is that of a literal:
+//
+//	m := amqp.Publishing{Body: body}
+func startsAsCopyOf(variable, literal ssa.Value) bool {
+	if _, isLocal := variable.(*ssa.Alloc); !isLocal {
+		return false
+	}
+	stores := slices.DeleteFunc(slices.Clone(*variable.Referrers()), func(use ssa.Instruction) bool { return !assignsWhole(use, variable) })
+	if len(stores) != 1 {
+		return false
+	}
+	load, ok := stores[0].(*ssa.Store).Val.(*ssa.UnOp)
+	return ok && load.X == literal
+}
+
+func assignsWhole(instr ssa.Instruction, variable ssa.Value) bool {
+	store, ok := instr.(*ssa.Store)
+	return ok && store.Addr == variable
+}
+
+// rankedUses returns the defaults and options that instr states.
+func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
+	add := func(o *catalog.RankedOption, owner ssa.Value, name string, values ...ssa.Value) {
+		d := ir.Declaration{Guarantee: o.Guarantee, Name: name, Strength: o.Is, IsDefault: o.IsDefault, Pos: b.settingRange(instr.Pos())}
+		if len(o.Packages) > 0 {
+			d.Library = o.Packages[0]
+		}
+		if len(values) > 0 {
+			d.Strength = catalog.Strong
+		}
+		for _, v := range values {
+			d.Strength = max(d.Strength, o.StrengthOf(b.constantInAnyCall(v)))
+		}
+		uses = append(uses, rankedUse{d, instr.Block(), owner})
+	}
+	switch i := instr.(type) {
+	case *ssa.Alloc:
+		for _, o := range catalog.FindRankedOptions(ssax.TypeSymbol(i.Type())) {
+			if len(o.Literals) > 0 && startsEmpty(i) {
+				add(o, i, b.fieldConstant(i, o.Name))
+			}
+		}
+	case *ssa.Store:
+		if field, ok := i.Addr.(*ssa.FieldAddr); ok {
+			owner, symbol := optionField(field)
+			for _, o := range catalog.FindRankedOptions(symbol) {
+				add(o, owner, b.fieldConstant(owner, o.Name), i.Val)
+			}
+		}
+	case *ssa.MapUpdate:
+		for _, o := range catalog.FindRankedOptions(keySymbol(i.Key)) {
+			add(o, nil, "", i.Value)
+		}
+	case *ssa.Call:
+		for _, o := range catalog.FindRankedOptions(calleeSymbol(&i.Call)) {
+			var owner ssa.Value
+			var values []ssa.Value
+			var name string
+			if o.IsDefault {
+				owner = i
+			}
+			for _, index := range o.Args {
+				values = append(values, argAt(&i.Call, index))
+			}
+			if index, err := strconv.Atoi(o.Name); err == nil {
+				name = b.nameIn(argAt(&i.Call, index))
+			}
+			add(o, owner, name, values...)
+		}
+	}
+	return uses
+}
+
+// constantInAnyCall returns the only value that v, which may be nil, has for any caller.
+func (b *funcBuilder) constantInAnyCall(v ssa.Value) (string, bool) {
+	if v == nil { // another version of the library has fewer parameters
+		return "", false
+	}
+	return b.constant(defs.InAnyCall(ssax.Unbox(v)))
+}
+
+// nameIn returns the constant v, or "" if it is none.
+func (b *funcBuilder) nameIn(v ssa.Value) string {
+	if name, ok := b.constantInAnyCall(v); ok {
+		return name
+	}
+	return ""
+}
+
+// startsEmpty reports whether the fields of a struct variable are zero unless the code assigns them.
+// A copy of another value is not, nor is one that a decoder may fill.
+func startsEmpty(variable *ssa.Alloc) bool {
+	return defs.IsStruct(variable) && !slices.ContainsFunc(*variable.Referrers(), func(use ssa.Instruction) bool {
+		_, isBoxed := use.(*ssa.MakeInterface)
+		return isBoxed || assignsWhole(use, variable)
+	})
+}
+
+// optionField returns the innermost value of a named type that has the field, and the path from that type.
+func optionField(field *ssa.FieldAddr) (owner ssa.Value, symbol catalog.Symbol) {
+	symbol = fieldSymbol(field.X, field.Field)
+	if name := ssax.TypeSymbol(field.X.Type()).Name; name != "" {
+		symbol.Type = name
+	} else if outer, ok := field.X.(*ssa.FieldAddr); ok {
+		owner, path := optionField(outer)
+		symbol.Type = path.Type + "." + path.Name
+		return owner, symbol
+	}
+	return field.X, symbol
+}
+
+// fieldConstant returns the constant that the function stores in the named field of owner, or "".
+func (b *funcBuilder) fieldConstant(owner ssa.Value, name string) string {
+	if name == "" || owner.Referrers() == nil {
+		return ""
+	}
+	for _, use := range *owner.Referrers() {
+		if field, ok := use.(*ssa.FieldAddr); ok && fieldSymbol(field.X, field.Field).Name == name {
+			for _, use := range *field.Referrers() {
+				if store, ok := use.(*ssa.Store); ok && store.Addr == field {
+					return b.nameIn(store.Val)
+				}
+			}
+		}
+	}
+	return ""
+}
