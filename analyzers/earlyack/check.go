@@ -27,6 +27,7 @@ func Run(pass *check.Pass) {
 
 	// The losses that the walk does not see.
 	c.assessSteps()
+	c.reportContextEnds()
 	c.reportDroppingOptions()
 	c.reportLostRetries()
 	c.reportLostOutputs()

@@ -43,7 +43,8 @@
 //
 // on-failure: a message is acknowledged although its work failed, or was skipped because a
 // limiter, lock or circuit breaker refused it. Returning nil to a framework counts as
-// acknowledging, and so does answering a webhook with a 2xx status.
+// acknowledging, and so does answering a webhook with a 2xx status. A timeout or a shutdown that
+// interrupts the work is a failure too.
 //
 //	if err := p.keep(ctx, string(data)); err != nil {
 //		log.Print(err)

@@ -54,7 +54,7 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 	case returnsFinalError && !onlyPrepares && !c.p.Recovery.KeepsRejected(f).IsSafe():
 		return verdict.Rejected.With("a failure of " + w.Node().Text + " is not retried").At(w.Node().Pos.Start())
 	case s.Lost == outcome.Never && !c.messages.MayDiscard(f, s): // the message is kept
-		return verdict.Reason{}
+		return c.unprovenContextEnd(w)
 	case onlyPrepares && !c.mayPreventWork(w): // no work depends on the call
 		return verdict.Reason{}
 	}

@@ -232,6 +232,7 @@ const (
 	ContentionErrors List = "contention-errors"  // are those of a clash with another transaction, which a retry overcomes
 	MissingRowErrors List = "missing-row-errors" // are those of a row that was not found
 	OutageErrors     List = "outage-errors"      // are those of a passing failure
+	UnsentErrorTests List = "unsent-error-tests" // are true only for an error that precedes the sending of any data (func)
 	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns (bare or qualified)
 	ErrorFuncs       List = "error-funcs"        // are the functions of package errors and its replacements (func)
 	ErrorCodeFuncs   List = "error-code-funcs"   // return the kind of the error that they are given (qualified)

@@ -260,6 +260,7 @@ missing-row-errors: ["...norows...", "...no rows...", "...notfound...", "...not 
 outage-errors: ["...timeout...", "...timed out...", "...deadline...", "...conn...", "...deadlock...", "...unavailable...", "...temporar...",
   "...network...", "...serializ...", "...closed...", "...broken pipe...", "...noresponders", "...txdone", "...unexpectedeof",
   "40", "40001", "40p01", "08...", "53...", "55p03", "57p...", "1205", "1213"]
+unsent-error-tests: [github.com/jackc/pgx/v5/pgconn.SafeToRetry, github.com/jackc/pgconn.SafeToRetry]
 server-errors: ["...pgconn.PgError", "...pq.Error", "...pgdriver.Error", "...mysql.MySQLError", "...sqlite3.Error", "...sqlite.Error",
   "...mssql.Error", "...mongo.WriteException", "...mongo.BulkWriteException", "...mongo.CommandError", "...kafka.Error", "...kafka-go.Error",
   "...kafka-go.WriteErrors", "...sarama.ProducerErrors", "...amqp.Error", "...amqp091-go.Error", "*net.OpError", "*net/url.Error",

@@ -9,9 +9,13 @@ import "github.com/deliverylint/deliverylint/internal/ir/code"
 //
 // A context that the evaluated code derives is a value of the kind context, which holds its parent.
 // If it can be cancelled, its root names an object that holds the cause, or zero while it is live.
-// Its cancel function is a value of the kind canceller with the same root. Deadlines never expire.
+// Its cancel function is a value of the kind canceller with the same root. A deadline passes only
+// if the question assumes a [Timeout].
 
-var errCanceled = newValue(value{kind: sentinel, name: "context.Canceled"})
+var (
+	errCanceled = newValue(value{kind: sentinel, name: "context.Canceled"})
+	errDeadline = newValue(value{kind: sentinel, name: "context.DeadlineExceeded"})
+)
 
 // contextFunc executes a function of package context or a method of a Context, and returns its result.
 // It returns nil if the result is not known.
@@ -22,7 +26,8 @@ func (c *call) contextFunc() *value {
 		return newValue(value{kind: context, elems: c.args})
 	case "WithCancel", "WithCancelCause", "WithTimeout", "WithDeadline":
 		root := s.alloc(c.fresh(), zero).root
-		child := newValue(value{kind: context, root: root, elems: c.args[:1]})
+		isTimed := c.method() == "WithTimeout" || c.method() == "WithDeadline"
+		child := newValue(value{kind: context, root: root, trait: traitIf(isTimed, timed), elems: c.args[:1]})
 		return tuple(child, newValue(value{kind: canceller, root: root}))
 	case "WithoutCancel":
 		return derive(0, ctx)
@@ -52,6 +57,8 @@ func (c *call) testContext(ctx *value) *value {
 		c.run.testsContext = true
 	}
 	switch {
+	case s.cancellation(ctx) == errDeadline && c.method() != "Done":
+		return errDeadline
 	case c.method() == "Err" && s.cancellation(ctx).isSet() == yes:
 		return errCanceled
 	case !s.struck: // before the subject is called, a context is not assumed to be live
@@ -60,6 +67,16 @@ func (c *call) testContext(ctx *value) *value {
 		return newValue(value{kind: done, elems: c.args})
 	}
 	return s.cancellation(ctx)
+}
+
+// passDeadline ends the innermost context of the subject c that has a deadline, if the evaluated code has made one.
+func (c *call) passDeadline() {
+	for ctx := c.argument(code.Context); ctx != nil && ctx.kind == context; ctx = ctx.parentContext() {
+		if ctx.trait == timed {
+			c.state.alloc(ctx.root, errDeadline)
+			return
+		}
+	}
 }
 
 // cancel executes a call of a context.CancelFunc. It returns nil for another function value.

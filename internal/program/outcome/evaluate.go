@@ -36,7 +36,9 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if assigned := s.stored(hash(0).named(in.Name)); assigned != nil {
 			return assigned
 		}
-		return arena.value(value{kind: sentinel, name: in.Name, elems: a.getAll(s, in.Args)})
+		err := arena.value(value{kind: sentinel, name: in.Name, elems: a.getAll(s, in.Args)})
+		a.run.namesContextError = a.run.namesContextError || s.struck && err.isContextError()
+		return err
 	case code.Alloc:
 		return s.alloc(s.fresh(at), zero)
 	case code.MakeSlice:

@@ -107,6 +107,10 @@ func replyError(outcome Outcome) *value {
 		return faultOf(unnamed)
 	case failsUnnamedInServer:
 		return faultOf(unnamedInServer)
+	case failsAtTimeout:
+		return faultOf(timedOut)
+	case failsAtShutdown:
+		return faultOf(shutDown)
 	case Conflicts:
 		return faultOf(conflict)
 	case NotFound:

@@ -50,6 +50,9 @@ const (
 	// failsUnnamed stands for Fails in a reply if the [ErrorKind] is UnnamedError, and the next for UnnamedServerError.
 	failsUnnamed
 	failsUnnamedInServer
+	// failsAtTimeout stands for Fails in a reply if the [ErrorKind] is Timeout, and the next for Shutdown.
+	failsAtTimeout
+	failsAtShutdown
 )
 
 // An ErrorKind says with which errors a subject fails.
@@ -74,6 +77,10 @@ const (
 	UnnamedError
 	// UnnamedServerError is like UnnamedError, but has the type of a server's error.
 	UnnamedServerError
+	// Timeout is context.DeadlineExceeded. The nearest deadline that the evaluated code has set for the subject has passed.
+	Timeout
+	// Shutdown is context.Canceled. Every context has ended.
+	Shutdown
 )
 
 // subjectReply returns the reply of a subject that has the outcome o, with the kind of error that r asks about.
@@ -91,6 +98,10 @@ func (r *run) subjectReply(o Outcome) *value {
 		return replyOf(failsUnnamed)
 	case o == Fails && r.Error == UnnamedServerError:
 		return replyOf(failsUnnamedInServer)
+	case o == Fails && r.Error == Timeout:
+		return replyOf(failsAtTimeout)
+	case o == Fails && r.Error == Shutdown:
+		return replyOf(failsAtShutdown)
 	}
 	return replyOf(o)
 }
@@ -149,8 +160,11 @@ func (c *call) recordSubjectCall() {
 func (c *call) applyOutcome(outcome Outcome) {
 	s, r := c.state, c.run
 	s.struck = true
-	if r.when == atShutdown && !r.isBaseline() {
+	if r.when == atShutdown && !r.isBaseline() || outcome == Fails && r.Error == Shutdown {
 		s.isShutDown = true
+	}
+	if outcome == Fails && r.Error == Timeout {
+		c.passDeadline()
 	}
 	if r.Aborts && outcome != r.success {
 		s.aborted = true

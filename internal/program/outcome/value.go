@@ -50,6 +50,8 @@ const (
 	// unread marks a value with code that was not read: a wrapper that a library has made, or a boxed
 	// value that may have further methods.
 	unread
+	// timed marks a context that has a deadline.
+	timed
 )
 
 // traitIf returns t if a value has it, and otherwise none.

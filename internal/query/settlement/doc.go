@@ -12,6 +12,8 @@
 //	delivery.go      follows one path, and says whether its ending acknowledges the message
 //	modes.go         says what a library or dispatcher does when the handler returns
 //	results.go       reads a status, or a list of failures, from the handler's result
+//	outages.go       tells an outage from the errors that a handler drops on purpose
+//	contextends.go   asks the same for a timeout and a shutdown
 //	attempts.go      recognizes a loop that retries in place
 //	compensation.go  guesses whether other work makes up for the failure
 //	work.go          tells the work of a message from logs and records

@@ -67,13 +67,14 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		return slices.ContainsFunc(endings, func(e outcome.Ending) bool { return e.Marks&marks != 0 })
 	}
 	s := Settlement{
-		HearsRefusal:     result.HearsRejection(),
-		mayDependOnError: !result.IsComplete() || result.IsExamined(),
-		isExamined:       result.IsComplete() && result.IsExamined(),
-		Rejected:         anyMarked(settle.GivenBack),
-		Requeued:         anyMarked(settle.Refused),
-		AsksAgain:        slices.ContainsFunc(endings, d.asksAgain),
-		givesUp:          result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
+		HearsRefusal:      result.HearsRejection(),
+		mayDependOnError:  !result.IsComplete() || result.IsExamined(),
+		mayTellContextEnd: result.MayTellContextEnd(),
+		isExamined:        result.IsComplete() && result.IsExamined(),
+		Rejected:          anyMarked(settle.GivenBack),
+		Requeued:          anyMarked(settle.Refused),
+		AsksAgain:         slices.ContainsFunc(endings, d.asksAgain),
+		givesUp:           result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
 	}
 	s.AlwaysGivesUp = s.givesUp && !anyMarked(diverted)
 	s.discardsSome = anyMarked(settle.ByError) || !s.givesUp && slices.ContainsFunc(endings, func(e outcome.Ending) bool {

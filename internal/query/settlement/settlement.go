@@ -66,10 +66,11 @@ type Settlement struct {
 	mayStall bool
 
 	// These limit what the settlement shows.
-	IsOutOfReach     bool // the evaluation ran out of steps, or did not get to the call
-	mayDependOnError bool // another error may have another result
-	isExamined       bool // all paths were followed, and some depend on the kind of the error
-	losesAtOtherTime bool // the message is kept, unless the call fails at another time, such as during a shutdown
+	IsOutOfReach      bool // the evaluation ran out of steps, or did not get to the call
+	mayDependOnError  bool // another error may have another result
+	mayTellContextEnd bool // a timeout or a shutdown may have another result
+	isExamined        bool // all paths were followed, and some depend on the kind of the error
+	losesAtOtherTime  bool // the message is kept, unless the call fails at another time, such as during a shutdown
 }
 
 // IsLoss reports whether the message is certainly acknowledged with nothing done about the failure.
@@ -87,6 +88,9 @@ type Evaluator struct {
 	returnedErrors memo.Map[ir.Call, bool]
 	// steps counts the instructions that were evaluated below each call of a handler.
 	steps map[ir.Call]int
+	// contextEnds caches AtContextEnd, and contextEndSteps counts its instructions apart from the others.
+	contextEnds     memo.Map[contextQuestion, ContextEnd]
+	contextEndSteps map[ir.Call]int
 
 	// These cache WorksWithin, findSoleWork and [settle.MayAnswerNotedErrors].
 	within             memo.Search[*ir.Func, bool]
@@ -102,7 +106,7 @@ type question struct {
 
 // NewEvaluator returns an evaluator for p.
 func NewEvaluator(p *model.Program, index *recovery.Index) *Evaluator {
-	c := &Evaluator{p: p, recovery: index, chains: paths.NewChains(p), steps: map[ir.Call]int{}}
+	c := &Evaluator{p: p, recovery: index, chains: paths.NewChains(p), steps: map[ir.Call]int{}, contextEndSteps: map[ir.Call]int{}}
 	c.soleWork = sync.OnceValue(c.findSoleWork)
 	c.answersNotedErrors = sync.OnceValue(func() bool { return settle.MayAnswerNotedErrors(p.IR) })
 	return c
@@ -131,6 +135,9 @@ func (c *Evaluator) settleError(w paths.Witness) Settlement {
 	}
 	if last := len(w.Path) - 1; last > 0 {
 		if ofCaller := c.Of(paths.Witness{Path: w.Path[:last]}, outcome.Fails); c.holdsFor(ofCaller, w) {
+			if !ofCaller.IsOutOfReach && c.p.Outcomes.After(w.Path[last:], outcome.Fails).MayTellContextEnd() {
+				ofCaller.mayTellContextEnd = true
+			}
 			return ofCaller
 		}
 	}
