@@ -14,8 +14,10 @@ import (
 )
 
 // TestChanges compares the two revisions of each program in testdata/changes.txtar, which describes the notation.
-func TestChanges(t *testing.T) {
-	archive, err := txtar.ParseFile(filepath.Join("testdata", "changes.txtar"))
+func TestChanges(t *testing.T) { checkChanges(t, "changes.txtar") }
+
+func checkChanges(t *testing.T, name string) {
+	archive, err := txtar.ParseFile(filepath.Join("testdata", name))
 	if err != nil {
 		t.Fatal(err)
 	}

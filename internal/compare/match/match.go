@@ -324,7 +324,9 @@ func isTwin(old, now *site) bool {
 		return true
 	case !SameHarm(old.Rule, now.Rule) && !isRelay(old, now) && !isRelay(now, old):
 		return false
-	case !old.persists() && failsInNewWay(old, now):
+	case failsInNewWay(old, now):
+		return false
+	case old.onlyResends() != now.onlyResends(): // one doubles a message, and the other loses it
 		return false
 	case old.persists(): // both rules report it now
 		return old.other.Site == now.Site || sameCode(old.other, now) && intersect(old.other.Calls, now.Calls)
@@ -332,6 +334,11 @@ func isTwin(old, now *site) bool {
 		return sameCode(old, now) && (sameCall(old, now) || sharesObject(old, now))
 	}
 	return (sameFlow(old, now) || bothUnnamed(old, now)) && sharesObject(old, now)
+}
+
+// onlyResends reports whether s is a relay whose instances may send the same row.
+func (s *site) onlyResends() bool {
+	return s.Category == category.NotLocked || s.Category == category.LockEndsEarly
 }
 
 // losesSameEvent reports whether two findings of one revision say that the same publish may be lost.

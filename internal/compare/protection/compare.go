@@ -69,7 +69,7 @@ type comparison struct {
 // It stops early if ctx is done.
 func (ch *Change) Losses(ctx context.Context) []Loss {
 	old, now := ch.old, ch.now
-	losses := stoppedRelays(old, now)
+	losses := append(stoppedRelays(old, now), weakenedDeclarations(old, now)...)
 	for i, j := range ch.flows().forward {
 		if ctx.Err() != nil {
 			return nil
@@ -141,9 +141,14 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareKeys(was, is)
 	c.compareGuards(was, is)
 	c.compareVersions(was, is)
+	c.compareAnswers(was, is)
 	c.compareSequels(was, is)
 	c.compareRetries(was, is)
 	c.compareOutages(was, is)
+	c.compareContextEnds(was, is)
+	c.compareReports(was, is)
+	c.compareRelayFaults(was, is)
+	c.compareStorage(was, is)
 	c.compareFeed(was, is)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // A Flow holds the effects below one entry point. It can be stored in the cache.
@@ -24,8 +25,10 @@ type Flow struct {
 	Omitted []Call
 	// Isolated reports whether a transaction may run above read committed.
 	Isolated bool
-	// OneDelivery is set if the broker appears to deliver each message of a handler only once.
-	OneDelivery *DeliveryLimit
+	// Limit is set if the broker appears to stop delivering the messages of a handler.
+	Limit *DeliveryLimit
+	// Declarations holds those of a whole program. Such a flow has nothing else.
+	Declarations []Declaration
 	// HasUnlinkedRelay reports whether the module has a relay, and none of its main packages imports one.
 	HasUnlinkedRelay bool
 	// Abandoned holds the lines of an entry point that has too many steps to relate. The flow then lists none.
@@ -34,7 +37,8 @@ type Flow struct {
 
 // A DeliveryLimit is an option that limits how often a broker delivers a message.
 type DeliveryLimit struct {
-	At Call
+	At  Call
+	Max int
 	// Discards reports whether the option is known to apply, and nothing appears to keep a message that fails.
 	Discards bool
 }
@@ -97,6 +101,8 @@ type Step struct {
 	Requeues bool
 	// Marks says which rows the write of a relay completes.
 	Marks recovery.Completion
+	// Storage is that of its table, if that holds messages or the work of a handler.
+	Storage sqltext.Storage
 
 	// Place and Tx identify the transaction. Partners are the steps that may run in it with this one.
 	Place    paths.Place
@@ -123,6 +129,7 @@ type Step struct {
 	Outcomes
 	Flaws
 	Hazards
+	Faults
 
 	index *guardIndex `cache:"-"` // built on first use
 }
@@ -150,6 +157,10 @@ type Outcomes struct {
 	IsArchived bool
 	// InOutage says what a handler does with its message if the step meets an outage.
 	InOutage outageFate
+	// AtContextEnd says the same for each of [settlement.ContextEnds].
+	AtContextEnd [len(settlement.ContextEnds)]outageFate
+	// Report says whether its error gets out of the handler, where the sequels do not show a prevented acknowledgement.
+	Report errorReport
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
 	Unaware int
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether

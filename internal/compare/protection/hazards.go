@@ -32,7 +32,7 @@ type Hazards struct {
 	// IsEndless reports whether the consumer of a partition retries the step without a limit,
 	// whatever the error is.
 	IsEndless bool
-	// Spins says whether each failure is retried at once and without a limit.
+	// Spins says whether each failure is retried at once, and whether without a limit.
 	Spins spin
 	// SkipsBatch reports whether the consumer sets the failed message aside, and then reads on
 	// without having handled the rest of its batch.

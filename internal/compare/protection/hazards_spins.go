@@ -22,8 +22,10 @@ import (
 type spin uint8
 
 const (
-	noSpin  spin = iota
-	maySpin      // it depends on settings of the broker that the code does not show
+	noSpin       spin = iota
+	waitsFirst        // the request for a redelivery has a delay
+	spinsToLimit      // it has none, and a limit of the broker ends the retries
+	maySpin           // it depends on settings of the broker that the code does not show
 	spins
 )
 
@@ -52,7 +54,10 @@ func (x *extractor) spinOfRequeue(o, requeue *occurrence) spin {
 	}
 	broker, method := catalog.RedeliveryOf(at.Node.Entry.Broker), at.Node.Entry.Symbol.Name
 	fork, _ := ir.CommonPrefix(o.path, requeue.path)
-	if broker.AfterNack != catalog.NoDelay || strings.HasSuffix(method, "WithDelay") || x.waits(requeue.path[fork].Node) {
+	if strings.HasSuffix(method, "WithDelay") || x.waits(requeue.path[fork].Node) {
+		return waitsFirst
+	}
+	if broker.AfterNack != catalog.NoDelay {
 		return noSpin
 	}
 	isCounted := len(broker.Counted) == 0 || slices.Contains(broker.Counted, method)
@@ -60,7 +65,7 @@ func (x *extractor) spinOfRequeue(o, requeue *occurrence) spin {
 	case policy.Counter.IsValid(), x.Recovery.AttemptTest(requeue.path[fork].Func).IsValid():
 		return noSpin
 	case policy.Limit.IsSafe() && isCounted:
-		return noSpin
+		return spinsToLimit
 	case policy.Limit.Pos.IsValid(): // some option may limit it
 		return maySpin
 	case policy.Limit.IsValid() && isCounted: // the queue is configured elsewhere

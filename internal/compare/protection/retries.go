@@ -3,7 +3,9 @@ package protection
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -37,7 +39,8 @@ var outageFates = [...]outageFate{
 	outcome.Never: alwaysKept, outcome.Unknown: mayBeLost, outcome.Sometimes: sometimesLost, outcome.Always: alwaysLost,
 }
 
-// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, IsArchived, InOutage and Unaware, once the sequels and flaws of o are set.
+// setFateOfMessage sets IsKept, IsForwarded, IsDiscarded, IsArchived, InOutage, AtContextEnd, Report and Unaware,
+// once the sequels and flaws of o are set.
 func (b *builder) setFateOfMessage(o *occurrence) {
 	withholdsAck := o.Handled && !o.IsRetried && o.ackOnFailure() == skipped && !o.isAckedFirst()
 	if withholdsAck || b.isAckedByDefault(o) || o.mayForwardRequest() {
@@ -47,7 +50,9 @@ func (b *builder) setFateOfMessage(o *occurrence) {
 	}
 	if path := b.fromHandler(o.path); o.Handled && o.Role != reject && path != nil {
 		o.InOutage = outageFates[b.messages.DropsInOutage(path)]
+		b.setContextEnds(o, path)
 	}
+	o.Report = b.reportOf(o)
 	publishesAfterError := func(next *occurrence) bool { return next.Role == publish && cfg.OnErrorPath(next.path) }
 	if o.Handled && slices.ContainsFunc(b.steps, publishesAfterError) {
 		path := b.fromHandler(o.path)
@@ -64,15 +69,20 @@ func (b *builder) setFateOfMessage(o *occurrence) {
 //	if err := notify(id); err != nil { log.Print(err) }
 func (x *extractor) droppingLevel(path []ir.Call) int {
 	for level := len(path) - 1; level > x.unitOf(path); level-- {
-		if n := path[level].Node; n.Kind != ir.NodeCall || !n.ErrResult {
-			continue
-		}
-		after := x.Outcomes.After(path[level:], outcome.Fails)
-		if after.IsComplete() && !after.IsVisible() && !after.AssignsOutside() {
+		if x.hidesFailure(path[level:]) {
 			return level
 		}
 	}
 	return 0
+}
+
+// hidesFailure reports whether the caller of the first function of path cannot tell that the last call has failed.
+func (x *extractor) hidesFailure(path []ir.Call) bool {
+	if n := path[0].Node; n.Kind != ir.NodeCall || !n.ErrResult {
+		return false
+	}
+	after := x.Outcomes.After(path, outcome.Fails)
+	return after.IsComplete() && !after.IsVisible() && !after.AssignsOutside()
 }
 
 // fromHandler returns the part of path that starts in its first handler or endpoint, or nil unless that waits for the rest.
@@ -115,29 +125,33 @@ func (b *builder) isAckedByDefault(o *occurrence) bool {
 	return o.Handled && o.Role.isEffect() && !o.hasAck() && slices.ContainsFunc(b.steps, answersError)
 }
 
-func (x *extractor) findLimitsOfOne() {
+func (x *extractor) findLimits() {
 	for f := range x.IR.All() {
 		for _, o := range f.RetryOptions {
-			// The limit of a quorum queue does not count the first delivery.
-			if o.Purpose == catalog.DeliveryLimit && o.Const() == "1" && o.Broker != "amqp" {
-				x.limitsOfOne = append(x.limitsOfOne, x.place(f, o.Pos))
+			// The limit of a quorum queue does not count the first delivery, nor a Nack.
+			if n, _ := strconv.Atoi(o.Const()); o.Purpose == catalog.DeliveryLimit && n > 0 && o.Broker != "amqp" {
+				x.limits = append(x.limits, DeliveryLimit{At: x.place(f, o.Pos), Max: n})
 			}
 		}
 	}
 }
 
-// oneDelivery computes [Flow.OneDelivery].
-func (x *extractor) oneDelivery(entry *ir.Func) *DeliveryLimit {
-	if len(x.limitsOfOne) == 0 || !x.IsHandler(entry) { // a policy may take a search of the repository
+// limitOf computes [Flow.Limit].
+func (x *extractor) limitOf(entry *ir.Func) *DeliveryLimit {
+	if len(x.limits) == 0 || !x.IsHandler(entry) { // a policy may take a search of the repository
 		return nil
 	}
-	policy := x.Recovery.RetryPolicy(entry)
-	i := slices.IndexFunc(x.limitsOfOne, func(option Call) bool { return option.IsOnLine(policy.Limit.Pos) })
+	policy := memo.Get(&x.policies, entry, x.Recovery.RetryPolicy)
+	i := slices.IndexFunc(x.limits, func(l DeliveryLimit) bool { return l.At.IsOnLine(policy.Limit.Pos) })
 	if i < 0 {
 		return nil
 	}
-	return &DeliveryLimit{x.limitsOfOne[i], policy.MaxDeliveries == 1 && !policy.DeadLetter.IsValid()}
+	l := x.limits[i]
+	l.Discards = policy.MaxDeliveries == l.Max && !policy.DeadLetter.IsValid()
+	return &l
 }
+
+func (l *DeliveryLimit) isOne() bool { return l != nil && l.Max == 1 }
 
 // retries reports whether some failure of s leaves the message with the broker.
 func (f *Flow) retries(s *Step) bool {
@@ -149,12 +163,13 @@ func (f *Flow) retries(s *Step) bool {
 //
 //	if err := save(m); err != nil { m.Term(); return } // was m.Nak()
 //	jetstream.ConsumerConfig{MaxDeliver: 1}            // was 20
+//	jetstream.ConsumerConfig{MaxDeliver: 3}            // was unlimited, and m.Nak() has no delay
 func (c *comparison) compareRetries(was, is *Step) {
-	if !c.old.retries(was) || c.old.OneDelivery != nil || is.Auxiliary {
+	if !c.old.retries(was) || c.old.Limit.isOne() || is.Auxiliary {
 		return
 	}
 	l := Loss{Rule: rulename.EarlyAck, Before: fmt.Sprintf("a failure of %s kept the message", is), Harm: "its work is never done"}
-	switch limit := c.now.OneDelivery; {
+	switch limit := c.now.Limit; {
 	case is.IsArchived: // like a dead letter
 		l.After, l.Harm, l.IsNote = "it is archived", "its work waits until the task is run by hand", true
 	case is.IsDiscarded:
@@ -162,19 +177,24 @@ func (c *comparison) compareRetries(was, is *Step) {
 		for _, i := range is.Rejections {
 			l.Related = append(l.Related, c.now.callsOf(&c.now.Steps[i])...)
 		}
-	case limit != nil:
+	case limit.isOne():
 		l.After, l.Related, l.IsNote = "it is delivered only once", []Call{limit.At}, !limit.Discards
+	case limit != nil && limit.Discards && is.Spins == spinsToLimit && was.outlastsOutage():
+		l.After, l.Harm = fmt.Sprintf("%d deliveries follow without a delay", limit.Max), "a short outage loses it"
+		l.Related = []Call{limit.At}
 	default:
 		return
 	}
 	c.report(is, l)
 }
 
+// outlastsOutage reports whether the retries of s are known to have no limit, or a delay.
+func (s *Step) outlastsOutage() bool { return s.Spins == spins || s.Spins == waitsFirst }
+
 // compareOutages reports a step whose outage has kept the message, and now may not:
 //
 //	if err != nil && !errors.Is(err, context.DeadlineExceeded) { m.Nak(); return } // was err != nil
 func (c *comparison) compareOutages(was, is *Step) {
-	isAboutStep := func(l Loss) bool { return l.Rule == rulename.EarlyAck && slices.Equal(l.Path, c.now.callsOf(is)) }
 	isNewDiscard := func(j int) bool { return c.backward[j] < 0 && !c.now.Steps[j].Requeues }
 	l := Loss{
 		Rule:   rulename.EarlyAck,
@@ -184,11 +204,18 @@ func (c *comparison) compareOutages(was, is *Step) {
 	switch {
 	case was.InOutage != alwaysKept, !c.old.retries(was):
 	case !is.Role.isEffect(), is.Auxiliary: // the work may be done without it
-	case slices.ContainsFunc(c.losses, isAboutStep):
+	case is.IsArchived, c.hasLostMessage(is):
 	case is.InOutage == sometimesLost:
 		c.report(is, l)
 	case is.InOutage == mayBeLost && slices.ContainsFunc(is.Rejections, isNewDiscard): // the test of the error was not understood
 		l.After, l.IsNote = "some failures may not", true
 		c.report(is, l)
 	}
+}
+
+// hasLostMessage reports whether a loss that is no note already says that a failure of s loses its message.
+func (c *comparison) hasLostMessage(s *Step) bool {
+	return slices.ContainsFunc(c.losses, func(l Loss) bool {
+		return !l.IsNote && l.Rule == rulename.EarlyAck && slices.Equal(l.Path, c.now.callsOf(s))
+	})
 }

@@ -110,6 +110,9 @@ func (ix *Index) chain(path []ir.Call) *paths.Chain {
 // Forwarders returns the forwarders of the program.
 func (ix *Index) Forwarders() *Forwarders { return ix.forwarders() }
 
+// Publish describes the library call n, or returns nil if that is no publish.
+func (ix *Index) Publish(n *ir.Node) *producer.Publish { return ix.producers().At(n) }
+
 // Confirmation returns how the broker confirms the library call n, which is a publish.
 func (ix *Index) Confirmation(n *ir.Node) producer.Confirmation {
 	if publish := ix.producers().At(n); publish != nil {

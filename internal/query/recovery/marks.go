@@ -204,8 +204,11 @@ func (s *Steps) mayAgeOut() bool {
 	isRecent := func(c sqltext.Column) bool {
 		return (c.Op == ">" || c.Op == ">=") && heuristic.WriteTimeColumn.Matches(c.Name)
 	}
-	return slices.ContainsFunc(required(columns), isRecent) || len(s.index.expiries().On(s.Table)) > 0
+	return slices.ContainsFunc(required(columns), isRecent) || len(s.Expiries()) > 0
 }
+
+// Expiries returns the statements that delete rows of the relay by their age alone.
+func (s *Steps) Expiries() []Statement { return s.index.expiries().On(s.Table) }
 
 // expiresRows reports whether a program runs m, and it deletes rows by their age alone.
 func (ix *Index) expiresRows(m Statement) bool {

@@ -40,7 +40,7 @@ func (d *diffReader) locate(l protection.Loss) protection.Call {
 			best = c
 		}
 	}
-	if at, ok := d.definition(best, l.Table); ok {
+	if at, ok := d.definition(best, l.Table, l.Clue); ok {
 		return at
 	}
 	var suspects []suspect

@@ -220,7 +220,7 @@ func (r removal) linkTo(f finding.Finding) link {
 		return otherHarm // the key has backed up a lookup
 	case !isAtStep:
 		return unlinked
-	case f.Rule == rulename.AssignState && r.Overwrites():
+	case f.Rule == rulename.AssignState && r.Overwrites(), f.Rule == rulename.PublishUnconfirmed && r.IsUnconfirmed():
 		return sameHarm
 	case isAboutGuards(r.Rule) && isAboutGuards(f.Rule): // one condition rejects duplicates and late messages
 		return otherHarm

@@ -95,8 +95,8 @@ func (d *diffReader) wholeLine(c protection.Call, file string, line int) protect
 	return c
 }
 
-// definition returns c, moved to the changed line that most likely takes a key from the table.
-func (d *diffReader) definition(c protection.Call, table string) (at protection.Call, found bool) {
+// definition returns c, moved to the changed line that most likely takes a key from the table, or has the clue.
+func (d *diffReader) definition(c protection.Call, table, clue string) (at protection.Call, found bool) {
 	if table == "" {
 		return c, false
 	}
@@ -118,7 +118,8 @@ func (d *diffReader) definition(c protection.Call, table string) (at protection.
 				continue
 			}
 			drops := dropsKey.MatchString(lines[line-1])
-			score := ir.Btoi(isMigration) + ir.Btoi(drops || lostKey)
+			hasClue := clue != "" && strings.Contains(strings.ToLower(lines[line-1]), clue)
+			score := ir.Btoi(isMigration) + ir.Btoi(drops || lostKey) + 2*ir.Btoi(hasClue)
 			if score > 0 && statementMentions(lines[:line], table) {
 				score += 2
 			}

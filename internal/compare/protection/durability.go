@@ -1,0 +1,139 @@
+package protection
+
+import (
+	"fmt"
+
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file finds the queues, messages, consumers, jobs and tables that have become less durable.
+
+// A Declaration is a place that gives or withholds a [catalog.Guarantee].
+type Declaration struct {
+	Guarantee, Name string
+	Strength        catalog.Strength
+	At              Call
+}
+
+// declarations returns those of the program. They run while it starts, and so belong to no entry point.
+func (x *extractor) declarations() (list []Declaration) {
+	type scope struct{ guarantee, library string }
+	hasLoose, hasOption := map[scope]bool{}, map[string]bool{}
+	for f := range x.IR.All() {
+		for _, d := range f.Declarations {
+			if d.IsLoose {
+				hasLoose[scope{d.Guarantee, d.Library}] = true
+			}
+		}
+		for _, o := range f.RetryOptions {
+			hasOption[o.Name] = true
+		}
+	}
+	for f := range x.IR.All() {
+		if len(f.Declarations) == 0 || !x.IR.Targets[f.Package] || heuristic.TestSupportFile.Matches(f.Pos.File) {
+			continue
+		}
+		for _, d := range f.Declarations {
+			unless := catalog.GuaranteeOf(d.Guarantee).Unless
+			if d.IsDefault && hasLoose[scope{d.Guarantee, d.Library}] || unless != "" && hasOption[unless] {
+				d.Strength = catalog.UnknownStrength
+			}
+			list = append(list, Declaration{d.Guarantee, d.Name, d.Strength, x.place(f, d.Pos)})
+		}
+	}
+	return list
+}
+
+// declarationsIn returns the declarations of all flows. Modules may share one, and so may the instances of a generic function.
+func declarationsIn(flows []Flow) (list []Declaration) {
+	seen := map[Declaration]bool{}
+	for i := range flows {
+		for _, d := range flows[i].Declarations {
+			if !seen[d] {
+				seen[d], list = true, append(list, d)
+			}
+		}
+	}
+	return list
+}
+
+// weakenedDeclarations returns a loss for each declaration that was strong, and is now weak.
+func weakenedDeclarations(oldFlows, newFlows []Flow) (losses []Loss) {
+	old, now := declarationsIn(oldFlows), declarationsIn(newFlows)
+	for i, j := range matchDeclarations(old, now).forward {
+		if j < 0 || old[i].Strength != catalog.Strong || now[j].Strength != catalog.Weak {
+			continue
+		}
+		g := catalog.GuaranteeOf(now[j].Guarantee)
+		l := Loss{Rule: rulename.EarlyAck, Subject: g.Subject, After: g.After, Harm: g.Harm, Path: []Call{now[j].At}, Former: []Call{old[i].At}}
+		if g.Publishes {
+			l.Rule = rulename.PublishOutsideTx
+		}
+		if name := old[i].Name; name != "" {
+			l.Subject += " " + name
+		}
+		l.Before = l.Subject + " " + g.Before
+		losses = append(losses, l)
+	}
+	return losses
+}
+
+// matchDeclarations pairs the declarations of two revisions. Those of equal strength come first, so that
+// code may move. A new weak one takes the place of a strong one only if it has its name or its function.
+func matchDeclarations(old, now []Declaration) matching {
+	m := newMatching(len(old), len(now))
+	by := func(interchangeable bool, key func(Declaration) string) {
+		m.pair(
+			func(i int) string { return old[i].Guarantee + "\n" + key(old[i]) },
+			func(i int) string { return now[i].Guarantee + "\n" + key(now[i]) }, interchangeable)
+	}
+	function := func(d Declaration) string { return d.At.Pos.File + " " + d.At.Function }
+	by(true, func(d Declaration) string { return fmt.Sprintln(d.Name, d.Strength, function(d), d.At.Pos.Line) })
+	by(true, func(d Declaration) string { return fmt.Sprintln(d.Name, d.Strength, function(d)) })
+	by(true, func(d Declaration) string { return fmt.Sprintln(d.Name, d.Strength) })
+	by(false, func(d Declaration) string {
+		if d.Name == "" {
+			return "\n" + function(d)
+		}
+		return d.Name
+	})
+	by(true, func(d Declaration) string { return fmt.Sprintln(d.Strength) }) // it was renamed, or its name is now a setting
+	by(false, function)
+	return m
+}
+
+// storageOf computes [Step.Storage].
+func (x *extractor) storageOf(o *occurrence) sqltext.Storage {
+	keepsMessages := o.Role == outbox || o.Role == inbox || o.Role == mark
+	if o.effect == nil || !keepsMessages && (o.Role != change || !o.Handled || o.Auxiliary) {
+		return sqltext.StorageUnknown
+	}
+	if t := x.Store.TableOf(o.effect); t != nil {
+		return t.Storage
+	}
+	return sqltext.StorageUnknown
+}
+
+// compareStorage reports a write to a table that a crash now empties:
+//
+//	ALTER TABLE outbox SET UNLOGGED
+func (c *comparison) compareStorage(was, is *Step) {
+	if was.Storage != sqltext.StorageDurable || !is.Storage.IsVolatile() {
+		return
+	}
+	l := Loss{
+		Rule: rulename.EarlyAck, Table: is.Target, Clue: is.Storage.Keyword(),
+		Before: fmt.Sprintf("the table %s survived a crash", is.Target), After: "it is " + is.Storage.String(),
+		Harm: "acknowledged work is lost",
+	}
+	switch is.Role {
+	case outbox, mark:
+		l.Rule, l.Harm = rulename.OutboxRelay, "unsent events are lost"
+	case inbox:
+		l.Rule, l.Harm = rulename.MissingInbox, harmRepeated
+	}
+	c.report(is, l)
+}

@@ -1,0 +1,44 @@
+package compare
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/deliverylint/deliverylint"
+)
+
+// TestOptions checks the changes to retries, confirmations and durability.
+func TestOptions(t *testing.T) { checkChanges(t, "options.txtar") }
+
+// TestLooseOptions checks options that are set apart from their declarations.
+func TestLooseOptions(t *testing.T) { checkChanges(t, "loose.txtar") }
+
+// TestVolatileTable checks that a migration is reported on its line, and that a comment there accepts it.
+func TestVolatileTable(t *testing.T) {
+	dir := moduleWithLibraries(t)
+	writePackage(t, dir, "shop", fn("Open", outbox)+enqueue+relay)
+	migrate := func(name, script string) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(script), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	migrate("1_init.sql", "CREATE TABLE shop_outbox (id text PRIMARY KEY, topic text);\nCREATE TABLE sessions (id text);\n")
+	commitAll(t, dir)
+	const index = "CREATE INDEX by_topic ON shop_outbox (topic);\n"
+	for script, fails := range map[string]bool{
+		"ALTER TABLE shop_outbox SET UNLOGGED;":                                                           true,
+		"ALTER TABLE shop_outbox ENGINE = MEMORY;":                                                        true,
+		"ALTER TABLE shop_outbox SET UNLOGGED; -- deliverylint:ignore outboxrelay/removed only for demos": false,
+		"ALTER TABLE shop_outbox SET UNLOGGED;\nALTER TABLE shop_outbox SET LOGGED;":                      false,
+		"ALTER TABLE shop_outbox ENGINE = InnoDB;":                                                        false,
+		"ALTER TABLE sessions SET UNLOGGED;":                                                              false,
+	} {
+		migrate("2_tune.sql", index+script+"\n")
+		found := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"}).Findings
+		isReported := len(found) == 1 && filepath.Base(found[0].Pos.Filename) == "2_tune.sql" && found[0].Pos.Line == 2
+		if fails && !isReported || !fails && len(found) > 0 {
+			t.Errorf("%s: got %v, want a finding: %v", script, found, fails)
+		}
+	}
+}
