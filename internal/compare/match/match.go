@@ -326,7 +326,7 @@ func isTwin(old, now *site) bool {
 		return false
 	case failsInNewWay(old, now):
 		return false
-	case old.onlyResends() != now.onlyResends(): // one doubles a message, and the other loses it
+	case old.isLosslessRelay() || now.isLosslessRelay(): // the other finding is about a lost message
 		return false
 	case old.persists(): // both rules report it now
 		return old.other.Site == now.Site || sameCode(old.other, now) && intersect(old.other.Calls, now.Calls)
@@ -336,9 +336,9 @@ func isTwin(old, now *site) bool {
 	return (sameFlow(old, now) || bothUnnamed(old, now)) && sharesObject(old, now)
 }
 
-// onlyResends reports whether s is a relay whose instances may send the same row.
-func (s *site) onlyResends() bool {
-	return s.Category == category.NotLocked || s.Category == category.LockEndsEarly
+// isLosslessRelay reports whether s is a relay that only doubles or reorders its events.
+func (s *site) isLosslessRelay() bool {
+	return s.Category == category.NotLocked || s.Category == category.LockEndsEarly || s.Category == category.Overtaking
 }
 
 // losesSameEvent reports whether two findings of one revision say that the same publish may be lost.

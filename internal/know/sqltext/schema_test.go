@@ -60,6 +60,7 @@ func TestSchema(t *testing.T) {
 				tables[name].Types = nil                               // see TestColumnTypes
 				tables[name].Predicates = nil                          // see TestPredicates
 				tables[name].Traits = nil                              // see TestKeyTraits
+				tables[name].Storage = StorageUnknown                  // see TestStorage
 				got = append(got, *tables[name])
 			}
 			if !reflect.DeepEqual(got, c.want) {
