@@ -102,5 +102,6 @@ func (c *Evaluator) acksInShutdown(f *ir.Func, s Settlement) bool {
 	case h.Broker == catalog.RedisBroker: // asynq disregards the result of a task whose context has ended
 		return false
 	}
-	return isRoot && h.Discovery == handlers.ByRegistration // a dispatcher may test the context itself
+	isRunByLibrary := h.Discovery == handlers.ByRegistration || h.Discovery == handlers.ByInterface
+	return isRoot && isRunByLibrary // a dispatcher may test the context itself
 }
