@@ -86,7 +86,8 @@ func (c *Evaluator) evaluateApart(path []ir.Call, kind outcome.ErrorKind) Settle
 // mayKeepDiscarded reports whether a message that f gives up may go to a dead-letter queue, or to the archive of asynq.
 func (c *Evaluator) mayKeepDiscarded(f *ir.Func, s Settlement) bool {
 	h, _ := c.p.Handlers.HandlerFor(f.Symbol)
-	return c.recovery.KeepsRejected(f).IsValid() || h.Broker == catalog.RedisBroker && !s.Rejected
+	isArchived := h.Broker == catalog.RedisBroker && !s.Rejected
+	return isArchived || c.fateOfRejected(f) != Discarded || c.recovery.KeepsRejected(f).IsValid()
 }
 
 // acksInShutdown reports whether the loss s, which follows a cancellation in the handler f, gets through to the sender.
