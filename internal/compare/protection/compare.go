@@ -73,7 +73,7 @@ type comparison struct {
 // It stops early if ctx is done.
 func (ch *Change) Losses(ctx context.Context) []Loss {
 	old, now := ch.old, ch.now
-	losses := slices.Concat(stoppedRelays(old, now), changedPolls(old, now), sharedScopes(ch.claims()))
+	losses := slices.Concat(stoppedRelays(old, now), changedPolls(old, now), sharedScopes(ch.claims()), weakenedDeclarations(old, now))
 	for i, j := range ch.flows().forward {
 		if ctx.Err() != nil {
 			return nil
@@ -145,9 +145,14 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareKeys(was, is)
 	c.compareGuards(was, is)
 	c.compareVersions(was, is)
+	c.compareAnswers(was, is)
 	c.compareSequels(was, is)
 	c.compareRetries(was, is)
 	c.compareOutages(was, is)
+	c.compareContextEnds(was, is)
+	c.compareReports(was, is)
+	c.compareRelayFaults(was, is)
+	c.compareStorage(was, is)
 	c.compareFeed(was, is)
 	c.compareAdmissions(was, is)
 	c.compareIdentity(was, is)

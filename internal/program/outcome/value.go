@@ -54,6 +54,8 @@ const (
 	// Some message differs from that state, and so gives the comparison this value.
 	mayBeTrue
 	mayBeFalse
+	// timed marks a context that has a deadline.
+	timed
 )
 
 // traitIf returns t if a value has it, and otherwise none.
