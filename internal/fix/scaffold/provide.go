@@ -32,7 +32,7 @@ type Alteration struct {
 
 // Provide returns the files that meet the needs, and the steps that are then left to the user.
 func Provide(needs Needs, now time.Time) (files []File, steps []hint.Text, err error) {
-	b := &batch{now: now, latest: map[string]string{}}
+	b := &batch{now: now, latest: map[string]string{}, modules: map[string]*module{}}
 	for _, o := range needs.Packages {
 		if err := b.addPackage(o, needs.Sources); err != nil {
 			return nil, nil, err
@@ -42,7 +42,7 @@ func Provide(needs Needs, now time.Time) (files []File, steps []hint.Text, err e
 	columns := slices.DeleteFunc(slices.Clone(needs.Alterations), func(a Alteration) bool { return a.AddsKey })
 	keys := slices.DeleteFunc(slices.Clone(needs.Alterations), func(a Alteration) bool { return !a.AddsKey })
 	whyKey := ", or two deliveries at once can still both apply. Delete duplicate rows first."
-	if slices.ContainsFunc(keys, Alteration.mayBeForPostgres) {
+	if slices.ContainsFunc(keys, b.mayBeForPostgres) {
 		whyKey += " PostgreSQL blocks writes while it builds a key, so for a large table add CONCURRENTLY and run it outside a transaction."
 	}
 	err = errors.Join(
@@ -61,6 +61,8 @@ type batch struct {
 	steps []hint.Text
 	// latest holds the version of the last migration that the batch adds to each directory.
 	latest map[string]string
+	// modules caches moduleOf, by root.
+	modules map[string]*module
 }
 
 // leave adds a step for the user.
@@ -142,7 +144,7 @@ type script struct {
 func (b *batch) addAlterations(list []Alteration, title, why string) error {
 	scripts := map[string]*script{}
 	for _, a := range list {
-		dir, isLoose, err := a.home()
+		dir, isLoose, err := b.home(a)
 		if err != nil {
 			return err
 		}
@@ -170,31 +172,37 @@ func (b *batch) addAlterations(list []Alteration, title, why string) error {
 	return nil
 }
 
-// home returns the only directory of migrations that defines the table, or else the module's root.
-func (a Alteration) home() (dir string, isRoot bool, err error) {
-	root, err := ModuleRoot(a.Dir)
-	if err != nil {
-		return "", false, err
+// moduleOf returns the module that uses the table of a, and its root.
+func (b *batch) moduleOf(a Alteration) (m *module, root string, err error) {
+	if root, err = ModuleRoot(a.Dir); err != nil {
+		return nil, "", err
 	}
-	m, err := inspect(Target{Root: root})
+	if b.modules[root] == nil {
+		if m, err = inspect(Target{Root: root}); err != nil {
+			return nil, "", err
+		}
+		b.modules[root] = m
+	}
+	return b.modules[root], root, nil
+}
+
+// home returns the only directory of migrations that defines the table of a, or else the module's root.
+func (b *batch) home(a Alteration) (dir string, isRoot bool, err error) {
+	m, root, err := b.moduleOf(a)
 	if err != nil {
 		return "", false, err
 	}
 	table := regexp.QuoteMeta(strings.Trim(a.Table[strings.LastIndexByte(a.Table, '.')+1:], "\"`"))
-	dirs := slices.DeleteFunc(m.sqlDirs, func(dir string) bool { return !readHistory(dir).defines(table, "") })
+	dirs := slices.DeleteFunc(slices.Clone(m.sqlDirs), func(dir string) bool { return !readHistory(dir).defines(table, "") })
 	if len(dirs) == 1 {
 		return dirs[0], false, nil
 	}
 	return root, true, nil
 }
 
-// mayBeForPostgres reports false if the module imports only the drivers of other databases.
-func (a Alteration) mayBeForPostgres() bool {
-	root, err := ModuleRoot(a.Dir)
-	if err != nil {
-		return true
-	}
-	m, err := inspect(Target{Root: root})
+// mayBeForPostgres reports false if the module of a imports only the drivers of other databases.
+func (b *batch) mayBeForPostgres(a Alteration) bool {
+	m, _, err := b.moduleOf(a)
 	if err != nil {
 		return true
 	}
