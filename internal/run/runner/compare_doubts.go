@@ -144,8 +144,8 @@ func (res *Result) repeatsAt(c protection.Call) bool {
 
 // weighRetry revises the fate of a lost message that a retry has repaired. The repair is not proven
 // if the retry does harm of its own. A mere risk is added to the evidence.
-func (res *Result) weighRetry(base *revision, f *finding.Finding, fate match.Fate) match.Fate {
-	retry := base.changeTo(res).RetryOf(f.Pos, fate.Places)
+func (res *Result) weighRetry(c *comparison, f *finding.Finding, fate match.Fate) match.Fate {
+	retry := c.change.RetryOf(f.Pos, fate.Places)
 	harm := retry.Harm(res.lacksDuplicateGuard)
 	if isAboutCrash := f.Category == category.AutoAck || f.Category == category.BeforeEffect; isAboutCrash && retry.HasTemporaryQueue() {
 		harm = "the queue is auto-delete or exclusive, so a crash still deletes its messages"

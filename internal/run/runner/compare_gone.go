@@ -35,7 +35,7 @@ func (res *Result) addGone(c *comparison, pairs match.Pairing) {
 		if !isGone || f.Rule == finding.DirectiveRule {
 			continue
 		}
-		fate = res.correctFate(base, &f, &sites[i], fate)
+		fate = res.correctFate(c, &f, &sites[i], fate)
 		if fate.Code == verdict.Unreachable && len(c.baseProblems) > 0 { // such a base cannot tell dead code
 			if !slices.Contains(c.required, f.Fingerprint) {
 				continue
@@ -45,7 +45,7 @@ func (res *Result) addGone(c *comparison, pairs match.Pairing) {
 		switch {
 		case fate.Status != match.Repaired:
 		case f.Rule == rulename.EarlyAck:
-			fate = res.weighRetry(base, &f, fate)
+			fate = res.weighRetry(c, &f, fate)
 		case fate.Code == verdict.OutboxInTx && protection.LeavesRelayToImporter(res.facts.Flows, fate.Pos):
 			fate.Evidence += "; no main package of the module starts the relay, so the program that imports it must"
 		}
@@ -57,8 +57,9 @@ func (res *Result) addGone(c *comparison, pairs match.Pairing) {
 	slices.SortStableFunc(res.Gone, func(a, b Gone) int { return cmp.Compare(a.Status, b.Status) })
 }
 
-// correctFate returns the fate of f, the finding of base at site, given the fate that package match proposes.
-func (res *Result) correctFate(base *revision, f *finding.Finding, site *verdict.Result, fate match.Fate) match.Fate {
+// correctFate returns the fate of f, the finding of the base at site, given the fate that package match proposes.
+func (res *Result) correctFate(c *comparison, f *finding.Finding, site *verdict.Result, fate match.Fate) match.Fate {
+	base := c.base
 	// home is the function that had the finding. The code may have moved from there to fate.Function.
 	home := match.Function(f.Package, f.Function)
 	homeIsLive := res.facts.Functions[home].IsLive
@@ -80,7 +81,7 @@ func (res *Result) correctFate(base *revision, f *finding.Finding, site *verdict
 		if !homeIsLive && res.hasDeadFunction(cmp.Or(fate.Function, home)) {
 			return match.SwitchedOff
 		}
-		if f.Rule == rulename.EarlyAck && res.retriesNow(base, f, fate) {
+		if f.Rule == rulename.EarlyAck && c.retriesNow(f, fate) {
 			fate.Status, fate.Evidence = match.Repaired, "a failure of the work now leaves the message with its sender"
 			fate.Pos = base.renumber(site.Site) // instead of the unrelated step that was in doubt
 			if !fate.Pos.IsValid() {            // the repair has changed that line
@@ -107,16 +108,16 @@ func (res *Result) hasDeadFunction(name string) bool {
 //
 //	if err := save(m); err != nil { return err } // f was here, and is repaired
 //	_ = notify(m)                                // leaves the verdict unknown
-func (res *Result) retriesNow(base *revision, f *finding.Finding, fate match.Fate) bool {
+func (c *comparison) retriesNow(f *finding.Finding, fate match.Fate) bool {
 	switch {
 	case !isAboutOtherStep(fate):
 		return false
 	case f.Category == category.OnFailure:
-		return base.changeTo(res).RetriesFailure(f.Pos, base.droppedErrors())
+		return c.change.RetriesFailure(f.Pos, c.base.droppedErrors())
 	}
 	// The acknowledgement came too early. Now the only doubt is about a dropped error.
 	dropsError := fate.Code == verdict.AuxiliaryName || fate.Code == verdict.ErrorIgnored
-	return dropsError && base.changeTo(res).RetriesAllWork(fate.Function)
+	return dropsError && c.change.RetriesAllWork(fate.Function)
 }
 
 // isAboutOtherStep reports whether the reason why an earlyack finding is not proven repaired may

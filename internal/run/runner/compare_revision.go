@@ -12,11 +12,9 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
-	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
@@ -34,8 +32,6 @@ type revision struct {
 	pending []job
 	// Of the files that git does not track, the revision lacks newUntracked, and is given sharedUntracked.
 	newUntracked, sharedUntracked []string
-
-	flowChanges memo.Map[*Result, *protection.Change] // see changeTo
 }
 
 func readRevision(ctx context.Context, cfg Config, name string) (*revision, error) {
