@@ -32,12 +32,6 @@ func (cfg Config) ModuleFlags(file string) hint.Flags {
 	return hint.Flags{Tags: cfg.Tags, Config: config, All: cfg.All}
 }
 
-// configFrom returns the path from dir to cfg.SettingsFile.
-func (cfg Config) configFrom(dir string) string {
-	file := cfg.Abs(cfg.SettingsFile)
-	return relpath.Paths{Dir: dir, Root: filepath.Dir(file)}.Show(file)
-}
-
 // Command returns the line that runs c on the packages of this run.
 func (cfg Config) Command(c hint.Command) string {
 	return cfg.Flags().Line(c.On(cfg.packagePatterns()...))
@@ -57,7 +51,9 @@ func (cfg Config) PatternsAround(pkg, file string) []string {
 	if patterns := cfg.PatternsFor(pkg, file); patterns != nil {
 		return patterns
 	}
-	if root := ModuleRoot(cfg.Dir); root != cfg.Dir && relpath.Within(root, file) && !relpath.Within(cfg.Dir, file) { // the run is in a sibling package
+	root := ModuleRoot(cfg.Dir)
+	isInModule, isBelowRun := relpath.Within(root, file), relpath.Within(cfg.Dir, file)
+	if isInModule && !isBelowRun { // the run is in a sibling package
 		return []string{relpath.Paths{Dir: cfg.Dir, Root: root}.Show(root) + "/..."}
 	}
 	return []string{"./..."}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -37,7 +38,9 @@ func (cfg Config) recordedConfig(file string, dirs ...string) string {
 	if cfg.SettingsFile == "" || !slices.ContainsFunc(dirs, isReplaced) {
 		return ""
 	}
-	return cfg.configFrom(filepath.Dir(file))
+	// The name is relative even if that of the flag is not, since other checkouts read the records.
+	dir, name := filepath.Split(cfg.Abs(cfg.SettingsFile))
+	return hint.Flags{Dir: dir, Config: name}.ConfigFrom(filepath.Dir(file))
 }
 
 // hasSeen reports whether the job of c would have found what r is about, if that still existed.
