@@ -57,12 +57,13 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 		Rule: is.Rule, IsGeneral: true, Before: is.Callee + " was safe",
 		Harm: proofs[proof.Code], Subject: is.Callee, Path: []Call{at(is.Site)}, Former: []Call{at(proof.Pos)},
 	}
-	settles := proof.Code == verdict.AckAfterEffects || proof.Code == verdict.MarkAfterPublish || doubt.IsObserved
+	hasNewCaller := len(is.Handlers) > len(was.Handlers)
+	hasRelayFault := !hasNewCaller && proof.Code == verdict.MarkAfterPublish && doubt.Code == verdict.CategoryOff
+	settles := !hasRelayFault && (proof.Code == verdict.AckAfterEffects || proof.Code == verdict.MarkAfterPublish || doubt.IsObserved)
 	switch {
-	case len(is.Handlers) > len(was.Handlers): // the doubt may be about a new caller
+	case hasNewCaller: // the doubt may be about that caller
 		l.describeDoubt(doubt)
-	case proof.Code == verdict.MarkAfterPublish && doubt.Code == verdict.CategoryOff: // the rule has found a fault
-		settles = false
+	case hasRelayFault: // the rule has found it, but its category is off
 		l.describeLostProof(proof, doubt)
 	case settles && showsLoss(doubt) && !gainsWork:
 		l.describeLostMessage(doubt)

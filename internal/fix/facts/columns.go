@@ -133,9 +133,10 @@ func (w *RowWrite) CheckVersionColumn(name string, value types.Type, adds bool) 
 	if err := w.CheckKeepsOrder(name, value); err != nil {
 		return err
 	}
-	// Without a schema, only a name that the fix has chosen is taken to be new.
 	same, other := w.WritersOf(name, "")
-	isNew := w.ColumnOf(name).Name == "" && !w.Changes(name) && same+other == 0 && (w.Schema() != nil || !adds)
+	isDeclared, isWritten := w.ColumnOf(name).Name != "", w.Changes(name) || same+other > 0
+	mayExistUnseen := w.Schema() == nil && adds // without a schema, only a name that the fix has chosen is taken to be new
+	isNew := !isDeclared && !isWritten && !mayExistUnseen
 	if err := w.checkWriters(name, isNew); err != nil {
 		return err
 	}
