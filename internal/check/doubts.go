@@ -73,9 +73,8 @@ func (p *Pass) guessesBehind(s Site, f *finding.Finding) []guess {
 	return list
 }
 
-// doubtOf returns the doubt about the violation f at s, which may be zero.
-func (p *Pass) doubtOf(s Site, f *finding.Finding) (doubt finding.Doubt) {
-	guesses := p.guessesBehind(s, f)
+// doubtOf returns the doubt, which may be zero, about the violation f at s that rests on the given guesses.
+func (p *Pass) doubtOf(s Site, f *finding.Finding, guesses []guess) (doubt finding.Doubt) {
 	for _, g := range guesses {
 		symbol := g.function.Qualified()
 		isListed := slices.ContainsFunc(doubt.Guesses, func(known verdict.Guess) bool { return known.Symbol == symbol })
@@ -101,7 +100,9 @@ func (p *Pass) doubtOf(s Site, f *finding.Finding) (doubt finding.Doubt) {
 
 // IsDoubtful reports whether the calls of s would make a violation there doubtful.
 // A rule that reports only one of several violations must prefer the others.
-func (p *Pass) IsDoubtful(s Site) bool { return p.doubtOf(s, new(finding.Finding)).Reason.IsValid() }
+func (p *Pass) IsDoubtful(s Site) bool {
+	return p.doubtOf(s, new(finding.Finding), p.guessesAt(s)).Reason.IsValid()
+}
 
 // possibleCall returns one of the calls that may instead run a function without the effect to which
 // it leads, if there is one. calls is a sequence of call paths, each of which ends in an effect.

@@ -158,15 +158,19 @@ func (r *Run) subjectsOf(key answers.Key) []*subject {
 // Release 0.13 did not count some of them. If the answers fit more of the other sites in that way, they
 // are of that release, and those sites come last.
 func (r *Run) number(key answers.Key, list []*subject) {
+	hadOtherEffects := map[*subject]bool{}
+	for _, s := range list {
+		hadOtherEffects[s] = r.hadOtherEffects(s)
+	}
 	numberInOrder := func(list []*subject) (answered int) {
 		for i, s := range list {
 			s.entry.Index = slicex.Count(list[:i], func(earlier *subject) bool { return slices.Equal(earlier.entry.Effects, s.entry.Effects) })
-			answered += ir.Btoi(!r.hadOtherEffects(s) && slices.ContainsFunc(r.given[key], s.entry.SameSite))
+			answered += ir.Btoi(!hadOtherEffects[s] && slices.ContainsFunc(r.given[key], s.entry.SameSite))
 		}
 		return answered
 	}
 	countedFirst := slices.SortedStableFunc(slices.Values(list), func(a, b *subject) int {
-		return ir.Btoi(r.hadOtherEffects(a)) - ir.Btoi(r.hadOtherEffects(b))
+		return ir.Btoi(hadOtherEffects[a]) - ir.Btoi(hadOtherEffects[b])
 	})
 	if former, present := numberInOrder(countedFirst), numberInOrder(list); former > present {
 		numberInOrder(countedFirst)
