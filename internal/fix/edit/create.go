@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -159,9 +160,9 @@ func Render(o scaffold.Options) ([]Source, error) {
 }
 
 // AddGenerated adds to p the packages and migrations that its fixes need, and the steps that
-// then remain for the user.
-func (p *Plan) AddGenerated(now time.Time) error {
-	var needs scaffold.Needs
+// then remain for the user. flags are those of the run.
+func (p *Plan) AddGenerated(flags hint.Flags, now time.Time) error {
+	needs := scaffold.Needs{Flags: flags}
 	var packages []finding.NewPackage
 	for _, f := range p.Fixed {
 		fix, dir := f.Fixes[0], filepath.Dir(f.Pos.Filename)

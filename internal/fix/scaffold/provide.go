@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 )
 
 // Needs are the packages and schema changes that the fixes of one run rely on.
@@ -19,6 +20,8 @@ type Needs struct {
 	Alterations []Alteration
 	// Sources are the edited files. A part of a package that none of them calls is left out.
 	Sources []string
+	// Flags are those of the run, for the go commands among the steps.
+	Flags hint.Flags
 }
 
 // An Alteration is a statement that changes a table, and the one that reverts it.
@@ -32,7 +35,7 @@ type Alteration struct {
 
 // Provide returns the files that meet the needs, and the steps that are then left to the user.
 func Provide(needs Needs, now time.Time) (files []File, steps []hint.Text, err error) {
-	b := &batch{now: now, latest: map[string]string{}, modules: map[string]*module{}}
+	b := &batch{now: now, flags: needs.Flags, latest: map[string]string{}, modules: map[string]*module{}}
 	for _, o := range needs.Packages {
 		if err := b.addPackage(o, needs.Sources); err != nil {
 			return nil, nil, err
@@ -57,6 +60,7 @@ func Provide(needs Needs, now time.Time) (files []File, steps []hint.Text, err e
 // A batch collects files that are written together.
 type batch struct {
 	now   time.Time
+	flags hint.Flags
 	files []File
 	steps []hint.Text
 	// latest holds the version of the last migration that the batch adds to each directory.
@@ -96,7 +100,11 @@ func (b *batch) addPackage(o Options, sources []string) error {
 	}
 	b.leave(step)
 	if len(p.module.newImports(p.Files)) > 0 {
-		b.leave("Run go mod tidy.")
+		flags := b.flags
+		if !relpath.Within(p.target.Root, flags.Dir) { // the run covers several modules
+			flags.Dir = p.target.Root
+		}
+		b.leave("Run " + flags.Go() + " mod tidy.")
 	}
 	if p.guessedDB {
 		again := hint.Scaffold.With(o.Kind, "-force").In(p.target.Root)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 )
 
 // TestProvideNumbersMigrations checks that the steps name the files that are written, although
@@ -84,6 +85,23 @@ func TestProvideAdvisesForOwnDatabase(t *testing.T) {
 		}
 		if step := (hint.Flags{}).Render(steps[0]); strings.Contains(step, "CONCURRENTLY") != want {
 			t.Errorf("%s: %s", driver, step)
+		}
+	}
+}
+
+func TestProvideTidiesOwnModule(t *testing.T) {
+	o := tree{"a.go": importing("gorm.io/gorm")}.options(t, Options{Spec: Spec{Kind: "inbox", DB: "postgres", Driver: "pgx"}})
+	root := filepath.Dir(o.Dir)
+	repo, name := filepath.Dir(root), filepath.Base(root)
+	for _, test := range []struct{ shell, run, want string }{
+		{root, root, "Run go mod tidy."},
+		{repo, root, "Run go -C " + name + " mod tidy."},
+		{repo, repo, "Run go -C " + name + " mod tidy."},
+	} {
+		flags := hint.Flags{Shell: relpath.Paths{Dir: test.shell}, Dir: test.run}
+		_, steps, err := Provide(Needs{Packages: []Options{o}, Flags: flags}, o.Now)
+		if err != nil || !slices.ContainsFunc(steps, hint.Say(test.want).Equal) {
+			t.Errorf("a run in %s from %s: got %v, %v; want %s", test.run, test.shell, steps, err, test.want)
 		}
 	}
 }
