@@ -39,7 +39,7 @@ Other flags:
   -wire                put the outbox behind your publisher and start its relay
   -ignore-relays       wire although the module seems to have an outbox already
   -tags list           build tags for reading the module
-  -config file         settings for that, and for the commands that it suggests
+  -config file         settings for reading the module; the next steps repeat it
   -dir dir             package directory (default ./outbox or ./inbox, or in
                        ./internal if a Dockerfile copies that by name); an
                        existing outbox is found, and with -force an inbox too
@@ -193,12 +193,13 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 // place makes the folders absolute.
 func (o *scaffoldOptions) place(env Env) error {
 	o.base = resolve(env.Dir, o.base)
-	o.flags = runner.Config{Dir: filepath.Clean(o.base), ShellDir: env.Dir, Tags: o.tags, SettingsFile: o.settingsFile}.Flags()
+	cfg := runner.Config{Dir: filepath.Clean(o.base), ShellDir: env.Dir, Tags: o.tags, SettingsFile: o.settingsFile}
+	o.flags = cfg.Flags()
 	if o.settingsFile != "" {
-		o.settingsFile = resolve(o.base, o.settingsFile)
-		if _, err := os.Stat(o.settingsFile); err != nil { // an inbox is written even if the analysis fails
-			return fmt.Errorf("-config: %w", err)
+		if _, err := cfg.Settings(); err != nil { // an inbox is written even if the analysis fails
+			return err
 		}
+		o.settingsFile = resolve(o.base, o.settingsFile)
 	}
 	if o.Dir == "" {
 		dir, err := scaffold.DefaultDir(o.base, o.Kind, o.wire, o.Force)
