@@ -52,7 +52,10 @@ func (s *Settings) Unread(loaded map[string]*types.Package) []catalog.NamedSymbo
 func (s *Settings) named() []catalog.NamedSymbol {
 	var list []catalog.NamedSymbol
 	check := func(sym catalog.Symbol, source string) {
-		list = append(list, catalog.NamedSymbol{Symbol: sym, Source: source})
+		// A line may name one twice, and a writer of the outbox is among the entries too.
+		if n := (catalog.NamedSymbol{Symbol: sym, Source: source}); !slices.Contains(list, n) {
+			list = append(list, n)
+		}
 	}
 	ours := func(source string) bool { return strings.HasPrefix(source, s.Config.File+":") }
 	for _, e := range s.Catalog.OwnEntries() {
@@ -87,9 +90,7 @@ func (s *Settings) named() []catalog.NamedSymbol {
 		check(p.Symbol, p.Source)
 	}
 	for _, f := range slices.Concat(s.Config.Outbox.Functions, s.Config.Inbox.Functions) {
-		if !slices.Contains(list, f) { // a writer of the outbox is among the entries too
-			list = append(list, f)
-		}
+		check(f.Symbol, f.Source)
 	}
 	return list
 }
@@ -98,7 +99,7 @@ func (s *Settings) named() []catalog.NamedSymbol {
 func missingError(list []catalog.NamedSymbol, loaded map[string]*types.Package) error {
 	slices.SortFunc(list, func(a, b catalog.NamedSymbol) int { return CompareSources(a.Source, b.Source) })
 	var errs []error
-	for _, m := range slices.Compact(list) {
+	for _, m := range list {
 		errs = append(errs, fmt.Errorf("%s: there is no %s (%s)", m.Source, m.Symbol, hint(loaded[m.Symbol.Package], m.Symbol)))
 	}
 	return errors.Join(errs...)
