@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
 // This file writes the statements that start and stop a relay.
@@ -18,6 +19,9 @@ import (
 func (rt *route) startAt(change *edit.Change, m meeting) error {
 	e, args := change.In(m.File), m.pool
 	if m.global != nil {
+		if err := m.checkNames(m.global, origin.Origin{}, m.global.Name()); err != nil {
+			return err
+		}
 		args = e.Qualified(m.global)
 	}
 	var lines []string
@@ -30,7 +34,11 @@ func (rt *route) startAt(change *edit.Change, m meeting) error {
 		}
 		args += ", " + dial
 	case rt.isGlobal:
-		args += ", " + e.Qualified(rt.VarOf(rt.publisher))
+		v := rt.VarOf(rt.publisher)
+		if err := m.checkNames(v, origin.OriginOf(rt.Module, rt.Package, rt.publisher), rt.Source(rt.publisher)); err != nil {
+			return err
+		}
+		args += ", " + e.Qualified(v)
 	case edit.Plain(m.publisher):
 		args += ", " + m.Source(m.publisher)
 	default: // the relay and the service share one value
@@ -55,6 +63,27 @@ func (rt *route) startAt(change *edit.Change, m meeting) error {
 	}
 	e.InsertAbove(m.stmt, strings.Join(lines, "\n"))
 	return err
+}
+
+// checkNames fails unless the qualified name of v, a global or a field of one, denotes its value at m.
+// from is the origin of that value, and text its expression in the function that publishes.
+func (m meeting) checkNames(v *types.Var, from origin.Origin, text string) error {
+	named := m.Object(v.Name(), m.stmt.Pos())
+	if v.Pkg() != m.Types {
+		named = v.Pkg().Scope().Lookup(v.Name())
+	}
+	var why string
+	switch {
+	case v.Pkg() != m.Types && !v.Exported():
+		why = "package " + v.Pkg().Name() + " does not export it"
+	case named == v, origin.OriginOfVar(m.Module, named).Same(from):
+		return nil
+	case v.IsField():
+		why = "the fix passes only a variable, not a field"
+	default:
+		why = "another declaration hides it there"
+	}
+	return errors.New("main must pass " + text + " to the relay, but " + why)
 }
 
 // earlyEnds returns the statements below m that end the process, the pool or the publisher before a
