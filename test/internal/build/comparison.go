@@ -1,8 +1,13 @@
 package build
 
 import (
+	"cmp"
+	"encoding/json"
+	"fmt"
 	"os"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -30,11 +35,27 @@ func (b *Build) TimeComparison(m Module) (c ComparisonCost, err error) {
 	return c, err
 }
 
-// cpuTime returns the CPU time of a run with the given flags, whatever it reports.
+// crash matches the errors of the analysis itself, as opposed to those of loading.
+var crash = regexp.MustCompile(`^timed out|^\w+ failed: |analysis failed: |internal error in `)
+
+// IsCrash reports whether an error of a report says that the analysis has failed or timed out.
+func IsCrash(message string) bool { return crash.MatchString(message) }
+
+// cpuTime returns the CPU time of a run with the given flags. It fails for a run that has not finished
+// its analysis, whose time says nothing. Findings and packages that do not load are no failure.
 func (b *Build) cpuTime(m Module, flags ...string) (time.Duration, error) {
 	cmd := m.Command(slices.Concat([]string{b.binary, "-timeout", "15m", "-f", "json"}, flags, []string{"./..."})...)
-	if err := cmd.Run(); cmd.ProcessState == nil {
-		return 0, err
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	var report Report
+	if malformed := json.Unmarshal(out, &report); malformed != nil || !cmd.ProcessState.Exited() {
+		return 0, fmt.Errorf("%s: %w\n%s", cmd, cmp.Or(err, malformed), &stderr)
+	}
+	for _, e := range report.Errors {
+		if IsCrash(e.Message) {
+			return 0, fmt.Errorf("%s: %s", cmd, e.Message)
+		}
 	}
 	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), nil
 }

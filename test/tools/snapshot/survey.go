@@ -39,8 +39,6 @@ var (
 	phaseLine  = regexp.MustCompile(`(?m)^(\w+): +\S+ \((\S+) CPU\)$`)
 	memoryLine = regexp.MustCompile(`(?m)^memory from system: (\d+) MB$`)
 	limitLine  = regexp.MustCompile(`(?m)^limit reached: +(\S+)`)
-	// crash matches the errors of the analysis itself, as opposed to those of loading.
-	crash = regexp.MustCompile(`^timed out|^\w+ failed: |analysis failed: |internal error in `)
 )
 
 func measure(r build.Result) measurement {
@@ -64,7 +62,7 @@ func measure(r build.Result) measurement {
 	m.findings, m.census = len(report.Findings), takeCensus(report)
 	m.dropped = droppedWrites(report)
 	for _, e := range report.Errors {
-		if crash.MatchString(e.Message) {
+		if build.IsCrash(e.Message) {
 			m.failure, _, _ = strings.Cut(e.Message, "\n")
 		}
 	}
