@@ -327,13 +327,18 @@ func (rt *route) meetingAt(s *edit.Site, db origin.Origin) (meeting, bool) {
 	return m, m.pool != "" && !isAssignedAfter(s, pool, m.stmt.Pos())
 }
 
-// afterSetup returns a meeting in each main function, after the last statement that sets a global
-// variable which the publish uses, or that has the type of the pool.
+// afterSetup returns a meeting in each main function, after the last statement that sets the publisher,
+// a global variable which the publish uses, or one that has the type of the pool.
 func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meetings []meeting) {
 	var pool *types.Var
 	used := map[*types.Var]bool{}
 	for _, v := range facts.GlobalsOf(rt.File, rt.Call) {
 		used[v] = true
+	}
+	if rt.publisher != nil {
+		for _, v := range rt.VarsIn(rt.publisher) { // app.bus = bus sets a field, and not the global
+			used[v] = true
+		}
 	}
 	for _, v := range rt.VarsIn(rt.Body()) {
 		if v.Kind() == types.PackageVar && types.Identical(v.Type(), rt.outbox.poolType()) {
