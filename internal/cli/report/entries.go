@@ -44,8 +44,10 @@ func (t textWriter) writeEachFinding(w io.Writer, groups [][]deliverylint.Findin
 	src := newSource(t.opts.ReadFile)
 	previews := 0
 	for _, group := range groups {
+		printed := printedAdvice{}
 		for i := range group {
 			e := t.newEntry(&group[i])
+			e.printed = printed
 			e.addStory(src)
 			if e.choosePreview(previews) {
 				previews++
@@ -107,7 +109,9 @@ type entry struct {
 	fixPreview []string
 	// repeatsRepair reports whether the entry above has the same repair.
 	repeatsRepair bool
-	lines         []string
+	// printed holds what the plans above have shown, or is nil.
+	printed printedAdvice
+	lines   []string
 }
 
 // newEntry starts an entry with its heading, whose form editors parse.

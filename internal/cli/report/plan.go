@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
@@ -15,7 +16,7 @@ import (
 func (e *entry) addPlan() {
 	f := e.f
 	e.add("repair", repairByHand(f))
-	e.lines = append(e.lines, e.planLines(f)...)
+	e.lines = append(e.lines, e.planLines(f, e.printed)...)
 	if fix := preferredFix(f); fix != nil {
 		label := "fix"
 		if fix.Applicability != deliverylint.ApplicabilitySafe {
@@ -44,12 +45,12 @@ func nextStep(f *deliverylint.Finding) string {
 }
 
 // planLines returns the plan of f as text, if the options ask for plans.
-func (t textWriter) planLines(f *deliverylint.Finding) []string {
+func (t textWriter) planLines(f *deliverylint.Finding, printed printedAdvice) []string {
 	if !t.opts.Plans || f.Plan == nil {
 		return nil
 	}
 	lines := []string{"    In this code:"}
-	for _, step := range f.Plan.Steps {
+	for _, step := range printed.withoutRepeats(f) {
 		lines = append(lines, t.partLines(step)...)
 	}
 	for _, caution := range f.Plan.Cautions {
@@ -59,6 +60,44 @@ func (t textWriter) planLines(f *deliverylint.Finding) []string {
 		lines = append(append(lines, "  or, to enable a fix:"), t.stepLines(t.opts.withSettingsFile(f.Plan.Automatic, f))...)
 	}
 	return lines
+}
+
+// printedAdvice holds the requirements and the examples that have been printed for each group.
+type printedAdvice map[advice]bool
+
+type advice struct{ group, text string }
+
+// isRepeat reports whether steps have been printed for the group of f, and notes that they now are.
+func (p printedAdvice) isRepeat(f *deliverylint.Finding, steps []deliverylint.PlanStep) bool {
+	key := advice{f.Group.ID, fmt.Sprint(steps)}
+	if p == nil || key.group == "" || len(steps) == 0 {
+		return false
+	}
+	seen := p[key]
+	p[key] = true
+	return seen
+}
+
+// withoutRepeats returns the steps of the plan of f. Requirements and an example that an earlier
+// finding of its group has shown are replaced by a reference, so that its places and its check remain.
+func (p printedAdvice) withoutRepeats(f *deliverylint.Finding) []deliverylint.PlanStep {
+	steps := f.Plan.Steps
+	first, last := slices.IndexFunc(steps, func(s deliverylint.PlanStep) bool { return !s.Pos.IsValid() }), len(steps)-1
+	if first < 0 || first == last {
+		return steps
+	}
+	places, requirements, example, check := steps[:first], steps[first:first+1], steps[first+1:last], steps[last:]
+	say := func(text string) []deliverylint.PlanStep { return []deliverylint.PlanStep{{Text: text}} }
+	hasCode := slices.ContainsFunc(example, func(s deliverylint.PlanStep) bool { return s.Code != "" })
+	switch sameRequirements, sameExample := p.isRepeat(f, requirements), hasCode && p.isRepeat(f, example); {
+	case sameRequirements && sameExample:
+		requirements, example = say("The requirements and the example are as above."), nil
+	case sameRequirements:
+		requirements = say("The requirements are as above.")
+	case sameExample:
+		example = say("The example is as above.")
+	}
+	return slices.Concat(places, requirements, example, check)
 }
 
 // withSettingsFile returns the steps with the path of the settings that apply to f, if that is known.
