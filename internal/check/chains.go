@@ -18,14 +18,15 @@ func (p *Pass) Chains(s Site) [][]finding.Call {
 				out = append(out, nil)
 			}
 			if at.Node.Pos.Line > 0 { // not in a synthetic wrapper
-				out[len(out)-1] = append(out[len(out)-1], p.describeCall(at))
+				out[len(out)-1] = append(out[len(out)-1], p.DescribeCall(at))
 			}
 		}
 	}
 	return out
 }
 
-func (p *Pass) describeCall(at ir.Call) finding.Call {
+// DescribeCall returns the place of a call, and the table and library that it uses.
+func (p *Pass) DescribeCall(at ir.Call) finding.Call {
 	n := at.Node
 	c := finding.Call{Pos: n.Pos.Start()}
 	if len(n.Effects) == 0 {
@@ -33,7 +34,7 @@ func (p *Pass) describeCall(at ir.Call) finding.Call {
 	}
 	c.Table = n.Effects[0].Shown(n.Effects[0].Table)
 	if entry := cmp.Or(n.Entry, p.Prog.Calls.Resolve(n).Entry); entry != nil && n.Effects[0].Kind == catalog.Write {
-		c.Store = entry.Library
+		c.Store, c.StorePackage = entry.Library, entry.Symbol.Package
 	}
 	return c
 }

@@ -88,7 +88,7 @@ func (r *run) overtake() error {
 // some time.
 func (w *world) resetKafka() error {
 	w.stopKafka()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "parcels", deadLetterTopic), kfake.GroupMinSessionTimeout(100*time.Millisecond))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "parcels", deadLetterTopic, paidTopic), kfake.GroupMinSessionTimeout(100*time.Millisecond))
 	if err != nil {
 		return err
 	}

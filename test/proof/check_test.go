@@ -102,6 +102,9 @@ func (r *run) published() (map[string]int, error) {
 	if r.jobs {
 		return r.counts("SELECT args->>'order', count(*) FROM river_job GROUP BY 1")
 	}
+	if r.variant != nil && r.variant.Broker != "nats" {
+		return r.publishedAtLeastOnce()
+	}
 	counts := map[string]int{}
 	ctx := context.Background()
 	stream, err := r.js.Stream(ctx, "EVENTS")

@@ -46,21 +46,18 @@ func repairs() []repair {
 		service("volatilestore/credits.go", "claim", "volatile-store"),
 		service("claimignored/credits.go", "claim", "claim-ignored"),
 		service("nodedupe/credits.go", "claim", "no-dedupe"),
-		service("checkoutside/credits.go", "condition", "check-outside-tx"),
+		service("checkoutside/credits.go", "claim", "check-outside-tx"),
 		service("unstablekey/credits.go", "key", "unstable-key"),
 
 		service("unversioned/bookings.go", "version", "unguarded"),
-		service("transitions/tickets.go", "states", "unguarded"),
 		service("arrivaltime/meters.go", "eventtime", "arrival-time"),
-
-		pair("upserts", "unguarded", "arrival-time"),
-		pair("withgorm", "dual-write", "no-dedupe", "unguarded"),
-		pair("withmongo", "dual-write", "no-dedupe", "unguarded"),
 
 		service("ackbefore/parcels.go", "ackjetstream", "before-effect"),
 		service("autoack/parcels.go", "ackamqp", "auto-ack"),
 		service("givenup/parcels.go", "ackamqp", "given-up"),
 		service("outoforder/parcels.go", "ackoffset", "out-of-order"),
+		pair("ackkafkago", "auto-ack"),
+		pair("acksarama", "on-failure"),
 		pair("returned", "on-failure"),
 		pair("webhook", "on-failure"),
 		pair("redislist", "auto-ack"),
@@ -91,11 +88,9 @@ func repairedExamples(t *testing.T) string {
 	for _, args := range []string{
 		"inbox -driver sql",
 		"outbox -driver sql -broker nats",
-		"outbox -driver gorm -broker nats -dir examples/withgorm/outbox",
 	} {
 		succeed(t, dir, tool(t), strings.Fields("scaffold "+args+" -db postgres -migrations none")...)
 	}
-	succeed(t, ".", "cp", "-R", "../../recipes/mongooutbox", dir)
 	for _, r := range repairs() {
 		code, err := os.ReadFile(r.right)
 		code = upToPackageClause.ReplaceAll(code, []byte("package "+path.Base(path.Dir(r.wrong))))
@@ -123,8 +118,9 @@ func checkListed(t *testing.T) {
 	}
 }
 
-// checkRepaired checks that each wrong form is reported, and that its right form is repaired and has no new finding.
-func checkRepaired(t *testing.T, dir string) {
+// checkComparison checks that all findings of HEAD are repaired, and that none is new. It returns their categories by file.
+// The repairs for the rules in unproven may also be beyond what the linter can confirm.
+func checkComparison(t *testing.T, dir string, unproven ...string) map[string][]string {
 	var report struct {
 		Findings, Remaining, Errors []struct{ Rule, File, Message string }
 		Gone                        []struct{ Rule, File, Status, Reason string }
@@ -138,10 +134,16 @@ func checkRepaired(t *testing.T, dir string) {
 	gone := map[string][]string{}
 	for _, f := range report.Gone {
 		gone[f.File] = append(gone[f.File], path.Base(f.Rule))
-		if f.Status != "repaired" {
+		if f.Status != "repaired" && (f.Status != "not-proven" || !slices.Contains(unproven, path.Dir(f.Rule))) {
 			t.Errorf("not repaired: %+v", f)
 		}
 	}
+	return gone
+}
+
+// checkRepaired checks that each wrong form is reported, and that its right form is repaired and has no new finding.
+func checkRepaired(t *testing.T, dir string) {
+	gone := checkComparison(t, dir)
 	for _, r := range repairs() {
 		for _, category := range r.categories {
 			if !slices.Contains(gone[r.wrong], category) {
@@ -153,26 +155,15 @@ func checkRepaired(t *testing.T, dir string) {
 
 // exampleStories returns the stories that examples/cmd/example runs.
 func exampleStories() []story {
-	all := []story{
+	return []story{
+		{name: "ackkafkago", takes: kafka, message: parcel, applied: kept},
+		{name: "acksarama", takes: kafka, message: parcel, applied: kept},
 		{name: "returned", takes: jetStream, message: parcel, applied: kept},
 		{name: "webhook", takes: jetStream, message: parcel, applied: kept},
 		{name: "redislist", takes: redisList, message: parcel, applied: kept},
 		{name: "redisleft", takes: redisList, pushesRight: true, message: parcel, applied: kept},
-		{name: "upserts_version", takes: jetStream, message: status, newest: "SELECT version FROM hauls"},
-		{name: "upserts_states", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM dockets"},
-		{name: "upserts_time", takes: jetStream, message: reading, newest: "SELECT reading FROM thermostats"},
-		{name: "upserts_gorm", takes: jetStream, message: status, newest: "SELECT version FROM shuttles"},
-		{name: "upserts_mongo", mongo: true, takes: jetStream, message: status, newest: "SELECT version FROM hauls"},
 		{name: "relay", relay: "relay_" + idle, ownOutbox: true},
 	}
-	for _, name := range []string{"withgorm", "withmongo"} {
-		mongo := name == "withmongo"
-		all = append(all,
-			story{name: name + "_orders", mongo: mongo, relay: name + "_" + idle},
-			story{name: name + "_credits", mongo: mongo, takes: jetStream, message: credit, applied: credited},
-			story{name: name + "_shipments", mongo: mongo, takes: jetStream, message: status, newest: "SELECT version FROM shipments"})
-	}
-	return all
 }
 
 // executeExamples checks that each wrong form of a default category does harm, and that no right form does.
@@ -183,12 +174,11 @@ func executeExamples(t *testing.T, dir string) {
 	wrong, right := filepath.Join(wrongDir, "example"), filepath.Join(rightDir, "example")
 	l := &lab{
 		postgres: servers.Postgres(t, "max_connections=300"), amqp: servers.RabbitMQ(t),
-		mongo: servers.MongoDB(t), source: dir, fixed: right,
+		source: dir, fixed: right,
 	}
-	if slices.Contains([]string{l.postgres, l.amqp, l.mongo}, "") {
+	if slices.Contains([]string{l.postgres, l.amqp}, "") {
 		t.Skip("a server is missing")
 	}
-	l.mongoClient = initiateMongoDB(t, l.mongo)
 
 	isRun := map[string]bool{} // a right form may repair several services
 	for _, r := range repairs() {
@@ -254,6 +244,9 @@ func (w *world) underAllFaults(t *testing.T, st *story, program string) outcome 
 		for at := range points / 2 { // the requests for the first of two messages
 			plans = append(plans, schedule{messages: []int{0, 0}, service: []blow{{stall, at}}})
 		}
+	}
+	if st.takes == kafka { // the database fails once, which must neither drop the message nor give it up
+		plans = append(plans, schedule{messages: []int{0, 1}, service: []blow{{cut, 0}}})
 	}
 	for _, plan := range plans {
 		plan.wait = ackWait

@@ -38,10 +38,12 @@ type schedule struct {
 	again []bool
 	// wait is when JetStream delivers again.
 	wait time.Duration
+	// outage is set if the broker refuses all messages until the relay has tried for a while.
+	outage bool
 }
 
 func (s schedule) String() string {
-	return fmt.Sprintf("messages %v, service %v, relay %v, again %v", s.messages, s.service, s.relay, s.again)
+	return fmt.Sprintf("messages %v, service %v, relay %v, again %v, outage %v", s.messages, s.service, s.relay, s.again, s.outage)
 }
 
 // distinct is how many messages there are.

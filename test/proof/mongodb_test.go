@@ -27,42 +27,20 @@ func initiateMongoDB(t *testing.T, address string) *mongo.Client {
 	return connect(options.Client().SetReplicaSet("test")) // this one waits for the election
 }
 
-func (w *world) resetMongoDB(entities int) error {
-	documents := map[string][]bson.M{"deliveries": {{"_id": entity(0), "version": -1}}, "journeys": nil, "handled": nil, "receipts": nil, "outbox": nil}
-	for i := range entities {
-		documents["wallets"] = append(documents["wallets"], bson.M{"_id": entity(i), "cents": 0})
-	}
-	for name, initial := range documents {
-		_, err := w.mongo.Collection(name).DeleteMany(context.Background(), bson.M{})
-		if err == nil && initial != nil {
-			_, err = w.mongo.Collection(name).InsertMany(context.Background(), initial)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// mirrorMongoDB copies the documents into the tables that the checks read.
-func (w *world) mirrorMongoDB() error {
+// copyToMongoDB replaces the documents of the story by the rows of its tables.
+func (w *world) copyToMongoDB() error {
 	ctx := context.Background()
-	for _, c := range []struct{ collection, field, statement string }{
-		{"wallets", "cents", "UPDATE accounts SET cents = $2 WHERE id = $1"},
-		{"deliveries", "version", "UPDATE shipments SET version = $2 WHERE id = $1"},
-		{"journeys", "version", "INSERT INTO hauls VALUES ($1, '', $2)"},
-		{"receipts", "cents", "INSERT INTO payments VALUES ($1, 'shop', $2)"},
-	} {
-		cursor, err := w.mongo.Collection(c.collection).Find(ctx, bson.M{})
-		if err != nil {
+	for _, table := range w.variant.tables {
+		collection := w.mongo.Collection(table)
+		if _, err := collection.DeleteMany(ctx, bson.M{}); err != nil {
 			return err
 		}
-		var documents []bson.M
-		if err := cursor.All(ctx, &documents); err != nil {
-			return err
-		}
-		for _, d := range documents {
-			if _, err := w.db.Exec(c.statement, d["_id"], d[c.field]); err != nil {
+		for _, row := range initialRows[table] {
+			document := bson.M{"_id": row[0]}
+			for i, column := range columns[table] {
+				document[column] = row[i+1]
+			}
+			if _, err := collection.InsertOne(ctx, document); err != nil {
 				return err
 			}
 		}
@@ -70,7 +48,36 @@ func (w *world) mirrorMongoDB() error {
 	return nil
 }
 
-func (w *world) mongoOutboxIsEmpty() (bool, error) {
-	n, err := w.mongo.Collection("outbox").CountDocuments(context.Background(), bson.M{})
-	return n == 0, err
+// copyFromMongoDB copies the documents into the tables that the checks read.
+func (w *world) copyFromMongoDB() error {
+	ctx := context.Background()
+	for _, table := range w.variant.tables {
+		if columns[table] == nil {
+			continue
+		}
+		cursor, err := w.mongo.Collection(table).Find(ctx, bson.M{})
+		if err != nil {
+			return err
+		}
+		var documents []bson.M
+		if err := cursor.All(ctx, &documents); err != nil {
+			return err
+		}
+		if _, err := w.db.Exec("DELETE FROM " + table); err != nil {
+			return err
+		}
+		for _, d := range documents {
+			row := []any{d["_id"]}
+			for _, column := range columns[table] {
+				if at, ok := d[column].(bson.DateTime); ok {
+					d[column] = at.Time()
+				}
+				row = append(row, d[column])
+			}
+			if err := w.insert(table, row); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

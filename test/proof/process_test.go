@@ -86,7 +86,10 @@ func (w *world) start(program, name string, at int) (*process, error) {
 
 // environment names the proxies that stand before the servers.
 func (w *world) environment(p *process) ([]string, error) {
-	var env []string
+	env, err := w.databaseEnvironment(p)
+	if err != nil {
+		return nil, err
+	}
 	through := func(name string, u url.URL, listen func(*wire.Gate, string) (*wire.Proxy, error)) error {
 		proxy, err := listen(p.gate, u.Host)
 		if err != nil {
@@ -96,13 +99,6 @@ func (w *world) environment(p *process) ([]string, error) {
 		u.Host = proxy.Address()
 		env = append(env, name+"="+u.String())
 		return nil
-	}
-	database := *w.dsn
-	query := database.Query()
-	query.Set("application_name", w.name)
-	database.RawQuery = query.Encode()
-	if err := through("DATABASE_URL", database, wire.Postgres); err != nil {
-		return nil, err
 	}
 	if err := through("NATS_URL", url.URL{Scheme: "nats", Host: w.nats.Addr().String()}, wire.NATS); err != nil {
 		return nil, err
@@ -118,13 +114,6 @@ func (w *world) environment(p *process) ([]string, error) {
 	}
 	if w.redis != nil {
 		env = append(env, "REDIS_ADDR="+w.redis.Options().Addr)
-	}
-	if w.mongo != nil {
-		server := url.URL{Scheme: "mongodb", Host: w.mongoAddress, Path: "/", RawQuery: "directConnection=true"}
-		if err := through("MONGO_URL", server, wire.MongoDB); err != nil {
-			return nil, err
-		}
-		env = append(env, "MONGO_DATABASE="+w.name)
 	}
 	return env, nil
 }

@@ -58,9 +58,9 @@ type lab struct {
 	postgres, amqp, wrong, fixed string
 	// source is the module that fixed was built from.
 	source string
-	// Only the examples use MongoDB.
-	mongo       string
-	mongoClient *mongo.Client
+	// Only the variants of the examples use MySQL and MongoDB.
+	mysql, mongo string
+	mongoClient  *mongo.Client
 }
 
 func newLab(t *testing.T) *lab {

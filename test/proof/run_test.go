@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -59,8 +60,8 @@ func (w *world) do(st *story, program string, plan schedule) (*run, outcome, err
 	if err == nil {
 		err = r.alone()
 	}
-	if err == nil && st.mongo {
-		err = r.mirrorMongoDB()
+	if err == nil && r.mongo != nil {
+		err = r.copyFromMongoDB()
 	}
 	if err != nil {
 		return r, outcome{}, err
@@ -79,8 +80,8 @@ func (w *world) do(st *story, program string, plan schedule) (*run, outcome, err
 // for.
 func (r *run) alone() error {
 	for ; time.Now().Before(r.end); time.Sleep(tick) {
-		var n int
-		if err := r.db.QueryRow("SELECT count(*) FROM pg_stat_activity WHERE application_name = $1", r.name).Scan(&n); err != nil {
+		n, err := r.connections()
+		if err != nil {
 			return err
 		}
 		if n == 0 && r.nats.NumClients() == 1 {
@@ -127,7 +128,7 @@ func (r *run) until(p *process, done func() (bool, error)) (bool, *wire.Request,
 func (r *run) strike(b blow, q *wire.Request, name string, replica func(*process) error) error {
 	switch b.fault {
 	case kill:
-		if r.kafka != nil {
+		if r.takes == kafka {
 			if err := r.overtake(); err != nil {
 				return err
 			}
@@ -263,6 +264,11 @@ func (r *run) drained() (bool, error) {
 
 // serve runs a service that is asked for something, and the relay beside it.
 func (r *run) serve() error {
+	if r.plan.outage {
+		if err := r.beginOutage(); err != nil {
+			return err
+		}
+	}
 	blows := r.plan.service
 	for i, m := range r.plan.messages {
 		b := blow{at: -1}
@@ -328,6 +334,11 @@ const idle = "idle"
 func (r *run) relay() error {
 	r.program = r.wired // an unfixed service may write the table by hand
 	name := cmp.Or(r.story.relay, idle)
+	if r.plan.outage {
+		if err := r.outlastOutage(name); err != nil {
+			return err
+		}
+	}
 	if empty, err := r.relayDone(); err != nil || empty {
 		return err
 	}
@@ -350,7 +361,7 @@ func (r *run) relay() error {
 		if err := r.running(name, -1); err != nil {
 			return err
 		}
-		done, _, err := r.until(r.p, r.relayDone)
+		done, _, err := r.until(r.p, r.lastRelayDone)
 		if err != nil || done {
 			r.relayed = r.p.gate.Requests()
 			return err
@@ -360,26 +371,32 @@ func (r *run) relay() error {
 
 // ownRelayDone also waits for the publish of a relay that deletes its row first.
 func (r *run) ownRelayDone() (bool, error) {
-	var n int
-	if err := r.db.QueryRow("SELECT count(*) FROM outgoing_events").Scan(&n); err != nil || n > 0 {
+	table := "outgoing_events"
+	if r.variant != nil {
+		table = "outbox_events"
+	}
+	if n, err := r.countRows(table, ""); err != nil || n > 0 {
 		return false, err
 	}
 	requests := r.p.gate.Requests()
 	if r.p.gone() || len(requests) == 0 {
 		return true, nil
 	}
-	last := requests[len(requests)-1]
-	return last.Kind == wire.Database && !strings.HasPrefix(last.Text, "DELETE"), nil
+	// It has begun another round.
+	isRead := func(q wire.Request) bool { return q.Text == "find" || strings.HasPrefix(q.Text, "SELECT") }
+	isMark := func(q wire.Request) bool { return q.Text == "update" || strings.HasPrefix(q.Text, "DELETE") }
+	for _, q := range slices.Backward(requests) {
+		if isRead(q) || isMark(q) {
+			return isRead(q), nil
+		}
+	}
+	return false, nil
 }
 
 func (r *run) relayDone() (bool, error) {
-	switch {
-	case r.story.mongo:
-		return r.mongoOutboxIsEmpty()
-	case r.story.ownOutbox:
+	if r.story.ownOutbox {
 		return r.ownRelayDone()
 	}
-	var n int
-	err := r.db.QueryRow("SELECT count(*) FROM outbox WHERE published_at IS NULL").Scan(&n)
+	n, err := r.countRows("outbox", "WHERE published_at IS NULL")
 	return n == 0, err
 }

@@ -15,8 +15,8 @@ type story struct {
 	fix string
 	// jobs is set if what it publishes are jobs in the database.
 	jobs bool
-	// mongo is set if its data is in MongoDB.
-	mongo bool
+	// tables are those that it uses, if it is a story of a variant. shows names its store halves, without the store.
+	tables, shows []string
 	// relay names the service that runs its relay, if that is not idle. ownOutbox is set if that reads outgoing_events.
 	relay     string
 	ownOutbox bool

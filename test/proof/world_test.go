@@ -3,6 +3,7 @@ package proof_test
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"io/fs"
 	"net/url"
@@ -63,6 +64,8 @@ type world struct {
 	redis        *redis.Client
 	mongo        *mongo.Database
 	mongoAddress string
+	// variant is set in the world of a variant of the examples.
+	variant *variantWorld
 }
 
 func (l *lab) world(t *testing.T, name string, st *story) *world {
@@ -72,9 +75,6 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 	w.startNATS(t)
 	if st.jobs {
 		w.migrateJobs(t)
-	}
-	if st.mongo {
-		w.mongo, w.mongoAddress = l.mongoClient.Database(name), l.mongo
 	}
 	switch st.takes {
 	case redisList:
@@ -94,8 +94,8 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 
 func (w *world) scaled(d time.Duration) time.Duration { return d * time.Duration(w.slowdown) }
 
-// connect makes the schema.
-func (w *world) connect(t *testing.T, server, name, source string) {
+// openPostgres makes an empty schema.
+func (w *world) openPostgres(t *testing.T, server, name string) {
 	t.Helper()
 	dsn, err := url.Parse(server)
 	if err != nil {
@@ -113,6 +113,12 @@ func (w *world) connect(t *testing.T, server, name, source string) {
 		w.exec(t, "DROP SCHEMA "+name+" CASCADE")
 		w.db.Close()
 	})
+}
+
+// connect makes the schema.
+func (w *world) connect(t *testing.T, server, name, source string) {
+	t.Helper()
+	w.openPostgres(t, server, name)
 	migrations, err := fs.Glob(os.DirFS(source), "services/*/migrations/*.sql")
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +126,7 @@ func (w *world) connect(t *testing.T, server, name, source string) {
 	w.tables = tables
 	if _, err := os.Stat(filepath.Join(source, "examples")); err == nil {
 		migrations = append(migrations, "outbox/outbox.up.sql", "examples/schema.sql")
-		w.tables += ", handled_messages, outgoing_events, hauls, shuttles, dockets, thermostats"
+		w.tables += ", outgoing_events"
 	}
 	for _, file := range append([]string{"services/schema.sql", "inbox/inbox.up.sql"}, migrations...) {
 		text, err := os.ReadFile(filepath.Join(source, file))
@@ -209,6 +215,9 @@ const tables = "orders, accounts, credits, processed, processed_messages, paymen
 
 // reset empties the world and puts there what the messages are about.
 func (w *world) reset(entities int, wait time.Duration) error {
+	if w.variant != nil {
+		return errors.Join(w.resetTables(), w.resetStream(wait), w.resetBroker())
+	}
 	text := "SET synchronous_commit = off;"
 	for _, table := range strings.Split(w.tables, ", ") {
 		text += "DELETE FROM " + table + ";"
@@ -237,11 +246,6 @@ INSERT INTO credits VALUES ('m%[2]d', FALSE);`, entity(i), i)
 	}
 	if w.redis != nil {
 		if err := w.redis.Del(context.Background(), waitingList, busyList).Err(); err != nil {
-			return err
-		}
-	}
-	if w.mongo != nil {
-		if err := w.resetMongoDB(entities); err != nil {
 			return err
 		}
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
-	"github.com/deliverylint/deliverylint/internal/result/example"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -121,15 +120,4 @@ func requirements(f *finding.Finding) finding.PlanStep {
 		clauses = obligation.RequiredOutsideDatabase()
 	}
 	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(clauses, "\n- ")}
-}
-
-// exampleOf returns the step that shows an example, if one fits f and the clients of its module.
-func exampleOf(pkg *edit.Package, f *finding.Finding) []finding.PlanStep {
-	if pkg == nil {
-		return nil
-	}
-	if e, ok := example.For(f, example.Module{Imports: pkg.Module.Imports, Databases: facts.Databases(pkg.Module)}); ok {
-		return []finding.PlanStep{{Text: e.Title, Code: e.Code}}
-	}
-	return nil
 }

@@ -21,12 +21,17 @@ type supposition struct {
 	needsLines bool
 }
 
-// scaffoldCommand returns the command that generates a package where a fix in pkg would put it.
+// scaffoldCommand returns the command that generates the package which a fix in pkg needs.
 func scaffoldCommand(pkg *edit.Package, kind finding.Scaffold) hint.Command {
-	args := []string{string(kind)}
 	if kind == finding.Outbox {
-		args = append(args, "-wire")
+		return scaffoldWith(pkg, kind, "-wire")
 	}
+	return scaffoldWith(pkg, kind)
+}
+
+// scaffoldWith returns the command that generates a package where a fix in pkg would put it.
+func scaffoldWith(pkg *edit.Package, kind finding.Scaffold, flags ...string) hint.Command {
+	args := append([]string{string(kind)}, flags...)
 	root, dir := pkg.GeneratedDir(kind)
 	if filepath.Dir(dir) != root {
 		args = append(args, "-dir", "internal/"+string(kind))

@@ -1,11 +1,13 @@
 // Package example chooses the worked example that a plan prints.
 //
-// Each example is an excerpt of a program in test/proof/examples, which the tests run against real
-// servers. "make docs" copies the excerpts here. Readers follow an example even where it does not
-// fit, so a finding gets none if its store, broker, client or cause is not that of a program.
+// An example has a store half, for the client and the database of the finding's write, and may have a
+// broker half, for the client of its publish. Each half is an excerpt of a program in test/proof, which
+// the tests run against real servers. "make docs" copies the excerpts here. Readers follow an example even
+// where it does not fit, so a finding gets none if its store, client or cause is not that of a program.
 package example
 
 import (
+	"cmp"
 	_ "embed"
 	"slices"
 	"strings"
@@ -14,233 +16,150 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// An Example is correct code of another service.
-type Example struct {
-	// Title is the sentence above the code, and ends with a colon.
-	Title string
+// A Part is a sentence, and the code or command that it introduces.
+type Part struct {
+	// Text ends with a colon if something follows.
+	Text string
 	// Code is indented with tabs, and has no final newline.
 	Code string
+	// Scaffold, if not "", is the package that a command generates with Flags.
+	Scaffold finding.Scaffold
+	Flags    []string
 }
 
-// A Module describes the code that a finding is in.
-type Module struct {
+// A Service describes the code that a finding is in.
+type Service struct {
 	// Imports reports whether it imports a package whose path has the given prefix.
 	Imports func(prefix string) bool
-	// Databases names the SQL databases whose drivers it imports, such as "postgres".
+	// IsOlder reports whether it requires a package at a version before the given one.
+	IsOlder func(pkg, version string) bool
+	// Databases holds those that the finding's write may go to, such as "postgres". It is empty if none is known.
 	Databases []string
+	// WritesWithSqlx reports whether the package of the write imports sqlx, whose types embed those of database/sql.
+	WritesWithSqlx bool
+	Outbox         Outbox
+	// OutboxDriver is the value of -driver with which an outbox for SQL has been generated, or "".
+	OutboxDriver string
 }
 
-// For returns the example for f, if one fits.
-func For(f *finding.Finding, m Module) (Example, bool) {
-	name := nameFor(f)
-	program, ok := programs[name]
-	if !ok || slices.ContainsFunc(program.needs, func(suits need) bool { return !suits(m) }) {
-		return Example{}, false
+// An Outbox is the kind of outbox that a service has.
+type Outbox uint8
+
+// The kinds.
+const (
+	NoOutbox Outbox = iota
+	OwnOutbox
+	// GeneratedOutbox has a function that stores a message. OutboxOfCalls stores only the calls of a client.
+	GeneratedOutbox
+	OutboxOfCalls
+)
+
+// noneFits is for a finding whose cause no program shows.
+func noneFits() []Part { return []Part{{Text: "No example fits this finding."}} }
+
+// For returns the example for f. If none fits, it says so, and names what else may help.
+func For(f *finding.Finding, s Service) []Part {
+	switch f.Category {
+	case category.AutoAck, category.OnFailure, category.GivenUp:
+		if f.Remedy != "" { // the cause is an option or another step, which the example would not show
+			return noneFits()
+		}
+		return ackFor(f, s)
+	case category.BeforeEffect, category.OutOfOrder:
+		return ackFor(f, s)
 	}
-	return Example{program.title, code()[name]}, true
+	r, write := repairFor(f, s.Outbox), WriteOf(f)
+	if r == noRepair || write.Store == "" {
+		return noneFits()
+	}
+	st := storeOf(write, s)
+	code, ok := st.excerpt(r)
+	switch {
+	case !ok:
+		return withoutExample(r, st, brokerOf(f, s), s.Outbox)
+	case r == newOutbox && s.Outbox == NoOutbox:
+		return withNewOutbox(st, brokerOf(f, s))
+	case r == newOutbox && !st.suitsOutboxFor(s.OutboxDriver):
+		return []Part{{Text: "No example fits, since the generated outbox is for the transactions of another client."}}
+	case r == newOutbox:
+		return []Part{{Text: "For example, with " + st.title() + ", in the generated outbox:", Code: code}}
+	case r == relay:
+		return []Part{{Text: "For example, with " + st.title() + ":", Code: code}, brokerOf(f, s).send()}
+	}
+	return []Part{{Text: "For example, with " + st.title() + r.premise() + ":", Code: code}}
 }
 
-// A program describes an excerpt.
-type program struct {
-	title string
-	needs []need
+// WriteOf returns the write that decides the store half of f. Unless f is about a relay, that is
+// the last one on its chains, which is the work. It is zero if there is none.
+func WriteOf(f *finding.Finding) finding.Call {
+	if f.Mark.Store != "" {
+		return f.Mark
+	}
+	for _, call := range slices.Backward(slices.Concat(f.Chains...)) {
+		if call.Store != "" && call.Store == cmp.Or(f.Store, call.Store) {
+			return call
+		}
+	}
+	return finding.Call{Store: f.Store}
 }
 
-func with(what string, needs ...need) program { return program{"For example, " + what + ":", needs} }
-
-// programs describes each excerpt, whose name is that of a repair and a variant.
-var programs = map[string]program{
-	"outbox/sql":    with("with database/sql and the package that `deliverylint scaffold outbox` writes"),
-	"outbox/gorm":   with("with GORM and the package that `deliverylint scaffold outbox -driver gorm` writes", gorm2),
-	"outbox/mongo":  with("with a copy of https://github.com/deliverylint/deliverylint/blob/main/recipes/mongooutbox/outbox.go", mongo2),
-	"relay/sql":     with("with database/sql, PostgreSQL and JetStream", postgres),
-	"claim/sql":     with("with database/sql and PostgreSQL", postgres),
-	"claim/gorm":    with("with GORM and PostgreSQL", gorm2, postgres),
-	"claim/mongo":   with("with MongoDB", mongo2),
-	"condition/sql": with("with database/sql and PostgreSQL", postgres),
-	"key/sql":       with("with database/sql and PostgreSQL", postgres),
-
-	"version/sql":   with("with database/sql, PostgreSQL and a message that carries a version", postgres),
-	"version/gorm":  with("with GORM and a message that carries a version", gorm2),
-	"version/mongo": with("with MongoDB and a message that carries a version", mongo2),
-	"states/sql":    with("with database/sql and PostgreSQL, if the message has no version to compare and no state recurs", postgres),
-	"time/sql":      with("with database/sql and PostgreSQL", postgres),
-
-	"version-upsert/sql":   with("with database/sql, PostgreSQL and a message that carries a version", postgres),
-	"version-upsert/gorm":  with("with GORM, PostgreSQL and a message that carries a version", gorm2, postgres),
-	"version-upsert/mongo": with("with MongoDB and a message that carries a version", mongo2),
-	"states-upsert/sql":    with("with database/sql and PostgreSQL, if the message has no version to compare and no state recurs", postgres),
-	"time-upsert/sql":      with("with database/sql and PostgreSQL", postgres),
-
-	"ack/amqp":      with("with RabbitMQ", amqp091),
-	"ack/jetstream": with("with JetStream", jetStream),
-	"ack/offset":    with("with franz-go"),
-	"ack/result":    with("in a handler that acknowledges by returning nil"),
-	"ack/response":  with("with net/http and a sender that retries"),
-	"ack/right-pop": with("with go-redis and a second list", goRedis),
-	"ack/left-pop":  with("with go-redis and a second list", goRedis),
+// withNewOutbox returns the example that generates an outbox, stores a message in it, and starts its relay.
+func withNewOutbox(st store, b broker) []Part {
+	enqueue, _ := st.excerpt(newOutbox)
+	start := Part{Text: "Run the relay in a goroutine that main starts:", Code: excerpts()[st.name("start", st.databases[0])]}
+	parts := []Part{
+		{Text: "For example, with " + st.title() + ", generate an outbox, and follow the steps that this prints:", Scaffold: finding.Outbox, Flags: st.outboxFlags(b)},
+		{Text: "Store the message in the transaction of the change:", Code: enqueue},
+	}
+	if st.isMongo() { // its outbox has no publishers
+		return append(parts, start, b.send())
+	}
+	if st.scaffoldDriver == "sqlx" {
+		parts[1].Text = "Store the message in the transaction of the change. With sqlx, tx comes from BeginTxx:"
+		start.Text = "Run the relay in a goroutine that main starts. With sqlx, pass it s.db.DB:"
+	}
+	return append(parts, b.publisher(), start)
 }
 
-// A need reports whether a module has the client or server that an example was written for. A module
-// that also has its namesake gets no example, since a finding does not say which of the two it is about.
-type need func(Module) bool
-
-// postgres accepts a module without a driver too, since the title names the database.
-func postgres(m Module) bool {
-	return len(m.Databases) == 0 || slices.Contains(m.Databases, "postgres")
-}
-
-func gorm2(m Module) bool { return !m.Imports("github.com/jinzhu/gorm") }
-
-func mongo2(m Module) bool { return !m.Imports("go.mongodb.org/mongo-driver/mongo") }
-
-// amqp091 excludes AMQP 1.0, which is another protocol.
-func amqp091(m Module) bool { return !m.Imports("github.com/Azure/go-amqp") }
-
-// jetStream excludes NATS Streaming, which has no negative acknowledgement.
-func jetStream(m Module) bool { return !m.Imports("github.com/nats-io/stan.go") }
-
-// goRedis requires a version that has LMove.
-func goRedis(m Module) bool {
-	return m.Imports("github.com/redis/go-redis/v9") || m.Imports("github.com/go-redis/redis/v8")
+// withoutExample says that st has no program for r, and names the command or recipe that helps.
+func withoutExample(r repair, st store, b broker, outbox Outbox) []Part {
+	text := "No example fits " + st.library + "."
+	switch {
+	case st.driver == "", len(st.databases) == 1 && st.hasOnlyKnownDatabases():
+	case len(st.databases) == 0:
+		text = "No example fits, since the service's database is not known."
+	default:
+		text = "No example fits, since this write may go to " + st.databaseNames() + "."
+	}
+	canScaffold := st.suitsScaffold()
+	chooseDB := ""
+	if len(st.databases) != 1 {
+		chooseDB = ", if you add -db with your database"
+	}
+	switch recipe := catalog.TraitsOf(st.library).Recipe; {
+	case r == newOutbox && outbox != NoOutbox: // the command would replace it
+	case r == newOutbox && canScaffold:
+		return []Part{{Text: text + " This generates an outbox" + chooseDB + ":", Scaffold: finding.Outbox, Flags: st.outboxFlags(b)}}
+	case r == newOutbox && recipe != "":
+		text += " The recipe for " + recipe + " in deliverylint's docs/recipes.md is an outbox to copy."
+	case (r == claim || r == uniqueKey) && canScaffold:
+		return []Part{{Text: text + " This generates an inbox" + chooseDB + ":", Scaffold: finding.Inbox, Flags: st.flags()}}
+	}
+	return []Part{{Text: text}}
 }
 
 //go:embed excerpts.txtar
-var excerpts []byte
+var archive []byte
 
-// code holds the excerpts by name.
-var code = sync.OnceValue(func() map[string]string {
+// excerpts holds the code of each half by name.
+var excerpts = sync.OnceValue(func() map[string]string {
 	byName := map[string]string{}
-	for _, f := range txtar.Parse(excerpts).Files {
+	for _, f := range txtar.Parse(archive).Files {
 		byName[f.Name] = strings.TrimSuffix(string(f.Data), "\n")
 	}
 	return byName
 })
-
-// nameFor returns the name that an excerpt for f would have. There may be no such excerpt.
-func nameFor(f *finding.Finding) string {
-	switch f.Category {
-	case category.AutoAck, category.OnFailure, category.GivenUp:
-		if f.Remedy != "" { // the cause is an option or another step, which the example would not show
-			return ""
-		}
-		return ackFor(f)
-	case category.BeforeEffect, category.OutOfOrder:
-		return ackFor(f)
-	}
-	library := storeOf(f)
-	return repairFor(f, library) + "/" + variantFor(library)
-}
-
-// ackFor returns the name of the excerpt that leaves a failed message to a redelivery.
-func ackFor(f *finding.Finding) string {
-	if f.Sender != nil && f.Sender.Retries == catalog.RetriesOnRequest { // an error status brings nothing back
-		return ""
-	}
-	return "ack/" + string(f.AckStyle)
-}
-
-// repairFor names the repair in the database that fits f, or returns "".
-func repairFor(f *finding.Finding, library string) string {
-	isPlainSQL := variantFor(library) == "sql"
-	switch f.Category {
-	case category.AfterCommit, category.DualWrite, category.InsideTx, category.BeforeWrite:
-		switch {
-		case f.IsDatabaseJob: // its queue can join the transaction
-			return ""
-		case isPlainSQL && catalog.TraitsOf(library).Driver == "": // scaffold cannot use its transactions
-			return ""
-		}
-		return "outbox"
-	case category.MarkBeforeConfirm:
-		if f.RelaysToJetStream { // each broker confirms in its own way
-			return "relay"
-		}
-	case category.NoDedupe:
-		switch {
-		case f.Retried, f.Remedy != "": // no redelivery repeats the write, or the producer must change
-			return ""
-		case f.AddsRow && isPlainSQL: // the row can be its own record
-			return "key"
-		}
-		return "claim"
-	case category.UnstableKey:
-		if !f.Retried && f.Remedy == "" {
-			return "key"
-		}
-	case category.CheckOutsideTx, category.RecordOutsideTx, category.MarkBeforeEffect, category.VolatileStore:
-		return repairOfCheck(f.Check)
-	case category.ClaimIgnored:
-		if f.Check == nil && f.Remedy == "" { // the result of an insert is not tested
-			return "claim"
-		}
-		return repairOfCheck(f.Check)
-	case category.Unguarded, category.Unvalidated:
-		switch {
-		case f.InMemory:
-			return ""
-		case isPlainSQL && hasOnlyStates(f):
-			return guardFor(f, "states")
-		}
-		return guardFor(f, "version")
-	case category.ArrivalTime:
-		return guardFor(f, "time")
-	}
-	return ""
-}
-
-// guardFor names the repair that adds a guard to the write of f. An update cannot replace an upsert.
-func guardFor(f *finding.Finding, guard string) string {
-	if f.Upserts {
-		return guard + "-upsert"
-	}
-	return guard
-}
-
-// hasOnlyStates reports whether f overwrites the stage of a life cycle, and no version was seen.
-func hasOnlyStates(f *finding.Finding) bool {
-	write := f.Overwrite
-	return f.OrderedBy == "" && write != nil && write.HoldsStates() && !slices.ContainsFunc(write.Copied, heuristic.VersionColumn.Matches)
-}
-
-// repairOfCheck names the repair that keeps the kind of record that a duplicate check has, or returns "".
-func repairOfCheck(check *finding.DuplicateCheck) string {
-	switch {
-	case check == nil, check.IsOutsideDatabase(), check.Record == finding.StoredMessage:
-		return ""
-	case check.Record == finding.Status, check.Record == finding.Outcome:
-		return "condition"
-	}
-	return "claim"
-}
-
-// storeOf returns the library of the last write on the chains of f, which is that of the work, or "".
-func storeOf(f *finding.Finding) string {
-	if f.Store != "" {
-		return f.Store
-	}
-	for _, call := range slices.Backward(slices.Concat(f.Chains...)) {
-		if call.Store != "" {
-			return call.Store
-		}
-	}
-	return ""
-}
-
-// variantFor names the programs that are written for a library or its like, or returns "".
-func variantFor(library string) string {
-	switch traits := catalog.TraitsOf(library); {
-	case traits.StructTag == "gorm":
-		return "gorm"
-	case traits.StructTag == "bson":
-		return "mongo"
-	case traits.IsSQL:
-		return "sql"
-	}
-	return ""
-}

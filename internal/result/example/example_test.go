@@ -1,6 +1,7 @@
 package example
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,77 +10,184 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-func TestFor(t *testing.T) {
-	writes := func(library string) [][]finding.Call { return [][]finding.Call{{{}, {Store: library}}} }
+const none = "No example fits"
+
+// service describes one that imports a package, and has the given databases.
+func service(path string, databases ...string) Service {
+	return Service{
+		Imports:   func(prefix string) bool { return strings.HasPrefix(path, prefix) },
+		IsOlder:   func(string, string) bool { return false },
+		Databases: databases,
+	}
+}
+
+// shown returns the example for f as one text.
+func shown(f finding.Finding, s Service) string {
+	var lines []string
+	for _, p := range For(&f, s) {
+		lines = append(lines, p.Text, p.Code, strings.Join(append([]string{string(p.Scaffold)}, p.Flags...), " "))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func writes(library, pkg string) [][]finding.Call {
+	return [][]finding.Call{{{}, {Store: library, StorePackage: pkg}}}
+}
+
+func TestRepairFitsCause(t *testing.T) {
+	pgx := writes("pgx", "")
 	check := func(c finding.DuplicateCheck) finding.Finding {
-		return finding.Finding{Category: category.CheckOutsideTx, Chains: writes("pgx"), Check: &c}
+		return finding.Finding{Category: category.CheckOutsideTx, Chains: pgx, Check: &c}
 	}
 	status := &finding.Overwrite{Column: "status"}
 	for name, test := range map[string]struct {
 		f    finding.Finding
-		code string // a part of the example, or "" for none
+		want string
 	}{
 		"outbox":                 {finding.Finding{Category: category.DualWrite, Store: "sqlx"}, "outbox.Enqueue"},
-		"job queue":              {finding.Finding{Category: category.DualWrite, Store: "sqlx", IsDatabaseJob: true}, ""},
-		"no scaffold":            {finding.Finding{Category: category.DualWrite, Store: "ent"}, ""},
-		"unknown store":          {finding.Finding{Category: category.DualWrite}, ""},
-		"GORM":                   {finding.Finding{Category: category.NoDedupe, Chains: writes("gorm")}, "clause.OnConflict"},
-		"MongoDB":                {finding.Finding{Category: category.NoDedupe, Chains: writes("mongo-driver")}, "IsDuplicateKeyError"},
-		"Cassandra":              {finding.Finding{Category: category.NoDedupe, Chains: writes("gocql")}, ""},
-		"second row":             {finding.Finding{Category: category.NoDedupe, Chains: writes("pgx"), AddsRow: true}, "ON CONFLICT (id)"},
-		"record":                 {check(finding.DuplicateCheck{StoredEffect: true}), "INSERT INTO inbox"},
-		"status as record":       {check(finding.DuplicateCheck{StoredEffect: true, Record: finding.Status}), "AND done = FALSE"},
-		"ignored claim":          {finding.Finding{Category: category.ClaimIgnored, Chains: writes("pgx")}, "RowsAffected"},
-		"relay":                  {finding.Finding{Category: category.MarkBeforeConfirm, Store: "pgx", RelaysToJetStream: true}, "FOR UPDATE"},
-		"relay to Kafka":         {finding.Finding{Category: category.MarkBeforeConfirm, Store: "pgx"}, ""},
-		"job worker":             {finding.Finding{Category: category.MarkBeforeConfirm, Chains: writes("pgx")}, ""},
-		"mail":                   {check(finding.DuplicateCheck{}), ""},
-		"version":                {finding.Finding{Category: category.Unguarded, Chains: writes("pgx"), Overwrite: status, OrderedBy: "V"}, "version < $3"},
-		"no version":             {finding.Finding{Category: category.Unguarded, Chains: writes("pgx"), Overwrite: status}, "status = ANY"},
+		"row outside":            {finding.Finding{Category: category.OutboxOutsideTx, Chains: pgx}, "INSERT INTO outbox_events"},
+		"job queue":              {finding.Finding{Category: category.DualWrite, Store: "sqlx", IsDatabaseJob: true}, none},
+		"unknown store":          {finding.Finding{Category: category.DualWrite}, none},
+		"second row":             {finding.Finding{Category: category.NoDedupe, Chains: pgx, AddsRow: true}, "ON CONFLICT (id)"},
+		"record":                 {check(finding.DuplicateCheck{StoredEffect: true}), "INSERT INTO handled_messages"},
+		"status as record":       {check(finding.DuplicateCheck{StoredEffect: true, Record: finding.Status}), "AND status = 'pending'"},
+		"ignored claim":          {finding.Finding{Category: category.ClaimIgnored, Chains: pgx}, "RowsAffected"},
+		"relay":                  {finding.Finding{Category: category.MarkBeforeConfirm, Mark: finding.Call{Store: "pgx"}}, "FOR UPDATE"},
+		"job worker":             {finding.Finding{Category: category.MarkBeforeConfirm, Chains: pgx}, none},
+		"mail":                   {check(finding.DuplicateCheck{}), none},
+		"version":                {finding.Finding{Category: category.Unguarded, Chains: pgx, Overwrite: status, OrderedBy: "V"}, "version < $4"},
+		"time":                   {finding.Finding{Category: category.Unguarded, Chains: pgx, OrderedBy: "e.OccurredAt"}, "occurred_at < $4"},
+		"no version":             {finding.Finding{Category: category.Unguarded, Chains: pgx, Overwrite: status}, "status = ANY"},
 		"Redis list":             {finding.Finding{Category: category.AutoAck, AckStyle: finding.AckByRightPop}, "BLMove"},
 		"its other end":          {finding.Finding{Category: category.AutoAck, AckStyle: finding.AckByLeftPop}, `"LEFT", "RIGHT", 0)`},
-		"upsert":                 {finding.Finding{Category: category.Unguarded, Chains: writes("pgx"), Upserts: true}, "WHERE hauls.version < EXCLUDED.version"},
-		"upsert of a state":      {finding.Finding{Category: category.Unguarded, Chains: writes("pgx"), Overwrite: status, Upserts: true}, "INSERT INTO dockets"},
-		"upsert of a time":       {finding.Finding{Category: category.ArrivalTime, Chains: writes("pgx"), Upserts: true}, "INSERT INTO thermostats"},
+		"upsert":                 {finding.Finding{Category: category.Unguarded, Chains: pgx, Upserts: true}, "WHERE hauls.version < EXCLUDED.version"},
+		"upsert of a state":      {finding.Finding{Category: category.Unguarded, Chains: pgx, Overwrite: status, Upserts: true}, "INSERT INTO dockets"},
+		"upsert of a time":       {finding.Finding{Category: category.ArrivalTime, Chains: pgx, Upserts: true}, "INSERT INTO thermostats"},
 		"webhook":                {finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByResponse}, "try again later"},
-		"no retry by the sender": {finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByResponse, Sender: &catalog.Sender{Retries: catalog.RetriesOnRequest}}, ""},
-		"another broker":         {finding.Finding{Category: category.AutoAck, Chains: writes("pgx")}, ""},
-		"another cause":          {finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByResult, Remedy: "set an option"}, ""},
+		"no retry by the sender": {finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByResponse, Sender: &catalog.Sender{Retries: catalog.RetriesOnRequest}}, none},
+		"another broker":         {finding.Finding{Category: category.AutoAck, Chains: pgx}, none},
+		"another cause":          {finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByResult, Remedy: "set an option"}, none},
 	} {
-		if e, ok := For(&test.f, importing("github.com/redis/go-redis/v9")); ok != (test.code != "") || !strings.Contains(e.Code, test.code) {
-			t.Errorf("%s: got %t and %q, want %q", name, ok, e.Code, test.code)
+		if got := shown(test.f, service("github.com/redis/go-redis/v9", "postgres")); !strings.Contains(got, test.want) {
+			t.Errorf("%s: want %q in\n%s", name, test.want, got)
 		}
 	}
 }
 
-func importing(path string, databases ...string) Module {
-	return Module{func(prefix string) bool { return strings.HasPrefix(path, prefix) }, databases}
-}
-
-func TestOtherClientsGetNoCode(t *testing.T) {
-	claim := func(library string) finding.Finding {
-		return finding.Finding{Category: category.NoDedupe, Store: library}
-	}
-	ack := func(style finding.AckStyle) finding.Finding {
-		return finding.Finding{Category: category.BeforeEffect, AckStyle: style}
-	}
-	for name, test := range map[string]struct {
-		f          finding.Finding
-		own, other Module
+func TestStoreHalf(t *testing.T) {
+	const claim, outbox, guard = category.NoDedupe, category.DualWrite, category.Unguarded
+	for _, test := range []struct {
+		category, library, pkg, databases, want string
 	}{
-		"MySQL":              {claim("database/sql"), importing("", "postgres", "sqlite"), importing("", "mysql")},
-		"GORM on MySQL":      {claim("gorm"), importing("gorm.io/gorm", "postgres"), importing("gorm.io/gorm", "mysql")},
-		"GORM 1":             {claim("gorm"), importing("gorm.io/gorm"), importing("github.com/jinzhu/gorm")},
-		"MongoDB's driver 1": {claim("mongo-driver"), importing("go.mongodb.org/mongo-driver/v2/mongo"), importing("go.mongodb.org/mongo-driver/mongo")},
-		"AMQP 1.0":           {ack(finding.AckByAMQP), importing("github.com/streadway/amqp"), importing("github.com/Azure/go-amqp")},
-		"NATS Streaming":     {ack(finding.AckByJetStream), importing("github.com/nats-io/nats.go"), importing("github.com/nats-io/stan.go")},
-		"go-redis 7":         {ack(finding.AckByRightPop), importing("github.com/go-redis/redis/v8"), importing("github.com/go-redis/redis/v7")},
+		{claim, "database/sql", "", "mysql", "refusal.Number == 1062"},
+		{claim, "sqlx", "", "sqlite", "VALUES ('credits', ?)"},
+		{claim, "pgx", "", "mysql postgres", "with pgx and PostgreSQL:"},
+		{claim, "mongo-driver", "go.mongodb.org/mongo-driver/mongo", "postgres", "mongo.SessionContext"},
+		{claim, "mongo-driver", "go.mongodb.org/mongo-driver/v2/mongo", "", "func(ctx context.Context)"},
+		{claim, "gorm", "github.com/jinzhu/gorm", "postgres", none + " GORM 1."},
+		{claim, "pgx", "github.com/jackc/pgx", "postgres", none + " pgx 3."},
+		{claim, "gocql", "", "postgres", none + " gocql."},
+
+		// With several databases, only code that is the same for all of them fits.
+		{claim, "gorm", "", "postgres sqlite", "with GORM and PostgreSQL or SQLite:"},
+		{claim, "gorm", "", "mysql sqlite", none + ", since this write may go to MySQL or SQLite."},
+		{claim, "database/sql", "", "postgres sqlite", "if you add -db with your database:\n\ninbox -driver sql"},
+		{claim, "database/sql", "", "Oracle", none + ", since this write may go to Oracle.\n"},
+		{claim, "database/sql", "", "", none + ", since the service's database is not known."},
+		{guard, "gorm", "", "", "For example, with GORM, if"},
+
+		{outbox, "sqlx", "", "mysql", "outbox -db mysql -driver sqlx -broker custom"},
+		{outbox, "gorm", "", "sqlite", "relay, err := outbox.NewRelay(pool, pub)"},
+		{outbox, "gorm", "", "mysql postgres", "if you add -db with your database:\n\noutbox -driver gorm -broker custom"},
+		{outbox, "mongo-driver", "go.mongodb.org/mongo-driver/mongo", "", "outbox -db mongodb -driver mongo\n"},
+		{outbox, "bun", "", "postgres", none + " bun. This generates an outbox:\n\noutbox -db postgres -driver bun -broker custom"},
+		{outbox, "bun", "", "mysql", none + " bun.\n"},
+		{outbox, "ent", "", "postgres", none + " ent.\n"},
+		{outbox, "dynamodb", "", "", "The recipe for DynamoDB"},
 	} {
-		if _, ok := For(&test.f, test.own); !ok {
-			t.Errorf("%s: the example's own client gets none", name)
+		f := finding.Finding{Category: test.category, Chains: writes(test.library, test.pkg)}
+		if got := shown(f, service("", strings.Fields(test.databases)...)); !strings.Contains(got, test.want) {
+			t.Errorf("%+v: got\n%s", test, got)
 		}
-		if e, ok := For(&test.f, test.other); ok {
-			t.Errorf("%s gets\n%s", name, e.Code)
+	}
+}
+
+// TestBrokerHalf checks that an example names the client of the publish, and no other.
+func TestBrokerHalf(t *testing.T) {
+	names := []string{"NewKafka(", "NewKafkaGo(", "NewSarama(", "NewNATS(", "NewAMQP(", "NewWatermill(", "PublisherFunc("}
+	old := service("", "postgres")
+	old.IsOlder = func(_, version string) bool { return version != "" }
+	for _, test := range []struct {
+		client string
+		s      Service
+		want   string
+	}{
+		{"github.com/twmb/franz-go/pkg/kgo", service("", "postgres"), "NewKafka("},
+		{"github.com/segmentio/kafka-go", service("github.com/nats-io/nats.go", "postgres"), "NewKafkaGo("},
+		{"github.com/Shopify/sarama", service("", "postgres"), "NewSarama("},
+		{"github.com/nats-io/nats.go", service("", "postgres"), "NewNATS("},
+		{"github.com/rabbitmq/amqp091-go", service("", "postgres"), "NewAMQP("},
+		{"github.com/ThreeDotsLabs/watermill/message", service("", "postgres"), "NewWatermill("},
+		{"github.com/ThreeDotsLabs/watermill/message", service("github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp", "postgres"), "PublisherFunc("},
+		{"github.com/rabbitmq/amqp091-go", old, "PublisherFunc("},
+		{"github.com/streadway/amqp", service("", "postgres"), "PublisherFunc("},
+		{"github.com/nats-io/stan.go", service("", "postgres"), "PublisherFunc("},
+		{"", service("github.com/segmentio/kafka-go", "postgres"), "PublisherFunc("},
+	} {
+		got := shown(finding.Finding{Category: category.AfterCommit, Store: "pgx", BrokerClient: test.client}, test.s)
+		named := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(got, name) })
+		if !slices.Equal(named, []string{test.want}) {
+			t.Errorf("%s: got %v, want %s", test.client, named, test.want)
+		}
+	}
+}
+
+// TestExistingOutbox checks that no command would replace an outbox, or add a second one.
+func TestExistingOutbox(t *testing.T) {
+	for outbox, want := range map[Outbox]string{OwnOutbox: "INSERT INTO outbox_events", GeneratedOutbox: "outbox.Enqueue", OutboxOfCalls: none} {
+		s := service("", "postgres")
+		s.Outbox, s.OutboxDriver = outbox, "pgx"
+		for _, library := range []string{"pgx", "bun"} {
+			got := shown(finding.Finding{Category: category.AfterCommit, Store: library}, s)
+			if strings.Contains(got, "-driver") || library == "pgx" && !strings.Contains(got, want) {
+				t.Errorf("outbox %d with %s: want %q and no command in\n%s", outbox, library, want, got)
+			}
+		}
+	}
+}
+
+func TestOutboxFitsTransaction(t *testing.T) {
+	f, s := finding.Finding{Category: category.AfterCommit, Store: "database/sql"}, service("", "mysql")
+	s.WritesWithSqlx = true
+	if got := shown(f, s); !strings.Contains(got, "-driver sqlx") {
+		t.Errorf("a write through the embedded Tx of sqlx gets\n%s", got)
+	}
+	s.Outbox, s.OutboxDriver = GeneratedOutbox, "gorm"
+	if got := shown(f, s); !strings.Contains(got, none) {
+		t.Errorf("beside an outbox for GORM, it gets\n%s", got)
+	}
+}
+
+func TestAckFitsClient(t *testing.T) {
+	for _, test := range []struct {
+		style                  finding.AckStyle
+		client, imported, want string
+	}{
+		{finding.AckByAMQP, "", "github.com/streadway/amqp", "d.Reject"},
+		{finding.AckByAMQP, "", "github.com/Azure/go-amqp", none},
+		{finding.AckByJetStream, "", "github.com/nats-io/nats.go", "NakWithDelay"},
+		{finding.AckByJetStream, "", "github.com/nats-io/stan.go", none},
+		{finding.AckByRightPop, "", "github.com/go-redis/redis/v8", "BLMove"},
+		{finding.AckByRightPop, "", "github.com/go-redis/redis/v7", none},
+		{finding.AckByOffset, "github.com/twmb/franz-go/pkg/kgo", "", "CommitRecords"},
+		{finding.AckByOffset, "github.com/segmentio/kafka-go", "github.com/IBM/sarama", "FetchMessage"},
+		{finding.AckByOffset, "", "github.com/IBM/sarama", "MarkMessage"},
+		{finding.AckByOffset, "github.com/confluentinc/confluent-kafka-go/v2/kafka", "github.com/IBM/sarama", none},
+		{finding.AckByOffset, "", "", none},
+	} {
+		f := finding.Finding{Category: category.BeforeEffect, AckStyle: test.style, BrokerClient: test.client}
+		if got := shown(f, service(test.imported)); !strings.Contains(got, test.want) {
+			t.Errorf("%+v: got\n%s", test, got)
 		}
 	}
 }

@@ -12,14 +12,16 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/deliverylint/deliverylint/internal/result/example/exampletest"
 )
 
 var update = flag.Bool("update", false, "write excerpts.txtar, and the code in the rules' doc.go")
 
 const (
 	root = "../../.."
-	// maxPlanLines keeps a plan on one screen.
-	maxPlanLines = 20
+	// maxPlanLines keeps each excerpt of a plan on one screen.
+	maxPlanLines = 24
 )
 
 // TestExcerptsAreFresh checks that plans and the rules' pages print exactly the excerpts that are
@@ -28,12 +30,23 @@ func TestExcerptsAreFresh(t *testing.T) {
 	unused := map[string]string{}
 	err := filepath.WalkDir(root+"/test/proof", func(file string, _ fs.DirEntry, err error) error {
 		if err == nil && filepath.Ext(file) == ".go" {
-			addExcerpts(t, unused, file)
+			addExcerpts(t, unused, file, read(t, file))
 		}
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, v := range exampletest.Variants() {
+		files, err := v.Render(root+"/test/proof/variants", exampletest.Right)
+		if err != nil {
+			t.Fatal(err)
+		}
+		own := map[string]string{} // several variants may have one broker half
+		for name, text := range files {
+			addExcerpts(t, own, name, text)
+		}
+		maps.Copy(unused, own)
 	}
 	take := func(name string) string {
 		code := unused[name]
@@ -44,9 +57,10 @@ func TestExcerptsAreFresh(t *testing.T) {
 		return code
 	}
 
-	archive := &txtar.Archive{Comment: []byte("Code generated from test/proof/examples by make docs. DO NOT EDIT.\n")}
-	for _, name := range slices.Sorted(maps.Keys(programs)) {
+	archive := &txtar.Archive{Comment: []byte("Code generated from test/proof by make docs. DO NOT EDIT.\n")}
+	for _, name := range printable() {
 		code := take(name)
+		code = strings.TrimRight(code, "\n") + "\n" // gofmt puts an empty line before the mark that follows a function
 		if n := strings.Count(code, "\n"); n > maxPlanLines {
 			t.Errorf("%s has %d lines", name, n)
 		}
@@ -66,15 +80,35 @@ func TestExcerptsAreFresh(t *testing.T) {
 	}
 }
 
+// printable returns the sorted names of the excerpts that [For] may choose.
+func printable() []string {
+	names := []string{"publisher/custom"}
+	for _, name := range []string{"amqp", "jetstream", "result", "response", "right-pop", "left-pop", franzGo.name, kafkaGo.name, sarama.name} {
+		names = append(names, "ack/"+name)
+	}
+	for _, b := range brokers {
+		names = append(names, "publisher/"+b.name, "send/"+b.name)
+	}
+	for _, v := range exampletest.Variants() {
+		for _, r := range []repair{
+			newOutbox, "start", ownOutbox, relay, claim, condition, uniqueKey,
+			byVersion, byStates, byTime, byVersion.asUpsert(), byStates.asUpsert(), byTime.asUpsert(),
+		} {
+			names = append(names, store{driver: v.Driver}.name(r, v.DB))
+		}
+	}
+	return slices.Sorted(slices.Values(names))
+}
+
 // addExcerpts appends the marked regions of a file to the excerpts that they name. Regions may nest.
-func addExcerpts(t *testing.T, excerpts map[string]string, file string) {
+func addExcerpts(t *testing.T, excerpts map[string]string, file, source string) {
 	t.Helper()
 	type region struct {
 		names  []string
 		indent string
 	}
 	var open []region
-	for line := range strings.Lines(read(t, file)) {
+	for line := range strings.Lines(source) {
 		text := strings.TrimLeft(line, "\t")
 		switch names, begins := strings.CutPrefix(text, "//example:begin "); {
 		case begins:

@@ -198,8 +198,11 @@ type Finding struct {
 	IsDatabaseJob bool
 	// Store is the catalog library that writes the change, if known.
 	Store string
-	// RelaysToJetStream reports whether the relay of the finding publishes to JetStream.
-	RelaysToJetStream bool
+	// Mark is the call with which the relay of the finding marks its row, or is zero.
+	Mark Call
+	// BrokerClient is the import path of the client that sends the message, or that receives the one
+	// which is acknowledged too early. It is "" if that is unknown.
+	BrokerClient string
 	// OnRequest reports whether the finding is shown only if the user has turned on its category
 	// or rule by name.
 	OnRequest bool

@@ -9,7 +9,7 @@ import (
 // A Plan tells a developer how to repair a finding by hand.
 type Plan struct {
 	Steps []PlanStep
-	// Example holds the step that shows correct code of another service, if one fits. A completed plan has it among its Steps.
+	// Example holds the steps that show correct code of another service, or say that none fits. A completed plan has them among its Steps.
 	Example []PlanStep
 	// Cautions are sentences about what the steps could break in this code.
 	Cautions []string
@@ -36,4 +36,6 @@ type Call struct {
 	Pos token.Position
 	// Table is the table that the call uses, and Store its library in the catalog if it writes.
 	Table, Store string
+	// StorePackage is the import path of that library, which tells its major versions apart.
+	StorePackage string
 }

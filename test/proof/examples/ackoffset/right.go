@@ -27,7 +27,7 @@ func (p *Parcels) Run(ctx context.Context, client *kgo.Client) error {
 		if err := fetches.Err(); err != nil {
 			return err
 		}
-		//example:begin ack/offset
+		//example:begin ack/kafka
 		// Automatic commits are off. The work is safe to repeat.
 		//example:begin earlyack/out-of-order:right
 		for _, r := range fetches.Records() {

@@ -35,7 +35,6 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
-	//example:begin claim/sql
 	tx, err := c.db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -59,5 +58,4 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	}
 	//example:end
 	return tx.Commit()
-	//example:end
 }

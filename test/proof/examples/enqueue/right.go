@@ -23,7 +23,6 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 		return err
 	}
 	defer tx.Rollback()
-	//example:begin outbox/sql
 	res, err := tx.ExecContext(ctx, `UPDATE orders SET state = 'paid' WHERE id = $1 AND state = 'new'`, id)
 	if err != nil {
 		return err
@@ -37,6 +36,5 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 		return err
 	}
 	return tx.Commit() // commits the change and its event together
-	//example:end
 	//example:end
 }

@@ -36,12 +36,10 @@ func (m *Meters) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
-	//example:begin time/sql
 	// The row exists, and its time is never NULL.
 	//example:begin assignstate/arrival-time:right
 	_, err := m.db.ExecContext(ctx, `UPDATE meters SET reading = $2, measured_at = $3 WHERE id = $1 AND measured_at < $3`,
 		e.Meter, e.Reading, e.At)
 	//example:end
 	return err // nil for a late message, which changes no row
-	//example:end
 }

@@ -35,12 +35,10 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
-	//example:begin key/sql
 	// id is a unique key. e.ID must differ for each message, and be the same in each delivery of it.
 	//example:begin missinginbox/unstable-key:right
 	_, err := c.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, $2, $3) ON CONFLICT (id) DO NOTHING`,
 		e.ID, e.Account, e.Cents)
 	//example:end
 	return err // nil for a duplicate, which is then acknowledged
-	//example:end
 }

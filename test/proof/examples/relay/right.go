@@ -11,7 +11,6 @@ import (
 func (o *Orders) sendNext(ctx context.Context) error {
 	var id string
 	var payload []byte
-	//example:begin relay/sql
 	tx, err := o.db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -32,6 +31,5 @@ func (o *Orders) sendNext(ctx context.Context) error {
 		return err
 	}
 	return tx.Commit()
-	//example:end
 	//example:end
 }

@@ -13,7 +13,7 @@ import (
 
 // Run sends the stored events until ctx is done.
 func Run(ctx context.Context, db *sql.DB, js jetstream.JetStream) error {
-	//example:begin outbox/sql outboxrelay/no-relay:right
+	//example:begin outboxrelay/no-relay:right
 	// In a goroutine that main starts, with the publisher for your broker:
 	return outbox.NewRelay(db, outbox.NewNATS(js)).Run(ctx)
 	//example:end

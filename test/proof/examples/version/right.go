@@ -35,12 +35,10 @@ func (s *Bookings) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
-	//example:begin version/sql
 	// The row exists, and its version is never NULL.
 	//example:begin assignstate:right
 	_, err := s.db.ExecContext(ctx, `UPDATE bookings SET status = $2, version = $3
 		WHERE id = $1 AND version < $3`, e.Order, e.Status, e.Version)
 	//example:end
 	return err // nil for a late message, which changes no row
-	//example:end
 }

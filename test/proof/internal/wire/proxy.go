@@ -21,6 +21,12 @@ type Proxy struct {
 // Postgres stands before a PostgreSQL server, without TLS.
 func Postgres(g *Gate, server string) (*Proxy, error) { return listen(g, server, postgres) }
 
+// MySQL stands before a MySQL server, without TLS or compression.
+func MySQL(g *Gate, server string) (*Proxy, error) { return listen(g, server, mySQL) }
+
+// Embedded stands for a database inside the process, which announces each statement and waits for its echo.
+func Embedded(g *Gate, _ string) (*Proxy, error) { return listen(g, "", embedded) }
+
 // MongoDB stands before a MongoDB server, without TLS or compression.
 func MongoDB(g *Gate, server string) (*Proxy, error) { return listen(g, server, mongoDB) }
 
@@ -81,6 +87,10 @@ func (p *Proxy) drop(c net.Conn) {
 // is gone.
 func (p *Proxy) serve(g *Gate, client net.Conn, server string, read protocol) {
 	defer p.drop(client)
+	if server == "" {
+		_ = read(g, bufio.NewReader(client), client) // its end is the connection's
+		return
+	}
 	upstream, err := net.Dial("tcp", server)
 	if err != nil {
 		return

@@ -5,7 +5,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"log"
@@ -16,22 +15,16 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/redis/go-redis/v9"
-	"go.mongodb.org/mongo-driver/v2/mongo"
-	"go.mongodb.org/mongo-driver/v2/mongo/options"
-	"gorm.io/driver/postgres"
-	"gorm.io/gorm"
-	"gorm.io/gorm/logger"
 
+	"github.com/deliverylint/deliverylint/test/proof/examples/ackkafkago"
 	"github.com/deliverylint/deliverylint/test/proof/examples/acks"
+	"github.com/deliverylint/deliverylint/test/proof/examples/acksarama"
 	"github.com/deliverylint/deliverylint/test/proof/examples/redisleft"
 	"github.com/deliverylint/deliverylint/test/proof/examples/redislist"
 	"github.com/deliverylint/deliverylint/test/proof/examples/relay"
 	"github.com/deliverylint/deliverylint/test/proof/examples/returned"
 	"github.com/deliverylint/deliverylint/test/proof/examples/startrelay"
-	"github.com/deliverylint/deliverylint/test/proof/examples/upserts"
 	"github.com/deliverylint/deliverylint/test/proof/examples/webhook"
-	"github.com/deliverylint/deliverylint/test/proof/examples/withgorm"
-	"github.com/deliverylint/deliverylint/test/proof/examples/withmongo"
 	"github.com/deliverylint/deliverylint/test/proof/services/consume"
 	"github.com/deliverylint/deliverylint/test/proof/services/env"
 )
@@ -69,68 +62,17 @@ func run(ctx context.Context, name string) error {
 		return redislist.New(db).Run(ctx, redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS_ADDR")}))
 	case "redisleft":
 		return redisleft.New(db).Run(ctx, redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS_ADDR")}))
-	case "upserts":
-		tracker := upserts.Tracker{DB: db}
-		switch part {
-		case "gorm":
-			tracker.ORM, err = openORM(db)
-		case "mongo":
-			tracker.Documents, err = openDocuments()
-		}
-		if err != nil {
-			return err
-		}
-		return tracker.Run(ctx, part, consumer)
+	case "ackkafkago":
+		return ackkafkago.Run(ctx, db, os.Getenv("KAFKA_BROKER"))
+	case "acksarama":
+		return acksarama.Run(ctx, db, os.Getenv("KAFKA_BROKER"))
 	case "relay":
 		if part == "idle" {
 			return relay.New(db, js).Relay(ctx)
 		}
 		return serve(ctx, relay.New(db, js).Pay)
-	case "withgorm":
-		orm, err := openORM(db)
-		if err != nil {
-			return err
-		}
-		return runShop(ctx, withgorm.New(orm, js), part, consumer)
-	case "withmongo":
-		documents, err := openDocuments()
-		if err != nil {
-			return err
-		}
-		return runShop(ctx, withmongo.New(documents, js), part, consumer)
 	}
 	return fmt.Errorf("no example is called %s", name)
-}
-
-func openORM(db *sql.DB) (*gorm.DB, error) {
-	return gorm.Open(postgres.New(postgres.Config{Conn: db}), &gorm.Config{Logger: logger.Discard})
-}
-
-func openDocuments() (*mongo.Database, error) {
-	client, err := mongo.Connect(options.Client().ApplyURI(os.Getenv("MONGO_URL")))
-	if err != nil {
-		return nil, err
-	}
-	return client.Database(os.Getenv("MONGO_DATABASE")), nil
-}
-
-type shop interface {
-	RunCredits(context.Context, jetstream.Consumer) error
-	RunShipments(context.Context, jetstream.Consumer) error
-	Pay(ctx context.Context, id string) error
-	Relay(context.Context) error
-}
-
-func runShop(ctx context.Context, s shop, part string, consumer jetstream.Consumer) error {
-	switch part {
-	case "credits":
-		return s.RunCredits(ctx, consumer)
-	case "shipments":
-		return s.RunShipments(ctx, consumer)
-	case "idle":
-		return s.Relay(ctx)
-	}
-	return serve(ctx, s.Pay)
 }
 
 // serve reads an order's ID a line, and answers each with a line.
