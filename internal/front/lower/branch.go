@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -98,43 +97,13 @@ func (b *branchBuilder) boolBranch(p predicate) *ir.Predicate {
 		}
 		return out
 	}
-	switch lookup, isLookup := source.(*ssa.Lookup); {
-	case isLookup && (source != p.x || b.addsTo(lookup.X)):
-		return b.newBranch(side(p.onTrue), true, lookup.X, lookup.Index)
-	case source == p.x:
+	if source == p.x {
 		return b.newBranch(ir.SideEither, false, p.x)
 	}
+	if lookup, ok := source.(*ssa.Lookup); ok {
+		return b.newBranch(side(p.onTrue), true, lookup.X, lookup.Index)
+	}
 	return nil
-}
-
-// addsTo reports whether the function, or one that it calls directly, stores true in the shared map m.
-// That is a set, so seen[id] means the same as the ok of its lookup. Any other map of bools is a table.
-func (b *branchBuilder) addsTo(m ssa.Value) bool {
-	set := b.keys.types.sharedMap(m)
-	if set == "" {
-		return false
-	}
-	adds := func(instr ssa.Instruction) bool {
-		update, ok := instr.(*ssa.MapUpdate)
-		if !ok || b.keys.types.sharedMap(update.Map) != set {
-			return false
-		}
-		flag, ok := update.Value.(*ssa.Const)
-		return ok && ssax.IsBool(flag.Type()) && constant.BoolVal(flag.Value)
-	}
-	for instr := range ssax.AllInstrs(b.fn) {
-		if adds(instr) {
-			return true
-		}
-		if call, ok := instr.(*ssa.Call); ok && call.Call.StaticCallee() != nil {
-			for inCallee := range ssax.AllInstrs(call.Call.StaticCallee()) {
-				if adds(inCallee) {
-					return true
-				}
-			}
-		}
-	}
-	return false
 }
 
 func comparesTimes(c *ssa.Call) bool { return timeMethod(c) == "After" || timeMethod(c) == "Before" }
