@@ -25,7 +25,7 @@ func TestFranzFixes(t *testing.T) {
 		t.Skip("PostgreSQL is not installed")
 	}
 	s := buildSuite(t, "franz")
-	for _, service := range []string{"offset", "pair", "noack"} {
+	for _, service := range []string{"offset", "pair"} {
 		s.checkFix(t, service, declined)
 	}
 	ddl := readMigrations(t, s.dir)
@@ -62,16 +62,29 @@ func TestFranzFixes(t *testing.T) {
 			})
 		}
 	}
+	t.Run("oversized record", func(t *testing.T) {
+		db, url := newSchema(t, postgres, ddl)
+		address := startRejectingKafka(t, new(atomic.Bool))
+		startService(t, s.after, "headed", "DATABASE="+url, "KAFKA="+address, "IDS=a "+strings.Repeat("x", 2000)+" b")
+		eventually(t, "sent and parked rows", "2 1", func() string {
+			return queryValue(t, db, "SELECT count(published_at) || ' ' || count(parked_at) FROM outbox")
+		})
+	})
 }
 
-// TestFranzTransactions checks that no relay gets a client that may be transactional.
-func TestFranzTransactions(t *testing.T) {
-	dir := copyModule(t, "testdata/franz", "example.com/services")
-	main := filepath.Join(dir, "main.go")
-	check(t, os.WriteFile(main, []byte(strings.Replace(readFile(t, main), "kgo.NewClient(", `kgo.NewClient(kgo.TransactionalID("a"), `, 1)), 0o666))
-	diff, notes := outputs(t, dir, 1, linter(t), "-fix", "-unsafe-fixes", "-diff", "./inline")
-	if diff != "" || !strings.Contains(notes, "transactions of Kafka") {
-		t.Errorf("want no fix because of the transactions, got:\n%s%s", notes, diff)
+// TestFranzOptions checks that no relay gets a client that may be transactional, or may wait for no broker.
+func TestFranzOptions(t *testing.T) {
+	for option, reason := range map[string]string{
+		`kgo.TransactionalID("a")`: "transactions of Kafka",
+		`kgo.RequiredAcks(map[bool]kgo.Acks{true: kgo.NoAck(), false: kgo.AllISRAcks()}[len(os.Args) > 2])`: "kgo.NoAck",
+	} {
+		dir := copyModule(t, "testdata/franz", "example.com/services")
+		main := filepath.Join(dir, "main.go")
+		check(t, os.WriteFile(main, []byte(strings.Replace(readFile(t, main), "kgo.NewClient(", "kgo.NewClient("+option+", ", 1)), 0o666))
+		diff, notes := outputs(t, dir, 1, linter(t), "-fix", "-unsafe-fixes", "-diff", "./inline")
+		if diff != "" || !strings.Contains(notes, reason) {
+			t.Errorf("with %s, want no fix because of %s, got:\n%s%s", option, reason, notes, diff)
+		}
 	}
 }
 

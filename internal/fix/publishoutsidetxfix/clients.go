@@ -78,9 +78,9 @@ func errorMethodOf(s *edit.Site) string {
 
 func isFranzSend(s *edit.Site) bool { return s.Is(s.Call, franzPath, "Client", "ProduceSync") }
 
-// usesKafkaTransactions reports whether the module may give a client of franz-go a transactional ID.
-func usesKafkaTransactions(s *edit.Site) bool {
-	option := s.Lookup(franzPath, "TransactionalID")
+// usesFranzOption reports whether the module may give the named option to a client of franz-go.
+func usesFranzOption(s *edit.Site, name string) bool {
+	option := s.Lookup(franzPath, name)
 	return option != nil && origin.Uses(s.Module, option) > 0
 }
 
@@ -104,7 +104,9 @@ func checkSend(s *edit.Site, name string) error {
 		return errors.New(name + " can return nil for a message that is lost (" + why + "), and a relay would mark it as sent")
 	case s.Is(s.Call, kafkaGo, "Writer", "WriteMessages") && waitsForBatch(s.Module, s.Lookup(kafkaGo, "Writer")):
 		return errors.New(name + " waits up to a second for its kafka.Writer to fill a batch, which a relay would do for each message unless BatchSize is 1")
-	case isFranzSend(s) && usesKafkaTransactions(s):
+	case isFranzSend(s) && usesFranzOption(s, "NoAck"):
+		return errors.New("the module uses kgo.NoAck, with which " + name + " returns nil for a message that is lost, and a relay would mark it as sent")
+	case isFranzSend(s) && usesFranzOption(s, "TransactionalID"):
 		return errors.New("the module uses the transactions of Kafka, and a relay would send outside them or in one that may be aborted")
 	}
 	return nil

@@ -143,7 +143,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	default:
 		rows = rowsOf(job)
 		if store := catalog.TraitsOf(f.Store).Recipe; store != "" && len(rows) == 0 {
-			return fix.Decline("no outbox is generated for " + store), storage{}
+			return fix.Decline("the fix has no outbox for " + store), storage{}
 		}
 		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
 			if results, code := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {

@@ -14,7 +14,6 @@ import (
 
 	"example.com/services/headed"
 	"example.com/services/inline"
-	"example.com/services/noack"
 	"example.com/services/offset"
 	"example.com/services/pair"
 )
@@ -26,15 +25,13 @@ func main() {
 		log.Fatal(err)
 	}
 	first, _ := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA")))
-	second, _ := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA")))
+	second, _ := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA")), kgo.ProducerBatchMaxBytes(1024))
 	third, _ := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA")))
 	fourth, _ := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA")), kgo.DefaultProduceTopic("orders"))
-	fifth, _ := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA")), kgo.RequiredAcks(kgo.NoAck()), kgo.DisableIdempotentWrite())
 	a := &inline.Service{DB: db, Kafka: first}
 	b := &headed.Service{DB: db, Kafka: second}
 	c := offset.New(db, third)
 	d := &pair.Service{DB: db, Kafka: fourth}
-	e := &noack.Service{DB: db, Kafka: fifth}
 	for _, id := range strings.Fields(os.Getenv("IDS")) {
 		switch os.Args[1] {
 		case "inline":
@@ -45,8 +42,6 @@ func main() {
 			log.Println(c.Place(ctx, id))
 		case "pair":
 			log.Println(d.Place(ctx, id))
-		case "noack":
-			log.Println(e.Place(ctx, id))
 		}
 	}
 	log.Println("done")
