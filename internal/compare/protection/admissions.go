@@ -34,6 +34,8 @@ type Admission struct {
 	Other  sqltext.Match
 	// IsOpen reports whether the message supplies the new state, so that the code need not name each one.
 	IsOpen bool
+	// Others lists the constants with which the guard compares other values, such as that new state.
+	Others []string
 	// Older and Same are the answers for a message of that age, if the column holds a version.
 	Older, Same sqltext.Match
 	IsVersion   bool
@@ -304,6 +306,11 @@ func (c guardedColumn) admissionOf(o *occurrence, changesRow bool, a Admission) 
 	for i, s := range a.States {
 		a.States[i].Match, a.States[i].IsTarget = answer(s.State, 0), s.IsTarget && !o.addsUp()
 	}
+	for _, p := range c.probes {
+		for _, result := range p.results {
+			a.Others = sorted(slices.Concat(a.Others, result.Others))
+		}
+	}
 	return a
 }
 
@@ -425,10 +432,12 @@ func compareVersion(k store.Comparison, operand ir.Sources, age outcome.Age) sql
 func compareState(state, op string, consts []string) sqltext.Match {
 	isListed := slices.ContainsFunc(consts, func(c string) bool { return strings.EqualFold(c, state) })
 	switch d := directionOf(op); {
+	case isListed && len(consts) > 1 && (op == "=" || op == "<>"): // it is not known which of them the operand is
+		return sqltext.Undecided
 	case d == equal:
 		return matchIf(isListed)
 	case d == -equal:
-		return matchIf(!isListed || op == "<>" && len(consts) > 1)
+		return matchIf(!isListed)
 	}
 	stored, errStored := strconv.Atoi(state)
 	bound, errBound := strconv.Atoi(consts[0])

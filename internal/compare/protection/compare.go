@@ -154,12 +154,15 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareRelayFaults(was, is)
 	c.compareStorage(was, is)
 	c.compareFeed(was, is)
-	c.compareAdmissions(was, is)
-	c.compareIdentity(was, is)
-	c.comparePartition(was, is)
-	c.compareLookup(was, is)
 	c.compareReturns(was, is)
 	c.compareOverlap(was, is)
+	// Flows of different entry points are paired by their shape, which says nothing of their keys and states.
+	if c.old.Entry == c.now.Entry {
+		c.compareAdmissions(was, is)
+		c.compareIdentity(was, is)
+		c.comparePartition(was, is)
+		c.compareLookup(was, is)
+	}
 }
 
 // successor returns what became of an old step, or nil.

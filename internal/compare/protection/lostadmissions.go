@@ -63,10 +63,27 @@ func widening(before, after Admission, s *Step) (_ Loss, ok bool) {
 			if !before.names(named.State) {
 				l.NewState = named.State
 			}
+			l.IsNote = hasNewTarget(before, after, named.State)
 			return l, true
 		}
 	}
 	return l, false
+}
+
+// hasNewTarget reports whether the change may add a state that follows the given one, as delivered follows shipped.
+func hasNewTarget(before, after Admission, state string) bool {
+	isNew := func(name string) bool {
+		return name != state && isNumber(name) == isNumber(state) && !before.names(name) && !slices.Contains(before.Others, name)
+	}
+	isNewTarget := func(s StateAnswer) bool {
+		return isNew(s.State) && (s.Match == sqltext.Fails || before.Other != sqltext.Fails)
+	}
+	return slices.ContainsFunc(after.States, isNewTarget) || after.IsOpen && slices.ContainsFunc(after.Others, isNew)
+}
+
+func isNumber(state string) bool {
+	_, err := strconv.Atoi(state)
+	return err == nil
 }
 
 // answerFor returns the answer of a for any state.
@@ -88,9 +105,8 @@ func (a Admission) namesMore(other Admission) bool {
 // introduces, retires nor renames it.
 func occursInBoth(state string, before, after Admission) bool {
 	was, is := before.answerFor(state), after.answerFor(state)
-	_, err := strconv.Atoi(state)
 	switch isRenamed := before.namesMore(after) && after.namesMore(before); {
-	case err == nil && isRenamed: // a new constant may have renumbered the others
+	case isNumber(state) && isRenamed: // a new constant may have renumbered the others
 		return false
 	case before.names(state) && after.names(state):
 		return true

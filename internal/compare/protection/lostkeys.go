@@ -81,6 +81,9 @@ func (c *comparison) compareIdentity(step, successor *Step) {
 	l.Rule, l.Harm = rulename.MissingInbox, harmRepeated
 	switch {
 	case slices.ContainsFunc(gained, isPosition) && (len(lost) > 0 || !is.HasFallback):
+		l.IsNote = len(lost) == 0 // the position may only stand in for an invalid ID
+	case slices.ContainsFunc(gained, isMessageID) && !slices.ContainsFunc(was.Fields, isMessageID): // a better key
+		return
 	case len(lost) == 0, is.IsPartial && (!was.IsPartial || len(gained) == 0): // the old field may be among those that were not traced
 		return
 	case len(gained) > 0:
@@ -101,6 +104,9 @@ func (c *comparison) comparePartition(step, successor *Step) {
 		return isMessageID(o) || isRowID
 	}
 	splitsEntity := func(o valueflow.Origin) bool { return isPerMessage(o) || heuristic.MessageTypeName.Matches(nameOf(o)) }
+	if step.Target != successor.Target { // it is another message
+		return
+	}
 	if len(was.Fields) == 0 || was.IsGenerated || slices.ContainsFunc(was.Fields, splitsEntity) { // it kept no order
 		return
 	}
@@ -117,6 +123,8 @@ func (c *comparison) comparePartition(step, successor *Step) {
 	case len(lost) > 0:
 	case is.HasFallback, !slices.ContainsFunc(gained, splitsEntity): // such as the tenant of the entity
 		return
+	default: // the further fields may only share a map with the key
+		l.IsNote = true
 	}
 	c.report(successor, l)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -59,12 +60,15 @@ func comparePolls(was, is *Poll) (losses []Loss) {
 		if slices.Contains(was.Columns, normalize(r.Column)) && (r.Kind != cursor || was.restricts(r.Column)) {
 			continue
 		}
-		l := Loss{Before: "the relay selected each waiting row", Harm: harmNeverSent, Clue: r.Column, IsNote: r.Kind > subset}
+		l := Loss{Before: "the relay selected each waiting row", Harm: harmNeverSent, Clue: r.Column, IsNote: r.Kind != cursor}
+		if !heuristic.PrimaryKeyColumn.Matches(r.Column) { // any new type may have such a field
+			l.NewNames = []string{r.Column}
+		}
 		switch r.Kind {
 		case cursor, pages:
 			l.After, l.Harm = "it needs a recent "+r.Column, "a row that commits or recovers late is never sent"
 		default:
-			l.After, l.NewNames = "it tests "+r.Column, []string{r.Column}
+			l.After = "it tests " + r.Column
 		}
 		losses = append(losses, l)
 	}

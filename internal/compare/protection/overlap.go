@@ -54,14 +54,27 @@ func (x *extractor) relaysInOrder(path []ir.Call) bool {
 func (x *extractor) overlapInHandler(path []ir.Call) overlap {
 	h, _ := x.Handlers.HandlerFor(path[0].Func.Symbol)
 	hasSeveralCopies := x.guards.LosesOrder(&paths.Chain{Path: []ir.Call{{Func: path[0].Func, Node: new(ir.Node)}}, Handler: h})
-	switch isPooled := func(c ir.Call) bool { return x.poolWorkers()[c.Func] }; {
-	case slices.ContainsFunc(path, isPooled), hasSeveralCopies && h.Receive != nil:
+	isPooled := func(c ir.Call) bool { return x.poolWorkers()[c.Func] && !c.Func.Method } // each receiver may have its own channel
+	switch {
+	case slices.ContainsFunc(path, isPooled):
 		return atOnce
-	case hasSeveralCopies, x.Handlers.RespondsToWebhook(path[0].Func): // a server handles requests at the same time
+	case hasSeveralCopies && x.isSpawnedAfter(h.Receive, path[0].Func): // go handle(delivery)
+		return atOnce
+	case hasSeveralCopies: // each may have a queue or a key of its own
+		return mayOverlap
+	case x.Handlers.RespondsToWebhook(path[0].Func): // a server handles requests at the same time
 		return mayOverlap
 	}
 	receives := h.Receive != nil || h.Loop != nil
 	return x.overlapOfItems(path, func(c ir.Call) bool { return receives && c.Func == path[0].Func })
+}
+
+// isSpawnedAfter reports whether the loop that has the given receive starts a goroutine of handler, and does not wait for it.
+func (x *extractor) isSpawnedAfter(receive *ir.Node, handler *ir.Func) bool {
+	return receive != nil && slices.ContainsFunc(x.values.Callers(handler), func(c ir.Call) bool {
+		isInRound := c.Func.Node(receive.ID) == receive && receive.InLoop && c.Node.InLoop && cfg.GraphOf(c.Func).Before(receive, c.Node)
+		return isInRound && guard.IsSpawn(c.Node) && !handler.Any((*ir.Node).ReceivesFromChannel) && !waitsAfter(c, true)
+	})
 }
 
 // overlapOfItems follows the first goroutine of path back to the loop that takes the messages or rows, for

@@ -45,9 +45,8 @@ type restrictionKind uint8
 
 const (
 	cursor       restrictionKind = iota // id > $1, which passes a row that commits late
-	subset                              // topic = 'orders', on a column that no update changes
 	pages                               // a cursor that may start anew in each round
-	shard                               // tenant = $1, for which other processes may have other values
+	subset                              // topic = $1, while other rows may not exist or have a relay of their own
 	attemptLimit                        // attempts < 5
 )
 
@@ -74,10 +73,13 @@ func (b *builder) setRelayFacts(o *occurrence) {
 
 func (x *extractor) pollOf(o *occurrence) *Poll {
 	p := &Poll{Order: orderOf(o.effect), Columns: sorted(o.comparedColumns())}
-	sorts := func(c ir.Call) bool {
-		return c.Func.Any(func(n *ir.Node) bool { return catalog.SortFuncs.Has(ir.WithoutTypeArgs(n.Static)) })
+	sorts := func(f *ir.Func) bool {
+		return f.Any(func(n *ir.Node) bool { return catalog.SortFuncs.Has(ir.WithoutTypeArgs(n.Static)) })
 	}
-	if slices.ContainsFunc(o.path, sorts) {
+	sortsInGo := func(c ir.Call) bool {
+		return sorts(c.Func) || c.Func.Any(func(n *ir.Node) bool { return slices.ContainsFunc(x.guards.Callees(c.Func, n), sorts) })
+	}
+	if slices.ContainsFunc(o.path, sortsInGo) {
 		p.Order = []sqltext.SortKey{{}}
 	}
 	p.Sequence = x.sequenceOf(o, p.Order)
@@ -161,7 +163,7 @@ func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrict
 	consts := x.constantsOf(o, k)
 	isInitial := func(c string) bool { return c == "false" || c == "0" }
 	switch d := directionOf(k.Op); {
-	case isLowerBound(k.Column) && slices.ContainsFunc(o.path, isInBusyLoop):
+	case isLowerBound(k.Column) && (slices.ContainsFunc(o.path, isInBusyLoop) || k.From == sqltext.FromParam && loopsAround(o.path) > 1):
 		return pages, true
 	case isLowerBound(k.Column):
 		return cursor, true
@@ -171,10 +173,18 @@ func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrict
 		return 0, false
 	case x.isUpdated(o, k.Name), heuristic.StateColumn.Matches(k.Name): // see Step.Returns
 		return 0, false
-	case consts != nil:
-		return subset, true
 	}
-	return shard, k.From == sqltext.FromParam
+	return subset, k.From == sqltext.FromParam || k.From == sqltext.FromLiteral
+}
+
+// loopsAround counts the loops that repeat the last call of path. In an inner one, a cursor may start anew.
+func loopsAround(path []ir.Call) (count int) {
+	for _, c := range path {
+		if block := c.Func.BlockOf(c.Node); block >= 0 {
+			count += len(c.Func.Blocks[block].Loops)
+		}
+	}
+	return count
 }
 
 // isInBusyLoop reports whether the innermost loop around c goes on without waiting, as one over the pages of a query does.

@@ -2,6 +2,8 @@ package compile
 
 import (
 	"go/types"
+	"slices"
+	"strconv"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -17,7 +19,7 @@ import (
 // initialValue adds the literal with which g is initialized, and returns it as the operands of [code.Global].
 // It returns nil unless that is a map or slice of constants, or of such maps and slices.
 func (f *function) initialValue(g *ssa.Global) []int {
-	if len(f.Inits[g]) != 1 {
+	if len(f.Inits[g]) != 1 || isUsedInInit(g) {
 		return nil
 	}
 	start := len(f.instrs)
@@ -26,6 +28,21 @@ func (f *function) initialValue(g *ssa.Global) []int {
 	}
 	f.instrs = f.instrs[:start]
 	return nil
+}
+
+// isUsedInInit reports whether a function named init refers to g, and so may add to it.
+func isUsedInInit(g *ssa.Global) bool {
+	for i := 1; ; i++ {
+		fn := g.Pkg.Func("init#" + strconv.Itoa(i))
+		if fn == nil {
+			return false
+		}
+		for instr := range ssax.AllInstrs(fn) {
+			if slices.ContainsFunc(instr.Operands(nil), func(operand *ssa.Value) bool { return *operand == g }) {
+				return true
+			}
+		}
+	}
 }
 
 // table adds the literal v after its parts, and returns its index. It fails if that would exceed last.

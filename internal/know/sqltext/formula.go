@@ -142,6 +142,9 @@ func (r *reader) joinComparisons(s span, comparisons []Column) Formula {
 	if read.query || read.gap || slices.ContainsFunc(read.cols, isStored) {
 		return Formula{Form: NotUnderstood}
 	}
+	if len(read.params) > 0 && len(read.literals) > 0 { // $2 = 'paid' admits one transition, rather than a state
+		return Formula{Form: NotUnderstood}
+	}
 	return Formula{} // it only tests parameters, which may have any values
 }
 

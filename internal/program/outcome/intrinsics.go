@@ -165,8 +165,9 @@ func (c *call) textFunc() *value {
 		return nil
 	}
 	switch tested, pattern := c.args[0], c.args[1]; {
+	case c.run.row != nil && isAssumed(tested): // one state stands for all those that no test names, and they differ here
+		c.run.row.meet(tested)
 	case tested.isConstant():
-		c.run.row.meet(tested, pattern)
 		return boolOf(test.passes(tested.name, pattern.name))
 	case tested.kind == detail:
 		err := tested.describedError()

@@ -59,6 +59,8 @@ type rowAssumption struct {
 	// isTested reports whether the value has met a test, and states holds the constants in those tests.
 	isTested bool
 	states   map[string]bool
+	// others holds the constants with which the code compares values that are not known.
+	others map[string]bool
 }
 
 // An Admission says what runs for a [Row].
@@ -67,6 +69,8 @@ type Admission struct {
 	// IsTested reports whether the code examines the column, and States lists the constants that it compares it with.
 	IsTested bool
 	States   []string
+	// Others lists the constants that it compares other values with, such as the state in a message.
+	Others []string
 }
 
 // Given evaluates the code after the query at the end of path, if that finds row. watched holds the functions
@@ -77,9 +81,9 @@ func (e *Evaluator) Given(path []ir.Call, row Row, watched map[*ir.Func]bool) Ad
 	}
 	noBaseline := new(run)
 	r := e.newRun(Question{Path: path, Outcome: OneRow, Watched: watched}, OneRow, func() *run { return noBaseline })
-	r.row = &rowAssumption{Row: row, value: withTold(row.constant()), states: map[string]bool{}}
+	r.row = &rowAssumption{Row: row, value: withTold(row.constant()), states: map[string]bool{}, others: map[string]bool{}}
 	r.execute(new(site))
-	return Admission{&Result{run: r}, r.row.isTested, slices.Sorted(maps.Keys(r.row.states))}
+	return Admission{&Result{run: r}, r.row.isTested, slices.Sorted(maps.Keys(r.row.states)), slices.Sorted(maps.Keys(r.row.others))}
 }
 
 // Runs returns Never if the last call of goal is certain not to follow, and Sometimes if it follows for
@@ -228,19 +232,24 @@ func (row *rowAssumption) fieldAddress(s *state, at int, p *value, in *code.Inst
 	return address
 }
 
-// meet notes that v is compared with the candidates, if v is the assumed value.
+// meet notes that v is compared with the candidates.
 func (row *rowAssumption) meet(v *value, candidates ...*value) {
-	if row == nil || !isAssumed(v) {
+	if row == nil {
 		return
 	}
-	row.isTested = true
+	met := row.others
+	if isAssumed(v) {
+		row.isTested, met = true, row.states
+	} else if v.kind != symbol {
+		return
+	}
 	for _, c := range candidates {
 		switch {
 		case isAssumed(c):
 		case c.kind == text:
-			row.states[c.name] = true
+			met[c.name] = true
 		case c.kind == number:
-			row.states[strconv.FormatInt(c.integer(), 10)] = true
+			met[strconv.FormatInt(c.integer(), 10)] = true
 		}
 	}
 }
@@ -248,6 +257,10 @@ func (row *rowAssumption) meet(v *value, candidates ...*value) {
 // binary returns x op y, or nil if neither operand is assumed.
 func (row *rowAssumption) binary(a *arena, op token.Token, x, y *value) *value {
 	if !isAssumed(x) && !isAssumed(y) {
+		if op == token.EQL || op == token.NEQ {
+			row.meet(x, y)
+			row.meet(y, x)
+		}
 		return nil
 	}
 	if _, isComparison := compareBy(op, x, y); isComparison || op == token.SUB {
@@ -306,7 +319,7 @@ func (c *call) timeMethod() *value {
 		return c.receiver()
 	case method == "Sub", method == "Compare":
 		if difference := row.binary(c.run.arena, token.SUB, c.receiver(), operand); difference.isInteger() {
-			return numberOf(max(-1, min(difference.integer(), 1)))
+			return withTold(numberOf(max(-1, min(difference.integer(), 1))))
 		}
 	}
 	return nil

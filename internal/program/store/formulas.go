@@ -57,10 +57,13 @@ func Changes(e *ir.Effect, column string, passes func(Comparison) sqltext.Match)
 			changes = append(changes, sqltext.MayPass)
 		}
 	}
+	mayKeepColumn := func(set sqltext.Column) bool {
+		return set.Name == column && set.From == sqltext.FromExpr && set.Ref != ""
+	}
 	switch {
 	case len(changes) > 0:
 		return min(match, slices.Max(changes))
-	case len(s.Branchings) > 0:
+	case len(s.Branchings) > 0, slices.ContainsFunc(sets, mayKeepColumn): // such as GREATEST(version, $2)
 		return min(match, sqltext.Undecided)
 	}
 	return match

@@ -100,9 +100,14 @@ func (w *originWalk) follow(c *frame, r ir.LineageRef) {
 	switch n := c.f.Node(r.Index); {
 	case r.Kind == ir.RefRead && n != nil:
 		read := readOf(n, r.Field)
-		if n.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert }) {
+		inserts := func(e *ir.Effect) bool { return e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert }
+		upserts := func(e *ir.Effect) bool { return inserts(e) && e.Statement.Conflict != sqltext.ConflictNone }
+		switch {
+		case n.HasEffect(upserts): // the row may be an old one
+			w.IsPartial = true
+		case n.HasEffect(inserts):
 			w.IsGenerated = true
-		} else {
+		default:
 			w.add(Origin{read.Field, cmp.Or(read.Table, read.Entity), true})
 		}
 		return
