@@ -54,7 +54,7 @@ func (s step) mayLoseWrite() bool {
 // A library may disregard what a handler returns during a shutdown, so that takes a call.
 func (s step) isAckedAt(end outcome.ErrorKind) bool {
 	after := s.messages.AtContextEnd(s.failure.Path, end)
-	return after.IsSingledOut && (end == outcome.Timeout || len(after.At) > 0)
+	return after.IsShown && after.IsSingledOut && (end == outcome.Timeout || len(after.At) > 0)
 }
 
 // unprovenContextEnd returns a reason if a timeout or a shutdown in the last call of w loses the message,

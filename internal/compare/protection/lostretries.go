@@ -18,10 +18,10 @@ func (x *extractor) setContextEnds(o *occurrence, path []ir.Call) {
 		return
 	}
 	for i, end := range settlement.ContextEnds {
-		switch fate := x.messages.AtContextEnd(path, end).Fate; {
-		case fate.IsRepeated():
+		switch after := x.messages.AtContextEnd(path, end); {
+		case after.Fate.IsRepeated():
 			o.AtContextEnd[i] = alwaysKept
-		case fate.IsFinal():
+		case after.Fate.IsFinal() && after.IsShown:
 			o.AtContextEnd[i] = alwaysLost
 		default:
 			o.AtContextEnd[i] = mayBeLost

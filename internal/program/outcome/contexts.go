@@ -26,11 +26,13 @@ func (c *call) contextFunc() *value {
 		return newValue(value{kind: context, elems: c.args})
 	case "WithCancel", "WithCancelCause", "WithTimeout", "WithDeadline":
 		root := s.alloc(c.fresh(), zero).root
-		isTimed := c.method() == "WithTimeout" || c.method() == "WithDeadline"
+		isTimed := c.method() == "WithTimeout" // a deadline may be the time at which the message expires
 		child := newValue(value{kind: context, root: root, trait: traitIf(isTimed, timed), elems: c.args[:1]})
 		return tuple(child, newValue(value{kind: canceller, root: root}))
 	case "WithoutCancel":
-		return derive(0, ctx)
+		child := derive(0, ctx)
+		child.trait = detached
+		return child
 	case "Value":
 		return contextValue(ctx, c.args[1])
 	case "Done", "Err", "Cause":
@@ -69,14 +71,20 @@ func (c *call) testContext(ctx *value) *value {
 	return s.cancellation(ctx)
 }
 
-// passDeadline ends the innermost context of the subject c that has a deadline, if the evaluated code has made one.
-func (c *call) passDeadline() {
-	for ctx := c.argument(code.Context); ctx != nil && ctx.kind == context; ctx = ctx.parentContext() {
-		if ctx.trait == timed {
+// endContext applies the [Timeout] or [Shutdown] of the question to the subject c, and reports whether its
+// context is seen to end in that way. A timeout ends the innermost one that the evaluated code has given
+// a timeout, and a shutdown one that comes from outside.
+func (c *call) endContext() bool {
+	isShutdown := c.run.Error == Shutdown
+	c.state.isShutDown = c.state.isShutDown || isShutdown
+	ctx := c.argument(code.Context)
+	for ; ctx != nil && ctx.kind == context; ctx = ctx.parentContext() {
+		if ctx.trait == timed && !isShutdown {
 			c.state.alloc(ctx.root, errDeadline)
-			return
+			return true
 		}
 	}
+	return isShutdown && ctx != nil && ctx.kind == symbol && ctx.trait != detached
 }
 
 // cancel executes a call of a context.CancelFunc. It returns nil for another function value.

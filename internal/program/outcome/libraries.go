@@ -174,7 +174,7 @@ func (c *call) succeed(operands []*value) *value {
 		v := s.run.arena.derive(hash(i), why)
 		switch {
 		case class == code.Context:
-			v.tags = 0
+			v.tags, v.trait = 0, traitIf(c.method() != "Context", detached) // session.Context() is the library's
 			return cmp.Or(c.argument(code.Context), v)
 		case !s.struck:
 		case class == code.Error && !hasEffect:

@@ -77,7 +77,7 @@ const (
 	UnnamedError
 	// UnnamedServerError is like UnnamedError, but has the type of a server's error.
 	UnnamedServerError
-	// Timeout is context.DeadlineExceeded. The nearest deadline that the evaluated code has set for the subject has passed.
+	// Timeout is context.DeadlineExceeded. The nearest timeout that the evaluated code has set for the subject has passed.
 	Timeout
 	// Shutdown is context.Canceled. Every context has ended.
 	Shutdown
@@ -160,11 +160,11 @@ func (c *call) recordSubjectCall() {
 func (c *call) applyOutcome(outcome Outcome) {
 	s, r := c.state, c.run
 	s.struck = true
-	if r.when == atShutdown && !r.isBaseline() || outcome == Fails && r.Error == Shutdown {
+	if r.when == atShutdown && !r.isBaseline() {
 		s.isShutDown = true
 	}
-	if outcome == Fails && r.Error == Timeout {
-		c.passDeadline()
+	if outcome == Fails && (r.Error == Timeout || r.Error == Shutdown) && c.endContext() {
+		r.endsContext = true
 	}
 	if r.Aborts && outcome != r.success {
 		s.aborted = true

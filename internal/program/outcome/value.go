@@ -54,8 +54,10 @@ const (
 	// Some message differs from that state, and so gives the comparison this value.
 	mayBeTrue
 	mayBeFalse
-	// timed marks a context that has a deadline.
+	// timed marks a context that has a timeout.
 	timed
+	// detached marks a symbol for a context that is not known to have a parent, such as context.Background().
+	detached
 )
 
 // traitIf returns t if a value has it, and otherwise none.

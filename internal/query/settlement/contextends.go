@@ -33,6 +33,9 @@ type ContextEnd struct {
 	// Fate is Redelivered if the code keeps the message or a copy. It is Acknowledged or Discarded
 	// only if every path loses it, and otherwise Unknown.
 	Fate Fate
+	// IsShown reports whether there is evidence for such a loss: the call gets a context that can end in this way,
+	// and no condition spares the message. Any condition may be a flag that a shutdown sets.
+	IsShown bool
 	// At leads to the call that acknowledges the message, if any.
 	At []ir.Call
 	// IsSingledOut reports whether the message is acknowledged although an error that no test names keeps it.
@@ -57,9 +60,12 @@ func (c *Evaluator) AtContextEnd(path []ir.Call, end outcome.ErrorKind) ContextE
 		s = c.evaluateApart(route, end)
 		switch root := route[0].Func; {
 		case s.AlwaysGivesUp && !c.mayKeepDiscarded(root, s):
-			return ContextEnd{Fate: Discarded}
+			return ContextEnd{Fate: Discarded, IsShown: s.endsContext}
 		case s.IsLoss() && (end == outcome.Timeout || c.acksInShutdown(root, s)):
-			return ContextEnd{Acknowledged, s.At, c.evaluateApart(route, outcome.UnnamedError).Acked == outcome.Never}
+			return ContextEnd{
+				Fate: Acknowledged, IsShown: s.endsContext && s.acksOnEveryPath, At: s.At,
+				IsSingledOut: c.evaluateApart(route, outcome.UnnamedError).Acked == outcome.Never,
+			}
 		}
 		return ContextEnd{Fate: keptOrUnknown(s)}
 	})

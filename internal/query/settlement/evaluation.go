@@ -70,6 +70,7 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		HearsRefusal:      result.HearsRejection(),
 		mayDependOnError:  !result.IsComplete() || result.IsExamined(),
 		mayTellContextEnd: result.MayTellContextEnd(),
+		endsContext:       result.EndsContext(),
 		isExamined:        result.IsComplete() && result.IsExamined(),
 		Rejected:          anyMarked(settle.GivenBack),
 		Requeued:          anyMarked(settle.Refused),
@@ -112,6 +113,7 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 	s.AcksRegardless = slices.ContainsFunc(endings, func(e outcome.Ending) bool {
 		return e.Marks&diverted == 0 && d.acks(e) != ir.No
 	})
+	s.acksOnEveryPath = !slices.ContainsFunc(endings, func(e outcome.Ending) bool { return d.acks(e) != ir.Yes })
 	isLossCertain := s.Lost == outcome.Always && loss.IsUnconditional()
 	s.mayAckByUntracedError = s.Acked == outcome.Sometimes && slices.ContainsFunc(result.Conditions(), func(b outcome.Branch) bool {
 		return b.Func.Blocks[b.Block].If.TestsError()

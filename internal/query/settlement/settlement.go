@@ -59,6 +59,8 @@ type Settlement struct {
 	HasFallback    bool // the failure may cause other work, such as a dead letter
 	AcksRegardless bool // some path may acknowledge without relying on such work
 
+	// acksOnEveryPath reports whether there is no exception, not even on a condition that a success meets too.
+	acksOnEveryPath bool
 	// mayAckByUntracedError reports whether the acknowledgement depends on a test of an error whose
 	// value was not traced, and which the code may have made from the failure.
 	mayAckByUntracedError bool
@@ -69,6 +71,7 @@ type Settlement struct {
 	IsOutOfReach      bool // the evaluation ran out of steps, or did not get to the call
 	mayDependOnError  bool // another error may have another result
 	mayTellContextEnd bool // a timeout or a shutdown may have another result
+	endsContext       bool // the call is seen to get a context that the assumed timeout or shutdown ends
 	isExamined        bool // all paths were followed, and some depend on the kind of the error
 	losesAtOtherTime  bool // the message is kept, unless the call fails at another time, such as during a shutdown
 }
