@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -147,8 +149,15 @@ func (x *extractor) limitOf(entry *ir.Func) *DeliveryLimit {
 		return nil
 	}
 	l := x.limits[i]
-	l.Discards = policy.MaxDeliveries == l.Max && !policy.DeadLetter.IsValid()
+	l.Discards = policy.MaxDeliveries == l.Max && !policy.DeadLetter.IsValid() && !x.readsAdvisories(policy.Broker)
 	return &l
+}
+
+// readsAdvisories reports whether the repository names the subjects on which JetStream announces each
+// message that has reached its limit. That is its form of a dead-letter queue.
+func (x *extractor) readsAdvisories(broker string) bool {
+	namesSubject := func(f store.File) bool { return strings.Contains(f.Text, "$js.event.advisory.") }
+	return broker == "nats" && slices.ContainsFunc(x.Store.Repository().Files(), namesSubject)
 }
 
 func (l *DeliveryLimit) isOne() bool { return l != nil && l.Max == 1 }
@@ -158,6 +167,9 @@ func (f *Flow) retries(s *Step) bool {
 	requeues := func(i int) bool { return f.Steps[i].Requeues }
 	return s.Handled && !s.IsDiscarded && (s.IsRetried || s.IsKept || s.MayBeDeadLetter || slices.ContainsFunc(s.Rejections, requeues))
 }
+
+// fewDeliveries is the greatest number of deliveries without a delay that a short outage is taken to use up.
+const fewDeliveries = 100
 
 // compareRetries reports a step whose failure was retried, and now ends the message:
 //
@@ -179,7 +191,7 @@ func (c *comparison) compareRetries(was, is *Step) {
 		}
 	case limit.isOne():
 		l.After, l.Related, l.IsNote = "it is delivered only once", []Call{limit.At}, !limit.Discards
-	case limit != nil && limit.Discards && is.Spins == spinsToLimit && was.outlastsOutage():
+	case limit != nil && limit.Discards && limit.Max <= fewDeliveries && is.Spins == spinsToLimit && was.outlastsOutage():
 		l.After, l.Harm = fmt.Sprintf("%d deliveries follow without a delay", limit.Max), "a short outage loses it"
 		l.Related = []Call{limit.At}
 	default:
