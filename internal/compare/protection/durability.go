@@ -2,6 +2,7 @@ package protection
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -82,7 +83,8 @@ func weakenedDeclarations(oldFlows, newFlows []Flow) (losses []Loss) {
 }
 
 // matchDeclarations pairs the declarations of two revisions. Those of equal strength come first, so that
-// code may move. A new weak one takes the place of a strong one only if it has its name or its function.
+// code may move. A new weak one takes the place of a strong one only if it has its name. If neither has a
+// name, they must be in the same function, and their package must have as many such declarations as before.
 func matchDeclarations(old, now []Declaration) matching {
 	m := newMatching(len(old), len(now))
 	by := func(interchangeable bool, key func(Declaration) string) {
@@ -94,14 +96,25 @@ func matchDeclarations(old, now []Declaration) matching {
 	by(true, func(d Declaration) string { return fmt.Sprintln(d.Name, d.Strength, function(d), d.At.Pos.Line) })
 	by(true, func(d Declaration) string { return fmt.Sprintln(d.Name, d.Strength, function(d)) })
 	by(true, func(d Declaration) string { return fmt.Sprintln(d.Name, d.Strength) })
+	// A declaration that was added or removed nearby may be the one that took the place.
+	type group struct{ guarantee, dir string }
+	groupOf := func(d Declaration) group { return group{d.Guarantee, filepath.Dir(d.At.Pos.File)} }
+	added := map[group]int{}
+	for _, d := range now {
+		added[groupOf(d)]++
+	}
+	for _, d := range old {
+		added[groupOf(d)]--
+	}
 	by(false, func(d Declaration) string {
-		if d.Name == "" {
+		switch {
+		case d.Name != "":
+			return d.Name
+		case added[groupOf(d)] == 0:
 			return "\n" + function(d)
 		}
-		return d.Name
+		return fmt.Sprintln(d.Strength)
 	})
-	by(true, func(d Declaration) string { return fmt.Sprintln(d.Strength) }) // it was renamed, or its name is now a setting
-	by(false, function)
 	return m
 }
 

@@ -42,12 +42,16 @@ func (b *funcBuilder) recordDeclarations() {
 		}
 	}
 	for _, option := range options {
-		if i := overridden(defaults, option); i >= 0 {
+		i, hasCandidate := overridden(defaults, option)
+		if i >= 0 {
 			defaults[i].override(option)
-		} else {
-			option.IsLoose = true
-			b.out.Declarations = append(b.out.Declarations, option.Declaration)
+			continue
 		}
+		if hasCandidate { // it may be for any of the calls, or for none
+			option.Strength = catalog.UnknownStrength
+		}
+		option.IsLoose = true
+		b.out.Declarations = append(b.out.Declarations, option.Declaration)
 	}
 	for _, use := range defaults {
 		b.out.Declarations = append(b.out.Declarations, use.Declaration)
@@ -55,25 +59,21 @@ func (b *funcBuilder) recordDeclarations() {
 }
 
 // overridden returns the index of the default that option replaces, or -1 if that is not known.
-func overridden(defaults []rankedUse, option rankedUse) int {
-	var candidates []int
+// hasCandidate reports whether there is any that it may replace.
+func overridden(defaults []rankedUse, option rankedUse) (index int, hasCandidate bool) {
 	for i, d := range defaults {
 		switch _, isCall := d.owner.(*ssa.Call); {
 		case d.Guarantee != option.Guarantee, d.Library != option.Library:
 		case option.owner == d.owner, startsAsCopyOf(option.owner, d.owner):
-			return i
-		case option.owner == nil && isCall:
-			candidates = append(candidates, i)
+			return i, true
+		case option.owner != nil, !isCall:
+		case encloses(d.Pos, option.Pos): // a call follows its arguments, so the first one is the innermost
+			return i, true
+		default:
+			hasCandidate = true
 		}
 	}
-	// A call follows its arguments, so the first one around the option is the innermost.
-	if i := slices.IndexFunc(candidates, func(i int) bool { return encloses(defaults[i].Pos, option.Pos) }); i >= 0 {
-		return candidates[i]
-	}
-	if len(candidates) == 1 {
-		return candidates[0]
-	}
-	return -1
+	return -1, hasCandidate
 }
 
 func encloses(outer, inner ir.Position) bool {
@@ -129,6 +129,9 @@ func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
 		if len(o.Packages) > 0 {
 			d.Library = o.Packages[0]
 		}
+		if len(o.PassedTo) > 0 && !isPassedTo(owner, o.PassedTo) {
+			d.Strength = catalog.UnknownStrength
+		}
 		if len(values) > 0 {
 			d.Strength = catalog.Strong
 		}
@@ -173,6 +176,14 @@ func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
 		}
 	}
 	return uses
+}
+
+// isPassedTo reports whether v, which may be nil, is an argument of a function with one of the given names.
+func isPassedTo(v ssa.Value, names []string) bool {
+	return v != nil && slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
+		call, ok := use.(*ssa.Call)
+		return ok && slices.Contains(names, calleeSymbol(&call.Call).Name)
+	})
 }
 
 // constantInAnyCall returns the only value that v, which may be nil, has for any caller.

@@ -57,6 +57,8 @@ type RankedOption struct {
 	Is Strength
 	// IsDefault reports whether it applies only if no other option is given to the call or literal.
 	IsDefault bool
+	// PassedTo, if not empty, names the functions that heed a default. It is undecided unless its value is given to one.
+	PassedTo []string
 }
 
 // StrengthOf ranks a value of o.
@@ -80,6 +82,7 @@ var rankedOptionFields = []field[RankedOption]{
 	{key: "literals", put: func(p *problems, o *RankedOption, v pair) { o.Literals = p.texts(v) }},
 	{key: "fields", put: func(p *problems, o *RankedOption, v pair) { o.Fields = p.texts(v) }},
 	{key: "keys", put: func(p *problems, o *RankedOption, v pair) { o.Keys = p.texts(v) }},
+	{key: "passed-to", put: func(p *problems, o *RankedOption, v pair) { o.PassedTo = p.texts(v) }},
 	{key: "strong", put: func(p *problems, o *RankedOption, v pair) { o.Strong = p.texts(v) }},
 	{key: "weak", put: func(p *problems, o *RankedOption, v pair) { o.Weak = p.texts(v) }},
 	{key: "args", put: func(p *problems, o *RankedOption, v pair) { o.Args = slicex.Map(p.items(v), p.index) }},

@@ -45,7 +45,7 @@ replicated-message:
   publishes: true
   options:
     - {packages: [github.com/segmentio/kafka-go], fields: [Writer.RequiredAcks, WriterConfig.RequiredAcks], strong: ["-1"], weak: ["1"]}
-    - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true}
+    - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true, passed-to: [NewSyncProducer, NewAsyncProducer]}
     - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], fields: [Config.Producer.RequiredAcks], strong: ["-1"], weak: ["1"]}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [NewClient], is: strong, default: true}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [AllISRAcks], is: strong}
@@ -69,7 +69,12 @@ durable-consumer:
   options:
     - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], literals: [ConsumerConfig], is: weak, default: true}
     - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], fields: [ConsumerConfig.Durable], strong: ["*"], weak: [empty]}
-    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.Subscribe, JetStream.SubscribeSync, JetStream.ChanSubscribe], is: weak, default: true}
+    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.Subscribe, JetStream.SubscribeSync, JetStream.ChanSubscribe], name: "0", is: weak, default: true}
+    # The name of the queue, or an argument, may make these durable.
+    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.QueueSubscribe, JetStream.QueueSubscribeSync, JetStream.ChanQueueSubscribe, JetStream.PullSubscribe], name: "0", default: true}
+    # A consumer that is not durable outlives its clients for this long.
+    - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], fields: [ConsumerConfig.InactiveThreshold]}
+    - {packages: [github.com/nats-io/nats.go], funcs: [InactiveThreshold]}
     - {packages: [github.com/nats-io/nats.go], funcs: [Durable, Bind], is: strong}
     - {packages: [github.com/apache/pulsar-client-go/pulsar], literals: [ConsumerOptions], name: SubscriptionName, is: strong, default: true}
     - {packages: [github.com/apache/pulsar-client-go/pulsar], fields: [ConsumerOptions.SubscriptionMode], name: SubscriptionName, strong: ["0"], weak: ["1"]}
@@ -84,7 +89,7 @@ oldest-offset:
     - {packages: [github.com/segmentio/kafka-go], literals: [ConsumerGroupConfig], name: ID, is: strong, default: true}
     - {packages: [github.com/segmentio/kafka-go], fields: [ReaderConfig.StartOffset], name: GroupID, strong: ["0", "-2"], weak: ["-1"]}
     - {packages: [github.com/segmentio/kafka-go], fields: [ConsumerGroupConfig.StartOffset], name: ID, strong: ["0", "-2"], weak: ["-1"]}
-    - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true}
+    - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true, passed-to: [NewConsumerGroup]}
     - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], fields: [Config.Consumer.Offsets.Initial], strong: ["-2"], weak: ["-1"]}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [NewClient], is: strong, default: true}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [Offset.AtStart], is: strong}
