@@ -1,10 +1,13 @@
 package publishoutsidetx_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analysistest"
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 var load = analysistest.Once(publishoutsidetx.Name)
@@ -23,3 +26,21 @@ func TestWording(t *testing.T) { load(t).Wording(t) }
 func TestSlowSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }
 
 func TestSlowFixesWithCRLF(t *testing.T) { load(t).FixesWithCRLF(t) }
+
+// A plan shows sarama's publisher also for a send on the channel of an AsyncProducer.
+func TestBrokerClient(t *testing.T) {
+	cases, err := analysistest.Load(publishoutsidetx.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := cases.Findings()
+	found = slices.DeleteFunc(found, func(f finding.Finding) bool { return !strings.HasSuffix(f.Pos.Filename, "sqlx_sarama.go") })
+	if err != nil || len(found) < 2 {
+		t.Fatalf("got %d findings and error %v", len(found), err)
+	}
+	for _, f := range found {
+		if f.BrokerClient != "github.com/IBM/sarama" {
+			t.Errorf("%v: got client %q, want sarama", f.Pos, f.BrokerClient)
+		}
+	}
+}

@@ -22,7 +22,8 @@ func (p *Pass) brokerClient(s Site) string {
 		if len(s.Calls) == 0 {
 			return ""
 		}
-		return clientOf(s.Calls[len(s.Calls)-1].Node, catalog.Publish)
+		at := s.Calls[len(s.Calls)-1]
+		return cmp.Or(clientOf(at.Node, catalog.Publish), p.Prog.Summary.ChannelClient(at))
 	}
 	var client string
 	for _, at := range s.frames() {

@@ -30,9 +30,21 @@ func (tab *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
 // SendsInProcess reports whether at is a send on a channel of the program, and not on that of a client.
 // If it counts as a publish, that is inferred: the value is not traced to the receiver's message.
 func (tab *Table) SendsInProcess(at ir.Call) bool {
-	return at.Node.Kind == ir.NodeSend && !slices.ContainsFunc(at.Node.Args, func(v *ir.Value) bool {
-		return slices.ContainsFunc(tab.values.DefinitionsIn(at.Func, v, valueflow.Search{}), isClientChannel)
-	})
+	return at.Node.Kind == ir.NodeSend && tab.ChannelClient(at) == ""
+}
+
+// ChannelClient returns the import path of the client on whose channel at sends, or "".
+func (tab *Table) ChannelClient(at ir.Call) string {
+	if at.Node.Kind != ir.NodeSend {
+		return ""
+	}
+	for _, v := range at.Node.Args {
+		definitions := tab.values.DefinitionsIn(at.Func, v, valueflow.Search{})
+		if i := slices.IndexFunc(definitions, isClientChannel); i >= 0 {
+			return definitions[i].Call().Node.Entry.Symbol.Package
+		}
+	}
+	return ""
 }
 
 func isClientChannel(d valueflow.Definition) bool {
