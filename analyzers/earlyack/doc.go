@@ -140,6 +140,8 @@
 //   - The acknowledgement mode is known only if the consumer's options are constants.
 //   - A handler is not checked if it waits for a shared pool of workers, or leaves the
 //     acknowledgement to another loop. Neither is what happens after a recovered panic.
+//   - A timeout is reported only if the handler sets it with context.WithTimeout, and a shutdown
+//     only if the call gets its context from outside the handler. Otherwise the site is unknown.
 //   - An HTTP request whose error is discarded does not count as work.
 //   - A row inserted before the acknowledgement is assumed to hold the message for later.
 package earlyack
