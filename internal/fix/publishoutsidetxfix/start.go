@@ -33,6 +33,8 @@ type meeting struct {
 	pool      string
 	// global is the pool if it is a package-level variable that the function does not mention.
 	global *types.Var
+	// poolVar is the variable or field that pool names, if it is not the result of a call.
+	poolVar *types.Var
 	// isSamePool reports whether pool is known to be that of the transaction.
 	isSamePool bool
 }
@@ -303,10 +305,10 @@ func (rt *route) meetingAt(s *edit.Site, db origin.Origin) (meeting, bool) {
 		return meeting{}, false
 	}
 	m := meeting{Site: s, stmt: list[i]}
-	want, pools := rt.outbox.poolType(), map[string]origin.Origin{}
+	want, pools, vars := rt.outbox.poolType(), map[string]origin.Origin{}, map[string]*types.Var{}
 	isPool := func(v *types.Var) bool { return s.Module.Declares(v) && types.Identical(v.Type(), want) }
 	for text, v := range facts.Nearest(s.Package, s.Vars(m.stmt.Pos()), isPool) {
-		pools[text] = poolBehind(s.Module, origin.OriginOfVar(s.Module, v))
+		pools[text], vars[text] = poolBehind(s.Module, origin.OriginOfVar(s.Module, v)), v
 	}
 	// The function may also name a global pool, or get one from a method.
 	for x := range edit.Own[ast.Expr](s.Body()) {
@@ -314,7 +316,7 @@ func (rt *route) meetingAt(s *edit.Site, db origin.Origin) (meeting, bool) {
 		isGetter := isCall && len(call.Args) == 0 && edit.Is[*ast.SelectorExpr](call.Fun) && s.Sees(call.Fun, m.stmt.Pos())
 		isPoolValue := s.Info.Types[x].IsValue() && types.Identical(s.Info.TypeOf(x), want)
 		if len(pools) == 0 && isPoolValue && (isGetter || s.Sees(x, m.stmt.Pos())) {
-			pools[s.Source(x)] = databaseOf(s.Package, x)
+			pools[s.Source(x)], vars[s.Source(x)] = databaseOf(s.Package, x), s.VarOf(x)
 		}
 	}
 	names := slices.Sorted(maps.Keys(pools))
@@ -323,8 +325,26 @@ func (rt *route) meetingAt(s *edit.Site, db origin.Origin) (meeting, bool) {
 	} else if len(names) == 1 && !pools[names[0]].Distinct(db) {
 		m.pool = names[0]
 	}
+	m.poolVar = vars[m.pool]
 	pool, _ := s.Object(m.pool, m.stmt.Pos()).(*types.Var)
 	return m, m.pool != "" && !isAssignedAfter(s, pool, m.stmt.Pos())
+}
+
+// followsSetup reports whether stmt belongs to the statement before it, as a check of its error or a deferred cleanup does.
+func followsSetup(main *edit.Func, stmt ast.Stmt) bool {
+	check, isIf := stmt.(*ast.IfStmt)
+	return isIf && main.MentionsError(check.Cond) || edit.Is[*ast.DeferStmt](stmt)
+}
+
+// precedesPool reports whether the pool of m is a field that is set only later, as by app.db = db.
+func (m meeting) precedesPool() bool {
+	return m.poolVar != nil && m.poolVar.IsField() && slices.ContainsFunc(m.rest(), func(stmt ast.Stmt) bool {
+		return !edit.Is[*ast.DeferStmt](stmt) && facts.SetsAny(m.File, stmt, map[*types.Var]bool{m.poolVar: true})
+	})
+}
+
+func isSetToNil(m *edit.Module, v *types.Var) bool {
+	return slices.ContainsFunc(origin.Assignments(m, v), func(o origin.Origin) bool { return o.Expr != nil && o.Pkg.Info.Types[o.Expr].IsNil() })
 }
 
 // afterSetup returns a meeting in each main function, after the last statement that sets the publisher,
@@ -345,29 +365,36 @@ func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meeting
 			pool, used[v] = v, true
 		}
 	}
+	cleared := maps.Clone(used)
+	maps.DeleteFunc(cleared, func(v *types.Var, _ bool) bool { return !isSetToNil(rt.Module, v) })
 	for _, p := range programs {
 		main := rt.mainOf(p)
 		if main == nil {
 			return nil
 		}
-		list, ready := main.Node.(*ast.FuncDecl).Body.List, 0
+		list, ready, isSet := main.Node.(*ast.FuncDecl).Body.List, 0, false
 		for i, stmt := range list {
-			isCheck := i == ready && edit.Is[*ast.IfStmt](stmt) && main.MentionsError(stmt.(*ast.IfStmt).Cond)
 			isDefer := edit.Is[*ast.DeferStmt](stmt)
-			isCleanup := i == ready && isDefer
 			if facts.SetsAny(main.File, stmt, used) && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
 				return nil // the relay would start only after the work
 			}
-			if isCheck || isCleanup || !isDefer && facts.SetsAny(main.File, stmt, used) {
+			if isSet && !isDefer && facts.SetsAny(main.File, stmt, cleared) {
+				return nil // it may be the shutdown, after which the relay would start
+			}
+			sets := !isDefer && facts.SetsAny(main.File, stmt, used)
+			if isSet = isSet || sets; sets || i == ready && followsSetup(main, stmt) {
 				ready = i + 1
 			}
 		}
 		i := slices.IndexFunc(list[ready:], func(stmt ast.Stmt) bool {
-			_, ok := rt.meetingAt(main.Enclosing(stmt), db)
-			return ok || pool != nil
+			m, ok := rt.meetingAt(main.Enclosing(stmt), db)
+			return ok && !m.precedesPool() || !ok && pool != nil
 		})
 		if i < 0 {
 			return nil
+		}
+		for ready+i+1 < len(list) && followsSetup(main, list[ready+i]) { // of the pool
+			i++
 		}
 		m, ok := rt.meetingAt(main.Enclosing(list[ready+i]), db)
 		if !ok {
