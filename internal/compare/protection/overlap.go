@@ -117,6 +117,10 @@ func (x *extractor) maySplitByKey(path []ir.Call, spawn int) bool {
 	}
 	sharesChannel := path[spawn].Node.InLoop && !slices.ContainsFunc(path[:spawn+1], picksChannel) &&
 		path[spawn].Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeSend })
+	fillsList := func(b ir.Block) bool { return b.Appends && len(b.Loops) > 0 }
+	if spawn+1 < len(path) && slices.ContainsFunc(path[spawn+1].Func.Blocks, fillsList) { // it sends its items as one batch
+		return true
+	}
 	for level := spawn + 1; level < len(path); level++ {
 		c := path[level]
 		receivesFirst := c.Func.Any(func(n *ir.Node) bool { return n.Kind == ir.NodeReceive && cfg.GraphOf(c.Func).Before(n, c.Node) })

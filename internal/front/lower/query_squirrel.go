@@ -31,7 +31,8 @@ type squirrelQuery struct {
 	// joined holds the other tables of an update, and where the conditions.
 	prefixes, joined, where, suffixes []clausePart
 	// partial reports whether a clause may be missing.
-	partial bool
+	partial  bool
+	isSorted bool
 }
 
 // squirrelToSQL returns the query whose ToSql or MustSql call produced v, or nil.
@@ -127,6 +128,8 @@ func (s *squirrelQuery) add(name string, l link) {
 		s.prefixes = append(s.prefixes, s.condition(arg, l.arg(1)))
 	case "Suffix", "SuffixExpr":
 		s.suffixes = append(s.suffixes, s.condition(arg, l.arg(1)))
+	case "OrderBy", "OrderByClause":
+		s.isSorted = true
 	case "Limit":
 		if s.verb != "SELECT" {
 			s.suffixes = append(s.suffixes, sqlClause("LIMIT 1")) // the number makes no difference
@@ -243,6 +246,9 @@ func (s *squirrelQuery) statement() ([]sqltext.Part, []*ir.Lineage) {
 		}
 	}
 	out.list(" WHERE ", " AND ", s.where...)
+	if s.isSorted {
+		out.write(" ORDER BY 1") // it names no column, so the order counts as unknown
+	}
 	out.list(" ", " ", s.suffixes...)
 	if s.partial {
 		out.add(" ", unknownClause())
