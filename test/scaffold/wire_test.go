@@ -170,7 +170,7 @@ func TestWiringDeclined(t *testing.T) {
 			if code := cmd.ProcessState.ExitCode(); code != 2 || len(files) != 3 || read(t, filepath.Join(dir, "main.go")) != source {
 				t.Errorf("exit code %d, files %v; want 2 and no change", code, files)
 			}
-			obstacle := map[string]string{"guards": "may make the broker refuse", "lambda": "frozen between invocations", "topics": "stores only a single call"}[name]
+			obstacle := map[string]string{"guards": "may make the broker refuse", "lambda": "frozen between invocations", "topics": "goes on after db.Exec has failed"}[name]
 			if out := lint(tool, dir, "-plan", "./..."); strings.Contains(out, "-wire") || !strings.Contains(out, obstacle) {
 				t.Errorf("want the findings to give the obstacle in place of -wire:\n%s", out)
 			}

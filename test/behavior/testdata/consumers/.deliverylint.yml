@@ -8,7 +8,7 @@ tables:
   Shipment: {version: updated_at}
   Tour: {version: occurred_at}
   Trip: {version: occurred_at}
-  entities: {version: occurred_at}
+  entities: {version: upserted_at}
   stamped_parcels: {version: occurred_at}
   labelled_parcels: {version: occurred_at}
   sales: {columns: {status: {transitions: {paid: [shipped]}}}}

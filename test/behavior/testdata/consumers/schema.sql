@@ -30,6 +30,7 @@ CREATE TABLE entities (
     firmware_version int DEFAULT 7,
     occurred_at      timestamptz,
     event_time       timestamptz, -- a fix adds it to devices, which is a view here
+    upserted_at      timestamptz, -- the version of this table, which no view's writer sets
     last_paid_at     timestamptz,
     updated_at       timestamptz
 );
