@@ -43,8 +43,7 @@ func (x *extractor) setFaults(o *occurrence) {
 	if p := x.Recovery.Publish(last(o.path).Node); p != nil {
 		o.Answer, o.Clients = answerTo(p), x.placesOf(p.Clients)
 	}
-	isElsewhere := func(c ir.Call) bool { return !slices.Contains(o.path, c) }
-	isOnPath := func(send recovery.Query) bool { return !slices.ContainsFunc(send.Path, isElsewhere) }
+	isOnPath := func(send recovery.Query) bool { return includes(o.path, send.Path) }
 	for _, r := range x.relaysOn(o.path) {
 		steps := x.Recovery.StepsOf(r)
 		i := slices.IndexFunc(steps.Deliveries(), isOnPath)

@@ -80,8 +80,7 @@ func stoppedRelays(old, now []Flow) []Loss {
 
 // completionOf computes [Step.Marks] for the write at the end of path.
 func (x *extractor) completionOf(path []ir.Call) recovery.Completion {
-	isElsewhere := func(c ir.Call) bool { return !slices.Contains(path, c) }
-	isOnPath := func(m recovery.Statement) bool { return !slices.ContainsFunc(m.Path, isElsewhere) }
+	isOnPath := func(m recovery.Statement) bool { return includes(path, m.Path) }
 	for _, r := range x.relaysOn(path) {
 		if i := slices.IndexFunc(r.Marks(), isOnPath); i >= 0 {
 			return x.Recovery.StepsOf(r).CompletionOf(i)

@@ -52,10 +52,7 @@ const (
 
 // setRelayFacts sets o.Poll and o.Returns, if o is a statement of a relay that sends messages.
 func (b *builder) setRelayFacts(o *occurrence) {
-	isElsewhere := func(c ir.Call) bool { return !slices.Contains(o.path, c) }
-	isOwn := func(s recovery.Statement) bool {
-		return !slices.ContainsFunc(s.Path, isElsewhere)
-	}
+	isOwn := func(s recovery.Statement) bool { return includes(o.path, s.Path) }
 	for _, r := range b.relaysOn(o.path) {
 		if o.effect == nil || !r.SendsMessages() {
 			continue
