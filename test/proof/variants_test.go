@@ -53,7 +53,7 @@ func variantStories() []story {
 	guard := func(repair string, message func(int) string, newest, table string) story {
 		return story{
 			name: strings.ReplaceAll(repair, "-", "_"), shows: []string{repair}, tables: []string{table},
-			takes: jetStream, message: message, newest: "SELECT " + newest + " FROM " + table,
+			takes: jetStream, message: message, newest: "SELECT min(" + newest + ") FROM " + table, // a stray row counts too
 		}
 	}
 	const stage = "CASE status WHEN 'paid' THEN 0 WHEN 'shipped' THEN 1 ELSE -1 END"
@@ -302,6 +302,10 @@ func (w *world) showNoHarm(t *testing.T, st *story, program string) {
 		_, o := w.must(t, st, program, outage)
 		sum.runs(o)
 	}
+	if strings.HasPrefix(st.name, "states") {
+		_, o := w.must(t, withFirstState(*st), program, schedule{messages: []int{0, 0, 1, 0}, wait: ackWait})
+		sum.runs(o)
+	}
 	if w.variant.MySQL() {
 		w.variant.countsMatchedRows = true
 		_, o := w.must(t, st, program, schedule{messages: []int{1, 1, 0}, wait: ackWait})
@@ -310,4 +314,10 @@ func (w *world) showNoHarm(t *testing.T, st *story, program string) {
 	if !sum.right() {
 		t.Error(sum)
 	}
+}
+
+// withFirstState returns st with messages that hold the first and the last state. No state comes before the first.
+func withFirstState(st story) *story {
+	st.message = func(i int) string { return fmt.Sprintf(`{"order": "e0", "status": %q}`, [2]string{"new", "shipped"}[i]) }
+	return &st
 }

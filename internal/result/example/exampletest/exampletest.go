@@ -165,7 +165,7 @@ func (v Variant) packages() map[string]string {
 		byName["dialect"] = "github.com/glebarez/sqlite"
 	}
 	for _, path := range []string{
-		"bufio", "context", "database/sql", "encoding/json", "errors", "fmt", "log", "os", "strings", "time",
+		"bufio", "cmp", "context", "database/sql", "encoding/json", "errors", "fmt", "log", "os", "strings", "time",
 		proof + "outbox", proof + "services/consume", proof + "variants/gated",
 		mongo + "bson", mongo + "bson/primitive", mongo + "mongo", mongo + "mongo/options",
 		"gorm.io/gorm", "gorm.io/gorm/clause", "gorm.io/gorm/logger",
