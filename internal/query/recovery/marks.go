@@ -144,7 +144,10 @@ func (s *Steps) maySkipItem(send Query, mark Statement) bool {
 		}
 		// Find the blocks that an item gets to without a send, from the head of its loop or the entry of a helper.
 		head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
-		if isPerItem == (head >= 0) { // there is no item yet, or the loop retries it
+		switch {
+		case isPerItem == (head >= 0): // there is no item yet, or the loop retries it
+			continue
+		case head >= 0 && onlyRetries(f, head): // it retries the whole batch
 			continue
 		}
 		isPerItem = true
