@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -87,9 +88,13 @@ func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) boo
 			continue
 		}
 		for i, entry := range slicex.Map(first, entryOf) {
-			if entry >= 0 {
-				file.Entries[entry].Fingerprint = counted[i].Fingerprint
+			if entry < 0 || file.Entries[entry].Fingerprint == counted[i].Fingerprint {
+				continue
 			}
+			file.Entries[entry].Fingerprint = counted[i].Fingerprint
+			// A later release may have written it for the guess instead, if the user has replaced its reason.
+			res.warn(fmt.Sprintf("%s:%d: this entry is taken for one of release 0.13, and now stands for the finding on line %d of %s",
+				file.Name, file.Entries[entry].Line, counted[i].Pos.Line, counted[i].Function))
 		}
 	}
 }
