@@ -295,6 +295,9 @@ gates: ["(*golang.org/x/time/rate.Limiter).Allow...", "(*golang.org/x/time/rate.
   "(*golang.org/x/sync/semaphore.Weighted)....", "(*sync.Mutex).TryLock", "(*sync.RWMutex).Try...",
   "...redsync/v4.Mutex).Lock...", "...redsync/v4.Mutex).TryLock...", "...bsm/redislock.Client).Obtain", github.com/bsm/redislock.Obtain,
   "...gobreaker.TwoStepCircuitBreaker).Allow", "...gobreaker/v2.TwoStepCircuitBreaker..."]
+concurrency-limits: ["(*golang.org/x/sync/errgroup.Group).SetLimit", golang.org/x/sync/semaphore.NewWeighted,
+  "...amqp.Channel).Qos", "...amqp091-go.Channel).Qos"]
+context-options: [github.com/nats-io/nats.go.Context]
 gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens...",
   "(*golang.org/x/time/rate.Reservation).Delay..."]
 counters: [go-redis.Incr..., go-redis.Decr..., go-redis.HIncrBy..., go-redis-v7.Incr..., go-redis-v7.Decr..., go-redis-v7.HIncrBy...]

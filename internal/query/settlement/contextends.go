@@ -61,6 +61,8 @@ func (c *Evaluator) AtContextEnd(path []ir.Call, end outcome.ErrorKind) ContextE
 		switch root := route[0].Func; {
 		case s.AlwaysGivesUp && !c.mayKeepDiscarded(root, s):
 			return ContextEnd{Fate: Discarded, IsShown: s.endsContext}
+		case s.readsAgain: // it may find out whether the write has taken effect
+		case len(s.At) > 0 && mayHaveContextOption(s.At[len(s.At)-1]): // the acknowledgement may then fail too
 		case s.IsLoss() && (end == outcome.Timeout || c.acksInShutdown(root, s)):
 			return ContextEnd{
 				Fate: Acknowledged, IsShown: s.endsContext && s.acksOnEveryPath, At: s.At,
@@ -69,6 +71,11 @@ func (c *Evaluator) AtContextEnd(path []ir.Call, end outcome.ErrorKind) ContextE
 		}
 		return ContextEnd{Fate: keptOrUnknown(s)}
 	})
+}
+
+// mayHaveContextOption reports whether the function of ack makes an option of a context, as in m.Ack(nats.Context(ctx)).
+func mayHaveContextOption(ack ir.Call) bool {
+	return ack.Func.Any(func(n *ir.Node) bool { return n.Static != "" && catalog.ContextOptions.Has(n.Static) })
 }
 
 func keptOrUnknown(s Settlement) Fate {

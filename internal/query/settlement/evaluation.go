@@ -77,6 +77,9 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		AsksAgain:         slices.ContainsFunc(endings, d.asksAgain),
 		givesUp:           result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
 	}
+	s.readsAgain = s.endsContext && result.Reacts(func(c ir.Call) bool {
+		return c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read })
+	})
 	s.AlwaysGivesUp = s.givesUp && !anyMarked(diverted)
 	s.discardsSome = anyMarked(settle.ByError) || !s.givesUp && slices.ContainsFunc(endings, func(e outcome.Ending) bool {
 		return e.Marks&settle.GivenBack != 0 && e.IsDoubtful()
