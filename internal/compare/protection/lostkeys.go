@@ -43,6 +43,11 @@ func (k Key) without(other Key) []valueflow.Origin {
 	})
 }
 
+// hasTypeBeyond reports whether the code of k uses a type that the code of other does not.
+func (k Key) hasTypeBeyond(other Key) bool {
+	return slices.ContainsFunc(k.Types, func(name string) bool { return !slices.Contains(other.Types, name) })
+}
+
 // isPosition reports whether a field differs between two copies of one message.
 func isPosition(o valueflow.Origin) bool {
 	parts := strings.Split(o.Path, ".")
@@ -64,6 +69,7 @@ func changeOfKey(what string, was, is Key, lost, gained []valueflow.Origin) Loss
 		l.After = "it includes " + list(gained)
 	case len(gained) > 0:
 		l.Before, l.After, l.Clue = fmt.Sprintf("%s came from %s", what, list(lost)), "it comes from "+list(gained), nameOf(lost[0])
+		l.IsNote = is.hasTypeBeyond(was) && was.hasTypeBeyond(is) // one type has replaced another, and may name the same value differently
 	default:
 		l.After, l.Clue = "it lacks "+list(lost), nameOf(lost[0])
 	}
@@ -189,6 +195,10 @@ func (c *comparison) compareLookup(was, is *Step) {
 // A scoped is a claim of a handler in both revisions.
 type scoped struct{ was, is located }
 
+func (s scoped) isEdited() bool {
+	return !slices.Equal(s.was.step.Identity.Consts, s.is.step.Identity.Consts)
+}
+
 // claims returns the claims whose old key has a constant. It returns nil if no such constant has changed.
 func (ch *Change) claims() (claims []scoped) {
 	isScoped := func(s *Step) bool { return s.Handled && len(s.Identity.Consts) > 0 }
@@ -221,16 +231,16 @@ func (ch *Change) claims() (claims []scoped) {
 func sharedScopes(claims []scoped) (losses []Loss) {
 	for i, a := range claims {
 		for j, b := range claims {
-			isEdited := !slices.Equal(a.was.step.Identity.Consts, a.is.step.Identity.Consts)
-			if i == j || !isEdited || !a.was.isApartFrom(b.was) || !a.is.sharesScope(b.is) {
+			if i == j || !a.isEdited() || !a.was.isApartFrom(b.was) || !a.is.sharesScope(b.is) {
 				continue
 			}
+			// Handlers may give up their scopes together if they get different events, or a prefix now tells them apart.
+			mayDiffer := a.is.step.Topics == nil || b.is.step.Topics == nil || a.is.step.Identity.MayHaveText
 			losses = append(losses, Loss{
 				Rule: rulename.CheckThenAct, Subject: a.is.step.String(), Path: a.is.calls(), Related: a.is.step.Identity.Via,
 				Before: fmt.Sprintf("%s had a scope of its own", a.is.step), After: "another handler shares it",
 				Harm: "one of them skips each message", Clue: a.was.step.Identity.Consts[0],
-				// Handlers of different events need no scope at all.
-				IsNote: len(a.is.step.Identity.Consts) == 0 && (a.is.step.Topics == nil || b.is.step.Topics == nil),
+				IsNote: mayDiffer && b.isEdited(),
 			})
 			break
 		}

@@ -149,7 +149,10 @@ func (c *comparison) gainsOutbox() bool {
 func (c *comparison) swapped(s *Step, next Sequel) {
 	l := Loss{Before: fmt.Sprintf("%s followed %s", next.Name, s), After: "it comes first", Harm: harmLost, Related: []Call{next.At}}
 	rollsBack := slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role == commit && q.OnFailure == skipped })
+	marksAfterSuccess := slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Name == next.Name && q.OnFailure == skipped })
 	switch {
+	case next.Role == mark && s.IsRelayed && marksAfterSuccess: // the early write is a claim, which compareRelayFaults judges
+		return
 	case next.Role == mark && !s.Role.writes() && !rollsBack:
 		l.Rule = rulename.OutboxRelay
 	case next.Role == ack && !c.gainsOutbox():

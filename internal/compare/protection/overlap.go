@@ -6,8 +6,11 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -30,13 +33,33 @@ const (
 // overlapOf computes [Step.Overlap].
 func (x *extractor) overlapOf(o *occurrence) overlap {
 	path := o.path[x.unitOf(o.path):]
+	result := mayOverlap
 	switch {
 	case o.Handled && o.Role.isEffect():
-		return x.overlapInHandler(path)
+		result = x.overlapInHandler(path)
 	case !o.Role.writes() && o.Role.isEffect() && x.relaysInOrder(o.path):
-		return x.overlapOfItems(path, func(ir.Call) bool { return true })
+		result = x.overlapOfItems(path, func(ir.Call) bool { return true })
 	}
-	return mayOverlap
+	if result == atOnce && x.mayAdmitOne(o.path) {
+		return mayOverlap
+	}
+	return result
+}
+
+// mayAdmitOne reports whether a package of path limits its goroutines or unacknowledged messages to one:
+//
+//	ch.Qos(1, 0, false)
+func (x *extractor) mayAdmitOne(path []ir.Call) bool {
+	return slices.ContainsFunc(x.concurrencyLimits(), func(limit ir.Call) bool {
+		inPackage := func(c ir.Call) bool { return c.Func.Package == limit.Func.Package }
+		count := limit.Node.ArgumentLineage(ir.LineageRef{Index: ir.Btoi(limit.Node.Recv)})
+		return slices.ContainsFunc(path, inPackage) && x.values.At([]ir.Call{limit}, count) == ir.FromConst &&
+			slices.Equal(x.values.ConstsAt([]ir.Call{limit}, count), []string{"1"})
+	})
+}
+
+func (x *extractor) findConcurrencyLimits() []ir.Call {
+	return x.IR.Select(func(n *ir.Node) bool { return n.Static != "" && catalog.ConcurrencyLimits.Has(n.Static) })
 }
 
 // relaysInOrder reports whether path leads through a relay whose batch is sorted, and may have several rows of one key.
@@ -84,7 +107,7 @@ func (x *extractor) overlapOfItems(path []ir.Call, takesItems func(ir.Call) bool
 	switch {
 	case spawn < 0:
 		return inTurn
-	case x.maySplitByKey(path, spawn):
+	case x.maySplitByKey(path, spawn), x.mayTakeOnePerKey(path[:spawn+1]):
 		return mayOverlap
 	}
 	for _, c := range slices.Backward(path[:spawn+1]) {
@@ -127,6 +150,41 @@ func (x *extractor) maySplitByKey(path []ir.Call, spawn int) bool {
 		switch {
 		case receivesFirst && c.Node.InLoop && sharesChannel: // a pool
 		case receivesFirst, c.Node.InLoop && x.Outcomes.After(path[level:], outcome.Succeeds).MovesOn(c):
+			return true
+		}
+	}
+	return false
+}
+
+// mayTakeOnePerKey reports whether a function of path, or one that it calls first, keeps a set of the keys of its rows:
+//
+//	for _, row := range rows { if taken[row.Key] { continue }; taken[row.Key] = true; go send(row) }
+func (x *extractor) mayTakeOnePerKey(path []ir.Call) bool {
+	isKey := func(o valueflow.Origin) bool {
+		return o.IsStored && !heuristic.MessageTypeName.Matches(nameOf(o)) && !heuristic.DestinationName.Matches(nameOf(o))
+	}
+	keepsSet := func(path []ir.Call) bool {
+		f := last(path).Func
+		for b, block := range f.Blocks {
+			if block.If == nil || block.If.LookupKey == nil || len(block.Loops) == 0 {
+				continue
+			}
+			adds := func(other ir.Block) bool {
+				return other.Appends && slices.Contains(other.Loops, cfg.InnermostLoop(f, b))
+			}
+			if slices.ContainsFunc(f.Blocks, adds) && slices.ContainsFunc(x.keyAt(path, block.If.LookupKey).Fields, isKey) {
+				return true
+			}
+		}
+		return false
+	}
+	for level, c := range path {
+		filters := func(n *ir.Node) bool {
+			return cfg.GraphOf(c.Func).Before(n, c.Node) && slices.ContainsFunc(x.guards.Callees(c.Func, n), func(g *ir.Func) bool {
+				return keepsSet(slices.Concat(path[:level], []ir.Call{{Func: c.Func, Node: n}, {Func: g}}))
+			})
+		}
+		if keepsSet(path[:level+1]) || c.Func.Any(filters) {
 			return true
 		}
 	}

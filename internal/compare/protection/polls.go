@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -57,8 +56,8 @@ func (b *builder) setRelayFacts(o *occurrence) {
 		if o.effect == nil || !r.SendsMessages() {
 			continue
 		}
-		if slices.ContainsFunc(r.Reads, isOwn) && o.Poll == nil {
-			o.Poll = b.pollOf(o)
+		if i := slices.IndexFunc(r.Reads, isOwn); i >= 0 && o.Poll == nil {
+			o.Poll = b.pollOf(o, r.Reads[i])
 		}
 		if i := slices.IndexFunc(r.Marks(), isOwn); i >= 0 {
 			m := r.Marks()[i]
@@ -68,7 +67,7 @@ func (b *builder) setRelayFacts(o *occurrence) {
 	}
 }
 
-func (x *extractor) pollOf(o *occurrence) *Poll {
+func (x *extractor) pollOf(o *occurrence, read recovery.Statement) *Poll {
 	p := &Poll{Order: orderOf(o.effect), Columns: sorted(o.comparedColumns())}
 	sorts := func(f *ir.Func) bool {
 		return f.Any(func(n *ir.Node) bool { return catalog.SortFuncs.Has(ir.WithoutTypeArgs(n.Static)) })
@@ -82,7 +81,7 @@ func (x *extractor) pollOf(o *occurrence) *Poll {
 	p.Sequence = x.sequenceOf(o, p.Order)
 	for _, k := range store.FilterOf(o.effect).Comparisons {
 		failsOnColumn := func(other store.Comparison) sqltext.Match { return matchIf(other.Name != k.Name) }
-		if kind, ok := x.restrictionOf(o, k); ok && store.Passes(o.effect, failsOnColumn) == sqltext.Fails {
+		if kind, ok := x.restrictionOf(o, read, k); ok && store.Passes(o.effect, failsOnColumn) == sqltext.Fails {
 			p.Restrictions = append(p.Restrictions, Restriction{k.Name, kind})
 		}
 	}
@@ -156,11 +155,13 @@ func isLowerBound(c sqltext.Column) bool {
 }
 
 // restrictionOf returns the way in which the comparison k of the poll o may leave a row behind, if there is one.
-func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrictionKind, ok bool) {
+func (x *extractor) restrictionOf(o *occurrence, read recovery.Statement, k store.Comparison) (_ restrictionKind, ok bool) {
 	consts := x.constantsOf(o, k)
 	isInitial := func(c string) bool { return c == "false" || c == "0" }
 	switch d := directionOf(k.Op); {
-	case isLowerBound(k.Column) && (slices.ContainsFunc(o.path, isInBusyLoop) || k.From == sqltext.FromParam && loopsAround(o.path) > 1):
+	case isLowerBound(k.Column) && x.values.At(o.data, k.Value).Has(ir.FromStored) && !x.Recovery.IsCursor(read, k.Value):
+		return pages, true
+	case isLowerBound(k.Column) && k.From == sqltext.FromParam && loopsAround(o.path) > 1: // the outer loop may reset it
 		return pages, true
 	case isLowerBound(k.Column):
 		return cursor, true
@@ -174,7 +175,7 @@ func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrict
 	return subset, k.From == sqltext.FromParam || k.From == sqltext.FromLiteral
 }
 
-// loopsAround counts the loops that repeat the last call of path. In an inner one, a cursor may start anew.
+// loopsAround counts the loops that repeat the last call of path.
 func loopsAround(path []ir.Call) (count int) {
 	for _, c := range path {
 		if block := c.Func.BlockOf(c.Node); block >= 0 {
@@ -182,13 +183,4 @@ func loopsAround(path []ir.Call) (count int) {
 		}
 	}
 	return count
-}
-
-// isInBusyLoop reports whether the innermost loop around c goes on without waiting, as one over the pages of a query does.
-func isInBusyLoop(c ir.Call) bool {
-	f := c.Func
-	head := cfg.InnermostLoop(f, f.BlockOf(c.Node))
-	return c.Node.InLoop && !c.Node.StartsGoroutine() && !f.Any(func(n *ir.Node) bool {
-		return (n.WaitsOnTimer || n.MayWait()) && cfg.InLoop(f, f.BlockOf(n), head)
-	})
 }
