@@ -350,8 +350,25 @@ func isSetToNil(m *edit.Module, v *types.Var) bool {
 // afterSetup returns a meeting in each main function, after the last statement that sets the publisher,
 // a global variable which the publish uses, or one that has the type of the pool.
 func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meetings []meeting) {
-	var pool *types.Var
-	used := map[*types.Var]bool{}
+	used, pool := rt.globalsUsed()
+	for _, p := range programs {
+		main := rt.mainOf(p)
+		if main == nil {
+			return nil
+		}
+		m, ok := rt.firstMeeting(main, stmtsAfterSetup(main, used), db, pool)
+		if !ok {
+			return nil
+		}
+		meetings = append(meetings, m)
+	}
+	return meetings
+}
+
+// globalsUsed returns what main must set before the relay starts. One of them is the pool, if the
+// function that publishes names a global one.
+func (rt *route) globalsUsed() (used map[*types.Var]bool, pool *types.Var) {
+	used = map[*types.Var]bool{}
 	for _, v := range facts.GlobalsOf(rt.File, rt.Call) {
 		used[v] = true
 	}
@@ -365,43 +382,52 @@ func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meeting
 			pool, used[v] = v, true
 		}
 	}
+	return used, pool
+}
+
+// stmtsAfterSetup returns the statements of main that follow the last one to set a variable in used.
+// It returns none if a relay that starts there may come too late.
+func stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []ast.Stmt {
 	cleared := maps.Clone(used)
-	maps.DeleteFunc(cleared, func(v *types.Var, _ bool) bool { return !isSetToNil(rt.Module, v) })
-	for _, p := range programs {
-		main := rt.mainOf(p)
-		if main == nil {
-			return nil
-		}
-		list, ready, isSet := main.Node.(*ast.FuncDecl).Body.List, 0, false
-		for i, stmt := range list {
-			isDefer := edit.Is[*ast.DeferStmt](stmt)
-			if facts.SetsAny(main.File, stmt, used) && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
-				return nil // the relay would start only after the work
-			}
-			if isSet && !isDefer && facts.SetsAny(main.File, stmt, cleared) {
-				return nil // it may be the shutdown, after which the relay would start
-			}
-			sets := !isDefer && facts.SetsAny(main.File, stmt, used)
-			if isSet = isSet || sets; sets || i == ready && followsSetup(main, stmt) {
+	maps.DeleteFunc(cleared, func(v *types.Var, _ bool) bool { return !isSetToNil(main.Module, v) })
+	list, ready, hasSetup := main.Node.(*ast.FuncDecl).Body.List, 0, false
+	for i, stmt := range list {
+		sets := facts.SetsAny(main.File, stmt, used)
+		switch {
+		case sets && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes):
+			return nil // it sets up and also does the work, so the relay would start only after that
+		case !sets, edit.Is[*ast.DeferStmt](stmt): // no setup, since a deferred call runs when main ends
+			if i == ready && followsSetup(main, stmt) {
 				ready = i + 1
 			}
+		case hasSetup && facts.SetsAny(main.File, stmt, cleared):
+			return nil // it may be the shutdown, as in app.bus = nil, after which the relay would start
+		default: // setup, as in app.bus = bus
+			ready, hasSetup = i+1, true
 		}
-		i := slices.IndexFunc(list[ready:], func(stmt ast.Stmt) bool {
-			m, ok := rt.meetingAt(main.Enclosing(stmt), db)
-			return ok && !m.precedesPool() || !ok && pool != nil
-		})
-		if i < 0 {
-			return nil
-		}
-		for ready+i+1 < len(list) && followsSetup(main, list[ready+i]) { // of the pool
-			i++
-		}
-		m, ok := rt.meetingAt(main.Enclosing(list[ready+i]), db)
-		if !ok {
-			m.pool, m.isSamePool = strings.TrimPrefix(pool.Pkg().Name()+"."+pool.Name(), "main."), true
-			m.global = pool
-		}
-		meetings = append(meetings, m)
 	}
-	return meetings
+	return list[ready:]
+}
+
+// firstMeeting returns the meeting before the first of the statements of main that has a pool.
+// global, which may be nil, serves if main has none at hand.
+func (rt *route) firstMeeting(main *edit.Func, list []ast.Stmt, db origin.Origin, global *types.Var) (meeting, bool) {
+	i := slices.IndexFunc(list, func(stmt ast.Stmt) bool {
+		if m, isAtHand := rt.meetingAt(main.Enclosing(stmt), db); isAtHand {
+			return !m.precedesPool() // the relay would be given nil
+		}
+		return global != nil
+	})
+	if i < 0 {
+		return meeting{}, false
+	}
+	for i+1 < len(list) && followsSetup(main, list[i]) { // of the pool
+		i++
+	}
+	m, isAtHand := rt.meetingAt(main.Enclosing(list[i]), db)
+	if !isAtHand {
+		m.pool, m.isSamePool = strings.TrimPrefix(global.Pkg().Name()+"."+global.Name(), "main."), true
+		m.global = global
+	}
+	return m, true
 }
