@@ -83,10 +83,16 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 			assumptions = append(assumptions, m.pool+" in "+filepath.Base(m.Name)+" is the database of the transaction")
 		}
 		running := m.rest()
-		if m.publisher != nil && !edit.Plain(m.publisher) { // the first statement builds it
+		if m.buildsPublisher() {
 			running = running[1:]
 		}
-		if err := cmp.Or(rt.checkState(m.File, running), rt.nameProgram(change, p), rt.startAt(change, m)); err != nil {
+		if err := rt.checkState(m.File, running); err != nil {
+			return nil, err
+		}
+		if m, err = rt.afterConnect(m); err != nil {
+			return nil, err
+		}
+		if err := cmp.Or(rt.nameProgram(change, p), rt.startAt(change, m)); err != nil {
 			return nil, err
 		}
 	}
@@ -151,6 +157,9 @@ func (m meeting) rest() []ast.Stmt {
 	list, i := m.Enclosing(m.stmt).Block()
 	return list[i:]
 }
+
+// buildsPublisher reports whether the statement of m makes the publisher, as in New(db, NewBus()).
+func (m meeting) buildsPublisher() bool { return m.publisher != nil && !edit.Plain(m.publisher) }
 
 // mainOf returns the main function of a program, or nil if it is empty or cannot be edited.
 func (rt *route) mainOf(p *edit.Package) *edit.Func {
@@ -331,9 +340,9 @@ func (rt *route) meetingAt(s *edit.Site, db origin.Origin) (meeting, bool) {
 }
 
 // followsSetup reports whether stmt belongs to the statement before it, as a check of its error or a deferred cleanup does.
-func followsSetup(main *edit.Func, stmt ast.Stmt) bool {
+func followsSetup(f *edit.File, stmt ast.Stmt) bool {
 	check, isIf := stmt.(*ast.IfStmt)
-	return isIf && main.MentionsError(check.Cond) || edit.Is[*ast.DeferStmt](stmt)
+	return isIf && f.MentionsError(check.Cond) || edit.Is[*ast.DeferStmt](stmt)
 }
 
 // precedesPool reports whether the pool of m is a field that is set only later, as by app.db = db.
@@ -397,7 +406,7 @@ func stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []ast.Stmt {
 		case sets && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes):
 			return nil // it sets up and also does the work, so the relay would start only after that
 		case !sets, edit.Is[*ast.DeferStmt](stmt): // no setup, since a deferred call runs when main ends
-			if i == ready && followsSetup(main, stmt) {
+			if i == ready && followsSetup(main.File, stmt) {
 				ready = i + 1
 			}
 		case hasSetup && facts.SetsAny(main.File, stmt, cleared):
@@ -421,7 +430,7 @@ func (rt *route) firstMeeting(main *edit.Func, list []ast.Stmt, db origin.Origin
 	if i < 0 {
 		return meeting{}, false
 	}
-	for i+1 < len(list) && followsSetup(main, list[i]) { // of the pool
+	for i+1 < len(list) && followsSetup(main.File, list[i]) { // of the pool
 		i++
 	}
 	m, isAtHand := rt.meetingAt(main.Enclosing(list[i]), db)

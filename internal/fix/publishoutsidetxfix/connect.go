@@ -1,0 +1,91 @@
+package publishoutsidetxfix
+
+import (
+	"errors"
+	"go/ast"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+)
+
+// This file delays the start of a relay until its publisher is connected. Rows may be waiting
+// when the program starts, and the relay would send them through a connection that is still nil.
+
+// afterConnect returns m, or a later meeting in its block if a statement there connects the publisher.
+// It fails if the publisher may be connected at a time that the fix cannot see.
+func (rt *route) afterConnect(m meeting) (meeting, error) {
+	rest, ready := m.rest(), 0
+	for _, conn := range facts.ConnectionsOf(rt.Site, rt.globalPublisher()) {
+		n, ok := m.stmtsToConnect(conn)
+		if !ok {
+			return m, errors.New("a relay must start after " + conn.Name() + " is set, and the fix found no statement after which that is certain")
+		}
+		ready = max(ready, n)
+	}
+	if ready == 0 {
+		return m, nil
+	}
+	for ready < len(rest) && followsSetup(m.File, rest[ready]) {
+		ready++
+	}
+	if ready == len(rest) || !m.canMoveTo(rest[ready]) {
+		return m, errors.New("a relay must start after the publisher is connected, where the fix cannot give it the pool and the publisher")
+	}
+	m.Site, m.stmt = m.Enclosing(rest[ready]), rest[ready]
+	return m, nil
+}
+
+// globalPublisher returns the publisher if the relay names it, or else nil.
+func (rt *route) globalPublisher() ast.Expr {
+	if rt.isGlobal {
+		return rt.publisher
+	}
+	return nil
+}
+
+// stmtsToConnect returns how many statements from m on must run before conn is open.
+// It reports false if that is not evident.
+func (m meeting) stmtsToConnect(conn *facts.Connection) (n int, ok bool) {
+	before, after := m.surroundings()
+	isOpen := conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(n ast.Node) bool { return conn.IsOpenedBy(m.File, n) })
+	rest, hasPublished := m.rest(), false
+	for i, stmt := range rest {
+		hasPublished = hasPublished || facts.EffectsOf(m.Package, stmt).Any(facts.Publishes)
+		switch {
+		case isOpen && hasPublished: // the work has begun, so what follows can only reconnect
+			return n, true
+		case conn.IsOpenedBy(m.File, stmt) && conn.IsOnlySetup(m.File, stmt): // bus.Connect()
+			n, isOpen = i+1, true
+		case !isOpen && conn.MayBeOpenedBy(m.File, stmt): // go bus.Connect(), or a call that connects and then serves
+			return 0, false
+		}
+	}
+	// A goroutine that was started earlier may still be connecting, and the relay cannot leave its block.
+	return n, isOpen || !slices.ContainsFunc(slices.Concat(before, after), func(n ast.Node) bool { return conn.MayBeOpenedBy(m.File, n) })
+}
+
+// surroundings returns the code of m's function that runs before a relay starts at m, and that which follows m's block.
+func (m meeting) surroundings() (before, after []ast.Node) {
+	if m.buildsPublisher() {
+		before = append(before, m.publisher)
+	}
+	rest := edit.SpanOf(m.rest())
+	for _, outer := range m.Enclosing(m.stmt).Around[1:] {
+		for _, stmt := range edit.Statements(outer) {
+			if stmt.End() <= rest.Pos() {
+				before = append(before, stmt)
+			} else if stmt.Pos() >= rest.End() {
+				after = append(after, stmt)
+			}
+		}
+	}
+	return before, after
+}
+
+// canMoveTo reports whether the pool and the publisher of m have the same names at a later statement.
+func (m meeting) canMoveTo(stmt ast.Stmt) bool {
+	pool, _, _ := strings.Cut(m.pool, ".")
+	return m.Object(pool, stmt.Pos()) == m.Object(pool, m.stmt.Pos()) && (m.publisher == nil || m.Sees(m.publisher, stmt.Pos()))
+}
