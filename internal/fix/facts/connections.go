@@ -17,7 +17,7 @@ import (
 
 // This file finds the code that connects a publisher.
 
-// A Connection is a field or global through which a publisher sends, and which a statement of the
+// A Connection is a variable or field through which a publisher sends, and which a statement of the
 // module opens by assigning to it. The instances of a field are not told apart.
 type Connection struct {
 	*types.Var
@@ -26,14 +26,9 @@ type Connection struct {
 	targets map[ast.Expr]bool
 }
 
-// ConnectionsOf returns the connections of the publisher of s, and those that hold global, which may be nil.
-func ConnectionsOf(s *edit.Site, global ast.Expr) (list []*Connection) {
-	var vars []*types.Var
-	if global != nil {
-		for _, v := range s.VarsIn(global) {
-			vars = append(vars, v)
-		}
-	}
+// ConnectionsOf returns the connections of the publisher of s, where holders, the variables that hold it, count too.
+func ConnectionsOf(s *edit.Site, holders []*types.Var) (list []*Connection) {
+	vars := slices.Clone(holders)
 	for _, fn := range PublisherCode(s) {
 		for x := range edit.All[ast.Expr](fn.Node) {
 			v := fn.VarOf(x)
@@ -78,7 +73,9 @@ func (c *Connection) IsOpenBeforeMain() bool {
 		if fn == nil {
 			return true // it is part of a declaration
 		}
-		if parent := fn.Enclosing(value.Expr).Around[1]; edit.Is[*ast.KeyValueExpr](parent) || edit.Is[*ast.CompositeLit](parent) {
+		parent := fn.Enclosing(value.Expr).Around[1]
+		isInLiteral := edit.Is[*ast.KeyValueExpr](parent) || edit.Is[*ast.CompositeLit](parent)
+		if isInLiteral && len(origin.OmittedIn(c.module, c.Var)) == 0 { // or else it may be that of another instance
 			return true
 		}
 	}
@@ -150,7 +147,7 @@ func (c *Connection) mayServe(f *edit.File, n ast.Node) bool {
 			return edit.TypeName(f.Info.TypeOf(n.Fun)) != "context.CancelFunc"
 		case fn.Pkg() == nil, f.Module.Declares(fn): // err.Error(), or a function whose body decides
 			return false
-		case fn.Pkg().Path() == "sync": // it takes a lock, unless it waits for goroutines
+		case fn.Pkg().Path() == "os", fn.Pkg().Path() == "sync": // it reads a setting or takes a lock, unless it waits for other work
 			return fn.Name() == "Wait"
 		}
 		return !c.isOfClient(fn) // as opposed to ListenAndServe

@@ -3,6 +3,7 @@ package publishoutsidetxfix
 import (
 	"errors"
 	"go/ast"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -17,7 +18,7 @@ import (
 // It fails if the publisher may be connected at a time that the fix cannot see.
 func (rt *route) afterConnect(m meeting) (meeting, error) {
 	rest, ready := m.rest(), 0
-	for _, conn := range facts.ConnectionsOf(rt.Site, rt.globalPublisher()) {
+	for _, conn := range facts.ConnectionsOf(rt.Site, rt.holders(m)) {
 		n, ok := m.stmtsToConnect(conn)
 		if !ok {
 			return m, errors.New("a relay must start after " + conn.Name() + " is set, and the fix found no statement after which that is certain")
@@ -37,19 +38,28 @@ func (rt *route) afterConnect(m meeting) (meeting, error) {
 	return m, nil
 }
 
-// globalPublisher returns the publisher if the relay names it, or else nil.
-func (rt *route) globalPublisher() ast.Expr {
+// holders returns the variables and fields by which a relay that starts at m names its publisher.
+func (rt *route) holders(m meeting) (vars []*types.Var) {
+	p, publisher := m.Package, m.publisher
 	if rt.isGlobal {
-		return rt.publisher
+		p, publisher = rt.Package, rt.publisher
 	}
-	return nil
+	if publisher != nil && !m.buildsPublisher() {
+		for _, v := range p.VarsIn(publisher) {
+			vars = append(vars, v)
+		}
+	}
+	return vars
 }
 
 // stmtsToConnect returns how many statements from m on must run before conn is open.
 // It reports false if that is not evident.
 func (m meeting) stmtsToConnect(conn *facts.Connection) (n int, ok bool) {
+	if m.buildsPublisher() && conn.IsOpenedBy(m.File, m.publisher) { // the relay starts once that is built
+		return 0, true
+	}
 	before, after := m.surroundings()
-	isOpen := conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(n ast.Node) bool { return conn.IsOpenedBy(m.File, n) })
+	isOpen := conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(stmt ast.Stmt) bool { return conn.IsOpenedBy(m.File, stmt) })
 	rest, hasPublished := m.rest(), false
 	for i, stmt := range rest {
 		hasPublished = hasPublished || facts.EffectsOf(m.Package, stmt).Any(facts.Publishes)
@@ -63,14 +73,11 @@ func (m meeting) stmtsToConnect(conn *facts.Connection) (n int, ok bool) {
 		}
 	}
 	// A goroutine that was started earlier may still be connecting, and the relay cannot leave its block.
-	return n, isOpen || !slices.ContainsFunc(slices.Concat(before, after), func(n ast.Node) bool { return conn.MayBeOpenedBy(m.File, n) })
+	return n, isOpen || !slices.ContainsFunc(slices.Concat(before, after), func(stmt ast.Stmt) bool { return conn.MayBeOpenedBy(m.File, stmt) })
 }
 
-// surroundings returns the code of m's function that runs before a relay starts at m, and that which follows m's block.
-func (m meeting) surroundings() (before, after []ast.Node) {
-	if m.buildsPublisher() {
-		before = append(before, m.publisher)
-	}
+// surroundings returns the statements of m's function that precede m, and those that follow its block.
+func (m meeting) surroundings() (before, after []ast.Stmt) {
 	rest := edit.SpanOf(m.rest())
 	for _, outer := range m.Enclosing(m.stmt).Around[1:] {
 		for _, stmt := range edit.Statements(outer) {
