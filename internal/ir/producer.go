@@ -19,6 +19,8 @@ type Client struct {
 	Incomplete bool
 	// Local reports whether the function neither stores nor returns the client.
 	Local bool
+	// IsCopy reports whether the literal takes an option from a field of another client of its type.
+	IsCopy bool
 }
 
 // A ClientOption is a setting of a Client and the place where it is made. Its value is

@@ -51,9 +51,11 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 		if !isLiteral(x) {
 			return
 		}
-		if r.members(b.tracer.Contents(defs.InAnyCall(x))); len(c.Options) == 0 {
+		contents := b.tracer.Contents(defs.InAnyCall(x))
+		if r.members(contents); len(c.Options) == 0 {
 			return // a placeholder, or configured elsewhere
 		}
+		c.IsCopy = slices.ContainsFunc(contents.Members, func(m defs.Member) bool { return readsFieldOf(m.Value.SSA, creator) })
 	case *ssa.FieldAddr:
 		if isLiteral(x.X) || len(ssax.StoredValues(x)) == 0 || isConstructed(x.X, creator.Pkg()) {
 			return
@@ -85,6 +87,16 @@ func pointeeName(v ssa.Value) types.Object {
 		return n.Obj()
 	}
 	return nil
+}
+
+// readsFieldOf reports whether v is loaded from a field of a value of the named type.
+func readsFieldOf(v ssa.Value, name types.Object) bool {
+	load, ok := v.(*ssa.UnOp)
+	if !ok {
+		return false
+	}
+	field, ok := load.X.(*ssa.FieldAddr)
+	return ok && pointeeName(field.X) == name
 }
 
 // isLiteral reports whether v is a variable that is only built field by field.

@@ -181,6 +181,20 @@ func (s Setting) String() string {
 	return s.Client.Text + " with " + s.Name + "=" + s.Value
 }
 
+// MayBeReplaced reports whether the binary of s makes a copy of such a client that does not take s over:
+//
+//	&kafka.Writer{Addr: w.Addr, RequiredAcks: kafka.RequireAll}
+func (ix *Index) MayBeReplaced(s Setting) bool {
+	funcs := ix.prog.IR.Funcs
+	return slices.ContainsFunc(ix.Clients, func(c *ir.Client) bool {
+		if !c.IsCopy || c == s.Client || c.Name != s.Client.Name {
+			return false
+		}
+		own := option(c, s.Name)
+		return (own == nil || own.Value != "?") && ix.sameBinary(funcs[s.Client.Func], funcs[c.Func])
+	})
+}
+
 func option(c *ir.Client, name string) *ir.ClientOption {
 	if i := slices.IndexFunc(c.Options, func(o ir.ClientOption) bool { return o.Name == name }); i >= 0 {
 		return &c.Options[i]
