@@ -3,10 +3,9 @@ package plan
 import (
 	"cmp"
 	"go/ast"
-	"go/token"
+	"go/constant"
 	"go/types"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/example"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -68,7 +68,7 @@ func outboxOf(pkg *edit.Package) (kind example.Outbox, driver string) {
 			return example.GeneratedOutbox, driver
 		case driver != "":
 			return example.OutboxOfCalls, driver
-		case isOutboxForMongo(pkg.Module.PackageOf(filepath.Join(dir, "outbox.go"))):
+		case target.HasMongoOutbox():
 			return example.GeneratedOutbox, ""
 		}
 	}
@@ -76,15 +76,6 @@ func outboxOf(pkg *edit.Package) (kind example.Outbox, driver string) {
 		return example.OwnOutbox, ""
 	}
 	return example.NoOutbox, ""
-}
-
-// isOutboxForMongo reports whether p, which may be nil, has the API of the generated outbox for MongoDB.
-func isOutboxForMongo(p *edit.Package) bool {
-	if p == nil || p.Types.Scope().Lookup("Outbox") == nil || !importsOf([]*types.Package{p.Types})("go.mongodb.org/") {
-		return false
-	}
-	methods := types.NewMethodSet(types.NewPointer(p.Types.Scope().Lookup("Outbox").Type()))
-	return methods.Lookup(p.Types, "Commit") != nil && methods.Lookup(p.Types, "Drain") != nil
 }
 
 // otherDatabases holds the drivers of the databases that have no examples, by name.
@@ -157,19 +148,20 @@ func importsOf(packages []*types.Package) func(prefix string) bool {
 	}
 }
 
-var placeholder = regexp.MustCompile(`(?is)\b(?:where|values|set)\b.*?[\s(=,<>](\$1|\?)`)
-
 // placeholdersIn reports which kinds of placeholder the statements in a file of p have.
 func placeholdersIn(p *edit.Package, file string) (numbered, questionMarks bool) {
 	i := slices.IndexFunc(p.Files, func(f *ast.File) bool { return p.Fset.File(f.FileStart).Name() == file })
 	if i < 0 {
 		return false, false
 	}
-	for n := range ast.Preorder(p.Files[i]) {
-		if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-			if m := placeholder.FindStringSubmatch(lit.Value); m != nil {
-				numbered, questionMarks = numbered || m[1] != "?", questionMarks || m[1] == "?"
-			}
+	for x := range edit.All[ast.Expr](p.Files[i]) {
+		value := p.Info.Types[x].Value
+		if value == nil || value.Kind() != constant.String {
+			continue
+		}
+		text := constant.StringVal(value)
+		if sign, _ := sqltext.Placeholders(text); sign != "" && sqltext.ParseText(text)[0].Verb != sqltext.VerbUnknown {
+			numbered, questionMarks = numbered || sign == "$", questionMarks || sign == "?"
 		}
 	}
 	return numbered, questionMarks

@@ -28,6 +28,11 @@ var mongoSignature = signature{"mongo": {mongo1 + "/mongo", mongo1}, "mongo2": {
 // generatedCollection matches the line of a generated outbox that names its collection.
 var generatedCollection = regexp.MustCompile(`messages := db\.Collection\("(\w+)", options\.Collection\(\)`)
 
+// HasMongoOutbox reports whether t holds a generated outbox for MongoDB.
+func (t Target) HasMongoOutbox() bool {
+	return generatedCollection.MatchString(readText(filepath.Join(t.Dir, "outbox.go")))
+}
+
 // NewMongoPlan is like [NewPlan] if the flags or the module call for MongoDB. Otherwise it returns
 // nil and no error. wire reports whether the outbox should be wired.
 func NewMongoPlan(o Options, wire bool) (*Plan, error) {
