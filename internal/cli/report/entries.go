@@ -42,9 +42,8 @@ func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
 // writeEachFinding prints a whole entry for every finding.
 func (t textWriter) writeEachFinding(w io.Writer, groups [][]deliverylint.Finding) {
 	src := newSource(t.opts.ReadFile)
-	previews := 0
+	previews, printed := 0, printedAdvice{}
 	for _, group := range groups {
-		printed := printedAdvice{}
 		for i := range group {
 			e := t.newEntry(&group[i])
 			e.printed = printed

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"go/token"
 	"slices"
 	"strings"
 
@@ -50,7 +51,7 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed printedAdvice) []
 		return nil
 	}
 	lines := []string{"    In this code:"}
-	for _, step := range printed.withoutRepeats(f) {
+	for _, step := range t.withoutRepeats(f, printed) {
 		lines = append(lines, t.partLines(step)...)
 	}
 	for _, caution := range f.Plan.Cautions {
@@ -62,40 +63,66 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed printedAdvice) []
 	return lines
 }
 
-// printedAdvice holds the requirements and the examples that have been printed for each group.
-type printedAdvice map[advice]bool
+// printedAdvice maps the requirements and the examples that have been printed to their findings.
+type printedAdvice map[advice]*deliverylint.Finding
 
-type advice struct{ group, text string }
-
-// isRepeat reports whether steps have been printed for the group of f, and notes that they now are.
-func (p printedAdvice) isRepeat(f *deliverylint.Finding, steps []deliverylint.PlanStep) bool {
-	key := advice{f.Group.ID, fmt.Sprint(steps)}
-	if p == nil || key.group == "" || len(steps) == 0 {
-		return false
-	}
-	seen := p[key]
-	p[key] = true
-	return seen
+// An advice is a part of a plan, as printed for a group or else for a place.
+type advice struct {
+	group string
+	place token.Position
+	text  string
 }
 
-// withoutRepeats returns the steps of the plan of f. Requirements and an example that an earlier
-// finding of its group has shown are replaced by a reference, so that its places and its check remain.
-func (p printedAdvice) withoutRepeats(f *deliverylint.Finding) []deliverylint.PlanStep {
+// earlier returns the finding for which steps have been printed, if that has the group of f or one of
+// its places, as when two handlers share a write. Otherwise it returns nil, and notes that f prints them.
+func (p printedAdvice) earlier(f *deliverylint.Finding, places, steps []deliverylint.PlanStep) *deliverylint.Finding {
+	if p == nil || len(steps) == 0 {
+		return nil
+	}
+	text := fmt.Sprint(steps)
+	keys := slicex.Map(places, func(s deliverylint.PlanStep) advice { return advice{place: s.Pos, text: text} })
+	if f.Group.ID != "" {
+		keys = slices.Insert(keys, 0, advice{group: f.Group.ID, text: text})
+	}
+	for _, key := range keys {
+		if first := p[key]; first != nil {
+			return first
+		}
+	}
+	for _, key := range keys {
+		p[key] = f
+	}
+	return nil
+}
+
+// withoutRepeats returns the steps of the plan of f. Requirements and an example that a related
+// finding has shown are replaced by a reference, so that its places and its check remain.
+func (t textWriter) withoutRepeats(f *deliverylint.Finding, printed printedAdvice) []deliverylint.PlanStep {
 	steps := f.Plan.Steps
 	first, last := slices.IndexFunc(steps, func(s deliverylint.PlanStep) bool { return !s.Pos.IsValid() }), len(steps)-1
 	if first < 0 || first == last {
 		return steps
 	}
 	places, requirements, example, check := steps[:first], steps[first:first+1], steps[first+1:last], steps[last:]
-	say := func(text string) []deliverylint.PlanStep { return []deliverylint.PlanStep{{Text: text}} }
-	hasCode := slices.ContainsFunc(example, func(s deliverylint.PlanStep) bool { return s.Code != "" })
-	switch sameRequirements, sameExample := p.isRepeat(f, requirements), hasCode && p.isRepeat(f, example); {
-	case sameRequirements && sameExample:
-		requirements, example = say("The requirements and the example are as above."), nil
-	case sameRequirements:
-		requirements = say("The requirements are as above.")
-	case sameExample:
-		example = say("The example is as above.")
+	refer := func(subject string, to *deliverylint.Finding) []deliverylint.PlanStep {
+		if f.Group.ID != "" && to.Group.ID == f.Group.ID {
+			return []deliverylint.PlanStep{{Text: subject + " as above."}}
+		}
+		return []deliverylint.PlanStep{{Text: subject + " as for " + t.line(to.Pos) + " above."}} // other plans may lie between
+	}
+	var withExample *deliverylint.Finding
+	if slices.ContainsFunc(example, func(s deliverylint.PlanStep) bool { return s.Code != "" }) {
+		withExample = printed.earlier(f, places, example)
+	}
+	withRequirements := printed.earlier(f, places, requirements)
+	if withRequirements != nil && withRequirements == withExample {
+		return slices.Concat(places, refer("The requirements and the example are", withExample), check)
+	}
+	if withRequirements != nil {
+		requirements = refer("The requirements are", withRequirements)
+	}
+	if withExample != nil {
+		example = refer("The example is", withExample)
 	}
 	return slices.Concat(places, requirements, example, check)
 }
