@@ -119,16 +119,22 @@ type traversal func(f *edit.File, root ast.Node) iter.Seq[ast.Node]
 func mentioned(_ *edit.File, root ast.Node) iter.Seq[ast.Node] { return edit.All[ast.Node](root) }
 
 // awaited yields the nodes of root that run before it ends. It leaves out goroutines and the
-// functions that are only passed on, as in group.Go(bus.Connect).
+// functions that are only passed on, as in group.Go(bus.Connect), unless [awaitsCallbacks] holds.
 func awaited(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
 	return func(yield func(ast.Node) bool) {
 		more, isCalled := !edit.Is[*ast.DeferStmt](root), map[ast.Node]bool{}
 		ast.Inspect(root, func(n ast.Node) bool {
 			switch n := n.(type) {
-			case nil, *ast.GoStmt, *ast.FuncLit:
+			case nil, *ast.GoStmt:
 				return false
+			case *ast.FuncLit:
+				return isCalled[n]
 			case *ast.CallExpr:
 				isCalled[n.Fun] = true
+				for _, arg := range n.Args {
+					_, isFunc := f.Info.TypeOf(arg).(*types.Signature)
+					isCalled[arg] = isFunc && awaitsCallbacks(f, n)
+				}
 			case *ast.SelectorExpr:
 				isCalled[n.Sel] = isCalled[n]
 			case *ast.Ident:
@@ -140,6 +146,22 @@ func awaited(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
 			return more
 		})
 	}
+}
+
+// awaitsCallbacks reports whether call runs the functions that it is given before it returns, as once.Do
+// does, or a helper for retries that calls its parameter and has no goroutine.
+func awaitsCallbacks(f *edit.File, call *ast.CallExpr) bool {
+	helper := StaticCallee(f.Package, call)
+	if helper == nil {
+		return f.Is(call, "sync", "Once", "Do")
+	}
+	callsParam := func(inner *ast.CallExpr) bool {
+		v := helper.VarOf(inner.Fun)
+		return v != nil && v.Kind() == types.ParamVar
+	}
+	body := helper.Node.(*ast.FuncDecl).Body
+	return body != nil && slices.ContainsFunc(slices.Collect(edit.Own[*ast.CallExpr](body)), callsParam) &&
+		len(slices.Collect(edit.All[*ast.GoStmt](body))) == 0
 }
 
 // reach yields the nodes of root and of the functions that those name.

@@ -9,22 +9,39 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file tells the statements that set a program up from those that may last as long as it runs.
 
 // IsOnlySetup reports whether root is known to end without doing the program's work.
-func (c *Connection) IsOnlySetup(f *edit.File, root ast.Node) bool {
+// It may call the library of client, which is the type of what it sets up.
+func IsOnlySetup(f *edit.File, root ast.Node, client types.Type) bool {
 	for file, n := range reach(f, root, awaited) {
-		if c.mayServe(file, n) {
+		if mayServe(file, n, client) {
 			return false
 		}
 	}
 	return !EffectsOf(f.Package, root).Any(Publishes)
 }
 
+// Serves reports whether stmt is known to run a server, or itself waits for a channel, as for a signal.
+func Serves(f *edit.File, stmt ast.Stmt) bool {
+	if wait, ok := stmt.(*ast.ExprStmt); ok && edit.Is[*ast.UnaryExpr](wait.X) || edit.Is[*ast.SelectStmt](stmt) {
+		return true
+	}
+	for file, n := range reach(f, stmt, awaited) {
+		if call, ok := n.(*ast.CallExpr); ok {
+			if fn := typeutil.StaticCallee(file.Info, call); fn != nil && catalog.Servers.Has(fn.FullName()) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // mayServe reports whether n itself may last as long as the program.
-func (c *Connection) mayServe(f *edit.File, n ast.Node) bool {
+func mayServe(f *edit.File, n ast.Node, client types.Type) bool {
 	switch n := n.(type) {
 	case *ast.SelectStmt:
 		return true
@@ -46,7 +63,7 @@ func (c *Connection) mayServe(f *edit.File, n ast.Node) bool {
 		case fn.Pkg().Path() == "os", fn.Pkg().Path() == "sync": // it reads a setting or takes a lock, unless it waits for other work
 			return fn.Name() == "Wait"
 		}
-		return !c.isOfClient(fn) // as opposed to ListenAndServe
+		return !isOfLibrary(fn, client) // as opposed to ListenAndServe
 	}
 	return false
 }
@@ -56,10 +73,10 @@ func isChannel(t types.Type) bool {
 	return ok
 }
 
-// isOfClient reports whether fn belongs to the library of c, as conn.Channel does. One package may be
+// isOfLibrary reports whether fn belongs to the library of t, as conn.Channel does. One package may be
 // below the other, as jetstream is below nats.go.
-func (c *Connection) isOfClient(fn *types.Func) bool {
-	name := edit.NameOf(c.Type())
+func isOfLibrary(fn *types.Func, t types.Type) bool {
+	name := edit.NameOf(t)
 	if name == nil || name.Pkg() == nil {
 		return false
 	}

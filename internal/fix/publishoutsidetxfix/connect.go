@@ -28,7 +28,7 @@ func (rt *route) afterConnect(m meeting) (meeting, error) {
 	if ready == 0 {
 		return m, nil
 	}
-	for ready < len(rest) && followsSetup(m.File, rest[ready]) {
+	for ready < len(rest) && rt.followsSetup(m.File, rest[ready]) {
 		ready++
 	}
 	if ready == len(rest) || !m.canMoveTo(rest[ready]) {
@@ -59,21 +59,21 @@ func (m meeting) stmtsToConnect(conn *facts.Connection) (n int, ok bool) {
 		return 0, true
 	}
 	before, after := m.surroundings()
-	isOpen := conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(stmt ast.Stmt) bool { return conn.IsOpenedBy(m.File, stmt) })
-	rest, hasPublished := m.rest(), false
-	for i, stmt := range rest {
-		hasPublished = hasPublished || facts.EffectsOf(m.Package, stmt).Any(facts.Publishes)
-		switch {
-		case isOpen && hasPublished: // the work has begun, so what follows can only reconnect
-			return n, true
-		case conn.IsOpenedBy(m.File, stmt) && conn.IsOnlySetup(m.File, stmt): // bus.Connect()
-			n, isOpen = i+1, true
-		case !isOpen && conn.MayBeOpenedBy(m.File, stmt): // go bus.Connect(), or a call that connects and then serves
-			return 0, false
-		}
+	if conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(stmt ast.Stmt) bool { return conn.IsOpenedBy(m.File, stmt) }) {
+		return 0, true // what follows can only connect again
 	}
-	// A goroutine that was started earlier may still be connecting, and the relay cannot leave its block.
-	return n, isOpen || !slices.ContainsFunc(slices.Concat(before, after), func(stmt ast.Stmt) bool { return conn.MayBeOpenedBy(m.File, stmt) })
+	mayOpen := func(stmt ast.Stmt) bool { return conn.MayBeOpenedBy(m.File, stmt) }
+	rest := m.rest()
+	first := slices.IndexFunc(rest, mayOpen)
+	switch {
+	case first < 0: // a goroutine that was started earlier may still be connecting, and the relay cannot leave its block
+		return 0, !slices.ContainsFunc(slices.Concat(before, after), mayOpen)
+	case !conn.IsOpenedBy(m.File, rest[first]): // go bus.Connect()
+		return 0, false
+	}
+	// The relay must not wait for a statement that may serve, or it would start only at the shutdown.
+	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(m.File, stmt, conn.Type()) }
+	return first + 1, !slices.ContainsFunc(rest[:first+1], mayServe)
 }
 
 // surroundings returns the statements of m's function that precede m, and those that follow its block.

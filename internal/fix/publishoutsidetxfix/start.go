@@ -340,9 +340,15 @@ func (rt *route) meetingAt(s *edit.Site, db origin.Origin) (meeting, bool) {
 }
 
 // followsSetup reports whether stmt belongs to the statement before it, as a check of its error or a deferred cleanup does.
-func followsSetup(f *edit.File, stmt ast.Stmt) bool {
+func (rt *route) followsSetup(f *edit.File, stmt ast.Stmt) bool {
 	check, isIf := stmt.(*ast.IfStmt)
-	return isIf && f.MentionsError(check.Cond) || edit.Is[*ast.DeferStmt](stmt)
+	switch {
+	case !isIf:
+		return edit.Is[*ast.DeferStmt](stmt)
+	case !f.MentionsError(check.Cond), facts.Serves(f, check):
+		return false
+	}
+	return check.Init == nil || facts.IsOnlySetup(f, check.Init, rt.outbox.poolType()) // db.Ping(), and not consumer.Run(ctx)
 }
 
 // precedesPool reports whether the pool of m is a field that is set only later, as by app.db = db.
@@ -365,7 +371,7 @@ func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meeting
 		if main == nil {
 			return nil
 		}
-		m, ok := rt.firstMeeting(main, stmtsAfterSetup(main, used), db, pool)
+		m, ok := rt.firstMeeting(main, rt.stmtsAfterSetup(main, used), db, pool)
 		if !ok {
 			return nil
 		}
@@ -396,7 +402,7 @@ func (rt *route) globalsUsed() (used map[*types.Var]bool, pool *types.Var) {
 
 // stmtsAfterSetup returns the statements of main that follow the last one to set a variable in used.
 // It returns none if a relay that starts there may come too late.
-func stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []ast.Stmt {
+func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []ast.Stmt {
 	cleared := maps.Clone(used)
 	maps.DeleteFunc(cleared, func(v *types.Var, _ bool) bool { return !isSetToNil(main.Module, v) })
 	list, ready, hasSetup := main.Node.(*ast.FuncDecl).Body.List, 0, false
@@ -406,9 +412,11 @@ func stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []ast.Stmt {
 		case sets && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes):
 			return nil // it sets up and also does the work, so the relay would start only after that
 		case !sets, edit.Is[*ast.DeferStmt](stmt): // no setup, since a deferred call runs when main ends
-			if i == ready && followsSetup(main.File, stmt) {
+			if i == ready && rt.followsSetup(main.File, stmt) {
 				ready = i + 1
 			}
+		case slices.ContainsFunc(list[:i+1], func(earlier ast.Stmt) bool { return facts.Serves(main.File, earlier) }):
+			return nil // it may connect again during the shutdown
 		case hasSetup && facts.SetsAny(main.File, stmt, cleared):
 			return nil // it may be the shutdown, as in app.bus = nil, after which the relay would start
 		default: // setup, as in app.bus = bus
@@ -430,7 +438,7 @@ func (rt *route) firstMeeting(main *edit.Func, list []ast.Stmt, db origin.Origin
 	if i < 0 {
 		return meeting{}, false
 	}
-	for i+1 < len(list) && followsSetup(main.File, list[i]) { // of the pool
+	for i+1 < len(list) && rt.followsSetup(main.File, list[i]) { // of the pool
 		i++
 	}
 	m, isAtHand := rt.meetingAt(main.Enclosing(list[i]), db)
