@@ -181,18 +181,16 @@ func (s Setting) String() string {
 	return s.Client.Text + " with " + s.Name + "=" + s.Value
 }
 
-// MayBeReplaced reports whether the binary of s makes a copy of such a client that does not take s over:
+// MayBeReplaced reports whether the binary of s makes copies of such a client, and none takes s over:
 //
 //	&kafka.Writer{Addr: w.Addr, RequiredAcks: kafka.RequireAll}
 func (ix *Index) MayBeReplaced(s Setting) bool {
 	funcs := ix.prog.IR.Funcs
-	return slices.ContainsFunc(ix.Clients, func(c *ir.Client) bool {
-		if !c.IsCopy || c == s.Client || c.Name != s.Client.Name {
-			return false
-		}
-		own := option(c, s.Name)
-		return (own == nil || own.Value != "?") && ix.sameBinary(funcs[s.Client.Func], funcs[c.Func])
+	copies := slices.DeleteFunc(slices.Clone(ix.Clients), func(c *ir.Client) bool {
+		return !c.IsCopy || c == s.Client || c.Name != s.Client.Name || !ix.sameBinary(funcs[s.Client.Func], funcs[c.Func])
 	})
+	mayTakeOver := func(c *ir.Client) bool { own := option(c, s.Name); return own != nil && own.Value == "?" }
+	return len(copies) > 0 && !slices.ContainsFunc(copies, mayTakeOver)
 }
 
 func option(c *ir.Client, name string) *ir.ClientOption {
