@@ -64,6 +64,7 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed printedAdvice) []
 }
 
 // printedAdvice maps the requirements and the examples that have been printed to their findings.
+// The zero advice stands for the latest.
 type printedAdvice map[advice]*deliverylint.Finding
 
 // An advice is a part of a plan, as printed for a group or else for a place.
@@ -89,7 +90,7 @@ func (p printedAdvice) earlier(f *deliverylint.Finding, places, steps []delivery
 			return first
 		}
 	}
-	for _, key := range keys {
+	for _, key := range append(keys, advice{}) {
 		p[key] = f
 	}
 	return nil
@@ -104,8 +105,9 @@ func (t textWriter) withoutRepeats(f *deliverylint.Finding, printed printedAdvic
 		return steps
 	}
 	places, requirements, example, check := steps[:first], steps[first:first+1], steps[first+1:last], steps[last:]
+	latest := printed[advice{}]
 	refer := func(subject string, to *deliverylint.Finding) []deliverylint.PlanStep {
-		if f.Group.ID != "" && to.Group.ID == f.Group.ID {
+		if to == latest && f.Group.ID != "" && to.Group.ID == f.Group.ID {
 			return []deliverylint.PlanStep{{Text: subject + " as above."}}
 		}
 		return []deliverylint.PlanStep{{Text: subject + " as for " + t.line(to.Pos) + " above."}} // other plans may lie between
