@@ -26,6 +26,9 @@ func (p *Parcels) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama
 		}
 		if err != nil { // no retry helps, so keep the message; the SyncProducer has sarama.WaitForAll
 			dead := &sarama.ProducerMessage{Topic: "parcels.dead-letter", Key: sarama.ByteEncoder(msg.Key), Value: sarama.ByteEncoder(msg.Value)}
+			for _, h := range msg.Headers {
+				dead.Headers = append(dead.Headers, *h)
+			}
 			if _, _, err := p.deadLetters.SendMessage(dead); err != nil {
 				return err // ends the session, so call Consume in a loop
 			}
