@@ -144,13 +144,10 @@ func (s *Steps) maySkipItem(send Query, mark Statement) bool {
 		}
 		// Find the blocks that an item gets to without a send, from the head of its loop or the entry of a helper.
 		head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
-		switch {
-		case isPerItem == (head >= 0): // there is no item yet, or the loop retries it
-			continue
-		case head >= 0 && onlyRetries(f, head): // it retries the whole batch
+		if isPerItem == (head >= 0) { // there is no item yet, or the loop retries it
 			continue
 		}
-		isPerItem = true
+		isPerItem = isPerItem || !onlyRetries(f, head) // or else the loop retries the whole batch
 		sendsIn := func(b int) bool { return cfg.HasNode(f, b, sends) }
 		unsent := slices.DeleteFunc(slices.Collect(cfg.Reachable(func(b int) []int {
 			return slices.DeleteFunc(slices.Clone(f.Blocks[b].Succs), func(to int) bool {
