@@ -61,11 +61,10 @@ func (c *Evaluator) AtContextEnd(path []ir.Call, end outcome.ErrorKind) ContextE
 		switch root := route[0].Func; {
 		case s.AlwaysGivesUp && !c.mayKeepDiscarded(root, s):
 			return ContextEnd{Fate: Discarded, IsShown: s.endsContext}
-		case s.readsAgain: // it may find out whether the write has taken effect
-		case len(s.At) > 0 && mayHaveContextOption(s.At[len(s.At)-1]): // the acknowledgement may then fail too
 		case s.IsLoss() && (end == outcome.Timeout || c.acksInShutdown(root, s)):
+			mayKeep := s.readsAgain || len(s.At) > 0 && mayHaveContextOption(s.At[len(s.At)-1])
 			return ContextEnd{
-				Fate: Acknowledged, IsShown: s.endsContext && s.acksOnEveryPath, At: s.At,
+				Fate: Acknowledged, IsShown: s.endsContext && s.acksOnEveryPath && !mayKeep, At: s.At,
 				IsSingledOut: c.evaluateApart(route, outcome.UnnamedError).Acked == outcome.Never,
 			}
 		}
@@ -73,9 +72,11 @@ func (c *Evaluator) AtContextEnd(path []ir.Call, end outcome.ErrorKind) ContextE
 	})
 }
 
-// mayHaveContextOption reports whether the function of ack makes an option of a context, as in m.Ack(nats.Context(ctx)).
+// mayHaveContextOption reports whether ack may fail along with a context, as m.Ack(nats.Context(ctx)) does.
 func mayHaveContextOption(ack ir.Call) bool {
-	return ack.Func.Any(func(n *ir.Node) bool { return n.Static != "" && catalog.ContextOptions.Has(n.Static) })
+	options := ack.Node.Arg(0)
+	return options != nil && options.Kind != ir.ValueNil &&
+		ack.Func.Any(func(n *ir.Node) bool { return n.Static != "" && catalog.ContextOptions.Has(n.Static) })
 }
 
 func keptOrUnknown(s Settlement) Fate {

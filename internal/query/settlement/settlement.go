@@ -72,7 +72,7 @@ type Settlement struct {
 	mayDependOnError  bool // another error may have another result
 	mayTellContextEnd bool // a timeout or a shutdown may have another result
 	endsContext       bool // the call is seen to get a context that the assumed timeout or shutdown ends
-	readsAgain        bool // that end causes a read of a store
+	readsAgain        bool // that end causes a read of a store, which may show that the write has taken effect
 	isExamined        bool // all paths were followed, and some depend on the kind of the error
 	losesAtOtherTime  bool // the message is kept, unless the call fails at another time, such as during a shutdown
 }
