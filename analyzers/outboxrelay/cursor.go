@@ -8,10 +8,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -30,7 +33,7 @@ func (c *checker) checkCursor(s recovery.Statement) {
 		return
 	}
 	holdsEvents := s.Table.IsOutbox || heuristic.EventLogTable.Matches(s.Table.Name) || c.index.SendsRows(s)
-	if !holdsEvents || !c.index.IsCursor(s, operand(columns[i])) {
+	if !holdsEvents || !c.isCursor(s, operand(columns[i])) {
 		return
 	}
 	site := c.tableSite(s)
@@ -47,6 +50,38 @@ func (c *checker) checkCursor(s recovery.Statement) {
 	}
 	c.pass.Warn(site, category.CursorGap, fmt.Sprintf("%s reads %s from the last %s seen: a row that commits after a later one is skipped", site.At.Node.Text, s.Table.Name, columns[i].Name),
 		append(steps, check.Step(s.Leaf().Node, "has already passed that position"))...)
+}
+
+// isCursor reports whether the bound of s comes from an earlier read and outlives one pass
+// over the table, unlike the position of a paginated scan.
+func (c *checker) isCursor(s recovery.Statement, bound *ir.Lineage) bool {
+	tracer := c.guards.From
+	if from := tracer.At(s.Path, bound); !from.Has(ir.FromStored) || from.Has(ir.FromMessage) {
+		return false
+	}
+	isOfOtherTable := func(r valueflow.Read) bool {
+		return r.Table != "" && s.Effect.Table != "" && !r.SeemsToShareTable(s.Effect)
+	}
+	if slices.ContainsFunc(tracer.ReadsAt(s.Path, bound), isOfOtherTable) {
+		return s.Table.IsOutbox || c.index.IsPeriodic(s.Path[0].Func.Symbol) // a stored checkpoint
+	}
+	chains := [][]ir.Call{s.Path}
+	for _, caller := range tracer.Callers(s.Path[0].Func) {
+		chains = append(chains, append([]ir.Call{caller}, s.Path...))
+	}
+	return slices.ContainsFunc(chains, func(path []ir.Call) bool {
+		f, inputs := path[0].Func, tracer.InputsAt(path, bound)
+		inField := f.Method && slices.ContainsFunc(inputs.Params, func(r ir.LineageRef) bool { return r.Index == 0 && r.Field != "" })
+		return inputs.Rest.Has(ir.FromStored) && (inField || polls(path[0]))
+	})
+}
+
+// polls reports whether the innermost loop around c waits on a timer.
+func polls(c ir.Call) bool {
+	head := cfg.InnermostLoop(c.Func, c.Func.BlockOf(c.Node))
+	return c.Func.Any(func(n *ir.Node) bool {
+		return n.WaitsOnTimer && cfg.InLoop(c.Func, c.Func.BlockOf(n), head)
+	})
 }
 
 // closesGaps returns a reason if the reader stays behind open transactions, or the writers

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -56,8 +57,8 @@ func (b *builder) setRelayFacts(o *occurrence) {
 		if o.effect == nil || !r.SendsMessages() {
 			continue
 		}
-		if i := slices.IndexFunc(r.Reads, isOwn); i >= 0 && o.Poll == nil {
-			o.Poll = b.pollOf(o, r.Reads[i])
+		if slices.ContainsFunc(r.Reads, isOwn) && o.Poll == nil {
+			o.Poll = b.pollOf(o)
 		}
 		if i := slices.IndexFunc(r.Marks(), isOwn); i >= 0 {
 			m := r.Marks()[i]
@@ -67,7 +68,7 @@ func (b *builder) setRelayFacts(o *occurrence) {
 	}
 }
 
-func (x *extractor) pollOf(o *occurrence, read recovery.Statement) *Poll {
+func (x *extractor) pollOf(o *occurrence) *Poll {
 	p := &Poll{Order: orderOf(o.effect), Columns: sorted(o.comparedColumns())}
 	sorts := func(f *ir.Func) bool {
 		return f.Any(func(n *ir.Node) bool { return catalog.SortFuncs.Has(ir.WithoutTypeArgs(n.Static)) })
@@ -81,7 +82,7 @@ func (x *extractor) pollOf(o *occurrence, read recovery.Statement) *Poll {
 	p.Sequence = x.sequenceOf(o, p.Order)
 	for _, k := range store.FilterOf(o.effect).Comparisons {
 		failsOnColumn := func(other store.Comparison) sqltext.Match { return matchIf(other.Name != k.Name) }
-		if kind, ok := x.restrictionOf(o, read, k); ok && store.Passes(o.effect, failsOnColumn) == sqltext.Fails {
+		if kind, ok := x.restrictionOf(o, k); ok && store.Passes(o.effect, failsOnColumn) == sqltext.Fails {
 			p.Restrictions = append(p.Restrictions, Restriction{k.Name, kind})
 		}
 	}
@@ -155,13 +156,13 @@ func isLowerBound(c sqltext.Column) bool {
 }
 
 // restrictionOf returns the way in which the comparison k of the poll o may leave a row behind, if there is one.
-func (x *extractor) restrictionOf(o *occurrence, read recovery.Statement, k store.Comparison) (_ restrictionKind, ok bool) {
+func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrictionKind, ok bool) {
 	consts := x.constantsOf(o, k)
 	isInitial := func(c string) bool { return c == "false" || c == "0" }
 	switch d := directionOf(k.Op); {
-	case isLowerBound(k.Column) && x.values.At(o.data, k.Value).Has(ir.FromStored) && !x.Recovery.IsCursor(read, k.Value):
-		return pages, true
-	case isLowerBound(k.Column) && k.From == sqltext.FromParam && loopsAround(o.path) > 1: // the outer loop may reset it
+	case isLowerBound(k.Column) && !x.mayBePosition(o, k): // a lease, an expiry or the attempts that are left
+		return 0, false
+	case isLowerBound(k.Column) && mayStartAnew(o, k):
 		return pages, true
 	case isLowerBound(k.Column):
 		return cursor, true
@@ -173,6 +174,39 @@ func (x *extractor) restrictionOf(o *occurrence, read recovery.Statement, k stor
 		return 0, false
 	}
 	return subset, k.From == sqltext.FromParam || k.From == sqltext.FromLiteral
+}
+
+// mayBePosition reports whether the lower bound k may be a position in the table, or in the time at which rows were stored.
+func (x *extractor) mayBePosition(o *occurrence, k store.Comparison) bool {
+	grows := heuristic.PrimaryKeyColumn.Matches(k.Name) || heuristic.CreationTimeField.Matches(k.Name) ||
+		heuristic.WriteTimeColumn.Matches(k.Name) || heuristic.VersionColumn.Matches(k.Name)
+	isAge := k.From == sqltext.FromParam && (k.Shifted || k.InCall) // now() - created_at > $1
+	return !isAge && (grows || x.values.At(o.data, k.Value).Has(ir.FromStored))
+}
+
+// mayStartAnew reports whether the lower bound k of the poll o may last only for one pass over the table.
+func mayStartAnew(o *occurrence, k store.Comparison) bool {
+	return slices.ContainsFunc(o.path, mayLoopOverPages) || k.From == sqltext.FromParam && loopsAround(o.path) > 1
+}
+
+// mayLoopOverPages reports whether the innermost loop around c goes on without waiting, or ends on what it has read.
+func mayLoopOverPages(c ir.Call) bool {
+	f := c.Func
+	if !c.Node.InLoop || c.Node.StartsGoroutine() {
+		return false
+	}
+	head := cfg.InnermostLoop(f, f.BlockOf(c.Node))
+	isOutside := func(block int) bool { return !cfg.InLoop(f, block, head) }
+	endsByResult := func(b ir.Block) bool {
+		test := b.DataTest()
+		isOfCall := func(r ir.LineageRef) bool {
+			return r.Index == c.Node.ID && (r.Kind == ir.RefCall || r.Kind == ir.RefRead)
+		}
+		return test != nil && !test.TestsError() && slices.ContainsFunc(test.From.Flatten().Refs, isOfCall) &&
+			slices.Contains(b.Loops, head) && slices.ContainsFunc(b.Succs, isOutside)
+	}
+	waits := func(n *ir.Node) bool { return (n.WaitsOnTimer || n.MayWait()) && !isOutside(f.BlockOf(n)) }
+	return !f.Any(waits) || slices.ContainsFunc(f.Blocks, endsByResult)
 }
 
 // loopsAround counts the loops that repeat the last call of path.
