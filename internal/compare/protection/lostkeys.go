@@ -113,6 +113,9 @@ func (c *comparison) comparePartition(step, successor *Step) {
 	if step.Target != successor.Target { // it is another message
 		return
 	}
+	if c.gains(func(s *Step) bool { return s.Target == step.Target && s.Partition.agrees(was) }) { // that may be the old message
+		return
+	}
 	if len(was.Fields) == 0 || was.IsGenerated || slices.ContainsFunc(was.Fields, splitsEntity) { // it kept no order
 		return
 	}
@@ -240,7 +243,7 @@ func sharedScopes(claims []scoped) (losses []Loss) {
 				Rule: rulename.CheckThenAct, Subject: a.is.step.String(), Path: a.is.calls(), Related: a.is.step.Identity.Via,
 				Before: fmt.Sprintf("%s had a scope of its own", a.is.step), After: "another handler shares it",
 				Harm: "one of them skips each message", Clue: a.was.step.Identity.Consts[0],
-				IsNote: mayDiffer && b.isEdited(),
+				IsNote: mayDiffer && b.isEdited() || a.is.step.Identity.MayHaveText && !a.was.step.Identity.MayHaveText, // it may have gained that prefix
 			})
 			break
 		}

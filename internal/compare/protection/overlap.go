@@ -35,6 +35,7 @@ func (x *extractor) overlapOf(o *occurrence) overlap {
 	path := o.path[x.unitOf(o.path):]
 	result := mayOverlap
 	switch {
+	case o.Handled && commutes(o):
 	case o.Handled && o.Role.isEffect():
 		result = x.overlapInHandler(path)
 	case !o.Role.writes() && o.Role.isEffect() && x.relaysInOrder(o.path):
@@ -46,16 +47,34 @@ func (x *extractor) overlapOf(o *occurrence) overlap {
 	return result
 }
 
-// mayAdmitOne reports whether a package of path limits its goroutines or unacknowledged messages to one:
+// commutes reports whether o is a statement whose runs give the same row in any order: it deletes, keeps
+// the greatest or least value, or stores a constant. A state does not count, since other statements set it too.
+func commutes(o *occurrence) bool {
+	if o.Role != change || o.effect == nil || o.effect.Statement == nil || o.effect.Statement.Partial {
+		return false
+	}
+	dependsOnOrder := func(c sqltext.Column) bool {
+		if c.From == sqltext.FromLiteral {
+			return heuristic.StateColumn.Matches(c.Name)
+		}
+		return c.From != sqltext.FromExpr || c.Ref != "greatest" && c.Ref != "least"
+	}
+	s := o.effect.Statement
+	return s.Verb == sqltext.VerbDelete || len(s.Updates()) > 0 && !slices.ContainsFunc(s.Updates(), dependsOnOrder)
+}
+
+// mayAdmitOne reports whether the packages of path limit their goroutines or unacknowledged messages, and only to one:
 //
 //	ch.Qos(1, 0, false)
 func (x *extractor) mayAdmitOne(path []ir.Call) bool {
-	return slices.ContainsFunc(x.concurrencyLimits(), func(limit ir.Call) bool {
-		inPackage := func(c ir.Call) bool { return c.Func.Package == limit.Func.Package }
-		count := limit.Node.ArgumentLineage(ir.LineageRef{Index: ir.Btoi(limit.Node.Recv)})
-		return slices.ContainsFunc(path, inPackage) && x.values.At([]ir.Call{limit}, count) == ir.FromConst &&
-			slices.Equal(x.values.ConstsAt([]ir.Call{limit}, count), []string{"1"})
+	limits := slices.DeleteFunc(slices.Clone(x.concurrencyLimits()), func(limit ir.Call) bool {
+		return !slices.ContainsFunc(path, func(c ir.Call) bool { return c.Func.Package == limit.Func.Package })
 	})
+	mayAdmitMore := func(limit ir.Call) bool {
+		at, count := []ir.Call{limit}, limit.Node.ArgumentLineage(ir.LineageRef{Index: ir.Btoi(limit.Node.Recv)})
+		return x.values.At(at, count) != ir.FromConst || !slices.Equal(x.values.ConstsAt(at, count), []string{"1"})
+	}
+	return len(limits) > 0 && !slices.ContainsFunc(limits, mayAdmitMore)
 }
 
 func (x *extractor) findConcurrencyLimits() []ir.Call {
@@ -165,14 +184,8 @@ func (x *extractor) mayTakeOnePerKey(path []ir.Call) bool {
 	}
 	keepsSet := func(path []ir.Call) bool {
 		f := last(path).Func
-		for b, block := range f.Blocks {
-			if block.If == nil || block.If.LookupKey == nil || len(block.Loops) == 0 {
-				continue
-			}
-			adds := func(other ir.Block) bool {
-				return other.Appends && slices.Contains(other.Loops, cfg.InnermostLoop(f, b))
-			}
-			if slices.ContainsFunc(f.Blocks, adds) && slices.ContainsFunc(x.keyAt(path, block.If.LookupKey).Fields, isKey) {
+		for b := range f.Blocks {
+			if element := elementOfSet(f, b); element != nil && slices.ContainsFunc(x.keyAt(path, element).Fields, isKey) {
 				return true
 			}
 		}
@@ -189,6 +202,23 @@ func (x *extractor) mayTakeOnePerKey(path []ir.Call) bool {
 		}
 	}
 	return false
+}
+
+// elementOfSet returns the value that block b looks up in a map or list which its loop may fill, or nil.
+func elementOfSet(f *ir.Func, b int) *ir.Lineage {
+	test, head := f.Blocks[b].If, cfg.InnermostLoop(f, b)
+	fills := func(other ir.Block) bool { return other.Appends && slices.Contains(other.Loops, head) }
+	switch {
+	case test == nil, head < 0:
+	case cfg.HasNode(f, b, func(n *ir.Node) bool { return n.Static == "(*sync.Map).LoadOrStore" }):
+		return test.From
+	case !slices.ContainsFunc(f.Blocks, fills):
+	case test.LookupKey != nil:
+		return test.LookupKey
+	case cfg.HasNode(f, b, func(n *ir.Node) bool { return n.Static != "" && catalog.MembershipTests.Has(n.Static) }):
+		return test.From
+	}
+	return nil
 }
 
 // dependsOnOrder reports whether the result of s may differ if two messages change places.

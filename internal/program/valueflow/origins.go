@@ -107,6 +107,8 @@ func (w *originWalk) follow(c *frame, r ir.LineageRef) {
 			w.IsPartial = true
 		case n.HasEffect(inserts):
 			w.IsGenerated = true
+		case n.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil && len(e.Statement.Tables) > 1 }): // it may be of any table of the join
+			w.add(Origin{Path: read.Field, IsStored: true})
 		default:
 			w.add(Origin{read.Field, cmp.Or(read.Table, read.Entity), true})
 		}
