@@ -71,7 +71,6 @@ func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
-	printWarnings(env.Stderr, out.Warnings)
 	if err := b.write(env, old, out); err != nil {
 		return exitFailed, err
 	}
@@ -101,6 +100,7 @@ func (b *baselineRun) read() (*baseline.File, error) {
 
 func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) error {
 	next, gone := out.UpdateBaseline(b.Config, b.file, old, b.prune)
+	printWarnings(env.Stderr, out.Warnings)
 	text, err := next.Bytes()
 	if err != nil {
 		return err

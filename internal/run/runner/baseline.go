@@ -17,7 +17,8 @@ import (
 // Unless onlyPrune is set, it also records the present findings.
 func (res *Result) UpdateBaseline(cfg Config, file string, old *baseline.File, onlyPrune bool) (_ *baseline.File, gone int) {
 	config, found := res.baselineConfig(cfg, file), res.ForBaseline()
-	old = res.followMoves(old, func(e baseline.Entry) bool { return res.reportsOn(e, config) })
+	old, warnings := res.followMoves(old, func(e baseline.Entry) bool { return res.reportsOn(e, config) })
+	res.warn(warnings...)
 	_, met := old.Split(found)
 	stale := old.Stale(met, func(e baseline.Entry) bool { return res.covers(e, config) })
 	next := old.Without(stale)
@@ -49,7 +50,7 @@ func (res *Result) KeptForMissingConfig(cfg Config, file string, known *baseline
 
 // followMoves returns a copy of a baseline in which the entries of refactored code have their
 // present categories, functions and fingerprints. It changes only those for which isSeen holds.
-func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry) bool) *baseline.File {
+func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry) bool) (_ *baseline.File, warnings []string) {
 	// An entry does not say what its code does, but its fingerprint shows the call.
 	hasSameCall := func(e baseline.Entry, f finding.Finding) bool {
 		f.Package, f.Function = e.Package, e.Function
@@ -59,7 +60,7 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 	isRenamed := func(e baseline.Entry, f finding.Finding) bool { return e.Package == f.Package && hasSameCall(e, f) }
 
 	file := known.Clone()
-	res.renumber(file, isSeen)
+	warnings = res.renumber(file, isSeen)
 	for _, fits := range []refactoring{isInSameFunction, res.isExtracted, isMoved, isRenamed} {
 		res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool { return f.Name() == e.Rule && fits(e, f) })
 	}
@@ -68,13 +69,13 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 		_, f.Category, _ = strings.Cut(e.Rule, "/")
 		return e.Function == f.Function && f.Identity().Matches(e.Fingerprint, len(known.Entries))
 	})
-	return file
+	return file, warnings
 }
 
 // renumber migrates the entries that release 0.13 wrote for a large module. Findings with one identity are
 // numbered in source order, and that release did not count the withheld guesses among them. Its entries
 // have only the first numbers, and leave a later finding that it reported without one.
-func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) bool) {
+func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) bool) (warnings []string) {
 	entryOf := func(f finding.Finding) int {
 		return slices.IndexFunc(file.Entries, func(e baseline.Entry) bool {
 			return e.Fingerprint == f.Fingerprint && isSeen(e) && e.Reason != baseline.WithheldReason
@@ -93,10 +94,11 @@ func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) boo
 			}
 			file.Entries[entry].Fingerprint = counted[i].Fingerprint
 			// A later release may have written it for the guess instead, if the user has replaced its reason.
-			res.warn(fmt.Sprintf("%s:%d: this entry is taken for one of release 0.13, and now stands for the finding on line %d of %s",
+			warnings = append(warnings, fmt.Sprintf("%s:%d: this entry is taken for one of release 0.13, and now stands for the finding on line %d of %s",
 				file.Name, file.Entries[entry].Line, counted[i].Pos.Line, counted[i].Function))
 		}
 	}
+	return warnings
 }
 
 // A refactoring reports whether it can have turned the finding of e into f.

@@ -77,7 +77,8 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	var stale []finding.Finding
 	if res.baseline != nil {
 		// Nothing is written here, so an entry follows its code whichever -config has recorded it.
-		known := res.followMoves(res.baseline, func(e baseline.Entry) bool { return res.reportsOn(e, e.Config) })
+		known, warnings := res.followMoves(res.baseline, func(e baseline.Entry) bool { return res.reportsOn(e, e.Config) })
+		filtered.Warnings = slices.Concat(filtered.Warnings, warnings)
 		if res.reportsStale() && cfg.named == nil {
 			_, met := known.Split(res.ForBaseline())
 			config := res.baselineConfig(cfg, cfg.Baseline)
