@@ -28,8 +28,6 @@ type Key struct {
 	Via []Call
 	// Types lists the types of their parameters and arguments.
 	Types []string
-	// MayHaveText reports whether one of them joins or formats values, which loses the constants among those.
-	MayHaveText bool
 }
 
 // A ColumnKey is the value that a step stores in a column, or looks for in it.
@@ -214,7 +212,7 @@ func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
 		k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
 		k.HasFallback = k.HasFallback || origins.HasAlternatives
 		for _, f := range origins.Funcs {
-			k.Types, k.MayHaveText = addTypes(k.Types, f), k.MayHaveText || joinsValues(f)
+			k.Types = addTypes(k.Types, f)
 			k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
 			if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
 				k.Via = append(k.Via, at)
@@ -242,10 +240,6 @@ func addTypes(names []string, f *ir.Func) []string {
 		}
 	}
 	return names
-}
-
-func joinsValues(f *ir.Func) bool {
-	return len(f.Deltas) > 0 || f.Any(func(n *ir.Node) bool { return strings.HasPrefix(n.Static, "fmt.Sprint") })
 }
 
 // asksIfEmpty reports whether f tests one of the fields for being empty, as it does to choose a fallback.

@@ -237,13 +237,13 @@ func sharedScopes(claims []scoped) (losses []Loss) {
 			if i == j || !a.isEdited() || !a.was.isApartFrom(b.was) || !a.is.sharesScope(b.is) {
 				continue
 			}
-			// Handlers may give up their scopes together if they get different events, or a prefix now tells them apart.
-			mayDiffer := a.is.step.Topics == nil || b.is.step.Topics == nil || a.is.step.Identity.MayHaveText
+			// Handlers may give up their scopes together if they get different events.
+			mayDiffer := a.is.step.Topics == nil || b.is.step.Topics == nil
 			losses = append(losses, Loss{
 				Rule: rulename.CheckThenAct, Subject: a.is.step.String(), Path: a.is.calls(), Related: a.is.step.Identity.Via,
 				Before: fmt.Sprintf("%s had a scope of its own", a.is.step), After: "another handler shares it",
 				Harm: "one of them skips each message", Clue: a.was.step.Identity.Consts[0],
-				IsNote: mayDiffer && b.isEdited() || a.is.step.Identity.MayHaveText && !a.was.step.Identity.MayHaveText, // it may have gained that prefix
+				IsNote: mayDiffer && b.isEdited(),
 			})
 			break
 		}
