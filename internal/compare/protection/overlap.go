@@ -54,8 +54,11 @@ func commutes(o *occurrence) bool {
 		return false
 	}
 	dependsOnOrder := func(c sqltext.Column) bool {
-		if c.From == sqltext.FromLiteral {
+		switch c.From {
+		case sqltext.FromLiteral:
 			return heuristic.StateColumn.Matches(c.Name)
+		case sqltext.FromNow: // it is the time of the last run in any order
+			return false
 		}
 		return c.From != sqltext.FromExpr || c.Ref != "greatest" && c.Ref != "least"
 	}
