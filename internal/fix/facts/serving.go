@@ -25,19 +25,52 @@ func IsOnlySetup(f *edit.File, root ast.Node, client types.Type) bool {
 	return !EffectsOf(f.Package, root).Any(Publishes)
 }
 
-// Serves reports whether stmt is known to run a server, or itself waits for a channel, as for a signal.
+// Serves reports whether stmt is known to last until the shutdown. It runs a server, waits for a signal,
+// or starts a server and then waits for something.
 func Serves(f *edit.File, stmt ast.Stmt) bool {
-	if wait, ok := stmt.(*ast.ExprStmt); ok && edit.Is[*ast.UnaryExpr](wait.X) || edit.Is[*ast.SelectStmt](stmt) {
-		return true
-	}
+	waits := false
 	for file, n := range reach(f, stmt, awaited) {
-		if call, ok := n.(*ast.CallExpr); ok {
-			if fn := typeutil.StaticCallee(file.Info, call); fn != nil && catalog.Servers.Has(fn.FullName()) {
-				return true
-			}
+		if runsServer(file, n) || awaitsShutdown(file, n) {
+			return true
+		}
+		receive, isUnary := n.(*ast.UnaryExpr)
+		call, isCall := n.(*ast.CallExpr)
+		waits = waits || edit.Is[*ast.SelectStmt](n) || isUnary && receive.Op == token.ARROW || isCall && isWait(file, call)
+	}
+	for file, n := range reach(f, stmt, mentioned) {
+		if waits && runsServer(file, n) {
+			return true
 		}
 	}
 	return false
+}
+
+func isWait(f *edit.File, call *ast.CallExpr) bool {
+	fn := typeutil.Callee(f.Info, call)
+	return fn != nil && fn.Name() == "Wait"
+}
+
+func runsServer(f *edit.File, n ast.Node) bool {
+	call, ok := n.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	fn := typeutil.StaticCallee(f.Info, call)
+	return fn != nil && catalog.Servers.Has(fn.FullName())
+}
+
+// awaitsShutdown reports whether n receives a signal, or waits for nothing but the end of a context.
+func awaitsShutdown(f *edit.File, n ast.Node) bool {
+	receive, ok := n.(*ast.UnaryExpr)
+	if !ok || receive.Op != token.ARROW {
+		return false
+	}
+	if channel, ok := f.Info.TypeOf(receive.X).Underlying().(*types.Chan); ok && edit.TypeName(channel.Elem()) == "os.Signal" {
+		return true
+	}
+	done, isCall := receive.X.(*ast.CallExpr)
+	around := f.Enclosing(receive).Around
+	return isCall && f.Is(done, "context", "Context", "Done") && !edit.Is[*ast.CommClause](around[2])
 }
 
 // mayServe reports whether n itself may last as long as the program.
@@ -59,6 +92,8 @@ func mayServe(f *edit.File, n ast.Node, client types.Type) bool {
 		case !isFunc: // a function value is not read
 			return edit.TypeName(f.Info.TypeOf(n.Fun)) != "context.CancelFunc"
 		case fn.Pkg() == nil, f.Module.Declares(fn): // err.Error(), or a function whose body decides
+			return false
+		case fn.Pkg().Path() == "os/signal", fn.Pkg().Path() == "context": // only a receive from their channels waits
 			return false
 		case fn.Pkg().Path() == "os", fn.Pkg().Path() == "sync": // it reads a setting or takes a lock, unless it waits for other work
 			return fn.Name() == "Wait"

@@ -348,7 +348,12 @@ func (rt *route) followsSetup(f *edit.File, stmt ast.Stmt) bool {
 	case !f.MentionsError(check.Cond), facts.Serves(f, check):
 		return false
 	}
-	return check.Init == nil || facts.IsOnlySetup(f, check.Init, rt.outbox.poolType()) // db.Ping(), and not consumer.Run(ctx)
+	// It may run db.Ping(), but not consumer.Run(ctx). Only the handling of a failure may do anything.
+	parts := []ast.Node{check.Init, check.Cond, check.Else}
+	if cond, ok := check.Cond.(*ast.BinaryExpr); ok && cond.Op == token.EQL {
+		parts = append(parts, check.Body)
+	}
+	return !slices.ContainsFunc(parts, func(n ast.Node) bool { return n != nil && !facts.IsOnlySetup(f, n, rt.outbox.poolType()) })
 }
 
 // precedesPool reports whether the pool of m is a field that is set only later, as by app.db = db.
@@ -406,6 +411,7 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 	cleared := maps.Clone(used)
 	maps.DeleteFunc(cleared, func(v *types.Var, _ bool) bool { return !isSetToNil(main.Module, v) })
 	list, ready, hasSetup := main.Node.(*ast.FuncDecl).Body.List, 0, false
+	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(main.File, stmt, rt.outbox.poolType()) }
 	for i, stmt := range list {
 		sets := facts.SetsAny(main.File, stmt, used)
 		switch {
@@ -416,6 +422,8 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 				ready = i + 1
 			}
 		case slices.ContainsFunc(list[:i+1], func(earlier ast.Stmt) bool { return facts.Serves(main.File, earlier) }):
+			return nil // it connects only while the program serves, or during the shutdown
+		case !setsFirst(main, list[:i+1], used) && slices.ContainsFunc(list[ready:i], mayServe):
 			return nil // it may connect again during the shutdown
 		case hasSetup && facts.SetsAny(main.File, stmt, cleared):
 			return nil // it may be the shutdown, as in app.bus = nil, after which the relay would start
@@ -424,6 +432,19 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 		}
 	}
 	return list[ready:]
+}
+
+// setsFirst reports whether the last of the statements sets one of the variables that none before it does.
+func setsFirst(main *edit.Func, list []ast.Stmt, vars map[*types.Var]bool) bool {
+	for v := range vars {
+		sets := func(stmt ast.Stmt) bool {
+			return !edit.Is[*ast.DeferStmt](stmt) && facts.SetsAny(main.File, stmt, map[*types.Var]bool{v: true})
+		}
+		if slices.IndexFunc(list, sets) == len(list)-1 {
+			return true
+		}
+	}
+	return false
 }
 
 // firstMeeting returns the meeting before the first of the statements of main that has a pool.
