@@ -22,7 +22,8 @@
 //
 // key-per-attempt: the idempotency key is random or comes from the clock, so the service
 // takes a retry for a new request. The rule also reports a handler that publishes a message
-// with such an idempotency key in it, or enqueues a task with such an asynq.TaskID.
+// with such an idempotency key in it, or enqueues a task with such an asynq.TaskID. It misses the key
+// if the handler itself wraps the payload in a kafka.Message.
 //
 //	req.Header.Set("Idempotency-Key", uuid.NewString())
 //
