@@ -8,14 +8,14 @@ import (
 	"github.com/deliverylint/deliverylint"
 )
 
-// TestOptions checks the changes to retries, confirmations and durability.
-func TestOptions(t *testing.T) { checkChanges(t, "options.txtar") }
+// TestSlowOptions checks the changes to retries, confirmations and durability.
+func TestSlowOptions(t *testing.T) { checkChanges(t, "options.txtar") }
 
-// TestLooseOptions checks options that are set apart from their declarations.
-func TestLooseOptions(t *testing.T) { checkChanges(t, "loose.txtar") }
+// TestSlowLooseOptions checks options that are set apart from their declarations.
+func TestSlowLooseOptions(t *testing.T) { checkChanges(t, "loose.txtar") }
 
-// TestVolatileTable checks that a migration is reported on its line, and that a comment there accepts it.
-func TestVolatileTable(t *testing.T) {
+// TestSlowVolatileTable checks that a migration is reported on its line, and that a comment there accepts it.
+func TestSlowVolatileTable(t *testing.T) {
 	dir := moduleWithLibraries(t)
 	writePackage(t, dir, "shop", fn("Open", outbox)+enqueue+relay)
 	migrate := func(name, script string) {
