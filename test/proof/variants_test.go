@@ -318,6 +318,8 @@ func (w *world) showNoHarm(t *testing.T, st *story, program string) {
 
 // withFirstState returns st with messages that hold the first and the last state. No state comes before the first.
 func withFirstState(st story) *story {
-	st.message = func(i int) string { return fmt.Sprintf(`{"order": "e0", "status": %q}`, [2]string{"new", "shipped"}[i]) }
+	st.message = func(i int) string {
+		return fmt.Sprintf(`{"order": "e0", "status": %q}`, [2]string{"new", "shipped"}[i])
+	}
 	return &st
 }
