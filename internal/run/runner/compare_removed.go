@@ -262,6 +262,8 @@ func (r removal) repeats(other removal) bool {
 	switch {
 	case r.InRelay && (other.InRelay || other.Rule == rulename.OutboxRelay): // every event has the same doubt
 		return true
+	case other.InRelay && !r.IsNote && !r.IsGeneral: // the finding of any other relay may have settled that doubt
+		return false
 	case r.IsNote, r.IsGeneral: // it adds nothing to a more definite report
 		return sameLine || onPath || sameFunc
 	case sameLine: // one edit may take away several protections
