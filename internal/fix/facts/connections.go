@@ -78,6 +78,11 @@ func (c *Connection) IsOpenBeforeMain() bool {
 	return slices.ContainsFunc(initializers(c.module), func(fn *edit.Func) bool { return c.IsOpenedBy(fn.File, fn.Node) })
 }
 
+// IsSetBeforeMain reports whether a function that runs before main sets v.
+func IsSetBeforeMain(m *edit.Module, v *types.Var) bool {
+	return slices.ContainsFunc(initializers(m), func(fn *edit.Func) bool { return SetsAny(fn.File, fn.Node, map[*types.Var]bool{v: true}) })
+}
+
 // initializers returns the init functions of m, and the functions that the declarations of its globals call.
 func initializers(m *edit.Module) (list []*edit.Func) {
 	for _, p := range m.Packages {

@@ -25,29 +25,42 @@ func IsOnlySetup(f *edit.File, root ast.Node, client types.Type) bool {
 	return !EffectsOf(f.Package, root).Any(Publishes)
 }
 
-// Serves reports whether stmt is known to last until the shutdown. It runs a server, waits for a signal,
-// or starts a server and then waits for something.
-func Serves(f *edit.File, stmt ast.Stmt) bool {
-	waits := false
-	for file, n := range reach(f, stmt, awaited) {
-		if runsServer(file, n) || awaitsShutdown(file, n) {
-			return true
+// Serves reports whether a list of statements is known to last until the shutdown. It runs a server,
+// waits for a signal, or starts a server and then waits for something.
+func Serves(f *edit.File, list ...ast.Stmt) bool {
+	hasServer := false
+	for _, stmt := range list {
+		for file, n := range reach(f, stmt, mentioned) {
+			hasServer = hasServer || runsServer(file, n)
 		}
-		receive, isUnary := n.(*ast.UnaryExpr)
-		call, isCall := n.(*ast.CallExpr)
-		waits = waits || edit.Is[*ast.SelectStmt](n) || isUnary && receive.Op == token.ARROW || isCall && isWait(file, call)
-	}
-	for file, n := range reach(f, stmt, mentioned) {
-		if waits && runsServer(file, n) {
-			return true
+		for file, n := range reach(f, stmt, awaited) {
+			if runsServer(file, n) || awaitsShutdown(file, n) || hasServer && waits(file, n) {
+				return true
+			}
 		}
 	}
 	return false
 }
 
-func isWait(f *edit.File, call *ast.CallExpr) bool {
-	fn := typeutil.Callee(f.Info, call)
-	return fn != nil && fn.Name() == "Wait"
+// waits reports whether n waits for a channel other than a timer's, or for other goroutines.
+func waits(f *edit.File, n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.SelectStmt:
+		return true
+	case *ast.UnaryExpr:
+		return n.Op == token.ARROW && receivedType(f, n) != "time.Time"
+	case *ast.CallExpr:
+		fn := typeutil.Callee(f.Info, n)
+		return fn != nil && fn.Name() == "Wait"
+	}
+	return false
+}
+
+func receivedType(f *edit.File, receive *ast.UnaryExpr) string {
+	if channel, ok := f.Info.TypeOf(receive.X).Underlying().(*types.Chan); ok {
+		return edit.TypeName(channel.Elem())
+	}
+	return ""
 }
 
 func runsServer(f *edit.File, n ast.Node) bool {
@@ -59,18 +72,15 @@ func runsServer(f *edit.File, n ast.Node) bool {
 	return fn != nil && catalog.Servers.Has(fn.FullName())
 }
 
-// awaitsShutdown reports whether n receives a signal, or waits for nothing but the end of a context.
+// awaitsShutdown reports whether n waits for nothing but a signal or the end of a context.
+// The case of a select does not count, since a loop of retries has one too.
 func awaitsShutdown(f *edit.File, n ast.Node) bool {
 	receive, ok := n.(*ast.UnaryExpr)
-	if !ok || receive.Op != token.ARROW {
+	if !ok || receive.Op != token.ARROW || edit.Is[*ast.CommClause](f.Enclosing(receive).Around[2]) {
 		return false
 	}
-	if channel, ok := f.Info.TypeOf(receive.X).Underlying().(*types.Chan); ok && edit.TypeName(channel.Elem()) == "os.Signal" {
-		return true
-	}
 	done, isCall := receive.X.(*ast.CallExpr)
-	around := f.Enclosing(receive).Around
-	return isCall && f.Is(done, "context", "Context", "Done") && !edit.Is[*ast.CommClause](around[2])
+	return receivedType(f, receive) == "os.Signal" || isCall && f.Is(done, "context", "Context", "Done")
 }
 
 // mayServe reports whether n itself may last as long as the program.
@@ -93,12 +103,14 @@ func mayServe(f *edit.File, n ast.Node, client types.Type) bool {
 			return edit.TypeName(f.Info.TypeOf(n.Fun)) != "context.CancelFunc"
 		case fn.Pkg() == nil, f.Module.Declares(fn): // err.Error(), or a function whose body decides
 			return false
+		case fn.Pkg().Path() == "net/http": // as opposed to the registration of a handler
+			return strings.HasPrefix(fn.Name(), "Listen") || strings.HasPrefix(fn.Name(), "Serve")
 		case fn.Pkg().Path() == "os/signal", fn.Pkg().Path() == "context": // only a receive from their channels waits
 			return false
 		case fn.Pkg().Path() == "os", fn.Pkg().Path() == "sync": // it reads a setting or takes a lock, unless it waits for other work
 			return fn.Name() == "Wait"
 		}
-		return !isOfLibrary(fn, client) // as opposed to ListenAndServe
+		return !isOfLibrary(fn, client) // as opposed to a server
 	}
 	return false
 }

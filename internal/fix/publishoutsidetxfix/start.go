@@ -421,7 +421,7 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 			if i == ready && rt.followsSetup(main.File, stmt) {
 				ready = i + 1
 			}
-		case slices.ContainsFunc(list[:i+1], func(earlier ast.Stmt) bool { return facts.Serves(main.File, earlier) }):
+		case facts.Serves(main.File, list[:i+1]...):
 			return nil // it connects only while the program serves, or during the shutdown
 		case !setsFirst(main, list[:i+1], used) && slices.ContainsFunc(list[ready:i], mayServe):
 			return nil // it may connect again during the shutdown
@@ -434,13 +434,13 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 	return list[ready:]
 }
 
-// setsFirst reports whether the last of the statements sets one of the variables that none before it does.
+// setsFirst reports whether the last of the statements sets one of the variables that nothing has set before.
 func setsFirst(main *edit.Func, list []ast.Stmt, vars map[*types.Var]bool) bool {
 	for v := range vars {
 		sets := func(stmt ast.Stmt) bool {
 			return !edit.Is[*ast.DeferStmt](stmt) && facts.SetsAny(main.File, stmt, map[*types.Var]bool{v: true})
 		}
-		if slices.IndexFunc(list, sets) == len(list)-1 {
+		if slices.IndexFunc(list, sets) == len(list)-1 && !facts.IsSetBeforeMain(main.Module, v) {
 			return true
 		}
 	}
