@@ -134,8 +134,9 @@ func RunsTransaction(p *edit.Package, call *ast.CallExpr) bool {
 
 // caches holds what this package has computed from the syntax of one module.
 type caches struct {
-	called memo.Map[ast.Node, []*edit.Func] // see Below
-	places []Place                          // see PlacesOf
+	called       memo.Map[ast.Node, []*edit.Func] // see Below
+	places       []Place                          // see PlacesOf
+	initializers memo.Map[*edit.Module, []*edit.Func]
 }
 
 func cachesOf(m *edit.Module) *caches { return edit.Shared[caches](m) }

@@ -1,0 +1,110 @@
+package facts
+
+import (
+	"go/ast"
+	"go/types"
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/fix/edit"
+)
+
+// This file searches the code that a statement runs. It tells what the statement waits for from what it only starts.
+
+// A traversal yields some of the nodes of root, which is in f.
+type traversal func(f *edit.File, root ast.Node) iter.Seq[ast.Node]
+
+func mentioned(_ *edit.File, root ast.Node) iter.Seq[ast.Node] { return edit.All[ast.Node](root) }
+
+// awaited yields the nodes of root that run before it ends. It leaves out goroutines and the
+// functions that are only passed on, as in group.Go(bus.Connect), unless [awaitsCallbacks] holds.
+func awaited(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
+	return func(yield func(ast.Node) bool) {
+		more, isCalled := !edit.Is[*ast.DeferStmt](root), map[ast.Node]bool{}
+		ast.Inspect(root, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case nil, *ast.GoStmt:
+				return false
+			case *ast.FuncLit:
+				return isCalled[n]
+			case *ast.CallExpr:
+				isCalled[n.Fun] = true
+				for _, arg := range n.Args {
+					_, isFunc := f.Info.TypeOf(arg).(*types.Signature)
+					isCalled[arg] = isFunc && awaitsCallbacks(f, n)
+				}
+			case *ast.SelectorExpr:
+				isCalled[n.Sel] = isCalled[n]
+			case *ast.Ident:
+				if _, isFunc := f.Info.Uses[n].(*types.Func); isFunc && !isCalled[n] {
+					return false
+				}
+			}
+			more = more && yield(n)
+			return more
+		})
+	}
+}
+
+// awaitsCallbacks reports whether call runs the functions that it is given before it returns, as once.Do
+// does, or a helper for retries that calls its parameter and has no goroutine.
+func awaitsCallbacks(f *edit.File, call *ast.CallExpr) bool {
+	helper := StaticCallee(f.Package, call)
+	if helper == nil {
+		return f.Is(call, "sync", "Once", "Do")
+	}
+	callsParam := func(inner *ast.CallExpr) bool {
+		v := helper.VarOf(inner.Fun)
+		return v != nil && v.Kind() == types.ParamVar
+	}
+	body := helper.Node.(*ast.FuncDecl).Body
+	return body != nil && slices.ContainsFunc(slices.Collect(edit.Own[*ast.CallExpr](body)), callsParam) &&
+		len(slices.Collect(edit.All[*ast.GoStmt](body))) == 0
+}
+
+// reach yields the nodes of root and of the functions that those name.
+// Unlike [Below], it follows a method of an interface that reaches no store or broker, such as Connect.
+func reach(f *edit.File, root ast.Node, nodesOf traversal) iter.Seq2[*edit.File, ast.Node] {
+	return func(yield func(*edit.File, ast.Node) bool) {
+		list, isListed := []*edit.Func{{File: f, Node: root}}, map[ast.Node]bool{}
+		for i := 0; i < min(len(list), limit.FixCallees.Max()); i++ {
+			for n := range nodesOf(list[i].File, list[i].Node) {
+				if !yield(list[i].File, n) {
+					return
+				}
+				for _, fn := range funcsNamedBy(list[i].File, n) {
+					if !isListed[fn.Node] {
+						list, isListed[fn.Node] = append(list, fn), true
+					}
+				}
+			}
+		}
+	}
+}
+
+// funcsNamedBy returns the functions of the module that n may denote, if it is the name of a function or a method.
+func funcsNamedBy(f *edit.File, n ast.Node) (list []*edit.Func) {
+	id, _ := n.(*ast.Ident)
+	named, ok := f.Info.Uses[id].(*types.Func)
+	if !ok {
+		return nil
+	}
+	objects := []types.Object{named}
+	if recv := named.Signature().Recv(); recv != nil && types.IsInterface(recv.Type()) {
+		objects = nil
+		for _, impl := range f.Module.Implementations(recv.Type().Underlying().(*types.Interface)) {
+			method, _, _ := types.LookupFieldOrMethod(impl.Type(), true, named.Pkg(), named.Name())
+			objects = append(objects, method)
+		}
+	}
+	for _, obj := range objects {
+		if obj == nil {
+			continue
+		}
+		if fn := f.Module.FuncAt(f.Fset.Position(obj.Pos())); fn != nil {
+			list = append(list, fn)
+		}
+	}
+	return list
+}
