@@ -113,10 +113,9 @@ func (c *Connection) MayBeOpenedBy(f *edit.File, root ast.Node) bool {
 }
 
 func (c *Connection) opens(f *edit.File, root ast.Node, nodesOf traversal) bool {
-	for _, n := range reach(f, root, nodesOf) {
-		if x, ok := n.(ast.Expr); ok && c.targets[x] {
-			return true
-		}
+	isTarget := func(_ *edit.File, n ast.Node) bool {
+		x, ok := n.(ast.Expr)
+		return ok && c.targets[x]
 	}
-	return false
+	return search(f, root, nodesOf, isTarget) == present
 }

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
@@ -15,45 +16,50 @@ import (
 // This file tells the statements that set a program up from those that may last as long as it runs.
 
 // IsOnlySetup reports whether root is known to end without doing the program's work.
-// It may call the library of client, which is the type of what it sets up.
-func IsOnlySetup(f *edit.File, root ast.Node, client types.Type) bool {
-	for file, n := range reach(f, root, awaited) {
-		if mayServe(file, n, client) {
-			return false
-		}
-	}
-	return !EffectsOf(f.Package, root).Any(Publishes)
+// It may call the libraries of clients, which are the types of what it sets up.
+func IsOnlySetup(f *edit.File, root ast.Node, clients ...types.Type) bool {
+	mayLast := func(f *edit.File, n ast.Node) bool { return mayLast(f, n, clients) }
+	return search(f, root, awaited, mayLast) == absent && !EffectsOf(f.Package, root).Any(Publishes)
 }
 
-// Serves reports whether a list of statements is known to last until the shutdown. It runs a server,
-// waits for a signal, or starts a server and then waits for something.
-func Serves(f *edit.File, list ...ast.Stmt) bool {
+// FirstServing returns the index of the first statement that is known to last until the shutdown, or else len(list).
+// Such a statement runs a server, waits for a signal, or waits for anything once a server has been started.
+func FirstServing(f *edit.File, list ...ast.Stmt) int {
 	hasServer := false
-	for _, stmt := range list {
-		for file, n := range reach(f, stmt, mentioned) {
-			hasServer = hasServer || runsServer(file, n)
-		}
-		for file, n := range reach(f, stmt, awaited) {
-			if runsServer(file, n) || awaitsShutdown(file, n) || hasServer && waits(file, n) {
-				return true
-			}
+	serves := func(f *edit.File, n ast.Node) bool {
+		return runsServer(f, n) || awaitsShutdown(f, n) || hasServer && waits(f, n)
+	}
+	for i, stmt := range list {
+		hasServer = hasServer || search(f, stmt, mentioned, runsServer) == present
+		if search(f, stmt, awaited, serves) == present {
+			return i
 		}
 	}
-	return false
+	return len(list)
 }
 
-// waits reports whether n waits for a channel other than a timer's, or for other goroutines.
+// waits reports whether n waits for a channel other than a timer's, for other goroutines, or for a library's loop.
 func waits(f *edit.File, n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.SelectStmt:
 		return true
 	case *ast.UnaryExpr:
 		return n.Op == token.ARROW && receivedType(f, n) != "time.Time"
+	case *ast.RangeStmt:
+		return isChannel(f.Info.TypeOf(n.X))
 	case *ast.CallExpr:
-		fn := typeutil.Callee(f.Info, n)
-		return fn != nil && fn.Name() == "Wait"
+		fn, isFunc := typeutil.Callee(f.Info, n).(*types.Func)
+		return isFunc && StaticCallee(f.Package, n) == nil && blocks(fn) // or else its body decides
 	}
 	return false
+}
+
+// blocks reports whether a function of a library or an interface returns only when its work is over, as router.Run(ctx) does.
+// One that has a result besides its error has handed the work back, as channel.Consume(queue, ...) has.
+func blocks(fn *types.Func) bool {
+	results := fn.Signature().Results()
+	hasValue := results.Len() > 1 || results.Len() == 1 && !edit.EndsInError(results)
+	return !hasValue && catalog.BlockingFuncs.Has(fn.Name())
 }
 
 func receivedType(f *edit.File, receive *ast.UnaryExpr) string {
@@ -83,36 +89,33 @@ func awaitsShutdown(f *edit.File, n ast.Node) bool {
 	return receivedType(f, receive) == "os.Signal" || isCall && f.Is(done, "context", "Context", "Done")
 }
 
-// mayServe reports whether n itself may last as long as the program.
-func mayServe(f *edit.File, n ast.Node, client types.Type) bool {
+// mayLast reports whether n itself may last as long as the program. A doubt counts, as it does not for [waits].
+func mayLast(f *edit.File, n ast.Node, clients []types.Type) bool {
 	switch n := n.(type) {
-	case *ast.SelectStmt:
-		return true
 	case *ast.UnaryExpr:
 		return n.Op == token.ARROW
 	case *ast.ForStmt: // one that counts its attempts ends
 		return n.Cond == nil || n.Post == nil
-	case *ast.RangeStmt:
-		return isChannel(f.Info.TypeOf(n.X))
 	case *ast.CallExpr:
-		fn, isFunc := typeutil.Callee(f.Info, n).(*types.Func)
-		switch {
-		case isQuietCall(f, n):
-			return false
-		case !isFunc: // a function value is not read
-			return edit.TypeName(f.Info.TypeOf(n.Fun)) != "context.CancelFunc"
-		case fn.Pkg() == nil, f.Module.Declares(fn): // err.Error(), or a function whose body decides
-			return false
-		case fn.Pkg().Path() == "net/http": // as opposed to the registration of a handler
-			return strings.HasPrefix(fn.Name(), "Listen") || strings.HasPrefix(fn.Name(), "Serve")
-		case fn.Pkg().Path() == "os/signal", fn.Pkg().Path() == "context": // only a receive from their channels waits
-			return false
-		case fn.Pkg().Path() == "os", fn.Pkg().Path() == "sync": // it reads a setting or takes a lock, unless it waits for other work
-			return fn.Name() == "Wait"
-		}
-		return !isOfLibrary(fn, client) // as opposed to a server
+		return waits(f, n) || !isKnownCall(f, n, clients)
 	}
-	return false
+	return waits(f, n)
+}
+
+// isKnownCall reports whether the callee of call ends, unless [blocks] or its body says otherwise.
+func isKnownCall(f *edit.File, call *ast.CallExpr, clients []types.Type) bool {
+	fn, isFunc := typeutil.Callee(f.Info, call).(*types.Func)
+	switch {
+	case isQuietCall(f, call):
+		return true
+	case !isFunc: // a function value is not read
+		return edit.TypeName(f.Info.TypeOf(call.Fun)) == "context.CancelFunc"
+	case fn.Pkg() == nil, f.Module.Declares(fn): // err.Error(), or a function whose body is searched
+		return true
+	case catalog.SetupPackages.Has(fn.Pkg().Path()):
+		return true
+	}
+	return slices.ContainsFunc(clients, func(t types.Type) bool { return isOfLibrary(fn, t) }) // as opposed to a server
 }
 
 func isChannel(t types.Type) bool {

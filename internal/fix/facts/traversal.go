@@ -63,24 +63,35 @@ func awaitsCallbacks(f *edit.File, call *ast.CallExpr) bool {
 		len(slices.Collect(edit.All[*ast.GoStmt](body))) == 0
 }
 
-// reach yields the nodes of root and of the functions that those name.
+// A presence is the result of [search].
+type presence uint8
+
+const (
+	absent presence = iota
+	present
+	undecided // the search stopped at [limit.FixCallees]
+)
+
+// search looks for a node that satisfies match, in root and in the functions that its nodes name.
 // Unlike [Below], it follows a method of an interface that reaches no store or broker, such as Connect.
-func reach(f *edit.File, root ast.Node, nodesOf traversal) iter.Seq2[*edit.File, ast.Node] {
-	return func(yield func(*edit.File, ast.Node) bool) {
-		list, isListed := []*edit.Func{{File: f, Node: root}}, map[ast.Node]bool{}
-		for i := 0; i < min(len(list), limit.FixCallees.Max()); i++ {
-			for n := range nodesOf(list[i].File, list[i].Node) {
-				if !yield(list[i].File, n) {
-					return
-				}
-				for _, fn := range funcsNamedBy(list[i].File, n) {
-					if !isListed[fn.Node] {
-						list, isListed[fn.Node] = append(list, fn), true
-					}
+func search(f *edit.File, root ast.Node, nodesOf traversal, match func(*edit.File, ast.Node) bool) presence {
+	list, isListed := []*edit.Func{{File: f, Node: root}}, map[ast.Node]bool{}
+	for i := 0; i < len(list); i++ {
+		if i == limit.FixCallees.Max() {
+			return undecided
+		}
+		for n := range nodesOf(list[i].File, list[i].Node) {
+			if match(list[i].File, n) {
+				return present
+			}
+			for _, fn := range funcsNamedBy(list[i].File, n) {
+				if !isListed[fn.Node] {
+					list, isListed[fn.Node] = append(list, fn), true
 				}
 			}
 		}
 	}
+	return absent
 }
 
 // funcsNamedBy returns the functions of the module that n may denote, if it is the name of a function or a method.

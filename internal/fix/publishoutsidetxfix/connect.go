@@ -19,7 +19,7 @@ import (
 func (rt *route) afterConnect(m meeting) (meeting, error) {
 	rest, ready := m.rest(), 0
 	for _, conn := range facts.ConnectionsOf(rt.Site, rt.holders(m)) {
-		n, ok := m.stmtsToConnect(conn)
+		n, ok := rt.stmtsToConnect(m, conn)
 		if !ok {
 			return m, errors.New("a relay must start after " + conn.Name() + " is set, and the fix found no statement after which that is certain")
 		}
@@ -54,7 +54,7 @@ func (rt *route) holders(m meeting) (vars []*types.Var) {
 
 // stmtsToConnect returns how many statements from m on must run before conn is open.
 // It reports false if that is not evident.
-func (m meeting) stmtsToConnect(conn *facts.Connection) (n int, ok bool) {
+func (rt *route) stmtsToConnect(m meeting, conn *facts.Connection) (n int, ok bool) {
 	if m.buildsPublisher() && conn.IsOpenedBy(m.File, m.publisher) { // the relay starts once that is built
 		return 0, true
 	}
@@ -72,7 +72,7 @@ func (m meeting) stmtsToConnect(conn *facts.Connection) (n int, ok bool) {
 		return 0, false
 	}
 	// The relay must not wait for a statement that may serve, or it would start only at the shutdown.
-	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(m.File, stmt, conn.Type()) }
+	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(m.File, stmt, conn.Type(), rt.outbox.poolType()) }
 	return first + 1, !slices.ContainsFunc(rest[:first+1], mayServe)
 }
 

@@ -345,7 +345,7 @@ func (rt *route) followsSetup(f *edit.File, stmt ast.Stmt) bool {
 	switch {
 	case !isIf:
 		return edit.Is[*ast.DeferStmt](stmt)
-	case !f.MentionsError(check.Cond), facts.Serves(f, check):
+	case !f.MentionsError(check.Cond), facts.FirstServing(f, check) == 0:
 		return false
 	}
 	// It may run db.Ping(), but not consumer.Run(ctx). Only the handling of a failure may do anything.
@@ -411,6 +411,7 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 	cleared := maps.Clone(used)
 	maps.DeleteFunc(cleared, func(v *types.Var, _ bool) bool { return !isSetToNil(main.Module, v) })
 	list, ready, hasSetup := main.Node.(*ast.FuncDecl).Body.List, 0, false
+	serving := facts.FirstServing(main.File, list...)
 	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(main.File, stmt, rt.outbox.poolType()) }
 	for i, stmt := range list {
 		sets := facts.SetsAny(main.File, stmt, used)
@@ -421,7 +422,7 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 			if i == ready && rt.followsSetup(main.File, stmt) {
 				ready = i + 1
 			}
-		case facts.Serves(main.File, list[:i+1]...):
+		case i >= serving:
 			return nil // it connects only while the program serves, or during the shutdown
 		case !setsFirst(main, list[:i+1], used) && slices.ContainsFunc(list[ready:i], mayServe):
 			return nil // it may connect again during the shutdown

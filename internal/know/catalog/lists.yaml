@@ -322,6 +322,8 @@ servers:
   - (*github.com/gofiber/fiber/v2.App).Listen
   - (*github.com/gofiber/fiber/v3.App).Listen
   - (*google.golang.org/grpc.Server).Serve
+blocking-funcs: [Run, RunWith..., Serve..., Listen..., Consume, Receive, StartReceiver, Launch, Wait]
+setup-packages: [context, net/http, os, os/signal, sync]
 timer-starts: [time.NewTimer, time.NewTicker, time.Tick, time.After, time.Sleep, (*time.Timer).Reset]
 membership-tests: [slices.Contains, "slices.Contains[...", strings.EqualFold]
 log-funcs: [log.Print..., (*log.Logger).Print..., "...log/slog...", "...go.uber.org/zap...", "...github.com/rs/zerolog...", "...github.com/sirupsen/logrus..."]

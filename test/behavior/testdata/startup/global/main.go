@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"database/sql"
 	"os"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -19,12 +20,9 @@ func (b *Bus) Publish(ctx context.Context, id string) error {
 	return err
 }
 
-var (
-	db  = env.DB()
-	bus = &Bus{}
-)
+var bus = &Bus{}
 
-func place(ctx context.Context, id string) error {
+func place(ctx context.Context, db *sql.DB, id string) error {
 	if _, err := db.ExecContext(ctx, "INSERT INTO orders (id) VALUES ($1)", id); err != nil {
 		return err
 	}
@@ -32,6 +30,7 @@ func place(ctx context.Context, id string) error {
 }
 
 func main() {
+	db := env.DB()
 	bus.Connect()
-	env.Check(place(context.Background(), os.Getenv("ORDER")))
+	env.Check(place(context.Background(), db, os.Getenv("ORDER")))
 }

@@ -1,0 +1,50 @@
+package facts_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/fix/fixtest"
+)
+
+const servingPrelude = `
+var ready bool
+var jobs chan int
+var hook func()
+var worker interface { Run() error; Consume() (chan int, error) }
+func Run() { ready = true }
+`
+
+func TestIsOnlySetup(t *testing.T) {
+	for body, want := range map[string]bool{
+		"ready = true":                     true,
+		"for i := 0; i < 3; i++ { Run() }": true,
+		"go worker.Run()":                  true,
+		"jobs, _ = worker.Consume()":       true,
+		"worker.Run()":                     false,
+		"hook()":                           false,
+		"for range jobs {}":                false,
+		"for !ready {}":                    false,
+	} {
+		f := fixtest.Build(t, "func F() { setup() }; func setup() { "+body+" }"+servingPrelude)
+		if got := facts.IsOnlySetup(f, fixtest.Call(t, f, "setup").Call); got != want {
+			t.Errorf("%s: got %v", body, got)
+		}
+	}
+}
+
+// TestUnreadCodeIsNoSetup checks that a search which stops at its limit does not vouch for the rest.
+func TestUnreadCodeIsNoSetup(t *testing.T) {
+	var src strings.Builder
+	last := limit.FixCallees.Max()
+	for i := range last {
+		fmt.Fprintf(&src, "func step%d() { step%d() }\n", i, i+1)
+	}
+	f := fixtest.Build(t, fmt.Sprintf("func F() { step0() }\n%sfunc step%d() { select {} }", &src, last))
+	if facts.IsOnlySetup(f, fixtest.Call(t, f, "step0").Call) {
+		t.Error("a call that never returns counts as setup")
+	}
+}
