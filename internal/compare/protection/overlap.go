@@ -48,7 +48,7 @@ func (x *extractor) overlapOf(o *occurrence) overlap {
 }
 
 // commutes reports whether o is a statement whose runs give the same row in any order: it deletes, keeps
-// the greatest or least value, or stores a constant. A state does not count, since other statements set it too.
+// the greatest, least or first value, or stores a constant. A state does not count, since other statements set it too.
 func commutes(o *occurrence) bool {
 	if o.Role != change || o.effect == nil || o.effect.Statement == nil || o.effect.Statement.Partial {
 		return false
@@ -60,7 +60,7 @@ func commutes(o *occurrence) bool {
 		case sqltext.FromNow: // it is the time of the last run in any order
 			return false
 		}
-		return c.From != sqltext.FromExpr || c.Ref != "greatest" && c.Ref != "least"
+		return !c.Commutes()
 	}
 	s := o.effect.Statement
 	return s.Verb == sqltext.VerbDelete || len(s.Updates()) > 0 && !slices.ContainsFunc(s.Updates(), dependsOnOrder)
@@ -213,7 +213,7 @@ func elementOfSet(f *ir.Func, b int) *ir.Lineage {
 	fills := func(other ir.Block) bool { return other.Appends && slices.Contains(other.Loops, head) }
 	switch {
 	case test == nil, head < 0:
-	case cfg.HasNode(f, b, func(n *ir.Node) bool { return n.Static == "(*sync.Map).LoadOrStore" }):
+	case cfg.HasNode(f, b, func(n *ir.Node) bool { return n.Static != "" && catalog.CacheClaims.Has(n.Static) }):
 		return test.From
 	case !slices.ContainsFunc(f.Blocks, fills):
 	case test.LookupKey != nil:
