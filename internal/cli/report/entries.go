@@ -42,7 +42,7 @@ func (t textWriter) writeEntries(w io.Writer, groups [][]deliverylint.Finding) {
 // writeEachFinding prints a whole entry for every finding.
 func (t textWriter) writeEachFinding(w io.Writer, groups [][]deliverylint.Finding) {
 	src := newSource(t.opts.ReadFile)
-	previews, printed := 0, printedAdvice{}
+	previews, printed := 0, newPrintedAdvice()
 	for _, group := range groups {
 		for i := range group {
 			e := t.newEntry(&group[i])
@@ -109,7 +109,7 @@ type entry struct {
 	// repeatsRepair reports whether the entry above has the same repair.
 	repeatsRepair bool
 	// printed holds what the plans above have shown, or is nil.
-	printed printedAdvice
+	printed *printedAdvice
 	lines   []string
 }
 

@@ -46,7 +46,7 @@ func nextStep(f *deliverylint.Finding) string {
 }
 
 // planLines returns the plan of f as text, if the options ask for plans.
-func (t textWriter) planLines(f *deliverylint.Finding, printed printedAdvice) []string {
+func (t textWriter) planLines(f *deliverylint.Finding, printed *printedAdvice) []string {
 	if !t.opts.Plans || f.Plan == nil {
 		return nil
 	}
@@ -63,9 +63,16 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed printedAdvice) []
 	return lines
 }
 
-// printedAdvice maps the requirements and the examples that have been printed to their findings.
-// The zero advice stands for the latest.
-type printedAdvice map[advice]*deliverylint.Finding
+// printedAdvice records the requirements and the examples that have been printed.
+type printedAdvice struct {
+	// byAdvice maps each of them to its finding, and latest is the last finding that printed one.
+	byAdvice map[advice]*deliverylint.Finding
+	latest   *deliverylint.Finding
+}
+
+func newPrintedAdvice() *printedAdvice {
+	return &printedAdvice{byAdvice: map[advice]*deliverylint.Finding{}}
+}
 
 // An advice is a part of a plan, as printed for a group or else for a place.
 type advice struct {
@@ -76,8 +83,8 @@ type advice struct {
 
 // earlier returns the finding for which steps have been printed, if that has the group of f or one of
 // its places, as when two handlers share a write. Otherwise it returns nil, and notes that f prints them.
-func (p printedAdvice) earlier(f *deliverylint.Finding, places, steps []deliverylint.PlanStep) *deliverylint.Finding {
-	if p == nil || len(steps) == 0 {
+func (p *printedAdvice) earlier(f *deliverylint.Finding, places, steps []deliverylint.PlanStep) *deliverylint.Finding {
+	if len(steps) == 0 {
 		return nil
 	}
 	text := fmt.Sprint(steps)
@@ -86,26 +93,27 @@ func (p printedAdvice) earlier(f *deliverylint.Finding, places, steps []delivery
 		keys = slices.Insert(keys, 0, advice{group: f.Group.ID, text: text})
 	}
 	for _, key := range keys {
-		if first := p[key]; first != nil {
+		if first := p.byAdvice[key]; first != nil {
 			return first
 		}
 	}
-	for _, key := range append(keys, advice{}) {
-		p[key] = f
+	for _, key := range keys {
+		p.byAdvice[key] = f
 	}
+	p.latest = f
 	return nil
 }
 
 // withoutRepeats returns the steps of the plan of f. Requirements and an example that a related
 // finding has shown are replaced by a reference, so that its places and its check remain.
-func (t textWriter) withoutRepeats(f *deliverylint.Finding, printed printedAdvice) []deliverylint.PlanStep {
+func (t textWriter) withoutRepeats(f *deliverylint.Finding, printed *printedAdvice) []deliverylint.PlanStep {
 	steps := f.Plan.Steps
 	first, last := slices.IndexFunc(steps, func(s deliverylint.PlanStep) bool { return !s.Pos.IsValid() }), len(steps)-1
-	if first < 0 || first == last {
+	if printed == nil || first < 0 || first == last {
 		return steps
 	}
 	places, requirements, example, check := steps[:first], steps[first:first+1], steps[first+1:last], steps[last:]
-	latest := printed[advice{}]
+	latest := printed.latest
 	refer := func(subject string, to *deliverylint.Finding) []deliverylint.PlanStep {
 		if to == latest && f.Group.ID != "" && to.Group.ID == f.Group.ID {
 			return []deliverylint.PlanStep{{Text: subject + " as above."}}

@@ -38,7 +38,7 @@ func (t textWriter) render(r *deliverylint.Report) string {
 
 // writeLines prints one line for each finding, in source order.
 func (t textWriter) writeLines(w io.Writer, list []deliverylint.Finding) {
-	printed := printedAdvice{}
+	printed := newPrintedAdvice()
 	for _, f := range list {
 		fmt.Fprintln(w, t.oneLine(&f))
 		for _, line := range t.planLines(&f, printed) {
