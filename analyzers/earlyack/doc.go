@@ -42,7 +42,8 @@
 //	deliveries, err := ch.ConsumeWithContext(ctx, queue, "", false, false, false, false, nil) // later: d.Ack
 //
 // on-failure: a message is acknowledged although its work failed, or was skipped because a
-// library's limiter, lock or circuit breaker refused it. One of your own is missed. Returning nil to a framework counts as
+// library's limiter, lock or circuit breaker refused it. The rule does not recognize a limiter, lock
+// or breaker that your module implements. Returning nil to a framework counts as
 // acknowledging, and so does answering a webhook with a 2xx status. A timeout or a shutdown that
 // interrupts the work is a failure too.
 //

@@ -185,7 +185,7 @@ func checkOptions(f *edit.File, root ast.Node) error {
 		isOption := isFunc && isClients || edit.NameOf(option) != nil && isOfClient(f, edit.NameOf(option)) && (isFunc || types.IsInterface(option))
 		for _, x := range call.Args[last:] {
 			if isOption && !isPlainOption(f, x) {
-				return conditional("for all the fix knows, the option " + edit.ShortName(x))
+				return conditional("the option " + edit.ShortName(x))
 			}
 		}
 	}
