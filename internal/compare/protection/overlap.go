@@ -3,6 +3,7 @@ package protection
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -47,23 +48,35 @@ func (x *extractor) overlapOf(o *occurrence) overlap {
 	return result
 }
 
-// commutes reports whether o is a statement whose runs give the same row in any order: it deletes, keeps
-// the greatest, least or first value, or stores a constant. A state does not count, since other statements set it too.
+// commutes reports whether o is a statement whose runs may take place in any order: it deletes, lets
+// the stored row decide whether the new value is kept, or stores a constant.
 func commutes(o *occurrence) bool {
 	if o.Role != change || o.effect == nil || o.effect.Statement == nil || o.effect.Statement.Partial {
 		return false
 	}
+	s := o.effect.Statement
 	dependsOnOrder := func(c sqltext.Column) bool {
-		switch c.From {
-		case sqltext.FromLiteral:
-			return heuristic.StateColumn.Matches(c.Name)
-		case sqltext.FromNow: // it is the time of the last run in any order
+		switch {
+		case c.From == sqltext.FromLiteral: // other statements set a state too, but a flag is only raised
+			return heuristic.StateColumn.Matches(c.Name) && !strings.EqualFold(c.Literal, "true")
+		case c.From == sqltext.FromNull, c.From == sqltext.FromNow: // the clock is that of the last run in any order
+			return false
+		case slices.Contains(s.ConflictColumns, c.Name): // ON CONFLICT (id) DO UPDATE SET id = EXCLUDED.id
 			return false
 		}
-		return !c.Commutes()
+		return !c.LetsRowDecide() || c.Settles
 	}
-	s := o.effect.Statement
-	return s.Verb == sqltext.VerbDelete || len(s.Updates()) > 0 && !slices.ContainsFunc(s.Updates(), dependsOnOrder)
+	keepsExtreme := func(c sqltext.Column) bool { // SET score = $2 WHERE score < $2
+		return slices.ContainsFunc(s.Compared, func(test sqltext.Column) bool {
+			isSupplied := c.From == sqltext.FromParam || c.From == sqltext.FromExcluded
+			isSameValue := isSupplied && test.From == c.From && test.Param == c.Param && test.ParamName == c.ParamName
+			return test.Name == c.Name && isSameValue && (test.Op == "<" || test.Op == ">")
+		})
+	}
+	if s.Verb == sqltext.VerbDelete || slices.ContainsFunc(s.Updates(), keepsExtreme) {
+		return true
+	}
+	return len(s.Updates()) > 0 && !slices.ContainsFunc(s.Updates(), dependsOnOrder)
 }
 
 // mayAdmitOne reports whether the packages of path limit their goroutines or unacknowledged messages, and only to one:
