@@ -22,7 +22,7 @@ func TestRelayStart(t *testing.T) {
 			t.Errorf("%s must keep its finding:\n%s", program, remaining)
 		}
 	}
-	for _, program := range []string{"field", "pool", "global", "passed", "served"} {
+	for _, program := range []string{"field", "pool", "global", "passed", "opened", "served"} {
 		t.Run(program, func(t *testing.T) {
 			if strings.Contains(remaining, filepath.Join(program, "main.go")) {
 				t.Fatalf("no fix:\n%s", remaining)

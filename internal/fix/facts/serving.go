@@ -114,8 +114,15 @@ func isKnownCall(f *edit.File, call *ast.CallExpr, clients []types.Type) bool {
 		return true
 	case catalog.SetupPackages.Has(fn.Pkg().Path()):
 		return true
+	case runsTaskInPlace(fn): // the task is searched too, unless a variable holds it
+		return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return holdsFunc(f, arg) })
 	}
 	return slices.ContainsFunc(clients, func(t types.Type) bool { return isOfLibrary(fn, t) }) // as opposed to a server
+}
+
+func holdsFunc(f *edit.File, x ast.Expr) bool {
+	_, isFunc := f.Info.TypeOf(x).Underlying().(*types.Signature)
+	return isFunc && f.VarOf(x) != nil
 }
 
 func isChannel(t types.Type) bool {

@@ -18,6 +18,7 @@ var worker interface { Run() error; Consume() (chan int, error) }
 func Run() { ready = true }
 `
 
+// TestIsOnlySetup checks which statements a relay may wait for.
 func TestIsOnlySetup(t *testing.T) {
 	for body, want := range map[string]bool{
 		"ready = true":                     true,

@@ -6,8 +6,12 @@ import (
 	"iter"
 	"slices"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file searches the code that a statement runs. It tells what the statement waits for from what it only starts.
@@ -48,11 +52,12 @@ func awaited(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
 }
 
 // awaitsCallbacks reports whether call runs the functions that it is given before it returns, as once.Do
-// does, or a helper for retries that calls its parameter and has no goroutine.
+// and backoff.Retry do, or a helper for retries that calls its parameter and has no goroutine.
 func awaitsCallbacks(f *edit.File, call *ast.CallExpr) bool {
 	helper := StaticCallee(f.Package, call)
 	if helper == nil {
-		return f.Is(call, "sync", "Once", "Do")
+		fn := typeutil.StaticCallee(f.Info, call)
+		return fn != nil && runsTaskInPlace(fn)
 	}
 	callsParam := func(inner *ast.CallExpr) bool {
 		v := helper.VarOf(inner.Fun)
@@ -61,6 +66,11 @@ func awaitsCallbacks(f *edit.File, call *ast.CallExpr) bool {
 	body := helper.Node.(*ast.FuncDecl).Body
 	return body != nil && slices.ContainsFunc(slices.Collect(edit.Own[*ast.CallExpr](body)), callsParam) &&
 		len(slices.Collect(edit.All[*ast.GoStmt](body))) == 0
+}
+
+func runsTaskInPlace(fn *types.Func) bool {
+	callback := catalog.CallbackOf(ssax.MethodSymbol(fn))
+	return callback.InPlace()
 }
 
 // A presence is the result of [search].

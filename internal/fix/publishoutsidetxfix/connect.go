@@ -11,11 +11,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 )
 
-// This file delays the start of a relay until its publisher is connected. Rows may be waiting
+// This file delays the start of a relay until its publisher and its pool are connected. Rows may be waiting
 // when the program starts, and the relay would send them through a connection that is still nil.
 
-// afterConnect returns m, or a later meeting in its block if a statement there connects the publisher.
-// It fails if the publisher may be connected at a time that the fix cannot see.
+// afterConnect returns m, or a later meeting in its block if a statement there connects the publisher or the pool.
+// It fails if they may be connected at a time that the fix cannot see.
 func (rt *route) afterConnect(m meeting) (meeting, error) {
 	rest, ready := m.rest(), 0
 	for _, conn := range facts.ConnectionsOf(rt.Site, rt.holders(m)) {
@@ -38,7 +38,7 @@ func (rt *route) afterConnect(m meeting) (meeting, error) {
 	return m, nil
 }
 
-// holders returns the variables and fields by which a relay that starts at m names its publisher.
+// holders returns the variables and fields by which a relay that starts at m names its publisher and its pool.
 func (rt *route) holders(m meeting) (vars []*types.Var) {
 	p, publisher := m.Package, m.publisher
 	if rt.isGlobal {
@@ -48,6 +48,9 @@ func (rt *route) holders(m meeting) (vars []*types.Var) {
 		for _, v := range p.VarsIn(publisher) {
 			vars = append(vars, v)
 		}
+	}
+	if m.poolVar != nil && (m.poolVar.IsField() || m.poolVar.Kind() == types.PackageVar) { // a callee may open it
+		vars = append(vars, m.poolVar)
 	}
 	return vars
 }
@@ -66,6 +69,8 @@ func (rt *route) stmtsToConnect(m meeting, conn *facts.Connection) (n int, ok bo
 	rest := m.rest()
 	first := slices.IndexFunc(rest, mayOpen)
 	switch {
+	case first < 0 && rt.isGlobal: // main must open it, and does so by code that is not followed, such as the RunE of a command
+		return 0, false
 	case first < 0: // a goroutine that was started earlier may still be connecting, and the relay cannot leave its block
 		return 0, !slices.ContainsFunc(slices.Concat(before, after), mayOpen)
 	case !conn.IsOpenedBy(m.File, rest[first]): // go bus.Connect()

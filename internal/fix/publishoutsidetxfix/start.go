@@ -424,11 +424,13 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 			}
 		case i >= serving:
 			return nil // it connects only while the program serves, or during the shutdown
-		case !setsFirst(main, list[:i+1], used) && slices.ContainsFunc(list[ready:i], mayServe):
+		case setsFirst(main, list[:i+1], used): // setup, as in app.bus = bus
+			ready, hasSetup = i+1, true
+		case slices.ContainsFunc(list[ready:i], mayServe):
 			return nil // it may connect again during the shutdown
 		case hasSetup && facts.SetsAny(main.File, stmt, cleared):
 			return nil // it may be the shutdown, as in app.bus = nil, after which the relay would start
-		default: // setup, as in app.bus = bus
+		default: // it corrects the setup
 			ready, hasSetup = i+1, true
 		}
 	}
@@ -466,7 +468,7 @@ func (rt *route) firstMeeting(main *edit.Func, list []ast.Stmt, db origin.Origin
 	m, isAtHand := rt.meetingAt(main.Enclosing(list[i]), db)
 	if !isAtHand {
 		m.pool, m.isSamePool = strings.TrimPrefix(global.Pkg().Name()+"."+global.Name(), "main."), true
-		m.global = global
+		m.global, m.poolVar = global, global
 	}
 	return m, true
 }

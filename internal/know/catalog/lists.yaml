@@ -317,13 +317,16 @@ repliers: ["...nats.go.Msg).Respond", "...nats.go.Msg).RespondMsg"]
 servers:
   - net/http.ListenAndServe...
   - (*net/http.Server).ListenAndServe...
+  - net/http.Serve
+  - net/http.ServeTLS
+  - (*net/http.Server).Serve...
   - (*github.com/gin-gonic/gin.Engine).Run
   - (*github.com/labstack/echo/v4.Echo).Start
   - (*github.com/gofiber/fiber/v2.App).Listen
   - (*github.com/gofiber/fiber/v3.App).Listen
   - (*google.golang.org/grpc.Server).Serve
 blocking-funcs: [Run, RunWith..., Serve..., Listen..., Consume, Receive, StartReceiver, Launch, Wait]
-setup-packages: [context, net/http, os, os/signal, sync]
+setup-packages: [context, net/http, os, os/signal, sync, github.com/pressly/goose..., github.com/golang-migrate/migrate..., github.com/rubenv/sql-migrate]
 timer-starts: [time.NewTimer, time.NewTicker, time.Tick, time.After, time.Sleep, (*time.Timer).Reset]
 membership-tests: [slices.Contains, "slices.Contains[...", strings.EqualFold]
 log-funcs: [log.Print..., (*log.Logger).Print..., "...log/slog...", "...go.uber.org/zap...", "...github.com/rs/zerolog...", "...github.com/sirupsen/logrus..."]
