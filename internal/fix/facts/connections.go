@@ -47,6 +47,13 @@ func ConnectionsOf(s *edit.Site, holders []*types.Var) (list []*Connection) {
 	return list
 }
 
+// ClearsAny reports whether root, or code that it runs, sets one of the variables to nil.
+func ClearsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
+	return slices.ContainsFunc(PlacesOf(f.Module, vars), func(p Place) bool {
+		return p.isCleared() && slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool { return edit.Encloses(fn.Node, p.X) })
+	})
+}
+
 // isCleared reports whether p is set to nil.
 func (p Place) isCleared() bool {
 	assign, ok := p.Enclosing(p.X).Around[1].(*ast.AssignStmt)

@@ -22,12 +22,12 @@ func IsOnlySetup(f *edit.File, root ast.Node, clients ...types.Type) bool {
 	return search(f, root, awaited, mayLast) == absent && !EffectsOf(f.Package, root).Any(Publishes)
 }
 
-// FirstServing returns the index of the first statement that is known to last until the shutdown, or else len(list).
-// Such a statement runs a server, waits for a signal, or waits for anything once a server has been started.
+// FirstServing returns the index of the first statement that is known to do the work of the program, or else len(list).
+// Such a statement runs a server, publishes, waits for a signal, or waits for anything once a server has been started.
 func FirstServing(f *edit.File, list ...ast.Stmt) int {
 	hasServer := false
 	serves := func(f *edit.File, n ast.Node) bool {
-		return runsServer(f, n) || awaitsShutdown(f, n) || hasServer && waits(f, n)
+		return runsServer(f, n) || isPublish(f, n) || awaitsShutdown(f, n) || hasServer && waits(f, n)
 	}
 	for i, stmt := range list {
 		hasServer = hasServer || search(f, stmt, mentioned, runsServer) == present
@@ -48,8 +48,8 @@ func waits(f *edit.File, n ast.Node) bool {
 	case *ast.RangeStmt:
 		return isChannel(f.Info.TypeOf(n.X))
 	case *ast.CallExpr:
-		fn, isFunc := typeutil.Callee(f.Info, n).(*types.Func)
-		return isFunc && StaticCallee(f.Package, n) == nil && blocks(fn) // or else its body decides
+		fn, isNamed := typeutil.Callee(f.Info, n).(*types.Func)
+		return isNamed && StaticCallee(f.Package, n) == nil && blocks(fn) // or else its body decides
 	}
 	return false
 }
@@ -67,6 +67,11 @@ func receivedType(f *edit.File, receive *ast.UnaryExpr) string {
 		return edit.TypeName(channel.Elem())
 	}
 	return ""
+}
+
+func isPublish(f *edit.File, n ast.Node) bool {
+	call, ok := n.(*ast.CallExpr)
+	return ok && Describe(f.Package, call).Effects.Any(Publishes)
 }
 
 func runsServer(f *edit.File, n ast.Node) bool {
@@ -104,25 +109,25 @@ func mayLast(f *edit.File, n ast.Node, clients []types.Type) bool {
 
 // isKnownCall reports whether the callee of call ends, unless [blocks] or its body says otherwise.
 func isKnownCall(f *edit.File, call *ast.CallExpr, clients []types.Type) bool {
-	fn, isFunc := typeutil.Callee(f.Info, call).(*types.Func)
+	fn, isNamed := typeutil.Callee(f.Info, call).(*types.Func)
 	switch {
-	case isQuietCall(f, call):
+	case isQuietCall(f, call), literalIn(f, call.Fun) != nil:
 		return true
-	case !isFunc: // a function value is not read
+	case !isNamed: // any other function value is not read
 		return edit.TypeName(f.Info.TypeOf(call.Fun)) == "context.CancelFunc"
 	case fn.Pkg() == nil, f.Module.Declares(fn): // err.Error(), or a function whose body is searched
 		return true
 	case catalog.SetupPackages.Has(fn.Pkg().Path()):
 		return true
-	case runsTaskInPlace(fn): // the task is searched too, unless a variable holds it
-		return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return holdsFunc(f, arg) })
+	case runsTaskInPlace(fn): // the task is searched too
+		return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return isUnreadFunc(f, arg) })
 	}
 	return slices.ContainsFunc(clients, func(t types.Type) bool { return isOfLibrary(fn, t) }) // as opposed to a server
 }
 
-func holdsFunc(f *edit.File, x ast.Expr) bool {
-	_, isFunc := f.Info.TypeOf(x).Underlying().(*types.Signature)
-	return isFunc && f.VarOf(x) != nil
+// isUnreadFunc reports whether x is a variable or field that holds a function whose body is not known.
+func isUnreadFunc(f *edit.File, x ast.Expr) bool {
+	return f.VarOf(x) != nil && isFunc(f.Info.TypeOf(x)) && literalIn(f, x) == nil
 }
 
 func isChannel(t types.Type) bool {

@@ -21,14 +21,17 @@ func Run() { ready = true }
 // TestIsOnlySetup checks which statements a relay may wait for.
 func TestIsOnlySetup(t *testing.T) {
 	for body, want := range map[string]bool{
-		"ready = true":                     true,
-		"for i := 0; i < 3; i++ { Run() }": true,
-		"go worker.Run()":                  true,
-		"jobs, _ = worker.Consume()":       true,
-		"worker.Run()":                     false,
-		"hook()":                           false,
-		"for range jobs {}":                false,
-		"for !ready {}":                    false,
+		"ready = true":                        true,
+		"for i := 0; i < 3; i++ { Run() }":    true,
+		"go worker.Run()":                     true,
+		"jobs, _ = worker.Consume()":          true,
+		"step := func() { Run() }; step()":    true,
+		"step := func() { hook() }; _ = step": true,
+		"step := func() { hook() }; step()":   false,
+		"worker.Run()":                        false,
+		"hook()":                              false,
+		"for range jobs {}":                   false,
+		"for !ready {}":                       false,
 	} {
 		f := fixtest.Build(t, "func F() { setup() }; func setup() { "+body+" }"+servingPrelude)
 		if got := facts.IsOnlySetup(f, fixtest.Call(t, f, "setup").Call); got != want {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -19,7 +20,35 @@ import (
 // A traversal yields some of the nodes of root, which is in f.
 type traversal func(f *edit.File, root ast.Node) iter.Seq[ast.Node]
 
-func mentioned(_ *edit.File, root ast.Node) iter.Seq[ast.Node] { return edit.All[ast.Node](root) }
+// mentioned yields the nodes of root, except for a function that only gets its name there.
+func mentioned(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
+	if def, ok := root.(*ast.AssignStmt); ok && len(def.Lhs) == 1 && literalIn(f, def.Lhs[0]) != nil {
+		return func(func(ast.Node) bool) {}
+	}
+	return edit.All[ast.Node](root)
+}
+
+// literalIn returns the function literal that x holds, if x is a local variable with no other value:
+//
+//	connect := func() error { ... }
+func literalIn(f *edit.File, x ast.Expr) *ast.FuncLit {
+	id, _ := x.(*ast.Ident)
+	v, _ := f.Info.ObjectOf(id).(*types.Var)
+	if v == nil || v.Kind() != types.LocalVar || !isFunc(v.Type()) {
+		return nil
+	}
+	values := origin.Assignments(f.Module, v)
+	if len(values) != 1 {
+		return nil
+	}
+	lit, _ := values[0].Expr.(*ast.FuncLit)
+	return lit
+}
+
+func isFunc(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Signature)
+	return ok
+}
 
 // awaited yields the nodes of root that run before it ends. It leaves out goroutines and the
 // functions that are only passed on, as in group.Go(bus.Connect), unless [awaitsCallbacks] holds.
@@ -35,13 +64,13 @@ func awaited(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
 			case *ast.CallExpr:
 				isCalled[n.Fun] = true
 				for _, arg := range n.Args {
-					_, isFunc := f.Info.TypeOf(arg).(*types.Signature)
-					isCalled[arg] = isFunc && awaitsCallbacks(f, n)
+					_, isTask := f.Info.TypeOf(arg).(*types.Signature) // an option has a named type
+					isCalled[arg] = isTask && awaitsCallbacks(f, n)
 				}
 			case *ast.SelectorExpr:
 				isCalled[n.Sel] = isCalled[n]
 			case *ast.Ident:
-				if _, isFunc := f.Info.Uses[n].(*types.Func); isFunc && !isCalled[n] {
+				if _, isDeclared := f.Info.Uses[n].(*types.Func); !isCalled[n] && (isDeclared || literalIn(f, n) != nil) {
 					return false
 				}
 			}
@@ -104,9 +133,15 @@ func search(f *edit.File, root ast.Node, nodesOf traversal, match func(*edit.Fil
 	return absent
 }
 
-// funcsNamedBy returns the functions of the module that n may denote, if it is the name of a function or a method.
+// funcsNamedBy returns the functions of the module that n may denote, if it is the name of a function, a method or a literal.
 func funcsNamedBy(f *edit.File, n ast.Node) (list []*edit.Func) {
-	id, _ := n.(*ast.Ident)
+	id, isName := n.(*ast.Ident)
+	if !isName {
+		return nil
+	}
+	if lit := literalIn(f, id); lit != nil {
+		return []*edit.Func{{File: f, Node: lit.Body}}
+	}
 	named, ok := f.Info.Uses[id].(*types.Func)
 	if !ok {
 		return nil

@@ -363,10 +363,6 @@ func (m meeting) precedesPool() bool {
 	})
 }
 
-func isSetToNil(m *edit.Module, v *types.Var) bool {
-	return slices.ContainsFunc(origin.Assignments(m, v), func(o origin.Origin) bool { return o.Expr != nil && o.Pkg.Info.Types[o.Expr].IsNil() })
-}
-
 // afterSetup returns a meeting in each main function, after the last statement that sets the publisher,
 // a global variable which the publish uses, or one that has the type of the pool.
 func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meetings []meeting) {
@@ -408,8 +404,6 @@ func (rt *route) globalsUsed() (used map[*types.Var]bool, pool *types.Var) {
 // stmtsAfterSetup returns the statements of main that follow the last one to set a variable in used.
 // It returns none if a relay that starts there may come too late.
 func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []ast.Stmt {
-	cleared := maps.Clone(used)
-	maps.DeleteFunc(cleared, func(v *types.Var, _ bool) bool { return !isSetToNil(main.Module, v) })
 	list, ready, hasSetup := main.Node.(*ast.FuncDecl).Body.List, 0, false
 	serving := facts.FirstServing(main.File, list...)
 	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(main.File, stmt, rt.outbox.poolType()) }
@@ -424,13 +418,11 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 			}
 		case i >= serving:
 			return nil // it connects only while the program serves, or during the shutdown
-		case setsFirst(main, list[:i+1], used): // setup, as in app.bus = bus
-			ready, hasSetup = i+1, true
-		case slices.ContainsFunc(list[ready:i], mayServe):
-			return nil // it may connect again during the shutdown
-		case hasSetup && facts.SetsAny(main.File, stmt, cleared):
+		case facts.ClearsAny(main.File, stmt, used) && (hasSetup || slices.ContainsFunc(list[ready:i], mayServe)):
 			return nil // it may be the shutdown, as in app.bus = nil, after which the relay would start
-		default: // it corrects the setup
+		case !setsFirst(main, list[:i+1], used) && slices.ContainsFunc(list[ready:i], mayServe):
+			return nil // it may connect again during the shutdown
+		default: // setup, as in app.bus = bus
 			ready, hasSetup = i+1, true
 		}
 	}
