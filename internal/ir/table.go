@@ -371,13 +371,13 @@ type TableSet struct{ members tableList }
 
 // Add adds t, which may be unknown.
 func (s *TableSet) Add(t TableID) {
-	if !s.members.hasNear(t, func(member TableID) bool { return member == t }) {
+	if !s.members.anySharingKey(t, func(member TableID) bool { return member == t }) {
 		s.members.add([]TableID{t})
 	}
 }
 
 // Has reports whether a member of s [TableID.IsLikelyOrBothUnknown] t.
-func (s TableSet) Has(t TableID) bool { return s.members.hasNear(t, t.IsLikelyOrBothUnknown) }
+func (s TableSet) Has(t TableID) bool { return s.members.anySharingKey(t, t.IsLikelyOrBothUnknown) }
 
 // Any reports whether a member of s satisfies f.
 func (s TableSet) Any(f func(TableID) bool) bool {
@@ -435,8 +435,8 @@ func (l *tableList) find(table []TableID) (indices []int) {
 	return slices.DeleteFunc(slices.Compact(indices), func(i int) bool { return CompareTables(l.tables[i], table) < LikelySame })
 }
 
-// hasNear reports whether match holds for an identity of a table that shares a key with t.
-func (l *tableList) hasNear(t TableID, match func(TableID) bool) bool {
+// anySharingKey reports whether match holds for an identity of a table that shares a key with t.
+func (l *tableList) anySharingKey(t TableID, match func(TableID) bool) bool {
 	for _, key := range t.Keys() {
 		for _, i := range l.byKey[key] {
 			if slices.ContainsFunc(l.tables[i], match) {
