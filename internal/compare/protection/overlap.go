@@ -3,7 +3,6 @@ package protection
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -57,8 +56,9 @@ func commutes(o *occurrence) bool {
 	s := o.effect.Statement
 	dependsOnOrder := func(c sqltext.Column) bool {
 		switch {
-		case c.From == sqltext.FromLiteral: // other statements set a state too, but a flag is only raised
-			return heuristic.StateColumn.Matches(c.Name) && !strings.EqualFold(c.Literal, "true")
+		case c.From == sqltext.FromLiteral: // other statements set a state too, but a flag may have no other writer
+			isFlag := sqltext.MayEqual(c.Literal, "true") || sqltext.MayEqual(c.Literal, "false")
+			return !isFlag && heuristic.StateColumn.Matches(c.Name)
 		case c.From == sqltext.FromNull, c.From == sqltext.FromNow: // the clock is that of the last run in any order
 			return false
 		case slices.Contains(s.ConflictColumns, c.Name): // ON CONFLICT (id) DO UPDATE SET id = EXCLUDED.id
@@ -67,10 +67,9 @@ func commutes(o *occurrence) bool {
 		return !c.LetsRowDecide() || c.Settles
 	}
 	keepsExtreme := func(c sqltext.Column) bool { // SET score = $2 WHERE score < $2
-		return slices.ContainsFunc(s.Compared, func(test sqltext.Column) bool {
-			isSupplied := c.From == sqltext.FromParam || c.From == sqltext.FromExcluded
-			isSameValue := isSupplied && test.From == c.From && test.Param == c.Param && test.ParamName == c.ParamName
-			return test.Name == c.Name && isSameValue && (test.Op == "<" || test.Op == ">")
+		isSupplied := c.From == sqltext.FromParam || c.From == sqltext.FromExcluded
+		return isSupplied && slices.ContainsFunc(s.Compared, func(test sqltext.Column) bool {
+			return test.Name == c.Name && test.From == c.From && slices.Contains([]string{"<", "<=", ">", ">="}, test.Op)
 		})
 	}
 	if s.Verb == sqltext.VerbDelete || slices.ContainsFunc(s.Updates(), keepsExtreme) {
