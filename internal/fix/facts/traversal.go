@@ -22,10 +22,20 @@ type traversal func(f *edit.File, root ast.Node) iter.Seq[ast.Node]
 
 // mentioned yields the nodes of root, except for a function that only gets its name there.
 func mentioned(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
-	if def, ok := root.(*ast.AssignStmt); ok && len(def.Lhs) == 1 && literalIn(f, def.Lhs[0]) != nil {
+	if namesLiteral(f, root) {
 		return func(func(ast.Node) bool) {}
 	}
 	return edit.All[ast.Node](root)
+}
+
+// OnlyPrepares reports whether stmt starts a goroutine or names a function, and so runs none of its code itself.
+func OnlyPrepares(f *edit.File, stmt ast.Stmt) bool {
+	return edit.Is[*ast.GoStmt](stmt) || namesLiteral(f, stmt)
+}
+
+func namesLiteral(f *edit.File, n ast.Node) bool {
+	def, ok := n.(*ast.AssignStmt)
+	return ok && len(def.Lhs) == 1 && literalIn(f, def.Lhs[0]) != nil
 }
 
 // literalIn returns the function literal that x holds, if x is a local variable with no other value:

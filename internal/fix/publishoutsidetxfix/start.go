@@ -404,38 +404,44 @@ func (rt *route) globalsUsed() (used map[*types.Var]bool, pool *types.Var) {
 // stmtsAfterSetup returns the statements of main that follow the last one to set a variable in used.
 // It returns none if a relay that starts there may come too late.
 func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []ast.Stmt {
-	list, ready, hasSetup := main.Node.(*ast.FuncDecl).Body.List, 0, false
+	list, ready := main.Node.(*ast.FuncDecl).Body.List, 0
 	serving := facts.FirstServing(main.File, list...)
 	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(main.File, stmt, rt.outbox.poolType()) }
 	for i, stmt := range list {
 		sets := facts.SetsAny(main.File, stmt, used)
-		switch {
-		case sets && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes):
+		if sets && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
 			return nil // it sets up and also does the work, so the relay would start only after that
-		case !sets, edit.Is[*ast.DeferStmt](stmt): // no setup, since a deferred call runs when main ends
+		}
+		isFirst := sets && setsFirst(main, list[:i+1], used)
+		isForLater := edit.Is[*ast.DeferStmt](stmt) || !isFirst && facts.OnlyPrepares(main.File, stmt) // as a cleanup is
+		if !sets || isForLater {
 			if i == ready && rt.followsSetup(main.File, stmt) {
 				ready = i + 1
 			}
+			continue
+		}
+		mayFollowWork := slices.ContainsFunc(list[ready:i], mayServe)
+		switch {
 		case i >= serving:
 			return nil // it connects only while the program serves, or during the shutdown
-		case facts.ClearsAny(main.File, stmt, used) && (hasSetup || slices.ContainsFunc(list[ready:i], mayServe)):
-			return nil // it may be the shutdown, as in app.bus = nil, after which the relay would start
-		case !setsFirst(main, list[:i+1], used) && slices.ContainsFunc(list[ready:i], mayServe):
+		case mayFollowWork && !isFirst:
 			return nil // it may connect again during the shutdown
-		default: // setup, as in app.bus = bus
-			ready, hasSetup = i+1, true
+		case (mayFollowWork || !isFirst) && facts.ClearsAny(main.File, stmt, used):
+			return nil // it may be the shutdown, as in app.bus = nil, after which the relay would start
 		}
+		ready = i + 1 // setup, as in app.bus = bus
 	}
 	return list[ready:]
 }
 
 // setsFirst reports whether the last of the statements sets one of the variables that nothing has set before.
+// A flag does not count, since one such as closed is first set by the shutdown.
 func setsFirst(main *edit.Func, list []ast.Stmt, vars map[*types.Var]bool) bool {
 	for v := range vars {
 		sets := func(stmt ast.Stmt) bool {
 			return !edit.Is[*ast.DeferStmt](stmt) && facts.SetsAny(main.File, stmt, map[*types.Var]bool{v: true})
 		}
-		if slices.IndexFunc(list, sets) == len(list)-1 && !facts.IsSetBeforeMain(main.Module, v) {
+		if !ssax.IsBool(v.Type()) && slices.IndexFunc(list, sets) == len(list)-1 && !facts.IsSetBeforeMain(main.Module, v) {
 			return true
 		}
 	}
