@@ -84,6 +84,13 @@ func (c *Connection) IsOpenBeforeMain() bool {
 	return slices.ContainsFunc(initializers(c.module), func(fn *edit.Func) bool { return c.IsOpenedBy(fn.File, fn.Node) })
 }
 
+// MayHoldStandIn reports whether c has an interface with several implementations in the module.
+// One of them may drop the messages until the real publisher takes its place.
+func (c *Connection) MayHoldStandIn() bool {
+	iface, ok := c.Type().Underlying().(*types.Interface)
+	return ok && len(c.module.Implementations(iface)) > 1
+}
+
 // IsSetBeforeMain reports whether a function that runs before main sets v.
 func IsSetBeforeMain(m *edit.Module, v *types.Var) bool {
 	return slices.ContainsFunc(initializers(m), func(fn *edit.Func) bool { return SetsAny(fn.File, fn.Node, map[*types.Var]bool{v: true}) })

@@ -23,14 +23,15 @@ func IsOnlySetup(f *edit.File, root ast.Node, clients ...types.Type) bool {
 }
 
 // FirstServing returns the index of the first statement that is known to do the work of the program, or else len(list).
-// Such a statement runs a server, publishes, waits for a signal, or waits for anything once a server has been started.
+// Such a statement runs a server, publishes, waits for a signal, or waits for anything once a server or a worker may run.
 func FirstServing(f *edit.File, list ...ast.Stmt) int {
-	hasServer := false
+	isWork := func(f *edit.File, n ast.Node) bool { return runsServer(f, n) || isPublish(f, n) }
+	hasWork := false
 	serves := func(f *edit.File, n ast.Node) bool {
-		return runsServer(f, n) || isPublish(f, n) || awaitsShutdown(f, n) || hasServer && waits(f, n)
+		return isWork(f, n) || awaitsShutdown(f, n) || hasWork && waits(f, n)
 	}
 	for i, stmt := range list {
-		hasServer = hasServer || search(f, stmt, mentioned, runsServer) == present
+		hasWork = hasWork || search(f, stmt, mentioned, isWork) == present
 		if search(f, stmt, awaited, serves) == present {
 			return i
 		}

@@ -28,9 +28,13 @@ func mentioned(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
 	return edit.All[ast.Node](root)
 }
 
-// OnlyPrepares reports whether stmt starts a goroutine or names a function, and so runs none of its code itself.
-func OnlyPrepares(f *edit.File, stmt ast.Stmt) bool {
-	return edit.Is[*ast.GoStmt](stmt) || namesLiteral(f, stmt)
+// StmtSetsAny is like [SetsAny], but counts a local function where stmt uses it, not where it gets its name.
+func StmtSetsAny(f *edit.File, stmt ast.Stmt, vars map[*types.Var]bool) bool {
+	usesSetter := func(f *edit.File, n ast.Node) bool {
+		id, isName := n.(*ast.Ident)
+		return isName && literalIn(f, id) != nil && SetsAny(f, literalIn(f, id), vars)
+	}
+	return !namesLiteral(f, stmt) && (SetsAny(f, stmt, vars) || search(f, stmt, mentioned, usesSetter) == present)
 }
 
 func namesLiteral(f *edit.File, n ast.Node) bool {

@@ -408,12 +408,12 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 	serving := facts.FirstServing(main.File, list...)
 	mayServe := func(stmt ast.Stmt) bool { return !facts.IsOnlySetup(main.File, stmt, rt.outbox.poolType()) }
 	for i, stmt := range list {
-		sets := facts.SetsAny(main.File, stmt, used)
+		sets := facts.StmtSetsAny(main.File, stmt, used)
 		if sets && facts.EffectsOf(main.Package, stmt).Any(facts.Publishes) {
 			return nil // it sets up and also does the work, so the relay would start only after that
 		}
 		isFirst := sets && setsFirst(main, list[:i+1], used)
-		isForLater := edit.Is[*ast.DeferStmt](stmt) || !isFirst && facts.OnlyPrepares(main.File, stmt) // as a cleanup is
+		isForLater := edit.Is[*ast.DeferStmt](stmt) || !isFirst && edit.Is[*ast.GoStmt](stmt) // it cleans up or reconnects
 		if !sets || isForLater {
 			if i == ready && rt.followsSetup(main.File, stmt) {
 				ready = i + 1
@@ -439,7 +439,7 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 func setsFirst(main *edit.Func, list []ast.Stmt, vars map[*types.Var]bool) bool {
 	for v := range vars {
 		sets := func(stmt ast.Stmt) bool {
-			return !edit.Is[*ast.DeferStmt](stmt) && facts.SetsAny(main.File, stmt, map[*types.Var]bool{v: true})
+			return !edit.Is[*ast.DeferStmt](stmt) && facts.StmtSetsAny(main.File, stmt, map[*types.Var]bool{v: true})
 		}
 		if !ssax.IsBool(v.Type()) && slices.IndexFunc(list, sets) == len(list)-1 && !facts.IsSetBeforeMain(main.Module, v) {
 			return true
