@@ -81,14 +81,35 @@ func (c *Connection) IsOpenBeforeMain() bool {
 			return true
 		}
 	}
+	return c.isOpenedByInitializer()
+}
+
+func (c *Connection) isOpenedByInitializer() bool {
 	return slices.ContainsFunc(initializers(c.module), func(fn *edit.Func) bool { return c.IsOpenedBy(fn.File, fn.Node) })
 }
 
-// MayHoldStandIn reports whether c has an interface with several implementations in the module.
-// One of them may drop the messages until the real publisher takes its place.
+// MayHoldStandIn reports whether c may hold a value of a type of the module, as opposed to a library's client.
+// Such a value may drop the messages until the real publisher takes its place.
 func (c *Connection) MayHoldStandIn() bool {
-	iface, ok := c.Type().Underlying().(*types.Interface)
-	return ok && len(c.module.Implementations(iface)) > 1
+	if iface, ok := c.Type().Underlying().(*types.Interface); ok {
+		return len(c.module.Implementations(iface)) > 0
+	}
+	name := edit.NameOf(c.Type())
+	return name != nil && c.module.Declares(name)
+}
+
+// IsReplacedInBackground reports whether the statements lead to an assignment to c that none of them waits for.
+// One that they also wait for only connects again.
+func (c *Connection) IsReplacedInBackground(f *edit.File, list []ast.Stmt) bool {
+	for target := range c.targets {
+		one := &Connection{Var: c.Var, module: c.module, targets: map[ast.Expr]bool{target: true}}
+		starts := func(stmt ast.Stmt) bool { return !edit.Is[*ast.DeferStmt](stmt) && one.MayBeOpenedBy(f, stmt) }
+		awaits := func(stmt ast.Stmt) bool { return one.IsOpenedBy(f, stmt) }
+		if slices.ContainsFunc(list, starts) && !slices.ContainsFunc(list, awaits) && !one.isOpenedByInitializer() {
+			return true
+		}
+	}
+	return false
 }
 
 // IsSetBeforeMain reports whether a function that runs before main sets v.

@@ -23,20 +23,30 @@ func IsOnlySetup(f *edit.File, root ast.Node, clients ...types.Type) bool {
 }
 
 // FirstServing returns the index of the first statement that is known to do the work of the program, or else len(list).
-// Such a statement runs a server, publishes, waits for a signal, or waits for anything once a server or a worker may run.
+// Such a statement runs a server, publishes, waits for a signal, or waits for anything once a server or a worker has been started.
 func FirstServing(f *edit.File, list ...ast.Stmt) int {
-	isWork := func(f *edit.File, n ast.Node) bool { return runsServer(f, n) || isPublish(f, n) }
 	hasWork := false
 	serves := func(f *edit.File, n ast.Node) bool {
-		return isWork(f, n) || awaitsShutdown(f, n) || hasWork && waits(f, n)
+		return runsServer(f, n) || isPublish(f, n) || awaitsShutdown(f, n) || hasWork && waits(f, n)
 	}
 	for i, stmt := range list {
-		hasWork = hasWork || search(f, stmt, mentioned, isWork) == present
+		hasWork = hasWork || search(f, stmt, mentioned, startsWork) == present
 		if search(f, stmt, awaited, serves) == present {
 			return i
 		}
 	}
 	return len(list)
+}
+
+// startsWork reports whether n runs a server, or starts a goroutine or a scheduled task that may publish.
+// A handler that is only registered does not run yet.
+func startsWork(f *edit.File, n ast.Node) bool {
+	isStart := edit.Is[*ast.GoStmt](n)
+	if call, ok := n.(*ast.CallExpr); ok {
+		callback := callbackOf(f, call)
+		isStart = callback.Runs == catalog.Concurrently || callback.Recurs()
+	}
+	return runsServer(f, n) || isStart && search(f, n, mentioned, isPublish) == present
 }
 
 // waits reports whether n waits for a channel other than a timer's, for other goroutines, or for a library's loop.
@@ -120,7 +130,7 @@ func isKnownCall(f *edit.File, call *ast.CallExpr, clients []types.Type) bool {
 		return true
 	case catalog.SetupPackages.Has(fn.Pkg().Path()):
 		return true
-	case runsTaskInPlace(fn): // the task is searched too
+	case callbackOf(f, call).InPlace(): // the task is searched too
 		return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return isUnreadFunc(f, arg) })
 	}
 	return slices.ContainsFunc(clients, func(t types.Type) bool { return isOfLibrary(fn, t) }) // as opposed to a server

@@ -99,8 +99,7 @@ func awaited(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
 func awaitsCallbacks(f *edit.File, call *ast.CallExpr) bool {
 	helper := StaticCallee(f.Package, call)
 	if helper == nil {
-		fn := typeutil.StaticCallee(f.Info, call)
-		return fn != nil && runsTaskInPlace(fn)
+		return callbackOf(f, call).InPlace()
 	}
 	callsParam := func(inner *ast.CallExpr) bool {
 		v := helper.VarOf(inner.Fun)
@@ -111,9 +110,13 @@ func awaitsCallbacks(f *edit.File, call *ast.CallExpr) bool {
 		len(slices.Collect(edit.All[*ast.GoStmt](body))) == 0
 }
 
-func runsTaskInPlace(fn *types.Func) bool {
-	callback := catalog.CallbackOf(ssax.MethodSymbol(fn))
-	return callback.InPlace()
+// callbackOf returns what the catalog knows about the function that call gives to a library.
+func callbackOf(f *edit.File, call *ast.CallExpr) *catalog.Callback {
+	fn := typeutil.StaticCallee(f.Info, call)
+	if fn == nil {
+		return &catalog.Callback{}
+	}
+	return new(catalog.CallbackOf(ssax.MethodSymbol(fn)))
 }
 
 // A presence is the result of [search].

@@ -62,10 +62,7 @@ func (rt *route) stmtsToConnect(m meeting, conn *facts.Connection) (n int, ok bo
 		return 0, true
 	}
 	before, after := m.surroundings()
-	opensInBackground := func(stmt ast.Stmt) bool {
-		return !edit.Is[*ast.DeferStmt](stmt) && conn.MayBeOpenedBy(m.File, stmt) && !conn.IsOpenedBy(m.File, stmt)
-	}
-	if conn.MayHoldStandIn() && slices.ContainsFunc(slices.Concat(before, m.rest()), opensInBackground) {
+	if conn.MayHoldStandIn() && conn.IsReplacedInBackground(m.File, slices.Concat(before, m.rest())) {
 		return 0, false // the relay would give its rows to the stand-in meanwhile
 	}
 	if conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(stmt ast.Stmt) bool { return conn.IsOpenedBy(m.File, stmt) }) {
