@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
@@ -81,35 +82,56 @@ func (c *Connection) IsOpenBeforeMain() bool {
 			return true
 		}
 	}
-	return c.isOpenedByInitializer()
-}
-
-func (c *Connection) isOpenedByInitializer() bool {
 	return slices.ContainsFunc(initializers(c.module), func(fn *edit.Func) bool { return c.IsOpenedBy(fn.File, fn.Node) })
 }
 
-// MayHoldStandIn reports whether c may hold a value of a type of the module, as opposed to a library's client.
-// Such a value may drop the messages until the real publisher takes its place.
-func (c *Connection) MayHoldStandIn() bool {
-	if iface, ok := c.Type().Underlying().(*types.Interface); ok {
-		return len(c.module.Implementations(iface)) > 0
+// MayHoldStandIn reports whether program may give c a value that drops the messages until the real
+// publisher takes its place. That is another implementation of its interface, or a wrapper without a client.
+func (c *Connection) MayHoldStandIn(program *types.Package) bool {
+	hasAlternatives := func(v *types.Var) bool {
+		iface, ok := v.Type().Underlying().(*types.Interface)
+		if !ok || iface.Empty() || edit.IsError(v.Type()) || edit.IsContext(v.Type()) {
+			return false
+		}
+		isLinked := func(impl *types.TypeName) bool { // as a package of mocks is not
+			return slices.ContainsFunc(c.module.Packages, func(p *edit.Package) bool { return p.Types == impl.Pkg() && p.IsPartOf(program) })
+		}
+		count := slicex.Count(c.module.Implementations(iface), isLinked)
+		return count > 1 || count == 1 && !c.declares(v.Type()) // a library implements its own interface
 	}
-	name := edit.NameOf(c.Type())
+	mayLackClient := func(field *types.Var) bool {
+		_, isPointer := field.Type().(*types.Pointer)
+		mayBeNil := isPointer || types.IsInterface(field.Type())
+		return hasAlternatives(field) || mayBeNil && len(origin.OmittedIn(c.module, field)) > 0
+	}
+	if !c.declares(c.Type()) || types.IsInterface(c.Type()) {
+		return hasAlternatives(c.Var)
+	}
+	return slices.ContainsFunc(edit.FieldsOf(c.Type()), mayLackClient) || hasEmptyLiteral(c.module, edit.NameOf(c.Type()))
+}
+
+// hasEmptyLiteral reports whether m makes a value of the named type without any field, as in &Bus{}.
+func hasEmptyLiteral(m *edit.Module, name *types.TypeName) bool {
+	return slices.ContainsFunc(m.Packages, func(p *edit.Package) bool {
+		isEmpty := func(lit *ast.CompositeLit) bool {
+			return len(lit.Elts) == 0 && p.Info.TypeOf(lit) != nil && edit.NameOf(p.Info.TypeOf(lit)) == name
+		}
+		return slices.ContainsFunc(p.Files, func(f *ast.File) bool { return edit.Contains(f, isEmpty) })
+	})
+}
+
+func (c *Connection) declares(t types.Type) bool {
+	name := edit.NameOf(t)
 	return name != nil && c.module.Declares(name)
 }
 
-// IsReplacedInBackground reports whether the statements lead to an assignment to c that none of them waits for.
-// One that they also wait for only connects again.
-func (c *Connection) IsReplacedInBackground(f *edit.File, list []ast.Stmt) bool {
-	for target := range c.targets {
-		one := &Connection{Var: c.Var, module: c.module, targets: map[ast.Expr]bool{target: true}}
-		starts := func(stmt ast.Stmt) bool { return !edit.Is[*ast.DeferStmt](stmt) && one.MayBeOpenedBy(f, stmt) }
-		awaits := func(stmt ast.Stmt) bool { return one.IsOpenedBy(f, stmt) }
-		if slices.ContainsFunc(list, starts) && !slices.ContainsFunc(list, awaits) && !one.isOpenedByInitializer() {
-			return true
-		}
+// IsOpenedInBackground reports whether stmt may open c without waiting for that, even if it has also waited for a first attempt.
+func (c *Connection) IsOpenedInBackground(f *edit.File, stmt ast.Stmt) bool {
+	if edit.Is[*ast.DeferStmt](stmt) || !c.MayBeOpenedBy(f, stmt) {
+		return false
 	}
-	return false
+	opensInTask := func(f *edit.File, n ast.Node) bool { return startsTask(f, n) && c.MayBeOpenedBy(f, n) }
+	return !c.IsOpenedBy(f, stmt) || search(f, stmt, mentioned, opensInTask) == present
 }
 
 // IsSetBeforeMain reports whether a function that runs before main sets v.

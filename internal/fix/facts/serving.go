@@ -30,7 +30,7 @@ func FirstServing(f *edit.File, list ...ast.Stmt) int {
 		return runsServer(f, n) || isPublish(f, n) || awaitsShutdown(f, n) || hasWork && waits(f, n)
 	}
 	for i, stmt := range list {
-		hasWork = hasWork || search(f, stmt, mentioned, startsWork) == present
+		hasWork = hasWork || startsWork(f, stmt)
 		if search(f, stmt, awaited, serves) == present {
 			return i
 		}
@@ -38,15 +38,21 @@ func FirstServing(f *edit.File, list ...ast.Stmt) int {
 	return len(list)
 }
 
-// startsWork reports whether n runs a server, or starts a goroutine or a scheduled task that may publish.
-// A handler that is only registered does not run yet.
-func startsWork(f *edit.File, n ast.Node) bool {
-	isStart := edit.Is[*ast.GoStmt](n)
-	if call, ok := n.(*ast.CallExpr); ok {
-		callback := callbackOf(f, call)
-		isStart = callback.Runs == catalog.Concurrently || callback.Recurs()
+// startsWork reports whether stmt runs a server, or starts code in the background and may publish.
+// The handler of a request that is only registered does not run yet.
+func startsWork(f *edit.File, stmt ast.Stmt) bool {
+	mentions := func(match func(*edit.File, ast.Node) bool) bool { return search(f, stmt, mentioned, match) == present }
+	return mentions(runsServer) || mentions(isPublish) && mentions(startsTask)
+}
+
+// startsTask reports whether n starts a goroutine, a scheduled task or a subscription.
+func startsTask(f *edit.File, n ast.Node) bool {
+	call, ok := n.(*ast.CallExpr)
+	if !ok {
+		return edit.Is[*ast.GoStmt](n)
 	}
-	return runsServer(f, n) || isStart && search(f, n, mentioned, isPublish) == present
+	callback := callbackOf(f, call)
+	return callback.Runs == catalog.Concurrently || callback.Recurs() || Describe(f.Package, call).Kind == catalog.Handler
 }
 
 // waits reports whether n waits for a channel other than a timer's, for other goroutines, or for a library's loop.
