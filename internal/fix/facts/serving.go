@@ -25,24 +25,19 @@ func IsOnlySetup(f *edit.File, root ast.Node, clients ...types.Type) bool {
 // FirstServing returns the index of the first statement that is known to do the work of the program, or else len(list).
 // Such a statement runs a server, publishes, waits for a signal, or waits for anything once a server or a worker has been started.
 func FirstServing(f *edit.File, list ...ast.Stmt) int {
-	hasWork := false
+	mayPublish, hasWork := false, false
 	serves := func(f *edit.File, n ast.Node) bool {
 		return runsServer(f, n) || isPublish(f, n) || awaitsShutdown(f, n) || hasWork && waits(f, n)
 	}
 	for i, stmt := range list {
-		hasWork = hasWork || startsWork(f, stmt)
+		mentions := func(match func(*edit.File, ast.Node) bool) bool { return search(f, stmt, mentioned, match) == present }
+		mayPublish = mayPublish || mentions(isPublish) // a handler that is only registered does not run yet
+		hasWork = hasWork || mentions(runsServer) || mayPublish && mentions(startsTask)
 		if search(f, stmt, awaited, serves) == present {
 			return i
 		}
 	}
 	return len(list)
-}
-
-// startsWork reports whether stmt runs a server, or starts code in the background and may publish.
-// The handler of a request that is only registered does not run yet.
-func startsWork(f *edit.File, stmt ast.Stmt) bool {
-	mentions := func(match func(*edit.File, ast.Node) bool) bool { return search(f, stmt, mentioned, match) == present }
-	return mentions(runsServer) || mentions(isPublish) && mentions(startsTask)
 }
 
 // startsTask reports whether n starts a goroutine, a scheduled task or a subscription.

@@ -5,49 +5,44 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
-// This file finds the publishers that may stand in for the real one until that is connected.
+// This file finds the publishers that drop their messages while they are not connected.
 
-// MayHoldStandIn reports whether program may give c a value that drops the messages until the real
-// publisher takes its place. That is another implementation of its interface, or a wrapper without a client.
-func (c *Connection) MayHoldStandIn(program *types.Package) bool {
-	hasAlternatives := func(v *types.Var) bool {
-		iface, ok := v.Type().Underlying().(*types.Interface)
-		if !ok || iface.Empty() || edit.IsError(v.Type()) || edit.IsContext(v.Type()) {
-			return false
+// MayDrop reports whether the publisher of s, in program, may report success without sending. It may have an
+// implementation that sends nothing, or return early:
+//
+//	if b.js == nil { return nil }
+func MayDrop(s *edit.Site, program *types.Package) bool {
+	seen := map[ast.Node]bool{}
+	var mayDrop func(f *edit.File, call *ast.CallExpr) bool
+	mayDrop = func(f *edit.File, call *ast.CallExpr) bool {
+		name := call.Fun
+		if sel, ok := name.(*ast.SelectorExpr); ok {
+			name = sel.Sel
 		}
-		isLinked := func(impl *types.TypeName) bool { // as a package of mocks is not
-			return slices.ContainsFunc(c.module.Packages, func(p *edit.Package) bool { return p.Types == impl.Pkg() && p.IsPartOf(program) })
+		for _, fn := range funcsNamedBy(f, name) {
+			if seen[fn.Node] || !fn.IsPartOf(program) { // as a package of mocks is not
+				continue
+			}
+			seen[fn.Node] = true
+			sends := slices.DeleteFunc(slices.Collect(edit.All[*ast.CallExpr](fn.Node)), func(inner *ast.CallExpr) bool {
+				return search(fn.File, inner, mentioned, isPublish) == absent
+			})
+			dropsBelow := func(send *ast.CallExpr) bool { return mayDrop(fn.File, send) }
+			if len(sends) == 0 || succeedsBefore(fn, sends[0]) || slices.ContainsFunc(sends, dropsBelow) {
+				return true
+			}
 		}
-		count := slicex.Count(c.module.Implementations(iface), isLinked)
-		return count > 1 || count == 1 && !c.declares(v.Type()) // a library implements its own interface
+		return false
 	}
-	mayLackClient := func(field *types.Var) bool {
-		_, isPointer := field.Type().(*types.Pointer)
-		mayBeNil := isPointer || types.IsInterface(field.Type())
-		return hasAlternatives(field) || mayBeNil && len(origin.OmittedIn(c.module, field)) > 0
-	}
-	if !c.declares(c.Type()) || types.IsInterface(c.Type()) {
-		return hasAlternatives(c.Var)
-	}
-	return slices.ContainsFunc(edit.FieldsOf(c.Type()), mayLackClient) || hasEmptyLiteral(c.module, edit.NameOf(c.Type()))
+	return mayDrop(s.File, s.Call)
 }
 
-// hasEmptyLiteral reports whether m makes a value of the named type without any field, as in &Bus{}.
-func hasEmptyLiteral(m *edit.Module, name *types.TypeName) bool {
-	return slices.ContainsFunc(m.Packages, func(p *edit.Package) bool {
-		isEmpty := func(lit *ast.CompositeLit) bool {
-			return len(lit.Elts) == 0 && p.Info.TypeOf(lit) != nil && edit.NameOf(p.Info.TypeOf(lit)) == name
-		}
-		return slices.ContainsFunc(p.Files, func(f *ast.File) bool { return edit.Contains(f, isEmpty) })
+// succeedsBefore reports whether fn has a return statement before call that reports no failure.
+func succeedsBefore(fn *edit.Func, call *ast.CallExpr) bool {
+	return edit.Contains(fn.Node, func(ret *ast.ReturnStmt) bool {
+		return ret.End() <= call.Pos() && (len(ret.Results) == 0 || fn.Info.Types[edit.Final(ret.Results)].IsNil())
 	})
-}
-
-func (c *Connection) declares(t types.Type) bool {
-	name := edit.NameOf(t)
-	return name != nil && c.module.Declares(name)
 }

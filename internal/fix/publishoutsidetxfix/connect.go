@@ -63,8 +63,8 @@ func (rt *route) stmtsToConnect(m meeting, conn *facts.Connection, program *type
 	}
 	before, after := m.surroundings()
 	opensInBackground := func(stmt ast.Stmt) bool { return conn.IsOpenedInBackground(m.File, stmt) }
-	if slices.ContainsFunc(slices.Concat(before, m.rest()), opensInBackground) && conn.MayHoldStandIn(program) {
-		return 0, false // the relay would give its rows to the stand-in meanwhile
+	if slices.ContainsFunc(slices.Concat(before, m.rest()), opensInBackground) && facts.MayDrop(rt.Site, program) {
+		return 0, false // the rows that the relay sends meanwhile would be lost
 	}
 	if conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(stmt ast.Stmt) bool { return conn.IsOpenedBy(m.File, stmt) }) {
 		return 0, true // what follows can only connect again
