@@ -11,7 +11,7 @@ import (
 // This file finds the publishers that drop their messages while they are not connected.
 
 // MayDrop reports whether the publisher of s, in program, may report success without sending. It may have an
-// implementation that sends nothing, or return early:
+// implementation that sends nothing, or one that skips its send:
 //
 //	if b.js == nil { return nil }
 func MayDrop(s *edit.Site, program *types.Package) bool {
@@ -31,7 +31,7 @@ func MayDrop(s *edit.Site, program *types.Package) bool {
 				return search(fn.File, inner, mentioned, isPublish) == absent
 			})
 			dropsBelow := func(send *ast.CallExpr) bool { return mayDrop(fn.File, send) }
-			if len(sends) == 0 || succeedsBefore(fn, sends[0]) || slices.ContainsFunc(sends, dropsBelow) {
+			if len(sends) == 0 || maySkip(fn, sends[0]) || slices.ContainsFunc(sends, dropsBelow) {
 				return true
 			}
 		}
@@ -40,9 +40,12 @@ func MayDrop(s *edit.Site, program *types.Package) bool {
 	return mayDrop(s.File, s.Call)
 }
 
-// succeedsBefore reports whether fn has a return statement before call that reports no failure.
-func succeedsBefore(fn *edit.Func, call *ast.CallExpr) bool {
-	return edit.Contains(fn.Node, func(ret *ast.ReturnStmt) bool {
-		return ret.End() <= call.Pos() && (len(ret.Results) == 0 || fn.Info.Types[edit.Final(ret.Results)].IsNil())
-	})
+// maySkip reports whether fn may end before call, or go around it, without a failure.
+func maySkip(fn *edit.Func, call *ast.CallExpr) bool {
+	endsEarly := func(ret *ast.ReturnStmt) bool { return ret.End() <= call.Pos() && !ReturnsFailure(fn.File, ret) }
+	isBranch := func(n ast.Node) bool {
+		test, isIf := n.(*ast.IfStmt)
+		return isIf && call.Pos() > test.Body.Pos() || edit.Is[*ast.CaseClause](n)
+	}
+	return edit.Contains(fn.Node, endsEarly) || slices.ContainsFunc(fn.Enclosing(call).Around, isBranch)
 }
