@@ -73,6 +73,10 @@
 // wrote small.yml before the module was made large, and large.yml and guesses.json, a part of its report,
 // afterwards. It wrote configured.yml and answers.yml with -config ci.yml, which confirms a guess.
 //
+// The fixtures in testdata/v14 belong to commit 9d964a6c, and hold what differs from v13. In large, that commit wrote
+// withheld.json with the setting doubtful, and withheld.yml once the module was large. bays has its baseline and
+// answers. mongo-outbox.json holds documents that its outbox for MongoDB has stored, which the tests in recipes send.
+//
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once
 // that release has fixed it. A changed encoding needs a new type of row, and a new file.

@@ -1,0 +1,3 @@
+module example.org/bays
+
+go 1.24
