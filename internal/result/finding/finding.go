@@ -83,7 +83,9 @@ type DuplicateCheck struct {
 	StoredEffect, MarksFirst bool
 	// UnseenEffect reports whether the effect is a call of a handler that was not followed.
 	UnseenEffect bool
-	Record       RecordKind
+	// OnlyPublishes reports whether all the work after an early record is to publish.
+	OnlyPublishes bool
+	Record        RecordKind
 	// Table is set if the check only tests whether a row with its key exists there.
 	Table string
 }
@@ -213,6 +215,8 @@ type Finding struct {
 	// InHelper locates the same violation in a shared helper, such as one that starts a goroutine
 	// or runs a transaction, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding
+	// IsNumberedLast reports whether releases have hidden the finding behind another; see [Fingerprint].
+	IsNumberedLast bool
 	// Alike holds the other places that the finding stands for. A comment at any of them accepts it.
 	Alike []Finding
 	// Cause is the helper in which the fault lies, if there is one. The command reports the

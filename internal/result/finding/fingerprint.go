@@ -26,11 +26,16 @@ func (f *Finding) Identity() Identity {
 // source, so the list is sorted first.
 //
 // Stored baselines number a violation in a helper's goroutine once, at its place
-// in the helper. The findings at the helper's callers are therefore numbered last.
+// in the helper. The findings at the helper's callers are therefore numbered last, and
+// so are those that [Finding.IsNumberedLast] selects.
 func Fingerprint(list []Finding) {
 	Sort(list)
-	var places, callers []*Finding
+	var places, callers, last []*Finding
 	for i := range list {
+		if list[i].IsNumberedLast && list[i].InHelper == nil {
+			last = append(last, &list[i])
+			continue
+		}
 		places = append(places, cmp.Or(list[i].InHelper, &list[i]))
 		if list[i].InHelper != nil {
 			callers = append(callers, &list[i])
@@ -38,7 +43,7 @@ func Fingerprint(list []Finding) {
 	}
 	slices.SortStableFunc(places, func(a, b *Finding) int { return comparePos(a.Pos, b.Pos) })
 	seen := make(map[Identity][]token.Position, len(list))
-	for _, f := range append(places, callers...) {
+	for _, f := range slices.Concat(places, callers, last) {
 		id := f.Identity()
 		if !slices.Contains(seen[id], f.Pos) {
 			seen[id] = append(seen[id], f.Pos)

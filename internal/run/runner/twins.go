@@ -14,34 +14,41 @@ import (
 //
 // If code marks a message as handled and then publishes, checkthenact sees a mark before its
 // work, and publishoutsidetx a write whose event can be lost. Only the latter is reported,
-// because its repair, an outbox, settles both.
+// because its repair, an outbox, settles both. If other work follows the mark, a crash loses
+// that too, and both are reported.
 
 // dropTwins returns reported without the findings that repeat one of all, and suppresses their
 // sites. all includes the findings that comments hide, so one comment accepts the mistake.
 func (a *Analysis) dropTwins(s *settings.Settings, reported, all []finding.Finding) []finding.Finding {
 	for i := range reported {
 		f := &reported[i]
-		standsFor := func(mark finding.Finding) bool { return isEarlyMark(&mark) && losesEventAfter(f, &mark) }
+		standsFor := func(mark finding.Finding) bool {
+			return isEarlyMark(&mark) && mark.Check.OnlyPublishes && losesEventAfter(f, &mark)
+		}
 		if f.Route != nil && slices.ContainsFunc(reported, standsFor) { // a declaration would only uncover the mark
 			f.Statements, f.Touched = nil, slices.Concat(f.Statements, f.Touched)
 		}
+		// Stored baselines have no entry for such a mark, and have given its number to the next one.
+		f.IsNumberedLast = hasTwin(s, f, all)
 	}
 	return slices.DeleteFunc(reported, func(mark finding.Finding) bool {
-		if !isEarlyMark(&mark) {
-			return false
-		}
-		isTwin := slices.ContainsFunc(all, func(f finding.Finding) bool {
-			s.Retier(&f)
-			isLessSevere := mark.Tier == finding.Error && f.Tier != finding.Error
-			isLessSure := f.IsDoubtful() && !mark.IsDoubtful()
-			return losesEventAfter(&f, &mark) && s.Reports(&f) && !isLessSevere && !isLessSure
-		})
+		isTwin := hasTwin(s, &mark, all) && mark.Check.OnlyPublishes
 		for i, site := range a.Sites {
 			if isTwin && site.Rule == mark.Rule && site.Site == mark.Pos {
 				a.Sites[i].Suppressed = true
 			}
 		}
 		return isTwin
+	})
+}
+
+// hasTwin reports whether mark is an early mark, and one of all reports the loss of its event at least as firmly.
+func hasTwin(s *settings.Settings, mark *finding.Finding, all []finding.Finding) bool {
+	return isEarlyMark(mark) && slices.ContainsFunc(all, func(f finding.Finding) bool {
+		s.Retier(&f)
+		isLessSevere := mark.Tier == finding.Error && f.Tier != finding.Error
+		isLessSure := f.IsDoubtful() && !mark.IsDoubtful()
+		return losesEventAfter(&f, mark) && s.Reports(&f) && !isLessSevere && !isLessSure
 	})
 }
 
