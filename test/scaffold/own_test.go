@@ -102,6 +102,20 @@ func TestOwnPublisherDeclined(t *testing.T) {
 	}
 }
 
+// TestDroppingPublisherDeclined checks that no relay gets a publisher that takes a missing client for success.
+func TestDroppingPublisherDeclined(t *testing.T) {
+	t.Parallel()
+	const hazard, reason = "if b.client == nil {\n\t\treturn nil\n\t}", "bus.Publish may report success without sending"
+	tool, dir := build(t), ownModule(t, hazard)
+	wantAll(t, lint(tool, dir, "scaffold", "outbox", "-wire"), "nothing was written", reason)
+
+	// The hazard may also come after the wiring.
+	dir = ownModule(t, "// Later.")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	replaceIn(t, filepath.Join(dir, "main.go"), "// Later.", hazard)
+	wantAll(t, lint(tool, dir, "-plan", "./..."), "no automatic fix", reason)
+}
+
 // TestOwnPublisherWithoutFinding checks that the command does not blame the method.
 func TestOwnPublisherWithoutFinding(t *testing.T) {
 	t.Parallel()

@@ -84,15 +84,6 @@ func (c *Connection) IsOpenBeforeMain() bool {
 	return slices.ContainsFunc(initializers(c.module), func(fn *edit.Func) bool { return c.IsOpenedBy(fn.File, fn.Node) })
 }
 
-// IsOpenedInBackground reports whether stmt may open c without waiting for that, even if it has also waited for a first attempt.
-func (c *Connection) IsOpenedInBackground(f *edit.File, stmt ast.Stmt) bool {
-	if edit.Is[*ast.DeferStmt](stmt) || !c.MayBeOpenedBy(f, stmt) {
-		return false
-	}
-	opensInTask := func(f *edit.File, n ast.Node) bool { return startsTask(f, n) && c.MayBeOpenedBy(f, n) }
-	return !c.IsOpenedBy(f, stmt) || search(f, stmt, mentioned, opensInTask) == present
-}
-
 // IsSetBeforeMain reports whether a function that runs before main sets v.
 func IsSetBeforeMain(m *edit.Module, v *types.Var) bool {
 	return slices.ContainsFunc(initializers(m), func(fn *edit.Func) bool { return SetsAny(fn.File, fn.Node, map[*types.Var]bool{v: true}) })

@@ -144,6 +144,17 @@ func Encodes(fn *types.Func) bool {
 	return isFormatter || strings.HasPrefix(fn.Name(), "Marshal") || strings.HasPrefix(fn.Name(), "Encode")
 }
 
+// CheckAlwaysSends fails if the call of s may report success for a message that it has not sent.
+func CheckAlwaysSends(s *edit.Site) error {
+	q := Of(s.Package)
+	for _, c := range q.instancesOf(s) {
+		if err := producer.Find(q.prog.Program).CheckAlwaysSends(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Unconfirmed says how the client call of s can return nil for a message that is lost, or returns "".
 func Unconfirmed(s *edit.Site) string {
 	p := publishAt(s)

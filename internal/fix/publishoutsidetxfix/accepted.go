@@ -39,7 +39,7 @@ import (
 //   - compute, with the standard library, an encoder, and the constructors of its client;
 //   - change the variables and values that it has made itself;
 //   - log, count, lock a mutex and set a timeout;
-//   - return early, unless that depends on the message, as the error of a parser does;
+//   - fail early, unless that depends on the message, as the error of a parser does;
 //   - send once, outside any loop, with options that set no condition (clients.go).
 //
 // The messages stay the same, because nothing else goes into one: not the clock, a random number, or a
@@ -78,18 +78,15 @@ func checkRepeatable(job *edit.Site) ([]*edit.Site, error) {
 	return sends, nil
 }
 
-// checkConfirmed fails unless the publish job fails whenever one of its sends has not reached the broker.
+// checkConfirmed fails unless the publish job fails whenever its message has not reached the broker.
 func checkConfirmed(job *edit.Site, sends []*edit.Site) error {
 	name := job.CalleeName(commandOf(job).Call)
 	for _, s := range sends {
 		if err := checkSend(commandOf(s), name); err != nil {
 			return err
 		}
-		if s != job && edit.EndsInError(s.ResultsOf(s.Call)) && !facts.AfterError(s).ReturnsError() {
-			return errors.New(name + " does not return the error of " + s.CalleeName(s.Call) + ", so a relay would not learn of a failure")
-		}
 	}
-	return nil
+	return facts.CheckAlwaysSends(commandOf(job))
 }
 
 // callsOtherModule reports whether s may run code that the analysis has read, but the fix cannot.

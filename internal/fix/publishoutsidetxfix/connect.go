@@ -16,10 +16,10 @@ import (
 
 // afterConnect returns m, or a later meeting in its block if a statement there connects the publisher or the pool.
 // It fails if they may be connected at a time that the fix cannot see.
-func (rt *route) afterConnect(m meeting, program *types.Package) (meeting, error) {
+func (rt *route) afterConnect(m meeting) (meeting, error) {
 	rest, ready := m.rest(), 0
 	for _, conn := range facts.ConnectionsOf(rt.Site, rt.holders(m)) {
-		n, ok := rt.stmtsToConnect(m, conn, program)
+		n, ok := rt.stmtsToConnect(m, conn)
 		if !ok {
 			return m, errors.New("a relay must start after " + conn.Name() + " is set, and the fix found no statement after which that is certain")
 		}
@@ -57,15 +57,11 @@ func (rt *route) holders(m meeting) (vars []*types.Var) {
 
 // stmtsToConnect returns how many statements from m on must run before conn is open.
 // It reports false if that is not evident.
-func (rt *route) stmtsToConnect(m meeting, conn *facts.Connection, program *types.Package) (n int, ok bool) {
+func (rt *route) stmtsToConnect(m meeting, conn *facts.Connection) (n int, ok bool) {
 	if m.buildsPublisher() && conn.IsOpenedBy(m.File, m.publisher) { // the relay starts once that is built
 		return 0, true
 	}
 	before, after := m.surroundings()
-	opensInBackground := func(stmt ast.Stmt) bool { return conn.IsOpenedInBackground(m.File, stmt) }
-	if slices.ContainsFunc(slices.Concat(before, m.rest()), opensInBackground) && facts.MayDrop(rt.Site, program) {
-		return 0, false // the rows that the relay sends meanwhile would be lost
-	}
 	if conn.IsOpenBeforeMain() || slices.ContainsFunc(before, func(stmt ast.Stmt) bool { return conn.IsOpenedBy(m.File, stmt) }) {
 		return 0, true // what follows can only connect again
 	}

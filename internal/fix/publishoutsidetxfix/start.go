@@ -89,7 +89,7 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 		if err := rt.checkState(m.File, running); err != nil {
 			return nil, err
 		}
-		if m, err = rt.afterConnect(m, p.Types); err != nil {
+		if m, err = rt.afterConnect(m); err != nil {
 			return nil, err
 		}
 		if err := cmp.Or(rt.nameProgram(change, p), rt.startAt(change, m)); err != nil {

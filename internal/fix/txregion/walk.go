@@ -491,6 +491,9 @@ func (f *frame) publish(call *ast.CallExpr, info facts.Call) {
 		} else if !all {
 			f.assume("every program that runs this code starts the outbox; others keep publishing directly")
 		}
+		if err := facts.CheckAlwaysSends(f.Enclosing(call)); err != nil { // an earlier release has wired it, or the publisher has changed since
+			f.fail(call, "cannot be left to the relay: "+err.Error())
+		}
 		f.assume("the outbox migration is applied to the database of the change before this code is deployed")
 		f.assume("the messages of other publishers may overtake this one")
 		if fn := typeutil.StaticCallee(f.Info, wrapper); fn != nil && wire.Caveat(fn.Name()) != "" {

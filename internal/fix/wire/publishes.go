@@ -263,6 +263,13 @@ func (p *planner) checkRoute(r *route, publishing map[*ast.CallExpr]bool) error 
 	if err := joinReasons(p.checkNotLambda(r.calls), p.checkOneClient(r)); err != nil {
 		return err
 	}
+	for _, call := range r.calls {
+		for _, c := range p.nodesOf(call) {
+			if err := p.producers.CheckAlwaysSends(c); err != nil {
+				return err
+			}
+		}
+	}
 	for _, x := range constructors {
 		if err := p.checkConfirms(r.client, x); err != nil {
 			return err

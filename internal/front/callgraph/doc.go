@@ -34,5 +34,6 @@
 // The graph is insensitive to flow and context, so it contains edges that no
 // execution takes. It lacks calls of methods by reflection, and those made by libraries whose
 // bodies were not loaded, unless the catalog describes them. An empty result
-// therefore means unknown, not "calls nothing". Test doubles are left out.
+// therefore means unknown, not "calls nothing". Test doubles are left out,
+// except by [Graph.EveryCallee].
 package callgraph

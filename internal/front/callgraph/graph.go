@@ -39,6 +39,10 @@ type Graph struct {
 	// types are all known.
 	receiverMethods map[*ir.Node][]string
 
+	// candidates and heldCandidates are like impls and receiverMethods, but leave nothing out; see standins.go.
+	candidates     map[string][]string
+	heldCandidates map[*ir.Node][]string
+
 	// servers holds the results of Servers.
 	servers map[*ir.Node][]string
 	// omitted holds the callees of the interface methods and locations that
@@ -83,6 +87,8 @@ func newGraph(prog *ir.Program) *Graph {
 		soleFuncs:       map[*ir.Value]string{},
 		products:        map[*ir.Value][]string{},
 		receiverMethods: map[*ir.Node][]string{},
+		candidates:      map[string][]string{},
+		heldCandidates:  map[*ir.Node][]string{},
 		servers:         map[*ir.Node][]string{},
 		handlerMethods:  map[string][]string{},
 		handlerLike:     map[string][]string{},

@@ -48,6 +48,8 @@ type candidates struct {
 	// Converted is the set of types that are converted to an interface.
 	Converted map[types.Type]bool
 
+	// doubles holds the test doubles that are converted to an interface. ByMethod leaves them out.
+	doubles      ssax.MethodIndex
 	binaries     map[types.Type]BinarySet
 	implementers map[types.Type][]types.Type // cache of implementing
 }
@@ -62,12 +64,15 @@ func (l *Linker) ConcreteTypes() candidates {
 }
 
 func (l *Linker) indexTypes() candidates {
-	c := candidates{ssax.MethodIndex{}, map[types.Type]bool{}, map[types.Type]BinarySet{}, map[types.Type][]types.Type{}}
+	c := candidates{ssax.MethodIndex{}, map[types.Type]bool{}, ssax.MethodIndex{}, map[types.Type]BinarySet{}, map[types.Type][]types.Type{}}
 	var all []types.Type
 	for _, t := range l.convertedTypes.Keys() {
 		if !types.IsInterface(t) {
 			all = append(all, t)
 			c.Converted[t] = true
+			if l.lowerer.IsTestDouble(t) {
+				c.doubles.Add(t, l.lowerer.SSA.MethodSets.MethodSet(t))
+			}
 		}
 	}
 	for _, n := range l.lowerer.DeclaredTypes() {
@@ -124,6 +129,7 @@ func (l *Linker) linkMethod(key string, m ssax.IfaceMethod, c candidates) {
 			l.linkLibraryMethod(key, method.(*types.Func), library)
 		}
 	}
+	l.linkCandidates(key, m, c, targets)
 	if len(targets) > limit.Implementations.Max() {
 		l.out.omitted[key] = slices.Sorted(maps.Keys(targets))
 		l.out.open[key] = true

@@ -21,15 +21,26 @@ func (l *Linker) linkReceivers() {
 			}
 			method, key := n.Iface+"."+n.Method, receiverOf(f, n)
 			all := slices.Concat(l.out.impls[method], l.out.omitted[method])
-			if len(all) < 2 || key.location == "" {
+			candidates := l.out.candidates[method]
+			// A sole candidate may still have a rival, which is the client of a library.
+			hasChoice := len(candidates) > 1 || len(candidates) == 1 && (n.Entry != nil || l.out.implEntries[method] != nil)
+			if !hasChoice || key.location == "" {
 				continue
 			}
 			if _, done := memo[key]; !done {
 				memo[key] = l.methodsAt(key.location, l.lowerer.Ifaces[method].Method)
 			}
-			l.out.receiverMethods[n] = slices.DeleteFunc(all, func(fn string) bool {
-				return !slices.Contains(memo[key], strings.TrimSuffix(fn, ssax.DeclaredSuffix))
-			})
+			held := func(fns []string) []string {
+				return slices.DeleteFunc(slices.Clone(fns), func(fn string) bool {
+					return !slices.Contains(memo[key], strings.TrimSuffix(fn, ssax.DeclaredSuffix))
+				})
+			}
+			if len(all) > 1 {
+				l.out.receiverMethods[n] = held(all)
+			}
+			if memo[key] != nil {
+				l.out.heldCandidates[n] = held(candidates)
+			}
 		}
 	}
 }

@@ -9,6 +9,8 @@
 // the same binary. The clients section of the catalog gives options their meaning,
 // and names the methods that enable, read and flush confirmations.
 //
+// [Index.CheckAlwaysSends] examines the program's own code around a client; see drops.go.
+//
 // # Soundness
 //
 // The analysis is flow-insensitive: a call that enables or reads confirmations counts

@@ -1,0 +1,32 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// This file answers whether a function can succeed without one of its calls.
+//
+// The function is evaluated as it would be on the way to a subject, so nothing is assumed: any call may fail,
+// and any context may have ended. A path ends at one of the calls. Each other path must return an error,
+// as it does here:
+//
+//	err := ErrNotConnected
+//	if b.js != nil { _, err = b.js.Publish(m) }
+//	return err
+
+// MaySucceedWithout reports whether f may return without an error, and without having made any of the calls.
+// It also reports true if that is not known.
+func (e *Evaluator) MaySucceedWithout(f *ir.Func, calls []*ir.Node) bool {
+	fn := e.function(f)
+	if fn == nil {
+		return true
+	}
+	r := e.newRun(Question{Path: []ir.Call{{Func: f, Node: noNode}}}, Succeeds, nil) // no path gets to this subject
+	r.avoided, r.arena = calls, e.arenas.get()
+	defer e.arenas.put(r.arena)
+	a := &activation{function: fn, run: r, site: new(site)}
+	maySucceed := func(s *state) bool { return !s.unwinding && s.refined(s.errorIn(s.result, f)).isSet() != yes }
+	return slices.ContainsFunc(a.execute([]*state{r.startOf(fn)}), maySucceed) || r.lost || r.isExhausted()
+}

@@ -1,0 +1,173 @@
+package producer
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+)
+
+// This file finds the publishers that may drop a message, which means that they return nil without having sent it.
+// A relay marks a row as sent when its publisher returns nil, so one start with such a publisher empties the outbox.
+//
+// The search goes from a publish down to the clients, through each function that a call may run. Such a
+// function drops a message if it may succeed without one of its sends, or after one has failed:
+//
+//	func (noBus) Publish(Message) error { return nil }
+//	if b.js == nil { return nil }
+//	if _, err := b.js.Publish(m); err != nil { log.Print(err) }
+//
+// The evaluator answers both questions. Whether the client's call waits for the broker is a matter for [Publish.Confirmation].
+
+// CheckAlwaysSends fails if the publish c may report success for a message that no client has accepted.
+// The error is a reason not to give its publisher to a relay.
+func (ix *Index) CheckAlwaysSends(c ir.Call) error {
+	search := &dropSearch{Program: ix.prog, name: c.Node.Text, seen: map[string]bool{}}
+	return search.checkCall(c, false)
+}
+
+// A dropSearch is the state of one call of [Index.CheckAlwaysSends].
+type dropSearch struct {
+	*model.Program
+	// name is the text of the publish.
+	name string
+	seen map[string]bool
+}
+
+// checkCall checks the functions that the send c may run. isDeclared reports whether a declaration or a guess
+// is all that says of a call on the way to c that it publishes.
+func (s *dropSearch) checkCall(c ir.Call, isDeclared bool) error {
+	switch entry := cmp.Or(c.Node.Entry, s.Calls.Resolve(c.Node).Entry); {
+	case entry == nil || entry.Declared || entry.ByName:
+		isDeclared = isDeclared || s.publishesItself(c)
+	case c.Node.Static != "": // the catalog describes the callee. Behind an interface, the program may have its own.
+		return nil
+	}
+	tasks := s.sendingTasks(c)
+	for _, symbol := range slices.Concat(tasks, s.Calls.EveryCallee(c.Func, c.Node)) {
+		body, isWrapper := strings.CutSuffix(symbol, ssax.DeclaredSuffix)
+		if s.seen[body] {
+			continue
+		}
+		s.seen[body] = true
+		f := s.IR.Funcs[body]
+		if f == nil || f.Code.Packed == "" { // a test double, or a function that declared statements replace
+			return s.errUnsent(ir.DeclaredName(body))
+		}
+		isDescribed := isWrapper || body == c.Node.Static && s.publishesItself(c)
+		if isDescribed && !slices.ContainsFunc(f.CallSites(), s.mayPublish) && len(lastFallibleCalls(f)) == 0 {
+			continue // its code does not show how it sends, so its own declaration is all that is known
+		}
+		if err := s.checkFunc(f, isDeclared || isWrapper, len(tasks) > 0); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkFunc checks f and the functions through which it sends. If hasTask is set, its caller has passed
+// it the function that sends, as to a helper for retries.
+func (s *dropSearch) checkFunc(f *ir.Func, isDeclared, hasTask bool) error {
+	runsTask := func(n *ir.Node) bool { return hasTask && n.CallsParameter() }
+	var sends []*ir.Node
+	for n := range f.Calls() {
+		if n.Kind == ir.NodeCall && (runsTask(n) || s.mayPublish(ir.Call{Func: f, Node: n})) {
+			sends = append(sends, n)
+		}
+	}
+	if sends == nil && isDeclared {
+		sends = lastFallibleCalls(f)
+	}
+	if s.Outcomes.MaySucceedWithout(f, sends) {
+		return s.errUnsent(describe(f))
+	}
+	for _, n := range sends {
+		if after := s.Outcomes.FailureOf(f, n); !after.IsComplete() || after.Succeeds() {
+			return fmt.Errorf("%s does not return the error of %s, so a relay would not learn of a failure", s.name, n.Text)
+		}
+		if runsTask(n) { // its possible callees include the tasks of all other callers
+			continue
+		}
+		if err := s.checkCall(ir.Call{Func: f, Node: n}, isDeclared); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *dropSearch) errUnsent(culprit string) error {
+	return fmt.Errorf("%s may report success without sending, so a relay would mark the waiting messages as sent: see %s", s.name, culprit)
+}
+
+// describe returns the name of f, and its place if it has source.
+func describe(f *ir.Func) string {
+	if f.Pos.Line == 0 {
+		return f.Name
+	}
+	return fmt.Sprintf("%s at %s:%d", f.Name, filepath.Base(f.Pos.File), f.Pos.Line)
+}
+
+// publishesItself reports whether c publishes, whatever the code of its callees does.
+func (s *dropSearch) publishesItself(c ir.Call) bool {
+	entry := s.Calls.Resolve(c.Node).Entry
+	return entry != nil && entry.Kind == catalog.Publish || c.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Publishes })
+}
+
+// mayPublish reports whether c publishes, or may lead to a call that does. Unlike the summaries, it follows
+// function values, as in the method of an adapter such as PublisherFunc.
+func (s *dropSearch) mayPublish(c ir.Call) bool {
+	callsBelow := func(c ir.Call) (calls []ir.Call) {
+		for _, f := range s.IR.Lookup(slices.Concat(s.tasksOf(c), s.Calls.EveryCallee(c.Func, c.Node))...) {
+			calls = append(calls, f.CallSites()...)
+		}
+		return calls
+	}
+	return cfg.Reaches(s.publishesItself, callsBelow, c)
+}
+
+// tasksOf returns the functions that c passes to its callee.
+func (s *dropSearch) tasksOf(c ir.Call) (tasks []string) {
+	for _, arg := range c.Node.Args {
+		if arg = arg.Unwrap(); arg != nil && (arg.Kind == ir.ValueFunc || arg.Kind == ir.ValueClosure) {
+			tasks = append(tasks, s.Calls.DirectFuncs(arg, c.Func.Symbol)...)
+		}
+	}
+	return tasks
+}
+
+// sendingTasks returns those of the tasks of c that may publish.
+func (s *dropSearch) sendingTasks(c ir.Call) []string {
+	return slices.DeleteFunc(s.tasksOf(c), func(task string) bool { return !slices.ContainsFunc(s.IR.Funcs[task].CallSites(), s.mayPublish) })
+}
+
+// lastFallibleCalls returns the calls by which a declared publisher is taken to send if its client is not in
+// the catalog: those that can fail and do more than compute, unless another one follows.
+func lastFallibleCalls(f *ir.Func) []*ir.Node {
+	var calls []*ir.Node
+	for n := range f.Calls() {
+		if n.Kind == ir.NodeCall && n.ErrResult && !onlyComputes(n) {
+			calls = append(calls, n)
+		}
+	}
+	graph := cfg.GraphOf(f)
+	return slices.DeleteFunc(slices.Clone(calls), func(n *ir.Node) bool {
+		return slices.ContainsFunc(calls, func(later *ir.Node) bool { return later != n && graph.Before(n, later) })
+	})
+}
+
+// onlyComputes reports whether n calls a function that encodes a value, makes an error or logs.
+func onlyComputes(n *ir.Node) bool {
+	callee, err := catalog.ParseSymbol(n.Static)
+	if err != nil { // the callee is not static
+		return false
+	}
+	return catalog.IsInertStdlib(callee.Package) || heuristic.MarshalFunc.Matches(callee.Name) || heuristic.ErrorMaker.Matches(n.Static)
+}
