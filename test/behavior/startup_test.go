@@ -1,6 +1,7 @@
 package behavior
 
 import (
+	"database/sql"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -17,12 +18,12 @@ func TestRelayStart(t *testing.T) {
 	postgres, bin := servers.Postgres(t), t.TempDir()
 	dir := copyModule(t, filepath.Join("testdata", "startup"), "example.com/services")
 	remaining := command(t, dir, 1, linter(t), "-fix", "-unsafe-fixes", "./...")
-	for _, program := range []string{"cleared", "spawned"} {
+	for _, program := range []string{"cleared", "spawned", "fallback", "tolerant"} {
 		if !strings.Contains(remaining, filepath.Join(program, "main.go")) {
 			t.Errorf("%s must keep its finding:\n%s", program, remaining)
 		}
 	}
-	for _, program := range []string{"field", "pool", "global", "passed", "opened", "served"} {
+	for _, program := range []string{"field", "pool", "global", "passed", "opened", "served", "closure", "degraded"} {
 		t.Run(program, func(t *testing.T) {
 			if strings.Contains(remaining, filepath.Join(program, "main.go")) {
 				t.Fatalf("no fix:\n%s", remaining)
@@ -42,11 +43,29 @@ func TestRelayStart(t *testing.T) {
 					t.Fatalf("order %s: %v\n%.1000s", order, err, out)
 				}
 			}
+			if program == "degraded" {
+				checkOutageKeepsRows(t, filepath.Join(bin, program), db, url)
+			}
 			info, err := stream.Info(t.Context())
 			check(t, err)
 			if info.State.Msgs != 3 {
 				t.Errorf("sent %d messages, want that of a twice and that of b", info.State.Msgs)
 			}
 		})
+	}
+}
+
+// checkOutageKeepsRows starts a program without its broker, while two rows are waiting. They must go on waiting.
+func checkOutageKeepsRows(t *testing.T, program string, db *sql.DB, url string) {
+	_, err := db.Exec("UPDATE outbox SET published_at = NULL")
+	check(t, err)
+	cmd := exec.CommandContext(t.Context(), program)
+	cmd.Env = []string{"DATABASE=" + url, "ORDER=c"}
+	out, err := cmd.CombinedOutput()
+	check(t, err)
+	var waiting int
+	check(t, db.QueryRow("SELECT count(*) FROM outbox WHERE published_at IS NULL AND parked_at IS NULL").Scan(&waiting))
+	if waiting != 3 {
+		t.Errorf("%d rows are waiting, want the two old ones and that of c\n%.1000s", waiting, out)
 	}
 }

@@ -56,12 +56,12 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 	}
 	var meetings []meeting
 	if rt.isGlobal {
-		meetings = rt.afterSetup(programs, db)
+		meetings, err = rt.afterSetup(programs, db)
 	} else {
-		meetings = rt.trace(rt.Enclosing(rt.publisher), db, map[ast.Node]bool{})
+		meetings, err = rt.trace(rt.Enclosing(rt.publisher), db, map[ast.Node]bool{})
 	}
-	if len(meetings) == 0 && !rt.exists {
-		return nil, errors.New("a relay needs a place to start and stop: main, or a function that defers closing the pool, with the pool and the publisher at hand")
+	if err != nil && !rt.exists {
+		return nil, fmt.Errorf("a relay needs a place to start and stop, but %w", err)
 	}
 	slices.SortStableFunc(meetings, func(a, b meeting) int { return cmp.Compare(a.stmt.Pos(), b.stmt.Pos()) })
 	for _, p := range programs {
@@ -195,61 +195,107 @@ func programsOf(s *edit.Site) []*edit.Package {
 	})
 }
 
-// trace returns the meetings for the publisher at s, or nil unless each way to it has one.
-func (rt *route) trace(s *edit.Site, db origin.Origin, seen map[ast.Node]bool) []meeting {
+// trace returns the meetings for the publisher at s. It fails unless each way to it has one.
+func (rt *route) trace(s *edit.Site, db origin.Origin, seen map[ast.Node]bool) ([]meeting, error) {
 	x, _ := s.Around[0].(ast.Expr)
 	if x == nil || seen[x] || s.Function() == nil {
-		return nil
+		return nil, errUntraced
 	}
 	seen[x] = true
 	v := s.VarOf(x)
-	isParam := v != nil && v.Kind() == types.ParamVar
-	if !isParam && x != rt.publisher {
-		if m, ok := rt.meetingAround(s, x, db); ok {
-			return []meeting{m}
+	var obstacle error
+	if rt.mayMeetAt(s, v) {
+		var m meeting
+		if m, obstacle = rt.meetingAround(s, x, db); obstacle == nil {
+			return []meeting{m}, nil
 		}
 	}
 	var all []meeting
 	for _, source := range sourcesOf(s.Module, v) {
 		if source.Expr == nil || source.Out || source.Index > 0 {
-			return nil
+			return nil, cmp.Or(obstacle, errUntraced)
 		}
 		if source.Pkg.Info.Types[source.Expr].IsNil() {
 			continue // that program does not publish
 		}
 		at := s.Anywhere(source.Pkg.Fset.Position(source.Expr.Pos()))
 		if at == nil {
-			return nil
+			return nil, cmp.Or(obstacle, errUntraced)
 		}
-		found := rt.trace(at.Enclosing(source.Expr), db, seen)
-		if found == nil {
-			return nil
+		found, err := rt.trace(at.Enclosing(source.Expr), db, seen)
+		if err != nil {
+			return nil, cmp.Or(obstacle, err)
 		}
 		all = append(all, found...)
 	}
-	return all
+	switch {
+	case len(all) > 0:
+		return all, nil
+	case v != nil && v.Kind() == types.ParamVar: // a container or a framework calls the function
+		return nil, errors.New("no call in the module passes the publisher to " + functionName(s))
+	}
+	return nil, cmp.Or(obstacle, errUntraced)
+}
+
+var errUntraced = errors.New("the fix cannot follow the publisher back to the start of the program")
+
+// mayMeetAt reports whether a relay may start in the function in which s names the publisher. v is its variable, or nil.
+func (rt *route) mayMeetAt(s *edit.Site, v *types.Var) bool {
+	switch {
+	case v != nil && v.Kind() == types.ParamVar: // the callers decide which publisher it is
+		return false
+	case s.Around[0] == rt.publisher: // the publish is no part of the startup, but a closure may have captured the variable there
+		return v != nil && v.Kind() == types.LocalVar && !edit.Declares(s.Function(), v)
+	}
+	return true
 }
 
 // meetingAround returns the meeting for the publisher x at s. If that is a variable, the relay starts
-// outside the branches, loops and closures that use it.
-func (rt *route) meetingAround(s *edit.Site, x ast.Expr, db origin.Origin) (meeting, bool) {
+// outside the branches, loops and closures that use it. An error gives the obstacle at the outermost statement.
+func (rt *route) meetingAround(s *edit.Site, x ast.Expr, db origin.Origin) (meeting, error) {
 	list, i := s.Block()
+	var obstacle error
 	for up, n := range slices.Backward(s.Around[:len(s.Around)-1]) {
 		stmt, _ := n.(ast.Stmt)
-		at := &edit.Site{File: s.File, Around: s.Around[up:]}
 		switch {
 		case list == nil, !slices.Contains(edit.Statements(s.Around[up+1]), stmt):
 		case stmt != list[i] && !s.Sees(x, stmt.Pos()):
-		case !isStartup(at, map[ast.Node]bool{}):
-		case edit.Plain(x) && isAssignedAfter(at, s.VarOf(x), stmt.Pos()): // the relay would keep the old value
 		default:
-			if m, ok := rt.meetingAt(at, db); ok && m.outlastsService() {
-				m.publisher = x
-				return m, true
+			m, err := rt.meetingBefore(&edit.Site{File: s.File, Around: s.Around[up:]}, x, db)
+			if err == nil {
+				return m, nil
 			}
+			obstacle = cmp.Or(obstacle, err)
 		}
 	}
-	return meeting{}, false
+	return meeting{}, cmp.Or(obstacle, errUntraced)
+}
+
+// meetingBefore returns the meeting for the publisher x before the statement s.
+func (rt *route) meetingBefore(s *edit.Site, x ast.Expr, db origin.Origin) (meeting, error) {
+	name := functionName(s)
+	if !isStartup(s, map[ast.Node]bool{}) {
+		return meeting{}, errors.New("the fix cannot tell that " + name + " uses the publisher only once, when the program starts")
+	}
+	m, hasPool := rt.meetingAt(s, db)
+	switch {
+	case !hasPool:
+		return m, errors.New(name + " has no single, settled pool where it uses the publisher")
+	case !m.outlastsService():
+		return m, errors.New(name + " may return while the service runs: it is not main, and does not defer " + m.pool + ".Close")
+	case edit.Plain(x) && isAssignedAfter(s, s.VarOf(x), s.Around[0].Pos()): // the relay would keep the old value
+		return m, errors.New(s.Source(x) + " may get another value after " + name + " has started the relay")
+	}
+	m.publisher = x
+	return m, nil
+}
+
+// functionName returns the name of the declared function around s.
+func functionName(s *edit.Site) string {
+	if decl, ok := s.TopLevel().(*ast.FuncDecl); ok {
+		return decl.Name.Name
+	}
+	return "the function at " + edit.Place(s.Fset.Position(s.Function().Pos()))
 }
 
 // isAssignedAfter reports whether v may get another value once the function of s has passed pos.
@@ -365,20 +411,24 @@ func (m meeting) precedesPool() bool {
 
 // afterSetup returns a meeting in each main function, after the last statement that sets the publisher,
 // a global variable which the publish uses, or one that has the type of the pool.
-func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meetings []meeting) {
+func (rt *route) afterSetup(programs []*edit.Package, db origin.Origin) (meetings []meeting, err error) {
 	used, pool := rt.globalsUsed()
 	for _, p := range programs {
 		main := rt.mainOf(p)
 		if main == nil {
-			return nil
+			return nil, errors.New("the main function of " + p.Types.Path() + " is empty or cannot be edited")
 		}
-		m, ok := rt.firstMeeting(main, rt.stmtsAfterSetup(main, used), db, pool)
+		rest := rt.stmtsAfterSetup(main, used)
+		if len(rest) == 0 {
+			return nil, errors.New("main may still change what the publisher or the pool uses during its work or its shutdown")
+		}
+		m, ok := rt.firstMeeting(main, rest, db, pool)
 		if !ok {
-			return nil
+			return nil, errors.New("main has no single, settled pool once it has set up the publisher")
 		}
 		meetings = append(meetings, m)
 	}
-	return meetings
+	return meetings, nil
 }
 
 // globalsUsed returns what main must set before the relay starts. One of them is the pool, if the
