@@ -140,7 +140,50 @@ func (c *call) clauses(operands []*value) *value {
 	if entry := c.entry(); entry == nil || entry.Kind != catalog.Bind || !isBuilder || !c.state.struck {
 		return nil
 	}
-	return c.state.digest(c.fresh(), operands...)
+	id := c.fresh()
+	for _, operand := range operands {
+		parts := []*value{operand}
+		if operand.kind == slice { // the arguments of a variadic call
+			if elems, all := c.state.elements(operand); all {
+				parts = elems
+			}
+		}
+		for _, part := range parts {
+			if c.hasReceiver() && part == c.receiver() { // the earlier clauses
+				id = id.mix(part.id)
+			} else {
+				id = id.mix(c.state.clauseOperand(part))
+			}
+		}
+	}
+	return newSymbol(id, c.state.summarize(0, operands...).tags)
+}
+
+// clauseOperand returns a name for what v adds to a query. Data of the subject's item picks that item,
+// even if a failure has changed the rest of its row, or its place in a list:
+//
+//	if err != nil { row.Attempts++ }; db.Model(&row).Update("state", "sent")
+//
+// A field that is assigned something else, such as a state, does count. The query may store it.
+func (s *state) clauseOperand(v *value) hash {
+	if sum := s.summarize(0, v); sum.tags&ownItem == 0 {
+		return sum.id
+	}
+	id := hash(0).named("own item")
+	if v.kind == boxed {
+		v = v.unboxed()
+	}
+	if v.kind == pointer || v.kind == symbol {
+		v = s.load(v)
+	}
+	if v.kind == record || v.kind == table {
+		for i, field := range v.elems {
+			if sum := s.summarize(v.keys[i].id, field); sum.tags&(anyItem|told) == 0 {
+				id += sum.id // the order of the assignments does not matter
+			}
+		}
+	}
+	return id
 }
 
 // succeed returns the results of a call that does not fail by itself, and forgets what it may change.
@@ -156,7 +199,7 @@ func (c *call) succeed(operands []*value) *value {
 	// A call whose effect is only guessed from its name may instead wrap the failure that it is given.
 	mayWrapFailure := why.tags&told != 0 && c.node.HasEffect(func(e *ir.Effect) bool { return e.ByName })
 	if hasEffect {
-		why.id, why.tags = id, 0
+		why.id, why.tags = id, s.tagsOfAnswer(why.tags)
 	} else if c.run.row != nil {
 		why.tags = c.afterSkippedCall(why.tags)
 	}
@@ -182,10 +225,18 @@ func (c *call) succeed(operands []*value) *value {
 		case class == code.Error:
 			return zero
 		case hasEffect && !mayWrapFailure && len(c.in.Results) == 1 && class == code.Ref: // it may hold the error, as in db.Save(x).Error
-			return newValue(value{kind: reply, root: v.id, outcome: Succeeds})
+			return newValue(value{kind: reply, root: v.id, tags: v.tags, outcome: Succeeds})
 		}
 		return v
 	})
+}
+
+// tagsOfAnswer returns the tags of what a store or service answers to a request with the given ones.
+func (s *state) tagsOfAnswer(request tags) tags {
+	if s.struck && !s.isAtOtherItem() && request&(ownItem|reloaded) != 0 {
+		return reloaded
+	}
+	return 0
 }
 
 // wrappedVariable returns an empty variable that later uses of the result of c may fill, or nil:
@@ -225,8 +276,8 @@ func (c *call) forgetArguments(why *value, hasEffect bool) {
 		case arg.kind == symbol && (hasEffect || class < code.Map):
 		case arg.kind == closure: // it may be kept and called later
 			c.state.forget(arg, newSymbol(why.id, why.tags|told*tags(ir.Btoi(!hasEffect && !c.node.ErrResult))))
-		case hasEffect:
-			c.state.forget(arg, why)
+		case hasEffect: // a row that is saved or read again is still the same item
+			c.state.forget(arg, why.ofItem(c.state.summarize(0, arg).tags))
 		default:
 			c.state.forget(arg, why)
 			c.state.forgetElements(arg, why)

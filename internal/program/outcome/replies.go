@@ -46,16 +46,18 @@ func (c *call) readReply() *value {
 // resultsOfReply returns the results of c, which makes or examines the reply r, and fills its destinations.
 func (c *call) resultsOfReply(r *value) *value {
 	s, outcome := c.state, r.outcome
+	var data tags
 	if outcome == Succeeds || outcome == OneRow {
 		// A success carries data, which the outcome does not decide. So the reply loses the tag told,
 		// and gets a root that tells its data from that of other calls.
-		r = newValue(value{kind: reply, root: c.fresh(), outcome: r.outcome})
+		data = s.tagsOfAnswer(s.summarize(0, c.args...).tags)
+		r = newValue(value{kind: reply, root: c.fresh(), tags: data, outcome: r.outcome})
 	}
 	hasRow := c.run.row != nil && outcome == OneRow && len(c.args) > 0
 	if hasRow {
 		c.fillRow()
 	} else {
-		c.forgetDestinations(outcome)
+		c.forgetDestinations(outcome, data)
 		hasRow = c.scanOnlyColumn(outcome)
 		c.scanInsertFlag(outcome)
 	}
@@ -144,8 +146,8 @@ func replyNumber(outcome Outcome, name string, class code.Class) *value {
 }
 
 // forgetDestinations accounts for what c stores through its arguments. A call that fails or finds
-// no row stores nothing.
-func (c *call) forgetDestinations(outcome Outcome) {
+// no row stores nothing. data holds the tags of what a success has read.
+func (c *call) forgetDestinations(outcome Outcome, data tags) {
 	s := c.state
 	for i, arg := range c.args {
 		switch {
@@ -157,7 +159,7 @@ func (c *call) forgetDestinations(outcome Outcome) {
 		case outcome == NotInserted: // any column may show that the row is old
 			s.forget(arg, newSymbol(c.fresh().at(int(outcome)), told))
 		case outcome == Succeeds, outcome == OneRow:
-			s.forget(arg, newSymbol(c.fresh(), 0).ofItem(s.summarize(0, arg).tags))
+			s.forget(arg, newSymbol(c.fresh(), data).ofItem(s.summarize(0, arg).tags))
 		}
 	}
 }

@@ -168,7 +168,7 @@ func (s *state) stored(root hash) *value {
 
 // initial returns the contents of an object that the evaluated code has not changed.
 func (s *state) initial(root hash, t tags) *value {
-	return s.run.arena.symbol(root.named("*"), t&(told|inRow))
+	return s.run.arena.symbol(root.named("*"), t&(told|inRow|reloaded))
 }
 
 func (s *state) load(p *value) *value {

@@ -76,6 +76,7 @@ const (
 	ownItem                    // the item of a batch for which the subject was called
 	otherItem                  // a later item
 	inRow                      // the row that the subject has found, if the run assumes one of its columns
+	reloaded                   // what a store or service has answered to data of ownItem, which may be that item again
 
 	anyItem = ownItem | otherItem
 )
