@@ -297,6 +297,10 @@ func TestSlowCollectedRows(t *testing.T) {
 		skips  = `for _, r := range rows { if publish(r) != nil { continue }; ids = append(ids, r.ID) }; `
 		update = `orm.Model(&row{}).Where("id IN ?", ids).Update("state", "sent")`
 		upTo   = `if len(ids) > 0 { orm.Model(&row{}).Where("id <= ?", ids[len(ids)-1]).Update("state", "sent") }`
+
+		notes    = `var failed []string; for _, r := range rows { if publish(r) != nil { failed = append(failed, r.ID); continue }; ids = append(ids, r.ID) }; `
+		onFailed = `orm.Model(&row{}).Where("id IN ?", failed).`
+		requeue  = `; orm.Model(&row{}).Where("state = 'retry'").Update("state", "new")`
 	)
 	checkVariants(t, `"gorm.io/gorm"`, `var orm *gorm.DB
 func pending() []row { flush(); return nil }
@@ -315,5 +319,45 @@ func flush() { var rows []row; var ids []string; orm.Where("state = 'new'").Find
 		{skips + upTo, unsafe},
 		{strings.Replace(skips, "continue", "break", 1) + upTo, unknown},
 		{`_ = ids; for len(rows) > 0 { if publish(rows[0]) != nil { continue }; orm.Model(&row{}).Where("id <= ?", rows[0].ID).Update("state", "sent"); rows = rows[1:] }`, unknown},
+		{notes + `orm.Where("id IN ?", append(ids, failed...)).Delete(&row{})`, unsafe},
+		{notes + `orm.Model(&row{}).Where("id IN ? AND id NOT IN ?", append(ids, failed...), failed).Update("state", "sent")`, unknown},
+		{notes + onFailed + `Update("state", "retry"); ` + strings.Replace(upTo, "?", "? AND state = 'new'", 1) + requeue, unknown},
+		{notes + upTo + `; ` + onFailed + `Update("state", "new")`, unknown},
+		{notes + `db.Exec("INSERT INTO returns (id) SELECT unnest($1)", failed); ` + upTo, unknown},
+		{notes + onFailed + `Update("note", "outage"); ` + upTo, unsafe},
+		{skips + `db.Exec("INSERT INTO rounds (owner) VALUES ($1)", owner); ` + upTo, unsafe},
+	})
+}
+
+// TestSlowNotedFailure checks relays that change or save a row after its publish has failed, and then mark it.
+func TestSlowNotedFailure(t *testing.T) {
+	const (
+		byModel = `orm.Model(&r).Update("state", "sent")`
+		byKey   = `orm.Model(&row{}).Where("id = ?", r.ID).Update("state", "sent")`
+		bySQL   = `db.Exec("UPDATE NAME_outboxes SET state = 'sent' WHERE id = $1", r.ID)`
+		note    = `orm.Model(&r).Update("order_id", err.Error())`
+		reload  = `r = reload(r.ID)`
+	)
+	after := func(reaction string) string { return `if err := publish(r); err != nil { ` + reaction + ` }; ` }
+	checkVariants(t, `"gorm.io/gorm"`, `var orm *gorm.DB
+func pending() []row { flush(); return nil }
+func send(row) error { return nil }
+func mark(row) {}
+func publish(r row) error { _, err := js.Publish(ctx, "q", []byte(r.ID)); return err }
+func reload(id string) (r row) { db.QueryRow("UPDATE tries SET n = n + 1 WHERE id = $1 RETURNING id", id).Scan(&r.ID); return r }
+func flush() { var rows []row; orm.Where("state = 'new'").Find(&rows); for _, r := range rows { PART } }`, []variant{
+		{after(note+`; continue`) + byModel, safe},
+		{after(note+`; continue`) + byKey, safe},
+		{after(reload+`; continue`) + byKey, safe},
+		{after(note) + byModel, unsafe},
+		{after(note) + byKey, unsafe},
+		{after(note) + bySQL, unsafe},
+		{after(`r.OrderID = err.Error()`) + byModel, unsafe},
+		{after(`r.OrderID = "outage"; orm.Save(&r)`) + byModel, unsafe},
+		{`orm.Model(&r).Update("order_id", owner); ` + after(note) + byModel, unsafe},
+		{after(note) + `orm.Delete(&r)`, unknown},
+		{after(reload) + byKey, unknown},
+		{after(reload) + bySQL, unknown},
+		{`r.State = "sent"; ` + after(`r.State = "new"`) + `orm.Model(&r).Update("state", r.State)`, unknown},
 	})
 }

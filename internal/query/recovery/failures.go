@@ -105,9 +105,34 @@ func (s *Steps) marksUpToLaterRow(send Query, mark Statement) bool {
 	if !slices.ContainsFunc(tests, boundsKey) || sharesLoop(send, mark.Query) || !s.picksByRange(mark) || !s.completes(mark) {
 		return false
 	}
+	return s.after(send, outcome.Fails).RunsForLaterItem(mark.Path) && !s.maySaveFromRange(send, mark)
+}
+
+// maySaveFromRange reports whether a row whose send has failed may be sent again although the range of mark includes it:
+//
+//	db.Exec("UPDATE outbox SET state = 'retry' WHERE id = ANY($1)", failed)
+func (s *Steps) maySaveFromRange(send Query, mark Statement) bool {
 	after := s.after(send, outcome.Fails)
-	savesRow := func(c ir.Call) bool { return s.runsJob(c) || s.keepsCopy(c) }
-	return after.RunsForLaterItem(mark.Path) && !after.Reacts(savesRow)
+	if after.Reacts(func(c ir.Call) bool { return s.runsJob(c) || s.keepsCopy(c) }) {
+		return true
+	}
+	// A statement for all failed rows is no reaction, since a success runs it too, with an empty list.
+	for q := range s.index.EffectsUnder(s.Func, s.Func.Nodes...) {
+		if isCopy(q) && Precedes(send, q) && after.RunsWithItem(q.Path) >= outcome.Sometimes {
+			return true
+		}
+	}
+	evadesMark := func(set valueflow.Assignment) bool { return filtersOn(mark, set.Name) }
+	undoesMark := func(set valueflow.Assignment) bool {
+		return filtersOn(s.Reads[0], set.Name) && assigns(s.assignments(mark), set.Name)
+	}
+	return slices.ContainsFunc(s.Updates(), func(m Statement) bool {
+		if m.Is(mark) || m.Deletes() || isUpkeep(m) {
+			return false
+		}
+		sets := s.assignments(m)
+		return len(sets) == 0 || slices.ContainsFunc(sets, evadesMark) || slices.ContainsFunc(sets, undoesMark)
+	})
 }
 
 // alwaysSaysSent reports whether the text of mark says that the row was sent, whatever answer it stores beside that:

@@ -38,16 +38,29 @@ func (s *Steps) mayKeepCopy(send Query) bool {
 		return failure.Reacts(s.keepsCopy)
 	}
 	for q := range s.index.EffectsUnder(s.Func, s.Func.Nodes...) {
-		if !isCopy(q) || !Precedes(send, q) || s.after(send, outcome.Fails).Runs(q.Path) == outcome.Never {
-			continue
-		}
-		// The mark of an outbox means that the row was sent. A row without the body that is added after each send only logs the attempt.
-		columns, _ := q.Effect.Columns()
-		if !s.Table.IsOutbox || !followsEachSend(send, q) || heuristic.BodyColumn.Find(columns...).OK() {
+		if isCopy(q) && Precedes(send, q) && s.after(send, outcome.Fails).Runs(q.Path) != outcome.Never && !s.onlyLogsAttempt(send, q) {
 			return true
 		}
 	}
 	return false
+}
+
+// onlyLogsAttempt reports whether the insert q records each send, and cannot lead to another one.
+func (s *Steps) onlyLogsAttempt(send, q Query) bool {
+	columns, _ := q.Effect.Columns()
+	readsRecord := func(other Statement) bool {
+		isJoined := slices.ContainsFunc(other.Effect.OtherTables(), q.Effect.TableID().IsLikely)
+		return isJoined || other.ReturnsRows() && !other.Inserts() && other.SeemsToShareTable(q)
+	}
+	switch {
+	case !s.Table.IsOutbox: // only the mark of an outbox is known to mean that the row was sent
+		return false
+	case !followsEachSend(send, q), heuristic.BodyColumn.Find(columns...).OK(): // it may be a dead letter
+		return false
+	case slices.ContainsFunc(s.FinalMarks(), s.mayBeRevived):
+		return false
+	}
+	return !slices.ContainsFunc(s.index.Statements(), readsRecord) // as a retry would, to find the failures
 }
 
 // followsEachSend reports whether q runs once for each send, whatever its result.
@@ -84,19 +97,23 @@ func (s *Steps) mayRecordRefusal(send Query, mark Statement) bool {
 }
 
 // collectsEachRow reports whether the loop of send adds to a list or map, and does so whenever it sends.
-func collectsEachRow(send Query, mark Statement) (collects bool) {
+func collectsEachRow(send Query, mark Statement) bool {
 	at := send.Path[Fork(send, mark.Query)]
-	graph, head := cfg.GraphOf(at.Func), cfg.InnermostLoop(at.Func, at.Func.BlockOf(at.Node))
+	graph, blocks := cfg.GraphOf(at.Func), collectingBlocks(at)
 	isOwn := func(d cfg.Decision) bool { return !isAmong(d, graph.Decisions(at.Node)) }
+	hasOwnDecision := func(b int) bool { return slices.ContainsFunc(graph.DecisionsAt(b), isOwn) }
+	return len(blocks) > 0 && !slices.ContainsFunc(blocks, hasOwnDecision)
+}
+
+// collectingBlocks returns the blocks that add to a list or map in the innermost loop around a call.
+func collectingBlocks(at ir.Call) (blocks []int) {
+	head := cfg.InnermostLoop(at.Func, at.Func.BlockOf(at.Node))
 	for i, b := range at.Func.Blocks {
 		if b.Appends && cfg.InLoop(at.Func, i, head) {
-			if slices.ContainsFunc(graph.DecisionsAt(i), isOwn) {
-				return false
-			}
-			collects = true
+			blocks = append(blocks, i)
 		}
 	}
-	return collects
+	return blocks
 }
 
 // isAmong reports whether one of the decisions is made by the branch of d.
