@@ -180,8 +180,10 @@ type Block struct {
 	// Appends reports whether the block adds to a map, or to a slice that outlives the
 	// loop iteration.
 	Appends bool
-	Nodes   []int
-	Succs   []int
+	// Totals reports whether it adds to a variable that its loop carries, other than the counter that ends the loop.
+	Totals bool
+	Nodes  []int
+	Succs  []int
 	// Phis lists the assignments made on entry. Each has one source per element of
 	// Preds.
 	Phis  []Phi

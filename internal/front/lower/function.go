@@ -197,6 +197,7 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 			}
 		}
 		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)
+		out.Totals = out.Totals || b.addsToTotal(instr)
 		b.recordBufferRead(instr)
 		b.recordClient(instr)
 		if kind, ok := b.nodeKindOf(instr); ok {

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"go/token"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
@@ -27,6 +28,23 @@ func (ix *funcIndex) accumulates(i ssa.Instruction) bool {
 	loops := ix.loops[i.Block()]
 	c, ok := i.(*ssa.Call)
 	return !ok || len(loops) == 0 || ix.outlives(c.Call.Args[0], loops[len(loops)-1], map[ssa.Value]bool{})
+}
+
+// addsToTotal reports whether i adds to a variable that its loop carries, other than the counter that ends the loop.
+func (ix *funcIndex) addsToTotal(i ssa.Instruction) bool {
+	sum, ok := i.(*ssa.BinOp)
+	if !ok || sum.Op != token.ADD {
+		return false
+	}
+	total, ok := sum.X.(*ssa.Phi)
+	if !ok || !slices.Contains(ix.loops[i.Block()], total.Block().Index) {
+		return false
+	}
+	isLoopTest := func(use ssa.Instruction) bool {
+		test, ok := use.(*ssa.BinOp)
+		return ok && ssax.IsBool(test.Type()) && (test.Block() == total.Block() || test.Block() == sum.Block())
+	}
+	return !slices.ContainsFunc(slices.Concat(*total.Referrers(), *sum.Referrers()), isLoopTest)
 }
 
 // outlives reports whether the slice v, or the struct that holds it, predates the

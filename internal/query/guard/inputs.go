@@ -37,6 +37,7 @@ func (fd *Finder) IndirectGuard(chain *paths.Chain) verdict.Reason {
 			(*repeatedWrite).conditionalSum,
 			(*repeatedWrite).changedJoinedTable,
 			(*repeatedWrite).changedOperand,
+			(*repeatedWrite).filteredBatch,
 		); why.IsValid() {
 			return why
 		}
@@ -189,6 +190,100 @@ func (w *repeatedWrite) changedOperand() verdict.Reason {
 		}
 	}
 	return verdict.Reason{}
+}
+
+// filteredBatch recognizes operands that are collected from the messages beyond a stored position, which
+// the handler changes in the transaction of the write:
+//
+//	for _, m := range batch { if m.Offset <= stored { continue }; counts[m.Key]++ }
+//	UPDATE totals SET n = n + counts[key]
+//	UPDATE offsets SET position = newest
+//
+// A second run is likely to collect nothing.
+func (w *repeatedWrite) filteredBatch() verdict.Reason {
+	if !w.atomic {
+		return verdict.Reason{}
+	}
+	for i, at := range w.chain.Path {
+		home := at.Func.BlockOf(at.Node)
+		isEarlier := func(head int) bool {
+			return cfg.GraphOf(at.Func).Follows(head, home) && !cfg.InLoop(at.Func, home, head) && mayTakeCollection(at, head)
+		}
+		if filter := w.positionFilter(w.chain.Path[:i+1], isEarlier); filter != nil {
+			return verdict.PossibleGuard.With("in " + at.Func.Name).At(filter.Pos.Start())
+		}
+		for n := range at.Func.Calls() {
+			if at.Node.UsesResultOf(n) && w.filtersByPosition(append(w.chain.Path[:i:i], ir.Call{Func: at.Func, Node: n})) {
+				return atCall(verdict.PossibleGuard, n)
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// mayTakeCollection reports whether the call at uses a list to which the loop at head appends. It is
+// also true if the loop appends to none, since a map or a total is not traced.
+func mayTakeCollection(at ir.Call, head int) bool {
+	var appends []*ir.Node
+	for n := range at.Func.Calls() {
+		if n.IsBuiltin() && n.Text == "append" && cfg.InLoop(at.Func, at.Func.BlockOf(n), head) {
+			appends = append(appends, n)
+		}
+	}
+	return len(appends) == 0 || slices.ContainsFunc(appends, at.Node.UsesResultOf)
+}
+
+// filtersByPosition reports whether the last call of path runs a helper with such a loop, or a
+// callback that makes its test, as that of slices.DeleteFunc does.
+func (w *repeatedWrite) filtersByPosition(path []ir.Call) bool {
+	at := path[len(path)-1]
+	return slices.ContainsFunc(w.fd.Callees(at.Func, at.Node), func(callee *ir.Func) bool {
+		inside := append(slices.Clip(path), ir.Call{Func: callee})
+		if callee.Parent == at.Func.Symbol && callee.BoolResult == 0 && len(callee.ResultLineage) == 1 {
+			return w.testsPosition(inside, callee.ResultLineage[0])
+		}
+		return w.positionFilter(inside, func(int) bool { return true }) != nil
+	})
+}
+
+// positionFilter returns a branch that compares a message with the position, and decides about all that
+// its loop collects, or nil. The loop is in the last function of path, and satisfies match.
+func (w *repeatedWrite) positionFilter(path []ir.Call, match func(head int) bool) *ir.Predicate {
+	f := path[len(path)-1].Func
+	for i := range f.Blocks {
+		test, head := f.Blocks[i].DataTest(), cfg.InnermostLoop(f, i)
+		if test == nil || test.Order == nil || head < 0 {
+			continue
+		}
+		if match(head) && filtersCollections(f, i) && w.testsPosition(path, test.From) {
+			return test
+		}
+	}
+	return nil
+}
+
+// testsPosition reports whether a condition at the end of path depends on a message, and on a stored
+// value that the handler changes beside the write.
+func (w *repeatedWrite) testsPosition(path []ir.Call, condition *ir.Lineage) bool {
+	reads := w.chain.Tracer.ReadsAt(path, condition)
+	advances := func(t *footprint) bool { return t.detectsRepeat(reads) }
+	return advances(w.changes) && w.chain.Tracer.At(path, condition).Has(ir.FromMessage) && w.fd.changesOnPath(w.chain.Path, advances)
+}
+
+// filtersCollections reports whether the loop around a branch adds to a list, map or total, and the branch
+// decides about each addition.
+func filtersCollections(f *ir.Func, branch int) (collects bool) {
+	head := cfg.InnermostLoop(f, branch)
+	for i, b := range f.Blocks {
+		if !b.Appends && !b.Totals || !cfg.InLoop(f, i, head) {
+			continue
+		}
+		if cfg.GraphOf(f).RequiredSide(branch, i) < 0 {
+			return false
+		}
+		collects = true
+	}
+	return collects
 }
 
 // inputs returns the stored values behind each operand of the write, and behind the keys that are

@@ -1,0 +1,11 @@
+package missinginbox
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+func TestSlowStoredOffsets(t *testing.T) {
+	enginetest.Twins(t, "testdata/offsets.txtar", Name, Run)
+}
