@@ -1,6 +1,9 @@
 package store
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -43,13 +46,25 @@ func (m *Model) Resolve(id ir.TableID) Resolution {
 				r.IsMentioned = r.IsMentioned || sameness >= ir.LikelySame
 			}
 		}
-		if i := id.Pick(names); i >= 0 {
-			r.Definition, r.Altered, r.IsMentioned = m.Schema().Table(names[i]), m.Schema().Altered(names[i]), true
-			if id.MustBe(ir.TableNamed(names[i])) {
-				r.Possible = r.Possible[i : i+1]
-			}
+		i := id.Pick(names)
+		switch {
+		case i < 0:
+			return r
+		case id.MustBe(ir.TableNamed(names[i])):
+			r.Possible = r.Possible[i : i+1]
+		case id.Name.By == ir.ByModel && hasPrefixedTwin(r.Possible[i], r.Possible): // the ORM may be set up to use either
+			return r
 		}
+		r.Definition, r.Altered, r.IsMentioned = m.Schema().Table(names[i]), m.Schema().Altered(names[i]), true
 		return r
+	})
+}
+
+// hasPrefixedTwin reports whether one of the tables has the name of t after a prefix, and all of its columns.
+func hasPrefixedTwin(t *sqltext.Table, tables []*sqltext.Table) bool {
+	return slices.ContainsFunc(tables, func(other *sqltext.Table) bool {
+		isMissing := func(column string) bool { return !slices.Contains(other.Columns, column) }
+		return other != t && strings.HasSuffix(other.Name, t.Name) && !slices.ContainsFunc(t.Columns, isMissing)
 	})
 }
 

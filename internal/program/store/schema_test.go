@@ -50,6 +50,8 @@ func TestSchema(t *testing.T) {
 func TestResolveModel(t *testing.T) {
 	for _, test := range []struct{ model, tables, want string }{
 		{"Payment", "order_payment payment", "payment"},
+		{"Payment", "payment t_payment", ""},
+		{"Payment", "payments t_payments", "payments"},
 		{"Payment", "order_payments payment payments", "payments"},
 		{"Payment", "order_payment", ""},
 		{"PaymentRecord", "payments", ""},
@@ -62,7 +64,8 @@ func TestResolveModel(t *testing.T) {
 	} {
 		p := programIn(t, map[string]string{"svc/main.go": "package main"})
 		for _, name := range strings.Fields(test.tables) {
-			p.prog.DDL = append(p.prog.DDL, "CREATE TABLE "+name+" (id int PRIMARY KEY)")
+			column := strings.TrimPrefix(name, "t_") + "_id" // a table with that prefix has the same columns
+			p.prog.DDL = append(p.prog.DDL, "CREATE TABLE "+name+" ("+column+" int PRIMARY KEY)")
 		}
 		got := ""
 		if table := p.Definition(ir.NewTableID(ir.TableName{By: ir.ByModel, Text: test.model}, test.model)); table != nil {
