@@ -9,9 +9,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -146,18 +148,72 @@ func (c *checker) checkCommand(chain *paths.Chain) {
 func (c *checker) checkMessageKey(chain *paths.Chain) {
 	x := &call{checker: c, Chain: chain, level: len(chain.Path) - 1}
 	key, path := x.findOption(catalog.MessageKey, c.publishes)
-	if key == nil || key.ByName || hasOtherMessageKey(slices.Concat(chain.Path, path), key) {
+	if key == nil || key.ByName || !isGenerated(x.Tracer.At(path, key.Value)) || !isRedelivered(&chain.Handler) {
 		return
 	}
-	if isGenerated(x.Tracer.At(path, key.Value)) && isRedelivered(&chain.Handler) {
+	doubt := func(detail string) {
+		c.pass.Add(check.Site{Kind: verdict.ExternalCall, At: chain.Path[x.level], Calls: chain.Path}, verdict.PossibleGuard.With(detail))
+	}
+	switch {
+	case c.hasOtherMessageKey(slices.Concat(chain.Path, path), key):
+	case x.storesKey(key, path):
+		doubt("the new " + key.Name + " is stored, and may replace that of an earlier attempt")
+	case x.isHandledInModule():
+		doubt("the task's handler, which is checked by itself")
+	default:
 		c.reportPublish(chain, key)
 	}
 }
 
-// hasOtherMessageKey reports whether a function of the calls sets a further key, which may override key or drop the duplicate itself.
-func hasOtherMessageKey(calls []ir.Call, key *ir.RetryOption) bool {
+// hasOtherMessageKey reports whether a function of the calls, or a helper that makes one of their arguments, sets a
+// further key. That may override key, or drop the duplicate itself.
+func (c *checker) hasOtherMessageKey(calls []ir.Call, key *ir.RetryOption) bool {
 	isOther := func(o ir.RetryOption) bool { return isMessageKey(o) && o.Pos != key.Pos }
-	return slices.ContainsFunc(calls, func(at ir.Call) bool { return slices.ContainsFunc(at.Func.RetryOptions, isOther) })
+	setsOther := func(f *ir.Func) bool { return slices.ContainsFunc(f.RetryOptions, isOther) }
+	for _, at := range calls {
+		if setsOther(at.Func) {
+			return true
+		}
+		for n := range at.Func.Calls() {
+			if at.Node != nil && at.Node.UsesResultOf(n) && cfg.Reaches(setsOther, c.prog.Recovery.Helpers, c.guards.Callees(at.Func, n)...) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// storesKey reports whether a write on the chain gets a value from the generator of key, which path leads to.
+func (x *call) storesKey(key *ir.RetryOption, path []ir.Call) bool {
+	generators := x.Tracer.NondeterminismAt(path, key.Value)
+	for _, at := range x.Path {
+		holdsKey := func(arg *ir.Lineage) bool {
+			return slices.ContainsFunc(x.UpTo(at.Func).Fresh(arg), func(name string) bool { return slices.Contains(generators, name) })
+		}
+		for n := range at.Func.Calls() {
+			if n != at.Node && summary.CallReaches(x.prog.Summary, n, ir.Writes) && slices.ContainsFunc(n.ArgLineage, holdsKey) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isHandledInModule reports whether the module has a handler for the message of the publish. Whether a
+// duplicate does harm is then a question about the effects of that handler.
+func (x *call) isHandledInModule() bool {
+	for _, sent := range model.PublishTopics(x.Tracer, x.Path) {
+		takes := func(taken ir.Text) bool {
+			_, isKnown := taken.Const()
+			return isKnown && taken.MayEqual(sent)
+		}
+		for symbol := range x.prog.Handlers.AllRoots() {
+			if slices.ContainsFunc(x.prog.HandlerTopics(symbol), takes) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (c *checker) publishes(n *ir.Node) bool {
