@@ -56,7 +56,7 @@ func exemption(s candidate) (why verdict.Reason, provisional bool) {
 	}
 	switch s.Category {
 	case autoAck:
-		why = verdict.FirstCase(s, caughtUpAfterCrash)
+		why = verdict.FirstCase(s, takenForItem, caughtUpAfterCrash)
 	case beforeEffect:
 		why = verdict.FirstCase(s, queuedAck, ackedByFlush, readOnlyGoroutine, awaitedInLoop,
 			backgroundHelper, handoffBesideWork, inProcessAlternative, caughtUpAfterCrash)

@@ -75,6 +75,20 @@ func ackOfLaterPass(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// takenForItem applies if a callback takes an element for each item of another list. That item may be the
+// job, and the element a mere supply:
+//
+//	for _, url := range urls { timed(func() { code = pop() }); insert(code, url) }
+func takenForItem(s candidate) verdict.Reason {
+	calls := s.First.Path[s.First.Depth():]
+	passesCallback := func(at ir.Call) bool { return slices.ContainsFunc(at.Node.Args, (*ir.Value).IsFunc) }
+	f, n := calls[0].Func, calls[0].Node
+	if !n.InLoop || !slices.ContainsFunc(calls, passesCallback) || !s.p.Outcomes.CountsRounds(f, cfg.InnermostLoop(f, f.BlockOf(n))) {
+		return verdict.Reason{}
+	}
+	return verdict.FailureUnproven.With("the loop takes an element for each of its own items, so that element may be no job")
+}
+
 // caughtUp applies if the failure leaves a row waiting, and a timer passes such rows to the same work:
 //
 //	if err := deliver(m.ID); err != nil { log.Print(err) } // and elsewhere:

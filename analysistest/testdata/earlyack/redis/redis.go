@@ -152,6 +152,20 @@ func (c *Clicks) PoppedInCallback(ctx context.Context) error {
 	}
 }
 
+// Named takes a free name for each of its own pages. That name is no job.
+func (c *Clicks) Named(ctx context.Context, pages []string) error {
+	for _, page := range pages {
+		name, err := c.take(ctx) // verdict failure-unproven
+		if err != nil {
+			return err
+		}
+		if err := c.keep(ctx, name+page); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Moved keeps it on a second list until it is stored.
 func (c *Clicks) Moved(ctx context.Context) error {
 	for {
