@@ -9,3 +9,8 @@ import (
 func TestSlowAdapters(t *testing.T) {
 	enginetest.Twins(t, "testdata/adapters.txtar", Name, Run)
 }
+
+// TestSlowProviders: an endpoint of several providers is a handler although one of them signs nothing.
+func TestSlowProviders(t *testing.T) {
+	enginetest.Twins(t, "testdata/providers.txtar", Name, Run)
+}

@@ -13,7 +13,8 @@ import (
 //
 //	func serve(rt route) http.HandlerFunc { ... rt.Parse(r) ... rt.Run(ctx) ... }
 //
-// If only some routes check their sender, the adapter is no handler. The methods of those routes are.
+// If some routes check their sender, and others are seen to serve other clients, the adapter is no handler.
+// The methods of the former are.
 
 // routeMethods returns the methods that the adapter f may call on its route, or nil if f is no adapter.
 func (set *Set) routeMethods(f *ir.Func) (methods []*ir.Func) {
@@ -29,22 +30,32 @@ func (set *Set) routeMethods(f *ir.Func) (methods []*ir.Func) {
 	return methods
 }
 
-// adaptsOtherRoutes reports whether f is an adapter of routes that check their sender, and of others.
+// adaptsOtherRoutes reports whether f is an adapter of routes that check their sender, and of others that are no
+// webhooks. The lack of a check does not show that, since a provider may use a password or a client certificate.
 func (set *Set) adaptsOtherRoutes(f *ir.Func) bool {
-	if set.servesOnlyWebhooks(f) {
-		return false
-	}
 	methods := set.routeMethods(f)
 	checked := set.routesThatRun(methods, func(g *ir.Func) bool { return len(set.findSenderChecks(g)) > 0 })
-	isUnchecked := func(m *ir.Func) bool { return takesRequest(m) && !slices.Contains(checked, ownerOf(m)) }
-	return len(checked) > 0 && slices.ContainsFunc(methods, isUnchecked)
+	unchecked := slices.DeleteFunc(slices.Clone(methods), func(m *ir.Func) bool {
+		return !takesRequest(m) || slices.Contains(checked, ownerOf(m))
+	})
+	if len(checked) == 0 || len(unchecked) == 0 {
+		return false
+	}
+	paths := set.routes.posts(f.Symbol)
+	switch {
+	case namesWebhook(set.prog.Outermost(f).Name): // it is written for webhooks
+		return false
+	case slices.ContainsFunc(paths, namesWebhook): // the paths tell the webhooks from the rest
+		return slices.ContainsFunc(paths, func(path string) bool { return !namesWebhook(path) })
+	}
+	// The sender of a webhook posts a body.
+	reading := set.routesThatRun(unchecked, func(g *ir.Func) bool { return takesRequest(g) && set.readsBody(g) })
+	return slices.ContainsFunc(unchecked, func(m *ir.Func) bool { return !slices.Contains(reading, ownerOf(m)) })
 }
 
-// servesOnlyWebhooks reports whether f, or each path to which it is posted, is named like a webhook. Those need not be signed.
-func (set *Set) servesOnlyWebhooks(f *ir.Func) bool {
-	paths := set.routes.posts(f.Symbol)
-	isOther := func(path string) bool { return !heuristic.WebhookName.Matches(path) }
-	return heuristic.WebhookName.Matches(set.prog.Outermost(f).Name) || len(paths) > 1 && !slices.ContainsFunc(paths, isOther)
+// namesWebhook reports whether the name or path of an endpoint suggests that a provider calls it.
+func namesWebhook(name string) bool {
+	return heuristic.WebhookName.Matches(name) || heuristic.CallbackName.Matches(name)
 }
 
 // addAdaptedWebhooks adds the methods that read the request or do the work in those routes of adapter that run check.
