@@ -44,7 +44,7 @@ func (tab *Table) ApplyRole(e *ir.Effect) {
 }
 
 // storesMessageInInbox reports whether e is labelled only because its table is named like an inbox, and
-// inserts the body of a message. The row may be the only copy of that message.
+// inserts more than the keys, state and attributes of a message. The row may be its only copy.
 func storesMessageInInbox(e *ir.Effect) bool {
 	addsRow := e.Kind == catalog.Write && (e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == catalog.Conditional)
 	if !addsRow || e.Auxiliary.Kind != ir.LabelByName || !heuristic.StoredInbox.Matches(e.Auxiliary.Match.Name) {
@@ -53,8 +53,14 @@ func storesMessageInInbox(e *ir.Effect) bool {
 	columns, _ := e.Columns()
 	return slices.ContainsFunc(columns, func(column string) bool {
 		column = strings.Join(heuristic.Words(column), "_") // it may be the field of a model
-		return heuristic.StoredMessageColumn.Matches(column) && !heuristic.InboxColumn.Matches(column)
+		return column != "" && !describesMessage(column)
 	})
+}
+
+// describesMessage reports whether a column of an inbox is named like something other than the message itself,
+// whose own column may have any name.
+func describesMessage(column string) bool {
+	return heuristic.InboxColumn.Matches(column) || heuristic.StateColumn.Matches(column) || heuristic.MessageAttribute.Matches(column)
 }
 
 // isAnnounced reports whether a table that is named like a log is the subject of an event type.
