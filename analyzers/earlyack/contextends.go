@@ -8,7 +8,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
@@ -50,11 +52,48 @@ func (s step) mayLoseWrite() bool {
 	}
 }
 
-// isAckedAt reports whether the code picks out the given end of a context, and acknowledges the message.
-// A library may disregard what a handler returns during a shutdown, so that takes a call.
+// isAckedAt reports whether the code picks out the given end of a context, and only acknowledges the message.
 func (s step) isAckedAt(end outcome.ErrorKind) bool {
-	after := s.messages.AtContextEnd(s.failure.Path, end)
-	return after.IsShown && after.IsSingledOut && (end == outcome.Timeout || len(after.At) > 0)
+	switch after := s.messages.AtContextEnd(s.failure.Path, end); {
+	case !after.IsShown, !after.IsSingledOut:
+		return false
+	case end == outcome.Shutdown && len(after.At) == 0: // a library may disregard what a handler returns by then
+		return false
+	case end == outcome.Shutdown && slices.ContainsFunc(s.failure.Path, mayCancel): // a user may have cancelled the job
+		return false
+	case end == outcome.Timeout && s.repeatsWrite(): // the timeout may be the budget of a purge
+		return false
+	}
+	return !s.reactsTo(end) // it may tell its caller, or keep the message in a file
+}
+
+// mayCancel reports whether the function of a call derives a context whose only use is to be cancelled.
+func mayCancel(at ir.Call) bool {
+	return at.Func.Any(func(n *ir.Node) bool { return catalog.CancelableContexts.Has(n.Static) })
+}
+
+// repeatsWrite reports whether a loop makes the write again after its success, with the same operands.
+func (s step) repeatsWrite() bool {
+	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) { return 0, settle.TakesMessage(e) }
+	after := s.p.Outcomes.Ask(outcome.Question{Path: s.failure.Path, Outcome: outcome.Succeeds, Watch: watch})
+	return after.StaysAtFirstItem()
+}
+
+// reactsTo reports whether the given end of a context causes a call, or changes its operands, other than
+// one that logs or acknowledges.
+func (s step) reactsTo(end outcome.ErrorKind) bool {
+	const reacted outcome.Marks = 1
+	watch := func(e outcome.Event, _ outcome.Marks) (_ outcome.Marks, stop bool) {
+		switch {
+		case settle.TakesMessage(e), e.ForOtherItem:
+			return 0, true
+		case !e.Node.IsCall(), e.Node.IsBuiltin(), e.IsPure(), settle.AnswerOf(e) == settle.Accept, !e.IsReaction():
+			return 0, false
+		}
+		return reacted, true
+	}
+	after := s.p.Outcomes.Ask(outcome.Question{Path: s.messages.FromSettler(s.failure.Path), Outcome: outcome.Fails, Error: end, Watch: watch})
+	return slices.ContainsFunc(after.Endings(), func(e outcome.Ending) bool { return e.Marks == reacted })
 }
 
 // unprovenContextEnd returns a reason if a timeout or a shutdown in the last call of w loses the message,

@@ -142,7 +142,9 @@
 //   - A handler is not checked if it waits for a shared pool of workers, or leaves the
 //     acknowledgement to another loop. Neither is what happens after a recovered panic.
 //   - A timeout is reported only if the handler sets it with context.WithTimeout, and a shutdown
-//     only if the call gets its context from outside the handler. Otherwise the site is unknown.
+//     only if the call gets its context from outside the handler, without context.WithCancel.
+//     The handler must do nothing about it but log and acknowledge. Otherwise the site is unknown,
+//     as it is if the timeout ends a loop that repeats one write.
 //   - An HTTP request whose error is discarded does not count as work.
 //   - A row inserted before the acknowledgement is assumed to hold the message for later.
 package earlyack

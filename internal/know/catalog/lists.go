@@ -216,6 +216,7 @@ const (
 	MustFuncs          List = "must-funcs"          // panic if the argument before their message is an error or false (origin)
 	Gates              List = "gates"               // ask a limiter, semaphore, lock or breaker for permission to go on (func)
 	ConcurrencyLimits  List = "concurrency-limits"  // admit as many goroutines or deliveries at once as their first argument says (func)
+	CancelableContexts List = "cancelable-contexts" // derive a context that ends when the code cancels it (func)
 	ContextOptions     List = "context-options"     // make an option that gives a context to a call (func)
 	GateStates         List = "gate-states"         // only tell whether it would refuse, unless they take a function (func)
 	Counters           List = "counters"            // change a number in a key-value store, as a rate limiter does (library)

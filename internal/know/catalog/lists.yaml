@@ -297,6 +297,7 @@ gates: ["(*golang.org/x/time/rate.Limiter).Allow...", "(*golang.org/x/time/rate.
   "...gobreaker.TwoStepCircuitBreaker).Allow", "...gobreaker/v2.TwoStepCircuitBreaker..."]
 concurrency-limits: ["(*golang.org/x/sync/errgroup.Group).SetLimit", golang.org/x/sync/semaphore.NewWeighted,
   "...amqp.Channel).Qos", "...amqp091-go.Channel).Qos"]
+cancelable-contexts: [context.WithCancel, context.WithCancelCause]
 context-options: [github.com/nats-io/nats.go.Context]
 gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens...",
   "(*golang.org/x/time/rate.Reservation).Delay..."]
