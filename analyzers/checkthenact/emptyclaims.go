@@ -86,7 +86,7 @@ func (w claimedWork) retryAfterCommit() *report {
 	asksAgainWith := func(marks outcome.Marks) bool {
 		return slices.ContainsFunc(after.Endings(), func(e outcome.Ending) bool {
 			fails := e.How == outcome.Returns && e.Err == ir.Yes && !e.HasMovedOn && e.Marks&(settle.Forgotten|settle.FailedForGood) == 0
-			asksAgain := e.Marks&settle.Refused != 0 || fails && handler.OnError == ir.Redeliver
+			asksAgain := settle.AsksAgain(e.Marks) || fails && handler.OnError == ir.Redeliver
 			return asksAgain && !e.IsDoubtful() && e.Marks&(claimCommitted|workDone) == marks
 		})
 	}

@@ -16,6 +16,8 @@ const (
 	MayBeForgotten
 	// Refused means that it was asked for a redelivery.
 	Refused
+	// Postponed means that the message's lease was changed. It comes again unless it is acknowledged after all.
+	Postponed
 	// Noted means that the failure was left to a middleware, which may answer it.
 	Noted
 	// GivenBack means that the message was rejected for good, which may move it to a dead-letter queue.
@@ -30,6 +32,11 @@ const (
 	// FirstFreeMark is the lowest bit that is left for other marks.
 	FirstFreeMark
 )
+
+// AsksAgain reports whether a path with the given marks has asked for a redelivery, and has not taken that back.
+func AsksAgain(marks outcome.Marks) bool {
+	return marks&Refused != 0 || marks&(Postponed|Forgotten) == Postponed
+}
 
 // A Mode is the way in which the messages of a handler are acknowledged.
 type Mode struct {
@@ -55,6 +62,8 @@ func (m Mode) Watch(e outcome.Event, marks outcome.Marks) (_ outcome.Marks, stop
 		return m.readsOn(e.Node, marks), true
 	case e.Does(catalog.Ack):
 		return m.ack(e, marks)
+	case answer == Retry && e.Node.Mode().Lease: // an acknowledgement still works
+		return marks | Postponed, false
 	case e.Node.Kind == ir.NodeReturn: // a caller may still replace the result
 		return returned(answer, marks), false
 	case answer == NoAnswer, e.Node.Response != ir.NoResponse:

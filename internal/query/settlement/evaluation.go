@@ -73,7 +73,7 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		endsContext:       result.EndsContext(),
 		isExamined:        result.IsComplete() && result.IsExamined(),
 		Rejected:          anyMarked(settle.GivenBack),
-		Requeued:          anyMarked(settle.Refused),
+		Requeued:          slices.ContainsFunc(endings, func(e outcome.Ending) bool { return settle.AsksAgain(e.Marks) }),
 		AsksAgain:         slices.ContainsFunc(endings, d.asksAgain),
 		givesUp:           result.IsComplete() && len(endings) > 0 && !slices.ContainsFunc(endings, mayRetry),
 	}
@@ -154,14 +154,14 @@ func (c *Evaluator) innermostHandler(path []ir.Call) ir.Call {
 func mayRetry(e outcome.Ending) bool {
 	returnsFinalError := e.Marks&settle.FailedForGood != 0 && e.Err != ir.No
 	givesUp := e.Marks&settle.GivenBack != 0 || returnsFinalError
-	return !givesUp || e.Marks&settle.Refused != 0
+	return !givesUp || settle.AsksAgain(e.Marks)
 }
 
 // asksAgain is the test for [Settlement.AsksAgain].
 func (d delivery) asksAgain(e outcome.Ending) bool {
 	errorRequeues := d.handler.Ack == ir.AckReturn && d.handler.OnError == ir.Redeliver
 	returnsError := e.How == outcome.Returns && e.Err == ir.Yes && e.Marks&(settle.Forgotten|settle.FailedForGood) == 0
-	return !e.IsDoubtful() && (e.Marks&settle.Refused != 0 || errorRequeues && returnsError)
+	return !e.IsDoubtful() && (settle.AsksAgain(e.Marks) || errorRequeues && returnsError)
 }
 
 // endsAtCheckpoint reports whether the path commits only the messages before the failed one, and then ends:

@@ -22,3 +22,6 @@ functions:
   Archive: {kind: ack, handle: 1}
   ArchiveBatch: {kind: ack, handle: 1}
   SetVisibilityTimeout: {kind: requeue, handle: 1}
+modes:
+  SetVisibilityTimeout:
+    - {lease: true}
