@@ -8,9 +8,8 @@ types:
 functions:
   Producer.Send: {kind: publish, confirm: sync, payload: 1}
   Producer.SendAsync: {kind: publish, confirm: async, payload: 1}
-  # A half message: consumers see it only once the transaction is committed, and the
-  # broker asks the producer's checker when nobody commits or rolls back.
-  Producer.SendWithTransaction: {kind: ignore}
+  # SendWithTransaction has no entry, so that its site is unknown. Its half message is published by
+  # Transaction.Commit, and no rule checks that this follows the success of the change.
   Producer.BeginTransaction: {kind: ignore}
   Transaction.Commit: {kind: ignore}
   Transaction.RollBack: {kind: ignore}

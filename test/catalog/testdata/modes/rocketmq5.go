@@ -47,6 +47,31 @@ func SimpleAcksFirst(ctx context.Context, c rmq.SimpleConsumer) {
 	}
 }
 
+func SimplePostpones(ctx context.Context, c rmq.SimpleConsumer) {
+	for {
+		batch, _ := c.Receive(ctx, 16, time.Minute)
+		for _, m := range batch {
+			if err := save(m.GetBody()); err != nil {
+				c.ChangeInvisibleDuration(m, time.Second)
+				continue
+			}
+			c.Ack(ctx, m) // earlyack: ack-after-effects
+		}
+	}
+}
+
+func SimplePostponesAndAcks(ctx context.Context, c rmq.SimpleConsumer) {
+	for {
+		batch, _ := c.Receive(ctx, 16, time.Minute)
+		for _, m := range batch {
+			if err := save(m.GetBody()); err != nil { // earlyack: on-failure
+				c.ChangeInvisibleDuration(m, time.Second)
+			}
+			c.Ack(ctx, m)
+		}
+	}
+}
+
 func SendsAfterWrite(ctx context.Context, p rmq.Producer, body []byte) error {
 	if err := save(body); err != nil {
 		return err
@@ -57,7 +82,7 @@ func SendsAfterWrite(ctx context.Context, p rmq.Producer, body []byte) error {
 
 func SendsHalfMessage(ctx context.Context, p rmq.Producer, body []byte) error {
 	tx := p.BeginTransaction()
-	if _, err := p.SendWithTransaction(ctx, &rmq.Message{Topic: "saved", Body: body}, tx); err != nil {
+	if _, err := p.SendWithTransaction(ctx, &rmq.Message{Topic: "saved", Body: body}, tx); err != nil { // publishoutsidetx: unread-publish
 		return err
 	}
 	if err := save(body); err != nil {
