@@ -102,6 +102,8 @@ type Details struct {
 	UnreadOutbox string
 	// TakesFromSortedSet reports whether the call reads a sorted set of Redis as a queue.
 	TakesFromSortedSet bool
+	// ComparesStored reports whether the call is a SET of Redis that depends on the stored value.
+	ComparesStored bool
 	// Savepoint reports whether the call sets a savepoint, or returns to one.
 	Savepoint bool
 	// FailsInClient reports whether a statement can fail although the server has rejected nothing.
@@ -220,6 +222,7 @@ func (n *Node) IdleStreams() []Text                { return n.details().IdleStre
 func (n *Node) Lists() []Text                      { return n.details().Lists }
 func (n *Node) Routing() *Routing                  { return n.details().Routing }
 func (n *Node) TakesFromSortedSet() bool           { return n.details().TakesFromSortedSet }
+func (n *Node) ComparesStored() bool               { return n.details().ComparesStored }
 func (n *Node) Savepoint() bool                    { return n.details().Savepoint }
 func (n *Node) FailsInClient() bool                { return n.details().FailsInClient }
 

@@ -94,6 +94,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	}
 	b.recordJobKinds(n, c)
 	if b.entries.callsRedis(c) {
+		n.Edit().ComparesStored = b.compares(b.entries.commandOf(c))
 		n.Effects = b.redisEffects(n, i)
 		n.Edit().TakesFromSortedSet = b.takesFromSortedSet(i)
 	}

@@ -74,7 +74,7 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 		return unreadCommand("the command")
 	}
 	op := sent.op()
-	if sent.compares() {
+	if n.ComparesStored() {
 		op = catalog.Upsert
 	}
 	if op == "" || len(sent.operands) == 0 {
@@ -100,13 +100,13 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 		label = transient("Redis is used beside another database")
 	}
 	effects := b.redisWrite(op, sent)
-	if len(effects) == 0 && sent.compares() && isOnlyStore { // its key only looks transient
+	if len(effects) == 0 && n.ComparesStored() && isOnlyStore { // its key only looks transient
 		return unreadCommand("the result of " + sent.name)
 	}
 	for i := range effects {
 		effects[i].Auxiliary = cmp.Or(label, effects[i].Auxiliary)
 		effects[i].WithMessage = b.commitsWithPublishes(c)
-		if sent.compares() { // it is work like any SET, but its condition may stop a duplicate or a late message
+		if n.ComparesStored() { // it is work like any SET, but its condition may stop a duplicate or a late message
 			effects[i].Op, effects[i].Data = "", ir.Operands{Unread: "the condition of " + sent.name}
 		}
 	}

@@ -87,6 +87,7 @@ func (fd *claimFinder) uncachedClaimOfCall(q claimQuery, n *ir.Node) Evidence {
 		claimCall.declaredClaim,
 		claimCall.callNamedDedupe,
 		claimCall.claimingEffect,
+		claimCall.conditionalSet,
 		claimCall.claimPassedToHelper,
 		claimCall.claimInCallee,
 	)
@@ -152,6 +153,18 @@ func (c claimCall) claimingEffect() Evidence {
 		}
 	}
 	return Evidence{}
+}
+
+// conditionalSet recognizes a SET that fails unless the stored value passes a comparison:
+//
+//	rdb.SetIFEQ(ctx, key, "spent", "issued", 0)
+//
+// It is only suspected, because the comparison is not read.
+func (c claimCall) conditionalSet() Evidence {
+	if !c.n.ComparesStored() {
+		return Evidence{}
+	}
+	return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byAnyResult)
 }
 
 // claimPassedToHelper recognizes a call that passes the text of a claim:

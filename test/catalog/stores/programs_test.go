@@ -18,7 +18,7 @@ var wantComment = regexp.MustCompile(`// want (\w+) ([\w|]+)$`)
 // TestPrograms checks the comments "want RULE VERDICT" in modules that are about more than one
 // statement. A bar separates verdicts that are equally right.
 func TestPrograms(t *testing.T) {
-	for _, name := range []string{"transactions", "neighbors", "consumers", "commands", "unread", "assumptions"} {
+	for _, name := range []string{"transactions", "neighbors", "consumers", "commands", "conditionalset", "unread", "assumptions"} {
 		archive, dir := txtar.Parse([]byte(read(t, "testdata/programs/"+name+".txtar"))), t.TempDir()
 		files, err := txtar.FS(archive)
 		if err != nil {
