@@ -1,11 +1,15 @@
 package checkthenact
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -44,7 +48,7 @@ func (c *checker) checkClaims(f *ir.Func) {
 		switch e := &n.Effects[0]; {
 		case c.checks.IsIgnoredClaim(f, n, e):
 			r.claims[n] = true
-		case n.Entry != nil && n.Entry.AbortsTxOnError() && e.Op == catalog.Insert && c.checks.TestsErrorKind(f, n):
+		case n.Entry != nil && n.Entry.AbortsTxOnError() && e.Op == catalog.Insert && c.checks.TestsErrorKind(f, n) && !c.rowsStopConflict(f, n):
 			r.inserts[n] = true
 		}
 	}
@@ -54,6 +58,21 @@ func (c *checker) checkClaims(f *ir.Func) {
 	for _, s := range c.pass.NewWalker(r).WalkFunc(f.Symbol) {
 		c.pass.Report(check.CandidateSite(verdict.DuplicateCheck, &s), claimFinding(&s))
 	}
+}
+
+// rowsStopConflict reports whether the rows of an insert repeat its error, and f then runs no further statement:
+//
+//	rows, err := tx.Query(ctx, insert); if errors.Is(err, context.Canceled) { return err }
+//	id, err := pgx.CollectOneRow(rows, scan); if err != nil { return err }
+func (c *checker) rowsStopConflict(f *ir.Func, insert *ir.Node) bool {
+	if !insert.Mode().ErrorInRows {
+		return false
+	}
+	after := c.p.Outcomes.After([]ir.Call{{Func: f, Node: insert}}, outcome.Conflicts)
+	return !slices.ContainsFunc(f.CallSites(), func(at ir.Call) bool {
+		isStatement := at.Node != insert && summary.CallReaches(c.p.Summary, at.Node, ir.Reads|ir.Writes|ir.WritesOutbox)
+		return isStatement && after.Runs([]ir.Call{at}) != outcome.Never
+	})
 }
 
 // Options implements [paths.Rule].
