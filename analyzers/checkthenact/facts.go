@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -294,17 +295,48 @@ func (c *checker) unchangedAnswer(g *guard.Check) verdict.Reason {
 			return slices.ContainsFunc(kind, func(y guard.Access) bool { return x.Node == y.Node })
 		})
 	}
-	reloads := func(claim *ir.Node) bool {
-		return does(claim, g.Claims) && f.Any(func(n *ir.Node) bool { return cfg.GraphOf(f).Before(claim, n) && does(n, g.Lookups) })
+	graph := cfg.GraphOf(f)
+	followsClaim := func(n *ir.Node) bool {
+		return f.Any(func(claim *ir.Node) bool { return graph.Before(claim, n) && does(claim, g.Claims) })
 	}
+	reloads := func(n *ir.Node) bool { return does(n, g.Lookups) && followsClaim(n) }
 	withholds := func(n *ir.Node) bool {
-		if n.Kind != ir.NodeReturn || cfg.GraphOf(f).OnErrorPath(n) || f.ErrResult >= 0 && cfg.ReturnedError(f, n).Const == ir.Yes {
+		switch {
+		case n.Kind != ir.NodeReturn, graph.OnErrorPath(n), f.ErrResult >= 0 && cfg.ReturnedError(f, n).Const == ir.Yes:
 			return false
+		case len(n.Results) == 0, n.Results[0].Kind == ir.ValueNil, n.Results[0].Kind == ir.ValueConst: // return nil, nil
+			return true
 		}
-		return len(n.Results) == 0 || n.Results[0].Kind == ir.ValueNil || n.Results[0].Kind == ir.ValueConst
+		// if n == 1 { p, err = load(id) }; return p, err
+		return followsClaim(n) && !f.Any(func(load *ir.Node) bool { return graph.AlwaysPrecedes(load, n) && reloads(load) })
 	}
-	if !f.Any(reloads) || f.Any(withholds) {
+	tellsLoser := func(claim guard.Access) bool { // p, err := load(id); if n == 0 { p = nil }
+		return claim.Func == f && claim.Effect != nil && c.p.Outcomes.After([]ir.Call{{Func: f, Node: claim.Node}}, outcome.NoRow).IsVisible()
+	}
+	if !f.Any(reloads) || f.Any(withholds) || slices.ContainsFunc(g.Claims, tellsLoser) || c.selectsByToken(g) {
 		return verdict.Reason{}
 	}
 	return verdict.FailureUnproven.With(g.Node.Text + " may return the same to a redelivery")
+}
+
+// selectsByToken reports whether a lookup of g finds the row by a value that its claim has stored, and
+// that a redelivery may not have:
+//
+//	UPDATE jobs SET token = $2 WHERE id = $1 AND token IS NULL; SELECT ... FROM jobs WHERE token = $2
+func (c *checker) selectsByToken(g *guard.Check) bool {
+	var stored []string
+	for _, claim := range g.Claims {
+		if claim.Effect != nil {
+			columns, _ := claim.Effect.Columns()
+			stored = append(stored, columns...)
+		}
+	}
+	tracer := valueflow.NewTracer(c.p.Values)
+	return slices.ContainsFunc(g.Lookups, func(lookup guard.Access) bool {
+		isToken := func(test store.Comparison) bool {
+			isStored := slices.ContainsFunc(stored, func(column string) bool { return store.SameColumn(column, test.Name) })
+			return isStored && tracer.Of(lookup.Func, test.Value)&(ir.FromNondeterministic|ir.FromUnknown) != 0
+		}
+		return lookup.Effect != nil && slices.ContainsFunc(store.FilterOf(lookup.Effect).Comparisons, isToken)
+	})
 }

@@ -13,3 +13,11 @@ func TestSlowProtections(t *testing.T) {
 func TestSlowReloads(t *testing.T) {
 	enginetest.Twins(t, "testdata/reloads.txtar", Name, Run)
 }
+
+func TestSlowClaimReloads(t *testing.T) {
+	enginetest.Twins(t, "testdata/claimreloads.txtar", Name, Run)
+}
+
+func TestSlowRowErrors(t *testing.T) {
+	enginetest.Twins(t, "testdata/rowerrors.txtar", Name, Run)
+}
