@@ -23,6 +23,7 @@ type Model struct {
 	all         func() []string
 	modules     memo.Map[string, *Module]
 	inputs      memo.Map[string, []string]
+	links       memo.Map[string, []string]
 	sizes       memo.Map[string, map[string]Size]
 }
 

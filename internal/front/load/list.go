@@ -61,6 +61,7 @@ type node struct {
 	main    bool     // part of the main module or workspace
 	target  bool     // named by the patterns
 	shared  bool     // see Package.Shared
+	linked  bool     // see Package.Linked
 	bodies  bool     // read with function bodies
 
 	base   int // where the positions of its files begin
@@ -106,11 +107,11 @@ func list(ctx context.Context, cfg Config) (*loader, error) {
 	l.sizes = types.SizesFor("gc", l.env.GOARCH)
 	model := repo.New(cfg.Dir, cfg.environ())
 	l.keepAbsentLocal(model)
-	roots, err := l.roots(ctx)
+	roots, err := l.rootsThroughLinks(ctx, model)
 	if err != nil {
 		return nil, err
 	}
-	l.addNodes(roots)
+	l.addNodes(roots, model)
 	l.markAbsent(model)
 	if err := l.checkLanguage(); err != nil {
 		return nil, err
@@ -237,7 +238,7 @@ func oneLine(err error) error {
 }
 
 // addNodes fills the graph from its roots.
-func (l *loader) addNodes(roots []*packages.Package) {
+func (l *loader) addNodes(roots []*packages.Package, model *repo.Model) {
 	packages.Visit(roots, nil, func(p *packages.Package) {
 		if isTestMain(p) || l.byID[p.ID] != nil {
 			return
@@ -255,6 +256,7 @@ func (l *loader) addNodes(roots []*packages.Package) {
 		}
 	}
 	sort.Slice(l.nodes, func(i, j int) bool { return l.nodes[i].meta.ID < l.nodes[j].meta.ID })
+	l.followLinks(model)
 	l.markShared()
 	l.useOriginals()
 	for _, n := range l.nodes {

@@ -86,6 +86,8 @@ type Package struct {
 	Target bool
 	// Main reports whether the package is part of the main module or workspace.
 	Main bool
+	// Linked reports whether the package is Main, and its import path leads through a symbolic link.
+	Linked bool
 	// Sibling reports whether the package is in a module without targets that belongs to the same
 	// project: one of the workspace, a local replacement, or one with the same owner.
 	Sibling bool

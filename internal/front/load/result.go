@@ -32,6 +32,7 @@ func (l *loader) result() *Result {
 		}
 		if n.pkg != nil {
 			n.pkg.Sibling, n.pkg.Shared = l.isSibling(n, targeted), n.shared
+			n.pkg.Linked = n.linked
 			res.Packages = append(res.Packages, n.pkg)
 		}
 		switch {

@@ -87,6 +87,9 @@ func (t Tree) Covers(g Graph) bool {
 		if len(n.meta.Errors) > 0 && len(n.sources) == 0 && !n.main {
 			return false
 		}
+		if n.linked { // t does not say where a link leads
+			return false
+		}
 		if !g.loader.isReleased(n) && slices.ContainsFunc(n.sources, func(name string) bool { return !t.files[name] }) {
 			return false
 		}

@@ -26,7 +26,7 @@ func changedJobs(cfg Config) ([]job, error) {
 	var roots []string
 	for _, name := range cfg.Patterns {
 		name = cfg.Abs(name)
-		for _, r := range modulesOf(cfg, name) {
+		for _, r := range slices.Concat(modulesOf(cfg, name), modulesLinkingTo(cfg, name)) {
 			if files[r] == nil {
 				roots = append(roots, r)
 			}
@@ -59,6 +59,16 @@ func modulesOf(cfg Config, name string) []string {
 		return repo.Modules(cfg.Dir)
 	}
 	return nil
+}
+
+// modulesLinkingTo returns the roots of the other modules that can import a changed file through a symbolic link.
+func modulesLinkingTo(cfg Config, name string) (roots []string) {
+	for _, root := range cfg.repository().All() {
+		if isGoFile(name) && root != ModuleRoot(filepath.Dir(name)) && cfg.repository().LinksTo(root, name) && !cfg.excludesModule(root) {
+			roots = append(roots, root)
+		}
+	}
+	return roots
 }
 
 // isModuleWide reports whether a file is a migration or a go.work file, or holds settings or answers.

@@ -40,7 +40,7 @@ func affectedJobs(cfg Config, changed []string) ([]job, []load.Error, error) {
 	}
 	return slices.DeleteFunc(list, func(j job) bool {
 		modules := j.inputs(cfg)
-		return !wantsAll && !slices.ContainsFunc(changed, func(file string) bool { return j.reads(modules, file, kinds[file]) })
+		return !wantsAll && !slices.ContainsFunc(changed, func(file string) bool { return j.reads(cfg, modules, file, kinds[file]) })
 	}), unread, nil
 }
 
@@ -84,11 +84,12 @@ func kindOfInput(top, file string) inputKind {
 }
 
 // reads reports whether a file is an input of j, which loads the given modules.
-func (j job) reads(modules []string, file string, kind inputKind) bool {
+func (j job) reads(cfg Config, modules []string, file string, kind inputKind) bool {
 	dir := filepath.Dir(file)
 	switch kind {
 	case moduleInput:
-		return slices.Contains(modules, ModuleRoot(dir))
+		linksTo := func(root string) bool { return cfg.repository().LinksTo(root, file) }
+		return slices.Contains(modules, ModuleRoot(dir)) || slices.ContainsFunc(modules, linksTo)
 	case subtreeInput:
 		return relpath.Within(dir, ModuleRoot(j.configDir()))
 	}

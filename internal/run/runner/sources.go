@@ -9,6 +9,8 @@ type Source struct {
 	Path, Dir string
 	// Files are absolute names, and Imports are package paths.
 	Files, Imports []string
+	// Linked is as in [load.Package].
+	Linked bool
 }
 
 // sourcesOf returns the target packages of res, without their test variants.
@@ -18,7 +20,7 @@ func sourcesOf(res *load.Result) []Source {
 		if !p.Target || p.ForTest != "" {
 			continue
 		}
-		s := Source{Path: p.Path, Dir: p.Dir, Imports: p.Imports}
+		s := Source{Path: p.Path, Dir: p.Dir, Imports: p.Imports, Linked: p.Linked}
 		for _, f := range p.Files {
 			s.Files = append(s.Files, res.Fset.PositionFor(f.FileStart, false).Filename)
 		}
