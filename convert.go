@@ -32,7 +32,7 @@ func (c converter) report(r *runner.Result) Report {
 		Warnings: r.Warnings, TurnedOff: r.TurnedOff,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
 		Baselined: r.Baselined, Unchanged: r.Unchanged, BelowTier: r.BelowTier, Unnamed: r.Unnamed,
-		Withheld: len(r.Withheld), WithheldCause: withheldCause(r.Withheld),
+		Withheld: len(r.Withheld), WithheldEntries: r.WithheldEntries, WithheldCause: withheldCause(r),
 		Unreached: r.Unreached, Unvalidated: r.Unvalidated, UnseenRelays: r.UnseenRelays,
 		Unbuilt:   convert(r.Unbuilt, func(f runner.UnbuiltFile) UnbuiltFile { return UnbuiltFile(f) }),
 		Remaining: convert(r.Remaining, newRemaining), Unrepaired: r.Unrepaired,
@@ -40,11 +40,11 @@ func (c converter) report(r *runner.Result) Report {
 	}
 }
 
-func withheldCause(list []finding.Finding) WithheldCause {
+func withheldCause(r *runner.Result) WithheldCause {
 	switch {
-	case len(list) == 0:
+	case len(r.Withheld) == 0:
 		return ""
-	case slices.ContainsFunc(list, func(f finding.Finding) bool { return f.Doubt.Withheld == finding.BySize }):
+	case r.WithholdsBySize():
 		return WithheldBySize
 	}
 	return WithheldOnRequest

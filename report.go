@@ -52,6 +52,8 @@ type Report struct {
 	// they are among Notes. WithheldCause is "" if there are none.
 	Withheld      int
 	WithheldCause WithheldCause
+	// WithheldEntries counts the groups that those findings would be in; see [Report.Groups].
+	WithheldEntries int
 	// Unreached holds the places that would be findings if a main function reached them.
 	Unreached []token.Position
 	// Unvalidated counts the writes that the optional category assignstate/unvalidated would report.

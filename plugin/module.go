@@ -56,6 +56,9 @@ func (p plugin) moduleAnalyzers(ctx context.Context, dir string, lint lintRun, s
 	for _, warning := range run.module.Warnings {
 		fmt.Fprintln(stderr, "deliverylint: warning:", report.Printable(warning))
 	}
+	for _, omission := range run.module.Omissions {
+		fmt.Fprintln(stderr, "deliverylint: note:", omission)
+	}
 	if _, err := os.Stat(filepath.Join(cmp.Or(lint.configDir, dir), baseline.FileName)); err == nil && p.baseline == "" && len(run.module.Findings) > 0 {
 		fmt.Fprintf(stderr, "deliverylint: note: add %s: %s to %s to hide the findings listed there\n", baselineKey, baseline.FileName, part)
 	}

@@ -161,3 +161,41 @@ func TestFoldedHelpers(t *testing.T) {
 		}
 	}
 }
+
+// TestWithheldAreCounted checks that a run says how many findings it withholds, with and without a baseline.
+func TestWithheldAreCounted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("DELIVERYLINT_CACHE", t.TempDir())
+	t.Setenv("GOLANGCI_LINT_CACHE", t.TempDir())
+	const source = `package m
+
+import "database/sql"
+
+type Publisher interface{ Publish(topic, id string) error }
+
+func Place(db *sql.DB, bus Publisher, id string) error {
+	if _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); err != nil {
+		return err
+	}
+	return bus.Publish("placed", id)
+}
+`
+	for name, text := range map[string]string{"go.mod": "module m\n", "m.go": source, "known.yml": "version: 1\nfindings: []\n"} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, conf := range []object{{"doubtful": "withhold"}, {"doubtful": "withhold", "baseline": "known.yml"}, {"doubtful": "show"}} {
+		p, err := New(conf)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var stderr strings.Builder
+		if _, err := p.(plugin).analyzers([]string{"run"}, &stderr); err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(stderr.String(), "1 doubtful finding withheld") != (conf["doubtful"] == "withhold") {
+			t.Errorf("%v: standard error: %s", conf, &stderr)
+		}
+	}
+}

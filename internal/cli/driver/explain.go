@@ -68,13 +68,13 @@ A bug that the change adds there is not reported, so review the file yourself.
 It is not a finding, and fails the run only with -strict.
 `
 
-// sizePage explains the note about a module that has become large or small.
+// sizePage explains the note about a change of which doubtful findings are shown.
 const sizePage = `deliverylint/size
 
-Says that a change takes a module across the limit of 40,000 lines. A large module
-withholds its doubtful findings: those that rest on a guess from a name, or on a
-possible callee. To decide that at any size, and end this note, add one of these
-to the settings:
+Says that a change alters which doubtful findings are shown: those that rest on a
+guess from a name, or on a possible callee. It takes the module across the limit
+of 40,000 lines, above which they are withheld, or it edits doubtful or guesses in
+the settings. To decide at any size, add one of these to the settings:
 
     doubtful: show
     doubtful: withhold

@@ -63,7 +63,7 @@ func summary(opts options, out *deliverylint.Report) string {
 		text = "incomplete: " + text + " so far"
 	}
 	if entries := len(out.Groups()); entries < len(out.Findings) && opts.context >= 0 {
-		text += ", shown as " + countEntries(entries)
+		text += ", shown as " + report.CountEntries(entries)
 	}
 	if out.Baselined > 0 {
 		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
@@ -93,13 +93,6 @@ func describeFindings(out *deliverylint.Report) string {
 		return fmt.Sprintf("%d other findings remain", out.Unnamed)
 	}
 	return "no findings"
-}
-
-func countEntries(n int) string {
-	if n == 1 {
-		return "1 entry"
-	}
-	return fmt.Sprintf("%d entries", n)
 }
 
 // brokenPackages counts the packages in whose Go files there are errors.

@@ -65,6 +65,9 @@ func analyzeShares(ctx context.Context, env Env, cfg runner.Config) (*shares.Mod
 	if module.Notice != "" {
 		fmt.Fprintln(env.Stderr, "deliverylint:", module.Notice)
 	}
+	for _, omission := range module.Omissions {
+		fmt.Fprintln(env.Stderr, "deliverylint: note:", omission)
+	}
 	// go vet does not say which packages it was given.
 	module.MoveToServices(cfg.RepoPaths(), func(string) bool { return true })
 	module.FoldHelpers(false)

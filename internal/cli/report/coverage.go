@@ -136,9 +136,26 @@ func Withheld(r *deliverylint.Report, paths relpath.Paths) (text string) {
 
 // DescribeWithheld counts the doubtful findings that r withholds, and says why and how to see them.
 func DescribeWithheld(r *deliverylint.Report) string {
-	cause := " on request"
-	if r.WithheldCause == deliverylint.WithheldBySize {
-		cause = ", since the module is large"
+	return CountWithheld(r.Withheld, r.WithheldEntries, r.WithheldCause == deliverylint.WithheldBySize) + " (see -doubtful show)"
+}
+
+// CountWithheld says how many findings are withheld, and why. It starts with the number of their
+// entries if that is lower, since it is the number of decisions that they need.
+func CountWithheld(findings, entries int, isBySize bool) string {
+	text := phrase.Count(findings, "doubtful finding") + " withheld"
+	if 0 < entries && entries < findings {
+		text = CountEntries(entries) + " with " + text
 	}
-	return phrase.Count(r.Withheld, "doubtful finding") + " withheld" + cause + " (see -doubtful show)"
+	if isBySize {
+		return text + ", since the module is large"
+	}
+	return text + " on request"
+}
+
+// CountEntries returns n with the noun for the entries of a report.
+func CountEntries(n int) string {
+	if n == 1 {
+		return "1 entry"
+	}
+	return fmt.Sprintf("%d entries", n)
 }

@@ -121,6 +121,7 @@ type jsonFixSetting struct {
 
 type jsonWithheld struct {
 	Findings int                        `json:"findings"`
+	Entries  int                        `json:"entries"`
 	Cause    deliverylint.WithheldCause `json:"cause"`
 	Message  string                     `json:"message"`
 }
@@ -152,7 +153,7 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		jsonVerdicts: j.verdicts(r),
 	}
 	if r.Withheld > 0 {
-		doc.Withheld = &jsonWithheld{r.Withheld, r.WithheldCause, DescribeWithheld(r)}
+		doc.Withheld = &jsonWithheld{r.Withheld, r.WithheldEntries, r.WithheldCause, DescribeWithheld(r)}
 	}
 	if j.opts.Compared {
 		doc.Notes = slicex.Map(r.Notes, j.finding)

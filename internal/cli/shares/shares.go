@@ -37,6 +37,8 @@ type Module struct {
 	Notice   string
 	// Warnings say why else findings may be missing, and which input has no effect.
 	Warnings []string
+	// Omissions say which findings the driver does not show, and how to see them.
+	Omissions []string
 }
 
 // ErrSettings reports that a requirement matches nothing. A driver must fail, since it would check nothing.
@@ -65,6 +67,10 @@ func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module
 			return nil, err
 		}
 	}
+	withheld, err := describeWithheld(ctx, cfg, res)
+	if err != nil {
+		return nil, err
+	}
 	for _, p := range res.Analyzed {
 		m.Packages[p.Dir] = p
 	}
@@ -79,6 +85,7 @@ func Analyze(ctx context.Context, cfg runner.Config, changed ...string) (*Module
 	for list := range maps.Values(m.Findings) {
 		edit.Apart(list)
 	}
+	m.Omissions = append(withheld, m.describeLinked(cfg, res.Analyzed)...)
 	m.Problems, m.Notice, m.Warnings = res.Problems, notice(cfg, res.Problems), res.Warnings
 	return m, nil
 }

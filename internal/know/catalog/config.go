@@ -28,6 +28,8 @@ type Config struct {
 	Confirmed []NamedSymbol
 	// Doubtful is the value of the key doubtful, or "".
 	Doubtful Doubtful
+	// DoubtfulSource is the file and line of that key.
+	DoubtfulSource string
 }
 
 // A Doubtful says what becomes of the findings that rest on a guess or on a possible callee.
@@ -109,7 +111,7 @@ func sections(rules []string) []field[userFile] {
 		{"publishers", "The guarantees that messages need or have, by the full name of the function that sends them.",
 			keyedBy(schema{"pattern": symbolPattern}, intentSchema()), func(p *problems, c *userFile, v pair) { p.readPublishers(&c.entries, v) }},
 		{"doubtful", "Whether to show the findings that rest on a guess or a possible callee; auto withholds them in a large module.",
-			enum(DoubtfulValues()...), func(p *problems, c *userFile, v pair) { c.Doubtful = Doubtful(p.oneOf(v, DoubtfulValues()...)) }},
+			enum(DoubtfulValues()...), (*problems).readDoubtful},
 		{"guesses", "The functions whose role, guessed from a name, is right, so that their findings are never withheld.",
 			keyedBy(schema{"pattern": symbolPattern}, enum(confirmed)), (*problems).readGuesses},
 		{"require", "The rules that all code must follow. What cannot be verified is reported too.",
@@ -180,6 +182,10 @@ func (p *problems) readDisabledPaths(cfg *Config, section pair) {
 	for _, v := range p.mapping(section.value, section.key) {
 		cfg.Disabled = append(cfg.Disabled, RulePaths{Named{v.key, p.source(v.line)}, p.named(v)})
 	}
+}
+
+func (p *problems) readDoubtful(cfg *userFile, v pair) {
+	cfg.Doubtful, cfg.DoubtfulSource = Doubtful(p.oneOf(v, DoubtfulValues()...)), p.source(v.line)
 }
 
 // confirmed is the only value under guesses. A wrong guess needs no entry.

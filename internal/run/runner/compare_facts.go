@@ -28,6 +28,8 @@ type facts struct {
 	Functions map[string]functionState
 	// Bodies holds the lines of those functions, by file.
 	Bodies map[string][]changes.Place
+	// Broken holds the lines of the functions whose bodies were not read, by file; see [load.Package.Broken].
+	Broken map[string][]changes.Place
 	// UnreadLocal is [load.Result.UnreadLocal] of all jobs.
 	UnreadLocal []string
 	// Generated lists the generated files.
@@ -83,7 +85,7 @@ func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engin
 		Flows: protection.Extract(ctx, program), Files: fileStates(res), Functions: functionStates(program), Cuts: cuts,
 		UnreadLocal: res.UnreadLocal, Routines: calledRoutines(program), DisputedKeys: program.Store.Schema().DisputedKeys(),
 	}
-	o.Facts.Bodies = functionBodies(res)
+	o.Facts.Bodies, o.Facts.Broken = functionBodies(res), brokenFunctions(res)
 	for _, p := range res.Packages {
 		o.Facts.Generated = append(o.Facts.Generated, slices.Sorted(maps.Keys(p.Generated))...)
 	}
@@ -144,6 +146,27 @@ func functionBodies(res *load.Result) map[string][]changes.Place {
 	return bodies
 }
 
+// brokenFunctions returns the value of facts.Broken. Such a function has lost its body, so it
+// is taken to reach to the next declaration.
+func brokenFunctions(res *load.Result) map[string][]changes.Place {
+	broken := map[string][]changes.Place{}
+	for _, p := range res.Packages {
+		for _, f := range p.Files {
+			for i, decl := range f.Decls {
+				if fn, isFunc := decl.(*ast.FuncDecl); !isFunc || !p.Broken[fn] || !p.IsOwn() {
+					continue
+				}
+				start, last := res.Fset.PositionFor(decl.Pos(), false), res.Fset.PositionFor(f.FileEnd, false).Line
+				if i+1 < len(f.Decls) {
+					last = res.Fset.PositionFor(f.Decls[i+1].Pos(), false).Line - 1
+				}
+				broken[start.Filename] = append(broken[start.Filename], changes.Place{From: start.Line, To: last})
+			}
+		}
+	}
+	return broken
+}
+
 func functionStates(p *engine.Result) map[string]functionState {
 	states := map[string]functionState{}
 	for f := range p.IR.All() {
@@ -168,6 +191,7 @@ func (f *facts) add(more *facts) {
 	}
 	if f.Files == nil {
 		f.Files, f.Functions, f.Bodies = map[string]fileState{}, map[string]functionState{}, map[string][]changes.Place{}
+		f.Broken = map[string][]changes.Place{}
 	}
 	f.Flows, f.Cuts = append(f.Flows, more.Flows...), append(f.Cuts, more.Cuts...)
 	f.UnreadLocal, f.UnreadSQL = append(f.UnreadLocal, more.UnreadLocal...), append(f.UnreadSQL, more.UnreadSQL...)
@@ -175,6 +199,7 @@ func (f *facts) add(more *facts) {
 	f.Generated = append(f.Generated, more.Generated...)
 	maps.Copy(f.Functions, more.Functions)
 	maps.Copy(f.Bodies, more.Bodies)
+	maps.Copy(f.Broken, more.Broken)
 	for name, state := range more.Files {
 		f.Files[name] = max(f.Files[name], state)
 	}

@@ -3,9 +3,11 @@ package runner
 import (
 	"cmp"
 	"go/token"
+	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -27,9 +29,9 @@ type Gone struct {
 }
 
 // addGone sets res.Gone to the findings of the base that res lacks, those that need attention first.
-func (res *Result) addGone(c *comparison, pairs match.Pairing) {
+func (res *Result) addGone(cfg Config, c *comparison, pairs match.Pairing) {
 	base := c.base
-	sites := base.comparableSites()
+	sites, unread := base.comparableSites(), res.newlyUnread(base)
 	for i, f := range base.Findings {
 		fate, isGone := pairs.Fate(i)
 		if !isGone || f.Rule == finding.DirectiveRule {
@@ -42,7 +44,11 @@ func (res *Result) addGone(c *comparison, pairs match.Pairing) {
 			}
 			fate.Evidence = "no program runs the code"
 		}
-		switch {
+		mayHide := func(pos token.Position) bool { return Problem{File: pos.Filename}.mayAffect(cfg, f.Pos.Filename) }
+		isSettled := fate.Status == match.Removed || fate.Status == match.Repaired
+		switch hider := slices.IndexFunc(unread, mayHide); {
+		case isSettled && hider >= 0: // the function may hold the code, or be its caller
+			fate = match.Fate{Status: match.NotProven, Evidence: "it is no longer found, but a function that uses C or does not compile may hide it", Pos: unread[hider]}
 		case fate.Status != match.Repaired:
 		case f.Rule == rulename.EarlyAck:
 			fate = res.weighRetry(c, &f, fate)
@@ -55,6 +61,23 @@ func (res *Result) addGone(c *comparison, pairs match.Pairing) {
 		res.Gone = append(res.Gone, Gone{Finding: f, Fate: fate})
 	}
 	slices.SortStableFunc(res.Gone, func(a, b Gone) int { return cmp.Compare(a.Status, b.Status) })
+}
+
+// newlyUnread returns the functions without a readable body that the change has edited, or may have broken.
+// A change can do so without adding an error, as by using the result of code that was broken already.
+func (res *Result) newlyUnread(base *revision) (list []token.Position) {
+	for _, file := range slices.Sorted(maps.Keys(res.facts.Broken)) {
+		for _, lines := range res.facts.Broken[file] {
+			inner := changes.Place{From: lines.From + 1, To: lines.To - 1} // Removed includes the neighboring lines
+			wasBroken := slices.ContainsFunc(base.facts.Broken[base.Lines.Origin(file)], func(old changes.Place) bool {
+				return base.Lines.Renumber(file, old.From) == lines.From
+			})
+			if !wasBroken || base.Lines.Added(file, inner) || base.Lines.Removed(file, inner) {
+				list = append(list, token.Position{Filename: file, Line: lines.From, Column: 1})
+			}
+		}
+	}
+	return list
 }
 
 // correctFate returns the fate of f, the finding of the base at site, given the fate that package match proposes.

@@ -137,6 +137,21 @@ func builtinCatalog() (*catalog.Catalog, error) {
 
 // configure returns the settings of the module at dir with the overrides of cfg.
 func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings, error) {
+	s, err := readSettings(cat, cfg, dir)
+	if err != nil || cfg.reverted == nil {
+		return s, err
+	}
+	cfg.reverted = nil
+	newer, err := readSettings(cat, cfg, dir)
+	if err != nil {
+		return nil, err
+	}
+	s.Follow(newer)
+	return s, nil
+}
+
+// readSettings is like configure, but leaves the settings of an earlier revision as they were.
+func readSettings(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings, error) {
 	s := settings.New(cat, analyzers.All())
 	s.Overlay = cfg.reverted
 	s.ServesOthers = func() bool { return cfg.sharesSettings(dir) }
@@ -153,14 +168,6 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	}
 	if err := cfg.chooseRules(s); err != nil {
 		return nil, err
-	}
-	if cfg.reverted != nil {
-		cfg.reverted = nil
-		newer, err := configure(cat, cfg, dir)
-		if err != nil {
-			return nil, err
-		}
-		s.Follow(newer)
 	}
 	return s, nil
 }

@@ -106,6 +106,7 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		filtered.Gaps = changedGaps(changed, filtered.Gaps)
 		filtered.Unchanged += before - len(filtered.Findings)
 	}
+	filtered.WithheldEntries = filtered.countWithheldEntries(cfg, res.Findings)
 	filtered.withhold(cfg)
 	filtered.Findings = append(filtered.Findings, stale...)
 	finding.Sort(filtered.Findings)

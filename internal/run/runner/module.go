@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
 )
 
@@ -175,11 +176,18 @@ type Module struct {
 // Analyze runs the rules and applies ignore comments and settings, as the function
 // Analyze does, and leaves out the withheld findings. If traceAt is not nil, it selects positions to trace.
 func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
-	return m.analyzeUnder(context.Background(), m.Settings, traceAt)
+	return m.analyze(context.Background(), traceAt)
 }
 
-// analyzeUnder is like Analyze, with other settings that have the same catalog.
-func (m *Module) analyzeUnder(ctx context.Context, s *settings.Settings, traceAt func(ir.Position) bool) *Analysis {
+// under returns m with other settings that have the same catalog.
+func (m *Module) under(cfg Config, s *settings.Settings) *Module {
+	program, withholding := *m.Program, m.job.withholding(cfg, s)
+	program.Withholding = func() finding.Withholding { return withholding }
+	return &Module{s, m.Loaded, &program, m.job}
+}
+
+func (m *Module) analyze(ctx context.Context, traceAt func(ir.Position) bool) *Analysis {
+	s := m.Settings
 	a := runRules(ctx, m.Program, s.Rules(), traceAt, nil)
 	a.suppress(s, m.job, m.Loaded, m.Program, a.Errors)
 	a.applyAnswers(s, m.Program)

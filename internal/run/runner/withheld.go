@@ -79,4 +79,28 @@ func (res *Result) withhold(cfg Config) {
 	}
 }
 
+// countWithheldEntries returns the number of entries that would have a withheld finding, if the report
+// showed all that the filters have left. all holds the findings of the whole run.
+func (res *Result) countWithheldEntries(cfg Config, all []finding.Finding) int {
+	if !slices.ContainsFunc(res.Findings, finding.IsWithheld) {
+		return 0
+	}
+	shown := *res
+	isBelowTier := func(f finding.Finding) bool { return cfg.ErrorsOnly && f.Tier != finding.Error }
+	shown.Findings = FoldHelpers(slices.DeleteFunc(slices.Clone(res.Findings), isBelowTier))
+	shown.decide(cfg, all)
+	entries := map[finding.Group]bool{}
+	for _, f := range shown.Findings {
+		if finding.IsWithheld(f) || slices.ContainsFunc(f.Folded, finding.IsWithheld) {
+			entries[f.Group] = true
+		}
+	}
+	return len(entries)
+}
+
+// WithholdsBySize reports whether the size of a module is why some of res.Withheld are withheld.
+func (res *Result) WithholdsBySize() bool {
+	return slices.ContainsFunc(res.Withheld, func(f finding.Finding) bool { return f.Doubt.Withheld == finding.BySize })
+}
+
 var noFixWhileWithheld = finding.NoFix{Reason: "no fix was looked for, because the finding is doubtful", Next: hint.Say("run again with -doubtful show")}

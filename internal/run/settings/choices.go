@@ -6,7 +6,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// A Choice is an entry of rules, paths.exclude or paths.disable. It selects findings, and says nothing about the code.
+// A Choice is the key doubtful, or an entry of rules, paths.exclude or paths.disable.
+// It selects findings, and says nothing about the code.
 type Choice struct {
 	// Source is the file and line of the entry, and Name its key and subject.
 	Source, Name string
@@ -33,6 +34,9 @@ func (s *Settings) Choices() (list []Choice) {
 				c.Disabled = append(without(c.Disabled, i), catalog.RulePaths{Rule: d.Rule, Paths: without(d.Paths, k)})
 			})
 		}
+	}
+	if choice := s.Config.Doubtful; choice != "" {
+		add(s.Config.DoubtfulSource, "doubtful: "+string(choice), func(c *catalog.Config) { c.Doubtful = "" })
 	}
 	return list
 }
