@@ -17,12 +17,16 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
+	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
 	"github.com/deliverylint/deliverylint/recipes/dynamooutbox"
 	"github.com/deliverylint/deliverylint/recipes/mongooutbox"
 )
 
 type message = mongooutbox.Message
+
+const publishTimeout = 100 * time.Millisecond
 
 // A service inserts orders together with their messages.
 type service struct {
@@ -71,12 +75,36 @@ func (s service) test(t *testing.T) {
 	if want := []message{event("b", 1), event("a", 9), event("a", 9), event("a", 10)}; !reflect.DeepEqual(sent, want) {
 		t.Errorf("sent %v, want %v", sent, want)
 	}
+
+	// A publish that waits for its context holds back only its key, wherever that comes.
+	sent = nil
+	must(t, errors.Join(s.insert("5", event("d", 1)), s.insert("6", event("e", 0)), s.insert("7", event("f", 1))))
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	for range 2 {
+		err := s.drain(ctx, func(ctx context.Context, m message) error {
+			if m.Key == "e" {
+				return send(ctx, m)
+			}
+			<-ctx.Done()
+			return ctx.Err()
+		})
+		if !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v, want the error of the publish", err)
+		}
+	}
+	if want := []message{event("e", 0)}; !reflect.DeepEqual(sent, want) {
+		t.Errorf("sent %v beside stalled keys, want %v", sent, want)
+	}
 }
 
 func TestMongoDB(t *testing.T) {
 	ctx := t.Context()
 	addr := serve(t, "mongod", "--bind_ip", "127.0.0.1", "--nounixsocket", "--replSet", "test", "--dbpath", t.TempDir())
-	client, err := mongo.Connect(options.Client().SetHosts([]string{addr}).SetDirect(true))
+	// The outbox must depend on none of these settings.
+	settings := options.Client().SetReadPreference(readpref.SecondaryPreferred()).SetWriteConcern(writeconcern.W1()).
+		SetBSONOptions(&options.BSONOptions{OmitEmpty: true})
+	client, err := mongo.Connect(settings.SetHosts([]string{addr}).SetDirect(true))
 	must(t, err)
 	defer client.Disconnect(ctx)
 	config := bson.M{"_id": "test", "members": bson.A{bson.M{"_id": 0, "host": addr}}}
@@ -85,9 +113,13 @@ func TestMongoDB(t *testing.T) {
 	retry(t, func() error { return db.CreateCollection(ctx, "orders") }) // until the node is primary
 	outbox, err := mongooutbox.Open(ctx, db)
 	must(t, err)
+	outbox.Timeout = publishTimeout
 	service{
 		insert: func(id string, m message) error {
 			return outbox.Commit(ctx, func(ctx context.Context) (message, error) {
+				if _, err := db.Collection("orders").CountDocuments(ctx, bson.M{}); err != nil { // a change may read
+					return m, err
+				}
 				_, err := db.Collection("orders").InsertOne(ctx, bson.M{"_id": id})
 				return m, err
 			})
@@ -119,7 +151,7 @@ func TestDynamoDB(t *testing.T) {
 		})
 		must(t, err)
 	}
-	outbox := &dynamooutbox.Outbox{Client: client, Table: "outbox"}
+	outbox := &dynamooutbox.Outbox{Client: client, Table: "outbox", Timeout: publishTimeout}
 	service{
 		insert: func(id string, m message) error {
 			return outbox.Commit(ctx, dynamooutbox.Message(m), types.TransactWriteItem{Put: &types.Put{

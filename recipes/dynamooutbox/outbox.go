@@ -3,8 +3,10 @@
 package dynamooutbox
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/feature/dynamodb/attributevalue"
@@ -26,6 +28,8 @@ type Message struct {
 type Outbox struct {
 	Client *dynamodb.Client
 	Table  string
+	// Timeout limits each publish of Drain. Zero stands for 10 seconds.
+	Timeout time.Duration
 }
 
 // Commit applies the changes and stores m, in one transaction.
@@ -42,7 +46,8 @@ func (o *Outbox) Commit(ctx context.Context, m Message, changes ...types.Transac
 }
 
 // Drain publishes and deletes the stored messages. A message that fails holds back only
-// the later ones with its key. publish must wait for the broker's confirmation.
+// the later ones with its key. publish must wait for the broker's confirmation, and return
+// when its context ends. A deadline of ctx must leave room for a Timeout for each stalled key.
 func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Message) error) error {
 	var failure error
 	seen := map[string]bool{}
@@ -82,7 +87,10 @@ func (o *Outbox) drainKey(ctx context.Context, key types.AttributeValue, publish
 			if err := attributevalue.UnmarshalMap(item, &m); err != nil {
 				return err
 			}
-			if err := publish(ctx, m); err != nil {
+			attempt, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, 10*time.Second))
+			err := publish(attempt, m)
+			cancel()
+			if err != nil {
 				return err
 			}
 			id := map[string]types.AttributeValue{"Key": key, "Version": item["Version"]}

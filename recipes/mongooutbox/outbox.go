@@ -5,11 +5,14 @@ package mongooutbox
 import (
 	"context"
 	"errors"
+	"sync/atomic"
+	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readconcern"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 )
 
@@ -24,21 +27,45 @@ type Message struct {
 }
 
 // An Outbox is a collection of unsent messages.
-type Outbox struct{ messages *mongo.Collection }
+type Outbox struct {
+	// Timeout limits each publish of Drain.
+	Timeout time.Duration
 
-var byKeyAndVersion = bson.D{{Key: "key", Value: 1}, {Key: "version", Value: 1}}
+	messages *mongo.Collection
+	// stoppedAt holds the key at which the last Drain ran out of time, or "".
+	stoppedAt atomic.Value
+}
+
+var (
+	byKeyAndVersion = bson.D{{Key: "key", Value: 1}, {Key: "version", Value: 1}}
+	majority        = writeconcern.Majority()
+)
 
 // Open returns the outbox of db, and creates its collection and index if necessary.
 func Open(ctx context.Context, db *mongo.Database) (*Outbox, error) {
-	// The relay must not see a message that a failover can still roll back.
-	messages := db.Collection("outbox", options.Collection().SetReadConcern(readconcern.Majority()))
+	// The relay must not see a message that a failover can still roll back, nor one that
+	// it has deleted. So none of these is left to the client's settings.
+	messages := db.Collection("outbox", options.Collection().SetReadConcern(readconcern.Majority()).
+		SetReadPreference(readpref.Primary()).SetWriteConcern(majority))
 	_, err := messages.Indexes().CreateOne(ctx, mongo.IndexModel{Keys: byKeyAndVersion, Options: options.Index().SetUnique(true)})
-	return &Outbox{messages}, err
+	return &Outbox{Timeout: 10 * time.Second, messages: messages}, err
 }
 
 // Commit runs change and stores the message that it returns, in one transaction. change
 // must use the context that it receives, and may be called more than once.
 func (o *Outbox) Commit(ctx context.Context, change func(context.Context) (Message, error)) error {
+	// A transaction rejects some of the read preferences and read concerns that a client may have.
+	// The driver does not tell its read concern, so that is replaced only after the server has objected.
+	settings := options.Transaction().SetReadPreference(readpref.Primary()).SetWriteConcern(majority)
+	err := o.commit(ctx, change, settings)
+	const invalidOptions = 72
+	if rejection := (mongo.CommandError{}); errors.As(err, &rejection) && rejection.Code == invalidOptions {
+		return o.commit(ctx, change, settings.SetReadConcern(readconcern.Snapshot()))
+	}
+	return err
+}
+
+func (o *Outbox) commit(ctx context.Context, change func(context.Context) (Message, error), settings *options.TransactionOptionsBuilder) error {
 	session, err := o.messages.Database().Client().StartSession()
 	if err != nil {
 		return err
@@ -50,7 +77,7 @@ func (o *Outbox) Commit(ctx context.Context, change func(context.Context) (Messa
 			return nil, err
 		}
 		return nil, o.Add(ctx, m)
-	}, options.Transaction().SetWriteConcern(writeconcern.Majority()))
+	}, settings)
 	return err
 }
 
@@ -61,9 +88,21 @@ func (o *Outbox) Add(ctx context.Context, m Message) error {
 }
 
 // Drain publishes and deletes the stored messages. A message that fails holds back only
-// the later ones with its key. publish must wait for the broker's confirmation.
+// the later ones with its key. publish must wait for the broker's confirmation, and return
+// when its context ends. If ctx ends first, the next call starts at the following key.
 func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Message) error) error {
-	cursor, err := o.messages.Find(ctx, bson.D{}, options.Find().SetSort(byKeyAndVersion))
+	stoppedAt, _ := o.stoppedAt.Swap("").(string)
+	following := bson.M{"$gt": stoppedAt}
+	err := o.drainKeys(ctx, following, publish)
+	if err != nil && ctx.Err() != nil {
+		return err
+	}
+	return errors.Join(err, o.drainKeys(ctx, bson.M{"$not": following}, publish))
+}
+
+// drainKeys is Drain for the keys that meet a condition.
+func (o *Outbox) drainKeys(ctx context.Context, keys bson.M, publish func(context.Context, Message) error) error {
+	cursor, err := o.messages.Find(ctx, bson.M{"key": keys}, options.Find().SetSort(byKeyAndVersion))
 	if err != nil {
 		return err
 	}
@@ -78,11 +117,19 @@ func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Messag
 		if blocked[m.Key] {
 			continue
 		}
-		if err := publish(ctx, m); err != nil {
+		attempt, cancel := context.WithTimeout(ctx, o.Timeout)
+		err := publish(attempt, m)
+		cancel()
+		if ctx.Err() != nil {
+			o.stoppedAt.Store(m.Key)
+			return errors.Join(failure, err, ctx.Err())
+		}
+		if err != nil {
 			blocked[m.Key], failure = true, err
 			continue
 		}
-		if _, err := o.messages.DeleteOne(ctx, bson.M{"key": m.Key, "version": m.Version}); err != nil {
+		// A client that omits empty fields stores no version 0, so only _id is sure to match.
+		if _, err := o.messages.DeleteOne(ctx, bson.M{"_id": cursor.Current.Lookup("_id")}); err != nil {
 			return err
 		}
 	}

@@ -56,6 +56,10 @@ func connect(addr string) { writer = &kafka.Writer{Addr: kafka.TCP(addr), Topic:
 		return err
 	}`)...)
 			confirmRepair(t, tool, dir)
+			if c.broker != "kafka" {
+				install(t, filepath.Join(dir, "outbox"), "settings/broker_test.go")
+				install(t, filepath.Join(dir, "outbox"), "settings/"+c.broker+"_test.go", "CLIENT", c.path)
+			}
 			run(t, dir, []string{"KAFKA_BROKERS=" + kafka(t)}, "go", "test", "-vet=off", "-run", "Kafka|Sarama", "./outbox")
 		})
 	}
