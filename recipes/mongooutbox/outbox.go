@@ -5,6 +5,7 @@ package mongooutbox
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -32,8 +33,8 @@ type Outbox struct {
 	Timeout time.Duration
 
 	messages *mongo.Collection
-	// stoppedAt holds the key at which the last Drain ran out of time, or "".
-	stoppedAt atomic.Value
+	// resumeAt holds the key at which the next Drain starts, if the last one ran out of time.
+	resumeAt atomic.Value
 }
 
 var (
@@ -54,30 +55,26 @@ func Open(ctx context.Context, db *mongo.Database) (*Outbox, error) {
 // Commit runs change and stores the message that it returns, in one transaction. change
 // must use the context that it receives, and may be called more than once.
 func (o *Outbox) Commit(ctx context.Context, change func(context.Context) (Message, error)) error {
-	// A transaction rejects some of the read preferences and read concerns that a client may have.
-	// The driver does not tell its read concern, so that is replaced only after the server has objected.
-	settings := options.Transaction().SetReadPreference(readpref.Primary()).SetWriteConcern(majority)
-	err := o.commit(ctx, change, settings)
-	const invalidOptions = 72
-	if rejection := (mongo.CommandError{}); errors.As(err, &rejection) && rejection.Code == invalidOptions {
-		return o.commit(ctx, change, settings.SetReadConcern(readconcern.Snapshot()))
-	}
-	return err
-}
-
-func (o *Outbox) commit(ctx context.Context, change func(context.Context) (Message, error), settings *options.TransactionOptionsBuilder) error {
 	session, err := o.messages.Database().Client().StartSession()
 	if err != nil {
 		return err
 	}
 	defer session.EndSession(ctx)
-	_, err = session.WithTransaction(ctx, func(ctx context.Context) (any, error) {
+	store := func(ctx context.Context) (any, error) {
 		m, err := change(ctx)
 		if err != nil {
 			return nil, err
 		}
 		return nil, o.Add(ctx, m)
-	}, settings)
+	}
+	// A transaction rejects some of the read preferences and read concerns that a client may have.
+	// The driver does not tell its read concern, so that is replaced only after the server has objected.
+	settings := options.Transaction().SetReadPreference(readpref.Primary()).SetWriteConcern(majority)
+	_, err = session.WithTransaction(ctx, store, settings)
+	const invalidOptions = 72
+	if rejection := (mongo.CommandError{}); errors.As(err, &rejection) && rejection.Code == invalidOptions {
+		_, err = session.WithTransaction(ctx, store, settings.SetReadConcern(readconcern.Snapshot()))
+	}
 	return err
 }
 
@@ -91,47 +88,42 @@ func (o *Outbox) Add(ctx context.Context, m Message) error {
 // the later ones with its key. publish must wait for the broker's confirmation, and return
 // when its context ends. If ctx ends first, the next call starts at the following key.
 func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Message) error) error {
-	stoppedAt, _ := o.stoppedAt.Swap("").(string)
-	following := bson.M{"$gt": stoppedAt}
-	err := o.drainKeys(ctx, following, publish)
-	if err != nil && ctx.Err() != nil {
-		return err
-	}
-	return errors.Join(err, o.drainKeys(ctx, bson.M{"$not": following}, publish))
-}
-
-// drainKeys is Drain for the keys that meet a condition.
-func (o *Outbox) drainKeys(ctx context.Context, keys bson.M, publish func(context.Context, Message) error) error {
-	cursor, err := o.messages.Find(ctx, bson.M{"key": keys}, options.Find().SetSort(byKeyAndVersion))
-	if err != nil {
-		return err
-	}
-	defer cursor.Close(ctx)
+	resumeAt, _ := o.resumeAt.Swap("").(string)
 	var failure error
 	blocked := map[string]bool{}
-	for cursor.Next(ctx) {
-		var m Message
-		if err := cursor.Decode(&m); err != nil {
-			return err
-		}
-		if blocked[m.Key] {
-			continue
-		}
-		attempt, cancel := context.WithTimeout(ctx, o.Timeout)
-		err := publish(attempt, m)
-		cancel()
-		if ctx.Err() != nil {
-			o.stoppedAt.Store(m.Key)
-			return errors.Join(failure, err, ctx.Err())
-		}
+	for _, firstKey := range slices.Compact([]string{resumeAt, ""}) {
+		cursor, err := o.messages.Find(ctx, bson.D{}, options.Find().SetSort(byKeyAndVersion))
 		if err != nil {
-			blocked[m.Key], failure = true, err
-			continue
+			return errors.Join(failure, err)
 		}
-		// A client that omits empty fields stores no version 0, so only _id is sure to match.
-		if _, err := o.messages.DeleteOne(ctx, bson.M{"_id": cursor.Current.Lookup("_id")}); err != nil {
-			return err
+		defer cursor.Close(ctx)
+		for cursor.Next(ctx) {
+			var m Message
+			var stored struct{ Key, Version any } // nil where the client has omitted an empty field
+			if err := errors.Join(cursor.Decode(&m), cursor.Decode(&stored)); err != nil {
+				return err
+			}
+			if m.Key < firstKey || blocked[m.Key] {
+				continue
+			}
+			attempt, cancel := context.WithTimeout(ctx, o.Timeout)
+			err := publish(attempt, m)
+			cancel()
+			if ctx.Err() != nil {
+				o.resumeAt.Store(m.Key + "\x00") // the lowest of the following keys
+				return errors.Join(failure, err, ctx.Err())
+			}
+			if err != nil {
+				blocked[m.Key], failure = true, err
+				continue
+			}
+			if _, err := o.messages.DeleteOne(ctx, bson.M{"key": stored.Key, "version": stored.Version}); err != nil {
+				return err
+			}
+		}
+		if err := cursor.Err(); err != nil {
+			return errors.Join(failure, err)
 		}
 	}
-	return errors.Join(failure, cursor.Err())
+	return failure
 }

@@ -107,6 +107,13 @@ func TestRepairWithMongoDB(t *testing.T) {
 		return outbox.Message{Topic: "orders.placed", Key: id, Version: 1, Payload: []byte(id)}, err
 	})`)...)
 			confirmRepair(t, tool, dir)
+			shop := filepath.Join(dir, "shop.go")
+			repaired := read(t, shop)
+			write(t, shop, strings.Replace(repaired, "m.Payload)\n\t\t\t\treturn err", "m.Payload)\nlog.Print(err)\nreturn nil", 1))
+			if out := lint(tool, dir, "./..."); !strings.Contains(out, "outboxrelay/mark-before-confirm") {
+				t.Errorf("a publish that hides its failure from Drain is not reported:\n%s", out)
+			}
+			write(t, shop, repaired)
 			addr := servers.MongoDB(t)
 			if addr == "" {
 				t.Skip("no MongoDB")
