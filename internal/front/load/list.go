@@ -128,9 +128,10 @@ func (cfg Config) patterns() []string {
 
 // environ is the environment of the go command. Unless cfg.Env turns it off, cgo is on even
 // without a C compiler, else files that import "C" would be left out. The command's heap is small and
-// short-lived, so it collects less often unless the user has set GOGC.
+// short-lived, so it collects less often unless the user has set GOGC. A packages driver, such as
+// Bazel's, is turned off, since its protocol has neither the directory nor the module of a package.
 func (cfg Config) environ() []string {
-	return slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"CGO_ENABLED=1"}, cfg.Env)
+	return slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"CGO_ENABLED=1"}, cfg.Env, []string{"GOPACKAGESDRIVER=off"})
 }
 
 func (l *loader) packagesConfig(ctx context.Context) *packages.Config {
