@@ -42,11 +42,20 @@ runs:
       shell: bash
       env:
         ACTION_PATH: ${{ github.action_path }}
+        CACHE: ${{ inputs.cache }}
         DIR: ${{ inputs.working-directory }}
         GOFLAGS: ""
         # setup-go sets this to local, but the job's Go may be too old for the build.
         GOTOOLCHAIN: auto
       run: |
+        case "$(tr -d '[:space:]' <<< "$CACHE" | tr '[:upper:]' '[:lower:]')" in
+          true | yes | on | 1 | "") cache=true ;;
+          false | no | off | 0) cache=false ;;
+          *) echo "::error::the input cache must be true or false"; exit 2 ;;
+        esac
+        # The job may compile for another platform, but the linter runs on this one.
+        GOOS=$(go env GOHOSTOS) GOARCH=$(go env GOHOSTARCH)
+        export GOOS GOARCH
         # The linter reads no newer language than that of its build, so take the newest Go that a module selects.
         toolchains() {
           cd -- "$DIR" || return
@@ -64,13 +73,14 @@ runs:
         if command -v sha256sum > /dev/null; then sum=(sha256sum); else sum=(shasum -a 256); fi
         source=$(find action.yml go.mod go.sum ./*.go analyzers cmd internal -type f -print0 | LC_ALL=C sort -z | xargs -0 "${sum[@]}" | "${sum[@]}")
         {
+          echo "cache=$cache"
           echo "toolchain=$GOTOOLCHAIN"
           echo "file=deliverylint$(go env GOEXE)"
           echo "key=deliverylint-binary-$target${source%% *}"
         } >> "$GITHUB_OUTPUT"
     - name: Restore the binary
       id: binary
-      if: ${{ inputs.cache != 'false' }}
+      if: ${{ steps.build.outputs.cache == 'true' }}
       uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/${{ steps.build.outputs.file }}
@@ -80,11 +90,12 @@ runs:
       shell: bash
       env:
         ACTION_PATH: ${{ github.action_path }}
+        CC: "" # that of the job may be a cross-compiler
         FILE: ${{ steps.build.outputs.file }}
         GOFLAGS: ""
         GOTOOLCHAIN: ${{ steps.build.outputs.toolchain }}
       run: |
-        GOWORK=off go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/$FILE" ./cmd/deliverylint
+        GOOS=$(go env GOHOSTOS) GOARCH=$(go env GOHOSTARCH) GOWORK=off go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/$FILE" ./cmd/deliverylint
     # This precedes the run, so that neither findings nor a cancellation discard the build.
     - name: Save the binary
       if: ${{ steps.binary.outcome == 'success' && steps.binary.outputs.cache-hit != 'true' }}
@@ -94,7 +105,7 @@ runs:
         key: ${{ steps.build.outputs.key }}
     - name: Restore the cache
       id: cache
-      if: ${{ inputs.cache != 'false' }}
+      if: ${{ steps.build.outputs.cache == 'true' }}
       uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/deliverylint-cache

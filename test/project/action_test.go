@@ -38,6 +38,9 @@ const (
 	saveStep
 )
 
+// ifCached is the condition of the steps that restore a cache.
+const ifCached = "${{ steps.build.outputs.cache == 'true' }}"
+
 func readAction(t *testing.T) action {
 	t.Helper()
 	data, err := os.ReadFile("action.yml")
@@ -97,7 +100,7 @@ func TestActionBuildsOnce(t *testing.T) {
 	steps := readAction(t).Runs.Steps
 	restore, build, save := steps[restoreBinaryStep], steps[buildStep], steps[saveBinaryStep]
 	place := map[string]string{"path": "${{ runner.temp }}/" + build.Env["FILE"], "key": "${{ steps." + steps[identifyStep].ID + ".outputs.key }}"}
-	if !strings.Contains(restore.Uses, "/restore@") || !maps.Equal(restore.With, place) || restore.If != "${{ inputs.cache != 'false' }}" {
+	if !strings.Contains(restore.Uses, "/restore@") || !maps.Equal(restore.With, place) || restore.If != ifCached {
 		t.Errorf("restores with %+v", restore)
 	}
 	missed := "steps." + restore.ID + ".outputs.cache-hit != 'true'"
@@ -206,6 +209,8 @@ func TestSlowActionLints(t *testing.T) {
 	}
 	delete(env, "GOFLAGS") // with the flags of this test, the packages are already compiled
 	for _, i := range []int{identifyStep, buildStep} {
+		// The job compiles for a platform whose programs do not run here.
+		a.Runs.Steps[i].Env["GOOS"], a.Runs.Steps[i].Env["GOARCH"] = "plan9", "arm"
 		if out, code := a.step(t, i, temp, nil); code != 0 {
 			t.Fatalf("building: %s", out)
 		}
@@ -300,6 +305,20 @@ func TestActionFailInput(t *testing.T) {
 	for value, want := range map[string]int{"true": 1, "True": 1, "yes": 1, "": 1, "false": 0, "FALSE\n": 0, "no": 0, "ture": 2} {
 		if out, code := a.step(t, lintStep, temp, map[string]string{"fail": value}); code != want {
 			t.Errorf("fail: %q: exit code %d, want %d\n%s", value, code, want, out)
+		}
+	}
+}
+
+func TestActionCacheInput(t *testing.T) {
+	a := readAction(t)
+	if restore := a.Runs.Steps[cacheStep]; restore.If != ifCached {
+		t.Errorf("restores the cache if %s", restore.If)
+	}
+	for value, want := range map[string]string{"true": "true", "Yes": "true", "": "true", "false": "false", "no": "false", "OFF\n": "false", "ture": ""} {
+		temp := t.TempDir()
+		out, code := a.step(t, identifyStep, temp, map[string]string{"cache": value, "working-directory": temp})
+		if got := outputs(temp)["cache"]; got != want || (code == 2) != (want == "") {
+			t.Errorf("cache: %q: got %q and exit code %d\n%s", value, got, code, out)
 		}
 	}
 }
