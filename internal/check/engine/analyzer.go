@@ -39,6 +39,9 @@ func withholdingBySize(model *repo.Model, module string) finding.Withholding {
 // package's functions and of those below that they may reach; the fact of a
 // package, a *Summary, carries the graphs to the packages that import it.
 // withholding is asked about the root of the package's module, if that has doubtful findings.
+//
+// A driver that gives no access to files, as nogo, caches a result by the package's Go files and the facts of
+// its imports. The analysis is then sealed: it reads no other file, even if one is within reach.
 func New(cat func() (*catalog.Catalog, error), withholding func(*repo.Model, string) finding.Withholding) *analysis.Analyzer {
 	return &analysis.Analyzer{
 		Name: "deliveryeffects",
@@ -46,8 +49,10 @@ func New(cat func() (*catalog.Catalog, error), withholding func(*repo.Model, str
 		Run: func(pass *analysis.Pass) (any, error) {
 			r, err := run(pass, cat)
 			if err == nil && len(r.IR.Funcs) > 0 && isOwn(pass) {
-				dir := filepath.Dir(pass.Fset.Position(pass.Files[0].Package).Filename)
-				root := textfile.ModuleRoot(dir) // "" in a sandbox without go.mod, where the size is 0
+				dir, root := filepath.Dir(pass.Fset.Position(pass.Files[0].Package).Filename), "" // without a root, the size is 0
+				if !r.IR.Files.IsSealed {
+					root = textfile.ModuleRoot(dir)
+				}
 				r.Withholding = sync.OnceValue(func() finding.Withholding { return withholding(repo.New(dir, os.Environ()), root) })
 			}
 			return r, err

@@ -105,6 +105,7 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *pkgfacts.
 	if failures := lowerer.Program().Failures; len(failures) > 0 {
 		return emptyResult(cat, failures...)
 	}
+	lowerer.Program().Files.IsSealed = pass.ReadFile == nil
 	linker := callgraph.NewLinker(lowerer)
 	pkg := pkgfacts.Import(sourceOf(lowerer), linker, imported, moduleOf(pass))
 	lowerer.ImportsImplement = pkg.ImportsImplement

@@ -85,7 +85,10 @@ type Generated struct {
 // GeneratedDir returns the root of the module of p, or "", and the directory for a generated package.
 // That is beside an existing package dbtx, which it shares, or else in internal if the module has one.
 func (p *Package) GeneratedDir(kind finding.Scaffold) (root, dir string) {
-	root, _ = scaffold.ModuleRoot(filepath.Join(p.Dir(), string(kind)))
+	root, err := p.Module.moduleRoot(filepath.Join(p.Dir(), string(kind)))
+	if err != nil {
+		return "", string(kind)
+	}
 	isDir := func(name string) bool {
 		info, err := os.Stat(filepath.Join(root, name))
 		return err == nil && info.IsDir()

@@ -53,6 +53,8 @@ type Module struct {
 	Siblings []*Package
 	// Complete reports whether Packages holds all code that uses their exported names.
 	Complete bool
+	// IsSealed reports whether a fix must depend on no file but those of Packages.
+	IsSealed bool
 	// Wiring is set in a dry run that supposes a wired outbox. It maps the end of each call
 	// that wiring has examined to the reason why it cannot be wrapped, or to nil.
 	Wiring map[token.Position]error

@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"errors"
 	"fmt"
 	"go/token"
 	"path/filepath"
@@ -13,9 +14,17 @@ func Place(pos token.Position) string {
 	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
 }
 
+// moduleRoot returns the root of the module that holds dir.
+func (m *Module) moduleRoot(dir string) (string, error) {
+	if m != nil && m.Original().IsSealed {
+		return "", errors.New("the driver does not show the module")
+	}
+	return scaffold.ModuleRoot(dir)
+}
+
 // PlaceInModule is like [Place] for a position that may be far from p. Its path starts at the root of p's module.
 func (p *Package) PlaceInModule(pos token.Position) string {
-	root, err := scaffold.ModuleRoot(p.Dir())
+	root, err := p.Module.moduleRoot(p.Dir())
 	if err != nil {
 		return Place(pos)
 	}

@@ -15,7 +15,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
-	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
 // This file edits a query of sqlc. It is the only generated code that a fix changes, and only together
@@ -80,7 +79,7 @@ func (c *Change) ReplaceQuery(f *File, lit *ast.BasicLit, text string) error {
 // that follows its header there. It returns nil if there is none.
 func (f *File) sourceOfQuery(header string) (source *File, start int) {
 	base := sourceComment.FindSubmatch(f.Text)
-	root, err := scaffold.ModuleRoot(f.Dir())
+	root, err := f.Module.moduleRoot(f.Dir())
 	if base == nil || err != nil {
 		return nil, 0
 	}

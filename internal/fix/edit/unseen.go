@@ -32,6 +32,9 @@ func (fn *Func) MayBeUsedUnseen(names ...string) bool {
 
 // IsInUnloadedFile reports whether a test in dir, or a file for another platform, may have one of the identifiers.
 func (m *Module) IsInUnloadedFile(dir string, withSubdirs bool, names ...string) (found bool) {
+	if m.Original().IsSealed {
+		return true
+	}
 	err := filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

@@ -26,6 +26,9 @@ func (m *Model) workTrees() []string {
 
 // findModuleDirs returns the folders of the modules that are linted.
 func (m *Model) findModuleDirs() []string {
+	if m.prog.Files.IsSealed { // with no folder at all, the searches would find nothing, and not know that they had missed something
+		return []string{"."}
+	}
 	seen, dirs := map[string]bool{}, map[string]bool{}
 	for f := range m.prog.All() {
 		if !m.prog.Own[f.Package] || f.Pos.File == "" {
