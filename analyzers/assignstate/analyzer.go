@@ -19,12 +19,12 @@ import (
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as nogo.
+// Analyzer runs the rule in per-package drivers such as nogo. Its flag "also" adds categories that are off by default.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nThe handler stores a value from the message without comparing versions, times or states.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nThe handler stores a value from the message without comparing versions, times or states.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

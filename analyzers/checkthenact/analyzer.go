@@ -22,12 +22,12 @@ const Name = "checkthenact"
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as nogo.
+// Analyzer runs the rule in per-package drivers such as nogo. Its flag "also" adds categories that are off by default.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find dedupe checks and records that a crash or a second delivery gets past\n\nA check, an effect and a record that are not one transaction apply a message twice, or lose it.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find dedupe checks and records that a crash or a second delivery gets past\n\nA check, an effect and a record that are not one transaction apply a message twice, or lose it.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

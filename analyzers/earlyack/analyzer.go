@@ -27,12 +27,12 @@ const Name = "earlyack"
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as nogo.
+// Analyzer runs the rule in per-package drivers such as nogo. Its flag "also" adds categories that are off by default.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find deliveries that are acked before their effect is durable\n\nA crash after the ack, or an ack after a failure, loses the message.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find deliveries that are acked before their effect is durable\n\nA crash after the ack, or an ack after a failure, loses the message.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

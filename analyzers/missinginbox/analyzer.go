@@ -19,12 +19,12 @@ import (
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as nogo.
+// Analyzer runs the rule in per-package drivers such as nogo. Its flag "also" adds categories that are off by default.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find message handlers that apply an effect twice when a message comes twice\n\nThe handler does not record processed messages, or generates a new idempotency key for each attempt.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find message handlers that apply an effect twice when a message comes twice\n\nThe handler does not record processed messages, or generates a new idempotency key for each attempt.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

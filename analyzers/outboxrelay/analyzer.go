@@ -19,12 +19,12 @@ import (
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as nogo.
+// Analyzer runs the rule in per-package drivers such as nogo. Its flag "also" adds categories that are off by default.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find relays that repeat, lose or skip events\n\nThe rule also reports an outbox without a relay, and outbox and inbox tables that are never pruned or pruned too early.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find relays that repeat, lose or skip events\n\nThe rule also reports an outbox without a relay, and outbox and inbox tables that are never pruned or pruned too early.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

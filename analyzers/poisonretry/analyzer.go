@@ -24,7 +24,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find retries that never end, reorder messages or multiply them\n\nA failed message is requeued without a limit, or republished in a way that changes its order or number.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find retries that never end, reorder messages or multiply them\n\nA failed message is requeued without a limit, or republished in a way that changes its order or number.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

@@ -19,12 +19,12 @@ import (
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as nogo.
+// Analyzer runs the rule in per-package drivers such as nogo. Its flag "also" adds categories that are off by default.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find messages published after, inside or beside a database transaction\n\nA crash or a rollback in between loses the event, or sends one for a change that never happened.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find messages published after, inside or beside a database transaction\n\nA crash or a rollback in between loses the event, or sends one for a change that never happened.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

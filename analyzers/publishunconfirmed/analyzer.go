@@ -22,12 +22,12 @@ const Name = "publishunconfirmed"
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as nogo.
+// Analyzer runs the rule in per-package drivers such as nogo. Its flag "also" adds categories that are off by default.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find publishes whose failure goes unnoticed\n\nWithout a confirmation from the broker, a lost message looks like a success.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find publishes whose failure goes unnoticed\n\nWithout a confirmation from the broker, a lost message looks like a success.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

@@ -27,7 +27,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find events that are published without an effective ordering key\n\nEvents about one entity can then be consumed out of order.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find events that are published without an effective ordering key\n\nEvents about one entity can then be consumed out of order.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

@@ -22,7 +22,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "enforce the requirements that the settings state\n\nThe rule needs a driver that analyzes the whole module.", effects, Check, nil)
+	return perpackage.NewRule(Name, "enforce the requirements that the settings state\n\nThe rule needs a driver that analyzes the whole module.", effects, Run, nil)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

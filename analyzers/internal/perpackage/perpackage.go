@@ -11,16 +11,13 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
-
-// Checker finds a rule's stories in a program, and tells of the functions that it
-// gave up on.
-type Checker = func(p *engine.Result, capped func(symbol string)) []finding.Finding
 
 // printNotice tells the user that findings may be missing. It is called only for main
 // packages, because drivers such as nogo start a process for every package. It is not a
@@ -31,8 +28,9 @@ var printNotice = sync.OnceFunc(func() {
 
 // NewRule makes the analyzer of a rule for the drivers that go package by package:
 // it checks what the summary analyzer effects has made of the package.
-func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes fix.Fixer) *analysis.Analyzer {
-	return &analysis.Analyzer{
+func NewRule(name, doc string, effects *analysis.Analyzer, run func(*check.Pass), fixes fix.Fixer) *analysis.Analyzer {
+	selected := &selection{rule: name}
+	a := &analysis.Analyzer{
 		Name:     name,
 		Doc:      doc,
 		Requires: []*analysis.Analyzer{effects},
@@ -48,10 +46,10 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			if pass.Pkg.Name() == "main" && len(p.IR.Funcs) > 0 {
 				printNotice()
 			}
-			found := check(p, nil)
+			found := selected.findings(run, p)
 			if fixes != nil && len(found) > 0 {
 				sources := edit.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: fileReader(pass), Inbox: edit.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
-				sources.Module = &edit.Module{Packages: []*edit.Package{&sources}}
+				sources.Module = &edit.Module{Packages: []*edit.Package{&sources}, IsSealed: p.IR.Files.IsSealed}
 				facts.Attach(sources.Module, p)
 				edit.SetFindings(sources.Module, found)
 				for i := range found {
@@ -66,6 +64,8 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			return nil, nil
 		},
 	}
+	a.Flags.Var(selected, "also", "also report these `categories`, separated by commas, or all")
+	return a
 }
 
 // fileReader returns the driver's function for reading source files. nogo has none, but its

@@ -1,12 +1,14 @@
 package settings
 
 import (
+	"flag"
 	"path/filepath"
+	"slices"
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/crash"
-	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -15,11 +17,15 @@ import (
 // Analyzers are the rules for a driver that goes package by package, with these
 // settings.
 func (s *Settings) Analyzers() []*analysis.Analyzer {
-	effects := engine.New(func() (*catalog.Catalog, error) { return s.Catalog, nil }, s.Withholding)
+	return s.AnalyzersOn(engine.New(func() (*catalog.Catalog, error) { return s.Catalog, nil }, s.Withholding))
+}
+
+// AnalyzersOn is like [Settings.Analyzers], for a summary analyzer that has the catalog of s.
+func (s *Settings) AnalyzersOn(effects *analysis.Analyzer) []*analysis.Analyzer {
 	list := []*analysis.Analyzer{s.directives()}
 	for _, r := range s.Rules() {
 		if r.New != nil {
-			list = append(list, s.narrow(r.New(effects)))
+			list = append(list, s.narrow(s.withCategories(r, r.New(effects))))
 		}
 	}
 	if len(s.Answers.Entries) == 0 {
@@ -32,6 +38,19 @@ func (s *Settings) Analyzers() []*analysis.Analyzer {
 	return append(list, answered)
 }
 
+// withCategories selects in a, the analyzer of r, the categories that the settings turn on. It removes
+// the flag for that, so that a driver does not offer a second way to choose.
+func (s *Settings) withCategories(r analyzers.Rule, a *analysis.Analyzer) *analysis.Analyzer {
+	for category := range r.Tier {
+		name := r.Name + "/" + category
+		if s.Runs(name) && (s.wanted[name] || s.wanted[r.Name] || slices.Contains(r.Optional, category)) {
+			_ = a.Flags.Set("also", category) // it accepts each category of its rule
+		}
+	}
+	a.Flags = flag.FlagSet{}
+	return a
+}
+
 // narrow is the analyzer without the findings that the settings leave out.
 func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 	some := *a
@@ -40,7 +59,10 @@ func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 		quiet := *pass
 		quiet.Report = func(d analysis.Diagnostic) {
 			file := pass.Fset.Position(d.Pos).Filename
-			if s.Runs(d.Category) && !s.isOffIn(file, d.Category) && !s.Excludes(file, textfile.ModuleRoot(filepath.Dir(file))) {
+			if s.isSealed && !filepath.IsAbs(file) {
+				file = filepath.Join(s.root, file)
+			}
+			if s.Runs(d.Category) && !s.isOffIn(file, d.Category) && !s.Excludes(file, s.moduleOf(file)) {
 				pass.Report(d)
 			}
 		}

@@ -61,8 +61,19 @@ func (s *Settings) Disables(f *finding.Finding) bool {
 // isOffIn reports whether paths.disable turns off a rule or rule/category in a file.
 func (s *Settings) isOffIn(file, name string) bool {
 	return slices.ContainsFunc(s.disabled, func(d disabledPath) bool {
-		return (d.rule == name || d.rule == ruleOf(name)) && d.path.Matches(file, s.root, textfile.ModuleRoot(filepath.Dir(file)))
+		return (d.rule == name || d.rule == ruleOf(name)) && d.path.Matches(file, s.root, s.moduleOf(file))
 	})
+}
+
+// Seal makes the patterns of s relative to root alone, so that matching them does not search for a go.mod.
+func (s *Settings) Seal(root string) { s.root, s.isSealed = root, true }
+
+// moduleOf returns the root of the module of a file, or "".
+func (s *Settings) moduleOf(file string) string {
+	if s.isSealed {
+		return ""
+	}
+	return textfile.ModuleRoot(filepath.Dir(file))
 }
 
 // DisabledSince returns the rules and categories that paths.disable turns off in a file under s, but not under old.

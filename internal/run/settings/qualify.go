@@ -64,6 +64,22 @@ func (s *Settings) qualify(own []*types.Package, loaded map[string]*types.Packag
 	return errors.Join(errs...)
 }
 
+// CheckFullNames fails if a short name in the settings stands for a declaration of pkg. It is for a
+// driver that sees one package at a time, and so cannot tell whether such a name has one meaning.
+func (s *Settings) CheckFullNames(pkg *types.Package) error {
+	if s.Config == nil {
+		return nil
+	}
+	pkgs := []*types.Package{pkg}
+	for _, n := range s.named() {
+		found := slices.Concat(expansions(pkgs, n.Symbol, false), expansions(pkgs, n.Symbol, true))
+		if len(found) > 0 && n.Symbol.Package != pkg.Path() {
+			return fmt.Errorf("%s: this driver needs full names: write %s", n.Source, found[0])
+		}
+	}
+	return nil
+}
+
 // expansions returns the declarations in the packages that the short name sym may stand for.
 func expansions(packages []*types.Package, sym catalog.Symbol, isType bool) (found []catalog.Symbol) {
 	for _, pkg := range packages {

@@ -51,6 +51,8 @@ type Settings struct {
 	unflagged *Settings
 	// root is the folder of the user's file.
 	root string
+	// isSealed is set by Seal.
+	isSealed bool
 	// read is the text of all that was taken over.
 	read []byte
 	// optionalRules is set by IncludeOptionalRules.
