@@ -21,7 +21,7 @@ const module = "github.com/deliverylint/deliverylint"
 var groups = []string{
 	"internal/base", "internal/know", "internal/result", "internal/ir", "internal/front", "internal/program", "internal/query",
 	"internal/check", "internal/fix", "analyzers", "internal/flowmap", "internal/compare", "internal/run", ".", "internal/cli",
-	"analysistest", "plugin", "cmd", "test",
+	"analysistest", "plugin", "nogo", "cmd", "test",
 }
 
 // groupOf returns the index of the group of pkg, or -1.

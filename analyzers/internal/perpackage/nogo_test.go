@@ -142,10 +142,37 @@ func (d *driver) report(diagnostic analysis.Diagnostic) {
 	d.diagnostics = append(d.diagnostics, text+" | "+diagnostic.Message)
 }
 
-// loadService loads the service, with the real client libraries, in a new working directory.
-func loadService(t *testing.T) *load.Result {
+// lint runs the analyzers on each package, and returns their diagnostics. complete may set further fields of each pass.
+func lint(t *testing.T, res *load.Result, complete func(*analysis.Pass), list ...*analysis.Analyzer) []string {
+	d := &driver{t: t, fset: res.Fset, complete: complete, facts: map[*types.Package][]byte{}}
+	for _, p := range res.Packages {
+		results := map[*analysis.Analyzer]any{}
+		for _, a := range list {
+			d.run(a, p, results)
+		}
+	}
+	return d.diagnostics
+}
+
+// asNogo and asVet set the fields of a pass that only some drivers set.
+func asNogo(*analysis.Pass) {}
+
+func asVet(pass *analysis.Pass) {
+	pass.ReadFile, pass.Module = os.ReadFile, &analysis.Module{Path: "example.org/testdata"}
+}
+
+// allRules returns the analyzer of each rule.
+func allRules() (list []*analysis.Analyzer) {
+	for _, rule := range analyzers.All() {
+		list = append(list, rule.Analyzer)
+	}
+	return list
+}
+
+// loadModule loads the files of an archive, with the real client libraries, in a new working directory.
+func loadModule(t *testing.T, archive string) *load.Result {
 	dir := t.TempDir()
-	files, err := txtar.FS(txtar.Parse([]byte(service)))
+	files, err := txtar.FS(txtar.Parse([]byte(archive)))
 	if err == nil {
 		err = os.CopyFS(dir, files)
 	}
@@ -173,20 +200,8 @@ func loadService(t *testing.T) *load.Result {
 }
 
 func TestNogo(t *testing.T) {
-	res := loadService(t)
-	lint := func(complete func(*analysis.Pass)) []string {
-		d := &driver{t: t, fset: res.Fset, complete: complete, facts: map[*types.Package][]byte{}}
-		for _, p := range res.Packages {
-			results := map[*analysis.Analyzer]any{}
-			for _, rule := range analyzers.All() {
-				if rule.Analyzer != nil {
-					d.run(rule.Analyzer, p, results)
-				}
-			}
-		}
-		return d.diagnostics
-	}
-	got := lint(func(*analysis.Pass) {})
+	res := loadModule(t, service)
+	got := lint(t, res, asNogo, allRules()...)
 	for _, want := range []string{
 		"orders.go:13 publishoutsidetx/dual-write | ",
 		"orders.go:25 publishoutsidetx/outbox-outside-tx fix: use the transaction that is open here | ",
@@ -196,9 +211,7 @@ func TestNogo(t *testing.T) {
 			t.Errorf("no diagnostic starts with %q", want)
 		}
 	}
-	underVet := lint(func(pass *analysis.Pass) {
-		pass.ReadFile, pass.Module = os.ReadFile, &analysis.Module{Path: "example.org/testdata"}
-	})
+	underVet := lint(t, res, asVet, allRules()...)
 	if all := strings.Join(got, "\n"); t.Failed() || strings.Contains(all, "internal error") || !slices.Equal(got, underVet) {
 		t.Errorf("under nogo:\n%s\n\nwith the fields that go vet adds:\n%s", all, strings.Join(underVet, "\n"))
 	}
