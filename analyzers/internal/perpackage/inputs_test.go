@@ -107,6 +107,9 @@ func TestFlagAddsCategories(t *testing.T) {
 			t.Error("the flag takes a category of another rule")
 		}
 	}
+}
+
+func TestListedRuleReports(t *testing.T) {
 	isOptional := func(d string) bool { return strings.Contains(d, " poisonretry/") }
 	if got := lint(t, loadModule(t, service), asNogo, allRules()...); !slices.ContainsFunc(got, isOptional) {
 		t.Errorf("a rule that is off by default is silent although it is listed: %q", got)

@@ -471,9 +471,6 @@ func (m *Model) tagsDescribeTable(e *ir.Effect) bool {
 	if isMap := len(e.Entity.Columns) == 0; isMap && !e.Entity.Declared || e.Inferred {
 		return e.ByName && !isMap // the type is all that is known of a store without an implementation
 	}
-	if m.prog.Files.IsSealed { // a migration that was not read may add a key
-		return false
-	}
 	return m.makesTables() || e.Entity.Declared && m.Schema().IsEmpty()
 }
 

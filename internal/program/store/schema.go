@@ -31,7 +31,7 @@ type Resolution struct {
 	// Possible holds all that it may be, even if they are only partly known. What one of them has,
 	// such as a trigger, forbids an edit.
 	Possible []*sqltext.Table
-	// IsMentioned reports whether it is likely to be one of those.
+	// IsMentioned reports whether it is likely to be one of those, or the migrations could not be read at all.
 	IsMentioned bool
 }
 
@@ -40,6 +40,7 @@ func (m *Model) Resolve(id ir.TableID) Resolution {
 	id.Name.Schema = "" // the migrations are read without regard to it
 	return memo.Get(&m.resolutions, id, func(id ir.TableID) (r Resolution) {
 		var names []string
+		r.IsMentioned = m.prog.Files.IsSealed
 		for _, t := range m.Schema().All() {
 			if sameness := id.Compare(ir.TableNamed(t.Name)); sameness != ir.OtherTable {
 				r.Possible, names = append(r.Possible, t), append(names, t.Name)
