@@ -361,3 +361,26 @@ func flush() { var rows []row; orm.Where("state = 'new'").Find(&rows); for _, r 
 		{`r.State = "sent"; ` + after(`r.State = "new"`) + `orm.Model(&r).Update("state", r.State)`, unknown},
 	})
 }
+
+// TestSlowNotedFailureInBun is like TestSlowNotedFailure for an ORM whose last call is given no row.
+func TestSlowNotedFailureInBun(t *testing.T) {
+	const (
+		note   = `orm.NewUpdate().Model(&r).Set("order_id = ?", err.Error()).WherePK().Exec(ctx)`
+		reload = `var current row; orm.NewSelect().Model(&current).Where("id = ?", r.ID).Scan(ctx); r = current`
+		set    = `orm.NewUpdate().Model(&r).Set("state = 'sent'").WherePK().Exec(ctx)`
+		store  = `orm.NewUpdate().Model(&r).Column("state").WherePK().Exec(ctx)`
+	)
+	after := func(reaction string) string { return `if err := publish(r); err != nil { ` + reaction + ` }; ` }
+	checkVariants(t, `"github.com/uptrace/bun"`, `var orm *bun.DB
+func pending() []row { flush(); return nil }
+func send(row) error { return nil }
+func mark(row) {}
+func publish(r row) error { _, err := js.Publish(ctx, "q", []byte(r.ID)); return err }
+func flush() { var rows []row; orm.NewSelect().Model(&rows).Where("state = 'new'").Scan(ctx); for _, r := range rows { PART } }`, []variant{
+		{after(note+`; continue`) + set, safe},
+		{after(note) + set, unsafe},
+		{after(note) + `r.State = "sent"; ` + store, unsafe},
+		{`r.State = "sent"; ` + after(`r.State = "new"`) + store, unknown},
+		{after(reload) + set, unknown},
+	})
+}

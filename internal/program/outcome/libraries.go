@@ -267,6 +267,9 @@ func (c *call) forgetArguments(why *value, hasEffect bool) {
 	if c.in.Op == code.Go { // it may learn of the outcome at any time
 		why = newSymbol(why.id, why.tags|told)
 	}
+	if hasEffect && c.run.does(c.node, catalog.Bind) { // a later clause may pick any row for it: db.Model(&row).Where(id).Scan()
+		why = newSymbol(why.id, why.tags|c.state.tagsOfAnswer(ownItem))
+	}
 	if c.callee != nil && c.callee.kind == closure {
 		c.state.forget(c.callee, why)
 	}
