@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"os/exec"
 	"reflect"
 	"testing"
@@ -131,6 +132,34 @@ func TestMongoDB(t *testing.T) {
 		},
 		drain: outbox.Drain,
 	}.test(t)
+	sendsStoredDocuments(t, client.Database("upgraded"))
+}
+
+// sendsStoredDocuments drains the documents that the outbox of release 0.14 has stored.
+func sendsStoredDocuments(t *testing.T, db *mongo.Database) {
+	data, err := os.ReadFile("../test/compat/testdata/v14/mongo-outbox.json")
+	must(t, err)
+	var documents []bson.D
+	must(t, bson.UnmarshalExtJSON(data, true, &documents))
+	_, err = db.Collection("outbox", options.Collection().SetWriteConcern(writeconcern.Majority())).InsertMany(t.Context(), documents)
+	must(t, err)
+	outbox, err := mongooutbox.Open(t.Context(), db)
+	must(t, err)
+	var sent []message
+	for range 2 { // the second finds nothing
+		must(t, outbox.Drain(t.Context(), func(_ context.Context, m message) error {
+			sent = append(sent, m)
+			return nil
+		}))
+	}
+	want := []message{
+		{Key: "a", Version: 9, Topic: "orders", Headers: map[string]string{"type": "placed"}, Payload: []byte("{}")},
+		{Key: "a", Version: 10, Topic: "orders", Headers: map[string]string{"type": "paid"}, Payload: []byte{0, 0xff}},
+		{Key: "b", Version: 1, Topic: "stock"},
+	}
+	if !reflect.DeepEqual(sent, want) {
+		t.Errorf("sent %v, want %v", sent, want)
+	}
 }
 
 func TestDynamoDB(t *testing.T) {
