@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -46,7 +47,7 @@ func NewRule(name, doc string, effects *analysis.Analyzer, run func(*check.Pass)
 			if pass.Pkg.Name() == "main" && len(p.IR.Funcs) > 0 {
 				printNotice()
 			}
-			found := selected.findings(run, p)
+			found := withhold(pass, selected.findings(run, p))
 			if fixes != nil && len(found) > 0 {
 				sources := edit.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: fileReader(pass), Inbox: edit.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
 				sources.Module = &edit.Module{Packages: []*edit.Package{&sources}, IsSealed: p.IR.Files.IsSealed}
@@ -66,6 +67,19 @@ func NewRule(name, doc string, effects *analysis.Analyzer, run func(*check.Pass)
 	}
 	a.Flags.Var(selected, "also", "also report these `categories`, separated by commas, or all")
 	return a
+}
+
+// withhold returns the findings that are not withheld, and tells the user how many others no comment accepts.
+func withhold(pass *analysis.Pass, found []finding.Finding) []finding.Finding {
+	if withheld := slices.DeleteFunc(slices.Clone(found), func(f finding.Finding) bool { return !finding.IsWithheld(f) }); len(withheld) > 0 {
+		n, counting := 0, *pass
+		counting.Report = func(analysis.Diagnostic) { n++ }
+		if finding.Report(&counting, withheld); n > 0 {
+			const format = "deliverylint: note: %s: %s of %s withheld; `doubtful: show` in the settings shows them\n"
+			fmt.Fprintf(os.Stderr, format, pass.Pkg.Path(), phrase.Count(n, "doubtful finding"), found[0].Rule)
+		}
+	}
+	return slices.DeleteFunc(found, finding.IsWithheld)
 }
 
 // fileReader returns the driver's function for reading source files. nogo has none, but its

@@ -55,14 +55,12 @@ func (s *selection) optional() (on, off []string) {
 	return on, off
 }
 
-// findings runs a rule, and returns its findings in the selected categories.
+// findings runs a rule, and returns its findings in the selected categories, including the withheld ones.
 func (s *selection) findings(run func(*check.Pass), p *engine.Result) []finding.Finding {
-	on, off := s.optional()
-	selected := func(pass *check.Pass) {
-		pass.On, pass.Off = on, off
-		run(pass)
-	}
-	return slices.DeleteFunc(check.Findings(s.rule, selected, p, nil), func(f finding.Finding) bool {
-		return slices.Contains(off, f.Category) || f.OnRequest && !slices.Contains(s.named, f.Category)
+	pass := check.NewPass(s.rule, p)
+	pass.On, pass.Off = s.optional()
+	run(pass)
+	return slices.DeleteFunc(pass.Findings(), func(f finding.Finding) bool {
+		return slices.Contains(pass.Off, f.Category) || f.OnRequest && !slices.Contains(s.named, f.Category)
 	})
 }
