@@ -267,8 +267,12 @@ func (c *call) forgetArguments(why *value, hasEffect bool) {
 	if c.in.Op == code.Go { // it may learn of the outcome at any time
 		why = newSymbol(why.id, why.tags|told)
 	}
-	if hasEffect && c.run.does(c.node, catalog.Bind) { // a later clause may pick any row for it: db.Model(&row).Where(id).Scan()
+	switch {
+	case !hasEffect, c.run.does(c.node, catalog.Read):
+	case c.run.does(c.node, catalog.Bind): // a later clause may pick any row for it: db.Model(&row).Where(id).Scan()
 		why = newSymbol(why.id, why.tags|c.state.tagsOfAnswer(ownItem))
+	default: // a request does not load a row into its parts, such as the URL of a queue
+		why = newSymbol(why.id, why.tags&^reloaded)
 	}
 	if c.callee != nil && c.callee.kind == closure {
 		c.state.forget(c.callee, why)
@@ -279,8 +283,8 @@ func (c *call) forgetArguments(why *value, hasEffect bool) {
 		case arg.kind == symbol && (hasEffect || class < code.Map):
 		case arg.kind == closure: // it may be kept and called later
 			c.state.forget(arg, newSymbol(why.id, why.tags|told*tags(ir.Btoi(!hasEffect && !c.node.ErrResult))))
-		case hasEffect: // a row that is saved or read again is still the same item
-			c.state.forget(arg, why.ofItem(c.state.summarize(0, arg).tags))
+		case hasEffect:
+			c.state.forgetKeepingItems(arg, why)
 		default:
 			c.state.forget(arg, why)
 			c.state.forgetElements(arg, why)

@@ -159,7 +159,7 @@ func (c *call) forgetDestinations(outcome Outcome, data tags) {
 		case outcome == NotInserted: // any column may show that the row is old
 			s.forget(arg, newSymbol(c.fresh().at(int(outcome)), told))
 		case outcome == Succeeds, outcome == OneRow:
-			s.forget(arg, newSymbol(c.fresh(), data).ofItem(s.summarize(0, arg).tags))
+			s.forgetKeepingItems(arg, newSymbol(c.fresh(), data))
 		}
 	}
 }

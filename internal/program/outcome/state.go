@@ -319,10 +319,29 @@ func (s *state) summarize(id hash, values ...*value) checksum {
 // forget replaces what v refers to by symbols, because code that was not evaluated may change it.
 // why is the digest of that call.
 func (s *state) forget(v, why *value) {
-	if v.isConstant() {
-		return
+	for _, p := range s.changeableThrough(v) {
+		s.store(p, s.run.arena.derive(0, why, p))
 	}
-	var targets []*value
+}
+
+// forgetKeepingItems is like forget for the argument of a call to a store or service. A row that is saved or
+// read again is still the same item. Another variable does not become a part of it by being in the same request.
+func (s *state) forgetKeepingItems(v, why *value) {
+	targets := s.changeableThrough(v)
+	items := make([]tags, len(targets))
+	for i, p := range targets {
+		items[i] = s.summarize(0, p).tags
+	}
+	for i, p := range targets {
+		s.store(p, s.run.arena.derive(0, why.ofItem(items[i]), p))
+	}
+}
+
+// changeableThrough returns the addresses that code can write to if it is given v.
+func (s *state) changeableThrough(v *value) (targets []*value) {
+	if v.isConstant() {
+		return nil
+	}
 	readOnly := map[hash]bool{}
 	s.inspect(v, func(p *value) {
 		switch {
@@ -334,9 +353,7 @@ func (s *state) forget(v, why *value) {
 			targets = append(targets, p)
 		}
 	})
-	for _, p := range targets {
-		s.store(p, s.run.arena.derive(0, why, p))
-	}
+	return targets
 }
 
 // forgetElements is like forget for the array of a slice, which a call such as sort.Slice changes.
