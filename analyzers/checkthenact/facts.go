@@ -296,24 +296,25 @@ func (c *checker) unchangedAnswer(g *guard.Check) verdict.Reason {
 		})
 	}
 	graph := cfg.GraphOf(f)
-	followsClaim := func(n *ir.Node) bool {
-		return f.Any(func(claim *ir.Node) bool { return graph.Before(claim, n) && does(claim, g.Claims) })
+	reloads := func(claim *ir.Node) bool {
+		return does(claim, g.Claims) && f.Any(func(n *ir.Node) bool { return graph.Before(claim, n) && does(n, g.Lookups) })
 	}
-	reloads := func(n *ir.Node) bool { return does(n, g.Lookups) && followsClaim(n) }
 	withholds := func(n *ir.Node) bool {
-		switch {
-		case n.Kind != ir.NodeReturn, graph.OnErrorPath(n), f.ErrResult >= 0 && cfg.ReturnedError(f, n).Const == ir.Yes:
+		if n.Kind != ir.NodeReturn || graph.OnErrorPath(n) || f.ErrResult >= 0 && cfg.ReturnedError(f, n).Const == ir.Yes {
 			return false
-		case len(n.Results) == 0, n.Results[0].Kind == ir.ValueNil, n.Results[0].Kind == ir.ValueConst: // return nil, nil
-			return true
 		}
-		// if n == 1 { p, err = load(id) }; return p, err
-		return followsClaim(n) && !f.Any(func(load *ir.Node) bool { return graph.AlwaysPrecedes(load, n) && reloads(load) })
+		return len(n.Results) == 0 || n.Results[0].Kind == ir.ValueNil || n.Results[0].Kind == ir.ValueConst
 	}
-	tellsLoser := func(claim guard.Access) bool { // p, err := load(id); if n == 0 { p = nil }
-		return claim.Func == f && claim.Effect != nil && c.p.Outcomes.After([]ir.Call{{Func: f, Node: claim.Node}}, outcome.NoRow).IsVisible()
+	// A variable may be empty for a redelivery, as in: if n == 1 { p, err = load(id) }; return p, err
+	leavesLoserEmpty := func(claim *ir.Node) bool {
+		if !does(claim, g.Claims) {
+			return false
+		}
+		lost := c.p.Outcomes.After([]ir.Call{{Func: f, Node: claim}}, outcome.NoRow)
+		mayHaveData := func(e outcome.Ending) bool { return e.How == outcome.Returns && e.Err != ir.Yes && e.Answer != ir.No }
+		return lost.IsComplete() && !slices.ContainsFunc(lost.Endings(), mayHaveData)
 	}
-	if !f.Any(reloads) || f.Any(withholds) || slices.ContainsFunc(g.Claims, tellsLoser) || c.selectsByToken(g) {
+	if !f.Any(reloads) || f.Any(withholds) || f.Any(leavesLoserEmpty) || c.selectsByToken(g) {
 		return verdict.Reason{}
 	}
 	return verdict.FailureUnproven.With(g.Node.Text + " may return the same to a redelivery")
