@@ -2,6 +2,7 @@ package handlers
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -13,8 +14,7 @@ import (
 //
 //	func serve(rt route) http.HandlerFunc { ... rt.Parse(r) ... rt.Run(ctx) ... }
 //
-// If some routes check their sender, and others are seen to serve other clients, the adapter is no handler.
-// The methods of the former are.
+// If only some routes check their sender, the adapter is no handler. The methods of those routes are.
 
 // routeMethods returns the methods that the adapter f may call on its route, or nil if f is no adapter.
 func (set *Set) routeMethods(f *ir.Func) (methods []*ir.Func) {
@@ -30,32 +30,37 @@ func (set *Set) routeMethods(f *ir.Func) (methods []*ir.Func) {
 	return methods
 }
 
-// adaptsOtherRoutes reports whether f is an adapter of routes that check their sender, and of others that are no
-// webhooks. The lack of a check does not show that, since a provider may use a password or a client certificate.
+// adaptsOtherRoutes reports whether f is an adapter of routes that check their sender, and of others.
 func (set *Set) adaptsOtherRoutes(f *ir.Func) bool {
+	if set.servesOnlyWebhooks(f) {
+		return false
+	}
 	methods := set.routeMethods(f)
 	checked := set.routesThatRun(methods, func(g *ir.Func) bool { return len(set.findSenderChecks(g)) > 0 })
-	unchecked := slices.DeleteFunc(slices.Clone(methods), func(m *ir.Func) bool {
-		return !takesRequest(m) || slices.Contains(checked, ownerOf(m))
-	})
-	if len(checked) == 0 || len(unchecked) == 0 {
-		return false
-	}
-	paths := set.routes.posts(f.Symbol)
+	isUnchecked := func(m *ir.Func) bool { return takesRequest(m) && !slices.Contains(checked, ownerOf(m)) }
+	return len(checked) > 0 && slices.ContainsFunc(methods, isUnchecked)
+}
+
+// servesOnlyWebhooks reports whether f, or each of its paths, is named like a webhook. Those need not be signed,
+// since a provider may use a password or a client certificate.
+func (set *Set) servesOnlyWebhooks(f *ir.Func) bool {
+	routes := set.routes[f.Symbol]
 	switch {
-	case namesWebhook(set.prog.Outermost(f).Name): // it is written for webhooks
+	case namesWebhook(set.prog.Outermost(f).Name):
+		return true
+	case slices.ContainsFunc(routes, func(r *ir.Route) bool { return !namesWebhook(r.Path) }):
 		return false
-	case slices.ContainsFunc(paths, namesWebhook): // the paths tell the webhooks from the rest
-		return slices.ContainsFunc(paths, func(path string) bool { return !namesWebhook(path) })
+	case len(routes) == 1: // only a prefix stands for all routes: "/webhooks/" + name
+		return strings.HasSuffix(routes[0].Path, "/")
 	}
-	// The sender of a webhook posts a body.
-	reading := set.routesThatRun(unchecked, func(g *ir.Func) bool { return takesRequest(g) && set.readsBody(g) })
-	return slices.ContainsFunc(unchecked, func(m *ir.Func) bool { return !slices.Contains(reading, ownerOf(m)) })
+	return len(routes) > 1
 }
 
 // namesWebhook reports whether the name or path of an endpoint suggests that a provider calls it.
+// Notifications may be those that users read.
 func namesWebhook(name string) bool {
-	return heuristic.WebhookName.Matches(name) || heuristic.CallbackName.Matches(name)
+	isCallback := heuristic.CallbackName.Matches(name) && !strings.Contains(strings.ToLower(name), "notifications")
+	return heuristic.WebhookName.Matches(name) || isCallback
 }
 
 // addAdaptedWebhooks adds the methods that read the request or do the work in those routes of adapter that run check.
