@@ -74,6 +74,8 @@ type Operands struct {
 	Order []sqltext.SortKey
 	// Joins reports whether the chain of an ORM may read other rows than those of its model, by a join or a subquery.
 	Joins bool
+	// HasBytes reports whether a write to a table that is named like an inbox is given bytes, or text made of them.
+	HasBytes bool
 	// Unread names a part of the write that was not understood, or is "". Such a write is never safe.
 	Unread string
 }

@@ -347,3 +347,30 @@ func labelHeartbeat(e *ir.Effect) {
 		classify.LabelByName(e, heuristic.HeartbeatUpdate(s.Set))
 	}
 }
+
+// markBytesForInbox sets [ir.Operands.HasBytes] in the effects of c, and returns them.
+func (b *funcBuilder) markBytesForInbox(c *ssa.CallCommon, effects []ir.Effect) []ir.Effect {
+	for i, e := range effects {
+		if e.Kind == catalog.Write && e.Auxiliary.Kind == ir.LabelByName && heuristic.StoredInbox.Matches(e.Auxiliary.Match.Name) {
+			effects[i].Data.HasBytes = slices.ContainsFunc(c.Args, b.holdsBytes)
+		}
+	}
+	return effects
+}
+
+// holdsBytes reports whether an argument is a slice of bytes, a string that is converted from one,
+// or a model or list of arguments with such a part.
+func (b *funcBuilder) holdsBytes(arg ssa.Value) bool {
+	if elems, ok := ssax.VariadicArgs(arg); ok {
+		return slices.ContainsFunc(elems, func(elem ssa.Value) bool { return elem != nil && b.holdsBytes(elem) })
+	}
+	arg = ssax.Unbox(arg)
+	if isBytes(arg.Type()) || ssax.HasField(arg.Type(), isBytes) {
+		return true
+	}
+	isFromBytes := func(v defs.Value) bool {
+		return slices.ContainsFunc(b.tracer.Trace(v).Defs, func(def defs.Value) bool { return isBytes(def.SSA.Type()) })
+	}
+	fields := b.tracer.Contents(defs.InAnyCall(arg)).Members
+	return isFromBytes(defs.InAnyCall(arg)) || slices.ContainsFunc(fields, func(m defs.Member) bool { return isFromBytes(m.Value) })
+}

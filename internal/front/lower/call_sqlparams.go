@@ -142,7 +142,7 @@ func (b *funcBuilder) setEffects(n *ir.Node, c *ssa.CallCommon) {
 	}
 	read := func() []ir.Effect {
 		b.needsCaller = false
-		return b.applyOutboxSettings(n, c, b.effects(n, c))
+		return b.markBytesForInbox(c, b.applyOutboxSettings(n, c, b.effects(n, c)))
 	}
 	n.Effects = read()
 	// Callers that pass a whole statement are resolved by EffectsOfSQL.

@@ -72,6 +72,16 @@ var InboxColumn = define("inbox-column", Rule{
 	examples: "event_id", counterexamples: "amount",
 })
 
+// StoredMessageColumn recognizes the column in which an inbox keeps a message. It is wider than [BodyColumn],
+// since the table is known to be about messages.
+var StoredMessageColumn = define("stored-message-column", Rule{
+	match: patterns{
+		word("payload body json jsonb raw blob bytes envelope content data"),
+		lastWord("message msg event value details text html request notification params args"),
+	},
+	examples: "event raw_request content_json", counterexamples: "subject event_version",
+})
+
 // MessageAttribute recognizes a column that says where a message has come from, or how its handling went.
 var MessageAttribute = define("message-attribute", Rule{
 	match: patterns{lastWord(`subject stream queue channel exchange tenant producer sender provider service kind version

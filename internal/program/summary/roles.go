@@ -44,7 +44,7 @@ func (tab *Table) ApplyRole(e *ir.Effect) {
 }
 
 // storesMessageInInbox reports whether e is labelled only because its table is named like an inbox, and
-// inserts more than the keys, state and attributes of a message. The row may be its only copy.
+// inserts the body of a message. The row may be the only copy of that message.
 func storesMessageInInbox(e *ir.Effect) bool {
 	addsRow := e.Kind == catalog.Write && (e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == catalog.Conditional)
 	if !addsRow || e.Auxiliary.Kind != ir.LabelByName || !heuristic.StoredInbox.Matches(e.Auxiliary.Match.Name) {
@@ -53,7 +53,9 @@ func storesMessageInInbox(e *ir.Effect) bool {
 	columns, _ := e.Columns()
 	return slices.ContainsFunc(columns, func(column string) bool {
 		column = strings.Join(heuristic.Words(column), "_") // it may be the field of a model
-		return column != "" && !describesMessage(column)
+		isNamedLikeBody := heuristic.StoredMessageColumn.Matches(column) && !heuristic.InboxColumn.Matches(column)
+		mayTakeBytes := e.Data.HasBytes && column != "" && !describesMessage(column)
+		return isNamedLikeBody || mayTakeBytes
 	})
 }
 
