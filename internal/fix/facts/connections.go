@@ -77,7 +77,8 @@ func (c *Connection) IsOpenBeforeMain() bool {
 		}
 		parent := fn.Enclosing(value.Expr).Around[1]
 		isInLiteral := edit.Is[*ast.KeyValueExpr](parent) || edit.Is[*ast.CompositeLit](parent)
-		if isInLiteral && len(origin.OmittedIn(c.module, c.Var)) == 0 { // or else it may be that of another instance
+		mayBeOfOtherInstance := len(origin.OmittedIn(c.module, c.Var)) > 0 || origin.StartsEmpty(c.module, c.Var)
+		if isInLiteral && !mayBeOfOtherInstance {
 			return true
 		}
 	}

@@ -16,6 +16,7 @@ type index struct {
 	assigned  map[*types.Var][]Origin   // the expressions assigned to each variable
 	inLiteral map[*types.Var]bool       // the untagged fields of the structs that have a literal with elements
 	omittedIn map[*types.Var][]ast.Node // the declarations with a literal that leaves out each field
+	zeroed    map[*types.Var]bool       // the fields of the structs of which an instance starts empty
 	params    map[*types.Var]parameter
 	calls     map[types.Object][]Origin // the calls of each function or func variable
 	uses      map[types.Object]int
@@ -70,11 +71,14 @@ func AllCalls(m *edit.Module) []Origin { return ownOrigins(m, indexOf(m).allCall
 // OmittedIn returns the declarations with a keyed struct literal that leaves out a field.
 func OmittedIn(m *edit.Module, field *types.Var) []ast.Node { return indexOf(m).omittedIn[field] }
 
+// StartsEmpty reports whether m makes an instance of the struct of field in which no field is set.
+func StartsEmpty(m *edit.Module, field *types.Var) bool { return indexOf(m).zeroed[field] }
+
 func newIndex(packages []*edit.Package) *index {
 	ix := &index{
 		assigned: map[*types.Var][]Origin{}, inLiteral: map[*types.Var]bool{}, omittedIn: map[*types.Var][]ast.Node{},
 		params: map[*types.Var]parameter{}, calls: map[types.Object][]Origin{}, uses: map[types.Object]int{},
-		flows: map[*types.Var][]Origin{},
+		flows: map[*types.Var][]Origin{}, zeroed: map[*types.Var]bool{},
 	}
 	for _, p := range packages {
 		for _, obj := range p.Info.Uses {
@@ -102,6 +106,8 @@ func (ix *index) add(p *edit.Package, n ast.Node, stack []ast.Node) {
 		for i, name := range n.Names {
 			if len(n.Values) > 0 {
 				ix.assign(p, name, assignedValue(p, n.Values, i))
+			} else if t := p.Info.TypeOf(name); t != nil && !isPointer(t) {
+				ix.addEmpty(t)
 			}
 		}
 	case *ast.IncDecStmt:
@@ -121,8 +127,14 @@ func (ix *index) add(p *edit.Package, n ast.Node, stack []ast.Node) {
 	case *ast.CompositeLit:
 		ix.addFields(p, n)
 		ix.addOmissions(p, n, stack[1]) // below the file
+		if len(n.Elts) == 0 && !isPlaceholder(stack) {
+			ix.addEmpty(p.Info.TypeOf(n))
+		}
 	case *ast.CallExpr:
 		callee := typeutil.Callee(p.Info, n)
+		if callee == types.Universe.Lookup("new") && len(n.Args) == 1 && p.Info.Types[n.Args[0]].IsType() && !isPlaceholder(stack) {
+			ix.addEmpty(p.Info.TypeOf(n.Args[0]))
+		}
 		ix.allCalls = append(ix.allCalls, Origin{Pkg: p, Expr: n})
 		ix.calls[callee] = append(ix.calls[callee], Origin{Pkg: p, Expr: n})
 	case *ast.FuncDecl:
@@ -230,6 +242,41 @@ func enclosingCall(p *edit.Package, x ast.Expr, stack []ast.Node) (Origin, int) 
 		return Origin{Pkg: p, Expr: call}, slices.Index(call.Args, x)
 	}
 	return Origin{}, 0
+}
+
+// addEmpty records that an instance of t starts with no field set.
+func (ix *index) addEmpty(t types.Type) {
+	if t == nil {
+		return
+	}
+	for _, field := range edit.FieldsOf(t) {
+		ix.zeroed[field] = true
+	}
+}
+
+func isPointer(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Pointer)
+	return ok
+}
+
+// isPlaceholder reports whether the empty value below the nodes of stack is one that nothing uses:
+//
+//	var _ Publisher = &Bus{}
+//	return Bus{}, err
+func isPlaceholder(stack []ast.Node) bool {
+	for _, n := range slices.Backward(stack) {
+		switch n := n.(type) {
+		case *ast.UnaryExpr:
+		case *ast.ValueSpec:
+			return n.Names[0].Name == "_"
+		case *ast.ReturnStmt:
+			last, isName := n.Results[len(n.Results)-1].(*ast.Ident)
+			return len(n.Results) > 1 && (!isName || last.Name != "nil")
+		default:
+			return false
+		}
+	}
+	return false
 }
 
 // addOmissions records the fields that a keyed struct literal in the declaration decl does not set.

@@ -245,7 +245,11 @@ func (rt *route) mayMeetAt(s *edit.Site, v *types.Var) bool {
 	case v != nil && v.Kind() == types.ParamVar: // the callers decide which publisher it is
 		return false
 	case s.Around[0] == rt.publisher: // the publish is no part of the startup, but a closure may have captured the variable there
-		return v != nil && v.Kind() == types.LocalVar && !edit.Declares(s.Function(), v)
+		if v == nil || v.Kind() != types.LocalVar || edit.Declares(s.Function(), v) {
+			return false
+		}
+		_, isCopied := v.Type().Underlying().(*types.Struct) // nothing would connect the relay's copy again
+		return !isCopied
 	}
 	return true
 }
