@@ -43,6 +43,7 @@ func TestAlwaysSends(t *testing.T) {
 		{body: `err := errOffline; if b.ch != nil { err = b.send(id) }; return err`, sends: true},
 		{body: `switch { case b.ch == nil: return offline(); default: return b.send(id) }`, sends: true},
 		{body: `if err := ctx.Err(); err != nil { return err }; return b.send(id)`, sends: true},
+		{body: `if ctx.Err() != nil { return ctx.Err() }; return b.send(id)`, sends: true},
 		{body: `if err := b.connect(); err != nil { return err }; return b.send(id)`, sends: true},
 		{body: `return retry(func() error { return b.send(id) })`, sends: true},
 
@@ -50,6 +51,7 @@ func TestAlwaysSends(t *testing.T) {
 		{body: `if b == nil || b.isMuted { return nil }; return b.send(id)`},
 		{body: `var err error; if b.ch != nil { err = b.send(id) }; return err`},
 		{body: `if ctx.Err() != nil { return nil }; return b.send(id)`},
+		{body: `if ctx.Err() != nil { return ctx.Err() }; if ctx.Err() != nil { return nil }; return b.send(id)`},
 		{body: `select { case <-ctx.Done(): return nil; default: }; return b.send(id)`},
 		{body: `if b.connect() != nil { return nil }; return b.send(id)`},
 		{body: `return b.sendIfUp(id)`},
@@ -90,15 +92,34 @@ func TestDeclaredPublisherAlwaysSends(t *testing.T) {
 
 		`if client == nil { return nil }; return client.Send(id)`:                                            false,
 		`if err := client.Dial(); err != nil { return err }; if isUp { return client.Send(id) }; return nil`: false,
-		`client.Send(id); return nil`: false,
+		`client.Send(id); return nil`:                                                   false,
+		`if !isUp { return client.Print(id) }; return client.Send(id)`:                  false,
+		`if err := client.Send(id); err != nil { return client.Print(id) }; return nil`: false,
 	} {
 		f := fixtest.Build(t, `
-var client interface { Dial() error; Send(string) error }
+var client interface { Dial() error; Print(string) error; Send(string) error }
 var isUp bool
 //deliverylint:publish
 func emit(id string) error { `+body+` }
 func Place() error { return emit("a") }`)
 		if err := facts.CheckAlwaysSends(fixtest.Call(t, f, "emit")); (err == nil) != sends {
+			t.Errorf("%s: got the error %v", body, err)
+		}
+	}
+}
+
+// TestDeclaredStandIn checks that a declaration does not make up for a body that sends nothing.
+func TestDeclaredStandIn(t *testing.T) {
+	for body, sends := range map[string]bool{`return client.Send(id)`: true, `return nil`: false} {
+		f := fixtest.Build(t, `
+var client interface { Send(string) error }
+type ( Bus interface { Emit(id string) error }; first struct{}; second struct{} )
+//deliverylint:publish
+func (first) Emit(id string) error { return client.Send(id) }
+//deliverylint:publish
+func (second) Emit(id string) error { `+body+` }
+func Place(isUp bool) error { var bus Bus = first{}; if !isUp { bus = second{} }; return bus.Emit("a") }`)
+		if err := facts.CheckAlwaysSends(fixtest.Call(t, f, "bus.Emit")); (err == nil) != sends {
 			t.Errorf("%s: got the error %v", body, err)
 		}
 	}

@@ -63,12 +63,27 @@ func (c *call) testContext(ctx *value) *value {
 		return errDeadline
 	case c.method() == "Err" && s.cancellation(ctx).isSet() == yes:
 		return errCanceled
+	case c.run.avoided != nil && c.method() == "Err":
+		return c.lastingError(ctx)
 	case !s.struck: // before the subject is called, a context is not assumed to be live
 		return nil
 	case c.method() == "Done":
 		return newValue(value{kind: done, elems: c.args})
 	}
 	return s.cancellation(ctx)
+}
+
+// lastingError returns ctx.Err() for a context that may end at any time. Once it is set, it stays so:
+//
+//	if ctx.Err() != nil { return ctx.Err() }
+func (c *call) lastingError(ctx *value) *value {
+	s, root := c.state, ctx.id.named("Err")
+	if last := s.stored(root); last != nil && s.refined(last).isSet() == yes {
+		return last
+	}
+	err := newSymbol(c.fresh(), 0)
+	s.alloc(root, err)
+	return err
 }
 
 // endContext applies the [Timeout] or [Shutdown] of the question to the subject c, and reports whether its

@@ -52,17 +52,19 @@ func (s *dropSearch) checkCall(c ir.Call, isDeclared bool) error {
 		return nil
 	}
 	tasks := s.sendingTasks(c)
-	for _, symbol := range slices.Concat(tasks, s.Calls.EveryCallee(c.Func, c.Node)) {
+	callees := s.Calls.EveryCallee(c.Func, c.Node)
+	for _, symbol := range slices.Concat(tasks, callees) {
 		body, isWrapper := strings.CutSuffix(symbol, ssax.DeclaredSuffix)
 		if s.seen[body] {
 			continue
 		}
 		s.seen[body] = true
 		f := s.IR.Funcs[body]
-		if f == nil || f.Code.Packed == "" { // a test double, or a function that declared statements replace
+		if f == nil || f.Code.Packed == "" { // a test double, a broker in the process, or a function that declared statements replace
 			return s.errUnsent(ir.DeclaredName(body))
 		}
-		isDescribed := isWrapper || body == c.Node.Static && s.publishesItself(c)
+		// Among several implementations, one that shows no send is the stand-in, whatever it declares.
+		isDescribed := len(callees) == 1 && (isWrapper || body == c.Node.Static && s.publishesItself(c))
 		if isDescribed && !slices.ContainsFunc(f.CallSites(), s.mayPublish) && len(lastFallibleCalls(f)) == 0 {
 			continue // its code does not show how it sends, so its own declaration is all that is known
 		}
@@ -84,7 +86,9 @@ func (s *dropSearch) checkFunc(f *ir.Func, isDeclared, hasTask bool) error {
 		}
 	}
 	if sends == nil && isDeclared {
-		sends = lastFallibleCalls(f)
+		if sends = lastFallibleCalls(f); len(sends) > 1 { // one of them may only print the message
+			return s.errUnsent(describe(f))
+		}
 	}
 	if s.Outcomes.MaySucceedWithout(f, sends) {
 		return s.errUnsent(describe(f))
@@ -149,15 +153,15 @@ func (s *dropSearch) sendingTasks(c ir.Call) []string {
 }
 
 // lastFallibleCalls returns the calls by which a declared publisher is taken to send if its client is not in
-// the catalog: those that can fail and do more than compute, unless another one follows.
+// the catalog: those that can fail and do more than compute or clean up, unless another one follows.
 func lastFallibleCalls(f *ir.Func) []*ir.Node {
 	var calls []*ir.Node
+	graph := cfg.GraphOf(f)
 	for n := range f.Calls() {
-		if n.Kind == ir.NodeCall && n.ErrResult && !onlyComputes(n) {
+		if n.Kind == ir.NodeCall && n.ErrResult && !onlyComputes(n) && !graph.OnErrorPath(n) {
 			calls = append(calls, n)
 		}
 	}
-	graph := cfg.GraphOf(f)
 	return slices.DeleteFunc(slices.Clone(calls), func(n *ir.Node) bool {
 		return slices.ContainsFunc(calls, func(later *ir.Node) bool { return later != n && graph.Before(n, later) })
 	})
