@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 )
 
@@ -24,7 +25,11 @@ func (c *checker) noteOtherWork(r *report) {
 	}
 	mark, effect := r.site.At, r.site.Calls[i]
 	later := slices.Concat([]ir.Call{effect}, callsAfter(mark), callsAfter(effect))
-	found.OnlyPublishes = !slices.ContainsFunc(later, func(at ir.Call) bool { return at != mark && c.working.At(at) })
+	graph := cfg.GraphOf(effect.Func)
+	handlesFailure := func(at ir.Call) bool { // a crash does not lose what only a failure asks for
+		return at != effect && at.Func == effect.Func && graph.AlwaysPrecedes(effect.Node, at.Node) && graph.OnErrorPath(at.Node)
+	}
+	found.OnlyPublishes = !slices.ContainsFunc(later, func(at ir.Call) bool { return at != mark && !handlesFailure(at) && c.working.At(at) })
 }
 
 // callsAfter returns the calls that may follow first in its function.
@@ -36,9 +41,12 @@ func callsAfter(first ir.Call) []ir.Call {
 // isOtherWork reports whether a call changes something that no outbox would make up for.
 func isOtherWork(at ir.Call) bool {
 	return at.Node.HasEffect(func(e *ir.Effect) bool {
-		if e.Kind == catalog.Write { // an increment matters whatever its table is called
-			return !e.IsAuxiliary() || len(store.IncrementedColumns(e)) > 0
+		switch {
+		case e.Kind != catalog.Write:
+			return e.Kind == catalog.SideEffect
+		case e.Op != catalog.Insert && heuristic.InboxTable.Matches(e.Table): // it completes or removes the mark
+			return false
 		}
-		return e.Kind == catalog.SideEffect
+		return !e.IsAuxiliary() || len(store.IncrementedColumns(e)) > 0 // an increment matters even in a table named like a log
 	})
 }
