@@ -158,13 +158,28 @@ func brokenFunctions(res *load.Result) map[string][]changes.Place {
 				}
 				start, last := res.Fset.PositionFor(decl.Pos(), false), res.Fset.PositionFor(f.FileEnd, false).Line
 				if i+1 < len(f.Decls) {
-					last = res.Fset.PositionFor(f.Decls[i+1].Pos(), false).Line - 1
+					last = res.Fset.PositionFor(startWithDoc(f.Decls[i+1]), false).Line - 1
 				}
 				broken[start.Filename] = append(broken[start.Filename], changes.Place{From: start.Line, To: last})
 			}
 		}
 	}
 	return broken
+}
+
+// startWithDoc returns the position of the doc comment of decl, or else its own.
+func startWithDoc(decl ast.Decl) token.Pos {
+	var doc *ast.CommentGroup
+	switch decl := decl.(type) {
+	case *ast.FuncDecl:
+		doc = decl.Doc
+	case *ast.GenDecl:
+		doc = decl.Doc
+	}
+	if doc == nil {
+		return decl.Pos()
+	}
+	return doc.Pos()
 }
 
 func functionStates(p *engine.Result) map[string]functionState {
