@@ -110,8 +110,30 @@ func TestFlagAddsCategories(t *testing.T) {
 }
 
 func TestListedRuleReports(t *testing.T) {
+	const parcels = `-- parcels/parcels.go --
+package parcels
+
+import (
+	"encoding/json"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+func Consume(ch *amqp.Channel) {
+	ch.QueueDeclare("parcels", true, false, false, false, nil)
+	deliveries, _ := ch.Consume("parcels", "", false, false, false, false, nil)
+	for d := range deliveries {
+		var weight int
+		if err := json.Unmarshal(d.Body, &weight); err != nil {
+			d.Reject(true)
+			continue
+		}
+		d.Ack(false)
+	}
+}
+`
 	isOptional := func(d string) bool { return strings.Contains(d, " poisonretry/") }
-	if got := lint(t, loadModule(t, service), asNogo, allRules()...); !slices.ContainsFunc(got, isOptional) {
+	if got := lint(t, loadModule(t, parcels), asVet, allRules()...); !slices.ContainsFunc(got, isOptional) {
 		t.Errorf("a rule that is off by default is silent although it is listed: %q", got)
 	}
 }
