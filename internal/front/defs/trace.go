@@ -2,6 +2,7 @@ package defs
 
 import (
 	"go/token"
+	"go/types"
 	"maps"
 	"slices"
 	"strconv"
@@ -64,6 +65,8 @@ type Result struct {
 	Keys []string
 	// Zero reports whether the value may never have been assigned.
 	Zero bool
+	// FromSlice reports whether the value may be a string that is converted from a slice.
+	FromSlice bool
 	// Incomplete reports whether there may be further definitions.
 	Incomplete bool
 	// Unbound reports whether the result depends on the caller; see [Tracer.Bindings].
@@ -219,7 +222,11 @@ func (w *walk) visit(v Value, p *path) {
 	switch x := v.SSA.(type) {
 	case *ssa.MakeInterface:
 		w.visitIf(!w.findsTypes || p != nil, v, x.X, p)
-	case *ssa.ChangeType, *ssa.ChangeInterface, *ssa.Convert, *ssa.TypeAssert:
+	case *ssa.Convert:
+		_, isSlice := x.X.Type().Underlying().(*types.Slice)
+		w.FromSlice = w.FromSlice || isSlice
+		w.visit(v.With(x.X), p)
+	case *ssa.ChangeType, *ssa.ChangeInterface, *ssa.TypeAssert:
 		w.visit(v.With(ssax.FirstOperand(x)), p)
 	case *ssa.Phi:
 		for _, edge := range x.Edges {

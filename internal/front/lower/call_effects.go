@@ -368,9 +368,6 @@ func (b *funcBuilder) holdsBytes(arg ssa.Value) bool {
 	if isBytes(arg.Type()) || ssax.HasField(arg.Type(), isBytes) {
 		return true
 	}
-	isFromBytes := func(v defs.Value) bool {
-		return slices.ContainsFunc(b.tracer.Trace(v).Defs, func(def defs.Value) bool { return isBytes(def.SSA.Type()) })
-	}
-	fields := b.tracer.Contents(defs.InAnyCall(arg)).Members
-	return isFromBytes(defs.InAnyCall(arg)) || slices.ContainsFunc(fields, func(m defs.Member) bool { return isFromBytes(m.Value) })
+	contents := b.tracer.Contents(defs.InAnyCall(arg))
+	return contents.FromSlice || slices.ContainsFunc(contents.Members, func(m defs.Member) bool { return b.tracer.Trace(m.Value).FromSlice })
 }
