@@ -94,7 +94,7 @@ func (s *dropSearch) checkFunc(f *ir.Func, isDeclared, hasTask bool) error {
 		return s.errUnsent(describe(f))
 	}
 	for _, n := range sends {
-		if after := s.Outcomes.FailureOf(f, n); !after.IsComplete() || after.Succeeds() {
+		if s.mayHideFailure(f, n) {
 			return fmt.Errorf("%s does not return the error of %s, so a relay would not learn of a failure", s.name, n.Text)
 		}
 		if runsTask(n) { // its possible callees include the tasks of all other callers
@@ -105,6 +105,15 @@ func (s *dropSearch) checkFunc(f *ir.Func, isDeclared, hasTask bool) error {
 		}
 	}
 	return nil
+}
+
+// mayHideFailure reports whether f may succeed after its send n has failed.
+func (s *dropSearch) mayHideFailure(f *ir.Func, n *ir.Node) bool {
+	if f.Synthetic { // the wrapper of a promoted method returns its results, which may hold the error: XAdd(...).Err()
+		return false
+	}
+	after := s.Outcomes.FailureOf(f, n)
+	return !after.IsComplete() || after.Succeeds()
 }
 
 func (s *dropSearch) errUnsent(culprit string) error {
