@@ -140,5 +140,5 @@ func watermillBus(topic string) bus {
 	}}
 }
 
-// withFaults is set by a file that is added after wiring.
-var withFaults func(message.Publisher) message.Publisher
+// withFaults is set by a file that is added after wiring, which declines a publisher that it sees to be in memory.
+var withFaults func(*gochannel.GoChannel) message.Publisher
