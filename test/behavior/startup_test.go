@@ -17,7 +17,7 @@ import (
 func TestRelayStart(t *testing.T) {
 	postgres, bin := servers.Postgres(t), t.TempDir()
 	dir := copyModule(t, filepath.Join("testdata", "startup"), "example.com/services")
-	remaining := command(t, dir, 1, linter(t), "-fix", "-unsafe-fixes", "./...")
+	remaining := command(t, dir, 1, linter(t), "-fix", "-unsafe-fixes", "-full", "./...")
 	for _, program := range []string{"cleared", "spawned", "fallback", "tolerant", "inprocess", "copied", "late"} {
 		if !strings.Contains(remaining, filepath.Join(program, "main.go")) {
 			t.Errorf("%s must keep its finding:\n%s", program, remaining)
