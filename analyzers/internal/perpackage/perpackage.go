@@ -20,6 +20,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
+// A Checker runs a rule on the program of a pass.
+type Checker = func(*check.Pass)
+
 // printNotice tells the user that findings may be missing. It is called only for main
 // packages, because drivers such as nogo start a process for every package. It is not a
 // diagnostic, which would fail their build.
@@ -29,7 +32,7 @@ var printNotice = sync.OnceFunc(func() {
 
 // NewRule makes the analyzer of a rule for the drivers that go package by package:
 // it checks what the summary analyzer effects has made of the package.
-func NewRule(name, doc string, effects *analysis.Analyzer, run func(*check.Pass), fixes fix.Fixer) *analysis.Analyzer {
+func NewRule(name, doc string, effects *analysis.Analyzer, run Checker, fixes fix.Fixer) *analysis.Analyzer {
 	selected := &selection{rule: name}
 	a := &analysis.Analyzer{
 		Name:     name,

@@ -56,7 +56,7 @@ func (s *selection) optional() (on, off []string) {
 }
 
 // findings runs a rule, and returns its findings in the selected categories, including the withheld ones.
-func (s *selection) findings(run func(*check.Pass), p *engine.Result) []finding.Finding {
+func (s *selection) findings(run Checker, p *engine.Result) []finding.Finding {
 	pass := check.NewPass(s.rule, p)
 	pass.On, pass.Off = s.optional()
 	run(pass)
