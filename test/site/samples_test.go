@@ -13,6 +13,7 @@ import (
 	"github.com/magiconair/properties"
 	sitter "github.com/smacker/go-tree-sitter"
 	"github.com/smacker/go-tree-sitter/groovy"
+	"github.com/smacker/go-tree-sitter/python"
 	shell "mvdan.cc/sh/v3/syntax"
 )
 
@@ -24,9 +25,10 @@ type sampleParser struct {
 }
 
 var sampleParsers = map[string]sampleParser{
-	"groovy":     {parseGroovy, "stage('a') { steps {\n"},
+	"groovy":     {parseWith(groovy.GetLanguage()), "stage('a') { steps {\n"},
 	"properties": {parseProperties, "transforms\n"},
 	"sh":         {parseShell, "go vet $(which\n"},
+	"starlark":   {parseWith(python.GetLanguage()), "nogo(name = \n"}, // its syntax is a subset of Python's
 }
 
 // otherLanguages are not configuration, or are tested by test/project, test/tools/editors or
@@ -77,12 +79,15 @@ func TestSamples(t *testing.T) {
 	}
 }
 
-func parseGroovy(text string) error {
-	root, err := sitter.ParseCtx(context.Background(), []byte(text), groovy.GetLanguage())
-	if err == nil && root.HasError() {
-		return errors.New(root.String())
+// parseWith returns a parser for the language of a grammar.
+func parseWith(grammar *sitter.Language) func(string) error {
+	return func(text string) error {
+		root, err := sitter.ParseCtx(context.Background(), []byte(text), grammar)
+		if err == nil && root.HasError() {
+			return errors.New(root.String())
+		}
+		return err
 	}
-	return err
 }
 
 func parseProperties(text string) error {
