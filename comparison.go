@@ -4,7 +4,8 @@ import (
 	"go/token"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/compare"
+	"github.com/deliverylint/deliverylint/internal/compare/repair"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -66,13 +67,13 @@ const (
 	GoneNotProven  GoneStatus = "not-proven" // the operation remains, and is not known to be safe
 )
 
-func newGone(g runner.Gone) GoneFinding {
+func newGone(g repair.Gone) GoneFinding {
 	f := g.Finding
 	out := GoneFinding{
 		Rule: f.Rule, Category: f.Category, Pos: f.Pos, Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint,
 		Status: GoneStatus(g.Status.String()), Reason: g.Evidence, Site: g.Pos,
 	}
-	if g.Status == match.NotProven {
+	if g.Status == repair.NotProven {
 		out.Obligation = strings.Join(obligation.Of(f.Rule), "; ")
 	}
 	return out
@@ -94,7 +95,7 @@ type RemainingFinding struct {
 // Name returns rule/category.
 func (r RemainingFinding) Name() string { return r.Rule + "/" + r.Category }
 
-func newRemaining(r runner.Remaining) RemainingFinding {
+func newRemaining(r compare.Remaining) RemainingFinding {
 	return RemainingFinding{
 		Fingerprint: r.Fingerprint, Rule: r.Rule, Category: r.Category, Pos: r.Pos, Function: r.Function, Message: r.Message,
 		Obligation: obligation.Unmet(r.Rule, r.Category), Edited: r.IsEdited,

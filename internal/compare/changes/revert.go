@@ -3,6 +3,7 @@ package changes
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -154,3 +155,6 @@ func (g git) blobs(ctx context.Context, objects []string) [][]byte {
 	}
 	return contents
 }
+
+// Title names r in a sentence.
+func (r *Revision) Title() string { return fmt.Sprintf("commit %.7s", r.Commit) }

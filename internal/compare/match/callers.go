@@ -11,8 +11,8 @@ import (
 
 // Origins returns the indices of all the old findings that the new finding i stands for.
 func (p Pairing) Origins(i int) (origins []int) {
-	for j, o := range p.old {
-		if o.isFinding() && (j == p.Origin(i) || o.other == p.now[i] || o.twin == p.now[i]) {
+	for j, o := range p.Old {
+		if o.IsFinding() && (j == p.Origin(i) || o.Other == p.Now[i] || o.Twin == p.Now[i]) {
 			origins = append(origins, j)
 		}
 	}
@@ -28,17 +28,17 @@ func (p Pairing) NewEntryPoints(i int, f *finding.Finding, old []finding.Finding
 		former = finding.JoinEntryPoints(former, old[j].EntryPoints)
 	}
 	hadDispatch := slices.ContainsFunc(former, func(e finding.EntryPoint) bool { return e.IsBelow })
-	work := p.now[i].Footprint.Work
+	work := p.Now[i].Footprint.Work
 	added := Additions(former, f.EntryPoints, func(e finding.EntryPoint) string { return e.Name }, isTouched)
 	return slices.DeleteFunc(added, func(e finding.EntryPoint) bool {
 		isClosure := ir.DeclaredName(e.Name) != e.Name // the inventory cannot tell it from its neighbors
 		switch {
 		case e.IsBelow && !hadDispatch: // a switch has become a table of handlers
 			return true
-		case !e.IsBelow && !isClosure && p.inv.Old.Has(e.Name) && p.inv.Old.does(e.Name, work): // it had its own copy of the code
+		case !e.IsBelow && !isClosure && p.Work.Old.Has(e.Name) && p.Work.Old.does(e.Name, work): // it had its own copy of the code
 			return true
 		}
-		return slices.ContainsFunc(former, func(o finding.EntryPoint) bool { return p.inv.handOver(o.Name, e.Name) })
+		return slices.ContainsFunc(former, func(o finding.EntryPoint) bool { return p.Work.handOver(o.Name, e.Name) })
 	})
 }
 

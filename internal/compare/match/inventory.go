@@ -31,8 +31,8 @@ func (inv Inventory) does(function string, work []verdict.Operation) bool {
 	return !slices.ContainsFunc(work, func(w verdict.Operation) bool { return !slices.Contains(inv[function], w) })
 }
 
-// writes reports whether a function writes to a table.
-func (inv Inventory) writes(function, table string) bool {
+// Writes reports whether a function writes to a table.
+func (inv Inventory) Writes(function, table string) bool {
 	return slices.ContainsFunc(inv[function], func(w verdict.Operation) bool { return sameTable(w.Object, table) })
 }
 
@@ -52,10 +52,10 @@ func sameTable(a, b string) bool {
 // Inventories are those of the two revisions.
 type Inventories struct{ Old, Now Inventory }
 
-// keepWork reports whether the flow of an old site still does all the work of that site.
-func (inv Inventories) keepWork(s *site) bool {
+// KeepWork reports whether the flow of an old site still does all the work of that site.
+func (inv Inventories) KeepWork(s *Site) bool {
 	work := s.Footprint.Work
-	if inv.Old.does(s.function, work) && inv.Now.Has(s.function) && !inv.Now.does(s.function, work) {
+	if inv.Old.does(s.Home, work) && inv.Now.Has(s.Home) && !inv.Now.does(s.Home, work) {
 		return false
 	}
 	if s.orphaned && len(withObjects(work)) == 0 { // any other publish or call would pass for its own
@@ -81,14 +81,14 @@ func (inv Inventories) keepWork(s *site) bool {
 	return false
 }
 
-// writerOf returns a function that has, or may have taken over, a write of the old site s. It returns ""
+// WriterOf returns a function that has, or may have taken over, a write of the old site s. It returns ""
 // if there is none.
-func (inv Inventories) writerOf(s *site) string {
-	isKept := func(w verdict.Operation) bool { return isWrite(w) && slices.Contains(inv.Now[s.function], w) }
-	if s.Kind == verdict.Publish && !slices.ContainsFunc(s.Footprint.Work, isWrite) && slices.ContainsFunc(inv.Old[s.function], isKept) {
-		return s.function // the other half of the finding is a commit, which names no table
+func (inv Inventories) WriterOf(s *Site) string {
+	isKept := func(w verdict.Operation) bool { return isWrite(w) && slices.Contains(inv.Now[s.Home], w) }
+	if s.Kind == verdict.Publish && !slices.ContainsFunc(s.Footprint.Work, isWrite) && slices.ContainsFunc(inv.Old[s.Home], isKept) {
+		return s.Home // the other half of the finding is a commit, which names no table
 	}
-	for _, function := range append([]string{s.function}, s.Footprint.Entries...) {
+	for _, function := range append([]string{s.Home}, s.Footprint.Entries...) {
 		if inv.Old.writesLike(function, s) && inv.Now.Has(function) {
 			if inv.Now.writesLike(function, s) {
 				return function
@@ -96,11 +96,11 @@ func (inv Inventories) writerOf(s *site) string {
 			break // its callers may have other writes to the table
 		}
 	}
-	return inv.newWriterOf(s)
+	return inv.NewWriterOf(s)
 }
 
-// newWriterOf returns a function that has begun to write a table of the old site s, or "".
-func (inv Inventories) newWriterOf(s *site) string {
+// NewWriterOf returns a function that has begun to write a table of the old site s, or "".
+func (inv Inventories) NewWriterOf(s *Site) string {
 	for _, function := range slices.Sorted(maps.Keys(inv.Now)) {
 		if inv.Now.writesLike(function, s) && !inv.Old.writesLike(function, s) {
 			return function
@@ -109,8 +109,8 @@ func (inv Inventories) newWriterOf(s *site) string {
 	return ""
 }
 
-// gainWork reports whether any function has begun to publish, to call a service or to write a table.
-func (inv Inventories) gainWork() bool {
+// GainWork reports whether any function has begun to publish, to call a service or to write a table.
+func (inv Inventories) GainWork() bool {
 	for function, work := range inv.Now {
 		if !inv.Old.does(function, work) {
 			return true
@@ -121,13 +121,13 @@ func (inv Inventories) gainWork() bool {
 
 // GainsWork reports whether the function of the site now does work that the function of old did not.
 func (p Pairing) GainsWork(old, now *verdict.Result) bool {
-	return !p.inv.Old.does(Function(old.Package, old.Function), p.inv.Now[Function(now.Package, now.Function)])
+	return !p.Work.Old.does(Function(old.Package, old.Function), p.Work.Now[Function(now.Package, now.Function)])
 }
 
 // writesLike reports whether a function writes one of the tables of s. Unknown tables count as one.
-func (inv Inventory) writesLike(function string, s *site) bool {
+func (inv Inventory) writesLike(function string, s *Site) bool {
 	return slices.ContainsFunc(s.Footprint.Work, func(w verdict.Operation) bool {
-		return isWrite(w) && (slices.Contains(inv[function], w) || inv.writes(function, w.Object))
+		return isWrite(w) && (slices.Contains(inv[function], w) || inv.Writes(function, w.Object))
 	})
 }
 
@@ -138,19 +138,19 @@ func OnlyWrites(s *verdict.Result) bool {
 	return slicex.Count(s.Footprint.Work, isWrite) == len(s.Footprint.Work)
 }
 
-// loseWrites reports whether the flow that has become that of now writes none of the tables of old any more.
-func (inv Inventories) loseWrites(old, now *site) bool {
+// LoseWrites reports whether the flow that has become that of now writes none of the tables of old any more.
+func (inv Inventories) LoseWrites(old, now *Site) bool {
 	writes := withObjects(old.Footprint.Work)
 	mayWrite := func(function string) bool {
-		isKept := func(w verdict.Operation) bool { return inv.Now.writes(function, w.Object) }
+		isKept := func(w verdict.Operation) bool { return inv.Now.Writes(function, w.Object) }
 		return slices.ContainsFunc(writes, isKept) || slices.Contains(inv.Now[function], verdict.Operation{Verb: writes[0].Verb})
 	}
-	return inv.Old.writesFrom(old.Footprint.Entries, old) &&
+	return inv.Old.WritesFrom(old.Footprint.Entries, old) &&
 		!slices.ContainsFunc(slices.Concat(old.Footprint.Entries, now.Footprint.Entries), mayWrite)
 }
 
-// writesFrom reports whether one of the entry points writes the tables that s does.
-func (inv Inventory) writesFrom(entries []string, s *site) bool {
+// WritesFrom reports whether one of the entry points writes the tables that s does.
+func (inv Inventory) WritesFrom(entries []string, s *Site) bool {
 	writes := withObjects(s.Footprint.Work) // other work names none
 	return len(writes) > 0 && slices.ContainsFunc(entries, func(entry string) bool { return inv.does(entry, writes) })
 }

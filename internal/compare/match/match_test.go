@@ -1,6 +1,7 @@
 package match
 
 import (
+	"go/token"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -11,7 +12,7 @@ import (
 // TestTwinsShareTheirHarm checks that an old finding stands for one of another rule only if that does no new harm.
 func TestTwinsShareTheirHarm(t *testing.T) {
 	finding := func(rule, kind string) verdict.Result {
-		s := siteIn(rule, 1, "jobs")
+		s := siteIn(rule, "jobs")
 		s.Category = kind
 		return s
 	}
@@ -36,5 +37,26 @@ func TestTwinsShareTheirHarm(t *testing.T) {
 				t.Errorf("%s after %s, of %d findings: old is %v, want %v", test.added.Category, test.old.Category, len(now), got, test.isOld)
 			}
 		}
+	}
+}
+
+func TestWasCut(t *testing.T) {
+	now := siteIn(rulename.MissingInbox, "accounts")
+	work := Inventory{"p.Handle": now.Footprint.Work}
+	for code, want := range map[verdict.Code]bool{verdict.LimitReached: true, verdict.PossibleGuard: false} {
+		old := now
+		old.Verdict, old.Reasons = verdict.Unknown, []verdict.Reason{{Code: code}}
+		if got := Pair([]verdict.Result{old}, []verdict.Result{now}, Inventories{work, work}).WasCut(0); got != want {
+			t.Errorf("WasCut after %s = %t, want %t", code, got, want)
+		}
+	}
+}
+
+// siteIn returns a finding in p.Handle that is about a write to the table.
+func siteIn(rule, table string) verdict.Result {
+	work := []verdict.Operation{{Verb: "write", Object: table}}
+	return verdict.Result{
+		Rule: rule, Package: "p", Function: "Handle", Callee: "save", Site: token.Position{Line: 1}, Kind: verdict.Write, Verdict: verdict.Unsafe,
+		Footprint: verdict.Footprint{Entries: []string{"p.Handle"}, Operations: work, Work: work},
 	}
 }

@@ -137,9 +137,9 @@ type Step struct {
 	Names, Filters []string
 
 	Outcomes
-	Flaws
+	RepairFlaws
 	Hazards
-	Faults
+	PublishFaults
 
 	index *guardIndex `cache:"-"` // built on first use
 }

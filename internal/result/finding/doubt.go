@@ -1,6 +1,9 @@
 package finding
 
-import "github.com/deliverylint/deliverylint/internal/base/verdict"
+import (
+	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+)
 
 // A Doubt says why a finding may be withheld from the report. Its zero value stands for none.
 //
@@ -34,3 +37,18 @@ func IsWithheld(f Finding) bool { return f.Doubt.Withheld != NotWithheld }
 // IsWithheldGuess reports whether f is withheld because of a guess. Release 0.13 had no such
 // finding, and did not count it when it numbered the others.
 func (f *Finding) IsWithheldGuess() bool { return IsWithheld(*f) && len(f.Doubt.Guesses) > 0 }
+
+// Partition divides a list into the findings that are shown and those that are withheld.
+func Partition(list []Finding) (shown, withheld []Finding) {
+	for _, f := range list {
+		if IsWithheld(f) {
+			withheld = append(withheld, f)
+		} else {
+			shown = append(shown, f)
+		}
+	}
+	return shown, withheld
+}
+
+// NoFixWhileWithheld says why a withheld finding has no fix.
+var NoFixWhileWithheld = NoFix{Reason: "no fix was looked for, because the finding is doubtful", Next: hint.Say("run again with -doubtful show")}

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -302,3 +303,11 @@ const (
 	BaselineCategory = "baseline"
 	BaselineName     = DirectiveRule + "/" + BaselineCategory
 )
+
+// AffectsClause returns the end of a message that names the services of f, or "" if it has none.
+func (f *Finding) AffectsClause() string {
+	if len(f.ServiceCalls) == 0 {
+		return ""
+	}
+	return " (affects " + phrase.Abbreviate(f.Services()) + ")"
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
@@ -47,13 +48,13 @@ type accountant struct {
 	settings *settings.Settings
 }
 
-func (res *Result) account(cfg Config, c *comparison, pairs match.Pairing) *Account {
+func (res *Result) account(cfg Config, c *comparison, change *compare.Comparison) *Account {
 	a := accountant{cfg: cfg, comparison: c, now: res}
 	a.settings, _ = cfg.Settings() // a job that needs them has reported the error
 	account := &Account{Base: c.base.Commit}
 	account.NotCompared = slices.Concat(
 		a.ignoredCode(), a.linkedCode(), a.lostHandlers(), a.unreadWrites(), a.abandonedCode(),
-		a.deletedModules(), a.generatedBugs(pairs), a.cutSites(pairs), a.disabledRules(), a.disabledPaths())
+		a.deletedModules(), a.generatedBugs(change.Pairs), a.cutSites(change), a.disabledRules(), a.disabledPaths())
 	for _, file := range a.changedFiles() {
 		if !isSource(file) {
 			continue
@@ -100,8 +101,6 @@ func sortOmissions(list []Omission) []Omission {
 	})
 	return slices.Compact(list)
 }
-
-func isGoFile(name string) bool { return filepath.Ext(name) == ".go" }
 
 func isSource(name string) bool { return isGoFile(name) || migration.IsFileName(filepath.Base(name)) }
 
@@ -291,7 +290,9 @@ func (a accountant) mayChangeSchema(file string) bool {
 
 // mayDropKey reports whether a Go file has come to declare fewer keys in its DDL, or to drop more.
 func (a accountant) mayDropKey(file string) bool {
-	balance := func(text []byte) int { return len(declaresKey.FindAll(text, -1)) - len(dropsKey.FindAll(text, -1)) }
+	balance := func(text []byte) int {
+		return len(compare.DeclaresKey.FindAll(text, -1)) - len(compare.DropsKey.FindAll(text, -1))
+	}
 	now, _ := textfile.Read(file, 16*textfile.MiB) // the change may have deleted it
 	return balance(now) < balance(a.base.Files[a.base.Lines.Origin(file)])
 }
@@ -417,9 +418,9 @@ func (a accountant) generatedBugs(pairs match.Pairing) (list []Omission) {
 }
 
 // cutSites names the findings that the base may have had too, beyond a limit of its analysis.
-func (a accountant) cutSites(pairs match.Pairing) (list []Omission) {
+func (a accountant) cutSites(change *compare.Comparison) (list []Omission) {
 	for i, f := range a.now.Findings {
-		if a.mayPredate(&f, pairs, i) {
+		if change.MayPredate(i) {
 			reason := "the analysis of the base stopped at a limit here, so its " + f.Name() + " may not be new"
 			list = append(list, Omission{f.Pos.Filename, f.Pos.Line, reason})
 		}
@@ -503,9 +504,11 @@ func (a accountant) abandonedCode() (list []Omission) {
 	}
 	for _, s := range a.now.Sites {
 		isAbandoned := s.Verdict == verdict.Unknown && s.Reasons[0].Code == verdict.LimitReached
-		if isAbandoned && !s.Suppressed && isNew(a.base.Lines, asFinding(&s)) {
+		if isAbandoned && !s.Suppressed && compare.Touches(a.base.Lines, compare.AsFinding(&s)) {
 			list = append(list, Omission{s.Site.Filename, s.Site.Line, verdict.LimitReached.Description()})
 		}
 	}
 	return list
 }
+
+func isGoFile(name string) bool { return filepath.Ext(name) == ".go" }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
@@ -19,17 +20,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// facts holds what only a comparison needs to know of a revision.
+// facts holds what only a comparison and its account need to know of a revision.
 type facts struct {
-	Flows []protection.Flow
+	analyzed.Facts
 	// Files has an entry for each file that was read with its function bodies, or skipped for a known reason.
 	Files map[string]fileState
-	// Functions describes the declared functions of the target packages, named as by [match.Function].
-	Functions map[string]functionState
-	// Bodies holds the lines of those functions, by file.
-	Bodies map[string][]changes.Place
-	// Broken holds the lines of the functions whose bodies were not read, by file; see [load.Package.Broken].
-	Broken map[string][]changes.Place
 	// UnreadLocal is [load.Result.UnreadLocal] of all jobs.
 	UnreadLocal []string
 	// Generated lists the generated files.
@@ -39,17 +34,12 @@ type facts struct {
 	Routines, DisputedKeys []string
 	// UnreadSQL lists the SQL files that were skipped or not read to their end, which leaves keys unknown.
 	UnreadSQL []string
-	// Cuts lists the functions in which findings may be missing.
-	Cuts []cut
 }
 
-// A cut is a function, named as by [match.Function], in which a rule has reached a limit.
-type cut struct{ Rule, Function string }
-
-func cutsOf(p *engine.Result, rule string, hits []limit.Hit) (cuts []cut) {
+func cutsOf(p *engine.Result, rule string, hits []limit.Hit) (cuts []analyzed.Cut) {
 	for _, hit := range hits {
 		if f := p.IR.Funcs[hit.Func]; f != nil {
-			cuts = append(cuts, cut{rule, match.Function(f.Package, f.Name)})
+			cuts = append(cuts, analyzed.Cut{Rule: rule, Function: match.Function(f.Package, f.Name)})
 		}
 	}
 	return slices.Compact(cuts)
@@ -65,16 +55,8 @@ const (
 	fullyRead
 )
 
-// A functionState describes a function together with its closures.
-type functionState struct {
-	Name string
-	Pos  token.Position
-	// IsHandled reports whether it may run for a message, and IsLive whether a program may run it.
-	IsHandler, IsHandled, IsLive bool
-}
-
 // addFacts sets o.Facts. A panic becomes a problem.
-func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engine.Result, cuts []cut) {
+func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engine.Result, cuts []analyzed.Cut) {
 	defer func() {
 		if x := recover(); x != nil {
 			message := "listing the protections failed: " + crash.New(x).Error()
@@ -82,10 +64,10 @@ func (o *outcome) addFacts(ctx context.Context, res *load.Result, program *engin
 		}
 	}()
 	o.Facts = &facts{
-		Flows: protection.Extract(ctx, program), Files: fileStates(res), Functions: functionStates(program), Cuts: cuts,
-		UnreadLocal: res.UnreadLocal, Routines: calledRoutines(program), DisputedKeys: program.Store.Schema().DisputedKeys(),
+		Facts: analyzed.Facts{Flows: protection.Extract(ctx, program), Functions: functionStates(program), Cuts: cuts},
+		Files: fileStates(res), UnreadLocal: res.UnreadLocal, Routines: calledRoutines(program), DisputedKeys: program.Store.Schema().DisputedKeys(),
 	}
-	o.Facts.Bodies, o.Facts.Broken = functionBodies(res), brokenFunctions(res)
+	o.Facts.Bodies, o.Facts.Broken = functionLines(res)
 	for _, p := range res.Packages {
 		o.Facts.Generated = append(o.Facts.Generated, slices.Sorted(maps.Keys(p.Generated))...)
 	}
@@ -131,29 +113,19 @@ func fileStates(res *load.Result) map[string]fileState {
 	return states
 }
 
-func functionBodies(res *load.Result) map[string][]changes.Place {
-	bodies := map[string][]changes.Place{}
-	for _, p := range res.Packages {
-		for _, f := range p.Files {
-			for _, decl := range f.Decls {
-				if _, isFunc := decl.(*ast.FuncDecl); isFunc && p.IsReported() {
-					start, end := res.Fset.Position(decl.Pos()), res.Fset.Position(decl.End())
-					bodies[start.Filename] = append(bodies[start.Filename], changes.Place{From: start.Line, To: end.Line})
-				}
-			}
-		}
-	}
-	return bodies
-}
-
-// brokenFunctions returns the value of facts.Broken. Such a function has lost its body, so it
-// is taken to reach to the next declaration.
-func brokenFunctions(res *load.Result) map[string][]changes.Place {
-	broken := map[string][]changes.Place{}
+// functionLines returns the values of facts.Bodies and facts.Broken. A broken function has lost its body,
+// so it is taken to reach to the next declaration.
+func functionLines(res *load.Result) (bodies, broken map[string][]changes.Place) {
+	bodies, broken = map[string][]changes.Place{}, map[string][]changes.Place{}
 	for _, p := range res.Packages {
 		for _, f := range p.Files {
 			for i, decl := range f.Decls {
-				if fn, isFunc := decl.(*ast.FuncDecl); !isFunc || !p.Broken[fn] || !p.IsOwn() {
+				fn, isFunc := decl.(*ast.FuncDecl)
+				if isFunc && p.IsReported() {
+					start, end := res.Fset.Position(decl.Pos()), res.Fset.Position(decl.End())
+					bodies[start.Filename] = append(bodies[start.Filename], changes.Place{From: start.Line, To: end.Line})
+				}
+				if !isFunc || !p.Broken[fn] || !p.IsOwn() {
 					continue
 				}
 				start, last := res.Fset.PositionFor(decl.Pos(), false), res.Fset.PositionFor(f.FileEnd, false).Line
@@ -164,7 +136,7 @@ func brokenFunctions(res *load.Result) map[string][]changes.Place {
 			}
 		}
 	}
-	return broken
+	return bodies, broken
 }
 
 // startWithDoc returns the position of the doc comment of decl, or else its own.
@@ -182,8 +154,8 @@ func startWithDoc(decl ast.Decl) token.Pos {
 	return doc.Pos()
 }
 
-func functionStates(p *engine.Result) map[string]functionState {
-	states := map[string]functionState{}
+func functionStates(p *engine.Result) map[string]analyzed.Function {
+	states := map[string]analyzed.Function{}
 	for f := range p.IR.All() {
 		if f.Synthetic || !p.IR.Targets[f.Package] {
 			continue
@@ -205,7 +177,7 @@ func (f *facts) add(more *facts) {
 		return
 	}
 	if f.Files == nil {
-		f.Files, f.Functions, f.Bodies = map[string]fileState{}, map[string]functionState{}, map[string][]changes.Place{}
+		f.Files, f.Functions, f.Bodies = map[string]fileState{}, map[string]analyzed.Function{}, map[string][]changes.Place{}
 		f.Broken = map[string][]changes.Place{}
 	}
 	f.Flows, f.Cuts = append(f.Flows, more.Flows...), append(f.Cuts, more.Cuts...)

@@ -59,9 +59,6 @@ func readRevision(ctx context.Context, cfg Config, name string) (*revision, erro
 	return rev, nil
 }
 
-// title names r in a sentence. Its name may be a keyword.
-func (r *revision) title() string { return fmt.Sprintf("commit %.7s", r.Commit) }
-
 // sharingUntracked returns a copy of r, not yet analyzed, that has the untracked Go files too.
 func (r *revision) sharingUntracked() *revision {
 	shared := &revision{name: r.name, Revision: new(*r.Revision), Result: new(Result)}

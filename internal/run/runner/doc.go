@@ -27,8 +27,7 @@
 //
 // For [Config.Compare], the jobs that a change can affect run on the other revision too,
 // which is read through an overlay (compare_relevant.go, compare_revision.go). compare.go
-// and the other files with its prefix tell from the two results what the change has added,
-// repaired and removed, and what could not be compared.
+// hands the two results to package compare, and compare_account.go says what could not be compared.
 //
 // # Checking settings
 //

@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/compare"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -84,7 +85,8 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 			config := res.baselineConfig(cfg, cfg.Baseline)
 			isCovered := func(e baseline.Entry) bool { return res.covers(e, config) }
 			isExcused := func(e baseline.Entry) bool {
-				return res.isSideStep(e) || res.isTwin(e) || filtered.suspended[match.Function(e.Package, e.Function)]
+				isSuspended := filtered.judgment != nil && filtered.judgment.Suspended[match.Function(e.Package, e.Function)]
+				return res.isSideStep(e) || res.isTwin(e) || isSuspended
 			}
 			stale = res.stale(cfg, slices.DeleteFunc(known.Stale(met, isCovered), isExcused))
 		}
@@ -101,7 +103,7 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 			return nil, err
 		}
 		before := len(filtered.Findings)
-		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return !isNew(changed, &f) })
+		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return !compare.Touches(changed, &f) })
 		filtered.Sites = suppressUnchanged(changed, res.Sites)
 		filtered.Gaps = changedGaps(changed, filtered.Gaps)
 		filtered.Unchanged += before - len(filtered.Findings)
@@ -121,31 +123,14 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		filtered.BelowTier = all - len(FoldHelpers(filtered.Findings))
 	}
 	if !cfg.KeepSources { // -fix needs each finding
-		filtered.foldConsequences(cfg) // last, so that no filter drops the one that stands for the others
+		if filtered.judgment != nil { // last, so that no filter drops the one that stands for the others
+			left, notes := filtered.judgment.FoldConsequences(filtered.Findings)
+			filtered.Findings, filtered.Notes = left, slices.Concat(filtered.Notes, notes)
+		}
 		filtered.Findings = FoldHelpers(filtered.Findings)
 	}
 	filtered.decide(cfg, res.Findings)
 	return &filtered, nil
-}
-
-// isNew reports whether a step of f is on an added or changed line, or whether lines
-// were deleted between or next to its steps: the deleted code may have made it safe.
-func isNew(changed *changes.Changes, f *finding.Finding) bool {
-	story := changes.Place{From: f.Pos.Line, To: max(f.Pos.Line, f.End.Line)}
-	for _, s := range f.Flow {
-		if s.Pos.Filename == f.Pos.Filename && s.Pos.Line > 0 {
-			story.From, story.To = min(story.From, s.Pos.Line), max(story.To, s.Pos.Line)
-		}
-	}
-	return hasNewStep(changed, f) || changed.Removed(f.Pos.Filename, story)
-}
-
-// hasNewStep reports whether the site of f or a step of its flow is on a new or changed line.
-func hasNewStep(changed *changes.Changes, f *finding.Finding) bool {
-	site := changes.Place{From: f.Pos.Line, To: max(f.Pos.Line, f.End.Line)}
-	return changed.Added(f.Pos.Filename, site) || slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
-		return changed.Added(s.Pos.Filename, changes.Place{From: s.Pos.Line, To: s.Pos.Line})
-	})
 }
 
 // stale returns a finding for each baseline entry that no longer matches.

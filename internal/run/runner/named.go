@@ -154,7 +154,7 @@ func (cfg Config) findNamed(list []finding.Finding, name string) (fingerprints [
 // unless some code could not be analyzed.
 func (res *Result) SelectNamed(cfg Config) error {
 	for _, name := range cfg.named {
-		shown, withheld := partition(res.Findings)
+		shown, withheld := finding.Partition(res.Findings)
 		found := cfg.findNamed(shown, name)
 		if len(found) == 0 && len(cfg.findNamed(withheld, name)) > 0 {
 			return fmt.Errorf("%s: that finding is withheld as doubtful; add -doubtful show", name)

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
+	"github.com/deliverylint/deliverylint/internal/compare"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -117,7 +118,7 @@ func (out *Review) add(cfg Config, m *Module, changed *changes.Changes, answered
 	inScope := func(r *verdict.Result) bool {
 		return (affected == nil || affected[r.Package]) && m.job.reportsOn(r.Site.Filename)
 	}
-	isChanged := func(r *verdict.Result) bool { return changed == nil || isNew(changed, asFinding(r)) }
+	isChanged := func(r *verdict.Result) bool { return changed == nil || compare.Touches(changed, compare.AsFinding(r)) }
 	out.Offers = append(out.Offers, review.Offers(m.withRoutes(cfg, a.Findings, changed), files)...)
 	opts := review.Options{Answered: answered, InScope: inScope, Changed: isChanged, Source: review.NewSource(m.Loaded), Files: files}
 	asked := slices.DeleteFunc(slices.Clone(a.Sites), func(r verdict.Result) bool { return !inScope(&r) })
@@ -193,18 +194,4 @@ func (m *Module) answerFiles(cfg Config) (*review.Files, error) {
 // settingsToEdit returns the file for new settings of the module in dir. It need not exist.
 func (cfg Config) settingsToEdit(dir string) string {
 	return cmp.Or(cfg.SettingsPath(dir), filepath.Join(ModuleRoot(dir), settings.FileName))
-}
-
-// asFinding returns a finding whose steps are the calls and the evidence of a site.
-func asFinding(r *verdict.Result) *finding.Finding {
-	f := &finding.Finding{Pos: r.Site, End: r.End}
-	for _, pos := range r.Calls {
-		f.Flow = append(f.Flow, finding.Step{Pos: pos})
-	}
-	for _, why := range r.Reasons {
-		if why.Pos.IsValid() {
-			f.Flow = append(f.Flow, finding.Step{Pos: why.Pos})
-		}
-	}
-	return f
 }

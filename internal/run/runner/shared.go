@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
-	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -62,7 +61,8 @@ func newSharing(res *load.Result, program *engine.Result, wanted func(pkg, file 
 			isLive[token.Position{Filename: f.Pos.File, Line: f.Pos.Line}] = true
 		}
 	}
-	for file, bodies := range functionBodies(res) {
+	all, _ := functionLines(res)
+	for file, bodies := range all {
 		for _, lines := range bodies {
 			if isLive[token.Position{Filename: file, Line: lines.From}] {
 				s.Judged[file] = append(s.Judged[file], lines)
@@ -205,18 +205,10 @@ func dedupAcrossServices(list []finding.Finding) (merged []finding.Finding) {
 				}
 			}
 		}
-		f.Message += affectsClause(&f)
+		f.Message += f.AffectsClause()
 		merged = append(merged, f)
 	}
 	return merged
-}
-
-// affectsClause returns the end of a message that names the services of f, or "" if it has none.
-func affectsClause(f *finding.Finding) string {
-	if len(f.ServiceCalls) == 0 {
-		return ""
-	}
-	return " (affects " + phrase.Abbreviate(f.Services()) + ")"
 }
 
 // deciders returns those of the findings for one fault whose jobs keep it in the report. The finding

@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/compare"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -162,7 +163,7 @@ func suppressUnchanged(changed *changes.Changes, sites []verdict.Result) []verdi
 		if r.Verdict != verdict.Unknown {
 			continue
 		}
-		sites[i].Suppressed = r.Suppressed || !isNew(changed, asFinding(&r))
+		sites[i].Suppressed = r.Suppressed || !compare.Touches(changed, compare.AsFinding(&r))
 	}
 	return sites
 }

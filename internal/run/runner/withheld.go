@@ -4,7 +4,6 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -12,18 +11,6 @@ import (
 
 // This file takes the withheld findings out of a result. That is the last step: until then they are
 // findings like any other, so that the size of a module decides only what is shown.
-
-// partition divides a list of findings.
-func partition(list []finding.Finding) (shown, withheld []finding.Finding) {
-	for _, f := range list {
-		if finding.IsWithheld(f) {
-			withheld = append(withheld, f)
-		} else {
-			shown = append(shown, f)
-		}
-	}
-	return shown, withheld
-}
 
 // withUnknownSites returns a copy of sites in which those that have only withheld findings are unknown.
 func withUnknownSites(sites []verdict.Result, shown, withheld []finding.Finding) []verdict.Result {
@@ -50,7 +37,7 @@ func withUnknownSites(sites []verdict.Result, shown, withheld []finding.Finding)
 
 // withhold leaves only the findings that are shown.
 func (a *Analysis) withhold() *Analysis {
-	shown, withheld := partition(a.Findings)
+	shown, withheld := finding.Partition(a.Findings)
 	a.Findings, a.Sites = shown, withUnknownSites(a.Sites, shown, withheld)
 	return a
 }
@@ -58,7 +45,7 @@ func (a *Analysis) withhold() *Analysis {
 // withhold moves the withheld findings that the filters have left to res.Withheld. In a comparison
 // they are new, and so become notes.
 func (res *Result) withhold(cfg Config) {
-	res.Findings, res.Withheld = partition(res.Findings)
+	res.Findings, res.Withheld = finding.Partition(res.Findings)
 	if len(res.Withheld) == 0 {
 		return
 	}
@@ -74,7 +61,7 @@ func (res *Result) withhold(cfg Config) {
 	}
 	for _, f := range res.Withheld {
 		f.Message += " (withheld as doubtful)"
-		f.Fixes, f.NoFix = nil, new(noFixWhileWithheld)
+		f.Fixes, f.NoFix = nil, new(finding.NoFixWhileWithheld)
 		res.Notes = append(slices.Clip(res.Notes), f)
 	}
 }
@@ -102,5 +89,3 @@ func (res *Result) countWithheldEntries(cfg Config, all []finding.Finding) int {
 func (res *Result) WithholdsBySize() bool {
 	return slices.ContainsFunc(res.Withheld, func(f finding.Finding) bool { return f.Doubt.Withheld == finding.BySize })
 }
-
-var noFixWhileWithheld = finding.NoFix{Reason: "no fix was looked for, because the finding is doubtful", Next: hint.Say("run again with -doubtful show")}

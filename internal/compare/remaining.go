@@ -1,25 +1,23 @@
-package runner
+package compare
 
 import (
-	"errors"
 	"fmt"
 	"go/scanner"
 	"go/token"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/compare/repair"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// This file tells the user what became of a repair that has not removed its finding, and
-// implements Config.RequireRepaired.
+// This file tells the user what became of a repair that has not removed its finding.
 
 // A Remaining is a finding of the compared revision that is still reported.
 type Remaining struct {
@@ -33,48 +31,48 @@ type Remaining struct {
 
 // addRemaining lists the findings of the base that survive although their code was edited, or their repair is required.
 // callers holds the new calls of each finding.
-func (res *Result) addRemaining(cfg Config, c *comparison, pairs match.Pairing, callers [][]newCall) {
-	diff := newDiffReader(c.base.Revision)
-	oldSites, sites := c.base.comparableSites(), res.comparableSites()
-	for i, f := range res.Findings {
+func (res *Result) addRemaining(callers [][]newCall) {
+	c, pairs := res.c, res.c.Pairs
+	diff := newDiffReader(c.Base.Revision)
+	for i, f := range c.Now.Findings {
 		origin := pairs.Origin(i)
 		if origin < 0 || f.Rule == finding.DirectiveRule {
 			continue
 		}
-		was, is, fingerprint := &oldSites[origin], &sites[i], c.base.Findings[origin].Fingerprint
+		was, is, fingerprint := pairs.Old[origin].Result, pairs.Now[i].Result, c.Base.Findings[origin].Fingerprint
 		isEdited := was.Category != is.Category || !slices.Equal(was.Footprint.Effects, is.Footprint.Effects) // as by the edit of a constant
 		isEdited = isEdited || diff.editsSteps(&f)
 		mayAddKey := func() bool { return match.SameHarm(f.Rule, rulename.MissingInbox) && diff.migrates(is.Footprint.Work) }
 		switch {
-		case slices.Contains(c.required, fingerprint):
-		case cfg.ErrorsOnly && f.Tier != finding.Error, finding.IsWithheld(f):
+		case slices.Contains(c.Required, fingerprint):
+		case c.ErrorsOnly && f.Tier != finding.Error, finding.IsWithheld(f):
 			continue
 		case len(callers[i]) > 0: // the edit is a further caller, and no repair
 			continue
-		case isEdited, res.editsPathOf(c.base, &f, is), mayAddKey():
+		case isEdited, c.editsPathOf(&f, is), mayAddKey():
 		default:
 			continue
 		}
 		res.Remaining = append(res.Remaining, Remaining{fingerprint, f.Rule, f.Category, f.Function, f.Message, f.Pos, isEdited})
-		if f.Fingerprint != fingerprint && slices.Contains(c.required, f.Fingerprint) && !slices.Contains(c.required, fingerprint) {
+		if f.Fingerprint != fingerprint && slices.Contains(c.Required, f.Fingerprint) && !slices.Contains(c.Required, fingerprint) {
 			// Like findings are numbered, so the second takes the fingerprint of a repaired first one.
-			res.warn(fmt.Sprintf("-require-repaired names another finding than the one at %s:%d, which was %.8s in %s",
-				cfg.show(f.Pos.Filename), f.Pos.Line, fingerprint, c.base.title()))
+			res.Warnings = append(res.Warnings, fmt.Sprintf("-require-repaired names another finding than the one at %s:%d, which was %.8s in %s",
+				c.Show(f.Pos.Filename), f.Pos.Line, fingerprint, c.Base.Title()))
 		}
 	}
 }
 
-// editsPathOf reports whether the change since base edits a function that has a step of f, or a call of its site.
-func (res *Result) editsPathOf(base *revision, f *finding.Finding, site *verdict.Result) bool {
+// editsPathOf reports whether the change edits a function that has a step of f, or a call of its site.
+func (c *Comparison) editsPathOf(f *finding.Finding, site *verdict.Result) bool {
 	places := append([]token.Position{f.Pos}, site.Calls...)
 	for _, step := range f.Flow {
 		places = append(places, step.Pos)
 	}
 	return slices.ContainsFunc(places, func(pos token.Position) bool {
-		return slices.ContainsFunc(res.facts.Bodies[pos.Filename], func(body changes.Place) bool {
+		return slices.ContainsFunc(c.Now.Bodies[pos.Filename], func(body changes.Place) bool {
 			inner := changes.Place{From: body.From + 1, To: body.To - 1} // Removed includes the neighboring lines
 			isAround := body.From <= pos.Line && pos.Line <= body.To
-			return isAround && (base.Lines.Added(pos.Filename, body) || base.Lines.Removed(pos.Filename, inner))
+			return isAround && (c.Base.Lines.Added(pos.Filename, body) || c.Base.Lines.Removed(pos.Filename, inner))
 		})
 	})
 }
@@ -138,70 +136,9 @@ func (d *diffReader) migrates(work []verdict.Operation) bool {
 	return false
 }
 
-// The two ways to name a finding.
-var (
-	fingerprintPrefix = regexp.MustCompile(`^[0-9a-f]{8,}$`)
-	fileAndLine       = regexp.MustCompile(`^(.+?):(\d+)(:\d+)?:?$`)
-)
-
-// checkRequired validates Config.RequireRepaired before the analysis starts.
-func (cfg Config) checkRequired() error {
-	for _, name := range cfg.RequireRepaired {
-		switch {
-		case cfg.Compare == "":
-			return errors.New("-require-repaired needs -compare, with a revision that has the finding")
-		case cfg.KeepSources:
-			return errors.New("-require-repaired checks the work tree: run it after -fix")
-		case !fingerprintPrefix.MatchString(name) && !fileAndLine.MatchString(name):
-			return fmt.Errorf("-require-repaired %q: want FILE:LINE, or at least 8 characters of a fingerprint", name)
-		}
-	}
-	return nil
-}
-
-// requiredFindings returns the fingerprints of the findings of r that Config.RequireRepaired names.
-func (r *revision) requiredFindings(cfg Config) (fingerprints []string, _ error) {
-	repairable := slices.DeleteFunc(slices.Clone(r.Findings), func(f finding.Finding) bool { return f.Rule == finding.DirectiveRule })
-	for _, name := range cfg.RequireRepaired {
-		found := cfg.findNamed(repairable, name)
-		if len(found) == 0 {
-			return nil, fmt.Errorf("-require-repaired %s: %s has no such finding; %s", name, r.title(), cfg.requiredAdvice(repairable, name))
-		}
-		fingerprints = append(fingerprints, found...)
-	}
-	return slices.Compact(slices.Sorted(slices.Values(fingerprints))), nil
-}
-
-// requiredAdvice says how to name one of the findings of a revision, given a name that matches none.
-func (cfg Config) requiredAdvice(list []finding.Finding, name string) string {
-	if fingerprintPrefix.MatchString(name) {
-		return "give a commit that has it, or leave out -require-repaired if it was never committed"
-	}
-	file, _, _ := cfg.splitFileAndLine(name)
-	var places []string
-	for _, f := range list {
-		if filepath.Clean(f.Pos.Filename) == file {
-			places = append(places, fmt.Sprintf("%s:%d (%s in %s)", cfg.Paths().Show(file), f.Pos.Line, f.Name(), f.Function))
-		}
-	}
-	if len(places) == 0 {
-		return "give its path from the working directory, and a commit that has it"
-	}
-	return "the line may have moved since, so give its line in that commit: " + strings.Join(places, ", ")
-}
-
-// requiredSoFar is like requiredFindings for an analysis that was cut short. A name stands for
-// itself if its finding is missing.
-func (r *revision) requiredSoFar(cfg Config) []string {
-	if fingerprints, err := r.requiredFindings(cfg); err == nil {
-		return fingerprints
-	}
-	return cfg.RequireRepaired
-}
-
 // unrepaired returns those of the fingerprints whose findings are not shown to be repaired.
 func (res *Result) unrepaired(fingerprints []string) []string {
 	return slices.DeleteFunc(slices.Clone(fingerprints), func(fingerprint string) bool {
-		return slices.ContainsFunc(res.Gone, func(g Gone) bool { return g.Finding.Fingerprint == fingerprint && g.Status == match.Repaired })
+		return slices.ContainsFunc(res.Gone, func(g repair.Gone) bool { return g.Finding.Fingerprint == fingerprint && g.Status == repair.Repaired })
 	})
 }

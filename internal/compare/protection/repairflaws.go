@@ -3,11 +3,11 @@ package protection
 import "cmp"
 
 // This file defines the flaws of a step. Each kind is found, and later looked up, in a file of its
-// own: flaws_keys.go, flaws_settlement.go, flaws_gates.go, flaws_bodies.go and flaws_states.go.
+// own: repairflaws_keys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go and repairflaws_states.go.
 
-// Flaws are mistakes that keep a change from being a repair, although its rule finds the site safe.
+// RepairFlaws are mistakes that keep a change from being a repair, although its rule finds the site safe.
 // For example, a unique key on the user stops duplicates, but also rejects that user's next payment.
-type Flaws struct {
+type RepairFlaws struct {
 	// InKey describes a mistake in the key of a write, or is "".
 	InKey string
 	// InSettlement describes a mistake in how the message is acknowledged or rejected after the step, or is "".

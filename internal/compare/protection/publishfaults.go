@@ -14,8 +14,8 @@ import (
 
 // This file finds the faults that a publish gains. A site has one verdict, so an old finding or doubt would hide them.
 
-// Faults describes the ways in which a publish may lose its message.
-type Faults struct {
+// PublishFaults describes the ways in which a publish may lose its message.
+type PublishFaults struct {
 	// Answer says whether the call waits for the broker. Clients holds the places that configure its client.
 	Answer  brokerAnswer
 	Clients []Call

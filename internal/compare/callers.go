@@ -1,4 +1,4 @@
-package runner
+package compare
 
 import (
 	"fmt"
@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
-	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -27,18 +26,19 @@ type newCall struct {
 	isAccepted bool
 }
 
-// newCalls returns those that lead to f, the new site i of pairs, which compares with r.
-func (r *revision) newCalls(f *finding.Finding, pairs match.Pairing, i int) (calls []newCall) {
-	if !r.addsCallOf(f) {
+// newCalls returns those that lead to the finding i of the work tree.
+func (c *Comparison) newCalls(i int) (calls []newCall) {
+	r, f, pairs := c.Base, &c.Now.Findings[i], c.Pairs
+	if !r.AddsCallOf(f) {
 		return nil
 	}
 	add := func(caller string, places []token.Position, isAccepted bool) {
-		at := slices.IndexFunc(places, r.adds)
+		at := slices.IndexFunc(places, r.Adds)
 		if at >= 0 && !slices.ContainsFunc(calls, func(c newCall) bool { return slices.Contains(places, c.pos) }) {
 			calls = append(calls, newCall{caller, places[at], isAccepted})
 		}
 	}
-	isTouched := func(service string) bool { return slices.ContainsFunc(f.CallsOf(service), r.adds) }
+	isTouched := func(service string) bool { return slices.ContainsFunc(f.CallsOf(service), r.Adds) }
 	services, origin := f.Services(), pairs.Origin(i)
 	if origin < 0 {
 		// The finding is new, as it also is if the run has left out the services that had it.
@@ -51,50 +51,35 @@ func (r *revision) newCalls(f *finding.Finding, pairs match.Pairing, i int) (cal
 		}
 		return calls
 	}
-	if former := r.servicesOf(pairs.Origins(i)); len(former) > 0 { // otherwise the code has only now become shared
+	if former := c.servicesOf(pairs.Origins(i)); len(former) > 0 { // otherwise the code has only now become shared
 		for _, service := range match.Additions(former, services, func(s string) string { return s }, isTouched) {
 			add(service, f.CallsOf(service), false)
 		}
 	}
-	for _, e := range pairs.NewEntryPoints(i, f, r.Findings, r.addsCallFrom) {
+	for _, e := range pairs.NewEntryPoints(i, f, r.Findings, r.AddsCallFrom) {
 		add(e.Title, e.Calls, e.IsAccepted)
 	}
 	return calls
 }
 
-// servicesOf returns the services that the findings of r with the given indices affect.
-func (r *revision) servicesOf(findings []int) (services []string) {
+// servicesOf returns the services that the old findings with the given indices affect.
+func (c *Comparison) servicesOf(findings []int) (services []string) {
 	for _, i := range findings {
-		services = append(services, r.Findings[i].Services()...)
+		services = append(services, c.Base.Findings[i].Services()...)
 	}
 	slices.Sort(services)
 	return slices.Compact(services)
 }
 
-// adds reports whether the line of pos is new or changed since r.
-func (r *revision) adds(pos token.Position) bool {
-	return r.Lines.Added(pos.Filename, changes.Place{From: pos.Line, To: pos.Line})
-}
-
-func (r *revision) addsCallFrom(e finding.EntryPoint) bool {
-	return slices.ContainsFunc(e.Calls, r.adds)
-}
-
-// addsCallOf reports whether any call that leads to f is new or changed since r.
-func (r *revision) addsCallOf(f *finding.Finding) bool {
-	return slices.ContainsFunc(f.EntryPoints, r.addsCallFrom) ||
-		slices.ContainsFunc(f.ServiceCalls, func(c finding.ServiceCall) bool { return r.adds(c.Pos) })
-}
-
 // openCalls returns those of the new calls of f for which the change must answer. It omits the calls
 // that a comment accepts, and reports whether there are any.
-func (c *comparison) openCalls(cfg Config, now *Result, f *finding.Finding, calls []newCall) (open []newCall, hasAccepted bool) {
+func (c *Comparison) openCalls(f *finding.Finding, calls []newCall) (open []newCall, hasAccepted bool) {
 	for _, call := range calls {
-		at := now.findingAt(*f, call.pos)
+		at := c.findingAt(*f, call.pos)
 		switch {
-		case c.mayLackFindings(cfg, call.pos.Filename): // the base may have had this caller
-		case c.merged != nil && !c.merged.adds(call.pos): // the other branch answers for it
-		case call.isAccepted, now.turnsOff(&at):
+		case c.BaseMayLack(call.pos.Filename): // the base may have had this caller
+		case c.Merged != nil && !c.Merged.Adds(call.pos): // the other branch answers for it
+		case call.isAccepted, c.TurnsOff(&at):
 			hasAccepted = true
 		default:
 			open = append(open, call)
@@ -104,14 +89,15 @@ func (c *comparison) openCalls(cfg Config, now *Result, f *finding.Finding, call
 }
 
 // moveToCalls moves each finding to the calls that are listed under its fingerprint, if any.
-func (res *Result) moveToCalls(cfg Config, base *revision, calls map[string][]newCall) {
-	diff := newDiffReader(base.Revision)
+func (res *Result) moveToCalls(calls map[string][]newCall) {
+	c := res.c
+	diff := newDiffReader(c.Base.Revision)
 	for i, fault := range res.Findings {
 		var places []finding.Finding
 		var callers []string
 		var steps []finding.Step
 		for _, call := range calls[fault.Fingerprint] {
-			f := res.findingAt(fault, call.pos)
+			f := c.findingAt(fault, call.pos)
 			diff.read(call.pos.Filename)
 			f.Comment = diff.places[call.pos.Filename][call.pos.Line]
 			places, callers = append(places, f), append(callers, call.caller)
@@ -122,8 +108,8 @@ func (res *Result) moveToCalls(cfg Config, base *revision, calls map[string][]ne
 		}
 		f := places[0]
 		f.Message = fmt.Sprintf("the fault at %s:%d now affects %s: %s",
-			cfg.show(fault.Pos.Filename), fault.Pos.Line, phrase.Abbreviate(slices.Compact(callers)),
-			strings.TrimSuffix(fault.Message, affectsClause(&fault)))
+			c.Show(fault.Pos.Filename), fault.Pos.Line, phrase.Abbreviate(slices.Compact(callers)),
+			strings.TrimSuffix(fault.Message, fault.AffectsClause()))
 		isShown := func(s finding.Step) bool {
 			return slices.ContainsFunc(steps, func(own finding.Step) bool { return own.Pos == s.Pos })
 		}
@@ -133,12 +119,12 @@ func (res *Result) moveToCalls(cfg Config, base *revision, calls map[string][]ne
 }
 
 // findingAt returns f as a finding at a call that leads to it.
-func (res *Result) findingAt(f finding.Finding, call token.Position) finding.Finding {
+func (c *Comparison) findingAt(f finding.Finding, call token.Position) finding.Finding {
 	f.Pos, f.End, f.Cause = call, call, finding.Helper{}
 	f.SharesLine = true // a run without -compare has no finding on this line, so commands must use the ID
 	f.Fixes, f.NoFix = nil, &finding.NoFix{Reason: "the fault is in code that the change only calls", Next: hint.Say("run again without -compare")}
 	start := 0
-	for name, fn := range res.facts.Functions {
+	for name, fn := range c.Now.Functions {
 		if fn.Pos.Filename == call.Filename && start < fn.Pos.Line && fn.Pos.Line <= call.Line {
 			f.Package, f.Function, start = strings.TrimSuffix(name, "."+fn.Name), fn.Name, fn.Pos.Line
 		}

@@ -42,7 +42,7 @@ func (s *Step) skips(next *Step) bool {
 	return slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.isAbout(next) && q.OnDuplicate == skipped })
 }
 
-// flawInKey computes [Flaws.InKey] for the database statement o.
+// flawInKey computes [RepairFlaws.InKey] for the database statement o.
 func (b *builder) flawInKey(o *occurrence) string {
 	if o.Verb == verbInsert {
 		return b.flawInInsert(o)

@@ -1,4 +1,4 @@
-package runner
+package compare
 
 import (
 	"bytes"
@@ -10,10 +10,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -33,26 +33,26 @@ type removal struct {
 
 // addRemovals reports the protections of the base revision that res lacks. res must hold only the new findings.
 // accepted holds the old ones whose new callers the user has accepted.
-func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing, accepted []finding.Finding) {
-	if c.timedOut {
+func (res *Result) addRemovals(accepted []finding.Finding) {
+	c := res.c
+	if c.TimedOut {
 		return
 	}
-	losses, hidden := c.base.withSiteLosses(c.losses, pairs)
-	if c.merged != nil && c.fork != nil { // the other branch answers for its own removals
-		theirs, _ := c.fork.withSiteLosses(c.mergedLosses, c.fork.pairWith(c.merged.Result))
+	losses, hidden := withSiteLosses(c.Base, c.Losses, c.Pairs)
+	if c.Merged != nil && c.Fork != nil { // the other branch answers for its own removals
+		theirs, _ := withSiteLosses(c.Fork, c.MergedLosses, c.Fork.PairWith(c.Merged.Tree))
 		losses = slices.DeleteFunc(losses, func(l protection.Loss) bool {
 			return slices.ContainsFunc(theirs, func(m protection.Loss) bool { return l.Before == m.Before && l.After == m.After })
 		})
 	}
-	diff := newDiffReader(c.base.Revision)
+	diff := newDiffReader(c.Base.Revision)
 	var settled, failing, notes []removal
 	for _, l := range losses {
-		mayHide := func(p Problem) bool { return p.mayAffect(cfg, l.Path[0].Pos.File) || !isGoFile(p.File) }
 		r := removal{Loss: l, at: diff.locate(l)}
 		r.isAccepted = diff.accepts(r)
 		r.comment = diff.places[r.at.Pos.File][r.at.Pos.Line]
 		switch {
-		case slices.ContainsFunc(c.addedProblems, mayHide): // the protection may be in the broken code
+		case c.NowMayLack(l.Path[0].Pos.File): // the protection may be in the broken code
 		case diff.introduces(r):
 		case r.isAccepted, slices.ContainsFunc(hidden, r.isToldBy), slices.ContainsFunc(accepted, r.isToldBy):
 			settled = append(settled, r)
@@ -69,7 +69,7 @@ func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing, a
 	slices.SortStableFunc(failing, func(a, b removal) int { return a.vagueness() - b.vagueness() })
 	report := func(list []removal) (found []finding.Finding) {
 		for _, r := range list {
-			if f := r.finding(); !slices.ContainsFunc(settled, r.repeats) && res.applySettings(&f) {
+			if f := r.finding(); !slices.ContainsFunc(settled, r.repeats) && c.ApplySettings(&f) {
 				settled, found = append(settled, r), append(found, f)
 			}
 		}
@@ -86,16 +86,17 @@ func (res *Result) addRemovals(cfg Config, c *comparison, pairs match.Pairing, a
 	res.Notes = slices.Concat(res.Notes, report(notes))
 }
 
-// foldConsequences keeps one of the findings that a single edit has caused by removing a
+// FoldConsequences keeps one of the findings that a single edit has caused by removing a
 // protection, such as a claim that several handlers share. The others become notes.
 // For an edit of a migration it keeps the finding there, or none if a comment there accepts the edit.
-func (res *Result) foldConsequences(cfg Config) {
+func (res *Result) FoldConsequences(list []finding.Finding) (left, notes []finding.Finding) {
+	c := res.c
 	edits := slicex.Group(res.removals, func(r removal) ir.Position { return r.at.Pos })
 	inSQL := slicex.Count(edits, func(edit []removal) bool { return edit[0].isInSQL() })
 	for _, edit := range edits {
-		isOnlyCause := edit[0].isInSQL() && inSQL == 1 && res.comparison.changesOnlySQL(cfg)
-		links := make([]link, len(res.Findings))
-		for i, f := range res.Findings {
+		isOnlyCause := edit[0].isInSQL() && inSQL == 1 && c.ChangesOnlySQL
+		links := make([]link, len(list))
+		for i, f := range list {
 			if isOnlyCause && isAboutGuards(edit[0].Rule) && isAboutGuards(f.Rule) {
 				links[i] = otherHarm
 			}
@@ -104,38 +105,29 @@ func (res *Result) foldConsequences(cfg Config) {
 			}
 		}
 		if len(links) == 0 {
-			return
+			break
 		}
-		closest := representative(res.Findings, links)
-		cause := res.Findings[closest].Pos
+		closest := representative(list, links)
+		cause := list[closest].Pos
 		if r := edit[0]; r.isInSQL() {
-			atEdit := slices.IndexFunc(res.Findings, func(f finding.Finding) bool { return r.at.IsOnLine(f.Pos) })
+			atEdit := slices.IndexFunc(list, func(f finding.Finding) bool { return r.at.IsOnLine(f.Pos) })
 			if atEdit >= 0 || r.isAccepted {
 				closest, cause = atEdit, r.at.Pos.Start()
 			}
 		}
 		var kept []finding.Finding
-		for i, f := range res.Findings {
+		for i, f := range list {
 			if i == closest || links[i] == unlinked {
 				kept = append(kept, f)
 				continue
 			}
-			f.Message += fmt.Sprintf(" (same cause as %s:%d)", cfg.show(cause.Filename), cause.Line)
+			f.Message += fmt.Sprintf(" (same cause as %s:%d)", c.Show(cause.Filename), cause.Line)
 			f.SameEditAs = cause
-			res.Notes = append(slices.Clip(res.Notes), f)
+			notes = append(notes, f)
 		}
-		res.Findings = kept
+		list = kept
 	}
-}
-
-// changesOnlySQL reports whether no Go code has changed since the base, nor any settings.
-func (c *comparison) changesOnlySQL(cfg Config) bool {
-	for file := range c.base.Files {
-		if kindOfInput(cfg.RepoPaths().Root, file) != notInput && !migration.IsFileName(filepath.Base(file)) {
-			return false
-		}
-	}
-	return true
+	return list, notes
 }
 
 // representative returns the index of the finding that stands for all linked ones: an error if
@@ -152,17 +144,18 @@ func representative(list []finding.Finding, links []link) int {
 
 // withSiteLosses returns the protections that flows and sites have lost since r, and the new findings
 // that a comment or setting hides.
-func (r *revision) withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing) (losses []protection.Loss, hidden []finding.Finding) {
+func withSiteLosses(r *analyzed.Commit, ofFlows []protection.Loss, pairs match.Pairing) (losses []protection.Loss, hidden []finding.Finding) {
 	losses = slices.DeleteFunc(slices.Clone(ofFlows), func(l protection.Loss) bool { return l.IsUnread })
 	for was, is := range pairs.All {
 		switch {
 		case was != nil && was.Verdict == verdict.Unsafe:
 		case is.Verdict == verdict.Unsafe && is.Suppressed:
-			f := asFinding(is)
+			f := AsFinding(is)
 			f.Rule, f.Category = is.Rule, is.Category
 			hidden = append(hidden, *f)
 		case was != nil:
-			if l, ok := protection.Unproven(was, is, pairs.GainsWork(was, is) || slices.ContainsFunc(is.Reasons, r.lacksIgnoredCall)); ok {
+			isAdded := func(why verdict.Reason) bool { return lacksIgnoredCall(r, why) }
+			if l, ok := protection.Unproven(was, is, pairs.GainsWork(was, is) || slices.ContainsFunc(is.Reasons, isAdded)); ok {
 				losses = append(losses, l)
 			}
 		}
@@ -171,8 +164,8 @@ func (r *revision) withSiteLosses(ofFlows []protection.Loss, pairs match.Pairing
 }
 
 // lacksIgnoredCall reports whether why is about the ignored error of a call that r does not make in that file.
-func (r *revision) lacksIgnoredCall(why verdict.Reason) bool {
-	if why.Code != verdict.ErrorIgnored || !r.adds(why.Pos) {
+func lacksIgnoredCall(r *analyzed.Commit, why verdict.Reason) bool {
+	if why.Code != verdict.ErrorIgnored || !r.Adds(why.Pos) {
 		return false
 	}
 	return !bytes.Contains(r.Files[r.Lines.Origin(why.Pos.Filename)], []byte(why.Detail+"("))
@@ -277,16 +270,6 @@ func (r removal) repeats(other removal) bool {
 		return slices.Equal(r.Path, other.Path) || slices.Equal(r.Path, other.Related)
 	}
 	return false
-}
-
-// applySettings sets the tier of f, and reports whether its job is to report it.
-func (res *Result) applySettings(f *finding.Finding) bool {
-	i := slices.IndexFunc(res.covered, func(c coverage) bool { return c.Packages[f.Package] })
-	if i < 0 || !finding.IsRemovedName(f.Name()) || res.turnsOff(f) {
-		return false
-	}
-	res.covered[i].settings.Retier(f)
-	return true
 }
 
 func (r removal) finding() finding.Finding {

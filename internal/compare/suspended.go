@@ -1,9 +1,10 @@
-package runner
+package compare
 
 import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -18,20 +19,21 @@ import (
 //
 // No message comes twice now, so the comment silences nothing. The repair needs it again.
 
-// keepSuspendedComments sets res.suspended, and drops the findings about untouched comments in those
+// keepSuspendedComments sets res.Suspended, and drops the findings about untouched comments in those
 // functions. res must hold only the new findings.
-func (res *Result) keepSuspendedComments(base *revision) {
-	res.suspended = base.functionsBehind(res.brokenConsumers())
+func (res *Result) keepSuspendedComments() {
+	base := res.c.Base
+	res.Suspended = functionsBehind(base, res.brokenConsumers())
 	res.Findings = slices.DeleteFunc(res.Findings, func(f finding.Finding) bool {
-		if !f.IsIdleComment || base.adds(f.Pos) {
+		if !f.IsIdleComment || base.Adds(f.Pos) {
 			return false
 		}
 		if f.Function == "" { // the comment covers a file
 			return slices.ContainsFunc(base.Sites, func(s verdict.Result) bool {
-				return base.renumber(s.Site).Filename == f.Pos.Filename && res.suspended[match.Function(s.Package, s.Function)]
+				return base.Renumber(s.Site).Filename == f.Pos.Filename && res.Suspended[match.Function(s.Package, s.Function)]
 			})
 		}
-		return res.suspended[match.Function(f.Package, f.Function)]
+		return res.Suspended[match.Function(f.Package, f.Function)]
 	})
 }
 
@@ -42,8 +44,8 @@ func (res *Result) brokenConsumers() (functions []string) {
 			continue
 		}
 		functions = append(functions, match.Function(f.Package, f.Function))
-		if i, ok := slices.BinarySearchFunc(res.Sites, verdict.Result{Rule: f.Rule, Site: f.Pos}, verdict.Compare); ok {
-			functions = slices.Concat(functions, res.Sites[i].Footprint.Entries, res.Sites[i].Handlers)
+		if i, ok := slices.BinarySearchFunc(res.c.Now.Sites, verdict.Result{Rule: f.Rule, Site: f.Pos}, verdict.Compare); ok {
+			functions = slices.Concat(functions, res.c.Now.Sites[i].Footprint.Entries, res.c.Now.Sites[i].Handlers)
 		}
 	}
 	for _, r := range res.removals {
@@ -55,7 +57,7 @@ func (res *Result) brokenConsumers() (functions []string) {
 }
 
 // functionsBehind returns the functions with a site of r that is not safe, and that one of the consumers reaches.
-func (r *revision) functionsBehind(consumers []string) map[string]bool {
+func functionsBehind(r *analyzed.Commit, consumers []string) map[string]bool {
 	behind := map[string]bool{}
 	for _, s := range r.Sites {
 		function := match.Function(s.Package, s.Function)

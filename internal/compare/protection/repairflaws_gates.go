@@ -38,7 +38,7 @@ func (o *occurrence) mayBeGate() bool {
 	return o.effect != nil && guard.AppliesOnce(o.effect) // by its nature, as a delete does
 }
 
-// SkippedWork describes a step at one of the calls that has a [Flaws.Gate], or returns "".
+// SkippedWork describes a step at one of the calls that has a [RepairFlaws.Gate], or returns "".
 func SkippedWork(flows []Flow, calls []token.Position) string {
 	for _, pos := range calls {
 		for _, l := range stepsAt(flows, pos) {

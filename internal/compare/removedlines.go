@@ -1,4 +1,4 @@
-package runner
+package compare
 
 import (
 	"go/ast"
@@ -111,13 +111,13 @@ func (d *diffReader) definition(c protection.Call, table, clue string) (at prote
 		if !isMigration && filepath.Ext(file) != ".go" {
 			continue
 		}
-		lostKey := len(declaresKey.FindAll(d.Files[file], -1)) > len(declaresKey.FindAllString(strings.Join(d.read(file), "\n"), -1))
+		lostKey := len(DeclaresKey.FindAll(d.Files[file], -1)) > len(DeclaresKey.FindAllString(strings.Join(d.read(file), "\n"), -1))
 		lines, up := d.read(file), strings.Split(migration.UpPart(file, scripts), "\n")
 		for _, line := range d.changedLines(file) {
 			if isDown := line > len(up) || up[line-1] != lines[line-1]; isMigration && isDown {
 				continue
 			}
-			drops := dropsKey.MatchString(lines[line-1])
+			drops := DropsKey.MatchString(lines[line-1])
 			hasClue := clue != "" && strings.Contains(strings.ToLower(lines[line-1]), clue)
 			score := ir.Btoi(isMigration) + ir.Btoi(drops || lostKey) + 2*ir.Btoi(hasClue)
 			if score > 0 && statementMentions(lines[:line], table) {
@@ -131,9 +131,10 @@ func (d *diffReader) definition(c protection.Call, table, clue string) (at prote
 	return at, best > 0
 }
 
+// These match the text of DDL or of a model that declares a key, and that drops one.
 var (
-	declaresKey = regexp.MustCompile(`(?i)unique|primary.?key`)
-	dropsKey    = regexp.MustCompile(`(?i)\bdrop\s+(constraint|index|key|primary|column)\b`)
+	DeclaresKey = regexp.MustCompile(`(?i)unique|primary.?key`)
+	DropsKey    = regexp.MustCompile(`(?i)\bdrop\s+(constraint|index|key|primary|column)\b`)
 )
 
 // statementMentions reports whether the statement on the last of the lines has named the table.

@@ -1,4 +1,4 @@
-package match
+package repair
 
 import (
 	"go/token"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -52,21 +53,9 @@ func TestFateOfRemainingCode(t *testing.T) {
 			sites{siteIn(write, 0, "accounts"), siteIn(write, 2, "accounts")}, sites{siteIn(write, 2, "accounts")}, "accounts", Removed, "still writes",
 		},
 	} {
-		inv := Inventories{Old: Inventory{"p.Handle": test.old[0].Footprint.Work}, Now: Inventory{"p.Handle": writesTo(test.tables)}}
-		if got, gone := Pair(test.old, test.now, inv).Fate(0); !gone || got.Status != test.want || !strings.Contains(got.Evidence, test.evidence) {
+		inv := match.Inventories{Old: match.Inventory{"p.Handle": test.old[0].Footprint.Work}, Now: match.Inventory{"p.Handle": writesTo(test.tables)}}
+		if got, gone := ByVerdicts(match.Pair(test.old, test.now, inv), 0); !gone || got.Status != test.want || !strings.Contains(got.Evidence, test.evidence) {
 			t.Errorf("%s: got %s: %s; want %s: %s", name, got.Status, got.Evidence, test.want, test.evidence)
-		}
-	}
-}
-
-func TestWasCut(t *testing.T) {
-	now := siteIn(rulename.MissingInbox, 1, "accounts")
-	work := Inventory{"p.Handle": now.Footprint.Work}
-	for code, want := range map[verdict.Code]bool{verdict.LimitReached: true, verdict.PossibleGuard: false} {
-		old := now
-		old.Verdict, old.Reasons = verdict.Unknown, []verdict.Reason{{Code: code}}
-		if got := Pair([]verdict.Result{old}, []verdict.Result{now}, Inventories{work, work}).WasCut(0); got != want {
-			t.Errorf("WasCut after %s = %t, want %t", code, got, want)
 		}
 	}
 }

@@ -68,7 +68,7 @@ func (b *builder) flawInSettlement(o *occurrence) string {
 	return ""
 }
 
-// retriesRejected computes [Flaws.RetriesRejected]. A write that compares a column with a variable for
+// retriesRejected computes [RepairFlaws.RetriesRejected]. A write that compares a column with a variable for
 // equality may be an optimistic lock, which is meant to be tried again.
 func (b *builder) retriesRejected(o *occurrence) bool {
 	maySwap := func(k Condition) bool { return o.rejectsBy(k) && k.Op == "=" && k.Literal == "" }

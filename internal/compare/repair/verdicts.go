@@ -1,0 +1,223 @@
+package repair
+
+import (
+	"cmp"
+	"go/token"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file reads the fate of a finding from the verdicts of the sites that have taken its place.
+
+// ByVerdicts returns what became of the finding at the old site i, as far as verdicts show it, or false if it is still reported.
+func ByVerdicts(p match.Pairing, i int) (Fate, bool) {
+	old := p.Old[i]
+	if old.Persists() || old.Twin != nil {
+		return Fate{}, false
+	}
+	remains := p.Work.KeepWork(old)
+	var fates []Fate
+	successors := p.Successors(old, remains)
+	for _, now := range successors {
+		fate := fateAt(now, remains || p.Work.WriterOf(old) != "")
+		if old.Category == category.NoAcks && fate.Status == NotProven && isConfirmed(now) {
+			fate = withEvidence(now, Repaired, "the publish waits for the broker, although its error is not returned")
+		}
+		switch ack, added := ackAfterFailure(p, old, now), tradedFor(p, old, now); {
+		case fate.Status != Repaired:
+		case ack != nil:
+			fate = withEvidence(ack, NotProven, "the mark no longer outlasts a failure, but the message may still be acknowledged when "+ack.Callee+" fails")
+		case added != nil:
+			fate = withEvidence(added, NotProven, "the change adds a finding of "+added.Rule+"/"+added.Category+" to the same work")
+		case now.IdleRelay != "":
+			fate = withEvidence(now, NotProven, "the event is stored in the outbox, but nothing in the module starts its relay")
+		case p.Work.LoseWrites(old, now) && !movesToJob(p, old, now):
+			fate = withEvidence(now, NotProven, "the code is safe, but no longer makes the same write")
+		case p.IsOutnumbered(old, successors):
+			fate = withEvidence(now, NotProven, "the function has fewer events than it had, so this one may be gone")
+		}
+		fates = append(fates, fate)
+	}
+	if len(fates) == 0 {
+		return fateWithoutSuccessor(p, old, remains), true
+	}
+	fate := slices.MinFunc(fates, func(a, b Fate) int { return cmp.Or(cmp.Compare(a.Status, b.Status), weakness(a.Code)-weakness(b.Code)) })
+	fate.Places = slicex.Map(successors, func(s *match.Site) token.Position { return s.Site })
+	fate.KeepsCheck = old.Rule == rulename.CheckThenAct && old.Other != nil && old.Other.Verdict == verdict.Unknown
+	return fate, true
+}
+
+// isConfirmed reports whether the only doubt about a publish is what its caller does with the error.
+// publishunconfirmed gets to that question only if the producer waits for the broker.
+func isConfirmed(publish *match.Site) bool {
+	isOther := func(why verdict.Reason) bool {
+		return why.Code != verdict.LoggedAfterWrite && why.Code != verdict.StoredCopy
+	}
+	return publish.Kind == verdict.Publish && publish.Verdict == verdict.Unknown && !slices.ContainsFunc(publish.Reasons, isOther)
+}
+
+// ackAfterFailure returns a new site at which the message may be acknowledged although the code of now
+// has failed, or nil. That matters if old lost the message by marking it, since a mark that is rolled
+// back helps only a redelivery. A site that the user has accepted does not count.
+func ackAfterFailure(p match.Pairing, old, now *match.Site) *match.Site {
+	if old.Category != category.MarkBeforeEffect {
+		return nil
+	}
+	goesOn := func(why verdict.Reason) bool {
+		return why.Code == verdict.ErrorIgnored || why.Code == verdict.OptionalStep
+	}
+	for _, ack := range p.Now {
+		if ack.Rule != rulename.EarlyAck || ack.Suppressed {
+			continue
+		}
+		followsFailure := ack.Category == category.OnFailure || ack.Category == category.GivenUp || slices.ContainsFunc(ack.Reasons, goesOn)
+		if followsFailure && (slices.Contains(ack.Calls, now.Site) || slices.Contains(now.Calls, ack.Site)) {
+			return ack
+		}
+	}
+	return nil
+}
+
+// tradedFor returns a new finding that defeats the repair of old at now, or nil.
+func tradedFor(p match.Pairing, old, now *match.Site) *match.Site {
+	if old.Kind == verdict.Publish {
+		return nil
+	}
+	lostMessages := func(s *match.Site) bool {
+		return s.Rule == rulename.EarlyAck && s.IsFinding() && match.SameFlow(s, old)
+	}
+	for _, added := range p.Now {
+		switch {
+		case !added.IsFinding(), added.Persists(), !match.SameFlow(now, added):
+		case added.Category == category.MarkBeforeEffect && old.Rule == rulename.EarlyAck: // the redelivery is skipped
+			return added
+		case !match.SameCode(now, added) && !match.SharesWork(now, added):
+		case added.Rule == rulename.CheckThenAct && match.SameHarm(old.Rule, added.Rule): // the new check has a fault of its own
+			return added
+		case added.Rule == rulename.EarlyAck && !slices.ContainsFunc(p.Old, lostMessages): // as by a missing commit
+			return added
+		}
+	}
+	return nil
+}
+
+// fateWithoutSuccessor returns the fate of a finding that no new site decides. That alone does
+// not show that its code is gone.
+func fateWithoutSuccessor(p match.Pairing, old *match.Site, remains bool) Fate {
+	writer, newWriter := p.Work.WriterOf(old), p.Work.NewWriterOf(old)
+	moved := slices.IndexFunc(p.Now, func(now *match.Site) bool {
+		return now.Kind == verdict.Write && match.SharesObject(old, now) && old.MayLiveOnIn(now) && (now.Other == nil || match.Absorbs(old, now))
+	})
+	// The call of a function that is declared as notify is no site, but the publish inside it is.
+	accepted := slices.IndexFunc(p.Now, func(now *match.Site) bool {
+		return now.Rule == old.Rule && slices.ContainsFunc(old.Calls, now.IsOnLine) && fateAt(now, true).Status == Suppressed
+	})
+	// An acknowledgement that is part of a finding is no site of its own.
+	otherLosses := p.Near(old, rulename.EarlyAck, func(_, now *match.Site) bool { return now.Verdict == verdict.Unsafe })
+	switch {
+	case old.Site.Line > 0 && accepted >= 0:
+		return fateAt(p.Now[accepted], true)
+	case remains && old.Kind == verdict.Ack && len(otherLosses) > 0:
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding, even an accepted one", Function: newWriter}
+	case remains && old.Other == nil && !p.HasSibling(old):
+		return Fate{Status: NotProven, Evidence: "the finding is gone and its work remains, but no rule shows that work to be safe", Function: newWriter}
+	case old.Rule == rulename.CheckThenAct && p.KeepsWrite(old): // a repair often deletes the check or its mark
+		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
+	case (remains || old.Kind == verdict.Publish) && old.IsUntouched(): // a sibling does the same work, or a declaration hides this call
+		return Fate{Status: NotProven, Evidence: old.Callee + " remains, but is no longer checked"}
+	case old.Kind == verdict.Publish && writer != "" && !p.Work.GainWork(): // nothing is meant to replace it
+		return Fate{Status: Removed, Evidence: old.Callee + " is gone, so the write has no event any more"}
+	case old.Kind == verdict.Publish && writer != "":
+		return Fate{Status: NotProven, Evidence: old.Callee + " is gone and the write remains, but nothing shows that its event is sent", Function: cmp.Or(newWriter, writer)}
+	case old.Kind == verdict.Write && moved >= 0:
+		return withEvidence(p.Now[moved], NotProven, "the write may have moved here, but nothing shows that this repairs it")
+	case newWriter != "":
+		return Fate{Status: NotProven, Evidence: "the write may have moved to " + path.Base(ir.DeclaredName(newWriter)), Function: newWriter}
+	case old.Kind == verdict.Publish, len(old.Footprint.Operations) == 0:
+		return Fate{Status: Removed, Evidence: old.Callee + " is gone"}
+	}
+	gone := slices.DeleteFunc(slices.Clone(old.Footprint.Operations), func(o verdict.Operation) bool {
+		return p.Work.Now.Writes(old.Home, o.Object)
+	})
+	if len(gone) == 0 {
+		return Fate{Status: Removed, Evidence: "this write is gone, although the function still writes to its table"}
+	}
+	return Fate{Status: Removed, Evidence: "the code is gone (" + strings.Join(slicex.Map(gone, verdict.Operation.String), ", ") + ")"}
+}
+
+// fateAt returns the fate of a finding by one of its successors.
+func fateAt(now *match.Site, remains bool) Fate {
+	switch {
+	case now.Suppressed:
+		return withEvidence(now, Suppressed, "it is accepted, not repaired")
+	case now.Verdict == verdict.Unsafe:
+		return withEvidence(now, NotProven, "the code is now reported as "+now.Rule+"/"+now.Category)
+	case now.Reasons[0].Code == verdict.Unreachable:
+		return switchedOff
+	}
+	var fate Fate
+	for _, why := range now.Reasons {
+		if why.IfHandler != 0 { // if the function is no handler, there was nothing to repair
+			why = why.IfHandler.Reason()
+		}
+		switch {
+		case !why.IsSafe():
+			return withReason(now, NotProven, why)
+		case why.Code.Basis() == verdict.Annotation:
+			return withReason(now, Suppressed, why)
+		case fate.Status == Repaired && weakness(fate.Code) <= weakness(why.Code): // it has its evidence
+		case why.Code == verdict.NotRedelivered:
+			fate = withEvidence(now, NotProven, "the consumer no longer redelivers, so a failure loses the message instead")
+		case !match.IsVacuous(why):
+			fate = withReason(now, Repaired, why)
+		case remains:
+			fate = withEvidence(now, NotProven, "the write remains, but the rule no longer relates it to "+now.Callee)
+		default:
+			fate = withReason(now, Removed, why)
+		}
+	}
+	return fate
+}
+
+// weakness orders the evidence for a repair. A protection says more than a harmless write beside it.
+func weakness(code verdict.Code) int {
+	protections := []verdict.Code{verdict.AtomicCheck, verdict.Claimed, verdict.UniqueKey, verdict.ConditionalWrite}
+	if i := slices.Index(protections, code); i >= 0 {
+		return i
+	}
+	return len(protections)
+}
+
+// withEvidence returns a fate whose evidence is at s.
+func withEvidence(s *match.Site, status Status, evidence string) Fate {
+	return Fate{Status: status, Evidence: evidence, Pos: s.Site, Function: s.Home}
+}
+
+// withReason returns a fate whose evidence is one of the reasons of s.
+func withReason(s *match.Site, status Status, why verdict.Reason) Fate {
+	return Fate{Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.Home}
+}
+
+// movesToJob reports whether the handler at now leaves the work that old could lose to a job: it
+// writes a table that a worker writes too, and that worker calls a safe handler which does the work.
+func movesToJob(p match.Pairing, old, now *match.Site) bool {
+	sharesQueue := func(worker string) bool {
+		return slices.ContainsFunc(p.Work.Now[now.Home], func(w verdict.Operation) bool {
+			return p.Work.Now.Writes(worker, w.Object) && !p.Work.Old.Writes(now.Home, w.Object)
+		})
+	}
+	return old.Kind == verdict.Ack && slices.ContainsFunc(p.Now, func(job *match.Site) bool {
+		if job.Kind != verdict.Ack || fateAt(job, true).Status != Repaired {
+			return false
+		}
+		return p.Work.Now.WritesFrom([]string{job.Home}, old) && slices.ContainsFunc(job.Footprint.Callers, sharesQueue)
+	})
+}
