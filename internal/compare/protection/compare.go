@@ -103,8 +103,7 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 func isStillHandled(l Loss, now []Flow) bool {
 	return slices.ContainsFunc(find(now, func(s *Step) bool { return s.Handled && s.String() == l.Subject }), func(at located) bool {
 		calls := at.calls()
-		isSame := func(a, b Call) bool { return a.Package == b.Package && a.Function == b.Function }
-		return len(calls) < len(l.Former) && slices.EqualFunc(calls, l.Former[len(l.Former)-len(calls):], isSame)
+		return len(calls) < len(l.Former) && slices.EqualFunc(calls, l.Former[len(l.Former)-len(calls):], Call.sharesFunc)
 	})
 }
 

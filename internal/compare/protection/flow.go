@@ -56,6 +56,9 @@ func (c Call) IsOnLine(pos token.Position) bool {
 	return c.Pos.File == pos.Filename && c.Pos.Line == pos.Line
 }
 
+// sharesFunc reports whether two places, of any revisions, are in the same function.
+func (c Call) sharesFunc(d Call) bool { return c.Package == d.Package && c.Function == d.Function }
+
 // A Role is the part that a step plays in delivery.
 type Role uint8
 

@@ -187,9 +187,5 @@ func (f *Flow) summary(aspects ...aspect) string {
 // isPartOf reports whether f starts in a function that g calls. It then lacks the protections
 // of its former callers, although it is no longer reached without them.
 func (f *Flow) isPartOf(g *Flow) bool {
-	if len(f.Calls) == 0 {
-		return false
-	}
-	entry := f.Calls[0]
-	return f.Entry != g.Entry && slices.ContainsFunc(g.Calls, func(c Call) bool { return c.Package == entry.Package && c.Function == entry.Function })
+	return len(f.Calls) > 0 && f.Entry != g.Entry && slices.ContainsFunc(g.Calls, f.Calls[0].sharesFunc)
 }

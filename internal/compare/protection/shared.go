@@ -76,9 +76,7 @@ func (b *builder) leavesToOtherFlow(callers []ir.Call, f *ir.Func) bool {
 
 // omits reports whether f leaves out the function of one of the calls.
 func (f *Flow) omits(calls []Call) bool {
-	return slices.ContainsFunc(f.Omitted, func(omitted Call) bool {
-		return slices.ContainsFunc(calls, func(c Call) bool { return c.Package == omitted.Package && c.Function == omitted.Function })
-	})
+	return slices.ContainsFunc(f.Omitted, func(omitted Call) bool { return slices.ContainsFunc(calls, omitted.sharesFunc) })
 }
 
 // compareOmitted compares a step that the new flow has come to leave out with its counterpart in another one.
@@ -86,8 +84,7 @@ func (f *Flow) omits(calls []Call) bool {
 func (c *comparison) compareOmitted(step int, flows []Flow) {
 	was := &c.old.Steps[step]
 	calls := c.old.callsOf(was)
-	leaf := calls[len(calls)-1]
-	isLeaf := func(at Call) bool { return at.Package == leaf.Package && at.Function == leaf.Function }
+	isLeaf := calls[len(calls)-1].sharesFunc
 	if j := slices.IndexFunc(flows, func(f Flow) bool { return slices.ContainsFunc(f.Calls, isLeaf) }); j >= 0 {
 		other := c.withOthers[j]
 		if other == nil {
