@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -35,7 +36,7 @@ func (x *extractor) overlapOf(o *occurrence) overlap {
 	path := o.path[x.unitOf(o.path):]
 	result := mayOverlap
 	switch {
-	case o.Handled && commutes(o):
+	case o.Handled && o.Role == change && o.effect != nil && store.Commutes(o.effect.Statement):
 	case o.Handled && o.Role.isEffect():
 		result = x.overlapInHandler(path)
 	case !o.Role.writes() && o.Role.isEffect() && x.relaysInOrder(o.path):
@@ -45,37 +46,6 @@ func (x *extractor) overlapOf(o *occurrence) overlap {
 		return mayOverlap
 	}
 	return result
-}
-
-// commutes reports whether o is a statement whose runs may take place in any order: it deletes, lets
-// the stored row decide whether the new value is kept, or stores a constant.
-func commutes(o *occurrence) bool {
-	if o.Role != change || o.effect == nil || o.effect.Statement == nil || o.effect.Statement.Partial {
-		return false
-	}
-	s := o.effect.Statement
-	dependsOnOrder := func(c sqltext.Column) bool {
-		switch {
-		case c.From == sqltext.FromLiteral: // other statements set a state too, but a flag may have no other writer
-			isFlag := sqltext.MayEqual(c.Literal, "true") || sqltext.MayEqual(c.Literal, "false")
-			return !isFlag && heuristic.StateColumn.Matches(c.Name)
-		case c.From == sqltext.FromNull, c.From == sqltext.FromNow: // the clock is that of the last run in any order
-			return false
-		case slices.Contains(s.ConflictColumns, c.Name): // ON CONFLICT (id) DO UPDATE SET id = EXCLUDED.id
-			return false
-		}
-		return !c.LetsRowDecide() || c.Settles
-	}
-	keepsExtreme := func(c sqltext.Column) bool { // SET score = $2 WHERE score < $2
-		isSupplied := c.From == sqltext.FromParam || c.From == sqltext.FromExcluded
-		return isSupplied && slices.ContainsFunc(s.Compared, func(test sqltext.Column) bool {
-			return test.Name == c.Name && test.From == c.From && slices.Contains([]string{"<", "<=", ">", ">="}, test.Op)
-		})
-	}
-	if s.Verb == sqltext.VerbDelete || slices.ContainsFunc(s.Updates(), keepsExtreme) {
-		return true
-	}
-	return len(s.Updates()) > 0 && !slices.ContainsFunc(s.Updates(), dependsOnOrder)
 }
 
 // mayAdmitOne reports whether the packages of path limit their goroutines or unacknowledged messages, and only to one:

@@ -176,6 +176,35 @@ func mayReplace(e *ir.Effect, c sqltext.Column, a Resolver) bool {
 	return !isSum && !c.Commutes() && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
 }
 
+// Commutes reports whether the runs of s may take place in any order: it deletes, lets the stored
+// row decide whether the new value is kept, or stores a constant. s may be nil.
+func Commutes(s *sqltext.Statement) bool {
+	if s == nil || s.Partial {
+		return false
+	}
+	dependsOnOrder := func(c sqltext.Column) bool {
+		switch {
+		case c.From == sqltext.FromLiteral: // other statements set a state too, but a flag may have no other writer
+			isFlag := sqltext.MayEqual(c.Literal, "true") || sqltext.MayEqual(c.Literal, "false")
+			return !isFlag && heuristic.StateColumn.Matches(c.Name)
+		case c.From == sqltext.FromNull, c.From == sqltext.FromNow: // the clock is that of the last run in any order
+			return false
+		case slices.Contains(s.ConflictColumns, c.Name): // ON CONFLICT (id) DO UPDATE SET id = EXCLUDED.id
+			return false
+		}
+		return !c.LetsRowDecide() || c.Settles
+	}
+	keepsExtreme := func(test sqltext.Column) bool { // SET score = $2 WHERE score < $2
+		isSupplied := test.From == sqltext.FromParam || test.From == sqltext.FromExcluded
+		isBounded := func(c sqltext.Column) bool { return c.Name == test.Name && c.From == test.From }
+		return isSupplied && slices.Contains([]string{"<", "<=", ">", ">="}, test.Op) && slices.ContainsFunc(s.Updates(), isBounded)
+	}
+	if s.Verb == sqltext.VerbDelete || slices.ContainsFunc(s.Compared, keepsExtreme) {
+		return true
+	}
+	return len(s.Updates()) > 0 && !slices.ContainsFunc(s.Updates(), dependsOnOrder)
+}
+
 // AuxiliaryReason returns the reason for the auxiliary label of e, if it has one.
 func AuxiliaryReason(e *ir.Effect) verdict.Reason {
 	switch e.Auxiliary.Kind {
