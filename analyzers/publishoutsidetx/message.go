@@ -135,6 +135,7 @@ func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
 	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s, in))
 	f.Publisher, f.Topic = c.destination(s)
 	f.Store, f.LeavesPending = c.storeLibrary(s), candidate{s, c}.leavesPending()
+	f.Changes = candidate{s, c}.changes()
 	event := eventStep(s, f.Topic)
 	if in.isQueued {
 		f.Evidence, event = finding.Possible, "a value is sent on a channel here"

@@ -68,13 +68,7 @@ func (c *Comparison) editsPathOf(f *finding.Finding, site *verdict.Result) bool 
 	for _, step := range f.Flow {
 		places = append(places, step.Pos)
 	}
-	return slices.ContainsFunc(places, func(pos token.Position) bool {
-		return slices.ContainsFunc(c.Now.Bodies[pos.Filename], func(body changes.Place) bool {
-			inner := changes.Place{From: body.From + 1, To: body.To - 1} // Removed includes the neighboring lines
-			isAround := body.From <= pos.Line && pos.Line <= body.To
-			return isAround && (c.Base.Lines.Added(pos.Filename, body) || c.Base.Lines.Removed(pos.Filename, inner))
-		})
-	})
+	return slices.ContainsFunc(places, func(pos token.Position) bool { return c.Base.EditsFunctionAt(c.Now, pos) })
 }
 
 // editsSteps reports whether the change edits the code of the call that f is reported at, or of one of its steps.

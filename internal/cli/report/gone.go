@@ -39,9 +39,7 @@ func remarks(r *deliverylint.Report) []remark {
 	}
 	for _, g := range r.Gone {
 		m := remark{pos: g.Site, label: StatusText(g.Status), message: g.Reason, rule: g.Name(), urgent: g.Status == deliverylint.GoneNotProven}
-		if g.Status != deliverylint.GoneNotProven {
-			m.steps = []deliverylint.Step{{Pos: g.Pos, Message: "was: " + g.Message}}
-		}
+		m.steps = []deliverylint.Step{{Pos: g.Pos, Message: "was: " + g.Message}}
 		if !m.pos.IsValid() {
 			m.pos = g.Pos
 		}

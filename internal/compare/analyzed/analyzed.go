@@ -43,6 +43,8 @@ type Function struct {
 	Pos  token.Position
 	// IsHandled reports whether it may run for a message, and IsLive whether a program may run it.
 	IsHandler, IsHandled, IsLive bool
+	// AutoConsumers counts its handlers whose library acknowledges before the work, and ManualConsumers those that must call it.
+	AutoConsumers, ManualConsumers int
 }
 
 // A Commit is a tree that the work tree is compared with.
@@ -112,4 +114,13 @@ func (r *Commit) AddsCallFrom(e finding.EntryPoint) bool {
 func (r *Commit) AddsCallOf(f *finding.Finding) bool {
 	return slices.ContainsFunc(f.EntryPoints, r.AddsCallFrom) ||
 		slices.ContainsFunc(f.ServiceCalls, func(c finding.ServiceCall) bool { return r.Adds(c.Pos) })
+}
+
+// EditsFunctionAt reports whether the function of now around pos has changed since r.
+func (r *Commit) EditsFunctionAt(now *Tree, pos token.Position) bool {
+	return slices.ContainsFunc(now.Bodies[pos.Filename], func(body changes.Place) bool {
+		inner := changes.Place{From: body.From + 1, To: body.To - 1} // Removed includes the neighboring lines
+		isAround := body.From <= pos.Line && pos.Line <= body.To
+		return isAround && (r.Lines.Added(pos.Filename, body) || r.Lines.Removed(pos.Filename, inner))
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -160,10 +161,24 @@ func (p Pairing) continues(old, now *Site) bool {
 	switch {
 	case old.Rule == rulename.MissingInbox, old.Rule == rulename.AssignState:
 		return old.MayLiveOnIn(now)
+	case old.Kind == verdict.Publish && now.isRelaySend() && now.Home != old.Home: // it sends the events of all findings
+		return false
 	case old.Kind == verdict.Publish:
 		return mayIntersect(old.topics(), now.topics()) && p.continuesCode(old, now)
 	}
 	return true
+}
+
+// isRelaySend reports whether s is the publish of a relay.
+func (s *Site) isRelaySend() bool {
+	isRelay := func(why verdict.Reason) bool { return why.Code == verdict.Relay || why.Code == verdict.RelayUnresolved }
+	return s.Rule == rulename.PublishOutsideTx && !OnlyWrites(s.Result) && slices.ContainsFunc(s.Reasons, isRelay)
+}
+
+// RunsBelow reports whether s is in the named function, or in code that runs for its messages.
+func (s *Site) RunsBelow(function string) bool {
+	isFunction := func(name string) bool { return ir.DeclaredName(name) == function }
+	return s.Home == function || slices.ContainsFunc(s.Footprint.Entries, isFunction) || slices.Contains(s.Footprint.Callers, function)
 }
 
 // MayLiveOnIn reports whether a write of the new revision may store what s did.
@@ -193,6 +208,8 @@ func (p Pairing) continuesCode(old, now *Site) bool {
 func (p Pairing) belongsToOther(old, now *Site) bool {
 	switch {
 	case now.names(old), now.Other == old && (old.Kind != verdict.Publish || sameCall(old, now)):
+		return false
+	case now.Other != nil && Absorbs(old, now) && !SharesObject(old, now.Other): // the call has gained the write of old
 		return false
 	case now.Other != nil && now.Other != old && !now.Persists() && sameCall(now.Other, now):
 		return true

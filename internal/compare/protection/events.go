@@ -7,9 +7,12 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file checks that an outbox row stands for the event that the base published.
@@ -29,20 +32,93 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 	isOldName := func(name string) bool { // a relay may add a prefix
 		return slices.ContainsFunc(names, func(known string) bool { return strings.HasSuffix(known, name) })
 	}
-	for _, s := range eventsAt(now, is) {
+	// A shared helper stores the events of all its callers. If one has the old name, the others are not in question.
+	events := eventsAt(now, is)
+	isOther := func(s Step) bool { return !slices.ContainsFunc(s.Names, isOldName) }
+	if named := slices.DeleteFunc(slices.Clone(events), isOther); len(named) > 0 {
+		events = named
+	}
+	for _, s := range events {
 		switch {
 		case s.Role != outbox:
+		case slices.Contains(s.Filters, neverWired):
+			return "the event is stored only under a test of a field that no program passes"
 		case slices.ContainsFunc(s.Filters, func(filter string) bool { return !slices.Contains(filters, filter) }):
 			return "the event is stored only under a new condition"
 		case hasBody && allRelays(now, s.Target, func(send *Step) bool { return send.HasFixedBody }):
 			return "the relay does not send the body of the event"
 		case hasTopic && allRelays(now, s.Target, func(send *Step) bool { return send.Target != "" }):
 			return "the relay sends the event to another topic"
-		case hasTopic && len(s.Names) > 0 && !slices.ContainsFunc(s.Names, isOldName):
+		case hasTopic && len(s.Names) > 0 && isOther(s):
 			return "the stored event has another name than the published one had"
 		}
 	}
 	return ""
+}
+
+// WriteLeftOut returns one of the changes, which the old call at was has followed, that now commits without an event.
+// places are the sites that have taken the place of that call.
+func (ch *Change) WriteLeftOut(was token.Position, changes []finding.Change, places []token.Position) (write string, at token.Position) {
+	for i := range ch.old {
+		old := &ch.old[i]
+		if len(eventsAt(ch.old[i:i+1], was)) == 0 {
+			continue
+		}
+		for _, now := range ch.flowsInPlaceOf(i, places) {
+			for before, after := range matchSteps(old, now).forward {
+				step := located{old, &old.Steps[before]}
+				isStep := func(c finding.Change) bool { return step.isAt(c.Call) && step.isAt(c.Statement) }
+				if after < 0 || step.step.Role != change || !slices.ContainsFunc(changes, isStep) {
+					continue
+				}
+				if s := &now.Steps[after]; !now.commitsWithEvent(s) {
+					return s.String(), now.innermostEditable(s)
+				}
+			}
+		}
+	}
+	return "", token.Position{}
+}
+
+// flowsInPlaceOf returns the new flows that stand for the old flow i: its partner, or else those that reach one of the places.
+func (ch *Change) flowsInPlaceOf(i int, places []token.Position) (flows []*Flow) {
+	if j := ch.flows().forward[i]; j >= 0 {
+		return []*Flow{&ch.now[j]}
+	}
+	for j := range ch.now {
+		if slices.ContainsFunc(places, func(pos token.Position) bool { return len(stepsAt(ch.now[j:j+1], pos)) > 0 }) {
+			flows = append(flows, &ch.now[j])
+		}
+	}
+	return flows
+}
+
+// commitsWithEvent reports whether write, a step of f, is atomic with the insert of an event.
+func (f *Flow) commitsWithEvent(write *Step) bool {
+	return slices.ContainsFunc(f.Steps, func(event Step) bool {
+		hasChange := slices.ContainsFunc(event.Partners, func(i int) bool { return f.Steps[i].Role == change })
+		isRival := func(s Step) bool { return s.Role == change && !s.Auxiliary && !slices.Equal(s.Path, write.Path) }
+		switch {
+		case event.Role != outbox:
+			return false
+		case slices.Equal(event.Path, write.Path): // one statement makes both
+			return true
+		case write.Place == paths.Undecided, event.Place == paths.Undecided:
+			// The rule has shown that the event commits with a change. That is this one if there is no other.
+			return !hasChange && !slices.ContainsFunc(f.Steps, isRival)
+		}
+		return write.Tx > 0 && write.Tx == event.Tx
+	})
+}
+
+// innermostEditable returns the last call on the way to s that is in the user's own code.
+func (f *Flow) innermostEditable(s *Step) (at token.Position) {
+	for _, c := range f.callsOf(s) {
+		if c.Editable {
+			at = c.Pos.Start()
+		}
+	}
+	return at
 }
 
 func eventsAt(flows []Flow, pos token.Position) (events []Step) {
@@ -64,6 +140,26 @@ func isRelayedTo(flows []Flow, topic string) bool {
 			return s.Role == publish && s.Target == topic && isMarked
 		})
 	})
+}
+
+// RelaysOtherTable reports whether the publish at send is known to relay another outbox than those that the places fill.
+func RelaysOtherTable(flows []Flow, send token.Position, places []token.Position) (found bool) {
+	var tables []string
+	for _, pos := range places {
+		tables = append(tables, slicex.Map(eventsAt(flows, pos), func(s Step) string { return s.Target })...)
+	}
+	for _, l := range stepsAt(flows, send) {
+		for _, s := range l.flow.Steps {
+			if s.Role != mark || !slices.ContainsFunc(l.step.Sequels, func(q Sequel) bool { return q.isAbout(&s) }) {
+				continue
+			}
+			if s.Table == "" || slices.ContainsFunc(tables, func(table string) bool { return ir.TableLike(table).MayBe(ir.TableLike(s.Table)) }) {
+				return false
+			}
+			found = len(tables) > 0
+		}
+	}
+	return found
 }
 
 // allRelays reports whether a table has relays, and all their publishes satisfy match.
@@ -104,9 +200,15 @@ func (x *extractor) namesOf(o *occurrence) (names []string) {
 func (b *builder) filtersOf(o *occurrence) (filters []string) {
 	for level, c := range o.path {
 		g, block := cfg.GraphOf(c.Func), c.Func.BlockOf(c.Node)
+		isUnwired := func(block, side int) bool {
+			return slices.Contains(b.Calls.UnwiredEdges(c.Func), cfg.Edge{Block: block, Side: side})
+		}
 		for _, d := range g.Decisions(c.Node) {
 			switch other := d.Succs[1-d.Side]; {
 			case d.If.TestsError(): // the rule has checked what follows a failure
+			case isUnwired(d.Index, 1-d.Side): // it tests a field that the program always sets
+			case isUnwired(d.Index, d.Side) && o.Role == outbox:
+				filters = append(filters, neverWired)
 			case g.Follows(other, block) && !cfg.InLoop(c.Func, block, other): // it only ends an earlier loop
 			case o.Role == publish, b.skipsOnlyEvent(o, level, d):
 				filters = append(filters, describeFilter(d))
@@ -115,6 +217,9 @@ func (b *builder) filtersOf(o *occurrence) (filters []string) {
 	}
 	return sorted(filters)
 }
+
+// neverWired is the filter of an event that depends on a field which the program does not set.
+const neverWired = "unwired"
 
 var negations = map[string]string{"!=": "==", ">=": "<", "<=": ">"}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
@@ -19,17 +20,36 @@ import (
 // follows a claim, which is a step that makes a duplicate skip it, the key of the claim counts instead
 // of its own.
 func KeyFlaw(flows []Flow, pos token.Position) string {
-	for _, write := range stepsAt(flows, pos) {
-		for i := range write.flow.Steps {
-			s := &write.flow.Steps[i]
-			protectsItself := s == write.step && !write.followsClaim()
-			protects := protectsItself || s.skips(write.step)
-			if protects && s.InKey != "" {
-				return s.InKey
-			}
+	for _, s := range protectorsAt(flows, pos) {
+		if s.InKey != "" {
+			return s.InKey
+		}
+		if s.Identity.lacksPartition() {
+			return fmt.Sprintf("the key of %s has the offset but not the partition, so messages of different partitions share it", s)
 		}
 	}
 	return ""
+}
+
+// protectorsAt returns the claims that make a duplicate skip the steps at pos, and those steps that follow no claim.
+func protectorsAt(flows []Flow, pos token.Position) (list []*Step) {
+	for _, write := range stepsAt(flows, pos) {
+		for i := range write.flow.Steps {
+			s := &write.flow.Steps[i]
+			if protectsItself := s == write.step && !write.followsClaim(); protectsItself || s.skips(write.step) {
+				list = append(list, s)
+			}
+		}
+	}
+	return list
+}
+
+// lacksPartition reports whether k tells messages apart only by an offset. Kafka numbers each partition by itself.
+func (k Key) lacksPartition() bool {
+	isOffset := func(field valueflow.Origin) bool { return !field.IsStored && nameOf(field) == "Offset" }
+	// Any other field but the topic is the partition, the key that chooses it, or an ID.
+	isOther := func(field valueflow.Origin) bool { return !isOffset(field) && nameOf(field) != "Topic" }
+	return slices.ContainsFunc(k.Fields, isOffset) && !slices.ContainsFunc(k.Fields, isOther)
 }
 
 // followsClaim reports whether some step makes a duplicate skip l.

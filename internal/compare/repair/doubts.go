@@ -28,6 +28,9 @@ var doubts = []func(*repair) string{
 	(*repair).flawedSettlement,
 	(*repair).flawedState,
 	(*repair).otherEvent,
+	(*repair).writeLeftOut,
+	(*repair).relayInDoubt,
+	(*repair).consumerInDoubt,
 	(*repair).separateMark,
 	(*repair).flawedGuard,
 	(*repair).hiddenCode,
@@ -62,7 +65,26 @@ func (r *repair) caveats() []string {
 	case r.Code == verdict.OutboxInTx && protection.LeavesRelayToImporter(r.Now.Flows, r.Pos):
 		return []string{"no main package of the module starts the relay, so the program that imports it must"}
 	}
+	if list := r.assumptions(); len(list) > 0 {
+		return []string{"provided that " + strings.Join(list, ", and that ")}
+	}
 	return nil
+}
+
+// assumptions returns what must be true of the keys and versions that r rests on.
+func (r *repair) assumptions() []string {
+	order := protection.OrderAssumptions(r.Now.Flows, r.Places)
+	switch {
+	case r.old.Rule == rulename.AssignState:
+		return order
+	case !isAboutDuplicates(r.old):
+		return nil
+	}
+	// A condition of a write decides on duplicates only where no key does.
+	if keys := protection.KeyAssumptions(r.Now.Flows, r.Places); len(keys) > 0 {
+		return keys
+	}
+	return order
 }
 
 // flawedSettlement doubts that a message is acknowledged and rejected as it should be.
@@ -90,6 +112,19 @@ func (r *repair) otherEvent() string {
 		return "the event is stored in a transaction that lacks the write"
 	}
 	return protection.EventDifference(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Pos)
+}
+
+// writeLeftOut doubts an event that commits with some of the writes that the old publish followed, but not with all.
+func (r *repair) writeLeftOut() string {
+	if r.Code != verdict.OutboxInTx {
+		return ""
+	}
+	write, at := r.Flows.WriteLeftOut(r.finding.Pos, r.finding.Changes, r.Places)
+	if write == "" {
+		return ""
+	}
+	r.doubtful = at
+	return write + " is not shown to share the transaction of the event, so a crash after it may still lose the event"
 }
 
 // separateMark doubts the repair of a handler that marked a message as done before the work.

@@ -49,6 +49,8 @@ type Fate struct {
 	Places   []token.Position
 	// KeepsCheck reports whether a duplicate check remains undecided, so that only its writes decide.
 	KeepsCheck bool
+	// doubtful is the call that keeps a repair from being proven, if that is known.
+	doubtful token.Position
 }
 
 // switchedOff is the fate of a finding in code that has become dead.
@@ -97,6 +99,9 @@ func (c *Change) Gone() (list []Gone) {
 			r.Evidence = "no program runs the code"
 		}
 		r.weighDoubts()
+		if _, isOwn := c.Now.Bodies[r.doubtful.Filename]; isOwn && r.Status == NotProven {
+			r.Pos = r.doubtful
+		}
 		if finding.IsWithheld(f) && r.Status != Repaired && !isRequired {
 			continue // nobody was asked to repair it
 		}

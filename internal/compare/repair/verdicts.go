@@ -203,7 +203,10 @@ func withEvidence(s *match.Site, status Status, evidence string) Fate {
 
 // withReason returns a fate whose evidence is one of the reasons of s.
 func withReason(s *match.Site, status Status, why verdict.Reason) Fate {
-	return Fate{Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.Home}
+	if status == NotProven && why.Detail == "" {
+		why.Detail = s.Callee
+	}
+	return Fate{Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.Home, doubtful: why.Pos}
 }
 
 // movesToJob reports whether the handler at now leaves the work that old could lose to a job: it

@@ -7,12 +7,15 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
+	"go/token"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -80,7 +83,7 @@ func Completed(f *finding.Finding, patterns []string) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
-	plan.Steps = slices.Concat(placesOf(f), plan.Steps, []finding.PlanStep{requirements(f)}, plan.Example, []finding.PlanStep{{
+	plan.Steps = slices.Concat(placesOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f)}, plan.Example, []finding.PlanStep{{
 		Text:    "Check it before you commit:",
 		Command: new(f.Lint("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint)).On(patterns...)),
 	}})
@@ -109,6 +112,23 @@ func placesOf(f *finding.Finding) (places []finding.PlanStep) {
 	}
 	if !slices.ContainsFunc(places, func(s finding.PlanStep) bool { return s.Pos.Filename == f.Pos.Filename && s.Pos.Line == f.Pos.Line }) {
 		places = slices.Insert(places, 0, finding.PlanStep{Pos: f.Pos, Text: "the finding is reported here"})
+	}
+	return places
+}
+
+// changesOf returns a step for each call that makes a change of f, if there are several changes.
+func changesOf(f *finding.Finding) (places []finding.PlanStep) {
+	if len(f.Changes) < 2 {
+		return nil
+	}
+	for _, ofCall := range slicex.Group(f.Changes, func(c finding.Change) token.Position { return c.Call }) {
+		var tables []string
+		for _, c := range ofCall {
+			if table := cmp.Or(c.Table, "an unknown table"); !slices.Contains(tables, table) {
+				tables = append(tables, table)
+			}
+		}
+		places = append(places, finding.PlanStep{Pos: ofCall[0].Call, Text: "the event must commit with this change of " + strings.Join(tables, ", ")})
 	}
 	return places
 }

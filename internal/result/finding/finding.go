@@ -117,6 +117,14 @@ type Option struct {
 	Default bool
 }
 
+// A Change is a write that an event follows and may describe.
+type Change struct {
+	// Call is the call in the function of the finding that leads to Statement.
+	Call, Statement token.Position
+	// Table is "" if it is unknown.
+	Table string
+}
+
 // A Helper names a function that several handlers may call. Line is that of the fault in it, or 0
 // if that is the function as a whole.
 type Helper struct {
@@ -195,6 +203,8 @@ type Finding struct {
 	Publisher, Topic string
 	// InnerPublisher is the innermost function of the module that sends or stores the message, or "".
 	InnerPublisher string
+	// Changes lists the writes that the message follows, except incidental ones. An outbox row must commit with each.
+	Changes []Change
 	// LeavesPending reports whether the change that the message announces leaves its row waiting.
 	LeavesPending bool
 	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.

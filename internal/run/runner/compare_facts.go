@@ -17,6 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -166,6 +167,11 @@ func functionStates(p *engine.Result) map[string]analyzed.Function {
 		s.IsHandler = s.IsHandler || p.IsHandler(f)
 		s.IsHandled = s.IsHandled || s.IsHandler || p.Handlers.Reaches(f.Symbol)
 		s.IsLive = s.IsLive || !p.Handlers.IsDeadCode(f)
+		if h, isRoot := p.Handlers.Root(f.Symbol); isRoot && (h.AcksEarly || h.Ack == ir.AckAuto) {
+			s.AutoConsumers++
+		} else if isRoot && h.Ack == ir.AckExplicit {
+			s.ManualConsumers++
+		}
 		states[name] = s
 	}
 	return states

@@ -1,0 +1,81 @@
+package repair
+
+import (
+	"go/token"
+	"maps"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/compare/protection"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file doubts a repair for its own parts, which have sites and verdicts apart from that of the finding.
+
+// relayInDoubt doubts an outbox whose relay the change adds or edits, unless each of its sends is safe.
+// A relay that the change leaves alone answers for itself, in its own findings.
+func (r *repair) relayInDoubt() string {
+	if r.old.Rule != rulename.PublishOutsideTx {
+		return ""
+	}
+	for _, send := range r.Pairs.Now {
+		switch {
+		case send.Rule != rulename.OutboxRelay, send.Kind != verdict.RelayStep, match.OnlyWrites(send.Result):
+		case send.Verdict == verdict.Safe, send.Suppressed:
+		case send.Persists() && !r.edits(send.Result):
+		case protection.RelaysOtherTable(r.Now.Flows, send.Site, r.Places):
+		default:
+			r.doubtful = send.Site
+			return "the relay's send " + send.Callee + " is not shown to be safe: " + describe(send.Result)
+		}
+	}
+	return ""
+}
+
+// edits reports whether the change edits a function on the way to the site s.
+func (c *Change) edits(s *verdict.Result) bool {
+	return slices.ContainsFunc(append([]token.Position{s.Site}, s.Calls...), func(pos token.Position) bool {
+		return c.Base.EditsFunctionAt(c.Now, pos)
+	})
+}
+
+// consumerInDoubt doubts a change that turns off automatic acknowledgement for a handler which is not shown to
+// acknowledge by itself, as happens if several consumers share the function that subscribes.
+func (r *repair) consumerInDoubt() string {
+	if r.old.Category != category.AutoAck {
+		return ""
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Now.Functions)) {
+		was, is := r.Base.Functions[name], r.Now.Functions[name]
+		if !is.IsLive || is.ManualConsumers <= was.ManualConsumers || is.AutoConsumers >= was.AutoConsumers {
+			continue
+		}
+		var acks []*match.Site
+		for _, s := range r.Pairs.Now {
+			if s.Rule == rulename.EarlyAck && s.Kind == verdict.Ack && s.RunsBelow(name) {
+				acks = append(acks, s)
+			}
+		}
+		isOwn := func(s *match.Site) bool { return slices.Contains(r.Places, s.Site) } // the evidence has judged it
+		inDoubt := slices.IndexFunc(acks, func(s *match.Site) bool { return s.Verdict != verdict.Safe && !s.Suppressed })
+		switch {
+		case len(acks) < is.ManualConsumers:
+			r.doubtful = is.Pos
+			return "the change also turns off automatic acknowledgement for " + is.Name + ", which is not shown to acknowledge its messages"
+		case inDoubt >= 0 && !slices.ContainsFunc(acks, isOwn):
+			r.doubtful = acks[inDoubt].Site
+			return "the change also turns off automatic acknowledgement for " + is.Name + ", where " + describe(acks[inDoubt].Result)
+		}
+	}
+	return ""
+}
+
+// describe says why s is not safe.
+func describe(s *verdict.Result) string {
+	if s.Verdict == verdict.Unsafe {
+		return "the code is reported as " + s.Rule + "/" + s.Category
+	}
+	return s.Reasons[0].String() + " [" + s.Reasons[0].ID() + "]"
+}
