@@ -60,9 +60,10 @@ func (o Sources) String() string {
 // It is an over-approximation. A variable depends on every value stored in it, and
 // the result of an unknown call depends on all arguments.
 type Lineage struct {
-	Sources Sources
-	Scaling Scaling
-	Refs    []LineageRef
+	Sources  Sources
+	Scaling  Scaling
+	Locality Locality
+	Refs     []LineageRef
 	// Fields lists the struct fields that are assigned individually. Sources and Refs
 	// apply to all fields, including these.
 	Fields []FieldLineage
@@ -71,6 +72,15 @@ type Lineage struct {
 	// MessageFields lists, with commas, the fields that FromMessage in Sources stands for. It is "" for the whole message.
 	MessageFields string
 }
+
+// Locality is a set of the things to which a value is specific, so that a retry may see another one.
+type Locality uint8
+
+// The members of Locality.
+const (
+	OfInstance   Locality = 1 << iota // such as the name of the host
+	OfConnection                      // such as the address of a client
+)
 
 // Scaling is a set of the operations that change the unit or precision of a number or time.
 type Scaling uint8
@@ -146,7 +156,7 @@ type Closure struct {
 
 // IsEmpty reports whether o records no dependence. A nil lineage is empty.
 func (o *Lineage) IsEmpty() bool {
-	return o == nil || o.Sources == 0 && len(o.Refs) == 0 && len(o.Fields) == 0
+	return o == nil || o.Sources == 0 && o.Locality == 0 && len(o.Refs) == 0 && len(o.Fields) == 0
 }
 
 // Add merges x into o.
@@ -161,6 +171,7 @@ func (o *Lineage) Add(x *Lineage) {
 	}
 	o.Sources |= x.Sources
 	o.Scaling |= x.Scaling
+	o.Locality |= x.Locality
 	for _, r := range x.Refs {
 		o.AddRef(r)
 	}
@@ -276,7 +287,7 @@ func (o *Lineage) DependsOnCall(id int) bool {
 
 // Clone returns a copy of o that can be extended independently.
 func (o *Lineage) Clone() *Lineage {
-	return &Lineage{o.Sources, o.Scaling, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts), o.MessageFields}
+	return &Lineage{o.Sources, o.Scaling, o.Locality, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts), o.MessageFields}
 }
 
 // Flatten returns the lineage of the value as a whole, with its fields merged in.
@@ -284,7 +295,7 @@ func (o *Lineage) Flatten() *Lineage {
 	if o == nil || len(o.Fields) == 0 {
 		return o
 	}
-	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Refs: slices.Clone(o.Refs), Consts: slices.Clip(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Locality: o.Locality, Refs: slices.Clone(o.Refs), Consts: slices.Clip(o.Consts)}
 	for _, f := range o.Fields {
 		out.Add(f.Content())
 	}
@@ -305,7 +316,7 @@ func (o *Lineage) Field(name string) *Lineage {
 	if o == nil {
 		return nil
 	}
-	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Consts: slices.Clip(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Locality: o.Locality, Consts: slices.Clip(o.Consts)}
 	if o.Sources.Has(FromMessage) {
 		out.MessageFields = truncatePath(JoinNonEmpty(o.MessageField(), name, "."))
 	}

@@ -117,9 +117,10 @@ func (lb *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 		out = &ir.Lineage{}
 	}
 	out = withJobID(v, out)
-	if scaling := scalingOf(v); scaling != 0 {
+	if scaling, locality := scalingOf(v), lb.localityOf(v); scaling != 0 || locality != 0 {
 		out = out.Clone()
 		out.Scaling |= scaling
+		out.Locality |= locality
 	}
 	var stored ir.Lineage
 	if ssax.IsMap(v.Type()) && v.Referrers() != nil {

@@ -311,6 +311,14 @@ const (
 	IDGenerators           List = "id-generators"             // are their functions that do so, as library.Name
 )
 
+// The sources of values that differ between instances of a service, or connections to it.
+const (
+	InstanceFuncs     List = "instance-funcs"     // return the host or process, as package.Name
+	InstanceVariables List = "instance-variables" // are the variables of the environment that name it
+	PeerFuncs         List = "peer-funcs"         // return the address of a client, as package.Type.Name
+	PeerHeaders       List = "peer-headers"       // hold that address, in lower case
+)
+
 //go:embed lists.yaml
 var listsFile []byte
 

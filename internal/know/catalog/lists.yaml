@@ -398,6 +398,13 @@ common-std-roots: [io, fmt, context, net, sort, hash, crypto, encoding, reflect,
 inert-std-packages: [bytes, cmp, context, crypto, encoding, errors, fmt, hash, html, log, maps, math, path, regexp, slices, sort,
   strconv, strings, text, time, unicode, net/mail, net/url]
 
+# The sources of values that differ between instances of a service, or connections to it.
+instance-funcs: [os.Hostname, os.Getpid, os.Getppid, net.InterfaceAddrs]
+instance-variables: [HOSTNAME, POD_NAME, POD_IP, POD_UID, NODE_NAME, INSTANCE_ID]
+peer-funcs: [github.com/gin-gonic/gin.Context.ClientIP, github.com/gin-gonic/gin.Context.RemoteIP, github.com/labstack/echo.Context.RealIP,
+  github.com/gofiber/fiber.Ctx.IP, google.golang.org/grpc/peer.FromContext, connectrpc.com/connect.Request.Peer]
+peer-headers: [x-forwarded-for, x-real-ip]
+
 # The sources of values that differ in each call.
 clock-and-random-packages: [time, math/rand, math/rand/v2, crypto/rand]
 clock-and-random-funcs: [time.Now, time.Since, time.Until, math/rand..., crypto/rand...]

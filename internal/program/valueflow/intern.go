@@ -80,6 +80,6 @@ func (g *Graph) internLineage(o *ir.Lineage) *ir.Lineage {
 
 // haveSameFlow reports whether x and y agree in all that a [Tracer] reads.
 func haveSameFlow(x, y *ir.Lineage) bool {
-	return x.Sources == y.Sources && x.Scaling == y.Scaling &&
+	return x.Sources == y.Sources && x.Scaling == y.Scaling && x.Locality == y.Locality &&
 		slices.Equal(x.Refs, y.Refs) && slices.Equal(x.Fields, y.Fields) && slices.Equal(x.Consts, y.Consts)
 }

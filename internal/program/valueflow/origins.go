@@ -17,6 +17,8 @@ type Origins struct {
 	Consts []string
 	// IsGenerated reports whether a part is random, is the time, or was assigned to a new row by the database.
 	IsGenerated bool
+	// Locality says to what else the parts are specific.
+	Locality ir.Locality
 	// IsPartial reports whether a part has no known name, such as a whole message or a setting.
 	IsPartial bool
 	// HasAlternatives reports whether several callers or callees each supply a value.
@@ -62,7 +64,8 @@ func (w *originWalk) visit(c *frame, o *ir.Lineage) {
 	}
 	w.Consts = append(w.Consts, o.Consts...)
 	w.IsGenerated = w.IsGenerated || o.Sources.Has(ir.FromNondeterministic)
-	w.IsPartial = w.IsPartial || o.Sources&(ir.FromUnknown|ir.FromRemote) != 0
+	w.Locality |= o.Locality
+	w.IsPartial = w.IsPartial || o.Locality != 0 || o.Sources&(ir.FromUnknown|ir.FromRemote) != 0
 	switch {
 	case len(o.Refs) > 0 && o.MessageFields == "": // the references say which part of the message or row it is
 	case o.Sources.Has(ir.FromMessage):
