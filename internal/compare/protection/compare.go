@@ -92,6 +92,7 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 				}
 			}
 			c.compareMarks()
+			c.compareDedupeKeys()
 			losses = append(losses, c.losses...)
 		}
 	}

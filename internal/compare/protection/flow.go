@@ -19,6 +19,8 @@ type Flow struct {
 	Calls []Call
 	// Steps are in execution order.
 	Steps []Step
+	// DedupeKeys are the keys by which it may recognize a duplicate.
+	DedupeKeys []DedupeKey
 	// Unread counts the calls whose callee is not known, and which may hide steps.
 	Unread int
 	// Omitted names the shared functions whose steps only another flow has; see shared.go.

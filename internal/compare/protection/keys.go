@@ -200,26 +200,30 @@ func (x *extractor) partitionColumns(table string) []string {
 // keyAt returns the key that consists of the values at the end of path.
 func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
 	for _, value := range values {
-		origins := x.values.OriginsAt(path, value)
-		for _, field := range origins.Fields {
-			if !field.IsStored && catalog.BodyFields.Has(nameOf(field)) { // it holds all the other fields
-				k.IsPartial = true
-			} else if !slices.Contains(k.Fields, field) {
-				k.Fields = append(k.Fields, field)
-			}
-		}
-		k.Consts = sorted(append(k.Consts, origins.Consts...))
-		k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
-		k.HasFallback = k.HasFallback || origins.HasAlternatives
-		for _, f := range origins.Funcs {
-			k.Types = addTypes(k.Types, f)
-			k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
-			if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
-				k.Via = append(k.Via, at)
-			}
-		}
+		x.addOrigins(&k, x.values.OriginsAt(path, value))
 	}
 	return k
+}
+
+// addOrigins adds a part to k.
+func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
+	for _, field := range origins.Fields {
+		if !field.IsStored && catalog.BodyFields.Has(nameOf(field)) { // it holds all the other fields
+			k.IsPartial = true
+		} else if !slices.Contains(k.Fields, field) {
+			k.Fields = append(k.Fields, field)
+		}
+	}
+	k.Consts = sorted(append(k.Consts, origins.Consts...))
+	k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
+	k.HasFallback = k.HasFallback || origins.HasAlternatives
+	for _, f := range origins.Funcs {
+		k.Types = addTypes(k.Types, f)
+		k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
+		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
+			k.Via = append(k.Via, at)
+		}
+	}
 }
 
 // addTypes adds to names the types of the parameters of f, and of the arguments that it passes.

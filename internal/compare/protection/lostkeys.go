@@ -86,8 +86,7 @@ func (c *comparison) compareIdentity(step, successor *Step) {
 	l := changeOfKey("the key of "+successor.String(), was, is, lost, gained)
 	l.Rule, l.Harm = rulename.MissingInbox, harmRepeated
 	switch {
-	case slices.ContainsFunc(gained, isPosition) && (len(lost) > 0 || !is.HasFallback):
-		l.IsNote = len(lost) == 0 // the position may only stand in for an invalid ID
+	case slices.ContainsFunc(gained, isPosition) && len(lost) > 0: // compareDedupeKeys judges a further part
 	case slices.ContainsFunc(gained, isMessageID) && !slices.ContainsFunc(was.Fields, isMessageID): // a better key
 		return
 	case len(lost) == 0, is.IsPartial && (!was.IsPartial || len(gained) == 0): // the old field may be among those that were not traced

@@ -1,0 +1,298 @@
+package protection
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
+)
+
+// This file records the keys by which a flow may recognize a duplicate, in any store, and whether a retry has the same key:
+//
+//	INSERT INTO payments (idempotency_key, ...)        // a unique key
+//	SELECT 1 FROM inbox WHERE id = $1                  // a lookup before an insert
+//	if s.seen[e.ID] { return nil }                     // a test of a map, or of Redis, that decides an effect
+
+// A DedupeKey is a value by which a flow may recognize a duplicate.
+type DedupeKey struct {
+	Key
+	// Subject names the operation that uses it, and Path leads to that.
+	Subject string
+	Path    []Call
+	Store   keyStore
+	Purpose keyPurpose
+	Varies  variation
+	// Fallbacks measures the code by which one value may stand in for another, as for a missing key.
+	Fallbacks int
+}
+
+type keyStore uint8
+
+const (
+	inTable keyStore = iota
+	inKeyValueStore
+	inMemory
+)
+
+// A keyPurpose is the evidence that a key serves to recognize duplicates.
+type keyPurpose uint8
+
+const (
+	anyPurpose    keyPurpose = iota // such as a unique name, a cache or a rate limit
+	claimsRequest                   // it admits one request, which may also be a rule of the business
+	dedupes
+)
+
+// A variation is a set of the reasons why a duplicate may have another key.
+type variation uint8
+
+const (
+	byGeneration variation = 1 << iota // a random value or the time
+	byInstance
+	byConnection
+	byAttempt
+	byPosition
+)
+
+// dedupeKeys returns the keys of the flow, once the sequels of its steps are set.
+func (b *builder) dedupeKeys() (keys []DedupeKey) {
+	seen := map[string]bool{}
+	for _, o := range slices.Concat(b.steps, b.ends) {
+		switch {
+		case o.effect == nil, o.Role == outbox:
+		case o.Verb == verbInsert:
+			keys = append(keys, b.keysOfInsert(o)...)
+		case o.Role == read:
+			keys = append(keys, b.keyOfLookup(o)...)
+		}
+		if !o.Role.isEffect() && o.Role != ack || o.Auxiliary {
+			continue
+		}
+		for level, c := range o.path {
+			for _, test := range memo.Get(&b.keyTests, c, b.keyTestsBefore) {
+				path := slices.Concat(o.path[:level], test)
+				mayBeCache := o.Role == work && test[0].Node.DataResult // a hit spares the call
+				if id := settlement.PathKey(path); !seen[id] && !mayBeCache {
+					keys, seen[id] = append(keys, b.keyOfAccess(path)), true
+				}
+			}
+		}
+	}
+	return keys
+}
+
+// keysOfInsert returns the unique keys that the insert o supplies, and the idempotency key that only a lookup may keep unique.
+func (b *builder) keysOfInsert(o *occurrence) (keys []DedupeKey) {
+	unique := slices.Concat(o.Declared, o.Keys, [][]string{conflictTarget(o.effect)})
+	columns, _ := o.effect.Columns()
+	for _, column := range columns {
+		isRecord := heuristic.IdempotencyKeyName.Matches(column) || o.Role == inbox && heuristic.MessageIDColumn.Matches(column)
+		if isRecord && !slices.Contains(slices.Concat(unique...), column) {
+			unique = append(unique, []string{column})
+		}
+	}
+	slices.SortFunc(unique, slices.Compare)
+	for _, key := range slices.CompactFunc(unique, slices.Equal) {
+		values := slices.DeleteFunc(slicex.Map(key, func(column string) *ir.Lineage { return b.valueOf(o, column) }), (*ir.Lineage).IsEmpty)
+		if len(values) == 0 { // the database supplies them
+			continue
+		}
+		k, isNamed := b.dedupeKeyAt(o.data, values...)
+		k.Subject, k.Path = o.String(), b.places(o.path)
+		switch keepsRow := o.detectsDuplicate() || o.Conflict == sqltext.ConflictNothing; {
+		case o.Auxiliary && !o.isClaim():
+		case isNamed, slices.ContainsFunc(key, namesIdentity), o.Role == inbox, o.Handled && keepsRow:
+			k.Purpose = dedupes
+		case o.isClaim():
+			k.Purpose = claimsRequest
+		}
+		keys = append(keys, k)
+	}
+	return keys
+}
+
+// conflictTarget returns the sorted columns that the conflict clause of e names.
+func conflictTarget(e *ir.Effect) []string {
+	if e.Statement != nil {
+		return sorted(e.Statement.ConflictColumns)
+	}
+	return sorted(e.Data.ConflictColumns)
+}
+
+// keyOfLookup returns the key that the query o looks for, if the flow goes on to insert into its table.
+func (b *builder) keyOfLookup(o *occurrence) []DedupeKey {
+	isRecord := func(next *occurrence) bool {
+		return next.Verb == verbInsert && next.Target == o.Target && b.leadsTo(o, next)
+	}
+	if o.Target == "" || !slices.ContainsFunc(b.steps, isRecord) {
+		return nil
+	}
+	var values []*ir.Lineage
+	hasName := b.isInbox(o.Target)
+	for _, c := range store.FilterOf(o.effect).Comparisons {
+		if c.Op == "=" && c.From == sqltext.FromParam && c.Bypass == sqltext.NoBypass {
+			values, hasName = append(values, c.Value), hasName || namesIdentity(c.Name)
+		}
+	}
+	k, isNamed := b.dedupeKeyAt(o.data, values...)
+	k.Subject, k.Path = o.String(), b.places(o.path)
+	if hasName || isNamed {
+		k.Purpose = dedupes
+	}
+	return []DedupeKey{k}
+}
+
+// keyOfAccess returns the key that the last call of path tests in a key-value store.
+func (b *builder) keyOfAccess(path []ir.Call) DedupeKey {
+	access := last(path).Node.KeyAccess
+	k, isNamed := b.dedupeKeyAt(path, access.Key)
+	k.Subject, k.Path, k.Store = "the check for duplicates", b.places(path), inKeyValueStore
+	if access.Memory { // it is lost with its instance anyway
+		k.Store, k.Varies = inMemory, k.Varies&^byInstance
+	}
+	if isNamed || b.isHandled(path) || heuristic.DedupeName.Matches(access.Text) || heuristic.DedupeName.Matches(access.Store) {
+		k.Purpose = dedupes
+	}
+	return k
+}
+
+func (x *extractor) isHandled(path []ir.Call) bool {
+	return slices.ContainsFunc(path, func(c ir.Call) bool { return x.IsHandler(c.Func) })
+}
+
+// keyTestsBefore returns the paths, from the function of c, to the lookups and claims of keys that decide whether c runs.
+func (x *extractor) keyTestsBefore(c ir.Call) (found [][]ir.Call) {
+	if !x.Summary.Reach(c.Func.Symbol).Has(ir.AccessesKeys) {
+		return nil
+	}
+	seen := map[*ir.Node]bool{}
+	var visit func(path []ir.Call)
+	visit = func(path []ir.Call) {
+		at := last(path)
+		if seen[at.Node] {
+			return
+		}
+		seen[at.Node] = true
+		if access := at.Node.KeyAccess; access != nil {
+			if access.Op == ir.KeyGet || access.Op == ir.KeySetIfAbsent {
+				found = append(found, slices.Clone(path))
+			}
+			return
+		}
+		for _, g := range x.guards.Callees(at.Func, at.Node) {
+			if reach := x.Summary.Reach(g.Symbol); reach.Has(ir.AccessesKeys) && reach&(ir.Publishes|ir.WritesOutbox) == 0 {
+				for n := range g.All() {
+					visit(append(path, ir.Call{Func: g, Node: n}))
+				}
+			}
+		}
+	}
+	for _, d := range cfg.GraphOf(c.Func).Decisions(c.Node) {
+		for _, t := range d.CallTests() {
+			n := c.Func.Node(t.Node)
+			// The error of a helper that returns nothing else may stand for a duplicate.
+			if n != nil && (guard.TestsResult(d.Block, n) || n.KeyAccess != nil || !n.DataResult && !n.BoolResult) {
+				visit([]ir.Call{{Func: c.Func, Node: n}})
+			}
+		}
+	}
+	return found
+}
+
+// namesIdentity reports whether a column, field or header is named like the identity of a message or request.
+func namesIdentity(name string) bool {
+	return heuristic.IdempotencyKeyName.Matches(name) || heuristic.UniqueMessageField.Matches(name)
+}
+
+// dedupeKeyAt returns the key that consists of the values at the end of path, and whether a part is named like an identity.
+func (x *extractor) dedupeKeyAt(path []ir.Call, values ...*ir.Lineage) (k DedupeKey, isNamed bool) {
+	var funcs []*ir.Func
+	for _, value := range values {
+		origins := x.values.OriginsAt(path, value)
+		x.addOrigins(&k.Key, origins)
+		funcs = append(funcs, origins.Funcs...)
+		k.Varies |= variationOf(origins, x.isHandled(path))
+		k.Fallbacks += ir.Btoi(origins.HasAlternatives)
+	}
+	readsHeader := func(f *ir.Func) bool {
+		return slices.ContainsFunc(f.Exchange.Headers, heuristic.IdempotencyKeyName.Matches)
+	}
+	isHeader := func(o valueflow.Origin) bool { return catalog.HeaderMaps.Has(nameOf(o)) }
+	mayBeHeader := len(k.Fields) == 0 && k.IsPartial || slices.ContainsFunc(k.Fields, isHeader)
+	isNamed = slices.ContainsFunc(slicex.Map(k.Fields, nameOf), namesIdentity) || mayBeHeader && slices.ContainsFunc(funcs, readsHeader)
+	if len(k.Fields) > 0 || isNamed {
+		for _, f := range funcs {
+			k.Fallbacks += x.fallbacksIn(f, path, k.Key)
+		}
+	}
+	return k, isNamed
+}
+
+// variationOf returns why a value may differ in a duplicate. Only a message has a position, and not a request.
+func variationOf(origins valueflow.Origins, isOfMessage bool) (v variation) {
+	if origins.IsGenerated {
+		v |= byGeneration
+	}
+	if origins.Locality&ir.OfInstance != 0 {
+		v |= byInstance
+	}
+	if origins.Locality&ir.OfConnection != 0 {
+		v |= byConnection
+	}
+	for _, field := range origins.Fields {
+		switch {
+		case !isOfMessage, !isPosition(field):
+		case catalog.AttemptFields.Has(nameOf(field)):
+			v |= byAttempt
+		default:
+			v |= byPosition
+		}
+	}
+	return v
+}
+
+// fallbacksIn counts the tests in f of a part of k after which the key is used either way, and the calls that they decide.
+// path leads to that use.
+//
+//	if id == "" { id = uuid.NewString() } // 2
+//	if id == "" { return errInvalid }     // 0
+func (x *extractor) fallbacksIn(f *ir.Func, path []ir.Call, k Key) (count int) {
+	names := slicex.Map(k.Fields, nameOf)
+	isPart := func(value *ir.Lineage) bool {
+		tested := memo.Get(&x.testedOrigins, value, func(value *ir.Lineage) valueflow.Origins { return x.values.OriginsAt([]ir.Call{{Func: f}}, value) })
+		isOther := func(o valueflow.Origin) bool { return !slices.Contains(names, nameOf(o)) }
+		return (len(tested.Fields) > 0 || tested.IsPartial && len(names) == 0) && !slices.ContainsFunc(tested.Fields, isOther)
+	}
+	validates := func(t ir.CallTest) bool { // as uuid.Parse(id) does
+		n := f.Node(t.Node)
+		return n != nil && n.KeyAccess == nil && len(n.Effects) == 0 && len(n.ArgLineage) == 1 && isPart(n.ArgLineage[0])
+	}
+	rejects := func(to int) bool { return len(f.Blocks[to].Succs) == 0 && cfg.HasNode(f, to, (*ir.Node).CreatesError) }
+	g, level := cfg.GraphOf(f), slices.IndexFunc(path, func(c ir.Call) bool { return c.Func == f })
+	rejoins := func(branch int) bool {
+		if level < 0 {
+			return !slices.ContainsFunc(f.Blocks[branch].Succs, rejects)
+		}
+		use := g.BlockOf(path[level].Node)
+		return g.LeadsTo(branch, 0, use) && g.LeadsTo(branch, 1, use)
+	}
+	for i, block := range f.Blocks {
+		if block.If == nil || !rejoins(i) {
+			continue
+		}
+		if test := block.DataTest(); test != nil && isPart(test.From) || slices.ContainsFunc(block.CallTests(), validates) {
+			count += 1 + slicex.Count(f.CallSites(), func(c ir.Call) bool { return g.RequiredSide(i, g.BlockOf(c.Node)) >= 0 })
+		}
+	}
+	return count + slicex.Count(f.CallSites(), func(c ir.Call) bool { return strings.HasPrefix(c.Node.Static, "cmp.Or") })
+}
