@@ -147,6 +147,7 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareVersions(was, is)
 	c.compareAnswers(was, is)
 	c.compareSequels(was, is)
+	c.compareClaimFailures(was, is)
 	c.compareRetries(was, is)
 	c.compareOutages(was, is)
 	c.compareContextEnds(was, is)

@@ -178,6 +178,8 @@ type Outcomes struct {
 	Report errorReport
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
 	Unaware int
+	// UnclaimedWork says, for each of [claimErrors], whether the work that a claim guards runs if the claim fails.
+	UnclaimedWork [len(claimErrors)]fate
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool
