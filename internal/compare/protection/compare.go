@@ -141,6 +141,7 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareTransaction(was, is)
 	c.compareConditions(was, is)
 	c.compareConflict(was, is)
+	c.compareCollisions(was, is)
 	c.compareInputs(was, is)
 	c.compareKeys(was, is)
 	c.compareGuards(was, is)

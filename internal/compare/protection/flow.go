@@ -135,6 +135,8 @@ type Step struct {
 	Poll    *Poll
 	Returns ir.Outcome
 	Overlap overlap
+	// Collides says which earlier row may keep that of an outbox from being stored.
+	Collides collision
 	KeyFacts
 
 	// Names lists the constants that may name the event of a publish or outbox write. Filters
