@@ -74,6 +74,7 @@ type comparison struct {
 func (ch *Change) Losses(ctx context.Context) []Loss {
 	old, now := ch.old, ch.now
 	losses := slices.Concat(stoppedRelays(old, now), changedPolls(old, now), sharedScopes(ch.claims()), weakenedDeclarations(old, now))
+	losses = append(losses, copiedRelays(old, now)...)
 	for i, j := range ch.flows().forward {
 		if ctx.Err() != nil {
 			return nil

@@ -135,6 +135,7 @@ type Step struct {
 	Poll    *Poll
 	Returns ir.Outcome
 	Overlap overlap
+	Copies  Copies
 	// Collides says which earlier row may keep that of an outbox from being stored.
 	Collides collision
 	KeyFacts
