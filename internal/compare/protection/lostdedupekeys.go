@@ -57,7 +57,7 @@ func (c *comparison) reportVariation(was, is DedupeKey) {
 		Rule: rulename.MissingInbox, Subject: is.Subject, Path: is.Path, Related: is.Via,
 		Before: fmt.Sprintf("%s had a stable key", is.Subject), After: "it includes " + gained.String(), Harm: "duplicates pass",
 	}
-	isIdentity := func(o valueflow.Origin) bool {
+	mayNameMessage := func(o valueflow.Origin) bool {
 		return namesIdentity(nameOf(o)) || heuristic.PrimaryKeyColumn.Matches(nameOf(o))
 	}
 	switch {
@@ -66,7 +66,7 @@ func (c *comparison) reportVariation(was, is DedupeKey) {
 	case was.Purpose == claimsRequest && gained == byGeneration: // it may now be allowed once a day
 		l.IsNote = true
 	case gained == byPosition && len(was.without(is.Key)) == 0: // the producer may number the events of an entity by such a field
-		l.IsNote = !slices.ContainsFunc(was.Fields, isIdentity)
+		l.IsNote = !slices.ContainsFunc(was.Fields, mayNameMessage)
 	}
 	c.losses = append(c.losses, l)
 }

@@ -43,8 +43,8 @@ func (x *extractor) collisionOf(o *occurrence) collision {
 		}
 		keys = [][]string{columns}
 	case len(keys) > 0:
-	case len(o.effect.Data.ConflictColumns) > 0:
-		keys = [][]string{o.effect.Data.ConflictColumns}
+	case len(conflictTarget(o.effect)) > 0:
+		keys = [][]string{conflictTarget(o.effect)}
 	case !o.KeysKnown:
 		return unknownCollision
 	}
