@@ -296,6 +296,9 @@ func (c guardedColumn) admissionOf(o *occurrence, changesRow bool, a Admission) 
 		if changesRow {
 			match = min(match, store.Changes(o.effect, c.name, c.comparer(o, state, age)))
 		}
+		if changesRow && match == sqltext.MayPass && c.writesRowBack(o, state, age) {
+			return sqltext.Undecided
+		}
 		return match
 	}
 	if a.IsVersion {
@@ -312,6 +315,29 @@ func (c guardedColumn) admissionOf(o *occurrence, changesRow bool, a Admission) 
 		}
 	}
 	return a
+}
+
+// writesRowBack reports whether the write o stores what the handler has read, if the column has the given state or age:
+//
+//	if e.Version > room.Version { room.Name, room.Version = e.Name, e.Version }
+//	save(room)
+func (c guardedColumn) writesRowBack(o *occurrence, state string, age outcome.Age) bool {
+	passesRow := func(p *probe) bool {
+		if level, _ := ir.CommonPrefix(p.query.path, o.path); level < p.start || !c.leadsTo(p.query, o) || !c.isTestedBy(p) {
+			return false
+		}
+		result, ok := c.given(p, c.representative(p, state), age)
+		return ok && result.PassesRowUnchanged(o.path[p.start:])
+	}
+	if o.addsUp() || !slices.ContainsFunc(c.probes, passesRow) {
+		return false
+	}
+	isNewValue := func(set valueflow.Assignment) bool {
+		mayBeStored := set.MayKeep || set.Unchanged || set.At != nil && !set.At.Initializes
+		return !mayBeStored && set.From&^ir.FromConst != ir.FromNondeterministic
+	}
+	sets := store.AssignedColumns(o.effect, &paths.Chain{Path: o.data, Tracer: c.values})
+	return len(sets) > 0 && !slices.ContainsFunc(sets, isNewValue)
 }
 
 var matches = [...]sqltext.Match{outcome.Never: sqltext.Fails, outcome.Unknown: sqltext.Undecided, outcome.Sometimes: sqltext.MayPass, outcome.Always: sqltext.MayPass}

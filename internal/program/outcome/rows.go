@@ -61,6 +61,8 @@ type rowAssumption struct {
 	states   map[string]bool
 	// others holds the constants with which the code compares values that are not known.
 	others map[string]bool
+	// isChanged reports whether some path assigns a variable that holds a part of the row.
+	isChanged bool
 }
 
 // An Admission says what runs for a [Row].
@@ -104,6 +106,20 @@ func (a Admission) Runs(goal []ir.Call) Answer {
 		}
 	}
 	return answer
+}
+
+// PassesRowUnchanged reports whether no path assigns a part of the row, and the last call of goal always gets the assumed value.
+func (a Admission) PassesRowUnchanged(goal []ir.Call) bool {
+	if !a.IsComplete() || a.result.run.row.isChanged {
+		return false
+	}
+	lacksValue := func(v visit) bool { return v.tags&told == 0 }
+	for at := range a.result.visitedOn(goal[len(goal)-1:]) {
+		if slices.ContainsFunc(a.result.run.visits[at], lacksValue) {
+			return false
+		}
+	}
+	return true
 }
 
 // IsComplete reports whether all paths were followed.
@@ -182,6 +198,8 @@ func (a *activation) evaluateOnRow(at int, s *state, x, y *value) *value {
 			return x
 		}
 		return a.run.tableAt(s, a.function, in.Args[0])
+	case code.Store:
+		row.isChanged = row.isChanged || s.struck && s.load(x).tags&(inRow|told) != 0
 	case code.Lookup:
 		row.meet(y, s.load(x).keys...)
 		return s.boundedLookup(x, y, in)
