@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
@@ -29,13 +30,20 @@ type diffReader struct {
 	// decls holds the declarations of those files.
 	decls    map[string][]declaration
 	replaced memo.Map[string, map[int]string] // see replacedCode
+	// before and after return what the changed files declare.
+	before, after func() declared
 }
 
 func newDiffReader(r *changes.Revision) *diffReader {
-	return &diffReader{
+	d := &diffReader{
 		Revision: r, texts: map[string][]string{}, ignores: finding.NewIgnores(nil),
 		places: map[string]map[int]finding.CommentPlace{}, decls: map[string][]declaration{},
 	}
+	d.before = sync.OnceValue(func() declared { return d.readDeclared(func(file string) string { return string(d.Files[file]) }) })
+	d.after = sync.OnceValue(func() declared {
+		return d.readDeclared(func(file string) string { return strings.Join(d.read(file), "\n") })
+	})
+	return d
 }
 
 // read returns the lines of a file in the work tree, and takes in its comments.

@@ -29,10 +29,10 @@ type Loss struct {
 	IsUnread bool
 	// Clue is a word that the causing edit has probably touched, or "".
 	Clue string
-	// NewState and NewNames are a state, and fields or columns, that the old flow does not name. Nothing is lost
-	// if the change introduces one of them, which only its text shows.
+	// NewState is a state that the old flow does not name, and Moves are the ways in which a key may have
+	// only followed a renamed field. Nothing is lost if the declarations of the change show either.
 	NewState string
-	NewNames []string
+	Moves    []Move
 	// Table is set if the change is in the definition of that table.
 	Table string
 	// IsNote reports whether such a change is too often harmless to fail a build.
@@ -42,6 +42,12 @@ type Loss struct {
 	IsGeneral bool
 	// InRelay reports whether the step itself is intact, and only the relay that it relies on is in doubt.
 	InRelay bool
+}
+
+// A Move is a field that a key has lost, with the path of one that it has gained.
+type Move struct {
+	From string
+	To   []string
 }
 
 // Message describes l in one sentence of at most 24 words.

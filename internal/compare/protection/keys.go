@@ -28,6 +28,8 @@ type Key struct {
 	Via []Call
 	// Types lists the types of their parameters and arguments.
 	Types []string
+	// Columns lists all columns of the tables that its fields are read from, as far as the migrations show them.
+	Columns []valueflow.Origin
 }
 
 // A ColumnKey is the value that a step stores in a column, or looks for in it.
@@ -212,6 +214,7 @@ func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
 			k.IsPartial = true
 		} else if !slices.Contains(k.Fields, field) {
 			k.Fields = append(k.Fields, field)
+			k.Columns = append(k.Columns, x.columnsBeside(field)...)
 		}
 	}
 	k.Consts = sorted(append(k.Consts, origins.Consts...))
@@ -224,6 +227,19 @@ func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
 			k.Via = append(k.Via, at)
 		}
 	}
+}
+
+// columnsBeside returns the columns of the table from which field is read, or nil if they are not known.
+func (x *extractor) columnsBeside(field valueflow.Origin) (columns []valueflow.Origin) {
+	if field.Table == "" {
+		return nil
+	}
+	if table := x.Store.Resolve(ir.TableNamed(field.Table)).Definition; table != nil {
+		for _, name := range table.Columns {
+			columns = append(columns, valueflow.Origin{Path: name, Table: field.Table, IsStored: true})
+		}
+	}
+	return columns
 }
 
 // addTypes adds to names the types of the parameters of f, and of the arguments that it passes.

@@ -112,6 +112,8 @@ func occursInBoth(state string, before, after Admission) bool {
 		return true
 	case isRenamed:
 		return false
+	case !before.names(state) && len(before.Others) > 0 && !slices.Contains(before.Others, state) && slices.Contains(after.Others, state):
+		return false // the guard lists the states that a message may set, and this is the first change to list it
 	case before.names(state): // only the guard named it, and messages still supply it
 		return !was.IsStored && after.IsOpen
 	}

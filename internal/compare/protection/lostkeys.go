@@ -57,13 +57,30 @@ func isPosition(o valueflow.Origin) bool {
 
 func isMessageID(o valueflow.Origin) bool { return heuristic.UniqueMessageField.Matches(o.Path) }
 
+func isIdentity(o valueflow.Origin) bool { return namesIdentity(nameOf(o)) }
+
+// renamesColumn reports whether a key has lost a column that has left its table, and gained one that is new there.
+func renamesColumn(was, is Key) bool {
+	isOnlyIn := func(k, other Key) func(valueflow.Origin) bool {
+		return func(o valueflow.Origin) bool {
+			return slices.Contains(k.Columns, o) && len(other.Columns) > 0 && !slices.Contains(other.Columns, o)
+		}
+	}
+	return slices.ContainsFunc(was.without(is), isOnlyIn(was, is)) && slices.ContainsFunc(is.without(was), isOnlyIn(is, was))
+}
+
 // changeOfKey returns a loss that says how a key has changed, given the fields that it has lost and gained.
 func changeOfKey(what string, was, is Key, lost, gained []valueflow.Origin) Loss {
 	list := func(fields []valueflow.Origin) string {
 		names := slices.Compact(slicex.Map(fields, nameOf))
 		return strings.Join(names[:min(len(names), 2)], " and ")
 	}
-	l := Loss{Before: fmt.Sprintf("%s came from %s", what, list(was.Fields)), Related: is.Via, NewNames: slicex.Map(gained, nameOf)}
+	l := Loss{Before: fmt.Sprintf("%s came from %s", what, list(was.Fields)), Related: is.Via}
+	for _, from := range lost {
+		for _, to := range gained {
+			l.Moves = append(l.Moves, Move{nameOf(from), strings.Split(to.Path, ".")})
+		}
+	}
 	switch {
 	case len(lost) == 0:
 		l.After = "it includes " + list(gained)
@@ -87,7 +104,9 @@ func (c *comparison) compareIdentity(step, successor *Step) {
 	l.Rule, l.Harm = rulename.MissingInbox, harmRepeated
 	switch {
 	case slices.ContainsFunc(gained, isPosition) && len(lost) > 0: // compareDedupeKeys judges a further part
-	case slices.ContainsFunc(gained, isMessageID) && !slices.ContainsFunc(was.Fields, isMessageID): // a better key
+	case slices.ContainsFunc(gained, isIdentity) && !slices.ContainsFunc(was.Fields, isIdentity): // a better key
+		return
+	case renamesColumn(was, is):
 		return
 	case len(lost) == 0, is.IsPartial && (!was.IsPartial || len(gained) == 0): // the old field may be among those that were not traced
 		return
@@ -122,7 +141,7 @@ func (c *comparison) comparePartition(step, successor *Step) {
 	l := changeOfKey("the partition key of "+successor.String(), was, is, lost, gained)
 	l.Rule, l.Harm = rulename.AssignState, harmReordered
 	switch {
-	case is.IsPartial && len(lost) > 0:
+	case is.IsPartial && len(lost) > 0, renamesColumn(was, is):
 		return
 	case is.IsGenerated && (len(is.Fields) == 0 || !is.HasFallback && len(lost) == len(was.Fields)):
 		l.After = "it is generated"

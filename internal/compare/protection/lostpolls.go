@@ -6,7 +6,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -60,10 +59,10 @@ func comparePolls(was, is *Poll) (losses []Loss) {
 		if slices.Contains(was.Columns, normalize(r.Column)) && (r.Kind != cursor || was.restricts(r.Column)) {
 			continue
 		}
-		l := Loss{Before: "the relay selected each waiting row", Harm: harmNeverSent, Clue: r.Column, IsNote: r.Kind != cursor}
-		if !heuristic.PrimaryKeyColumn.Matches(r.Column) { // any new type may have such a field
-			l.NewNames = []string{r.Column}
+		if was.TableColumns != nil && !slices.Contains(was.TableColumns, r.Column) && slices.Contains(is.TableColumns, r.Column) { // the change adds it
+			continue
 		}
+		l := Loss{Before: "the relay selected each waiting row", Harm: harmNeverSent, Clue: r.Column, IsNote: r.Kind != cursor}
 		switch r.Kind {
 		case cursor, pages:
 			l.After, l.Harm = "it needs a recent "+r.Column, "a row that commits or recovers late is never sent"

@@ -22,6 +22,8 @@ type Poll struct {
 	Sequence sequence
 	// Columns lists the normalized columns of all its comparisons.
 	Columns []string
+	// TableColumns lists those of its table, if the migrations show them.
+	TableColumns []string
 	// Restrictions are those that can keep a waiting row from ever being selected.
 	Restrictions []Restriction
 }
@@ -70,6 +72,9 @@ func (b *builder) setRelayFacts(o *occurrence) {
 
 func (x *extractor) pollOf(o *occurrence) *Poll {
 	p := &Poll{Order: orderOf(o.effect), Columns: sorted(o.comparedColumns())}
+	if table := x.Store.TableOf(o.effect); table != nil {
+		p.TableColumns = table.Columns
+	}
 	sorts := func(f *ir.Func) bool {
 		return f.Any(func(n *ir.Node) bool { return catalog.SortFuncs.Has(ir.WithoutTypeArgs(n.Static)) })
 	}
