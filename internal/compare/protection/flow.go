@@ -19,6 +19,8 @@ type Flow struct {
 	Calls []Call
 	// Steps are in execution order.
 	Steps []Step
+	// DedupeKeys are the keys by which it may recognize a duplicate.
+	DedupeKeys []DedupeKey
 	// Unread counts the calls whose callee is not known, and which may hide steps.
 	Unread int
 	// Omitted names the shared functions whose steps only another flow has; see shared.go.
@@ -133,6 +135,9 @@ type Step struct {
 	Poll    *Poll
 	Returns ir.Outcome
 	Overlap overlap
+	Copies  Copies
+	// Collides says which earlier row may keep that of an outbox from being stored.
+	Collides collision
 	KeyFacts
 
 	// Names lists the constants that may name the event of a publish or outbox write. Filters
@@ -176,6 +181,8 @@ type Outcomes struct {
 	Report errorReport
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
 	Unaware int
+	// UnclaimedWork says, for each of [claimErrors], whether the work that a claim guards runs if the claim fails.
+	UnclaimedWork [len(claimErrors)]fate
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool
