@@ -43,8 +43,10 @@ type Function struct {
 	Pos  token.Position
 	// IsHandled reports whether it may run for a message, and IsLive whether a program may run it.
 	IsHandler, IsHandled, IsLive bool
-	// AutoConsumers counts its handlers whose library acknowledges before the work, and ManualConsumers those that must call it.
-	AutoConsumers, ManualConsumers int
+	// AutoAckedBy lists the packages that have a library acknowledge for one of its handlers, before the work.
+	AutoAckedBy []string
+	// ManualConsumers counts its handlers that must acknowledge by a call.
+	ManualConsumers int
 }
 
 // A Commit is a tree that the work tree is compared with.

@@ -2,9 +2,11 @@ package match
 
 import (
 	"go/token"
+	"path"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -68,9 +70,24 @@ func (p Pairing) Successors(old *Site, remains bool) []*Site {
 		return isChanged(old, now) && p.continues(old, now) && !p.belongsToOther(old, now)
 	})
 	if len(replacements) > 0 || !remains {
-		return replacements
+		return closest(old, replacements)
 	}
 	return p.Near(old, old.Rule, func(old, now *Site) bool { return takesOver(old, now) && p.continuesCode(old, now) })
+}
+
+// closest returns those replacements of a publish that have its topic, or else are in its closure, or else all.
+// One function may register many handlers as closures, and each has a finding of its own.
+func closest(old *Site, replacements []*Site) []*Site {
+	isInClosure := func(now *Site) bool {
+		return old.Function != ir.DeclaredName(old.Function) && strings.HasPrefix(now.Function+"$", old.Function+"$")
+	}
+	for _, isOwn := range []func(*Site) bool{func(now *Site) bool { return now.names(old) }, isInClosure} {
+		own := slices.DeleteFunc(slices.Clone(replacements), func(now *Site) bool { return !isOwn(now) })
+		if len(own) > 0 && old.Kind == verdict.Publish {
+			return own
+		}
+	}
+	return replacements
 }
 
 // partsOf returns the new sites that may share the work of old with its counterpart: the other
@@ -247,8 +264,10 @@ func (s *Site) topics() (list []string) {
 	return list
 }
 
-// names reports whether s is given a topic of old as a constant.
-func (s *Site) names(old *Site) bool { return intersect(s.Footprint.Constants, old.topics()) }
+// names reports whether s is given a topic of old as a constant. Of exchange/key, the routing key suffices.
+func (s *Site) names(old *Site) bool {
+	return intersect(s.Footprint.Constants, append(old.topics(), slicex.Map(old.topics(), path.Base)...))
+}
 
 // mayIntersect reports whether the lists have a common element, or one of them is unknown.
 func mayIntersect(a, b []string) bool { return len(a) == 0 || len(b) == 0 || intersect(a, b) }

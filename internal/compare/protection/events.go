@@ -7,11 +7,11 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -41,6 +41,8 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 	for _, s := range events {
 		switch {
 		case s.Role != outbox:
+		case s.Collides > withSameEvent && !s.NoRowFails && !s.stopsDuplicate():
+			return s.String() + " gives way to an earlier row with the same key, so a second event may be skipped"
 		case slices.Contains(s.Filters, neverWired):
 			return "the event is stored only under a test of a field that no program passes"
 		case slices.ContainsFunc(s.Filters, func(filter string) bool { return !slices.Contains(filters, filter) }):
@@ -71,7 +73,8 @@ func (ch *Change) WriteLeftOut(was token.Position, changes []finding.Change, pla
 				if after < 0 || step.step.Role != change || !slices.ContainsFunc(changes, isStep) {
 					continue
 				}
-				if s := &now.Steps[after]; !now.commitsWithEvent(s) {
+				commitsWith := func(event Step) bool { return slices.Contains(event.CommitsWith, after) }
+				if s := &now.Steps[after]; !slices.ContainsFunc(now.Steps, commitsWith) {
 					return s.String(), now.innermostEditable(s)
 				}
 			}
@@ -93,22 +96,21 @@ func (ch *Change) flowsInPlaceOf(i int, places []token.Position) (flows []*Flow)
 	return flows
 }
 
-// commitsWithEvent reports whether write, a step of f, is atomic with the insert of an event.
-func (f *Flow) commitsWithEvent(write *Step) bool {
-	return slices.ContainsFunc(f.Steps, func(event Step) bool {
-		hasChange := slices.ContainsFunc(event.Partners, func(i int) bool { return f.Steps[i].Role == change })
-		isRival := func(s Step) bool { return s.Role == change && !s.Auxiliary && !slices.Equal(s.Path, write.Path) }
-		switch {
-		case event.Role != outbox:
-			return false
-		case slices.Equal(event.Path, write.Path): // one statement makes both
-			return true
-		case write.Place == paths.Undecided, event.Place == paths.Undecided:
-			// The rule has shown that the event commits with a change. That is this one if there is no other.
-			return !hasChange && !slices.ContainsFunc(f.Steps, isRival)
+// writesCommittedWith computes [RepairFlaws.CommitsWith].
+func (b *builder) writesCommittedWith(event *occurrence) (steps []int) {
+	for i, write := range b.steps {
+		if write.Role != change {
+			continue
 		}
-		return write.Tx > 0 && write.Tx == event.Tx
-	})
+		// The path from the entry point may pass a callback whose transactions are not known, so start where the two part.
+		level, forks := ir.CommonPrefix(event.path, write.path)
+		isOneStatement := slices.Equal(event.path, write.path)
+		if isOneStatement || write.Tx > 0 && write.Tx == event.Tx ||
+			forks && paths.TransactionsOf(b.Program).Share(event.path[level:], write.path[level:]) == paths.Together {
+			steps = append(steps, i)
+		}
+	}
+	return steps
 }
 
 // innermostEditable returns the last call on the way to s that is in the user's own code.
@@ -142,24 +144,36 @@ func isRelayedTo(flows []Flow, topic string) bool {
 	})
 }
 
-// RelaysOtherTable reports whether the publish at send is known to relay another outbox than those that the places fill.
-func RelaysOtherTable(flows []Flow, send token.Position, places []token.Position) (found bool) {
+// RelaysOtherTable reports whether the rows that are stored at the places have a relay, and the publish at send is not its own.
+func RelaysOtherTable(flows []Flow, send token.Position, places []token.Position) bool {
 	var tables []string
 	for _, pos := range places {
-		tables = append(tables, slicex.Map(eventsAt(flows, pos), func(s Step) string { return s.Target })...)
-	}
-	for _, l := range stepsAt(flows, send) {
-		for _, s := range l.flow.Steps {
-			if s.Role != mark || !slices.ContainsFunc(l.step.Sequels, func(q Sequel) bool { return q.isAbout(&s) }) {
-				continue
+		for _, l := range stepsAt(flows, pos) {
+			for i, s := range l.flow.Steps {
+				// Where the publish remains, a sweeper sends the row of the change itself.
+				if s.Role.writes() && (&l.flow.Steps[i] == l.step || l.step.Role == publish) {
+					tables = append(tables, s.Target)
+				}
 			}
-			if s.Table == "" || slices.ContainsFunc(tables, func(table string) bool { return ir.TableLike(table).MayBe(ir.TableLike(s.Table)) }) {
-				return false
-			}
-			found = len(tables) > 0
 		}
 	}
-	return found
+	own := find(flows, func(s *Step) bool {
+		isRelayed := func(table string) bool {
+			return slices.ContainsFunc(s.RelayedTables, func(t string) bool { return sameTable(t, table) })
+		}
+		return slices.ContainsFunc(tables, isRelayed)
+	})
+	return len(own) > 0 && !slices.ContainsFunc(own, func(l located) bool { return l.isAt(send) })
+}
+
+// tablesRelayedBy computes [RepairFlaws.RelayedTables].
+func (x *extractor) tablesRelayedBy(o *occurrence) (tables []string) {
+	for _, r := range x.relaysOn(o.path) {
+		if slices.ContainsFunc(r.Sends(), func(send recovery.Query) bool { return includes(o.path, send.Path) }) {
+			tables = append(tables, r.Table.Name)
+		}
+	}
+	return tables
 }
 
 // allRelays reports whether a table has relays, and all their publishes satisfy match.

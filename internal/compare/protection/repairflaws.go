@@ -19,6 +19,10 @@ type RepairFlaws struct {
 	RetriesRejected bool
 	// HasFixedBody reports whether a publish has an empty or constant body.
 	HasFixedBody bool
+	// CommitsWith holds, for the insert of an event, the indices of the changes that are known to be atomic with it.
+	CommitsWith []int
+	// RelayedTables lists, for the publish of a relay, the tables whose rows it sends.
+	RelayedTables []string
 
 	// These list the values of state columns, from which a misspelled or unreachable state is found.
 	// Each may hold unknownState.
@@ -34,7 +38,12 @@ func (b *builder) setFlaws(o *occurrence) {
 		o.InSettlement = cmp.Or(b.flawInSettlement(o), b.flawInCommit(o))
 		o.Gate, o.RetriesRejected = b.gateOf(o), b.retriesRejected(o)
 	}
-	o.HasFixedBody = o.Role == publish && hasFixedBody(o.path)
+	if o.Role == publish {
+		o.HasFixedBody, o.RelayedTables = hasFixedBody(o.path), b.tablesRelayedBy(o)
+	}
+	if o.Role == outbox {
+		o.CommitsWith = b.writesCommittedWith(o)
+	}
 	if o.effect != nil { // a database statement
 		o.InKey = b.flawInKey(o)
 		b.setStates(o)

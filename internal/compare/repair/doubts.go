@@ -116,7 +116,7 @@ func (r *repair) otherEvent() string {
 
 // writeLeftOut doubts an event that commits with some of the writes that the old publish followed, but not with all.
 func (r *repair) writeLeftOut() string {
-	if r.Code != verdict.OutboxInTx {
+	if r.Code != verdict.OutboxInTx && r.Code != verdict.OutboxWakeUp {
 		return ""
 	}
 	write, at := r.Flows.WriteLeftOut(r.finding.Pos, r.finding.Changes, r.Places)

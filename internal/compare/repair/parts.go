@@ -49,7 +49,8 @@ func (r *repair) consumerInDoubt() string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Now.Functions)) {
 		was, is := r.Base.Functions[name], r.Now.Functions[name]
-		if !is.IsLive || is.ManualConsumers <= was.ManualConsumers || is.AutoConsumers >= was.AutoConsumers {
+		changesMode := is.ManualConsumers > was.ManualConsumers && len(is.AutoAckedBy) < len(was.AutoAckedBy)
+		if !is.IsLive || !changesMode || !slices.Contains(was.AutoAckedBy, r.finding.Package) {
 			continue
 		}
 		var acks []*match.Site

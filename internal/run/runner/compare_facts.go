@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"go/ast"
 	"go/token"
@@ -167,9 +168,10 @@ func functionStates(p *engine.Result) map[string]analyzed.Function {
 		s.IsHandler = s.IsHandler || p.IsHandler(f)
 		s.IsHandled = s.IsHandled || s.IsHandler || p.Handlers.Reaches(f.Symbol)
 		s.IsLive = s.IsLive || !p.Handlers.IsDeadCode(f)
-		if h, isRoot := p.Handlers.Root(f.Symbol); isRoot && (h.AcksEarly || h.Ack == ir.AckAuto) {
-			s.AutoConsumers++
-		} else if isRoot && h.Ack == ir.AckExplicit {
+		switch h, _ := p.Handlers.Root(f.Symbol); {
+		case h.AcksEarly, h.Ack == ir.AckAuto:
+			s.AutoAckedBy = append(s.AutoAckedBy, cmp.Or(h.ModeCall.Func, f).Package)
+		case h.Ack == ir.AckExplicit:
 			s.ManualConsumers++
 		}
 		states[name] = s
