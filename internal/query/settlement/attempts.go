@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/settle"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file recognizes a loop that repeats the work of a message until the work or its fallback succeeds:
@@ -42,6 +43,25 @@ func (c *Evaluator) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 		callerRepeats = true
 	}
 	return attempts
+}
+
+// undoneCalls computes [outcome.Question.Undone] for a transaction that a retry loop may repeat:
+//
+//	for range attempts { if err = inTx(db, claimAndPay); err == nil { break } }
+//
+// The next attempt does not take the message for a duplicate, since its claim was rolled back too.
+func (c *Evaluator) undoneCalls(sc Scenario) int {
+	loop := slices.IndexFunc(sc.Path, func(at ir.Call) bool { return at.Node.InLoop && !loopReceives(at) })
+	txs := paths.TransactionsOf(c.p)
+	if loop < 0 || sc.Outcome != outcome.Fails || !txs.MayBeOpen(sc.Path) || txs.Place(sc.Path) != paths.Inside {
+		return 0
+	}
+	for level := range sc.Path {
+		if txs.MayBeOpen(sc.Path[:level+1]) {
+			return (len(sc.Path) - level) * ir.Btoi(level > loop) // a loop within the transaction undoes nothing
+		}
+	}
+	return 0
 }
 
 // loopReceives reports whether the innermost loop around a call takes new messages, and so is no retry

@@ -45,6 +45,7 @@ func (c *Evaluator) Evaluate(sc Scenario) Settlement {
 		Outcome: sc.Outcome,
 		Error:   sc.Error,
 		Aborts:  sc.AbortsTx,
+		Undone:  c.undoneCalls(sc),
 		Part:    c.AnswerPart(d.root),
 		Watch:   d.watch,
 	})
