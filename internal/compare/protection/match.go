@@ -66,7 +66,7 @@ func protections(f *Flow, s *Step) string {
 	for _, q := range s.Sequels {
 		facts = append(facts, fmt.Sprint(q.Name, q.OnFailure, q.OnDuplicate, q.Earlier))
 	}
-	return fmt.Sprint(s.Statement, s.CountDropped, s.Assigned, sorted(facts))
+	return fmt.Sprint(s.Statement, s.CountDropped, s.Report, s.Assigned, sorted(facts))
 }
 
 // meaning describes what s admits and what its keys are made of, so that steps which differ only in that may change places.
