@@ -288,6 +288,10 @@ func (r removal) finding() finding.Finding {
 	}
 	f.Remedy = cmp.Or(r.Remedy, "restore the protection")
 	next := fmt.Sprintf("%s, or accept its removal with %sdeliverylint:ignore %s REASON", f.Remedy, opener, f.Name())
+	if r.IsTransition {
+		f.Remedy = "if the transition is meant, accept it with the comment; otherwise restore the guard"
+		next = fmt.Sprintf("accept the transition with %sdeliverylint:ignore %s REASON, or restore the guard", opener, f.Name())
+	}
 	f.NoFix = &finding.NoFix{Reason: "-fix does not undo a change", Next: hint.Say(next)}
 	f.Group = finding.Group{Kind: finding.ByFunction, Subject: f.Package + "." + f.Function, Problem: f.Name()}
 	f.Rank = finding.Rank{Likely: !r.IsNote, Reasons: []string{"the previous revision had the protection"}}

@@ -93,9 +93,14 @@ func (d *diffReader) renumbered(former []protection.Call) (places []protection.C
 	return places
 }
 
-// wholeLine returns c, moved to the text of a line.
+// wholeLine returns c, moved to the text of a line. In place of a blank one it takes the next, or else the last with text.
 func (d *diffReader) wholeLine(c protection.Call, file string, line int) protection.Call {
 	if lines := d.read(file); line > 0 && line <= len(lines) {
+		hasText := func(text string) bool { return strings.TrimSpace(text) != "" }
+		line += max(0, slices.IndexFunc(lines[line-1:], hasText))
+		for line > 1 && !hasText(lines[line-1]) {
+			line--
+		}
 		text := strings.TrimRight(lines[line-1], " \t\r")
 		indent := len(text) - len(strings.TrimLeft(text, " \t"))
 		c.Pos = ir.Position{File: file, Line: line, Col: indent + 1, EndLine: line, EndCol: len(text) + 1}

@@ -3,19 +3,22 @@ package driver
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/cli/docgen"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // removedPage explains the category removed of a rule, given as rule/removed.
 func removedPage(name string) string {
-	return `With -compare, the category removed reports a protection that the previous revision
-had: a shared transaction, an outbox row, a claim, a condition, a lock, a unique key,
-a test of an error or row count, or the order of a publish and its mark.
+	rule, _, _ := strings.Cut(name, "/")
+	return `With -compare, ` + name + ` reports a protection that the previous revision had:
+
+` + removedProtections[rule] + `
 
 Restore or replace it. If the removal is deliberate, put a comment above the statement:
 
@@ -54,4 +57,29 @@ func ruleTable() []report.Rule {
 		Name: finding.BaselineName, Tier: deliverylint.TierWarning, Summary: "Nothing is found any more of an entry of the baseline.",
 		Text: baselinePage, Markdown: baselinePage,
 	})
+}
+
+// removedProtections says what the category removed reports for each rule.
+var removedProtections = map[string]string{
+	rulename.PublishOutsideTx: `  - An outbox row is no longer stored, has left the transaction of its change, has its error
+    ignored, or now gives way to an earlier row.
+  - A message or exchange is no longer durable, or a producer waits only for the leader.`,
+	rulename.CheckThenAct: `  - A lock or a status check is dropped or weakened, or a guard admits a duplicate.
+  - A lock or an inbox row has left the transaction of its work.
+  - The work now runs after its claim has failed, or has changed no row.
+  - Two consumers now share the scope of an inbox.`,
+	rulename.MissingInbox: `  - An inbox row, a conflict clause or a unique key is dropped, or its table is no longer durable.
+  - The key gains a random value, a time, a host, an address or a position, or comes from another field.
+  - The lookup no longer finds the record: their keys differ, or it has a time window.`,
+	rulename.AssignState: `  - A version check is dropped, reversed or weakened, or a guard admits a further state.
+  - The version is no longer stored, or the current time replaces it.
+  - A partition key comes from another field, or messages now run in goroutines.`,
+	rulename.EarlyAck: `  - A message is now acknowledged before its work, or after that work has failed.
+  - A failure that was retried now gives the message up, with no copy kept.
+  - A queue, stream or consumer is less durable, a new consumer starts at the newest message,
+    or a job has one attempt.`,
+	rulename.OutboxRelay: `  - The relay can mark a row without a successful publish, or marks more rows than it has sent.
+  - It selects only recent rows, deletes rows by their age, or sets one aside at its first failure.
+  - It sorts its rows otherwise, sends them concurrently, or runs in several goroutines.
+  - It has lost its lock or is no longer started, or its table is no longer durable.`,
 }

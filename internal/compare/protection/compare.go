@@ -37,6 +37,8 @@ type Loss struct {
 	Table string
 	// IsNote reports whether such a change is too often harmless to fail a build.
 	IsNote bool
+	// IsTransition reports whether a guard admits a further state, which its author has often meant to do.
+	IsTransition bool
 	// IsGeneral reports whether the loss leaves its cause or purpose open, so that any other
 	// report of the same edit says more.
 	IsGeneral bool
@@ -56,13 +58,16 @@ func (l Loss) Message() string {
 }
 
 // Overwrites reports whether the harm is that newer state is overwritten.
-func (l Loss) Overwrites() bool { return l.Harm == harmOverwrites || l.Harm == harmNewest }
+func (l Loss) Overwrites() bool {
+	return l.Harm == harmOverwrites || l.Harm == harmNewest || l.Harm == harmLateStep
+}
 
 // The consequences that several kinds of loss share.
 const (
 	harmLost       = "a crash or failure loses the event"
 	harmRepeated   = "a duplicate is applied again"
 	harmNewest     = "a late message looks new"
+	harmLateStep   = "a late message can do that too"
 	harmOverwrites = "a late change overwrites newer state"
 )
 
@@ -103,6 +108,7 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 			losses = append(losses, c.losses...)
 		}
 	}
+	applyLabels(losses, slices.Concat(now, old))
 	return slices.DeleteFunc(losses, func(l Loss) bool { return l.IsUnread && isStillHandled(l, now) })
 }
 

@@ -91,6 +91,8 @@ type Step struct {
 	// Verb is the operation, such as "update". Table is empty unless the code spells it out;
 	// Target then holds the entity or topic, if that is known.
 	Verb, Table, Target string
+	// Label is Target as the program or its migrations spell it, if that differs. Only messages use it.
+	Label string
 	// Guessed reports whether Target is only the type of a filter or map, which no message may show.
 	Guessed bool
 	// Sets and Consts tell similar steps apart. They list the assigned columns, and the
@@ -175,6 +177,8 @@ type Outcomes struct {
 	IsArchived bool
 	// InOutage says what a handler does with its message if the step meets an outage.
 	InOutage outageFate
+	// LosingFailure names a failure that loses the message, if only some do.
+	LosingFailure string
 	// AtContextEnd says the same for each of [settlement.ContextEnds].
 	AtContextEnd [len(settlement.ContextEnds)]outageFate
 	// Report says whether its error gets out of the handler, where the sequels do not show a prevented acknowledgement.

@@ -60,6 +60,9 @@ func widening(before, after Admission, s *Step) (_ Loss, ok bool) {
 		was, is := before.answerFor(named.State), after.answerFor(named.State)
 		if opens(was.Match, is.Match) && !is.IsTarget && occursInBoth(named.State, before, after) {
 			l.Before = fmt.Sprintf("%s skipped a row whose %s is %q", s, before.Column, named.State)
+			if l.Harm == harmOverwrites {
+				l.After, l.Harm, l.IsTransition = "it allows "+transition(named.State, after), harmLateStep, true
+			}
 			if !before.names(named.State) {
 				l.NewState = named.State
 			}
@@ -68,6 +71,17 @@ func widening(before, after Admission, s *Step) (_ Loss, ok bool) {
 		}
 	}
 	return l, false
+}
+
+// transition names the step from a state to the one that the write of a stores.
+func transition(from string, a Admission) string {
+	if i := slices.IndexFunc(a.States, func(s StateAnswer) bool { return s.IsTarget }); i >= 0 {
+		return fmt.Sprintf("%q to %q", from, a.States[i].State)
+	}
+	if a.IsOpen {
+		return fmt.Sprintf("%q to the message's %s", from, a.Column)
+	}
+	return fmt.Sprintf("a change in the state %q", from)
 }
 
 // hasNewTarget reports whether the change may add a state that follows the given one, as delivered follows shipped.

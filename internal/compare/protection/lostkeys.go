@@ -21,6 +21,17 @@ const (
 
 func nameOf(o valueflow.Origin) string { return heuristic.Unqualified(o.Path) }
 
+// describeOrigin names a column with its table, and a field with the fields around it.
+func describeOrigin(o valueflow.Origin) string {
+	switch {
+	case o.IsStored && o.Table != "":
+		return o.Table + "." + nameOf(o)
+	case o.IsStored:
+		return "the stored " + nameOf(o)
+	}
+	return o.Path
+}
+
 // mayBeSame reports whether two origins may hold the same value, as order.ID, OrderID and orders.id do.
 func mayBeSame(a, b valueflow.Origin) bool {
 	x, y := normalize(a.Path), normalize(b.Path)
@@ -72,7 +83,7 @@ func renamesColumn(was, is Key) bool {
 // changeOfKey returns a loss that says how a key has changed, given the fields that it has lost and gained.
 func changeOfKey(what string, was, is Key, lost, gained []valueflow.Origin) Loss {
 	list := func(fields []valueflow.Origin) string {
-		names := slices.Compact(slicex.Map(fields, nameOf))
+		names := slices.Compact(slicex.Map(fields, describeOrigin))
 		return strings.Join(names[:min(len(names), 2)], " and ")
 	}
 	l := Loss{Before: fmt.Sprintf("%s came from %s", what, list(was.Fields)), Related: is.Via}

@@ -53,6 +53,9 @@ func (b *builder) setFateOfMessage(o *occurrence) {
 	if path := b.fromHandler(o.path); o.Handled && o.Role != reject && path != nil {
 		o.InOutage = outageFates[b.messages.DropsInOutage(path)]
 		b.setContextEnds(o, path)
+		if o.InOutage == sometimesLost {
+			o.LosingFailure = b.losingFailure(o, path)
+		}
 	}
 	o.Report = b.reportOf(o)
 	publishesAfterError := func(next *occurrence) bool { return next.Role == publish && cfg.OnErrorPath(next.path) }
@@ -63,6 +66,23 @@ func (b *builder) setFateOfMessage(o *occurrence) {
 	if o.Role.isEffect() && o.ackOnFailure() != skipped && b.fromHandler(o.path) != nil {
 		o.Unaware = b.droppingLevel(o.path)
 	}
+}
+
+// losingFailure computes [Outcomes.LosingFailure], given the part of the path of o that starts in its handler.
+func (x *extractor) losingFailure(o *occurrence, path []ir.Call) string {
+	if i := slices.Index(o.AtContextEnd[:], alwaysLost); i >= 0 {
+		return settlement.NameOf(settlement.ContextEnds[i])
+	}
+	unnamed := x.messages.Evaluate(settlement.Scenario{Path: x.messages.FromSettler(path), Outcome: outcome.Fails, Error: outcome.UnnamedError})
+	switch after := x.Outcomes.After(path, outcome.Fails); {
+	case unnamed.AlwaysGivesUp, unnamed.IsLoss():
+		return "an unlisted error"
+	case after.IsExamined():
+		return "a listed error"
+	case after.MayTellContextEnd():
+		return "one during a shutdown"
+	}
+	return "one on another path"
 }
 
 // droppingLevel returns the level of the innermost function of path whose caller cannot tell that the last call has failed, or 0:
@@ -210,7 +230,7 @@ func (c *comparison) compareOutages(was, is *Step) {
 	isNewDiscard := func(j int) bool { return c.backward[j] < 0 && !c.now.Steps[j].Requeues }
 	l := Loss{
 		Rule:   rulename.EarlyAck,
-		Before: fmt.Sprintf("a failure of %s kept the message", is), After: "some failures do not",
+		Before: fmt.Sprintf("a failure of %s kept the message", is), After: is.LosingFailure + " does not",
 		Harm: "an outage may lose it",
 	}
 	switch {

@@ -97,6 +97,7 @@ func (b *builder) identifyStatement(o *occurrence) {
 		o.Target = names[0]
 		o.Guessed = e.Statement == nil && slices.ContainsFunc(e.Guesses, func(name string) bool { return strings.EqualFold(name, o.Target) })
 	}
+	o.Label = b.labelOf(e, o.Target)
 	if s := store.StatementOf(e); s != nil {
 		for _, c := range s.Set {
 			o.Sets = append(o.Sets, c.Name+"="+c.Literal)
