@@ -25,11 +25,12 @@ func (r *ddlReader) drop() {
 		}
 	case r.accept("INDEX"):
 		for more := true; more; more = r.accept(",") {
-			t, name := r.index()
-			r.db.dropped = append(r.db.dropped, name)
+			t, n := r.index()
+			r.db.dropped = append(r.db.dropped, n.name)
+			r.db.dropPlainIndex(n)
 			if t != nil {
-				t.dropKey(name)
-			} else if isComputedName(name) {
+				t.dropKey(n.name)
+			} else if isComputedName(n.name) {
 				r.db.dropAnyIndex()
 			}
 		}
@@ -37,12 +38,12 @@ func (r *ddlReader) drop() {
 }
 
 // index consumes "name" or "name ON table". The table is nil if it is unknown.
-func (r *ddlReader) index() (table *tableDef, name string) {
+func (r *ddlReader) index() (table *tableDef, name objectName) {
 	n := r.objectName()
 	if r.accept("ON") {
-		return r.db.lookup(r.objectName()), n.name
+		return r.db.lookup(r.objectName()), n
 	}
-	return r.db.indexOwner(n), n.name
+	return r.db.indexOwner(n), n
 }
 
 // alter applies what follows ALTER.
@@ -59,8 +60,12 @@ func (r *ddlReader) alter() {
 			item.alterTable(t)
 		}
 	case r.accept("INDEX"):
-		if t, name := r.index(); t != nil && r.accept("RENAME") && r.accept("TO") {
-			t.renameKey(rename{from: name, to: r.word()})
+		if t, from := r.index(); r.accept("RENAME") && r.accept("TO") {
+			to := r.word()
+			r.db.renamePlainIndex(from, to)
+			if t != nil {
+				t.renameKey(rename{from: from.name, to: to})
+			}
 		}
 	case r.accept("TYPE"):
 		r.alterType()
@@ -178,6 +183,7 @@ func (r *ddlReader) dropInTable(t *tableDef) {
 	case r.accept("CONSTRAINT", "INDEX", "KEY"):
 		name := r.objectName().name
 		r.db.dropped = append(r.db.dropped, name)
+		r.db.dropPlainIndex(objectName{t.schema, name})
 		t.dropKey(name)
 		t.dropConstraint(name)
 	case r.accept("FOREIGN", "CHECK"):
@@ -203,7 +209,9 @@ func (r *ddlReader) renameInTable(t *tableDef) {
 	from := r.word()
 	r.accept("TO")
 	if isKey {
-		t.renameKey(rename{from: from, to: r.word()})
+		to := r.word()
+		r.db.renamePlainIndex(objectName{t.schema, from}, to)
+		t.renameKey(rename{from: from, to: to})
 	} else {
 		t.renameColumn(rename{from: from, to: r.word()})
 	}

@@ -2,7 +2,7 @@ package sqltext
 
 // This file applies CREATE statements, chiefly CREATE TABLE.
 
-// create applies what follows CREATE. It ignores other objects than those below, such as a non-unique index.
+// create applies what follows CREATE. It ignores other objects than those below, such as a view.
 func (r *ddlReader) create() {
 	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "FOREIGN", "CONSTRAINT")
 	storage := StorageDurable
@@ -18,6 +18,8 @@ func (r *ddlReader) create() {
 	case r.accept("UNIQUE"):
 		r.skip("CLUSTERED", "NONCLUSTERED", "NULL_FILTERED", "INDEX")
 		r.createIndex()
+	case r.accept("INDEX"):
+		r.createPlainIndex()
 	case r.accept("TYPE"):
 		r.createType()
 	case r.accept("TRIGGER"):
@@ -107,6 +109,8 @@ func (r *ddlReader) definition(t *tableDef) {
 			r.references(t, name, columns)
 		}
 	case r.atPlainIndex(): // constrains nothing
+		r.skip("FULLTEXT", "SPATIAL", "KEY", "INDEX")
+		r.db.addPlainIndex(r.word(), t.objectName, r.keyColumns())
 	case r.at("DEFAULT"): // T-SQL: DEFAULT 0 FOR total
 	case r.at("PERIOD") && r.peek(1).up == "FOR": // PERIOD FOR SYSTEM_TIME (a, b)
 	default:

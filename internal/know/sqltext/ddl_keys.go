@@ -9,19 +9,15 @@ import (
 
 // createIndex applies what follows CREATE UNIQUE INDEX:
 //
-//	[name] [USING method] ON table (columns) [NULLS NOT DISTINCT] [WHERE condition]
+//	[IF NOT EXISTS] [name] [USING method] ON table (columns) [NULLS NOT DISTINCT] [WHERE condition]
 func (r *ddlReader) createIndex() {
-	name := ""
-	if r.skipModifiers(); !r.at("ON") {
-		name = r.objectName().name
-	}
-	if r.accept("USING") {
-		r.next()
-	}
-	if !r.accept("ON") {
+	r.accept("CONCURRENTLY")
+	keepsExisting := r.at("IF")
+	name, table, ok := r.indexHead()
+	if !ok {
 		return
 	}
-	t := r.db.table(r.objectName())
+	t := r.db.table(table)
 	k := r.key(uniqueIndex)
 	r.skipToClause("NULLS", "WHERE")
 	k.traits |= r.nullTreatment()
@@ -29,7 +25,38 @@ func (r *ddlReader) createIndex() {
 	if r.at("WHERE") {
 		k.where, k.partial = r.predicate(), true
 	}
-	t.addKey(name, k)
+	if keepsExisting {
+		t.addKeyIfNameIsFree(name, k)
+	} else {
+		t.addKey(name, k)
+	}
+}
+
+// createPlainIndex applies what follows CREATE INDEX.
+func (r *ddlReader) createPlainIndex() {
+	name, table, ok := r.indexHead()
+	if !ok {
+		return
+	}
+	columns := r.keyColumns()
+	if name == "" { // PostgreSQL generates one
+		name = table.name + "_" + strings.Join(columns, "_") + "_idx"
+	}
+	r.db.addPlainIndex(name, table, columns)
+}
+
+// indexHead consumes the definition of an index up to its columns. The name may be "".
+func (r *ddlReader) indexHead() (name string, table objectName, ok bool) {
+	if r.skipModifiers(); !r.at("ON") {
+		name = r.objectName().name
+	}
+	if r.accept("USING") {
+		r.next()
+	}
+	if !r.accept("ON") {
+		return "", objectName{}, false
+	}
+	return name, r.objectName(), true
 }
 
 // atIndexEnd reports whether the definition of an index ends here. T-SQL needs no semicolon.

@@ -210,6 +210,8 @@ type database struct {
 	owners        map[objectName]tableSet
 	indexed       []*tableDef // those that got a unique index since the last dropAnyIndex
 	computedDrops int         // the calls of dropFromAny
+	// plainIndexes holds the indexes that are not unique, by their name and then their schema.
+	plainIndexes map[string]map[string]*plainIndex
 
 	definitions    map[string][]token // of the routines
 	uncalled       map[string][]token // those that were not yet called
@@ -224,7 +226,7 @@ type database struct {
 func newDatabase() *database {
 	return &database{
 		tables: map[objectName][]*tableDef{}, namesakes: map[string]tableSet{}, owners: map[objectName]tableSet{},
-		definitions: map[string][]token{}, uncalled: map[string][]token{},
+		definitions: map[string][]token{}, uncalled: map[string][]token{}, plainIndexes: map[string]map[string]*plainIndex{},
 		enums: map[string]enum{}, triggersByName: map[triggerKey]*triggerDef{},
 	}
 }
