@@ -54,8 +54,19 @@ func (b *funcBuilder) recordDeclarations() {
 		b.out.Declarations = append(b.out.Declarations, option.Declaration)
 	}
 	for _, use := range defaults {
+		if slices.ContainsFunc(defaults, use.isReplacedBy) {
+			use.Strength = catalog.UnknownStrength
+		}
 		b.out.Declarations = append(b.out.Declarations, use.Declaration)
 	}
+}
+
+// isReplacedBy reports whether the value that has the default u is passed to a call with an option of its own:
+//
+//	client.Enqueue(asynq.NewTask(kind, body, asynq.MaxRetry(0)), asynq.MaxRetry(8))
+func (u rankedUse) isReplacedBy(later rankedUse) bool {
+	call, ok := later.owner.(*ssa.Call)
+	return ok && !later.IsDefault && later.Guarantee == u.Guarantee && slices.Contains(call.Call.Args, u.owner)
 }
 
 // overridden returns the index of the default that option replaces, or -1 if that is not known.
@@ -138,6 +149,9 @@ func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
 		for _, v := range values {
 			d.Strength = max(d.Strength, o.StrengthOf(b.constantInAnyCall(v)))
 		}
+		if b.isDisregarded(o, instr, owner) {
+			d.Strength = catalog.UnknownStrength
+		}
 		uses = append(uses, rankedUse{d, instr.Block(), owner})
 	}
 	switch i := instr.(type) {
@@ -176,6 +190,36 @@ func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
 		}
 	}
 	return uses
+}
+
+// isDisregarded reports whether another argument or field keeps the option that instr states from having an effect.
+func (b *funcBuilder) isDisregarded(o *catalog.RankedOption, instr ssa.Instruction, owner ssa.Value) bool {
+	if call, ok := instr.(*ssa.Call); ok {
+		value, _ := b.constantInAnyCall(argAt(&call.Call, o.UnlessArg))
+		return value == "true"
+	}
+	return o.NeedsField != "" && reachesLibraryWithout(owner, o.NeedsField)
+}
+
+// reachesLibraryWithout reports whether a struct goes straight to a library, with the named field unset.
+func reachesLibraryWithout(v ssa.Value, field string) bool {
+	variable, ok := v.(*ssa.Alloc)
+	if !ok {
+		return false
+	}
+	isOtherUse := func(use ssa.Instruction) bool {
+		call, ok := use.(*ssa.Call)
+		return !ok || calleeSymbol(&call.Call).Package != ssax.TypeSymbol(variable.Type()).Package
+	}
+	return !slices.ContainsFunc(*variable.Referrers(), func(use ssa.Instruction) bool {
+		switch use := use.(type) {
+		case *ssa.FieldAddr:
+			return fieldSymbol(use.X, use.Field).Name == field
+		case *ssa.UnOp: // a copy
+			return slices.ContainsFunc(*use.Referrers(), isOtherUse)
+		}
+		return true
+	})
 }
 
 // isPassedTo reports whether v, which may be nil, is an argument of a function with one of the given names.

@@ -59,6 +59,10 @@ type RankedOption struct {
 	IsDefault bool
 	// PassedTo, if not empty, names the functions that heed a default. It is undecided unless its value is given to one.
 	PassedTo []string
+	// UnlessArg is an argument that makes the library disregard the option if it is true, or [NoArg].
+	UnlessArg int
+	// NeedsField names a field without which the library disregards the option, or is "".
+	NeedsField string
 }
 
 // StrengthOf ranks a value of o.
@@ -90,6 +94,8 @@ var rankedOptionFields = []field[RankedOption]{
 		o.Is = map[string]Strength{"strong": Strong, "weak": Weak}[p.oneOf(v, "strong", "weak")]
 	}},
 	textField("name", "", func(o *RankedOption) *string { return &o.Name }),
+	indexField("unless-arg", "", func(o *RankedOption) *int { return &o.UnlessArg }),
+	textField("needs-field", "", func(o *RankedOption) *string { return &o.NeedsField }),
 	truthField("default", "", func(o *RankedOption) *bool { return &o.IsDefault }),
 }
 
@@ -103,7 +109,7 @@ var guarantees = sync.OnceValue(func() map[string]Guarantee {
 		truthField("publishes", "", func(g *Guarantee) *bool { return &g.Publishes }),
 		{key: "options", put: func(p *problems, g *Guarantee, v pair) {
 			for _, item := range p.items(v) {
-				o := &RankedOption{Is: UnknownStrength}
+				o := &RankedOption{Is: UnknownStrength, UnlessArg: NoArg}
 				readFields(p, item, o, rankedOptionFields)
 				g.Options = append(g.Options, o)
 			}

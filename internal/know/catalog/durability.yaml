@@ -7,7 +7,7 @@ durable-queue:
   after: it is not
   harm: a restart of the broker deletes its messages
   options:
-    - {packages: [github.com/rabbitmq/amqp091-go, github.com/streadway/amqp], funcs: [Channel.QueueDeclare], name: "0", args: [1], strong: ["true"], weak: ["false"]}
+    - {packages: [github.com/rabbitmq/amqp091-go, github.com/streadway/amqp], funcs: [Channel.QueueDeclare], name: "0", args: [1], strong: ["true"], weak: ["false"], unless-arg: 3} # an exclusive queue ends with its connection
 
 lasting-queue:
   subject: the queue
@@ -44,8 +44,11 @@ replicated-message:
   harm: a failover loses confirmed messages
   publishes: true
   options:
-    - {packages: [github.com/segmentio/kafka-go], fields: [Writer.RequiredAcks, WriterConfig.RequiredAcks], strong: ["-1"], weak: ["1"]}
-    - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true, passed-to: [NewSyncProducer, NewAsyncProducer]}
+    - {packages: [github.com/segmentio/kafka-go], fields: [Writer.RequiredAcks], strong: ["-1"], weak: ["1"]}
+    - {packages: [github.com/segmentio/kafka-go], literals: [WriterConfig], is: strong, default: true}
+    - {packages: [github.com/segmentio/kafka-go], fields: [WriterConfig.RequiredAcks], strong: ["-1", "0"], weak: ["1"]}
+    - {keys: [acks, request.required.acks], strong: [all, "-1"], weak: ["1"]} # librdkafka
+    - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true, passed-to: [NewSyncProducer, NewAsyncProducer, NewClient]}
     - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], fields: [Config.Producer.RequiredAcks], strong: ["-1"], weak: ["1"]}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [NewClient], is: strong, default: true}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [AllISRAcks], is: strong}
@@ -70,8 +73,9 @@ durable-consumer:
     - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], literals: [ConsumerConfig], is: weak, default: true}
     - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], fields: [ConsumerConfig.Durable], strong: ["*"], weak: [empty]}
     - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.Subscribe, JetStream.SubscribeSync, JetStream.ChanSubscribe], name: "0", is: weak, default: true}
-    # The name of the queue, or an argument, may make these durable.
-    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.QueueSubscribe, JetStream.QueueSubscribeSync, JetStream.ChanQueueSubscribe, JetStream.PullSubscribe], name: "0", default: true}
+    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.PullSubscribe], name: "0", args: [1], strong: ["*"], weak: [empty], default: true}
+    # The name of the queue may make these durable.
+    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.QueueSubscribe, JetStream.QueueSubscribeSync, JetStream.ChanQueueSubscribe], name: "0", default: true}
     # A consumer that is not durable outlives its clients for this long.
     - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], fields: [ConsumerConfig.InactiveThreshold]}
     - {packages: [github.com/nats-io/nats.go], funcs: [InactiveThreshold]}
@@ -87,7 +91,7 @@ oldest-offset:
   options:
     - {packages: [github.com/segmentio/kafka-go], literals: [ReaderConfig], name: GroupID, is: strong, default: true}
     - {packages: [github.com/segmentio/kafka-go], literals: [ConsumerGroupConfig], name: ID, is: strong, default: true}
-    - {packages: [github.com/segmentio/kafka-go], fields: [ReaderConfig.StartOffset], name: GroupID, strong: ["0", "-2"], weak: ["-1"]}
+    - {packages: [github.com/segmentio/kafka-go], fields: [ReaderConfig.StartOffset], name: GroupID, needs-field: GroupID, strong: ["0", "-2"], weak: ["-1"]}
     - {packages: [github.com/segmentio/kafka-go], fields: [ConsumerGroupConfig.StartOffset], name: ID, strong: ["0", "-2"], weak: ["-1"]}
     - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true, passed-to: [NewConsumerGroup]}
     - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], fields: [Config.Consumer.Offsets.Initial], strong: ["-2"], weak: ["-1"]}
@@ -97,7 +101,8 @@ oldest-offset:
     - {keys: [auto.offset.reset], strong: [earliest, smallest, beginning], weak: [latest, largest, end]} # librdkafka
     - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], literals: [ConsumerConfig], name: Durable, is: strong, default: true}
     - {packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream], fields: [ConsumerConfig.DeliverPolicy], name: Durable, strong: ["0"], weak: ["1", "2"]}
-    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.Subscribe, JetStream.QueueSubscribe, JetStream.PullSubscribe], name: "0", is: strong, default: true}
+    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.Subscribe, JetStream.SubscribeSync, JetStream.ChanSubscribe, JetStream.PullSubscribe], name: "0", is: strong, default: true}
+    - {packages: [github.com/nats-io/nats.go], funcs: [JetStream.QueueSubscribe, JetStream.QueueSubscribeSync, JetStream.ChanQueueSubscribe], name: "0", is: strong, default: true}
     - {packages: [github.com/nats-io/nats.go], funcs: [DeliverAll], is: strong}
     - {packages: [github.com/nats-io/nats.go], funcs: [DeliverNew, DeliverLast], is: weak}
     - {packages: [github.com/apache/pulsar-client-go/pulsar], literals: [ConsumerOptions], name: SubscriptionName, is: weak, default: true}
@@ -111,7 +116,7 @@ retried-job:
   after: it has one attempt
   harm: a short outage leaves its work undone
   options:
-    - {packages: [github.com/hibiken/asynq], funcs: [NewTask], name: "0", is: strong, default: true}
+    - {packages: [github.com/hibiken/asynq], funcs: [NewTask, NewTaskWithHeaders], name: "0", is: strong, default: true}
     - {packages: [github.com/hibiken/asynq], funcs: [Client.Enqueue, Client.EnqueueContext], is: strong, default: true}
     - {packages: [github.com/hibiken/asynq], funcs: [MaxRetry], args: [0], strong: ["+"], weak: ["0", "-1"]}
     - {packages: [github.com/riverqueue/river], literals: [InsertOpts, Config], is: strong, default: true}
