@@ -63,6 +63,38 @@ func TestUnlistedCode(t *testing.T) {
 	}
 }
 
+func TestKeyOfSavedDocument(t *testing.T) {
+	const declarations = `type Note struct{ Text string }
+var client *firestore.Client
+var anyNote func() *firestore.DocumentRef
+func notes() *firestore.CollectionRef { return client.Collection("notes") }
+func note(id string) *firestore.DocumentRef { return notes().Doc(id) }
+`
+	for reference, want := range map[string]verdict.Code{
+		`notes().Doc(id)`:       verdict.Idempotent,
+		`notes().Doc("latest")`: verdict.Idempotent,
+		`note(id)`:              verdict.Idempotent,
+		`note(id).Collection("lines").Doc("first")`: verdict.Idempotent,
+
+		`notes().NewDoc()`:                             verdict.ValueUnresolved,
+		`notes().Doc(uuid.NewString())`:                verdict.ValueUnresolved,
+		`note(id + uuid.NewString())`:                  verdict.ValueUnresolved,
+		`anyNote()`:                                    verdict.ValueUnresolved,
+		`note(id).Collection("lines").NewDoc()`:        verdict.ValueUnresolved,
+		`notes().NewDoc().Collection("lines").Doc(id)`: verdict.ValueUnresolved,
+	} {
+		for _, save := range []string{
+			`_, err := doc.Set(nil, Note{id}); return err`,
+			`return client.RunTransaction(nil, func(_ context.Context, tx *firestore.Transaction) error { return tx.Set(doc, Note{id}) })`,
+		} {
+			body := "doc := " + reference + "; " + save
+			if got := firstReason(t, declarations+"func apply(id string, n int) error { "+body+" }"+receiver); got.Code != want {
+				t.Errorf("%s: got %q (%v), want %q", body, got.Code, got, want)
+			}
+		}
+	}
+}
+
 func TestChangeOfLoadedRow(t *testing.T) {
 	const (
 		tag  = `o.Tags = append(o.Tags, "gold")`

@@ -37,6 +37,8 @@ type Operands struct {
 	// Whole is the data passed as a unit: an entity, a map, a struct of named
 	// parameters or a forwarded slice.
 	Whole *Lineage
+	// Key is the key under which a store of documents or values saves Whole, or nil if the call takes none.
+	Key *Lineage
 	// Clauses lists the clauses of a query-builder chain, last call first.
 	Clauses []Clause
 	// Operators lists the operators of a MongoDB update document, such as $set, and the

@@ -393,6 +393,9 @@ func (lb *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	if lb.annotations.returnsStored(c) {
 		return lb.readBy(v)
 	}
+	if catalog.KeyAllocators.Has(calleeSymbol(c).String()) {
+		return &ir.Lineage{Sources: ir.FromNondeterministic}
+	}
 	if e := lb.entries.of(c); e != nil {
 		kind := e.Kind
 		if e.Library == catalog.EntBuilders || e.ByName && kind == catalog.Write {

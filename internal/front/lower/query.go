@@ -105,6 +105,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 	if e.Kind == catalog.Write {
 		v.Clauses = append(q.expressions(links[0]), v.Clauses...)
 		q.conflictHandling(links, &v)
+		v.Key = q.savedKey(links)
 		v.Limited = hasCall(links, "Limit") || picksDocument(e, v.Clauses)
 		if x := links[0].arg(e.Entity); x.SSA != nil && e.TakesUpdateOperators() {
 			q.updateDocument(x, e, &v)

@@ -152,6 +152,8 @@ const (
 	EntityLoaders         List = "entity-loaders"         // load their entity, although they are no reads (library)
 	RowInitializers       List = "row-initializers"       // fill their entity from the query if there is no row (library)
 	ForcingSaves          List = "forcing-saves"          // ignore their condition, unless columns are selected (qualified)
+	DocumentReferences    List = "document-references"    // are the keys of what their methods store (qualified)
+	KeyAllocators         List = "key-allocators"         // return a key that no stored value has (qualified)
 	ColumnQualifiers      List = "column-qualifiers"      // put the name of the table before a column (func)
 	QueryOptions          List = "query-options"          // may precede the arguments of a statement
 	NameBinders           List = "name-binders"           // resolve named placeholders before a statement runs (library)

@@ -122,6 +122,9 @@ func (m *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 		if field := newAssociation(e, a); field != "" && why.Code == verdict.Idempotent {
 			why = verdict.ValueUnresolved.With("the keys of " + field)
 		}
+		if why.Code == verdict.Idempotent && e.Data.Key != nil && mayBeGenerated(a.Sources(e.Data.Key)) {
+			why = verdict.ValueUnresolved.With("the key under which the value is saved")
+		}
 		if (why.Code == verdict.Idempotent || why.Code == verdict.UniqueKey) && addsToUntracedRead(e, a) {
 			why = verdict.ReadModifyWrite.With(e.Table)
 		}

@@ -25,12 +25,12 @@ functions:
   Txn.CommitWith: {kind: commit}
   Txn.Discard: {kind: rollback}
   Txn.Set: {kind: write, op: save, key: 0, entity: 1}
-  Txn.SetEntry: {kind: write, op: save, entity: 0}
+  Txn.SetEntry: {kind: write, op: save, key: 0, entity: 0}
   Txn.Delete: {kind: write, op: delete, key: 0}
   Txn.Get: {kind: read, key: 0}
   Txn.NewIterator: {kind: read}
   WriteBatch.Set: {kind: write, op: save, key: 0, entity: 1, autocommit: true}
-  WriteBatch.SetEntry: {kind: write, op: save, entity: 0, autocommit: true}
+  WriteBatch.SetEntry: {kind: write, op: save, key: 0, entity: 0, autocommit: true}
   WriteBatch.Delete: {kind: write, op: delete, key: 0, autocommit: true}
   WriteBatch.Flush: {kind: ignore}
   WriteBatch.Cancel: {kind: ignore}

@@ -23,9 +23,9 @@ functions:
 
   Client.Collection: {kind: bind, entity: 0}
   Client.CollectionGroup: {kind: bind, entity: 0}
-  Client.Doc: {kind: bind, entity: 0}
-  Client.DocFromFullPath: {kind: bind, entity: 0}
-  CollectionRef.Doc: {kind: bind}
+  Client.Doc: {kind: bind, entity: 0, key: 0}
+  Client.DocFromFullPath: {kind: bind, entity: 0, key: 0}
+  CollectionRef.Doc: {kind: bind, key: 0}
   CollectionRef.NewDoc: {kind: bind}
   DocumentRef.Collection: {kind: bind, entity: 0}
   CollectionRef.Add: {kind: write, op: insert, entity: 1, autocommit: true}
@@ -44,7 +44,7 @@ functions:
   # A batch is written when it is committed.
   Client.Batch: {kind: bind}
   WriteBatch.Create: {kind: bind, op: insert, entity: 1}
-  WriteBatch.Set: {kind: bind, op: save, entity: 1}
+  WriteBatch.Set: {kind: bind, op: save, key: 0, entity: 1}
   WriteBatch.Update: {kind: bind, op: update, entity: 1}
   WriteBatch.Delete: {kind: bind, op: delete}
   WriteBatch.Commit: {kind: write, autocommit: true}
