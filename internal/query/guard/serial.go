@@ -54,14 +54,27 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 			switch {
 			case !encloses:
 			case fd.isNamedLock(at.Func, n), // unread code is named like a lock
-				n == at.Node && fd.locksAroundClosure(chain.Path[i:]),          // the wrapper locks for its closure
-				n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n),           // an earlier call leaves a lock held
-				n != at.Node && fd.stoppingClaim(at, n, ir.TableID{}).IsSafe(): // an earlier claim admits one delivery
+				n == at.Node && fd.locksAroundClosure(chain.Path[i:]),                     // the wrapper locks for its closure
+				n == at.Node && wraps && fd.claimsBeforeClosure(at, chain.Path[i+1].Func), // the wrapper claims the message for it
+				n != at.Node && fd.keepsLock(chain.UpTo(at.Func), n),                      // an earlier call leaves a lock held
+				n != at.Node && fd.stoppingClaim(at, n, ir.TableID{}).IsSafe():            // an earlier claim admits one delivery
 				return atCall(verdict.PossibleGuard, n)
 			}
 		}
 	}
 	return verdict.Reason{}
+}
+
+// claimsBeforeClosure reports whether the helper that at calls runs closure only after a claim that admits one delivery:
+//
+//	func once(id string, work func() error) error { if !claim(id) { return nil }; return work() }
+func (fd *Finder) claimsBeforeClosure(at ir.Call, closure *ir.Func) bool {
+	followsClaim := func(call ir.Call) bool {
+		return fd.follows(call, func(_ *ir.Func, n *ir.Node) bool { return fd.stoppingClaim(call, n, ir.TableID{}).IsSafe() })
+	}
+	isUnclaimed := func(path []ir.Call) bool { return !slices.ContainsFunc(path, followsClaim) }
+	ways := fd.callbackPaths(at, closure)
+	return len(ways) > 0 && !slices.ContainsFunc(ways, isUnclaimed)
 }
 
 // OptimisticLock recognizes a write that requires the version which was read:
