@@ -10,7 +10,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// This file finds two kinds of failure that are no longer retried: the end of a context, and an error that is now dropped.
+// This file finds the failures that are no longer retried: an outage, the end of a context, and an error that is now dropped.
+
+// fateInOutage computes [Outcomes.InOutage], given the part of the path of a step that starts in its handler.
+func (x *extractor) fateInOutage(path []ir.Call) outageFate {
+	drops := x.messages.DropsInOutage(path)
+	if drops < outcome.Sometimes && x.messages.DiscardsByDefault(path) {
+		return sometimesLost
+	}
+	return outageFates[drops]
+}
 
 // setContextEnds sets [Outcomes.AtContextEnd], given the part of the path of o that starts in its handler.
 func (x *extractor) setContextEnds(o *occurrence, path []ir.Call) {

@@ -51,7 +51,7 @@ func (b *builder) setFateOfMessage(o *occurrence) {
 		o.IsArchived = isDiscarded && b.archivesAfterFailure(b.fromHandler(o.path))
 	}
 	if path := b.fromHandler(o.path); o.Handled && o.Role != reject && path != nil {
-		o.InOutage = outageFates[b.messages.DropsInOutage(path)]
+		o.InOutage = b.fateInOutage(path)
 		b.setContextEnds(o, path)
 	}
 	o.Report = b.reportOf(o)

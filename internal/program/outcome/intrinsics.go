@@ -38,6 +38,8 @@ func (c *call) intrinsic() *value {
 	case name == "golang.org/x/sync/errgroup.WithContext":
 		group := derive(c.fresh())
 		return tuple(group, newValue(value{kind: context, root: groupContext(group), elems: c.args}))
+	case c.failsLookup():
+		return zero
 	case pkg == "sync":
 		return c.syncFunc()
 	case pkg == "slices", pkg == "cmp":

@@ -77,6 +77,8 @@ const (
 	UnnamedError
 	// UnnamedServerError is like UnnamedError, but has the type of a server's error.
 	UnnamedServerError
+	// UnlistedError is like UnnamedError, but also equals no member of a list whose members are not known.
+	UnlistedError
 	// Timeout is context.DeadlineExceeded. The nearest timeout that the evaluated code has set for the subject has passed.
 	Timeout
 	// Shutdown is context.Canceled. Every context has ended.
@@ -94,7 +96,7 @@ func (r *run) subjectReply(o Outcome) *value {
 		return replyOf(failsInServer)
 	case o == Fails && r.Error == PlainOutage:
 		return replyOf(failsPlainly)
-	case o == Fails && r.Error == UnnamedError:
+	case o == Fails && (r.Error == UnnamedError || r.Error == UnlistedError):
 		return replyOf(failsUnnamed)
 	case o == Fails && r.Error == UnnamedServerError:
 		return replyOf(failsUnnamedInServer)

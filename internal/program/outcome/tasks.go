@@ -138,7 +138,7 @@ func (c *call) mustRun(t task) bool {
 	case isBeforeSubject:
 		return c.callsNewOnce()
 	case callback.Runs == catalog.ForEach: // skip the many tasks that only compare or convert items
-		return t.LoopBody || c.run.effects.Reach(t.Symbol) != 0
+		return t.LoopBody || c.run.effects.Reach(t.Symbol) != 0 || c.searchesList()
 	case callback.InPlace() && !callback.ByName: // the catalog says that t runs during the call
 		return true
 	}
