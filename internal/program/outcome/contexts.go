@@ -1,6 +1,9 @@
 package outcome
 
-import "github.com/deliverylint/deliverylint/internal/ir/code"
+import (
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
 
 // This file models package context, since a cancellation can carry an outcome:
 //
@@ -139,4 +142,14 @@ func (s *state) cancellation(ctx *value) *value {
 		return newSymbol(ctx.id.named("cause"), told)
 	}
 	return zero
+}
+
+// acksDespiteShutdown reports whether c is an acknowledgement whose context need not end in a [Shutdown]:
+//
+//	reader.CommitMessages(context.WithoutCancel(ctx), m)
+func (c *call) acksDespiteShutdown(ctx *value) bool {
+	for ctx.kind == context {
+		ctx = ctx.parentContext()
+	}
+	return c.run.Error == Shutdown && ctx.trait == detached && c.run.does(c.node, catalog.Ack)
 }

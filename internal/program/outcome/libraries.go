@@ -79,7 +79,7 @@ func (c *call) skip() []*state {
 	s := c.state
 	operands := c.operands()
 	c.run.lost = c.run.lost || c.run.returned != nil && c.hidesErrors()
-	if ctx := c.argument(code.Context); ctx != nil && s.cancellation(ctx) != zero && c.entry() != nil && !c.run.does(c.node, catalog.Rollback) {
+	if ctx := c.argument(code.Context); ctx != nil && s.cancellation(ctx) != zero && c.entry() != nil && !c.run.does(c.node, catalog.Rollback) && !c.acksDespiteShutdown(ctx) {
 		s.doubt(c.in) // most libraries refuse the call; a transaction ends all the same
 	}
 	if !c.notify(c.at, s, c.withoutStream(operands), true) {

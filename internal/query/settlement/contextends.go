@@ -1,6 +1,8 @@
 package settlement
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -62,7 +64,7 @@ func (c *Evaluator) AtContextEnd(path []ir.Call, end outcome.ErrorKind) ContextE
 		case s.AlwaysGivesUp && !c.mayKeepDiscarded(root, s):
 			return ContextEnd{Fate: Discarded, IsShown: s.endsContext}
 		case s.IsLoss() && (end == outcome.Timeout || c.acksInShutdown(root, s)):
-			mayKeep := s.readsAgain || len(s.At) > 0 && mayHaveContextOption(s.At[len(s.At)-1])
+			mayKeep := s.readsAgain || len(s.At) > 0 && mayFailWithContext(s.At[len(s.At)-1], end)
 			return ContextEnd{
 				Fate: Acknowledged, IsShown: s.endsContext && s.acksOnEveryPath && !mayKeep, At: s.At,
 				IsSingledOut: c.evaluateApart(route, outcome.UnnamedError).Acked == outcome.Never,
@@ -70,6 +72,13 @@ func (c *Evaluator) AtContextEnd(path []ir.Call, end outcome.ErrorKind) ContextE
 		}
 		return ContextEnd{Fate: keptOrUnknown(s)}
 	})
+}
+
+// mayFailWithContext reports whether the given end of a context may make ack fail too. Any context may
+// have been derived from one that a signal cancels.
+func mayFailWithContext(ack ir.Call, end outcome.ErrorKind) bool {
+	isContext := func(arg *ir.Value) bool { return arg != nil && arg.Type == "Context" }
+	return mayHaveContextOption(ack) || end == outcome.Shutdown && slices.ContainsFunc(ack.Node.Args, isContext)
 }
 
 // mayHaveContextOption reports whether ack may fail along with a context, as m.Ack(nats.Context(ctx)) does.
