@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -35,7 +36,7 @@ type Sender struct {
 // matter, according to the settings, are left out.
 func SendersBeside(s *edit.Site, isStored func(token.Position) bool) (senders []Sender) {
 	q := Of(s.Package)
-	own := slices.DeleteFunc(q.withCallsBelow(q.instancesOf(s)), func(c ir.Call) bool { return !isSend(c) })
+	own := slices.DeleteFunc(q.withCallsBelow(q.instancesOf(s)), func(c ir.Call) bool { return !q.isSend(c) })
 	for _, send := range q.sends() {
 		if slices.ContainsFunc(own, func(c ir.Call) bool { return q.keepsOrderWith(c, send) && !areUnrelated(s.Module, c, send) }) {
 			w := &senderWalk{Program: q, isStored: isStored, relays: q.outboxRelays(), isDirect: map[*ir.Func]bool{}}
@@ -60,18 +61,21 @@ func areUnrelated(m *edit.Module, a, b ir.Call) bool {
 	return first != second && !slices.ContainsFunc(all, func(p *edit.Package) bool { return all[i].IsPartOf(p.Types) && all[j].IsPartOf(p.Types) })
 }
 
-func isSend(c ir.Call) bool {
+// isSend reports whether c hands a message to a broker's client, which may be behind an interface.
+func (p *Program) isSend(c ir.Call) bool {
 	isPublish := func(kind catalog.Kind) bool { return kind == catalog.Publish || kind == catalog.PublishChannel }
-	return c.Node.Intercept != nil || c.Node.HasEffect(func(e *ir.Effect) bool { return isPublish(e.Kind) })
+	return c.Node.Intercept != nil || c.Node.HasEffect(func(e *ir.Effect) bool { return isPublish(e.Kind) }) ||
+		producer.Find(p.prog.Program).At(c.Node) != nil
 }
 
 // keepsOrderWith reports whether consumers may get the messages of two sends in the order of the calls.
 func (p *Program) keepsOrderWith(a, b ir.Call) bool {
 	broker := func(c ir.Call) string {
-		if c.Node.Entry == nil {
+		entry := cmp.Or(c.Node.Entry, p.prog.Calls.Resolve(c.Node).Entry)
+		if entry == nil {
 			return ""
 		}
-		return c.Node.Entry.Broker
+		return entry.Broker
 	}
 	index, topics := producer.Find(p.prog.Program), p.constantTopics([]ir.Call{a})
 	x, y := index.At(a.Node), index.At(b.Node)
@@ -183,7 +187,7 @@ func (w *senderWalk) mayRunDirectly(path []ir.Call) bool {
 // findSends returns all calls that hand a message to a broker's client.
 func (p *Program) findSends() (sends []ir.Call) {
 	for f, n := range p.prog.IR.Calls() {
-		if c := (ir.Call{Func: f, Node: n}); isSend(c) {
+		if c := (ir.Call{Func: f, Node: n}); p.isSend(c) {
 			sends = append(sends, c)
 		}
 	}
