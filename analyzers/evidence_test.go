@@ -78,11 +78,12 @@ func TestSafeNeedsEvidence(t *testing.T) {
 // whose row a poller reads.
 func TestRecoveryNeedsEvidence(t *testing.T) {
 	const (
-		send  = `if err = ` + publish + `; err != nil { return err }; `
-		begin = `tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback(); `
-		lock  = begin + `tx.QueryRow("SELECT id FROM orders WHERE id = $1 FOR UPDATE", id).Scan(&id); `
-		claim = begin + `tx.QueryRow("SELECT id FROM orders WHERE state = 'new' FOR UPDATE SKIP LOCKED").Scan(&id); `
-		pay   = `tx.Exec("UPDATE orders SET state = 'paid' WHERE id = $1", id); `
+		send    = `if err = ` + publish + `; err != nil { return err }; `
+		sendRow = `if err = ch.Publish("", "out", false, false, amqp.Publishing{Body: []byte(id)}); err != nil { return err }; `
+		begin   = `tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback(); `
+		lock    = begin + `tx.QueryRow("SELECT id FROM orders WHERE id = $1 FOR UPDATE", id).Scan(&id); `
+		claim   = begin + `tx.QueryRow("SELECT id FROM orders WHERE state = 'new' FOR UPDATE SKIP LOCKED").Scan(&id); `
+		pay     = `tx.Exec("UPDATE orders SET state = 'paid' WHERE id = $1", id); `
 	)
 	poller := func(topic string) string {
 		return `func Poll() {
@@ -98,11 +99,12 @@ func TestRecoveryNeedsEvidence(t *testing.T) {
 		body, decls string
 		want        verdict.Verdict
 	}{
-		"relay":                  {claim + send + pay + `err = tx.Commit()`, "", verdict.Safe},
-		"change of a locked row": {lock + pay + `tx.Commit(); ` + send, "", verdict.Unsafe},
-		"allocation":             {claim + `tx.Exec("INSERT INTO parcels (id) VALUES ($1)", id); tx.Commit(); ` + send, "", verdict.Unknown},
-		"poller":                 {polled, poller("out"), verdict.Safe},
-		"poller of other topic":  {polled, poller("reminders"), verdict.Unknown},
+		"relay":                   {claim + sendRow + pay + `err = tx.Commit()`, "", verdict.Safe},
+		"message without the row": {claim + send + pay + `err = tx.Commit()`, "", verdict.Unknown},
+		"change of a locked row":  {lock + pay + `tx.Commit(); ` + send, "", verdict.Unsafe},
+		"allocation":              {claim + `tx.Exec("INSERT INTO parcels (id) VALUES ($1)", id); tx.Commit(); ` + send, "", verdict.Unknown},
+		"poller":                  {polled, poller("out"), verdict.Safe},
+		"poller of other topic":   {polled, poller("reminders"), verdict.Unknown},
 	} {
 		_, pass := categories(t, "publishoutsidetx", "", strings.Replace(function, "ROUTE", test.body, 1)+"\n"+test.decls)
 		if sites := pass.Results(); len(sites) == 0 || sites[0].Verdict != test.want {

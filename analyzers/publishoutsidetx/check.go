@@ -73,7 +73,7 @@ import (
 //	no-prior-write, outbox-in-tx          pairing.go, unless sites.go finds a doubt
 //	outbox-wake-up                        likewise, and exemptions.go
 //	relay                                 relays.go, pairing.go, exemptions.go
-//	relay-unresolved                      relays.go, recovered.go
+//	relay-unresolved                      relays.go, recovered.go, outboxdoubts.go
 //	declared-delivery                     intent.go, for exemptions.go and sites.go
 //	declared-cdc, resent, telemetry-name  exemptions.go
 //	declared-cache, search-index          pairing.go
@@ -86,7 +86,8 @@ import (
 //	error-unfollowed                      redelivered.go, obligations.go
 //	failure-unproven                      facts.go, samework.go
 //	unrelated-write                       facts.go, laterwrites.go, exemptions.go, transactions.go,
-//	                                      missedwrites.go, outboxdoubts.go, relays.go, samework.go
+//	                                      missedwrites.go, outboxdoubts.go, relays.go, samework.go,
+//	                                      obligations.go
 //	handle-unresolved                     obligations.go, commits.go, pairing.go, outboxdoubts.go
 //	caller-transaction                    transactions.go, pairing.go, missedwrites.go
 //	outbox-name                           outboxdoubts.go, exemptions.go
@@ -118,7 +119,7 @@ func exemption(s candidate) verdict.Reason {
 // undeclaredExemption is like exemption, as if the user had not accepted the loss of the message.
 func undeclaredExemption(s candidate) verdict.Reason {
 	if isObligation(s.Candidate) { // whoever wrote an outbox wants it to work, so no guess excuses it
-		return verdict.FirstCase(s, forwarderPair, undrainedTable, untracedHandle, startupWrite, laterRound, repeatedJob)
+		return verdict.FirstCase(s, forwarderPair, undrainedTable, untracedHandle, appendedChange, startupWrite, laterRound, repeatedJob)
 	}
 	return verdict.FirstCase(s,
 		// The settings, or the shape of a relay, settle it (exemptions.go).

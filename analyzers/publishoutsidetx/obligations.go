@@ -7,9 +7,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -21,9 +24,13 @@ import (
 // A candidate keeps it if that fails, and is then unknown.
 const maybeApart = "maybe-apart"
 
+// besideRecord is the category of a row and an earlier change, if the transaction of the row only appends
+// other rows. Such a candidate is unknown.
+const besideRecord = "beside-record"
+
 // isObligation reports whether s is about an outbox row rather than a publish.
 func isObligation(s *paths.Candidate) bool {
-	return slices.Contains([]string{outsideTx, maybeApart, uncommitted, errorIgnored}, s.Category)
+	return slices.Contains([]string{outsideTx, maybeApart, besideRecord, uncommitted, errorIgnored}, s.Category)
 }
 
 // refine decides a suspicion. It reports false if the obligation holds, or no run has both events.
@@ -40,6 +47,9 @@ func (c *checker) refine(s paths.Candidate) (paths.Candidate, bool) {
 		return c.refineSecondEvent(s)
 	case outsideTx, maybeApart:
 		return c.compareTransactions(s)
+	case besideRecord:
+		_, mayBeApart := c.compareTransactions(s)
+		return s, mayBeApart && !c.sharesTxWithChange(rowOf(&s))
 	case errorIgnored:
 		depth := c.droppingCall(s.First)
 		s.First = s.First.ReportedAt(depth)
@@ -66,7 +76,7 @@ func (c *checker) compareTransactions(s paths.Candidate) (paths.Candidate, bool)
 		return s, false
 	case !isFeasible && (sharing != paths.Apart || slices.Equal(first, second)): // nor do other branches of the two calls part them
 		return s, false
-	case s.Category == outsideTx:
+	case s.Category == outsideTx, s.Category == besideRecord:
 	case isRow(s.First) && !announces(s.First, s.Second):
 		return s, false
 	case sharing == paths.Apart:
@@ -75,6 +85,28 @@ func (c *checker) compareTransactions(s paths.Candidate) (paths.Candidate, bool)
 		s.AtFirst = isRow(s.First)
 	}
 	return s, true
+}
+
+// sharesTxWithChange reports whether the transaction of row has a write that does more than append to a log.
+func (c *checker) sharesTxWithChange(row paths.Witness) bool {
+	f, txs := row.Path[0].Func, paths.TransactionsOf(c.prog.Program)
+	for q := range c.prog.Recovery.EffectsUnder(f, slices.Collect(f.Calls())...) {
+		isChange := q.Effect.Kind == catalog.Write && !q.Effect.IsAuxiliary() && q.Leaf().Node != row.Leaf()
+		if isChange && txs.Share(row.Path, q.Path) == paths.Together && !c.mayAppendToLog(q) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayAppendToLog reports whether write adds a row to a table that is named like a log, or that the program never updates.
+func (c *checker) mayAppendToLog(write worker.Query) bool {
+	if e := write.Effect; e.Op != catalog.Insert && !classify.IgnoresDuplicates(e) {
+		return false
+	}
+	table := worker.TableOf(write)
+	updates := func(s worker.Statement) bool { return s.Changes() && !s.Deletes() }
+	return heuristic.EventLogTable.Matches(table.Name) || len(c.prog.Recovery.StatementsOn(table, updates)) == 0
 }
 
 // isUnusedFallback reports whether o stores a row on a branch that no caller takes.
@@ -110,6 +142,16 @@ func untracedHandle(s candidate) verdict.Reason {
 	}
 	change := s.Other().ReportedFrame().Node
 	return verdict.HandleUnresolved.With(change.Text).At(change.Pos.Start())
+}
+
+// appendedChange applies if the rows that are appended together with an event may be its change.
+// Nothing shows whether the event is about them, or about the change that has committed before.
+func appendedChange(s candidate) verdict.Reason {
+	if s.Category != besideRecord {
+		return verdict.Reason{}
+	}
+	change := s.Other().ReportedFrame().Node
+	return verdict.UnrelatedWrite.With(change.Text + " commits before the transaction of the event").At(change.Pos.Start())
 }
 
 // repeatedJob applies if a redelivery repeats a change and the job that follows it. Nothing makes

@@ -70,6 +70,7 @@ func trackRow(p *paths.Path, ev paths.Event) {
 			return
 		}
 		p.Suspect(maybeApart, ev.Tx, txAside, atEarlier)
+		suspectEarlierChange(p, &p.Txs[ev.Tx])
 		if ev.Place == paths.Inside && p.Txs[ev.Tx].Has(txTouched|txAttempted|txAside|txBypassed) {
 			return
 		}
@@ -83,6 +84,23 @@ func trackRow(p *paths.Path, ev paths.Event) {
 		p.Suspect(maybeApart, noTx, wrote, atThis)
 	case ev.Place != paths.Inside && !p.OnErrorPath():
 		p.Set(loneRow)
+	}
+}
+
+// suspectEarlierChange suspects a change that has committed without an event, although tx has a write too:
+//
+//	db.Exec("UPDATE books ..."); tx.Exec("INSERT INTO history ..."); outbox.Add(tx, lent)
+//
+// That write may be a mere record of the change; see sharesTxWithChange.
+func suspectEarlierChange(p *paths.Path, tx *paths.Tx) {
+	switch {
+	case !tx.Has(txWrote): // see pairInEmptyTx
+	case tx.Has(txAttempted):
+	case p.Has(outboxed): // the earlier change has an event of its own
+	case p.Has(committed):
+		p.Suspect(besideRecord, noTx, committed, atThis)
+	case p.Has(wrote):
+		p.Suspect(besideRecord, noTx, wrote, atThis)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // This file holds the reasons to doubt that an outbox makes a site safe. The walk gives such a site one
@@ -219,6 +220,33 @@ func relayThatWrites(o observation) verdict.Reason {
 		doubt = o.writes.Before(o.Path)
 	}
 	return cmp.Or(doubt, o.inserts.Earlier(o.Path))
+}
+
+// unknownRelay applies to an apparent relay that is none of those which outboxrelay judges:
+//
+//	SELECT ... FROM lockers WHERE id = $1 FOR UPDATE SKIP LOCKED; UPDATE lockers ...; tx.Commit(); publish(e)
+//
+// The walk goes by the read alone, which does not show that anything sends the message again.
+func unknownRelay(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.Relay {
+		return verdict.Reason{}
+	}
+	isSame := func(send recovery.Query) bool {
+		return slices.Contains(send.Path, o.Path[0]) || slices.Contains(o.Path, send.Path[0])
+	}
+	for _, r := range o.prog.Recovery.Relays() {
+		for _, send := range slices.Concat(r.Sends(), r.Deliveries()) {
+			marksLater := func(mark recovery.Statement) bool { return recovery.Precedes(send, mark.Query) }
+			switch {
+			case !isSame(send):
+			case r.Table.IsOutbox: // brokenRelay has judged it
+				return verdict.Reason{}
+			case o.InTx, slices.ContainsFunc(r.Marks(), marksLater): // the row is not finished before it is sent
+				return verdict.Reason{}
+			}
+		}
+	}
+	return verdict.RelayUnresolved.With("no relay was found that selects a row, sends it here and then marks it")
 }
 
 // readsRows returns a reason if a call yields rows that a relay could publish.

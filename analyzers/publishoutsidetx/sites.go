@@ -118,7 +118,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	doubt := verdict.FirstCase(observation{Observation: o, checker: c},
 		// An outbox or its relay may not work as it appears to (mostly outboxdoubts.go).
 		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit, alwaysRolledBack,
-		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites,
+		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, unknownRelay,
 		// The walk may have missed a write (missedwrites.go).
 		missedWrite, writeAfterPublish, writeBesideGoroutine, writeInOtherTask, logAfterPublish)
 	if doubt.IsValid() {
