@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -27,7 +28,7 @@ import (
 // The site is then unknown, because the walk does not know which messages the flush stored.
 func ackedByFlush(s candidate) verdict.Reason {
 	if buffer := s.First.Leaf(); buffer.Kind == ir.NodeBuffer && acksWhileFlushing(buffer, s.Second) {
-		return verdict.OptionalStep.With("the code that flushes the buffer acknowledges the message")
+		return optionalStep(buffer, check.CallName(s.Second.Node())+" flushes the buffer, and acknowledges the message")
 	}
 	return verdict.Reason{}
 }
@@ -63,7 +64,7 @@ func awaitedInLoop(s candidate) verdict.Reason {
 		return !f.Any(func(ack *ir.Node) bool { return ack.HasEffect(acks) && g.Before(ack, wait) })
 	}
 	if spawn.Node.StartsGoroutine() && f.Any(awaits) {
-		return verdict.OptionalStep.With("a loop may wait for the goroutine")
+		return optionalGoroutine(s.First, "a loop may wait for %s")
 	}
 	return verdict.Reason{}
 }
@@ -80,7 +81,7 @@ func readOnlyGoroutine(s candidate) verdict.Reason {
 		reach |= s.p.Summary.Reach(f.Symbol)
 	}
 	if s.First.Leaf().StartsGoroutine() && reach&relevant == ir.Reads {
-		return verdict.OptionalStep.With("the goroutine only reads")
+		return optionalGoroutine(s.First, "%s only reads")
 	}
 	return verdict.Reason{}
 }
@@ -104,7 +105,7 @@ func backgroundHelper(s candidate) verdict.Reason {
 	if getsMessage && (s.isResponsible(spawn, last) || s.addsInBackground(spawn)) {
 		return verdict.Reason{}
 	}
-	return verdict.OptionalStep.With("a function that it calls starts a goroutine")
+	return optionalGoroutine(s.First, "nothing waits for %s")
 }
 
 // addsInBackground reports whether the goroutine of spawn adds to a stored amount. No later
@@ -127,7 +128,7 @@ func handoffBesideWork(s candidate) verdict.Reason {
 	}
 	besideWork := func(at ir.Call) bool { return s.hasCheckedWork(at, (*cfg.Graph).OnSamePath) }
 	if slices.ContainsFunc(s.First.Path, besideWork) {
-		return verdict.OptionalStep.With("a function that it calls starts a goroutine")
+		return optionalGoroutine(s.First, "nothing waits for %s")
 	}
 	return verdict.Reason{}
 }
@@ -156,7 +157,7 @@ func inProcessAlternative(s candidate) verdict.Reason {
 		impls := s.p.Calls.Resolve(n)
 		hasBrokerClient := impls.Entry != nil && impls.Entry.Kind == catalog.Publish
 		if hasBrokerClient || slices.ContainsFunc(impls.Symbols, publishes) {
-			return verdict.OptionalStep.With("another implementation of " + n.Text + " publishes")
+			return optionalStep(n, "another implementation of "+n.Text+" publishes")
 		}
 	}
 	return verdict.Reason{}

@@ -121,6 +121,9 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 		c.hasCandidate[s.Func] = true
 		for _, at := range s.Site().Path {
 			c.hasCandidate[at.Func] = true
+			if !slices.Contains(c.coveredCallees[s.Func], at.Func) {
+				c.coveredCallees[s.Func] = append(c.coveredCallees[s.Func], at.Func)
+			}
 		}
 	}
 	for _, s := range paths.Innermost(violations, accepted, violations) {
@@ -144,6 +147,8 @@ type checker struct {
 	observations []paths.Observation
 	// hasCandidate holds the functions in which a candidate has become a site.
 	hasCandidate map[*ir.Func]bool
+	// coveredCallees holds, for the function of such a candidate, the functions on the way to its site.
+	coveredCallees map[*ir.Func][]*ir.Func
 	// reported holds the functions that have a finding.
 	reported map[*ir.Func]bool
 	// lostFailures holds the calls that lead to a dropped failure with a finding.
@@ -151,6 +156,7 @@ type checker struct {
 	// judged holds the calls of the candidates whose verdict is not provisional.
 	judged                  map[*ir.Node]bool
 	unchecked, hidden       *check.Search
+	handoffs                *check.Search
 	keyWrites, scripts      *check.Probe
 	counters                *check.Probe
 	preconditions           *check.Probe
@@ -169,6 +175,8 @@ func newChecker(pass *check.Pass) *checker {
 	r := newRule(pass)
 	c := &checker{rule: r, hasCandidate: map[*ir.Func]bool{}, reported: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
 	c.unchecked = pass.NewSearch(c.uncheckedFunc, c.uncheckedEffect)
+	c.coveredCallees = map[*ir.Func][]*ir.Func{}
+	c.handoffs = pass.NewSearch(c.handoffIn, nil)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewProbe(writesKey)
 	c.preconditions = pass.NewProbe(isPrecondition)

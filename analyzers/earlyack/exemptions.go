@@ -1,10 +1,12 @@
 package earlyack
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -138,4 +140,21 @@ func (r rule) onlyLogsMessage(f *ir.Func) bool {
 		return b.DataTest() != nil && r.tracer.Of(f, b.If.From).Has(ir.FromMessage)
 	}
 	return !f.Any(usesMessage) && !slices.ContainsFunc(f.Blocks, testsMessage)
+}
+
+// optionalStep returns the reason optional-step for a doubt about the node n.
+func optionalStep(n *ir.Node, detail string) verdict.Reason {
+	return verdict.OptionalStep.With(detail).At(n.Pos.Start())
+}
+
+// optionalCall is like optionalStep for the call at which w is reported. format has a %s for its name.
+func optionalCall(w paths.Witness, format string) verdict.Reason {
+	n := w.ReportedFrame().Node
+	return optionalStep(n, fmt.Sprintf(format, check.CallName(n)))
+}
+
+// optionalGoroutine is like optionalCall for the goroutine that w leads to.
+func optionalGoroutine(w paths.Witness, format string) verdict.Reason {
+	spawn := w.Path[len(w.Path)-1]
+	return optionalStep(spawn.Node, fmt.Sprintf(format, "the goroutine in which "+check.HandlerName(spawn.Func)+" runs "+check.CallName(spawn.Node)))
 }

@@ -118,7 +118,7 @@ func followsWork(f failure) verdict.Reason {
 		})
 	}
 	if slices.ContainsFunc(f.Path[:f.Depth()+1], isDone) && !f.mayUndoWork() {
-		return verdict.OptionalStep.With("the step follows the work")
+		return optionalCall(f.Witness, "%s follows the work")
 	}
 	return verdict.Reason{}
 }

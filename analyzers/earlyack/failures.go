@@ -32,13 +32,13 @@ func (c *checker) keptMessage(s *paths.Candidate) verdict.Reason {
 	case c.messages.ExpectsRedelivery(s.Second.Path[0].Func): // no way of settling the message has an effect
 	case isNack(s.Second) && after.Rejected && !after.Requeued:
 	case after.Rejected && (after.Requeued || after.Acked != outcome.Never):
-		return verdict.OptionalStep.With("another path requeues the message")
+		return optionalCall(s.First, "only some paths requeue the message after a failure of %s")
 	case after.Acked == outcome.Never:
 		return verdict.AckAfterEffects.Reason()
 	case after.Kept, after.Lost == outcome.Unknown && c.keepsSomeErrors(s):
-		return verdict.OptionalStep.With("another path requeues the message")
+		return optionalCall(s.First, "only some paths requeue the message after a failure of %s")
 	case after.HasFallback && !after.AcksRegardless:
-		return verdict.OptionalStep.With("another write or message follows, and may make up for the failure")
+		return optionalCall(s.First, "another write or message follows, and may make up for the failure of %s")
 	case after.IsOutOfReach && c.returnsFailure(s.ReportedFrame()):
 		return verdict.FailureUnproven.With(s.ReportedFrame().Func.Name + " returns the error")
 	}
@@ -75,7 +75,7 @@ func (c *checker) returnsFailure(at ir.Call) bool {
 // The other effect is likely a fallback, or the real work. Nothing shows that it keeps the message.
 func compensatedFailure(s candidate) verdict.Reason {
 	if isFailureLoss(s.Candidate) && s.compensated[s.ReportedFrame().Node] {
-		return verdict.OptionalStep.With("another write or message follows, and may make up for the failure")
+		return optionalCall(s.First, "another write or message follows, and may make up for the failure of %s")
 	}
 	return verdict.Reason{}
 }
@@ -104,7 +104,7 @@ func failedSetup(s candidate) verdict.Reason {
 	switch root := s.First.Path[0]; {
 	case slices.ContainsFunc(s.First.Path, isInDelivery), s.p.Handlers.Reaches(root.Func.Symbol):
 	case slices.ContainsFunc(s.Second.Path, isInDelivery):
-		return verdict.OptionalStep.With("the call precedes the consumer")
+		return optionalCall(s.First, "%s precedes the consumer")
 	}
 	return verdict.Reason{}
 }
@@ -123,7 +123,7 @@ func acceptedRequest(s candidate) verdict.Reason {
 	if e != nil && e.Kind == catalog.Publish && !e.ByName {
 		return s.resending() // the request was to become this message
 	}
-	return verdict.OptionalStep.With("the request is not a message")
+	return optionalCall(s.First, "the request for which %s may fail is not a message")
 }
 
 // resending returns a reason if a poller repeats the failed publish for a row that is always written before it.
@@ -174,7 +174,7 @@ func publishAfterWork(s candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	if s.hasCheckedWork(s.ReportedFrame(), (*cfg.Graph).AlwaysPrecedes) {
-		return verdict.OptionalStep.With("the publish follows the work")
+		return optionalCall(s.First, "the publish by %s follows the work")
 	}
 	return verdict.Reason{}
 }
@@ -194,7 +194,7 @@ func unusedRead(s candidate) verdict.Reason {
 		return verdict.Reason{} // the handler has returned the error, so it needed the result
 	}
 	if s.handlesMissingRow(read.ReportedFrame()) || !slices.ContainsFunc(read.Path[read.Depth():], leadsToEffect) {
-		return verdict.OptionalStep.With("no effect depends on the read")
+		return optionalCall(read, "no effect depends on the read by %s")
 	}
 	return verdict.Reason{}
 }
@@ -216,7 +216,7 @@ func (r rule) handlesMissingRow(read ir.Call) bool {
 // The helper is only likely to be optional. A dead letter never is.
 func optionalHelper(s candidate) verdict.Reason {
 	if !settlement.IsDeadLetter(s.First) && !s.isResponsible(s.First, s.First.Depth()) {
-		return verdict.OptionalStep.With("a helper does not return the error")
+		return optionalCall(s.First, "a helper does not return the error of %s")
 	}
 	return verdict.Reason{}
 }
@@ -230,7 +230,7 @@ func optionalHelper(s candidate) verdict.Reason {
 func unconfirmedResponse(s candidate) verdict.Reason {
 	end := s.Second.Path[0]
 	if end.Node.Kind == ir.NodeReturn && end.Func.Any(settle.ConfirmsByBody) {
-		return verdict.OptionalStep.With("the sender waits for a body that reports success")
+		return optionalCall(s.First, "after a failure of %s, the sender waits for a body that reports success")
 	}
 	return verdict.Reason{}
 }
@@ -245,7 +245,7 @@ func failureInBody(s candidate) verdict.Reason {
 	f := s.Second.Path[0].Func
 	h, _ := s.p.Handlers.Root(f.Symbol)
 	if s.Second.Leaf().FailureBody() && h.Broker == catalog.AnySender && !f.Any(s.mayRefuse) {
-		return verdict.OptionalStep.With("the body reports the failure")
+		return optionalCall(s.First, "the body reports the failure of %s")
 	}
 	return verdict.Reason{}
 }

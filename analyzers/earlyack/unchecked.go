@@ -48,8 +48,10 @@ func (c *checker) awaitedWorker(f *ir.Func) verdict.Reason {
 			return n.MayReceiveReply() && cfg.GraphOf(f).Before(send, n)
 		})
 	}
-	if c.p.IR.Own[f.Package] && f.Any(getsReply) && !c.p.IR.Outermost(f).Any((*ir.Node).StartsGoroutine) {
-		return verdict.OptionalStep.With("the handler passes work to another goroutine")
+	for n := range f.All() {
+		if c.p.IR.Own[f.Package] && getsReply(n) && !c.p.IR.Outermost(f).Any((*ir.Node).StartsGoroutine) {
+			return handoffDoubt(f, n)
+		}
 	}
 	return verdict.Reason{}
 }

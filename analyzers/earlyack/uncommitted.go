@@ -92,7 +92,7 @@ func skippedCommit(c call) verdict.Reason {
 		return b.DataTest() != nil && len(b.If.Calls) == 0 && !c.tracer.Of(c.Func, b.If.From).Has(ir.FromStored)
 	}
 	if c.commits.Missing(c.Call) || c.succeedsUncommitted(c.Call, testsInput) {
-		return verdict.OptionalStep.With(c.Node.Text + " may not be committed").Observed()
+		return optionalStep(c.Node, c.Node.Text+" may not be committed").Observed()
 	}
 	return verdict.Reason{}
 }

@@ -124,7 +124,7 @@ func withoutRedelivery(chain *paths.Chain) verdict.Reason {
 	if h := chain.Handler; h.Ack == ir.AckNone || h.Ack == ir.AckAuto && h.OnError == ir.Drop && !h.MayRepeat {
 		return verdict.NotRedelivered.With(h.Broker)
 	} else if h.Ack != "" {
-		return verdict.AtMostOnce.With(h.Broker)
+		return h.Delivery(verdict.AtMostOnce, chain.Path[0].Func)
 	}
 	return verdict.AckModeUnresolved.With(chain.Path[0].Func.Name)
 }

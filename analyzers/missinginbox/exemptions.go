@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -49,7 +51,7 @@ func uncertainRedelivery(s *candidate) verdict.Reason {
 	switch h := &s.chain.Handler; {
 	case h.ModeCall.Node.Mode().CommitsFirst && !s.addsAmount():
 		// Only its producer can repeat a message. That is rare, but too costly where an amount is added.
-		return verdict.AutoAckReplay.With(h.Broker)
+		return h.Delivery(verdict.AutoAckReplay, s.chain.Path[0].Func)
 	case guard.MayBeRedelivered(h):
 		return verdict.Reason{}
 	case guard.IsForgotten(h): // see neverRedelivered
@@ -57,7 +59,7 @@ func uncertainRedelivery(s *candidate) verdict.Reason {
 	case h.Ack == "":
 		return h.UnknownMode(s.chain.Path[0].Func.Name)
 	default:
-		return verdict.AutoAckReplay.With(h.Broker)
+		return h.Delivery(verdict.AutoAckReplay, s.chain.Path[0].Func)
 	}
 }
 
@@ -203,6 +205,7 @@ func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 		if why.Code == verdict.UniqueKey {
 			all.Add(guard.HiddenAbort(c.pass.Prog.Program, w.chain.Path, w.e))
 			all.Add(verdict.FirstCase(w, c.requeuedConflict))
+			all.Add(verdict.FirstCase(w, c.writeAfterConflict))
 		}
 		if why.Code == verdict.ConditionalWrite {
 			all.Add(verdict.FirstCase(w, c.passableCondition))
@@ -253,6 +256,34 @@ func (c *checker) requeuedConflict(s statement) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.ConflictRequeued.With(s.e.Table)
+}
+
+// writeAfterConflict recognizes an insert whose unique key rejects a duplicate, in a handler that
+// answers this with a write:
+//
+//	if err := insert(badge); err != nil { remove(badge); return err }
+//
+// No second row is stored, but the write may undo what the first delivery has done.
+func (c *checker) writeAfterConflict(s statement) verdict.Reason {
+	rejection := outcome.Conflicts
+	switch {
+	case classify.IgnoresDuplicates(s.e):
+		rejection = outcome.NoRow
+	case s.e.Op != catalog.Insert, s.e.Conditional, s.e.Data.OnConflict: // a duplicate succeeds
+		return verdict.Reason{}
+	}
+	writes := c.pass.Prog.Outcomes.After(s.chain.Path, rejection).Reactions(c.stateChanges.At)
+	if len(writes) == 0 {
+		return verdict.Reason{}
+	}
+	return verdict.ConflictWrites.With(check.CallName(writes[0].Node)).At(writes[0].Node.Pos.Start())
+}
+
+// changesState reports whether a call stores an event, or writes to anything but a log or the like.
+func changesState(at ir.Call) bool {
+	return at.Node.HasEffect(func(e *ir.Effect) bool {
+		return paths.IsWrite(e) && (!e.IsAuxiliary() || e.Op == catalog.Delete)
+	})
 }
 
 // passableCondition recognizes an increment whose condition need not stop a duplicate that comes

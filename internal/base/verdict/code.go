@@ -169,6 +169,7 @@ const (
 
 	// Duplicates that fail.
 	ConflictRequeued
+	ConflictWrites
 
 	numCodes
 )
@@ -334,6 +335,7 @@ var codes = [numCodes]struct {
 	RequirementMet: {"requirement-met", Safe, Source, "the write does what the settings require", ""},
 
 	ConflictRequeued: {"conflict-requeued", Unknown, Source, "a unique key rejects a duplicate, but the handler may take that for an outage and ask for the message again", "ignore the conflict, as with `ON CONFLICT DO NOTHING`, or acknowledge the message after that error"},
+	ConflictWrites:   {"conflict-writes", Unknown, Source, "a unique key rejects a duplicate, but the handler then makes a write that may undo the first delivery", "acknowledge a duplicate without that write, or " + review},
 }
 
 // Codes returns every code, in the order of declaration.

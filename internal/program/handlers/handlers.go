@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -112,6 +113,18 @@ func (h *Handler) Mode() settle.Mode {
 // UnknownMode returns the reason for a site whose verdict depends on the mode of h, if Ack is "".
 func (h *Handler) UnknownMode(detail string) verdict.Reason {
 	return verdict.Reason{Code: verdict.AckModeUnresolved, Detail: detail, Symbol: h.Subscriber}
+}
+
+// Delivery returns a reason with the given code about the way in which h gets its messages. It names the
+// call that configures or receives them, or else f, the function of h.
+func (h *Handler) Delivery(code verdict.Code, f *ir.Func) verdict.Reason {
+	messages := strings.TrimSpace(h.Broker + " messages")
+	for _, n := range []*ir.Node{h.ModeCall.Node, h.NoRetryCall.Node, h.Receive} {
+		if n != nil && n.IsCall() && n.Text != "" {
+			return code.With("the " + messages + " of " + n.Text).At(n.Pos.Start())
+		}
+	}
+	return code.With("the " + messages + " that " + ir.DeclaredName(f.Name) + " handles").At(f.Pos.Start())
 }
 
 // Settles reports whether n only marks or removes the job that h is handling. That is the
