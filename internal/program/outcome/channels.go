@@ -113,8 +113,8 @@ func (a *activation) offers(s *state, at int, cases string, operands []*value) (
 	case slices.ContainsFunc(offers, func(o offer) bool { return o.certain && (blocks || !o.isRejection) }):
 	case !blocks:
 		offers = append(offers, offer{index: -1, value: zero, ok: zero})
-	case len(empty) > 0 && !a.isOnPath && !a.leadsOn && a.isInGoroutine():
-		a.run.abandon() // it waits for code that has not run yet
+	case len(empty) > 0 && !a.isOnPath && !a.leadsOn && a.isInGoroutine() && !s.isAtOtherItem():
+		a.run.abandon() // it waits for code that has not run yet, and may get the outcome from it
 	case !s.struck, a.isInGoroutine():
 		offers = append(offers, empty...)
 	case len(empty) > 0 && len(offers) == 0: // it is more likely that the sender was missed than that there is none

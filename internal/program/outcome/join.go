@@ -83,7 +83,7 @@ func (a *activation) isHurried(s *state) bool {
 	if !s.struck {
 		return a.run.steps-a.firstStep > limit.OutcomeHelperSteps.Max()
 	}
-	return a.run.steps-a.run.struckAt > limit.OutcomeExactSteps.Max()
+	return a.run.steps-a.run.struckAt > a.run.effort*limit.OutcomeExactSteps.Max()
 }
 
 // nilDistance is the distance between a value that is nil or false and one that may not be.
@@ -332,7 +332,7 @@ func (j *join) parts(variable hash, x, y *value) *value {
 			out.elems = append(out.elems, j.values(variable.mix(key.id), j.s.part(x, key), j.s.part(y, key)))
 		}
 		out.rest = j.values(variable, x.rest, y.rest)
-	case slice, closure, boxed, wrapper:
+	case slice, closure, boxed, wrapper, queue:
 		if len(x.elems) != len(y.elems) {
 			return nil
 		}

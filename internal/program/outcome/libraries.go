@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
 // This file models the calls whose code is not evaluated.
@@ -82,7 +83,7 @@ func (c *call) skip() []*state {
 	if ctx := c.argument(code.Context); ctx != nil && s.cancellation(ctx) != zero && c.entry() != nil && !c.run.does(c.node, catalog.Rollback) {
 		s.doubt(c.in) // most libraries refuse the call; a transaction ends all the same
 	}
-	if !c.notify(c.at, s, c.withoutStream(operands), true) {
+	if !c.notify(c.at, s, c.withoutHandle(c.withoutStream(operands)), true) {
 		return nil
 	}
 	clauses := c.clauses(operands)
@@ -129,6 +130,15 @@ func (c *call) withoutStream(operands []*value) []*value {
 		}
 	}
 	return operands
+}
+
+// withoutHandle returns the operands of c without its receiver, if c writes by an SQL text of its own. The
+// handle may be a field of a struct that also holds data of other items, but it names no row.
+func (c *call) withoutHandle(operands []*value) []*value {
+	if entry := c.entry(); entry == nil || entry.SQL < 0 || !c.node.Recv || !c.run.does(c.node, catalog.Write) {
+		return operands
+	}
+	return slices.Concat([]*value{newSymbol(0, 0)}, operands[1:])
 }
 
 // clauses returns a digest of the operands of c if it extends a query after the subject, and otherwise nil.
@@ -281,6 +291,13 @@ func (c *call) forgetArguments(why *value, hasEffect bool) {
 		switch class := c.class(i); {
 		case class == code.Error, class == code.Context:
 		case arg.kind == symbol && (hasEffect || class < code.Map):
+		case arg.kind == symbol && summary.CallReaches(c.run.effects, c.node, ir.Writes):
+			// A store does not become a part of the row that it writes, or each later call would seem to be about that row.
+			c.state.forget(arg, newSymbol(why.id, why.tags&^anyItem|c.state.summarize(0, arg).tags&anyItem))
+		case !hasEffect && c.state.isAtOtherItem() && c.state.summarize(0, arg).tags&anyItem == otherItem && arg.kind != closure:
+			// A later item stays that item, although another argument remembers the first.
+			c.state.forget(arg, why.ofItem(otherItem))
+			c.state.forgetElements(arg, why.ofItem(otherItem))
 		case arg.kind == closure: // it may be kept and called later
 			c.state.forget(arg, newSymbol(why.id, why.tags|told*tags(ir.Btoi(!hasEffect && !c.node.ErrResult))))
 		case hasEffect:

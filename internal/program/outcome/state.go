@@ -161,9 +161,20 @@ func (s *state) alloc(root hash, contents *value) *value {
 func (s *state) stored(root hash) *value {
 	slot := s.run.arena.objects.find(root)
 	if s.race != nil && s.race.before.get(slot) != s.race.after.get(slot) {
-		return newSymbol(root.named("race"), told) // the goroutine may not have written it yet
+		return newSymbol(root.named("race"), told|s.itemsWrittenTo(slot)) // the goroutine may not have written it yet
 	}
 	return s.heap.get(slot)
+}
+
+// itemsWrittenTo returns the items whose data an object holds once the race is over.
+func (s *state) itemsWrittenTo(slot int) tags {
+	race, contents := s.race, s.heap.get(slot)
+	if contents == nil || contents.kind != slice && contents.kind != table { // the fields of a struct are unrelated
+		return 0
+	}
+	s.race = nil
+	defer func() { s.race = race }()
+	return s.summarize(0, contents).tags & anyItem
 }
 
 // initial returns the contents of an object that the evaluated code has not changed.

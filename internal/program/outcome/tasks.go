@@ -41,6 +41,9 @@ func (t task) mayReachSubject() bool { return t.isOnPath || t.leadsOn }
 // If c is on the path, nextLevel is the level of the function that c leads to. Otherwise it is not positive.
 func (c *call) callLibrary(nextLevel int) []*state {
 	t, ok := c.findTask(nextLevel)
+	if ok && c.startsTimer(t) {
+		c.raceWithTimer(t)
+	}
 	if !ok || !c.mustRun(t) {
 		return c.skip()
 	}
