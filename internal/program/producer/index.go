@@ -40,6 +40,8 @@ type Publish struct {
 	// shows that; otherwise they are all clients of its kind in the binary.
 	Clients []*ir.Client
 	Traced  bool
+	// IsReplay reports whether a wired outbox makes the call in place of one that it has stored.
+	IsReplay bool
 
 	index   *Index
 	library string // the import path
@@ -74,7 +76,10 @@ func newIndex(prog *model.Program) *Index {
 		}
 	}
 	// The sender of a wired outbox repeats a wrapped call, whose key and client are judged there.
-	ix.Publishes = slices.DeleteFunc(ix.Publishes, func(p *Publish) bool { return routes[p.Func.Parent] })
+	for _, p := range ix.Publishes {
+		p.IsReplay = routes[p.Func.Parent]
+	}
+	ix.Publishes = slices.DeleteFunc(ix.Publishes, func(p *Publish) bool { return p.IsReplay })
 	return ix
 }
 
