@@ -243,6 +243,9 @@ func (s *shape) inferAccess() {
 	if !s.isStore() || heuristic.PublishMethod.Matches(s.name) || heuristic.InboxRole.Matches(s.name) || ssax.Param(s.sig, ssax.IsFunc) >= 0 {
 		return
 	}
+	if s.sig.Params().Len() == 1 && ssax.Param(s.sig, ssax.IsError) == 0 && ssax.IsBool(s.result()) { // IsTemporary(err)
+		return
+	}
 	entity, record := s.record()
 	s.tables = []string{cmp.Or(record, cmp.Or(s.owners...), "store")}
 	op := classify.OpByName(s.name)
