@@ -21,7 +21,7 @@ func (q *queryReader) order(links []link) (keys []sqltext.SortKey) {
 	}
 	for _, l := range slices.Backward(links) {
 		switch name := ssax.CalleeName(l.call); {
-		case catalog.QueryExtenders.Has(name):
+		case catalog.QueryExtenders.Has(name) && !onlyLocks(l):
 			keys = append(keys, unknownOrder...)
 		case catalog.SortMethods.Has(name):
 			for _, arg := range flatArgs(l.call) {
@@ -31,6 +31,9 @@ func (q *queryReader) order(links []link) (keys []sqltext.SortKey) {
 	}
 	return keys
 }
+
+// onlyLocks reports whether all that l adds to a query is a locking clause.
+func onlyLocks(l link) bool { return locksRows(l) && len(flatArgs(l.call)) == 1 }
 
 func sortKeys(text string) []sqltext.SortKey {
 	if keys := sqltext.ParseOrder(text); len(keys) > 0 {
