@@ -23,6 +23,8 @@ type ColumnDef struct {
 	// Default is FromLiteral, FromNow, FromExpr, or "" if there is none. Literal is the constant.
 	Default Source
 	Literal string
+	// IsSortableID reports whether the default is an ID that grows with the time, as uuidv7() is.
+	IsSortableID bool
 	// OnUpdate reports whether each update of the row sets the column, as ON UPDATE now() does.
 	OnUpdate bool
 	// Generated reports whether the value comes from a sequence or from other columns.
@@ -143,6 +145,7 @@ func (r *ddlReader) setDefault(c *column) {
 	first := r.peek(0)
 	c.filled = len(r.toks) > 0 && !r.at("NULL")
 	c.fixed = first.kind == isString || first.kind == isQuoted || first.kind == isNumber || r.at("TRUE", "FALSE")
+	c.IsSortableID = isSortableIDFunc(first.up) || r.at("(") && isSortableIDFunc(r.peek(1).up)
 	switch c.Literal = ""; {
 	case !c.filled:
 		c.Default = ""
@@ -155,6 +158,11 @@ func (r *ddlReader) setDefault(c *column) {
 	default:
 		c.Default = FromExpr
 	}
+}
+
+// isSortableIDFunc reports whether a function of PostgreSQL, its extensions or MariaDB returns IDs that grow with the time.
+func isSortableIDFunc(up string) bool {
+	return oneOf(up, "UUIDV7", "UUID_GENERATE_V7", "UUID_V7", "GEN_ULID", "GEN_MONOTONIC_ULID")
 }
 
 // atLeftOperand reports whether the next token only starts an expression, as in '1h'::interval + now().
@@ -314,7 +322,7 @@ func (c *column) merge(other *column) {
 	}
 	c.typ, c.typeName = cmp.Or(other.typ, c.typ), cmp.Or(other.typeName, c.typeName)
 	if other.Default != "" && (c.Default == "" || c.Default == FromLiteral) {
-		c.Default, c.Literal = other.Default, other.Literal
+		c.Default, c.Literal, c.IsSortableID = other.Default, other.Literal, other.IsSortableID
 	}
 	c.nullable = c.nullable || other.nullable || other.declared && !other.NotNull
 	c.NotNull = !c.nullable && (c.NotNull || other.NotNull)
