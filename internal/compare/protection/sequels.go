@@ -196,7 +196,9 @@ func (b *builder) concernsCommit(o, end *occurrence) bool {
 	case o.Role == outbox: // the change may be in another transaction
 		return true
 	case !o.Role.writes(): // a relay may roll its mark back
-		return slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.Role == mark })
+		if !slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.Role == mark }) {
+			return false
+		}
 	case len(o.Partners) == 0:
 		return false
 	}
