@@ -119,7 +119,7 @@ func (x *extractor) sequenceOf(o *occurrence, order []sqltext.SortKey) sequence 
 			return outOfSequence
 		case grows:
 			return inSequence
-		case isID && isText(columnType) && !x.makesSortableIDs():
+		case isID && isText(columnType) && !def.IsSortableID && !x.makesSortableIDs():
 			return outOfSequence
 		case isID:
 			return unknownSequence
@@ -160,6 +160,8 @@ func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrict
 	consts := x.constantsOf(o, k)
 	isInitial := func(c string) bool { return c == "false" || c == "0" }
 	switch d := directionOf(k.Op); {
+	case isValueOfField(o.effect, k):
+		return 0, false
 	case isLowerBound(k.Column) && !x.mayBePosition(o, k): // a lease, an expiry or the attempts that are left
 		return 0, false
 	case isLowerBound(k.Column) && mayStartAnew(o, k):
@@ -174,6 +176,16 @@ func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrict
 		return 0, false
 	}
 	return subset, k.From == sqltext.FromParam || k.From == sqltext.FromLiteral
+}
+
+// isValueOfField reports whether k names no column, but the constant in a field of a condition:
+//
+//	db.Where(&Outbox{Status: "pending"})
+func isValueOfField(e *ir.Effect, k store.Comparison) bool {
+	return k.Implied && slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool {
+		fields := c.Filter.FieldNames()
+		return len(fields) > 0 && slices.Contains(c.Keys, k.Name) && !slices.Contains(fields, k.Name)
+	})
 }
 
 // mayBePosition reports whether the lower bound k may be a position in the table, or in the time at which rows were stored.
