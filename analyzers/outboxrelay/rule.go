@@ -24,6 +24,8 @@ type timeline struct {
 		seen   bool
 		inTx   bool // it certainly runs in a transaction
 		inPool bool // it certainly runs outside any
+		// locking holds the library calls that run in a transaction.
+		locking map[*ir.Node]bool
 	}
 	send struct {
 		seen     bool
@@ -40,7 +42,7 @@ type timeline struct {
 
 func newTimeline(r *recovery.Relay) timeline {
 	t := timeline{relay: r}
-	t.mark.held = map[*ir.Node]bool{}
+	t.read.locking, t.mark.held = map[*ir.Node]bool{}, map[*ir.Node]bool{}
 	return t
 }
 
@@ -70,7 +72,7 @@ func (t *timeline) Handle(p *paths.Path, ev paths.Event) {
 			t.read.inPool = true
 		}
 		if ev.Tx >= 0 {
-			t.read.inTx = true
+			t.read.inTx, t.read.locking[ev.Node] = true, true
 			p.SetTx(ev.Tx, txSelected)
 		}
 	}

@@ -19,9 +19,9 @@ func (s *Steps) after(send Query, o outcome.Outcome) *outcome.Result {
 	if o == outcome.Fails && send.Effect != nil && send.Effect.Confirm == "async" && !send.Library.ErrResult {
 		o = outcome.Rejected // queueing the message cannot fail
 	}
-	result := s.index.prog.Outcomes.After(send.Path, o)
+	result := s.outcomes.After(send.Path, o)
 	if o == outcome.Fails && !result.IsComplete() {
-		return s.index.prog.Outcomes.After(s.withoutPublisher(send.Path), o)
+		return s.outcomes.After(s.withoutPublisher(send.Path), o)
 	}
 	return result
 }
@@ -29,11 +29,10 @@ func (s *Steps) after(send Query, o outcome.Outcome) *outcome.Result {
 // returnsFailure reports whether the function of c returns an error whenever c fails. That error may
 // come from a method of the call's result, as in rdb.Publish(ctx, channel, body).Err().
 func (s *Steps) returnsFailure(c ir.Call) bool {
-	outcomes := s.index.prog.Outcomes
 	if c.Node.ErrResult || c.Node.Kind != ir.NodeCall || c.Func.ErrResult < 0 {
-		return outcomes.PropagatesError(c.Func, c.Node)
+		return s.outcomes.PropagatesError(c.Func, c.Node)
 	}
-	after := outcomes.After([]ir.Call{c}, outcome.Fails)
+	after := s.outcomes.After([]ir.Call{c}, outcome.Fails)
 	return after.IsComplete() && after.Succeeds() == outcome.Never
 }
 

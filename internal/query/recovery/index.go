@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
@@ -30,6 +31,8 @@ type Index struct {
 	*worker.Set
 	prog   *model.Program
 	tracer *valueflow.Tracer
+	// thorough evaluates the relays of messages, which are few.
+	thorough *outcome.Evaluator
 
 	faulty        memo.Map[*Relay, bool]                   // see losesRows
 	losses        memo.Map[*Relay, verdict.Reason]         // see lossyRelay
@@ -75,7 +78,7 @@ type Index struct {
 
 // Find returns the index of prog.
 func Find(prog *model.Program) *Index {
-	p := &Index{Set: prog.Handlers.TableWorkers(), prog: prog, tracer: valueflow.NewTracer(prog.Values)}
+	p := &Index{Set: prog.Handlers.TableWorkers(), prog: prog, tracer: valueflow.NewTracer(prog.Values), thorough: prog.Outcomes.Thorough()}
 	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.scheduled = sync.OnceValue(p.findScheduled)
 	p.onSchedule = sync.OnceValue(p.findOnSchedule)

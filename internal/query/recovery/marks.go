@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
@@ -17,19 +18,51 @@ import (
 
 // This file decides which rows a mark covers, and whether it says that they were sent.
 
-// marksAllWaiting reports whether the SQL of mark completes each row that the relay could select:
+// marksAllWaiting reports whether mark completes each row that the relay could select:
 //
 //	UPDATE outbox SET sent_at = now() WHERE sent_at IS NULL
 func (s *Steps) marksAllWaiting(mark Statement) bool {
+	if !s.completes(mark) || !s.hasPlainCondition(mark) {
+		return false
+	}
+	read := s.Reads[0]
+	tests, operand := store.Conditions(mark.Effect)
+	waiting, waitingOperand := store.Conditions(read.Effect)
+	isClaimed := func(test sqltext.Column) bool {
+		return slices.ContainsFunc(s.Claims(), func(claim Statement) bool {
+			sets := s.assignments(claim)
+			return len(sets) == 0 || assigns(sets, test.Name)
+		})
+	}
+	if len(tests) > 0 && !mark.Path[0].Node.InLoop || slices.ContainsFunc(tests, isClaimed) { // they may be the batch that was sent
+		return false
+	}
+	narrows := func(test sqltext.Column) bool {
+		values := s.index.constants(mark.Query, test, operand)
+		return !slices.ContainsFunc(waiting, func(c sqltext.Column) bool {
+			if worker.IsConstant(test) {
+				return c == test
+			}
+			isAlike := c.Name == test.Name && c.Op == test.Op && c.Bypass == test.Bypass
+			return isAlike && len(values) > 0 && slices.Equal(values, s.index.constants(read.Query, c, waitingOperand))
+		})
+	}
+	return !slices.ContainsFunc(tests, narrows)
+}
+
+// hasPlainCondition reports whether the comparisons of mark are all that picks its rows.
+func (s *Steps) hasPlainCondition(mark Statement) bool {
 	sql, data := mark.Effect.Statement, mark.Effect.Data
 	switch {
-	case sql == nil, sql.Partial, mark.Effect.Annotated: // a condition may be hidden
+	case mark.Effect.Annotated: // a condition may be hidden
+		return false
+	case sql == nil: // a builder also takes the key from a row that it is given
+		tests, _ := store.Conditions(mark.Effect)
+		filter := store.FilterOf(mark.Effect)
+		return len(tests) > 0 && len(tests) == len(filter.Comparisons) && filter.Unread == 0 && !s.takesRow(mark.Path)
+	case sql.Partial, len(sql.Tables) > 1, sql.Limited && !sql.Batched && sql.Verb == sqltext.VerbDelete:
 		return false
 	case data.Params == nil && s.index.tracer.At(mark.Path, data.Whole)&^ir.FromConst != 0: // it forwards a list of operands
-		return false
-	case sql.Limited && !sql.Batched && sql.Verb == sqltext.VerbDelete, len(sql.Tables) > 1, !s.completes(mark):
-		return false
-	case len(sql.Compared) > 0 && (len(s.Claims()) > 0 || !mark.Path[0].Node.InLoop): // they may be the batch that was sent
 		return false
 	}
 	for i := range data.Params {
@@ -37,13 +70,12 @@ func (s *Steps) marksAllWaiting(mark Statement) bool {
 			return false // it belongs to a condition
 		}
 	}
-	waiting, _ := store.Conditions(s.Reads[0].Effect)
-	return !slices.ContainsFunc(sql.Compared, func(c sqltext.Column) bool { return !worker.IsConstant(c) || !slices.Contains(waiting, c) })
+	return true
 }
 
 // mayMarkOthers reports whether mark is not shown to single out the selected rows by their key.
 func (s *Steps) mayMarkOthers(mark Statement) bool {
-	equals, hasCondition := equalities(mark.Effect)
+	equals, hasCondition := equalities(mark.Query)
 	if !hasCondition {
 		return !s.takesRow(mark.Path)
 	}
@@ -84,7 +116,7 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 			return 0, isStale
 		}
 		question := outcome.Question{Path: send.Path[level:], Outcome: outcome.Succeeds, Watch: watch}
-		after := s.index.prog.Outcomes.Ask(question)
+		after := s.outcomes.Ask(question)
 		return !takesItem || isStale || after.StaysAtFirstItem()
 	})
 }
@@ -98,7 +130,7 @@ func (s *Steps) mayMarkUnsent(send Query, entersLoops bool) bool {
 	read := s.Reads[0]
 	var marks []Statement
 	for _, m := range s.completions(send) {
-		if !read.Many || s.index.RunsPerRow(read, m.Path[0]) {
+		if s.marksOneRow(send, m) {
 			marks = append(marks, m)
 		} else if s.maySkipItem(send, m) || filtersBatch(send, m) { // it rightly follows an empty batch
 			return true
@@ -116,15 +148,36 @@ func (s *Steps) mayMarkUnsent(send Query, entersLoops bool) bool {
 		}
 	}
 	isMark := func(e outcome.Event) bool {
-		return slices.ContainsFunc(marks, func(m Statement) bool {
+		return !e.ForOtherItem && slices.ContainsFunc(marks, func(m Statement) bool {
 			return slices.Contains(e.Path(), m.Path[Fork(send, m.Query)]) && slices.Contains(m.Path, e.Call)
 		})
 	}
-	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) { return 0, isSend[e.Node] || isMark(e) }
+	watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
+		startsNextRound := e.ForOtherItem // of a loop around the query
+		return 0, isSend[e.Node] || isMark(e) || startsNextRound
+	}
 	question := outcome.Question{Path: read.Path, Outcome: outcome.Succeeds, Watch: watch, Watched: watched, EntersLoops: entersLoops}
-	after := s.index.prog.Outcomes.Ask(question)
+	after := s.outcomes.Ask(question)
 	endsAtMark := func(e outcome.Ending) bool { return e.How == outcome.Stops && isMark(e.At) }
 	return slices.ContainsFunc(after.Endings(), endsAtMark) || after.IsComplete() && after.MayEndOtherwise(endsAtMark)
+}
+
+// marksOneRow reports whether mark follows the send of one row, as opposed to a loop that sends a batch.
+func (s *Steps) marksOneRow(send Query, mark Statement) bool {
+	read, fork := s.Reads[0], Fork(send, mark.Query)
+	switch {
+	case !read.Many:
+		return true
+	case !s.index.RunsPerRow(read, mark.Path[0]):
+		return false
+	case fork != 0, Fork(read.Query, mark.Query) != 0: // a helper has the mark and another step
+		return true
+	case sharesLoop(send, mark.Query), !sharesLoop(read.Query, mark.Query):
+		return true
+	}
+	// The mark runs once for each query. That may claim one row, for which a loop makes several attempts.
+	at := send.Path[0]
+	return onlyRetries(at.Func, cfg.InnermostLoop(at.Func, at.Func.BlockOf(at.Node)))
 }
 
 // maySkipItem reports whether mark, which covers a batch, may follow an item that was not sent:
@@ -200,11 +253,33 @@ func filtersBatch(send Query, mark Statement) bool {
 // mayAgeOut reports whether the query ignores the rows of a certain age, or other code deletes them
 // whether or not they were sent. An outage that lasts so long then loses them.
 func (s *Steps) mayAgeOut() bool {
+	isAge := func(c sqltext.Column) bool { return !s.isPosition(c) }
+	return slices.ContainsFunc(s.timeBounds(), isAge) || len(s.Expiries()) > 0
+}
+
+// readsFromPosition reports whether the query goes on from the time of a row that it has read, as for the next page.
+func (s *Steps) readsFromPosition() bool { return slices.ContainsFunc(s.timeBounds(), s.isPosition) }
+
+// timeBounds returns the comparisons by which the query asks for rows that were written after some time.
+func (s *Steps) timeBounds() []sqltext.Column {
 	columns, _ := store.Conditions(s.Reads[0].Effect)
-	isRecent := func(c sqltext.Column) bool {
-		return (c.Op == ">" || c.Op == ">=") && heuristic.WriteTimeColumn.Matches(c.Name)
+	return slices.DeleteFunc(required(columns), func(c sqltext.Column) bool {
+		return c.Op != ">" && c.Op != ">=" || !heuristic.WriteTimeColumn.Matches(c.Name)
+	})
+}
+
+// isPosition reports whether the query compares a column with a stored value, and not with the clock.
+func (s *Steps) isPosition(c sqltext.Column) bool {
+	read := s.Reads[0]
+	_, operand := store.Conditions(read.Effect)
+	if c.From != sqltext.FromParam || c.Shifted || c.InCall {
+		return false
 	}
-	return slices.ContainsFunc(required(columns), isRecent) || len(s.Expiries()) > 0
+	from := s.index.tracer.At(read.Path, operand(c))
+	for _, caller := range s.index.Graph().Callers[s.Func] {
+		from |= s.index.tracer.At(slices.Concat([]ir.Call{caller}, read.Path), operand(c))
+	}
+	return from.Has(ir.FromStored) && !from.Has(ir.FromNondeterministic)
 }
 
 // Expiries returns the statements that delete rows of the relay by their age alone.
@@ -226,8 +301,23 @@ func deletesByKey(m Statement) bool {
 	return m.Deletes() && len(columns) == 1 && m.ComparesKey()
 }
 
-// equalities returns the variables that the condition of e requires its columns to equal.
-func equalities(e *ir.Effect) (equals map[string]*ir.Lineage, hasCondition bool) {
+// textOf returns the lineage of the SQL text of q, which may have its operands spelled out, or nil:
+//
+//	db.Exec(fmt.Sprintf("UPDATE outbox SET sent = true WHERE id IN (%s)", list))
+func textOf(q Query) *ir.Lineage {
+	n := q.Leaf().Node
+	if n != q.Library || n.Entry == nil || n.Entry.SQL == catalog.NoArg {
+		return nil
+	}
+	if i := n.Entry.SQL + ir.Btoi(n.Recv); i < len(n.ArgLineage) {
+		return n.ArgLineage[i]
+	}
+	return nil
+}
+
+// equalities returns the variables that the condition of q requires its columns to equal.
+func equalities(q Query) (equals map[string]*ir.Lineage, hasCondition bool) {
+	e := q.Effect
 	equals = map[string]*ir.Lineage{}
 	add := func(column, op string, bypass sqltext.Bypass, value *ir.Lineage) {
 		old, seen := equals[column]
@@ -239,9 +329,15 @@ func equalities(e *ir.Effect) (equals map[string]*ir.Lineage, hasCondition bool)
 	}
 	columns, operand := store.Conditions(e)
 	for _, c := range columns {
-		if worker.IsConstant(c) {
+		switch {
+		case worker.IsConstant(c):
 			equals[c.Name] = nil
-		} else {
+		case c.From == sqltext.FromUnknown:
+			value := new(ir.Lineage)
+			value.Add(cmp.Or(operand(c), e.Data.Whole))
+			value.Add(textOf(q))
+			add(c.Name, c.Op, c.Bypass, value)
+		default:
 			add(c.Name, c.Op, c.Bypass, cmp.Or(operand(c), e.Data.Whole))
 		}
 	}

@@ -27,7 +27,7 @@ func (s *Steps) afterAnyFailure(send Query) *outcome.Result {
 		return s.after(send, outcome.Fails)
 	}
 	if wrapper := s.withoutPublisher(send.Path); len(wrapper) < len(send.Path) && !wrapper[len(wrapper)-1].Node.DataResult {
-		return s.index.prog.Outcomes.After(wrapper, outcome.Fails)
+		return s.outcomes.After(wrapper, outcome.Fails)
 	}
 	return nil
 }

@@ -100,15 +100,14 @@ func (s *Steps) walkCommitState(write Statement, send Query) commitState {
 
 // commitAfterFailure returns whether the transaction around send commits although send fails.
 func (s *Steps) commitAfterFailure(send Query) outcome.Answer {
-	outcomes := s.index.prog.Outcomes
 	for depth, at := range slices.Backward(send.Path) {
 		if depth > 0 && at.Func.Parent != "" && MayBeginTransaction(send.Path[depth-1]) {
-			return outcomes.After(send.Path[depth:], outcome.Fails).Succeeds()
+			return s.outcomes.After(send.Path[depth:], outcome.Fails).Succeeds()
 		}
 	}
-	switch usually, _ := outcomes.Commits(send.Path, outcome.Succeeds, false); {
+	switch usually, _ := s.outcomes.Commits(send.Path, outcome.Succeeds, false); {
 	case usually != outcome.Never:
-		answer, _ := outcomes.Commits(send.Path, outcome.Fails, false)
+		answer, _ := s.outcomes.Commits(send.Path, outcome.Fails, false)
 		return answer
 	case s.Func.ErrResult < 0:
 		return outcome.Unknown

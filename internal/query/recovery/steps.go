@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/program/worker"
@@ -27,6 +28,7 @@ type Steps struct {
 	FinalMarks func() []Statement
 
 	index        *Index
+	outcomes     *outcome.Evaluator
 	writes       func() orderedWrites
 	commitStates memo.Map[commitQuestion, commitState]
 	markFaults   memo.Map[sendAndMark, FaultSet]
@@ -38,7 +40,10 @@ type orderedWrites struct{ claims, updates []Statement }
 // StepsOf returns the steps of r.
 func (ix *Index) StepsOf(r *Relay) *Steps {
 	return memo.Get(&ix.steps, r, func(r *Relay) *Steps {
-		s := &Steps{Relay: r, Deliveries: sync.OnceValue(r.Deliveries), index: ix}
+		s := &Steps{Relay: r, Deliveries: sync.OnceValue(r.Deliveries), index: ix, outcomes: ix.prog.Outcomes}
+		if r.DrainsTable && r.SendsMessages() {
+			s.outcomes = ix.thorough
+		}
 		s.writes, s.FinalMarks = sync.OnceValue(s.orderWrites), sync.OnceValue(s.findFinalMarks)
 		return s
 	})

@@ -41,6 +41,18 @@ func (s *Steps) CompletionOf(i int) Completion {
 	})
 }
 
+// marksSkippedRow reports whether the relay marks as sent a row that it has not tried to send:
+//
+//	if !isKnown(row.Type) { markSent(row); continue }
+func (s *Steps) marksSkippedRow() bool {
+	for i := range s.Marks() {
+		if s.CompletionOf(i).Faults.Has(MarksSkipped) {
+			return true
+		}
+	}
+	return false
+}
+
 // A sendAndMark identifies the arguments of [Steps.faultsAfter] by their indices in Deliveries and Marks.
 type sendAndMark struct{ send, mark int }
 
@@ -100,11 +112,10 @@ func (s *Steps) followsSuccess(send Query, mark Statement) bool {
 //	if err != nil && row.Attempts < 3 { continue }; markSent(row)
 func (s *Steps) followsSomeFailures(send Query, mark Statement) bool {
 	isComputed := func(a valueflow.Assignment) bool { return !isFixed(a) } // it may record the failure
-	isPerRow := !s.Reads[0].Many || s.index.RunsPerRow(s.Reads[0], mark.Path[0])
-	if s.afterFailure(send, mark) == outcome.Never || !isPerRow || slices.ContainsFunc(s.assignments(mark), isComputed) {
+	if s.afterFailure(send, mark) == outcome.Never || !s.marksOneRow(send, mark) || slices.ContainsFunc(s.assignments(mark), isComputed) {
 		return false
 	}
-	after := s.index.prog.Outcomes.Ask(outcome.Question{Path: send.Path, Outcome: outcome.Fails, Error: outcome.PlainOutage})
+	after := s.outcomes.Ask(outcome.Question{Path: send.Path, Outcome: outcome.Fails, Error: outcome.PlainOutage})
 	switch runs := after.Runs(mark.Path); {
 	case !after.IsComplete(), after.Reacts(s.keepsCopy):
 		return false

@@ -39,7 +39,7 @@ func (ix *Index) Pruning(m Mailbox) verdict.Reason {
 // It returns no reason if nothing in the repository reads them.
 func (ix *Index) Draining(m Mailbox) verdict.Reason {
 	return verdict.FirstCase(mailbox{ix, m},
-		relaysOnce, liveRelay, declaredRole, partialProgram, sharedRelay, unrecognizedUse, otherProgram, readInOtherFile)
+		relaysOnce, sendsNothing, liveRelay, declaredRole, partialProgram, sharedRelay, unrecognizedUse, otherProgram, readInOtherFile)
 }
 
 // deletedByProgram applies if reachable code deletes old rows:
@@ -117,6 +117,20 @@ func relaysOnce(m mailbox) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.RelayUnresolved.With("nothing was found that runs the relay again and again").At(started[0].Func.Pos.Start())
+}
+
+// sendsNothing applies if the relays that run take the rows, but none is seen to pass them on, as with a stub that only logs.
+func sendsNothing(m mailbox) verdict.Reason {
+	passesOn := func(r *Relay) bool {
+		isRead := func(q Query) bool { return !q.Effect.ByName }
+		isHandled := func(q Query) bool { return m.Reaches(ir.Writes)(q.Library) } // by a handler of the same program
+		return slices.ContainsFunc(r.Sends(), isRead) || m.Reaches(ir.Writes|sendKinds)(r.Work.Node) || slices.ContainsFunc(r.Handoff, isHandled)
+	}
+	started := m.StartedRelays(m.box)
+	if slices.ContainsFunc(started, passesOn) || !liveRelay(m).IsSafe() || declaredRole(m).IsValid() {
+		return verdict.Reason{}
+	}
+	return verdict.RelayUnresolved.With("no publish was found").At(started[0].Func.Pos.Start())
 }
 
 // sharedRelay applies if the relay is in a shared module, and another service of the repository imports
