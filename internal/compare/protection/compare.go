@@ -29,10 +29,10 @@ type Loss struct {
 	IsUnread bool
 	// Clue is a word that the causing edit has probably touched, or "".
 	Clue string
-	// NewState and NewNames are a state, and fields or columns, that the old flow does not name. Nothing is lost
-	// if the change introduces one of them, which only its text shows.
+	// NewState is a state that the old flow does not name, and Moves are the ways in which a key may have
+	// only followed a renamed field. Nothing is lost if the declarations of the change show either.
 	NewState string
-	NewNames []string
+	Moves    []Move
 	// Table is set if the change is in the definition of that table.
 	Table string
 	// IsNote reports whether such a change is too often harmless to fail a build.
@@ -42,6 +42,12 @@ type Loss struct {
 	IsGeneral bool
 	// InRelay reports whether the step itself is intact, and only the relay that it relies on is in doubt.
 	InRelay bool
+}
+
+// A Move is a field that a key has lost, with the path of one that it has gained.
+type Move struct {
+	From string
+	To   []string
 }
 
 // Message describes l in one sentence of at most 24 words.
@@ -74,6 +80,7 @@ type comparison struct {
 func (ch *Change) Losses(ctx context.Context) []Loss {
 	old, now := ch.old, ch.now
 	losses := slices.Concat(stoppedRelays(old, now), changedPolls(old, now), sharedScopes(ch.claims()), weakenedDeclarations(old, now))
+	losses = append(losses, copiedRelays(old, now)...)
 	for i, j := range ch.flows().forward {
 		if ctx.Err() != nil {
 			return nil
@@ -92,6 +99,7 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 				}
 			}
 			c.compareMarks()
+			c.compareDedupeKeys()
 			losses = append(losses, c.losses...)
 		}
 	}
@@ -103,8 +111,7 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 func isStillHandled(l Loss, now []Flow) bool {
 	return slices.ContainsFunc(find(now, func(s *Step) bool { return s.Handled && s.String() == l.Subject }), func(at located) bool {
 		calls := at.calls()
-		isSame := func(a, b Call) bool { return a.Package == b.Package && a.Function == b.Function }
-		return len(calls) < len(l.Former) && slices.EqualFunc(calls, l.Former[len(l.Former)-len(calls):], isSame)
+		return len(calls) < len(l.Former) && slices.EqualFunc(calls, l.Former[len(l.Former)-len(calls):], Call.sharesFunc)
 	})
 }
 
@@ -141,12 +148,14 @@ func (c *comparison) compareStep(was, is *Step) {
 	c.compareTransaction(was, is)
 	c.compareConditions(was, is)
 	c.compareConflict(was, is)
+	c.compareCollisions(was, is)
 	c.compareInputs(was, is)
 	c.compareKeys(was, is)
 	c.compareGuards(was, is)
 	c.compareVersions(was, is)
 	c.compareAnswers(was, is)
 	c.compareSequels(was, is)
+	c.compareClaimFailures(was, is)
 	c.compareRetries(was, is)
 	c.compareOutages(was, is)
 	c.compareContextEnds(was, is)

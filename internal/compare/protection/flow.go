@@ -19,6 +19,8 @@ type Flow struct {
 	Calls []Call
 	// Steps are in execution order.
 	Steps []Step
+	// DedupeKeys are the keys by which it may recognize a duplicate.
+	DedupeKeys []DedupeKey
 	// Unread counts the calls whose callee is not known, and which may hide steps.
 	Unread int
 	// Omitted names the shared functions whose steps only another flow has; see shared.go.
@@ -55,6 +57,9 @@ type Call struct {
 func (c Call) IsOnLine(pos token.Position) bool {
 	return c.Pos.File == pos.Filename && c.Pos.Line == pos.Line
 }
+
+// sharesFunc reports whether two places, of any revisions, are in the same function.
+func (c Call) sharesFunc(d Call) bool { return c.Package == d.Package && c.Function == d.Function }
 
 // A Role is the part that a step plays in delivery.
 type Role uint8
@@ -130,6 +135,9 @@ type Step struct {
 	Poll    *Poll
 	Returns ir.Outcome
 	Overlap overlap
+	Copies  Copies
+	// Collides says which earlier row may keep that of an outbox from being stored.
+	Collides collision
 	KeyFacts
 
 	// Names lists the constants that may name the event of a publish or outbox write. Filters
@@ -137,9 +145,9 @@ type Step struct {
 	Names, Filters []string
 
 	Outcomes
-	Flaws
+	RepairFlaws
 	Hazards
-	Faults
+	PublishFaults
 
 	index *guardIndex `cache:"-"` // built on first use
 }
@@ -173,6 +181,8 @@ type Outcomes struct {
 	Report errorReport
 	// Unaware counts the calls at the start of its path that cannot learn of its failure, since the next one drops the error.
 	Unaware int
+	// UnclaimedWork says, for each of [claimErrors], whether the work that a claim guards runs if the claim fails.
+	UnclaimedWork [len(claimErrors)]fate
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool

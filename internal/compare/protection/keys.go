@@ -28,6 +28,8 @@ type Key struct {
 	Via []Call
 	// Types lists the types of their parameters and arguments.
 	Types []string
+	// Columns lists all columns of the tables that its fields are read from, as far as the migrations show them.
+	Columns []valueflow.Origin
 }
 
 // A ColumnKey is the value that a step stores in a column, or looks for in it.
@@ -200,26 +202,44 @@ func (x *extractor) partitionColumns(table string) []string {
 // keyAt returns the key that consists of the values at the end of path.
 func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
 	for _, value := range values {
-		origins := x.values.OriginsAt(path, value)
-		for _, field := range origins.Fields {
-			if !field.IsStored && catalog.BodyFields.Has(nameOf(field)) { // it holds all the other fields
-				k.IsPartial = true
-			} else if !slices.Contains(k.Fields, field) {
-				k.Fields = append(k.Fields, field)
-			}
-		}
-		k.Consts = sorted(append(k.Consts, origins.Consts...))
-		k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
-		k.HasFallback = k.HasFallback || origins.HasAlternatives
-		for _, f := range origins.Funcs {
-			k.Types = addTypes(k.Types, f)
-			k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
-			if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
-				k.Via = append(k.Via, at)
-			}
-		}
+		x.addOrigins(&k, x.values.OriginsAt(path, value))
 	}
 	return k
+}
+
+// addOrigins adds a part to k.
+func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
+	for _, field := range origins.Fields {
+		if !field.IsStored && catalog.BodyFields.Has(nameOf(field)) { // it holds all the other fields
+			k.IsPartial = true
+		} else if !slices.Contains(k.Fields, field) {
+			k.Fields = append(k.Fields, field)
+			k.Columns = append(k.Columns, x.columnsBeside(field)...)
+		}
+	}
+	k.Consts = sorted(append(k.Consts, origins.Consts...))
+	k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
+	k.HasFallback = k.HasFallback || origins.HasAlternatives
+	for _, f := range origins.Funcs {
+		k.Types = addTypes(k.Types, f)
+		k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
+		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
+			k.Via = append(k.Via, at)
+		}
+	}
+}
+
+// columnsBeside returns the columns of the table from which field is read, or nil if they are not known.
+func (x *extractor) columnsBeside(field valueflow.Origin) (columns []valueflow.Origin) {
+	if field.Table == "" {
+		return nil
+	}
+	if table := x.Store.Resolve(ir.TableNamed(field.Table)).Definition; table != nil {
+		for _, name := range table.Columns {
+			columns = append(columns, valueflow.Origin{Path: name, Table: field.Table, IsStored: true})
+		}
+	}
+	return columns
 }
 
 // addTypes adds to names the types of the parameters of f, and of the arguments that it passes.

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -116,6 +117,14 @@ type Option struct {
 	Default bool
 }
 
+// A Change is a write that an event follows and may describe.
+type Change struct {
+	// Call is the call in the function of the finding that leads to Statement.
+	Call, Statement token.Position
+	// Table is "" if it is unknown.
+	Table string
+}
+
 // A Helper names a function that several handlers may call. Line is that of the fault in it, or 0
 // if that is the function as a whole.
 type Helper struct {
@@ -194,6 +203,8 @@ type Finding struct {
 	Publisher, Topic string
 	// InnerPublisher is the innermost function of the module that sends or stores the message, or "".
 	InnerPublisher string
+	// Changes lists the writes that the message follows, except incidental ones. An outbox row must commit with each.
+	Changes []Change
 	// LeavesPending reports whether the change that the message announces leaves its row waiting.
 	LeavesPending bool
 	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.
@@ -302,3 +313,11 @@ const (
 	BaselineCategory = "baseline"
 	BaselineName     = DirectiveRule + "/" + BaselineCategory
 )
+
+// AffectsClause returns the end of a message that names the services of f, or "" if it has none.
+func (f *Finding) AffectsClause() string {
+	if len(f.ServiceCalls) == 0 {
+		return ""
+	}
+	return " (affects " + phrase.Abbreviate(f.Services()) + ")"
+}

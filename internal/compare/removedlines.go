@@ -1,4 +1,4 @@
-package runner
+package compare
 
 import (
 	"go/ast"
@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
@@ -29,13 +30,20 @@ type diffReader struct {
 	// decls holds the declarations of those files.
 	decls    map[string][]declaration
 	replaced memo.Map[string, map[int]string] // see replacedCode
+	// before and after return what the changed files declare.
+	before, after func() declared
 }
 
 func newDiffReader(r *changes.Revision) *diffReader {
-	return &diffReader{
+	d := &diffReader{
 		Revision: r, texts: map[string][]string{}, ignores: finding.NewIgnores(nil),
 		places: map[string]map[int]finding.CommentPlace{}, decls: map[string][]declaration{},
 	}
+	d.before = sync.OnceValue(func() declared { return d.readDeclared(func(file string) string { return string(d.Files[file]) }) })
+	d.after = sync.OnceValue(func() declared {
+		return d.readDeclared(func(file string) string { return strings.Join(d.read(file), "\n") })
+	})
+	return d
 }
 
 // read returns the lines of a file in the work tree, and takes in its comments.
@@ -111,13 +119,13 @@ func (d *diffReader) definition(c protection.Call, table, clue string) (at prote
 		if !isMigration && filepath.Ext(file) != ".go" {
 			continue
 		}
-		lostKey := len(declaresKey.FindAll(d.Files[file], -1)) > len(declaresKey.FindAllString(strings.Join(d.read(file), "\n"), -1))
+		lostKey := len(DeclaresKey.FindAll(d.Files[file], -1)) > len(DeclaresKey.FindAllString(strings.Join(d.read(file), "\n"), -1))
 		lines, up := d.read(file), strings.Split(migration.UpPart(file, scripts), "\n")
 		for _, line := range d.changedLines(file) {
 			if isDown := line > len(up) || up[line-1] != lines[line-1]; isMigration && isDown {
 				continue
 			}
-			drops := dropsKey.MatchString(lines[line-1])
+			drops := DropsKey.MatchString(lines[line-1])
 			hasClue := clue != "" && strings.Contains(strings.ToLower(lines[line-1]), clue)
 			score := ir.Btoi(isMigration) + ir.Btoi(drops || lostKey) + 2*ir.Btoi(hasClue)
 			if score > 0 && statementMentions(lines[:line], table) {
@@ -131,9 +139,10 @@ func (d *diffReader) definition(c protection.Call, table, clue string) (at prote
 	return at, best > 0
 }
 
+// These match the text of DDL or of a model that declares a key, and that drops one.
 var (
-	declaresKey = regexp.MustCompile(`(?i)unique|primary.?key`)
-	dropsKey    = regexp.MustCompile(`(?i)\bdrop\s+(constraint|index|key|primary|column)\b`)
+	DeclaresKey = regexp.MustCompile(`(?i)unique|primary.?key`)
+	DropsKey    = regexp.MustCompile(`(?i)\bdrop\s+(constraint|index|key|primary|column)\b`)
 )
 
 // statementMentions reports whether the statement on the last of the lines has named the table.
