@@ -37,7 +37,7 @@ type Facts struct {
 // A Cut is a function, named as by [match.Function], in which a rule has reached a limit.
 type Cut struct{ Rule, Function string }
 
-// A Function describes a function together with its closut.
+// A Function describes a function together with its closures.
 type Function struct {
 	Name string
 	Pos  token.Position

@@ -3,7 +3,8 @@ package protection
 import "cmp"
 
 // This file defines the flaws of a step. Each kind is found, and later looked up, in a file of its
-// own: repairflaws_keys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go and repairflaws_states.go.
+// own: repairflaws_keys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go,
+// repairflaws_states.go and repairflaws_outbox.go.
 
 // RepairFlaws are mistakes that keep a change from being a repair, although its rule finds the site safe.
 // For example, a unique key on the user stops duplicates, but also rejects that user's next payment.
