@@ -2,11 +2,9 @@ package match
 
 import (
 	"go/token"
-	"path"
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -81,7 +79,13 @@ func closest(old *Site, replacements []*Site) []*Site {
 	isInClosure := func(now *Site) bool {
 		return old.Function != ir.DeclaredName(old.Function) && strings.HasPrefix(now.Function+"$", old.Function+"$")
 	}
-	for _, isOwn := range []func(*Site) bool{func(now *Site) bool { return now.names(old) }, isInClosure} {
+	hasTopic := func(now *Site) bool {
+		return slices.ContainsFunc(old.topics(), func(topic string) bool {
+			_, routingKey, _ := strings.Cut(topic, "/") // the relay may supply the exchange
+			return now.names(old) || routingKey != "" && slices.Contains(now.Footprint.Constants, routingKey)
+		})
+	}
+	for _, isOwn := range []func(*Site) bool{hasTopic, isInClosure} {
 		own := slices.DeleteFunc(slices.Clone(replacements), func(now *Site) bool { return !isOwn(now) })
 		if len(own) > 0 && old.Kind == verdict.Publish {
 			return own
@@ -264,10 +268,8 @@ func (s *Site) topics() (list []string) {
 	return list
 }
 
-// names reports whether s is given a topic of old as a constant. Of exchange/key, the routing key suffices.
-func (s *Site) names(old *Site) bool {
-	return intersect(s.Footprint.Constants, append(old.topics(), slicex.Map(old.topics(), path.Base)...))
-}
+// names reports whether s is given a topic of old as a constant.
+func (s *Site) names(old *Site) bool { return intersect(s.Footprint.Constants, old.topics()) }
 
 // mayIntersect reports whether the lists have a common element, or one of them is unknown.
 func mayIntersect(a, b []string) bool { return len(a) == 0 || len(b) == 0 || intersect(a, b) }

@@ -60,7 +60,7 @@ func (r *repair) consumerInDoubt() string {
 			}
 		}
 		isOwn := func(s *match.Site) bool { return slices.Contains(r.Places, s.Site) } // the evidence has judged it
-		inDoubt := slices.IndexFunc(acks, func(s *match.Site) bool { return s.Verdict != verdict.Safe && !s.Suppressed })
+		inDoubt := slices.IndexFunc(acks, isAckInDoubt)
 		switch {
 		case len(acks) < is.ManualConsumers:
 			r.doubtful = is.Pos
@@ -71,6 +71,13 @@ func (r *repair) consumerInDoubt() string {
 		}
 	}
 	return ""
+}
+
+// isAckInDoubt reports whether the acknowledgement s may come too early. Whether the broker
+// confirms a publish before it is a question about the producer, which the mode does not change.
+func isAckInDoubt(s *match.Site) bool {
+	isAboutAck := func(why verdict.Reason) bool { return !why.IsSafe() && why.Code != verdict.NoConfirmation }
+	return !s.Suppressed && slices.ContainsFunc(s.Reasons, isAboutAck)
 }
 
 // describe says why s is not safe.
