@@ -1,11 +1,13 @@
 package repair
 
 import (
+	"cmp"
 	"go/token"
 	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -53,31 +55,32 @@ func (r *repair) consumerInDoubt() string {
 		if !is.IsLive || !changesMode || !slices.Contains(was.AutoAckedBy, r.finding.Package) {
 			continue
 		}
-		var acks []*match.Site
-		for _, s := range r.Pairs.Now {
-			if s.Rule == rulename.EarlyAck && s.Kind == verdict.Ack && s.RunsBelow(name) {
-				acks = append(acks, s)
-			}
-		}
-		isOwn := func(s *match.Site) bool { return slices.Contains(r.Places, s.Site) } // the evidence has judged it
-		inDoubt := slices.IndexFunc(acks, isAckInDoubt)
-		switch {
-		case len(acks) < is.ManualConsumers:
-			r.doubtful = is.Pos
-			return "the change also turns off automatic acknowledgement for " + is.Name + ", which is not shown to acknowledge its messages"
-		case inDoubt >= 0 && !slices.ContainsFunc(acks, isOwn):
-			r.doubtful = acks[inDoubt].Site
-			return "the change also turns off automatic acknowledgement for " + is.Name + ", where " + describe(acks[inDoubt].Result)
+		if why := r.doubtAcksOf(name, is); why != "" {
+			return "the change also turns off automatic acknowledgement for " + is.Name + ", " + why
 		}
 	}
 	return ""
 }
 
-// isAckInDoubt reports whether the acknowledgement s may come too early. Whether the broker
-// confirms a publish before it is a question about the producer, which the mode does not change.
-func isAckInDoubt(s *match.Site) bool {
-	isAboutAck := func(why verdict.Reason) bool { return !why.IsSafe() && why.Code != verdict.NoConfirmation }
-	return !s.Suppressed && slices.ContainsFunc(s.Reasons, isAboutAck)
+// doubtAcksOf returns a doubt about the acknowledgements of the named consumer, as a relative clause, or "".
+func (r *repair) doubtAcksOf(name string, consumer analyzed.Function) string {
+	acks := slices.DeleteFunc(slices.Clone(r.Pairs.Now), func(s *match.Site) bool {
+		return s.Rule != rulename.EarlyAck || s.Kind != verdict.Ack || !s.RunsBelow(name)
+	})
+	if len(acks) < consumer.ManualConsumers {
+		r.doubtful = consumer.Pos
+		return "which is not shown to acknowledge its messages"
+	}
+	for _, ack := range acks {
+		why := protection.SettlementFlaw(r.Now.Flows, []token.Position{ack.Site})
+		switch {
+		case slices.Contains(r.Places, ack.Site), ack.Suppressed: // the evidence or the user has judged it
+		case ack.Verdict != verdict.Safe, why != "":
+			r.doubtful = ack.Site
+			return "where " + cmp.Or(why, describe(ack.Result))
+		}
+	}
+	return ""
 }
 
 // describe says why s is not safe.
