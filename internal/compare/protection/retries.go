@@ -79,8 +79,8 @@ func (x *extractor) losingFailure(o *occurrence, path []ir.Call) string {
 		return "an unlisted error"
 	case after.IsExamined():
 		return "a listed error"
-	case after.MayTellContextEnd():
-		return "one during a shutdown"
+	case after.Repeats():
+		return "a repeated one"
 	}
 	return "one on another path"
 }
