@@ -27,8 +27,9 @@ type declared struct {
 	constants map[string]bool
 }
 
-// A structName identifies a type by the present directory of its file. A struct without a name counts as part of its declaration.
-type structName struct{ dir, name string }
+// A structName identifies a type by the present directory of its file, and the function that declares it, if any.
+// A struct without a name has that of its variable.
+type structName struct{ dir, function, name string }
 
 // readDeclared returns the declarations of the changed files, given their texts in one revision.
 func (d *diffReader) readDeclared(textOf func(file string) string) declared {
@@ -48,15 +49,17 @@ func (d *diffReader) readDeclared(textOf func(file string) string) declared {
 
 func (all declared) add(dir string, decl ast.Decl) {
 	group, _ := decl.(*ast.GenDecl)
-	var name string
+	name := structName{dir: dir}
 	for n := range ast.Preorder(decl) {
 		switch n := n.(type) {
+		case *ast.FuncDecl:
+			name.function = n.Name.Name
 		case *ast.TypeSpec:
-			name = n.Name.Name
+			name.name = n.Name.Name
 		case *ast.ValueSpec:
-			name = n.Names[0].Name
+			name.name = n.Names[0].Name
 		case *ast.StructType:
-			all.fields[structName{dir, name}] = append(all.fields[structName{dir, name}], fieldNames(n)...)
+			all.fields[name] = append(all.fields[name], fieldNames(n)...)
 		case *ast.BasicLit:
 			if text, err := strconv.Unquote(n.Value); err == nil && !slices.Contains(all.texts[text], decl) {
 				all.texts[text] = append(all.texts[text], decl)
@@ -81,7 +84,8 @@ func fieldNames(t *ast.StructType) (names []string) {
 
 // introduces reports whether r is about a state that the base lacks, or a field that has only got another name.
 func (d *diffReader) introduces(r removal) bool {
-	return r.NewState != "" && d.addsState(r.NewState) || slices.ContainsFunc(r.Moves, d.renames)
+	isHarmless := func(m protection.Move) bool { return d.renames(m) || d.addsEnvelope(m, r.Related) }
+	return r.NewState != "" && d.addsState(r.NewState) || slices.ContainsFunc(r.Moves, isHarmless)
 }
 
 // addsState reports whether the change declares a state, or names it for the first time and not only in the guard that admits it.
@@ -101,6 +105,20 @@ func (d *diffReader) renames(m protection.Move) bool {
 			if isSuccessor && slices.Contains(old, m.From) && !slices.Contains(fields, m.From) && slices.ContainsFunc(fields, isNewField(old)) {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// addsEnvelope reports whether the new field of m belongs to a new struct that the code of the key uses. via holds its functions.
+func (d *diffReader) addsEnvelope(m protection.Move, via []protection.Call) bool {
+	for name, fields := range d.after().fields {
+		declares := func(c protection.Call) bool {
+			return filepath.Dir(c.Pos.File) == name.dir && c.Function[strings.LastIndex(c.Function, ".")+1:] == name.function
+		}
+		isUsed := slices.Contains(m.NewTypes, name.name) || slices.ContainsFunc(via, declares)
+		if isUsed && d.before().fields[name] == nil && slices.Contains(fields, m.To[len(m.To)-1]) {
+			return true
 		}
 	}
 	return false

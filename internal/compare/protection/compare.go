@@ -50,6 +50,8 @@ type Loss struct {
 type Move struct {
 	From string
 	To   []string
+	// NewTypes lists the types that the code of the key has come to use.
+	NewTypes []string
 }
 
 // Message describes l in one sentence of at most 24 words.

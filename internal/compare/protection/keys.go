@@ -26,8 +26,8 @@ type Key struct {
 	HasFallback bool
 	// Via holds the functions through which the value passes.
 	Via []Call
-	// Types lists the types of their parameters and arguments.
-	Types []string
+	// Types lists the types of their parameters and arguments, and Results those of their results.
+	Types, Results []string
 	// Columns lists all columns of the tables that its fields are read from, as far as the migrations show them.
 	Columns []valueflow.Origin
 }
@@ -221,7 +221,7 @@ func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
 	k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
 	k.HasFallback = k.HasFallback || origins.HasAlternatives
 	for _, f := range origins.Funcs {
-		k.Types = addTypes(k.Types, f)
+		k.Types, k.Results = addTypes(k.Types, f), sorted(append(k.Results, f.Results...))
 		k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
 		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
 			k.Via = append(k.Via, at)

@@ -87,9 +87,12 @@ func changeOfKey(what string, was, is Key, lost, gained []valueflow.Origin) Loss
 		return strings.Join(names[:min(len(names), 2)], " and ")
 	}
 	l := Loss{Before: fmt.Sprintf("%s came from %s", what, list(was.Fields)), Related: is.Via}
+	newTypes := slices.DeleteFunc(slices.Concat(is.Types, is.Results), func(name string) bool {
+		return slices.Contains(was.Types, name) || slices.Contains(was.Results, name)
+	})
 	for _, from := range lost {
 		for _, to := range gained {
-			l.Moves = append(l.Moves, Move{nameOf(from), strings.Split(to.Path, ".")})
+			l.Moves = append(l.Moves, Move{nameOf(from), strings.Split(to.Path, "."), newTypes})
 		}
 	}
 	switch {
