@@ -2,10 +2,13 @@ package match
 
 import (
 	"go/token"
+	"path"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -67,9 +70,24 @@ func (p Pairing) Successors(old *Site, remains bool) []*Site {
 		return isChanged(old, now) && p.continues(old, now) && !p.belongsToOther(old, now)
 	})
 	if len(replacements) > 0 || !remains {
-		return replacements
+		return closest(old, replacements)
 	}
 	return p.Near(old, old.Rule, func(old, now *Site) bool { return takesOver(old, now) && p.continuesCode(old, now) })
+}
+
+// closest returns those replacements of a publish that have its topic, or else are in its closure, or else all.
+// One function may register many handlers as closures, and each has a finding of its own.
+func closest(old *Site, replacements []*Site) []*Site {
+	isInClosure := func(now *Site) bool {
+		return old.Function != ir.DeclaredName(old.Function) && strings.HasPrefix(now.Function+"$", old.Function+"$")
+	}
+	for _, isOwn := range []func(*Site) bool{func(now *Site) bool { return now.names(old) }, isInClosure} {
+		own := slices.DeleteFunc(slices.Clone(replacements), func(now *Site) bool { return !isOwn(now) })
+		if len(own) > 0 && old.Kind == verdict.Publish {
+			return own
+		}
+	}
+	return replacements
 }
 
 // partsOf returns the new sites that may share the work of old with its counterpart: the other
@@ -160,10 +178,24 @@ func (p Pairing) continues(old, now *Site) bool {
 	switch {
 	case old.Rule == rulename.MissingInbox, old.Rule == rulename.AssignState:
 		return old.MayLiveOnIn(now)
+	case old.Kind == verdict.Publish && now.isRelaySend() && now.Home != old.Home: // it sends the events of all findings
+		return false
 	case old.Kind == verdict.Publish:
 		return mayIntersect(old.topics(), now.topics()) && p.continuesCode(old, now)
 	}
 	return true
+}
+
+// isRelaySend reports whether s is the publish of a relay.
+func (s *Site) isRelaySend() bool {
+	isRelay := func(why verdict.Reason) bool { return why.Code == verdict.Relay || why.Code == verdict.RelayUnresolved }
+	return s.Rule == rulename.PublishOutsideTx && !OnlyWrites(s.Result) && slices.ContainsFunc(s.Reasons, isRelay)
+}
+
+// RunsBelow reports whether s is in the named function, or in code that runs for its messages.
+func (s *Site) RunsBelow(function string) bool {
+	isFunction := func(name string) bool { return ir.DeclaredName(name) == function }
+	return s.Home == function || slices.ContainsFunc(s.Footprint.Entries, isFunction) || slices.Contains(s.Footprint.Callers, function)
 }
 
 // MayLiveOnIn reports whether a write of the new revision may store what s did.
@@ -193,6 +225,8 @@ func (p Pairing) continuesCode(old, now *Site) bool {
 func (p Pairing) belongsToOther(old, now *Site) bool {
 	switch {
 	case now.names(old), now.Other == old && (old.Kind != verdict.Publish || sameCall(old, now)):
+		return false
+	case now.Other != nil && Absorbs(old, now) && !SharesObject(old, now.Other): // the call has gained the write of old
 		return false
 	case now.Other != nil && now.Other != old && !now.Persists() && sameCall(now.Other, now):
 		return true
@@ -230,8 +264,10 @@ func (s *Site) topics() (list []string) {
 	return list
 }
 
-// names reports whether s is given a topic of old as a constant.
-func (s *Site) names(old *Site) bool { return intersect(s.Footprint.Constants, old.topics()) }
+// names reports whether s is given a topic of old as a constant. Of exchange/key, the routing key suffices.
+func (s *Site) names(old *Site) bool {
+	return intersect(s.Footprint.Constants, append(old.topics(), slicex.Map(old.topics(), path.Base)...))
+}
 
 // mayIntersect reports whether the lists have a common element, or one of them is unknown.
 func mayIntersect(a, b []string) bool { return len(a) == 0 || len(b) == 0 || intersect(a, b) }

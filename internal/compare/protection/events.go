@@ -10,6 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file checks that an outbox row stands for the event that the base published.
@@ -29,20 +32,95 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 	isOldName := func(name string) bool { // a relay may add a prefix
 		return slices.ContainsFunc(names, func(known string) bool { return strings.HasSuffix(known, name) })
 	}
-	for _, s := range eventsAt(now, is) {
+	// A shared helper stores the events of all its callers. If one has the old name, the others are not in question.
+	events := eventsAt(now, is)
+	isOther := func(s Step) bool { return !slices.ContainsFunc(s.Names, isOldName) }
+	if named := slices.DeleteFunc(slices.Clone(events), isOther); len(named) > 0 {
+		events = named
+	}
+	for _, s := range events {
 		switch {
 		case s.Role != outbox:
+		case s.Collides > withSameEvent && !s.NoRowFails && !s.stopsDuplicate():
+			return s.String() + " gives way to an earlier row with the same key, so a second event may be skipped"
+		case slices.Contains(s.Filters, neverWired):
+			return "the event is stored only under a test of a field that no program passes"
 		case slices.ContainsFunc(s.Filters, func(filter string) bool { return !slices.Contains(filters, filter) }):
 			return "the event is stored only under a new condition"
 		case hasBody && allRelays(now, s.Target, func(send *Step) bool { return send.HasFixedBody }):
 			return "the relay does not send the body of the event"
 		case hasTopic && allRelays(now, s.Target, func(send *Step) bool { return send.Target != "" }):
 			return "the relay sends the event to another topic"
-		case hasTopic && len(s.Names) > 0 && !slices.ContainsFunc(s.Names, isOldName):
+		case hasTopic && len(s.Names) > 0 && isOther(s):
 			return "the stored event has another name than the published one had"
 		}
 	}
 	return ""
+}
+
+// WriteLeftOut returns one of the changes, which the old call at was has followed, that now commits without an event.
+// places are the sites that have taken the place of that call.
+func (ch *Change) WriteLeftOut(was token.Position, changes []finding.Change, places []token.Position) (write string, at token.Position) {
+	for i := range ch.old {
+		old := &ch.old[i]
+		if len(eventsAt(ch.old[i:i+1], was)) == 0 {
+			continue
+		}
+		for _, now := range ch.flowsInPlaceOf(i, places) {
+			for before, after := range matchSteps(old, now).forward {
+				step := located{old, &old.Steps[before]}
+				isStep := func(c finding.Change) bool { return step.isAt(c.Call) && step.isAt(c.Statement) }
+				if after < 0 || step.step.Role != change || !slices.ContainsFunc(changes, isStep) {
+					continue
+				}
+				commitsWith := func(event Step) bool { return slices.Contains(event.CommitsWith, after) }
+				if s := &now.Steps[after]; !slices.ContainsFunc(now.Steps, commitsWith) {
+					return s.String(), now.innermostEditable(s)
+				}
+			}
+		}
+	}
+	return "", token.Position{}
+}
+
+// flowsInPlaceOf returns the new flows that stand for the old flow i: its partner, or else those that reach one of the places.
+func (ch *Change) flowsInPlaceOf(i int, places []token.Position) (flows []*Flow) {
+	if j := ch.flows().forward[i]; j >= 0 {
+		return []*Flow{&ch.now[j]}
+	}
+	for j := range ch.now {
+		if slices.ContainsFunc(places, func(pos token.Position) bool { return len(stepsAt(ch.now[j:j+1], pos)) > 0 }) {
+			flows = append(flows, &ch.now[j])
+		}
+	}
+	return flows
+}
+
+// writesCommittedWith computes [RepairFlaws.CommitsWith].
+func (b *builder) writesCommittedWith(event *occurrence) (steps []int) {
+	for i, write := range b.steps {
+		if write.Role != change {
+			continue
+		}
+		// The path from the entry point may pass a callback whose transactions are not known, so start where the two part.
+		level, forks := ir.CommonPrefix(event.path, write.path)
+		isOneStatement := slices.Equal(event.path, write.path)
+		if isOneStatement || write.Tx > 0 && write.Tx == event.Tx ||
+			forks && paths.TransactionsOf(b.Program).Share(event.path[level:], write.path[level:]) == paths.Together {
+			steps = append(steps, i)
+		}
+	}
+	return steps
+}
+
+// innermostEditable returns the last call on the way to s that is in the user's own code.
+func (f *Flow) innermostEditable(s *Step) (at token.Position) {
+	for _, c := range f.callsOf(s) {
+		if c.Editable {
+			at = c.Pos.Start()
+		}
+	}
+	return at
 }
 
 func eventsAt(flows []Flow, pos token.Position) (events []Step) {
@@ -64,6 +142,38 @@ func isRelayedTo(flows []Flow, topic string) bool {
 			return s.Role == publish && s.Target == topic && isMarked
 		})
 	})
+}
+
+// RelaysOtherTable reports whether the rows that are stored at the places have a relay, and the publish at send is not its own.
+func RelaysOtherTable(flows []Flow, send token.Position, places []token.Position) bool {
+	var tables []string
+	for _, pos := range places {
+		for _, l := range stepsAt(flows, pos) {
+			for i, s := range l.flow.Steps {
+				// Where the publish remains, a sweeper sends the row of the change itself.
+				if s.Role.writes() && (&l.flow.Steps[i] == l.step || l.step.Role == publish) {
+					tables = append(tables, s.Target)
+				}
+			}
+		}
+	}
+	own := find(flows, func(s *Step) bool {
+		isRelayed := func(table string) bool {
+			return slices.ContainsFunc(s.RelayedTables, func(t string) bool { return sameTable(t, table) })
+		}
+		return slices.ContainsFunc(tables, isRelayed)
+	})
+	return len(own) > 0 && !slices.ContainsFunc(own, func(l located) bool { return l.isAt(send) })
+}
+
+// tablesRelayedBy computes [RepairFlaws.RelayedTables].
+func (x *extractor) tablesRelayedBy(o *occurrence) (tables []string) {
+	for _, r := range x.relaysOn(o.path) {
+		if slices.ContainsFunc(r.Sends(), func(send recovery.Query) bool { return includes(o.path, send.Path) }) {
+			tables = append(tables, r.Table.Name)
+		}
+	}
+	return tables
 }
 
 // allRelays reports whether a table has relays, and all their publishes satisfy match.
@@ -104,9 +214,15 @@ func (x *extractor) namesOf(o *occurrence) (names []string) {
 func (b *builder) filtersOf(o *occurrence) (filters []string) {
 	for level, c := range o.path {
 		g, block := cfg.GraphOf(c.Func), c.Func.BlockOf(c.Node)
+		isUnwired := func(block, side int) bool {
+			return slices.Contains(b.Calls.UnwiredEdges(c.Func), cfg.Edge{Block: block, Side: side})
+		}
 		for _, d := range g.Decisions(c.Node) {
 			switch other := d.Succs[1-d.Side]; {
 			case d.If.TestsError(): // the rule has checked what follows a failure
+			case isUnwired(d.Index, 1-d.Side): // it tests a field that the program always sets
+			case isUnwired(d.Index, d.Side) && o.Role == outbox:
+				filters = append(filters, neverWired)
 			case g.Follows(other, block) && !cfg.InLoop(c.Func, block, other): // it only ends an earlier loop
 			case o.Role == publish, b.skipsOnlyEvent(o, level, d):
 				filters = append(filters, describeFilter(d))
@@ -115,6 +231,9 @@ func (b *builder) filtersOf(o *occurrence) (filters []string) {
 	}
 	return sorted(filters)
 }
+
+// neverWired is the filter of an event that depends on a field which the program does not set.
+const neverWired = "unwired"
 
 var negations = map[string]string{"!=": "==", ">=": "<", "<=": ">"}
 

@@ -41,6 +41,9 @@ func (t task) mayReachSubject() bool { return t.isOnPath || t.leadsOn }
 // If c is on the path, nextLevel is the level of the function that c leads to. Otherwise it is not positive.
 func (c *call) callLibrary(nextLevel int) []*state {
 	t, ok := c.findTask(nextLevel)
+	if ok && c.startsTimer(t) {
+		c.raceWithTimer(t)
+	}
 	if !ok || !c.mustRun(t) {
 		return c.skip()
 	}
@@ -138,7 +141,7 @@ func (c *call) mustRun(t task) bool {
 	case isBeforeSubject:
 		return c.callsNewOnce()
 	case callback.Runs == catalog.ForEach: // skip the many tasks that only compare or convert items
-		return t.LoopBody || c.run.effects.Reach(t.Symbol) != 0
+		return t.LoopBody || c.run.effects.Reach(t.Symbol) != 0 || c.searchesList()
 	case callback.InPlace() && !callback.ByName: // the catalog says that t runs during the call
 		return true
 	}

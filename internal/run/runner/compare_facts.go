@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"go/ast"
 	"go/token"
@@ -17,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -166,6 +168,12 @@ func functionStates(p *engine.Result) map[string]analyzed.Function {
 		s.IsHandler = s.IsHandler || p.IsHandler(f)
 		s.IsHandled = s.IsHandled || s.IsHandler || p.Handlers.Reaches(f.Symbol)
 		s.IsLive = s.IsLive || !p.Handlers.IsDeadCode(f)
+		switch h, _ := p.Handlers.Root(f.Symbol); {
+		case h.AcksEarly, h.Ack == ir.AckAuto:
+			s.AutoAckedBy = append(s.AutoAckedBy, cmp.Or(h.ModeCall.Func, f).Package)
+		case h.Ack == ir.AckExplicit:
+			s.ManualConsumers++
+		}
 		states[name] = s
 	}
 	return states
