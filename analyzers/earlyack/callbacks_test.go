@@ -49,29 +49,18 @@ func Start() { consume(func(id string) error { return bake(id) }) }`)
 }
 
 func TestDoubtNamesItsCall(t *testing.T) {
-	for name, helper := range map[string]string{
-		"warm":    `func assist(id string) { go warm(id) }; func warm(id string) { db.Exec("DELETE FROM carts WHERE id = $1", id) }`,
-		"db.Exec": `func assist(id string) { if _, err := db.Exec("DELETE FROM carts WHERE id = $1", id); err != nil { println(err) } }`,
+	const requeue = ` != nil { m.Nack(false, true); continue }`
+	for call, src := range map[string]string{
+		"ship": consume(`if id == "" { if save(id)`+requeue+` }; notify(id); m.Ack(false)`) + `func notify(id string) { go ship(id) }`,
+		"save": consume(`if save(id) != nil && n < 3 { m.Nack(false, true); continue }; m.Ack(false)`),
 	} {
-		results := resultsOf(t, helper+`
-func place(id string) error {
-	assist(id)
-	_, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id)
-	return err
-}
-
-func Consume() {
-	in, _ := ch.Consume("orders", "", false, false, false, false, nil)
-	for d := range in {
-		if place(d.MessageId) != nil { d.Nack(false, true); continue }
-		d.Ack(false)
-	}
-}`)
+		results := resultsOf(t, declarations+src)
 		namesCall := func(r verdict.Result) bool {
-			return r.Verdict == verdict.Unknown && strings.Contains(r.Reasons[0].Detail, name) && r.Reasons[0].Pos.IsValid()
+			why := r.Reasons[0]
+			return why.Code == verdict.OptionalStep && strings.Contains(why.Detail, call) && why.Pos.IsValid()
 		}
 		if !slices.ContainsFunc(results, namesCall) {
-			t.Errorf("got %v, want a doubt with the name and position of %s", results, name)
+			t.Errorf("got %v, want a doubt with the name and position of %s", results, call)
 		}
 	}
 }

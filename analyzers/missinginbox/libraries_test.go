@@ -83,11 +83,10 @@ func note(id string) *firestore.DocumentRef { return notes().Doc(id) }
 		`note(id).Collection("lines").NewDoc()`:        verdict.ValueUnresolved,
 		`notes().NewDoc().Collection("lines").Doc(id)`: verdict.ValueUnresolved,
 	} {
-		for _, save := range []string{
-			`_, err := doc.Set(nil, Note{id}); return err`,
-			`return client.RunTransaction(nil, func(_ context.Context, tx *firestore.Transaction) error { return tx.Set(doc, Note{id}) })`,
+		for _, body := range []string{
+			`doc := ` + reference + `; _, err := doc.Set(nil, Note{id}); return err`,
+			`return client.RunTransaction(nil, func(_ context.Context, tx *firestore.Transaction) error { return tx.Set(` + reference + `, Note{id}) })`,
 		} {
-			body := "doc := " + reference + "; " + save
 			if got := firstReason(t, declarations+"func apply(id string, n int) error { "+body+" }"+receiver); got.Code != want {
 				t.Errorf("%s: got %q (%v), want %q", body, got.Code, got, want)
 			}

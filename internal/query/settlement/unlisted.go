@@ -15,7 +15,8 @@ import (
 // No list has every way in which a server can fail, so it does not matter what is in it.
 func (c *Evaluator) DiscardsByDefault(path []ir.Call) bool {
 	clear(c.steps) // the answer must not depend on how much earlier questions have cost
-	if !c.Of(paths.Witness{Path: path}, outcome.Fails).discardsSome || c.recovery.KeepsRejected(path[0].Func).IsValid() {
+	s := c.Of(paths.Witness{Path: path}, outcome.Fails)
+	if discardsOnSomePaths := s.discardsSome || s.Rejected && !s.givesUp; !discardsOnSomePaths || c.recovery.KeepsRejected(path[0].Func).IsValid() {
 		return false
 	}
 	return c.Evaluate(Scenario{Path: c.FromSettler(path), Outcome: outcome.Fails, Error: outcome.UnlistedError}).AlwaysGivesUp
