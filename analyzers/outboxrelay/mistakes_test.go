@@ -44,7 +44,8 @@ func relay() { for _, r := range pending() { if send(r) == nil { mark(r) } } }
 	outboxrelay.Run(pass)
 	for i, v := range variants {
 		got := slices.DeleteFunc(pass.Results(), func(r verdict.Result) bool {
-			return !strings.HasSuffix(r.Package, name(i)) || r.Reasons[0].Code == verdict.RelayLocked
+			isOfQuery := r.Reasons[0].Code == verdict.RelayLocked || r.Reasons[0].Code == verdict.PossibleLock
+			return !strings.HasSuffix(r.Package, name(i)) || isOfQuery
 		})
 		if len(got) != 1 || got[0].Verdict != v.want {
 			t.Errorf("%s: want %v, got %v", v.code, v.want, got)
@@ -255,8 +256,8 @@ func TestMarksRowThatIsOnlyQueued(t *testing.T) {
 	pass := check.NewPass(outboxrelay.Name, enginetest.Build(t, program(stores["update"], relay)).Result)
 	pass.SkipOptional = true
 	outboxrelay.Run(pass)
-	if got := pass.Results(); !hasCode(got, verdict.Relayed) || !hasCode(got, verdict.RelayUnresolved) {
-		t.Errorf("got %v, want a relay with an unknown mark", got)
+	if got := pass.Results(); len(got) != 2 || hasCode(got, verdict.Relayed) || !hasCode(got, verdict.RelayUnresolved) {
+		t.Errorf("got %v, want an unknown table and an unknown mark", got)
 	}
 }
 

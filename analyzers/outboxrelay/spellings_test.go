@@ -3,7 +3,6 @@ package outboxrelay_test
 import (
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +18,8 @@ import (
 // A library spells the statements of a relay. They run on q, which is the pool or a transaction.
 type library struct {
 	imports, open string
+	// model is a field of the row that names its table.
+	model string
 	// pool and tx are types. begin declares tx and err.
 	pool, tx, begin, commit, rollback string
 	// These are function bodies. The first three return the waiting rows: plainly, locked, or with a new lease.
@@ -89,6 +90,7 @@ var libraries = map[string]library{
 	},
 	"bun": {
 		imports: `"github.com/uptrace/bun"`, open: `bun.NewDB(nil, nil), error(nil)`, pool: "*bun.DB", tx: "bun.Tx",
+		model: "bun.BaseModel `bun:\"table:TABLE\"`",
 		begin: "tx, err := s.db.BeginTx(ctx, nil)", commit: "tx.Commit()", rollback: "tx.Rollback()",
 		list: `var list []Row
 	err := q.NewSelect().Model(&list).Where("` + waitingRows + `").Order("id").Limit(50).Scan(ctx)
@@ -214,7 +216,7 @@ func (s spelling) source(table string) string {
 	return strings.ReplaceAll(`package main
 import ("context"; "log"; "time"; "github.com/segmentio/kafka-go"; `+lib.imports+`)
 type Row struct {
-	`+map[bool]string{true: "bun.BaseModel `bun:\"table:TABLE\"`"}[s.library == "bun"]+`
+	`+lib.model+`
 	ID int64; Payload []byte; Status string; LeasedUntil time.Time
 }
 func (Row) TableName() string { return "TABLE" }
@@ -247,18 +249,13 @@ func allSpellings() (all []spelling) {
 	return all
 }
 
-// TestSpellings checks that no faulty relay is safe, that no correct one is reported, and that few are unknown.
-func TestSpellings(t *testing.T) {
+// TestSlowSpellings checks that no faulty relay is safe, that no correct one is reported, and that few are unknown.
+func TestSlowSpellings(t *testing.T) {
 	all, programs := allSpellings(), map[string]string{}
 	for i, s := range all {
 		programs[s.String()] = s.source(fmt.Sprintf("shop%d_outbox", i))
 	}
-	sites := map[string][]verdict.Result{}
-	for _, r := range results(outboxrelay.Name, outboxrelay.Run, &enginetest.Program{Result: enginetest.BuildModule(t, "", programs)}) {
-		if r.Kind == verdict.RelayStep {
-			sites[path.Base(r.Package)] = append(sites[path.Base(r.Package)], r)
-		}
-	}
+	sites := relaySites(results(outboxrelay.Name, outboxrelay.Run, &enginetest.Program{Result: enginetest.BuildModule(t, "", programs)}))
 	unknown := 0
 	for _, s := range all {
 		own := sites[s.String()]

@@ -11,7 +11,7 @@ import (
 )
 
 // BuildModule analyzes packages of one file each, by directory, as a module that requires the real
-// libraries. The test must run in the directory of an analyzer.
+// libraries. A name with an extension is that of a file instead. The test must run in the directory of an analyzer.
 func BuildModule(t *testing.T, settings string, programs map[string]string) *engine.Result {
 	must := func(err error) {
 		t.Helper()
@@ -26,8 +26,11 @@ func BuildModule(t *testing.T, settings string, programs map[string]string) *eng
 		must(os.WriteFile(filepath.Join(dir, name), data, 0o666))
 	}
 	for name, src := range programs {
-		must(os.Mkdir(filepath.Join(dir, name), 0o777))
-		must(os.WriteFile(filepath.Join(dir, name, "main.go"), []byte(src), 0o666))
+		if filepath.Ext(name) == "" {
+			name = filepath.Join(name, "main.go")
+		}
+		must(os.MkdirAll(filepath.Join(dir, filepath.Dir(name)), 0o777))
+		must(os.WriteFile(filepath.Join(dir, name), []byte(src), 0o666))
 	}
 	cat, err := catalog.Builtin()
 	must(err)

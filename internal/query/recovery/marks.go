@@ -111,8 +111,9 @@ func (s *Steps) mayMarkOtherItem(send Query) bool {
 		}
 		takesItem, isStale := false, false
 		watch := func(e outcome.Event, _ outcome.Marks) (outcome.Marks, bool) {
-			takesItem = takesItem || e.ForOwnItem() && slices.Contains(e.Path(), mark.Path[level])
-			isStale = isStale || e.IsStale && e.Node == marking
+			isOfMark := slices.Contains(e.Path(), mark.Path[level])
+			takesItem = takesItem || isOfMark && e.ForOwnItem()
+			isStale = isStale || isOfMark && e.IsStale && (e.Node == marking || e.Node == mark.Library)
 			return 0, isStale
 		}
 		question := outcome.Question{Path: send.Path[level:], Outcome: outcome.Succeeds, Watch: watch}
