@@ -78,7 +78,7 @@ func (x *extractor) losingFailure(o *occurrence, path []ir.Call) string {
 	case unnamed.AlwaysGivesUp, unnamed.IsLoss():
 		return "an unlisted error"
 	case after.IsExamined():
-		return "a listed error"
+		return "one that a test selects"
 	case after.Repeats():
 		return "a repeated one"
 	}
