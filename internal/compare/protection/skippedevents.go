@@ -69,7 +69,8 @@ func (x *extractor) collisionOn(o *occurrence, columns []string) collision {
 		return mayBeMessageID || heuristic.VersionColumn.Matches(nameOf(field))
 	}
 	isDerived := func(column string) bool { // its value may be made of the entity and the type
-		return heuristic.PrimaryKeyColumn.Matches(column) || namesIdentity(column) || !heuristic.ReferenceColumn.Matches(column) && !heuristic.StateColumn.Matches(column)
+		isPlain := heuristic.ReferenceColumn.Matches(column) || heuristic.StateColumn.Matches(column)
+		return heuristic.PrimaryKeyColumn.Matches(column) || namesIdentity(column) || !isPlain
 	}
 	switch {
 	case k.Varies != 0, isNamed, slices.ContainsFunc(k.Fields, isOfEvent), slices.ContainsFunc(columns, heuristic.VersionColumn.Matches):
