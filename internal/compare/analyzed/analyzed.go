@@ -37,14 +37,16 @@ type Facts struct {
 // A Cut is a function, named as by [match.Function], in which a rule has reached a limit.
 type Cut struct{ Rule, Function string }
 
-// A Function describes a function together with its closut.
+// A Function describes a function together with its closures.
 type Function struct {
 	Name string
 	Pos  token.Position
 	// IsHandled reports whether it may run for a message, and IsLive whether a program may run it.
 	IsHandler, IsHandled, IsLive bool
-	// AutoConsumers counts its handlers whose library acknowledges before the work, and ManualConsumers those that must call it.
-	AutoConsumers, ManualConsumers int
+	// AutoAckedBy lists the packages that have a library acknowledge for one of its handlers, before the work.
+	AutoAckedBy []string
+	// ManualConsumers counts its handlers that must acknowledge by a call.
+	ManualConsumers int
 }
 
 // A Commit is a tree that the work tree is compared with.

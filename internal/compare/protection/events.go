@@ -7,12 +7,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file checks that an outbox row stands for the event that the base published.
@@ -41,6 +38,8 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 	for _, s := range events {
 		switch {
 		case s.Role != outbox:
+		case s.Collides > withSameEvent && !s.NoRowFails && !s.stopsDuplicate():
+			return s.String() + " gives way to an earlier row with the same key, so a second event may be skipped"
 		case slices.Contains(s.Filters, neverWired):
 			return "the event is stored only under a test of a field that no program passes"
 		case slices.ContainsFunc(s.Filters, func(filter string) bool { return !slices.Contains(filters, filter) }):
@@ -54,71 +53,6 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 		}
 	}
 	return ""
-}
-
-// WriteLeftOut returns one of the changes, which the old call at was has followed, that now commits without an event.
-// places are the sites that have taken the place of that call.
-func (ch *Change) WriteLeftOut(was token.Position, changes []finding.Change, places []token.Position) (write string, at token.Position) {
-	for i := range ch.old {
-		old := &ch.old[i]
-		if len(eventsAt(ch.old[i:i+1], was)) == 0 {
-			continue
-		}
-		for _, now := range ch.flowsInPlaceOf(i, places) {
-			for before, after := range matchSteps(old, now).forward {
-				step := located{old, &old.Steps[before]}
-				isStep := func(c finding.Change) bool { return step.isAt(c.Call) && step.isAt(c.Statement) }
-				if after < 0 || step.step.Role != change || !slices.ContainsFunc(changes, isStep) {
-					continue
-				}
-				if s := &now.Steps[after]; !now.commitsWithEvent(s) {
-					return s.String(), now.innermostEditable(s)
-				}
-			}
-		}
-	}
-	return "", token.Position{}
-}
-
-// flowsInPlaceOf returns the new flows that stand for the old flow i: its partner, or else those that reach one of the places.
-func (ch *Change) flowsInPlaceOf(i int, places []token.Position) (flows []*Flow) {
-	if j := ch.flows().forward[i]; j >= 0 {
-		return []*Flow{&ch.now[j]}
-	}
-	for j := range ch.now {
-		if slices.ContainsFunc(places, func(pos token.Position) bool { return len(stepsAt(ch.now[j:j+1], pos)) > 0 }) {
-			flows = append(flows, &ch.now[j])
-		}
-	}
-	return flows
-}
-
-// commitsWithEvent reports whether write, a step of f, is atomic with the insert of an event.
-func (f *Flow) commitsWithEvent(write *Step) bool {
-	return slices.ContainsFunc(f.Steps, func(event Step) bool {
-		hasChange := slices.ContainsFunc(event.Partners, func(i int) bool { return f.Steps[i].Role == change })
-		isRival := func(s Step) bool { return s.Role == change && !s.Auxiliary && !slices.Equal(s.Path, write.Path) }
-		switch {
-		case event.Role != outbox:
-			return false
-		case slices.Equal(event.Path, write.Path): // one statement makes both
-			return true
-		case write.Place == paths.Undecided, event.Place == paths.Undecided:
-			// The rule has shown that the event commits with a change. That is this one if there is no other.
-			return !hasChange && !slices.ContainsFunc(f.Steps, isRival)
-		}
-		return write.Tx > 0 && write.Tx == event.Tx
-	})
-}
-
-// innermostEditable returns the last call on the way to s that is in the user's own code.
-func (f *Flow) innermostEditable(s *Step) (at token.Position) {
-	for _, c := range f.callsOf(s) {
-		if c.Editable {
-			at = c.Pos.Start()
-		}
-	}
-	return at
 }
 
 func eventsAt(flows []Flow, pos token.Position) (events []Step) {
@@ -140,26 +74,6 @@ func isRelayedTo(flows []Flow, topic string) bool {
 			return s.Role == publish && s.Target == topic && isMarked
 		})
 	})
-}
-
-// RelaysOtherTable reports whether the publish at send is known to relay another outbox than those that the places fill.
-func RelaysOtherTable(flows []Flow, send token.Position, places []token.Position) (found bool) {
-	var tables []string
-	for _, pos := range places {
-		tables = append(tables, slicex.Map(eventsAt(flows, pos), func(s Step) string { return s.Target })...)
-	}
-	for _, l := range stepsAt(flows, send) {
-		for _, s := range l.flow.Steps {
-			if s.Role != mark || !slices.ContainsFunc(l.step.Sequels, func(q Sequel) bool { return q.isAbout(&s) }) {
-				continue
-			}
-			if s.Table == "" || slices.ContainsFunc(tables, func(table string) bool { return ir.TableLike(table).MayBe(ir.TableLike(s.Table)) }) {
-				return false
-			}
-			found = len(tables) > 0
-		}
-	}
-	return found
 }
 
 // allRelays reports whether a table has relays, and all their publishes satisfy match.

@@ -3,7 +3,8 @@ package protection
 import "cmp"
 
 // This file defines the flaws of a step. Each kind is found, and later looked up, in a file of its
-// own: repairflaws_keys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go and repairflaws_states.go.
+// own: repairflaws_keys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go,
+// repairflaws_states.go and repairflaws_outbox.go.
 
 // RepairFlaws are mistakes that keep a change from being a repair, although its rule finds the site safe.
 // For example, a unique key on the user stops duplicates, but also rejects that user's next payment.
@@ -19,6 +20,10 @@ type RepairFlaws struct {
 	RetriesRejected bool
 	// HasFixedBody reports whether a publish has an empty or constant body.
 	HasFixedBody bool
+	// CommitsWith holds, for the insert of an event, the indices of the changes that are known to be atomic with it.
+	CommitsWith []int
+	// RelayedTables lists, for the publish of a relay, the tables whose rows it sends.
+	RelayedTables []string
 
 	// These list the values of state columns, from which a misspelled or unreachable state is found.
 	// Each may hold unknownState.
@@ -34,7 +39,12 @@ func (b *builder) setFlaws(o *occurrence) {
 		o.InSettlement = cmp.Or(b.flawInSettlement(o), b.flawInCommit(o))
 		o.Gate, o.RetriesRejected = b.gateOf(o), b.retriesRejected(o)
 	}
-	o.HasFixedBody = o.Role == publish && hasFixedBody(o.path)
+	if o.Role == publish {
+		o.HasFixedBody, o.RelayedTables = hasFixedBody(o.path), b.tablesRelayedBy(o)
+	}
+	if o.Role == outbox {
+		o.CommitsWith = b.writesCommittedWith(o)
+	}
 	if o.effect != nil { // a database statement
 		o.InKey = b.flawInKey(o)
 		b.setStates(o)

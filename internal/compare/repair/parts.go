@@ -1,11 +1,13 @@
 package repair
 
 import (
+	"cmp"
 	"go/token"
 	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -49,24 +51,33 @@ func (r *repair) consumerInDoubt() string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Now.Functions)) {
 		was, is := r.Base.Functions[name], r.Now.Functions[name]
-		if !is.IsLive || is.ManualConsumers <= was.ManualConsumers || is.AutoConsumers >= was.AutoConsumers {
+		changesMode := is.ManualConsumers > was.ManualConsumers && len(is.AutoAckedBy) < len(was.AutoAckedBy)
+		if !is.IsLive || !changesMode || !slices.Contains(was.AutoAckedBy, r.finding.Package) {
 			continue
 		}
-		var acks []*match.Site
-		for _, s := range r.Pairs.Now {
-			if s.Rule == rulename.EarlyAck && s.Kind == verdict.Ack && s.RunsBelow(name) {
-				acks = append(acks, s)
-			}
+		if why := r.doubtAcksOf(name, is); why != "" {
+			return "the change also turns off automatic acknowledgement for " + is.Name + ", " + why
 		}
-		isOwn := func(s *match.Site) bool { return slices.Contains(r.Places, s.Site) } // the evidence has judged it
-		inDoubt := slices.IndexFunc(acks, func(s *match.Site) bool { return s.Verdict != verdict.Safe && !s.Suppressed })
+	}
+	return ""
+}
+
+// doubtAcksOf returns a doubt about the acknowledgements of the named consumer, as a relative clause, or "".
+func (r *repair) doubtAcksOf(name string, consumer analyzed.Function) string {
+	acks := slices.DeleteFunc(slices.Clone(r.Pairs.Now), func(s *match.Site) bool {
+		return s.Rule != rulename.EarlyAck || s.Kind != verdict.Ack || !s.RunsBelow(name)
+	})
+	if len(acks) < consumer.ManualConsumers {
+		r.doubtful = consumer.Pos
+		return "which is not shown to acknowledge its messages"
+	}
+	for _, ack := range acks {
+		why := protection.SettlementFlaw(r.Now.Flows, []token.Position{ack.Site})
 		switch {
-		case len(acks) < is.ManualConsumers:
-			r.doubtful = is.Pos
-			return "the change also turns off automatic acknowledgement for " + is.Name + ", which is not shown to acknowledge its messages"
-		case inDoubt >= 0 && !slices.ContainsFunc(acks, isOwn):
-			r.doubtful = acks[inDoubt].Site
-			return "the change also turns off automatic acknowledgement for " + is.Name + ", where " + describe(acks[inDoubt].Result)
+		case slices.Contains(r.Places, ack.Site), ack.Suppressed: // the evidence or the user has judged it
+		case ack.Verdict != verdict.Safe, why != "":
+			r.doubtful = ack.Site
+			return "where " + cmp.Or(why, describe(ack.Result))
 		}
 	}
 	return ""
