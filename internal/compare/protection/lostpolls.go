@@ -53,13 +53,16 @@ func changedPolls(old, now []Flow) (losses []Loss) {
 
 func comparePolls(was, is *Poll) (losses []Loss) {
 	if after, ok := changeOfOrder(was, is); ok {
-		losses = append(losses, Loss{Before: fmt.Sprintf("the relay sorted its rows by %s", was.Order[0]), After: after, Harm: harmReordered, Clue: "order"})
+		losses = append(losses, Loss{
+			Before: fmt.Sprintf("the relay sorted its rows by %s", was.Order[0]), After: after, Harm: harmReordered, Clue: "order",
+			IsNote: prependsUnusedKey(was, is),
+		})
 	}
 	for _, r := range is.Restrictions {
 		if slices.Contains(was.Columns, normalize(r.Column)) && (r.Kind != cursor || was.restricts(r.Column)) {
 			continue
 		}
-		if was.TableColumns != nil && !slices.Contains(was.TableColumns, r.Column) && slices.Contains(is.TableColumns, r.Column) { // the change adds it
+		if gainsColumn(was, is, r.Column) {
 			continue
 		}
 		l := Loss{Before: "the relay selected each waiting row", Harm: harmNeverSent, Clue: r.Column, IsNote: r.Kind != cursor}
@@ -72,6 +75,16 @@ func comparePolls(was, is *Poll) (losses []Loss) {
 		losses = append(losses, l)
 	}
 	return losses
+}
+
+// gainsColumn reports whether the change adds a column to the table of a poll.
+func gainsColumn(was, is *Poll, column string) bool {
+	return was.TableColumns != nil && !slices.Contains(was.TableColumns, column) && slices.Contains(is.TableColumns, column)
+}
+
+// prependsUnusedKey reports whether a poll sorts first by a new column that nothing sets yet, and then as before.
+func prependsUnusedKey(was, is *Poll) bool {
+	return is.IsFirstKeyUnset && gainsColumn(was, is, is.Order[0].Column) && slices.Equal(is.Order[1:], was.Order)
 }
 
 func (p *Poll) restricts(column string) bool {

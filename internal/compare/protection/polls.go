@@ -20,6 +20,8 @@ type Poll struct {
 	// Order is nil if the query has none.
 	Order    []sqltext.SortKey
 	Sequence sequence
+	// IsFirstKeyUnset reports whether no write names the column of the first key, so that all rows have its default.
+	IsFirstKeyUnset bool
 	// Columns lists the normalized columns of all its comparisons.
 	Columns []string
 	// TableColumns lists those of its table, if the migrations show them.
@@ -84,7 +86,11 @@ func (x *extractor) pollOf(o *occurrence) *Poll {
 	if slices.ContainsFunc(o.path, sortsInGo) {
 		p.Order = []sqltext.SortKey{{}}
 	}
+	if call := last(o.path).Node; p.Order == nil && call.Entry != nil && call.Entry.Symbol.Name == "First" { // GORM adds the primary key
+		p.Order = []sqltext.SortKey{{}}
+	}
 	p.Sequence = x.sequenceOf(o, p.Order)
+	p.IsFirstKeyUnset = len(p.Order) > 0 && x.keepsDefault(o, p.Order[0].Column)
 	for _, k := range store.FilterOf(o.effect).Comparisons {
 		failsOnColumn := func(other store.Comparison) sqltext.Match { return matchIf(other.Name != k.Name) }
 		if kind, ok := x.restrictionOf(o, k); ok && store.Passes(o.effect, failsOnColumn) == sqltext.Fails {
@@ -153,6 +159,19 @@ func (x *extractor) isUpdated(o *occurrence, column string) bool {
 		return !m.Inserts() && slices.ContainsFunc(names, func(name string) bool { return normalize(name) == normalize(column) })
 	}
 	return slices.ContainsFunc(x.relaysOn(o.path), func(r *recovery.Relay) bool { return slices.ContainsFunc(r.Marks(), assigns) })
+}
+
+// keepsDefault reports whether a column of the poll o has a constant default, and no write of its table names it.
+func (x *extractor) keepsDefault(o *occurrence, column string) bool {
+	table := x.Store.TableOf(o.effect)
+	if table == nil || table.Defs[column].Default != sqltext.FromLiteral {
+		return false
+	}
+	sets := func(s recovery.Statement) bool {
+		names, _ := s.Effect.Columns()
+		return (s.Inserts() || s.Changes()) && slices.ContainsFunc(names, func(name string) bool { return normalize(name) == normalize(column) })
+	}
+	return !slices.ContainsFunc(x.relaysOn(o.path), func(r *recovery.Relay) bool { return len(x.Recovery.StatementsOn(r.Table, sets)) > 0 })
 }
 
 // isLowerBound reports whether c requires a column to be above a variable or a time.
