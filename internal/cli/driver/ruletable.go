@@ -20,9 +20,9 @@ func removedPage(name string) string {
 
 ` + removedProtections[rule] + `
 
-Restore or replace it. If the removal is deliberate, put a comment above the statement:
+Restore or replace it. If the removal is deliberate, give the reason in a comment above the statement:
 
-    //deliverylint:ignore ` + name + ` only one worker runs
+    //deliverylint:ignore ` + name + ` REASON
 
 In a migration, begin it with -- instead. Later runs do not report it as unused.
 `
