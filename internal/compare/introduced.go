@@ -6,11 +6,13 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // This file tells what a change introduces from what the base had. A guard that admits a new state is not
@@ -20,11 +22,20 @@ import (
 // declared holds what the changed Go files of one revision declare.
 type declared struct {
 	// fields lists the fields of each struct.
-	fields map[structName][]string
+	fields map[structName][]field
+	// filled holds the names of the types that a literal gives values, and blank those of which an empty value is made.
+	filled, blank map[string]bool
 	// texts holds the string literals, with the declarations that have each.
 	texts map[string][]ast.Decl
 	// constants holds those that are the value of a constant.
 	constants map[string]bool
+}
+
+// A field is a field of a struct, with the unqualified name of its type and the name that its tag gives it in JSON.
+type field struct{ name, typeName, jsonName string }
+
+func hasField(fields []field, name string) bool {
+	return slices.ContainsFunc(fields, func(f field) bool { return f.name == name })
 }
 
 // A structName identifies a type by the present directory of its file, and the function that declares it, if any.
@@ -33,7 +44,10 @@ type structName struct{ dir, function, name string }
 
 // readDeclared returns the declarations of the changed files, given their texts in one revision.
 func (d *diffReader) readDeclared(textOf func(file string) string) declared {
-	all := declared{fields: map[structName][]string{}, texts: map[string][]ast.Decl{}, constants: map[string]bool{}}
+	all := declared{
+		fields: map[structName][]field{}, filled: map[string]bool{}, blank: map[string]bool{},
+		texts: map[string][]ast.Decl{}, constants: map[string]bool{},
+	}
 	for file := range d.Files {
 		if !isGoFile(file) || strings.HasSuffix(file, "_test.go") {
 			continue
@@ -58,8 +72,17 @@ func (all declared) add(dir string, decl ast.Decl) {
 			name.name = n.Name.Name
 		case *ast.ValueSpec:
 			name.name = n.Names[0].Name
+			if n.Type != nil && n.Values == nil {
+				all.blank[typeName(n.Type)] = true
+			}
+		case *ast.CompositeLit:
+			if n.Type != nil && len(n.Elts) > 0 {
+				all.filled[typeName(n.Type)] = true
+			} else if n.Type != nil {
+				all.blank[typeName(n.Type)] = true
+			}
 		case *ast.StructType:
-			all.fields[name] = append(all.fields[name], fieldNames(n)...)
+			all.fields[name] = append(all.fields[name], fieldsOf(n)...)
 		case *ast.BasicLit:
 			if text, err := strconv.Unquote(n.Value); err == nil && !slices.Contains(all.texts[text], decl) {
 				all.texts[text] = append(all.texts[text], decl)
@@ -69,17 +92,26 @@ func (all declared) add(dir string, decl ast.Decl) {
 	}
 }
 
-func fieldNames(t *ast.StructType) (names []string) {
-	for _, field := range t.Fields.List {
-		if field.Names == nil { // it is embedded
-			name := strings.TrimPrefix(types.ExprString(field.Type), "*")
-			names = append(names, name[strings.LastIndex(name, ".")+1:])
+func fieldsOf(t *ast.StructType) (fields []field) {
+	for _, f := range t.Fields.List {
+		var jsonName string
+		if f.Tag != nil {
+			tag, _ := strconv.Unquote(f.Tag.Value)
+			jsonName, _, _ = strings.Cut(reflect.StructTag(tag).Get("json"), ",")
 		}
-		for _, id := range field.Names {
-			names = append(names, id.Name)
+		if f.Names == nil { // it is embedded
+			fields = append(fields, field{typeName(f.Type), typeName(f.Type), jsonName})
+		}
+		for _, id := range f.Names {
+			fields = append(fields, field{id.Name, typeName(f.Type), jsonName})
 		}
 	}
-	return names
+	return fields
+}
+
+func typeName(t ast.Expr) string {
+	name := strings.TrimPrefix(types.ExprString(t), "*")
+	return name[strings.LastIndex(name, ".")+1:]
 }
 
 // introduces reports whether r is about a state that the base lacks, or a field that has only got another name.
@@ -93,16 +125,32 @@ func (d *diffReader) addsState(state string) bool {
 	return len(d.before().texts[state]) == 0 && (d.after().constants[state] || len(d.after().texts[state]) > 1)
 }
 
-// renames reports whether the old field of m has left a struct that has gained the new one, or a field on the path to it.
+// renames reports whether the old field of m has left a struct that has gained the new one, directly or in a
+// field on the path to it, or whether the new field has taken over its name in JSON.
 func (d *diffReader) renames(m protection.Move) bool {
-	before, after := d.before().fields, d.after().fields
-	isNewField := func(old []string) func(string) bool {
-		return func(name string) bool { return slices.Contains(m.To, name) && !slices.Contains(old, name) }
+	before, after, to := d.before().fields, d.after().fields, m.To[len(m.To)-1]
+	gains := func(typeName string) bool {
+		for name, fields := range after {
+			if name.name == typeName && hasField(fields, to) && !hasField(before[name], to) {
+				return true
+			}
+		}
+		return false
 	}
 	for name, old := range before {
+		i := slices.IndexFunc(old, func(f field) bool { return f.name == m.From })
+		if i < 0 {
+			continue
+		}
+		isNew := func(f field) bool {
+			return slices.Contains(m.To, f.name) && (!hasField(old, f.name) || gains(f.typeName))
+		}
+		takesTag := func(f field) bool {
+			return f.name == to && f.jsonName == old[i].jsonName && f.jsonName != "" && f.jsonName != "-"
+		}
 		for successor, fields := range after {
 			isSuccessor := successor == name || after[name] == nil && before[successor] == nil // the type may be renamed too
-			if isSuccessor && slices.Contains(old, m.From) && !slices.Contains(fields, m.From) && slices.ContainsFunc(fields, isNewField(old)) {
+			if isSuccessor && (!hasField(fields, m.From) && slices.ContainsFunc(fields, isNew) || slices.ContainsFunc(fields, takesTag)) {
 				return true
 			}
 		}
@@ -110,14 +158,46 @@ func (d *diffReader) renames(m protection.Move) bool {
 	return false
 }
 
-// addsEnvelope reports whether the new field of m belongs to a new struct that the code of the key uses. via holds its functions.
-func (d *diffReader) addsEnvelope(m protection.Move, via []protection.Call) bool {
-	for name, fields := range d.after().fields {
+// envelopesOf returns the fields of the new structs that have the new field of m, and that the code of the key may decode.
+// via holds its functions.
+func (d *diffReader) envelopesOf(m protection.Move, via []protection.Call) (envelopes [][]field) {
+	after := d.after()
+	for name, fields := range after.fields {
 		declares := func(c protection.Call) bool {
 			return filepath.Dir(c.Pos.File) == name.dir && c.Function[strings.LastIndex(c.Function, ".")+1:] == name.function
 		}
 		isUsed := slices.Contains(m.NewTypes, name.name) || slices.ContainsFunc(via, declares)
-		if isUsed && d.before().fields[name] == nil && slices.Contains(fields, m.To[len(m.To)-1]) {
+		mayBeDecoded := after.blank[name.name] || !after.filled[name.name]
+		if isUsed && mayBeDecoded && d.before().fields[name] == nil && hasField(fields, m.To[len(m.To)-1]) {
+			envelopes = append(envelopes, fields)
+		}
+	}
+	return envelopes
+}
+
+// addsEnvelope reports whether the new field of m belongs to an envelope in which it takes the place of the old one.
+func (d *diffReader) addsEnvelope(m protection.Move, via []protection.Call) bool {
+	return slices.ContainsFunc(d.envelopesOf(m, via), func(fields []field) bool { return !d.keepsOldField(m, fields) })
+}
+
+// passesOver reports whether r is about a field that the new type of the message still offers, so that it has no other name there.
+func (d *diffReader) passesOver(r removal) bool {
+	return slices.ContainsFunc(r.Moves, func(m protection.Move) bool {
+		return slices.ContainsFunc(d.envelopesOf(m, r.Related), func(fields []field) bool { return d.keepsOldField(m, fields) })
+	})
+}
+
+// keepsOldField reports whether an envelope with the given fields still offers the old field of m.
+// An ID of its own supersedes a field of its payload.
+func (d *diffReader) keepsOldField(m protection.Move, envelope []field) bool {
+	if hasField(envelope, m.From) {
+		return true
+	}
+	if to := m.To[len(m.To)-1]; heuristic.PrimaryKeyColumn.Matches(to) || heuristic.UniqueMessageField.Matches(to) {
+		return false
+	}
+	for name, payload := range d.after().fields {
+		if hasField(payload, m.From) && slices.ContainsFunc(envelope, func(f field) bool { return f.typeName == name.name }) {
 			return true
 		}
 	}

@@ -49,6 +49,7 @@ func (res *Result) addRemovals(accepted []finding.Finding) {
 	var settled, failing, notes []removal
 	for _, l := range losses {
 		r := removal{Loss: l, at: diff.locate(l)}
+		r.IsNote = r.IsNote && !diff.passesOver(r)
 		r.isAccepted = diff.accepts(r)
 		r.comment = diff.places[r.at.Pos.File][r.at.Pos.Line]
 		switch {
