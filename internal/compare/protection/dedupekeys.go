@@ -29,6 +29,8 @@ type DedupeKey struct {
 	// Subject names the operation that uses it, and Path leads to that.
 	Subject string
 	Path    []Call
+	// Access names the call or map by which a key-value store is tested. Only messages use it.
+	Access  string
 	Store   keyStore
 	Purpose keyPurpose
 	Varies  variation
@@ -50,6 +52,7 @@ type keyPurpose uint8
 const (
 	anyPurpose    keyPurpose = iota // such as a unique name, a cache or a rate limit
 	claimsRequest                   // it admits one request, which may also be a rule of the business
+	keepsFirstRow                   // a handler stores one row for it, which may be one for each user or device
 	dedupes
 )
 
@@ -66,7 +69,7 @@ const (
 
 // dedupeKeys returns the keys of the flow, once the sequels of its steps are set.
 func (b *builder) dedupeKeys() (keys []DedupeKey) {
-	seen := map[string]bool{}
+	indexOf := map[string]int{}
 	for _, o := range slices.Concat(b.steps, b.ends) {
 		switch {
 		case o.effect == nil, o.Role == outbox:
@@ -81,9 +84,15 @@ func (b *builder) dedupeKeys() (keys []DedupeKey) {
 		for level, c := range o.path {
 			for _, test := range memo.Get(&b.keyTests, c, b.keyTestsBefore) {
 				path := slices.Concat(o.path[:level], test)
-				mayBeCache := o.Role == work && test[0].Node.DataResult // a hit spares the call
-				if id := settlement.PathKey(path); !seen[id] && !mayBeCache {
-					keys, seen[id] = append(keys, b.keyOfAccess(path)), true
+				if o.Role == work && test[0].Node.DataResult { // it may be a cache, whose hit spares the call
+					continue
+				}
+				id := settlement.PathKey(path)
+				if _, isSeen := indexOf[id]; !isSeen {
+					keys, indexOf[id] = append(keys, b.keyOfAccess(path)), len(keys)
+				}
+				if k := &keys[indexOf[id]]; k.Purpose != dedupes && b.isHandled(path) && b.marksMessage(path, test, k.Key, o) {
+					k.Purpose = dedupes
 				}
 			}
 		}
@@ -109,10 +118,15 @@ func (b *builder) keysOfInsert(o *occurrence) (keys []DedupeKey) {
 		}
 		k, isNamed := b.dedupeKeyAt(o.data, values...)
 		k.Subject, k.Path = o.String(), b.places(o.path)
-		switch keepsRow := o.detectsDuplicate() || o.Conflict == sqltext.ConflictNothing; {
+		keepsRow := o.Handled && (o.detectsDuplicate() || o.Conflict == sqltext.ConflictNothing) && b.mayBeOfMessage(o.data, k.Key, values...)
+		switch {
 		case o.Auxiliary && !o.isClaim():
-		case isNamed, slices.ContainsFunc(key, namesIdentity), o.Role == inbox, o.Handled && keepsRow:
+		case isNamed, slices.ContainsFunc(key, namesIdentity), o.Role == inbox:
 			k.Purpose = dedupes
+		case keepsRow && (o.detectsDuplicate() || slices.ContainsFunc(k.Fields, mayIdentifyMessage)):
+			k.Purpose = dedupes
+		case keepsRow:
+			k.Purpose = keepsFirstRow
 		case o.isClaim():
 			k.Purpose = claimsRequest
 		}
@@ -157,13 +171,54 @@ func (b *builder) keyOfAccess(path []ir.Call) DedupeKey {
 	access := last(path).Node.KeyAccess
 	k, isNamed := b.dedupeKeyAt(path, access.Key)
 	k.Subject, k.Path, k.Store = "the check for duplicates", b.places(path), inKeyValueStore
+	if k.Access = last(path).Node.Text; last(path).Node.Kind == ir.NodeMap {
+		k.Access = "the map " + heuristic.Unqualified(access.Store)
+	}
 	if access.Memory { // it is lost with its instance anyway
 		k.Store, k.Varies = inMemory, k.Varies&^byInstance
 	}
-	if isNamed || b.isHandled(path) || heuristic.DedupeName.Matches(access.Text) || heuristic.DedupeName.Matches(access.Store) {
+	if isNamed || heuristic.DedupeName.Matches(access.Text) || heuristic.DedupeName.Matches(access.Store) {
 		k.Purpose = dedupes
 	}
 	return k
+}
+
+// marksMessage reports whether k, which the last call of path tests before next, shows that a message has been handled.
+// test is the part of path that starts in the function which decides about next.
+func (x *extractor) marksMessage(path, test []ir.Call, k Key, next *occurrence) bool {
+	at := last(path)
+	access := at.Node.KeyAccess
+	comparesAmount := func(b ir.Block) bool {
+		isOfAccess := slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == at.Node.ID })
+		return isOfAccess && strings.ContainsAny(b.If.Op, "<>") && !slices.Equal(b.If.Consts, []string{"0"}) && !slices.Equal(b.If.Consts, []string{"1"})
+	}
+	switch {
+	case slices.ContainsFunc(k.Fields, isPosition): // nothing else is looked up by a position
+		return true
+	case !x.mayBeOfMessage(path, k, access.Key): // a flag or a lease
+		return false
+	case !next.addsUp() && !slices.ContainsFunc(k.Fields, mayIdentifyMessage): // a duplicate would do no harm
+		return false
+	case access.Op == ir.KeySetIfAbsent:
+		return true
+	case len(test) > 1 && test[0].Node.DataResult, slices.ContainsFunc(at.Func.Blocks, comparesAmount): // a cache or a quota
+		return false
+	}
+	sets := func(n *ir.Node) bool {
+		other := n.KeyAccess
+		return other != nil && other.Op == ir.KeySet && other.Store == access.Store && other.Text == access.Text
+	}
+	return len(x.IR.Select(sets)) > 0 // otherwise another program supplies it
+}
+
+// mayBeOfMessage reports whether k, which consists of the values at the end of path, has a part of a message.
+func (x *extractor) mayBeOfMessage(path []ir.Call, k Key, values ...*ir.Lineage) bool {
+	return len(k.Fields) > 0 || slices.ContainsFunc(values, func(value *ir.Lineage) bool { return x.values.At(path, value).Has(ir.FromMessage) })
+}
+
+// mayIdentifyMessage reports whether a field of a message may be its own ID or its position.
+func mayIdentifyMessage(o valueflow.Origin) bool {
+	return isPosition(o) || !o.IsStored && heuristic.PrimaryKeyColumn.Matches(nameOf(o))
 }
 
 func (x *extractor) isHandled(path []ir.Call) bool {

@@ -57,14 +57,19 @@ func (c *comparison) reportVariation(was, is DedupeKey) {
 		Rule: rulename.MissingInbox, Subject: is.Subject, Path: is.Path, Related: is.Via,
 		Before: fmt.Sprintf("%s had a stable key", is.Subject), After: "it includes " + gained.String(), Harm: "duplicates pass",
 	}
+	if is.Access != "" {
+		l.Before = fmt.Sprintf("%s by %s had a stable key", is.Subject, is.Access)
+	}
 	mayNameMessage := func(o valueflow.Origin) bool {
 		return namesIdentity(nameOf(o)) || heuristic.PrimaryKeyColumn.Matches(nameOf(o))
 	}
 	switch {
 	case is.Fallbacks > was.Fallbacks: // the new part may only stand in for an invalid key
 		l.IsNote = true
-	case was.Purpose == claimsRequest && gained == byGeneration: // it may now be allowed once a day
+	case was.Purpose == claimsRequest && gained&^(byGeneration|byConnection) == 0: // it may now be allowed once a day, or for each address
 		l.IsNote = true
+	case was.Purpose == keepsFirstRow && gained == byGeneration: // there may now be a row for each day
+		l.IsNote = len(was.without(is.Key)) == 0
 	case gained == byPosition && len(was.without(is.Key)) == 0: // the producer may number the events of an entity by such a field
 		l.IsNote = !slices.ContainsFunc(was.Fields, mayNameMessage)
 	}
@@ -84,8 +89,8 @@ func (k DedupeKey) replaces(was DedupeKey) bool {
 }
 
 // backsUp reports whether k, a unique key, still stops the duplicates that is lets pass, and that was did not.
-// That may be another key of the same insert, or the inbox behind a shortcut in Redis or in memory.
+// That may be another key of the same insert, or the inbox behind a shortcut in Redis or in memory, or around an insert.
 func (k DedupeKey) backsUp(is, was DedupeKey) bool {
-	isBehind := is.Store != inTable || slices.Equal(k.Path, is.Path)
-	return k.Store == inTable && k.Purpose >= was.Purpose && k.Varies&^was.Varies == 0 && isBehind
+	isBehind := is.Store != inTable || slices.Equal(k.Path, is.Path) || was.Purpose == keepsFirstRow && k.Purpose == dedupes
+	return k.Store == inTable && k.Purpose >= min(was.Purpose, keepsFirstRow) && k.Varies&^was.Varies == 0 && isBehind
 }

@@ -29,6 +29,9 @@ func describeOrigin(o valueflow.Origin) string {
 	case o.IsStored:
 		return "the stored " + nameOf(o)
 	}
+	if body, field, isNested := strings.Cut(o.Path, "."); isNested && catalog.BodyFields.Has(body) { // it was decoded from there
+		return field
+	}
 	return o.Path
 }
 

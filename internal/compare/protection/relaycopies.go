@@ -39,12 +39,12 @@ func (b *builder) copiesOf(o *occurrence) Copies {
 	}
 	if spawn := lastSpawn(o.path); spawn >= 0 {
 		for level := range spawn + 1 {
-			join(overlapOfRounds(o.path[level : spawn+1]))
+			join(b.overlapOfRounds(o.path[level:], spawn-level))
 		}
 	}
 	for _, other := range b.steps {
 		if other != o && last(other.path) == last(o.path) && other.Target == o.Target {
-			join(overlapOfStarts(o.path, other.path))
+			join(b.overlapOfStarts(o.path, other.path))
 		}
 	}
 	if copies.Overlap == atOnce && (b.mayExcludeCopies(o.path) || b.mayAdmitOne(o.path)) {
@@ -63,10 +63,10 @@ func lastSpawn(path []ir.Call) int {
 	return -1
 }
 
-// overlapOfRounds says whether a loop around the first call of path has several of the goroutines running that the last one starts.
-func overlapOfRounds(path []ir.Call) overlap {
+// overlapOfRounds says whether a loop around the first call of path has several of the goroutines running that path starts at level spawn.
+func (x *extractor) overlapOfRounds(path []ir.Call, spawn int) overlap {
 	c := path[0]
-	if !c.Node.InLoop || waitsAfter(c, true) || slices.ContainsFunc(path[1:], func(at ir.Call) bool { return waitsAfter(at, false) }) {
+	if !c.Node.InLoop || waitsAfter(c, true) || slices.ContainsFunc(path[1:spawn+1], func(at ir.Call) bool { return waitsAfter(at, false) }) {
 		return inTurn
 	}
 	f := c.Func
@@ -76,11 +76,15 @@ func overlapOfRounds(path []ir.Call) overlap {
 		hasElement := func(v *ir.Value) bool { return v.Contains((*ir.Value).IsElement) }
 		return isInLoop(n) && (hasElement(n.Dynamic) || slices.ContainsFunc(n.Args, hasElement))
 	}
-	opensPool := func(v *ir.Value) bool {
-		return v.Kind == ir.ValueCall && v.Class == catalog.Pool && f.Node(v.Index) != nil && isInLoop(f.Node(v.Index))
+	skipsRound := func(d cfg.Decision) bool {
+		return cfg.InLoop(f, d.Index, head) && cfg.InLoop(f, d.Succs[1-d.Side], head)
 	}
 	switch {
-	case f.Any(takesElement), slices.ContainsFunc(poolsOf(c), opensPool): // each may have a worker, table or database of its own
+	case f.Any(takesElement), x.mayOpenPool(c, isInLoop), x.mayOpenPoolOn(path[1:]): // each may have a worker, table or database of its own
+		return mayOverlap
+	case slices.ContainsFunc(choicesOf(c), skipsRound): // the branch may admit one
+		return mayOverlap
+	case slices.ContainsFunc(path[1:min(spawn+2, len(path))], mayBeSkipped): // so may a helper, or the goroutine itself
 		return mayOverlap
 	case f.Any(func(n *ir.Node) bool { return isInLoop(n) && n.MayWait() && !n.WaitsOnTimer }): // as for an election, which ends the last one
 		return mayOverlap
@@ -88,8 +92,22 @@ func overlapOfRounds(path []ir.Call) overlap {
 	return atOnce
 }
 
+// choicesOf returns the branches that decide whether c runs, other than the tests for an error.
+func choicesOf(c ir.Call) []cfg.Decision {
+	return slices.DeleteFunc(cfg.GraphOf(c.Func).Decisions(c.Node), func(d cfg.Decision) bool { return cfg.ErrorSide(c.Func, d.Index) >= 0 })
+}
+
+// mayBeSkipped reports whether the function of c may choose not to make that call at all.
+func mayBeSkipped(c ir.Call) bool { return !c.Node.InLoop && len(choicesOf(c)) > 0 }
+
+// hasChoiceBeyond reports whether a depends on a branch that b, a call in the same function, does not depend on.
+func hasChoiceBeyond(a, b ir.Call) bool {
+	others := choicesOf(b)
+	return slices.ContainsFunc(choicesOf(a), func(d cfg.Decision) bool { return !slices.Contains(others, d) })
+}
+
 // overlapOfStarts says whether the goroutines on two paths to one query take the same rows at the same time.
-func overlapOfStarts(a, b []ir.Call) overlap {
+func (x *extractor) overlapOfStarts(a, b []ir.Call) overlap {
 	level, forks := ir.CommonPrefix(a, b)
 	if !forks || lastSpawn(a) < level || lastSpawn(b) < level {
 		return inTurn
@@ -100,6 +118,10 @@ func overlapOfStarts(a, b []ir.Call) overlap {
 	switch pools := poolsOf(first); {
 	case !g.Before(first.Node, second.Node) || first.Func.Any(waits):
 		return inTurn
+	case hasChoiceBeyond(first, second) && hasChoiceBeyond(second, first): // the conditions may exclude each other
+		return mayOverlap
+	case x.mayOpenPoolOn(a[level+1:]):
+		return mayOverlap
 	case slices.EqualFunc(a[level:], b[level:], hasSameOperands), len(pools) > 0 && reflect.DeepEqual(pools, poolsOf(second)):
 		return atOnce
 	}
@@ -137,6 +159,55 @@ func poolsOf(c ir.Call) (pools []*ir.Value) {
 		}
 	}
 	return pools
+}
+
+// mayOpenPoolOn reports whether a function of path may open the database that it passes on.
+func (x *extractor) mayOpenPoolOn(path []ir.Call) bool {
+	return slices.ContainsFunc(path, func(c ir.Call) bool { return x.mayOpenPool(c, func(*ir.Node) bool { return true }) })
+}
+
+// mayOpenPool reports whether c is given a database that one of the counted calls of its function opens or picks, also in a helper.
+func (x *extractor) mayOpenPool(c ir.Call, counts func(*ir.Node) bool) bool {
+	type operand struct {
+		f *ir.Func
+		*ir.Value
+	}
+	in := func(f *ir.Func, values []*ir.Value) (list []operand) {
+		for _, v := range values {
+			if v != nil {
+				list = append(list, operand{f, v})
+			}
+		}
+		return list
+	}
+	callOf := func(v operand) *ir.Node {
+		if n := v.f.Node(v.Index); v.Kind == ir.ValueCall && n != nil && (v.f != c.Func || counts(n)) {
+			return n
+		}
+		return nil
+	}
+	inputs := func(v operand) []operand {
+		n := callOf(v)
+		if n == nil {
+			return in(v.f, v.Of)
+		}
+		list := in(v.f, n.Args)
+		for _, g := range x.guards.Callees(v.f, n) {
+			for ret := range g.All() {
+				list = append(list, in(g, ret.Results)...)
+			}
+		}
+		return list
+	}
+	opens := func(v operand) bool {
+		n := callOf(v)
+		if n == nil || v.Class != catalog.Pool {
+			return false
+		}
+		isGetter := n.Recv && len(n.Args) == 1
+		return !isGetter && !slices.ContainsFunc(in(v.f, n.Args), func(arg operand) bool { return arg.Class == catalog.Pool })
+	}
+	return cfg.Reaches(opens, inputs, in(c.Func, append(slices.Clip(c.Node.Args), c.Node.Dynamic))...)
 }
 
 // mayExcludeCopies reports whether a lock may keep a second goroutine from the query at the end of path.

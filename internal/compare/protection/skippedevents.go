@@ -29,7 +29,7 @@ const (
 )
 
 // collisionOf computes [Step.Collides].
-func (x *extractor) collisionOf(o *occurrence) collision {
+func (b *builder) collisionOf(o *occurrence) collision {
 	if o.Role != outbox || o.effect == nil || o.Conflict == sqltext.ConflictNone {
 		return noCollision
 	}
@@ -49,21 +49,28 @@ func (x *extractor) collisionOf(o *occurrence) collision {
 		return unknownCollision
 	}
 	for _, columns := range keys {
-		result = max(result, x.collisionOn(o, columns))
+		result = max(result, b.collisionOn(o, columns))
 	}
 	return result
 }
 
 // collisionOn returns the events that share the values which the insert o stores in the columns.
-func (x *extractor) collisionOn(o *occurrence, columns []string) collision {
+func (b *builder) collisionOn(o *occurrence, columns []string) collision {
 	isUnread := func(column string) bool {
-		return x.valueOf(o, column) == nil && heuristic.IdentifierColumn.Matches(column)
+		return b.valueOf(o, column) == nil && heuristic.IdentifierColumn.Matches(column)
+	}
+	mayBeUnique := func(column string) bool { // it is an ID that is not known to be made of the entity
+		if !heuristic.PrimaryKeyColumn.Matches(column) && !namesIdentity(column) {
+			return false
+		}
+		id := b.keyOfColumns(o, []string{column})
+		return len(id.without(b.entityOf(o))) == len(id.Fields)
 	}
 	values := make([]*ir.Lineage, len(columns))
 	for i, column := range columns {
-		values[i] = x.valueOf(o, column)
+		values[i] = b.valueOf(o, column)
 	}
-	k, isNamed := x.dedupeKeyAt(o.data, values...)
+	k, isNamed := b.dedupeKeyAt(o.data, values...)
 	isOfEvent := func(field valueflow.Origin) bool {
 		mayBeMessageID := o.Handled && !field.IsStored && heuristic.PrimaryKeyColumn.Matches(nameOf(field))
 		return mayBeMessageID || heuristic.VersionColumn.Matches(nameOf(field))
@@ -72,15 +79,40 @@ func (x *extractor) collisionOn(o *occurrence, columns []string) collision {
 		isPlain := heuristic.ReferenceColumn.Matches(column) || heuristic.StateColumn.Matches(column)
 		return heuristic.PrimaryKeyColumn.Matches(column) || namesIdentity(column) || !isPlain
 	}
+	createsEntity := func(s *occurrence) bool { // no earlier event is about it
+		isNew := s.Role == change && s.effect != nil && s.Verb == verbInsert && s.Conflict == sqltext.ConflictNone
+		return isNew && len(k.Fields) > 0 && b.keyOfColumns(s, []string{"id"}).agrees(k.Key)
+	}
 	switch {
 	case k.Varies != 0, isNamed, slices.ContainsFunc(k.Fields, isOfEvent), slices.ContainsFunc(columns, heuristic.VersionColumn.Matches):
 		return withSameEvent
-	case slices.ContainsFunc(columns, isUnread), o.Handled && k.IsPartial:
+	case slices.ContainsFunc(columns, isUnread), slices.ContainsFunc(columns, mayBeUnique), o.Handled && k.IsPartial:
 		return unknownCollision
-	case slices.ContainsFunc(columns, isDerived):
+	case slices.ContainsFunc(columns, isDerived), slices.ContainsFunc(b.steps, createsEntity):
 		return withSameKind
 	}
 	return withSameEntity
+}
+
+// entityOf returns the values that identify what the outbox row o is about: its own references, and the keys of the flow's changes.
+func (b *builder) entityOf(o *occurrence) Key {
+	columns, _ := o.effect.Columns()
+	isOther := func(column string) bool {
+		return !heuristic.ReferenceColumn.Matches(column) || heuristic.PrimaryKeyColumn.Matches(column) || namesIdentity(column)
+	}
+	k := b.keyOfColumns(o, slices.DeleteFunc(slices.Clone(columns), isOther))
+	for _, s := range b.steps {
+		if s.Role != change || s.effect == nil {
+			continue
+		}
+		k.Fields = append(k.Fields, b.keyOfColumns(s, []string{"id"}).Fields...)
+		for _, c := range store.FilterOf(s.effect).Comparisons {
+			if c.Op == "=" {
+				k.Fields = append(k.Fields, b.keyAt(s.data, c.Value).Fields...)
+			}
+		}
+	}
+	return k
 }
 
 // compareCollisions reports an event that may now be left out although its change is stored.
