@@ -158,17 +158,18 @@ func (d *diffReader) renames(m protection.Move) bool {
 	return false
 }
 
-// envelopesOf returns the fields of the new structs that have the new field of m, and that the code of the key may decode.
+// envelopesOf returns the fields of the new structs that have the new field of m, and that the code of the key may receive.
 // via holds its functions.
 func (d *diffReader) envelopesOf(m protection.Move, via []protection.Call) (envelopes [][]field) {
-	after := d.after()
+	after, to := d.after(), m.To[len(m.To)-1]
 	for name, fields := range after.fields {
 		declares := func(c protection.Call) bool {
 			return filepath.Dir(c.Pos.File) == name.dir && c.Function[strings.LastIndex(c.Function, ".")+1:] == name.function
 		}
 		isUsed := slices.Contains(m.NewTypes, name.name) || slices.ContainsFunc(via, declares)
 		mayBeDecoded := after.blank[name.name] || !after.filled[name.name]
-		if isUsed && mayBeDecoded && d.before().fields[name] == nil && hasField(fields, m.To[len(m.To)-1]) {
+		mayCarryID := heuristic.UniqueMessageField.Matches(to) // as in a context, through which values are not traced
+		if isUsed && (mayBeDecoded || mayCarryID) && d.before().fields[name] == nil && hasField(fields, to) {
 			envelopes = append(envelopes, fields)
 		}
 	}
