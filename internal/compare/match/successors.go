@@ -68,28 +68,22 @@ func (p Pairing) Successors(old *Site, remains bool) []*Site {
 		return isChanged(old, now) && p.continues(old, now) && !p.belongsToOther(old, now)
 	})
 	if len(replacements) > 0 || !remains {
-		return closest(old, replacements)
+		return withTopicOf(old, replacements)
 	}
 	return p.Near(old, old.Rule, func(old, now *Site) bool { return takesOver(old, now) && p.continuesCode(old, now) })
 }
 
-// closest returns those replacements of a publish that have its topic, or else are in its closure, or else all.
+// withTopicOf returns those replacements of a publish that have its topic, or all if none has.
 // One function may register many handlers as closures, and each has a finding of its own.
-func closest(old *Site, replacements []*Site) []*Site {
-	isInClosure := func(now *Site) bool {
-		return old.Function != ir.DeclaredName(old.Function) && strings.HasPrefix(now.Function+"$", old.Function+"$")
-	}
-	hasTopic := func(now *Site) bool {
-		return slices.ContainsFunc(old.topics(), func(topic string) bool {
+func withTopicOf(old *Site, replacements []*Site) []*Site {
+	isOther := func(now *Site) bool {
+		return !now.names(old) && !slices.ContainsFunc(old.topics(), func(topic string) bool {
 			_, routingKey, _ := strings.Cut(topic, "/") // the relay may supply the exchange
-			return now.names(old) || routingKey != "" && slices.Contains(now.Footprint.Constants, routingKey)
+			return routingKey != "" && slices.Contains(now.Footprint.Constants, routingKey)
 		})
 	}
-	for _, isOwn := range []func(*Site) bool{hasTopic, isInClosure} {
-		own := slices.DeleteFunc(slices.Clone(replacements), func(now *Site) bool { return !isOwn(now) })
-		if len(own) > 0 && old.Kind == verdict.Publish {
-			return own
-		}
+	if own := slices.DeleteFunc(slices.Clone(replacements), isOther); len(own) > 0 && old.Kind == verdict.Publish {
+		return own
 	}
 	return replacements
 }

@@ -17,7 +17,7 @@ import (
 func KeyAssumptions(flows []Flow, places []token.Position) (list []string) {
 	for _, pos := range places {
 		for _, s := range protectorsAt(flows, pos) {
-			if key := s.describeKey(); key != "" && s.Handled && !s.Auxiliary {
+			if key := s.describeKey(); key != "" && s.Handled && (s.isClaim() || !s.Auxiliary) {
 				list = append(list, key+" is always set, is the same in each delivery, and differs between messages")
 			}
 		}

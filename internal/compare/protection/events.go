@@ -129,6 +129,9 @@ func (b *builder) filtersOf(o *occurrence) (filters []string) {
 			}
 		}
 	}
+	if o.Role == outbox && o.effect != nil && selectsSomeRows(o.effect) {
+		filters = append(filters, "selected")
+	}
 	return sorted(filters)
 }
 
@@ -176,8 +179,7 @@ func (b *builder) skipsOnlyEvent(event *occurrence, level int, d cfg.Decision) b
 	case isCommitOn(d.Side) && !isCommitOn(1-d.Side): // the other side rolls back
 		return false
 	}
-	// A change on the same side is the one that the event is about.
-	return !slices.ContainsFunc(event.Partners, func(i int) bool {
-		return b.steps[i].Role == change && !b.steps[i].Auxiliary && requires(d.Side, b.steps[i])
-	})
+	// The branch skips more than the event if it skips all the changes of its transaction too.
+	changes := slices.DeleteFunc(slices.Clone(event.CommitsWith), func(i int) bool { return b.steps[i].Auxiliary })
+	return len(changes) == 0 || slices.ContainsFunc(changes, func(i int) bool { return !requires(d.Side, b.steps[i]) })
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -12,29 +14,58 @@ import (
 
 // This file relates the row of an outbox to the writes that commit with it, and to the relay that sends it.
 
-// WriteLeftOut returns one of the changes, which the old call at was has followed, that now commits without an event.
+// A Write is a change that an old publish has followed, as the new revision makes it.
+type Write struct {
+	// Name is a noun phrase, and At the innermost call of the user's code that leads to the write.
+	Name string
+	At   token.Position
+	// Events holds the calls on the way to the events that commit with it.
+	Events []Call
+}
+
+// Writes returns what has become of the changes that the old call at was has followed.
 // places are the sites that have taken the place of that call.
-func (ch *Change) WriteLeftOut(was token.Position, changes []finding.Change, places []token.Position) (write string, at token.Position) {
+func (ch *Change) Writes(was token.Position, changes []finding.Change, places []token.Position) (writes []Write) {
 	for i := range ch.old {
 		old := &ch.old[i]
 		if len(eventsAt(ch.old[i:i+1], was)) == 0 {
 			continue
 		}
 		for _, now := range ch.flowsInPlaceOf(i, places) {
-			for before, after := range matchSteps(old, now).forward {
+			steps := matchSteps(old, now)
+			for before := range old.Steps {
 				step := located{old, &old.Steps[before]}
 				isStep := func(c finding.Change) bool { return step.isAt(c.Call) && step.isAt(c.Statement) }
-				if after < 0 || step.step.Role != change || !slices.ContainsFunc(changes, isStep) {
+				if step.step.Role != change || !slices.ContainsFunc(changes, isStep) {
 					continue
 				}
-				commitsWith := func(event Step) bool { return slices.Contains(event.CommitsWith, after) }
-				if s := &now.Steps[after]; !slices.ContainsFunc(now.Steps, commitsWith) {
-					return s.String(), now.innermostEditable(s)
+				for after, s := range now.Steps {
+					// A write that was spelled anew, as an upsert for an update, has no partner.
+					isRewritten := steps.forward[before] < 0 && steps.backward[after] < 0 && s.Role == change && sameTable(s.Target, step.step.Target)
+					if after == steps.forward[before] || isRewritten {
+						writes = append(writes, now.writeAt(after))
+					}
 				}
 			}
 		}
 	}
-	return "", token.Position{}
+	return writes
+}
+
+// writeAt describes the step of f with the given index.
+func (f *Flow) writeAt(index int) Write {
+	w := Write{Name: f.Steps[index].String()}
+	for _, c := range f.callsOf(&f.Steps[index]) {
+		if c.Editable {
+			w.At = c.Pos.Start()
+		}
+	}
+	for _, event := range f.Steps {
+		if slices.Contains(event.CommitsWith, index) {
+			w.Events = append(w.Events, f.callsOf(&event)...)
+		}
+	}
+	return w
 }
 
 // flowsInPlaceOf returns the new flows that stand for the old flow i: its partner, or else those that reach one of the places.
@@ -53,28 +84,36 @@ func (ch *Change) flowsInPlaceOf(i int, places []token.Position) (flows []*Flow)
 // writesCommittedWith computes [RepairFlaws.CommitsWith].
 func (b *builder) writesCommittedWith(event *occurrence) (steps []int) {
 	for i, write := range b.steps {
-		if write.Role != change {
-			continue
-		}
-		// The path from the entry point may pass a callback whose transactions are not known, so start where the two part.
-		level, forks := ir.CommonPrefix(event.path, write.path)
-		isOneStatement := slices.Equal(event.path, write.path)
-		if isOneStatement || write.Tx > 0 && write.Tx == event.Tx ||
-			forks && paths.TransactionsOf(b.Program).Share(event.path[level:], write.path[level:]) == paths.Together {
+		if write.Role == change && b.commitTogether(event, write) {
 			steps = append(steps, i)
 		}
 	}
 	return steps
 }
 
-// innermostEditable returns the last call on the way to s that is in the user's own code.
-func (f *Flow) innermostEditable(s *Step) (at token.Position) {
-	for _, c := range f.callsOf(s) {
-		if c.Editable {
-			at = c.Pos.Start()
-		}
+// commitTogether reports whether some run makes both statements, and they are then in one transaction.
+func (x *extractor) commitTogether(a, b *occurrence) bool {
+	level, forks := ir.CommonPrefix(a.path, b.path)
+	switch {
+	case !forks:
+		return slices.Equal(a.path, b.path) // one statement has both
+	case !mayFollow(a.path[level], b.path[level]) && !mayFollow(b.path[level], a.path[level]): // they are in different branches
+		return false
+	case a.Tx > 0 && a.Tx == b.Tx:
+		return true
 	}
-	return at
+	// The path from the entry point may pass a callback whose transactions are not known, so start where the two part.
+	return paths.TransactionsOf(x.Program).Share(a.path[level:], b.path[level:]) == paths.Together
+}
+
+// selectsSomeRows reports whether the insert e copies a row only if that passes a test, other than that of its key:
+//
+//	INSERT INTO outbox SELECT ... FROM orders WHERE id = $1 AND total > 100
+func selectsSomeRows(e *ir.Effect) bool {
+	isTest := func(c store.Comparison) bool {
+		return c.From == sqltext.FromLiteral || c.From == sqltext.FromNull || directionOf(c.Op) != equal
+	}
+	return e.Statement != nil && filtersInsert(e.Statement) && namesOtherTable(e.Statement) && slices.ContainsFunc(store.FilterOf(e).Comparisons, isTest)
 }
 
 // RelaysOtherTable reports whether the publish at send is known not to relay the rows that are stored at the places.

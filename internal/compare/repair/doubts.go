@@ -27,8 +27,8 @@ import (
 var doubts = []func(*repair) string{
 	(*repair).flawedSettlement,
 	(*repair).flawedState,
-	(*repair).otherEvent,
 	(*repair).writeLeftOut,
+	(*repair).otherEvent,
 	(*repair).relayInDoubt,
 	(*repair).consumerInDoubt,
 	(*repair).separateMark,
@@ -116,15 +116,13 @@ func (r *repair) otherEvent() string {
 
 // writeLeftOut doubts an event that commits with some of the writes that the old publish followed, but not with all.
 func (r *repair) writeLeftOut() string {
-	if r.Code != verdict.OutboxInTx && r.Code != verdict.OutboxWakeUp {
-		return ""
+	for _, w := range r.writes {
+		if len(w.Events) == 0 {
+			r.doubtful = w.At
+			return w.Name + " is not shown to commit with the event, so a crash after it may still lose the event"
+		}
 	}
-	write, at := r.Flows.WriteLeftOut(r.finding.Pos, r.finding.Changes, r.Places)
-	if write == "" {
-		return ""
-	}
-	r.doubtful = at
-	return write + " is not shown to share the transaction of the event, so a crash after it may still lose the event"
+	return ""
 }
 
 // separateMark doubts the repair of a handler that marked a message as done before the work.

@@ -118,6 +118,8 @@ type repair struct {
 	finding *finding.Finding
 	// old is the site of the finding.
 	old *verdict.Result
+	// writes holds, for a repair with an outbox, the changes that the old publish followed.
+	writes []protection.Write
 	// unread is the result of newlyUnread.
 	unread []token.Position
 	// restsOnFlows reports whether the flows show a retry that the verdicts do not; see retriesNow.
@@ -157,6 +159,8 @@ func (r *repair) completeEvidence() {
 	case r.Code == verdict.Unreachable && homeIsLive && r.old.Kind == verdict.Publish:
 		// The publish has moved into dead code, such as a relay that nothing starts.
 		r.Fate = Fate{Status: NotProven, Evidence: "the write remains, but no program sends its event"}
+	case r.Status == Repaired && (r.Code == verdict.OutboxInTx || r.Code == verdict.OutboxWakeUp):
+		r.findOwnEvent()
 	case r.Status != NotProven:
 	case !homeIsLive && r.hasDeadFunction(cmp.Or(r.Function, home)):
 		r.Fate = switchedOff
@@ -166,6 +170,20 @@ func (r *repair) completeEvidence() {
 		if !r.Pos.IsValid() {                  // the repair has changed that line
 			r.Pos = token.Position{}
 		}
+	}
+}
+
+// findOwnEvent sets r.writes, and moves the evidence to the event that commits with them.
+// The other places may store the events of other findings in the same function.
+func (r *repair) findOwnEvent() {
+	r.writes = r.Flows.Writes(r.finding.Pos, r.finding.Changes, r.Places)
+	isOwn := func(pos token.Position) bool {
+		return slices.ContainsFunc(r.writes, func(w protection.Write) bool {
+			return slices.ContainsFunc(w.Events, func(c protection.Call) bool { return c.IsOnLine(pos) })
+		})
+	}
+	if i := slices.IndexFunc(r.Places, isOwn); i >= 0 && !isOwn(r.Pos) {
+		r.Pos = r.Places[i]
 	}
 }
 

@@ -157,7 +157,7 @@ func startWithDoc(decl ast.Decl) token.Pos {
 }
 
 func functionStates(p *engine.Result) map[string]analyzed.Function {
-	states := map[string]analyzed.Function{}
+	states, viewers := map[string]analyzed.Function{}, maps.Collect(p.Handlers.AllViewers())
 	for f := range p.IR.All() {
 		if f.Synthetic || !p.IR.Targets[f.Package] {
 			continue
@@ -168,7 +168,11 @@ func functionStates(p *engine.Result) map[string]analyzed.Function {
 		s.IsHandler = s.IsHandler || p.IsHandler(f)
 		s.IsHandled = s.IsHandled || s.IsHandler || p.Handlers.Reaches(f.Symbol)
 		s.IsLive = s.IsLive || !p.Handlers.IsDeadCode(f)
-		switch h, _ := p.Handlers.Root(f.Symbol); {
+		h, isRoot := p.Handlers.Root(f.Symbol)
+		if !isRoot { // a consumer without durable work must acknowledge too
+			h = viewers[f.Symbol]
+		}
+		switch {
 		case h.AcksEarly, h.Ack == ir.AckAuto:
 			s.AutoAckedBy = append(s.AutoAckedBy, cmp.Or(h.ModeCall.Func, f).Package)
 		case h.Ack == ir.AckExplicit:
