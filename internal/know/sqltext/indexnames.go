@@ -15,8 +15,6 @@ type plainIndex struct {
 	tableName string
 	// columns holds those of its columns that are known.
 	columns []*column
-	// mayBeDropped reports whether a later DROP INDEX has a computed name.
-	mayBeDropped bool
 }
 
 // isGone reports whether the index was dropped along with its table or a column.
@@ -66,37 +64,26 @@ func (db *database) takePlainIndexes(n objectName) map[string]*plainIndex {
 	return bySchema
 }
 
-func (db *database) dropPlainIndex(n objectName) {
-	if !isComputedName(n.name) {
-		db.takePlainIndexes(n)
-		return
-	}
-	for _, bySchema := range db.plainIndexes {
-		for _, x := range bySchema {
-			x.mayBeDropped = true
-		}
-	}
-}
-
 func (db *database) renamePlainIndex(from objectName, to string) {
 	for schema, x := range db.takePlainIndexes(from) {
 		db.putPlainIndex(objectName{schema, to}, x)
 	}
 }
 
-// addKeyIfNameIsFree is like addKey for CREATE UNIQUE INDEX IF NOT EXISTS.
+func (db *database) dropPlainIndex(n objectName) { db.takePlainIndexes(n) }
+
+// addKeyIfNameIsFree is like addKey for CREATE UNIQUE INDEX IF NOT EXISTS. If the name is taken, the keys of t
+// are unknown rather than known to lack k, since a migration in Go or another search path may have freed it.
 func (t *tableDef) addKeyIfNameIsFree(name string, k uniqueKey) {
-	hasName := func(other uniqueKey) bool { return other.names[0] == name }
+	isOtherKey := func(other uniqueKey) bool { return other.names[0] == name && !slices.Equal(other.columns, k.columns) }
 	switch x := t.db.plainIndexes[name][t.schema]; {
-	case slices.ContainsFunc(t.keys, hasName) && !isComputedName(name): // the older key stays, whatever its columns
+	case slices.ContainsFunc(t.keys, isOtherKey) && !isComputedName(name):
+		t.open = true
 	case x == nil, x.isGone():
 		t.addKey(name, k)
-	case x.mayBeDropped:
-		t.open = true
-	case x.isOn(t): // the plain index stays
-	case t.mysql: // each table has names of its own
+	case t.mysql && !x.isOn(t): // each table has names of its own
 		t.addKey(name, k)
-	default: // the name is taken in PostgreSQL and SQLite, but not in MariaDB
+	default:
 		t.open = true
 	}
 }
