@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/settle"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -49,11 +50,14 @@ func (c *Evaluator) endlessAttempts(path []ir.Call) (attempts []ir.Call) {
 //
 //	for range attempts { if err = inTx(db, claimAndPay); err == nil { break } }
 //
-// The next attempt does not take the message for a duplicate, since its claim was rolled back too.
+// The next attempt does not take the message for a duplicate, provided that its claim was rolled back too.
 func (c *Evaluator) undoneCalls(sc Scenario) int {
 	loop := slices.IndexFunc(sc.Path, func(at ir.Call) bool { return at.Node.InLoop && !loopReceives(at) })
 	txs := paths.TransactionsOf(c.p)
 	if loop < 0 || sc.Outcome != outcome.Fails || !txs.MayBeOpen(sc.Path) || txs.Place(sc.Path) != paths.Inside {
+		return 0
+	}
+	if c.mayLeaveChange(sc.Path[loop:]) {
 		return 0
 	}
 	for level := range sc.Path {
@@ -62,6 +66,43 @@ func (c *Evaluator) undoneCalls(sc Scenario) int {
 		}
 	}
 	return 0
+}
+
+// mayLeaveChange reports whether an attempt, which starts in the loop around the first call of path, may
+// make a change that outlasts the rollback before it gets to the last call.
+func (c *Evaluator) mayLeaveChange(path []ir.Call) bool {
+	for level, at := range path {
+		leavesChange := func(n *ir.Node) bool {
+			earlier := ir.Call{Func: at.Func, Node: n}
+			isRepeated := level > 0 || n.InLoop && !loopReceives(earlier)
+			return n != at.Node && isRepeated && cfg.GraphOf(at.Func).Precedes(n, at.Node) && c.outlastsRollback(earlier)
+		}
+		if at.Func.Any(leavesChange) {
+			return true
+		}
+	}
+	return false
+}
+
+// outlastsRollback reports whether at or its callees may change anything outside the open transaction.
+func (c *Evaluator) outlastsRollback(at ir.Call) bool {
+	reaches := func(k ir.Kinds) bool { return summary.CallReaches(c.p.Summary, at.Node, k) }
+	changesKey := func(n *ir.Node) bool { return n.KeyAccess != nil && n.KeyAccess.Op != ir.KeyGet }
+	switch {
+	case changesKey(at.Node), reaches(ir.Publishes), reaches(ir.CallsExternal):
+		return true
+	case (reaches(ir.Writes) || reaches(ir.WritesOutbox)) && !paths.TransactionsOf(c.p).UsesOpen(at):
+		return true
+	}
+	callees := func(f *ir.Func) (funcs []*ir.Func) {
+		if c.p.Summary.Reach(f.Symbol).Has(ir.AccessesKeys) {
+			for n := range f.Calls() {
+				funcs = append(funcs, c.chains.Callees(f, n)...)
+			}
+		}
+		return funcs
+	}
+	return cfg.Reaches(func(f *ir.Func) bool { return f.Any(changesKey) }, callees, c.chains.Callees(at.Func, at.Node)...)
 }
 
 // loopReceives reports whether the innermost loop around a call takes new messages, and so is no retry
