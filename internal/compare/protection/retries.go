@@ -75,12 +75,12 @@ func (x *extractor) losingFailure(o *occurrence, path []ir.Call) string {
 	}
 	unnamed := x.messages.Evaluate(settlement.Scenario{Path: x.messages.FromSettler(path), Outcome: outcome.Fails, Error: outcome.UnnamedError})
 	switch after := x.Outcomes.After(path, outcome.Fails); {
-	case unnamed.AlwaysGivesUp, unnamed.IsLoss():
+	case unnamed.AlwaysGivesUp, unnamed.IsLoss(), x.messages.DiscardsByDefault(path):
 		return "an unlisted error"
 	case after.IsExamined():
 		return "one that a test selects"
-	case after.Repeats():
-		return "a repeated one"
+	case after.Repeats(): // a limit or a shutdown may end the attempts, or one may take it for a duplicate
+		return "one that the code retries"
 	}
 	return "one on another path"
 }

@@ -1,6 +1,10 @@
 package outcome
 
-import "github.com/deliverylint/deliverylint/internal/know/catalog"
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
 
 // This file decides the tests that look an [UnlistedError] up in a list:
 //
@@ -21,8 +25,22 @@ func (c *call) failsLookup() bool {
 	default:
 		return false
 	}
-	isOfError := tested.isError() || tested.kind == detail
-	return isOfError && tested.tags&told != 0 && listed.kind == symbol && listed.tags&told == 0
+	if tested.tags&told == 0 || listed.kind != symbol || listed.tags&told != 0 {
+		return false
+	}
+	if tested.kind == detail {
+		return !c.mayAddListedError(tested.describedError())
+	}
+	return tested.isError() && !c.mayAddListedError(tested)
+}
+
+// mayAddListedError reports whether err also wraps an error that a list may name:
+//
+//	errors.Join(errStorage, err)
+func (c *call) mayAddListedError(err *value) bool {
+	return slices.ContainsFunc(c.chain(err), func(e *value) bool {
+		return e.kind == sentinel || e.kind == symbol || e.kind == boxed && c.run.methodOf(e, "Is") != nil
+	})
 }
 
 // searchesList reports whether c runs a predicate that may look an [UnlistedError] up.
