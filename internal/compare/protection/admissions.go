@@ -211,13 +211,15 @@ type guardedColumn struct {
 	*builder
 	name   string
 	probes []*probe
+	// effects lists all effects of the handler.
+	effects []*occurrence
 	// age is Older for a version, and 0 for a state.
 	age outcome.Age
 }
 
 // addAdmissions records what write admits of a column, and so do the other effects that follow a test of it.
 func (b *builder) addAdmissions(write *occurrence, name string, effects []*occurrence, probes []*probe) {
-	column := guardedColumn{builder: b, name: name, probes: probes, age: ageFor(name)}
+	column := guardedColumn{builder: b, name: name, probes: probes, effects: effects, age: ageFor(name)}
 	template := column.describe(write)
 	for _, o := range effects {
 		hasColumn := func(a Admission) bool { return a.isAbout(template) }
@@ -317,7 +319,8 @@ func (c guardedColumn) admissionOf(o *occurrence, changesRow bool, a Admission) 
 	return a
 }
 
-// writesRowBack reports whether the write o stores what the handler has read, if the column has the given state or age:
+// writesRowBack reports whether the write o stores what the handler has read, and no other effect follows
+// that query, if the column has the given state or age:
 //
 //	if e.Version > room.Version { room.Name, room.Version = e.Name, e.Version }
 //	save(room)
@@ -326,8 +329,11 @@ func (c guardedColumn) writesRowBack(o *occurrence, state string, age outcome.Ag
 		if level, _ := ir.CommonPrefix(p.query.path, o.path); level < p.start || !c.leadsTo(p.query, o) || !c.isTestedBy(p) {
 			return false
 		}
+		mayRunToo := func(other *occurrence) bool {
+			return other != o && c.leadsTo(p.query, other) && c.runs(other, state, age) != sqltext.Fails
+		}
 		result, ok := c.given(p, c.representative(p, state), age)
-		return ok && result.PassesRowUnchanged(o.path[p.start:])
+		return ok && result.PassesRowUnchanged(o.path[p.start:]) && !slices.ContainsFunc(c.effects, mayRunToo)
 	}
 	if o.addsUp() || !slices.ContainsFunc(c.probes, passesRow) {
 		return false

@@ -108,18 +108,30 @@ func (a Admission) Runs(goal []ir.Call) Answer {
 	return answer
 }
 
-// PassesRowUnchanged reports whether no path assigns a part of the row, and the last call of goal always gets the assumed value.
+// PassesRowUnchanged reports whether no path assigns a part of the row, and the last call of goal always gets the
+// same operands: the assumed value, and nothing that blends the row with the message.
 func (a Admission) PassesRowUnchanged(goal []ir.Call) bool {
 	if !a.IsComplete() || a.result.run.row.isChanged {
 		return false
 	}
-	lacksValue := func(v visit) bool { return v.tags&told == 0 }
 	for at := range a.result.visitedOn(goal[len(goal)-1:]) {
-		if slices.ContainsFunc(a.result.run.visits[at], lacksValue) {
+		visits := a.result.run.visits[at]
+		mayDiffer := func(v visit) bool { return v.tags&told == 0 || v.blendsRow || v.operands != visits[0].operands }
+		if slices.ContainsFunc(visits, mayDiffer) {
 			return false
 		}
 	}
 	return true
+}
+
+// blendsRow reports whether an operand holds a part of the row only on some paths, or combines it with the message.
+func (s *state) blendsRow(operands []*value) (found bool) {
+	for _, operand := range operands {
+		s.inspect(operand, func(v *value) {
+			found = found || v.kind == symbol && v.tags&(inRow|told) != 0 && (v.joined || v.tags&ownItem != 0)
+		})
+	}
+	return found
 }
 
 // IsComplete reports whether all paths were followed.
