@@ -62,7 +62,7 @@ func comparePolls(was, is *Poll) (losses []Loss) {
 		if slices.Contains(was.Columns, normalize(r.Column)) && (r.Kind != cursor || was.restricts(r.Column)) {
 			continue
 		}
-		if gainsColumn(was, is, r.Column) {
+		if r.Kind != cursor && gainsColumn(was, is, r.Column) {
 			continue
 		}
 		l := Loss{Before: "the relay selected each waiting row", Harm: harmNeverSent, Clue: r.Column, IsNote: r.Kind != cursor}

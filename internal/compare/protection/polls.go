@@ -123,6 +123,7 @@ func (x *extractor) sequenceOf(o *occurrence, order []sqltext.SortKey) sequence 
 		isUpdated := heuristic.WriteTimeColumn.Matches(name) && !heuristic.CreationTimeField.Matches(name)
 		grows := def.Generated || heuristic.CreationTimeField.Matches(name) || heuristic.VersionColumn.Matches(name) && !isUpdated
 		groups := heuristic.IdentifierColumn.Matches(name) || heuristic.DestinationName.Matches(name)
+		hasSortableDefault := def.IsSortableID && !x.isWritten(o, name)
 		switch {
 		case name == "":
 			return unknownSequence
@@ -130,7 +131,7 @@ func (x *extractor) sequenceOf(o *occurrence, order []sqltext.SortKey) sequence 
 			return outOfSequence
 		case grows:
 			return inSequence
-		case isID && isText(columnType) && !def.IsSortableID && !x.makesSortableIDs():
+		case isID && isText(columnType) && !hasSortableDefault && !x.makesSortableIDs():
 			return outOfSequence
 		case isID:
 			return unknownSequence
@@ -164,14 +165,16 @@ func (x *extractor) isUpdated(o *occurrence, column string) bool {
 // keepsDefault reports whether a column of the poll o has a constant default, and no write of its table names it.
 func (x *extractor) keepsDefault(o *occurrence, column string) bool {
 	table := x.Store.TableOf(o.effect)
-	if table == nil || table.Defs[column].Default != sqltext.FromLiteral {
-		return false
-	}
+	return table != nil && table.Defs[column].Default == sqltext.FromLiteral && !x.isWritten(o, column)
+}
+
+// isWritten reports whether an insert or update names a column of the table of the poll o.
+func (x *extractor) isWritten(o *occurrence, column string) bool {
 	sets := func(s recovery.Statement) bool {
 		names, _ := s.Effect.Columns()
 		return (s.Inserts() || s.Changes()) && slices.ContainsFunc(names, func(name string) bool { return normalize(name) == normalize(column) })
 	}
-	return !slices.ContainsFunc(x.relaysOn(o.path), func(r *recovery.Relay) bool { return len(x.Recovery.StatementsOn(r.Table, sets)) > 0 })
+	return slices.ContainsFunc(x.relaysOn(o.path), func(r *recovery.Relay) bool { return len(x.Recovery.StatementsOn(r.Table, sets)) > 0 })
 }
 
 // isLowerBound reports whether c requires a column to be above a variable or a time.
@@ -188,7 +191,7 @@ func (x *extractor) restrictionOf(o *occurrence, k store.Comparison) (_ restrict
 		return 0, false
 	case isLowerBound(k.Column) && !x.mayBePosition(o, k): // a lease, an expiry or the attempts that are left
 		return 0, false
-	case isLowerBound(k.Column) && mayStartAnew(o, k):
+	case isLowerBound(k.Column) && x.mayStartAnew(o, k):
 		return pages, true
 	case isLowerBound(k.Column):
 		return cursor, true
@@ -221,8 +224,8 @@ func (x *extractor) mayBePosition(o *occurrence, k store.Comparison) bool {
 }
 
 // mayStartAnew reports whether the lower bound k of the poll o may last only for one pass over the table.
-func mayStartAnew(o *occurrence, k store.Comparison) bool {
-	return slices.ContainsFunc(o.path, mayLoopOverPages) || k.From == sqltext.FromParam && loopsAround(o.path) > 1
+func (x *extractor) mayStartAnew(o *occurrence, k store.Comparison) bool {
+	return slices.ContainsFunc(o.path, mayLoopOverPages) || k.From == sqltext.FromParam && x.loopsAround(o.path) > 1
 }
 
 // mayLoopOverPages reports whether the innermost loop around c goes on without waiting, or ends on what it has read.
@@ -245,12 +248,34 @@ func mayLoopOverPages(c ir.Call) bool {
 	return !f.Any(waits) || slices.ContainsFunc(f.Blocks, endsByResult)
 }
 
-// loopsAround counts the loops that repeat the last call of path.
-func loopsAround(path []ir.Call) (count int) {
-	for _, c := range path {
-		if block := c.Func.BlockOf(c.Node); block >= 0 {
-			count += len(c.Func.Blocks[block].Loops)
+// loopsAround counts the loops that repeat the last call of path, up to the first one that lasts.
+func (x *extractor) loopsAround(path []ir.Call) (count int) {
+	for level, c := range slices.Backward(path) {
+		block := c.Func.BlockOf(c.Node)
+		if block < 0 {
+			continue
+		}
+		for _, head := range slices.Backward(c.Func.Blocks[block].Loops) {
+			if count++; x.isLastingLoop(path[:level+1], head) {
+				return count
+			}
 		}
 	}
 	return count
+}
+
+// isLastingLoop reports whether no outer loop starts a loop in the last function of path anew in each round.
+// That is so if it never ends, or if it waits on a timer and does not end on what it has read.
+func (x *extractor) isLastingLoop(path []ir.Call, head int) bool {
+	f := last(path).Func
+	isOutside := func(block int) bool { return !cfg.InLoop(f, block, head) }
+	ends := func(b ir.Block) bool {
+		return slices.Contains(b.Loops, head) && slices.ContainsFunc(b.Succs, isOutside)
+	}
+	endsByRows := func(b ir.Block) bool {
+		test := b.DataTest()
+		return ends(b) && test != nil && !test.TestsError() && x.values.At(path, test.From).Has(ir.FromStored)
+	}
+	waits := func(n *ir.Node) bool { return n.WaitsOnTimer && !isOutside(f.BlockOf(n)) }
+	return !slices.ContainsFunc(f.Blocks, ends) || f.Any(waits) && !slices.ContainsFunc(f.Blocks, endsByRows)
 }
