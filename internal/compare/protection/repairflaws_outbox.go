@@ -68,13 +68,18 @@ func (f *Flow) writeAt(index int) Write {
 	return w
 }
 
+
 // flowsInPlaceOf returns the new flows that stand for the old flow i: its partner, or else those that reach one of the places.
+// A partner with another entry point may only be a new copy of the old code.
 func (ch *Change) flowsInPlaceOf(i int, places []token.Position) (flows []*Flow) {
-	if j := ch.flows().forward[i]; j >= 0 {
+	hasPlace := func(j int) bool {
+		return slices.ContainsFunc(places, func(pos token.Position) bool { return len(stepsAt(ch.now[j:j+1], pos)) > 0 })
+	}
+	if j := ch.flows().forward[i]; j >= 0 && (ch.now[j].Entry == ch.old[i].Entry || hasPlace(j)) {
 		return []*Flow{&ch.now[j]}
 	}
 	for j := range ch.now {
-		if slices.ContainsFunc(places, func(pos token.Position) bool { return len(stepsAt(ch.now[j:j+1], pos)) > 0 }) {
+		if hasPlace(j) {
 			flows = append(flows, &ch.now[j])
 		}
 	}
