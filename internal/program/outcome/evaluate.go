@@ -102,6 +102,9 @@ func (a *activation) evaluate(at int, s *state) *value {
 		if x.kind == detail {
 			return x.asClass(in.Class())
 		}
+		if list := a.errorListAt(s, in.Args[0]); list != nil {
+			return list
+		}
 		return s.load(x)
 	case code.Not:
 		return arena.binary(token.EQL, x, zero)

@@ -142,13 +142,21 @@ func (l literals) membersOf(at int) (members []string) {
 	case code.MakeMap:
 		return slicex.Map(l.entriesOf(at), func(e Entry) string { return e.Key })
 	case code.Slice:
-		for _, in := range l {
-			if in.Op == code.Store && l[in.Args[0]].Op == code.IndexAddr && l[in.Args[0]].Args[0] == v.Args[0] {
-				members = append(members, l.constant(in.Args[1])...)
-			}
+		for _, element := range l.elementsOf(at) {
+			members = append(members, l.constant(element)...)
 		}
 	}
 	return members
+}
+
+// elementsOf returns the instructions whose values are stored in the slice literal that the instruction list makes.
+func (l literals) elementsOf(list int) (elements []int) {
+	for _, in := range l {
+		if in.Op == code.Store && l[in.Args[0]].Op == code.IndexAddr && l[in.Args[0]].Args[0] == l[list].Args[0] {
+			elements = append(elements, in.Args[1])
+		}
+	}
+	return elements
 }
 
 // constant returns the value of an instruction as a list of one, or nil if it is no constant.

@@ -44,6 +44,12 @@ func (c *call) callLibrary(nextLevel int) []*state {
 	if ok && c.startsTimer(t) {
 		c.raceWithTimer(t)
 	}
+	if ok {
+		if found := c.searchErrorList(t); found != nil {
+			c.state.result = found
+			return c.run.arena.only(c.state)
+		}
+	}
 	if !ok || !c.mustRun(t) {
 		return c.skip()
 	}
