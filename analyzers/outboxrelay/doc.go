@@ -125,6 +125,8 @@
 //   - The table belongs to a job library.
 //   - The rows reach their sender through a channel. If they look like messages, they count as
 //     not checked.
+//   - A row may count as sent although its send was skipped, has failed or has not ended, or
+//     the publisher may return nil without sending.
 //   - A send is retried in place before its row is given up, or other code can reset that row.
 //
 // Deployments and other repositories are not read. If only one instance ever runs, or an

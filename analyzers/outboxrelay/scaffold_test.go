@@ -58,6 +58,11 @@ func generatedRelays() map[string]generatedRelay {
 		"dropserror":    {nats, "_, err := p.js.PublishMsg(ctx, msg, jetstream.WithRetryAttempts(0))\n\treturn err", "p.js.PublishMsg(ctx, msg)\nreturn nil"},
 		"ignoresnack":   {outbox("postgres", "sql", "amqp"), "if !acked {", "if _ = acked; false {"},
 		"mysqlrange":    {outbox("mysql", "sql", "nats"), "retry_at = NULL WHERE position IN (%s)", "retry_at = NULL WHERE position <= GREATEST(0, %s)"},
+		"failuremarks":  {nats, "SET last_error = $1,", "SET published_at = now(), last_error = $1,"},
+		"hidespanic":    {nats, `err = fmt.Errorf("the publisher panicked: %v", cause)`, "fmt.Println(cause)"},
+		"marksunloaded": {nats, "if !w.loaded || ctx.Err() != nil {\n\t\t\t\t\treturn\n\t\t\t\t}\n\t\t\t\tif err", "if !w.loaded {} else if err"},
+		"onlycloses":    {outbox("postgres", "sql", "amqp"), "return errors.Join(err, c.ch.Close())", "return c.ch.Close()"},
+		"noproducer":    {outbox("postgres", "sql", "sarama"), "s.acquire()\n\tif err != nil {\n\t\treturn err", "s.acquire()\nif err != nil {\nreturn nil"},
 		"coregoeson":    {small, "cause != nil {\n\t\t\terr = r.handleFailure(ctx, db, turn, row, m, cause)\n\t\t} else {", "cause != nil { r.handleFailure(ctx, db, turn, row, m, cause) }\n{"},
 		"corehides":     {small, "return r.pub.Publish(ctx, m)", "r.pub.Publish(ctx, m)\nreturn nil"},
 	} {

@@ -196,22 +196,16 @@ func (s *Steps) maySkipItem(send Query, mark Statement) bool {
 			}
 			return n.Kind == ir.NodeReturn && n.Err.Const == ir.No
 		}
-		// Find the blocks that an item gets to without a send, from the head of its loop or the entry of a helper.
 		head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
 		if isPerItem == (head >= 0) { // there is no item yet, or the loop retries it
 			continue
 		}
 		isPerItem = isPerItem || !onlyRetries(f, head) // or else the loop retries the whole batch
-		sendsIn := func(b int) bool { return cfg.HasNode(f, b, sends) }
-		unsent := slices.DeleteFunc(slices.Collect(cfg.Reachable(func(b int) []int {
-			return slices.DeleteFunc(slices.Clone(f.Blocks[b].Succs), func(to int) bool {
-				entersLoop := to == head && !cfg.InLoop(f, b, head)
-				return sendsIn(b) || entersLoop || b == head && !cfg.InLoop(f, to, head)
-			})
-		}, max(head, 0))), sendsIn)
+		unsent := blocksWithout(f, head, sends)
 		collectsSent := false
 		for b := range f.Blocks {
-			collectsSent = collectsSent || f.Blocks[b].Appends && cfg.InLoop(f, b, head) && !slices.Contains(unsent, b)
+			onlyNotes := b == f.BlockOf(at.Node) && !cfg.HasNode(f, b, isAppend) // seen[r.Key] = true
+			collectsSent = collectsSent || f.Blocks[b].Appends && !onlyNotes && cfg.InLoop(f, b, head) && !slices.Contains(unsent, b)
 		}
 		if !collectsSent && slices.ContainsFunc(unsent, func(b int) bool {
 			return cfg.HasNode(f, b, goesOn) || cfg.InLoop(f, b, head) && slices.Contains(f.Blocks[b].Succs, head)
@@ -220,6 +214,20 @@ func (s *Steps) maySkipItem(send Query, mark Statement) bool {
 		}
 	}
 	return false
+}
+
+func isAppend(n *ir.Node) bool { return n.IsCall() && n.IsBuiltin() && n.Text == "append" }
+
+// blocksWithout returns the blocks that an item gets to without a send, from the head of its loop, or from
+// the entry of f if head is negative.
+func blocksWithout(f *ir.Func, head int, sends func(*ir.Node) bool) []int {
+	sendsIn := func(b int) bool { return cfg.HasNode(f, b, sends) }
+	return slices.DeleteFunc(slices.Collect(cfg.Reachable(func(b int) []int {
+		return slices.DeleteFunc(slices.Clone(f.Blocks[b].Succs), func(to int) bool {
+			entersLoop := to == head && !cfg.InLoop(f, b, head)
+			return sendsIn(b) || entersLoop || b == head && !cfg.InLoop(f, to, head)
+		})
+	}, max(head, 0))), sendsIn)
 }
 
 // filtersBatch reports whether a loop collects only some items for send, and not the same ones for mark:
@@ -232,8 +240,7 @@ func filtersBatch(send Query, mark Statement) bool {
 	for n := range f.Calls() {
 		home := g.BlockOf(n)
 		head := cfg.InnermostLoop(f, home)
-		isAppend := f.Blocks[home].Appends && n.IsBuiltin() && n.Text == "append"
-		if !isAppend || !g.Precedes(n, sending) || cfg.InLoop(f, g.BlockOf(sending), head) {
+		if !f.Blocks[home].Appends || !isAppend(n) || !g.Precedes(n, sending) || cfg.InLoop(f, g.BlockOf(sending), head) {
 			continue
 		}
 		for b, block := range f.Blocks {
@@ -292,6 +299,11 @@ func (ix *Index) expiresRows(m Statement) bool {
 		return false
 	}
 	tests, _ := store.Conditions(m.Effect)
+	if sql := m.Effect.Statement; sql != nil && sql.Rereads { // WHERE id IN (SELECT id FROM outbox WHERE created_at < $1 LIMIT 100)
+		tests = slices.DeleteFunc(slices.Clone(tests), func(c sqltext.Column) bool {
+			return (c.Op == "=" || c.Op == "in") && c.From != sqltext.FromParam && !worker.IsConstant(c)
+		})
+	}
 	isByAge := len(tests) == 1 && IsUpperBound(tests[0]) && heuristic.WriteTimeColumn.Matches(tests[0].Name)
 	return isByAge && ix.IsStarted(m.Leaf().Func)
 }
