@@ -198,6 +198,9 @@ func asksRow(sending ir.Call, n *ir.Node) bool {
 
 // publisherMayDrop reports whether the function that sends one row may succeed although no client has accepted it.
 func (s *Steps) publisherMayDrop(send Query) bool {
+	if ir.KindOf(send.Effect) != ir.Publishes { // package producer knows only the clients of brokers
+		return false
+	}
 	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
 		level, start := Fork(send, mark.Query), len(send.Path)-1
 		for start > level && s.onlyPublishes(send.Path[start-1], send.Path[start]) {
