@@ -194,7 +194,7 @@ func (d *diffReader) keepsOldField(m protection.Move, envelope []field) bool {
 	if hasField(envelope, m.From) {
 		return true
 	}
-	if to := m.To[len(m.To)-1]; heuristic.PrimaryKeyColumn.Matches(to) || heuristic.UniqueMessageField.Matches(to) {
+	if to := m.To[len(m.To)-1]; heuristic.PrimaryKeyColumn.Matches(to) || heuristic.UniqueMessageField.Matches(to) || heuristic.IdempotencyKeyName.Matches(to) {
 		return false
 	}
 	for name, payload := range d.after().fields {

@@ -69,19 +69,33 @@ func (c *Evaluator) undoneCalls(sc Scenario) int {
 }
 
 // mayLeaveChange reports whether an attempt, which starts in the loop around the first call of path, may
-// make a change that outlasts the rollback before it gets to the last call.
+// make a change that outlasts the rollback before it gets to the last call, or after that has failed.
 func (c *Evaluator) mayLeaveChange(path []ir.Call) bool {
 	for level, at := range path {
 		leavesChange := func(n *ir.Node) bool {
 			earlier := ir.Call{Func: at.Func, Node: n}
 			isRepeated := level > 0 || n.InLoop && !loopReceives(earlier)
-			return n != at.Node && isRepeated && cfg.GraphOf(at.Func).Precedes(n, at.Node) && c.outlastsRollback(earlier)
+			switch graph := cfg.GraphOf(at.Func); {
+			case n == at.Node, !isRepeated, !c.outlastsRollback(earlier):
+				return false
+			case graph.Precedes(n, at.Node):
+				return true
+			default: // it counts if it still runs after the failure
+				return graph.Precedes(at.Node, n) && !needsSuccessOf(at.Node, earlier)
+			}
 		}
 		if at.Func.Any(leavesChange) {
 			return true
 		}
 	}
 	return false
+}
+
+// needsSuccessOf reports whether later runs only if call, in the same function, has returned no error.
+func needsSuccessOf(call *ir.Node, later ir.Call) bool {
+	return slices.ContainsFunc(cfg.GraphOf(later.Func).Decisions(later.Node), func(d cfg.Decision) bool {
+		return d.If.TestsErrorOf(call) && d.If.Outcome(d.Side) == ir.No
+	})
 }
 
 // outlastsRollback reports whether at or its callees may change anything outside the open transaction.
