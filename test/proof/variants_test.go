@@ -203,8 +203,10 @@ func repairVariant(t *testing.T, v exampletest.Variant, dir, programs string) {
 	succeed(t, dir, tool(t), scaffold...)
 	writeVariant(t, v, exampletest.Right, dir)
 	succeed(t, dir, "go", "build", "-o", filepath.Join(programs, "right"), ".")
-	if v.Mongo() { // the linter does not see that a $set replaces the state which the filter requires
-		checkComparison(t, dir, "checkthenact")
+	// The linter does not see that a $set replaces the state which the filter requires,
+	// or that the relay's delete by key and version covers one document.
+	if v.Mongo() {
+		checkComparison(t, dir, "checkthenact", "publishoutsidetx")
 	} else {
 		checkComparison(t, dir)
 	}

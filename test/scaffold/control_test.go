@@ -35,7 +35,8 @@ func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r
 	// A claim that covers only the first of several transactions is rightly not proven.
 	// Neither is a stored message if the original may return without its commit. A unit commits anyway.
 	for _, problem := range regexp.MustCompile(`.*the fix for publishoutsidetx\S* is (not proven|left out).*`).FindAllString(report, -1) {
-		if f.name == "unit" {
+		// An earlier write that commits by itself is rightly in doubt, whatever the fix does with the later ones.
+		if f.name == "unit" && !strings.Contains(problem, "commits before the transaction of the event") {
 			t.Error(problem)
 		}
 	}

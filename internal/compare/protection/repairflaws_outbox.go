@@ -68,7 +68,6 @@ func (f *Flow) writeAt(index int) Write {
 	return w
 }
 
-
 // flowsInPlaceOf returns the new flows that stand for the old flow i: its partner, or else those that reach one of the places.
 // A partner with another entry point may only be a new copy of the old code.
 func (ch *Change) flowsInPlaceOf(i int, places []token.Position) (flows []*Flow) {

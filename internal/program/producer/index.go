@@ -40,8 +40,6 @@ type Publish struct {
 	// shows that; otherwise they are all clients of its kind in the binary.
 	Clients []*ir.Client
 	Traced  bool
-	// IsReplay reports whether a wired outbox makes the call in place of one that it has stored.
-	IsReplay bool
 
 	index   *Index
 	library string // the import path
@@ -76,10 +74,7 @@ func newIndex(prog *model.Program) *Index {
 		}
 	}
 	// The sender of a wired outbox repeats a wrapped call, whose key and client are judged there.
-	for _, p := range ix.Publishes {
-		p.IsReplay = routes[p.Func.Parent]
-	}
-	ix.Publishes = slices.DeleteFunc(ix.Publishes, func(p *Publish) bool { return p.IsReplay })
+	ix.Publishes = slices.DeleteFunc(ix.Publishes, func(p *Publish) bool { return routes[p.Func.Parent] })
 	return ix
 }
 
