@@ -36,7 +36,7 @@ func pages(t *testing.T) map[string]string {
 	}
 	names = append(names, below...)
 	texts := map[string]string{}
-	for _, name := range append(names, "README.md", "CHANGELOG.md", "OLDER-UPGRADES.md", "CONTRIBUTING.md", "test/proof/README.md") {
+	for _, name := range append(names, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "test/proof/README.md") {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
