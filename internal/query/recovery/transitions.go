@@ -116,7 +116,12 @@ func (s *Steps) assignments(mark Statement) []valueflow.Assignment {
 	}
 	if sql != nil {
 		for _, col := range sql.Set {
-			if col.From != sqltext.FromColumnRef {
+			switch {
+			case col.From == sqltext.FromColumnRef:
+			case slices.ContainsFunc(sql.Branchings, func(b sqltext.Branching) bool { return b.Name == col.Name }):
+				// The statement chooses the value, so neither its constants nor the time are certain.
+				out = append(out, valueflow.Assignment{Name: col.Name, From: s.index.tracer.At(mark.Path, operand(col)) | ir.FromStored})
+			default:
 				from, consts := s.index.tracer.At(mark.Path, operand(col)), s.index.constants(mark.Query, col, operand)
 				out = append(out, valueflow.Assignment{Name: col.Name, From: from, Consts: consts})
 			}
