@@ -231,9 +231,6 @@ func unknownRelay(o observation) verdict.Reason {
 	if o.Reason.Code != verdict.Relay {
 		return verdict.Reason{}
 	}
-	if o.prog.IsWiredOutbox(o.Path[0].Func.Package) { // its relay sends through a registry of routes
-		return verdict.Reason{}
-	}
 	isSame := func(send recovery.Query) bool {
 		return slices.Contains(send.Path, o.Path[0]) || slices.Contains(o.Path, send.Path[0])
 	}

@@ -28,6 +28,8 @@ type Index struct {
 	// reassigned holds the options, as client and field names, that are also set outside
 	// a literal.
 	reassigned map[[2]string]bool
+	// routers holds the packages of the wired outboxes.
+	routers []string
 }
 
 // A Publish is a call of a library, or of a declared function, that sends a message.
@@ -40,6 +42,8 @@ type Publish struct {
 	// shows that; otherwise they are all clients of its kind in the binary.
 	Clients []*ir.Client
 	Traced  bool
+	// IsReplay reports whether a wired outbox makes the call in place of one that it has stored.
+	IsReplay bool
 
 	index   *Index
 	library string // the import path
@@ -55,6 +59,9 @@ func Find(prog *model.Program) *Index {
 	c.once.Do(func() { c.index = newIndex(prog) })
 	return c.index
 }
+
+// IsInRouter reports whether c is made by a wired outbox with which some code registers a client.
+func (ix *Index) IsInRouter(c ir.Call) bool { return slices.Contains(ix.routers, c.Func.Package) }
 
 func newIndex(prog *model.Program) *Index {
 	ix := &Index{prog: prog, byNode: map[*ir.Node]*Publish{}, byID: map[string]*ir.Client{}, methods: map[string][]ir.Call{}, reassigned: map[[2]string]bool{}}
@@ -73,8 +80,16 @@ func newIndex(prog *model.Program) *Index {
 			routes[n.Static] = true
 		}
 	}
+	for symbol := range routes {
+		if f := prog.IR.Funcs[symbol]; f != nil {
+			ix.routers = append(ix.routers, f.Package)
+		}
+	}
 	// The sender of a wired outbox repeats a wrapped call, whose key and client are judged there.
-	ix.Publishes = slices.DeleteFunc(ix.Publishes, func(p *Publish) bool { return routes[p.Func.Parent] })
+	for _, p := range ix.Publishes {
+		p.IsReplay = routes[p.Func.Parent]
+	}
+	ix.Publishes = slices.DeleteFunc(ix.Publishes, func(p *Publish) bool { return p.IsReplay })
 	return ix
 }
 

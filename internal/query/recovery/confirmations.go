@@ -65,6 +65,13 @@ func (s *Steps) isUnanswered(send Query) bool {
 	return mayOnlyBuffer(send) && !cfg.Reaches(flushes, s.index.calleesOutsideCatalog, send.Path[0].Func)
 }
 
+// lacksStorage reports whether the relay sends to a broker that cannot confirm that it has stored a message.
+// If it only replays a call of the program, the choice of that broker is judged at the call.
+func (s *Steps) lacksStorage(send Query) bool {
+	p := s.index.producers().At(send.Library)
+	return p != nil && p.Confirmation() == producer.Unsupported && !p.IsReplay
+}
+
 // checkBrokerCommit checks that mark depends on the commit of the broker's transaction, if send is in one:
 //
 //	producer.BeginTxn(); producer.SendMessage(m); producer.CommitTxn(); markSent(row)

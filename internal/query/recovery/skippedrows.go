@@ -203,7 +203,8 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 	}
 	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
 		level, start := Fork(send, mark.Query), len(send.Path)-1
-		for start > level && s.onlyPublishes(send.Path[start-1], send.Path[start]) {
+		// The publisher of a wired outbox begins at the client that its route calls.
+		for start > level && !s.index.producers().IsInRouter(send.Path[start]) && s.onlyPublishes(send.Path[start-1], send.Path[start]) {
 			start--
 		}
 		isPerRow := s.marksOneRow(send, mark) || slices.ContainsFunc(send.Path[level:start+1], func(c ir.Call) bool {

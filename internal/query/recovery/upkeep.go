@@ -124,9 +124,6 @@ func sendsNothing(m mailbox) verdict.Reason {
 	passesOn := func(r *Relay) bool {
 		isRead := func(q Query) bool { return !q.Effect.ByName }
 		isHandled := func(q Query) bool { return m.Reaches(ir.Writes)(q.Library) } // by a handler of the same program
-		if len(r.Sends()) == 0 && len(m.registeredSends(r.Func)) > 0 {             // a wired outbox finds its clients in a registry
-			return true
-		}
 		return slices.ContainsFunc(r.Sends(), isRead) || m.Reaches(ir.Writes|sendKinds)(r.Work.Node) || slices.ContainsFunc(r.Handoff, isHandled)
 	}
 	started := m.StartedRelays(m.box)
