@@ -1,9 +1,12 @@
 package publishunconfirmed
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // This file recognizes the publishes that are part of an outbox.
@@ -65,6 +68,14 @@ func (c *checker) stores(root *ir.Func, n *ir.Node) bool {
 
 // isRelayed reports whether a relay sends its rows through r.
 func (c *checker) isRelayed(r route) bool { return c.relayed()[r.path[0]] }
+
+// callsRelay reports whether at calls a relay that sends its rows through r.
+func (c *checker) callsRelay(at ir.Call, r route) bool {
+	isOwn := func(send recovery.Query) bool { return send.Library == r.Node }
+	return slices.ContainsFunc(c.prog.Recovery.Relays(), func(relay *recovery.Relay) bool {
+		return relay.Func.Symbol == at.Node.Static && slices.ContainsFunc(relay.Sends(), isOwn)
+	})
+}
 
 // findRelayed returns the calls that lead from a relay to its publishes.
 func (c *checker) findRelayed() map[ir.Call]bool {

@@ -99,7 +99,10 @@ func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Messag
 		defer cursor.Close(ctx)
 		for cursor.Next(ctx) {
 			var m Message
-			var stored struct{ Key, Version any } // nil where the client has omitted an empty field
+			var stored struct {
+				ID           bson.RawValue `bson:"_id"`
+				Key, Version any           // nil where the client has omitted an empty field
+			}
 			if err := errors.Join(cursor.Decode(&m), cursor.Decode(&stored)); err != nil {
 				return err
 			}
@@ -117,7 +120,8 @@ func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Messag
 				blocked[m.Key], failure = true, err
 				continue
 			}
-			if _, err := o.messages.DeleteOne(ctx, bson.M{"key": stored.Key, "version": stored.Version}); err != nil {
+			// The ID singles out the document, and the other fields lead to its shard.
+			if _, err := o.messages.DeleteOne(ctx, bson.M{"_id": stored.ID, "key": stored.Key, "version": stored.Version}); err != nil {
 				return err
 			}
 		}

@@ -203,10 +203,8 @@ func repairVariant(t *testing.T, v exampletest.Variant, dir, programs string) {
 	succeed(t, dir, tool(t), scaffold...)
 	writeVariant(t, v, exampletest.Right, dir)
 	succeed(t, dir, "go", "build", "-o", filepath.Join(programs, "right"), ".")
-	// The linter does not see that a $set replaces the state which the filter requires,
-	// or that the relay's delete by key and version covers one document.
-	if v.Mongo() {
-		checkComparison(t, dir, "checkthenact", "publishoutsidetx")
+	if v.Mongo() { // the linter does not see that a $set replaces the state which the filter requires
+		checkComparison(t, dir, "checkthenact")
 	} else {
 		checkComparison(t, dir)
 	}

@@ -106,11 +106,7 @@ func TestRepairWithMongoDB(t *testing.T) {
 		_, err := db.Collection("orders").InsertOne(ctx, bson.M{"_id": id})
 		return outbox.Message{Topic: "orders.placed", Key: id, Version: 1, Payload: []byte(id)}, err
 	})`)...)
-			// The delete by key and version is not shown to cover one document, so the relay is in doubt.
-			if out := run(t, dir, nil, tool, "-compare", "HEAD", "./..."); !strings.Contains(out, "not proven: publishoutsidetx") || !strings.Contains(out, "the relay's send") {
-				t.Error(out)
-			}
-			run(t, dir, nil, tool, "./...")
+			confirmRepair(t, tool, dir)
 			shop := filepath.Join(dir, "shop.go")
 			repaired := read(t, shop)
 			write(t, shop, strings.Replace(repaired, "m.Payload)\n\t\t\t\treturn err", "m.Payload)\nlog.Print(err)\nreturn nil", 1))
