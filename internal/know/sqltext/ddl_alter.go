@@ -27,7 +27,7 @@ func (r *ddlReader) drop() {
 		for more := true; more; more = r.accept(",") {
 			t, n := r.index()
 			r.db.dropped = append(r.db.dropped, n.name)
-			r.db.dropPlainIndex(n)
+			r.db.takePlainIndexes(n)
 			if t != nil {
 				t.dropKey(n.name)
 			} else if isComputedName(n.name) {
@@ -183,7 +183,7 @@ func (r *ddlReader) dropInTable(t *tableDef) {
 	case r.accept("CONSTRAINT", "INDEX", "KEY"):
 		name := r.objectName().name
 		r.db.dropped = append(r.db.dropped, name)
-		r.db.dropPlainIndex(objectName{t.schema, name})
+		r.db.takePlainIndexes(objectName{t.schema, name})
 		t.dropKey(name)
 		t.dropConstraint(name)
 	case r.accept("FOREIGN", "CHECK"):

@@ -70,8 +70,6 @@ func (db *database) renamePlainIndex(from objectName, to string) {
 	}
 }
 
-func (db *database) dropPlainIndex(n objectName) { db.takePlainIndexes(n) }
-
 // addKeyIfNameIsFree is like addKey for CREATE UNIQUE INDEX IF NOT EXISTS. If the name is taken, the keys of t
 // are unknown rather than known to lack k, since a migration in Go or another search path may have freed it.
 func (t *tableDef) addKeyIfNameIsFree(name string, k uniqueKey) {

@@ -73,16 +73,17 @@ func (c *Evaluator) undoneCalls(sc Scenario) int {
 func (c *Evaluator) mayLeaveChange(path []ir.Call) bool {
 	for level, at := range path {
 		leavesChange := func(n *ir.Node) bool {
-			earlier := ir.Call{Func: at.Func, Node: n}
-			isRepeated := level > 0 || n.InLoop && !loopReceives(earlier)
-			switch graph := cfg.GraphOf(at.Func); {
-			case n == at.Node, !isRepeated, !c.outlastsRollback(earlier):
+			other, graph := ir.Call{Func: at.Func, Node: n}, cfg.GraphOf(at.Func)
+			isRepeated := level > 0 || n.InLoop && !loopReceives(other)
+			switch {
+			case n == at.Node, !isRepeated:
 				return false
 			case graph.Precedes(n, at.Node):
-				return true
-			default: // it counts if it still runs after the failure
-				return graph.Precedes(at.Node, n) && !needsSuccessOf(at.Node, earlier)
+				return c.outlastsRollback(other)
+			case graph.Precedes(at.Node, n): // it counts if it still runs after the failure
+				return !needsSuccessOf(at.Node, other) && c.outlastsRollback(other)
 			}
+			return false
 		}
 		if at.Func.Any(leavesChange) {
 			return true
