@@ -134,7 +134,8 @@ func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
 	in := c.circumstancesOf(s)
 	f := check.NewFinding(s.ReportedFrame(), Name, s.Category, message(s, in))
 	f.Publisher, f.Topic = c.destination(s)
-	f.Store, f.LeavesPending = c.storeLibrary(s), candidate{s, c}.leavesPending()
+	f.Store, f.StorePackage = c.storeLibrary(s)
+	f.LeavesPending = candidate{s, c}.leavesPending()
 	f.Changes = candidate{s, c}.changes()
 	event := eventStep(s, f.Topic)
 	if in.isQueued {
@@ -235,13 +236,13 @@ func byName(s *paths.Candidate) bool {
 	return s.First.Effect != nil && s.First.Effect.ByName || s.Second.Effect != nil && s.Second.Effect.ByName
 }
 
-// storeLibrary returns the catalog library that makes the change of s, or "".
-func (c *checker) storeLibrary(s *paths.Candidate) string {
+// storeLibrary returns the catalog library that makes the change of s and its import path, if they are known.
+func (c *checker) storeLibrary(s *paths.Candidate) (library, path string) {
 	write := s.Other().Leaf()
 	if entry := cmp.Or(write.Entry, c.prog.Calls.Resolve(write).Entry); entry != nil {
-		return entry.Library
+		return entry.Library, entry.Symbol.Package
 	}
-	return ""
+	return "", ""
 }
 
 // markDatabaseJob marks f if its message is a job in the service's own database, which needs no

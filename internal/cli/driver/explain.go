@@ -170,8 +170,11 @@ func printRules(w io.Writer) error {
 		}
 		for _, name := range slices.Sorted(maps.Keys(r.Tier)) {
 			tier := string(r.Tier[name])
-			if slices.Contains(r.Optional, name) {
+			switch {
+			case slices.Contains(r.Optional, name):
 				tier = "off"
+			case r.Tier[name] == finding.Error: // its less certain findings are warnings
+				tier = "up to error"
 			}
 			if name == category.NoRelay {
 				tier += "; on request if nothing reads the outbox"

@@ -13,7 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
-// This file prints the advice that ends a text report: the next step, and how to accept or put off findings.
+// This file chooses the one next step that ends a text report.
 
 // command returns a printable command line for the packages of this run.
 func (o *options) command(sub hint.Subcommand, args ...string) string {
@@ -41,6 +41,9 @@ func countRepairs(findings []deliverylint.Finding) (n repairCounts) {
 	return n
 }
 
+// maxEntriesToRepair is the length up to which a first report suggests repairing its findings, rather than putting them off.
+const maxEntriesToRepair = 5
+
 // printNextStep prints the step that needs the least work from the user.
 func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	repairs := countRepairs(out.Findings)
@@ -53,6 +56,13 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 		opts.say(w, "next: correct the problems above, which may hide findings")
 	case opts.unknown && hasQuestions:
 		opts.sayWithCode(w, "next: to answer questions about this code, run", opts.command(hint.Review))
+	case opts.omitsFindings() && report.CountOpenPlaces(out).NotChecked() > 0:
+		opts.say(w, "next: follow the advice under each place that was not checked")
+	case opts.omitsFindings() && len(out.Findings) > 0:
+		opts.say(w, "next: run without -unknown to see "+phrase.Count(len(out.Findings), "finding"))
+	case isFirstReport(opts, out) && len(out.Groups()) > maxEntriesToRepair: // each entry has the command that repairs it
+		opts.sayWithCode(w, "next: to leave these findings for later, and fail only for those that a branch adds, run",
+			opts.command(hint.Lint, "-compare", "merge-base"))
 	case opts.plan && onlyManual:
 		opts.say(w, "next: repair each finding, and run the check in its plan")
 	case repairs.safe > 0 && opts.diff:
@@ -67,30 +77,6 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 		opts.say(w, "next: run with -plan to see how to repair "+phrase.Count(repairs.manual, "finding"))
 	case len(out.Findings) > 0:
 		opts.say(w, "next: follow the advice under each finding")
-	}
-}
-
-// printIgnoreHint says how to accept a single finding, if the report suggests a setting or comment
-// that would accept several at once.
-func printIgnoreHint(w io.Writer, opts options, out *deliverylint.Report) {
-	isTerse := opts.context < 0 // -c=-1
-	if isTerse || opts.plan {
-		return
-	}
-	acceptsSeveral := func(f deliverylint.Finding) bool {
-		return len(f.Accept) > 0 && f.Accept[0].Findings > len(f.Accept[0].Places)
-	}
-	if slices.ContainsFunc(out.Findings, acceptsSeveral) {
-		opts.sayWithCode(w, "to accept only one finding, put this above its line:",
-			"//deliverylint:ignore RULE "+finding.Placeholder)
-	}
-}
-
-// printAdoptionHint ends a first report with the command under which its findings do not fail the run.
-func printAdoptionHint(w io.Writer, opts options, out *deliverylint.Report) {
-	if isFirstReport(opts, out) {
-		opts.sayWithCode(w, "to leave these findings for later, and fail only for those that a branch adds, run",
-			opts.command(hint.Lint, "-compare", "merge-base"))
 	}
 }
 

@@ -33,10 +33,12 @@ type options struct {
 	unsafeFixes bool
 	// isUnfinished is set once -fix has added a relay that nothing starts.
 	isUnfinished bool
-	plan, full   bool
-	version      bool
-	timeout      time.Duration
-	cache        string
+	// hasStepsToFinish is set once -fix has left steps for the user, which end the output.
+	hasStepsToFinish bool
+	plan, full       bool
+	version          bool
+	timeout          time.Duration
+	cache            string
 	// columns is the width of the terminal, or 0.
 	columns int
 }

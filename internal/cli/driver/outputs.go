@@ -127,7 +127,7 @@ func reportOptions(env Env, opts options, o output, out *deliverylint.Report) re
 		}
 	}
 	if o.file == standard {
-		options.Width = opts.columns
+		options.Width, options.OmitFindings = opts.columns, opts.omitsFindings()
 	}
 	switch o.format {
 	case "sarif":

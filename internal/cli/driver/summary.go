@@ -46,9 +46,9 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 		opts.sayClauses(w, strings.TrimPrefix(omissions, "; "))
 	}
 	printTurnedOff(w, opts, out)
-	printNextStep(w, opts, out)
-	printIgnoreHint(w, opts, out)
-	printAdoptionHint(w, opts, out)
+	if !opts.hasStepsToFinish { // or else those come next
+		printNextStep(w, opts, out)
+	}
 }
 
 // summary says how many findings there are, and how many the flags have hidden.
@@ -62,7 +62,10 @@ func summary(opts options, out *deliverylint.Report) string {
 	default: // the problem concerns a rule, a module or the settings
 		text = "incomplete: " + text + " so far"
 	}
-	if entries := len(out.Groups()); entries < len(out.Findings) && opts.context >= 0 {
+	switch entries := len(out.Groups()); {
+	case entries > 0 && opts.omitsFindings():
+		text += ", listed only without -unknown"
+	case entries < len(out.Findings) && opts.context >= 0:
 		text += ", shown as " + report.CountEntries(entries)
 	}
 	if out.Baselined > 0 {
@@ -128,6 +131,12 @@ func printTurnedOff(w io.Writer, opts options, out *deliverylint.Report) {
 
 // wantsTotals reports whether a flag asks for the number of sites with each verdict.
 func (o *options) wantsTotals() bool { return o.unknown || o.sites || o.stats }
+
+// omitsFindings reports whether the text on standard output leaves out the findings, as -unknown does by itself.
+func (o *options) omitsFindings() bool {
+	asksForFindings := o.plan || o.full || o.context < 0 || o.Compare != ""
+	return o.unknown && !asksForFindings && !o.quiet // -q has no summary that would count them
+}
 
 // failsStrict reports whether -strict makes the run fail because of unresolved sites or withheld findings.
 func (o *options) failsStrict(out *deliverylint.Report) bool {

@@ -36,6 +36,8 @@ type Options struct {
 	// Unknown lists the unknown sites by cause, and Sites lists all sites. Only the
 	// text and JSON formats support them.
 	Unknown, Sites bool
+	// OmitFindings leaves the findings out of the text format.
+	OmitFindings bool
 	// Compared reports whether the run compared two revisions.
 	Compared bool
 	// Plans adds the repair plans to the text format.

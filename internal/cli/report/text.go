@@ -21,7 +21,11 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 func (t textWriter) render(r *deliverylint.Report) string {
 	buf := new(strings.Builder)
 	rest := *r
+	if t.opts.Unknown {
+		t.writeUnknown(buf, r.Sites)
+	}
 	switch {
+	case t.opts.OmitFindings:
 	case t.opts.Context < 0:
 		t.writeLines(buf, r.Findings)
 	case t.opts.Compared && !t.opts.Full && !t.opts.Plans:
@@ -31,7 +35,9 @@ func (t textWriter) render(r *deliverylint.Report) string {
 	}
 	t.writeRemarks(buf, remarks(&rest))
 	WriteOmissions(buf, r, t.opts)
-	t.writeVerdicts(buf, r.Sites)
+	if t.opts.Sites {
+		t.writeSites(buf, r.Sites)
+	}
 	t.writeErrors(buf, r.Errors)
 	return buf.String()
 }

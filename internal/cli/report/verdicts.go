@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
 // A cause is a reason code with the unknown sites that have it.
@@ -44,31 +46,51 @@ func unknownByCause(sites []deliverylint.Site) []cause {
 // triageLabels marks the sites that the summary does not count as not checked.
 var triageLabels = map[deliverylint.Triage]string{deliverylint.TriageAssumed: "; assumed harmless"}
 
-// writeVerdicts prints the lists of sites that the options ask for.
-func (t textWriter) writeVerdicts(w io.Writer, sites []deliverylint.Site) {
-	if t.opts.Sites {
-		for i := range sites {
-			s := &sites[i]
-			for _, r := range s.Reasons {
-				fmt.Fprintf(w, "%s: %s [%s]\n", t.site(s, r), s.Verdict, r.Code)
-			}
+// writeSites prints one line for each reason of each site.
+func (t textWriter) writeSites(w io.Writer, sites []deliverylint.Site) {
+	for i := range sites {
+		s := &sites[i]
+		for _, r := range s.Reasons {
+			fmt.Fprintf(w, "%s: %s [%s]\n", t.site(s, r), s.Verdict, r.Code)
 		}
 	}
-	if !t.opts.Unknown {
-		return
-	}
+}
+
+// writeUnknown prints the unknown sites by cause, with the advice that resolves them.
+func (t textWriter) writeUnknown(w io.Writer, sites []deliverylint.Site) {
 	advice := func(s deliverylint.Site) string { return s.Reasons[0].Advice }
 	for _, c := range unknownByCause(sites) {
 		fmt.Fprintf(w, "unknown [%s]: %s\n", c.id, c.description)
 		slices.SortStableFunc(c.sites, func(a, b deliverylint.Site) int { return cmp.Compare(advice(a), advice(b)) })
 		for i, s := range c.sites {
-			fmt.Fprintf(w, "  %s%s\n", t.site(&s, s.Reasons[0]), triageLabels[s.Triage])
+			fmt.Fprintf(w, "  %s%s\n", t.site(&s, withNoun(s.Reasons[0])), triageLabels[s.Triage])
 			if i+1 == len(c.sites) || advice(c.sites[i+1]) != advice(s) {
 				fmt.Fprintf(w, "    to resolve: %s\n", Printable(advice(s)))
 			}
 		}
 		fmt.Fprintln(w)
 	}
+}
+
+// withNoun returns r with a detail that says what it names, if that is a bare name such as "amqp".
+// The name of a call needs no noun.
+func withNoun(r deliverylint.Reason) deliverylint.Reason {
+	if r.Detail == "" || strings.Contains(r.Detail, " ") {
+		return r
+	}
+	switch code, _ := verdict.Lookup(string(r.Code)); code {
+	case verdict.NoHandler:
+		r.Detail = "its " + r.Detail + " messages were not traced to a function"
+	case verdict.SchemaUnresolved, verdict.DuplicateEvent, verdict.ConflictRequeued, verdict.OutboxUnresolved, verdict.RecreatedRow:
+		r.Detail = "the table is " + r.Detail
+	case verdict.AckModeUnresolved, verdict.HandlerByName, verdict.TriggerOnly, verdict.CallerUnresolved:
+		r.Detail = "the function is " + r.Detail
+	case verdict.Unreachable:
+		r.Detail = "the category would be " + r.Detail
+	case verdict.ReadModifyWrite:
+		r.Detail = "it rewrites " + r.Detail
+	}
+	return r
 }
 
 // site formats a site with the evidence of one of its reasons.

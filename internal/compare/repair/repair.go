@@ -102,6 +102,9 @@ func (c *Change) Gone() (list []Gone) {
 		if _, isOwn := c.Now.Bodies[r.doubtful.Filename]; isOwn && r.Status == NotProven {
 			r.Pos = r.doubtful
 		}
+		if r.old.Kind == verdict.Producer && r.Status == Repaired { // the sites that show it are the publishes, which may be anywhere
+			r.Pos = r.presentPos()
+		}
 		if finding.IsWithheld(f) && r.Status != Repaired && !isRequired {
 			continue // nobody was asked to repair it
 		}
@@ -166,11 +169,16 @@ func (r *repair) completeEvidence() {
 		r.Fate = switchedOff
 	case r.old.Rule == rulename.EarlyAck && r.retriesNow(r.finding, r.Fate):
 		r.Status, r.Evidence, r.restsOnFlows = Repaired, "a failure of the work now leaves the message with its sender", true
-		r.Pos = r.Base.Renumber(r.finding.Pos) // instead of the unrelated step that was in doubt
-		if !r.Pos.IsValid() {                  // the repair has changed that line
-			r.Pos = token.Position{}
-		}
+		r.Pos = r.presentPos() // instead of the unrelated step that was in doubt
 	}
+}
+
+// presentPos returns the place of the finding in the new revision, or none if the change has edited that line.
+func (r *repair) presentPos() token.Position {
+	if pos := r.Base.Renumber(r.finding.Pos); pos.IsValid() {
+		return pos
+	}
+	return token.Position{}
 }
 
 // findOwnEvent sets r.writes, and moves the evidence to the event that commits with them.

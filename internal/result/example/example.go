@@ -104,7 +104,7 @@ func WriteOf(f *finding.Finding) finding.Call {
 			return call
 		}
 	}
-	return finding.Call{Store: f.Store}
+	return finding.Call{Store: f.Store, StorePackage: f.StorePackage} // the chains may show only the commit
 }
 
 // withNewOutbox returns the example that generates an outbox, stores a message in it, and starts its relay.

@@ -191,3 +191,16 @@ func TestAckFitsClient(t *testing.T) {
 		}
 	}
 }
+
+// TestCommitNamesDriver checks a finding whose chains show only the commit, as after Session.WithTransaction.
+func TestCommitNamesDriver(t *testing.T) {
+	for path, want := range map[string]string{
+		"go.mongodb.org/mongo-driver/mongo":    "-db mongodb -driver mongo\n",
+		"go.mongodb.org/mongo-driver/v2/mongo": "-db mongodb -driver mongo2\n",
+	} {
+		got := shown(finding.Finding{Category: category.AfterCommit, Store: "mongo-driver", StorePackage: path}, service("", ""))
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: no %q in\n%s", path, want, got)
+		}
+	}
+}

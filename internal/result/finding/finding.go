@@ -209,8 +209,8 @@ type Finding struct {
 	LeavesPending bool
 	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.
 	IsDatabaseJob bool
-	// Store is the catalog library that writes the change, if known.
-	Store string
+	// Store is the catalog library that writes or commits the change, if known, and StorePackage its import path.
+	Store, StorePackage string
 	// Mark is the call with which the relay of the finding marks its row, or is zero.
 	Mark Call
 	// BrokerClient is the import path of the client that sends the message, or that receives the one

@@ -10,6 +10,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -23,16 +24,7 @@ func (s *Settings) Print(data []byte) (string, error) {
 		b.WriteString("# from " + s.Config.File + "\n")
 	}
 	b.WriteString("rules:\n")
-	add := func(name string, tier finding.Tier) {
-		f := finding.Finding{Tier: tier}
-		f.Rule, f.Category, _ = strings.Cut(name, "/")
-		s.Retier(&f)
-		value := string(f.Tier)
-		if !s.Runs(name) {
-			value = `"off"`
-		}
-		fmt.Fprintf(&b, "  %s: %s\n", name, value)
-	}
+	add := func(name string, tier finding.Tier) { fmt.Fprintf(&b, "  %s: %s\n", name, s.printedValue(name, tier)) }
 	for _, r := range s.all {
 		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
 			add(r.Name+"/"+category, r.Tier[category])
@@ -61,4 +53,23 @@ func (s *Settings) Print(data []byte) (string, error) {
 		}
 	}
 	return b.String(), nil
+}
+
+// printedValue returns the setting of a category whose default tier is usual.
+func (s *Settings) printedValue(name string, usual finding.Tier) string {
+	var chosen finding.Finding
+	chosen.Rule, chosen.Category, _ = strings.Cut(name, "/")
+	s.Retier(&chosen)
+	turnsRuleOn := func(r catalog.RuleSetting) bool { return r.Rule == chosen.Rule && r.Value == "on" }
+	switch {
+	case !s.Runs(name):
+		return `"off"`
+	case chosen.Tier != "":
+		return string(chosen.Tier)
+	case usual != finding.Error:
+		return string(usual)
+	case s.Config != nil && slices.ContainsFunc(s.Config.Rules, turnsRuleOn): // test/compat promises this value
+		return `error # up to error; to keep that in a settings file, write "on"`
+	}
+	return `"on" # up to error` // the value error would also raise the less certain findings
 }
