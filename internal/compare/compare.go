@@ -7,7 +7,6 @@ package compare
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -166,5 +165,3 @@ func (c *Comparison) mergedFindings() func(i int) bool {
 		return origin >= 0 && fromFork.Origin(origin) < 0 && fromHead.Origin(origin) < 0
 	}
 }
-
-func isGoFile(name string) bool { return filepath.Ext(name) == ".go" }

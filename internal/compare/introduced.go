@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -49,7 +50,7 @@ func (d *diffReader) readDeclared(textOf func(file string) string) declared {
 		texts: map[string][]ast.Decl{}, constants: map[string]bool{},
 	}
 	for file := range d.Files {
-		if !isGoFile(file) || strings.HasSuffix(file, "_test.go") {
+		if !relpath.IsGoFile(file) || strings.HasSuffix(file, "_test.go") {
 			continue
 		}
 		if syntax, _ := parser.ParseFile(token.NewFileSet(), file, textOf(file), parser.SkipObjectResolution); syntax != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
@@ -173,7 +174,7 @@ func lacksIgnoredCall(r *analyzed.Commit, why verdict.Reason) bool {
 }
 
 // isInSQL reports whether the change that caused r is in a migration.
-func (r removal) isInSQL() bool { return !isGoFile(r.at.Pos.File) }
+func (r removal) isInSQL() bool { return !relpath.IsGoFile(r.at.Pos.File) }
 
 // step returns the innermost call of the step that has lost its protection.
 func (r removal) step() protection.Call { return r.Path[len(r.Path)-1] }

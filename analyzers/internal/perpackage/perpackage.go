@@ -78,7 +78,7 @@ func withhold(pass *analysis.Pass, found []finding.Finding) []finding.Finding {
 		n, counting := 0, *pass
 		counting.Report = func(analysis.Diagnostic) { n++ }
 		if finding.Report(&counting, withheld); n > 0 {
-			const format = "deliverylint: note: %s: %s of %s withheld; `doubtful: show` in the settings shows them\n"
+			const format = "deliverylint: note: %s: %s of %s withheld; " + finding.HowToShowWithheld + "\n"
 			fmt.Fprintf(os.Stderr, format, pass.Pkg.Path(), phrase.Count(n, "doubtful finding"), found[0].Rule)
 		}
 	}

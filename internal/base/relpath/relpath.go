@@ -52,3 +52,6 @@ func Within(dir, name string) bool {
 	rel, err := filepath.Rel(dir, name)
 	return err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
 }
+
+// IsGoFile reports whether name is that of a Go source file.
+func IsGoFile(name string) bool { return filepath.Ext(name) == ".go" }

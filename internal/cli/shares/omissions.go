@@ -24,7 +24,7 @@ func describeWithheld(ctx context.Context, cfg runner.Config, res *runner.Result
 		return nil, nil
 	}
 	count := report.CountWithheld(len(res.Withheld), res.WithheldEntries, res.WithholdsBySize())
-	return []string{count + "; `doubtful: show` in the settings shows them"}, nil
+	return []string{count + "; " + finding.HowToShowWithheld}, nil
 }
 
 // describeLinked returns a sentence for each package with findings that is imported through a symbolic link.

@@ -51,8 +51,7 @@ func (r *repair) consumerInDoubt() string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Now.Functions)) {
 		was, is := r.Base.Functions[name], r.Now.Functions[name]
-		changesMode := is.ManualConsumers > was.ManualConsumers && len(is.AutoAckedBy) < len(was.AutoAckedBy)
-		if !is.IsLive || !changesMode || !slices.Contains(was.AutoAckedBy, r.finding.Package) {
+		if !is.IsLive || !turnsOffAutoAck(was, is) || !slices.Contains(was.AutoAckedBy, r.finding.Package) {
 			continue
 		}
 		if why := r.doubtAcksOf(name, is); why != "" {
@@ -60,6 +59,12 @@ func (r *repair) consumerInDoubt() string {
 		}
 	}
 	return ""
+}
+
+// turnsOffAutoAck reports whether a handler of a function must now acknowledge by itself. Its handlers are not
+// paired across revisions, so that shows as one more manual consumer and one less automatic one.
+func turnsOffAutoAck(was, is analyzed.Function) bool {
+	return is.ManualConsumers > was.ManualConsumers && len(is.AutoAckedBy) < len(was.AutoAckedBy)
 }
 
 // doubtAcksOf returns a doubt about the acknowledgements of the named consumer, as a relative clause, or "".

@@ -136,7 +136,7 @@ func RunsTransaction(p *edit.Package, call *ast.CallExpr) bool {
 type caches struct {
 	called       memo.Map[ast.Node, []*edit.Func] // see Below
 	places       []Place                          // see PlacesOf
-	initializers memo.Map[*edit.Module, []*edit.Func]
+	initializers []*edit.Func                     // see initializers
 }
 
 func cachesOf(m *edit.Module) *caches { return edit.Shared[caches](m) }

@@ -5,7 +5,6 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
@@ -49,9 +48,11 @@ func ConnectionsOf(s *edit.Site, holders []*types.Var) (list []*Connection) {
 
 // ClearsAny reports whether root, or code that it runs, sets one of the variables to nil.
 func ClearsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
-	return slices.ContainsFunc(PlacesOf(f.Module, vars), func(p Place) bool {
-		return p.isCleared() && slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool { return edit.Encloses(fn.Node, p.X) })
-	})
+	cleared := slices.DeleteFunc(PlacesOf(f.Module, vars), func(p Place) bool { return !p.isCleared() })
+	clears := func(fn *edit.Func) bool {
+		return slices.ContainsFunc(cleared, func(p Place) bool { return edit.Encloses(fn.Node, p.X) })
+	}
+	return len(cleared) > 0 && slices.ContainsFunc(Below(f, root), clears)
 }
 
 // isCleared reports whether p is set to nil.
@@ -92,10 +93,15 @@ func IsSetBeforeMain(m *edit.Module, v *types.Var) bool {
 
 // initializers returns the init functions of m, and the functions that the declarations of its globals call.
 func initializers(m *edit.Module) []*edit.Func {
-	return memo.Get(&cachesOf(m).initializers, m, findInitializers)
+	c := cachesOf(m)
+	if c.initializers == nil {
+		c.initializers = findInitializers(m)
+	}
+	return c.initializers
 }
 
-func findInitializers(m *edit.Module) (list []*edit.Func) {
+func findInitializers(m *edit.Module) []*edit.Func {
+	list := []*edit.Func{} // not nil, so that an empty result is cached too
 	for _, p := range m.Packages {
 		for _, file := range p.Files {
 			for _, decl := range file.Decls {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -18,26 +19,46 @@ import (
 // IsOnlySetup reports whether root is known to end without doing the program's work.
 // It may call the libraries of clients, which are the types of what it sets up.
 func IsOnlySetup(f *edit.File, root ast.Node, clients ...types.Type) bool {
-	mayLast := func(f *edit.File, n ast.Node) bool { return mayLast(f, n, clients) }
-	return search(f, root, awaited, mayLast) == absent && !EffectsOf(f.Package, root).Any(Publishes)
+	isNoSetup := func(f *edit.File, n ast.Node) bool { return mayLast(f, n, clients) }
+	return search(f, root, awaited, isNoSetup) == absent && !EffectsOf(f.Package, root).Any(Publishes)
 }
 
+// Serves reports whether stmt, taken alone, is known to do the work of the program.
+func Serves(f *edit.File, stmt ast.Stmt) bool { return new(startup).next(f, stmt) == present }
+
 // FirstServing returns the index of the first statement that is known to do the work of the program, or else len(list).
-// Such a statement runs a server, publishes, waits for a signal, or waits for anything once a server or a worker has been started.
 func FirstServing(f *edit.File, list ...ast.Stmt) int {
-	mayPublish, hasWork := false, false
-	serves := func(f *edit.File, n ast.Node) bool {
-		return runsServer(f, n) || isPublish(f, n) || awaitsShutdown(f, n) || hasWork && waits(f, n)
-	}
+	var s startup
 	for i, stmt := range list {
-		mentions := func(match func(*edit.File, ast.Node) bool) bool { return search(f, stmt, mentioned, match) == present }
-		mayPublish = mayPublish || mentions(isPublish) // a handler that is only registered does not run yet
-		hasWork = hasWork || mentions(runsServer) || mayPublish && mentions(startsTask)
-		if search(f, stmt, awaited, serves) == present {
+		if s.next(f, stmt) == present {
 			return i
 		}
 	}
 	return len(list)
+}
+
+// A startup records what the statements of a function have set going so far.
+type startup struct {
+	mayPublish bool // they mention a publish, if only in a handler that is registered and does not run yet
+	hasServer  bool // they mention a server
+	hasWorker  bool // they start a task that may publish
+}
+
+// next adds stmt to s, and searches it for the work of the program.
+func (s *startup) next(f *edit.File, stmt ast.Stmt) presence {
+	mentions := func(match func(*edit.File, ast.Node) bool) bool { return search(f, stmt, mentioned, match) == present }
+	s.mayPublish = s.mayPublish || mentions(isPublish)
+	s.hasServer = s.hasServer || mentions(runsServer)
+	s.hasWorker = s.hasWorker || s.mayPublish && mentions(startsTask)
+	return search(f, stmt, awaited, s.isWork)
+}
+
+// isWork reports whether n runs a server, publishes, waits for a signal, or waits for anything once a server or a worker has been started.
+func (s *startup) isWork(f *edit.File, n ast.Node) bool {
+	if runsServer(f, n) || isPublish(f, n) || awaitsShutdown(f, n) {
+		return true
+	}
+	return (s.hasServer || s.hasWorker) && waits(f, n)
 }
 
 // startsTask reports whether n starts a goroutine, a scheduled task or a subscription.
@@ -114,13 +135,13 @@ func mayLast(f *edit.File, n ast.Node, clients []types.Type) bool {
 	case *ast.ForStmt: // one that counts its attempts ends
 		return n.Cond == nil || n.Post == nil
 	case *ast.CallExpr:
-		return waits(f, n) || !isKnownCall(f, n, clients)
+		return waits(f, n) || !isKnownToEnd(f, n, clients)
 	}
 	return waits(f, n)
 }
 
-// isKnownCall reports whether the callee of call ends, unless [blocks] or its body says otherwise.
-func isKnownCall(f *edit.File, call *ast.CallExpr, clients []types.Type) bool {
+// isKnownToEnd reports whether the callee of call ends, unless [blocks] or its body says otherwise.
+func isKnownToEnd(f *edit.File, call *ast.CallExpr, clients []types.Type) bool {
 	fn, isNamed := typeutil.Callee(f.Info, call).(*types.Func)
 	switch {
 	case isQuietCall(f, call), literalIn(f, call.Fun) != nil:
@@ -139,7 +160,7 @@ func isKnownCall(f *edit.File, call *ast.CallExpr, clients []types.Type) bool {
 
 // isUnreadFunc reports whether x is a variable or field that holds a function whose body is not known.
 func isUnreadFunc(f *edit.File, x ast.Expr) bool {
-	return f.VarOf(x) != nil && isFunc(f.Info.TypeOf(x)) && literalIn(f, x) == nil
+	return f.VarOf(x) != nil && ssax.IsFunc(f.Info.TypeOf(x)) && literalIn(f, x) == nil
 }
 
 func isChannel(t types.Type) bool {

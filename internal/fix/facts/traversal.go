@@ -32,7 +32,11 @@ func mentioned(f *edit.File, root ast.Node) iter.Seq[ast.Node] {
 func StmtSetsAny(f *edit.File, stmt ast.Stmt, vars map[*types.Var]bool) bool {
 	usesSetter := func(f *edit.File, n ast.Node) bool {
 		id, isName := n.(*ast.Ident)
-		return isName && literalIn(f, id) != nil && SetsAny(f, literalIn(f, id), vars)
+		if !isName {
+			return false
+		}
+		lit := literalIn(f, id)
+		return lit != nil && SetsAny(f, lit, vars)
 	}
 	return !namesLiteral(f, stmt) && (SetsAny(f, stmt, vars) || search(f, stmt, mentioned, usesSetter) == present)
 }
@@ -48,7 +52,7 @@ func namesLiteral(f *edit.File, n ast.Node) bool {
 func literalIn(f *edit.File, x ast.Expr) *ast.FuncLit {
 	id, _ := x.(*ast.Ident)
 	v, _ := f.Info.ObjectOf(id).(*types.Var)
-	if v == nil || v.Kind() != types.LocalVar || !isFunc(v.Type()) {
+	if v == nil || v.Kind() != types.LocalVar || !ssax.IsFunc(v.Type()) {
 		return nil
 	}
 	values := origin.Assignments(f.Module, v)
@@ -57,11 +61,6 @@ func literalIn(f *edit.File, x ast.Expr) *ast.FuncLit {
 	}
 	lit, _ := values[0].Expr.(*ast.FuncLit)
 	return lit
-}
-
-func isFunc(t types.Type) bool {
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
 }
 
 // awaited yields the nodes of root that run before it ends. It leaves out goroutines and the

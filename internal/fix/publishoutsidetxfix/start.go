@@ -395,7 +395,7 @@ func (rt *route) followsSetup(f *edit.File, stmt ast.Stmt) bool {
 	switch {
 	case !isIf:
 		return edit.Is[*ast.DeferStmt](stmt)
-	case !f.MentionsError(check.Cond), facts.FirstServing(f, check) == 0:
+	case !f.MentionsError(check.Cond), facts.Serves(f, check):
 		return false
 	}
 	// It may run db.Ping(), but not consumer.Run(ctx). Only the handling of a failure may do anything.
@@ -467,8 +467,9 @@ func (rt *route) stmtsAfterSetup(main *edit.Func, used map[*types.Var]bool) []as
 			return nil // it sets up and also does the work, so the relay would start only after that
 		}
 		isFirst := sets && setsFirst(main, list[:i+1], used)
-		isForLater := edit.Is[*ast.DeferStmt](stmt) || !isFirst && edit.Is[*ast.GoStmt](stmt) // it cleans up or reconnects
-		if !sets || isForLater {
+		cleansUp := edit.Is[*ast.DeferStmt](stmt)
+		reconnects := !isFirst && edit.Is[*ast.GoStmt](stmt)
+		if !sets || cleansUp || reconnects {
 			if i == ready && rt.followsSetup(main.File, stmt) {
 				ready = i + 1
 			}

@@ -45,10 +45,12 @@ type dropSearch struct {
 // checkCall checks the functions that the send c may run. isDeclared reports whether a declaration or a guess
 // is all that says of a call on the way to c that it publishes.
 func (s *dropSearch) checkCall(c ir.Call, isDeclared bool) error {
-	switch entry := cmp.Or(c.Node.Entry, s.Calls.Resolve(c.Node).Entry); {
-	case entry == nil || entry.Declared || entry.ByName:
+	entry := cmp.Or(c.Node.Entry, s.Calls.Resolve(c.Node).Entry)
+	isOfClient := entry != nil && !entry.Declared && !entry.ByName // the catalog describes the callee
+	switch {
+	case !isOfClient:
 		isDeclared = isDeclared || s.publishesItself(c)
-	case c.Node.Static != "": // the catalog describes the callee. Behind an interface, the program may have its own.
+	case c.Node.Static != "": // behind an interface, the program may have its own implementation
 		return nil
 	}
 	tasks := s.sendingTasks(c)
@@ -60,19 +62,25 @@ func (s *dropSearch) checkCall(c ir.Call, isDeclared bool) error {
 		}
 		s.seen[body] = true
 		f := s.IR.Funcs[body]
-		if f == nil || f.Code.Packed == "" { // a test double, a broker in the process, or a function that declared statements replace
+		isUnread := f == nil || f.Code.Packed == "" // a test double, a broker in the process, or a function that declared statements replace
+		if isUnread {
 			return s.errUnsent(ir.DeclaredName(body))
 		}
 		// Among several implementations, one that shows no send is the stand-in, whatever it declares.
 		isDescribed := len(callees) == 1 && (isWrapper || body == c.Node.Static && s.publishesItself(c))
-		if isDescribed && !slices.ContainsFunc(f.CallSites(), s.mayPublish) && len(lastFallibleCalls(f)) == 0 {
-			continue // its code does not show how it sends, so its own declaration is all that is known
+		if isDescribed && s.showsNoSend(f) {
+			continue // its own declaration is all that is known
 		}
 		if err := s.checkFunc(f, isDeclared || isWrapper, len(tasks) > 0); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// showsNoSend reports whether no call of f may be the one that sends.
+func (s *dropSearch) showsNoSend(f *ir.Func) bool {
+	return !slices.ContainsFunc(f.CallSites(), s.mayPublish) && len(lastFallibleCalls(f)) == 0
 }
 
 // checkFunc checks f and the functions through which it sends. If hasTask is set, its caller has passed

@@ -50,5 +50,8 @@ func Partition(list []Finding) (shown, withheld []Finding) {
 	return shown, withheld
 }
 
+// HowToShowWithheld is the advice of a driver that has no -doubtful flag.
+const HowToShowWithheld = "`doubtful: show` in the settings shows them"
+
 // NoFixWhileWithheld says why a withheld finding has no fix.
 var NoFixWhileWithheld = NoFix{Reason: "no fix was looked for, because the finding is doubtful", Next: hint.Say("run again with -doubtful show")}

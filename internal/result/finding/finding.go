@@ -226,7 +226,7 @@ type Finding struct {
 	// InHelper locates the same violation in a shared helper, such as one that starts a goroutine
 	// or runs a transaction, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding
-	// IsNumberedLast reports whether releases have hidden the finding behind another; see [Fingerprint].
+	// IsNumberedLast reports whether stored baselines lack the finding, so that it must not take the number of another; see [Fingerprint].
 	IsNumberedLast bool
 	// Alike holds the other places that the finding stands for. A comment at any of them accepts it.
 	Alike []Finding

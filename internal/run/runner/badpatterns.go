@@ -28,7 +28,7 @@ func (cfg Config) checkPatterns() error {
 		}
 		dir, _, hasWildcard := strings.Cut(pattern, "...")
 		first, _, _ := strings.Cut(pattern, "/")
-		switch isFile := isGoFile(pattern) && CheckDir(cfg.Abs(pattern)) != nil; {
+		switch isFile := relpath.IsGoFile(pattern) && CheckDir(cfg.Abs(pattern)) != nil; {
 		case isFile && !exists(cfg.Abs(pattern)):
 			return fmt.Errorf("%s: no such file; give its path from the working directory", pattern)
 		case isFile, namesDirectory(pattern):
@@ -108,6 +108,6 @@ func (res *Result) emptyPatterns(cfg Config) (problems []Problem) {
 func hasGoFiles(dir string) bool {
 	entries, _ := os.ReadDir(dir) // the go command reports unreadable directories
 	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-		return isGoFile(e.Name()) || e.IsDir() && hasGoFiles(filepath.Join(dir, e.Name()))
+		return relpath.IsGoFile(e.Name()) || e.IsDir() && hasGoFiles(filepath.Join(dir, e.Name()))
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -64,7 +65,7 @@ func modulesOf(cfg Config, name string) []string {
 // modulesLinkingTo returns the roots of the other modules that can import a changed file through a symbolic link.
 func modulesLinkingTo(cfg Config, name string) (roots []string) {
 	for _, root := range cfg.repository().All() {
-		if isGoFile(name) && root != ModuleRoot(filepath.Dir(name)) && cfg.repository().LinksTo(root, name) && !cfg.excludesModule(root) {
+		if relpath.IsGoFile(name) && root != ModuleRoot(filepath.Dir(name)) && cfg.repository().LinksTo(root, name) && !cfg.excludesModule(root) {
 			roots = append(roots, root)
 		}
 	}
@@ -93,7 +94,7 @@ func (j job) affected(res *load.Result) map[string]bool {
 		}
 		affects := func(name string) bool {
 			dir := filepath.Dir(name)
-			return dir == p.Dir || isModuleWide(name) || !isGoFile(name) && dir == p.ModuleDir
+			return dir == p.Dir || isModuleWide(name) || !relpath.IsGoFile(name) && dir == p.ModuleDir
 		}
 		if slices.ContainsFunc(j.changed, affects) {
 			changed = append(changed, p.Path)

@@ -102,7 +102,9 @@ func sortOmissions(list []Omission) []Omission {
 	return slices.Compact(list)
 }
 
-func isSource(name string) bool { return isGoFile(name) || migration.IsFileName(filepath.Base(name)) }
+func isSource(name string) bool {
+	return relpath.IsGoFile(name) || migration.IsFileName(filepath.Base(name))
+}
 
 // dirsOf returns the names of the directories between the root of the repository and file.
 func (cfg Config) dirsOf(file string) []string {
@@ -124,9 +126,9 @@ func (a accountant) whySkipped(file string) string {
 		return "dependencies are not linted"
 	case a.staysIgnored(file):
 		return "go.mod ignores it"
-	case isGoFile(file) && CheckDir(filepath.Dir(file)) != nil && !slices.Contains(a.base.Sparse, file):
+	case relpath.IsGoFile(file) && CheckDir(filepath.Dir(file)) != nil && !slices.Contains(a.base.Sparse, file):
 		return "its package is deleted"
-	case isGoFile(file) && a.isScript(file):
+	case relpath.IsGoFile(file) && a.isScript(file):
 		return "no build includes it"
 	}
 	return ""
@@ -138,7 +140,7 @@ func (a accountant) staysIgnored(file string) bool {
 	isOut := func(files textfile.Overlay) bool {
 		return !files.IsFile(file) || a.cfg.repository().IsIgnored(files, file)
 	}
-	return (isGoFile(file) || filepath.Base(file) == "go.mod") && isOut(nil) && isOut(a.base.Files) && (exists(file) || a.base.Files.IsFile(file))
+	return (relpath.IsGoFile(file) || filepath.Base(file) == "go.mod") && isOut(nil) && isOut(a.base.Files) && (exists(file) || a.base.Files.IsFile(file))
 }
 
 var neverBuilt = regexp.MustCompile(`(?m)^//go:build (ignore|tools)\s*$`)
@@ -187,7 +189,7 @@ func (a accountant) whyNotCompared(file string) string {
 	if problems := a.baseProblemsOf(a.cfg, file); len(problems) > 0 {
 		return "the base could not be analyzed in full: " + problems[0].describe(a.cfg)
 	}
-	if !isGoFile(file) {
+	if !relpath.IsGoFile(file) {
 		return a.whySQLNotCompared(file)
 	}
 	if a.base.isFromDeletedModule(file) {
@@ -328,7 +330,7 @@ func (a accountant) isPartial(module string) bool {
 
 // mayAffect reports whether p may be in a module that is analyzed together with file.
 func (p Problem) mayAffect(cfg Config, file string) bool {
-	if p.File == "" || !isGoFile(file) {
+	if p.File == "" || !relpath.IsGoFile(file) {
 		return true
 	}
 	a, b := ModuleRoot(filepath.Dir(p.File)), ModuleRoot(filepath.Dir(file))
@@ -348,7 +350,7 @@ func (a accountant) ignoredCode() (list []Omission) {
 	const reason = "git ignores it, so its old contents are unknown; commit generated code to have it compared"
 	for _, file := range a.ignored {
 		mayGenerate := func(changed string) bool {
-			if isGoFile(changed) { // a schema in Go, such as ent's, lies beside or below the output
+			if relpath.IsGoFile(changed) { // a schema in Go, such as ent's, lies beside or below the output
 				return relpath.Within(filepath.Dir(file), changed)
 			}
 			return filepath.Ext(changed) != ".md"
@@ -510,5 +512,3 @@ func (a accountant) abandonedCode() (list []Omission) {
 	}
 	return list
 }
-
-func isGoFile(name string) bool { return filepath.Ext(name) == ".go" }

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
@@ -64,7 +65,7 @@ func (r *revision) sharingUntracked() *revision {
 	shared := &revision{name: r.name, Revision: new(*r.Revision), Result: new(Result)}
 	shared.Files = maps.Clone(r.Files)
 	for _, file := range r.newUntracked {
-		if isGoFile(file) && r.Files.Hides(file) {
+		if relpath.IsGoFile(file) && r.Files.Hides(file) {
 			delete(shared.Files, file)
 			shared.sharedUntracked = append(shared.sharedUntracked, file)
 		}

@@ -144,7 +144,7 @@ func (cfg Config) patternIn(root string, modules []string, pattern string) strin
 		return everything
 	}
 	file, isQuery := strings.CutPrefix(pattern, "file=")
-	if !isQuery && !namesDirectory(pattern) && !(isGoFile(pattern) && exists(cfg.Abs(pattern))) {
+	if !isQuery && !namesDirectory(pattern) && !(relpath.IsGoFile(pattern) && exists(cfg.Abs(pattern))) {
 		return cfg.importPatternIn(root, modules, pattern)
 	}
 	name := filepath.Clean(cfg.Abs(file))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
@@ -31,7 +32,7 @@ type unloaded struct {
 
 // concerns reports whether a changed file cannot be checked without u.
 func (u unloaded) concerns(file string) bool {
-	return isGoFile(file) && !strings.HasSuffix(file, "_test.go") && slices.Contains(u.Dependents, filepath.Dir(file))
+	return relpath.IsGoFile(file) && !strings.HasSuffix(file, "_test.go") && slices.Contains(u.Dependents, filepath.Dir(file))
 }
 
 // findUnloaded describes the packages of res that have one of the errors, in the order of loading.
