@@ -26,11 +26,12 @@ func IsOnlySetup(f *edit.File, root ast.Node, clients ...types.Type) bool {
 // Serves reports whether stmt, taken alone, is known to do the work of the program.
 func Serves(f *edit.File, stmt ast.Stmt) bool { return new(startup).next(f, stmt) == present }
 
-// FirstServing returns the index of the first statement that is known to do the work of the program, or else len(list).
+// FirstServing returns the index of the first statement that does the work of the program, or else len(list).
+// One that runs too much code to be searched counts too.
 func FirstServing(f *edit.File, list ...ast.Stmt) int {
 	var s startup
 	for i, stmt := range list {
-		if s.next(f, stmt) == present {
+		if s.next(f, stmt) != absent {
 			return i
 		}
 	}
@@ -46,7 +47,7 @@ type startup struct {
 
 // next adds stmt to s, and searches it for the work of the program.
 func (s *startup) next(f *edit.File, stmt ast.Stmt) presence {
-	mentions := func(match func(*edit.File, ast.Node) bool) bool { return search(f, stmt, mentioned, match) == present }
+	mentions := func(match func(*edit.File, ast.Node) bool) bool { return search(f, stmt, mentioned, match) != absent }
 	s.mayPublish = s.mayPublish || mentions(isPublish)
 	s.hasServer = s.hasServer || mentions(runsServer)
 	s.hasWorker = s.hasWorker || s.mayPublish && mentions(startsTask)
@@ -89,10 +90,12 @@ func waits(f *edit.File, n ast.Node) bool {
 
 // blocks reports whether a function of a library or an interface returns only when its work is over, as router.Run(ctx) does.
 // One that has a result besides its error has handed the work back, as channel.Consume(queue, ...) has.
+// The result of a Wait, such as that of os.Process, is the outcome of the work instead.
 func blocks(fn *types.Func) bool {
 	results := fn.Signature().Results()
 	hasValue := results.Len() > 1 || results.Len() == 1 && !edit.EndsInError(results)
-	return !hasValue && catalog.BlockingFuncs.Has(fn.Name())
+	handsWorkBack := hasValue && fn.Name() != "Wait"
+	return !handsWorkBack && catalog.BlockingFuncs.Has(fn.Name())
 }
 
 func receivedType(f *edit.File, receive *ast.UnaryExpr) string {

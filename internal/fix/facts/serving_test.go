@@ -2,6 +2,7 @@ package facts_test
 
 import (
 	"fmt"
+	"go/ast"
 	"strings"
 	"testing"
 
@@ -14,7 +15,7 @@ const servingPrelude = `
 var ready bool
 var jobs chan int
 var hook func()
-var worker interface { Run() error; Consume() (chan int, error) }
+var worker interface { Run() error; Consume() (chan int, error); Wait() (int, error) }
 func Run() { ready = true }
 `
 
@@ -29,6 +30,7 @@ func TestIsOnlySetup(t *testing.T) {
 		"step := func() { hook() }; _ = step": true,
 		"step := func() { hook() }; step()":   false,
 		"worker.Run()":                        false,
+		"worker.Wait()":                       false,
 		"hook()":                              false,
 		"for range jobs {}":                   false,
 		"for !ready {}":                       false,
@@ -48,7 +50,11 @@ func TestUnreadCodeIsNoSetup(t *testing.T) {
 		fmt.Fprintf(&src, "func step%d() { step%d() }\n", i, i+1)
 	}
 	f := fixtest.Build(t, fmt.Sprintf("func F() { step0() }\n%sfunc step%d() { select {} }", &src, last))
-	if facts.IsOnlySetup(f, fixtest.Call(t, f, "step0").Call) {
+	call := fixtest.Call(t, f, "step0").Call
+	if facts.IsOnlySetup(f, call) {
 		t.Error("a call that never returns counts as setup")
+	}
+	if facts.FirstServing(f, &ast.ExprStmt{X: call}) != 0 {
+		t.Error("a relay may start after a call that was not read to its end")
 	}
 }
