@@ -209,8 +209,8 @@ type Finding struct {
 	LeavesPending bool
 	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.
 	IsDatabaseJob bool
-	// Store is the catalog library that writes the change, if known.
-	Store string
+	// Store is the catalog library that writes or commits the change, if known, and StorePackage its import path.
+	Store, StorePackage string
 	// Mark is the call with which the relay of the finding marks its row, or is zero.
 	Mark Call
 	// BrokerClient is the import path of the client that sends the message, or that receives the one
@@ -226,7 +226,7 @@ type Finding struct {
 	// InHelper locates the same violation in a shared helper, such as one that starts a goroutine
 	// or runs a transaction, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding
-	// IsNumberedLast reports whether releases have hidden the finding behind another; see [Fingerprint].
+	// IsNumberedLast reports whether stored baselines lack the finding, so that it must not take the number of another; see [Fingerprint].
 	IsNumberedLast bool
 	// Alike holds the other places that the finding stands for. A comment at any of them accepts it.
 	Alike []Finding
