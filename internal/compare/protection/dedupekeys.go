@@ -204,11 +204,19 @@ func (x *extractor) marksMessage(path, test []ir.Call, k Key, next *occurrence) 
 	case len(test) > 1 && test[0].Node.DataResult, slices.ContainsFunc(at.Func.Blocks, comparesAmount): // a cache or a quota
 		return false
 	}
+	return memo.Get(&x.setKeys, keySpelling{access.Store, access.Text}, x.isSet) // otherwise another program supplies it
+}
+
+// A keySpelling identifies the accesses to one key of a key-value store.
+type keySpelling struct{ store, text string }
+
+// isSet reports whether the program sets key.
+func (x *extractor) isSet(key keySpelling) bool {
 	sets := func(n *ir.Node) bool {
-		other := n.KeyAccess
-		return other != nil && other.Op == ir.KeySet && other.Store == access.Store && other.Text == access.Text
+		access := n.KeyAccess
+		return access != nil && access.Op == ir.KeySet && key == keySpelling{access.Store, access.Text}
 	}
-	return len(x.IR.Select(sets)) > 0 // otherwise another program supplies it
+	return len(x.IR.Select(sets)) > 0
 }
 
 // mayBeOfMessage reports whether k, which consists of the values at the end of path, has a part of a message.

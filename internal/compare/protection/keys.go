@@ -221,7 +221,7 @@ func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
 	k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
 	k.HasFallback = k.HasFallback || origins.HasAlternatives
 	for _, f := range origins.Funcs {
-		k.Types, k.Results = addTypes(k.Types, f), sorted(append(k.Results, f.Results...))
+		k.Types, k.Results = addNew(k.Types, memo.Get(&x.usedTypes, f, typesUsedBy)...), sorted(append(k.Results, f.Results...))
 		k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
 		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
 			k.Via = append(k.Via, at)
@@ -242,24 +242,29 @@ func (x *extractor) columnsBeside(field valueflow.Origin) (columns []valueflow.O
 	return columns
 }
 
-// addTypes adds to names the types of the parameters of f, and of the arguments that it passes.
-func addTypes(names []string, f *ir.Func) []string {
-	add := func(name string) {
-		if name != "" && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+// typesUsedBy returns the types of the parameters of f, and of the arguments that it passes.
+func typesUsedBy(f *ir.Func) (names []string) {
 	for _, p := range f.Params {
-		add(p.Type)
+		names = addNew(names, p.Type)
 	}
 	for n := range f.Calls() {
 		for _, arg := range n.Args {
 			if arg != nil {
-				add(arg.Type)
+				names = addNew(names, arg.Type)
 			}
 		}
 	}
 	return names
+}
+
+// addNew appends to list the names that are neither empty nor in it.
+func addNew(list []string, names ...string) []string {
+	for _, name := range names {
+		if name != "" && !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	return list
 }
 
 // asksIfEmpty reports whether f tests one of the fields for being empty, as it does to choose a fallback.
