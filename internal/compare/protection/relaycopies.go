@@ -19,7 +19,8 @@ import (
 
 // Copies describes how often the query of a relay runs at the same time, within one program.
 type Copies struct {
-	Overlap overlap
+	// Overlap covers all copies, and Rounds only those that one loop starts.
+	Overlap, Rounds overlap
 	// Harm is the consequence if it overlaps, or "" if none is known.
 	Harm string
 	// Parameters counts the values that the query is given.
@@ -42,6 +43,7 @@ func (b *builder) copiesOf(o *occurrence) Copies {
 			join(b.overlapOfRounds(o.path[level:], spawn-level))
 		}
 	}
+	copies.Rounds = copies.Overlap
 	for _, other := range b.steps {
 		if other != o && last(other.path) == last(o.path) && other.Target == o.Target {
 			join(b.overlapOfStarts(o.path, other.path))
@@ -246,7 +248,15 @@ func (b *builder) harmOfCopies(o *occurrence) string {
 func copiedRelays(old, now []Flow) (losses []Loss) {
 	for _, is := range find(now, func(s *Step) bool { return s.Copies.Overlap == atOnce && s.Copies.Harm != "" && !s.Dead }) {
 		before := find(old, func(s *Step) bool { return s.Poll != nil && s.Target == is.step.Target && !s.Dead })
-		if len(before) == 0 || slices.ContainsFunc(before, func(was located) bool { return was.step.Copies.Overlap != inTurn }) {
+		ranAsCopies := func(was located) bool {
+			switch copies := was.step.Copies; {
+			case copies.Overlap == mayOverlap && copies.Rounds == inTurn: // each start may have its own rows, which its rounds now share
+				return is.step.Copies.Rounds != atOnce
+			default:
+				return copies.Overlap != inTurn
+			}
+		}
+		if len(before) == 0 || slices.ContainsFunc(before, ranAsCopies) {
 			continue
 		}
 		was := before[0].step
