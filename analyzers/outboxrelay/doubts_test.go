@@ -77,6 +77,20 @@ func TestProofsNeedEvidence(t *testing.T) {
 				if err == nil<<~ || isOld(id)>> { record(db, id, "sent") }
 			}
 		}`},
+		"CASE parks after ten failures": {verdict.MarkAfterPublish, `
+		func drain() { for _, id := range waiting() { if send(id) != nil { db.Exec("UPDATE outbox SET attempts = attempts + 1, state = CASE WHEN attempts >= $2 THEN 'dead' ELSE 'new' END WHERE id = $1", id, 10)<<; continue~>> }; db.Exec("UPDATE outbox SET state = 'sent' WHERE id = $1", id) } }`},
+		"CASE chooses between sent states": {verdict.MarkAfterPublish, `
+		func drain() { for _, id := range waiting() { if send(id) != nil { <<return~println(id)>> }; db.Exec("UPDATE outbox SET state = CASE WHEN attempts > 0 THEN 'resent' ELSE 'sent' END WHERE id = $1", id) } }`},
+		"CASE keeps the first time of sending": {verdict.MarkAfterPublish, `
+		func drain() { for _, id := range scan(db.Query("SELECT id FROM outbox WHERE sent_at IS NULL")) { <<if send(id) != nil { return }; ~>>db.Exec("UPDATE outbox SET sent_at = CASE WHEN sent_at IS NULL THEN now() ELSE sent_at END WHERE id = $1", id)<<~; if send(id) != nil { return }>> } }`},
+		"CASE sets the time after failures": {verdict.MarkAfterPublish, `
+		func drain() { for _, id := range scan(db.Query("SELECT id FROM outbox WHERE sent_at IS NULL")) { if send(id) != nil { db.Exec("UPDATE outbox SET attempts = attempts + 1<<~, sent_at = CASE WHEN attempts >= 3 THEN now() END>> WHERE id = $1", id); continue }; db.Exec("UPDATE outbox SET sent_at = now() WHERE id = $1", id) } }`},
+		"CASE runs before the send": {verdict.MarkAfterPublish, `
+		func drain() { for _, id := range waiting() { db.Exec("UPDATE outbox SET <<first_try_at = CASE WHEN first_try_at IS NULL THEN now() ELSE first_try_at END~state = CASE WHEN attempts >= 10 THEN 'dead' ELSE 'taken' END>> WHERE id = $1", id); if send(id) != nil { return }; db.Exec("UPDATE outbox SET state = 'sent' WHERE id = $1", id) } }`},
+		"held row is deleted": {verdict.MarkAfterPublish, `
+		var held map[string]bool
+		func remove(id string) { db.Exec("DELETE FROM outbox WHERE id = $1", id) }
+		func drain() { for _, id := range waiting() { if held[id] { <<~remove(id); >>continue }; if send(id) == nil { remove(id) } } }`},
 		"publisher has another error": {verdict.MarkAfterPublish, `
 		var errRefused error
 		func acked() bool

@@ -203,9 +203,14 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 	}
 	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
 		level, start := Fork(send, mark.Query), len(send.Path)-1
-		// The publisher of a wired outbox begins at the client that its route calls.
-		for start > level && !s.index.producers().IsInRouter(send.Path[start]) && s.onlyPublishes(send.Path[start-1], send.Path[start]) {
+		for start > level && s.onlyPublishes(send.Path[start-1], send.Path[start]) {
 			start--
+		}
+		// The routes of a wired outbox lead to all its clients, so follow only the way to this one.
+		for ; start+1 < len(send.Path) && s.index.producers().IsInRouter(send.Path[start+1]); start++ {
+			if s.routerMaySkip(send.Path[start+1]) {
+				return true
+			}
 		}
 		isPerRow := s.marksOneRow(send, mark) || slices.ContainsFunc(send.Path[level:start+1], func(c ir.Call) bool {
 			return c.Node.InLoop && (c != send.Path[level] || !sharesLoop(send, mark.Query))
@@ -216,6 +221,17 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 		atShutdown := s.outcomes.Ask(outcome.Question{Path: send.Path[start+1:], Outcome: outcome.Fails, Error: outcome.Shutdown})
 		return atShutdown.Succeeds() >= outcome.Sometimes || s.index.producers().CheckAlwaysSends(send.Path[start]) != nil
 	})
+}
+
+// routerMaySkip reports whether a function of a wired outbox may succeed without making the call c, or choosing another client.
+func (s *Steps) routerMaySkip(c ir.Call) bool {
+	var sends []*ir.Node
+	for n := range c.Func.Calls() {
+		if choosesClient := n.Dynamic != nil && n.Static == "" && n.ErrResult; n == c.Node || choosesClient {
+			sends = append(sends, n)
+		}
+	}
+	return s.index.prog.Outcomes.MaySucceedWithout(c.Func, sends)
 }
 
 // onlyPublishes reports whether call waits for the error of a function that writes nothing, and makes the call inner once.

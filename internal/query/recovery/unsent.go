@@ -41,12 +41,13 @@ func (s *Steps) CompletionOf(i int) Completion {
 	})
 }
 
-// marksSkippedRow reports whether the relay marks as sent a row that it has not tried to send:
+// marksSkippedRow reports whether the relay marks as sent, or deletes without an error, a row that it has not tried to send:
 //
 //	if !isKnown(row.Type) { markSent(row); continue }
 func (s *Steps) marksSkippedRow() bool {
-	for i := range s.Marks() {
-		if s.CompletionOf(i).Faults.Has(MarksSkipped) {
+	for i, mark := range s.Marks() {
+		faults := s.CompletionOf(i).Faults
+		if faults.Has(MarksSkipped) || faults.Has(MarksInvalid) && !cfg.OnErrorPath(mark.Path) {
 			return true
 		}
 	}
