@@ -181,7 +181,7 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 		return verdict.NoConfirmation.Reason()
 	case guard.DeadLetterName(w).OK() && c.writesAround(r.path[i], follows):
 		return verdict.StoredCopy.With("the failure is also written to the database")
-	case c.repeatsOnTimer(r.path[i]) && c.callsRelay(r.path[i], r): // outboxrelay checks what becomes of the row
+	case c.repeatsOnTimer(r.path[i]) && c.drainsWholeTable(r.path[i], r): // outboxrelay checks what becomes of the row
 		return verdict.Relay.Reason()
 	case c.repeatsOnTimer(r.path[i]):
 		return verdict.ErrorUnfollowed.With("a timer repeats the call")
