@@ -1,6 +1,9 @@
 package protection
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+)
 
 // This file defines the flaws of a step. Each kind is found, and later looked up, in a file of its
 // own: repairflaws_keys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go,
@@ -42,8 +45,11 @@ func (b *builder) setFlaws(o *occurrence) {
 	if o.Role == publish {
 		o.HasFixedBody, o.RelayedTables = hasFixedBody(o.path), b.tablesRelayedBy(o)
 	}
-	if o.Role == outbox {
+	switch {
+	case o.Role == outbox:
 		o.CommitsWith = b.writesCommittedWith(o)
+	case o.Role == publish && slices.ContainsFunc(o.path, isWrapped):
+		o.CommitsWith = b.writesOfUnit(o)
 	}
 	if o.effect != nil { // a database statement
 		o.InKey = b.flawInKey(o)

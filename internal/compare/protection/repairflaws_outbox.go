@@ -95,6 +95,20 @@ func (b *builder) writesCommittedWith(event *occurrence) (steps []int) {
 	return steps
 }
 
+// isWrapped reports whether a wired outbox may store the message of c.
+func isWrapped(c ir.Call) bool { return c.Node.Intercept != nil }
+
+// writesOfUnit is like writesCommittedWith for a wrapped publish, which has no statement to place. If one of the
+// earlier transactions had committed without it, the rule would not find its event stored with the change.
+func (b *builder) writesOfUnit(event *occurrence) (steps []int) {
+	for i, write := range b.steps {
+		if write.Role == change && write.Place == paths.Inside && precedes(write, event) {
+			steps = append(steps, i)
+		}
+	}
+	return steps
+}
+
 // commitTogether reports whether some run makes both statements, and they are then in one transaction.
 func (x *extractor) commitTogether(a, b *occurrence) bool {
 	level, forks := ir.CommonPrefix(a.path, b.path)
@@ -127,7 +141,8 @@ func RelaysOtherTable(flows []Flow, send token.Position, places []token.Position
 	isOutbox := false
 	for _, pos := range places {
 		for _, l := range stepsAt(flows, pos) {
-			isOutbox = isOutbox || l.step.Role == outbox
+			isWired := l.step.Role == publish && len(l.step.CommitsWith) > 0
+			isOutbox = isOutbox || l.step.Role == outbox || isWired
 			for i, s := range l.flow.Steps {
 				// Where the publish remains, a sweeper sends the row of the change itself.
 				if s.Role.writes() && (&l.flow.Steps[i] == l.step || l.step.Role == publish) {
