@@ -35,10 +35,14 @@ func checkChanges(t *testing.T, name string) {
 		writeSource(t, dir, name, edit.ReplaceAllString(src, "$1"))
 	}
 	commitAll(t, dir)
-	want, got := map[string][]string{}, map[string][]string{}
+	want, got, wantNotes := map[string][]string{}, map[string][]string{}, map[string]int{}
 	for name, src := range sources {
 		var lines []string
 		for i, line := range strings.Split(edit.ReplaceAllString(src, "$2"), "\n") {
+			line, isNoted := strings.CutSuffix(line, " // note")
+			if isNoted {
+				wantNotes[name] = i + 1
+			}
 			code, rule, isMarked := strings.Cut(line, " // want ")
 			if lines = append(lines, code); isMarked {
 				want[name] = append(want[name], fmt.Sprint(i+1, " ", rule))
@@ -46,7 +50,16 @@ func checkChanges(t *testing.T, name string) {
 		}
 		writeSource(t, dir, name, strings.Join(lines, "\n"))
 	}
-	for _, f := range run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"}).Findings {
+	report := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"})
+	for _, f := range report.Notes {
+		if name := filepath.Base(filepath.Dir(f.Pos.Filename)); wantNotes[name] == f.Pos.Line {
+			delete(wantNotes, name)
+		}
+	}
+	if len(wantNotes) > 0 {
+		t.Errorf("no notes at %v", wantNotes)
+	}
+	for _, f := range report.Findings {
 		name := filepath.Base(filepath.Dir(f.Pos.Filename))
 		got[name] = append(got[name], fmt.Sprint(f.Pos.Line, " ", f.Rule, "/", f.Category))
 		t.Logf("%s: %s", name, f.Message)

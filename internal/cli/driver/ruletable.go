@@ -61,8 +61,8 @@ func ruleTable() []report.Rule {
 
 // removedProtections says what the category removed reports for each rule.
 var removedProtections = map[string]string{
-	rulename.PublishOutsideTx: `  - An outbox row is no longer stored, has left the transaction of its change, has its error
-    ignored, or now gives way to an earlier row.
+	rulename.PublishOutsideTx: `  - An outbox row is no longer stored, has left the transaction of its change, or has its error
+    ignored. One that now gives way to an earlier row gets a note.
   - A message or exchange is no longer durable, or a producer waits only for the leader.`,
 	rulename.CheckThenAct: `  - A lock or a status check is dropped or weakened, or a guard admits a duplicate.
   - A lock or an inbox row has left the transaction of its work.

@@ -38,7 +38,7 @@ func EventDifference(old, now []Flow, was, is token.Position) string {
 	for _, s := range events {
 		switch {
 		case s.Role != outbox:
-		case s.Collides > withSameEvent && !s.NoRowFails && !s.stopsDuplicate():
+		case s.Collides == withOtherEvent && !s.NoRowFails && !s.stopsDuplicate():
 			return s.String() + " gives way to an earlier row with the same key, so a second event may be skipped"
 		case slices.Contains(s.Filters, neverWired):
 			return "the event is stored only under a test of a field that no program passes"
