@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -64,7 +65,7 @@ func (b *funcBuilder) recordNamingArgs(n *ir.Node, c *ssa.CallCommon) {
 					texts = append(texts, b.texts(element.Value)...)
 				}
 			}
-		case isJob(t):
+		case memo.Get(&b.p.jobTypes, t, isJob):
 			r := b.newKindReader()
 			r.read(defs.Local(a))
 			texts, n.Edit().JobKinds = r.kinds, r.kinds

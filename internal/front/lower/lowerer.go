@@ -74,6 +74,8 @@ type Lowerer struct {
 	// besideOtherStore caches findBesideOtherStore.
 	besideOtherStore func() map[string]bool
 	out              *ir.Program
+	// jobTypes caches isJob.
+	jobTypes memo.Map[types.Type, bool]
 }
 
 // A programIndex answers the questions that do not depend on the function being

@@ -96,7 +96,12 @@ func (g *Graph) consts(v *flow) []string {
 // ReadsAt returns the reads that o depends on at the end of path.
 func (tr *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
 	return memo.Get(&tr.readLists, tr.traceAt(path, o, allCallers), func(v *flow) (out []Read) {
-		tr.graph.eachRead(limit.StoredFlows, func(read *markedRead) { out = append(out, read.Read) }, v)
+		var reads []*markedRead // a Read is large, so the result is not grown
+		tr.graph.eachRead(limit.StoredFlows, func(read *markedRead) { reads = append(reads, read) }, v)
+		out = slices.Grow(out, len(reads))
+		for _, read := range reads {
+			out = append(out, read.Read)
+		}
 		return slices.Clip(out)
 	})
 }
@@ -146,7 +151,7 @@ func readOf(n *ir.Node, field string) Read {
 	}
 	if field == "" {
 		x.Field = soleColumn(n)
-	} else if s := x.Statement; s != nil { // the field may be named after an alias
+	} else if s := x.Statement; s != nil && !slices.Equal(s.Selected, s.Origins) { // the field may be named after an alias
 		isField := func(name string) bool { return catalog.SameName(name, field) }
 		if i := slices.IndexFunc(s.Selected, isField); i >= 0 && !slices.ContainsFunc(s.Origins, isField) {
 			x.Field = s.Origins[i]

@@ -83,7 +83,7 @@ func (set *Set) EffectsUnder(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 				if len(set.EffectsOf(ir.Call{Func: f, Node: n})) == 0 && (entered[n] || len(set.Callees(n)) == 0) {
 					continue // it leads to nothing new
 				}
-				queue = append(queue, append(slices.Clip(above), ir.Call{Func: f, Node: n}))
+				queue = append(queue, slices.Concat(above, []ir.Call{{Func: f, Node: n}}))
 			}
 		}
 		for push(nil, f, nodes); len(queue) > 0; queue = queue[1:] {
@@ -96,11 +96,21 @@ func (set *Set) EffectsUnder(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 			if n := path[len(path)-1].Node; !entered[n] && len(entered) < limit.EffectSearch.Max() && callees < limit.EffectSearchCallees.Max() {
 				entered[n], callees = true, callees+len(set.Callees(n))
 				for _, g := range set.Callees(n) {
-					push(path, g, g.Nodes)
+					push(path, g, memo.Get(&set.effectCalls, g, set.findEffectCalls))
 				}
 			}
 		}
 	}
+}
+
+// findEffectCalls returns the calls of f that have an effect, or a callee with one.
+func (set *Set) findEffectCalls(f *ir.Func) (calls []*ir.Node) {
+	for n := range f.Calls() {
+		if len(set.EffectsOf(ir.Call{Func: f, Node: n})) > 0 || len(set.Callees(n)) > 0 {
+			calls = append(calls, n)
+		}
+	}
+	return calls
 }
 
 // Callees returns the functions with effects that n calls or passes as closures.

@@ -29,6 +29,7 @@ type Set struct {
 	workers func() *workerIndex
 
 	calleeLists   memo.Map[*ir.Node, []*ir.Func]   // see Callees
+	effectCalls   memo.Map[*ir.Func, []*ir.Node]   // see findEffectCalls
 	labelled      memo.Map[*ir.Effect, *ir.Effect] // see withRole
 	clientEffects memo.Map[ir.Call, []ir.Effect]   // see EffectsOf
 	rowPassers    memo.Map[ir.Call, bool]          // see passesRows

@@ -32,6 +32,7 @@ type codeCache struct {
 	callers         memo.Map[*ir.Func, []ir.Call]
 	otherCallers    memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
 	chains          memo.Map[ir.Call, chainSet]
+	writes          memo.Map[bool, []ir.Call] // by whether a handler reaches them
 }
 
 // A funcSlice holds the parts of a function that a walk visits.

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -216,10 +217,19 @@ func (cs *Chains) EachWrite(do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
 // VisitWrites calls do for the writes in functions that handlers reach, or in all
 // other functions if handling is false.
 func (cs *Chains) VisitWrites(handling bool, do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
-	for f, n := range cs.Prog.IR.Calls() {
-		for i := range n.Effects {
-			if e := &n.Effects[i]; (IsWrite(e) || e.SQLParam != nil) && cs.Prog.Handlers.Handles(f, n) == handling {
-				do(f, n, e)
+	mayWrite := func(e *ir.Effect) bool { return IsWrite(e) || e.SQLParam != nil }
+	calls := memo.Get(&cs.cache.writes, handling, func(bool) (calls []ir.Call) {
+		for f, n := range cs.Prog.IR.Calls() {
+			if n.HasEffect(mayWrite) && cs.Prog.Handlers.Handles(f, n) == handling {
+				calls = append(calls, ir.Call{Func: f, Node: n})
+			}
+		}
+		return calls
+	})
+	for c := range crash.Each(calls, func(c ir.Call) string { return c.Func.Symbol }) {
+		for i := range c.Node.Effects {
+			if e := &c.Node.Effects[i]; mayWrite(e) {
+				do(c.Func, c.Node, e)
 			}
 		}
 	}
