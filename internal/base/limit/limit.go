@@ -144,8 +144,8 @@ const (
 	OutcomeSteps
 	OutcomeExactSteps
 	OutcomeHelperSteps
-	OutcomeEffort // suffices for a relay that sends concurrently, has timeouts, and records a late answer
 	OutcomeHandlerSteps
+	OutcomeEffort // suffices for a relay that sends concurrently, has timeouts, and records a late answer
 	OutcomeSubjects
 	OutcomeDepth
 	OutcomeStates
@@ -288,8 +288,8 @@ var table = [count]struct {
 	OutcomeSteps:        {"outcome-steps", 12000, NarrowsSearch, "instructions evaluated for one outcome of a call"},
 	OutcomeExactSteps:   {"outcome-exact-steps", 1500, NarrowsSearch, "of those, before it joins most paths"},
 	OutcomeHelperSteps:  {"outcome-helper-steps", 600, NarrowsSearch, "of those, in one helper that does not lead to the call"},
-	OutcomeEffort:       {"outcome-effort", 32, NarrowsSearch, "times as many instructions for an outcome in a relay"},
 	OutcomeHandlerSteps: {"outcome-handler-steps", 25000, NarrowsSearch, "of those, for all failures below one call of a handler"},
+	OutcomeEffort:       {"outcome-effort", 32, NarrowsSearch, "times as many instructions for an outcome in a relay"},
 	OutcomeSubjects:     {"outcome-subjects", 40, NarrowsSearch, "paths to calls that may fail, in a handler that calls a helper again"},
 	OutcomeDepth:        {"outcome-depth", 40, NarrowsSearch, "nested calls in that evaluation"},
 	OutcomeStates:       {"outcome-states", 5, NarrowsSearch, "paths that it keeps apart at one block"},

@@ -1,6 +1,8 @@
 // Package slicex has the operations on slices that package slices lacks.
 package slicex
 
+import "slices"
+
 // Map returns the result of f for each element. It never returns nil, which JSON would encode as null.
 func Map[From, To any](list []From, f func(From) To) []To {
 	out := make([]To, len(list))
@@ -32,4 +34,14 @@ func Group[T any, K comparable](list []T, key func(T) K) (groups [][]T) {
 		groups[index[k]] = append(groups[index[k]], x)
 	}
 	return groups
+}
+
+// AppendNew appends to list each element that it does not yet contain.
+func AppendNew[T comparable](list []T, elements ...T) []T {
+	for _, e := range elements {
+		if !slices.Contains(list, e) {
+			list = append(list, e)
+		}
+	}
+	return list
 }

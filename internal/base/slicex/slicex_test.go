@@ -29,3 +29,9 @@ func TestGroupKeepsOrder(t *testing.T) {
 		t.Errorf("Group = %v, want %v", got, want)
 	}
 }
+
+func TestAppendNew(t *testing.T) {
+	if got, want := AppendNew([]int{2, 1}, 3, 1, 3, 0), []int{2, 1, 3, 0}; !slices.Equal(got, want) {
+		t.Errorf("AppendNew = %v, want %v", got, want)
+	}
+}

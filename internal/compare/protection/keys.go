@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -221,7 +222,7 @@ func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
 	k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
 	k.HasFallback = k.HasFallback || origins.HasAlternatives
 	for _, f := range origins.Funcs {
-		k.Types, k.Results = addNew(k.Types, memo.Get(&x.usedTypes, f, typesUsedBy)...), sorted(append(k.Results, f.Results...))
+		k.Types, k.Results = slicex.AppendNew(k.Types, memo.Get(&x.usedTypes, f, typesUsedBy)...), sorted(append(k.Results, f.Results...))
 		k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
 		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
 			k.Via = append(k.Via, at)
@@ -245,26 +246,16 @@ func (x *extractor) columnsBeside(field valueflow.Origin) (columns []valueflow.O
 // typesUsedBy returns the types of the parameters of f, and of the arguments that it passes.
 func typesUsedBy(f *ir.Func) (names []string) {
 	for _, p := range f.Params {
-		names = addNew(names, p.Type)
+		names = slicex.AppendNew(names, p.Type)
 	}
 	for n := range f.Calls() {
 		for _, arg := range n.Args {
 			if arg != nil {
-				names = addNew(names, arg.Type)
+				names = slicex.AppendNew(names, arg.Type)
 			}
 		}
 	}
-	return names
-}
-
-// addNew appends to list the names that are neither empty nor in it.
-func addNew(list []string, names ...string) []string {
-	for _, name := range names {
-		if name != "" && !slices.Contains(list, name) {
-			list = append(list, name)
-		}
-	}
-	return list
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
 // asksIfEmpty reports whether f tests one of the fields for being empty, as it does to choose a fallback.

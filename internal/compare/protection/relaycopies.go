@@ -249,12 +249,13 @@ func copiedRelays(old, now []Flow) (losses []Loss) {
 	for _, is := range find(now, func(s *Step) bool { return s.Copies.Overlap == atOnce && s.Copies.Harm != "" && !s.Dead }) {
 		before := find(old, func(s *Step) bool { return s.Poll != nil && s.Target == is.step.Target && !s.Dead })
 		ranAsCopies := func(was located) bool {
-			switch copies := was.step.Copies; {
-			case copies.Overlap == mayOverlap && copies.Rounds == inTurn: // each start may have its own rows, which its rounds now share
-				return is.step.Copies.Rounds != atOnce
-			default:
-				return copies.Overlap != inTurn
+			copies := was.step.Copies
+			// Separate starts may each have had their own rows, whereas the rounds of one start share theirs.
+			onlyStartsOverlapped := copies.Overlap == mayOverlap && copies.Rounds == inTurn
+			if onlyStartsOverlapped && is.step.Copies.Rounds == atOnce {
+				return false
 			}
+			return copies.Overlap != inTurn
 		}
 		if len(before) == 0 || slices.ContainsFunc(before, ranAsCopies) {
 			continue

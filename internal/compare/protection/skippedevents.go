@@ -63,10 +63,15 @@ func (b *builder) collisionOn(o *occurrence, columns []string) collision {
 		mayBeMessageID := o.Handled && !field.IsStored && heuristic.PrimaryKeyColumn.Matches(nameOf(field))
 		return mayBeMessageID || heuristic.VersionColumn.Matches(nameOf(field))
 	}
-	if k.Varies != 0 || isNamed || slices.ContainsFunc(k.Fields, isOfEvent) || slices.ContainsFunc(columns, heuristic.VersionColumn.Matches) {
-		return withSameEvent
+	switch {
+	case k.Varies != 0: // each event gets a new key
+	case isNamed: // the key identifies one message or request
+	case slices.ContainsFunc(k.Fields, isOfEvent): // it has the ID of the handled message, or a version
+	case slices.ContainsFunc(columns, heuristic.VersionColumn.Matches): // each change has its own version
+	default:
+		return withOtherEvent
 	}
-	return withOtherEvent
+	return withSameEvent
 }
 
 // compareCollisions notes an event that may now be left out although its change is stored.
