@@ -213,7 +213,7 @@ func (c *checker) unresolvedCaller(f *ir.Func) verdict.Reason {
 // unfollowedBus returns a reason if an in-process event bus may lead to the publish at the end of path.
 // The code that raises the event is then not among the callers, so its writes were not seen.
 func (c *checker) unfollowedBus(path []ir.Call) verdict.Reason {
-	if c.prog.IsWiredOutbox(path[0].Func.Package) {
+	if c.prog.IsInWiredOutbox(path[0].Func) {
 		return verdict.Reason{} // only its relay calls the senders in its registry
 	}
 	return c.busBehind(path)

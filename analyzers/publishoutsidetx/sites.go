@@ -39,7 +39,7 @@ func (c *checker) isObservedSite(at ir.Call) bool {
 	switch {
 	case !c.isSite(at):
 		return false
-	case c.prog.IsWiredOutbox(f.Package): // the calls of its wrappers are sites of their own
+	case c.prog.IsInWiredOutbox(f): // the calls of its wrappers are sites of their own
 		return true
 	case !c.rows.Within(f), c.otherEffects.Within(f): // it is no helper that only stores a row
 		return true

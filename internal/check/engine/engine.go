@@ -21,7 +21,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
@@ -143,10 +142,4 @@ func (p *Result) Err() error {
 		errs = append(errs, fmt.Errorf("%s: analysis failed: %s", where, f.Message))
 	}
 	return errors.Join(errs...)
-}
-
-// IsWiredOutbox reports whether the package with the given path is a generated outbox for wired clients.
-// It knows that only if the whole module was analyzed.
-func (p *Result) IsWiredOutbox(path string) bool {
-	return p.Lowerer != nil && directive.RoleOf(p.Lowerer.Annotations.Callees[path+".Start"]) == directive.RoleRelay
 }

@@ -178,8 +178,9 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	}
 	p.declared = p.findDeclared()
 	p.out.Failures = append(p.out.Failures, p.Annotations.failures...)
-	if p.out.Whole { // another package may set the ID
+	if p.out.Whole { // another package may set the ID, or register a client
 		p.findUnsetIDs()
+		p.out.WiredOutboxes = p.Annotations.wiredOutboxes()
 	}
 	return p
 }

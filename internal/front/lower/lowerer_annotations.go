@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -164,6 +165,17 @@ func (a *Annotations) annotate(key string, obj types.Object, comments []directiv
 		a.Callees[key] = effects
 	}
 	return invoked
+}
+
+// wiredOutboxes returns the set of packages with a function that starts a wired relay.
+func (a *Annotations) wiredOutboxes() map[string]bool {
+	packages := map[string]bool{}
+	for key, list := range a.Callees {
+		if dot := strings.LastIndexByte(key, '.'); dot >= 0 && directive.RoleOf(list) == directive.RoleRelay {
+			packages[key[:dot]] = true
+		}
+	}
+	return packages
 }
 
 // ofFunc returns the annotations on how fn is invoked.

@@ -60,6 +60,10 @@ func (p *Program) IsOwn(f *ir.Func) bool {
 // IsTarget reports whether results in f are wanted.
 func (p *Program) IsTarget(f *ir.Func) bool { return p.IR.Targets[f.Package] && p.IsOwn(f) }
 
+// IsInWiredOutbox reports whether f is part of a generated outbox for wired clients.
+// It knows that only if the whole module was analyzed.
+func (p *Program) IsInWiredOutbox(f *ir.Func) bool { return p.IR.WiredOutboxes[f.Package] }
+
 // IsHandler reports whether f receives deliveries.
 func (p *Program) IsHandler(f *ir.Func) bool {
 	_, ok := p.Handlers.HandlerFor(f.Symbol)

@@ -28,8 +28,6 @@ type Index struct {
 	// reassigned holds the options, as client and field names, that are also set outside
 	// a literal.
 	reassigned map[[2]string]bool
-	// routers holds the packages of the wired outboxes.
-	routers []string
 }
 
 // A Publish is a call of a library, or of a declared function, that sends a message.
@@ -60,9 +58,6 @@ func Find(prog *model.Program) *Index {
 	return c.index
 }
 
-// IsInRouter reports whether c is made by a wired outbox with which some code registers a client.
-func (ix *Index) IsInRouter(c ir.Call) bool { return slices.Contains(ix.routers, c.Func.Package) }
-
 func newIndex(prog *model.Program) *Index {
 	ix := &Index{prog: prog, byNode: map[*ir.Node]*Publish{}, byID: map[string]*ir.Client{}, methods: map[string][]ir.Call{}, reassigned: map[[2]string]bool{}}
 	for _, c := range prog.IR.Clients {
@@ -78,11 +73,6 @@ func newIndex(prog *model.Program) *Index {
 		ix.add(ir.Call{Func: f, Node: n})
 		if directive.RoleOf(n.Annotations()) == directive.RoleRoute {
 			routes[n.Static] = true
-		}
-	}
-	for symbol := range routes {
-		if f := prog.IR.Funcs[symbol]; f != nil {
-			ix.routers = append(ix.routers, f.Package)
 		}
 	}
 	// The sender of a wired outbox repeats a wrapped call, whose key and client are judged there.

@@ -207,8 +207,8 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 			start--
 		}
 		// The routes of a wired outbox lead to all its clients, so follow only the way to this one.
-		for ; start+1 < len(send.Path) && s.index.producers().IsInRouter(send.Path[start+1]); start++ {
-			if s.routerMaySkip(send.Path[start+1]) {
+		for ; start+1 < len(send.Path) && s.index.prog.IsInWiredOutbox(send.Path[start+1].Func); start++ {
+			if s.maySkipClient(send.Path[start+1]) {
 				return true
 			}
 		}
@@ -223,8 +223,8 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 	})
 }
 
-// routerMaySkip reports whether a function of a wired outbox may succeed without making the call c, or choosing another client.
-func (s *Steps) routerMaySkip(c ir.Call) bool {
+// maySkipClient reports whether a function of a wired outbox may succeed without making the call c, or choosing another client.
+func (s *Steps) maySkipClient(c ir.Call) bool {
 	var sends []*ir.Node
 	for n := range c.Func.Calls() {
 		if choosesClient := n.Dynamic != nil && n.Static == "" && n.ErrResult; n == c.Node || choosesClient {
