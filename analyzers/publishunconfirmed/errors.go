@@ -181,8 +181,6 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 		return verdict.NoConfirmation.Reason()
 	case guard.DeadLetterName(w).OK() && c.writesAround(r.path[i], follows):
 		return verdict.StoredCopy.With("the failure is also written to the database")
-	case c.repeatsOnTimer(r.path[i]) && c.drainsWholeTable(r.path[i], r): // outboxrelay checks what becomes of the row
-		return verdict.Relay.Reason()
 	case c.repeatsOnTimer(r.path[i]):
 		return verdict.ErrorUnfollowed.With("a timer repeats the call")
 	case f == errorLogged && slices.ContainsFunc(r.path, func(at ir.Call) bool { return c.writesAround(at, precedes) }):

@@ -1,13 +1,9 @@
 package publishunconfirmed
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
-	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // This file recognizes the publishes that are part of an outbox.
@@ -69,20 +65,6 @@ func (c *checker) stores(root *ir.Func, n *ir.Node) bool {
 
 // isRelayed reports whether a relay sends its rows through r.
 func (c *checker) isRelayed(r route) bool { return c.relayed()[r.path[0]] }
-
-// drainsWholeTable reports whether at calls a relay that sends all rows through r, and only deletes them.
-// No position or state can then keep a failed row from the next call.
-func (c *checker) drainsWholeTable(at ir.Call, r route) bool {
-	isOwn := func(send recovery.Query) bool { return send.Library == r.Node }
-	hasCondition := func(read recovery.Statement) bool { return len(store.ConditionColumns(read.Effect)) > 0 }
-	keepsRow := func(mark recovery.Statement) bool { return !mark.Deletes() }
-	return slices.ContainsFunc(c.prog.Recovery.Relays(), func(relay *recovery.Relay) bool {
-		if relay.Func.Symbol != at.Node.Static || len(relay.Sends()) != 1 || !isOwn(relay.Sends()[0]) {
-			return false
-		}
-		return !slices.ContainsFunc(relay.Reads, hasCondition) && !slices.ContainsFunc(relay.Marks(), keepsRow)
-	})
-}
 
 // findRelayed returns the calls that lead from a relay to its publishes.
 func (c *checker) findRelayed() map[ir.Call]bool {
