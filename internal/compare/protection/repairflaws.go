@@ -45,11 +45,8 @@ func (b *builder) setFlaws(o *occurrence) {
 	if o.Role == publish {
 		o.HasFixedBody, o.RelayedTables = hasFixedBody(o.path), b.tablesRelayedBy(o)
 	}
-	switch {
-	case o.Role == outbox:
+	if isWired := o.Role == publish && slices.ContainsFunc(o.path, isWrapped); isWired || o.Role == outbox {
 		o.CommitsWith = b.writesCommittedWith(o)
-	case o.Role == publish && slices.ContainsFunc(o.path, isWrapped):
-		o.CommitsWith = b.writesOfUnit(o)
 	}
 	if o.effect != nil { // a database statement
 		o.InKey = b.flawInKey(o)

@@ -98,30 +98,29 @@ func (b *builder) writesCommittedWith(event *occurrence) (steps []int) {
 // isWrapped reports whether a wired outbox may store the message of c.
 func isWrapped(c ir.Call) bool { return c.Node.Intercept != nil }
 
-// writesOfUnit is like writesCommittedWith for a wrapped publish, which has no statement to place. If one of the
-// earlier transactions had committed without it, the rule would not find its event stored with the change.
-func (b *builder) writesOfUnit(event *occurrence) (steps []int) {
-	for i, write := range b.steps {
-		if write.Role == change && write.Place == paths.Inside && precedes(write, event) {
-			steps = append(steps, i)
-		}
+// storingPath returns the calls that lead to the statement of o. A wrapped call stands for the
+// insert that replaces it, and the publisher below it runs only in the relay.
+func storingPath(o *occurrence) []ir.Call {
+	if i := slices.IndexFunc(o.path, isWrapped); i >= 0 && o.Role == publish {
+		return o.path[:i+1]
 	}
-	return steps
+	return o.path
 }
 
 // commitTogether reports whether some run makes both statements, and they are then in one transaction.
 func (x *extractor) commitTogether(a, b *occurrence) bool {
-	level, forks := ir.CommonPrefix(a.path, b.path)
+	toA, toB := storingPath(a), storingPath(b)
+	level, forks := ir.CommonPrefix(toA, toB)
 	switch {
 	case !forks:
-		return slices.Equal(a.path, b.path) // one statement has both
-	case !mayFollow(a.path[level], b.path[level]) && !mayFollow(b.path[level], a.path[level]): // they are in different branches
+		return slices.Equal(toA, toB) // one statement has both
+	case !mayFollow(toA[level], toB[level]) && !mayFollow(toB[level], toA[level]): // they are in different branches
 		return false
 	case a.Tx > 0 && a.Tx == b.Tx:
 		return true
 	}
 	// The path from the entry point may pass a callback whose transactions are not known, so start where the two part.
-	return paths.TransactionsOf(x.Program).Share(a.path[level:], b.path[level:]) == paths.Together
+	return paths.TransactionsOf(x.Program).Share(toA[level:], toB[level:]) == paths.Together
 }
 
 // selectsSomeRows reports whether the insert e copies a row only if that passes a test, other than that of its key:
