@@ -202,7 +202,7 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 		return false
 	}
 	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
-		level, start := Fork(send, mark.Query), len(send.Path)-1
+		level, start := Fork(send, mark.Query), s.clientLevel(send)
 		for start > level && s.onlyPublishes(send.Path[start-1], send.Path[start]) {
 			start--
 		}
@@ -221,6 +221,16 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 		atShutdown := s.outcomes.Ask(outcome.Question{Path: send.Path[start+1:], Outcome: outcome.Fails, Error: outcome.Shutdown})
 		return atShutdown.Succeeds() >= outcome.Sometimes || s.index.producers().CheckAlwaysSends(send.Path[start]) != nil
 	})
+}
+
+// clientLevel returns the level of the call on the path of send that must not succeed without sending. That is the call
+// of the library, except that a wired outbox gives each row to the program's own publisher, whatever that does.
+func (s *Steps) clientLevel(send Query) int {
+	isOutside := func(c ir.Call) bool { return !s.index.prog.IsInWiredOutbox(c.Func) }
+	if level := slices.IndexFunc(send.Path, isOutside); level > 0 {
+		return level - 1
+	}
+	return len(send.Path) - 1
 }
 
 // maySkipClient reports whether a function of a wired outbox may succeed without making the call c, or choosing another client.
