@@ -74,15 +74,15 @@ func (x *extractor) overlapOfRounds(path []ir.Call, spawn int) overlap {
 	f := c.Func
 	head := cfg.InnermostLoop(f, f.BlockOf(c.Node))
 	isInLoop := func(n *ir.Node) bool { return cfg.InLoop(f, f.BlockOf(n), head) }
-	takesElement := func(n *ir.Node) bool {
-		hasElement := func(v *ir.Value) bool { return v.Contains((*ir.Value).IsElement) }
-		return isInLoop(n) && (hasElement(n.Dynamic) || slices.ContainsFunc(n.Args, hasElement))
-	}
 	skipsRound := func(d cfg.Decision) bool {
 		return cfg.InLoop(f, d.Index, head) && cfg.InLoop(f, d.Succs[1-d.Side], head)
 	}
 	switch {
-	case f.Any(takesElement), x.mayOpenPool(c, isInLoop), x.mayOpenPoolOn(path[1:]): // each may have a worker, table or database of its own
+	case f.Any(func(n *ir.Node) bool { return isInLoop(n) && takesElement(n) }): // each may have a worker or table of its own
+		return mayOverlap
+	case slices.ContainsFunc(path[1:], func(at ir.Call) bool { return takesElement(at.Node) }): // which it may look up by its number
+		return mayOverlap
+	case x.mayOpenPool(c, isInLoop), x.mayOpenPoolOn(path[1:]): // or a database
 		return mayOverlap
 	case slices.ContainsFunc(choicesOf(c), skipsRound): // the branch may admit one
 		return mayOverlap
@@ -92,6 +92,12 @@ func (x *extractor) overlapOfRounds(path []ir.Call, spawn int) overlap {
 		return mayOverlap
 	}
 	return atOnce
+}
+
+// takesElement reports whether n is given an element of a list, map or channel.
+func takesElement(n *ir.Node) bool {
+	hasElement := func(v *ir.Value) bool { return v.Contains((*ir.Value).IsElement) }
+	return hasElement(n.Dynamic) || slices.ContainsFunc(n.Args, hasElement)
 }
 
 // choicesOf returns the branches that decide whether c runs, other than the tests for an error.
@@ -212,15 +218,24 @@ func (x *extractor) mayOpenPool(c ir.Call, counts func(*ir.Node) bool) bool {
 	return cfg.Reaches(opens, inputs, in(c.Func, append(slices.Clip(c.Node.Args), c.Node.Dynamic))...)
 }
 
-// mayExcludeCopies reports whether a lock may keep a second goroutine from the query at the end of path.
+// mayExcludeCopies reports whether a lock or semaphore may keep a second goroutine from the query at the end of path.
 func (x *extractor) mayExcludeCopies(path []ir.Call) bool {
 	for level, c := range path {
+		isInCopy := level > lastSpawn(path)
 		excludes := func(n *ir.Node) bool {
-			isGate := catalog.Gates.Has(n.Static) || n.BoolResult && strings.Contains(n.Static, "sync/atomic.")
-			isMutex := catalog.ProcessLocks.Has(n.Static) && level > lastSpawn(path)
-			return (isGate || isMutex) && n.Kind == ir.NodeCall && cfg.GraphOf(c.Func).Before(n, c.Node)
+			switch {
+			case n.Kind == ir.NodeSend && !n.ReceivesFromChannel(): // the channel may have one slot
+				return isInCopy || n.InLoop
+			case n.Kind != ir.NodeCall:
+				return false
+			case catalog.Gates.Has(n.Static), n.BoolResult && strings.Contains(n.Static, "sync/atomic."): // it may turn a copy away
+				return true
+			case isInCopy:
+				return catalog.ProcessLocks.Has(n.Static)
+			}
+			return n.InLoop && catalog.MutexLocks.Has(n.Static) // the loop locks it, and each copy unlocks it
 		}
-		if c.Func.Any(excludes) {
+		if c.Func.Any(func(n *ir.Node) bool { return excludes(n) && cfg.GraphOf(c.Func).Before(n, c.Node) }) {
 			return true
 		}
 	}
