@@ -164,6 +164,7 @@ const (
 	EffectSearch
 	EffectSearchCallees
 	RelayPairs
+	RegisteredClosures
 	SharedMarks
 	StoreAccesses
 	WideStatement
@@ -306,6 +307,7 @@ var table = [count]struct {
 	EffectSearch:        {"effect-search", 500, NarrowsSearch, "calls entered in the search for a relay, poller or sweeper"},
 	EffectSearchCallees: {"effect-search-callees", 2000, NarrowsSearch, "callees of the calls entered in that search"},
 	RelayPairs:          {"relay-pairs", 1000, NarrowsSearch, "pairs of a send and an update in a relay whose marks are checked"},
+	RegisteredClosures:  {"registered-closures", 1000, NarrowsSearch, "paths to closures of a wired outbox that are searched for its sends"},
 	SharedMarks:         {"shared-marks", 64, NarrowsSearch, "repeated uses of helpers that are followed to the updates of one worker"},
 	StoreAccesses:       {"store-accesses", 2000, NarrowsSearch, "store accesses below a call that may be a duplicate check"},
 	MiddlewareCalls:     {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
