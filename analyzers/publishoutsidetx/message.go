@@ -144,6 +144,7 @@ func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
 	if byName(s) {
 		f.Evidence = finding.ByName
 	}
+	s = withEventAsSite(s)
 	table := candidate{s, c}.changedTable()
 	change := changeStep(s.Category, table)
 	if in.opener != nil && s.Category == afterCommit { // the commit may be the caller's
@@ -154,6 +155,16 @@ func (c *checker) newFinding(s *paths.Candidate) finding.Finding {
 	}
 	f.Flow = steps(s, event, change)
 	return f
+}
+
+// withEventAsSite returns s, or a copy whose site is the outbox row if s is reported at the change that has left its transaction.
+func withEventAsSite(s *paths.Candidate) *paths.Candidate {
+	if s.Category != outsideTx || isRow(s.Site()) || !isRow(s.Other()) {
+		return s
+	}
+	turned := *s
+	turned.AtFirst = !s.AtFirst
+	return &turned
 }
 
 // steps returns the calls of s in execution order, given what its two halves do.
