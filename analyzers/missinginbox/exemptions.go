@@ -266,7 +266,11 @@ func (c *checker) requeuedConflict(s statement) verdict.Reason {
 // No second row is stored, but the write may undo what the first delivery has done.
 func (c *checker) writeAfterConflict(s statement) verdict.Reason {
 	rejection := outcome.Conflicts
+	insert := s.chain.Path[len(s.chain.Path)-1].Node
+	dropsRowCount := s.e.Statement != nil && !s.e.Statement.Returning && insert.ResultsIgnored
 	switch {
+	case classify.IgnoresDuplicates(s.e) && dropsRowCount: // nothing shows a duplicate
+		return verdict.Reason{}
 	case classify.IgnoresDuplicates(s.e):
 		rejection = outcome.NoRow
 	case s.e.Op != catalog.Insert, s.e.Conditional, s.e.Data.OnConflict: // a duplicate succeeds

@@ -35,14 +35,13 @@ func (s candidate) isIncidental(write recovery.Query, writes []recovery.Query) b
 	switch {
 	case !cfg.GraphOf(s.Func).Precedes(write.Path[0].Node, s.Site().Node()): // the write comes later
 		return true
-	case !s.mayDescribe(write), s.isAside(write, writes):
-		return true
 	case guard.AuditLogName(write.Path).OK(): // as in logWrite
 		return true
-	case cfg.OnErrorPath(write.Path) && s.prog.Outcomes.After(write.Path, outcome.Succeeds).Runs(s.Site().Path[:1]) == outcome.Never:
-		return true // it records a failure, which no event follows
+	case s.hasEarlierEvent(write), !s.mayDescribe(write), s.isAside(write, writes):
+		return true
 	}
-	return s.hasEarlierEvent(write)
+	// The write may record a failure, which no event follows. This test comes last, since it costs most.
+	return cfg.OnErrorPath(write.Path) && s.prog.Outcomes.After(write.Path, outcome.Succeeds).Runs(s.Site().Path[:1]) == outcome.Never
 }
 
 // hasEarlierEvent reports whether another message follows write before the change that s names:

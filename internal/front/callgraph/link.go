@@ -194,11 +194,23 @@ func (g *Graph) Resolve(n *ir.Node) Callees {
 		return Callees{}
 	}
 	if n.Iface != "" {
-		// Every search calls Resolve, so the key is built on the stack.
-		key := append(append(append(make([]byte, 0, 200), n.Iface...), '.'), n.Method...)
+		key := interfaceKey(n)
 		return Callees{Symbols: g.narrowByReceiver(n, g.impls[string(key)]), Entry: g.implEntries[string(key)]}
 	}
 	return Callees{Symbols: g.DirectFuncs(n.Dynamic, "")}
+}
+
+// ResolveEntry returns only the entry of what [Graph.Resolve] returns. It is faster, since few calls have one.
+func (g *Graph) ResolveEntry(n *ir.Node) *catalog.Entry {
+	if n.Iface == "" || g.implEntries[string(interfaceKey(n))] == nil {
+		return nil
+	}
+	return g.Resolve(n).Entry
+}
+
+// interfaceKey returns the key of the interface method that n calls. Every search needs it, so it is built on the caller's stack.
+func interfaceKey(n *ir.Node) []byte {
+	return append(append(append(make([]byte, 0, 200), n.Iface...), '.'), n.Method...)
 }
 
 // DirectFuncs returns the functions that v may refer to by direct assignment. The

@@ -22,7 +22,7 @@ func (e *Evaluator) entryOf(n *ir.Node) *catalog.Entry {
 	if n.Entry != nil || n.Iface == "" {
 		return n.Entry
 	}
-	return e.calls.Resolve(n).Entry
+	return e.calls.ResolveEntry(n)
 }
 
 // does reports whether the call n itself has an effect of the given kind.
