@@ -42,7 +42,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
 	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
 	files := "testdata/v10"
-	for _, release := range []string{"v11", "v12", "v13", "v14"} { // each holds only what differs from the one before
+	for _, release := range []string{"v11", "v12", "v13", "v14", "v15"} { // each holds only what differs from the one before
 		files = overlay(t, files, "testdata/"+release)
 		t.Run(release, func(t *testing.T) { runScripts(t, "testdata/"+release, files, vars) })
 	}
@@ -101,6 +101,13 @@ func runScripts(t *testing.T, dir, files string, vars []string) {
 				name := ts.MkAbs(args[0])
 				ts.Check(os.MkdirAll(filepath.Dir(name), 0o777))
 				ts.Check(os.WriteFile(name, []byte("package filler\n"+strings.Repeat("// A line.\n", 41_000)), 0o666))
+			},
+			// comment FILE LINE TEXT puts TEXT above a line.
+			"comment": func(ts *testscript.TestScript, _ bool, args []string) {
+				line, err := strconv.Atoi(args[1])
+				ts.Check(err)
+				lines := slices.Insert(strings.Split(ts.ReadFile(args[0]), "\n"), line-1, args[2])
+				ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(strings.Join(lines, "\n")), 0o666))
 			},
 			// extends GOT WANT KEY... compares two files with [extends].
 			"extends": func(ts *testscript.TestScript, _ bool, args []string) {

@@ -17,7 +17,7 @@ const module = "github.com/deliverylint/deliverylint"
 // in the api.list of a release, with the same type.
 func TestDeclarations(t *testing.T) {
 	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},
-		module, module+"/analyzers/...", module+"/analysistest", module+"/plugin")
+		module, module+"/analyzers/...", module+"/analysistest", module+"/plugin", module+"/nogo")
 	if err != nil || packages.PrintErrors(pkgs) > 0 {
 		t.Fatalf("loading the public packages: %v", err)
 	}
@@ -25,7 +25,7 @@ func TestDeclarations(t *testing.T) {
 	for _, pkg := range pkgs {
 		got = append(got, declarations(pkg.Types)...)
 	}
-	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14"} {
+	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15"} {
 		list := "testdata/" + release + "/api.list"
 		want, err := os.ReadFile(list)
 		if err != nil {
