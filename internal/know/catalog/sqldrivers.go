@@ -3,6 +3,7 @@ package catalog
 import (
 	"bytes"
 	"regexp"
+	"slices"
 )
 
 var serverDriver = regexp.MustCompile(`/(pgx|pq|pgdriver|postgres|mysql|go-mssqldb)\b`)
@@ -12,6 +13,12 @@ func RequiresDatabaseServer(gomod []byte) bool { return serverDriver.Match(gomod
 
 // RequiresSQLite reports whether a go.mod file names a driver for SQLite.
 func RequiresSQLite(gomod []byte) bool { return bytes.Contains(gomod, []byte("sqlite")) }
+
+// RequiresOnlyMySQL reports whether a go.mod file names a driver for MySQL, and for no other SQL database.
+func RequiresOnlyMySQL(gomod []byte) bool {
+	drivers := serverDriver.FindAllString(string(gomod), -1)
+	return slices.Equal(slices.Compact(drivers), []string{"/mysql"}) && !RequiresSQLite(gomod)
+}
 
 // QueryTag is the struct tag by which goyesql fills a field with a named query.
 const QueryTag = "query"

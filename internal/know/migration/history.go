@@ -14,10 +14,12 @@ import (
 // The naming conventions and section markers of migration tools.
 var (
 	versionPrefix = regexp.MustCompile(`^[vV]?\d+(?:[._-]\d+)*`)
-	digits        = regexp.MustCompile(`\d+`)
-	flywayName    = regexp.MustCompile(`^(?:V[\d._]+|R)__`)
-	// 1_a.down.sql (golang-migrate, bun, pop), down.sql (Diesel, Hasura), U1__a.sql (Flyway).
-	downName   = regexp.MustCompile(`(?i:(?:^|\.)(?:down|undo|rollback)\.)|^U[\d._]+__`)
+	// migration_003.sql, m20240101_a.sql
+	seriesPrefix = regexp.MustCompile(`^\D+`)
+	digits       = regexp.MustCompile(`\d+`)
+	flywayName   = regexp.MustCompile(`^(?:V[\d._]+|R)__`)
+	// 1_a.down.sql (golang-migrate, bun, pop), down.sql (Diesel, Hasura), U1__a.sql (Flyway), rollback_1.sql.
+	downName   = regexp.MustCompile(`(?i:(?:^|\.)(?:down|undo|rollback)\.|^(?:down|undo|rollback)[_-]?\d)|^U[\d._]+__`)
 	downSuffix = regexp.MustCompile(`(?i)^(.*)([_-])(?:down|undo|rollback)(\.\w+)$`)
 	// goose, sql-migrate and dbmate; tern and MyBatis mark only the down section.
 	upMarker   = regexp.MustCompile(`(?i)^--\s*(?:\+goose\s+|\+migrate\s+|migrate:)up\b`)
@@ -27,6 +29,8 @@ var (
 // A step is an up migration and its place in a history.
 type step struct {
 	history      string   // directory of the history, or the path of an unversioned file
+	dir          string   // that directory, or the one of that file
+	series       string   // a pattern such as "migration_*", if the names of its files have the version after a prefix
 	version      []string // decimal numbers without leading zeros
 	repeatable   bool     // runs after all versioned steps
 	file, script string
@@ -35,8 +39,8 @@ type step struct {
 // A history is an ordered list of up scripts.
 type history struct {
 	scripts []string
-	// file is one of its files, or "" for a string in Go code.
-	file        string
+	// file is one of its files, and dir the directory of them all. Both are "" for a string in Go code.
+	file, dir   string
 	isVersioned bool
 	relation    repo.Relation
 }
@@ -47,7 +51,8 @@ func histories(files map[string]string) []history {
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		if !isDown(path, files) {
 			s := newStep(path, files[path])
-			groups[s.history] = append(groups[s.history], s)
+			name := filepath.Join(s.history, s.series)
+			groups[name] = append(groups[name], s)
 		}
 	}
 	var all []history
@@ -61,7 +66,9 @@ func histories(files map[string]string) []history {
 		for _, s := range steps {
 			scripts = append(scripts, s.script)
 		}
-		all = append(all, history{scripts: scripts, file: steps[0].file, isVersioned: name != steps[0].file})
+		first := steps[0]
+		isLone := first.history == first.file || first.series != "" && len(steps) == 1 // as is oauth2.sql
+		all = append(all, history{scripts: scripts, file: first.file, dir: first.dir, isVersioned: !isLone})
 	}
 	return all
 }
@@ -77,7 +84,10 @@ func newStep(path, text string) step {
 			dir = filepath.Dir(dir)
 		}
 	}
-	s := step{history: dir, file: path, repeatable: strings.HasPrefix(name, "R__"), script: upSections(text)}
+	s := step{history: dir, dir: dir, file: path, repeatable: strings.HasPrefix(name, "R__"), script: upSections(text)}
+	if prefix := seriesPrefix.FindString(name); prefix != name && !s.repeatable && !versionPrefix.MatchString(name) {
+		s.series, name = strings.ToLower(prefix)+"*", name[len(prefix):]
+	}
 	for _, number := range digits.FindAllString(versionPrefix.FindString(name), -1) {
 		s.version = append(s.version, strings.TrimLeft(number, "0"))
 	}

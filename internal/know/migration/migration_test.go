@@ -19,6 +19,9 @@ const (
 	add    = "CREATE UNIQUE INDEX u ON t (a);\n"
 	drop   = "DROP INDEX u;\n"
 	rename = "ALTER TABLE t RENAME COLUMN a TO c;\n"
+
+	addIfFree = "CREATE UNIQUE INDEX IF NOT EXISTS u ON t (a);\n"
+	other     = "CREATE TABLE other (a int); CREATE UNIQUE INDEX IF NOT EXISTS u ON other (a);\n"
 )
 
 type tree map[string]string
@@ -62,6 +65,16 @@ var layouts = []struct {
 	{"down suffix", tree{"1_a_up.sql": create, "1_a_down.sql": add}, "[]"},
 	{"down as a word", tree{"1_a.sql": create, "2_cool_down.sql": add}, "[[a]]"},
 	{"unversioned script", tree{"1_a.sql": create + add, "reset.sql": drop + "DROP TABLE t"}, "[[a]]"},
+	{"number after a prefix", tree{"migration_1.sql": create, "migration_9.sql": add, "migration_10.sql": drop}, "[]"},
+	{"date after a prefix", tree{"m20240101_b.sql": create + add, "m20240102_a.sql": drop, "m20240103_c.sql": "CREATE UNIQUE INDEX u ON t (b)"}, "[[b]]"},
+	{"directories with a prefix", tree{"m1_a/up.sql": create + add, "m2_b/up.sql": drop, "m2_b/down.sql": add}, "[]"},
+	{"down prefix", tree{"migration_1.sql": create, "migration_2.sql": add, "rollback_2.sql": drop}, "[[a]]"},
+	{"unordered, adds the key again", tree{"schema.sql": create + add, "reindex.sql": drop + add}, "[[a]]"},
+	{"unordered, renames the key", tree{"schema.sql": create + add, "fix.sql": drop + "CREATE UNIQUE INDEX v ON t (a)"}, "[[a]]"},
+	{"unordered, drops another index", tree{"schema.sql": create + add, "fix.sql": "DROP INDEX v; DROP INDEX u ON other; ALTER TABLE t DROP b"}, "[[a]]"},
+	{"old dump", tree{"db/1_a.sql": create + add, "dump.sql": "DROP TABLE IF EXISTS t;" + create}, "[[a]]"},
+	{"index name in two databases", tree{"x/a.sql": create + addIfFree, "y/a.sql": other}, "[[a]]"},
+	{"index in a dump too", tree{"a.sql": create + addIfFree, "b.sql": create + addIfFree}, "[[a]]"},
 	{"two services", tree{"x/1_a.sql": create + add, "y/2_a.sql": create + add + drop}, "[[a]]"},
 	{"rename in another history", tree{"schema.sql": create + add, "db/1_a.sql": rename}, "[[a] [c]]"},
 	{"UTF-8 BOM", tree{"1_a.sql": "\ufeff" + create, "2_b.sql": "\ufeff" + add}, "[[a]]"},
@@ -79,6 +92,36 @@ func TestLayouts(t *testing.T) {
 				t.Errorf("table = %+v, want keys %s", got, c.keys)
 			}
 		})
+	}
+}
+
+func TestUnknownOrderMakesKeysUnknown(t *testing.T) {
+	const unique = "CREATE TABLE t (a int, b int, PRIMARY KEY (a, b), UNIQUE (a));"
+	for name, files := range map[string]tree{
+		"index":           {"create.sql": create, "add.sql": add, "relax.sql": drop},
+		"beside numbers":  {"1_a.sql": create + add, "hotfix.sql": drop},
+		"two prefixes":    {"create_1.sql": create + add, "relax_2.sql": drop},
+		"two directories": {"2023/1_a.sql": create + add, "2024/2_b.sql": drop},
+		"wider key":       {"schema.sql": create + add, "widen.sql": drop + "CREATE UNIQUE INDEX u ON t (a, b)"},
+		"constraint":      {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP CONSTRAINT t_a_key"},
+		"MySQL's index":   {"schema.sql": unique, "relax.sql": "DROP INDEX a ON t"},
+		"primary key":     {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP PRIMARY KEY"},
+		"column":          {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP COLUMN b"},
+		"rebuilt table":   {"schema.sql": unique, "rebuild.sql": "CREATE TABLE n (a int); DROP TABLE t; ALTER TABLE n RENAME TO t"},
+		"one index name":  {"t.sql": create + addIfFree, "other.sql": other},
+	} {
+		if got := New(nil, []string{files.write(t)}, nil, nil).Table("t"); got != nil {
+			t.Errorf("%s: the keys are %v, want unknown", name, got.Keys)
+		}
+	}
+}
+
+func TestStringsInGo(t *testing.T) {
+	if got := New(nil, nil, []string{create, add, drop}, nil).Table("t"); got == nil || len(got.Keys) != 1 {
+		t.Errorf("with a down migration: table = %+v, want one key", got)
+	}
+	if got := New(nil, nil, []string{other, create, addIfFree}, nil).Table("t"); got != nil {
+		t.Errorf("with one name for two indexes: the keys are %v, want unknown", got.Keys)
 	}
 }
 

@@ -56,8 +56,11 @@ func (h history) overrules(other history) bool {
 }
 
 // tablesOf returns the tables that the histories define.
-func tablesOf(all []history) map[string]*sqltext.Table {
-	return sqltext.MergeSchemas(scriptsOf(all), func(creator, other int) bool { return all[creator].overrules(all[other]) })
+func (s *Schema) tablesOf(all []history) map[string]*sqltext.Table {
+	histories := slicex.Map(all, func(h history) sqltext.History {
+		return sqltext.History{Scripts: h.scripts, Dir: h.dir, Naming: s.Naming}
+	})
+	return sqltext.MergeSchemas(histories, func(creator, other int) bool { return all[creator].overrules(all[other]) })
 }
 
 func scriptsOf(all []history) [][]string {
@@ -83,7 +86,7 @@ func (s *Schema) findConflicts(all []history) (conflicts []Conflict) {
 	type definition struct{ service, keys string }
 	first, found := map[string]definition{}, map[string]Conflict{}
 	for _, histories := range services {
-		for name, t := range tablesOf(histories) {
+		for name, t := range s.tablesOf(histories) {
 			this := definition{serviceOf(histories[0]), fmt.Sprint(slices.SortedFunc(slices.Values(t.Keys), slices.Compare))}
 			switch known, isKnown := first[name]; {
 			case !t.Created:

@@ -2,14 +2,16 @@
 // databases from its SQL files.
 //
 // The versioned files of one directory form a history, whose up migrations are
-// applied in order. Every other SQL file and every DDL string in Go code is a
+// applied in order. So do those whose version follows the same prefix, such as
+// migration_003.sql. Every other SQL file and every DDL string in Go code is a
 // history of its own, since its place in the order is unknown.
 //
 // Which history describes the database behind a given connection is unknown too,
 // so the results are merged: a table has every key that any history leaves it
 // with. Keys are thus over-approximated, which can hide a duplicate insert but
-// does not report a guarded one. Among services, though, each one's own migrations
-// decide; see owners.go.
+// does not report a guarded one. If a file drops a key that only another history
+// defines, the keys of that table are unknown. Among services, each one's own
+// migrations decide; see owners.go.
 package migration
 
 import (
@@ -36,8 +38,10 @@ func IsFileName(name string) bool { return sqlFiles.Matches(name) }
 // A Schema holds the tables of a repository. It reads the files on the first
 // lookup, and is safe for concurrent use.
 type Schema struct {
-	// Scope says whose each file is. It must not change after the first lookup.
-	Scope repo.Scope
+	// Scope says whose each file is, and Naming which rules the database has for the names of indexes.
+	// They must not change after the first lookup.
+	Scope  repo.Scope
+	Naming sqltext.Naming
 
 	files         *textfile.Reader
 	roots, inline []string
@@ -82,7 +86,7 @@ func (s *Schema) load() {
 		applying = append(applying, history{scripts: []string{upSections(script)}})
 	}
 	all := scriptsOf(applying)
-	s.tables, s.conflicts = tablesOf(applying), s.findConflicts(applying)
+	s.tables, s.conflicts = s.tablesOf(applying), s.findConflicts(applying)
 	for _, c := range s.conflicts {
 		s.tables[c.Table].Open = true
 	}

@@ -114,6 +114,8 @@ func (r *ddlReader) column(t *tableDef) {
 			c.OnUpdate = c.OnUpdate || !r.at("CASCADE", "RESTRICT", "SET", "NO")
 		case "AUTO_INCREMENT":
 			t.mysql, c.Generated = true, true
+		case "AUTOINCREMENT":
+			r.db.naming = SQLiteNaming
 		case "SERIAL", "BIGSERIAL", "SMALLSERIAL":
 			c.Generated = true
 		case "AS":
@@ -122,6 +124,9 @@ func (r *ddlReader) column(t *tableDef) {
 		constraint = ""
 	}
 	c.filled = c.filled || c.NotNull || c.Generated
+	if c.Generated && !c.computed && t.naming() == PostgresNaming { // it has a sequence
+		r.db.attach(joinName(t.name, []string{name}, "seq"), t.objectName, []string{name})
+	}
 }
 
 // setType reads the type at r, which is a copy, so that the caller's position stays.
@@ -264,11 +269,14 @@ type enum map[string]bool
 
 // createType applies CREATE TYPE name AS ENUM.
 func (r *ddlReader) createType() {
-	name := r.objectName().name
-	if r.accept("AS") && r.accept("ENUM") && r.accept("(") {
-		r.db.enums[name] = enum{}
+	switch n := r.objectName(); {
+	case !r.accept("AS"):
+	case r.at("("): // a composite type
+		r.db.register(&relation{objectName: n})
+	case r.accept("ENUM") && r.accept("("):
+		r.db.enums[n.name] = enum{}
 		for _, value := range r.constants() {
-			r.db.enums[name][value] = true
+			r.db.enums[n.name][value] = true
 		}
 	}
 }

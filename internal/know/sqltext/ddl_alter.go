@@ -19,31 +19,55 @@ func (r *ddlReader) drop() {
 		r.dropTrigger()
 	case r.accept("TABLE"):
 		for more := true; more; more = r.accept(",") {
-			if t := r.db.lookup(r.objectName()); t != nil {
+			n := r.objectName()
+			r.db.droppedTables[n.name] = true
+			if t := r.db.lookup(n); t != nil {
+				r.db.remove(t)
+			} else {
+				r.db.recordStray(strayDrop{table: n.name})
+			}
+		}
+	case r.acceptRelationKind():
+		for more := true; more; more = r.accept(",") {
+			n := r.objectName()
+			r.db.dropRelation(nil, n)
+			if t := r.db.lookup(n); t != nil && !t.created { // a view with a unique index
 				r.db.remove(t)
 			}
 		}
 	case r.accept("INDEX"):
 		for more := true; more; more = r.accept(",") {
-			t, n := r.index()
+			t, n, table := r.index()
 			r.db.dropped = append(r.db.dropped, n.name)
-			r.db.takePlainIndexes(n)
-			if t != nil {
+			isPlain := len(r.db.relationsOf(t, n)) > 0
+			r.db.dropRelation(t, n)
+			switch {
+			case isPlain && (t == nil || t.keyIndex(n.name) < 0):
+			case t != nil:
 				t.dropKey(n.name)
-			} else if isComputedName(n.name) {
+			case isComputedName(n.name):
 				r.db.dropAnyIndex()
+			default:
+				r.db.recordStray(strayDrop{table: table, key: n.name})
 			}
 		}
 	}
 }
 
-// index consumes "name" or "name ON table". The table is nil if it is unknown.
-func (r *ddlReader) index() (table *tableDef, name objectName) {
+// acceptRelationKind consumes the keywords for a view, a sequence or a type, if they are next.
+func (r *ddlReader) acceptRelationKind() bool {
+	r.skip("MATERIALIZED", "RECURSIVE")
+	return r.accept("VIEW", "SEQUENCE", "TYPE")
+}
+
+// index consumes "name" or "name ON table". The table is nil if it is unknown, and on is "" if it is not named.
+func (r *ddlReader) index() (table *tableDef, name objectName, on string) {
 	n := r.objectName()
 	if r.accept("ON") {
-		return r.db.lookup(r.objectName()), n
+		owner := r.objectName()
+		return r.db.lookup(owner), n, owner.name
 	}
-	return r.db.indexOwner(n), n
+	return r.db.indexOwner(n), n, ""
 }
 
 // alter applies what follows ALTER.
@@ -60,15 +84,19 @@ func (r *ddlReader) alter() {
 			item.alterTable(t)
 		}
 	case r.accept("INDEX"):
-		if t, from := r.index(); r.accept("RENAME") && r.accept("TO") {
+		if t, from, _ := r.index(); r.accept("RENAME") && r.accept("TO") {
 			to := r.word()
-			r.db.renamePlainIndex(from, to)
+			r.db.renameRelation(t, from, to)
 			if t != nil {
 				t.renameKey(rename{from: from.name, to: to})
 			}
 		}
 	case r.accept("TYPE"):
 		r.alterType()
+	case r.acceptRelationKind():
+		if from := r.objectName(); r.accept("RENAME") && r.accept("TO") {
+			r.db.renameRelation(nil, from, r.word())
+		}
 	case r.accept("PUBLICATION", "EXTENSION", "FUNCTION", "ROLE", "USER", "DATABASE"):
 		r.toks = nil // their DROP TABLE and SET search_path clauses are not statements
 	}
@@ -119,8 +147,8 @@ func (r *ddlReader) dropFromAny(computed string) {
 			continue
 		}
 		// Try the action on a copy of the keys.
-		trial := tableDef{keys: slices.Clone(t.keys)}
-		action := ddlReader{db: new(database), toks: r.toks}
+		action := ddlReader{db: &database{naming: t.naming()}, toks: r.toks}
+		trial := tableDef{db: action.db, keys: slices.Clone(t.keys)}
 		action.alterTable(&trial)
 		if trial.open || len(trial.keys) < len(t.keys) {
 			t.open = true
@@ -183,7 +211,7 @@ func (r *ddlReader) dropInTable(t *tableDef) {
 	case r.accept("CONSTRAINT", "INDEX", "KEY"):
 		name := r.objectName().name
 		r.db.dropped = append(r.db.dropped, name)
-		r.db.takePlainIndexes(objectName{t.schema, name})
+		r.db.dropRelation(t, objectName{name: name})
 		t.dropKey(name)
 		t.dropConstraint(name)
 	case r.accept("FOREIGN", "CHECK"):
@@ -203,14 +231,18 @@ func (r *ddlReader) dropInTable(t *tableDef) {
 func (r *ddlReader) renameInTable(t *tableDef) {
 	isKey := r.peek(2).up == "TO" && r.accept("CONSTRAINT", "INDEX", "KEY")
 	if r.accept("TO", "AS") || r.peek(1).up != "TO" {
-		r.db.move(t, r.objectName())
+		to := r.objectName()
+		if !t.created { // PostgreSQL renames any relation in this way
+			r.db.renameRelation(nil, t.objectName, to.name)
+		}
+		r.db.move(t, to)
 		return
 	}
 	from := r.word()
 	r.accept("TO")
 	if isKey {
 		to := r.word()
-		r.db.renamePlainIndex(objectName{t.schema, from}, to)
+		r.db.renameRelation(t, objectName{name: from}, to)
 		t.renameKey(rename{from: from, to: to})
 	} else {
 		t.renameColumn(rename{from: from, to: r.word()})

@@ -2,7 +2,7 @@ package sqltext
 
 // This file applies CREATE statements, chiefly CREATE TABLE.
 
-// create applies what follows CREATE. It ignores other objects than those below, such as a view.
+// create applies what follows CREATE. It ignores other objects than those below, such as a role.
 func (r *ddlReader) create() {
 	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "FOREIGN", "CONSTRAINT")
 	storage := StorageDurable
@@ -22,6 +22,8 @@ func (r *ddlReader) create() {
 		r.createPlainIndex()
 	case r.accept("TYPE"):
 		r.createType()
+	case r.acceptRelationKind():
+		r.db.register(&relation{objectName: r.objectName()})
 	case r.accept("TRIGGER"):
 		r.createTrigger()
 	case r.accept("RULE"):
@@ -62,6 +64,9 @@ func (r *ddlReader) tableOptions(t *tableDef) {
 		t.open = true
 	}
 	r.engine(t)
+	if r.at("WITHOUT") && r.peek(1).up == "ROWID" {
+		r.db.naming = SQLiteNaming
+	}
 	if r.contains("PARTITION") {
 		t.partitioned = true
 	}
@@ -102,20 +107,32 @@ func (r *ddlReader) definition(t *tableDef) {
 		r.like(t)
 	case r.at("EXCLUDE"): // it may act as a unique key
 		t.open = true
+		r.db.attach(name, t.objectName, nil)
 	case r.accept("CHECK"):
 		r.check(t, name)
 	case r.accept("FOREIGN"):
 		if columns := r.keyColumns(); r.accept("REFERENCES") {
 			r.references(t, name, columns)
+			r.db.attach(mysqlIndexName(name, columns), t.objectName, columns).isMySQLOnly = true
 		}
 	case r.atPlainIndex(): // constrains nothing
 		r.skip("FULLTEXT", "SPATIAL", "KEY", "INDEX")
-		r.db.addPlainIndex(r.word(), t.objectName, r.keyColumns())
+		r.skipModifiers()
+		name, columns := r.word(), r.keyColumns()
+		r.db.attach(mysqlIndexName(name, columns), t.objectName, columns).isMySQLOnly = name == ""
 	case r.at("DEFAULT"): // T-SQL: DEFAULT 0 FOR total
 	case r.at("PERIOD") && r.peek(1).up == "FOR": // PERIOD FOR SYSTEM_TIME (a, b)
 	default:
 		r.column(t)
 	}
+}
+
+// mysqlIndexName returns the declared name of an index, or else that of its first column.
+func mysqlIndexName(declared string, columns []string) string {
+	if declared == "" && len(columns) > 0 {
+		return columns[0]
+	}
+	return declared
 }
 
 // atPlainIndex reports whether the definition of a non-unique index of MySQL is next.
@@ -126,7 +143,7 @@ func (r *ddlReader) atPlainIndex() bool {
 	isUnnamed := r.peek(1).up == "("                                // KEY (a)
 	isNamed := r.peek(2).up == "(" && r.peek(3).kind != isNumber    // KEY by_a (a), but not the column key varchar(64)
 	hasMethod := r.peek(1).up == "USING" || r.peek(2).up == "USING" // KEY by_a USING BTREE (a)
-	return isUnnamed || isNamed || hasMethod
+	return isUnnamed || isNamed || hasMethod || r.peek(1).up == "IF"
 }
 
 // like applies the clause LIKE other of a table's definition. PostgreSQL copies the keys only

@@ -26,7 +26,7 @@ func (r *ddlReader) createIndex() {
 		k.where, k.partial = r.predicate(), true
 	}
 	if keepsExisting {
-		t.addKeyIfNameIsFree(name, k)
+		t.addKeyIfNameIsFree(name, k, t.naming())
 	} else {
 		t.addKey(name, k)
 	}
@@ -40,9 +40,9 @@ func (r *ddlReader) createPlainIndex() {
 	}
 	columns := r.keyColumns()
 	if name == "" { // PostgreSQL generates one
-		name = table.name + "_" + strings.Join(columns, "_") + "_idx"
+		name = joinName(table.name, columns, string(uniqueIndex))
 	}
-	r.db.addPlainIndex(name, table, columns)
+	r.db.attach(name, table, columns)
 }
 
 // indexHead consumes the definition of an index up to its columns. The name may be "".
@@ -78,7 +78,9 @@ func (r *ddlReader) skipToClause(words ...string) {
 //	UNIQUE USING INDEX by_a -- PostgreSQL takes over an index, and renames it
 func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
 	keyName, nulls := name, r.nullTreatment()
-	r.skip("KEY", "INDEX", "CLUSTERED", "NONCLUSTERED", "IF", "NOT", "EXISTS")
+	r.skip("KEY", "INDEX", "CLUSTERED", "NONCLUSTERED")
+	keepsExisting := r.at("IF") // MariaDB
+	r.skip("IF", "NOT", "EXISTS")
 	if !r.accept("USING") {
 		keyName = cmp.Or(r.word(), name)
 	} else if r.accept("INDEX") {
@@ -89,7 +91,11 @@ func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
 	}
 	k := r.key(kind)
 	k.traits |= nulls
-	t.addKey(keyName, k)
+	if keepsExisting {
+		t.addKeyIfNameIsFree(keyName, k, MySQLNaming)
+	} else {
+		t.addKey(keyName, k)
+	}
 }
 
 // replacingKey records the sorting key of a ClickHouse ReplacingMergeTree, which

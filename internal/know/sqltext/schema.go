@@ -2,7 +2,6 @@ package sqltext
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -27,7 +26,7 @@ type Table struct {
 	// Traits describes, under the same names, the keys that do not compare their columns in the usual way.
 	Traits map[string]KeyTraits
 	// Open reports whether there may be more keys (LIKE, AS SELECT, EXCLUDE), or fewer
-	// (a DROP of a computed name), or either (a script that names the table was not read to its end).
+	// (a DROP of a computed name, an index whose name is taken), or either (a script that names the table was not read to its end).
 	Open bool
 	// Partitioned reports whether the table has a partition key, which each unique key must include.
 	Partitioned bool
@@ -66,17 +65,21 @@ const (
 // Schema applies each history, a sequence of SQL scripts, to an empty database
 // and returns the resulting tables by name. Tables of the same name are merged.
 func Schema(histories ...[]string) map[string]*Table {
-	return MergeSchemas(histories, func(int, int) bool { return false })
+	all := make([]History, len(histories))
+	for i, scripts := range histories {
+		all[i].Scripts = scripts
+	}
+	return MergeSchemas(all, func(int, int) bool { return false })
 }
 
 // MergeSchemas is like [Schema], but leaves out the table that a history creates if one that
 // overrules it creates that table too. overrules is given their indexes.
-func MergeSchemas(histories [][]string, overrules func(creator, other int) bool) map[string]*Table {
+func MergeSchemas(histories []History, overrules func(creator, other int) bool) map[string]*Table {
 	var all []*database
 	namesakes, doubted, creators := map[string][]*tableDef{}, map[string]bool{}, map[string][]int{}
-	for i, scripts := range histories {
-		db := newDatabase()
-		for _, script := range scripts {
+	for i, h := range histories {
+		db := newDatabase(h.Naming)
+		for _, script := range h.Scripts {
 			db.schema = ""
 			if !db.runScript(clean(script), 0) && MayHaveDDL(script) {
 				addWords(doubted, script)
@@ -101,12 +104,13 @@ func MergeSchemas(histories [][]string, overrules func(creator, other int) bool)
 			namesakes[def.name] = append(namesakes[def.name], def)
 		}
 	}
+	doubtUnordered(histories, all, overrules)
 	merged, enums := map[string]*Table{}, enumValues(all)
 	for name, defs := range namesakes {
 		t := &Table{Name: name, Storage: storageOf(defs), Types: map[string]string{}, Defs: map[string]ColumnDef{}}
 		for _, def := range defs {
 			t.merge(def)
-			t.Open = t.Open || def.isNamedIn(doubted)
+			t.Open = t.Open || def.isNamedIn(doubted) || def.hasDoubtfulKey(defs)
 		}
 		t.mergeColumns(defs, enums)
 		merged[name] = t
@@ -206,12 +210,13 @@ type database struct {
 	all       []*tableDef                // in the order of their first mention, including the dropped ones
 	tables    map[objectName][]*tableDef // several only if one was renamed to a name in use
 	namesakes map[string]tableSet        // by unqualified name
-	// owners holds the tables that have or had a key, by its name with and without the schema.
+	// owners holds the tables that have or had a key, by its clipped name with and without the schema.
 	owners        map[objectName]tableSet
 	indexed       []*tableDef // those that got a unique index since the last dropAnyIndex
 	computedDrops int         // the calls of dropFromAny
-	// plainIndexes holds the indexes that are not unique, by their name and then their schema.
-	plainIndexes map[string]map[string]*plainIndex
+	// relations is like owners for the other objects whose name an index cannot have.
+	relations map[objectName][]*relation
+	naming    Naming
 
 	definitions    map[string][]token // of the routines
 	uncalled       map[string][]token // those that were not yet called
@@ -221,12 +226,16 @@ type database struct {
 
 	schema  string   // set by USE or SET search_path
 	dropped []string // the names in DROP INDEX and DROP CONSTRAINT
+
+	droppedTables map[string]bool // by unqualified name
+	strayDrops    []strayDrop
 }
 
-func newDatabase() *database {
+func newDatabase(rules Naming) *database {
 	return &database{
+		naming: rules, droppedTables: map[string]bool{},
 		tables: map[objectName][]*tableDef{}, namesakes: map[string]tableSet{}, owners: map[objectName]tableSet{},
-		definitions: map[string][]token{}, uncalled: map[string][]token{}, plainIndexes: map[string]map[string]*plainIndex{},
+		definitions: map[string][]token{}, uncalled: map[string][]token{}, relations: map[objectName][]*relation{},
 		enums: map[string]enum{}, triggersByName: map[triggerKey]*triggerDef{},
 	}
 }
@@ -256,6 +265,8 @@ type tableDef struct {
 	columns       []*column // including the dropped ones
 	byName        map[string]*column
 	keys          []uniqueKey
+	doubted       []uniqueKey // those that it may lack, whether or not they are in keys
+	relations     []*relation
 	renames       []rename // of columns that this history did not define
 
 	constraints        []*valueConstraint
@@ -276,6 +287,8 @@ type uniqueKey struct {
 	// where holds the comparisons of a partial index.
 	partial bool
 	where   []Column
+	// needsFreeName marks a key that was declared with IF NOT EXISTS, and isDoubted one that is in tableDef.doubted.
+	needsFreeName, isDoubted bool
 }
 
 // primaryName is the name that MySQL gives to every primary key.
@@ -346,23 +359,30 @@ func (db *database) move(t *tableDef, to objectName) {
 	for _, k := range t.keys {
 		t.own(k.names...)
 	}
+	for _, x := range t.relations {
+		db.register(x)
+	}
 }
 
 // own records that t has keys with these names.
 func (t *tableDef) own(names ...string) {
 	for _, name := range names {
-		addTable(t.db.owners, objectName{t.schema, name}, t)
-		addTable(t.db.owners, objectName{name: name}, t)
+		addTable(t.db.owners, objectName{t.schema, name}.clipped(), t)
+		addTable(t.db.owners, objectName{name: name}.clipped(), t)
 	}
 }
 
 // indexOwner returns the table that has the named index, or nil unless there is exactly one.
 func (db *database) indexOwner(index objectName) *tableDef {
 	var owner *tableDef
-	for t := range db.owners[index] {
+	for t := range db.owners[index.clipped()] {
 		switch hasMoved := index.schema != "" && index.schema != t.schema; {
-		case t.dropped, hasMoved, t.keyIndex(index.name) < 0:
-			delete(db.owners[index], t)
+		case t.dropped, hasMoved:
+			delete(db.owners[index.clipped()], t)
+		case t.keyIndex(index.name) < 0:
+			if len(index.name) < maxPostgresName { // a longer one may share its entry
+				delete(db.owners[index], t)
+			}
 		case owner != nil:
 			return nil
 		default:
@@ -392,7 +412,7 @@ func (t *tableDef) addKey(name string, k uniqueKey) {
 	case name != "":
 		k.names = []string{name}
 	case k.kind == primaryKey:
-		k.names = []string{t.name + "_" + string(k.kind)}
+		k.names = []string{t.generatedName(k)}
 	default:
 		k.names = []string{t.generatedName(k), k.columns[0]}
 	}
@@ -408,18 +428,6 @@ func (t *tableDef) addKey(name string, k uniqueKey) {
 	}
 }
 
-// generatedName returns the name that PostgreSQL gives to k: t_a_idx, or t_a_idx1 if a different key has that.
-func (t *tableDef) generatedName(k uniqueKey) string {
-	base := t.name + "_" + strings.Join(k.columns, "_") + "_" + string(k.kind)
-	name := base
-	for n := 1; ; n++ {
-		if i := t.keyIndex(name); i < 0 || t.keys[i].sameDefinition(k) {
-			return name
-		}
-		name = base + strconv.Itoa(n)
-	}
-}
-
 // sameDefinition reports whether two keys have the same columns, traits and predicate.
 func (k uniqueKey) sameDefinition(other uniqueKey) bool {
 	samePredicate := k.partial == other.partial && slices.Equal(k.where, other.where)
@@ -427,7 +435,8 @@ func (k uniqueKey) sameDefinition(other uniqueKey) bool {
 }
 
 func (t *tableDef) keyIndex(name string) int {
-	return slices.IndexFunc(t.keys, func(k uniqueKey) bool { return slices.Contains(k.names, name) })
+	isName := func(own string) bool { return t.naming().isSame(own, name) }
+	return slices.IndexFunc(t.keys, func(k uniqueKey) bool { return slices.ContainsFunc(k.names, isName) })
 }
 
 // isComputedName reports whether a statement gets all or a part of a name only when it runs.
@@ -445,12 +454,15 @@ func (t *tableDef) dropKey(name string) {
 	t.open = t.open || isComputedName(name) && len(t.keys) > 0
 	if i := t.keyIndex(name); i >= 0 {
 		t.keys = slices.Delete(t.keys, i, i+1)
+	} else if name != "" {
+		t.db.recordStray(strayDrop{table: t.name, key: name})
 	}
 }
 
 func (t *tableDef) renameKey(r rename) {
 	if i := t.keyIndex(r.from); i >= 0 {
-		t.keys[i].names = r.apply(t.keys[i].names)
+		from := slices.IndexFunc(t.keys[i].names, func(own string) bool { return t.naming().isSame(own, r.from) })
+		t.keys[i].names = rename{t.keys[i].names[from], r.to}.apply(t.keys[i].names)
 		t.own(r.to)
 	}
 	if c := t.constraintsByName[r.from]; c != nil {
@@ -466,6 +478,8 @@ func (t *tableDef) dropColumn(name string) {
 	if c := t.byName[name]; c != nil {
 		c.dropped = true
 		delete(t.byName, name)
+	} else if name != "" {
+		t.db.recordStray(strayDrop{table: t.name, column: name})
 	}
 	if t.mysql {
 		for i, k := range t.keys {

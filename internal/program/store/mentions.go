@@ -86,15 +86,17 @@ func (m *Model) readRepository() Repository {
 // UsesOnlySQLite reports whether SQLite is the only SQL database whose driver the
 // modules require. It has one writer at a time and no row locks.
 func (m *Model) UsesOnlySQLite() bool {
-	sqlite := false
+	gomods := m.goModFiles()
+	return catalog.RequiresSQLite(gomods) && !catalog.RequiresDatabaseServer(gomods)
+}
+
+// goModFiles returns the go.mod files of the modules, one after another.
+func (m *Model) goModFiles() (all []byte) {
 	for _, dir := range m.moduleDirs() {
 		data, _ := m.prog.Files.ReadFile(filepath.Join(dir, "go.mod"), textfile.MiB) // if unreadable, it names no driver
-		if catalog.RequiresDatabaseServer(data) {
-			return false
-		}
-		sqlite = sqlite || catalog.RequiresSQLite(data)
+		all = append(append(all, data...), '\n')
 	}
-	return sqlite
+	return all
 }
 
 // MayConfigureFoundRows reports whether a file may turn on [catalog.FoundRowsOption] in a way that

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -19,6 +20,12 @@ func (m *Model) readSchema() *migration.Schema {
 	git := &textfile.GitFilter{Modules: m.moduleDirs(), Keep: m.prog.Catalog.SchemaPaths()}
 	schema := migration.New(m.prog.Files, m.workTrees(), m.prog.DDL, git)
 	schema.Scope = m.prog.Scope
+	switch {
+	case m.UsesOnlySQLite():
+		schema.Naming = sqltext.SQLiteNaming
+	case catalog.RequiresOnlyMySQL(m.goModFiles()):
+		schema.Naming = sqltext.MySQLNaming
+	}
 	return schema
 }
 

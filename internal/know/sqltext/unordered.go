@@ -1,0 +1,124 @@
+package sqltext
+
+import "slices"
+
+// This file finds the keys that depend on the order of two histories, which is unknown:
+//
+//	add_ref.sql    CREATE UNIQUE INDEX by_ref ON payments (ref);
+//	relax_ref.sql  DROP INDEX by_ref;
+
+// A History is a sequence of SQL scripts.
+type History struct {
+	Scripts []string
+	// Dir is the directory of its files, or "" for a string in Go code. The histories of one
+	// directory are taken to run on the same database.
+	Dir string
+	// Naming applies unless the scripts show their database.
+	Naming Naming
+}
+
+// A strayDrop is a DROP of something that its history does not define, and so is meant for another history.
+// It has the name of a key, of a column, or else only of a table. The table is "" in DROP INDEX name.
+type strayDrop struct{ table, key, column string }
+
+// recordStray notes a drop that has found nothing.
+func (db *database) recordStray(d strayDrop) {
+	d.key = clip(d.key, maxPostgresName)
+	db.strayDrops = append(db.strayDrops, d)
+}
+
+// doubtUnordered puts the keys in doubt that another history may drop, or whose name it may take first.
+func doubtUnordered(histories []History, all []*database, overrules func(creator, other int) bool) {
+	droppers, holders, freed := map[strayDrop][]int{}, map[string][]int{}, map[string]bool{}
+	for i, db := range all {
+		for _, d := range db.strayDrops {
+			if histories[i].Dir != "" { // nothing tells the strings of a down migration in Go from the others
+				droppers[d] = append(droppers[d], i)
+			}
+		}
+		for name := range db.usedNames() {
+			holders[name] = append(holders[name], i)
+		}
+		for _, name := range db.dropped {
+			freed[name] = true
+		}
+	}
+	for i, db := range all {
+		isBeside := func(j int) bool { return j != i && histories[j].Dir == histories[i].Dir }
+		for _, t := range db.all {
+			for n, k := range t.keys {
+				drops := func(j int) bool { return j != i && !overrules(i, j) && all[j].leavesWithout(t, k) }
+				// A dump elsewhere drops each table before it creates it, and is often out of date.
+				replaces := func(j int) bool { return isBeside(j) && t.created && all[j].recreates(t) && drops(j) }
+				takesName := func(j int) bool { return isBeside(j) && all[j].takesName(t, k.names[0], t.naming()) }
+				switch {
+				case slices.ContainsFunc(t.dropsOf(k), func(d strayDrop) bool { return slices.ContainsFunc(droppers[d], drops) }):
+				case slices.ContainsFunc(droppers[strayDrop{table: t.name}], replaces):
+				case k.needsFreeName && !freed[k.names[0]] && slices.ContainsFunc(holders[clip(k.names[0], maxPostgresName)], takesName):
+				default:
+					continue
+				}
+				t.keys[n].isDoubted, t.doubted = true, append(t.doubted, k)
+			}
+		}
+	}
+}
+
+// usedNames returns the clipped names that the tables, keys and other relations of db have or had.
+func (db *database) usedNames() map[string]bool {
+	names := map[string]bool{}
+	for n := range db.tables {
+		names[n.clipped().name] = true
+	}
+	for n := range db.owners {
+		names[n.name] = true
+	}
+	for n := range db.relations {
+		names[n.name] = true
+	}
+	return names
+}
+
+// dropsOf returns the drops that remove k from t.
+func (t *tableDef) dropsOf(k uniqueKey) []strayDrop {
+	drops := []strayDrop{{key: clip(k.names[0], maxPostgresName)}}
+	for _, name := range k.names {
+		drops = append(drops, strayDrop{table: t.name, key: clip(name, maxPostgresName)})
+	}
+	for _, name := range k.columns {
+		drops = append(drops, strayDrop{table: t.name, column: name})
+	}
+	return drops
+}
+
+// leavesWithout reports whether the table t of another history lacks k after db has dropped that key.
+// It does not if db adds the key again, or tears down the whole table.
+func (db *database) leavesWithout(t *tableDef, k uniqueKey) bool {
+	for own := range db.namesakes[t.name] {
+		if slices.ContainsFunc(own.keys, k.sameDefinition) {
+			return false
+		}
+	}
+	return db.recreates(t) || !db.droppedTables[t.name]
+}
+
+// recreates reports whether db ends with a table of its own in the place of t.
+func (db *database) recreates(t *tableDef) bool {
+	for own := range db.namesakes[t.name] {
+		if own.created {
+			return true
+		}
+	}
+	return false
+}
+
+// hasDoubtfulKey reports whether a key of t is in doubt, and no certain one does the same. namesakes holds the
+// tables of that name in all histories. Two that both create it may describe different databases.
+func (t *tableDef) hasDoubtfulKey(namesakes []*tableDef) bool {
+	return slices.ContainsFunc(t.doubted, func(k uniqueKey) bool {
+		isCertain := func(other uniqueKey) bool { return !other.isDoubted && other.sameDefinition(k) }
+		return !slices.ContainsFunc(namesakes, func(other *tableDef) bool {
+			return (other == t || !other.created || !t.created) && slices.ContainsFunc(other.keys, isCertain)
+		})
+	})
+}
