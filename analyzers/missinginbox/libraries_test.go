@@ -94,6 +94,24 @@ func note(id string) *firestore.DocumentRef { return notes().Doc(id) }
 	}
 }
 
+func TestKeyOfSavedEntry(t *testing.T) {
+	const declarations = "var store *badger.DB\nvar next func() []byte\n"
+	for entry, want := range map[string]verdict.Code{
+		`badger.NewEntry([]byte(id), []byte(uuid.NewString()))`:             verdict.Idempotent,
+		`badger.NewEntry([]byte(id), []byte(uuid.NewString())).WithMeta(1)`: verdict.Idempotent,
+		`&badger.Entry{Key: []byte(id), Value: []byte(uuid.NewString())}`:   verdict.Idempotent,
+
+		`badger.NewEntry(next(), []byte(id))`:                               verdict.ValueUnresolved,
+		`badger.NewEntry([]byte(uuid.NewString()), []byte(id)).WithMeta(1)`: verdict.ValueUnresolved,
+		`&badger.Entry{Key: next(), Value: []byte(id)}`:                     verdict.ValueUnresolved,
+	} {
+		body := "return store.Update(func(tx *badger.Txn) error { return tx.SetEntry(" + entry + ") })"
+		if got := firstReason(t, declarations+"func apply(id string, n int) error { "+body+" }"+receiver); got.Code != want {
+			t.Errorf("%s: got %q (%v), want %q", entry, got.Code, got, want)
+		}
+	}
+}
+
 func TestChangeOfLoadedRow(t *testing.T) {
 	const (
 		tag  = `o.Tags = append(o.Tags, "gold")`

@@ -99,14 +99,18 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	default:
 		label = transient("Redis is used beside another database")
 	}
+	mayBeGuarded := n.ComparesStored()
+	if mayBeGuarded && b.admitsLateValue(sent) {
+		mayBeGuarded, sent = false, command{name: "SET", operands: sent.operands[:2]}
+	}
 	effects := b.redisWrite(op, sent)
-	if len(effects) == 0 && n.ComparesStored() && isOnlyStore { // its key only looks transient
+	if len(effects) == 0 && mayBeGuarded && isOnlyStore { // its key only looks transient
 		return unreadCommand("the result of " + sent.name)
 	}
 	for i := range effects {
 		effects[i].Auxiliary = cmp.Or(label, effects[i].Auxiliary)
 		effects[i].WithMessage = b.commitsWithPublishes(c)
-		if n.ComparesStored() { // it is work like any SET, but its condition may stop a duplicate or a late message
+		if mayBeGuarded { // it is work like any SET, but its condition may stop a duplicate or a late message
 			effects[i].Op, effects[i].Data = "", ir.Operands{Unread: "the condition of " + sent.name}
 		}
 	}

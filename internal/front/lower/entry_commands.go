@@ -49,34 +49,6 @@ func (c command) op() catalog.Op {
 	return catalog.CommandNamed(c.name).Op
 }
 
-// compares reports whether c is a SET that depends on the stored value, as with IFEQ.
-func (ix *funcIndex) compares(c command) bool {
-	isComparison := func(word string) bool { return catalog.CommandNamed(word).Compares }
-	return isComparison(c.name) || c.op() == catalog.Upsert && slices.ContainsFunc(append(c.words(), ix.setModes(c)...), isComparison)
-}
-
-// setModes returns the constants that the option Mode of c may be:
-//
-//	rdb.SetArgs(ctx, key, value, redis.SetArgs{Mode: "IFEQ"})
-func (ix *funcIndex) setModes(c command) (modes []string) {
-	for _, operand := range c.operands {
-		if ssax.TypeName(operand.Type()) != "SetArgs" {
-			continue
-		}
-		for _, m := range ix.tracer.Contents(defs.InAnyCall(operand)).Members {
-			if m.Field != "Mode" {
-				continue
-			}
-			for _, def := range ix.tracer.Trace(m.Value).Defs {
-				if mode, ok := ssax.StringConst(def.SSA); ok {
-					modes = append(modes, mode)
-				}
-			}
-		}
-	}
-	return modes
-}
-
 // addsScored reports whether c adds members to a sorted set, each with a score or position.
 func (c command) addsScored() bool {
 	name := strings.ToUpper(c.name)

@@ -25,7 +25,7 @@ import (
 type rankedUse struct {
 	ir.Declaration
 	block *ssa.BasicBlock
-	// owner is the value that has the default, or whose field is set. It is nil for any other option.
+	// owner is the value that has the default, or whose field or key is set. It is nil for any other option.
 	owner ssa.Value
 }
 
@@ -161,6 +161,12 @@ func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
 				add(o, i, b.fieldConstant(i, o.Name))
 			}
 		}
+	case *ssa.MakeMap:
+		for _, o := range catalog.FindRankedOptions(ssax.TypeSymbol(i.Type())) {
+			if len(o.Literals) > 0 && !mayGainUnknownKey(i) {
+				add(o, i, "")
+			}
+		}
 	case *ssa.Store:
 		if field, ok := i.Addr.(*ssa.FieldAddr); ok {
 			owner, symbol := optionField(field)
@@ -170,7 +176,7 @@ func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
 		}
 	case *ssa.MapUpdate:
 		for _, o := range catalog.FindRankedOptions(keySymbol(i.Key)) {
-			add(o, nil, "", i.Value)
+			add(o, i.Map, "", i.Value)
 		}
 	case *ssa.Call:
 		for _, o := range catalog.FindRankedOptions(calleeSymbol(&i.Call)) {
@@ -223,10 +229,37 @@ func reachesLibraryWithout(v ssa.Value, field string) bool {
 }
 
 // isPassedTo reports whether v, which may be nil, is an argument of a function with one of the given names.
+// It may get there in a variable, or as the client that NewClient makes from it.
 func isPassedTo(v ssa.Value, names []string) bool {
 	return v != nil && slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
-		call, ok := use.(*ssa.Call)
-		return ok && slices.Contains(names, calleeSymbol(&call.Call).Name)
+		switch use := use.(type) {
+		case *ssa.Call:
+			name := calleeSymbol(&use.Call).Name
+			return slices.Contains(names, name) || name == "NewClient" && isPassedTo(use, names)
+		case *ssa.Extract:
+			return isPassedTo(use, names)
+		case *ssa.Store:
+			_, isMap := use.Val.(*ssa.MakeMap)
+			variable, isLocal := use.Addr.(*ssa.Alloc)
+			return isMap && use.Val == v && isLocal && isPassedTo(variable, names)
+		}
+		return false
+	})
+}
+
+// mayGainUnknownKey reports whether a map, or the variable that holds it, is given a key that is not constant.
+func mayGainUnknownKey(m ssa.Value) bool {
+	return slices.ContainsFunc(*m.Referrers(), func(use ssa.Instruction) bool {
+		switch use := use.(type) {
+		case *ssa.MapUpdate:
+			return !isConstant(use.Key)
+		case *ssa.Store:
+			variable, isLocal := use.Addr.(*ssa.Alloc)
+			return use.Val == m && isLocal && ssax.HasUse(variable, func(load *ssa.UnOp) bool {
+				return ssax.HasUse(load, func(set *ssa.MapUpdate) bool { return !isConstant(set.Key) })
+			})
+		}
+		return false
 	})
 }
 

@@ -44,7 +44,7 @@ type RankedOption struct {
 	Guarantee string
 	Packages  []string
 	// One of these lists is set. Funcs holds Func or Type.Method, where the type * is any. Literals holds
-	// struct types, Fields paths such as Type.Field.Field, and Keys the keys of any map.
+	// struct or map types, Fields paths such as Type.Field.Field, and Keys the keys of any map.
 	Funcs, Literals, Fields, Keys []string
 	// Name is the index of the argument, or the field, that names the queue or consumer.
 	Name string
@@ -57,7 +57,8 @@ type RankedOption struct {
 	Is Strength
 	// IsDefault reports whether it applies only if no other option is given to the call or literal.
 	IsDefault bool
-	// PassedTo, if not empty, names the functions that heed a default. It is undecided unless its value is given to one.
+	// PassedTo, if not empty, names the functions that heed a default. It is undecided unless its value,
+	// or a client that is made from it, is given to one.
 	PassedTo []string
 	// UnlessArg is an argument that makes the library disregard the option if it is true, or [NoArg].
 	UnlessArg int

@@ -153,6 +153,7 @@ const (
 	RowInitializers       List = "row-initializers"       // fill their entity from the query if there is no row (library)
 	ForcingSaves          List = "forcing-saves"          // ignore their condition, unless columns are selected (qualified)
 	DocumentReferences    List = "document-references"    // are the keys of what their methods store (qualified)
+	KeyedEntries          List = "keyed-entries"          // hold a value with its key, in the field Key (qualified)
 	KeyAllocators         List = "key-allocators"         // return a key that no stored value has (qualified)
 	ColumnQualifiers      List = "column-qualifiers"      // put the name of the table before a column (func)
 	QueryOptions          List = "query-options"          // may precede the arguments of a statement

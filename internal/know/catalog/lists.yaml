@@ -191,6 +191,8 @@ entity-loaders: [gorm.FirstOrCreate, gorm.FindInBatches, gorm.ScanRows, sqlx.Str
 row-initializers: [gorm.FirstOrInit]
 forcing-saves: [gorm.io/gorm.DB.Save]
 document-references: [cloud.google.com/go/firestore.DocumentRef]
+keyed-entries: [github.com/dgraph-io/badger.Entry, github.com/dgraph-io/badger/v2.Entry, github.com/dgraph-io/badger/v3.Entry,
+  github.com/dgraph-io/badger/v4.Entry]
 key-allocators: [cloud.google.com/go/firestore.CollectionRef.NewDoc, cloud.google.com/go/datastore.IncompleteKey,
   google.golang.org/appengine/datastore.NewIncompleteKey, go.etcd.io/bbolt.Bucket.NextSequence]
 column-qualifiers: [".../sql.Selector).C", ".../bun.UpdateQuery).FQN"]

@@ -150,7 +150,7 @@ func (r *ddlReader) setDefault(c *column) {
 	first := r.peek(0)
 	c.filled = len(r.toks) > 0 && !r.at("NULL")
 	c.fixed = first.kind == isString || first.kind == isQuoted || first.kind == isNumber || r.at("TRUE", "FALSE")
-	c.IsSortableID = isSortableIDFunc(first.up) || r.at("(") && isSortableIDFunc(r.peek(1).up)
+	c.IsSortableID = !c.fixed && isSortableIDFunc(r.leadingName())
 	switch c.Literal = ""; {
 	case !c.filled:
 		c.Default = ""
@@ -165,9 +165,17 @@ func (r *ddlReader) setDefault(c *column) {
 	}
 }
 
+// leadingName returns the name with which the expression at r starts, without its schema. It consumes nothing.
+func (r *ddlReader) leadingName() string {
+	expr := *r
+	expr.accept("(")
+	return strings.ToUpper(expr.objectName().name)
+}
+
 // isSortableIDFunc reports whether a function of PostgreSQL, its extensions or MariaDB returns IDs that grow with the time.
+// The results of gen_ulid are random within a millisecond.
 func isSortableIDFunc(up string) bool {
-	return oneOf(up, "UUIDV7", "UUID_GENERATE_V7", "UUID_V7", "GEN_ULID", "GEN_MONOTONIC_ULID")
+	return oneOf(up, "UUIDV7", "UUID_GENERATE_V7", "UUID_V7", "GEN_MONOTONIC_ULID")
 }
 
 // atLeftOperand reports whether the next token only starts an expression, as in '1h'::interval + now().

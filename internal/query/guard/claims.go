@@ -155,7 +155,7 @@ func (c claimCall) claimingEffect() Evidence {
 	return Evidence{}
 }
 
-// conditionalSet recognizes a SET that fails unless the stored value passes a comparison:
+// conditionalSet recognizes a SET that answers with redis.Nil unless the stored value passes a comparison:
 //
 //	rdb.SetIFEQ(ctx, key, "spent", "issued", 0)
 //
@@ -164,7 +164,7 @@ func (c claimCall) conditionalSet() Evidence {
 	if !c.n.ComparesStored() {
 		return Evidence{}
 	}
-	return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byAnyResult)
+	return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byNoRow | byNotFound)
 }
 
 // claimPassedToHelper recognizes a call that passes the text of a claim:
