@@ -215,6 +215,12 @@ func (q *jobQueue) isRow(f *ir.Func, value *ir.Lineage) bool {
 	return slices.ContainsFunc(q.tracer.ReadsOf(f, value), func(r valueflow.Read) bool { return r.TableID().Key() == q.table })
 }
 
+// isFetched reports whether value holds the answer of another service. A row may have said what to ask for,
+// but the answer is as new as the call.
+func (q *jobQueue) isFetched(f *ir.Func, value *ir.Lineage) bool {
+	return q.tracer.Of(f, value).Has(ir.FromRemote)
+}
+
 func (q *jobQueue) returnsRow(f *ir.Func) bool {
 	return !returnsOnlyStatus(f) && len(f.ResultLineage) > 0 && !strings.HasPrefix(f.Results[0], "int") && q.isRow(f, f.ResultLineage[0])
 }
@@ -298,7 +304,7 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 			continue
 		}
 		mayTakeRow := g.Params[i].Record || registered && g.Params[i].Type != "Context"
-		if mayTakeRow && q.isRow(f, arg) {
+		if mayTakeRow && q.isRow(f, arg) && !q.isFetched(f, arg) {
 			rows = append(rows, i)
 		}
 	}
