@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -50,7 +51,36 @@ func (s *Steps) Transition(read, mark Statement) Transition {
 		}
 		result = max(result, t)
 	}
+	if result == Removed && s.selectsByAge(read, sets) {
+		return Undetermined
+	}
 	return result
+}
+
+// selectsByAge reports whether read selects an old row whatever the given assignments store:
+//
+//	WHERE sent_at IS NULL AND (owner IS NULL OR created_at < $1) -- after SET owner = $2
+func (s *Steps) selectsByAge(read Statement, sets []valueflow.Assignment) bool {
+	sql := read.Effect.Statement
+	if sql == nil {
+		return false
+	}
+	hasValue := func(column string) bool { // the comparison fails for NULL
+		t := s.index.prog.Store.TableOf(read.Effect)
+		return heuristic.WriteTimeColumn.Matches(column) || t != nil && slices.Contains(t.Filled, column)
+	}
+	given := func(isOld sqltext.Match) sqltext.Match {
+		return sql.Where.Evaluate(func(c sqltext.Column) sqltext.Match {
+			switch {
+			case assigns(sets, c.Name):
+				return sqltext.Fails
+			case IsUpperBound(c) && hasValue(c.Name):
+				return isOld
+			}
+			return sqltext.MayPass
+		})
+	}
+	return given(sqltext.MayPass) > given(sqltext.Fails)
 }
 
 func (s *Steps) columnTransition(read Statement, columns []sqltext.Column, operand func(sqltext.Column) *ir.Lineage, set valueflow.Assignment) Transition {
