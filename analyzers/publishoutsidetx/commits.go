@@ -123,6 +123,8 @@ func (h held) successWithoutCommit() (exit *ir.Node, isCertain bool) {
 			}
 		case !after.IsComplete(), e.IsDoubtful(): // the evaluator is not sure of the path
 			exit = e.At.Node
+		case h.followsCommitHelper(e.At.Call): // the helper may leave the commit to an outer caller
+			exit = e.At.Node
 		case !h.inUnit && h.mayBeOnPurpose(e): // the author may want the rollback
 			exit = e.At.Node
 		case paths.TransactionsOf(h.prog.Program).Place(h.change.Path) == paths.Inside:
@@ -137,6 +139,26 @@ func (h held) followsRow(exit ir.Call) bool {
 	return exit.Func.Any(func(n *ir.Node) bool {
 		mayStoreRow := n.IsCall() && (n.CallsParameter() || summary.CallReaches(h.prog.Summary, n, ir.WritesOutbox))
 		return mayStoreRow && cfg.GraphOf(exit.Func).Before(n, exit.Node)
+	})
+}
+
+// followsCommitHelper reports whether each path to exit calls a function that may commit, and stores nothing itself:
+//
+//	func commit(ctx context.Context) error { if !isOutermost(ctx) { return nil }; return txOf(ctx).Commit() }
+func (h held) followsCommitHelper(exit ir.Call) bool {
+	f, graph := exit.Func, cfg.GraphOf(exit.Func)
+	return f.Any(func(n *ir.Node) bool {
+		if n.Kind != ir.NodeCall || !graph.Dominates(f.BlockOf(n), f.BlockOf(exit.Node)) {
+			return false
+		}
+		commits := false
+		for q := range h.prog.Recovery.EffectsUnder(f, n) {
+			if paths.IsWrite(q.Effect) {
+				return false
+			}
+			commits = commits || q.Effect.Kind == catalog.Commit
+		}
+		return commits
 	})
 }
 
