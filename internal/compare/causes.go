@@ -16,7 +16,7 @@ import (
 // This file picks the line of a change that has removed a protection. A real commit edits many lines
 // on the way to a statement, such as each call that gains an argument, so the nearest need not be the cause.
 
-// A suspect is a changed line in the file of one of the calls of a loss. Its fields are in order of weight.
+// A suspect is a changed line in the file of one of the calls of a loss. Its ranks are in order of weight.
 type suspect struct {
 	at protection.Call
 	// isAside reports whether it is outside the function of the call, and the constants that this uses.
@@ -26,6 +26,8 @@ type suspect struct {
 	// clue is 2 if the line has lost the clue of the loss, 1 if it still has it, and 0 otherwise.
 	clue     int
 	distance int
+	// mentionsClue reports whether the old line or the new one has the clue.
+	mentionsClue bool
 }
 
 func compareSuspects(a, b suspect) int {
@@ -50,7 +52,9 @@ func (d *diffReader) locate(l protection.Loss) protection.Call {
 		}
 	}
 	if len(suspects) > 0 {
-		best = slices.MinFunc(suspects, compareSuspects).at
+		if s := slices.MinFunc(suspects, compareSuspects); s.mentionsClue || !l.NeedsClue {
+			best = s.at
+		}
 	}
 	return d.wholeLine(best, best.Pos.File, best.Pos.Line)
 }
@@ -70,7 +74,7 @@ func (d *diffReader) suspectsNear(c protection.Call, clue string) (list []suspec
 			clue:     ir.Btoi(hasClue(was)) + ir.Btoi(hasClue(was) && !hasClue(is)),
 			distance: max(0, c.Pos.Line-line, line-max(c.Pos.Line, c.Pos.EndLine)),
 		}
-		s.at.Pos.Line = line
+		s.at.Pos.Line, s.mentionsClue = line, hasClue(was) || hasClue(is)
 		list = append(list, s)
 	}
 	return list

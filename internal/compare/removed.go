@@ -156,8 +156,8 @@ func withSiteLosses(r *analyzed.Commit, ofFlows []protection.Loss, pairs match.P
 			f.Rule, f.Category = is.Rule, is.Category
 			hidden = append(hidden, *f)
 		case was != nil:
-			isAdded := func(why verdict.Reason) bool { return lacksIgnoredCall(r, why) }
-			if l, ok := protection.Unproven(was, is, pairs.GainsWork(was, is) || slices.ContainsFunc(is.Reasons, isAdded)); ok {
+			mayBeOptional := func(why verdict.Reason) bool { return lacksIgnoredCall(r, why) || ignoresOpenClaim(ofFlows, why) }
+			if l, ok := protection.Unproven(was, is, pairs.GainsWork(was, is) || slices.ContainsFunc(is.Reasons, mayBeOptional)); ok {
 				losses = append(losses, l)
 			}
 		}
@@ -171,6 +171,13 @@ func lacksIgnoredCall(r *analyzed.Commit, why verdict.Reason) bool {
 		return false
 	}
 	return !bytes.Contains(r.Files[r.Lines.Origin(why.Pos.Filename)], []byte(why.Detail+"("))
+}
+
+// ignoresOpenClaim reports whether why is about the ignored error of a claim that one of the losses shows to fail open.
+func ignoresOpenClaim(losses []protection.Loss, why verdict.Reason) bool {
+	return why.Code == verdict.ErrorIgnored && slices.ContainsFunc(losses, func(l protection.Loss) bool {
+		return l.FailsOpen && slices.ContainsFunc(l.Path, func(c protection.Call) bool { return c.IsOnLine(why.Pos) })
+	})
 }
 
 // isInSQL reports whether the change that caused r is in a migration.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -67,7 +68,36 @@ func (c *comparison) compareClaimFailures(was, is *Step) {
 			Rule:   rulename.CheckThenAct,
 			Before: fmt.Sprintf("%s of %s skipped the work", failure, is), After: "the work runs", Harm: harmRepeated, Clue: "err",
 			// It may be a shortcut in front of a unique key.
-			IsNote: is.Verb != verbInsert && c.remaining((*Step).detectsDuplicate) != nil,
+			IsNote: c.now.isShortcut(is) || is.Verb != verbInsert && c.remaining((*Step).detectsDuplicate) != nil,
 		})
 	}
+}
+
+// isShortcut reports whether claim is that of a key, and each step that it skips for a duplicate has a protection of its own.
+func (f *Flow) isShortcut(claim *Step) bool {
+	for i := range f.Steps {
+		if s := &f.Steps[i]; claim.skips(s) && !s.rejectsRepeat() && !f.isBehindInbox(s) {
+			return false
+		}
+	}
+	return claim.Role == inbox && claim.Verb != verbInsert
+}
+
+// rejectsRepeat reports whether s is a write that the database refuses or skips for a duplicate.
+func (s *Step) rejectsRepeat() bool {
+	if s.Verb == verbInsert {
+		isRandom := func(in Input) bool { return in.From.Has(ir.FromNondeterministic) }
+		hasKey := len(s.Keys) > 0 || !s.KeysKnown && !slices.ContainsFunc(s.Inputs, isRandom)
+		return hasKey && (s.Conflict == sqltext.ConflictNothing || s.detectsDuplicate())
+	}
+	return slices.ContainsFunc(s.Conditions, func(k Condition) bool {
+		advances := k.Op == "<" && slices.Contains(s.Advances, k.Column) && s.isStable(k.Column)
+		leavesState := k.Op == "=" && k.Literal != "" && s.sets(k.Column) && !s.stores(k.Column, k.Literal)
+		return !k.Partial && k.Bypass == sqltext.NoBypass && (advances || leavesState)
+	})
+}
+
+// isBehindInbox reports whether another write of f rejects a duplicate, and so skips s.
+func (f *Flow) isBehindInbox(s *Step) bool {
+	return slices.ContainsFunc(f.Steps, func(other Step) bool { return other.rejectsRepeat() && other.skips(s) })
 }

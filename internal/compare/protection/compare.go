@@ -27,8 +27,10 @@ type Loss struct {
 	// IsUnread reports whether the step can no longer be read, so that nothing is known of its
 	// protections. Only Subject and Former are then set.
 	IsUnread bool
-	// Clue is a word that the causing edit has probably touched, or "".
-	Clue string
+	// Clue is a word that the causing edit has probably touched, or "". NeedsClue reports whether
+	// it is a word of the step's statement, so that an edit without it is not the cause.
+	Clue      string
+	NeedsClue bool
 	// NewState is a state that the old flow does not name, and Moves are the ways in which a key may have
 	// only followed a renamed field. Nothing is lost if the declarations of the change show either.
 	NewState string
@@ -42,6 +44,8 @@ type Loss struct {
 	// IsGeneral reports whether the loss leaves its cause or purpose open, so that any other
 	// report of the same edit says more.
 	IsGeneral bool
+	// FailsOpen reports whether the step is a claim whose failure now lets the work run, so that no message is lost.
+	FailsOpen bool
 	// InRelay reports whether the step itself is intact, and only the relay that it relies on is in doubt.
 	InRelay bool
 }
@@ -76,6 +80,8 @@ const (
 // A comparison finds the losses of one flow.
 type comparison struct {
 	old, now *Flow
+	// flows holds all flows of the new revision.
+	flows []Flow
 	matching
 	losses []Loss
 	// withOthers pairs old with further new flows, by their index; see [comparison.compareOmitted].
@@ -97,7 +103,7 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 			losses = append(losses, compareWithCaller(&old[i], now)...)
 		case reflect.DeepEqual(&old[i], &now[j]): // most flows are as they were, and matching their steps is costly
 		case !now[j].isPartOf(&old[i]):
-			c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j]), withOthers: map[int]*comparison{}}
+			c := &comparison{old: &old[i], now: &now[j], flows: now, matching: matchSteps(&old[i], &now[j]), withOthers: map[int]*comparison{}}
 			for step := range c.old.Steps {
 				if was, is := &c.old.Steps[step], c.successor(step); is == nil && c.now.omits(c.old.callsOf(was)) {
 					c.compareOmitted(step, now)
@@ -135,7 +141,7 @@ func compareWithCaller(old *Flow, now []Flow) []Loss {
 	if nearest == nil {
 		return nil
 	}
-	c := &comparison{old: old, now: nearest, matching: matchSteps(old, nearest)}
+	c := &comparison{old: old, now: nearest, flows: now, matching: matchSteps(old, nearest)}
 	for step := range old.Steps {
 		was, is := &old.Steps[step], c.successor(step)
 		if is != nil && strings.HasSuffix(functions(c.now, is), functions(old, was)) {

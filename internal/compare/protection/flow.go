@@ -137,7 +137,11 @@ type Step struct {
 	Poll    *Poll
 	Returns ir.Outcome
 	Overlap overlap
-	Copies  Copies
+	// Commutes reports whether it is a change whose result is the same in any order of the messages.
+	Commutes bool
+	// Handlers names the functions among which a dispatcher chooses. It is empty if they are not known.
+	Handlers []Call
+	Copies   Copies
 	// Collides says which earlier row may keep that of an outbox from being stored.
 	Collides collision
 	KeyFacts
@@ -161,6 +165,9 @@ type Outcomes struct {
 	Remedies []int
 	// Rejections are the requests for a redelivery that may follow its failure, and perhaps its success too.
 	Rejections []int
+	// FailsCommit reports whether its failure makes the commit of its transaction fail, as in PostgreSQL.
+	// AckNeedsCommit reports whether no acknowledgement then follows, even if the step's own error is dropped.
+	FailsCommit, AckNeedsCommit bool
 	// IsRetried reports whether its failure always leads to a response or nack that asks for another
 	// delivery, or moves the message to a dead-letter queue.
 	IsRetried bool

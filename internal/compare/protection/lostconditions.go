@@ -20,7 +20,7 @@ func (c *comparison) compareConditions(was, is *Step) {
 		l := Loss{
 			Rule:   rulename.CheckThenAct,
 			Before: fmt.Sprintf("%s had the condition %s", is, k), After: w.String(), Harm: harmOverwrites,
-			Clue: k.Column,
+			Clue: k.Column, NeedsClue: true,
 		}
 		if orders {
 			l.Rule = rulename.AssignState
@@ -152,7 +152,7 @@ func (c *comparison) replacesCondition(was, is *Step) bool {
 
 // compareConflict reports an insert that has lost its conflict clause.
 func (c *comparison) compareConflict(was, is *Step) {
-	l := Loss{Rule: rulename.MissingInbox, Before: fmt.Sprintf("%s had a conflict clause", is), Clue: "conflict"}
+	l := Loss{Rule: rulename.MissingInbox, Before: fmt.Sprintf("%s had a conflict clause", is), Clue: "conflict", NeedsClue: true}
 	switch {
 	case was.Conflict == is.Conflict, was.Conflict == sqltext.ConflictNone && was.Role != inbox:
 		return

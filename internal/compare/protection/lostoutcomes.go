@@ -102,12 +102,17 @@ func (c *comparison) ignoredFailure(s *Step, next Sequel) {
 	}
 	l := Loss{Before: fmt.Sprintf("a failure of %s prevented %s", s, next.Name), After: "it does not", Related: []Call{next.At}}
 	switch {
+	case next.Role == ack && s.AckNeedsCommit: // the message comes again
+		return
+	case (next.Role == commit || next.Role == success) && s.FailsCommit && len(s.Partners) > 0: // the rest is rolled back too
+		return
 	case s.Role == outbox && next.Role >= ack:
 		l.Rule, l.Harm = rulename.PublishOutsideTx, "the change lacks its event"
 	case next.Role == mark && !s.Role.writes():
 		l.Rule, l.Harm = rulename.OutboxRelay, "the event is never sent"
 	case s.Role == inbox && next.Role.isEffect():
 		l.Rule, l.Harm = rulename.CheckThenAct, harmRepeated
+		l.FailsOpen, l.IsNote = true, c.now.isShortcut(s)
 	case next.Role == ack && s.IsForwarded: // a dead letter that the code had already keeps the message
 		return
 	case next.Role == ack:

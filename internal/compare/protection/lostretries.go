@@ -43,7 +43,7 @@ func (x *extractor) setContextEnds(o *occurrence, path []ir.Call) {
 //	if ctx.Err() != nil { m.Term(); return }
 func (c *comparison) compareContextEnds(was, is *Step) {
 	for i, end := range settlement.ContextEnds {
-		if was.AtContextEnd[i] != alwaysKept || is.AtContextEnd[i] != alwaysLost || c.hasLostMessage(is) {
+		if was.AtContextEnd[i] != alwaysKept || is.AtContextEnd[i] != alwaysLost || is.AckNeedsCommit || c.hasLostMessage(is) {
 			continue
 		}
 		c.report(is, Loss{

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
-	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -36,7 +35,7 @@ func (x *extractor) overlapOf(o *occurrence) overlap {
 	path := o.path[x.unitOf(o.path):]
 	result := mayOverlap
 	switch {
-	case o.Handled && o.Role == change && o.effect != nil && store.Commutes(o.effect.Statement):
+	case o.Handled && o.Commutes:
 	case o.Handled && o.Role.isEffect():
 		result = x.overlapInHandler(path)
 	case !o.Role.writes() && o.Role.isEffect() && x.relaysInOrder(o.path):
@@ -220,9 +219,50 @@ func (s *Step) dependsOnOrder() bool {
 	return s.Verb != verbInsert || s.Conflict == sqltext.ConflictUpdate || s.Conflict == sqltext.ConflictReplace
 }
 
+// handlersAt computes [Step.Handlers] for the last call of path.
+func (x *extractor) handlersAt(path []ir.Call) (handlers []Call) {
+	c := last(path)
+	for _, symbol := range x.Calls.PossibleCallees(c.Func, c.Node) {
+		if x.IR.Funcs[symbol] == nil {
+			return nil
+		}
+		for _, f := range x.IR.Lookup(x.Handlers.UnwrapMethodValue(symbol)...) {
+			handlers = append(handlers, x.place(f, ir.Position{}))
+		}
+	}
+	return handlers
+}
+
+// handlersNeedOrder reports whether the handlers that s dispatches to are unknown, or have a step in one of
+// the flows that depends on the order of messages. seen holds the handlers that were examined.
+func handlersNeedOrder(s *Step, flows []Flow, seen map[Call]bool) bool {
+	needsOrder := func(handler Call) bool {
+		if seen[handler] {
+			return false
+		}
+		seen[handler] = true
+		return slices.ContainsFunc(flows, func(f Flow) bool {
+			return slices.ContainsFunc(f.Calls, handler.sharesFunc) && slices.ContainsFunc(f.Steps, func(step Step) bool {
+				step.Handled = true // the rules may not know the dispatcher
+				switch {
+				case step.Commutes, !step.dependsOnOrder(), !slices.ContainsFunc(f.callsOf(&step), handler.sharesFunc):
+					return false
+				case step.Verb == verbHandler: // as in middleware
+					return handlersNeedOrder(&step, flows, seen)
+				}
+				return true
+			})
+		})
+	}
+	return len(s.Handlers) == 0 || slices.ContainsFunc(s.Handlers, needsOrder)
+}
+
 // compareOverlap reports a step that needs its messages in order, and now runs for several at once.
 func (c *comparison) compareOverlap(was, is *Step) {
 	if was.Overlap != inTurn || is.Overlap != atOnce || !was.dependsOnOrder() || is.Handled && !is.dependsOnOrder() {
+		return
+	}
+	if is.Verb == verbHandler && is.Handled && !handlersNeedOrder(is, c.flows, map[Call]bool{}) {
 		return
 	}
 	l := Loss{

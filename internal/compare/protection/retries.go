@@ -236,7 +236,7 @@ func (c *comparison) compareOutages(was, is *Step) {
 	switch {
 	case was.InOutage != alwaysKept, !c.old.retries(was):
 	case !is.Role.isEffect(), is.Auxiliary: // the work may be done without it
-	case is.IsArchived, c.hasLostMessage(is):
+	case is.IsArchived, is.AckNeedsCommit, c.hasLostMessage(is):
 	case is.InOutage == sometimesLost:
 		c.report(is, l)
 	case is.InOutage == mayBeLost && slices.ContainsFunc(is.Rejections, isNewDiscard): // the test of the error was not understood

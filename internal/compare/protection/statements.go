@@ -2,6 +2,7 @@ package protection
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -32,6 +33,8 @@ type Statement struct {
 	Creates bool
 	// Increments reports whether it adds to a column other than a version.
 	Increments bool
+	// Advances lists the columns that it sets to the parameter with which it compares them.
+	Advances []string
 	// Feeds reports whether it is part of a WITH query, and another part reads its rows.
 	Feeds bool
 	// ExpectsError reports whether the code tests the kind of an insert's error.
@@ -120,6 +123,14 @@ func (x *extractor) statementOf(o *occurrence) Statement {
 		s.Locks = s.Locks || text.Lock != sqltext.LockNone
 		s.Opaque = ir.Btoi(text.Partial) + len(text.Consulted) + ir.Btoi(filtersInsert(text) && namesOtherTable(text))
 		s.Feeds = text.Feeds
+		for _, set := range text.Set {
+			isBound := func(c sqltext.Column) bool {
+				return c.Name == set.Name && c.From == sqltext.FromParam && reflect.DeepEqual(e.LineageOf(c), e.LineageOf(set))
+			}
+			if set.From == sqltext.FromParam && slices.ContainsFunc(text.Compared, isBound) {
+				s.Advances = append(s.Advances, set.Name)
+			}
+		}
 	}
 	if o.Role == read {
 		return s

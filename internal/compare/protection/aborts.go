@@ -1,0 +1,53 @@
+package protection
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file finds the statements whose error need not be tested, because PostgreSQL fails their commit:
+//
+//	_, _ = tx.Exec(ctx, query)
+//	return tx.Commit(ctx)
+
+// setAbort sets [Outcomes.FailsCommit] and [Outcomes.AckNeedsCommit], once the sequels of o are set.
+func (b *builder) setAbort(o *occurrence) {
+	o.FailsCommit = o.effect != nil && o.Role.writes() && o.Place == paths.Inside && b.messages.AbortsTx(last(o.path).Node, o.effect)
+	o.AckNeedsCommit = o.FailsCommit && o.ackOnFailure() >= mayRun && !slices.ContainsFunc(b.ends, func(end *occurrence) bool {
+		return end.Role == ack && b.fateOf(o, outcome.Fails, end) >= mayRun && b.mayAckAfterAbort(o, end)
+	})
+}
+
+// mayAckAfterAbort reports whether the acknowledgement end may follow a failure of o that has aborted its transaction.
+// The code must then skip the commit, or disregard its error.
+func (b *builder) mayAckAfterAbort(o, end *occurrence) bool {
+	for _, runner := range b.ends { // such as BeginFunc, which commits after its callback
+		if level, _ := ir.CommonPrefix(o.path, runner.path); runner.Role == commit && level == len(runner.path) && level < len(o.path) {
+			return !b.hidesFailure(o.path[level:]) || b.fateOf(runner, outcome.Fails, end) >= mayRun
+		}
+	}
+	const rolledBack outcome.Marks = 1
+	stopsAtCommit := func(e outcome.Event, marks outcome.Marks) (outcome.Marks, bool) {
+		switch {
+		case !e.Node.IsCall():
+		case e.Does(catalog.Rollback): // a later commit is that of another transaction
+			return marks | rolledBack, false
+		case e.Does(catalog.Commit):
+			return marks, marks&rolledBack == 0
+		}
+		return marks, false
+	}
+	level, _ := ir.CommonPrefix(o.path, end.path)
+	after := b.Outcomes.Ask(outcome.Question{Path: o.path[level:], Outcome: outcome.Fails, WatchesTx: true, Watch: stopsAtCommit})
+	withoutCommit := after.Succeeds()
+	if level < len(end.path) {
+		withoutCommit = after.Runs(end.path[level:])
+	}
+	return withoutCommit != outcome.Never || slices.ContainsFunc(b.ends, func(other *occurrence) bool {
+		return other.Role == commit && b.fateOf(o, outcome.Fails, other) >= mayRun && b.fateOf(other, outcome.Fails, end) >= mayRun
+	})
+}
