@@ -61,12 +61,14 @@ func ruleTable() []report.Rule {
 
 // removedProtections says what the category removed reports for each rule.
 var removedProtections = map[string]string{
-	rulename.PublishOutsideTx: `  - An outbox row is no longer stored, has left the transaction of its change, or has its error
-    ignored. One that now gives way to an earlier row gets a note.
+	rulename.PublishOutsideTx: `  - An outbox row is no longer stored, has left the transaction of its change, or has an error
+    ignored that does not fail the commit. One that now gives way to an earlier row gets a note.
   - A message or exchange is no longer durable, or a producer waits only for the leader.`,
-	rulename.CheckThenAct: `  - A lock or a status check is dropped or weakened, or a guard admits a duplicate.
+	rulename.CheckThenAct: `  - A lock or a status check is dropped or weakened, or a handler's guard admits a duplicate.
+    A lock that an argument turns on and off is not compared.
   - A lock or an inbox row has left the transaction of its work.
-  - The work now runs after its claim has failed, or has changed no row.
+  - The work now runs after its claim has failed, or has changed no row. A claim in Redis in
+    front of an inbox gets a note, and the failure of a lookup is not compared.
   - Two consumers now share the scope of an inbox.`,
 	rulename.MissingInbox: `  - An inbox row, a conflict clause or a unique key is dropped, or its table is no longer durable.
   - The key gains a random value, a time, a host, an address or a position, or comes from another field.
@@ -81,5 +83,6 @@ var removedProtections = map[string]string{
 	rulename.OutboxRelay: `  - The relay can mark a row without a successful publish, or marks more rows than it has sent.
   - It selects only recent rows, deletes rows by their age, or sets one aside at its first failure.
   - It sorts its rows otherwise, sends them concurrently, or runs in several goroutines.
-  - It has lost its lock or is no longer started, or its table is no longer durable.`,
+  - It has lost the lock of its rows or transaction, is no longer started, or its table is no longer
+    durable. The loss of a session's lock can pass.`,
 }
