@@ -16,10 +16,25 @@ import (
 
 // setAbort sets [Outcomes.FailsCommit] and [Outcomes.AckNeedsCommit], once the sequels of o are set.
 func (b *builder) setAbort(o *occurrence) {
-	o.FailsCommit = o.effect != nil && o.Role.writes() && o.Place == paths.Inside && b.messages.AbortsTx(last(o.path).Node, o.effect)
-	o.AckNeedsCommit = o.FailsCommit && o.ackOnFailure() >= mayRun && !slices.ContainsFunc(b.ends, func(end *occurrence) bool {
+	if o.effect == nil || !o.Role.writes() || o.Place != paths.Inside || !b.messages.AbortsTx(last(o.path).Node, o.effect) {
+		return
+	}
+	reachesCommit := slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.Role > ack && q.OnFailure == runs })
+	o.FailsCommit = reachesCommit && b.dropsError(o.path)
+	o.AckNeedsCommit = o.ackOnFailure() >= mayRun && !slices.ContainsFunc(b.ends, func(end *occurrence) bool {
 		return end.Role == ack && b.fateOf(o, outcome.Fails, end) >= mayRun && b.mayAckAfterAbort(o, end)
 	})
+}
+
+// dropsError reports whether a function of path that could return the error of the last call does not. Code that
+// commits although it passes that error on also commits after other errors, which abort nothing.
+func (x *extractor) dropsError(path []ir.Call) bool {
+	for level, at := range slices.Backward(path) {
+		if at.Func.ErrResult >= 0 && x.hidesFailure(path[level:]) {
+			return true
+		}
+	}
+	return false
 }
 
 // mayAckAfterAbort reports whether the acknowledgement end may follow a failure of o that has aborted its transaction.

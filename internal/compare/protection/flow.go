@@ -165,8 +165,8 @@ type Outcomes struct {
 	Remedies []int
 	// Rejections are the requests for a redelivery that may follow its failure, and perhaps its success too.
 	Rejections []int
-	// FailsCommit reports whether its failure makes the commit of its transaction fail, as in PostgreSQL.
-	// AckNeedsCommit reports whether no acknowledgement then follows, even if the step's own error is dropped.
+	// FailsCommit reports whether its error is dropped, but makes the commit of its transaction fail, as in PostgreSQL.
+	// AckNeedsCommit reports whether only that failing commit keeps an acknowledgement from following.
 	FailsCommit, AckNeedsCommit bool
 	// IsRetried reports whether its failure always leads to a response or nack that asks for another
 	// delivery, or moves the message to a dead-letter queue.
