@@ -25,6 +25,8 @@ type offer struct {
 	// isRejection reports whether it receives the answer to a [Rejected] publish, which may come late.
 	// expires reports whether a context ends before that answer.
 	isRejection, expires bool
+	// endsContext reports whether it receives from the Done channel of a context that may end at any time.
+	endsContext bool
 }
 
 // communicate executes a send, a receive or a select statement.
@@ -53,6 +55,9 @@ func (a *activation) communicate(at int, states []*state) (out []*state) {
 			if o.expires {
 				s.cancelled = true
 				s.learn(s.cancellation(o.channel.parentContext()).id, faultOf(outage))
+			}
+			if o.endsContext {
+				s.setLastingError(o.channel.parentContext())
 			}
 			if o.contents != nil {
 				s.store(o.channel, o.contents)
@@ -159,6 +164,9 @@ func (s *state) send(o offer, v *value) offer {
 func (a *activation) receipts(s *state, at int, o offer, element string) (offers []offer) {
 	isRejected := s.struck && a.run.Outcome == Rejected && !s.isAtOtherItem()
 	switch q := s.load(o.channel); {
+	case o.channel.kind == done && a.run.avoided != nil:
+		o.ok, o.endsContext = zero, true
+		return []offer{o}
 	case o.channel.kind == done:
 		cause := s.cancellation(o.channel.parentContext())
 		if o.ok, o.certain = derive(0, cause), cause.isSet() == yes; cause != zero {

@@ -66,9 +66,9 @@ func (c *call) testContext(ctx *value) *value {
 		return errDeadline
 	case c.method() == "Err" && s.cancellation(ctx).isSet() == yes:
 		return errCanceled
-	case c.run.avoided != nil && c.method() == "Err":
+	case c.run.avoided != nil && c.method() != "Done":
 		return c.lastingError(ctx)
-	case !s.struck: // before the subject is called, a context is not assumed to be live
+	case c.run.avoided == nil && !s.struck: // before the subject is called, a context is not assumed to be live
 		return nil
 	case c.method() == "Done":
 		return newValue(value{kind: done, elems: c.args})
@@ -76,11 +76,11 @@ func (c *call) testContext(ctx *value) *value {
 	return s.cancellation(ctx)
 }
 
-// lastingError returns ctx.Err() for a context that may end at any time. Once it is set, it stays so:
+// lastingError returns ctx.Err() or context.Cause(ctx) for a context that may end at any time. Once it is set, it stays so:
 //
 //	if ctx.Err() != nil { return ctx.Err() }
 func (c *call) lastingError(ctx *value) *value {
-	s, root := c.state, ctx.id.named("Err")
+	s, root := c.state, ctx.errorRoot()
 	if last := s.stored(root); last != nil && s.refined(last).isSet() == yes {
 		return last
 	}
@@ -88,6 +88,18 @@ func (c *call) lastingError(ctx *value) *value {
 	s.alloc(root, err)
 	return err
 }
+
+// setLastingError records that ctx has ended, since a receive from its Done channel has proceeded:
+//
+//	case <-ctx.Done(): return ctx.Err()
+func (s *state) setLastingError(ctx *value) {
+	err := newSymbol(ctx.id.named("ended"), 0)
+	err.nonzero = true
+	s.alloc(ctx.errorRoot(), err)
+}
+
+// errorRoot names the object that holds the lasting error of the context v.
+func (v *value) errorRoot() hash { return v.id.named("Err") }
 
 // endContext applies the [Timeout] or [Shutdown] of the question to the subject c, and reports whether its
 // context is seen to end in that way. A timeout ends the innermost one that the evaluated code has given
