@@ -70,9 +70,8 @@ func (c *checker) isCursor(s recovery.Statement, bound *ir.Lineage) bool {
 		chains = append(chains, append([]ir.Call{caller}, s.Path...))
 	}
 	return slices.ContainsFunc(chains, func(path []ir.Call) bool {
-		f, inputs := path[0].Func, tracer.InputsAt(path, bound)
-		inField := f.Method && slices.ContainsFunc(inputs.Params, func(r ir.LineageRef) bool { return r.Index == 0 && r.Field != "" })
-		return inputs.Rest.Has(ir.FromStored) && (inField || polls(path[0]))
+		inputs := tracer.InputsAt(path, bound)
+		return inputs.Rest.Has(ir.FromStored) && (inputs.UsesReceiver(path[0].Func) || polls(path[0]))
 	})
 }
 

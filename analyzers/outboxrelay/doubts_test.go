@@ -59,6 +59,21 @@ func TestProofsNeedEvidence(t *testing.T) {
 		func (second) take() []string { <<tx, _ := db.Begin(); defer tx.Commit()~tx := db>>; ids := scan(tx.Query(query)); tx.Exec(lease, ids); return ids }
 		func pass(s source) { for _, id := range s.take() { if send(id) == nil { record(db, id, "sent") } } }
 		func drain() { pass(first{}); pass(second{}) }`},
+		"claimed rows are loaded by their IDs": {verdict.RelayLocked, `
+		func take() []string {
+			tx, _ := db.Begin(); defer tx.Commit()
+			ids := scan(tx.Query("SELECT id FROM outbox WHERE state = 'new' AND due_at < now() FOR UPDATE SKIP LOCKED"))
+			tx.Exec("UPDATE outbox SET due_at = now() + interval '1 minute' WHERE id = ANY($1)", ids)
+			return scan(tx.Query(<<"SELECT id FROM outbox WHERE id = ANY($1)", ids~"SELECT id FROM outbox WHERE state = 'new'">>))
+		}
+		func drain() { for _, id := range take() { if send(id) == nil { record(db, id, "sent") } } }`},
+		"spelled-out list may have unsent rows": {verdict.MarkAfterPublish, `
+		func drain() {
+			ids := waiting()
+			for _, id := range ids<<~[:50]>> { if send(id) != nil { return } }
+			db.Exec(<<"UPDATE outbox SET state = 'sent' WHERE id = ANY($1)", ids~"UPDATE outbox SET state = 'sent' WHERE id IN (" + list(ids) + ")">>)
+		}
+		func list(ids []string) (text string) { for _, id := range ids { text += "," + id }; return text[1:] }`},
 		"publisher only prints": {verdict.Relayed, `
 		type sink interface{ Publish(id string) error }
 		type console struct{}

@@ -332,6 +332,8 @@ func flush() { var rows []row; var ids []string; orm.Where("state = 'new'").Find
 		{notes + upTo + `; ` + onFailed + `Update("state", "new")`, unknown},
 		{notes + `db.Exec("INSERT INTO returns (id) SELECT unnest($1)", failed); ` + upTo, unknown},
 		{notes + onFailed + `Update("note", "outage"); ` + upTo, unsafe},
+		{notes + onFailed + `Update("state", "new"); ` + strings.Replace(upTo, "?", "? AND state = 'new'", 1), unsafe},
+		{notes + onFailed + `Update("state", "retry"); ` + upTo + requeue, unsafe},
 		{skips + `db.Exec("INSERT INTO rounds (owner) VALUES ($1)", owner); ` + upTo, unsafe},
 	})
 }

@@ -1,6 +1,10 @@
 package valueflow
 
-import "github.com/deliverylint/deliverylint/internal/ir"
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
 
 // This file answers questions about a value in a calling context, which is a path of calls that leads
 // to the function of the value. Given
@@ -41,6 +45,11 @@ type Inputs struct {
 	Params []ir.LineageRef // the parameters, or their fields, on which the value depends
 	Consts []string
 	Rest   ir.Sources // the sources that the value has apart from Params
+}
+
+// UsesReceiver reports whether the value depends on a field of the receiver of f, the first function of the chain.
+func (in Inputs) UsesReceiver(f *ir.Func) bool {
+	return f.Method && slices.ContainsFunc(in.Params, func(r ir.LineageRef) bool { return r.Index == 0 && r.Field != "" })
 }
 
 // InputsAt resolves lineage along path without considering the callers of its first

@@ -121,16 +121,31 @@ func (s *Steps) maySaveFromRange(send Query, mark Statement) bool {
 			return true
 		}
 	}
-	evadesMark := func(set valueflow.Assignment) bool { return filtersOn(mark, set.Name) }
-	undoesMark := func(set valueflow.Assignment) bool {
-		return filtersOn(s.Reads[0], set.Name) && assigns(s.assignments(mark), set.Name)
-	}
 	return slices.ContainsFunc(s.Updates(), func(m Statement) bool {
 		if m.Is(mark) || m.Deletes() || isUpkeep(m) {
 			return false
 		}
+		evadesMark := func(set valueflow.Assignment) bool {
+			if len(set.Consts) > 0 {
+				return s.hides(mark, set)
+			}
+			return filtersOn(mark, set.Name) && !mayKeepValue(m, set.Name)
+		}
+		undoesMark := func(set valueflow.Assignment) bool {
+			return !Precedes(m.Query, mark.Query) && filtersOn(s.Reads[0], set.Name) && assigns(s.assignments(mark), set.Name)
+		}
 		sets := s.assignments(m)
 		return len(sets) == 0 || slices.ContainsFunc(sets, evadesMark) || slices.ContainsFunc(sets, undoesMark)
+	})
+}
+
+// mayKeepValue reports whether m leaves a column as it is in some rows:
+//
+//	SET state = CASE WHEN attempts >= 9 THEN 'dead' ELSE state END
+func mayKeepValue(m Statement, column string) bool {
+	isSame := func(c sqltext.Column) bool { return c.From == sqltext.FromColumnRef && store.SameColumn(column, c.Ref) }
+	return m.Effect.Statement != nil && slices.ContainsFunc(m.Effect.Statement.Branchings, func(b sqltext.Branching) bool {
+		return b.Name == column && slices.ContainsFunc(b.Results, isSame)
 	})
 }
 

@@ -75,7 +75,7 @@ func (s *Steps) hasPlainCondition(mark Statement) bool {
 
 // mayMarkOthers reports whether mark is not shown to single out the selected rows by their key.
 func (s *Steps) mayMarkOthers(mark Statement) bool {
-	equals, hasCondition := equalities(mark.Query)
+	equals, hasCondition := equalities(mark.Effect, s.sentKeysInText(mark))
 	if !hasCondition {
 		return !s.takesRow(mark.Path)
 	}
@@ -276,16 +276,24 @@ func (s *Steps) timeBounds() []sqltext.Column {
 	})
 }
 
-// isPosition reports whether the query compares a column with a stored value, and not with the clock.
+// isPosition reports whether the query compares a column with a local variable that holds a stored value.
+// The clock is no position, and one that is kept in a field outlasts the pass.
 func (s *Steps) isPosition(c sqltext.Column) bool {
 	read := s.Reads[0]
 	_, operand := store.Conditions(read.Effect)
-	if c.From != sqltext.FromParam || c.Shifted || c.InCall {
+	switch {
+	case c.From != sqltext.FromParam, c.Shifted, c.InCall:
+		return false
+	case s.index.tracer.InputsAt(read.Path, operand(c)).UsesReceiver(read.Path[0].Func):
 		return false
 	}
 	from := s.index.tracer.At(read.Path, operand(c))
 	for _, caller := range s.index.Graph().Callers[s.Func] {
-		from |= s.index.tracer.At(slices.Concat([]ir.Call{caller}, read.Path), operand(c))
+		path := slices.Concat([]ir.Call{caller}, read.Path)
+		if s.index.tracer.InputsAt(path, operand(c)).UsesReceiver(caller.Func) {
+			return false
+		}
+		from |= s.index.tracer.At(path, operand(c))
 	}
 	return from.Has(ir.FromStored) && !from.Has(ir.FromNondeterministic)
 }
@@ -314,12 +322,19 @@ func deletesByKey(m Statement) bool {
 	return m.Deletes() && len(columns) == 1 && m.ComparesKey()
 }
 
-// textOf returns the lineage of the SQL text of q, which may have its operands spelled out, or nil:
+// sentKeysInText returns the lineage of the SQL text of mark, if that may spell out what the call that sends has returned.
+// Otherwise it returns nil, since any other list may have rows that were not sent.
 //
-//	db.Exec(fmt.Sprintf("UPDATE outbox SET sent = true WHERE id IN (%s)", list))
-func textOf(q Query) *ir.Lineage {
-	n := q.Leaf().Node
-	if n != q.Library || n.Entry == nil || n.Entry.SQL == catalog.NoArg {
+//	sent := publish(rows); db.Exec(fmt.Sprintf("UPDATE outbox SET sent = true WHERE id IN (%s)", list(sent)))
+func (s *Steps) sentKeysInText(mark Statement) *ir.Lineage {
+	getsSentKeys := func(m Statement) bool {
+		return m.Leaf() == mark.Leaf() && slices.ContainsFunc(s.Deliveries(), func(send Query) bool {
+			fork := Fork(send, m.Query)
+			return fork >= 0 && send.Path[fork].Node.DataResult && m.Path[fork].Node.UsesResultOf(send.Path[fork].Node)
+		})
+	}
+	n := mark.Leaf().Node
+	if n != mark.Library || n.Entry == nil || n.Entry.SQL == catalog.NoArg || !slices.ContainsFunc(s.Marks(), getsSentKeys) {
 		return nil
 	}
 	if i := n.Entry.SQL + ir.Btoi(n.Recv); i < len(n.ArgLineage) {
@@ -328,9 +343,9 @@ func textOf(q Query) *ir.Lineage {
 	return nil
 }
 
-// equalities returns the variables that the condition of q requires its columns to equal.
-func equalities(q Query) (equals map[string]*ir.Lineage, hasCondition bool) {
-	e := q.Effect
+// equalities returns the variables that the condition of e requires its columns to equal. text stands for
+// those that its SQL spells out, and may be nil.
+func equalities(e *ir.Effect, text *ir.Lineage) (equals map[string]*ir.Lineage, hasCondition bool) {
 	equals = map[string]*ir.Lineage{}
 	add := func(column, op string, bypass sqltext.Bypass, value *ir.Lineage) {
 		old, seen := equals[column]
@@ -345,11 +360,8 @@ func equalities(q Query) (equals map[string]*ir.Lineage, hasCondition bool) {
 		switch {
 		case worker.IsConstant(c):
 			equals[c.Name] = nil
-		case c.From == sqltext.FromUnknown:
-			value := new(ir.Lineage)
-			value.Add(cmp.Or(operand(c), e.Data.Whole))
-			value.Add(textOf(q))
-			add(c.Name, c.Op, c.Bypass, value)
+		case c.From == sqltext.FromUnknown && text != nil:
+			add(c.Name, c.Op, c.Bypass, text)
 		default:
 			add(c.Name, c.Op, c.Bypass, cmp.Or(operand(c), e.Data.Whole))
 		}
