@@ -68,6 +68,40 @@ func (c *Evaluator) undoneCalls(sc Scenario) int {
 	return 0
 }
 
+// mayEndRetryEarly reports whether a further attempt may succeed without getting to the last of the calls,
+// which are those in its transaction:
+//
+//	if slices.Contains(recent, id) { return nil }
+func (c *Evaluator) mayEndRetryEarly(calls []ir.Call) bool {
+	return slices.ContainsFunc(calls, func(at ir.Call) bool {
+		f, graph := at.Func, cfg.GraphOf(at.Func)
+		leadsOn := func(to int) bool { return graph.Follows(to, graph.BlockOf(at.Node)) }
+		skipsWork := func(to int) bool {
+			return !leadsOn(to) && f.Any(func(n *ir.Node) bool {
+				return n.Kind == ir.NodeReturn && n.Err.Const == ir.No && graph.Follows(to, graph.BlockOf(n))
+			})
+		}
+		return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+			return b.If != nil && slices.ContainsFunc(b.Succs, leadsOn) && slices.ContainsFunc(b.Succs, skipsWork) && c.mayDecideAnew(f, b.If)
+		})
+	})
+}
+
+// mayDecideAnew reports whether a test in a transaction may depend on something that the rollback does not restore.
+// The evaluator follows variables, but not the clock, nor what a call finds in memory or has left in a reader.
+func (c *Evaluator) mayDecideAnew(f *ir.Func, test *ir.Predicate) bool {
+	calls := cfg.Sources(f, test.Key)
+	for _, t := range test.Calls {
+		calls = append(calls, f.Node(t.Node))
+	}
+	runsStatement := func(n *ir.Node) bool {
+		reaches := func(k ir.Kinds) bool { return n != nil && summary.CallReaches(c.p.Summary, n, k) }
+		return reaches(ir.Reads) || reaches(ir.Writes) || reaches(ir.WritesOutbox)
+	}
+	readsClock := test.From != nil && test.From.Sources.Has(ir.FromNondeterministic)
+	return readsClock || (test.Opaque || len(calls) > 0) && !slices.ContainsFunc(calls, runsStatement)
+}
+
 // mayLeaveChange reports whether an attempt, which starts in the loop around the first call of path, may
 // make a change that outlasts the rollback before it gets to the last call, or after that has failed.
 func (c *Evaluator) mayLeaveChange(path []ir.Call) bool {

@@ -37,6 +37,8 @@ type delivery struct {
 	path    []ir.Call
 	// attempts holds the work whose failure the path answers, if a loop repeats that without a limit.
 	attempts []ir.Call
+	// undone holds the last calls of path, which a retry repeats in a new transaction.
+	undone []ir.Call
 	// copies collects the paths to the calls that have earned the mark resent.
 	copies *[][]ir.Call
 	// answersAsUsual reports whether a webhook returns the same data as after a success.

@@ -39,13 +39,14 @@ func (c *Evaluator) Evaluate(sc Scenario) Settlement {
 		return outOfReach
 	}
 	d := delivery{Evaluator: c, root: sc.Path[0].Func, path: sc.Path, attempts: c.endlessAttempts(sc.Path), copies: new([][]ir.Call)}
+	d.undone = sc.Path[len(sc.Path)-c.undoneCalls(sc):]
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
 	result := c.p.Outcomes.Ask(outcome.Question{
 		Path:    slices.Concat(sc.Setup, sc.Path),
 		Outcome: sc.Outcome,
 		Error:   sc.Error,
 		Aborts:  sc.AbortsTx,
-		Undone:  c.undoneCalls(sc),
+		Undone:  len(d.undone),
 		Part:    c.AnswerPart(d.root),
 		Watch:   d.watch,
 	})
@@ -105,6 +106,8 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 		s.Lost = outcome.Unknown
 	case result.MayEndOtherwise(mayLose):
 		s.Lost, s.losesAtOtherTime = outcome.Unknown, true
+	case c.mayEndRetryEarly(d.undone): // the evaluator has assumed that each attempt takes the same way
+		s.Lost = outcome.Unknown
 	}
 
 	s.Acked, _ = d.acksWithout(result, 0)
