@@ -80,6 +80,8 @@ type Locality uint8
 const (
 	OfInstance   Locality = 1 << iota // such as the name of the host
 	OfConnection                      // such as the address of a client
+	// OfAnyField marks the merged fields of a struct or map. What its references lead to may belong to any of them.
+	OfAnyField
 )
 
 // Scaling is a set of the operations that change the unit or precision of a number or time.
@@ -291,6 +293,7 @@ func (o *Lineage) Clone() *Lineage {
 }
 
 // Flatten returns the lineage of the value as a whole, with its fields merged in.
+// It is not specific to what only a field is, since its user may go on to select another one.
 func (o *Lineage) Flatten() *Lineage {
 	if o == nil || len(o.Fields) == 0 {
 		return o
@@ -298,6 +301,9 @@ func (o *Lineage) Flatten() *Lineage {
 	out := &Lineage{Sources: o.Sources, Scaling: o.Scaling, Locality: o.Locality, Refs: slices.Clone(o.Refs), Consts: slices.Clip(o.Consts)}
 	for _, f := range o.Fields {
 		out.Add(f.Content())
+	}
+	if out.Locality = o.Locality; len(out.Refs) > len(o.Refs) {
+		out.Locality |= OfAnyField
 	}
 	return out
 }

@@ -64,9 +64,12 @@ func (k Key) hasTypeBeyond(other Key) bool {
 
 // isPosition reports whether a field differs between two copies of one message.
 func isPosition(o valueflow.Origin) bool {
+	if o.IsStored || o.InBody {
+		return false
+	}
 	parts := strings.Split(o.Path, ".")
 	lastTwo := strings.Join(parts[max(0, len(parts)-2):], ".")
-	return !o.IsStored && (catalog.PositionFields.Has(nameOf(o)) || catalog.PositionFields.Has(lastTwo) || catalog.AttemptFields.Has(nameOf(o)))
+	return catalog.PositionFields.Has(nameOf(o)) || catalog.PositionFields.Has(lastTwo) || catalog.AttemptFields.Has(nameOf(o))
 }
 
 func isMessageID(o valueflow.Origin) bool { return heuristic.UniqueMessageField.Matches(o.Path) }

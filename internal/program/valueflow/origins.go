@@ -7,6 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -34,12 +36,14 @@ type Origin struct {
 	// Table is the table of a column, if that is known.
 	Table    string
 	IsStored bool
+	// InBody reports whether the field belongs to the body of a message, as opposed to the broker's envelope.
+	InBody bool
 }
 
 // OriginsAt returns the origins of o, a lineage in the last function of path.
 func (tr *Tracer) OriginsAt(path []ir.Call, o *ir.Lineage) Origins {
-	w := &originWalk{Tracer: tr, seen: map[activeRef]bool{}}
-	w.visit(framesOf(path), o)
+	w := &originWalk{Tracer: tr, seen: map[activeRef][]selection{}}
+	w.visit(framesOf(path), o, selection{})
 	slices.SortFunc(w.Fields, func(a, b Origin) int {
 		return cmp.Or(strings.Compare(a.Path, b.Path), strings.Compare(a.Table, b.Table))
 	})
@@ -52,10 +56,18 @@ func (tr *Tracer) OriginsAt(path []ir.Call, o *ir.Lineage) Origins {
 type originWalk struct {
 	*Tracer
 	Origins
-	seen map[activeRef]bool
+	seen map[activeRef][]selection
 }
 
-func (w *originWalk) visit(c *frame, o *ir.Lineage) {
+// A selection says which part of a lineage is in the value. The lineage of a nested field may cover its whole struct.
+type selection struct {
+	// field is the name of the last field that was selected, if any.
+	field string
+	// mayBeOther reports whether the lineage may belong to a neighbor of that field.
+	mayBeOther bool
+}
+
+func (w *originWalk) visit(c *frame, o *ir.Lineage, sel selection) {
 	if o == nil || c == nil || c.f == nil {
 		return
 	}
@@ -64,8 +76,11 @@ func (w *originWalk) visit(c *frame, o *ir.Lineage) {
 	}
 	w.Consts = append(w.Consts, o.Consts...)
 	w.IsGenerated = w.IsGenerated || o.Sources.Has(ir.FromNondeterministic)
-	w.Locality |= o.Locality
-	w.IsPartial = w.IsPartial || o.Locality != 0 || o.Sources&(ir.FromUnknown|ir.FromRemote) != 0
+	locality := o.Locality &^ ir.OfAnyField
+	if !sel.mayBeOther {
+		w.Locality |= locality
+	}
+	w.IsPartial = w.IsPartial || locality != 0 || o.Sources&(ir.FromUnknown|ir.FromRemote) != 0
 	switch {
 	case len(o.Refs) > 0 && o.MessageFields == "": // the references say which part of the message or row it is
 	case o.Sources.Has(ir.FromMessage):
@@ -76,27 +91,28 @@ func (w *originWalk) visit(c *frame, o *ir.Lineage) {
 		w.IsPartial = true
 	}
 	for _, r := range o.Refs {
-		w.follow(c, r)
+		w.follow(c, r, selection{cmp.Or(heuristic.Unqualified(r.Field), sel.field), sel.mayBeOther || o.Locality&ir.OfAnyField != 0})
 	}
 	for _, f := range o.Fields {
-		w.visit(c, f.Content())
+		w.visit(c, f.Content(), selection{sel.field, sel.mayBeOther || heuristic.Unqualified(f.Name) != sel.field})
 	}
 }
 
 func (w *originWalk) add(o Origin) {
 	if o.Path == "" {
 		w.IsPartial = true
-	} else {
-		w.Fields = append(w.Fields, o)
-	}
-}
-
-func (w *originWalk) follow(c *frame, r ir.LineageRef) {
-	key := activeRef{c.f, c.node, r}
-	if w.seen[key] {
 		return
 	}
-	if w.seen[key] = true; len(w.seen) > limit.OriginRefs.Max() {
+	o.InBody = o.InBody || !o.IsStored && slices.ContainsFunc(strings.Split(o.Path, "."), catalog.BodyFields.Has)
+	w.Fields = append(w.Fields, o)
+}
+
+func (w *originWalk) follow(c *frame, r ir.LineageRef, sel selection) {
+	key := activeRef{c.f, c.node, r}
+	if slices.Contains(w.seen[key], sel) {
+		return
+	}
+	if w.seen[key] = append(w.seen[key], sel); len(w.seen) > limit.OriginRefs.Max() {
 		w.IsPartial = true
 		return
 	}
@@ -113,17 +129,17 @@ func (w *originWalk) follow(c *frame, r ir.LineageRef) {
 		case n.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil && len(e.Statement.Tables) > 1 }): // it may be of any table of the join
 			w.add(Origin{Path: read.Field, IsStored: true})
 		default:
-			w.add(Origin{read.Field, cmp.Or(read.Table, read.Entity), true})
+			w.add(Origin{Path: read.Field, Table: cmp.Or(read.Table, read.Entity), IsStored: true})
 		}
 		return
 	case r.Kind == ir.RefDelta && r.Index < len(c.f.Deltas): // a concatenation
-		w.visit(c, c.f.Deltas[r.Index].All)
+		w.visit(c, c.f.Deltas[r.Index].All, sel)
 		return
 	}
 	targets := w.resolveRef(c, r)
 	for _, x := range targets {
 		w.HasAlternatives = w.HasAlternatives || x.frame.f != targets[0].frame.f && x.frame != c
-		w.visit(x.frame, x.lineage)
+		w.visit(x.frame, x.lineage, sel)
 	}
 	if len(targets) == 0 {
 		w.addUnresolved(c, r)
@@ -139,7 +155,7 @@ func (w *originWalk) addUnresolved(c *frame, r ir.LineageRef) {
 	case r.Kind != ir.RefCall && r.Kind != ir.RefMutation, n == nil:
 		w.IsPartial = true
 	case r.Field != "":
-		w.add(Origin{Path: r.Field, IsStored: w.queryRef(c, r).Has(ir.FromStored)})
+		w.add(Origin{Path: r.Field, IsStored: w.queryRef(c, r).Has(ir.FromStored), InBody: readsMessage(n) && catalog.BodyFields.Has(n.Method)})
 	case readsMessage(n) && len(n.Args) == 1: // msg.Subject()
 		w.add(Origin{Path: n.Method})
 	default:
