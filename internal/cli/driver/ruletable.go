@@ -82,7 +82,7 @@ var removedProtections = map[string]string{
     or a job has one attempt.`,
 	rulename.OutboxRelay: `  - The relay can mark a row without a successful publish, or marks more rows than it has sent.
   - It selects only recent rows, deletes rows by their age, or sets one aside at its first failure.
-  - It sorts its rows otherwise, sends them concurrently, or runs in several goroutines.
+  - It sorts its rows otherwise, or sends them concurrently. Further copies of it get a note.
   - It has lost the lock of its rows or transaction, is no longer started, or its table is no longer
     durable. The loss of a session's lock can pass.`,
 }

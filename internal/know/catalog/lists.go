@@ -285,7 +285,6 @@ const (
 	printingPackages   List = "printing-packages"   // at most log, or build a text or an error, except in Fprint (package)
 	InMemoryPackages   List = "in-memory-packages"  // at most compute, wait or log (package)
 	ProcessLocks       List = "process-locks"       // do not exclude other processes (func)
-	MutexLocks         List = "mutex-locks"         // admit one goroutine at a time (func)
 	NetworkProbes      List = "network-probes"      // return what another host answers, or a connection to it (func)
 	ResolverMethods    List = "resolver-methods"    // query the DNS, also through an interface for net.Resolver
 	FileWrites         List = "file-writes"         // create or replace a file (func)

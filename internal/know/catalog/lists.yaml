@@ -381,7 +381,6 @@ printing-packages: [fmt, log, log/slog, errors]
 in-memory-packages: [bytes, cmp, context, encoding/json, encoding/json/v2, encoding/json/jsontext, errors, fmt, log, log/slog, maps,
   slices, sort, strconv, strings, sync, sync/atomic, time, github.com/google/uuid]
 process-locks: ["(*sync...."]
-mutex-locks: ["(*sync.Mutex).Lock", "(*sync.RWMutex).Lock"]
 network-probes: [net.Lookup..., net.Dial..., "(*net.Resolver).Lookup...", "(*net.Dialer).Dial...", crypto/tls.Dial...,
   "(*crypto/tls.Dialer).Dial...", net/smtp.Dial, net/textproto.Dial]
 resolver-methods: [LookupTXT, LookupMX, LookupNS, LookupCNAME, LookupSRV, LookupHost, LookupIPAddr, LookupNetIP]
