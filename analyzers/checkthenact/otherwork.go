@@ -29,7 +29,29 @@ func (c *checker) noteOtherWork(r *report) {
 	handlesFailure := func(at ir.Call) bool { // a crash does not lose what only a failure asks for
 		return at != effect && at.Func == effect.Func && graph.AlwaysPrecedes(effect.Node, at.Node) && graph.OnErrorPath(at.Node)
 	}
-	found.OnlyPublishes = !slices.ContainsFunc(later, func(at ir.Call) bool { return at != mark && !handlesFailure(at) && c.working.At(at) })
+	later = slices.DeleteFunc(later, func(at ir.Call) bool { return at == mark || handlesFailure(at) })
+	records := c.tablesInsertedBy(mark)
+	found.OnlyPublishes = !cfg.Reaches(func(at ir.Call) bool { return isOtherWork(at, records) }, c.callsBelow, later...)
+}
+
+// callsBelow returns the calls that the callees of at make if nothing fails.
+func (c *checker) callsBelow(at ir.Call) (calls []ir.Call) {
+	for _, f := range c.pass.Callees(at.Node) {
+		calls = append(calls, f.CallSites()...)
+	}
+	return slices.DeleteFunc(calls, func(at ir.Call) bool { return cfg.GraphOf(at.Func).OnErrorPath(at.Node) })
+}
+
+// tablesInsertedBy returns the tables to which mark or its callees add a row.
+func (c *checker) tablesInsertedBy(mark ir.Call) (tables []ir.TableID) {
+	for at := range cfg.Reachable(c.callsBelow, mark) {
+		for i := range at.Node.Effects {
+			if e := &at.Node.Effects[i]; e.Op == catalog.Insert || e.Op == catalog.Upsert {
+				tables = append(tables, e.TableID())
+			}
+		}
+	}
+	return tables
 }
 
 // callsAfter returns the calls that may follow first in its function.
@@ -38,15 +60,26 @@ func callsAfter(first ir.Call) []ir.Call {
 	return slices.DeleteFunc(first.Func.CallSites(), func(at ir.Call) bool { return !graph.Precedes(first.Node, at.Node) })
 }
 
-// isOtherWork reports whether a call changes something that no outbox would make up for.
-func isOtherWork(at ir.Call) bool {
+// isOtherWork reports whether a call changes something that neither an outbox nor the next message would make up for.
+// records lists the tables that hold the mark.
+func isOtherWork(at ir.Call, records []ir.TableID) bool {
 	return at.Node.HasEffect(func(e *ir.Effect) bool {
+		holdsMark := heuristic.InboxTable.Matches(e.Table) || slices.ContainsFunc(records, e.TableID().MustBe)
 		switch {
 		case e.Kind != catalog.Write:
-			return e.Kind == catalog.SideEffect
-		case e.Op != catalog.Insert && heuristic.InboxTable.Matches(e.Table): // it completes or removes the mark
+			return e.Kind == catalog.SideEffect && takesData(at)
+		case e.Op != catalog.Insert && holdsMark: // it completes or removes the mark
 			return false
 		}
-		return !e.IsAuxiliary() || len(store.IncrementedColumns(e)) > 0 // an increment matters even in a table named like a log
+		return !e.IsAuxiliary() && takesData(at) || len(store.IncrementedColumns(e)) > 0 // an increment matters even in a table named like a log
+	})
+}
+
+// takesData reports whether the arguments of a call may differ between messages, unlike those of a heartbeat.
+func takesData(at ir.Call) bool {
+	return slices.ContainsFunc(at.Node.Origins, func(o ir.Origin) bool {
+		n := at.Func.Node(o.Index)
+		isOfOperands := o.Kind == ir.OriginCall && n != nil && !n.Recv && len(n.Effects) == 0 // which are origins too
+		return !isOfOperands
 	})
 }
