@@ -259,11 +259,12 @@ func (c *checker) requeuedConflict(s statement) verdict.Reason {
 }
 
 // writeAfterConflict recognizes an insert whose unique key rejects a duplicate, in a handler that
-// answers this with a write:
+// then deletes a row, or cleans up as after any other failure:
 //
 //	if err := insert(badge); err != nil { remove(badge); return err }
 //
 // No second row is stored, but the write may undo what the first delivery has done.
+// An update that only a conflict leads to is the other half of an upsert, and has a site of its own.
 func (c *checker) writeAfterConflict(s statement) verdict.Reason {
 	rejection := outcome.Conflicts
 	insert := s.chain.Path[len(s.chain.Path)-1].Node
@@ -277,6 +278,10 @@ func (c *checker) writeAfterConflict(s statement) verdict.Reason {
 		return verdict.Reason{}
 	}
 	writes := c.pass.Prog.Outcomes.After(s.chain.Path, rejection).Reactions(c.stateChanges.At)
+	writes = slices.DeleteFunc(writes, func(write ir.Call) bool {
+		isWrite := func(at ir.Call) bool { return at == write }
+		return !c.deletions.At(write) && !c.pass.Prog.Outcomes.After(s.chain.Path, outcome.Fails).Reacts(isWrite)
+	})
 	if len(writes) == 0 {
 		return verdict.Reason{}
 	}
@@ -288,6 +293,10 @@ func changesState(at ir.Call) bool {
 	return at.Node.HasEffect(func(e *ir.Effect) bool {
 		return paths.IsWrite(e) && (!e.IsAuxiliary() || e.Op == catalog.Delete)
 	})
+}
+
+func deletesRows(at ir.Call) bool {
+	return at.Node.HasEffect(func(e *ir.Effect) bool { return paths.IsWrite(e) && e.Op == catalog.Delete })
 }
 
 // passableCondition recognizes an increment whose condition need not stop a duplicate that comes
