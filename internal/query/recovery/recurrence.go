@@ -46,7 +46,7 @@ func (ix *Index) isRepeated(c ir.Call, writer *ir.Func) bool {
 		return ix.recurringJobs()[heuristic.Unqualified(f.JobKind)] || slices.ContainsFunc(ix.prog.Handlers.Topics(f.Symbol), func(topic ir.Text) bool {
 			return ix.recurringJobs()[topic.String()]
 		})
-	case c.Node.InLoop && !ix.endsLoopQuietly(c) && !firesOnce(f):
+	case ix.inLastingLoop(c) && !ix.endsLoopQuietly(c) && !firesOnce(f):
 		return true
 	case isMain(f): // a separate command is taken to be a cron job
 		return !ix.prog.Calls.BinariesOf(f.Package).Intersects(ix.prog.Calls.BinariesOf(writer.Package))

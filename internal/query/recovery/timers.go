@@ -32,8 +32,18 @@ func (ix *Index) timerLoops(f *ir.Func) (heads []int) {
 		}
 	}
 	slices.Sort(heads)
-	ends := func(head int) bool { return onlyRetries(f, head) || ix.prog.Outcomes.CountsRounds(f, head) }
-	return slices.DeleteFunc(slices.Compact(heads), ends)
+	return slices.DeleteFunc(slices.Compact(heads), func(head int) bool { return ix.endsByItself(f, head) })
+}
+
+// inLastingLoop reports whether a loop around c may go on for as long as the program does, whatever it waits for.
+func (ix *Index) inLastingLoop(c ir.Call) bool {
+	lasts := func(head int) bool { return !ix.endsByItself(c.Func, head) }
+	return c.Node.InLoop && slices.ContainsFunc(c.Func.Blocks[c.Func.BlockOf(c.Node)].Loops, lasts)
+}
+
+// endsByItself reports whether the loop with the given head runs out of items, or ends at its first success.
+func (ix *Index) endsByItself(f *ir.Func, head int) bool {
+	return onlyRetries(f, head) || ix.prog.Outcomes.CountsRounds(f, head)
 }
 
 // onlyRetries reports whether a loop has another round only after an error.
