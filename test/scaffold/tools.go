@@ -27,6 +27,7 @@ import (
 	_ "github.com/uptrace/bun/dialect/sqlitedialect"
 	_ "go.mongodb.org/mongo-driver/mongo"
 	_ "go.mongodb.org/mongo-driver/v2/mongo"
+	_ "golang.org/x/sync/errgroup"
 	_ "gorm.io/driver/mysql"
 	_ "gorm.io/driver/postgres"
 	_ "gorm.io/gorm"
