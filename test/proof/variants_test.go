@@ -104,11 +104,14 @@ func printableExcerpts(t *testing.T) map[string]string {
 
 var excerptMark = regexp.MustCompile(`//example:begin (.*)`)
 
-// TestEachExcerptIsExecuted checks that a plan can print only code that TestVariants or TestExamples runs.
+// TestEachExcerptIsExecuted checks that a plan can print only code that TestVariants, TestWiredVariants or TestExamples runs.
 func TestEachExcerptIsExecuted(t *testing.T) {
 	var executed []string
 	for _, v := range exampletest.Variants() {
 		executed = append(executed, executedBy(v)...)
+	}
+	for _, v := range exampletest.WiredVariants() {
+		executed = append(executed, wiredExcerpt(v))
 	}
 	for _, r := range repairs() {
 		isItsStory := func(st story) bool { return st.name == path.Base(path.Dir(r.wrong)) }
@@ -172,6 +175,11 @@ func writeVariant(t *testing.T, v exampletest.Variant, form exampletest.Form, di
 	if err != nil {
 		t.Fatal(err)
 	}
+	writeFiles(t, dir, files)
+}
+
+func writeFiles(t *testing.T, dir string, files map[string]string) {
+	t.Helper()
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
@@ -179,15 +187,26 @@ func writeVariant(t *testing.T, v exampletest.Variant, form exampletest.Form, di
 	}
 }
 
-// repairVariant commits the wrong form of v in dir, runs the scaffold command of its plans, and puts
-// the right form in its place. It builds each form into the directory programs.
-func repairVariant(t *testing.T, v exampletest.Variant, dir, programs string) {
+// copyRequirements makes dir a module like this one.
+func copyRequirements(t *testing.T, dir string) {
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 	succeed(t, ".", "cp", "go.mod", "go.sum", dir)
 	succeed(t, dir, "go", "mod", "edit", "-replace=github.com/deliverylint/deliverylint="+root)
+}
+
+func commitWrongForm(t *testing.T, dir string) {
+	succeed(t, dir, "git", "init", "-q")
+	succeed(t, dir, "git", "add", ".")
+	succeed(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false", "commit", "-qm", "wrong")
+}
+
+// repairVariant commits the wrong form of v in dir, runs the scaffold command of its plans, and puts
+// the right form in its place. It builds each form into the directory programs.
+func repairVariant(t *testing.T, v exampletest.Variant, dir, programs string) {
+	copyRequirements(t, dir)
 	for _, pkg := range []string{"services/consume", "variants/gated"} {
 		if err := os.CopyFS(filepath.Join(dir, pkg), os.DirFS(pkg)); err != nil {
 			t.Fatal(err)
@@ -196,9 +215,7 @@ func repairVariant(t *testing.T, v exampletest.Variant, dir, programs string) {
 	scaffold := checkPlans(t, v, dir)
 	writeVariant(t, v, exampletest.Wrong, dir)
 	succeed(t, dir, "go", "build", "-o", filepath.Join(programs, "wrong"), ".")
-	succeed(t, dir, "git", "init", "-q")
-	succeed(t, dir, "git", "add", ".")
-	succeed(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false", "commit", "-qm", "wrong")
+	commitWrongForm(t, dir)
 
 	succeed(t, dir, tool(t), scaffold...)
 	writeVariant(t, v, exampletest.Right, dir)

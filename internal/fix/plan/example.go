@@ -62,9 +62,11 @@ func outboxOf(pkg *edit.Package) (kind example.Outbox, driver string) {
 		if err != nil {
 			continue
 		}
-		publishers, _ := filepath.Glob(filepath.Join(dir, "publisher_*.go")) // a wired outbox and that of a fix have none
+		publishers, _ := filepath.Glob(filepath.Join(dir, "publisher_*.go")) // the outbox of a fix has none
 		switch driver := target.ExistingDriver(); {
-		case driver != "" && len(publishers) > 0 && !target.IsWired():
+		case driver != "" && target.IsWired():
+			return example.WiredOutbox, driver
+		case driver != "" && len(publishers) > 0:
 			return example.GeneratedOutbox, driver
 		case driver != "":
 			return example.OutboxOfCalls, driver

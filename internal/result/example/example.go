@@ -53,9 +53,12 @@ type Outbox uint8
 const (
 	NoOutbox Outbox = iota
 	OwnOutbox
-	// GeneratedOutbox has a function that stores a message. OutboxOfCalls stores only the calls of a client.
+	// GeneratedOutbox has a function that stores a message.
 	GeneratedOutbox
+	// OutboxOfCalls is that of a fix. It stores only the calls of the publisher that the fix has edited.
 	OutboxOfCalls
+	// WiredOutbox stores the calls of a wrapped client whose context carries a transaction.
+	WiredOutbox
 )
 
 // noneFits is for a finding whose cause no program shows.
@@ -73,6 +76,9 @@ func For(f *finding.Finding, s Service) []Part {
 		return ackFor(f, s)
 	}
 	r, write := repairFor(f, s.Outbox), WriteOf(f)
+	if r == wiredOutbox {
+		return withWiredOutbox(storeOf(write, s), s.OutboxDriver)
+	}
 	if r == noRepair || write.Store == "" {
 		return noneFits()
 	}
@@ -123,6 +129,21 @@ func withNewOutbox(st store, b broker) []Part {
 		start.Text = "Run the relay in a goroutine that main starts. With sqlx, pass it s.db.DB:"
 	}
 	return append(parts, b.publisher(), start)
+}
+
+// withWiredOutbox returns the example that gives a wrapped client the transaction of the change.
+// Its code is the same for each database. Without one, it still names the functions that a repair needs.
+func withWiredOutbox(st store, outboxDriver string) []Part {
+	const do = "outbox.Do, which runs a function in one transaction with the statements that go through package dbtx."
+	code := excerpts()[string(wiredOutbox)+"/"+st.driver]
+	if code == "" || !st.hasTransactionOfExamples() || !st.suitsOutboxFor(outboxDriver) {
+		return []Part{{Text: "No example fits this write. A wrapped client stores its message only if the context that is passed to outbox.Wrap... " +
+			"carries the transaction of the change. That context comes from outbox.WithTx(ctx, tx), or from " + do}}
+	}
+	return []Part{
+		{Text: "For example, with " + driverTitles[st.driver] + ", publish before the commit, with a context that carries the transaction:", Code: code},
+		{Text: "If the transaction is hard to pass to each write, take that context from " + do},
+	}
 }
 
 // withoutExample says that st has no program for r, and names the command or recipe that helps.

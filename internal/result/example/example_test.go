@@ -144,13 +144,40 @@ func TestBrokerHalf(t *testing.T) {
 
 // TestExistingOutbox checks that no command would replace an outbox, or add a second one.
 func TestExistingOutbox(t *testing.T) {
-	for outbox, want := range map[Outbox]string{OwnOutbox: "INSERT INTO outbox_events", GeneratedOutbox: "outbox.Enqueue", OutboxOfCalls: none} {
+	for outbox, want := range map[Outbox]string{
+		OwnOutbox: "INSERT INTO outbox_events", GeneratedOutbox: "outbox.Enqueue", OutboxOfCalls: none, WiredOutbox: "outbox.WithTx",
+	} {
 		s := service("", "postgres")
 		s.Outbox, s.OutboxDriver = outbox, "pgx"
 		for _, library := range []string{"pgx", "bun"} {
 			got := shown(finding.Finding{Category: category.AfterCommit, Store: library}, s)
 			if strings.Contains(got, "-driver") || library == "pgx" && !strings.Contains(got, want) {
 				t.Errorf("outbox %d with %s: want %q and no command in\n%s", outbox, library, want, got)
+			}
+		}
+	}
+}
+
+// TestWiredOutbox checks that the code has the transaction of the write, and that each plan names both ways to repair it.
+func TestWiredOutbox(t *testing.T) {
+	for _, test := range []struct{ library, outboxDriver, want string }{
+		{"database/sql", "sql", "s.db.BeginTx(ctx, nil)"},
+		{"sqlx", "sqlx", "s.db.BeginTx(ctx, nil)"},
+		{"pgx", "pgx", "tx.Commit(ctx)"},
+		{"gorm", "gorm", "func(tx *gorm.DB)"},
+		{"pgx", "gorm", none},
+		{"bun", "bun", none},
+		{"ent", "sql", none},
+		{"", "sql", none},
+	} {
+		s := service("", "mysql", "postgres")
+		s.Outbox, s.OutboxDriver = WiredOutbox, test.outboxDriver
+		for _, c := range []string{category.DualWrite, category.OutboxOutsideTx} {
+			got := shown(finding.Finding{Category: c, Store: test.library}, s)
+			for _, want := range []string{test.want, "outbox.WithTx", "outbox.Do"} {
+				if !strings.Contains(got, want) {
+					t.Errorf("%+v: no %q in\n%s", test, want, got)
+				}
 			}
 		}
 	}

@@ -18,13 +18,15 @@ const (
 	// newOutbox stores the message in a generated outbox, and ownOutbox in a table of the service.
 	newOutbox repair = "outbox"
 	ownOutbox repair = "row"
-	relay     repair = "relay"
-	claim     repair = "claim"
-	condition repair = "condition"
-	uniqueKey repair = "key"
-	byVersion repair = "version"
-	byStates  repair = "states"
-	byTime    repair = "time"
+	// wiredOutbox has a wrapped client store it.
+	wiredOutbox repair = "wired"
+	relay       repair = "relay"
+	claim       repair = "claim"
+	condition   repair = "condition"
+	uniqueKey   repair = "key"
+	byVersion   repair = "version"
+	byStates    repair = "states"
+	byTime      repair = "time"
 )
 
 // premise completes the title of r, or is "".
@@ -49,6 +51,8 @@ func repairFor(f *finding.Finding, outbox Outbox) repair {
 		case f.IsDatabaseJob: // its queue can join the transaction
 		case outbox == OwnOutbox:
 			return ownOutbox
+		case outbox == WiredOutbox:
+			return wiredOutbox
 		case outbox != OutboxOfCalls:
 			return newOutbox
 		}
@@ -56,6 +60,8 @@ func repairFor(f *finding.Finding, outbox Outbox) repair {
 		switch outbox {
 		case GeneratedOutbox:
 			return newOutbox
+		case WiredOutbox:
+			return wiredOutbox
 		case NoOutbox, OwnOutbox:
 			return ownOutbox
 		}

@@ -87,7 +87,12 @@ func (st store) excerpt(r repair) (code string, ok bool) {
 
 // suitsNewOutbox reports whether the example's transaction is that of st, and its command has one value for -db.
 func (st store) suitsNewOutbox() bool {
-	return len(st.databases) == 1 && (st.scaffoldDriver == st.driver || st.scaffoldDriver == "sqlx")
+	return len(st.databases) == 1 && st.hasTransactionOfExamples()
+}
+
+// hasTransactionOfExamples reports whether st begins a transaction as the programs for its driver do.
+func (st store) hasTransactionOfExamples() bool {
+	return st.scaffoldDriver == st.driver || st.scaffoldDriver == "sqlx"
 }
 
 // suitsOutboxFor reports whether st can use an outbox that was generated for a driver, which is "" for MongoDB.

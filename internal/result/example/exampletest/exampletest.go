@@ -36,6 +36,11 @@ func Variants() []Variant {
 	}
 }
 
+// WiredVariants returns a service for each driver that has an example beside a wired outbox.
+func WiredVariants() []Variant {
+	return []Variant{{"sql", "postgres", "nats"}, {"pgx", "postgres", "nats"}, {"gorm", "postgres", "nats"}}
+}
+
 // Store is the part of an excerpt's name that follows the repair.
 func (v Variant) Store() string { return v.Driver + "-" + v.DB }
 
@@ -85,6 +90,21 @@ const (
 
 // Render returns the files of v by name, given the directory of the templates.
 func (v Variant) Render(dir string, form Form) (map[string]string, error) {
+	store := v.family() + "_wrong.go"
+	if form == Right {
+		store = v.family() + "_right.go"
+	}
+	return v.render(dir, form, map[string]string{"main.go": "main.go", "broker.go": "broker.go", "store.go": store, "schema.sql": "schema.sql"})
+}
+
+// RenderWired is like Render, for a service with one operation. Its main.go is for scaffold to wire,
+// and only store.go differs between its forms.
+func (v Variant) RenderWired(dir string, form Form) (map[string]string, error) {
+	return v.render(dir, form, map[string]string{"main.go": "wired_main.go", "store.go": "wired_store.go", "schema.sql": "schema.sql"})
+}
+
+// render returns the files that sources maps to the names of their templates.
+func (v Variant) render(dir string, form Form, sources map[string]string) (map[string]string, error) {
 	templates, err := template.New("").Delims("[[", "]]").ParseGlob(filepath.Join(dir, "*.tmpl"))
 	if err != nil {
 		return nil, err
@@ -93,13 +113,8 @@ func (v Variant) Render(dir string, form Form) (map[string]string, error) {
 		Variant
 		Right, HasRelay bool
 	}{v, form == Right, form != WithoutOutbox}
-	if form == WithoutOutbox {
-		form = Wrong
-	}
 	files := map[string]string{}
-	for file, name := range map[string]string{
-		"main.go": "main.go", "broker.go": "broker.go", "store.go": v.family() + "_" + string(form) + ".go", "schema.sql": "schema.sql",
-	} {
+	for file, name := range sources {
 		var text strings.Builder
 		if err := templates.ExecuteTemplate(&text, name+".tmpl", data); err != nil {
 			return nil, err
