@@ -17,7 +17,7 @@ import (
 // their relay and publish. The programs are in testdata/starts.
 
 var (
-	allStarts  = flag.Bool("all-starts", false, "run each case of TestStarts with all of its forms, rather than half of them")
+	allStarts  = flag.Bool("all-starts", false, "run each case of TestStarts with all of its forms, rather than a sample")
 	keepStarts = flag.String("keep-starts", "", "copy each program that fails TestStarts into this directory")
 )
 
@@ -62,7 +62,7 @@ type startCase struct {
 	form, name string
 	verdict    startVerdict
 	edits      string
-	// isSampled is set for every other form of a case, and for at least one.
+	// isSampled is set for one form of each case in turn, and for all where the finding names the form's own call.
 	isSampled bool
 }
 
@@ -81,7 +81,7 @@ func (f outboxForm) cases(t *testing.T) (cases []startCase) {
 		}
 		for j, c := range row {
 			if c.form == f.name {
-				c.isSampled = len(row) == 1 || (i+j)%2 == 0
+				c.isSampled = j == i%len(row) || c.verdict == missingStart
 				cases = append(cases, c)
 			}
 		}
