@@ -114,11 +114,14 @@ func (c *checker) reportStuckJob(job recovery.StuckJob) {
 
 // checkDraining gives each insert into m the reason why its row is sent, and returns that reason.
 func (c *checker) checkDraining(m recovery.Mailbox) verdict.Reason {
+	if c.reportUnstarted(m) {
+		return verdict.Reason{}
+	}
 	draining := c.index.Draining(m)
 	for _, s := range m.Inserts {
 		switch site := c.tableSite(s); {
 		case draining.IsValid():
-			c.pass.Add(site, draining)
+			c.pass.Add(site, cmp.Or(c.index.Unsent(s.Path), draining))
 		case !c.index.IsLinked(site.At.Func): // the programs that lack the relay do not run this insert
 			c.pass.Add(site, verdict.RelayUnresolved.With("another program may read the table"))
 		default:

@@ -47,6 +47,9 @@
 // The mark may come first only if a failed publish rolls it back. A relay that reserves a row
 // before the publish must let the reservation expire, or a crash loses the event.
 //
+// If a generated relay marks the row because your publisher hides an error, or does not wait for
+// the broker, the finding is in that publisher.
+//
 // A relay also loses the event if one failed send gives the row a state, such as "failed", that no
 // query selects and no code resets. Keep the row waiting until its last attempt. Giving it up at once
 // is right for a malformed payload, a disabled endpoint or a 4xx answer, and is not reported.
@@ -69,7 +72,10 @@
 //	// In a goroutine that main starts, with the publisher for your broker:
 //	return outbox.NewRelay(db, outbox.NewNATS(js)).Run(ctx)
 //
-// If nothing in the repository reads the outbox, its relay may be in another repository.
+// For a generated outbox, the finding is at the call that stores an event, and names the call
+// that is missing. If another service sends the rows, give the table the role "cdc".
+//
+// If nothing in the repository reads any other outbox, its relay may be in another repository.
 // Such an outbox is reported only if the settings or a flag such as -also name this rule or category.
 //
 // no-prune: nothing in the repository deletes the rows of an outbox or inbox, so the table

@@ -128,6 +128,14 @@ func setsOnlyDelivery(e *ir.Effect) bool {
 	return slices.ContainsFunc(e.Statement.Set, isMark) && !slices.ContainsFunc(e.Statement.Set, isData)
 }
 
+// unsentRow applies to a row of a generated outbox if no program keeps sending it.
+func unsentRow(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx || o.prog.IsInWiredOutbox(o.Path[0].Func) { // the wrapped calls get the doubt
+		return verdict.Reason{}
+	}
+	return o.prog.Recovery.Unsent(o.Path)
+}
+
 // brokenRelay applies to an outbox row, its wake-up and its publish if the relay fails an
 // obligation, which outboxrelay reports.
 func brokenRelay(o observation) verdict.Reason {
@@ -145,7 +153,7 @@ func (c *checker) brokenOutbox(at ir.Call) verdict.Reason {
 	if !at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&(ir.Writes|ir.WritesOutbox) != 0 }) {
 		return verdict.Reason{}
 	}
-	return c.prog.Recovery.BrokenRelay([]ir.Call{at})
+	return cmp.Or(c.prog.Recovery.Unsent([]ir.Call{at}), c.prog.Recovery.BrokenRelay([]ir.Call{at}))
 }
 
 // idleRelay returns the name of the relay for the outbox row of o if nothing in the module starts it, or "".

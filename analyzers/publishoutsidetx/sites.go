@@ -117,8 +117,10 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	}
 	doubt := verdict.FirstCase(observation{Observation: o, checker: c},
 		// An outbox or its relay may not work as it appears to (mostly outboxdoubts.go).
-		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, brokenRelay, partialCommit, alwaysRolledBack,
+		outboxOnlyByName, commitUnseen, skippedCommit, changeAfterCommit, unsentRow, brokenRelay, partialCommit, alwaysRolledBack,
 		wakeUpWithoutOutbox, secondMessage, earlyEvent, relayThatWrites, unknownRelay,
+		// A wrapped call may not be made in its transaction (wired.go).
+		skippingPublisher, detachedPublish, remoteCallInUnit,
 		// The walk may have missed a write (missedwrites.go).
 		missedWrite, writeAfterPublish, writeBesideGoroutine, writeInOtherTask, logAfterPublish)
 	if doubt.IsValid() {

@@ -17,3 +17,16 @@ type Intercept struct {
 // OutboxContext is the name of a [ValueWithValue] that passes its transaction to
 // intercepted calls.
 const OutboxContext = "outbox"
+
+// An OutboxKind says how a program uses a generated outbox.
+type OutboxKind uint8
+
+// The kinds. Any other package has the zero value.
+const (
+	// CalledOutbox stores a message by Enqueue, and a Relay sends it. The outbox of a fix is one too.
+	CalledOutbox OutboxKind = iota + 1
+	// WiredOutbox stores the messages of intercepted calls, and Start sends them.
+	WiredOutbox
+	// MongoOutbox stores a message by Commit or Add, and Drain sends those that are waiting.
+	MongoOutbox
+)

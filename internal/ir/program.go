@@ -59,8 +59,9 @@ type Program struct {
 	UnsetIDs []UnsetID
 	// OutboxFuncs holds the functions that the settings declare as outbox writers.
 	OutboxFuncs map[catalog.Symbol]*catalog.Entry
-	// WiredOutboxes is the set of packages that scaffold -wire has generated. It is empty unless Whole is set.
-	WiredOutboxes map[string]bool
+	// Outboxes holds the packages that the scaffold command or a fix has generated as an outbox.
+	// It is empty unless Whole is set.
+	Outboxes map[string]OutboxKind
 	// Failures lists the packages and functions that could not be analyzed.
 	Failures []Failure
 	// Crashed holds the functions among them, which have empty bodies. It maps each to the functions

@@ -46,8 +46,6 @@ type startVerdict string
 const (
 	// The repair is confirmed, and nothing is reported.
 	rightStart startVerdict = "right"
-	// The program is right too, but the repair may be beyond what the linter can confirm.
-	unprovenStart startVerdict = "unproven"
 	// The repair is not confirmed.
 	wrongStart startVerdict = "wrong"
 	// In addition, outboxrelay/no-relay names the missing call.
@@ -218,8 +216,8 @@ func (s repairedService) keepIfFailed(t *testing.T) {
 
 func (s repairedService) check(t *testing.T, want startVerdict, r comparisonReport) {
 	switch want {
-	case rightStart, unprovenStart:
-		if r.exitCode != 0 || len(r.Remaining) > 0 || want == rightStart && !r.isRepaired() {
+	case rightStart:
+		if r.exitCode != 0 || len(r.Remaining) > 0 || !r.isRepaired() {
 			t.Errorf("a right repair is not accepted: exit code %d, %+v, %+v", r.exitCode, r.Gone, r.places())
 		}
 	case quietStart:

@@ -165,6 +165,7 @@ const (
 	EffectSearchCallees
 	RelayPairs
 	RegisteredClosures
+	RelayLaunches
 	SharedMarks
 	StoreAccesses
 	WideStatement
@@ -308,6 +309,7 @@ var table = [count]struct {
 	EffectSearchCallees: {"effect-search-callees", 2000, NarrowsSearch, "callees of the calls entered in that search"},
 	RelayPairs:          {"relay-pairs", 1000, NarrowsSearch, "pairs of a send and an update in a relay whose marks are checked"},
 	RegisteredClosures:  {"registered-closures", 1000, NarrowsSearch, "paths to closures of a wired outbox that are searched for its sends"},
+	RelayLaunches:       {"relay-launches", 1000, NarrowsSearch, "call paths to the entry point of a generated relay that are examined"},
 	SharedMarks:         {"shared-marks", 64, NarrowsSearch, "repeated uses of helpers that are followed to the updates of one worker"},
 	StoreAccesses:       {"store-accesses", 2000, NarrowsSearch, "store accesses below a call that may be a duplicate check"},
 	MiddlewareCalls:     {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},

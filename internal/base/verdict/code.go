@@ -171,6 +171,11 @@ const (
 	ConflictRequeued
 	ConflictWrites
 
+	// Generated outboxes.
+	RelayNotRunning
+	PublisherSkips
+	EventUnstored
+
 	numCodes
 )
 
@@ -316,6 +321,10 @@ var codes = [numCodes]struct {
 	OutsideProgram:   {"outside-program", Unknown, Source, "a file of the repository may provide what the analyzed code lacks", review},
 	NeedsModule:      {"needs-module", Unknown, Source, "the answer depends on packages that this driver does not see", "run the deliverylint command on the whole module"},
 
+	RelayNotRunning: {"relay-not-running", Unknown, Source, "the event goes to a generated outbox, but no program is shown to keep sending its rows", "start the relay before the program serves, and keep it running until the program ends; if another service sends the rows, add `tables: {SYMBOL: {role: cdc, reason: ...}}` to the settings"},
+	PublisherSkips:  {"publisher-skips", Unknown, Source, "a publisher of a generated outbox may report success for a message that it has not passed on", "let that function succeed only once the broker or the outbox has the message, and use no stand-in that does nothing; above a wrapped call, delete any test of the connection"},
+	EventUnstored:   {"event-unstored", Unknown, Source, "the change may commit before, or without, the call that stores its event", "publish in the goroutine of the transaction, delete any test of the connection above the wrapped call, and call other services before the first write; or " + review},
+
 	StableKey:        {"idempotency-key", Safe, Source, "the request has an idempotency key that is the same in every attempt", ""},
 	RepeatableCall:   {"repeatable-call", Safe, Catalog, "repeating the call has no further effect", ""},
 	ActionUnresolved: {"action-unresolved", Unknown, Source, "it is not known whether repeating the call has an effect", "declare the function with `kind: side-effect` under `functions` in the settings, and an `action`: `payment`, `message`, `create` or `idempotent`"},
@@ -377,6 +386,11 @@ func (c Code) Description() string { return codes[c].description }
 // [Reason.Advice] fills in. It is empty unless the verdict of c is unknown.
 func (c Code) Remedy() string { return codes[c].advice }
 
+// DoubtsRelay reports whether c is a doubt that the rows of an outbox are sent.
+func (c Code) DoubtsRelay() bool {
+	return c == RelayUnresolved || c == RelayNotRunning || c == PublisherSkips
+}
+
 // Reason returns a reason with code c and no detail.
 func (c Code) Reason() Reason { return Reason{Code: c} }
 
@@ -392,6 +406,9 @@ func (r Reason) Advice(rule string) string {
 	}
 	if r.Code == OrderAssumed {
 		advice = orderAdvice(r.Symbol)
+	}
+	if r.InGeneratedOutbox && strings.Contains(advice, "`//deliverylint:") {
+		advice = generatedAdvice
 	}
 	return strings.NewReplacer("RULE", rule, "SYMBOL", r.Symbol).Replace(advice)
 }
@@ -411,6 +428,9 @@ func orderAdvice(topics string) string {
 	}
 	return strings.Replace(OrderAssumed.Remedy(), entry, strings.Join(entries, ", "), 1)
 }
+
+// generatedAdvice replaces the advice to add a comment, which the scaffold command would delete.
+const generatedAdvice = "this code is generated, so check the publisher that you give it, and undo your edits with `deliverylint scaffold outbox -force`"
 
 const subscriberAdvice = "if an error repeats a message, add to the settings " +
 	"`functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}`, where N is the index of the handler argument; " +

@@ -77,6 +77,8 @@ type Reason struct {
 	// IsObserved reports whether a doubt is a way to lose a message that the code shows, and that may be
 	// intended. Other doubts are about code that was not understood.
 	IsObserved bool
+	// InGeneratedOutbox reports whether a doubt is about a site in a generated outbox.
+	InGeneratedOutbox bool
 	// Pos is the position of the evidence, if it is not at the site.
 	Pos token.Position
 	// Detail identifies the evidence. For a name, it holds the identifier and
@@ -151,6 +153,8 @@ type Result struct {
 	// IdleRelay names the relay of the outbox row that the site stores, if nothing in the module starts it.
 	// The site can still be safe, but its event is not yet sent.
 	IdleRelay string
+	// InPublisher reports whether the site is a step of a generated relay that lies in the user's publisher.
+	InPublisher bool
 	// UnrelayedTable is the outbox in which the site stores a row, if no relay of it was found.
 	UnrelayedTable string
 	// Offered is the optional category that would report the unknown site if it were turned on, or "".

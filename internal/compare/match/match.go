@@ -317,7 +317,7 @@ func joinRules(old, now []*Site) {
 func isTwin(old, now *Site) bool {
 	// Until its table is recognized as an outbox, a relay that marks too early is an ordinary publisher.
 	isRelay := func(a, b *Site) bool {
-		return a.Category == category.MarkBeforeConfirm && b.Rule == rulename.PublishOutsideTx
+		return a.Category == category.MarkBeforeConfirm && !a.InPublisher && b.Rule == rulename.PublishOutsideTx
 	}
 	switch {
 	case old.Persists() && losesSameEvent(old.Other, now):

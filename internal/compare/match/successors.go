@@ -54,6 +54,9 @@ func Absorbs(old, now *Site) bool {
 // Successors returns the sites that now decide what the finding at old was about.
 // remains reports whether its work is still done.
 func (p Pairing) Successors(old *Site, remains bool) []*Site {
+	if sends := p.sendsAbove(old); len(sends) > 0 {
+		return sends
+	}
 	if writes := p.writesInsteadOfCheck(old); len(writes) > 0 {
 		return writes
 	}
@@ -71,6 +74,20 @@ func (p Pairing) Successors(old *Site, remains bool) []*Site {
 		return withTopicOf(old, replacements)
 	}
 	return p.Near(old, old.Rule, func(old, now *Site) bool { return takesOver(old, now) && p.continuesCode(old, now) })
+}
+
+// sendsAbove returns the calls of a generated relay that have led to a finding in its publisher.
+// A correct publisher is no site, so they show the repair.
+func (p Pairing) sendsAbove(old *Site) (sends []*Site) {
+	if !old.InPublisher {
+		return nil
+	}
+	for _, send := range p.Old {
+		if send.Rule == old.Rule && !send.InPublisher && send.Other != nil && slices.Contains(old.Calls, send.Site) {
+			sends = append(sends, send.Other)
+		}
+	}
+	return sends
 }
 
 // withTopicOf returns those replacements of a publish that have its topic, or all if none has.
@@ -186,7 +203,7 @@ func (p Pairing) continues(old, now *Site) bool {
 
 // isRelaySend reports whether s is the publish of a relay.
 func (s *Site) isRelaySend() bool {
-	isRelay := func(why verdict.Reason) bool { return why.Code == verdict.Relay || why.Code == verdict.RelayUnresolved }
+	isRelay := func(why verdict.Reason) bool { return why.Code == verdict.Relay || why.Code.DoubtsRelay() }
 	return s.Rule == rulename.PublishOutsideTx && !OnlyWrites(s.Result) && slices.ContainsFunc(s.Reasons, isRelay)
 }
 

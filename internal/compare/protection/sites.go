@@ -75,7 +75,7 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 		l.describeLostProof(proof, doubt)
 	}
 	isOwnFault := proof.Code != verdict.Relayed && !l.IsNote // the fault of another relay does not explain it
-	l.InRelay = doubt.Code == verdict.RelayUnresolved && !isOwnFault
+	l.InRelay = doubt.Code.DoubtsRelay() && !isOwnFault
 	for _, pos := range is.Calls {
 		l.Related = append(l.Related, at(pos))
 	}

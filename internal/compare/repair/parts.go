@@ -30,6 +30,9 @@ func (r *repair) relayInDoubt() string {
 		case protection.RelaysOtherTable(r.Now.Flows, send.Site, r.Places):
 		default:
 			r.doubtful = send.Site
+			if why := send.Reasons[0]; why.Code == verdict.PublisherSkips && why.Pos.IsValid() { // the relay itself is generated
+				r.doubtful = why.Pos
+			}
 			return "the relay's send " + send.Callee + " is not shown to be safe: " + describe(send.Result)
 		}
 	}

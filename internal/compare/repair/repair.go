@@ -102,7 +102,7 @@ func (c *Change) Gone() (list []Gone) {
 		if _, isOwn := c.Now.Bodies[r.doubtful.Filename]; isOwn && r.Status == NotProven {
 			r.Pos = r.doubtful
 		}
-		if r.old.Kind == verdict.Producer && r.Status == Repaired { // the sites that show it are the publishes, which may be anywhere
+		if r.Status == Repaired && isShownElsewhere(r.old, &f) {
 			r.Pos = r.presentPos()
 		}
 		if finding.IsWithheld(f) && r.Status != Repaired && !isRequired {
@@ -112,6 +112,17 @@ func (c *Change) Gone() (list []Gone) {
 	}
 	slices.SortStableFunc(list, func(a, b Gone) int { return cmp.Compare(a.Status, b.Status) })
 	return list
+}
+
+// isShownElsewhere reports whether the sites that show the repair of f, whose site is old, would not help to find it.
+func isShownElsewhere(old *verdict.Result, f *finding.Finding) bool {
+	switch {
+	case old.Kind == verdict.Producer: // they are the publishes, which may be anywhere
+		return true
+	case old.Rule == rulename.OutboxRelay: // they are in the generated code that the finding stands for
+		return f.InHelper != nil
+	}
+	return false
 }
 
 // A repair is a finding of the base whose fate is being decided.

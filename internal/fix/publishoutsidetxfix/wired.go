@@ -31,6 +31,10 @@ func declineRegion(err error) []finding.Fix {
 // transaction of the change, so that the outbox stores the message. It also returns the code
 // whose messages are then stored.
 func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) (results []finding.Fix, stored []ast.Node) {
+	if err := facts.CheckAlwaysStores(publish); err != nil {
+		return fix.Declined(err), nil
+	}
+	outageErr := facts.CheckStoresInOutage(publish)
 	write := pairedCall(publish, f)
 	publish = spawningCall(publish, write)
 	switch {
@@ -45,6 +49,9 @@ func fixWired(publish *edit.Site, f *finding.Finding, withTx *types.Func) (resul
 		case tx == nil && facts.TxRunner(publish) == nil && facts.OpenTx(write) != nil:
 			return fix.Decline(mayHaveEnded), nil
 		}
+	}
+	if outageErr != nil { // unlike the program's own transaction, a unit would commit the write all the same
+		return fix.Declined(outageErr), nil
 	}
 	candidates, given := regions(write, publish), []string(nil)
 	if helper := facts.TxRunner(publish); helper != nil && f.Category == category.InsideTx {

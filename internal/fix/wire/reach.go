@@ -50,6 +50,18 @@ func (p *planner) withLaterPublishes(reported []ir.Call) []ir.Call {
 	return calls
 }
 
+// withoutSkipping refuses the calls whose publisher may succeed without calling its client, and returns
+// the others. Wrapping that client would only make the loss of such an event look repaired.
+func (p *planner) withoutSkipping(reported []ir.Call) []ir.Call {
+	return slices.DeleteFunc(reported, func(c ir.Call) bool {
+		drop := p.producers.CheckAlwaysStores(c)
+		if drop != nil {
+			p.refuse(c.Node.Pos.Start(), c.Node.Text, drop)
+		}
+		return drop != nil
+	})
+}
+
 // surroundings returns the calls among which to look for the database of the outbox. For each reported call
 // that leads to a wrapped publish, they are all calls that are reachable from its top-level function.
 func (p *planner) surroundings(reported []ir.Call) []ir.Call {

@@ -161,7 +161,7 @@ func Survey(in Input) (*Plan, error) {
 		return nil, err
 	}
 
-	reported := p.withLaterPublishes(p.startingCalls(in.Findings))
+	reported := p.withoutSkipping(p.withLaterPublishes(p.startingCalls(in.Findings)))
 	p.below = p.reachable(reported)
 	p.wrapped = p.wirePublishes()
 	p.reviewEarlierWraps()

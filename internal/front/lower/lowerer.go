@@ -180,7 +180,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	p.out.Failures = append(p.out.Failures, p.Annotations.failures...)
 	if p.out.Whole { // another package may set the ID, or register a client
 		p.findUnsetIDs()
-		p.out.WiredOutboxes = p.Annotations.wiredOutboxes()
+		p.out.Outboxes = generatedOutboxes(units, p.Annotations.wiredOutboxes())
 	}
 	return p
 }

@@ -199,6 +199,7 @@ const (
 	ErrorConstructors  List = "error-constructors"  // return a new error (origin)
 	ErrorJoiners       List = "error-joiners"       // return an error if any argument is one (origin)
 	Servers            List = "servers"             // serve requests until the program ends (func)
+	HTTPRequests       List = "http-requests"       // send a request and wait for its response (func)
 	BlockingFuncs      List = "blocking-funcs"      // return only when their work is over, if they have no result but an error
 	SetupPackages      List = "setup-packages"      // have no other function that lasts as long as a program (package)
 	TimerStarts        List = "timer-starts"        // start a wait for the time (func)

@@ -331,6 +331,8 @@ servers:
   - (*github.com/gofiber/fiber/v2.App).Listen
   - (*github.com/gofiber/fiber/v3.App).Listen
   - (*google.golang.org/grpc.Server).Serve
+http-requests: [net/http.Get, net/http.Head, net/http.Post..., "(*net/http.Client).Do", "(*net/http.Client).Get", "(*net/http.Client).Head",
+  "(*net/http.Client).Post..."]
 blocking-funcs: [Run, RunWith..., Serve..., Listen..., Consume, Receive, StartReceiver, Launch, Wait]
 setup-packages: [context, net/http, os, os/signal, sync, github.com/pressly/goose..., github.com/golang-migrate/migrate..., github.com/rubenv/sql-migrate]
 timer-starts: [time.NewTimer, time.NewTicker, time.Tick, time.After, time.Sleep, (*time.Timer).Reset]

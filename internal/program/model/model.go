@@ -62,7 +62,10 @@ func (p *Program) IsTarget(f *ir.Func) bool { return p.IR.Targets[f.Package] && 
 
 // IsInWiredOutbox reports whether f is part of a generated outbox for wired clients.
 // It knows that only if the whole module was analyzed.
-func (p *Program) IsInWiredOutbox(f *ir.Func) bool { return p.IR.WiredOutboxes[f.Package] }
+func (p *Program) IsInWiredOutbox(f *ir.Func) bool { return p.IR.Outboxes[f.Package] == ir.WiredOutbox }
+
+// IsInGeneratedOutbox reports whether f belongs to a generated outbox of any kind.
+func (p *Program) IsInGeneratedOutbox(f *ir.Func) bool { return p.IR.Outboxes[f.Package] != 0 }
 
 // IsHandler reports whether f receives deliveries.
 func (p *Program) IsHandler(f *ir.Func) bool {

@@ -19,12 +19,18 @@ import (
 // MaySucceedWithout reports whether f may return without an error, and without having made any of the calls.
 // It also reports true if that is not known.
 func (e *Evaluator) MaySucceedWithout(f *ir.Func, calls []*ir.Node) bool {
+	return e.MaySucceedBeside(f, calls, nil)
+}
+
+// MaySucceedBeside is like [Evaluator.MaySucceedWithout], but also disregards the paths on which a loop
+// with one of the given heads runs out of items.
+func (e *Evaluator) MaySucceedBeside(f *ir.Func, calls []*ir.Node, batches []int) bool {
 	fn := e.function(f)
 	if fn == nil {
 		return true
 	}
 	r := e.newRun(Question{Path: []ir.Call{{Func: f, Node: noNode}}}, Succeeds, nil) // no path gets to this subject
-	r.avoided, r.arena = calls, e.arenas.get()
+	r.avoided, r.avoidedBatches, r.arena = calls, batches, e.arenas.get()
 	defer e.arenas.put(r.arena)
 	a := &activation{function: fn, run: r, site: new(site)}
 	maySucceed := func(s *state) bool { return !s.unwinding && s.refined(s.errorIn(s.result, f)).isSet() != yes }

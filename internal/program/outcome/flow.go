@@ -325,6 +325,9 @@ func (s *state) bound(x *value, lo, hi int64) {
 // jump moves s along an edge.
 func (a *activation) jump(s *state, from, to int) {
 	b, repeats := &a.blocks[to], cfg.InLoop(a.Func, from, to)
+	if a.parent == nil && slices.Contains(a.run.avoidedBatches, from) && !cfg.InLoop(a.Func, to, from) {
+		return
+	}
 	if !s.struck && !a.mayLeadToSubject(to) || !a.crossLoops(s, from, to) {
 		return
 	}

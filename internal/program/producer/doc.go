@@ -10,6 +10,7 @@
 // and names the methods that enable, read and flush confirmations.
 //
 // [Index.CheckAlwaysSends] examines the program's own code around a client; see drops.go.
+// [Index.CheckAlwaysStores] does so for the code above a client that a wired outbox wraps.
 //
 // # Soundness
 //

@@ -3,6 +3,7 @@ package producer
 import (
 	"cmp"
 	"fmt"
+	"go/token"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,11 +29,23 @@ import (
 // The evaluator answers both questions. Whether the client's call waits for the broker is a matter for [Publish.Confirmation].
 
 // CheckAlwaysSends fails if the publish c may report success for a message that no client has accepted.
-// The error is a reason not to give its publisher to a relay.
+// The error, a [*Drop], is a reason not to give its publisher to a relay.
 func (ix *Index) CheckAlwaysSends(c ir.Call) error {
 	search := &dropSearch{Program: ix.prog, name: c.Node.Text, seen: map[string]bool{}}
 	return search.checkCall(c, false)
 }
+
+// A Drop describes how a publisher may lose a message without an error.
+type Drop struct {
+	// Culprit names the function that does so. Pos is its place, or that of the call whose error it hides.
+	// It is invalid if the function has no source.
+	Culprit string
+	Pos     token.Position
+
+	message string
+}
+
+func (d *Drop) Error() string { return d.message }
 
 // A dropSearch is the state of one call of [Index.CheckAlwaysSends].
 type dropSearch struct {
@@ -45,10 +58,8 @@ type dropSearch struct {
 // checkCall checks the functions that the send c may run. isDeclared reports whether a declaration or a guess
 // is all that says of a call on the way to c that it publishes.
 func (s *dropSearch) checkCall(c ir.Call, isDeclared bool) error {
-	entry := cmp.Or(c.Node.Entry, s.Calls.Resolve(c.Node).Entry)
-	isOfClient := entry != nil && !entry.Declared && !entry.ByName // the catalog describes the callee
 	switch {
-	case !isOfClient:
+	case !s.isInCatalog(c):
 		isDeclared = isDeclared || s.publishesItself(c)
 	case c.Node.Static != "": // behind an interface, the program may have its own implementation
 		return nil
@@ -64,7 +75,7 @@ func (s *dropSearch) checkCall(c ir.Call, isDeclared bool) error {
 		f := s.IR.Funcs[body]
 		isUnread := f == nil || f.Code.Packed == "" // a test double, a broker in the process, or a function that declared statements replace
 		if isUnread {
-			return s.errUnsent(ir.DeclaredName(body))
+			return s.errUnsent(&ir.Func{Name: ir.DeclaredName(body)})
 		}
 		// Among several implementations, one that shows no send is the stand-in, whatever it declares.
 		isDescribed := len(callees) == 1 && (isWrapper || body == c.Node.Static && s.publishesItself(c))
@@ -76,6 +87,12 @@ func (s *dropSearch) checkCall(c ir.Call, isDeclared bool) error {
 		}
 	}
 	return nil
+}
+
+// isInCatalog reports whether the catalog describes the callee of c, rather than a declaration or a guess.
+func (s *dropSearch) isInCatalog(c ir.Call) bool {
+	entry := cmp.Or(c.Node.Entry, s.Calls.Resolve(c.Node).Entry)
+	return entry != nil && !entry.Declared && !entry.ByName
 }
 
 // showsNoSend reports whether no call of f may be the one that sends.
@@ -95,15 +112,16 @@ func (s *dropSearch) checkFunc(f *ir.Func, isDeclared, hasTask bool) error {
 	}
 	if sends == nil && isDeclared {
 		if sends = lastFallibleCalls(f); len(sends) > 1 { // one of them may only print the message
-			return s.errUnsent(describe(f))
+			return s.errUnsent(f)
 		}
 	}
 	if s.Outcomes.MaySucceedWithout(f, sends) {
-		return s.errUnsent(describe(f))
+		return s.errUnsent(f)
 	}
 	for _, n := range sends {
 		if s.mayHideFailure(f, n) {
-			return fmt.Errorf("%s does not return the error of %s, so a relay would not learn of a failure", s.name, n.Text)
+			message := fmt.Sprintf("%s does not return the error of %s, so a relay would not learn of a failure", s.name, n.Text)
+			return &Drop{Culprit: ir.DeclaredName(f.Name), Pos: n.Pos.Start(), message: message}
 		}
 		if runsTask(n) { // its possible callees include the tasks of all other callers
 			continue
@@ -124,8 +142,9 @@ func (s *dropSearch) mayHideFailure(f *ir.Func, n *ir.Node) bool {
 	return !after.IsComplete() || after.Succeeds()
 }
 
-func (s *dropSearch) errUnsent(culprit string) error {
-	return fmt.Errorf("%s may report success without sending, so a relay would mark the waiting messages as sent: see %s", s.name, culprit)
+func (s *dropSearch) errUnsent(culprit *ir.Func) error {
+	message := fmt.Sprintf("%s may report success without sending, so a relay would mark the waiting messages as sent: see %s", s.name, describe(culprit))
+	return &Drop{Culprit: ir.DeclaredName(culprit.Name), Pos: culprit.Pos.Start(), message: message}
 }
 
 // describe returns the name of f, and its place if it has source.
@@ -145,13 +164,15 @@ func (s *dropSearch) publishesItself(c ir.Call) bool {
 // mayPublish reports whether c publishes, or may lead to a call that does. Unlike the summaries, it follows
 // function values, as in the method of an adapter such as PublisherFunc.
 func (s *dropSearch) mayPublish(c ir.Call) bool {
-	callsBelow := func(c ir.Call) (calls []ir.Call) {
-		for _, f := range s.IR.Lookup(slices.Concat(s.tasksOf(c), s.Calls.EveryCallee(c.Func, c.Node))...) {
-			calls = append(calls, f.CallSites()...)
-		}
-		return calls
+	return cfg.Reaches(s.publishesItself, s.callsBelow, c)
+}
+
+// callsBelow returns the calls of the functions that c may run.
+func (s *dropSearch) callsBelow(c ir.Call) (calls []ir.Call) {
+	for _, f := range s.IR.Lookup(slices.Concat(s.tasksOf(c), s.Calls.EveryCallee(c.Func, c.Node))...) {
+		calls = append(calls, f.CallSites()...)
 	}
-	return cfg.Reaches(s.publishesItself, callsBelow, c)
+	return calls
 }
 
 // tasksOf returns the functions that c passes to its callee.

@@ -24,6 +24,8 @@
 // mark, follows a failure. If it never does, the work is retried: see [Index.Repeating]. The result has a
 // [FaultSet], which also holds the faults that only a comparison of two revisions reports.
 //
+// For a generated outbox, [Index.Unsent] follows the calls of its entry points instead; see generated.go.
+//
 // [Index.Mailboxes] lists the outbox and inbox tables, and [Index.RetryPolicy] matches the
 // options that limit redelivery with a handler's subscription. Before either concludes
 // that something is absent, it searches the other files of the repository.

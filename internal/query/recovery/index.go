@@ -61,6 +61,10 @@ type Index struct {
 	rounds        func() []round
 	mailboxes     func() []Mailbox
 	storedInboxes func() []*StoredInbox
+	generated     func() []*generatedOutbox
+	activity      func() *activity
+	openings      func() map[string]map[*ir.Node]bool
+	wiring        func() Wiring
 	mailboxUses   func() map[ir.Call][]mailboxUse
 	expiries      func() *worker.Selection // see expiresRows
 	// streams reports whether the module uses NATS streams, which retain messages.
@@ -91,6 +95,10 @@ func Find(prog *model.Program) *Index {
 	p.rounds = sync.OnceValue(p.findRounds)
 	p.mailboxes = sync.OnceValue(p.findMailboxes)
 	p.storedInboxes = sync.OnceValue(p.findStoredInboxes)
+	p.generated = sync.OnceValue(p.findGeneratedOutboxes)
+	p.activity = sync.OnceValue(p.findActivity)
+	p.openings = sync.OnceValue(p.findOpenings)
+	p.wiring = sync.OnceValue(func() Wiring { return FindWiring(prog.IR, prog.Calls) })
 	p.mailboxUses = sync.OnceValue(p.findMailboxUses)
 	p.expiries = sync.OnceValue(func() *worker.Selection { return p.SelectStatements(p.expiresRows) })
 	p.streams = sync.OnceValue(p.usesJetStream)
@@ -112,6 +120,9 @@ func (ix *Index) chain(path []ir.Call) *paths.Chain {
 
 // Forwarders returns the forwarders of the program.
 func (ix *Index) Forwarders() *Forwarders { return ix.forwarders() }
+
+// Producers returns the index of the publishes and their clients.
+func (ix *Index) Producers() *producer.Index { return ix.producers() }
 
 // Publish describes the library call n, or returns nil if that is no publish.
 func (ix *Index) Publish(n *ir.Node) *producer.Publish { return ix.producers().At(n) }

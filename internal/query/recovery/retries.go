@@ -30,7 +30,7 @@ func (ix *Index) Repeating(path []ir.Call) (why verdict.Reason) {
 	var isRetried func(path []ir.Call) bool
 	isRetried = func(path []ir.Call) bool {
 		f := path[0].Func
-		if budget--; budget < 0 || servesRequest(path[:1]) || outlivesCallers(path) {
+		if budget--; budget < 0 || servesRequest(path[:1]) || OutlivesCallers(path) {
 			return false
 		}
 		for _, r := range ix.workersAt(f) {

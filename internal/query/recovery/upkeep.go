@@ -301,10 +301,19 @@ func readInOtherFile(m mailbox) verdict.Reason {
 	if len(m.box.Relays) == 0 {
 		return m.mentionAsSource(true)
 	}
-	name, pkg := regexp.MustCompile(m.box.Table.Pattern()), strconv.Quote(strings.ToLower(m.box.Relays[0].Func.Package))
+	return m.relayedInOtherFile(m.box.Relays[0].Func.Package)
+}
+
+// generatedRemarks removes the mentions of Debezium in the comments that the scaffold command has written, in any release.
+var generatedRemarks = strings.NewReplacer("debezium's outbox event router reads", "", "named as debezium names", "")
+
+// relayedInOtherFile returns a reason if a file sets up change data capture, or if Go code that was
+// not analyzed imports the package of the relay or queries the table.
+func (m mailbox) relayedInOtherFile(relayPackage string) verdict.Reason {
+	name, pkg := regexp.MustCompile(m.box.Table.Pattern()), strconv.Quote(strings.ToLower(relayPackage))
 	return mentionedIn(m.prog.Store.Repository(), func(f store.File) bool {
 		switch {
-		case heuristic.CaptureText.Matches(f.Text):
+		case heuristic.CaptureText.Matches(f.Text) && heuristic.CaptureText.Matches(generatedRemarks.Replace(f.Text)):
 			return true
 		case !f.IsGo() || f.Analyzed:
 			return false

@@ -333,9 +333,10 @@ func joinByPublisher(list []*Finding) {
 }
 
 // settleByComments gives the findings of a group one comment, to be put above each of their lines.
+// Those in a generated outbox get none.
 func settleByComments(group []*Finding) {
 	first := group[0]
-	if first.Rule == DirectiveRule {
+	if first.Rule == DirectiveRule || first.InGeneratedOutbox {
 		return
 	}
 	name := first.Name()
@@ -359,6 +360,9 @@ func settleByComments(group []*Finding) {
 // and so saves enough lines.
 func addWider(offers []*offer) {
 	for _, o := range offers {
+		if slices.ContainsFunc(o.findings, func(f *Finding) bool { return !isDecided(f) }) {
+			continue
+		}
 		groups := slicex.Group(o.findings, func(f *Finding) Group { return f.Group })
 		lines := 0
 		for _, g := range groups {

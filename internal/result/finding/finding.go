@@ -241,6 +241,9 @@ type Finding struct {
 	Callers []Step
 	// Through lists the packages on the faulty call chains, if the rule has judged each chain.
 	Through []string
+	// InGeneratedOutbox reports whether the finding is in a file that the scaffold command replaces,
+	// where a comment would not last.
+	InGeneratedOutbox bool
 	// IsIdleComment reports whether the finding is that an ignore comment silences nothing.
 	IsIdleComment bool
 	// Repeats is the table.column that a second delivery changes again, or "".

@@ -15,6 +15,7 @@ var unread = []verdict.Code{
 	verdict.CallerTransaction, verdict.HandleUnresolved, verdict.CallerUnresolved, verdict.ProducerUnresolved, verdict.ErrorUnfollowed,
 	verdict.FaultElsewhere, verdict.OrderingKeyUnresolved, verdict.RelayUnresolved, verdict.NeedsModule,
 	verdict.ActionUnresolved, verdict.LibraryUnresolved, verdict.DeclaredPartly, verdict.OutboxUnresolved,
+	verdict.RelayNotRunning, verdict.PublisherSkips, verdict.EventUnstored,
 }
 
 // assumed lists the reasons whose sites seldom held a bug that no finding pointed at,

@@ -1,0 +1,140 @@
+package outcome
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/code"
+)
+
+// This file finds where a context, and the function that cancels it, come from. It evaluates nothing.
+
+// A Maker is a call that has returned a context or a function. Level is the index of its function on a call path.
+type Maker struct {
+	ir.Call
+	Level int
+}
+
+// ContextMakers returns the calls on or beside path that return a context which its last call is given,
+// or one that such a context is derived from and ends with.
+func ContextMakers(path []ir.Call) []Maker {
+	return makers(path, func(o pathValue) []pathValue { return o.contexts() })
+}
+
+// CalleeMakers is like [ContextMakers] for the function value that the last call of path calls, such as a cancel function.
+func CalleeMakers(path []ir.Call) []Maker {
+	return makers(path, func(o pathValue) []pathValue { return []pathValue{o.arg(0)} })
+}
+
+// makers follows some operands of the last call of path back through variables, parameters and closures.
+// Unlike package valueflow, it tells a derived context from its parent. It does not follow fields.
+func makers(path []ir.Call, operandsOf func(call pathValue) []pathValue) (list []Maker) {
+	frames := make([]frameCode, len(path))
+	for level, at := range path {
+		if frames[level] = (frameCode{Call: at, level: level}); at.Func.Code.Packed != "" {
+			frames[level].instrs = at.Func.Code.Unpack()
+		}
+		if level > 0 {
+			frames[level].caller = &frames[level-1]
+		}
+	}
+	call, ok := frames[len(path)-1].call()
+	if !ok {
+		return nil
+	}
+	for o := range cfg.Reachable(pathValue.sources, operandsOf(call)...) {
+		if in := o.instr(); in.Op == code.Call && o.Func.Node(in.Node) != nil {
+			list = append(list, Maker{ir.Call{Func: o.Func, Node: o.Func.Node(in.Node)}, o.level})
+		}
+	}
+	return list
+}
+
+// A frameCode is a call of a path, with the code of its function.
+type frameCode struct {
+	ir.Call
+	level  int
+	instrs []code.Instr
+	caller *frameCode
+}
+
+// call returns the instruction that makes the call of f.
+func (f *frameCode) call() (_ pathValue, ok bool) {
+	at := slices.IndexFunc(f.instrs, func(in code.Instr) bool {
+		return in.Node == f.Node.ID && (in.Op == code.Call || in.Op == code.Go || in.Op == code.Defer)
+	})
+	return pathValue{f, at}, at >= 0
+}
+
+// A pathValue is the value of an instruction in a frame.
+type pathValue struct {
+	*frameCode
+	at int
+}
+
+func (o pathValue) instr() *code.Instr  { return &o.instrs[o.at] }
+func (o pathValue) arg(i int) pathValue { return pathValue{o.frameCode, o.instr().Args[i]} }
+
+// contexts returns the operands of o that are contexts.
+func (o pathValue) contexts() (list []pathValue) {
+	for i := range o.instr().Args {
+		if o.arg(i).instr().Class() == code.Context {
+			list = append(list, o.arg(i))
+		}
+	}
+	return list
+}
+
+// sources returns the values that o is a copy of. A variable stands for the values that its function stores in it.
+func (o pathValue) sources() (list []pathValue) {
+	switch in := o.instr(); in.Op {
+	case code.Phi, code.Copy, code.Field, code.Load:
+		for i := range in.Args {
+			list = append(list, o.arg(i))
+		}
+	case code.Alloc:
+		for _, store := range o.instrs {
+			if store.Op == code.Store && store.Args[0] == o.at {
+				list = append(list, pathValue{o.frameCode, store.Args[1]})
+			}
+		}
+	case code.Call:
+		if slices.Contains(in.Results, code.Context) && in.Name != "context.WithoutCancel" {
+			return o.contexts()
+		}
+	case code.Param:
+		return o.argument()
+	case code.Free:
+		return o.binding()
+	}
+	return list
+}
+
+// argument returns what the caller passes for the parameter o, unless it only hands the function to other code.
+func (o pathValue) argument() []pathValue {
+	if o.caller == nil || o.caller.Node.Static != o.Func.Symbol && o.caller.Node.Iface == "" {
+		return nil
+	}
+	call, ok := o.caller.call()
+	if !ok {
+		return nil
+	}
+	if i := o.at + 1 - call.instr().N; i < len(call.instr().Args) { // the receiver of an interface is the first operand
+		return []pathValue{call.arg(i)}
+	}
+	return nil
+}
+
+// binding returns the variable that the closure of o has captured, if the function that makes it is on the path.
+func (o pathValue) binding() []pathValue {
+	free := o.at - slices.IndexFunc(o.instrs, func(in code.Instr) bool { return in.Op == code.Free })
+	for parent := o.caller; parent != nil; parent = parent.caller {
+		for _, in := range parent.instrs {
+			if in.Op == code.Closure && parent.instrs[in.Args[0]].Name == o.Func.Symbol {
+				return []pathValue{{parent, in.Args[1+free]}}
+			}
+		}
+	}
+	return nil
+}
