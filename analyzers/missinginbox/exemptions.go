@@ -259,12 +259,12 @@ func (c *checker) requeuedConflict(s statement) verdict.Reason {
 }
 
 // writeAfterConflict recognizes an insert whose unique key rejects a duplicate, in a handler that
-// then deletes a row, or cleans up as after any other failure:
+// answers this with a write:
 //
 //	if err := insert(badge); err != nil { remove(badge); return err }
 //
 // No second row is stored, but the write may undo what the first delivery has done.
-// An update that only a conflict leads to is the other half of an upsert, and has a site of its own.
+// The other half of an upsert does not, and has a site of its own.
 func (c *checker) writeAfterConflict(s statement) verdict.Reason {
 	rejection := outcome.Conflicts
 	insert := s.chain.Path[len(s.chain.Path)-1].Node
@@ -280,7 +280,7 @@ func (c *checker) writeAfterConflict(s statement) verdict.Reason {
 	writes := c.pass.Prog.Outcomes.After(s.chain.Path, rejection).Reactions(c.stateChanges.At)
 	writes = slices.DeleteFunc(writes, func(write ir.Call) bool {
 		isWrite := func(at ir.Call) bool { return at == write }
-		return !c.deletions.At(write) && !c.pass.Prog.Outcomes.After(s.chain.Path, outcome.Fails).Reacts(isWrite)
+		return c.completesUpsert(write, s.e) && !c.pass.Prog.Outcomes.After(s.chain.Path, outcome.Fails).Reacts(isWrite)
 	})
 	if len(writes) == 0 {
 		return verdict.Reason{}
@@ -295,8 +295,25 @@ func changesState(at ir.Call) bool {
 	})
 }
 
-func deletesRows(at ir.Call) bool {
-	return at.Node.HasEffect(func(e *ir.Effect) bool { return paths.IsWrite(e) && e.Op == catalog.Delete })
+// completesUpsert reports whether a call only updates columns that insert sets too, and none to a constant.
+func (c *checker) completesUpsert(at ir.Call, insert *ir.Effect) bool {
+	inserted, _ := insert.Columns()
+	isOther := func(column string) bool {
+		isInserted := slices.ContainsFunc(inserted, func(name string) bool { return store.SameColumn(name, column) })
+		return !isInserted && !heuristic.ModificationTime.Matches(column)
+	}
+	isConstant := func(set sqltext.Column) bool { return set.From == sqltext.FromLiteral || set.From == sqltext.FromNull }
+	for q := range c.pass.Prog.Recovery.EffectsUnder(at.Func, at.Node) {
+		e := q.Effect
+		switch updated, _ := e.Columns(); {
+		case !paths.IsWrite(e):
+		case e.Op != catalog.Update, !e.TableID().MustBe(insert.TableID()), e.SetsConstants, slices.ContainsFunc(updated, isOther):
+			return false
+		case e.Statement != nil && slices.ContainsFunc(e.Statement.Set, isConstant):
+			return false
+		}
+	}
+	return true
 }
 
 // passableCondition recognizes an increment whose condition need not stop a duplicate that comes
