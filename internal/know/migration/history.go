@@ -55,6 +55,14 @@ func histories(files map[string]string) []history {
 			groups[name] = append(groups[name], s)
 		}
 	}
+	for name, steps := range maps.Clone(groups) {
+		if steps[0].series != "" && !hasClearOrder(steps) {
+			delete(groups, name)
+			for _, s := range steps {
+				groups[s.file] = []step{s}
+			}
+		}
+	}
 	var all []history
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		steps := groups[name]
@@ -71,6 +79,22 @@ func histories(files map[string]string) []history {
 		all = append(all, history{scripts: scripts, file: first.file, dir: first.dir, isVersioned: !isLone})
 	}
 	return all
+}
+
+// hasClearOrder reports whether the numbers in the names of a series, which follows no tool's convention, give its order.
+func hasClearOrder(steps []step) bool {
+	versions := map[string]bool{}
+	for _, s := range steps {
+		switch version := strings.Join(s.version, "."); {
+		case versions[version]: // as in migration_002_revert.sql
+			return false
+		case len(s.version) == 3 && len(s.version[0]) < 4 && len(s.version[2]) == 4: // a date that ends in its year
+			return false
+		default:
+			versions[version] = true
+		}
+	}
+	return true
 }
 
 func newStep(path, text string) step {

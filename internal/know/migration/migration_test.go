@@ -68,6 +68,8 @@ var layouts = []struct {
 	{"number after a prefix", tree{"migration_1.sql": create, "migration_9.sql": add, "migration_10.sql": drop}, "[]"},
 	{"date after a prefix", tree{"m20240101_b.sql": create + add, "m20240102_a.sql": drop, "m20240103_c.sql": "CREATE UNIQUE INDEX u ON t (b)"}, "[[b]]"},
 	{"directories with a prefix", tree{"m1_a/up.sql": create + add, "m2_b/up.sql": drop, "m2_b/down.sql": add}, "[]"},
+	{"one number twice", tree{"migration_1.sql": create, "migration_2.sql": add, "migration_2_revert.sql": drop}, "[[a]]"},
+	{"year at the end", tree{"patch_11_20_2023.sql": "DROP TABLE IF EXISTS t;" + create, "patch_02_03_2024.sql": add}, "[[a]]"},
 	{"down prefix", tree{"migration_1.sql": create, "migration_2.sql": add, "rollback_2.sql": drop}, "[[a]]"},
 	{"unordered, adds the key again", tree{"schema.sql": create + add, "reindex.sql": drop + add}, "[[a]]"},
 	{"unordered, renames the key", tree{"schema.sql": create + add, "fix.sql": drop + "CREATE UNIQUE INDEX v ON t (a)"}, "[[a]]"},
