@@ -164,7 +164,7 @@ func (c claimCall) conditionalSet() Evidence {
 	if !c.n.ComparesStored() {
 		return Evidence{}
 	}
-	return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byNoRow | byNotFound)
+	return suspected(atCall(verdict.PossibleGuard, c.n)).signalling(byValue | byNotFound) // with GET, the value is the old one
 }
 
 // claimPassedToHelper recognizes a call that passes the text of a claim:
