@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -19,6 +20,9 @@ func (b *builder) setAbort(o *occurrence) {
 	if o.effect == nil || !o.Role.writes() || o.Place != paths.Inside || !b.messages.AbortsTx(last(o.path).Node, o.effect) {
 		return
 	}
+	if b.sharesError(o.path) {
+		return
+	}
 	reachesCommit := slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.Role > ack && q.OnFailure == runs })
 	o.FailsCommit = reachesCommit && b.dropsError(o.path)
 	o.AckNeedsCommit = o.ackOnFailure() >= mayRun && !slices.ContainsFunc(b.ends, func(end *occurrence) bool {
@@ -31,6 +35,28 @@ func (b *builder) setAbort(o *occurrence) {
 func (x *extractor) dropsError(path []ir.Call) bool {
 	for level, at := range slices.Backward(path) {
 		if at.Func.ErrResult >= 0 && x.hidesFailure(path[level:]) {
+			return true
+		}
+	}
+	return false
+}
+
+// sharesError reports whether a helper returns the error of the last call of path along with others, which abort nothing.
+// A caller that drops the one drops the others too.
+func (x *extractor) sharesError(path []ir.Call) bool {
+	does := func(kind catalog.Kind) func(*ir.Node) bool {
+		return func(n *ir.Node) bool { return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == kind }) }
+	}
+	for level, at := range slices.Backward(path) {
+		ownsTx := level == 0 || at.Func.Any(does(catalog.Commit)) || does(catalog.RunInTx)(path[level-1].Node)
+		if ownsTx || at.Func.ErrResult < 0 || x.hidesFailure(path[level:]) {
+			return false
+		}
+		isOtherError := func(n *ir.Node) bool {
+			mayFail := n.IsCall() && (n.ErrResult || n.CreatesError()) && !cfg.GraphOf(at.Func).OnErrorPath(n)
+			return mayFail && n != at.Node && !n.HasEffect(paths.IsWrite)
+		}
+		if at.Func.Any(isOtherError) {
 			return true
 		}
 	}
@@ -63,6 +89,16 @@ func (b *builder) mayAckAfterAbort(o, end *occurrence) bool {
 		withoutCommit = after.Runs(end.path[level:])
 	}
 	return withoutCommit != outcome.Never || slices.ContainsFunc(b.ends, func(other *occurrence) bool {
-		return other.Role == commit && b.fateOf(o, outcome.Fails, other) >= mayRun && b.fateOf(other, outcome.Fails, end) >= mayRun
+		if other.Role != commit || b.fateOf(o, outcome.Fails, other) < mayRun {
+			return false
+		}
+		return b.fateOf(other, outcome.Fails, end) >= mayRun || testsKindOfError(last(other.path))
 	})
+}
+
+// testsKindOfError reports whether the function of a commit tells its errors apart. It may then tolerate
+// that of an aborted transaction, such as pgx.ErrTxCommitRollback.
+func testsKindOfError(commit ir.Call) bool {
+	testsKind := func(test ir.CallTest) bool { return test.Node == commit.Node.ID && test.Kind == ir.TestsErrorKind }
+	return slices.ContainsFunc(commit.Func.Blocks, func(b ir.Block) bool { return b.If != nil && slices.ContainsFunc(b.If.Calls, testsKind) })
 }

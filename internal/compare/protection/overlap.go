@@ -233,28 +233,36 @@ func (x *extractor) handlersAt(path []ir.Call) (handlers []Call) {
 	return handlers
 }
 
-// handlersNeedOrder reports whether the handlers that s dispatches to are unknown, or have a step in one of
-// the flows that depends on the order of messages. seen holds the handlers that were examined.
-func handlersNeedOrder(s *Step, flows []Flow, seen map[Call]bool) bool {
-	needsOrder := func(handler Call) bool {
+// handlersAreGuarded reports whether each handler that s dispatches to is shown to withstand a change of order:
+// it has a guard in the database, and no step that depends on the order. seen holds the handlers that were examined.
+func handlersAreGuarded(s *Step, flows []Flow, seen map[Call]bool) bool {
+	isExposed := func(handler Call) bool {
 		if seen[handler] {
 			return false
 		}
 		seen[handler] = true
-		return slices.ContainsFunc(flows, func(f Flow) bool {
-			return slices.ContainsFunc(f.Calls, handler.sharesFunc) && slices.ContainsFunc(f.Steps, func(step Step) bool {
+		hasGuard := false
+		for _, f := range flows {
+			for _, step := range f.Steps {
 				step.Handled = true // the rules may not know the dispatcher
 				switch {
-				case step.Commutes, !step.dependsOnOrder(), !slices.ContainsFunc(f.callsOf(&step), handler.sharesFunc):
-					return false
+				case !slices.ContainsFunc(f.callsOf(&step), handler.sharesFunc):
 				case step.Verb == verbHandler: // as in middleware
-					return handlersNeedOrder(&step, flows, seen)
+					if hasGuard = handlersAreGuarded(&step, flows, seen); !hasGuard {
+						return true
+					}
+				case step.Role == publish, step.Role == outbox, step.dependsOnOrder() && !step.Commutes:
+					return true
+				case step.isClaim(), step.rejectsRepeat(), step.Role == change && slices.ContainsFunc(step.Conditions, step.rejectsBy):
+					hasGuard = true
+				case step.Role == change && len(step.Admissions) > 0 && !step.Commutes && !step.Increments && step.Verb != verbInsert:
+					return true // a test in Go guards it, and another goroutine can write in between
 				}
-				return true
-			})
-		})
+			}
+		}
+		return !hasGuard
 	}
-	return len(s.Handlers) == 0 || slices.ContainsFunc(s.Handlers, needsOrder)
+	return len(s.Handlers) > 0 && !slices.ContainsFunc(s.Handlers, isExposed)
 }
 
 // compareOverlap reports a step that needs its messages in order, and now runs for several at once.
@@ -262,7 +270,7 @@ func (c *comparison) compareOverlap(was, is *Step) {
 	if was.Overlap != inTurn || is.Overlap != atOnce || !was.dependsOnOrder() || is.Handled && !is.dependsOnOrder() {
 		return
 	}
-	if is.Verb == verbHandler && is.Handled && !handlersNeedOrder(is, c.flows, map[Call]bool{}) {
+	if is.Verb == verbHandler && is.Handled && handlersAreGuarded(is, c.flows, map[Call]bool{}) {
 		return
 	}
 	l := Loss{
