@@ -124,6 +124,8 @@ func (c *checker) checkDraining(m recovery.Mailbox) verdict.Reason {
 			c.pass.Add(site, cmp.Or(c.index.Unsent(s.Path), draining))
 		case !c.index.IsLinked(site.At.Func): // the programs that lack the relay do not run this insert
 			c.pass.Add(site, verdict.RelayUnresolved.With("another program may read the table"))
+		case c.pass.Prog.IsInGeneratedOutbox(s.Leaf().Func) && len(c.index.StartedRelays(m)) == 0: // reportUnstarted has found no event that waits
+			c.pass.Add(site, verdict.RelayUnresolved.With("no program is shown both to store events and to send them"))
 		default:
 			c.reportNoRelay(site, m)
 		}

@@ -160,7 +160,9 @@ func CheckAlwaysSends(s *edit.Site) error {
 func CheckAlwaysStores(s *edit.Site) error { return firstDrop(s, (*producer.Index).CheckAlwaysStores) }
 
 // CheckStoresInOutage fails if the call of s gets to such a client only while the broker answers.
-func CheckStoresInOutage(s *edit.Site) error { return firstDrop(s, (*producer.Index).CheckStoresInOutage) }
+func CheckStoresInOutage(s *edit.Site) error {
+	return firstDrop(s, (*producer.Index).CheckStoresInOutage)
+}
 
 func firstDrop(s *edit.Site, check func(*producer.Index, ir.Call) *producer.Drop) error {
 	q := Of(s.Package)

@@ -50,7 +50,7 @@ func (g *generatedOutbox) otherDatabase(site ir.Call, working []launch) verdict.
 	}
 	for at := range cfg.Reachable(callers, step{Call: site}) {
 		if isMain(at.Func) && g.sharesProgram(at.Func, site.Func) && hasOther(at) && !isRelayed(at) {
-			return notRunning("the relay connects to another database than the program that stores the event", at.Node)
+			return notRunning("the relay appears to connect to another database than the program that stores the event", at.Node)
 		}
 	}
 	return verdict.Reason{}

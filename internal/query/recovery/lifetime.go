@@ -182,6 +182,10 @@ func (l launch) contexts() (contexts []ir.Call) {
 
 // expires applies if the relay runs in the background with a context that has a deadline, such as that of the setup.
 func expires(l launch) verdict.Reason {
+	startsAgain := func(at ir.Call) bool { return at.Node.Callback().Recurs() }
+	if l.kind == ir.CalledOutbox && slices.ContainsFunc(l.path, startsAgain) { // it is a scheduled job with a time limit
+		return verdict.Reason{}
+	}
 	for _, made := range l.contexts() {
 		hasDeadline := strings.HasPrefix(made.Node.Static, "context.WithTimeout") || strings.HasPrefix(made.Node.Static, "context.WithDeadline")
 		if hasDeadline && !l.waitsAt(0) {
