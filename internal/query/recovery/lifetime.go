@@ -199,23 +199,25 @@ func expires(l launch) verdict.Reason {
 // the cancel function of its context, and a function that the start has returned.
 func (l launch) stopsAt(level int) (stops []*ir.Node) {
 	sources := slices.Concat(l.contexts(), l.path)
-	seen := map[*ir.Func]bool{}
+	isStopHelper := map[*ir.Func]bool{} // it is false while the helper is examined, which ends a recursion
 	var isStop func(path []ir.Call) bool
 	isStop = func(path []ir.Call) bool {
 		n := path[len(path)-1].Node
-		switch helper := l.prog.IR.Funcs[n.Static]; {
+		helper := l.prog.IR.Funcs[n.Static]
+		switch _, isKnown := isStopHelper[helper]; {
 		case n.Static == l.symbol("Stop"):
 			return true
 		case n.Static == "" && n.Iface == "":
 			return slices.ContainsFunc(outcome.CalleeMakers(path), func(made outcome.Maker) bool { return slices.Contains(sources, made.Call) })
-		case helper == nil, seen[helper], helper.Package == l.pkg:
+		case helper == nil, helper.Package == l.pkg:
 			return false
-		default: // a helper or closure counts only if it always stops, unlike one that cleans up after an error
-			seen[helper] = true
-			return slices.ContainsFunc(helper.CallSites(), func(inner ir.Call) bool {
+		case !isKnown: // a helper or closure counts only if it always stops, unlike one that cleans up after an error
+			isStopHelper[helper] = false
+			isStopHelper[helper] = slices.ContainsFunc(helper.CallSites(), func(inner ir.Call) bool {
 				return inner.Node.Kind != ir.NodeGo && cfg.MustCall(helper, inner.Node) && isStop(append(slices.Clip(path), inner))
 			})
 		}
+		return isStopHelper[helper]
 	}
 	start := l.path[level]
 	graph := cfg.GraphOf(start.Func)
@@ -239,7 +241,7 @@ func isStoppedEarly(l launch) verdict.Reason {
 	waits, hasWaited := l.activity().waits, false
 	for level, at := range slices.Backward(l.path[:l.lastingLevels()]) {
 		if level+1 < len(l.path) && !l.returnsTo(level) {
-			hasWaited = false // another goroutine has
+			hasWaited = false // the waits so far are those of another goroutine
 		}
 		if l.waitsAt(level) { // the relay has ended before any stop
 			hasWaited = true
@@ -276,10 +278,11 @@ func (l launch) worksAfter(level int, stop *ir.Node, hasWaited bool) bool {
 			return false
 		}
 	}
+	mayDelay := func(n *ir.Node) bool { return n != stop && active.mayWait[n] && !n.DataResult } // unlike a constructor
 	for level--; level >= 0; level-- {
 		switch {
 		case !l.returnsTo(level): // a goroutine or a hook has ended, and the program has not
-			return !hasWaited && l.after(level+1, func(n *ir.Node) bool { return n != stop && active.mayWait[n] && !n.DataResult }) == nil
+			return !hasWaited && l.after(level+1, mayDelay) == nil
 		case l.after(level, works) != nil:
 			return true
 		}
@@ -293,23 +296,22 @@ func endsWithMain(l launch) verdict.Reason {
 	if !isMain(l.path[0].Func) || l.waitsAt(0) {
 		return verdict.Reason{}
 	}
+	last := 0 // the level of the last call that main's own goroutine makes
+	for last+1 < len(l.path) && l.returnsTo(last) {
+		last++
+	}
+	if n := l.path[last].Node; last+1 < len(l.path) && n.Kind == ir.NodeCall && !n.StartsGoroutine() { // a library may run the relay, and wait
+		return verdict.Reason{}
+	}
 	active, isStopped, hasServed := l.activity(), false, false
-	for level, at := range l.path {
-		if l.waitsAt(level) {
-			break
-		}
+	for level, at := range l.path[:last+1] {
 		stops := l.stopsAt(level)
-		if neverReturns(at.Func) || l.after(level, func(n *ir.Node) bool { return active.mayWait[n] && !slices.Contains(stops, n) }) != nil {
+		mayWait := func(n *ir.Node) bool { return active.mayWait[n] && !slices.Contains(stops, n) }
+		if neverReturns(at.Func) || l.after(level, mayWait) != nil {
 			return verdict.Reason{}
 		}
-		isStopped = isStopped || len(stops) > 0
-		hasServed = hasServed || at.Func.Any(func(n *ir.Node) bool { return active.serves[n] && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node) })
-		if level+1 == len(l.path) || !l.returnsTo(level) {
-			if at.Node.Kind == ir.NodeCall && !at.Node.StartsGoroutine() && level+1 < len(l.path) { // a library may run it, and wait
-				return verdict.Reason{}
-			}
-			break
-		}
+		servesEarlier := func(n *ir.Node) bool { return active.serves[n] && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node) }
+		isStopped, hasServed = isStopped || len(stops) > 0, hasServed || at.Func.Any(servesEarlier)
 	}
 	if isStopped && !hasServed {
 		return verdict.Reason{}
