@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -77,14 +78,14 @@ func (r *relay) reportInPublisher(send recovery.Query, m recovery.Marking) bool 
 			return false
 		}
 		culprit, step = own[i], "fails, and its error is not returned"
-		problem = "can fail, but " + ir.DeclaredName(culprit.Func.Name) + " then returns no error"
+		problem = "can fail, but " + producer.NameOf(culprit.Func) + " then returns no error"
 	}
 	generated := siteOf(verdict.RelayStep, send)
 	f := r.pass.Warn(check.Site{Kind: verdict.RelayStep, At: culprit, Calls: send.Path, InPublisher: true}, category.MarkBeforeConfirm,
 		fmt.Sprintf("%s %s, so the outbox's relay marks the row as sent: a failed publish loses the event", check.CallName(culprit.Node), problem),
 		check.Step(culprit.Node, step))
 	if f != nil {
-		f.Remedy = "let " + ir.DeclaredName(culprit.Func.Name) + " return nil only after the broker has confirmed the message"
+		f.Remedy = "let " + producer.NameOf(culprit.Func) + " return nil only after the broker has confirmed the message"
 		standFor(f, generated.At)
 	}
 	// The relay's own call must not be safe because of its other sends.

@@ -65,6 +65,7 @@ For any other client it wraps the nearest method, such as your own publisher's,
 that returns only an error and takes only data: strings, bytes, numbers, and
 types of yours whose fields are exported.
 
+It does not wire a publisher that may succeed without calling its client.
 It writes nothing and exits with 2 if it can wire no call, or if the module
 already has another outbox. Run it again to upgrade the generated files.
 `, words(append(scaffold.DBs(), scaffold.MongoDB)), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))

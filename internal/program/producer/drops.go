@@ -121,7 +121,7 @@ func (s *dropSearch) checkFunc(f *ir.Func, isDeclared, hasTask bool) error {
 	for _, n := range sends {
 		if s.mayHideFailure(f, n) {
 			message := fmt.Sprintf("%s does not return the error of %s, so a relay would not learn of a failure", s.name, n.Text)
-			return &Drop{Culprit: ir.DeclaredName(f.Name), Pos: n.Pos.Start(), message: message}
+			return &Drop{Culprit: NameOf(f), Pos: n.Pos.Start(), message: message}
 		}
 		if runsTask(n) { // its possible callees include the tasks of all other callers
 			continue
@@ -144,7 +144,15 @@ func (s *dropSearch) mayHideFailure(f *ir.Func, n *ir.Node) bool {
 
 func (s *dropSearch) errUnsent(culprit *ir.Func) error {
 	message := fmt.Sprintf("%s may report success without sending, so a relay would mark the waiting messages as sent: see %s", s.name, describe(culprit))
-	return &Drop{Culprit: ir.DeclaredName(culprit.Name), Pos: culprit.Pos.Start(), message: message}
+	return &Drop{Culprit: NameOf(culprit), Pos: culprit.Pos.Start(), message: message}
+}
+
+// NameOf names the publisher f in a sentence.
+func NameOf(f *ir.Func) string {
+	if f.Parent != "" {
+		return "a closure in " + ir.DeclaredName(f.Name)
+	}
+	return ir.DeclaredName(f.Name)
 }
 
 // describe returns the name of f, and its place if it has source.

@@ -41,7 +41,7 @@ func newDrop(culprit *ir.Func, format string, publish ir.Call) *Drop {
 	if culprit == nil {
 		return nil
 	}
-	return &Drop{Culprit: ir.DeclaredName(culprit.Name), Pos: culprit.Pos.Start(), message: fmt.Sprintf(format, publish.Node.Text, describe(culprit))}
+	return &Drop{Culprit: NameOf(culprit), Pos: culprit.Pos.Start(), message: fmt.Sprintf(format, publish.Node.Text, describe(culprit))}
 }
 
 // A skipSearch goes from a publish down to the clients, until isCulprit holds for a function and its sends.

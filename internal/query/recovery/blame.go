@@ -37,6 +37,7 @@ func (ix *Index) BlamePublisher(send Query, why verdict.Reason) verdict.Reason {
 		return why
 	}
 	client := own[len(own)-1].Node
+	doubt := why.Detail
 	switch drop, mayDrop := errors.AsType[*producer.Drop](ix.producers().CheckAlwaysSends(send.Path[ix.publisherLevel(send)])); {
 	case mayDrop:
 		why.Detail, why.Pos = drop.Culprit+" may return nil without having sent the message", drop.Pos
@@ -45,6 +46,8 @@ func (ix *Index) BlamePublisher(send Query, why verdict.Reason) verdict.Reason {
 	default:
 		return why
 	}
-	why.Code = verdict.PublisherSkips
+	if why.Code = verdict.PublisherSkips; doubt == marksUnpublished {
+		why.Detail += ", so " + doubt
+	}
 	return why
 }

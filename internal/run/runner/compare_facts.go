@@ -165,7 +165,7 @@ func functionStates(p *engine.Result) map[string]analyzed.Function {
 		name, declared := match.Function(f.Package, f.Name), p.IR.Outermost(f)
 		s := states[name]
 		s.Name, s.Pos = declared.Name, declared.Pos.Start()
-		s.IsHandler = s.IsHandler || p.IsHandler(f)
+		s.IsHandler = s.IsHandler || p.IsHandler(f) && !p.IsInGeneratedOutbox(f) // a relay passes for one until it has a publisher
 		s.IsHandled = s.IsHandled || s.IsHandler || p.Handlers.Reaches(f.Symbol)
 		s.IsLive = s.IsLive || !p.Handlers.IsDeadCode(f)
 		h, isRoot := p.Handlers.Root(f.Symbol)
