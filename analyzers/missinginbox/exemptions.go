@@ -302,14 +302,17 @@ func (c *checker) completesUpsert(at ir.Call, insert *ir.Effect) bool {
 		isInserted := slices.ContainsFunc(inserted, func(name string) bool { return store.SameColumn(name, column) })
 		return !isInserted && !heuristic.ModificationTime.Matches(column)
 	}
-	isConstant := func(set sqltext.Column) bool { return set.From == sqltext.FromLiteral || set.From == sqltext.FromNull }
+	setsConstant := func(e *ir.Effect) bool {
+		if e.Statement == nil {
+			return e.SetsConstants
+		}
+		return slices.ContainsFunc(e.Statement.Set, func(set sqltext.Column) bool { return set.From == sqltext.FromLiteral || set.From == sqltext.FromNull })
+	}
 	for q := range c.pass.Prog.Recovery.EffectsUnder(at.Func, at.Node) {
 		e := q.Effect
 		switch updated, _ := e.Columns(); {
 		case !paths.IsWrite(e):
-		case e.Op != catalog.Update, !e.TableID().MustBe(insert.TableID()), e.SetsConstants, slices.ContainsFunc(updated, isOther):
-			return false
-		case e.Statement != nil && slices.ContainsFunc(e.Statement.Set, isConstant):
+		case e.Op != catalog.Update, !e.TableID().MustBe(insert.TableID()), setsConstant(e), slices.ContainsFunc(updated, isOther):
 			return false
 		}
 	}
