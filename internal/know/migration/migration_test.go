@@ -68,7 +68,6 @@ var layouts = []struct {
 	{"number after a prefix", tree{"migration_1.sql": create, "migration_9.sql": add, "migration_10.sql": drop}, "[]"},
 	{"date after a prefix", tree{"m20240101_b.sql": create + add, "m20240102_a.sql": drop, "m20240103_c.sql": "CREATE UNIQUE INDEX u ON t (b)"}, "[[b]]"},
 	{"directories with a prefix", tree{"m1_a/up.sql": create + add, "m2_b/up.sql": drop, "m2_b/down.sql": add}, "[]"},
-	{"one number twice", tree{"migration_1.sql": create, "migration_2.sql": add, "migration_2_revert.sql": drop}, "[[a]]"},
 	{"year at the end", tree{"patch_11_20_2023.sql": "DROP TABLE IF EXISTS t;" + create, "patch_02_03_2024.sql": add}, "[[a]]"},
 	{"down prefix", tree{"migration_1.sql": create, "migration_2.sql": add, "rollback_2.sql": drop}, "[[a]]"},
 	{"unordered, adds the key again", tree{"schema.sql": create + add, "reindex.sql": drop + add}, "[[a]]"},
@@ -100,17 +99,18 @@ func TestLayouts(t *testing.T) {
 func TestUnknownOrderMakesKeysUnknown(t *testing.T) {
 	const unique = "CREATE TABLE t (a int, b int, PRIMARY KEY (a, b), UNIQUE (a));"
 	for name, files := range map[string]tree{
-		"index":           {"create.sql": create, "add.sql": add, "relax.sql": drop},
-		"beside numbers":  {"1_a.sql": create + add, "hotfix.sql": drop},
-		"two prefixes":    {"create_1.sql": create + add, "relax_2.sql": drop},
-		"two directories": {"2023/1_a.sql": create + add, "2024/2_b.sql": drop},
-		"wider key":       {"schema.sql": create + add, "widen.sql": drop + "CREATE UNIQUE INDEX u ON t (a, b)"},
-		"constraint":      {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP CONSTRAINT t_a_key"},
-		"MySQL's index":   {"schema.sql": unique, "relax.sql": "DROP INDEX a ON t"},
-		"primary key":     {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP PRIMARY KEY"},
-		"column":          {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP COLUMN b"},
-		"rebuilt table":   {"schema.sql": unique, "rebuild.sql": "CREATE TABLE n (a int); DROP TABLE t; ALTER TABLE n RENAME TO t"},
-		"one index name":  {"t.sql": create + addIfFree, "other.sql": other},
+		"index":            {"create.sql": create, "add.sql": add, "relax.sql": drop},
+		"beside numbers":   {"1_a.sql": create + add, "hotfix.sql": drop},
+		"two prefixes":     {"create_1.sql": create + add, "relax_2.sql": drop},
+		"one number twice": {"m1.sql": create, "m2.sql": add, "m2_revert.sql": drop},
+		"two directories":  {"2023/1_a.sql": create + add, "2024/2_b.sql": drop},
+		"wider key":        {"schema.sql": create + add, "widen.sql": drop + "CREATE UNIQUE INDEX u ON t (a, b)"},
+		"constraint":       {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP CONSTRAINT t_a_key"},
+		"MySQL's index":    {"schema.sql": unique, "relax.sql": "DROP INDEX a ON t"},
+		"primary key":      {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP PRIMARY KEY"},
+		"column":           {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP COLUMN b"},
+		"rebuilt table":    {"schema.sql": unique, "rebuild.sql": "CREATE TABLE n (a int); DROP TABLE t; ALTER TABLE n RENAME TO t"},
+		"one index name":   {"t.sql": create + addIfFree, "other.sql": other},
 	} {
 		if got := New(nil, []string{files.write(t)}, nil, nil).Table("t"); got != nil {
 			t.Errorf("%s: the keys are %v, want unknown", name, got.Keys)
