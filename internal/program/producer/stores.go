@@ -25,7 +25,11 @@ import (
 func (ix *Index) CheckAlwaysStores(c ir.Call) *Drop {
 	search := &skipSearch{dropSearch: dropSearch{Program: ix.prog, seen: map[string]bool{}}}
 	search.isCulprit = search.maySkip
-	return newDrop(search.findSkip(c), "%s may report success without calling its client, so the event would not be stored: see %s", c)
+	culprit, format := search.findSkip(c), "%s may report success without sending, so the event would not be stored: see %s"
+	if culprit != nil && len(search.sendsOf(culprit, false)) == 0 {
+		format = "%s may report success without sending, since it may use %s in place of a client"
+	}
+	return newDrop(culprit, format, c)
 }
 
 // CheckStoresInOutage is like [Index.CheckAlwaysStores] for a publisher that asks its client about the broker,
