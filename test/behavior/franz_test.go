@@ -1,10 +1,12 @@
 package behavior
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -55,7 +57,14 @@ func TestFranzFixes(t *testing.T) {
 				}
 				rejects.Store(false)
 				eventually(t, "unsent rows", "0", func() string { return queryValue(t, db, "SELECT count(*) - count(published_at) FROM outbox") })
-				got := produced{queryValue(t, db, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders"), storedRecords(t, address)}
+				records := storedRecords(t, address)
+				if test.outage { // a refused record holds back only those with its key
+					slices.SortStableFunc(records, func(a, b *kgo.Record) int { return bytes.Compare(a.Key, b.Key) })
+				}
+				got := produced{orders: queryValue(t, db, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders")}
+				for _, r := range records {
+					got.messages += fmt.Sprintf("%q %s %s;", r.Key, r.Value, r.Headers)
+				}
 				if want := (produced{"a b", test.want}); got != want {
 					t.Errorf("got %+v, want %+v", got, want)
 				}
@@ -108,8 +117,8 @@ func startRejectingKafka(t *testing.T, rejects *atomic.Bool) string {
 	return cluster.ListenAddrs()[0]
 }
 
-// storedRecords describes the records of the topic orders. It adds one, to find their end.
-func storedRecords(t *testing.T, address string) (text string) {
+// storedRecords returns the records of the topic orders. It adds one, to find their end.
+func storedRecords(t *testing.T, address string) (records []*kgo.Record) {
 	client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ConsumeTopics("orders"), kgo.DefaultProduceTopic("orders"))
 	check(t, err)
 	defer client.Close()
@@ -122,9 +131,9 @@ func storedRecords(t *testing.T, address string) (text string) {
 		check(t, fetches.Err())
 		for _, r := range fetches.Records() {
 			if r.Offset == end.Offset {
-				return text
+				return records
 			}
-			text += fmt.Sprintf("%q %s %s;", r.Key, r.Value, r.Headers)
+			records = append(records, r)
 		}
 	}
 }
