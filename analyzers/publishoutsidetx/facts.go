@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
@@ -21,7 +22,7 @@ import (
 //
 // That is a failure only if
 //
-//  2. the message describes a write of that path (passesOnFailure, describesNoWrite, sendsWaitingRows),
+//  2. the message describes a write of that path (passesOnFailure, answersRefusal, describesNoWrite, sendsWaitingRows),
 //  3. in a job or on a timer, something keeps the next run from sending it (nextRunPublishes), and
 //  4. both calls belong to one piece of work (samework.go).
 //
@@ -29,7 +30,7 @@ import (
 
 // missingFact returns a reason if s lacks one of the facts. The site is then a question, and never safe.
 func missingFact(s candidate) verdict.Reason {
-	return verdict.FirstCase(s, passesOnFailure, describesNoWrite, sendsWaitingRows, nextRunPublishes, laterRound, excludedBranch)
+	return verdict.FirstCase(s, passesOnFailure, answersRefusal, describesNoWrite, sendsWaitingRows, nextRunPublishes, laterRound, excludedBranch)
 }
 
 // passesOnFailure applies if the message is the delivery itself, on its way to another attempt:
@@ -44,19 +45,50 @@ func passesOnFailure(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// answersRefusal applies if the message is sent only when the write has changed no row:
+//
+//	if err := approve(id); errors.Is(err, errNotPending) { publish("refused", id) }
+//
+// Nothing was stored that the message could describe.
+func answersRefusal(s candidate) verdict.Reason {
+	site, writes := s.Site().Path[:1], s.earlierWrites()
+	if s.Category != dualWrite || len(writes) == 0 || s.followsCallersWrite() {
+		return verdict.Reason{}
+	}
+	for _, write := range writes {
+		runsAfter := func(o outcome.Outcome) bool {
+			return s.prog.Outcomes.After(write.Path, o).Runs(site) != outcome.Never
+		}
+		switch {
+		case write.Effect.Op != catalog.Update && !guard.AppliesOnce(write.Effect): // an upsert that matches no row inserts one
+			return verdict.Reason{}
+		case runsAfter(outcome.OneRow), runsAfter(outcome.TwoRows), !runsAfter(outcome.NoRow):
+			return verdict.Reason{}
+		case runsAfter(outcome.Fails): // it may also follow the failure of a later call, which the evaluator lets succeed
+			return verdict.Reason{}
+		}
+	}
+	return verdict.FailureUnproven.With("the message is sent only if " + s.Other().Node().Text + " changes no row")
+}
+
+// followsCallersWrite reports whether a caller may write before it calls the function of s.
+func (s candidate) followsCallersWrite() bool {
+	followsWrite := func(caller ir.Call) bool { return s.writes.Earlier([]ir.Call{caller}).IsValid() }
+	return slices.ContainsFunc(s.prog.Calls.Edges().Callers[s.Func], followsWrite)
+}
+
 // describesNoWrite applies if the message has nothing to do with the writes beside it:
 //
 //	save(customer); publish(order)
 //	if remember { _ = saveDevice(user) }; publish(loggedIn(user))
 func describesNoWrite(s candidate) verdict.Reason {
 	write := s.Other().Node()
-	followsWrite := func(caller ir.Call) bool { return s.writes.Earlier([]ir.Call{caller}).IsValid() }
 	switch {
 	case !mayLoseMessage(s.Candidate), write == s.Site().Node():
 		return verdict.Reason{}
 	case s.describedWrite().Effect != nil:
 		return verdict.Reason{}
-	case slices.ContainsFunc(s.prog.Calls.Edges().Callers[s.Func], followsWrite): // it may describe that of a caller
+	case s.followsCallersWrite(): // it may describe that of a caller
 		return verdict.Reason{}
 	}
 	return s.unlessRequired(verdict.UnrelatedWrite.With(write.Text).At(write.Pos.Start()))
