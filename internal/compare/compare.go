@@ -66,7 +66,7 @@ type Result struct {
 func (c *Comparison) Judge() *Result {
 	res, base, pairs := &Result{c: c}, c.Base, c.Pairs
 	if !c.IsBroken && !c.TimedOut { // otherwise a finding may be missing for that reason alone
-		res.Gone = c.Gone()
+		res.Gone = c.Gone(newDiffReader(base.Revision).acceptsAt)
 	}
 	callers := make([][]newCall, len(c.Now.Findings))
 	for i := range callers {

@@ -169,8 +169,11 @@ func (d *diffReader) accepts(r removal) bool {
 	if line <= len(lines) && slices.ContainsFunc(lines[max(0, line-2):line], finding.AcceptsRemovalInSQL) {
 		return true
 	}
-	return slices.ContainsFunc(slices.Concat([]protection.Call{r.at}, r.Path, r.Related), func(c protection.Call) bool {
-		d.read(c.Pos.File)
-		return d.ignores.AcceptsRemoval(&finding.Finding{Pos: c.Pos.Start(), End: c.Pos.End()})
-	})
+	return slices.ContainsFunc(slices.Concat([]protection.Call{r.at}, r.Path, r.Related), d.acceptsAt)
+}
+
+// acceptsAt reports whether a comment accepts that the call c lacks a protection.
+func (d *diffReader) acceptsAt(c protection.Call) bool {
+	d.read(c.Pos.File)
+	return d.ignores.AcceptsRemoval(&finding.Finding{Pos: c.Pos.Start(), End: c.Pos.End()})
 }

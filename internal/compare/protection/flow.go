@@ -163,6 +163,9 @@ type Outcomes struct {
 	// Sequels say what depends on the step's outcome. Remedies are the steps that run only if it fails.
 	Sequels  []Sequel
 	Remedies []int
+	// AfterRefusal are the steps that may run if it takes no effect. For the change of a handler, Excluded are the
+	// later steps that never run once it has taken effect, and Answers the events that a duplicate sends again as they were.
+	AfterRefusal, Excluded, Answers []int
 	// Rejections are the requests for a redelivery that may follow its failure, and perhaps its success too.
 	Rejections []int
 	// FailsCommit reports whether its error is dropped, but makes the commit of its transaction fail, as in PostgreSQL.

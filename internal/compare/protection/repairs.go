@@ -24,30 +24,6 @@ func (l located) isAt(pos token.Position) bool {
 	return slices.ContainsFunc(l.step.Path, func(i int) bool { return l.flow.Calls[i].IsOnLine(pos) })
 }
 
-// UnheededCondition describes work that a message may still cause although the conditional
-// write at pos has rejected it, as it does if nothing tests the row count. It returns "" if there
-// is none. matters selects the work by its calls, and by whether it is a write.
-func UnheededCondition(flows []Flow, pos token.Position, matters func(path []Call, isWrite bool) bool) string {
-	for _, l := range stepsAt(flows, pos) {
-		isConditional := l.step.Conflict == sqltext.ConflictNothing || slices.ContainsFunc(l.step.Conditions, l.step.rejectsBy)
-		if !l.step.Handled || l.step.Role != change || !isConditional {
-			continue
-		}
-		for _, q := range l.step.Sequels {
-			isWork := func(s Step) bool {
-				return q.isAbout(&s) && l.flow.needsGuard(&s) && matters(l.flow.callsOf(&s), s.Role.writes())
-			}
-			if q.OnDuplicate >= mayRun && slices.ContainsFunc(l.flow.Steps, isWork) && !l.followsHeededGuard(q) {
-				return fmt.Sprintf("%s may still run when %s changes no row", q.Name, l.step)
-			}
-		}
-		if s := l.earlierWork(); s != nil && matters(l.flow.callsOf(s), true) {
-			return fmt.Sprintf("%s is still committed when %s changes no row", s, l.step)
-		}
-	}
-	return ""
-}
-
 // FollowsClaim reports whether a duplicate skips each step at pos, because an earlier step has recorded the message.
 func FollowsClaim(flows []Flow, pos token.Position) bool {
 	return !slices.ContainsFunc(stepsAt(flows, pos), func(l located) bool {
@@ -57,55 +33,12 @@ func FollowsClaim(flows []Flow, pos token.Position) bool {
 
 // claimSkips reports whether a claim of f keeps a duplicate from work.
 func (f *Flow) claimSkips(work *Step) bool {
-	isSkipped := func(q Sequel) bool { return q.isAbout(work) && q.OnDuplicate == skipped }
-	return slices.ContainsFunc(f.Steps, func(s Step) bool { return s.isClaim() && slices.ContainsFunc(s.Sequels, isSkipped) })
-}
-
-// earlierWork returns an unguarded write before l that their transaction commits even if l takes no effect, or nil.
-func (l located) earlierWork() *Step {
-	if !slices.ContainsFunc(l.step.Sequels, func(q Sequel) bool { return q.Role == commit && q.OnDuplicate == runs }) {
-		return nil
-	}
-	for i := 0; &l.flow.Steps[i] != l.step; i++ {
-		switch s := &l.flow.Steps[i]; {
-		case !slices.Contains(l.step.Partners, i), s.Auxiliary, s.isClaim():
-		case s.stopsDuplicate(): // an earlier condition decides on both
-			return nil
-		case l.flow.needsGuard(s):
-			return s
-		}
-	}
-	return nil
+	return slices.ContainsFunc(f.Steps, func(s Step) bool { return s.isClaim() && s.skipsOnRefusal(work) })
 }
 
 // rejectsBy reports whether k, a condition of s, tests a column that s replaces.
 func (s *Step) rejectsBy(k Condition) bool {
 	return !k.Partial && (s.sets(k.Column) || len(s.Sets) == 0)
-}
-
-// needsGuard reports whether s applies a message, and has no condition of its own.
-func (f *Flow) needsGuard(s *Step) bool {
-	claimsRow := func(other Step) bool { return other.Target == s.Target && other.isClaim() }
-	switch {
-	case s.Role == inbox, s.Role == mark:
-		return false
-	case s.Role == change && heuristic.DeliveryTable.Matches(s.Target):
-		return false
-	case s.Role == change && s.Verb != verbInsert && slices.ContainsFunc(f.Steps, claimsRow): // it completes the record of the message
-		return false
-	}
-	return s.Role.isEffect() && !slices.ContainsFunc(s.Conditions, s.rejectsBy)
-}
-
-// followsHeededGuard reports whether the row count of another conditional write decides on both l and its sequel q.
-func (l located) followsHeededGuard(q Sequel) bool {
-	return slices.ContainsFunc(l.flow.Steps, func(s Step) bool {
-		skips := func(match func(Sequel) bool) bool {
-			return slices.ContainsFunc(s.Sequels, func(r Sequel) bool { return match(r) && r.OnDuplicate == skipped })
-		}
-		isGuard := s.Role == change && len(s.Conditions) > 0 && !heuristic.DeliveryTable.Matches(s.Target)
-		return isGuard && skips(q.is) && skips(func(r Sequel) bool { return r.isAbout(l.step) })
-	})
 }
 
 // RejectsExistingRows returns a column that the write at is compares, and that is null in the existing rows because the

@@ -173,13 +173,17 @@ func (b *builder) setSequels(o *occurrence) {
 	if o.appliesOnce() {
 		b.setCountUse(o)
 	}
-	for _, next := range b.steps {
+	for i, next := range b.steps {
 		isRecord := next.Role == mark || next.Role == inbox
 		mayDepend := isRecord || o.appliesOnce() && next.Role.isEffect() && !next.Auxiliary
 		if next != o && mayDepend && !b.isRemedy(o, next) {
 			b.addSequel(o, next)
+			if b.fateOfDuplicate(o, next) >= mayRun {
+				o.AfterRefusal = append(o.AfterRefusal, i)
+			}
 		}
 	}
+	b.setRelations(o)
 	for _, next := range b.ends {
 		if next.Role != commit || b.concernsCommit(o, next) {
 			b.addSequel(o, next)

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/result/category"
-	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -53,7 +52,7 @@ func (r *repair) weighDoubts() {
 		}
 	}
 	if r.Status == Repaired {
-		r.Evidence = strings.Join(append([]string{r.Evidence}, r.caveats()...), "; ")
+		r.Evidence = strings.Join(slices.Concat([]string{r.Evidence}, r.accepted, r.caveats()), "; ")
 	}
 }
 
@@ -126,9 +125,7 @@ func (r *repair) flawedGuard() string {
 
 func (r *repair) flawedGuardAt(pos token.Position) string {
 	old, reason, flows := r.old, r.Code, r.Now.Flows
-	// Behind an inbox, a condition such as seats >= $2 is a rule of the business, and no duplicate check.
-	restsOnClaim := isAboutDuplicates(old) && reason != verdict.ConditionalWrite && protection.FollowsClaim(flows, pos)
-	if why := protection.UnheededCondition(flows, pos, r.workToSkip()); why != "" && !restsOnClaim {
+	if why := r.unheededGuard(pos); why != "" {
 		return why
 	}
 	if isAboutDuplicates(old) && reason != verdict.StoredStateCheck { // a check of the state relies on no key
@@ -182,36 +179,8 @@ func writtenTables(s *verdict.Result) (tables []string) {
 	return tables
 }
 
-// A workFilter selects work by the calls that lead to it, and by whether it is a database write.
-type workFilter func(path []protection.Call, isWrite bool) bool
-
-// workToSkip returns a filter for the work that a repair of old must skip when its conditional
-// write rejects the message.
-func (r *repair) workToSkip() workFilter {
-	old, reason := r.old, r.Code
-	return func(path []protection.Call, isWrite bool) bool {
-		switch {
-		case old.Rule == rulename.AssignState: // a late message must cause no work at all
-			return reason == verdict.ConditionalWrite
-		case isWrite: // each write has its own verdict about duplicates
-			return isAboutDuplicates(old) && slices.ContainsFunc(path, r.repeatsAt)
-		case old.Rule == rulename.MissingInbox: // a duplicate must not repeat a publish or an external call
-			return true
-		default: // the same holds if the old check guarded such work
-			return old.Category == category.CheckOutsideTx && !match.OnlyWrites(old)
-		}
-	}
-}
-
 // isAboutDuplicates reports whether s is a site of missinginbox or checkthenact.
 func isAboutDuplicates(s *verdict.Result) bool { return match.SameHarm(s.Rule, rulename.MissingInbox) }
-
-// repeatsAt reports whether a call is reported because a redelivery repeats it.
-func (r *repair) repeatsAt(c protection.Call) bool {
-	return slices.ContainsFunc(r.Now.Findings, func(f finding.Finding) bool {
-		return f.Rule == rulename.MissingInbox && c.IsOnLine(f.Pos)
-	})
-}
 
 // lacksDuplicateGuard reports whether missinginbox has found nothing that keeps a redelivery from the
 // write at the end of path. A write that the user has accepted does not count.

@@ -82,14 +82,15 @@ type Gone struct {
 }
 
 // Gone returns the findings of the base that the work tree lacks, those that need attention first.
-func (c *Change) Gone() (list []Gone) {
+// hasComment reports whether a comment accepts that a call of the work tree lacks a protection.
+func (c *Change) Gone(hasComment func(protection.Call) bool) (list []Gone) {
 	unread := c.newlyUnread()
 	for i, f := range c.Base.Findings {
 		fate, isGone := ByVerdicts(c.Pairs, i)
 		if !isGone || f.Rule == finding.DirectiveRule {
 			continue
 		}
-		r := &repair{Change: c, finding: &f, old: c.Pairs.Old[i].Result, Fate: fate, unread: unread}
+		r := &repair{Change: c, finding: &f, old: c.Pairs.Old[i].Result, Fate: fate, unread: unread, hasComment: hasComment}
 		r.completeEvidence()
 		isRequired := slices.Contains(c.Required, f.Fingerprint)
 		if r.Code == verdict.Unreachable && c.IsBaseBroken { // such a base cannot tell dead code
@@ -136,6 +137,10 @@ type repair struct {
 	writes []protection.Write
 	// unread is the result of newlyUnread.
 	unread []token.Position
+	// hasComment is the argument of [Change.Gone].
+	hasComment func(protection.Call) bool
+	// accepted holds a clause for each step that would be in doubt without such a comment.
+	accepted []string
 	// restsOnFlows reports whether the flows show a retry that the verdicts do not; see retriesNow.
 	restsOnFlows bool
 }

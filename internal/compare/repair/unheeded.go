@@ -1,0 +1,75 @@
+package repair
+
+import (
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
+	"github.com/deliverylint/deliverylint/internal/compare/protection"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
+)
+
+// This file decides which work a repair must skip when its conditional write refuses a message.
+// Only the user knows whether a late message belongs in a history, so a comment can accept such a step.
+
+// unheededGuard doubts the conditional write at pos for work that its refusal does not stop.
+func (r *repair) unheededGuard(pos token.Position) string {
+	// Behind an inbox, a condition such as seats >= $2 is a rule of the business, and no duplicate check.
+	if isAboutDuplicates(r.old) && r.Code != verdict.ConditionalWrite && protection.FollowsClaim(r.Now.Flows, pos) {
+		return ""
+	}
+	for _, work := range r.Flows.UnheededWork(pos) {
+		if !r.mustSkip(work) {
+			continue
+		}
+		if slices.ContainsFunc(work.OwnPath, r.hasComment) {
+			r.accepted = slicex.AppendNew(r.accepted, "a comment accepts that "+work.Description)
+			continue
+		}
+		r.doubtful = work.OwnPath[0].Pos.Start()
+		comment := "//" + directive.Prefix + "ignore " + r.old.Rule + "/" + finding.RemovedCategory + " REASON"
+		return work.Description + "; if that is intended, put `" + comment + "` above this call; otherwise " + howToSkip(work)
+	}
+	return ""
+}
+
+// howToSkip says how a refused message can skip work. A mere test of the row count would lose that work
+// after a crash, since the write then refuses the redelivery too.
+func howToSkip(work protection.Unheeded) string {
+	switch {
+	case work.IsWrite:
+		return "commit it with that write, and only if a row has changed"
+	case work.IsExternal:
+		return "leave it to a job that commits with that write, and only if a row has changed"
+	}
+	return "store it in an outbox with that write, and only if a row has changed"
+}
+
+// mustSkip reports whether it is a flaw of r that a refused message causes work.
+func (r *repair) mustSkip(work protection.Unheeded) bool {
+	old := r.old
+	switch {
+	case work.Relation == protection.OnlyOnRefusal && !(isAboutDuplicates(old) && work.IsExternal):
+		return false // it handles the refusal. But a duplicate's own call to another service may repeat that of the first delivery
+	case old.Rule == rulename.AssignState: // a late message must not be treated as if it had been applied
+		return r.Code == verdict.ConditionalWrite
+	case work.IsWrite: // each write has its own verdict about duplicates
+		return isAboutDuplicates(old) && slices.ContainsFunc(work.Path, r.repeatsAt)
+	case old.Rule == rulename.MissingInbox: // a duplicate may repeat its answer, but no other publish or external call
+		return work.Relation != protection.Answer
+	default: // the old check kept a duplicate from such work, so the repair must too
+		return old.Category == category.CheckOutsideTx && !match.OnlyWrites(old)
+	}
+}
+
+// repeatsAt reports whether a call is reported because a redelivery repeats it.
+func (r *repair) repeatsAt(c protection.Call) bool {
+	return slices.ContainsFunc(r.Now.Findings, func(f finding.Finding) bool {
+		return f.Rule == rulename.MissingInbox && c.IsOnLine(f.Pos)
+	})
+}
