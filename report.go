@@ -22,7 +22,7 @@ type Report struct {
 	// that Config.RequireRepaired names. Unchanged includes them.
 	Remaining []RemainingFinding
 	// Unrepaired holds the fingerprints of the findings that Config.RequireRepaired names,
-	// except those with the status [GoneRepaired].
+	// except those with the status [GoneRepaired], and those about a publish that such a repair has replaced.
 	// After a timeout it may hold the names as they were given.
 	Unrepaired []string
 	// Sites holds the verdict of each rule on each site, sorted by position.

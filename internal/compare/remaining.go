@@ -130,9 +130,13 @@ func (d *diffReader) migrates(work []verdict.Operation) bool {
 	return false
 }
 
-// unrepaired returns those of the fingerprints whose findings are not shown to be repaired.
+// unrepaired returns those of the fingerprints whose findings are not shown to be repaired. A finding
+// also passes if the repair of another named one, at the same call, has removed its cause.
 func (res *Result) unrepaired(fingerprints []string) []string {
+	named := slices.DeleteFunc(slices.Clone(res.Gone), func(g repair.Gone) bool { return !slices.Contains(fingerprints, g.Finding.Fingerprint) })
 	return slices.DeleteFunc(slices.Clone(fingerprints), func(fingerprint string) bool {
-		return slices.ContainsFunc(res.Gone, func(g repair.Gone) bool { return g.Finding.Fingerprint == fingerprint && g.Status == repair.Repaired })
+		return slices.ContainsFunc(named, func(g repair.Gone) bool {
+			return g.Finding.Fingerprint == fingerprint && (g.Status == repair.Repaired || slices.ContainsFunc(named, g.IsReplacedIn))
+		})
 	})
 }

@@ -138,6 +138,11 @@ func OnlyWrites(s *verdict.Result) bool {
 	return slicex.Count(s.Footprint.Work, isWrite) == len(s.Footprint.Work)
 }
 
+// OnlyPublishes reports whether a site publishes, and does no other work.
+func OnlyPublishes(s *verdict.Result) bool {
+	return slices.Equal(s.Footprint.Work, []verdict.Operation{{Verb: "publish"}})
+}
+
 // LoseWrites reports whether the flow that has become that of now writes none of the tables of old any more.
 func (inv Inventories) LoseWrites(old, now *Site) bool {
 	writes := withObjects(old.Footprint.Work)

@@ -79,6 +79,15 @@ type Change struct {
 type Gone struct {
 	Finding finding.Finding
 	Fate
+	// site is that of the finding.
+	site *verdict.Result
+}
+
+// IsReplacedIn reports whether g is about nothing but a publish that the repair of other has replaced, as an
+// outbox does. Its status is Removed, but no work was deleted.
+func (g Gone) IsReplacedIn(other Gone) bool {
+	isPublishGone := g.Status == Removed && g.Code != verdict.Unreachable && match.OnlyPublishes(g.site)
+	return isPublishGone && other.Status == Repaired && other.site.Kind == verdict.Publish && other.Finding.Pos == g.Finding.Pos
 }
 
 // Gone returns the findings of the base that the work tree lacks, those that need attention first.
@@ -109,7 +118,7 @@ func (c *Change) Gone(hasComment func(protection.Call) bool) (list []Gone) {
 		if finding.IsWithheld(f) && r.Status != Repaired && !isRequired {
 			continue // nobody was asked to repair it
 		}
-		list = append(list, Gone{Finding: f, Fate: r.Fate})
+		list = append(list, Gone{Finding: f, Fate: r.Fate, site: r.old})
 	}
 	slices.SortStableFunc(list, func(a, b Gone) int { return cmp.Compare(a.Status, b.Status) })
 	return list
