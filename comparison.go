@@ -1,9 +1,12 @@
 package deliverylint
 
 import (
+	"cmp"
 	"go/token"
+	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/compare"
 	"github.com/deliverylint/deliverylint/internal/compare/repair"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
@@ -52,6 +55,8 @@ type GoneFinding struct {
 	Site   token.Position
 	// Obligation is what the code has yet to show. It is set only for [GoneNotProven].
 	Obligation string
+	// Next says what the user can do about it, and is also set only for [GoneNotProven].
+	Next string
 }
 
 // Name returns rule/category.
@@ -71,12 +76,40 @@ func newGone(g repair.Gone) GoneFinding {
 	f := g.Finding
 	out := GoneFinding{
 		Rule: f.Rule, Category: f.Category, Pos: f.Pos, Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint,
-		Status: GoneStatus(g.Status.String()), Reason: g.Evidence, Site: g.Pos,
+		Status: GoneStatus(g.Status.String()), Reason: g.Evidence, Site: g.Pos, Next: g.Next,
 	}
 	if g.Status == repair.NotProven {
 		out.Obligation = strings.Join(obligation.Of(f.Rule), "; ")
 	}
 	return out
+}
+
+// A Checklist says what the status [GoneRepaired] does not cover, for one kind of repair.
+type Checklist struct {
+	// Repair names the kind, such as "outbox". Like the sentences, it may be reworded in any release.
+	Repair string
+	// Fingerprints are those of the repaired findings.
+	Fingerprints []string
+	// Items are the clauses that the user must make sure of, and Test says how to show a mistake in them.
+	Items []string
+	Test  string
+}
+
+// newChecklists returns one list for each kind of repair that was confirmed.
+func newChecklists(gone []repair.Gone) (lists []Checklist) {
+	repaired := slices.DeleteFunc(slices.Clone(gone), func(g repair.Gone) bool { return g.Status != repair.Repaired })
+	slices.SortStableFunc(repaired, func(a, b repair.Gone) int { return cmp.Compare(a.Kind, b.Kind) })
+	for _, alike := range slicex.Group(repaired, func(g repair.Gone) obligation.Kind { return g.Kind }) {
+		var names obligation.Names
+		var fingerprints []string
+		for _, g := range alike {
+			names, fingerprints = names.Join(g.Names), append(fingerprints, g.Finding.Fingerprint)
+		}
+		kind := alike[0].Kind
+		list := kind.Unchecked(names)
+		lists = append(lists, Checklist{Repair: kind.String(), Fingerprints: fingerprints, Items: list.Items, Test: list.Test})
+	}
+	return lists
 }
 
 // A RemainingFinding is a finding of the revision Config.Compare that the present code has too.

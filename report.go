@@ -18,6 +18,8 @@ type Report struct {
 	Notes []Finding
 	// Gone says what became of the findings that only Config.Compare has.
 	Gone []GoneFinding
+	// Checklists say what was not checked about those of Gone that are repaired.
+	Checklists []Checklist
 	// Remaining lists the findings of Config.Compare that survive an edit of their code, or
 	// that Config.RequireRepaired names. Unchanged includes them.
 	Remaining []RemainingFinding

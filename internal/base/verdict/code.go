@@ -413,6 +413,12 @@ func (r Reason) Advice(rule string) string {
 	return strings.NewReplacer("RULE", rule, "SYMBOL", r.Symbol).Replace(advice)
 }
 
+// Change is like [Reason.Advice], without the offer to accept the site, which repairs nothing. It may be "".
+func (r Reason) Change(rule string) string {
+	change, _ := strings.CutSuffix(r.Advice(rule), strings.Replace(review, "RULE", rule, 1))
+	return strings.TrimSuffix(change, ", or ")
+}
+
 // TopicSeparator joins the topics in the Symbol of an [OrderAssumed] reason. Kafka allows it in no name.
 const TopicSeparator = ", "
 

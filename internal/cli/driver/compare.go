@@ -33,7 +33,14 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 // stepAfterComparison returns the most urgent thing to do, or "".
 func stepAfterComparison(opts options, out *deliverylint.Report) string {
 	required := slices.IndexFunc(out.Remaining, func(f deliverylint.RemainingFinding) bool { return slices.Contains(out.Unrepaired, f.Fingerprint) })
-	switch unproven := slices.IndexFunc(out.Gone, isUnproven); {
+	// A named finding fails the run, so it comes before one that only has the same status.
+	unproven := slices.IndexFunc(out.Gone, func(g deliverylint.GoneFinding) bool {
+		return isUnproven(g) && slices.Contains(out.Unrepaired, g.Fingerprint)
+	})
+	if unproven < 0 && required < 0 {
+		unproven = slices.IndexFunc(out.Gone, isUnproven)
+	}
+	switch {
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Accept) == 0 }): // such as one about a comment
 		return "follow the advice under each finding"
 	case len(out.Findings) > 0:
@@ -41,7 +48,7 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 	case len(out.Errors) > 0:
 		return "correct the problems above, which may hide findings"
 	case unproven >= 0:
-		return "check what is not proven by hand; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
+		return "follow \"to do\" under what is not proven; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
 	case required >= 0: // a line names all of its findings, so say which one is left
 		f := out.Remaining[required]
 		place := fmt.Sprintf("%s:%d", opts.Paths().Show(f.Pos.Filename), f.Pos.Line)

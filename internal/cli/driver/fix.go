@@ -14,7 +14,9 @@ import (
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/result/obligation"
 )
 
 // printFixNotes prints the fix of each finding with its assumptions, or
@@ -117,6 +119,14 @@ func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) 
 		fmt.Fprintf(w, "%s:%d:%d: the fix for %s is not proven: %s\n",
 			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), u.Reason)
 	}
+	for _, alike := range slicex.Group(patch.Unproven, func(u deliverylint.UnprovenFix) obligation.Kind { return kindOfRepair(u.Finding) }) {
+		kind := kindOfRepair(alike[0].Finding)
+		fmt.Fprintf(w, "    to do: review the %s, and test it: %s\n", kind, kind.Unchecked(obligation.Names{}).Test)
+	}
+}
+
+func kindOfRepair(f deliverylint.Finding) obligation.Kind {
+	return obligation.KindOf(f.Rule, f.Category)
 }
 
 // printFixTotals counts a finding as fixed only if its operation is now safe, and each relay is started.

@@ -54,7 +54,8 @@ New findings only:
                     the word merge-base means the commit where the branch began
   -require-repaired list
                     with -compare: exit with 1 unless these findings of the
-                    revision are repaired; give fingerprints or FILE:LINE
+                    revision are repaired; give fingerprints or FILE:LINE;
+                    the report lists what is left for you to check
   -new-from rev     report only findings on lines changed since a revision
   -baseline file    hide the findings listed in file
 

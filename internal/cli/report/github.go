@@ -54,7 +54,7 @@ func (g githubWriter) log(w io.Writer, r *deliverylint.Report) {
 		file, text := t.opts.Paths.Show(list[0].Pos.Filename), t.render(&deliverylint.Report{Findings: list})
 		fmt.Fprintf(w, "::group::%s (%d)\n%s::endgroup::\n", escapeData(file), len(list), harmless(text))
 	}
-	fmt.Fprint(w, harmless(t.render(&deliverylint.Report{Notes: r.Notes, Gone: r.Gone, Remaining: r.Remaining, Unrepaired: r.Unrepaired, Comparison: r.Comparison})))
+	fmt.Fprint(w, harmless(t.render(&deliverylint.Report{Notes: r.Notes, Gone: r.Gone, Checklists: r.Checklists, Remaining: r.Remaining, Unrepaired: r.Unrepaired, Comparison: r.Comparison})))
 }
 
 // compilerPosition matches what the problem matcher of actions/setup-go takes for a compile error.
@@ -126,7 +126,7 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 	for _, m := range remarks(r) {
 		if m.urgent {
 			later = append(later, annotation{
-				level: notice, file: g.opts.Repo.Show(m.pos.Filename), line: m.pos.Line, title: m.label + ": " + m.rule, message: m.message,
+				level: notice, file: g.opts.Repo.Show(m.pos.Filename), line: m.pos.Line, title: m.label + ": " + m.rule, message: m.withNext(),
 			})
 		}
 	}

@@ -18,9 +18,21 @@ type remark struct {
 	label, message, rule string
 	// steps are the places that explain it.
 	steps []deliverylint.Step
+	// next says what to do about it, or is "".
+	next string
 	// urgent reports whether a reviewer should look at it.
 	urgent bool
 }
+
+// withNext returns the message and the next step, for a format that has one line for both.
+func (m remark) withNext() string {
+	if m.next == "" {
+		return m.message
+	}
+	return m.message + "; " + toDo + m.next
+}
+
+const toDo = "to do: "
 
 func remarks(r *deliverylint.Report) []remark {
 	var list []remark
@@ -38,7 +50,7 @@ func remarks(r *deliverylint.Report) []remark {
 		})
 	}
 	for _, g := range r.Gone {
-		m := remark{pos: g.Site, label: StatusText(g.Status), message: g.Reason, rule: g.Name(), urgent: g.Status == deliverylint.GoneNotProven}
+		m := remark{pos: g.Site, label: StatusText(g.Status), message: g.Reason, rule: g.Name(), next: g.Next, urgent: g.Status == deliverylint.GoneNotProven}
 		m.steps = []deliverylint.Step{{Pos: g.Pos, Message: "was: " + g.Message}}
 		if !m.pos.IsValid() {
 			m.pos = g.Pos
@@ -53,14 +65,25 @@ func StatusText(s deliverylint.GoneStatus) string { return strings.ReplaceAll(st
 
 // writeRemarks starts each line with its label, so that an editor does not take it for a finding.
 func (t textWriter) writeRemarks(w io.Writer, list []remark) {
+	var previous remark
 	for _, m := range list {
-		fmt.Fprintf(w, "%s: %s at %s: %s\n", t.paint().bold(m.label), m.rule, t.line(m.pos), Printable(m.message))
+		head := fmt.Sprintf("%s: %s at %s: ", t.paint().bold(m.label), m.rule, t.line(m.pos))
 		if t.opts.Context < 0 {
+			fmt.Fprintln(w, head+Printable(m.withNext()))
 			continue
 		}
+		fmt.Fprintln(w, head+Printable(m.message))
 		for _, s := range m.steps {
 			fmt.Fprintf(w, "    %s (%s)\n", Printable(s.Message), t.line(s.Pos))
 		}
+		switch m.next {
+		case "":
+		case previous.next:
+			fmt.Fprintln(w, "    "+toDo+"as above")
+		default:
+			fmt.Fprintln(w, t.opts.Fit("    "+toDo+Printable(m.next), "      "))
+		}
+		previous = m
 	}
 }
 
@@ -74,12 +97,13 @@ type jsonGone struct {
 	Reason      string                  `json:"reason"`
 	Site        jsonLine                `json:"site,omitzero"`
 	Obligation  string                  `json:"obligation,omitempty"`
+	Next        string                  `json:"next,omitempty"`
 }
 
 func (j jsonWriter) gone(g deliverylint.GoneFinding) jsonGone {
 	return jsonGone{
 		Rule: g.Name(), jsonLine: j.line(g.Pos), Function: g.Function, Message: g.Message, Fingerprint: g.Fingerprint,
-		Status: g.Status, Reason: g.Reason, Site: j.line(g.Site), Obligation: g.Obligation,
+		Status: g.Status, Reason: g.Reason, Site: j.line(g.Site), Obligation: g.Obligation, Next: g.Next,
 	}
 }
 

@@ -35,6 +35,7 @@ type jsonDocument struct {
 	Comparison *jsonComparison `json:"comparison,omitempty"`
 	Notes      []jsonFinding   `json:"notes,omitzero"`
 	Gone       []jsonGone      `json:"gone,omitzero"`
+	Checklists []jsonChecklist `json:"checklists,omitempty"`
 	Remaining  []jsonRemaining `json:"remaining,omitzero"`
 	Unrepaired []string        `json:"unrepaired,omitzero"`
 	jsonVerdicts
@@ -158,6 +159,7 @@ func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	if j.opts.Compared {
 		doc.Notes = slicex.Map(r.Notes, j.finding)
 		doc.Gone = slicex.Map(r.Gone, j.gone)
+		doc.Checklists = slicex.Map(r.Checklists, func(c deliverylint.Checklist) jsonChecklist { return jsonChecklist(c) })
 		doc.Remaining = slicex.Map(r.Remaining, j.remaining)
 		doc.Unrepaired = append([]string{}, r.Unrepaired...)
 	}

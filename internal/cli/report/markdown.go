@@ -52,11 +52,12 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	text := textWriter{Options{Paths: m.opts.Repo}}
 	for _, item := range items[:min(len(items), maxItems)] {
 		place := text.line(item.pos)
-		fmt.Fprintf(buf, "- **%s** %s: %s\n", item.label, CodeSpan(strings.TrimSpace(place+" "+item.rule)), prose(item.message))
+		fmt.Fprintf(buf, "- **%s** %s: %s\n", item.label, CodeSpan(strings.TrimSpace(place+" "+item.rule)), prose(item.withNext()))
 	}
 	if more := len(items) - maxItems; more > 0 {
 		fmt.Fprintf(buf, "- and %d more\n", more)
 	}
+	writeMarkdownChecklists(buf, r.Checklists)
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(buf, "- **incomplete**: %s\n", prose(warning))
 	}

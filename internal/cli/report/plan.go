@@ -112,7 +112,11 @@ func (t textWriter) withoutRepeats(f *deliverylint.Finding, printed *printedAdvi
 	if printed == nil || first < 0 || first == last {
 		return steps
 	}
-	places, requirements, example, check := steps[:first], steps[first:first+1], steps[first+1:last], steps[last:]
+	end := first + 1
+	for end < last && strings.Contains(steps[end].Text, "\n") { // the list of what is not checked belongs to the requirements
+		end++
+	}
+	places, requirements, example, check := steps[:first], steps[first:end], steps[end:last], steps[last:]
 	latest := printed.latest
 	refer := func(subject string, to *deliverylint.Finding) []deliverylint.PlanStep {
 		if to == latest && f.Group.ID != "" && to.Group.ID == f.Group.ID {

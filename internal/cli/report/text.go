@@ -34,6 +34,7 @@ func (t textWriter) render(r *deliverylint.Report) string {
 		t.writeEntries(buf, r.Groups())
 	}
 	t.writeRemarks(buf, remarks(&rest))
+	t.writeChecklists(buf, r.Checklists)
 	WriteOmissions(buf, r, t.opts)
 	if t.opts.Sites {
 		t.writeSites(buf, r.Sites)

@@ -10,15 +10,27 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
-// This file describes what a repair rests on, but no analysis of the consumer can show: that
-// the sender fills in a key or a version, and gives it the meaning that the consumer assumes.
+// This file names the tables, keys and columns that a repair rests on. No analysis of the service can show that
+// a table exists, or that the sender fills in a key or a version and gives it the meaning that the consumer assumes.
 
-// KeyAssumptions returns a clause for each key by which the writes at the places recognize a duplicate.
-func KeyAssumptions(flows []Flow, places []token.Position) (list []string) {
+// OutboxesAt returns the tables in which the calls at the places store an event.
+func OutboxesAt(flows []Flow, places []token.Position) (tables []string) {
+	for _, pos := range places {
+		for _, l := range stepsAt(flows, pos) {
+			if l.step.Role == outbox && l.step.Table != "" {
+				tables = append(tables, l.step.Table)
+			}
+		}
+	}
+	return sorted(tables)
+}
+
+// KeysAt returns a noun phrase for each key by which the writes at the places recognize a duplicate.
+func KeysAt(flows []Flow, places []token.Position) (list []string) {
 	for _, pos := range places {
 		for _, s := range protectorsAt(flows, pos) {
 			if key := s.describeKey(); key != "" && s.Handled && (s.isClaim() || !s.Auxiliary) {
-				list = append(list, key+" is always set, is the same in each delivery, and differs between messages")
+				list = append(list, key)
 			}
 		}
 	}
@@ -44,15 +56,15 @@ func (s *Step) describeKey() string {
 	return ""
 }
 
-// OrderAssumptions returns a clause for each version or state by which the writes at the places reject a message.
-func OrderAssumptions(flows []Flow, places []token.Position) (list []string) {
+// GuardColumnsAt returns the columns by whose version or state the writes at the places reject a message.
+func GuardColumnsAt(flows []Flow, places []token.Position) (versions, states []string) {
 	add := func(column string, requires direction) {
 		switch {
 		case column == "":
 		case requires.orders():
-			list = append(list, "the sender always sets the value that is compared with "+column+", and increases it with each change")
+			versions = append(versions, column)
 		case heuristic.StateColumn.Matches(column):
-			list = append(list, "a row never returns to an earlier "+column)
+			states = append(states, column)
 		}
 	}
 	for _, pos := range places {
@@ -69,5 +81,5 @@ func OrderAssumptions(flows []Flow, places []token.Position) (list []string) {
 			}
 		}
 	}
-	return sorted(list)
+	return sorted(versions), sorted(states)
 }

@@ -79,6 +79,7 @@ type Change struct {
 type Gone struct {
 	Finding finding.Finding
 	Fate
+	Rest
 	// site is that of the finding.
 	site *verdict.Result
 }
@@ -118,7 +119,7 @@ func (c *Change) Gone(hasComment func(protection.Call) bool) (list []Gone) {
 		if finding.IsWithheld(f) && r.Status != Repaired && !isRequired {
 			continue // nobody was asked to repair it
 		}
-		list = append(list, Gone{Finding: f, Fate: r.Fate, site: r.old})
+		list = append(list, Gone{Finding: f, Fate: r.Fate, Rest: r.rest(), site: r.old})
 	}
 	slices.SortStableFunc(list, func(a, b Gone) int { return cmp.Compare(a.Status, b.Status) })
 	return list

@@ -83,7 +83,7 @@ func Completed(f *finding.Finding, patterns []string) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
-	plan.Steps = slices.Concat(placesOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f)}, plan.Example, []finding.PlanStep{{
+	plan.Steps = slices.Concat(placesOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f), unchecked(f)}, plan.Example, []finding.PlanStep{{
 		Text:    "Check it before you commit:",
 		Command: new(f.Lint("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint)).On(patterns...)),
 	}})
@@ -140,4 +140,11 @@ func requirements(f *finding.Finding) finding.PlanStep {
 		clauses = obligation.RequiredOutsideDatabase()
 	}
 	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(clauses, "\n- ")}
+}
+
+// unchecked returns the step that lists what the check of a repair of f will not cover, and ends with a test.
+func unchecked(f *finding.Finding) finding.PlanStep {
+	list := obligation.KindOf(f.Rule, f.Category).Unchecked(obligation.Names{})
+	return finding.PlanStep{Text: "The check below does not cover these points, so make sure yourself that:\n- " +
+		strings.Join(list.Items, "\n- ") + "\ntest: " + list.Test}
 }
