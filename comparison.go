@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/compare"
+	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/compare/repair"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -25,6 +26,42 @@ type Comparison struct {
 	// NotCompared lists the code in which a break may have gone unnoticed. It includes
 	// unchanged code that the change has made unreadable.
 	NotCompared []Omission
+	// Coverage is nil unless the compared files have an edit of a write, a publish or a handler.
+	Coverage *Coverage
+}
+
+// A Coverage says what was compared in the edited code. A comparison proves nothing else about it.
+type Coverage struct {
+	// Protections lists those with a step in an edited function, sorted by name.
+	Protections []Protection
+	// NotChecked lists the edited functions that could hold a further bug, sorted by position.
+	NotChecked []UncheckedFunction
+	// Gaps lists the major gaps of their modules that the base has too. [Report.Gaps] has the new ones.
+	Gaps []Gap
+}
+
+// A Protection is code that keeps a message from being lost, applied twice or applied late.
+type Protection struct {
+	// Name is a noun phrase such as "an inbox on payments". Its wording may change.
+	Name  string
+	State ProtectionState
+}
+
+// A ProtectionState says what a change has done to a [Protection].
+type ProtectionState string
+
+const (
+	ProtectionRemains   ProtectionState = "remains"    // both revisions have it, and it is not known to be weaker
+	ProtectionAdded     ProtectionState = "added"      // only the present code has it
+	ProtectionNotProven ProtectionState = "not-proven" // the base has it, and it is gone or in doubt
+)
+
+// An UncheckedFunction is an edited function on the path of some unknown sites.
+type UncheckedFunction struct {
+	Function string
+	Pos      token.Position
+	// Sites includes those that the base has too.
+	Sites []Site
 }
 
 // An Omission says why code was left out of a comparison. Line is 0 for a whole file.
@@ -34,12 +71,27 @@ type Omission struct {
 	Reason string
 }
 
-func newComparison(a *runner.Account) *Comparison {
+func (c converter) comparison(a *runner.Account) *Comparison {
 	if a == nil {
 		return nil
 	}
 	omission := func(o runner.Omission) Omission { return Omission(o) }
-	return &Comparison{a.Base, a.Compared, convert(a.Skipped, omission), convert(a.NotCompared, omission)}
+	return &Comparison{a.Base, a.Compared, convert(a.Skipped, omission), convert(a.NotCompared, omission), c.coverage(a)}
+}
+
+func (c converter) coverage(a *runner.Account) *Coverage {
+	if a.Coverage == nil {
+		return nil
+	}
+	return &Coverage{
+		Protections: convert(a.Coverage.Protections, func(p protection.Touched) Protection {
+			return Protection{p.Name, ProtectionState(p.State.String())}
+		}),
+		NotChecked: convert(a.Coverage.NotChecked, func(f compare.UncheckedFunction) UncheckedFunction {
+			return UncheckedFunction{f.Name, f.Pos, convert(f.Sites, newSite)}
+		}),
+		Gaps: convert(a.OldGaps, c.gap),
+	}
 }
 
 // A GoneFinding says what became of a finding that only the revision Config.Compare has.

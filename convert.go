@@ -36,7 +36,7 @@ func (c converter) report(r *runner.Result) Report {
 		Unreached: r.Unreached, Unvalidated: r.Unvalidated, UnseenRelays: r.UnseenRelays,
 		Unbuilt:   convert(r.Unbuilt, func(f runner.UnbuiltFile) UnbuiltFile { return UnbuiltFile(f) }),
 		Remaining: convert(r.Remaining, newRemaining), Unrepaired: r.Unrepaired, Checklists: newChecklists(r.Gone),
-		Comparison: newComparison(r.Account), Stats: newStats(r.Stats),
+		Comparison: c.comparison(r.Account), Stats: newStats(r.Stats),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
 )
 
 // printComparison ends a run with -compare. Whatever the format, it names the base and what was not compared.
@@ -23,15 +24,30 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 	default:
 		report.WriteOmissions(w, out, report.Options{Paths: opts.Paths()})
 	}
-	opts.sayClauses(w, report.ComparisonSummary(out, opts.Paths()))
+	advisesUnknown := printComparisonSummary(w, opts, out)
 	printTurnedOff(w, opts, out)
-	if step := stepAfterComparison(opts, out); step != "" && format == "text" && opts.context >= 0 {
+	if step := stepAfterComparison(opts, out, advisesUnknown); step != "" && format == "text" && opts.context >= 0 {
 		opts.say(w, "next: "+step)
 	}
 }
 
+// printComparisonSummary prints the result and, for a pass, what that covers. It reports whether it has advised -unknown.
+func printComparisonSummary(w io.Writer, opts options, out *deliverylint.Report) (advisesUnknown bool) {
+	findings, compared, counts := report.ComparisonSummary(out, opts.Paths())
+	switch {
+	case changes.InCommitHook(opts.Env): // it runs for each commit, so a pass stays short
+		opts.sayClauses(w, findings+counts)
+		return false
+	case compared == "":
+		opts.sayClauses(w, findings+counts)
+	default: // a log has this sentence on one line, so that a search finds it
+		opts.say(w, findings+compared+counts)
+	}
+	return report.WriteLimitsOfPass(w, out, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
+}
+
 // stepAfterComparison returns the most urgent thing to do, or "".
-func stepAfterComparison(opts options, out *deliverylint.Report) string {
+func stepAfterComparison(opts options, out *deliverylint.Report, advisesUnknown bool) string {
 	required := slices.IndexFunc(out.Remaining, func(f deliverylint.RemainingFinding) bool { return slices.Contains(out.Unrepaired, f.Fingerprint) })
 	// A named finding fails the run, so it comes before one that only has the same status.
 	unproven := slices.IndexFunc(out.Gone, func(g deliverylint.GoneFinding) bool {
@@ -53,7 +69,7 @@ func stepAfterComparison(opts options, out *deliverylint.Report) string {
 		f := out.Remaining[required]
 		place := fmt.Sprintf("%s:%d", opts.Paths().Show(f.Pos.Filename), f.Pos.Line)
 		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.Flags().Line(hint.Lint.With("-plan").For(place)) + "` shows how")
-	case report.CountOpenPlaces(out).NotChecked() > 0 && !opts.unknown:
+	case report.CountOpenPlaces(out).NotChecked() > 0 && !opts.unknown && !advisesUnknown:
 		return "add -unknown to see the new code that was not checked"
 	}
 	return ""

@@ -51,7 +51,8 @@ To report, plan or fix only some findings, name each by FILE:LINE or fingerprint
 
 New findings only:
   -compare rev      also analyze a git revision, and report what changed since;
-                    the word merge-base means the commit where the branch began
+                    the word merge-base means the commit where the branch began.
+                    A pass names the protections that it has compared
   -require-repaired list
                     with -compare: exit with 1 unless these findings of the
                     revision are repaired; give fingerprints or FILE:LINE;

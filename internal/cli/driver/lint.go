@@ -104,7 +104,11 @@ func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
 		return exitFailed, err
 	}
 	if opts.outputs.standard() != "json" {
-		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
+		gaps := out.Gaps
+		if opts.unknown { // the summary only names these
+			gaps = slices.Concat(gaps, report.OldGaps(out))
+		}
+		report.WriteGaps(env.Stderr, gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
 		printWarnings(env.Stderr, out.Warnings)
 	}
 	if opts.stats {

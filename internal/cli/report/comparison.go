@@ -16,8 +16,14 @@ import (
 
 const notCompared = "not compared"
 
-// ComparisonSummary returns the result of a comparison in one line. r.Comparison must not be nil.
-func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) string {
+// ComparisonSummary returns the result of a comparison in three parts of one sentence: its findings,
+// what a pass has compared, and further counts. The last two start with their punctuation, or are "".
+// r.Comparison must not be nil.
+func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) (findings, compared, counts string) {
+	return describeNewFindings(r), whatWasCompared(r), countLeftOut(r, paths)
+}
+
+func describeNewFindings(r *deliverylint.Report) string {
 	const shortHash = 7
 	base, omitted := "the empty repository", r.Comparison.NotCompared
 	if hash := r.Comparison.Base; hash != "" {
@@ -45,6 +51,11 @@ func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) string {
 	if details := oldFindings(r); len(details) > 0 {
 		text += " (" + strings.Join(details, ", ") + ")"
 	}
+	return text
+}
+
+// countLeftOut returns the clauses about what does not fail a comparison. Each starts with a semicolon.
+func countLeftOut(r *deliverylint.Report, paths relpath.Paths) (text string) {
 	add := func(n int, one, many string) {
 		if n == 1 {
 			text += "; 1 " + one
@@ -52,7 +63,7 @@ func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) string {
 			text += fmt.Sprintf("; %d %s", n, many)
 		}
 	}
-	files := slicex.Group(omitted, func(o deliverylint.Omission) string { return o.File })
+	files := slicex.Group(r.Comparison.NotCompared, func(o deliverylint.Omission) string { return o.File })
 	add(len(files), "file not compared", "files not compared")
 	add(len(r.Notes), "note", "notes")
 	places := CountOpenPlaces(r) // the unknown sites of the earlier revision are suppressed
@@ -107,6 +118,7 @@ type jsonComparison struct {
 	Compared    []string       `json:"compared"`
 	Skipped     []jsonOmission `json:"skipped"`
 	NotCompared []jsonOmission `json:"notCompared"`
+	Coverage    *jsonCoverage  `json:"coverage,omitempty"`
 }
 
 type jsonOmission struct {
@@ -125,5 +137,6 @@ func (j jsonWriter) comparison(c *deliverylint.Comparison) *jsonComparison {
 	return &jsonComparison{
 		Base: c.Base, Compared: slicex.Map(c.Compared, j.opts.Paths.Show),
 		Skipped: slicex.Map(c.Skipped, omission), NotCompared: slicex.Map(c.NotCompared, omission),
+		Coverage: j.coverage(c.Coverage),
 	}
 }

@@ -41,7 +41,8 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		summary += "; " + DescribeWithheld(r)
 	}
 	if r.Comparison != nil {
-		summary = "Result: " + ComparisonSummary(r, m.opts.Repo)
+		findings, compared, counts := ComparisonSummary(r, m.opts.Repo)
+		summary = "Result: " + findings + prose(compared) + counts
 		for _, g := range r.Gaps {
 			items = append(items, remark{pos: g.Pos, label: "not checked", message: g.Message})
 		}
@@ -56,6 +57,9 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	}
 	if more := len(items) - maxItems; more > 0 {
 		fmt.Fprintf(buf, "- and %d more\n", more)
+	}
+	for _, limit := range limitsOfPass(r, text.opts, "") {
+		fmt.Fprintf(buf, "- **not checked**: %s\n", prose(limit))
 	}
 	writeMarkdownChecklists(buf, r.Checklists)
 	for _, warning := range r.Warnings {

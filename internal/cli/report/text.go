@@ -22,7 +22,7 @@ func (t textWriter) render(r *deliverylint.Report) string {
 	buf := new(strings.Builder)
 	rest := *r
 	if t.opts.Unknown {
-		t.writeUnknown(buf, r.Sites)
+		t.writeUnknown(buf, withUncheckedSites(r))
 	}
 	switch {
 	case t.opts.OmitFindings:

@@ -43,6 +43,8 @@ type Function struct {
 	Pos  token.Position
 	// IsHandled reports whether it may run for a message, and IsLive whether a program may run it.
 	IsHandler, IsHandled, IsLive bool
+	// UsesServers reports whether it may reach a database or a broker.
+	UsesServers bool
 	// AutoAckedBy lists the packages that have a library acknowledge for one of its handlers, before the work.
 	AutoAckedBy []string
 	// ManualConsumers counts its handlers that must acknowledge by a call.

@@ -100,6 +100,8 @@ type Step struct {
 	Sets, Consts []string
 	// Path holds indices in Flow.Calls, outermost first.
 	Path []int
+	// Starters counts the calls at the start of Path that only start a consumer, a relay or the program.
+	Starters int
 	// Handled reports whether a handler runs the step, and Auxiliary whether it writes a log or cache.
 	Handled, Auxiliary bool
 	// Dead reports whether no program of the module reaches the step.

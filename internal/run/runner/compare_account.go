@@ -15,6 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/compare"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
@@ -30,6 +31,10 @@ type Account struct {
 	Compared []string
 	// Skipped holds the files that are never linted, and NotCompared the code that should have been.
 	Skipped, NotCompared []Omission
+	// Coverage describes the edits of the compared files, or is nil.
+	Coverage *compare.Coverage
+	// OldGaps are the major gaps in the modules of those edits that the base has too.
+	OldGaps []gaps.Gap
 }
 
 // An Omission says why code was not compared. Line is 0 for a whole file.

@@ -168,6 +168,7 @@ func functionStates(p *engine.Result) map[string]analyzed.Function {
 		s.IsHandler = s.IsHandler || p.IsHandler(f) && !p.IsInGeneratedOutbox(f) // a relay passes for one until it has a publisher
 		s.IsHandled = s.IsHandled || s.IsHandler || p.Handlers.Reaches(f.Symbol)
 		s.IsLive = s.IsLive || !p.Handlers.IsDeadCode(f)
+		s.UsesServers = s.UsesServers || p.Summary.Reach(f.Symbol)&(messaging|ir.Writes|ir.Reads) != 0
 		h, isRoot := p.Handlers.Root(f.Symbol)
 		if !isRoot { // a consumer without durable work must acknowledge too
 			h = viewers[f.Symbol]

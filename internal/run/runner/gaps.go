@@ -40,3 +40,11 @@ func addedGaps(list, old []gaps.Gap) []gaps.Gap {
 		})
 	})
 }
+
+// majorGapsNear returns the major gaps of the modules that are analyzed together with one of the files.
+func majorGapsNear(cfg Config, files []string, list []gaps.Gap) []gaps.Gap {
+	return slices.DeleteFunc(slices.Clone(list), func(g gaps.Gap) bool {
+		isNear := func(file string) bool { return Problem{File: g.Pos.Filename}.mayAffect(cfg, file) }
+		return !g.Major || !slices.ContainsFunc(files, isNear)
+	})
+}

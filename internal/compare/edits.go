@@ -1,0 +1,93 @@
+package compare
+
+import (
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/compare/protection"
+)
+
+// This file finds the functions whose code a change edits. Comments, spaces and moves within a package are no edits.
+
+// editedCode holds the lines of the edited declarations of one revision, by file.
+type editedCode map[string][]changes.Place
+
+func (e editedCode) has(pos token.Position) bool {
+	return slices.ContainsFunc(e[pos.Filename], func(p changes.Place) bool { return p.From <= pos.Line && pos.Line <= p.To })
+}
+
+func (e editedCode) hasCall(c protection.Call) bool { return e.has(c.Pos.Start()) }
+
+// A spelling identifies a declaration by its directory and its tokens.
+type spelling struct{ dir, tokens string }
+
+// A spelled is a declaration of a file.
+type spelled struct {
+	declaration
+	spelling
+	file string
+}
+
+// editsOf returns the declarations of some changed files that only the base has, and those that only the work tree has.
+// The latter include the functions of allFiles that use such a constant or variable of their package.
+func (d *diffReader) editsOf(changed, allFiles []string) (old, now editedCode) {
+	var before, after []spelled
+	for _, file := range changed {
+		if !relpath.IsGoFile(file) {
+			continue
+		}
+		fset := token.NewFileSet()
+		if text := string(d.Files[file]); text != "" {
+			if syntax, err := parser.ParseFile(fset, file, text, parser.SkipObjectResolution); err == nil {
+				before = append(before, spell(file, strings.Split(text, "\n"), declarationsOf(fset, syntax))...)
+			}
+		}
+		lines := d.read(file)
+		after = append(after, spell(file, lines, d.decls[file])...)
+	}
+	old, now = editedCode{}, editedCode{}
+	for _, x := range notIn(before, after) {
+		old[x.file] = append(old[x.file], x.lines)
+	}
+	values := map[string][]string{} // the edited constants and variables, by directory
+	for _, x := range notIn(after, before) {
+		if now[x.file] = append(now[x.file], x.lines); x.name != "" {
+			values[x.dir] = append(values[x.dir], x.name)
+		}
+	}
+	for _, file := range allFiles {
+		names := values[filepath.Dir(file)]
+		if len(names) == 0 || d.read(file) == nil {
+			continue
+		}
+		for _, user := range d.decls[file] {
+			if slices.ContainsFunc(names, func(name string) bool { return user.uses[name] }) {
+				now[file] = append(now[file], user.lines)
+			}
+		}
+	}
+	return old, now
+}
+
+func spell(file string, lines []string, decls []declaration) (list []spelled) {
+	for _, x := range decls {
+		// A line directive may give a declaration lines that the file lacks.
+		text := strings.Join(lines[min(x.lines.From-1, len(lines)):min(max(x.lines.From, x.lines.To), len(lines))], "\n")
+		list = append(list, spelled{x, spelling{filepath.Dir(file), strings.Join(tokensOf(text), " ")}, file})
+	}
+	return list
+}
+
+// notIn returns the declarations of list that others lacks.
+func notIn(list, others []spelled) []spelled {
+	known := map[spelling]bool{}
+	for _, x := range others {
+		known[x.spelling] = true
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(x spelled) bool { return known[x.spelling] })
+}

@@ -1,0 +1,287 @@
+package protection
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file names the protections that a change touches, so that a pass can say what it rests on.
+// It reads the facts that the comparison uses, and decides nothing.
+
+// A State says what a change has done to a protection.
+type State uint8
+
+// The states. Of several protections with one name, the greatest counts.
+const (
+	Added     State = iota // only the new revision has it
+	Remains                // both have it, and the comparison has found no fault with it
+	NotProven              // the old revision has it, and it is gone or in doubt
+)
+
+func (s State) String() string { return [...]string{"added", "remains", "not-proven"}[s] }
+
+// A Touched is a protection with a step in edited code.
+type Touched struct {
+	// Name is a noun phrase such as "an inbox on payments".
+	Name  string
+	State State
+}
+
+// Edits tells which places of the two revisions are in edited code.
+type Edits struct {
+	Old, Now func(Call) bool
+	// IsDoubted reports whether the comparison has something to say of a place in the new revision.
+	IsDoubted func(Call) bool
+}
+
+// A safeguard is all protections of one flow that have the same name.
+type safeguard struct {
+	// calls are the places of its steps.
+	calls []Call
+	// statements holds the innermost calls of those steps of which each one is a protection by itself.
+	statements []Call
+	// isLive reports whether a program may run one of its steps.
+	isLive bool
+}
+
+// safeguards maps names to the safeguards of a flow.
+type safeguards map[string]safeguard
+
+// Touched returns the protections with a step in edited code, sorted by name.
+func (ch *Change) Touched(e Edits) []Touched {
+	states := map[string]State{}
+	record := func(old, now safeguards, oldElsewhere, nowElsewhere func() safeguards) {
+		for _, name := range slices.Concat(slices.Collect(maps.Keys(old)), slices.Collect(maps.Keys(now))) {
+			was, is := old[name], now[name]
+			if !slices.ContainsFunc(was.calls, e.Old) && !slices.ContainsFunc(is.calls, e.Now) {
+				continue
+			}
+			if was.calls == nil && oldElsewhere != nil {
+				was.calls = oldElsewhere()[name].calls
+			}
+			if is.calls == nil && nowElsewhere != nil {
+				is = nowElsewhere()[name]
+			}
+			states[name] = max(states[name], stateOf(was, is, e))
+		}
+	}
+	// A flow without a partner, or one that leaves shared code to another, has its steps anywhere.
+	anyOld := sync.OnceValue(func() safeguards { return mergedSafeguards(ch.old) })
+	anyNow := sync.OnceValue(func() safeguards { return mergedSafeguards(ch.now) })
+	ifPartial := func(f *Flow, all func() safeguards) func() safeguards {
+		if len(f.Omitted) > 0 {
+			return all
+		}
+		return nil
+	}
+	pairs := ch.flows()
+	for i, j := range pairs.forward {
+		if old := &ch.old[i]; j < 0 {
+			record(safeguardsOf(old), nil, nil, anyNow)
+		} else {
+			record(safeguardsOf(old), safeguardsOf(&ch.now[j]), ifPartial(old, anyOld), ifPartial(&ch.now[j], anyNow))
+		}
+	}
+	for j, i := range pairs.backward {
+		if i < 0 {
+			record(nil, safeguardsOf(&ch.now[j]), anyOld, nil)
+		}
+	}
+	record(optionsOf(ch.old), optionsOf(ch.now), nil, nil)
+	return slicex.Map(slices.Sorted(maps.Keys(states)), func(name string) Touched { return Touched{name, states[name]} })
+}
+
+func stateOf(was, is safeguard, e Edits) State {
+	switch {
+	case was.calls == nil:
+		return Added
+	case is.calls == nil, len(is.statements) < len(was.statements): // a deleted statement has no loss
+		return NotProven
+	case was.isLive && !is.isLive:
+		return NotProven
+	case slices.ContainsFunc(is.calls, e.IsDoubted):
+		return NotProven
+	}
+	return Remains
+}
+
+// StepCalls returns the places of the effects, guards, locks and polls of the flows, and the calls that
+// lead to them from a handler, relay or other entry point.
+func StepCalls(flows []Flow) (calls []Call) {
+	for _, at := range find(flows, func(s *Step) bool { return s.Role.isEffect() || s.Locks || s.Poll != nil }) {
+		calls = append(calls, at.flow.ownCalls(at.step)...)
+		for _, g := range at.step.Guards {
+			calls = append(calls, g.At)
+		}
+	}
+	return calls
+}
+
+// ownCalls returns the path of s without the calls that only start its consumer or relay.
+func (f *Flow) ownCalls(s *Step) []Call { return f.callsOf(s)[s.Starters:] }
+
+// startersOf computes [Step.Starters].
+func (x *extractor) startersOf(path []ir.Call) int {
+	level := x.unitOf(path)
+	if first := path[0].Func; level == 0 && first.Name == "main" && !x.IsHandler(first) && len(x.relays[first]) == 0 {
+		level = 1
+	}
+	return min(level, len(path)-1)
+}
+
+func (all safeguards) add(name string, calls ...Call) {
+	g := all[name]
+	g.calls = append(g.calls, calls...)
+	all[name] = g
+}
+
+// addStatement records a protection that belongs to the last of the calls.
+func (all safeguards) addStatement(name string, calls []Call) {
+	all.add(name, calls...)
+	g := all[name]
+	g.statements = slicex.AppendNew(g.statements, calls[len(calls)-1])
+	all[name] = g
+}
+
+// safeguardsOf returns those of a flow.
+func safeguardsOf(f *Flow) safeguards {
+	all := safeguards{}
+	for i := range f.Steps {
+		all.addStep(f, &f.Steps[i])
+	}
+	for _, k := range f.DedupeKeys {
+		if k.Store != inTable && k.Purpose == dedupes {
+			all.add("a duplicate check with "+k.Access, append(slices.Clip(k.Via), k.Path[len(k.Path)-1])...)
+		}
+	}
+	isLive := slices.ContainsFunc(f.Steps, func(s Step) bool { return !s.Dead })
+	for name, g := range all {
+		g.isLive = isLive
+		all[name] = g
+	}
+	return all
+}
+
+// mergedSafeguards returns those of all flows, as if they were one.
+func mergedSafeguards(flows []Flow) safeguards {
+	all := safeguards{}
+	for i := range flows {
+		for name, g := range safeguardsOf(&flows[i]) {
+			sum := all[name]
+			all[name] = safeguard{append(sum.calls, g.calls...), slicex.AppendNew(sum.statements, g.statements...), sum.isLive || g.isLive}
+		}
+	}
+	return all
+}
+
+func (all safeguards) addStep(f *Flow, s *Step) {
+	calls, on := f.ownCalls(s), s.on()
+	switch {
+	case s.Role == mark, s.Poll != nil: // its conditions and locks are a part of the relay
+		return
+	case s.Role == outbox && s.Place != paths.Inside: // nothing shows that it is stored with its change
+	case s.Role == outbox:
+		all.addStatement("an outbox"+on, calls)
+	case s.Role == inbox && s.Target == "":
+		all.addStatement("a claim of a key", calls)
+	case s.Role == inbox:
+		all.addStatement("an inbox"+on, calls)
+	default:
+		all.addGuards(f, s)
+	}
+	if s.Role.isEffect() && s.relays() {
+		all.addRelay(f, s)
+	}
+	if s.Locks {
+		all.addStatement("a lock"+on, calls)
+	}
+	if len(s.Partition.Fields) > 0 {
+		all.add("a partition key"+on, calls...)
+	}
+	if s.Handled && !s.Auxiliary && (s.IsRetried || s.IsKept || s.IsForwarded) {
+		all.add("a retry of failed messages", calls...)
+	}
+}
+
+// addGuards records what keeps a duplicate or late message from s.
+func (all safeguards) addGuards(f *Flow, s *Step) {
+	calls, on := f.ownCalls(s), s.on()
+	if f.hasKey(s) {
+		all.addStatement(guardName("")+on, calls)
+	}
+	for _, k := range s.Conditions {
+		all.addStatement(guardName(k.Column)+on, calls)
+	}
+	for _, g := range s.Guards {
+		name := guardName(g.Field) + on
+		if g.Column == "" && g.Table != "" && !sameTable(g.Table, s.Target) { // only an inbox guards other tables in this way
+			name = "an inbox on " + g.Table
+		}
+		all.add(name, append(slices.Clip(calls), g.At)...)
+	}
+}
+
+// addRelay records the relay in which s sends the rows.
+func (all safeguards) addRelay(f *Flow, s *Step) {
+	for i := range f.Steps {
+		if m := &f.Steps[i]; m.Role == mark && s.markedBy().isAbout(m) {
+			for j := range f.Steps {
+				if part := &f.Steps[j]; part == s || part.Target == m.Target {
+					all.add("a relay"+m.on(), f.ownCalls(part)...)
+				}
+			}
+		}
+	}
+}
+
+// hasKey reports whether s is an insert that is written to store one row for a message or request.
+func (f *Flow) hasKey(s *Step) bool {
+	if s.Verb != verbInsert || s.Auxiliary {
+		return false
+	}
+	return s.Handled && s.Conflict == sqltext.ConflictNothing || slices.ContainsFunc(f.DedupeKeys, func(k DedupeKey) bool {
+		return k.Purpose != anyPurpose && slices.Equal(k.Path, f.callsOf(s))
+	})
+}
+
+// guardName names a test of a column, or for "" one of whether the row exists.
+func guardName(column string) string {
+	switch {
+	case column == "":
+		return "a duplicate check"
+	case heuristic.VersionColumn.Matches(column):
+		return "a version guard"
+	case heuristic.StateColumn.Matches(column):
+		return "a status guard"
+	}
+	return "a guard"
+}
+
+// on returns words such as " on orders", or "" if the table or topic of s is not known.
+func (s *Step) on() string {
+	if s.Target == "" || s.Guessed {
+		return ""
+	}
+	return " on " + cmp.Or(s.Label, s.Target)
+}
+
+// optionsOf returns the safeguards that are options of queues, messages and clients.
+func optionsOf(flows []Flow) safeguards {
+	all := safeguards{}
+	for _, d := range declarationsIn(flows) {
+		if d.Strength == catalog.Strong {
+			all.addStatement(strings.TrimSpace("an option of "+catalog.GuaranteeOf(d.Guarantee).Subject+" "+d.Name), []Call{d.At})
+		}
+	}
+	return all
+}
