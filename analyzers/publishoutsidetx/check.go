@@ -269,6 +269,9 @@ func (c *checker) reportAlike(inHelper map[*ir.Node]*finding.Finding, violations
 		if at != s.ReportedFrame() {
 			f.InHelper = inHelper[at.Node]
 		}
+		if s.Category == outsideTx { // if it is reported at the change, its row must not get a safe site of its own
+			c.pass.Cover(rowOf(&s).Path)
+		}
 		site := publishSite(&s)
 		site.HasMoreSends = !c.allSendsOf(&s, func(send []ir.Call) bool {
 			site.Sends = append(site.Sends, send)

@@ -269,3 +269,18 @@ func Do(id string) {
 		})
 	}
 }
+
+// TestRowOfBypassedTransaction checks that the finding at a change that uses the pool also stands for its outbox row.
+func TestRowOfBypassedTransaction(t *testing.T) {
+	for handle, want := range map[string]string{"tx": "outbox-in-tx", "db": "outbox-outside-tx"} {
+		expect(t, "outbox: {tables: [outgoing]}", `
+func Do(id string) error {
+	tx, err := db.Begin()
+	if err != nil { return err }
+	defer tx.Rollback()
+	if _, err := `+handle+`.Exec("INSERT INTO rentals (id) VALUES ($1)", id); err != nil { return err }
+	if _, err := tx.Exec("INSERT INTO outgoing (payload) VALUES ($1)", id); err != nil { return err }
+	return tx.Commit()
+}`, want)
+	}
+}
