@@ -1,6 +1,7 @@
 package earlyack_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/earlyack"
@@ -207,5 +208,30 @@ func Consume() {
 	earlyack.Run(pass)
 	if len(pass.Findings()) != 1 {
 		t.Errorf("got %v, want one finding", pass.Results())
+	}
+}
+
+// TestInnerHandler checks that the site of a handler which a loop calls leaves the acknowledgement to that loop.
+func TestInnerHandler(t *testing.T) {
+	pass := check.NewPass(earlyack.Name, enginetest.Build(t, `
+func Start() { consume(handle) }
+func consume(work func([]byte) error) {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for d := range in {
+		d.Ack(false)
+		if err := work(d.Body); err != nil { println(err) }
+	}
+}
+func handle(body []byte) error {
+	_, err := db.Exec("UPDATE seats SET taken = true WHERE id = $1", body)
+	return err
+}`).Result)
+	earlyack.Run(pass)
+	got := map[string]verdict.Reason{}
+	for _, r := range pass.Results() {
+		got[r.Function] = r.Reasons[0]
+	}
+	if inner := got["handle"]; got["consume"].Code != verdict.Finding || !inner.IsSafe() || !strings.HasSuffix(inner.String(), "is up to its caller") {
+		t.Errorf("got %v", got)
 	}
 }

@@ -261,7 +261,7 @@ var codes = [numCodes]struct {
 	OrderingKeyUnresolved: {"ordering-key-unresolved", Unknown, Source, "the key or partition of the message could not be traced to an entity", review},
 	OrderNotNeeded:        {"order-not-needed", Unknown, Source, "the messages are not ordered, but the code does not show that they must be", "declare `ordered: true` or `ordered: false` for the topic in the settings"},
 
-	AckAfterEffects:  {"ack-after-effects", Safe, Source, "the message is acknowledged after its effects on every path", ""},
+	AckAfterEffects:  {"ack-after-effects", Safe, Source, "this code acknowledges or reports success only after its effects", ""},
 	NoEffects:        {"no-effects", Safe, Source, "the handler has no durable effect", ""},
 	StoredBeforeAck:  {"stored-before-ack", Safe, Source, "the message is stored before it is acknowledged", ""},
 	ExpectedError:    {"expected-error", Safe, Source, "the code tests for a specific error before it acknowledges", ""},
