@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // effectRow describes one call in the listing of a package.
@@ -57,8 +58,8 @@ func (v *view) role(f *ir.Func) string {
 	if h.Ack != "" {
 		text += ", ack mode: " + h.Ack
 	}
-	if h.OnError != "" {
-		text += ", on error: " + h.OnError
+	if names := reactionNames(settlement.NewEvaluator(v.Program.Program, v.Program.Recovery), f, h); len(names) > 0 {
+		text += ", on error: " + strings.Join(names, " or ")
 	}
 	return text + "]"
 }

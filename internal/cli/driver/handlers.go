@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"io"
 	"slices"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/deliverylint/deliverylint"
@@ -15,6 +16,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -22,6 +26,15 @@ const handlersUsage = `Usage: deliverylint handlers [flags] [packages]
 
 Handlers lists the functions that receive messages, with their broker, how they
 acknowledge, and what happens after an error. A dash marks an unknown value.
+
+If a write or publish of the handler fails, the message is:
+
+  redeliver   delivered or tried again
+  forward     published to another queue
+  reject      given up; a dead-letter queue gets it, if there is one
+  drop, skip  acknowledged or passed over
+
+If that depends on the call that fails, the column has each answer.
 
 The rules for consumers check only these handlers and the code that they call.
 If a handler is missing, put //deliverylint:handler above its function.
@@ -39,7 +52,9 @@ type handler struct {
 	Package  string `json:"package"`
 	Broker   string `json:"broker"`
 	Ack      string `json:"ack"`
-	OnError  string `json:"onError"`
+	// OnError is what the library does with an error, and Reactions what the code makes of it.
+	OnError   string   `json:"onError"`
+	Reactions []string `json:"reactions"`
 	// Found is the discovery method: registration, interface, loop, webhook, directive, or
 	// dispatch by another handler.
 	Found string `json:"found"`
@@ -80,7 +95,7 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 	slices.SortFunc(list, func(a, b handler) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Function, b.Function),
 			cmp.Compare(b.Does, a.Does), cmp.Compare(a.Found, b.Found), cmp.Compare(a.OnError, b.OnError),
-			cmp.Compare(b.Verdicts.String(), a.Verdicts.String()))
+			slices.Compare(a.Reactions, b.Reactions), cmp.Compare(b.Verdicts.String(), a.Verdicts.String()))
 	})
 	// List a generic function once.
 	list = slices.CompactFunc(list, func(a, b handler) bool { return a.File == b.File && a.Line == b.Line && a.Function == b.Function })
@@ -105,6 +120,7 @@ func (v *view) handlers() []handler {
 		}
 	}
 	var list []handler
+	messages := settlement.NewEvaluator(v.Program.Program, v.Program.Recovery)
 	for _, h := range runner.Handlers(v.Program) {
 		f, ack, found := h.Func, h.Ack, string(h.Discovery)
 		if h.PartialBatch {
@@ -116,11 +132,17 @@ func (v *view) handlers() []handler {
 		list = append(list, handler{
 			File: v.opts.Paths().Show(f.Pos.File), Line: f.Pos.Line,
 			Function: explain.Title(v.Program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
-			Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.Program.Program, f.Symbol)),
+			Reactions: reactionNames(messages, f, h.Handler),
+			Found:     found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.Program.Program, f.Symbol)),
 			Verdicts: verdict.Count(sites[f.Symbol]), sites: describeSites(sites[f.Symbol]),
 		})
 	}
 	return list
+}
+
+// reactionNames says what becomes of a message if the work of the handler f fails. It does not return nil.
+func reactionNames(messages *settlement.Evaluator, f *ir.Func, h handlers.Handler) []string {
+	return append([]string{}, slicex.Map(messages.Reactions(f, h), settlement.Reaction.String)...)
 }
 
 func printHandlers(env Env, list []handler) {
@@ -132,7 +154,7 @@ func printHandlers(env Env, list []handler) {
 	fmt.Fprintln(tab, "position\thandler\tbroker\tack mode\ton error\tfound by\teffects\tsites")
 	for _, h := range list {
 		fmt.Fprintf(tab, "%s:%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
-			report.Printable(h.File), h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does), h.sites)
+			report.Printable(h.File), h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(strings.Join(h.Reactions, " or ")), h.Found, dash(h.Does), h.sites)
 	}
 	tab.Flush()
 }

@@ -7,6 +7,7 @@
 // The files follow the steps:
 //
 //	fate.go          reduces a settlement to a fate, for one route or for all
+//	reaction.go      sums up the fates for all work of a handler
 //	settlement.go    finds the function that settles the message, and reuses earlier results
 //	evaluation.go    runs the evaluator, and sums up the endings of its paths
 //	delivery.go      follows one path, and says whether its ending acknowledges the message
