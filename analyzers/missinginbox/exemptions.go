@@ -280,7 +280,7 @@ func (c *checker) writeAfterConflict(s statement) verdict.Reason {
 	writes := c.pass.Prog.Outcomes.After(s.chain.Path, rejection).Reactions(c.stateChanges.At)
 	writes = slices.DeleteFunc(writes, func(write ir.Call) bool {
 		isWrite := func(at ir.Call) bool { return at == write }
-		return c.completesUpsert(write, s.e) && !c.pass.Prog.Outcomes.After(s.chain.Path, outcome.Fails).Reacts(isWrite)
+		return c.completesUpsert(write, s) && !c.pass.Prog.Outcomes.After(s.chain.Path, outcome.Fails).Reacts(isWrite)
 	})
 	if len(writes) == 0 {
 		return verdict.Reason{}
@@ -295,24 +295,27 @@ func changesState(at ir.Call) bool {
 	})
 }
 
-// completesUpsert reports whether a call only updates columns that insert sets too, and none to a constant.
-func (c *checker) completesUpsert(at ir.Call, insert *ir.Effect) bool {
-	inserted, _ := insert.Columns()
+// completesUpsert reports whether a call only updates columns that the insert s sets too, and only with values of the message.
+func (c *checker) completesUpsert(at ir.Call, s statement) bool {
+	inserted, _ := s.e.Columns()
 	isOther := func(column string) bool {
 		isInserted := slices.ContainsFunc(inserted, func(name string) bool { return store.SameColumn(name, column) })
 		return !isInserted && !heuristic.ModificationTime.Matches(column)
 	}
-	setsConstant := func(e *ir.Effect) bool {
+	setsOtherValue := func(path []ir.Call, e *ir.Effect) bool {
 		if e.Statement == nil {
 			return e.SetsConstants
 		}
-		return slices.ContainsFunc(e.Statement.Set, func(set sqltext.Column) bool { return set.From == sqltext.FromLiteral || set.From == sqltext.FromNull })
+		return slices.ContainsFunc(e.Statement.Set, func(set sqltext.Column) bool {
+			from := s.chain.Tracer.At(path, e.LineageOf(set))
+			return !heuristic.ModificationTime.Matches(set.Name) && (!from.Has(ir.FromMessage) || from.Has(ir.FromNondeterministic))
+		})
 	}
 	for q := range c.pass.Prog.Recovery.EffectsUnder(at.Func, at.Node) {
 		e := q.Effect
 		switch updated, _ := e.Columns(); {
 		case !paths.IsWrite(e):
-		case e.Op != catalog.Update, !e.TableID().MustBe(insert.TableID()), setsConstant(e), slices.ContainsFunc(updated, isOther):
+		case e.Op != catalog.Update, !e.TableID().MustBe(s.e.TableID()), setsOtherValue(q.Path, e), slices.ContainsFunc(updated, isOther):
 			return false
 		}
 	}
