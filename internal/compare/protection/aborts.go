@@ -53,7 +53,7 @@ func (x *extractor) sharesError(path []ir.Call) bool {
 			return false
 		}
 		isOtherError := func(n *ir.Node) bool {
-			mayFail := n.IsCall() && (n.ErrResult || n.CreatesError()) && !cfg.GraphOf(at.Func).OnErrorPath(n)
+			mayFail := (n.IsCall() && n.ErrResult || n.CreatesError()) && !cfg.GraphOf(at.Func).OnErrorPath(n)
 			return mayFail && n != at.Node && !n.HasEffect(paths.IsWrite)
 		}
 		if at.Func.Any(isOtherError) {
@@ -92,13 +92,19 @@ func (b *builder) mayAckAfterAbort(o, end *occurrence) bool {
 		if other.Role != commit || b.fateOf(o, outcome.Fails, other) < mayRun {
 			return false
 		}
-		return b.fateOf(other, outcome.Fails, end) >= mayRun || testsKindOfError(last(other.path))
+		return b.fateOf(other, outcome.Fails, end) >= mayRun || mayTolerateError(last(other.path))
 	})
 }
 
-// testsKindOfError reports whether the function of a commit tells its errors apart. It may then tolerate
-// that of an aborted transaction, such as pgx.ErrTxCommitRollback.
-func testsKindOfError(commit ir.Call) bool {
+// mayTolerateError reports whether the function of a commit tells its errors apart, or leaves that to a helper.
+// It may then tolerate that of an aborted transaction, such as pgx.ErrTxCommitRollback.
+func mayTolerateError(commit ir.Call) bool {
+	f, key := commit.Func, commit.Node.ErrKey()
 	testsKind := func(test ir.CallTest) bool { return test.Node == commit.Node.ID && test.Kind == ir.TestsErrorKind }
-	return slices.ContainsFunc(commit.Func.Blocks, func(b ir.Block) bool { return b.If != nil && slices.ContainsFunc(b.If.Calls, testsKind) })
+	if slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.If != nil && slices.ContainsFunc(b.If.Calls, testsKind) }) {
+		return true
+	}
+	isItsError := func(k ir.Key) bool { return k == key || slices.Contains(cfg.Sources(f, k), commit.Node) }
+	isTested := slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.If != nil && isItsError(b.If.Key) })
+	return !isTested && !f.Any(func(n *ir.Node) bool { return isItsError(n.Err.Key) })
 }
