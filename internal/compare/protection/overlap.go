@@ -255,8 +255,10 @@ func handlersAreGuarded(s *Step, flows []Flow, seen map[Call]bool) bool {
 					return true
 				case step.isClaim(), step.rejectsRepeat(), step.Role == change && slices.ContainsFunc(step.Conditions, step.rejectsBy):
 					hasGuard = true
-				case step.Role == change && len(step.Admissions) > 0 && !step.Commutes && !step.Increments && step.Verb != verbInsert:
-					return true // a test in Go guards it, and another goroutine can write in between
+				case step.Role == change && step.Verb == string(sqltext.VerbDelete): // it may overtake the insert of its row
+					return true
+				case step.Role == change && !step.Commutes && !step.Increments && (step.Verb != verbInsert || len(step.Guards) > 0):
+					return true // at most a test in Go guards it, and another goroutine can write in between
 				}
 			}
 		}
