@@ -231,6 +231,16 @@ func (q *jobQueue) isFetched(at ir.Call, value *ir.Lineage) bool {
 	return !isOfRow(rest) && !slices.ContainsFunc(fields, keepsRowState)
 }
 
+// onlyAssigns reports whether f may run twice without harm. Fresh data makes up for a late job, but not for a repeated one.
+func (q *jobQueue) onlyAssigns(f *ir.Func) bool {
+	for e := range q.effectsBelow(f) {
+		if e.Kind == catalog.SideEffect || q.writesBusinessData(e) && (e.Op == catalog.Insert || len(store.IncrementedColumns(e)) > 0) {
+			return false
+		}
+	}
+	return true
+}
+
 func (q *jobQueue) returnsRow(f *ir.Func) bool {
 	return !returnsOnlyStatus(f) && len(f.ResultLineage) > 0 && !strings.HasPrefix(f.Results[0], "int") && q.isRow(f, f.ResultLineage[0])
 }
@@ -314,7 +324,7 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 			continue
 		}
 		mayTakeRow := g.Params[i].Record || registered && g.Params[i].Type != "Context"
-		if mayTakeRow && q.isRow(f, arg) && !q.isFetched(at, arg) {
+		if mayTakeRow && q.isRow(f, arg) && !(q.isFetched(at, arg) && q.onlyAssigns(g)) {
 			rows = append(rows, i)
 		}
 	}
