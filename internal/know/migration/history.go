@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
@@ -88,13 +89,22 @@ func hasClearOrder(steps []step) bool {
 		switch version := strings.Join(s.version, "."); {
 		case versions[version]: // as in migration_002_revert.sql
 			return false
-		case len(s.version) == 3 && len(s.version[0]) < 4 && len(s.version[2]) == 4: // a date that ends in its year
+		case len(s.version) == 3 && len(s.version[0]) < 4 && len(s.version[2]) > 1: // a date that ends in its year
+			return false
+		case len(s.version[0]) > 4 && (!startsWithDate(version) || len(s.version[0]) != len(steps[0].version[0])): // 31012024, or the ID of a ticket
 			return false
 		default:
 			versions[version] = true
 		}
 	}
 	return true
+}
+
+// startsWithDate reports whether a version begins like 20240131.
+func startsWithDate(version string) bool {
+	const layout = "20060102"
+	date, err := time.Parse(layout, version[:min(len(version), len(layout))])
+	return err == nil && date.Year()/100 == 20
 }
 
 func newStep(path, text string) step {
