@@ -32,7 +32,7 @@ type Comparison struct {
 
 // A Coverage says what was compared in the edited code. A comparison proves nothing else about it.
 type Coverage struct {
-	// Protections lists those with a step in an edited function, sorted by name.
+	// Protections lists those with a step in an edited function, sorted by kind and name.
 	Protections []Protection
 	// NotChecked lists the edited functions that could hold a further bug, sorted by position.
 	NotChecked []UncheckedFunction

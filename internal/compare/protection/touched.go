@@ -44,6 +44,42 @@ type Edits struct {
 	IsDoubted func(Call) bool
 }
 
+// A kind is a kind of protection. A summary names only a few, so those that mostly serve another come last.
+type kind uint8
+
+const (
+	anOutbox kind = iota
+	anInbox
+	aClaim
+	aDuplicateCheck
+	aVersionGuard
+	aStatusGuard
+	anotherGuard
+	aRelay
+	aRetry
+	aLock
+	aPartitionKey
+	anOption
+)
+
+var nouns = [...]string{
+	anOutbox: "an outbox", anInbox: "an inbox", aClaim: "a claim of a key", aDuplicateCheck: "a duplicate check",
+	aVersionGuard: "a version guard", aStatusGuard: "a status guard", anotherGuard: "a guard", aRelay: "a relay",
+	aRetry: "a retry of failed messages", aLock: "a lock", aPartitionKey: "a partition key", anOption: "a delivery option",
+}
+
+// A name identifies a protection across revisions. Its complement is "", or words such as " on orders".
+type name struct {
+	kind
+	complement string
+}
+
+func (n name) String() string { return nouns[n.kind] + n.complement }
+
+func compareNames(a, b name) int {
+	return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.complement, b.complement))
+}
+
 // A safeguard is all protections of one flow that have the same name.
 type safeguard struct {
 	// calls are the places of its steps.
@@ -55,24 +91,24 @@ type safeguard struct {
 }
 
 // safeguards maps names to the safeguards of a flow.
-type safeguards map[string]safeguard
+type safeguards map[name]safeguard
 
-// Touched returns the protections with a step in edited code, sorted by name.
+// Touched returns the protections with a step in edited code, sorted by kind and name.
 func (ch *Change) Touched(e Edits) []Touched {
-	states := map[string]State{}
+	states := map[name]State{}
 	record := func(old, now safeguards, oldElsewhere, nowElsewhere func() safeguards) {
-		for _, name := range slices.Concat(slices.Collect(maps.Keys(old)), slices.Collect(maps.Keys(now))) {
-			was, is := old[name], now[name]
+		for _, n := range slices.Concat(slices.Collect(maps.Keys(old)), slices.Collect(maps.Keys(now))) {
+			was, is := old[n], now[n]
 			if !slices.ContainsFunc(was.calls, e.Old) && !slices.ContainsFunc(is.calls, e.Now) {
 				continue
 			}
 			if was.calls == nil && oldElsewhere != nil {
-				was.calls = oldElsewhere()[name].calls
+				was.calls = oldElsewhere()[n].calls
 			}
 			if is.calls == nil && nowElsewhere != nil {
-				is = nowElsewhere()[name]
+				is = nowElsewhere()[n]
 			}
-			states[name] = max(states[name], stateOf(was, is, e))
+			states[n] = max(states[n], stateOf(was, is, e))
 		}
 	}
 	// A flow without a partner, or one that leaves shared code to another, has its steps anywhere.
@@ -98,7 +134,7 @@ func (ch *Change) Touched(e Edits) []Touched {
 		}
 	}
 	record(optionsOf(ch.old), optionsOf(ch.now), nil, nil)
-	return slicex.Map(slices.Sorted(maps.Keys(states)), func(name string) Touched { return Touched{name, states[name]} })
+	return slicex.Map(slices.SortedFunc(maps.Keys(states), compareNames), func(n name) Touched { return Touched{n.String(), states[n]} })
 }
 
 func stateOf(was, is safeguard, e Edits) State {
@@ -139,18 +175,18 @@ func (x *extractor) startersOf(path []ir.Call) int {
 	return min(level, len(path)-1)
 }
 
-func (all safeguards) add(name string, calls ...Call) {
-	g := all[name]
+func (all safeguards) add(n name, calls ...Call) {
+	g := all[n]
 	g.calls = append(g.calls, calls...)
-	all[name] = g
+	all[n] = g
 }
 
 // addStatement records a protection that belongs to the last of the calls.
-func (all safeguards) addStatement(name string, calls []Call) {
-	all.add(name, calls...)
-	g := all[name]
+func (all safeguards) addStatement(n name, calls []Call) {
+	all.add(n, calls...)
+	g := all[n]
 	g.statements = slicex.AppendNew(g.statements, calls[len(calls)-1])
-	all[name] = g
+	all[n] = g
 }
 
 // safeguardsOf returns those of a flow.
@@ -161,13 +197,13 @@ func safeguardsOf(f *Flow) safeguards {
 	}
 	for _, k := range f.DedupeKeys {
 		if k.Store != inTable && k.Purpose == dedupes {
-			all.add("a duplicate check with "+k.Access, append(slices.Clip(k.Via), k.Path[len(k.Path)-1])...)
+			all.add(name{aDuplicateCheck, " with " + k.Access}, append(slices.Clip(k.Via), k.Path[len(k.Path)-1])...)
 		}
 	}
 	isLive := slices.ContainsFunc(f.Steps, func(s Step) bool { return !s.Dead })
-	for name, g := range all {
+	for n, g := range all {
 		g.isLive = isLive
-		all[name] = g
+		all[n] = g
 	}
 	return all
 }
@@ -176,9 +212,9 @@ func safeguardsOf(f *Flow) safeguards {
 func mergedSafeguards(flows []Flow) safeguards {
 	all := safeguards{}
 	for i := range flows {
-		for name, g := range safeguardsOf(&flows[i]) {
-			sum := all[name]
-			all[name] = safeguard{append(sum.calls, g.calls...), slicex.AppendNew(sum.statements, g.statements...), sum.isLive || g.isLive}
+		for n, g := range safeguardsOf(&flows[i]) {
+			sum := all[n]
+			all[n] = safeguard{append(sum.calls, g.calls...), slicex.AppendNew(sum.statements, g.statements...), sum.isLive || g.isLive}
 		}
 	}
 	return all
@@ -191,11 +227,11 @@ func (all safeguards) addStep(f *Flow, s *Step) {
 		return
 	case s.Role == outbox && s.Place != paths.Inside: // nothing shows that it is stored with its change
 	case s.Role == outbox:
-		all.addStatement("an outbox"+on, calls)
+		all.addStatement(name{anOutbox, on}, calls)
 	case s.Role == inbox && s.Target == "":
-		all.addStatement("a claim of a key", calls)
+		all.addStatement(name{kind: aClaim}, calls)
 	case s.Role == inbox:
-		all.addStatement("an inbox"+on, calls)
+		all.addStatement(name{anInbox, on}, calls)
 	default:
 		all.addGuards(f, s)
 	}
@@ -203,13 +239,13 @@ func (all safeguards) addStep(f *Flow, s *Step) {
 		all.addRelay(f, s)
 	}
 	if s.Locks {
-		all.addStatement("a lock"+on, calls)
+		all.addStatement(name{aLock, on}, calls)
 	}
 	if len(s.Partition.Fields) > 0 {
-		all.add("a partition key"+on, calls...)
+		all.add(name{aPartitionKey, on}, calls...)
 	}
 	if s.Handled && !s.Auxiliary && (s.IsRetried || s.IsKept || s.IsForwarded) {
-		all.add("a retry of failed messages", calls...)
+		all.add(name{kind: aRetry}, calls...)
 	}
 }
 
@@ -217,17 +253,17 @@ func (all safeguards) addStep(f *Flow, s *Step) {
 func (all safeguards) addGuards(f *Flow, s *Step) {
 	calls, on := f.ownCalls(s), s.on()
 	if f.hasKey(s) {
-		all.addStatement(guardName("")+on, calls)
+		all.addStatement(name{aDuplicateCheck, on}, calls)
 	}
 	for _, k := range s.Conditions {
-		all.addStatement(guardName(k.Column)+on, calls)
+		all.addStatement(name{kindOfGuard(k.Column), on}, calls)
 	}
 	for _, g := range s.Guards {
-		name := guardName(g.Field) + on
+		n := name{kindOfGuard(g.Field), on}
 		if g.Column == "" && g.Table != "" && !sameTable(g.Table, s.Target) { // only an inbox guards other tables in this way
-			name = "an inbox on " + g.Table
+			n = name{anInbox, " on " + g.Table}
 		}
-		all.add(name, append(slices.Clip(calls), g.At)...)
+		all.add(n, append(slices.Clip(calls), g.At)...)
 	}
 }
 
@@ -237,7 +273,7 @@ func (all safeguards) addRelay(f *Flow, s *Step) {
 		if m := &f.Steps[i]; m.Role == mark && s.markedBy().isAbout(m) {
 			for j := range f.Steps {
 				if part := &f.Steps[j]; part == s || part.Target == m.Target {
-					all.add("a relay"+m.on(), f.ownCalls(part)...)
+					all.add(name{aRelay, m.on()}, f.ownCalls(part)...)
 				}
 			}
 		}
@@ -254,17 +290,17 @@ func (f *Flow) hasKey(s *Step) bool {
 	})
 }
 
-// guardName names a test of a column, or for "" one of whether the row exists.
-func guardName(column string) string {
+// kindOfGuard classifies a test of a column, or for "" one of whether the row exists.
+func kindOfGuard(column string) kind {
 	switch {
 	case column == "":
-		return "a duplicate check"
+		return aDuplicateCheck
 	case heuristic.VersionColumn.Matches(column):
-		return "a version guard"
+		return aVersionGuard
 	case heuristic.StateColumn.Matches(column):
-		return "a status guard"
+		return aStatusGuard
 	}
-	return "a guard"
+	return anotherGuard
 }
 
 // on returns words such as " on orders", or "" if the table or topic of s is not known.
@@ -280,7 +316,7 @@ func optionsOf(flows []Flow) safeguards {
 	all := safeguards{}
 	for _, d := range declarationsIn(flows) {
 		if d.Strength == catalog.Strong {
-			all.addStatement(strings.TrimSpace("an option of "+catalog.GuaranteeOf(d.Guarantee).Subject+" "+d.Name), []Call{d.At})
+			all.addStatement(name{anOption, " of " + strings.TrimSpace(catalog.GuaranteeOf(d.Guarantee).Subject+" "+d.Name)}, []Call{d.At})
 		}
 	}
 	return all
