@@ -84,10 +84,15 @@ func deliveryCode(t *analyzed.Tree, edited editedCode, hasGap func(file string) 
 	return delivery
 }
 
-// doubtedPlaces returns the places of the new findings, the notes and the losses, including the accepted ones.
+// doubtedPlaces returns the places of the findings and notes that the report shows, and of all losses.
 func (res *Result) doubtedPlaces() (places []token.Position) {
 	for _, f := range slices.Concat(res.Findings, res.Notes) {
 		places = append(places, f.Pos)
+	}
+	for _, r := range res.Remaining {
+		if r.IsEdited {
+			places = append(places, r.Pos)
+		}
 	}
 	losses, hidden := withSiteLosses(res.c.Base, res.c.Losses, res.c.Pairs)
 	for _, l := range losses {

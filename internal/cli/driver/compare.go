@@ -71,6 +71,8 @@ func stepAfterComparison(opts options, out *deliverylint.Report, advisesUnknown 
 		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.Flags().Line(hint.Lint.With("-plan").For(place)) + "` shows how")
 	case report.CountOpenPlaces(out).NotChecked() > 0 && !opts.unknown && !advisesUnknown:
 		return "add -unknown to see the new code that was not checked"
+	case report.DoubtsProtection(out) && !changes.InCommitHook(opts.Env):
+		return "check by hand that each protection that is gone or in doubt still works, or is no longer needed"
 	}
 	return ""
 }

@@ -85,6 +85,8 @@ func limitsOfPass(r *deliverylint.Report, opts Options, hint string) (lines []st
 		text := fmt.Sprintf("%s (%s)", first.Function, textWriter{opts}.line(first.Pos))
 		if n > 1 {
 			text += " and " + phrase.Count(n-1, "more changed function")
+		} else {
+			text += ", a changed function"
 		}
 		lines = append(lines, Printable(text)+hint)
 	}
@@ -112,6 +114,12 @@ func WriteLimitsOfPass(w io.Writer, r *deliverylint.Report, opts Options) (advis
 		fmt.Fprintln(w, opts.Fit("not checked: "+line, "  "))
 	}
 	return hint != ""
+}
+
+// DoubtsProtection reports whether r passes although a protection is gone or in doubt.
+func DoubtsProtection(r *deliverylint.Report) bool {
+	c := coverageOfPass(r)
+	return c != nil && slices.ContainsFunc(c.Protections, func(p deliverylint.Protection) bool { return p.State == deliverylint.ProtectionNotProven })
 }
 
 // OldGaps returns the gaps that a comparison repeats, although the base has them too.

@@ -41,13 +41,17 @@ func KeysAt(flows []Flow, places []token.Position) (list []string) {
 func (s *Step) describeKey() string {
 	columns := sorted(slices.Concat(s.Keys...))
 	fields := sorted(slicex.Map(s.Identity.Fields, nameOf))
+	key := strings.Join(columns, ", ")
+	if len(columns) > 1 {
+		key = "(" + key + ")"
+	}
 	switch {
 	case s.Role != inbox && s.Verb != verbInsert, s.Role == outbox:
 		return ""
 	case len(columns) > 0 && len(fields) > 0:
-		return fmt.Sprintf("the key %s of %s (from %s)", strings.Join(columns, ", "), s.Target, strings.Join(fields, ", "))
+		return fmt.Sprintf("the key %s of %s (from %s)", key, s.Target, strings.Join(fields, ", "))
 	case len(columns) > 0:
-		return fmt.Sprintf("the key %s of %s", strings.Join(columns, ", "), s.Target)
+		return fmt.Sprintf("the key %s of %s", key, s.Target)
 	case len(fields) > 0:
 		return fmt.Sprintf("the key of %s (from %s)", s, strings.Join(fields, ", "))
 	case s.isClaim():

@@ -65,7 +65,7 @@ const (
 var nouns = [...]string{
 	anOutbox: "an outbox", anInbox: "an inbox", aClaim: "a claim of a key", aDuplicateCheck: "a duplicate check",
 	aVersionGuard: "a version guard", aStatusGuard: "a status guard", anotherGuard: "a guard", aRelay: "a relay",
-	aRetry: "a retry of failed messages", aLock: "a lock", aPartitionKey: "a partition key", anOption: "a delivery option",
+	aRetry: "a retry of failed messages", aLock: "a lock", aPartitionKey: "a partition key", anOption: "the option",
 }
 
 // A name identifies a protection across revisions. Its complement is "", or words such as " on orders".
@@ -221,13 +221,13 @@ func mergedSafeguards(flows []Flow) safeguards {
 }
 
 func (all safeguards) addStep(f *Flow, s *Step) {
-	calls, on := f.ownCalls(s), s.on()
+	calls, on := f.ownCalls(s), s.after(" on ")
 	switch {
 	case s.Role == mark, s.Poll != nil: // its conditions and locks are a part of the relay
 		return
 	case s.Role == outbox && s.Place != paths.Inside: // nothing shows that it is stored with its change
 	case s.Role == outbox:
-		all.addStatement(name{anOutbox, on}, calls)
+		all.addStatement(name{anOutbox, s.after(" in ")}, calls)
 	case s.Role == inbox && s.Target == "":
 		all.addStatement(name{kind: aClaim}, calls)
 	case s.Role == inbox:
@@ -251,7 +251,7 @@ func (all safeguards) addStep(f *Flow, s *Step) {
 
 // addGuards records what keeps a duplicate or late message from s.
 func (all safeguards) addGuards(f *Flow, s *Step) {
-	calls, on := f.ownCalls(s), s.on()
+	calls, on := f.ownCalls(s), s.after(" on ")
 	if f.hasKey(s) {
 		all.addStatement(name{aDuplicateCheck, on}, calls)
 	}
@@ -273,7 +273,7 @@ func (all safeguards) addRelay(f *Flow, s *Step) {
 		if m := &f.Steps[i]; m.Role == mark && s.markedBy().isAbout(m) {
 			for j := range f.Steps {
 				if part := &f.Steps[j]; part == s || part.Target == m.Target {
-					all.add(name{aRelay, m.on()}, f.ownCalls(part)...)
+					all.add(name{aRelay, m.after(" for ")}, f.ownCalls(part)...)
 				}
 			}
 		}
@@ -303,12 +303,12 @@ func kindOfGuard(column string) kind {
 	return anotherGuard
 }
 
-// on returns words such as " on orders", or "" if the table or topic of s is not known.
-func (s *Step) on() string {
+// after returns the table or topic of s after some words, or "" if it is not known.
+func (s *Step) after(words string) string {
 	if s.Target == "" || s.Guessed {
 		return ""
 	}
-	return " on " + cmp.Or(s.Label, s.Target)
+	return words + cmp.Or(s.Label, s.Target)
 }
 
 // optionsOf returns the safeguards that are options of queues, messages and clients.
@@ -316,7 +316,8 @@ func optionsOf(flows []Flow) safeguards {
 	all := safeguards{}
 	for _, d := range declarationsIn(flows) {
 		if d.Strength == catalog.Strong {
-			all.addStatement(name{anOption, " of " + strings.TrimSpace(catalog.GuaranteeOf(d.Guarantee).Subject+" "+d.Name)}, []Call{d.At})
+			g := catalog.GuaranteeOf(d.Guarantee)
+			all.addStatement(name{anOption, " by which " + strings.TrimSpace(g.Subject+" "+d.Name) + " " + g.Before}, []Call{d.At})
 		}
 	}
 	return all

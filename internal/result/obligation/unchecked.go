@@ -148,7 +148,7 @@ func (k Kind) Unchecked(n Names) List {
 		return List{[]string{
 			n.tellsMessagesApart(),
 			"a duplicate, even a simultaneous one, counts neither as new nor as failed: it stores no second event, and causes no error or refusal",
-			migrates + " adds each new key or column to the deployed databases; IF NOT EXISTS skips a table or index whose name exists",
+			migrates + " adds each new key or column to the deployed databases; note that IF NOT EXISTS silently skips a table or index whose name exists",
 			"work outside the transaction, such as a publish or a call, is not lost if the first delivery fails before it, and is safe to repeat",
 		}, onDeployedDB + "deliver a real message twice at once, and then a different one about the same entity: each must take effect once, without an error"}
 	case IdempotencyKey:
