@@ -56,7 +56,7 @@ func (c converter) finding(f finding.Finding) Finding {
 		Rule: f.Rule, Category: f.Category, Tier: Tier(f.Tier), Evidence: Evidence(f.Evidence),
 		Pos: f.Pos, End: f.End, Package: f.Package, Function: f.Function, Message: f.Message,
 		Flow:  convert(slices.Concat(f.Lead, f.Flow), func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
-		Fixes: convert(f.Fixes, newFix), NoFix: c.noFix(f.NoFix), Fingerprint: f.Fingerprint,
+		Fixes: convert(f.Fixes, newFix), NoFix: c.noFix(&f), Fingerprint: f.Fingerprint,
 		Publisher: f.Publisher, Topic: f.Topic, Plan: c.plan(&f),
 		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},
 		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons, Precedence: int(f.Rank.Precedence)},
@@ -78,11 +78,11 @@ func newConsumers(f *finding.Finding) []Consumer {
 	return list
 }
 
-func (c converter) noFix(no *finding.NoFix) *NoFix {
-	if no == nil {
+func (c converter) noFix(f *finding.Finding) *NoFix {
+	if f.NoFix == nil {
 		return nil
 	}
-	return &NoFix{Reason: no.Reason, Next: c.flags.Render(no.Next)}
+	return &NoFix{Reason: c.cfg.ShowPlaces(f.NoFix.Reason, f.Pos.Filename), Next: c.flags.Render(f.NoFix.Next)}
 }
 
 func (c converter) fixHint(h *finding.FixHint) *FixHint {

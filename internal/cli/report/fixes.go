@@ -27,7 +27,7 @@ func (t textWriter) preview(f *deliverylint.Finding) (lines []string) {
 	if fix == nil || fix.Preview.Files == 0 {
 		return nil
 	}
-	changed := changedLines(t.withDistinctNames(fix))
+	changed := changedLines(t.withPaths(fix))
 	added := slicex.Count(changed, func(line string) bool { return strings.HasPrefix(line, "+") })
 	removed := slicex.Count(changed, isChange) - added
 	subject := "the fix also "
@@ -54,17 +54,17 @@ func (t textWriter) preview(f *deliverylint.Finding) (lines []string) {
 	return append(lines, Wrap(Printable(subject+strings.Join(clauses, ", ")), indent, indent, t.opts.width())...)
 }
 
-// withDistinctNames returns the diff of a fix, with the paths of the files whose base names are ambiguous.
-func (t textWriter) withDistinctNames(fix *deliverylint.Fix) string {
+// withPaths returns the diff of a fix, with the paths of its files in place of their base names.
+func (t textWriter) withPaths(fix *deliverylint.Fix) string {
 	diff := "\n" + fix.Preview.Diff
 	files := slicex.Map(fix.Edits, func(e deliverylint.Edit) string { return e.File })
 	slices.Sort(files) // as in the diff
 	files = slices.Compact(files)
 	parts := strings.Split(diff, "\n--- ")[1:]
-	for i, file := range files {
-		base := filepath.Base(file)
-		if len(parts) == len(files) && slicex.Count(files, func(other string) bool { return filepath.Base(other) == base }) > 1 {
-			parts[i] = t.opts.Paths.Show(file) + strings.TrimPrefix(parts[i], base)
+	for i, part := range parts {
+		base, rest, _ := strings.Cut(part, "\n")
+		if j := slices.IndexFunc(files, func(file string) bool { return filepath.Base(file) == base }); j >= 0 {
+			parts[i], files = t.opts.Paths.Show(files[j])+"\n"+rest, files[j+1:]
 		}
 	}
 	return "--- " + strings.Join(parts, "\n--- ")

@@ -6,12 +6,20 @@ import (
 	"go/token"
 	"path/filepath"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
-// Place describes a position within a sentence.
+// Place describes a position within a sentence. Its path starts at the root of its module, if that is found.
 func Place(pos token.Position) string {
-	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
+	name := filepath.Base(pos.Filename)
+	if filepath.IsAbs(pos.Filename) {
+		if root := textfile.ModuleRoot(filepath.Dir(pos.Filename)); root != "" {
+			name = relpath.Paths{Dir: root}.Show(pos.Filename)
+		}
+	}
+	return fmt.Sprintf("%s:%d", name, pos.Line)
 }
 
 // moduleRoot returns the root of the module that holds dir.
@@ -20,17 +28,4 @@ func (m *Module) moduleRoot(dir string) (string, error) {
 		return "", errors.New("the driver does not show the module")
 	}
 	return scaffold.ModuleRoot(dir)
-}
-
-// PlaceInModule is like [Place] for a position that may be far from p. Its path starts at the root of p's module.
-func (p *Package) PlaceInModule(pos token.Position) string {
-	root, err := p.Module.moduleRoot(p.Dir())
-	if err != nil {
-		return Place(pos)
-	}
-	name, err := filepath.Rel(root, pos.Filename)
-	if err != nil {
-		return Place(pos)
-	}
-	return fmt.Sprintf("%s:%d", filepath.ToSlash(name), pos.Line)
 }

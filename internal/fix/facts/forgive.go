@@ -3,7 +3,6 @@ package facts
 import (
 	"fmt"
 	"go/token"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -54,7 +53,7 @@ type Forgiver struct {
 }
 
 func (f Forgiver) String() string {
-	return fmt.Sprintf("%s (%s:%d)", f.Name, filepath.Base(f.Pos.Filename), f.Pos.Line)
+	return fmt.Sprintf("%s (%s)", f.Name, edit.Place(f.Pos))
 }
 
 // forgivenAt examines the first call of path, and then the calls that get the error of its function.

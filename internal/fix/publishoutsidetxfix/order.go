@@ -71,7 +71,7 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 	if s != nil && s.Call != nil {
 		named.Callee = s.CalleeName(facts.SendIn(s.File, s.Call))
 	}
-	call := fmt.Sprintf("%s (%s)", named.Callee, job.PlaceInModule(named.Pos))
+	call := fmt.Sprintf("%s (%s)", named.Callee, edit.Place(named.Pos))
 	for other, st := range o.storagesOf(s) { // it has a fix of its own, but for another relay
 		return fmt.Errorf("%s %s, so it would get another relay, and the messages of the two could overtake each other", call, o.whyApart(other, st))
 	}

@@ -2,7 +2,6 @@ package publishoutsidetxfix
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -37,7 +36,7 @@ func keepReconnecting(change *edit.Change, job *edit.Site) (isEdited bool) {
 				e.Behind(edit.Final(c.Call.Args), options)
 				isEdited = true
 			default:
-				change.Leaves(fmt.Sprintf("If the relay uses the NATS connection of %s:%d, give it %s", filepath.Base(at.Filename), at.Line, wire.ExplainReconnects(c.Missing)))
+				change.Leaves(fmt.Sprintf("If the relay uses the NATS connection of %s, give it %s", edit.Place(at), wire.ExplainReconnects(c.Missing)))
 			}
 		}
 	}
