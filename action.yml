@@ -129,6 +129,11 @@ runs:
           false | no | off | 0) fail=false ;;
           *) echo "::error::the input fail must be true or false"; exit 2 ;;
         esac
+        case "$(tr -d '[:space:]' <<< "$SUMMARY" | tr '[:upper:]' '[:lower:]')" in
+          true | yes | on | 1 | "") summarize=true ;;
+          false | no | off | 0) summarize=false ;;
+          *) echo "::warning::the input summary must be true or false, and is taken for true"; summarize=true ;;
+        esac
         flags=(-C "$DIR" -o github=-)
         comparison=$RUNNER_TEMP/deliverylint.md
         rm -f "$comparison"
@@ -149,7 +154,7 @@ runs:
         code=0
         "$RUNNER_TEMP/deliverylint" "${flags[@]}" "${packages[@]}" || code=$?
         if [ "$code" -eq 1 ] && [ "$fail" = false ]; then code=0; fi
-        if [ -z "$GITHUB_STEP_SUMMARY" ] || [[ $SUMMARY == [Ff][Aa][Ll][Ss][Ee] ]]; then exit "$code"; fi
+        if [ -z "$GITHUB_STEP_SUMMARY" ] || [ "$summarize" = false ]; then exit "$code"; fi
         if [ -n "$COMPARE" ]; then
           if [ -f "$comparison" ]; then cat "$comparison" >> "$GITHUB_STEP_SUMMARY"; fi
         else

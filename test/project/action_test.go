@@ -289,7 +289,7 @@ func TestActionCompares(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	for _, summary := range []string{"true", "false"} { // the second run adds nothing
+	for _, summary := range []string{"true", "false", "no", "Off\n"} { // only the first run adds something
 		out, code := a.step(t, lintStep, temp, map[string]string{"compare": "merge-base", "summary": summary})
 		if got, _ := os.ReadFile(filepath.Join(temp, "summary")); code != 1 || string(got) != "-compare merge-base\n" {
 			t.Errorf("summary: %s: exit code %d, summary %q\n%s", summary, code, got, out)

@@ -80,6 +80,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		opts.isUnfinished = true
 		defer fmt.Fprintf(env.Stderr, "not finished: nothing calls %s, so the events are stored and never sent\n", strings.Join(patch.Unstarted, " or "))
 	}
+	opts.hasLeftOutFix = len(patch.Dropped) > 0
 	opts.hasStepsToFinish = len(patch.Steps) > 0
 	defer printRemainingSteps(env.Stderr, patch) // after the report, where the user looks last
 	if patch.After != nil {

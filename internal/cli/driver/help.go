@@ -88,7 +88,8 @@ Rules (deliverylint explain lists them):
   -config file      settings file (default: the nearest .deliverylint.yml)
 
 Coverage (a site is a place that a rule checks):
-  -unknown          list the code that was not checked, and what to do
+  -unknown          list the code that was not checked, and what to do; its
+                    count can rise when a finding in that code goes away
   -sites            list every site with its verdict: safe, unsafe or unknown
   -strict           exit with 1 if a site is unknown, a repair is not proven,
                     or a changed file is not compared

@@ -65,6 +65,8 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 			opts.command(hint.Lint, "-compare", "merge-base"))
 	case opts.plan && onlyManual:
 		opts.say(w, "next: repair each finding, and run the check in its plan")
+	case opts.hasLeftOutFix && opts.unsafeFixes && repairs.safe+repairs.unsafe > 0:
+		opts.say(w, "next: a fix was left out for the reason above; resolve that and run again, or run with -plan to repair it by hand")
 	case repairs.safe > 0 && opts.diff:
 		opts.say(w, "next: run without -diff to fix "+phrase.Count(repairs.safe, "finding"))
 	case repairs.safe > 0:

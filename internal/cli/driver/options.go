@@ -33,6 +33,8 @@ type options struct {
 	unsafeFixes bool
 	// isUnfinished is set once -fix has added a relay that nothing starts.
 	isUnfinished bool
+	// hasLeftOutFix is set once -fix has left out a fix that the report offers.
+	hasLeftOutFix bool
 	// hasStepsToFinish is set once -fix has left steps for the user, which end the output.
 	hasStepsToFinish bool
 	plan, full       bool

@@ -121,8 +121,8 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	if err != nil {
 		return err
 	}
-	if o.dryRun && o.suggestsInternal() { // otherwise the advice would come too late
-		plan.Notes = append(plan.Notes, "Other modules can import this package, and a Dockerfile that copies only some folders will miss it. To keep it with your internal ones, pass -dir internal/"+o.Kind+".")
+	if note := o.noteOnPlace(); note != "" {
+		plan.Notes = append(plan.Notes, note)
 	}
 	for _, note := range plan.Notes {
 		fmt.Fprintln(env.Stderr, o.shorten(note))
@@ -155,11 +155,24 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	return nil
 }
 
-// suggestsInternal reports whether a new package is about to be placed beside a directory named internal.
-func (o *scaffoldOptions) suggestsInternal() bool {
-	_, err := os.Stat(o.Dir)
-	internal, _ := os.Stat(filepath.Join(o.base, "internal"))
-	return o.defaultDir && err != nil && internal != nil && internal.IsDir()
+// noteOnPlace warns of a new package at the default place, if the module seems to want it elsewhere. Otherwise it returns "".
+func (o *scaffoldOptions) noteOnPlace() string {
+	if _, err := os.Stat(o.Dir); err == nil || !o.defaultDir {
+		return ""
+	}
+	const risk = ", and a Dockerfile that copies only some folders will miss it. "
+	place, remedy := "The package goes to ./"+o.Kind, "pass"
+	if !o.dryRun {
+		remedy = "undo this run and repeat it with"
+	}
+	switch internal, _ := os.Stat(filepath.Join(o.base, "internal")); {
+	case internal != nil && internal.IsDir():
+		return place + ", where other modules can import it" + risk +
+			"To keep it with your internal ones, as plans and fixes do, " + remedy + " -dir internal/" + o.Kind + "."
+	case scaffold.CopiesFoldersByName(o.base):
+		return place + risk + "Add it to yours."
+	}
+	return ""
 }
 
 func parseScaffold(env Env, args []string) (scaffoldOptions, error) {

@@ -110,8 +110,9 @@ func brokenPackages(out *deliverylint.Report) int {
 }
 
 // printTurnedOff names the rules that -enable has turned off, since the same flag of other linters only adds some.
+// With -sites it is the way to list the sites of one rule, as the command of a plan does.
 func printTurnedOff(w io.Writer, opts options, out *deliverylint.Report) {
-	if len(opts.Enable) == 0 {
+	if len(opts.Enable) == 0 || opts.sites {
 		return
 	}
 	var names []string

@@ -73,19 +73,19 @@ func (e *entry) addFixCommand(group []deliverylint.Finding) {
 	})
 	e.addRepairLine("(fix: " + e.fixCommand(shown, alike...) + ")")
 
-	scope := describeFixScope(len(alike), len(group), len(neededIDs(alike)))
+	scope := describeFixScope(len(alike), len(group), neededIDs(alike))
 	if scope == "" {
 		return
 	}
 	if len(e.fixPreview) > 0 {
-		scope += " Below is the fix for the first."
+		scope += " The next lines describe only the fix for " + e.line(e.f.Pos) + "."
 	}
 	e.addContinuation(scope)
 }
 
-// describeFixScope says which findings a command fixes: fixed of the total in a group, and a number of
-// others that they depend on. It returns "" in the obvious case of a single finding.
-func describeFixScope(fixed, total, others int) string {
+// describeFixScope says which findings a command fixes: fixed of the total in a group, and the
+// others that they depend on, by ID. It returns "" in the obvious case of a single finding.
+func describeFixScope(fixed, total int, others []string) string {
 	var sentences []string
 	switch {
 	case fixed < total:
@@ -93,8 +93,9 @@ func describeFixScope(fixed, total, others int) string {
 	case total > 1:
 		sentences = append(sentences, fmt.Sprintf("The command fixes these %d findings.", total))
 	}
-	if others > 0 {
-		sentences = append(sentences, "This also fixes "+phrase.Count(others, "other finding")+", because the fixes need each other.")
+	if len(others) > 0 {
+		sentences = append(sentences, fmt.Sprintf("This also fixes %s (by ID: %s), because the fixes need each other.",
+			phrase.Count(len(others), "other finding"), phrase.Abbreviate(others)))
 	}
 	return strings.Join(sentences, " ")
 }

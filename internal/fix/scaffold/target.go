@@ -121,15 +121,32 @@ func newDir(base, kind string) string {
 	if isScaffolded(filepath.Join(base, kind)) || readText(filepath.Join(base, "dbtx", "dbtx.go")) != "" {
 		return kind
 	}
+	if slices.ContainsFunc(dockerfiles(base), copiesInternal.MatchString) {
+		return filepath.Join("internal", kind)
+	}
+	return kind
+}
+
+// dockerfiles returns the text of each Dockerfile in base, and up to two levels below it.
+func dockerfiles(base string) (texts []string) {
 	for _, pattern := range []string{"*Dockerfile*", "*/*Dockerfile*", "*/*/*Dockerfile*"} {
 		names, _ := fs.Glob(os.DirFS(base), pattern) // the patterns are well formed
 		for _, name := range names {
-			if copiesInternal.MatchString(readText(filepath.Join(base, name))) {
-				return filepath.Join("internal", kind)
-			}
+			texts = append(texts, readText(filepath.Join(base, name)))
 		}
 	}
-	return kind
+	return texts
+}
+
+var (
+	// copiesAll matches an instruction of a Dockerfile that has the whole context as a source.
+	copiesAll = regexp.MustCompile(`(?m)^(COPY|ADD)\s+(--\S+\s+)*\./?\s`)
+	compiles  = regexp.MustCompile(`\bgo (build|install)\b`)
+)
+
+// CopiesFoldersByName reports whether a Dockerfile near base compiles Go code without copying all of it.
+func CopiesFoldersByName(base string) bool {
+	return slices.ContainsFunc(dockerfiles(base), func(text string) bool { return compiles.MatchString(text) && !copiesAll.MatchString(text) })
 }
 
 // InfersFromMethods reports whether the module's language version infers type arguments from
