@@ -63,15 +63,31 @@ type Relay struct {
 // OwnRelays returns the relays of the service that p belongs to: those that run in one of its programs,
 // and those whose table it or one of its imports fills.
 func OwnRelays(p *edit.Package) []Relay {
-	q, home := Of(p), p.Types.Path()
+	q := Of(p)
 	isNear := func(w Write) bool {
 		writer := p.Module.PackageOf(w.Pos.Filename)
 		return writer != nil && (writer.Types == p.Types || slices.Contains(p.Types.Imports(), writer.Types))
 	}
 	return slices.DeleteFunc(slices.Clone(q.Relays()), func(r Relay) bool {
-		isInProgram := paths.SameService(home, r.Package) && q.prog.Calls.BinariesOf(home).Intersects(q.prog.Calls.BinariesOf(r.Package))
-		return !isInProgram && !slices.ContainsFunc(q.CertainWrites(r.id), isNear)
+		return !runsWith(p, r.Package) && !slices.ContainsFunc(q.CertainWrites(r.id), isNear)
 	})
+}
+
+// runsWith reports whether the package with an import path is in the service of p, and in one of its programs.
+func runsWith(p *edit.Package, path string) bool {
+	calls, home := Of(p).prog.Calls, p.Types.Path()
+	return paths.SameService(home, path) && calls.BinariesOf(home).Intersects(calls.BinariesOf(path))
+}
+
+// PlaceFor returns the position of a relay for the table of r that runs in a program of p. Several services
+// may each have a table of that name. If there is no such relay, it returns that of r, and false.
+func (r Relay) PlaceFor(p *edit.Package) (token.Position, bool) {
+	for _, other := range Of(p).prog.Recovery.OutboxRelays() {
+		if other.Table.Name == r.Table && runsWith(p, other.Func.Package) {
+			return other.Func.Pos.Start(), true
+		}
+	}
+	return r.Pos, false
 }
 
 func (p *Program) relays() (list []Relay) {

@@ -47,7 +47,9 @@ func ownMeans(pkg *edit.Package, f *finding.Finding) (places []finding.PlanStep)
 		return []finding.PlanStep{{Pos: f.Pos, Text: "the message has " + f.OrderedBy + ", which may order the changes"}}
 	case f.Rule == rulename.PublishOutsideTx && !f.IsDatabaseJob:
 		for _, relay := range facts.OwnRelays(pkg) {
-			places = append(places, finding.PlanStep{Pos: relay.Pos, Text: "a relay already sends the rows of " + relay.Table})
+			pos, isOwn := relay.PlaceFor(pkg)
+			doubt := when(!isOwn, ", perhaps in another program; check that it reads this service's database")
+			places = append(places, finding.PlanStep{Pos: pos, Text: "a relay already sends the rows of " + relay.Table + doubt})
 		}
 	case f.Rule == rulename.MissingInbox, f.Category == category.VolatileStore:
 		for _, inbox := range facts.OwnInboxes(pkg) {
@@ -83,7 +85,7 @@ func Completed(f *finding.Finding, patterns []string) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
-	plan.Steps = slices.Concat(placesOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f), unchecked(f)}, plan.Example, []finding.PlanStep{{
+	plan.Steps = slices.Concat(placesOf(f), routeOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f), unchecked(f)}, plan.Example, []finding.PlanStep{{
 		Text:    "Check it before you commit:",
 		Command: new(f.Lint("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint)).On(patterns...)),
 	}})
@@ -114,6 +116,17 @@ func placesOf(f *finding.Finding) (places []finding.PlanStep) {
 		places = slices.Insert(places, 0, finding.PlanStep{Pos: f.Pos, Text: "the finding is reported here"})
 	}
 	return places
+}
+
+// routeOf returns a step that takes apart the topic of an AMQP publish, which a report writes as exchange/key.
+func routeOf(f *finding.Finding) []finding.PlanStep {
+	exchange, key, hasBoth := strings.Cut(f.Topic, "/")
+	isAMQP := slices.Contains([]string{"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp"}, f.BrokerClient)
+	if f.Rule != rulename.PublishOutsideTx || !isAMQP || !hasBoth || !finding.IsResolvedTopic(f.Topic) {
+		return nil
+	}
+	text := fmt.Sprintf("%q stands for the exchange %q and the routing key %q; the Topic of a stored message is that key alone", f.Topic, exchange, key)
+	return []finding.PlanStep{{Pos: f.Pos, Text: text}}
 }
 
 // changesOf returns a step for each call that makes a change of f, if there are several changes.

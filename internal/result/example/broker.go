@@ -40,15 +40,32 @@ func (b broker) has(pkg string) bool {
 	return slices.ContainsFunc(b.modules, func(prefix string) bool { return strings.HasPrefix(pkg, prefix) })
 }
 
+// A choice is the broker for the client of a publish.
+type choice struct {
+	broker
+	// obstacle is a clause that says why that is custom, although the client has programs, or "".
+	obstacle string
+}
+
+// whyCustom returns a sentence and a space that explain the value of -broker in the command for st, or "".
+func (c choice) whyCustom(st store) string {
+	if c.obstacle == "" || st.isMongo() {
+		return ""
+	}
+	return "The command has -broker custom, since " + c.obstacle + ". "
+}
+
 // brokerOf returns the client that publishes the message of f.
-func brokerOf(f *finding.Finding, s Service) broker {
+func brokerOf(f *finding.Finding, s Service) choice {
 	switch i := slices.IndexFunc(brokers, func(b broker) bool { return b.has(f.BrokerClient) }); {
-	case i < 0, s.IsOlder(f.BrokerClient, brokers[i].oldest):
-		return custom
-	case watermill.has(f.BrokerClient) && s.Imports("github.com/ThreeDotsLabs/watermill-amqp"): // it reports success for an unroutable message
-		return custom
+	case i < 0:
+		return choice{broker: custom}
+	case s.IsOlder(f.BrokerClient, brokers[i].oldest):
+		return choice{custom, "the publisher for " + brokers[i].title + " needs " + brokers[i].oldest + " or later"}
+	case watermill.has(f.BrokerClient) && s.Imports("github.com/ThreeDotsLabs/watermill-amqp"):
+		return choice{custom, "watermill-amqp reports success for a message that it cannot route"}
 	default:
-		return brokers[i]
+		return choice{broker: brokers[i]}
 	}
 }
 
@@ -102,7 +119,13 @@ func ackFor(f *finding.Finding, s Service) []Part {
 	if title == "" {
 		return noneFits()
 	}
-	return []Part{{Text: "For example, " + title + ":", Code: excerpts()[name]}}
+	parts := []Part{{Text: "For example, " + title + ":", Code: excerpts()[name]}}
+	if f.AckStyle == finding.AckByAMQP {
+		const hasExchange = "The queue may have a dead-letter exchange that the analysis has not seen, as from a helper or a policy. " +
+			"Then skip the declarations below: it may be enough to return the error, so that the message is rejected."
+		parts = slices.Insert(parts, 0, Part{Text: hasExchange})
+	}
+	return parts
 }
 
 // kafkaConsumerOf returns the client that receives the message of f, if that has a program. A handler

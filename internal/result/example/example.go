@@ -93,10 +93,12 @@ func For(f *finding.Finding, s Service) []Part {
 		return []Part{{Text: "No example fits, since the generated outbox is for the transactions of another client."}}
 	case r == newOutbox:
 		return []Part{{Text: "For example, with " + st.title() + ", in the generated outbox:", Code: code}}
+	case r == relay && f.Category == category.LockEndsEarly:
+		return []Part{{Text: "For example, with " + st.title() + ", run the query, your publish s.send and the mark in one transaction:", Code: code}}
 	case r == relay:
 		return []Part{{Text: "For example, with " + st.title() + ":", Code: code}, brokerOf(f, s).send()}
 	}
-	return []Part{{Text: "For example, with " + st.title() + r.premise() + ":", Code: code}}
+	return append([]Part{{Text: "For example, with " + st.title() + r.premise() + ":", Code: code}}, r.sequel(f)...)
 }
 
 // WriteOf returns the write that decides the store half of f. Unless f is about a relay, that is
@@ -114,11 +116,11 @@ func WriteOf(f *finding.Finding) finding.Call {
 }
 
 // withNewOutbox returns the example that generates an outbox, stores a message in it, and starts its relay.
-func withNewOutbox(st store, b broker) []Part {
+func withNewOutbox(st store, b choice) []Part {
 	enqueue, _ := st.excerpt(newOutbox)
 	start := Part{Text: "Run the relay in a goroutine that main starts:", Code: excerpts()[st.name("start", st.databases[0])]}
 	parts := []Part{
-		{Text: "For example, with " + st.title() + ", generate an outbox, and follow the steps that this prints:", Scaffold: finding.Outbox, Flags: st.outboxFlags(b)},
+		{Text: b.whyCustom(st) + "For example, with " + st.title() + ", generate an outbox, and follow the steps that this prints:", Scaffold: finding.Outbox, Flags: st.outboxFlags(b.broker)},
 		{Text: "Store the message in the transaction of the change:", Code: enqueue},
 	}
 	if st.isMongo() { // its outbox has no publishers
@@ -147,7 +149,7 @@ func withWiredOutbox(st store, outboxDriver string) []Part {
 }
 
 // withoutExample says that st has no program for r, and names the command or recipe that helps.
-func withoutExample(r repair, st store, b broker, outbox Outbox) []Part {
+func withoutExample(r repair, st store, b choice, outbox Outbox) []Part {
 	text := "No example fits " + st.library + "."
 	switch {
 	case st.driver == "", len(st.databases) == 1 && st.hasOnlyKnownDatabases():
@@ -164,7 +166,7 @@ func withoutExample(r repair, st store, b broker, outbox Outbox) []Part {
 	switch recipe := catalog.TraitsOf(st.library).Recipe; {
 	case r == newOutbox && outbox != NoOutbox: // the command would replace it
 	case r == newOutbox && canScaffold:
-		return []Part{{Text: text + " This generates an outbox" + chooseDB + ":", Scaffold: finding.Outbox, Flags: st.outboxFlags(b)}}
+		return []Part{{Text: text + " " + b.whyCustom(st) + "This generates an outbox" + chooseDB + ":", Scaffold: finding.Outbox, Flags: st.outboxFlags(b.broker)}}
 	case r == newOutbox && recipe != "":
 		text += " The recipe for " + recipe + " in deliverylint's docs/recipes.md is an outbox to copy."
 	case (r == claim || r == uniqueKey) && canScaffold:

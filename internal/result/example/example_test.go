@@ -231,3 +231,25 @@ func TestCommitNamesDriver(t *testing.T) {
 		}
 	}
 }
+
+// TestExamplesStateTheirLimits checks the sentences that keep a reader from following an example into a mistake.
+func TestExamplesStateTheirLimits(t *testing.T) {
+	pgx := writes("pgx", "")
+	s := service("", "postgres")
+	s.IsOlder = func(_, version string) bool { return version != "" }
+	for _, test := range []struct {
+		f    finding.Finding
+		want string
+	}{
+		{finding.Finding{Category: category.AfterCommit, Store: "pgx", BrokerClient: "github.com/rabbitmq/amqp091-go"}, "amqp091-go needs v1.8.1"},
+		{finding.Finding{Category: category.ArrivalTime, Chains: pgx}, "whole seconds"},
+		{finding.Finding{Category: category.Unguarded, Chains: pgx}, "only if the write has changed a row"},
+		{finding.Finding{Category: category.ClaimIgnored, Chains: pgx}, "let the insert that conflicts make the update"},
+		{finding.Finding{Category: category.LockEndsEarly, Mark: finding.Call{Store: "pgx"}}, "the mark in one transaction"},
+		{finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByAMQP}, "skip the declarations"},
+	} {
+		if got := shown(test.f, s); !strings.Contains(got, test.want) {
+			t.Errorf("%s: want %q in\n%s", test.f.Category, test.want, got)
+		}
+	}
+}

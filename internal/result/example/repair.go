@@ -34,10 +34,26 @@ func (r repair) premise() string {
 	switch r {
 	case byVersion, byVersion.asUpsert():
 		return ", if the message carries a version"
+	case byTime, byTime.asUpsert():
+		return ", if the sender's time is fine enough to differ between any two changes, which whole seconds are not"
 	case byStates, byStates.asUpsert():
 		return ", if the message has no version to compare and no state recurs"
 	}
 	return ""
+}
+
+// sequel returns what the example of r for f leaves out, if following it blindly would do harm.
+func (r repair) sequel(f *finding.Finding) []Part {
+	switch r {
+	case byVersion, byVersion.asUpsert(), byStates, byStates.asUpsert(), byTime, byTime.asUpsert():
+		return []Part{{Text: "No work follows that write. If yours then announces or caches the state, do that only if the write has changed a row."}}
+	case claim:
+		if f.Category == category.ClaimIgnored {
+			return []Part{{Text: "That skips a duplicate. If different messages share the row, as in \"update if found, else insert\", skip none of them: " +
+				"add a unique key, and let the insert that conflicts make the update."}}
+		}
+	}
+	return nil
 }
 
 // asUpsert returns the form of a guard that also creates its row.
@@ -65,7 +81,7 @@ func repairFor(f *finding.Finding, outbox Outbox) repair {
 		case NoOutbox, OwnOutbox:
 			return ownOutbox
 		}
-	case category.MarkBeforeConfirm:
+	case category.MarkBeforeConfirm, category.LockEndsEarly:
 		if f.Mark.Store != "" { // not the worker of a job
 			return relay
 		}
