@@ -127,7 +127,7 @@ func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) 
 }
 
 func kindOfRepair(f deliverylint.Finding) obligation.Kind {
-	return obligation.KindOf(f.Rule, f.Category)
+	return obligation.KindOfCategory(f.Rule, f.Category)
 }
 
 // printFixTotals counts a finding as fixed only if its operation is now safe, and each relay is started.

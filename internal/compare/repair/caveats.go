@@ -24,7 +24,7 @@ type Rest struct {
 
 // rest returns what is left to do once the fate of r is decided.
 func (r *repair) rest() Rest {
-	rest := Rest{Kind: obligation.KindOf(r.finding.Rule, r.finding.Category)}
+	rest := Rest{Kind: obligation.KindOf(r.finding)}
 	switch r.Status {
 	case Repaired:
 		sendsAgain := []verdict.Code{verdict.Polled, verdict.Swept, verdict.Resent, verdict.Redelivered}

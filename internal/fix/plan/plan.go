@@ -157,7 +157,7 @@ func requirements(f *finding.Finding) finding.PlanStep {
 
 // unchecked returns the step that lists what the check of a repair of f will not cover, and ends with a test.
 func unchecked(f *finding.Finding) finding.PlanStep {
-	list := obligation.KindOf(f.Rule, f.Category).Unchecked(obligation.Names{})
+	list := obligation.KindOf(f).Unchecked(obligation.Names{})
 	return finding.PlanStep{Text: "The check below does not cover these points, so make sure yourself that:\n- " +
 		strings.Join(list.Items, "\n- ") + "\ntest: " + list.Test}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -18,6 +19,8 @@ type Kind uint8
 // The kinds, in the order of a report.
 const (
 	Outbox Kind = iota
+	// Job stores a job in a queue that the service's own database holds.
+	Job
 	// Resend recovers a lost event without an outbox: a poller, a periodic job or a redelivery sends it again.
 	Resend
 	Relay
@@ -34,13 +37,21 @@ const (
 // String returns a noun phrase without an article.
 func (k Kind) String() string {
 	return [...]string{
-		"outbox", "recovery of lost events", "relay", "cleanup", "confirmed publish", "ordering key",
+		"outbox", "stored job", "recovery of lost events", "relay", "cleanup", "confirmed publish", "ordering key",
 		"acknowledgement", "duplicate check", "idempotency key", "ordering guard", "requirement",
 	}[k]
 }
 
-// KindOf returns the usual kind of repair for the findings of a category.
-func KindOf(rule, name string) Kind {
+// KindOf returns the usual kind of repair for f.
+func KindOf(f *finding.Finding) Kind {
+	if f.Rule == rulename.PublishOutsideTx && f.IsDatabaseJob {
+		return Job
+	}
+	return KindOfCategory(f.Rule, f.Category)
+}
+
+// KindOfCategory returns the usual kind of repair for the findings of a category.
+func KindOfCategory(rule, name string) Kind {
 	switch rule {
 	case rulename.PublishOutsideTx:
 		return Outbox
@@ -108,6 +119,12 @@ func (k Kind) Unchecked(n Names) List {
 			migrates + " creates " + or(n.Outboxes, "the table ", "the outbox table") + " in each deployed database",
 			"the relay runs in production, and " + brokerKeeps,
 		}, onDeployedDB + "stop the broker, change one entity twice, and start the broker: the real consumer must handle both events as before"}
+	case Job:
+		return List{[]string{
+			"the job has the same kind, queue and arguments as before, including an ID that the write generates",
+			"no job is skipped by an old condition or as a duplicate, and the caller gets an error if the transaction fails",
+			"the queue's tables are in the database of the transaction, and a worker serves that queue in production",
+		}, "stop the workers, change one entity twice, and start them: both jobs must run as before"}
 	case Resend:
 		return List{[]string{
 			"the job or redelivery that sends a lost event happens in production, and covers every such row, however old",
