@@ -125,6 +125,10 @@ func ackFor(f *finding.Finding, s Service) []Part {
 			"Then skip the declarations below: it may be enough to return the error, so that the message is rejected."
 		parts = slices.Insert(parts, 0, Part{Text: hasExchange})
 	}
+	if retriesInPlace := []finding.AckStyle{finding.AckByAMQP, finding.AckByOffset, finding.AckByRightPop, finding.AckByLeftPop}; slices.Contains(retriesInPlace, f.AckStyle) {
+		parts = append(parts, Part{Text: "If your work first looks something up, the retry needs a review: the check cannot tell whether a further attempt " +
+			"still does the work that failed, and may call the repair not proven. Keep the retry."})
+	}
 	return parts
 }
 

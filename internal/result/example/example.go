@@ -98,7 +98,7 @@ func For(f *finding.Finding, s Service) []Part {
 	case r == relay:
 		return []Part{{Text: "For example, with " + st.title() + ":", Code: code}, brokerOf(f, s).send()}
 	}
-	return append([]Part{{Text: "For example, with " + st.title() + r.premise() + ":", Code: code}}, r.sequel(f)...)
+	return append([]Part{{Text: "For example, with " + st.title() + r.premise() + ":", Code: code}}, r.sequel(f, st)...)
 }
 
 // WriteOf returns the write that decides the store half of f. Unless f is about a relay, that is

@@ -43,10 +43,14 @@ func (r repair) premise() string {
 }
 
 // sequel returns what the example of r for f leaves out, if following it blindly would do harm.
-func (r repair) sequel(f *finding.Finding) []Part {
+func (r repair) sequel(f *finding.Finding, st store) []Part {
 	switch r {
 	case byVersion, byVersion.asUpsert(), byStates, byStates.asUpsert(), byTime, byTime.asUpsert():
 		return []Part{{Text: "No work follows that write. If yours then announces or caches the state, do that only if the write has changed a row."}}
+	case condition:
+		if st.isMongo() {
+			return []Part{{Text: "That needs a review: the check does not see that the $set replaces the state which the filter requires, and calls the repair not proven."}}
+		}
 	case claim:
 		if f.Category == category.ClaimIgnored {
 			return []Part{{Text: "That skips a duplicate. If different messages share the row, as in \"update if found, else insert\", skip none of them: " +
