@@ -96,6 +96,9 @@ func (c *checker) assessCandidates(candidates []paths.Candidate) {
 		if kept := verdict.FirstCase(&s, c.keptMessage); kept.IsSafe() || kept.IsValid() && !why.IsValid() {
 			why, provisional = kept, true
 		}
+		if why.Code == verdict.OptionalStep && isFailureLoss(&s) { // the step is not optional if it is retried
+			why = c.blameRetry(s.First, why)
+		}
 		for _, at := range s.Site().Path {
 			c.judged[at.Node] = c.judged[at.Node] || !provisional
 		}

@@ -58,12 +58,11 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 	case onlyPrepares && !c.mayPreventWork(w): // no work depends on the call
 		return verdict.Reason{}
 	}
-	code := verdict.ErrorUnfollowed
-	if s.Lost == outcome.Always {
-		code = verdict.ErrorIgnored
-	}
 	dropped := w.Path[c.dropLevel(w)].Node
-	return code.With(dropped.Text).At(dropped.Pos.Start())
+	if s.Lost == outcome.Always {
+		return verdict.ErrorIgnored.With(dropped.Text).At(dropped.Pos.Start())
+	}
+	return c.blameRetry(w, verdict.ErrorUnfollowed.With(dropped.Text).At(dropped.Pos.Start()))
 }
 
 // onlyPreparesWork reports whether the last call of w changes nothing itself.

@@ -407,6 +407,9 @@ func (r Reason) Advice(rule string) string {
 	if r.Code == OrderAssumed {
 		advice = orderAdvice(r.Symbol)
 	}
+	if r.NeedsReview {
+		advice = review
+	}
 	if r.InGeneratedOutbox && strings.Contains(advice, "`//deliverylint:") {
 		advice = generatedAdvice
 	}

@@ -77,6 +77,9 @@ type Reason struct {
 	// IsObserved reports whether a doubt is a way to lose a message that the code shows, and that may be
 	// intended. Other doubts are about code that was not understood.
 	IsObserved bool
+	// NeedsReview reports whether a doubt is about a form of code that the analysis cannot prove, however it is spelled.
+	// Detail then says why, and no change is advised.
+	NeedsReview bool
 	// InGeneratedOutbox reports whether a doubt is about a site in a generated outbox.
 	InGeneratedOutbox bool
 	// Pos is the position of the evidence, if it is not at the site.

@@ -33,7 +33,12 @@ func (r *repair) rest() Rest {
 		}
 		rest.Names = r.names(rest.Kind)
 	case NotProven:
-		rest.Next = r.remedy() + "; if that would make right code worse, keep the code and test it: " + rest.Kind.Unchecked(obligation.Names{}).Test
+		test := rest.Kind.Unchecked(obligation.Names{}).Test
+		if r.needsReview {
+			rest.Next = "review the code, keep it if it is right, and test it: " + test
+			break
+		}
+		rest.Next = r.remedy() + "; if that would make right code worse, keep the code and test it: " + test
 	}
 	return rest
 }

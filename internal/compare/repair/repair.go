@@ -51,6 +51,8 @@ type Fate struct {
 	KeepsCheck bool
 	// doubtful is the call that keeps a repair from being proven, if that is known.
 	doubtful token.Position
+	// needsReview reports whether it is not proven because the analysis does not know its form, and not for a flaw.
+	needsReview bool
 }
 
 // switchedOff is the fate of a finding in code that has become dead.

@@ -128,7 +128,7 @@ func fateWithoutSuccessor(p match.Pairing, old *match.Site, remains bool) Fate {
 	case remains && old.Kind == verdict.Ack && len(otherLosses) > 0:
 		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding, even an accepted one", Function: newWriter}
 	case remains && old.Other == nil && !p.HasSibling(old):
-		return Fate{Status: NotProven, Evidence: "the finding is gone and its work remains, but no rule shows that work to be safe", Function: newWriter}
+		return Fate{Status: NotProven, Evidence: "the finding is gone and its work remains, but no rule shows that work to be safe, so it needs a review", Function: newWriter, needsReview: true}
 	case old.Rule == rulename.CheckThenAct && p.KeepsWrite(old): // a repair often deletes the check or its mark
 		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
 	case (remains || old.Kind == verdict.Publish) && old.IsUntouched(): // a sibling does the same work, or a declaration hides this call
@@ -206,7 +206,11 @@ func withReason(s *match.Site, status Status, why verdict.Reason) Fate {
 	if status == NotProven && why.Detail == "" {
 		why.Detail = s.Callee
 	}
-	return Fate{Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.Home, doubtful: why.Pos}
+	text := why.String()
+	if why.NeedsReview {
+		text = "this step needs a review: " + why.Detail
+	}
+	return Fate{Status: status, Evidence: text + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.Home, doubtful: why.Pos, needsReview: why.NeedsReview}
 }
 
 // movesToJob reports whether the handler at now leaves the work that old could lose to a job: it

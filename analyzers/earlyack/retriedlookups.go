@@ -1,0 +1,65 @@
+package earlyack
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file explains the doubt about a retry of work that starts with a lookup. It changes no verdict.
+//
+//	for handle(m) != nil { time.Sleep(delay) } // handle returns nil if exists(id), and otherwise inserts
+//
+// The evaluator does not know what the lookup answers in the next attempt, which may thus succeed without the
+// work. Such code is usually right, and no spelling of it is safe, so the user must not be told to change it.
+
+// blameRetry returns why, a doubt about the failure of w, with such a retry as its detail if there is one.
+func (c *checker) blameRetry(w paths.Witness, why verdict.Reason) verdict.Reason {
+	retry := slices.IndexFunc(w.Path, c.isRetried)
+	if retry < 0 || c.settlementOf(paths.Witness{Path: w.Path[:retry+1]}).Lost != outcome.Never { // the loop itself may give up
+		return why
+	}
+	attempt := slices.DeleteFunc(slices.Clone(c.subjectsOf(w.Path[0].Func)), func(s paths.Witness) bool {
+		level, _ := ir.CommonPrefix(s.Path, w.Path)
+		return level <= retry
+	})
+	if slices.ContainsFunc(attempt, func(s paths.Witness) bool { return c.dropLevel(s) > retry }) { // the retry never learns of that failure
+		return why
+	}
+	for _, work := range attempt {
+		for _, read := range attempt {
+			level, forks := ir.CommonPrefix(read.Path, work.Path)
+			if !forks || !hasKind(read, catalog.Read) || onlyPreparesWork(work) {
+				continue
+			}
+			lookup := read.Path[level]
+			if cfg.GraphOf(lookup.Func).Precedes(lookup.Node, work.Path[level].Node) && c.settlementOf(work).Lost != outcome.Never {
+				why.Detail = fmt.Sprintf("a retry of %s repeats the lookup %s, whose answer may let it skip the work that failed", w.Path[retry].Node.Text, lookup.Node.Text)
+				why.NeedsReview = true
+				return why
+			}
+		}
+	}
+	return why
+}
+
+// isRetried reports whether a loop calls the callee of at until that succeeds. The first attempt may precede the loop.
+func (c *checker) isRetried(at ir.Call) bool {
+	f, callees := at.Func, c.pass.Callees(at.Node)
+	return len(callees) > 0 && slices.ContainsFunc(f.CallSites(), func(again ir.Call) bool {
+		if !again.Node.InLoop || !slices.Equal(c.pass.Callees(again.Node), callees) {
+			return false
+		}
+		head := cfg.InnermostLoop(f, f.BlockOf(again.Node))
+		return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+			side := b.If.SideWith(ir.No)
+			return slices.Contains(b.Loops, head) && side >= 0 && cfg.MayTestErrorOf(b.If, again) && !cfg.InLoop(f, b.Succs[side], head)
+		})
+	})
+}
