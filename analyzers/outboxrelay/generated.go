@@ -46,11 +46,12 @@ func (c *checker) reportUnstarted(m recovery.Mailbox) bool {
 	return len(unstarted) > 0
 }
 
-// standFor lets a comment or baseline entry for the call at, in generated code, accept f.
+// standFor lets a comment, baseline entry or answer for the call at, in generated code, accept f.
 // Those that releases up to 0.15 have written are there.
 func standFor(f *finding.Finding, at ir.Call) {
 	if at.Node.Pos.Start() != f.Pos {
 		f.InHelper = new(check.NewFinding(at, f.Rule, f.Category, ""))
+		f.InHelper.InGeneratedOutbox = true
 	}
 }
 

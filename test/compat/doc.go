@@ -78,7 +78,7 @@
 // answers. mongo-outbox.json holds documents that its outbox for MongoDB has stored, which the tests in recipes send.
 //
 // The fixtures in testdata/v15 belong to commit ac11085a, and hold what differs from v14. Its action has the inputs
-// of v14. broken holds two faulty files for the service called, and the baseline that that commit wrote for each.
+// of v14. broken holds two faulty files for the service called, and the baseline and answers that that commit wrote for each.
 //
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once

@@ -103,7 +103,10 @@ func (r *Run) Apply() {
 	r.placed = map[*answers.Entry]*subject{}
 	for i := range r.Answers {
 		e := &r.Answers[i]
-		if r.subjectsOf(e.Key()); r.placed[e] == nil {
+		r.subjectsOf(e.Key())
+		if s := r.movedOutOfOutbox(e); s != nil {
+			r.placed[e] = s
+		} else if r.placed[e] == nil {
 			r.placed[e] = r.follow(e)
 		}
 		switch s := r.placed[e]; {

@@ -44,6 +44,29 @@ func (r *Run) follow(e *answers.Entry) *subject {
 	return similar[0]
 }
 
+// movedOutOfOutbox gives e, an answer for a finding in a generated outbox, to the site in the user's
+// code that has that finding now. It returns nil if there is none.
+func (r *Run) movedOutOfOutbox(e *answers.Entry) *subject {
+	for i := range r.original {
+		site := &r.original[i]
+		f := r.reported[place{site.Rule, site.Site}]
+		if f == nil || f.InHelper == nil || !f.InHelper.InGeneratedOutbox || f.Name() != e.Rule {
+			continue
+		}
+		former := verdict.Result{Rule: f.Rule, Package: f.InHelper.Package, Function: f.InHelper.Function, Callee: f.InHelper.Callee}
+		if keyOf(&former) != e.Key() {
+			continue
+		}
+		for _, s := range r.subjectsOf(keyOf(site)) {
+			if s.at == i && s.stored == nil {
+				s.stored = e
+				return s
+			}
+		}
+	}
+	return nil
+}
+
 // candidates returns the unanswered sites of e's rule to which a refactoring can have taken it.
 func (r *Run) candidates(e *answers.Entry) []*subject {
 	isGone := !r.declares(e.Package, e.Function)
