@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"go/token"
 	"slices"
+	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -161,13 +163,17 @@ func (b *builder) setRelations(o *occurrence) {
 		return
 	}
 	// An update may also refuse a message that is late or invalid, which does not deserve the usual answer.
-	refusesOnlyDuplicates := o.Conflict == sqltext.ConflictNothing
+	// So may an insert with a second key, as when another member has taken the seat.
+	isRepeated := func(key []string) bool { return b.repeatsKey(o, b.Store.TableOf(o.effect), key) }
+	refusesOnlyDuplicates := o.Conflict == sqltext.ConflictNothing && slicex.Count(o.Declared, isRepeated) <= 1
+	// An ignored insert has no ID, so an event with that ID would name no row.
+	readsID := last(o.path).Func.Any(func(n *ir.Node) bool { return n.IsCall() && strings.HasSuffix(n.Text, ".LastInsertId") })
 	for i, next := range b.steps {
 		switch {
 		case !next.Role.isEffect(), next.Auxiliary, !precedes(o, next):
 		case !b.followsChange(o, next):
 			o.Excluded = append(o.Excluded, i)
-		case refusesOnlyDuplicates && slices.Contains(o.AfterRefusal, i) && b.sendsSameEvent(next):
+		case refusesOnlyDuplicates && !readsID && slices.Contains(o.AfterRefusal, i) && b.sendsSameEvent(next):
 			o.Answers = append(o.Answers, i)
 		}
 	}

@@ -54,8 +54,8 @@ func howToSkip(work protection.Unheeded) string {
 func (r *repair) mustSkip(work protection.Unheeded) bool {
 	old := r.old
 	switch {
-	case work.Relation == protection.OnlyOnRefusal && !(isAboutDuplicates(old) && work.IsExternal):
-		return false // it handles the refusal. But a duplicate's own call to another service may repeat that of the first delivery
+	case work.Relation == protection.OnlyOnRefusal && !work.IsExternal:
+		return false // it handles the refusal. But a duplicate is refused too, so a call such as a refund would be made for an accepted message
 	case old.Rule == rulename.AssignState: // a late message must not be treated as if it had been applied
 		return r.Code == verdict.ConditionalWrite
 	case work.IsWrite: // each write has its own verdict about duplicates

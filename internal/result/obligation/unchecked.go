@@ -175,7 +175,7 @@ func (k Kind) Unchecked(n Names) List {
 		}, "deliver one message twice, and then a different one about the same entity: the other service must act once for each"}
 	case OrderingGuard:
 		return List{append(n.ordersChanges(),
-			"a late message overwrites no other copy of the state, such as a cache, and does not announce it",
+			"a late message overwrites no other copy of the state, such as a cache, and does not announce it; a duplicate is refused too, and must undo nothing",
 			migrates+" gives the existing rows a value that the guard accepts, and the other writers keep that value current",
 		), onDeployedDB + "make three changes within a second, and deliver the first and the second late: every reader must see the third"}
 	}
