@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 )
@@ -56,23 +57,36 @@ func (d *diffReader) editsOf(changed, allFiles []string) (old, now editedCode) {
 	}
 	values := map[string][]string{} // the edited constants and variables, by directory
 	for _, x := range notIn(after, before) {
-		if now[x.file] = append(now[x.file], x.lines); x.name != "" {
+		if now[x.file] = append(now[x.file], x.lines); x.isNamedValue() {
 			values[x.dir] = append(values[x.dir], x.name)
 		}
 	}
-	for _, file := range allFiles {
-		names := values[filepath.Dir(file)]
-		if len(names) == 0 || d.read(file) == nil {
-			continue
-		}
-		for _, user := range d.decls[file] {
-			if slices.ContainsFunc(names, func(name string) bool { return user.uses[name] }) {
-				now[file] = append(now[file], user.lines)
-			}
-		}
+	for _, files := range slicex.Group(allFiles, filepath.Dir) {
+		d.addUsers(now, files, values[filepath.Dir(files[0])])
 	}
 	return old, now
 }
+
+// addUsers adds to code the declarations in the files of a package that use one of the names, directly or
+// through a constant or variable. It takes a local variable or a field with such a name for a use.
+func (d *diffReader) addUsers(code editedCode, files, names []string) {
+	for i := 0; i < len(names); i++ { // names grows
+		for _, file := range files {
+			d.read(file)
+			for _, user := range d.decls[file] {
+				if !user.uses[names[i]] {
+					continue
+				}
+				code[file] = slicex.AppendNew(code[file], user.lines)
+				if user.isNamedValue() {
+					names = slicex.AppendNew(names, user.name)
+				}
+			}
+		}
+	}
+}
+
+func (x declaration) isNamedValue() bool { return x.name != "" && x.name != "_" }
 
 func spell(file string, lines []string, decls []declaration) (list []spelled) {
 	for _, x := range decls {

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"bytes"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // TestCoverage checks what a comparison says of the edits in testdata/coverage.txtar, which describes the notation.
@@ -19,9 +21,17 @@ func TestCoverage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// Some protections have no table in their name, so the edits that break one get a module of their own.
+	breaks := func(file txtar.File) bool { return bytes.Contains(file.Data, []byte("// want not-proven")) }
+	for _, cases := range slicex.Group(archive.Files, breaks) {
+		checkCoverage(t, cases)
+	}
+}
+
+func checkCoverage(t *testing.T, cases []txtar.File) {
 	dir, edit := moduleWithLibraries(t), regexp.MustCompile(`(?s)<<(.*?)~(.*?)>>`)
 	write := func(side string) {
-		for _, file := range archive.Files {
+		for _, file := range cases {
 			writePackage(t, dir, file.Name, edit.ReplaceAllString(string(file.Data), side))
 		}
 	}
@@ -29,7 +39,7 @@ func TestCoverage(t *testing.T) {
 	commitAll(t, dir)
 	write("$2")
 	want := map[string]bool{}
-	for _, file := range archive.Files {
+	for _, file := range cases {
 		for line := range strings.Lines(string(file.Data)) {
 			if text, ok := strings.CutPrefix(line, "// want "); ok {
 				want[strings.ReplaceAll(strings.TrimSpace(text), "@", file.Name)] = true

@@ -56,7 +56,7 @@ const (
 	aStatusGuard
 	anotherGuard
 	aRelay
-	aRetry
+	aLateAck
 	aLock
 	aPartitionKey
 	anOption
@@ -65,7 +65,7 @@ const (
 var nouns = [...]string{
 	anOutbox: "an outbox", anInbox: "an inbox", aClaim: "a claim of a key", aDuplicateCheck: "a duplicate check",
 	aVersionGuard: "a version guard", aStatusGuard: "a status guard", anotherGuard: "a guard", aRelay: "a relay",
-	aRetry: "a retry of failed messages", aLock: "a lock", aPartitionKey: "a partition key", anOption: "the option",
+	aLateAck: "an acknowledgement after the work", aLock: "a lock", aPartitionKey: "a partition key", anOption: "the option",
 }
 
 // A name identifies a protection across revisions. Its complement is "", or words such as " on orders".
@@ -84,7 +84,7 @@ func compareNames(a, b name) int {
 type safeguard struct {
 	// calls are the places of its steps.
 	calls []Call
-	// statements holds the innermost calls of those steps of which each one is a protection by itself.
+	// statements holds the innermost call of each step that has the protection for itself.
 	statements []Call
 	// isLive reports whether a program may run one of its steps.
 	isLive bool
@@ -141,7 +141,7 @@ func stateOf(was, is safeguard, e Edits) State {
 	switch {
 	case was.calls == nil:
 		return Added
-	case is.calls == nil, len(is.statements) < len(was.statements): // a deleted statement has no loss
+	case is.calls == nil, is.protectsLessThan(was): // a deleted statement has no loss
 		return NotProven
 	case was.isLive && !is.isLive:
 		return NotProven
@@ -149,6 +149,13 @@ func stateOf(was, is safeguard, e Edits) State {
 		return NotProven
 	}
 	return Remains
+}
+
+// protectsLessThan reports whether g has fewer steps than old, and fewer statements. A refactoring may
+// merge statements into a helper, or calls of a helper into one, but seldom does both.
+func (g safeguard) protectsLessThan(old safeguard) bool {
+	distinct := func(calls []Call) int { return len(slicex.AppendNew(nil, calls...)) }
+	return len(g.statements) < len(old.statements) && distinct(g.statements) < distinct(old.statements)
 }
 
 // StepCalls returns the places of the effects, guards, locks and polls of the flows, and the calls that
@@ -181,11 +188,9 @@ func (all safeguards) add(n name, calls ...Call) {
 	all[n] = g
 }
 
-// addStatement records a protection that belongs to the last of the calls.
-func (all safeguards) addStatement(n name, calls []Call) {
-	all.add(n, calls...)
+func (all safeguards) addStatement(n name, at Call) {
 	g := all[n]
-	g.statements = slicex.AppendNew(g.statements, calls[len(calls)-1])
+	g.statements = append(g.statements, at)
 	all[n] = g
 }
 
@@ -214,57 +219,73 @@ func mergedSafeguards(flows []Flow) safeguards {
 	for i := range flows {
 		for n, g := range safeguardsOf(&flows[i]) {
 			sum := all[n]
-			all[n] = safeguard{append(sum.calls, g.calls...), slicex.AppendNew(sum.statements, g.statements...), sum.isLive || g.isLive}
+			all[n] = safeguard{append(sum.calls, g.calls...), append(sum.statements, g.statements...), sum.isLive || g.isLive}
 		}
 	}
 	return all
 }
 
 func (all safeguards) addStep(f *Flow, s *Step) {
-	calls, on := f.ownCalls(s), s.after(" on ")
-	switch {
-	case s.Role == mark, s.Poll != nil: // its conditions and locks are a part of the relay
+	if s.Role == mark || s.Poll != nil { // its conditions and locks are a part of the relay
 		return
-	case s.Role == outbox && s.Place != paths.Inside: // nothing shows that it is stored with its change
-	case s.Role == outbox:
-		all.addStatement(name{anOutbox, s.after(" in ")}, calls)
-	case s.Role == inbox && s.Target == "":
-		all.addStatement(name{kind: aClaim}, calls)
-	case s.Role == inbox:
-		all.addStatement(name{anInbox, on}, calls)
-	default:
-		all.addGuards(f, s)
+	}
+	calls := f.ownCalls(s)
+	places := slices.Concat(calls, s.Identity.Via, slicex.Map(s.Guards, func(g Guard) Call { return g.At }))
+	for _, n := range f.protectionsOf(s) {
+		all.add(n, places...)
+		all.addStatement(n, calls[len(calls)-1])
 	}
 	if s.Role.isEffect() && s.relays() {
 		all.addRelay(f, s)
 	}
-	if s.Locks {
-		all.addStatement(name{aLock, on}, calls)
-	}
 	if len(s.Partition.Fields) > 0 {
-		all.add(name{aPartitionKey, on}, calls...)
+		all.add(name{aPartitionKey, s.after(" on ")}, slices.Concat(calls, s.Partition.Via)...)
 	}
-	if s.Handled && !s.Auxiliary && (s.IsRetried || s.IsKept || s.IsForwarded) {
-		all.add(name{kind: aRetry}, calls...)
+	preventsAck := slices.ContainsFunc(s.Sequels, func(q Sequel) bool { return q.Role == ack && q.OnFailure == skipped })
+	if s.Handled && !s.Auxiliary && (preventsAck || s.IsRetried || s.IsKept || s.IsForwarded) {
+		all.add(name{kind: aLateAck}, calls...)
 	}
 }
 
-// addGuards records what keeps a duplicate or late message from s.
-func (all safeguards) addGuards(f *Flow, s *Step) {
-	calls, on := f.ownCalls(s), s.after(" on ")
+// protectionsOf names the protections that belong to the statement of s.
+func (f *Flow) protectionsOf(s *Step) (names []name) {
+	on := s.after(" on ")
+	switch {
+	case s.Role == outbox && s.Place != paths.Inside: // nothing shows that it is stored with its change
+	case s.Role == outbox:
+		names = []name{{anOutbox, s.after(" in ")}}
+	case s.Role == inbox && s.Target == "":
+		names = []name{{kind: aClaim}}
+	case s.Role == inbox:
+		names = []name{{anInbox, on}}
+	default:
+		names = f.guardsOf(s)
+	}
+	if s.Locks {
+		names = append(names, name{aLock, on})
+	}
+	return names
+}
+
+// guardsOf names what keeps a duplicate or late message from s.
+func (f *Flow) guardsOf(s *Step) (names []name) {
+	on := s.after(" on ")
 	if f.hasKey(s) {
-		all.addStatement(name{aDuplicateCheck, on}, calls)
+		names = append(names, name{aDuplicateCheck, on})
 	}
 	for _, k := range s.Conditions {
-		all.addStatement(name{kindOfGuard(k.Column), on}, calls)
+		if admitsAnyValue := k.Literal == "null" && directionOf(k.Op) == -equal; !admitsAnyValue {
+			names = slicex.AppendNew(names, name{kindOfGuard(k.Column), on})
+		}
 	}
 	for _, g := range s.Guards {
 		n := name{kindOfGuard(g.Field), on}
 		if g.Column == "" && g.Table != "" && !sameTable(g.Table, s.Target) { // only an inbox guards other tables in this way
 			n = name{anInbox, " on " + g.Table}
 		}
-		all.add(n, append(slices.Clip(calls), g.At)...)
+		names = slicex.AppendNew(names, n)
 	}
+	return names
 }
 
 // addRelay records the relay in which s sends the rows.
@@ -285,7 +306,7 @@ func (f *Flow) hasKey(s *Step) bool {
 	if s.Verb != verbInsert || s.Auxiliary {
 		return false
 	}
-	return s.Handled && s.Conflict == sqltext.ConflictNothing || slices.ContainsFunc(f.DedupeKeys, func(k DedupeKey) bool {
+	return s.Conflict != sqltext.ConflictNone || slices.ContainsFunc(f.DedupeKeys, func(k DedupeKey) bool {
 		return k.Purpose != anyPurpose && slices.Equal(k.Path, f.callsOf(s))
 	})
 }
@@ -317,7 +338,9 @@ func optionsOf(flows []Flow) safeguards {
 	for _, d := range declarationsIn(flows) {
 		if d.Strength == catalog.Strong {
 			g := catalog.GuaranteeOf(d.Guarantee)
-			all.addStatement(name{anOption, " by which " + strings.TrimSpace(g.Subject+" "+d.Name) + " " + g.Before}, []Call{d.At})
+			n := name{anOption, " by which " + strings.TrimSpace(g.Subject+" "+d.Name) + " " + g.Before}
+			all.add(n, d.At)
+			all.addStatement(n, d.At)
 		}
 	}
 	return all
