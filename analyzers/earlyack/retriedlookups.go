@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
 // This file explains the doubt about a retry of work that starts with a lookup. It changes no verdict.
@@ -22,7 +23,11 @@ import (
 // blameRetry returns why, a doubt about the failure of w, with such a retry as its detail if there is one.
 func (c *checker) blameRetry(w paths.Witness, why verdict.Reason) verdict.Reason {
 	retry := slices.IndexFunc(w.Path, c.isRetried)
-	if retry < 0 || c.settlementOf(paths.Witness{Path: w.Path[:retry+1]}).Lost != outcome.Never { // the loop itself may give up
+	if retry < 0 {
+		return why
+	}
+	outage := settlement.Scenario{Path: c.messages.FromSettler(w.Path[:retry+1]), Outcome: outcome.Fails, Error: outcome.ServerOutage}
+	if c.messages.Evaluate(outage).Lost != outcome.Never { // the loop itself may give up
 		return why
 	}
 	attempt := slices.DeleteFunc(slices.Clone(c.subjectsOf(w.Path[0].Func)), func(s paths.Witness) bool {

@@ -58,11 +58,12 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 	case onlyPrepares && !c.mayPreventWork(w): // no work depends on the call
 		return verdict.Reason{}
 	}
-	dropped := w.Path[c.dropLevel(w)].Node
+	code := verdict.ErrorUnfollowed
 	if s.Lost == outcome.Always {
-		return verdict.ErrorIgnored.With(dropped.Text).At(dropped.Pos.Start())
+		code = verdict.ErrorIgnored
 	}
-	return c.blameRetry(w, verdict.ErrorUnfollowed.With(dropped.Text).At(dropped.Pos.Start()))
+	dropped := w.Path[c.dropLevel(w)].Node
+	return c.blameRetry(w, code.With(dropped.Text).At(dropped.Pos.Start()))
 }
 
 // onlyPreparesWork reports whether the last call of w changes nothing itself.
