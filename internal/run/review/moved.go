@@ -47,6 +47,9 @@ func (r *Run) follow(e *answers.Entry) *subject {
 // movedOutOfOutbox gives e, an answer for a finding in a generated outbox, to the site in the user's
 // code that has that finding now. It returns nil if there is none.
 func (r *Run) movedOutOfOutbox(e *answers.Entry) *subject {
+	if e.Key().Rule != rulename.OutboxRelay { // no other rule has moved a finding
+		return nil
+	}
 	for i := range r.original {
 		site := &r.original[i]
 		f := r.reported[place{site.Rule, site.Site}]
