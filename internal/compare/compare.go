@@ -1,5 +1,5 @@
 // Package compare judges a change. Given the results of two revisions, it says which findings are new,
-// which protections are removed, and which findings remain or are gone.
+// which protections are removed, and which findings remain or are gone. For a pass, it says what was compared.
 //
 // Package match pairs the sites of the revisions, package protection compares their flows, and
 // package repair says what became of a finding that is gone.

@@ -96,6 +96,7 @@ type safeguards map[name]safeguard
 // Touched returns the protections with a step in edited code, sorted by kind and name.
 func (ch *Change) Touched(e Edits) []Touched {
 	states := map[name]State{}
+	// record compares the safeguards of a pair of flows. One that a flow lacks is sought elsewhere, unless that is nil.
 	record := func(old, now safeguards, oldElsewhere, nowElsewhere func() safeguards) {
 		for _, n := range slices.Concat(slices.Collect(maps.Keys(old)), slices.Collect(maps.Keys(now))) {
 			was, is := old[n], now[n]
@@ -143,7 +144,7 @@ func stateOf(was, is safeguard, e Edits) State {
 		return Added
 	case is.calls == nil, is.protectsLessThan(was): // a deleted statement has no loss
 		return NotProven
-	case was.isLive && !is.isLive:
+	case was.isLive && !is.isLive: // the code is there, but no program runs it any more
 		return NotProven
 	case slices.ContainsFunc(is.calls, e.IsDoubted):
 		return NotProven
