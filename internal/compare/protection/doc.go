@@ -20,4 +20,49 @@
 //
 // A loss needs evidence on both sides: the fact held before, and is now known not to hold.
 // The absence of a loss therefore proves nothing.
+//
+// # Known misses
+//
+// These breaks can pass without a note.
+//
+// Events and relays (losttx.go, lostpolls.go, skippedevents.go):
+//   - An event or a relay comes to depend on a condition.
+//   - An event is stored in the outbox and also published at once, so that it is sent twice.
+//   - A relay gains an OFFSET, deletes unsent rows, or loses a session's lock such as pg_advisory_lock.
+//   - A sort changes in Go or in squirrel, or in a query outside a relay.
+//
+// Duplicate checks (lostkeys.go, lostdedupekeys.go, claimfailures.go):
+//   - A lookup for duplicates comes to ignore its error, or to apply only to some messages.
+//   - An inbox row is deleted when its work is done.
+//   - A key gains a host or an address that was stored in a map, or in a struct within another.
+//   - Two consumers come to share the scope of an inbox, which is a prefix of its key.
+//
+// Guards and order (lostguards.go, lostadmissions.go, overlap.go):
+//   - A guard on state in memory is weakened.
+//   - A status check outside a handler admits further states.
+//   - A guard admits a further transition from a state that it already admits.
+//   - A helper's argument turns its lock off, or conditional updates give way to an existing
+//     helper without the condition.
+//   - Handlers with a guard in the database come to run concurrently, although they also copy
+//     the state to a cache or another service.
+//   - A worker fetches the current state for some jobs, but stores the state in the job itself
+//     for others.
+//
+// Failures and options (aborts.go, lostretries.go, durability.go):
+//   - The error of a statement in a PostgreSQL transaction is ignored, although a publish
+//     follows it, or it has a deadline of its own.
+//   - A Redis consumer stops reclaiming pending entries, or a write to Redis outside a handler
+//     drops its error.
+//   - An option falls back to its default in one function, while another function still sets it.
+//
+// Pairing the revisions (match.go, shared.go):
+//   - A faulty consumer gains a case.
+//   - A new caller of faulty code passes it a flag or a transaction, or replaces another caller.
+//   - The same change also renames the handler, or adds a finding to another relay.
+//   - The break is in large code with many callers, which is compared in less detail.
+//
+// # Known false losses
+//
+// A harmless change fails if a key moves to another field with the same value, or if only
+// a mutex keeps goroutines in order.
 package protection

@@ -4,6 +4,21 @@
 // The evidence comes first: the verdicts of the sites that have taken the finding's place (verdicts.go),
 // and what verdicts do not show, such as the settings and dead code. A repair must then withstand
 // each reason to doubt it (doubts.go).
+//
+// # Known limits
+//
+// These repairs may be right, but are not proven:
+//   - an outbox in Redis or DynamoDB;
+//   - a relay that marks a row as sent when the broker refuses it as a duplicate;
+//   - a consumer without redelivery;
+//   - a duplicate check in a middleware;
+//   - a conditional update as a claim in MongoDB;
+//   - a retry in place of work that first looks something up;
+//   - a guard that leaves a column outside.
+//
+// These mistakes can count as repaired, beside those that the printed list names (caveats.go):
+//   - deleting an event whose table a poller reads;
+//   - never acknowledging a late message that is rejected by a guard in Go or in a Kafka loop.
 package repair
 
 import (
