@@ -53,6 +53,9 @@ func (s step) mayLoseWrite() bool {
 }
 
 // isAckedAt reports whether the code picks out the given end of a context, and only acknowledges the message.
+//
+// A timeout counts only if the handler sets it with context.WithTimeout. A shutdown counts only if the call gets
+// its context from outside the handler, without context.WithCancel. Otherwise the site is unknown.
 func (s step) isAckedAt(end outcome.ErrorKind) bool {
 	switch after := s.messages.AtContextEnd(s.failure.Path, end); {
 	case !after.IsShown, !after.IsSingledOut:

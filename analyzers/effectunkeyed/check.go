@@ -145,6 +145,8 @@ func (c *checker) checkCommand(chain *paths.Chain) {
 }
 
 // checkMessageKey reports a publish that gets a new key in each delivery, if the broker drops duplicates by that key.
+// An example is asynq.TaskID. It is not reported if another option may override it, if it is stored, or if the module
+// has the task's handler.
 func (c *checker) checkMessageKey(chain *paths.Chain) {
 	x := &call{checker: c, Chain: chain, level: len(chain.Path) - 1}
 	key, path := x.findOption(catalog.MessageKey, c.publishes)

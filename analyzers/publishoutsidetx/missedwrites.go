@@ -153,6 +153,8 @@ func logAfterPublish(o observation) verdict.Reason {
 
 // possibleWrite returns a reason if a call may write. The reason explains why the
 // walk would not pair that write with a later publish.
+//
+// Deleting a Redis key does not count. So it is called safe to delete a list before its items are pushed elsewhere.
 func (c *checker) possibleWrite(at ir.Call) verdict.Reason {
 	n := at.Node
 	for i := range n.Effects {

@@ -31,6 +31,9 @@ import (
 
 // redelivered returns a safe reason if both conditions hold, an unknown one if either is in doubt,
 // and the zero Reason if either fails.
+//
+// It does not ask whether a failed write skips the publish. So an event is called safe even if the
+// error of its write is only logged.
 func redelivered(s candidate) verdict.Reason {
 	if s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError && !s.senderRetries() {
 		return verdict.Reason{} // the function also runs where nothing redelivers

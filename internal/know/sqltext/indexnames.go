@@ -141,6 +141,9 @@ func (db *database) renameRelation(t *tableDef, from objectName, to string) {
 }
 
 // naming returns the rules for the indexes of t.
+//
+// ENGINE or AUTO_INCREMENT in the table shows MySQL or MariaDB, and AUTOINCREMENT or WITHOUT ROWID
+// shows SQLite. Otherwise the only driver in go.mod decides.
 func (t *tableDef) naming() Naming {
 	if t.mysql {
 		return MySQLNaming

@@ -60,6 +60,8 @@ func keyConflict(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, except []
 }
 
 // stabilityOfSources returns the stability of a value with sources s.
+//
+// A response counts as stable. That is wrong for the ID of something that each delivery creates at another service.
 func stabilityOfSources(s ir.Sources) keyStability {
 	switch s &^= ir.FromConst; {
 	case s == ir.FromNondeterministic:
@@ -554,6 +556,10 @@ func entityKeys(e *ir.Effect, t *sqltext.Table) [][]string {
 	return keys
 }
 
+// stabilityOfEntityKey returns the stability of the fields of e's entity that make up key.
+//
+// A constant among the sources of a field is disregarded. So a key counts as stable even if the handler
+// clears it first, and the database generates a new one.
 func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 	out := keySame
 	primary := slices.Compact(slices.Clone(e.Entity.Primary))

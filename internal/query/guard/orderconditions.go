@@ -17,6 +17,9 @@ import (
 )
 
 // This file checks what an ordering guard compares, and in which direction.
+//
+// It does not notice a version that is compared in one text format and stored in another. It notices a guard
+// that admits the wrong previous states only if the settings declare the transitions.
 
 // checkConditions checks the comparisons that are part of the write.
 func (q *orderingQuery) checkConditions() (out []Ordering) {

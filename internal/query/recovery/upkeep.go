@@ -186,6 +186,7 @@ func (m mailbox) nullColumn(r *Relay) string {
 }
 
 // maySelect reports whether r may select some of the inserted rows.
+// One kind of row is enough: a kind that no relay selects passes if its insert also stores one that r does.
 func (m mailbox) maySelect(r *Relay) bool {
 	steps := m.StepsOf(r)
 	claimsFirst := slices.ContainsFunc(steps.Claims(), func(claim Statement) bool { return Precedes(claim.Query, r.Reads[0].Query) })

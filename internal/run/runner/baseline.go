@@ -75,6 +75,9 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 // renumber migrates the entries that release 0.13 wrote for a large module. Findings with one identity are
 // numbered in source order, and that release did not count the withheld guesses among them. Its entries
 // have only the first numbers, and leave a later finding that it reported without one.
+//
+// Only [baseline.WithheldReason] shows that a later release wrote an entry. If the user replaces that reason,
+// the entry may move to an equal call in the same function, with a warning. A YAML comment is the safe place for a reason.
 func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) bool) (warnings []string) {
 	entryOf := func(f finding.Finding) int {
 		return slices.IndexFunc(file.Entries, func(e baseline.Entry) bool {

@@ -44,6 +44,10 @@ func (cfg Config) recordedConfig(file string, dirs ...string) string {
 }
 
 // hasSeen reports whether the job of c would have found what r is about, if that still existed.
+//
+// That never holds for code that the job omits: another package or module, a file behind a build tag, or a path that
+// the settings leave out. For a record of another -config, it holds once the function is gone. If the job omits
+// other files of the module for their build tags, it holds once the function is gone or the rule has decided all of it.
 func (res *Result) hasSeen(c coverage, r record) bool {
 	if !c.read(r.pkg) {
 		return false
