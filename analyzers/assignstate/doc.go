@@ -50,11 +50,9 @@
 // have the same version, the later delivery wins. The fix skips a message that lacks a version
 // number, but applies one that lacks a time.
 //
-// The guard uses an existing column only if all of its writers are known, and store nothing there
-// but the version of a message. An increment, a write of that column in an unknown table, a write
-// whose columns or SQL cannot be read, and code of the schema that may set it all count against
-// it. The guard then gets a column of its own, or the fix declines. It assumes that no other
-// service or script writes the column.
+// The fix compares with an existing column only if every write of that column is known to store
+// the version of a message. A counter there could make new messages look outdated. Otherwise the
+// fix adds a column of its own, or declines. Check that no other service or script writes the column.
 //
 // # Settings
 //

@@ -135,16 +135,19 @@
 //
 // # Limits
 //
-//   - It is correct to acknowledge a duplicate, an undecodable message, or one that was stored
-//     for a retry. "deliverylint -sites" gives the reason for each acknowledgement that is not
-//     reported.
-//   - The acknowledgement mode is known only if the consumer's options are constants.
-//   - A handler is not checked if it waits for a shared pool of workers, or leaves the
-//     acknowledgement to another loop. Neither is what happens after a recovered panic.
-//   - A timeout is reported only if the handler sets it with context.WithTimeout, and a shutdown
-//     only if the call gets its context from outside the handler, without context.WithCancel.
-//     The handler must do nothing about it but log and acknowledge. Otherwise the site is unknown,
-//     as it is if the timeout ends a loop that repeats one write.
-//   - An HTTP request whose error is discarded does not count as work.
-//   - A row inserted before the acknowledgement is assumed to hold the message for later.
+// It is correct to acknowledge a duplicate, an undecodable message, or one that was stored for a
+// retry. "deliverylint -sites" gives the reason for each acknowledgement that is not reported.
+//
+// A handler is not checked if the rule cannot follow a message to its acknowledgement. That happens
+// with a shared pool of workers, with another loop that acknowledges, and after a recovered panic.
+// The acknowledgement mode is known only if the consumer's options are constants.
+//
+// A timeout or a shutdown is reported only in plain cases, in which the handler does nothing about
+// it but log and acknowledge. Other cases are not checked.
+//
+// "deliverylint -unknown" lists the code that was not checked. Make sure that a failure there
+// leads to a redelivery or a dead letter.
+//
+// The rule assumes that a row which is inserted before the acknowledgement holds the message for
+// later. It also assumes that an HTTP request does not matter if its error is discarded.
 package earlyack

@@ -65,10 +65,11 @@
 //
 // # Limits
 //
-// GET, PUT and DELETE requests, uploads and cancellations are safe to repeat. These are not
-// checked: a PATCH, a POST that appears to be a query, and a request with a field such as
-// Reference, by which the service may detect a duplicate. A new asynq.TaskID is not reported if
-// another option may override it, if it is stored, or if the module has the task's handler.
+// GET, PUT and DELETE requests, uploads and cancellations are taken to be safe to repeat.
+//
+// A call is not checked if it may be harmless to repeat, or if something else may detect the
+// duplicate. Examples are a PATCH, a POST that appears to be a query, and a request with a field
+// such as Reference. Look such a call up in the documentation of its service.
 //
 // The rule does not see gRPC calls, SDKs that are not among the supported libraries, or a
 // key that an http.RoundTripper adds.

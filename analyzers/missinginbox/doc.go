@@ -72,7 +72,7 @@
 //   - An insert is reported only if the table's keys are known. Files, caches and calls to
 //     other services are not checked.
 //   - A duplicate check is not recognized if it asks another service, tests the broker's
-//     redelivery flag, or filters a list before the loop that writes. If that filter uses an
-//     offset which advances in the transaction of the write, the verdict is unknown.
+//     redelivery flag, or filters a list before the loop that writes. If yours does, and the
+//     write is reported, accept the finding with an ignore comment.
 //   - DynamoDB's ADD is taken to add a number unless the code shows that its value is a set.
 package missinginbox

@@ -75,8 +75,8 @@
 // For a generated outbox, the finding is at the call that stores an event, and names the call
 // that is missing. If another service sends the rows, give the table the role "cdc".
 //
-// If nothing in the repository reads any other outbox, its relay may be in another repository.
-// Such an outbox is reported only if the settings or a flag such as -also name this rule or category.
+// An outbox of your own may have its relay in another repository. So if nothing here reads its
+// table, it is reported only if the settings or a flag such as -also name this rule or category.
 //
 // no-prune: nothing in the repository deletes the rows of an outbox or inbox, so the table
 // grows without limit. Each table is reported once.
@@ -124,18 +124,19 @@
 //
 // # Limits
 //
-// There is no finding in these cases:
+// A relay is reported only if its code shows the bug. If the bug is merely possible, the relay is
+// not checked: it has no finding, but it is not safe either. For example, a caller may hold the
+// lock, or a mark after a failed publish may be the deliberate end of the last attempt.
 //
-//   - A caller may hold a lock or be the leader, or another file may read or prune the table.
-//   - A mark after a failed publish may be deliberate, as after the last attempt.
-//   - The table belongs to a job library.
-//   - The rows reach their sender through a channel. If they look like messages, they count as
-//     not checked.
-//   - A row may count as sent although its send was skipped, has failed or has not ended, or
-//     the publisher may return nil without sending.
-//   - A send is retried in place before its row is given up, or other code can reset that row.
+// "deliverylint -unknown" lists such relays, each with its reason. Read them, and make sure that a
+// row counts as sent only after the broker has confirmed it.
+//
+// A relay is not recognized if its rows reach the sender through a channel. Rows that look like
+// messages are then listed as not checked. The tables of a job library are skipped.
 //
 // Deployments and other repositories are not read. If only one instance ever runs, or an
-// external job prunes the table, say so in an ignore comment. A mark is safe only if it is
-// traced to the key of the selected row, so keep the table's migration in the repository.
+// external job prunes the table, say so in an ignore comment.
+//
+// A mark is safe only if it is traced to the key of the selected row, so keep the table's
+// migration in the repository.
 package outboxrelay

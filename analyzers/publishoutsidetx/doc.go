@@ -95,13 +95,11 @@
 //
 //   - A send on a channel counts as a publish if its receiver publishes. The value is not traced
 //     to that message.
-//   - A write before a polling loop is not paired with the loop's messages if neither is given data.
 //   - A publish is not reported if a redelivery, a polling loop or the next run of a job sends
 //     it again. "deliverylint -sites" gives the reason for each publish that is not reported.
 //   - Polling loops and relays are found only in the service and its shared modules. An outbox
-//     without a relay is still checked if its name and columns show what it is, or if an INSERT
-//     has the columns of Debezium's router: aggregatetype, aggregateid and payload. List any other
-//     under "outbox.tables".
+//     whose relay runs elsewhere is recognized by its name and columns, such as those of Debezium's
+//     router. If yours is not, list it under "outbox.tables".
 //   - Names can suggest that a message is optional. If it is not, declare its topic with
 //     "delivery: required".
 //   - If a transaction is passed in an unusual way, such as in a map, the code is not checked.
