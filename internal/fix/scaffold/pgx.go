@@ -2,6 +2,7 @@ package scaffold
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/base/goflags"
 )
 
 // The import paths of the supported versions of pgx.
@@ -53,7 +55,7 @@ func (p *Plan) requirePgx4Types() error {
 		return err
 	}
 	cmd := exec.Command("go", "list", "-m", "-f", "{{.Version}}", path)
-	cmd.Dir = p.target.Root
+	cmd.Dir, cmd.Env = p.target.Root, goflags.Clean(os.Environ())
 	version, err := cmd.Output()
 	if err != nil {
 		return fmt.Errorf("%s: add a requirement for %s, whose version go list cannot find: %w", name, path, err)

@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
+	"github.com/deliverylint/deliverylint/internal/base/goflags"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 )
@@ -131,7 +132,7 @@ func (cfg Config) patterns() []string {
 // short-lived, so it collects less often unless the user has set GOGC. A packages driver, such as
 // Bazel's, is turned off, since its protocol has neither the directory nor the module of a package.
 func (cfg Config) environ() []string {
-	return slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"CGO_ENABLED=1"}, cfg.Env, []string{"GOPACKAGESDRIVER=off"})
+	return goflags.Clean(slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"CGO_ENABLED=1"}, cfg.Env, []string{"GOPACKAGESDRIVER=off"}))
 }
 
 func (l *loader) packagesConfig(ctx context.Context) *packages.Config {
