@@ -48,28 +48,21 @@ func Fingerprint(list []Finding) {
 		if !slices.Contains(seen[id], f.Pos) {
 			seen[id] = append(seen[id], f.Pos)
 		}
-		f.Fingerprint = id.hash(slices.Index(seen[id], f.Pos))
+		f.Fingerprint = id.Fingerprint(slices.Index(seen[id], f.Pos))
 	}
 }
 
 // ID returns the start of a fingerprint, by which a command line names its finding.
 func ID(fingerprint string) string { return fmt.Sprintf("%.8s", fingerprint) }
 
-// Matches reports whether one of the first n findings with this identity has the fingerprint.
-func (id Identity) Matches(fingerprint string, n int) bool {
-	for ordinal := range n {
-		if id.hash(ordinal) == fingerprint {
-			return true
-		}
-	}
-	return false
-}
-
-func (id Identity) hash(ordinal int) string {
-	h := sha256.New()
+// Fingerprint returns the fingerprint of the finding with this identity that has ordinal others before it.
+func (id Identity) Fingerprint(ordinal int) string {
+	text := make([]byte, 0, 256)
 	for _, part := range []string{id.rule, id.category, id.pkg, id.function, id.callee, strconv.Itoa(ordinal)} {
 		// The length in front keeps ("ab", "c") and ("a", "bc") apart.
-		fmt.Fprintf(h, "%d:%s\n", len(part), part)
+		text = append(strconv.AppendInt(text, int64(len(part)), 10), ':')
+		text = append(append(text, part...), '\n')
 	}
-	return hex.EncodeToString(h.Sum(nil)[:16])
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:16])
 }

@@ -51,10 +51,11 @@ func (res *Result) KeptForMissingConfig(cfg Config, file string, known *baseline
 // followMoves returns a copy of a baseline in which the entries of refactored code have their
 // present categories, functions and fingerprints. It changes only those for which isSeen holds.
 func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry) bool) (_ *baseline.File, warnings []string) {
+	matcher := baseline.NewMatcher(known)
 	// An entry does not say what its code does, but its fingerprint shows the call.
 	hasSameCall := func(e baseline.Entry, f finding.Finding) bool {
 		f.Package, f.Function = e.Package, e.Function
-		return !res.inventory.Has(match.Function(e.Package, e.Function)) && f.Identity().Matches(e.Fingerprint, len(known.Entries))
+		return !res.inventory.Has(match.Function(e.Package, e.Function)) && matcher.Matches(e, &f)
 	}
 	isMoved := func(e baseline.Entry, f finding.Finding) bool { return e.Function == f.Function && hasSameCall(e, f) }
 	isRenamed := func(e baseline.Entry, f finding.Finding) bool { return e.Package == f.Package && hasSameCall(e, f) }
@@ -67,7 +68,7 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 	// Another release may give the finding of a call another category.
 	res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool {
 		_, f.Category, _ = strings.Cut(e.Rule, "/")
-		return e.Function == f.Function && f.Identity().Matches(e.Fingerprint, len(known.Entries))
+		return e.Function == f.Function && matcher.Matches(e, &f)
 	})
 	return file, warnings
 }
@@ -144,13 +145,13 @@ func (res *Result) follow(file *baseline.File, isSeen func(baseline.Entry) bool,
 
 // isSideStep reports whether the call of e still drops its error, but is a question rather than a finding.
 // Earlier releases reported such calls, and their entries must not fail a run.
-func (res *Result) isSideStep(e baseline.Entry) bool {
+func (res *Result) isSideStep(e baseline.Entry, matcher *baseline.Matcher) bool {
 	_, category, _ := strings.Cut(e.Rule, "/")
 	return slices.ContainsFunc(res.Sites, func(s verdict.Result) bool {
 		if s.Function != e.Function || !slices.ContainsFunc(s.Reasons, func(r verdict.Reason) bool { return r.Code == verdict.ErrorIgnored }) {
 			return false
 		}
 		f := finding.Finding{Rule: s.Rule, Category: category, Package: s.Package, Function: s.Function, Callee: s.Callee}
-		return f.Identity().Matches(e.Fingerprint, len(res.baseline.Entries))
+		return matcher.Matches(e, &f)
 	})
 }

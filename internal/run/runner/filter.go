@@ -84,9 +84,10 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 			_, met := known.Split(res.ForBaseline())
 			config := res.baselineConfig(cfg, cfg.Baseline)
 			isCovered := func(e baseline.Entry) bool { return res.covers(e, config) }
+			matcher := baseline.NewMatcher(known)
 			isExcused := func(e baseline.Entry) bool {
 				isSuspended := filtered.judgment != nil && filtered.judgment.Suspended[match.Function(e.Package, e.Function)]
-				return res.isSideStep(e) || res.isTwin(e) || isSuspended
+				return res.isSideStep(e, matcher) || res.isTwin(e, matcher) || isSuspended
 			}
 			stale = res.stale(cfg, slices.DeleteFunc(known.Stale(met, isCovered), isExcused))
 		}

@@ -67,9 +67,9 @@ func losesEventAfter(f, mark *finding.Finding) bool {
 
 // isTwin reports whether e lists a finding that another now stands for. Earlier releases
 // reported both, and their entries must not fail a run.
-func (res *Result) isTwin(e baseline.Entry) bool {
+func (res *Result) isTwin(e baseline.Entry, matcher *baseline.Matcher) bool {
 	return slices.ContainsFunc(res.Sites, func(s verdict.Result) bool {
 		f := finding.Finding{Rule: s.Rule, Category: s.Category, Package: s.Package, Function: s.Function, Callee: s.Callee}
-		return s.Suppressed && s.Category == category.MarkBeforeEffect && f.Identity().Matches(e.Fingerprint, len(res.baseline.Entries))
+		return s.Suppressed && s.Category == category.MarkBeforeEffect && matcher.Matches(e, &f)
 	})
 }
