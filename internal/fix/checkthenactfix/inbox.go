@@ -42,6 +42,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return nil, errors.New("the status may also keep a call to another service from repeating, which a rollback would allow")
 	case d.Record == finding.CacheEntry:
+		// The cache's key is no key for the claim: the ID of an entry in Redis, for example, is unique only within its stream.
 		r.Exclude = steps
 		return claim.Fix(r), nil
 	}
