@@ -257,7 +257,7 @@ func failureInBody(s candidate) verdict.Reason {
 //
 // Unless the declaration of its queue says so, the broker is only likely to keep the message.
 func rejectedToDeadLetter(s candidate) verdict.Reason {
-	if isNack(s.Second) && s.Second.Effect.Broker == "amqp" && !s.p.Store.LosesRejected() {
+	if isNack(s.Second) && s.Second.Effect.Broker == catalog.AMQPBroker && !s.p.Store.LosesRejected() {
 		return cmp.Or(s.p.Recovery.KeepsRejected(s.Func), rejected(s.Second))
 	}
 	return verdict.Reason{}
@@ -274,7 +274,7 @@ func explicitReject(s candidate) verdict.Reason {
 	if !isNack(s.Second) || settlement.IsDeadLetter(s.First) {
 		return verdict.Reason{}
 	}
-	if s.Second.Effect.Broker == "amqp" && s.Category == givenUp {
+	if s.Second.Effect.Broker == catalog.AMQPBroker && s.Category == givenUp {
 		return verdict.Reason{}
 	}
 	return rejected(s.Second)

@@ -133,7 +133,7 @@ func areOtherStreams(a, b []ir.Text) bool {
 // and nothing else keeps the message.
 func (c *checker) leavesPending(call ir.Call) bool {
 	f := call.Func
-	acksEntry := func(e *ir.Effect) bool { return acks(e) && e.Broker == "redis" }
+	acksEntry := func(e *ir.Effect) bool { return acks(e) && e.Broker == catalog.RedisBroker }
 	wrapsAck := func(n *ir.Node) bool {
 		return !c.messages.DoesWork(ir.Call{Func: f, Node: n}) && slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) })
 	}

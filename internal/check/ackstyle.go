@@ -36,7 +36,7 @@ func ackStyleOfCall(n *ir.Node) finding.AckStyle {
 	case e.Kind == catalog.Ack, e.Kind == catalog.Nack:
 		return ackStyleOfBroker(e.Broker, ir.AckExplicit)
 	case e.Kind != catalog.Receive:
-	case e.Broker == "redis" && catalog.ListTakers.Has(e.Symbol.Name):
+	case e.Broker == catalog.RedisBroker && catalog.ListTakers.Has(e.Symbol.Name):
 		return ackStyleOfList(e.Symbol.Name)
 	default:
 		return ackStyleOfBroker(e.Broker, e.Ack)
@@ -59,11 +59,11 @@ func ackStyleOfBroker(broker, ack string) finding.AckStyle {
 	switch {
 	case ack == ir.AckReturn: // a framework makes the calls
 		return ""
-	case broker == "kafka":
+	case broker == catalog.KafkaBroker:
 		return finding.AckByOffset
-	case broker == "amqp":
+	case broker == catalog.AMQPBroker:
 		return finding.AckByAMQP
-	case broker == "nats" && ack == ir.AckExplicit: // core NATS has no acknowledgements
+	case broker == catalog.NATSBroker && ack == ir.AckExplicit: // core NATS has no acknowledgements
 		return finding.AckByJetStream
 	}
 	return ""

@@ -69,7 +69,7 @@ func (m *module) findHandlers() {
 
 func (m *module) isHandler(f *ir.Func) bool {
 	h, ok := m.handlers[f.Symbol]
-	return ok && !f.Synthetic && h.Broker != "temporal" && h.Broker != "cadence" // an activity takes no message
+	return ok && !f.Synthetic && h.Broker != catalog.TemporalBroker && h.Broker != catalog.CadenceBroker // an activity takes no message
 }
 
 func (m *module) addConsumers() {

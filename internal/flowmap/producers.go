@@ -161,7 +161,7 @@ func (m *module) addPath(path []*pointsto.Call) {
 		m.noteDisabled(&p.evidence, transport, rulename.PublishUnkeyed)
 	}
 	var topics []topic
-	if isJobQueue := broker != "" && broker != "outbox"; !stores || isJobQueue {
+	if isJobQueue := broker != "" && broker != catalog.OutboxBroker; !stores || isJobQueue {
 		topics = topicsOf(leaf, broker, true)
 	} else {
 		p.outbox, topics = m.outboxOn(path), storedTopics(path[start:], p.types)

@@ -150,14 +150,14 @@ func topicsOf(c *pointsto.Call, broker string, publishing bool) []topic {
 				out = append(out, topic{broker: broker, name: ssax.TypeName(o.Type)})
 			}
 		}
-	case publishing && e != nil && broker == "amqp" && e.Topic != catalog.NoArg && e.Key != catalog.NoArg:
+	case publishing && e != nil && broker == catalog.AMQPBroker && e.Topic != catalog.NoArg && e.Key != catalog.NoArg:
 		out = routingKeys(c.Args[e.Topic], c.Args[e.Key])
 	default:
 		for _, t := range newTopicSearch(publishing).inCall(c) {
-			if strings.HasPrefix(t.Value, "arn:") || strings.HasPrefix(t.Value, "http") && broker == "sqs" {
+			if strings.HasPrefix(t.Value, "arn:") || strings.HasPrefix(t.Value, "http") && broker == catalog.SQSBroker {
 				t.Value = t.Value[strings.LastIndexAny(t.Value, ":/")+1:]
 			}
-			if broker != "redis" || !slices.Contains([]string{">", "$", "0"}, t.Value) { // stream positions
+			if broker != catalog.RedisBroker || !slices.Contains([]string{">", "$", "0"}, t.Value) { // stream positions
 				out = append(out, topic{broker: broker, name: t.Value, file: t.File})
 			}
 		}
@@ -194,7 +194,7 @@ func routingKeys(exchange, key *pointsto.Set) []topic {
 			if strings.HasPrefix(k.Value, anonymousQueue) {
 				k.Value = pointsto.Gap
 			}
-			out = append(out, topic{"amqp", e.Value, k.Value, cmp.Or(e.File, k.File), len(exchanges) > 1 && len(keys) > 1})
+			out = append(out, topic{catalog.AMQPBroker, e.Value, k.Value, cmp.Or(e.File, k.File), len(exchanges) > 1 && len(keys) > 1})
 		}
 	}
 	return out
@@ -227,7 +227,7 @@ func (m *module) addBindings() {
 func (b *Builder) bound(t topic) []topic {
 	var out []topic
 	for _, x := range b.bindings {
-		if t.broker == "amqp" && t.isResolved() && x.queue == t.name && x.isResolved() {
+		if t.broker == catalog.AMQPBroker && t.isResolved() && x.queue == t.name && x.isResolved() {
 			if slices.Contains(b.bindings, binding{topic: topic{exchange: x.exchange}}) {
 				x.name = "#"
 			}
@@ -251,10 +251,10 @@ const (
 
 // wildcards translates the wildcards of a broker, once quoted, to a regular expression.
 var wildcards = map[string]*strings.Replacer{
-	"nats":  strings.NewReplacer(`\*`, `[^.]+`, `>`, `.+`),
-	"amqp":  strings.NewReplacer(`\*`, `[^.]+`, `\.#`, `(\..*)?`, `#\.`, `(.*\.)?`, `#`, `.*`),
-	"mqtt":  strings.NewReplacer(`\+`, `[^/]+`, `/#`, `(/.*)?`, `#`, `.*`),
-	"redis": strings.NewReplacer(`\*`, `.*`),
+	catalog.NATSBroker:  strings.NewReplacer(`\*`, `[^.]+`, `>`, `.+`),
+	catalog.AMQPBroker:  strings.NewReplacer(`\*`, `[^.]+`, `\.#`, `(\..*)?`, `#\.`, `(.*\.)?`, `#`, `.*`),
+	catalog.MQTTBroker:  strings.NewReplacer(`\+`, `[^/]+`, `/#`, `(/.*)?`, `#`, `.*`),
+	catalog.RedisBroker: strings.NewReplacer(`\*`, `.*`),
 }
 
 func (t topic) receives(published topic) match {

@@ -97,7 +97,7 @@ func RetriedRejection(flows []Flow, pos token.Position) string {
 
 // amqpAckAfter returns the first AMQP acknowledgement that may follow a success of o, or nil.
 func (b *builder) amqpAckAfter(o *occurrence) *occurrence {
-	isAMQP := func(e *ir.Effect) bool { return e.Broker == "amqp" }
+	isAMQP := func(e *ir.Effect) bool { return e.Broker == catalog.AMQPBroker }
 	for _, end := range b.ends {
 		if end.isAckCall() && last(end.path).Node.HasEffect(isAMQP) && b.followsSuccess(o, end) {
 			return end

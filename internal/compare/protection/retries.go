@@ -135,7 +135,7 @@ func (x *extractor) afterFailure(path []ir.Call) (isKept, isDiscarded bool) {
 // that it returns. That is asynq.SkipRetry, which moves the task to the archive of its queue.
 func (x *extractor) archivesAfterFailure(path []ir.Call) bool {
 	h, _ := x.Handlers.HandlerFor(path[0].Func.Symbol)
-	return h.Broker == "redis" && !x.messages.Of(paths.Witness{Path: path}, outcome.Fails).Rejected
+	return h.Broker == catalog.RedisBroker && !x.messages.Of(paths.Witness{Path: path}, outcome.Fails).Rejected
 }
 
 // isAckedByDefault reports whether o is work of a webhook that states only its failures. No step
@@ -151,7 +151,7 @@ func (x *extractor) findLimits() {
 	for f := range x.IR.All() {
 		for _, o := range f.RetryOptions {
 			// The limit of a quorum queue does not count the first delivery, nor a Nack.
-			if n, _ := strconv.Atoi(o.Const()); o.Purpose == catalog.DeliveryLimit && n > 0 && o.Broker != "amqp" {
+			if n, _ := strconv.Atoi(o.Const()); o.Purpose == catalog.DeliveryLimit && n > 0 && o.Broker != catalog.AMQPBroker {
 				x.limits = append(x.limits, DeliveryLimit{At: x.place(f, o.Pos), Max: n})
 			}
 		}
@@ -177,7 +177,7 @@ func (x *extractor) limitOf(entry *ir.Func) *DeliveryLimit {
 // message that has reached its limit. That is its form of a dead-letter queue.
 func (x *extractor) readsAdvisories(broker string) bool {
 	namesSubject := func(f store.File) bool { return strings.Contains(f.Text, "$js.event.advisory.") }
-	return broker == "nats" && slices.ContainsFunc(x.Store.Repository().Files(), namesSubject)
+	return broker == catalog.NATSBroker && slices.ContainsFunc(x.Store.Repository().Files(), namesSubject)
 }
 
 func (l *DeliveryLimit) isOne() bool { return l != nil && l.Max == 1 }

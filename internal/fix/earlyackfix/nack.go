@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file makes a function hand a failed message back to its broker, instead of acking it.
@@ -81,10 +82,10 @@ func (r *repair) nack(s, ack *edit.Site) string {
 	}
 	message, has := s.Source(sel.X), func(name string) bool { return ssax.HasMember(s.Info.TypeOf(sel.X), name) }
 	switch broker := facts.Describe(s.Package, inner.Call).Broker; {
-	case broker == "amqp" && has("DeliveryTag"):
+	case broker == catalog.AMQPBroker && has("DeliveryTag"):
 		// Since RabbitMQ 4.3, a Nack does not count toward the delivery limit.
 		return fmt.Sprintf("_ = %s.Reject(%t)", message, r.how == facts.ByBroker)
-	case broker == "nats" && has("NakWithDelay"):
+	case broker == catalog.NATSBroker && has("NakWithDelay"):
 		return "_ = " + message + ".NakWithDelay(5 * " + r.change.In(s.File).Import("time") + ".Second)"
 	}
 	return ""

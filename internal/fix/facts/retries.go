@@ -90,17 +90,17 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 		}
 	case policy.HasUnnamedExchange: // the default exchange routes by the name of the queue
 		return 0, errors.New("the dead-letter exchange may route a failed message straight back to its queue")
-	case policy.Broker == "nats" && policy.MaxDeliveries == 1:
+	case policy.Broker == catalog.NATSBroker && policy.MaxDeliveries == 1:
 		return 0, errors.New("MaxDeliver permits no second delivery")
 	case isLimited && isKept:
 		return ByBroker, nil
-	case isLimited && policy.Broker == "nats": // the message stays in its stream, and an advisory names it
+	case isLimited && policy.Broker == catalog.NATSBroker: // the message stays in its stream, and an advisory names it
 		return ByBroker, nil
-	case isKept && policy.Broker == "amqp":
+	case isKept && policy.Broker == catalog.AMQPBroker:
 		return OnlyDeadLetter, nil
-	case policy.Broker == "nats":
+	case policy.Broker == catalog.NATSBroker:
 		return 0, errors.New("no MaxDeliver could be traced to this handler, so a message that always fails might come back forever")
-	case policy.Broker == "amqp":
+	case policy.Broker == catalog.AMQPBroker:
 		return 0, errors.New("the fix could not tell whether this queue has a dead-letter exchange")
 	}
 	return 0, errors.New("the fix could not find both a limit for retries and a place for a message that always fails")
@@ -134,7 +134,7 @@ func startsRetries(n *ir.Node, how Retries) bool {
 		case e.Kind != catalog.Nack && e.Kind != catalog.Requeue:
 			return false
 		case e.Drops:
-			return e.Broker == "amqp" // it goes to the dead-letter exchange
+			return e.Broker == catalog.AMQPBroker // it goes to the dead-letter exchange
 		}
 		return how == ByBroker && (counted == nil || slices.Contains(counted, n.Entry.Symbol.Name))
 	})

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/wire"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file keeps the NATS connection of a relay open. By default it closes for good after an outage of
@@ -16,7 +17,7 @@ import (
 // edit. Where the connection is not certain, or its options are the user's choice, it leaves a step.
 func keepReconnecting(change *edit.Change, job *edit.Site) (isEdited bool) {
 	publisher := facts.Of(job.Package).Outbox().PublisherAt(job.Fset.Position(job.Call.Pos()))
-	if !slices.Contains(publisher.Brokers, "nats") {
+	if !slices.Contains(publisher.Brokers, catalog.NATSBroker) {
 		return false
 	}
 	programs := programsOf(job)

@@ -7,9 +7,37 @@ import (
 
 // This file holds the conventions of brokers and their clients that a [List] cannot state.
 
+// The brokers that the analysis tests for by name. A library whose entry names one of them inherits
+// what its comment says, besides the properties that lists.yaml gives that name.
+const (
+	// AMQPBroker routes by exchange and key. A rejected message goes to the dead-letter exchange of its queue,
+	// if there is one, and a Nack does not count toward a delivery limit.
+	AMQPBroker = "amqp"
+	// KafkaBroker acknowledges by offset, and the key of a publish decides its partition and so its order.
+	KafkaBroker = "kafka"
+	// NATSBroker is core NATS, which keeps and redelivers nothing, if a publish is not confirmed or a subscription has
+	// no acks. Otherwise it is JetStream, which announces a message at its delivery limit in an advisory.
+	NATSBroker = "nats"
+	// RedisBroker is for the clients of Redis, whose commands are in commands.yaml, and for the job queues on it.
+	// An entry of a stream stays pending until it is acknowledged, and a job is archived after its last attempt.
+	RedisBroker = "redis"
+	// MQTTBroker has the wildcards + and # in its topics.
+	MQTTBroker = "mqtt"
+	// SQSBroker names a queue by the last element of its URL.
+	SQSBroker = "sqs"
+	// RiverBroker selects a handler by the Go type of a job.
+	RiverBroker = "river"
+	// WatermillBroker keeps the order of a key only if all subscribers of the program use Kafka.
+	WatermillBroker = "watermill"
+	// TemporalBroker and CadenceBroker run activities, which are retried but take no message.
+	TemporalBroker, CadenceBroker = "temporal", "cadence"
+	// OutboxBroker stores an event for a relay. With any other broker, such a write adds a job to a queue.
+	OutboxBroker = "outbox"
+)
+
 // RoutesByType reports whether the library of e selects a handler by the Go type of the message.
 func (e *Entry) RoutesByType() bool {
-	return e.Broker == "river" || strings.HasSuffix(e.Symbol.Package, "/cqrs")
+	return e.Broker == RiverBroker || strings.HasSuffix(e.Symbol.Package, "/cqrs")
 }
 
 // IsJetStreamFunc reports whether the function belongs to the JetStream API of NATS.
@@ -20,7 +48,7 @@ func IsJetStreamFunc(symbol string) bool {
 // IsReservedTopic reports whether the broker sets a topic aside for its server and clients,
 // as NATS does with $JS.API.INFO. A placeholder such as ${TOPIC} is not reserved.
 func IsReservedTopic(broker, name string) bool {
-	return broker == "nats" && strings.HasPrefix(name, "$") && !strings.HasPrefix(name, "${")
+	return broker == NATSBroker && strings.HasPrefix(name, "$") && !strings.HasPrefix(name, "${")
 }
 
 // Feeds reports whether a topic of one broker can be set up to deliver to the queues of another.

@@ -15,9 +15,6 @@ import (
 //go:embed commands.yaml
 var commandsFile []byte
 
-// RedisBroker is the broker of the libraries that are clients of Redis.
-const RedisBroker = "redis"
-
 // A Command describes a Redis command or option. The zero value has no relevant effect.
 type Command struct {
 	// Kind is the kind of a call that sends the command, or "".

@@ -71,7 +71,7 @@ func (fd *partitionFinder) LosesOrder(chain *paths.Chain) bool {
 // usesPartitionedLog reports whether the chain's broker is a partitioned log. For
 // Watermill, that must hold for every subscriber of the program.
 func (fd *partitionFinder) usesPartitionedLog(chain *paths.Chain) bool {
-	if chain.Handler.Broker != "watermill" {
+	if chain.Handler.Broker != catalog.WatermillBroker {
 		return catalog.PartitionedLogs.Has(chain.Handler.Broker)
 	}
 	found := false
@@ -257,7 +257,7 @@ type kafkaPublish struct {
 
 func (fd *partitionFinder) findKafkaPublishes() (out []kafkaPublish) {
 	for _, p := range producer.Find(fd.prog).Publishes {
-		if p.Effect.Broker != "kafka" {
+		if p.Effect.Broker != catalog.KafkaBroker {
 			continue
 		}
 		add := func(topics []ir.Text, hasKey bool, keyed ir.Outcome) {

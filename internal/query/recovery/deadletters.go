@@ -32,7 +32,7 @@ func (ix *Index) KeepsRejected(f *ir.Func) verdict.Reason {
 		}
 		exchange := options[i]
 		why = verdict.DeadLettered.With(exchange.Text.String()).At(exchange.Pos.Start())
-		if receive.Node.Entry.Broker == "amqp" && !ix.routesDeadLetters(exchange.Text, exchange.routingKey(options)) {
+		if receive.Node.Entry.Broker == catalog.AMQPBroker && !ix.routesDeadLetters(exchange.Text, exchange.routingKey(options)) {
 			doubt = verdict.BrokerSettings.With("the bindings of " + exchange.Text.String()).At(exchange.Pos.Start())
 		}
 	}

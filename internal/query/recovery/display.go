@@ -68,7 +68,7 @@ func (ix *Index) isDisplayed(broker string, topic topicPattern) bool {
 			for _, t := range ix.prog.Handlers.Topics(s) {
 				switch subscribed := patternOf(t); {
 				case acknowledges: // a stream of NATS captures plain publishes too
-					mayGet := keeps && broker == "nats" && subscribed.overlaps(topic)
+					mayGet := keeps && broker == catalog.NATSBroker && subscribed.overlaps(topic)
 					if mayGet && subscribed.prefix != "" && topic.prefix != "" {
 						return false
 					}
@@ -96,7 +96,7 @@ func (ix *Index) isDisplayed(broker string, topic topicPattern) bool {
 // IsNonPersistent reports whether the broker discards the message when no
 // subscriber is connected, as core NATS does.
 func IsNonPersistent(e *ir.Effect) bool {
-	return e.Transient || e.Broker == "nats" && e.Confirm == "none"
+	return e.Transient || e.Broker == catalog.NATSBroker && e.Confirm == "none"
 }
 
 // BrokerDiscards reports whether the message published by e is non-persistent and

@@ -139,7 +139,7 @@ func (c *Evaluator) fateOfCopies(copies [][]ir.Call) Fate {
 // fateOfRejected returns the fate of a message that f gives up. Only AMQP sends it to a dead-letter queue.
 func (c *Evaluator) fateOfRejected(f *ir.Func) Fate {
 	switch policy := c.recovery.RetryPolicy(f); {
-	case policy.Broker != "amqp", !policy.DeadLetter.IsValid():
+	case policy.Broker != catalog.AMQPBroker, !policy.DeadLetter.IsValid():
 		return Discarded
 	case c.recovery.KeepsRejected(f).IsSafe():
 		return DeadLettered

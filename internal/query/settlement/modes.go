@@ -21,7 +21,7 @@ func (c *Evaluator) ReturnAcks(f *ir.Func) bool {
 		return h.Ack == ir.AckReturn || c.p.Handlers.RespondsToWebhook(f) || c.AckedByDispatcher(f)
 	case len(f.Results) == 0:
 		// A JetStream callback can ask for a redelivery; an MQTT callback, for one, cannot.
-		return (h.Ack == ir.AckReturn && h.Broker == "nats") || c.p.Handlers.RespondsToWebhook(f) || c.ExpectsRedelivery(f)
+		return (h.Ack == ir.AckReturn && h.Broker == catalog.NATSBroker) || c.p.Handlers.RespondsToWebhook(f) || c.ExpectsRedelivery(f)
 	}
 	isAwaited := h.Discovery == handlers.ByWebhook && !c.p.Handlers.RespondsToWebhook(f)
 	return c.p.Handlers.ResultUse(f) == handlers.ResultIgnored && !isAwaited // other data may report the failure
@@ -45,7 +45,7 @@ func (c *Evaluator) ExpectsRedelivery(f *ir.Func) bool {
 // Otherwise it returns nil.
 func (c *Evaluator) WithoutAcks(f *ir.Func) *catalog.NoRetry {
 	switch h, _ := c.p.Handlers.Root(f.Symbol); {
-	case h.Broker != "nats", h.Ack != ir.AckAuto, h.AcksEarly:
+	case h.Broker != catalog.NATSBroker, h.Ack != ir.AckAuto, h.AcksEarly:
 		return nil
 	case h.NoRetry != nil:
 		return h.NoRetry

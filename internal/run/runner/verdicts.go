@@ -18,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -36,7 +37,7 @@ func Handlers(p *engine.Result) []Handler {
 	var list []Handler
 	for i, seq := range []iter.Seq2[string, handlers.Handler]{p.Handlers.AllRoots(), p.Handlers.AllDispatched(), p.Handlers.AllDelegates()} {
 		for symbol, h := range seq {
-			activity := h.Broker == "temporal" || h.Broker == "cadence" // retried, but takes no message
+			activity := h.Broker == catalog.TemporalBroker || h.Broker == catalog.CadenceBroker // retried, but takes no message
 			if f := p.IR.Funcs[symbol]; f != nil && !f.Synthetic && p.IsTarget(f) && !activity {
 				list = append(list, Handler{h, f, i > 0 && h.Receive == nil && h.Discovery != handlers.ByWebhook})
 			}
