@@ -44,25 +44,25 @@ func TestRepairFitsCause(t *testing.T) {
 		f    finding.Finding
 		want string
 	}{
-		"outbox":                 {finding.Finding{Category: category.DualWrite, Store: "sqlx"}, "outbox.Enqueue"},
+		"outbox":                 {finding.Finding{Category: category.DualWrite, Announcement: finding.Announcement{Store: "sqlx"}}, "outbox.Enqueue"},
 		"row outside":            {finding.Finding{Category: category.OutboxOutsideTx, Chains: pgx}, "INSERT INTO outbox_events"},
-		"job queue":              {finding.Finding{Category: category.DualWrite, Store: "sqlx", IsDatabaseJob: true}, none},
+		"job queue":              {finding.Finding{Category: category.DualWrite, Announcement: finding.Announcement{Store: "sqlx", IsDatabaseJob: true}}, none},
 		"unknown store":          {finding.Finding{Category: category.DualWrite}, none},
-		"second row":             {finding.Finding{Category: category.NoDedupe, Chains: pgx, AddsRow: true}, "ON CONFLICT (id)"},
+		"second row":             {finding.Finding{Category: category.NoDedupe, Chains: pgx, Repetition: finding.Repetition{AddsRow: true}}, "ON CONFLICT (id)"},
 		"record":                 {check(finding.DuplicateCheck{StoredEffect: true}), "INSERT INTO handled_messages"},
 		"status as record":       {check(finding.DuplicateCheck{StoredEffect: true, Record: finding.Status}), "AND status = 'pending'"},
 		"ignored claim":          {finding.Finding{Category: category.ClaimIgnored, Chains: pgx}, "RowsAffected"},
 		"relay":                  {finding.Finding{Category: category.MarkBeforeConfirm, Mark: finding.Call{Store: "pgx"}}, "FOR UPDATE"},
 		"job worker":             {finding.Finding{Category: category.MarkBeforeConfirm, Chains: pgx}, none},
 		"mail":                   {check(finding.DuplicateCheck{}), none},
-		"version":                {finding.Finding{Category: category.Unguarded, Chains: pgx, Overwrite: status, OrderedBy: "V"}, "version < $4"},
-		"time":                   {finding.Finding{Category: category.Unguarded, Chains: pgx, OrderedBy: "e.OccurredAt"}, "occurred_at < $4"},
-		"no version":             {finding.Finding{Category: category.Unguarded, Chains: pgx, Overwrite: status}, "status = ANY"},
+		"version":                {finding.Finding{Category: category.Unguarded, Chains: pgx, LateWrite: finding.LateWrite{Overwrite: status, OrderedBy: "V"}}, "version < $4"},
+		"time":                   {finding.Finding{Category: category.Unguarded, Chains: pgx, LateWrite: finding.LateWrite{OrderedBy: "e.OccurredAt"}}, "occurred_at < $4"},
+		"no version":             {finding.Finding{Category: category.Unguarded, Chains: pgx, LateWrite: finding.LateWrite{Overwrite: status}}, "status = ANY"},
 		"Redis list":             {finding.Finding{Category: category.AutoAck, AckStyle: finding.AckByRightPop}, "BLMove"},
 		"its other end":          {finding.Finding{Category: category.AutoAck, AckStyle: finding.AckByLeftPop}, `"LEFT", "RIGHT", 0)`},
-		"upsert":                 {finding.Finding{Category: category.Unguarded, Chains: pgx, Upserts: true}, "WHERE hauls.version < EXCLUDED.version"},
-		"upsert of a state":      {finding.Finding{Category: category.Unguarded, Chains: pgx, Overwrite: status, Upserts: true}, "INSERT INTO dockets"},
-		"upsert of a time":       {finding.Finding{Category: category.ArrivalTime, Chains: pgx, Upserts: true}, "INSERT INTO thermostats"},
+		"upsert":                 {finding.Finding{Category: category.Unguarded, Chains: pgx, LateWrite: finding.LateWrite{Upserts: true}}, "WHERE hauls.version < EXCLUDED.version"},
+		"upsert of a state":      {finding.Finding{Category: category.Unguarded, Chains: pgx, LateWrite: finding.LateWrite{Overwrite: status, Upserts: true}}, "INSERT INTO dockets"},
+		"upsert of a time":       {finding.Finding{Category: category.ArrivalTime, Chains: pgx, LateWrite: finding.LateWrite{Upserts: true}}, "INSERT INTO thermostats"},
 		"webhook":                {finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByResponse}, "try again later"},
 		"no retry by the sender": {finding.Finding{Category: category.OnFailure, AckStyle: finding.AckByResponse, Sender: &catalog.Sender{Retries: catalog.RetriesOnRequest}}, none},
 		"another broker":         {finding.Finding{Category: category.AutoAck, Chains: pgx}, none},
@@ -134,7 +134,7 @@ func TestBrokerHalf(t *testing.T) {
 		{"github.com/nats-io/stan.go", service("", "postgres"), "PublisherFunc("},
 		{"", service("github.com/segmentio/kafka-go", "postgres"), "PublisherFunc("},
 	} {
-		got := shown(finding.Finding{Category: category.AfterCommit, Store: "pgx", BrokerClient: test.client}, test.s)
+		got := shown(finding.Finding{Category: category.AfterCommit, Announcement: finding.Announcement{Store: "pgx"}, BrokerClient: test.client}, test.s)
 		named := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(got, name) })
 		if !slices.Equal(named, []string{test.want}) {
 			t.Errorf("%s: got %v, want %s", test.client, named, test.want)
@@ -150,7 +150,7 @@ func TestExistingOutbox(t *testing.T) {
 		s := service("", "postgres")
 		s.Outbox, s.OutboxDriver = outbox, "pgx"
 		for _, library := range []string{"pgx", "bun"} {
-			got := shown(finding.Finding{Category: category.AfterCommit, Store: library}, s)
+			got := shown(finding.Finding{Category: category.AfterCommit, Announcement: finding.Announcement{Store: library}}, s)
 			if strings.Contains(got, "-driver") || library == "pgx" && !strings.Contains(got, want) {
 				t.Errorf("outbox %d with %s: want %q and no command in\n%s", outbox, library, want, got)
 			}
@@ -173,7 +173,7 @@ func TestWiredOutbox(t *testing.T) {
 		s := service("", "mysql", "postgres")
 		s.Outbox, s.OutboxDriver = WiredOutbox, test.outboxDriver
 		for _, c := range []string{category.DualWrite, category.OutboxOutsideTx} {
-			got := shown(finding.Finding{Category: c, Store: test.library}, s)
+			got := shown(finding.Finding{Category: c, Announcement: finding.Announcement{Store: test.library}}, s)
 			for _, want := range []string{test.want, "outbox.WithTx", "outbox.Do"} {
 				if !strings.Contains(got, want) {
 					t.Errorf("%+v: no %q in\n%s", test, want, got)
@@ -184,7 +184,7 @@ func TestWiredOutbox(t *testing.T) {
 }
 
 func TestOutboxFitsTransaction(t *testing.T) {
-	f, s := finding.Finding{Category: category.AfterCommit, Store: "database/sql"}, service("", "mysql")
+	f, s := finding.Finding{Category: category.AfterCommit, Announcement: finding.Announcement{Store: "database/sql"}}, service("", "mysql")
 	s.WritesWithSqlx = true
 	if got := shown(f, s); !strings.Contains(got, "-driver sqlx") {
 		t.Errorf("a write through the embedded Tx of sqlx gets\n%s", got)
@@ -225,7 +225,7 @@ func TestCommitNamesDriver(t *testing.T) {
 		"go.mongodb.org/mongo-driver/mongo":    "-db mongodb -driver mongo\n",
 		"go.mongodb.org/mongo-driver/v2/mongo": "-db mongodb -driver mongo2\n",
 	} {
-		got := shown(finding.Finding{Category: category.AfterCommit, Store: "mongo-driver", StorePackage: path}, service("", ""))
+		got := shown(finding.Finding{Category: category.AfterCommit, Announcement: finding.Announcement{Store: "mongo-driver", StorePackage: path}}, service("", ""))
 		if !strings.Contains(got, want) {
 			t.Errorf("%s: no %q in\n%s", path, want, got)
 		}
@@ -241,7 +241,7 @@ func TestExamplesStateTheirLimits(t *testing.T) {
 		f    finding.Finding
 		want string
 	}{
-		{finding.Finding{Category: category.AfterCommit, Store: "pgx", BrokerClient: "github.com/rabbitmq/amqp091-go"}, "amqp091-go needs v1.8.1"},
+		{finding.Finding{Category: category.AfterCommit, Announcement: finding.Announcement{Store: "pgx"}, BrokerClient: "github.com/rabbitmq/amqp091-go"}, "amqp091-go needs v1.8.1"},
 		{finding.Finding{Category: category.ArrivalTime, Chains: pgx}, "whole seconds"},
 		{finding.Finding{Category: category.Unguarded, Chains: pgx}, "only if the write has changed a row"},
 		{finding.Finding{Category: category.ClaimIgnored, Chains: pgx}, "let the insert that conflicts make the update"},

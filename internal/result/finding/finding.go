@@ -138,6 +138,48 @@ type ServiceCall struct {
 	Pos     token.Position
 }
 
+// An Announcement describes the message of a publishoutsidetx finding, and the change that it announces.
+type Announcement struct {
+	// Publisher is the function that sends the message and Topic its destination, as
+	// the settings name them. Each is empty if it is unknown or does not apply.
+	Publisher, Topic string
+	// Changes lists the writes that the message follows, except incidental ones. An outbox row must commit with each.
+	Changes []Change
+	// LeavesPending reports whether the change that the message announces leaves its row waiting.
+	LeavesPending bool
+	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.
+	IsDatabaseJob bool
+	// Store is the catalog library that writes or commits the change, if known, and StorePackage its import path.
+	Store, StorePackage string
+}
+
+// A Repetition describes the write of a missinginbox finding.
+type Repetition struct {
+	// Retried reports whether a retry loop, rather than a redelivery, repeats the write.
+	Retried bool
+	// Repeats is the table.column that a second delivery changes again, or "".
+	Repeats string
+	// AddsRow reports whether a second delivery inserts another row.
+	AddsRow bool
+	// AddsAmount reports whether that delivery certainly adds an amount from the message again, rather than a count or a row.
+	AddsAmount bool
+}
+
+// A LateWrite describes the write of an assignstate finding.
+type LateWrite struct {
+	// Overwrite is what a fix has to know of a write and no place of the code tells; nil
+	// where there is nothing.
+	Overwrite *Overwrite
+	// InMemory reports whether the state that a late message overwrites is in memory.
+	InMemory bool
+	// Upserts reports whether the write that a late message repeats also creates its row.
+	Upserts bool
+	// HeedsOrder reports whether the write would be safe if its topics were declared ordered.
+	HeedsOrder bool
+	// OrderedBy is the version or time of the message that the finding names, or "".
+	OrderedBy string
+}
+
 // Finding is one reported place.
 type Finding struct {
 	// Rule is the analyzer's name, Category its story (after-commit).
@@ -174,18 +216,17 @@ type Finding struct {
 	FixedWith []string
 	// Chains are the call chains that lead to the effects of the finding.
 	Chains [][]Call
-	// Overwrite is what a fix has to know of a write and no place of the code tells; nil
-	// where there is nothing.
-	Overwrite *Overwrite
+
+	// Each of these belongs to one rule, and is zero in the findings of the others.
+	Announcement
+	Repetition
+	LateWrite
+
 	// Check describes the duplicate check that the finding is about, or is nil.
 	Check *DuplicateCheck
-	// Retried reports whether a retry loop, rather than a redelivery, repeats the write.
-	Retried bool
 	// UnlockedInTx reports whether a relay selects, publishes and marks its rows in one
 	// transaction, so that a row lock would suffice.
 	UnlockedInTx bool
-	// InMemory reports whether the state that a late message overwrites is in memory.
-	InMemory bool
 	// PlanOnly reports whether the finding rests on an answer, and lacks the steps that a fix needs.
 	PlanOnly bool
 	// Undecodable reports whether the message is retried because it cannot be decoded.
@@ -198,19 +239,8 @@ type Finding struct {
 	Sender *catalog.Sender
 	// Option is the setting that the finding is about, if a fix can change it.
 	Option *Option
-	// Publisher is the function that sends the message and Topic its destination, as
-	// the settings name them. Each is empty if it is unknown or does not apply.
-	Publisher, Topic string
 	// InnerPublisher is the innermost function of the module that sends or stores the message, or "".
 	InnerPublisher string
-	// Changes lists the writes that the message follows, except incidental ones. An outbox row must commit with each.
-	Changes []Change
-	// LeavesPending reports whether the change that the message announces leaves its row waiting.
-	LeavesPending bool
-	// IsDatabaseJob reports whether the message is a job in a queue that the service's own database holds.
-	IsDatabaseJob bool
-	// Store is the catalog library that writes or commits the change, if known, and StorePackage its import path.
-	Store, StorePackage string
 	// Mark is the call with which the relay of the finding marks its row, or is zero.
 	Mark Call
 	// BrokerClient is the import path of the client that sends the message, or that receives the one
@@ -246,20 +276,8 @@ type Finding struct {
 	InGeneratedOutbox bool
 	// IsIdleComment reports whether the finding is that an ignore comment silences nothing.
 	IsIdleComment bool
-	// Repeats is the table.column that a second delivery changes again, or "".
-	Repeats string
-	// Upserts reports whether the write that a late message repeats also creates its row.
-	Upserts bool
-	// AddsRow reports whether a second delivery inserts another row.
-	AddsRow bool
-	// AddsAmount reports whether that delivery certainly adds an amount from the message again, rather than a count or a row.
-	AddsAmount bool
-	// HeedsOrder reports whether the write would be safe if its topics were declared ordered.
-	HeedsOrder bool
-	// OrderedBy is the version or time of the message that the finding names, or "".
-	OrderedBy string
-	Group     Group
-	Rank      Rank
+	Group         Group
+	Rank          Rank
 	// Statements are those that each remove the finding, narrowest first. Touched are
 	// others that may change it.
 	Statements, Touched []Statement
