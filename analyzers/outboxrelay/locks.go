@@ -17,6 +17,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/category"
 )
 
+// This file checks that two instances of a relay do not send the same rows.
+
 func (r *relay) checkLocks() {
 	r.pass.NewWalker(&r.timeline).WalkFunc(r.pass.Prog.IR.Outermost(r.Func).Symbol)
 	if !r.timeline.read.seen && r.Func.Parent != "" {
@@ -98,19 +100,8 @@ func (r *relay) exclusion(read recovery.Statement) verdict.Reason {
 		return verdict.RelayLocked.With("the rows stay locked until they are marked")
 	}
 	for _, claim := range r.Claims() {
-		at := claim.Leaf().Node
-		self := r.Transition(claim, claim)
-		excludesItself := self >= recovery.Removed && !claim.Deletes() // a second run does not match the same rows
-		switch {
-		case recovery.Fork(read.Query, claim.Query) < 0 && !slices.Equal(read.Path, claim.Path): // it belongs to another store
-		case claim.Is(read) && (claim.Deletes() || locks && (excludesItself || t.holdsSends())),
-			keepsLock && t.holds(claim) && r.Transition(read, claim) >= recovery.Removed,
-			excludesItself && !claim.Is(read) && (!claim.Library.ResultsIgnored || recovery.Precedes(claim.Query, read.Query)):
-			return verdict.RelayLocked.With(at.Text + " claims the rows").At(at.Pos.Start())
-		case claim.Is(read) && locks && self == recovery.StillSelected && t.read.inPool:
-			return verdict.PossibleLock.With(at.Text + " still selects the rows that it has claimed").At(at.Pos.Start()).Observed()
-		case claim.Is(read), keepsLock && t.holds(claim), !claim.Library.ResultsIgnored && (self != recovery.StillSelected || claim.Effect.Conditional):
-			return verdict.PossibleLock.With(at.Text).At(at.Pos.Start())
+		if why := r.exclusionBy(claim, read, keepsLock); why.IsValid() {
+			return why
 		}
 	}
 	callers := r.index.Callers(r.Func)
@@ -140,6 +131,39 @@ func (r *relay) exclusion(read recovery.Statement) verdict.Reason {
 		if file := r.pass.Prog.Store.Repository().Find(mayElectLeader); file != "" {
 			return verdict.NeedsModule.With(file)
 		}
+	}
+	return verdict.Reason{}
+}
+
+// exclusionBy is like exclusion for one claim. keepsLock reports whether the lock of read outlasts its statement.
+func (r *relay) exclusionBy(claim, read recovery.Statement, keepsLock bool) verdict.Reason {
+	if recovery.Fork(read.Query, claim.Query) < 0 && !slices.Equal(read.Path, claim.Path) {
+		return verdict.Reason{} // the claim belongs to another store
+	}
+	t, at := r.timeline, claim.Leaf().Node
+	claims := verdict.RelayLocked.With(at.Text + " claims the rows").At(at.Pos.Start())
+	mayClaim := verdict.PossibleLock.With(at.Text).At(at.Pos.Start())
+	self := r.Transition(claim, claim)
+	excludesItself := self >= recovery.Removed && !claim.Deletes() // a second run does not match the same rows
+	isQuery, locks := claim.Is(read), locksRows(read)
+	isUnderLock, isCounted := keepsLock && t.holds(claim), !claim.Library.ResultsIgnored
+	switch {
+	case isQuery && claim.Deletes(): // DELETE ... RETURNING gives each row to one instance
+		return claims
+	case isQuery && locks && (excludesItself || t.holdsSends()): // its lock lasts until the rows are hidden or sent
+		return claims
+	case isUnderLock && r.Transition(read, claim) >= recovery.Removed: // the rows leave the query before their lock ends
+		return claims
+	case !isQuery && excludesItself && isCounted: // the row count tells an instance whether it has won
+		return claims
+	case !isQuery && excludesItself && recovery.Precedes(claim.Query, read.Query): // the query loads what was claimed before
+		return claims
+	case isQuery && locks && self == recovery.StillSelected && t.read.inPool: // the lock ends with the statement
+		return verdict.PossibleLock.With(at.Text + " still selects the rows that it has claimed").At(at.Pos.Start()).Observed()
+	case isQuery, isUnderLock: // it has the place of a claim, but is not shown to hide the rows
+		return mayClaim
+	case isCounted && (self != recovery.StillSelected || claim.Effect.Conditional): // its condition may admit only one instance
+		return mayClaim
 	}
 	return verdict.Reason{}
 }

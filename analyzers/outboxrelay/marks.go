@@ -12,6 +12,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
+// This file checks that a relay marks a row only after the broker has its message.
+
 // isReportedAsJob reports whether claim has a finding as that of a job, or of a row of a stored inbox.
 func (r *relay) isReportedAsJob(claim recovery.Statement) bool {
 	losesJob := func(job recovery.JobClaim) bool { return job.Fault == recovery.MarksFirst && job.Claim.Is(claim) }
