@@ -22,112 +22,151 @@ import (
 //
 // Package protection finds the mistakes, and this file decides which of them matter for which rule.
 
-// doubts lists the reasons to doubt a repair. Each returns a clause for the report, or "" if it has none.
-var doubts = []func(*repair) string{
-	(*repair).flawedSettlement,
-	(*repair).flawedState,
-	(*repair).writeLeftOut,
-	(*repair).otherEvent,
-	(*repair).relayInDoubt,
-	(*repair).consumerInDoubt,
-	(*repair).separateMark,
-	(*repair).flawedGuard,
-	(*repair).hiddenCode,
-	(*repair).harmfulRetry,
+// A doubt keeps a repair from being proven. The zero value is no doubt.
+type doubt struct {
+	// Why is a clause for the report, and At the place to blame, if that is known.
+	Why string
+	At  token.Position
+	// VoidsEvidence reports whether the verdicts that showed the repair mean nothing.
+	VoidsEvidence bool
 }
 
-// weighDoubts makes r not proven if one of the doubts applies, and otherwise adds its caveats to the evidence.
+// A question looks for one doubt about the repairs of the findings whose old sites it applies to.
+type question struct {
+	appliesTo func(old *verdict.Result) bool
+	ask       func(*repair) doubt
+}
+
+// questions lists the reasons to doubt a repair. The report gives the first doubt.
+var questions = []question{
+	{isAboutAck, (*repair).flawedSettlement},
+	{isAboutEffect, (*repair).flawedState},
+	{always, (*repair).writeLeftOut},
+	{isAboutEvent, (*repair).otherEvent},
+	{ofRule(rulename.PublishOutsideTx), (*repair).relayInDoubt},
+	{ofCategory(category.AutoAck), (*repair).consumerInDoubt},
+	{isAboutEarlyMark, (*repair).separateMark},
+	{isAboutGuard, (*repair).flawedGuard},
+	{always, (*repair).hiddenCode},
+	{isAboutAck, (*repair).harmfulRetry},
+}
+
+func always(*verdict.Result) bool { return true }
+
+func ofRule(name string) func(*verdict.Result) bool {
+	return func(s *verdict.Result) bool { return s.Rule == name }
+}
+
+func ofCategory(name string) func(*verdict.Result) bool {
+	return func(s *verdict.Result) bool { return s.Category == name }
+}
+
+// A site is about the acknowledgement of a message, or about an effect. An effect is either the
+// publish of an event, or work that needs a guard.
+
+func isAboutAck(s *verdict.Result) bool    { return s.Rule == rulename.EarlyAck }
+func isAboutEffect(s *verdict.Result) bool { return !isAboutAck(s) }
+func isAboutEvent(s *verdict.Result) bool  { return isAboutEffect(s) && s.Kind == verdict.Publish }
+func isAboutGuard(s *verdict.Result) bool  { return isAboutEffect(s) && s.Kind != verdict.Publish }
+
+// isAboutEarlyMark reports whether s is in a handler that marks a message as done before the work.
+func isAboutEarlyMark(s *verdict.Result) bool {
+	return s.Category == category.MarkBeforeEffect && s.Kind != verdict.Publish
+}
+
+// weighDoubts makes r not proven if there is a doubt about it, and otherwise adds its caveats to the evidence.
 func (r *repair) weighDoubts() {
-	list := doubts
+	var d doubt
 	switch r.Status {
 	case NotProven, Suppressed:
 		return
-	case Removed:
-		list = []func(*repair) string{(*repair).hiddenCode}
+	case Removed: // no code is left to have a flaw, unless it is hidden
+		d = r.hiddenCode()
+	case Repaired:
+		d = r.firstDoubt()
 	}
-	for _, doubt := range list {
-		if why := doubt(r); why != "" {
-			r.Status, r.Evidence = NotProven, why
-			return
+	switch {
+	case d.VoidsEvidence:
+		r.Fate = Fate{Status: NotProven, Evidence: d.Why, Pos: d.At}
+	case d.Why != "":
+		r.Status, r.Evidence, r.doubtful = NotProven, d.Why, cmp.Or(d.At, r.doubtful)
+	case r.Status == Repaired:
+		r.Evidence = strings.Join(slices.Concat([]string{r.Evidence}, r.acceptedWork(), r.caveats()), "; ")
+	}
+}
+
+func (r *repair) firstDoubt() doubt {
+	for _, q := range questions {
+		if !q.appliesTo(r.old) {
+			continue
+		}
+		if d := q.ask(r); d.Why != "" {
+			return d
 		}
 	}
-	if r.Status == Repaired {
-		r.Evidence = strings.Join(slices.Concat([]string{r.Evidence}, r.accepted, r.caveats()), "; ")
-	}
+	return doubt{}
 }
 
 // flawedSettlement doubts that a message is acknowledged and rejected as it should be.
-func (r *repair) flawedSettlement() string {
-	if r.old.Rule != rulename.EarlyAck || r.restsOnFlows {
-		return ""
+func (r *repair) flawedSettlement() doubt {
+	if r.restsOnFlows { // its places are those of the handler's other steps
+		return doubt{}
 	}
-	return protection.SettlementFlaw(r.Now.Flows, r.Places)
+	return doubt{Why: protection.SettlementFlaw(r.Now.Flows, r.Places)}
 }
 
 // flawedState doubts a guard that names a state which no row can have.
-func (r *repair) flawedState() string {
-	if r.old.Rule == rulename.EarlyAck {
-		return ""
-	}
-	return cmp.Or(protection.MisspelledState(r.Base.Flows, r.Now.Flows, r.Pos), protection.UnreachedState(r.Now.Flows, r.Pos))
+func (r *repair) flawedState() doubt {
+	return doubt{Why: cmp.Or(protection.MisspelledState(r.Base.Flows, r.Now.Flows, r.Pos), protection.UnreachedState(r.Now.Flows, r.Pos))}
 }
 
 // otherEvent doubts that an outbox write replaces the old publish.
-func (r *repair) otherEvent() string {
-	if r.old.Rule == rulename.EarlyAck || r.old.Kind != verdict.Publish {
-		return ""
-	}
+func (r *repair) otherEvent() doubt {
 	if tables := writtenTables(r.old); len(tables) > 0 && protection.StoresEventWithout(r.Now.Flows, r.Pos, tables) {
-		return "the event is stored in a transaction that lacks the write"
+		return doubt{Why: "the event is stored in a transaction that lacks the write"}
 	}
-	return protection.EventDifference(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Pos)
+	return doubt{Why: protection.EventDifference(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Pos)}
 }
 
 // writeLeftOut doubts an event that commits with some of the writes that the old publish followed, but not with all.
-func (r *repair) writeLeftOut() string {
+func (r *repair) writeLeftOut() doubt {
 	for _, w := range r.writes {
 		if len(w.Events) == 0 {
-			r.doubtful = w.At
-			return w.Name + " is not shown to commit with the event, so a crash after it may still lose the event"
+			return doubt{At: cmp.Or(w.At, r.Pos), Why: w.Name + " is not shown to commit with the event, so a crash after it may still lose the event"}
 		}
 	}
-	return ""
+	return doubt{}
 }
 
-// separateMark doubts the repair of a handler that marked a message as done before the work.
-func (r *repair) separateMark() string {
+// separateMark doubts that the mark of a message now commits with the work.
+func (r *repair) separateMark() doubt {
 	flows := r.Now.Flows
 	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(r.old)) }
 	switch {
-	case r.old.Category != category.MarkBeforeEffect || r.old.Kind == verdict.Publish:
-		return ""
 	case r.KeepsCheck && (!slices.ContainsFunc(r.Places, joinsWork) || protection.ClaimsWriteOutsideTx(flows, r.Pos)):
-		return "nothing shows that the mark and the work share one transaction"
+		return doubt{Why: "nothing shows that the mark and the work share one transaction"}
 	case r.Code == verdict.AtomicCheck, r.Code == verdict.Claimed: // the duplicate check itself is safe
-		return ""
+		return doubt{}
 	}
 	// A safe write is harmless to repeat, which does not show that a redelivery gets to it.
-	return protection.SkippedWork(flows, r.Places)
+	return doubt{Why: protection.SkippedWork(flows, r.Places)}
 }
 
 // flawedGuard doubts the condition or key of a write.
-func (r *repair) flawedGuard() string {
-	if r.old.Rule == rulename.EarlyAck || r.old.Kind == verdict.Publish {
-		return ""
-	}
+func (r *repair) flawedGuard() doubt {
 	for _, pos := range r.Places {
-		if why := r.flawedGuardAt(pos); why != "" {
-			return why
+		if d := r.unheededGuard(pos); d.Why != "" {
+			return d
+		}
+		if why := r.flawOfGuardAt(pos); why != "" {
+			return doubt{Why: why}
 		}
 	}
-	return ""
+	return doubt{}
 }
 
-func (r *repair) flawedGuardAt(pos token.Position) string {
+func (r *repair) flawOfGuardAt(pos token.Position) string {
 	old, reason, flows := r.old, r.Code, r.Now.Flows
-	if why := r.unheededGuard(pos); why != "" {
-		return why
-	}
 	if isAboutDuplicates(old) && reason != verdict.StoredStateCheck { // a check of the state relies on no key
 		if why := protection.KeyFlaw(flows, pos); why != "" {
 			return why
@@ -148,25 +187,21 @@ func (r *repair) flawedGuardAt(pos token.Position) string {
 }
 
 // hiddenCode doubts a change to a function that could not be read, which may hold the code or be its caller.
-func (r *repair) hiddenCode() string {
+func (r *repair) hiddenCode() doubt {
 	i := slices.IndexFunc(r.unread, func(pos token.Position) bool { return r.MayAffect(pos.Filename, r.finding.Pos.Filename) })
 	if i < 0 {
-		return ""
+		return doubt{}
 	}
-	r.Fate = Fate{Pos: r.unread[i]}
-	return "it is no longer found, but a function that uses C or does not compile may hide it"
+	return doubt{At: r.unread[i], VoidsEvidence: true, Why: "it is no longer found, but a function that uses C or does not compile may hide it"}
 }
 
 // harmfulRetry doubts a retry that repairs a lost message, but does harm of its own.
-func (r *repair) harmfulRetry() string {
-	if r.old.Rule != rulename.EarlyAck {
-		return ""
-	}
+func (r *repair) harmfulRetry() doubt {
 	retry := r.Flows.RetryOf(r.finding.Pos, r.Places)
 	if isAboutCrash := r.old.Category == category.AutoAck || r.old.Category == category.BeforeEffect; isAboutCrash && retry.HasTemporaryQueue() {
-		return "the queue is auto-delete or exclusive, so a crash still deletes its messages"
+		return doubt{Why: "the queue is auto-delete or exclusive, so a crash still deletes its messages"}
 	}
-	return retry.Harm(r.lacksDuplicateGuard)
+	return doubt{Why: retry.Harm(r.lacksDuplicateGuard)}
 }
 
 // writtenTables returns the names of the tables in the work of the site s.

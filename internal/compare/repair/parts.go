@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
-	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -18,25 +17,22 @@ import (
 
 // relayInDoubt doubts an outbox whose relay the change adds or edits, unless each of its sends is safe.
 // A relay that the change leaves alone answers for itself, in its own findings.
-func (r *repair) relayInDoubt() string {
-	if r.old.Rule != rulename.PublishOutsideTx {
-		return ""
-	}
+func (r *repair) relayInDoubt() doubt {
 	for _, send := range r.Pairs.Now {
 		switch {
-		case send.Rule != rulename.OutboxRelay, send.Kind != verdict.RelayStep, match.OnlyWrites(send.Result):
-		case send.Verdict == verdict.Safe, send.Suppressed:
-		case send.Persists() && !r.edits(send.Result):
-		case protection.RelaysOtherTable(r.Now.Flows, send.Site, r.Places):
+		case send.Rule != rulename.OutboxRelay, send.Kind != verdict.RelayStep, match.OnlyWrites(send.Result): // it is no send of a relay
+		case send.Verdict == verdict.Safe, send.Suppressed: // the rule or the user has judged it
+		case send.Persists() && !r.edits(send.Result): // the change leaves this relay alone
+		case protection.RelaysOtherTable(r.Now.Flows, send.Site, r.Places): // the event does not depend on it
 		default:
-			r.doubtful = send.Site
+			at := send.Site
 			if why := send.Reasons[0]; why.Code == verdict.PublisherSkips && why.Pos.IsValid() { // the relay itself is generated
-				r.doubtful = why.Pos
+				at = why.Pos
 			}
-			return "the relay's send " + send.Callee + " is not shown to be safe: " + describe(send.Result)
+			return doubt{At: at, Why: "the relay's send " + send.Callee + " is not shown to be safe: " + describe(send.Result)}
 		}
 	}
-	return ""
+	return doubt{}
 }
 
 // edits reports whether the change edits a function on the way to the site s.
@@ -48,20 +44,17 @@ func (c *Change) edits(s *verdict.Result) bool {
 
 // consumerInDoubt doubts a change that turns off automatic acknowledgement for a handler which is not shown to
 // acknowledge by itself, as happens if several consumers share the function that subscribes.
-func (r *repair) consumerInDoubt() string {
-	if r.old.Category != category.AutoAck {
-		return ""
-	}
+func (r *repair) consumerInDoubt() doubt {
 	for _, name := range slices.Sorted(maps.Keys(r.Now.Functions)) {
 		was, is := r.Base.Functions[name], r.Now.Functions[name]
 		if !is.IsLive || !turnsOffAutoAck(was, is) || !slices.Contains(was.AutoAckedBy, r.finding.Package) {
 			continue
 		}
-		if why := r.doubtAcksOf(name, is); why != "" {
-			return "the change also turns off automatic acknowledgement for " + is.Name + ", " + why
+		if d := r.doubtAcksOf(name, is); d.Why != "" {
+			return doubt{At: d.At, Why: "the change also turns off automatic acknowledgement for " + is.Name + ", " + d.Why}
 		}
 	}
-	return ""
+	return doubt{}
 }
 
 // turnsOffAutoAck reports whether a handler of a function must now acknowledge by itself. Its handlers are not
@@ -70,25 +63,23 @@ func turnsOffAutoAck(was, is analyzed.Function) bool {
 	return is.ManualConsumers > was.ManualConsumers && len(is.AutoAckedBy) < len(was.AutoAckedBy)
 }
 
-// doubtAcksOf returns a doubt about the acknowledgements of the named consumer, as a relative clause, or "".
-func (r *repair) doubtAcksOf(name string, consumer analyzed.Function) string {
+// doubtAcksOf returns a doubt about the acknowledgements of the named consumer, whose reason is a relative clause.
+func (r *repair) doubtAcksOf(name string, consumer analyzed.Function) doubt {
 	acks := slices.DeleteFunc(slices.Clone(r.Pairs.Now), func(s *match.Site) bool {
 		return s.Rule != rulename.EarlyAck || s.Kind != verdict.Ack || !s.RunsBelow(name)
 	})
 	if len(acks) < consumer.ManualConsumers {
-		r.doubtful = consumer.Pos
-		return "which is not shown to acknowledge its messages"
+		return doubt{At: consumer.Pos, Why: "which is not shown to acknowledge its messages"}
 	}
 	for _, ack := range acks {
 		why := protection.SettlementFlaw(r.Now.Flows, []token.Position{ack.Site})
 		switch {
 		case slices.Contains(r.Places, ack.Site), ack.Suppressed: // the evidence or the user has judged it
 		case ack.Verdict != verdict.Safe, why != "":
-			r.doubtful = ack.Site
-			return "where " + cmp.Or(why, describe(ack.Result))
+			return doubt{At: ack.Site, Why: "where " + cmp.Or(why, describe(ack.Result))}
 		}
 	}
-	return ""
+	return doubt{}
 }
 
 // describe says why s is not safe.

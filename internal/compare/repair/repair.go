@@ -166,8 +166,6 @@ type repair struct {
 	unread []token.Position
 	// hasComment is the argument of [Change.Gone].
 	hasComment func(protection.Call) bool
-	// accepted holds a clause for each step that would be in doubt without such a comment.
-	accepted []string
 	// restsOnFlows reports whether the flows show a retry that the verdicts do not; see retriesNow.
 	restsOnFlows bool
 }

@@ -18,24 +18,47 @@ import (
 // Only the user knows whether a late message belongs in a history, so a comment can accept such a step.
 
 // unheededGuard doubts the conditional write at pos for work that its refusal does not stop.
-func (r *repair) unheededGuard(pos token.Position) string {
+func (r *repair) unheededGuard(pos token.Position) doubt {
+	for _, work := range r.workToSkip(pos) {
+		if slices.ContainsFunc(work.OwnPath, r.hasComment) {
+			continue
+		}
+		comment := "//" + directive.Prefix + "ignore " + r.old.Rule + "/" + finding.RemovedCategory + " REASON"
+		return doubt{
+			At:  work.OwnPath[0].Pos.Start(),
+			Why: work.Description + "; if that is intended, put `" + comment + "` above this call; otherwise " + howToSkip(work),
+		}
+	}
+	return doubt{}
+}
+
+// acceptedWork returns a clause for each step that unheededGuard would doubt without its comment.
+func (r *repair) acceptedWork() (clauses []string) {
+	if !isAboutGuard(r.old) {
+		return nil
+	}
+	for _, pos := range r.Places {
+		for _, work := range r.workToSkip(pos) {
+			if slices.ContainsFunc(work.OwnPath, r.hasComment) {
+				clauses = slicex.AppendNew(clauses, "a comment accepts that "+work.Description)
+			}
+		}
+	}
+	return clauses
+}
+
+// workToSkip returns the work that a refusal of the conditional write at pos should stop, but does not.
+func (r *repair) workToSkip(pos token.Position) (list []protection.Unheeded) {
 	// Behind an inbox, a condition such as seats >= $2 is a rule of the business, and no duplicate check.
 	if isAboutDuplicates(r.old) && r.Code != verdict.ConditionalWrite && protection.FollowsClaim(r.Now.Flows, pos) {
-		return ""
+		return nil
 	}
 	for _, work := range r.Flows.UnheededWork(pos) {
-		if !r.mustSkip(work) {
-			continue
+		if r.mustSkip(work) {
+			list = append(list, work)
 		}
-		if slices.ContainsFunc(work.OwnPath, r.hasComment) {
-			r.accepted = slicex.AppendNew(r.accepted, "a comment accepts that "+work.Description)
-			continue
-		}
-		r.doubtful = work.OwnPath[0].Pos.Start()
-		comment := "//" + directive.Prefix + "ignore " + r.old.Rule + "/" + finding.RemovedCategory + " REASON"
-		return work.Description + "; if that is intended, put `" + comment + "` above this call; otherwise " + howToSkip(work)
 	}
-	return ""
+	return list
 }
 
 // howToSkip says how a refused message can skip work. A mere test of the row count would lose that work
