@@ -15,7 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/compare/repair"
-	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -64,9 +63,9 @@ type Result struct {
 
 // Judge returns the judgment of the change.
 func (c *Comparison) Judge() *Result {
-	res, base, pairs := &Result{c: c}, c.Base, c.Pairs
+	res := &Result{c: c}
 	if !c.IsBroken && !c.TimedOut { // otherwise a finding may be missing for that reason alone
-		res.Gone = c.Gone(newDiffReader(base.Revision).acceptsAt)
+		res.Gone = c.Gone(newDiffReader(c.Base.Revision).acceptsAt)
 	}
 	callers := make([][]newCall, len(c.Now.Findings))
 	for i := range callers {
@@ -81,37 +80,18 @@ func (c *Comparison) Judge() *Result {
 	for i, f := range c.Now.Findings {
 		calls, hasAcceptedCall := c.openCalls(&f, callers[i])
 		newCalls[f.Fingerprint] = calls
-		switch {
-		case pairs.Origin(i) >= 0 && len(calls) > 0:
+		switch p := c.provenanceOf(i, len(calls) > 0, hasAcceptedCall, isMerged); p {
+		case newCode, newCaller:
 			added = append(added, f)
-		case pairs.Origin(i) >= 0 && hasAcceptedCall:
-			accepted = append(accepted, f)
-		case pairs.Origin(i) >= 0, isMerged(i):
-		case slices.ContainsFunc(base.Superseded, func(old finding.Finding) bool { return old.Fingerprint == f.Fingerprint }) && f.ServiceCalls == nil:
-			// The last service has stopped using the code.
-		case c.MayPredate(i): // the account names it
-		case c.BaseMayLack(f.Pos.Filename) && !Touches(c.Edited, &f):
-		case c.TimedOut && c.BaseMayLack(f.Pos.Filename):
-			f.Message += " (the base may have it too, but was not analyzed in time)"
-			res.Notes = append(res.Notes, f)
-		case c.BaseMayLack(f.Pos.Filename) && f.Category == category.DualWrite && !hasNewStep(c.Edited, &f) &&
-			!pairs.WasSafe(i): // only lines between the two calls have changed
-			f.Message += " (the base had both calls, but could not be analyzed)"
-			res.Notes = append(res.Notes, f)
-		case base.Adds(f.Pos) && pairs.AddsCheck(i):
-			f.Message += " (the base had the same write without this check)"
-			res.Notes = append(res.Notes, f)
-		case f.Category == category.OnFailure && c.Flows.LostAlready(f.Pos):
-			f.Message += " (the base acknowledged the same failure)"
-			res.Notes = append(res.Notes, f)
-		case pairs.IsRevealed(i):
-			f.Message += " (the base had the same write)"
-			res.Notes = append(res.Notes, f)
-		case finding.IsWithheld(f) && pairs.WasProtected(i): // the base shows what the team intends
+		case lostProtection:
 			f.Doubt.Withheld, f.NoFix = finding.NotWithheld, new(finding.NoFixWhileWithheld)
 			added = append(added, f)
-		default:
-			added = append(added, f)
+		case acceptedCaller:
+			accepted = append(accepted, f)
+		case inBase, inMergedBranch, leftByServices, behindLimit, unseenInBase: // the change is not to blame
+		case behindTimeout, sameCalls, sameUncheckedWrite, sameFailure, sameWrite:
+			f.Message += " (" + noteOn[p] + ")"
+			res.Notes = append(res.Notes, f)
 		}
 	}
 	res.Unchanged = len(c.Now.Findings) - len(added)
