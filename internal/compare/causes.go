@@ -137,7 +137,7 @@ func declarationsOf(fset *token.FileSet, file *ast.File) (list []declaration) {
 func (d *diffReader) isUsedAt(file string, line, user int) bool {
 	decls := d.decls[file]
 	around := func(line int) int {
-		return slices.IndexFunc(decls, func(x declaration) bool { return x.lines.From <= line && line <= x.lines.To })
+		return slices.IndexFunc(decls, func(x declaration) bool { return x.lines.Has(line) })
 	}
 	i, j := around(line), around(user)
 	return i >= 0 && j >= 0 && (i == j || decls[j].uses[decls[i].name])

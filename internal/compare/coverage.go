@@ -76,7 +76,7 @@ func deliveryCode(t *analyzed.Tree, edited editedCode, hasGap func(file string) 
 	delivery := editedCode{}
 	for file, places := range edited {
 		for _, p := range places {
-			if slices.ContainsFunc(lines[file], func(line int) bool { return p.From <= line && line <= p.To }) {
+			if slices.ContainsFunc(lines[file], p.Has) {
 				delivery[file] = append(delivery[file], p)
 			}
 		}
@@ -112,7 +112,7 @@ func uncheckedFunctions(t *analyzed.Tree, code editedCode) (list []UncheckedFunc
 		}
 		body := editedCode{}
 		for _, p := range code[f.Pos.Filename] {
-			if p.From <= f.Pos.Line && f.Pos.Line <= p.To {
+			if p.Has(f.Pos.Line) {
 				body[f.Pos.Filename] = append(body[f.Pos.Filename], p)
 			}
 		}

@@ -19,7 +19,7 @@ import (
 type editedCode map[string][]changes.Place
 
 func (e editedCode) has(pos token.Position) bool {
-	return slices.ContainsFunc(e[pos.Filename], func(p changes.Place) bool { return p.From <= pos.Line && pos.Line <= p.To })
+	return slices.ContainsFunc(e[pos.Filename], func(p changes.Place) bool { return p.Has(pos.Line) })
 }
 
 func (e editedCode) hasCall(c protection.Call) bool { return e.has(c.Pos.Start()) }

@@ -124,7 +124,6 @@ func (r *Commit) AddsCallOf(f *finding.Finding) bool {
 func (r *Commit) EditsFunctionAt(now *Tree, pos token.Position) bool {
 	return slices.ContainsFunc(now.Bodies[pos.Filename], func(body changes.Place) bool {
 		inner := changes.Place{From: body.From + 1, To: body.To - 1} // Removed includes the neighboring lines
-		isAround := body.From <= pos.Line && pos.Line <= body.To
-		return isAround && (r.Lines.Added(pos.Filename, body) || r.Lines.Removed(pos.Filename, inner))
+		return body.Has(pos.Line) && (r.Lines.Added(pos.Filename, body) || r.Lines.Removed(pos.Filename, inner))
 	})
 }

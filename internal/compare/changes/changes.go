@@ -44,6 +44,9 @@ func (f *file) add(e edit) {
 // Place is a range of lines, both ends included.
 type Place struct{ From, To int }
 
+// Has reports whether p includes the line.
+func (p Place) Has(line int) bool { return p.From <= line && line <= p.To }
+
 func (p Place) meets(q Place) bool { return p.From <= q.To && q.From <= p.To }
 
 // in returns the changes in a file, which may be none.

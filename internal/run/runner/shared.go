@@ -78,7 +78,7 @@ func newSharing(res *load.Result, program *engine.Result, wanted func(pkg, file 
 }
 
 func (s sharing) judges(pos token.Position) bool {
-	return slices.ContainsFunc(s.Judged[pos.Filename], func(lines changes.Place) bool { return lines.From <= pos.Line && pos.Line <= lines.To })
+	return slices.ContainsFunc(s.Judged[pos.Filename], func(lines changes.Place) bool { return lines.Has(pos.Line) })
 }
 
 func (s sharing) links(pos token.Position) bool { return s.Linked[filepath.Dir(pos.Filename)] }
