@@ -1,4 +1,5 @@
-// Package analyzed holds the results of a revision as plain data, for a comparison to judge.
+// Package analyzed holds the results of a revision for a comparison to judge. They are plain data.
+// What depends on the settings or on loading reaches the comparison as callbacks, in repair.Change and compare.Comparison.
 package analyzed
 
 import (

@@ -1,4 +1,4 @@
-// Package protection finds the protections that a change has removed.
+// Package protection finds the protections that a change has removed, and the flaws of those that it adds as a repair.
 //
 // # Algorithm
 //
@@ -16,10 +16,20 @@
 // break ties. It returns a [Loss] for each fact that a remaining step has lost, unless the
 // step has gained a protection of the same purpose.
 //
+// [Change.Touched] lists the protections that were compared in the edited code, which is what a pass covers.
+//
+// # Repairs
+//
+// Most of the exported functions serve package repair, which asks them about a finding that is gone.
+// A rule's safe verdict answers only that rule's question, so a repair can be safe and still wrong.
+// Extract records such mistakes in the [RepairFlaws] of a step, while it has the program. Functions such as [KeyFlaw]
+// and [SettlementFlaw] later look them up by position (repairflaws_*.go). Others compare a step with
+// the one that it replaces (repairs*.go). Package repair decides which flaws matter for which finding.
+//
 // # Soundness
 //
 // A loss needs evidence on both sides: the fact held before, and is now known not to hold.
-// The absence of a loss therefore proves nothing.
+// The absence of a loss therefore proves nothing, and neither does that of a flaw.
 //
 // # Known misses
 //
