@@ -59,11 +59,15 @@ type Result struct {
 
 	c        *Comparison
 	removals []removal // those that are reported, accepted, or described by a new finding
+	// losses and hidden are the results of withSiteLosses for the base.
+	losses []protection.Loss
+	hidden []finding.Finding
 }
 
 // Judge returns the judgment of the change.
 func (c *Comparison) Judge() *Result {
 	res := &Result{c: c}
+	res.losses, res.hidden = withSiteLosses(c.Base, c.Losses, c.Pairs)
 	if !c.IsBroken && !c.TimedOut { // otherwise a finding may be missing for that reason alone
 		res.Gone = c.Gone(newDiffReader(c.Base.Revision).acceptsAt)
 	}

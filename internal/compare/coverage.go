@@ -94,11 +94,10 @@ func (res *Result) doubtedPlaces() (places []token.Position) {
 			places = append(places, r.Pos)
 		}
 	}
-	losses, hidden := withSiteLosses(res.c.Base, res.c.Losses, res.c.Pairs)
-	for _, l := range losses {
+	for _, l := range res.losses {
 		places = append(places, l.Path[len(l.Path)-1].Pos.Start())
 	}
-	for _, f := range hidden {
+	for _, f := range res.hidden {
 		places = append(places, f.Pos)
 	}
 	return places

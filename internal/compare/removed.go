@@ -39,10 +39,10 @@ func (res *Result) addRemovals(accepted []finding.Finding) {
 	if c.TimedOut {
 		return
 	}
-	losses, hidden := withSiteLosses(c.Base, c.Losses, c.Pairs)
+	losses := res.losses
 	if c.Merged != nil && c.Fork != nil { // the other branch answers for its own removals
 		theirs, _ := withSiteLosses(c.Fork, c.MergedLosses, c.Fork.PairWith(c.Merged.Tree))
-		losses = slices.DeleteFunc(losses, func(l protection.Loss) bool {
+		losses = slices.DeleteFunc(slices.Clone(losses), func(l protection.Loss) bool {
 			return slices.ContainsFunc(theirs, func(m protection.Loss) bool { return l.Before == m.Before && l.After == m.After })
 		})
 	}
@@ -55,8 +55,8 @@ func (res *Result) addRemovals(accepted []finding.Finding) {
 		r.comment = diff.places[r.at.Pos.File][r.at.Pos.Line]
 		switch {
 		case c.NowMayLack(l.Path[0].Pos.File): // the protection may be in the broken code
-		case diff.introduces(r):
-		case r.isAccepted, slices.ContainsFunc(hidden, r.isToldBy), slices.ContainsFunc(accepted, r.isToldBy):
+		case diff.introduces(r): // the base had nothing to lose: the state is new, or the field is only renamed
+		case r.isAccepted, slices.ContainsFunc(res.hidden, r.isToldBy), slices.ContainsFunc(accepted, r.isToldBy):
 			settled = append(settled, r)
 		case r.isInSQL() && !r.IsNote: // the findings in the Go code do not name the migration
 			failing = append(failing, r)
