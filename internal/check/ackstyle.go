@@ -32,10 +32,10 @@ func (p *Pass) ackStyle(s Site) finding.AckStyle {
 
 func ackStyleOfCall(n *ir.Node) finding.AckStyle {
 	switch e := n.Entry; {
-	case e == nil:
+	case e == nil: // only the catalog knows the broker
 	case e.Kind == catalog.Ack, e.Kind == catalog.Nack:
 		return ackStyleOfBroker(e.Broker, ir.AckExplicit)
-	case e.Kind != catalog.Receive:
+	case e.Kind != catalog.Receive: // a write or a publish says nothing of the consumer
 	case e.Broker == catalog.RedisBroker && catalog.ListTakers.Has(e.Symbol.Name):
 		return ackStyleOfList(e.Symbol.Name)
 	default:
