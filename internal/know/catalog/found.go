@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 )
 
 // This file extends the catalog with the libraries of one program that no file lists.
@@ -29,14 +31,16 @@ func (c *Catalog) Lists(importPath string) bool {
 	return len(c.shelf.packages[c.shelf.versions.closest(importPath)]) > 0
 }
 
-// EntriesOf returns the built-in entries of a package, sorted by symbol.
+// EntriesOf returns the built-in entries of a package, sorted by symbol. The caller must not modify them.
 func (c *Catalog) EntriesOf(importPath string) []Entry {
-	var out []Entry
-	for e := range c.shelf.entries(importPath) {
-		out = append(out, *e)
-	}
-	slices.SortFunc(out, func(a, b Entry) int { return compareSymbols(a.Symbol, b.Symbol) })
-	return out
+	listed, _ := c.shelf.of(importPath)
+	return memo.Get(c.shelf.sorted, listed, func(string) (out []Entry) {
+		for e := range c.shelf.entries(importPath) {
+			out = append(out, *e)
+		}
+		slices.SortFunc(out, func(a, b Entry) int { return compareSymbols(a.Symbol, b.Symbol) })
+		return out
+	})
 }
 
 // ModuleOf returns the listed module that contains a listed package, or "" for the standard

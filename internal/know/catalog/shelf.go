@@ -10,6 +10,8 @@ import (
 	"path"
 	"strings"
 	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 )
 
 //go:embed libraries/*.yaml
@@ -27,6 +29,8 @@ type shelf struct {
 	versions *versionIndex
 	// forks maps the import path of a fork to the listed package that it copies.
 	forks map[string]string
+	// sorted holds the results of [Catalog.EntriesOf], by listed package.
+	sorted *memo.Map[string, []Entry]
 }
 
 // volume is the file of one library.
@@ -42,7 +46,7 @@ type volume struct {
 }
 
 func newShelf() *shelf {
-	return &shelf{packages: map[string][]*volume{}, modules: map[string]bool{}, versions: new(versionIndex)}
+	return &shelf{packages: map[string][]*volume{}, modules: map[string]bool{}, versions: new(versionIndex), sorted: new(memo.Map[string, []Entry])}
 }
 
 // openShelf finds libraries/*.yaml in a file system and reads their heads.

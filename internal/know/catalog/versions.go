@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,8 +20,6 @@ type majorVersion struct {
 	path  string
 }
 
-var versionElement = regexp.MustCompile(`[/.]v([0-9]{1,4})(/|$)`)
-
 // Unversioned returns s without the major version in its import path.
 func (s Symbol) Unversioned() Symbol {
 	if strings.Contains(s.Package, "/v") { // much cheaper than the search
@@ -34,12 +31,18 @@ func (s Symbol) Unversioned() Symbol {
 // splitMajor removes the major version from an import path. A path without one is
 // version 1.
 func splitMajor(path string) (unversioned string, major int) {
-	m := versionElement.FindStringSubmatchIndex(path)
-	if m == nil {
-		return path, 1
+	const maxDigits = 4
+	for i := 1; i < len(path); i++ {
+		if path[i] != 'v' || path[i-1] != '/' && path[i-1] != '.' {
+			continue
+		}
+		digits, _, _ := strings.Cut(path[i+1:], "/")
+		if digits != "" && len(digits) <= maxDigits && strings.Trim(digits, "0123456789") == "" {
+			major, _ = strconv.Atoi(digits)
+			return path[:i-1] + path[i+1+len(digits):], major
+		}
 	}
-	major, _ = strconv.Atoi(path[m[2]:m[3]]) // the pattern matches only small numbers
-	return path[:m[0]] + path[m[3]:], major
+	return path, 1
 }
 
 func (x *versionIndex) add(path string) {
