@@ -4,8 +4,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/program/settle"
 )
@@ -33,11 +35,44 @@ type Scenario struct {
 // Evaluate returns what becomes of the message in the given scenario. All scenarios below one call of
 // a handler share a budget of steps.
 func (c *Evaluator) Evaluate(sc Scenario) Settlement {
-	outOfReach := Settlement{Acked: outcome.Unknown, Lost: outcome.Unknown, IsOutOfReach: true}
 	handler := c.innermostHandler(sc.Path)
 	if c.p.IR.Limits.Exceeds(limit.OutcomeHandlerSteps, c.steps[handler], handler.Func.Symbol) {
-		return outOfReach
+		return outOfReach()
 	}
+	key := scenarioKey{PathKey(sc.Path), PathKey(sc.Setup), sc.Outcome, sc.Error, sc.AbortsTx}
+	known := memo.Get(&model.Shared[evaluations](c.p).byScenario, key, func(scenarioKey) evaluation {
+		s, steps := c.evaluate(sc)
+		s.At, s.copies = slices.Clip(s.At), slices.Clip(s.copies) // rules run concurrently
+		return evaluation{s, steps}
+	})
+	c.steps[handler] += known.steps // also if another rule has taken them, or the budget would depend on their order
+	return known.Settlement
+}
+
+// evaluations holds the results that the evaluators of a program share.
+type evaluations struct {
+	byScenario memo.Map[scenarioKey, evaluation]
+}
+
+// A scenarioKey identifies a [Scenario].
+type scenarioKey struct {
+	path, setup string // see PathKey
+	outcome     outcome.Outcome
+	err         outcome.ErrorKind
+	abortsTx    bool
+}
+
+type evaluation struct {
+	Settlement
+	steps int
+}
+
+func outOfReach() Settlement {
+	return Settlement{Acked: outcome.Unknown, Lost: outcome.Unknown, IsOutOfReach: true}
+}
+
+// evaluate computes the settlement for sc, and counts the steps that it takes.
+func (c *Evaluator) evaluate(sc Scenario) (_ Settlement, steps int) {
 	d := delivery{Evaluator: c, root: sc.Path[0].Func, path: sc.Path, attempts: c.endlessAttempts(sc.Path), copies: new([][]ir.Call)}
 	d.undone = sc.Path[len(sc.Path)-c.undoneCalls(sc):]
 	d.handler, _ = c.p.Handlers.HandlerFor(d.root.Symbol)
@@ -50,16 +85,16 @@ func (c *Evaluator) Evaluate(sc Scenario) Settlement {
 		Part:    c.AnswerPart(d.root),
 		Watch:   d.watch,
 	})
-	c.steps[handler] += result.Steps()
+	steps = result.Steps()
 	if result.IsOutOfReach() {
-		return outOfReach
+		return outOfReach(), steps
 	}
 	if d.abandonsBatch(result) {
-		return Settlement{Acked: outcome.Always, Lost: outcome.Always, AcksRegardless: true, AbandonsBatch: true}
+		return Settlement{Acked: outcome.Always, Lost: outcome.Always, AcksRegardless: true, AbandonsBatch: true}, steps
 	}
 	returnsResponse := d.root.Exchange.Result != ir.NoResult && c.p.Handlers.RespondsToWebhook(d.root)
 	d.answersAsUsual = returnsResponse && !result.IsVisible()
-	return c.sumUp(d, result)
+	return c.sumUp(d, result), steps
 }
 
 // sumUp combines the endings of result into a settlement.
