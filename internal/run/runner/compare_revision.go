@@ -202,8 +202,31 @@ func (r *revision) readCache(ctx context.Context, cfg Config, list []job, cat *c
 	}
 }
 
-// analyze runs the pending jobs.
+// analyzeAhead analyzes r before the work tree, if that spares the search for the fixes of old findings.
+// The two are not analyzed at once, which would take the memory of both. It returns r if all its
+// findings are then known, and otherwise nil.
+func (r *revision) analyzeAhead(ctx context.Context, cfg Config, cat *catalog.Catalog) *revision {
+	switch {
+	case cfg.Repairs == NoRepairs, cfg.KeepSources: // no search can be spared
+	case r.changesOnlySQL(cfg): // the outcome of the work tree may serve for r too
+	default:
+		r.runPending(ctx, cfg, cat)
+	}
+	if len(r.pending) > 0 || len(r.Problems) > 0 {
+		return nil
+	}
+	r.mergeParts(r.config(cfg))
+	return r
+}
+
+// analyze runs the pending jobs, and completes the results of r.
 func (r *revision) analyze(ctx context.Context, cfg Config, cat *catalog.Catalog) {
+	r.runPending(ctx, cfg, cat)
+	r.mergeParts(r.config(cfg))
+	r.finish()
+}
+
+func (r *revision) runPending(ctx context.Context, cfg Config, cat *catalog.Catalog) {
 	cfg = r.config(cfg)
 	for _, j := range r.pending {
 		set, err := configure(cat, cfg, j.configDir())
@@ -214,8 +237,7 @@ func (r *revision) analyze(ctx context.Context, cfg Config, cat *catalog.Catalog
 			r.Problems = append(r.Problems, j.failure(err))
 		}
 	}
-	r.mergeParts(cfg)
-	r.finish()
+	r.pending = nil
 }
 
 // An outcomeKey is the cache key of an outcome. It is stored under the key of the job's files,
