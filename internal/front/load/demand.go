@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"go/ast"
+	"slices"
 	"sync"
 )
 
@@ -36,19 +37,50 @@ func (d *demand) take() (all bool, names []string, ok bool) {
 	return all, names, d.waiting
 }
 
+// noName is demanded to have a package parsed without keeping any of its declarations.
+const noName = "_"
+
 // parseAll parses the packages with bodies, and then the declarations that they need, to a
 // fixpoint. A direct import of a package with bodies is needed entirely; of other
 // packages, only the names that are referred to.
+//
+// The fixed packages come last. They import no others, so the demand for them is complete by then,
+// and can be the key of a cache entry.
 func (l *loader) parseAll(ctx context.Context) error {
 	l.reservePositions()
 	l.markSiblingBodies()
-	q := newQueue()
+	l.markFixed()
 	for _, n := range l.nodes {
-		if n.bodies && n.demand.ask(true) {
-			q.add(n)
+		if n.bodies {
+			n.demand.ask(true)
+		} else if l.hasMainOwner(n) && l.mayHaveBodies(n) { // reached by wiring alone, which the declarations don't show
+			n.demand.ask(false, noName)
 		}
-		if !n.bodies && l.hasMainOwner(n) && l.mayHaveBodies(n) && n.demand.ask(false, "_") {
-			q.add(n) // reached by wiring alone, which the declarations don't show
+	}
+	editable := slices.DeleteFunc(slices.Clone(l.nodes), func(n *node) bool { return n.isFixed })
+	if err := l.parseDemanded(ctx, editable); err != nil {
+		return err
+	}
+	if err := l.parseFixed(ctx); err != nil {
+		return err
+	}
+	l.order()
+	for _, n := range l.needed {
+		n.asked = nil
+		for _, f := range n.files {
+			f.src = nil
+		}
+	}
+	return nil
+}
+
+// parseDemanded satisfies the demand for some packages, which are all fixed or all not, and drops
+// their other declarations. The demand for a package of the other kind is left waiting.
+func (l *loader) parseDemanded(ctx context.Context, nodes []*node) error {
+	q := newQueue()
+	for _, n := range nodes {
+		if n.demand.waiting {
+			q.add(n)
 		}
 	}
 	err := q.run(ctx, func(n *node) {
@@ -63,8 +95,7 @@ func (l *loader) parseAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	l.order()
-	for _, n := range l.needed {
+	for _, n := range nodes {
 		if n.decls != nil {
 			n.decls.dropUnkept()
 			n.decls = nil
@@ -80,6 +111,10 @@ func (l *loader) satisfyDemand(n *node, all bool, names []string, q *queue) {
 	if !n.parsed {
 		n.parsed = true
 		n.deps = map[*node]bool{}
+		if n.selected != nil {
+			l.restoreSelected(n)
+			return
+		}
 		l.parse(n)
 		if n.bodies {
 			for _, dep := range n.allImports() {
@@ -92,7 +127,7 @@ func (l *loader) satisfyDemand(n *node, all bool, names []string, q *queue) {
 	if n.decls == nil {
 		return
 	}
-	n.whole = n.whole || all
+	n.whole, n.asked = n.whole || all, append(n.asked, names...)
 	n.decls.keep(all, names, func(dep *node, name string) {
 		n.ask(q, dep, name == "", name)
 	})
@@ -101,7 +136,7 @@ func (l *loader) satisfyDemand(n *node, all bool, names []string, q *queue) {
 // ask demands a name, or all that is exported, of a package that n imports.
 func (n *node) ask(q *queue, dep *node, all bool, names ...string) {
 	n.deps[dep] = true
-	if dep.demand.ask(all, names...) {
+	if dep.demand.ask(all, names...) && dep.isFixed == n.isFixed {
 		q.add(dep)
 	}
 }

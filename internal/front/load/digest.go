@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"golang.org/x/tools/go/packages"
 )
 
 // Digest returns a hash of the toolchain, the platform, the import graph and the current contents
@@ -63,11 +65,20 @@ func (l *loader) contents(name string) ([]byte, error) {
 // isReleased reports whether n is a dependency whose version determines its
 // contents: part of a Go release or of the read-only module cache.
 func (l *loader) isReleased(n *node) bool {
+	return !n.main && !n.target && l.isInRelease(n.meta)
+}
+
+func (l *loader) isInRelease(p *packages.Package) bool {
 	switch {
-	case n.main || n.target:
+	case p.Module == nil && l.inGoroot(p.Dir):
+		return l.env.isRelease()
+	case p.Module != nil && p.Module.Main:
 		return false
-	case n.std:
-		return version.IsValid(l.env.GOVERSION) && !strings.Contains(l.env.GOVERSION, "devel")
 	}
-	return l.env.GOMODCACHE != "" && strings.HasPrefix(n.meta.Dir, l.env.GOMODCACHE+string(filepath.Separator))
+	return l.env.GOMODCACHE != "" && strings.HasPrefix(p.Dir, l.env.GOMODCACHE+string(filepath.Separator))
+}
+
+// isRelease reports whether the version of Go identifies its standard library.
+func (env goEnv) isRelease() bool {
+	return version.IsValid(env.GOVERSION) && !strings.Contains(env.GOVERSION, "devel")
 }

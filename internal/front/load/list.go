@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"sort"
@@ -44,11 +45,13 @@ type loader struct {
 	cgoFiles memo.Map[*node, map[string]string]
 }
 
-// goEnv is the part of `go env` that type-checking depends on.
+// goEnv is the part of `go env` that a load depends on. Each field has the name of its variable.
 type goEnv struct {
 	GOARCH, GOOS, GOROOT, GOVERSION, GOMODCACHE string
 	// These select files and modules.
-	GOFLAGS, GOEXPERIMENT, CGO_ENABLED string
+	GOFLAGS, GOEXPERIMENT, CGO_ENABLED, GOFIPS140, GOMOD, GOWORK string
+	// These set build tags, such as amd64.v3.
+	GO386, GOAMD64, GOARM, GOARM64, GOMIPS, GOMIPS64, GOPPC64, GORISCV64, GOWASM string
 }
 
 // node is a package in the graph of the go command.
@@ -64,6 +67,7 @@ type node struct {
 	shared  bool     // see Package.Shared
 	linked  bool     // see Package.Linked
 	bodies  bool     // read with function bodies
+	isFixed bool     // it and all that it imports belong to releases
 
 	base   int // where the positions of its files begin
 	limit  int // where those of the next package begin
@@ -73,6 +77,9 @@ type node struct {
 	files  []*file
 	decls  *decls         // of a package read without bodies
 	deps   map[*node]bool // what is needed of other packages
+
+	asked    []string         // the names that were demanded
+	selected *selectedPackage // what the cache has of the package, until it is parsed
 
 	pkg    *Package
 	types  *types.Package
@@ -162,8 +169,11 @@ func (cfg Config) buildFlags() []string {
 
 func readGoEnv(ctx context.Context, cfg Config) (goEnv, error) {
 	var env goEnv
-	cmd := exec.CommandContext(ctx, "go", "env", "-json", "GOARCH", "GOOS", "GOROOT", "GOVERSION", "GOMODCACHE",
-		"GOFLAGS", "GOEXPERIMENT", "CGO_ENABLED")
+	args := []string{"env", "-json"}
+	for field := range reflect.TypeFor[goEnv]().Fields() {
+		args = append(args, field.Name)
+	}
+	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env = cfg.Dir, cfg.environ()
 	out, err := cmd.Output()
 	if err != nil {

@@ -24,6 +24,7 @@ type file struct {
 	syntax *ast.File
 	tokens *token.File
 	errors scanner.ErrorList
+	src    []byte // of a file that is read without bodies, until its declarations are selected
 	// trimmed reports whether generated function bodies were removed.
 	trimmed bool
 }

@@ -20,14 +20,14 @@ func (l *loader) parseDependency(n *node) {
 	key := l.summaryKey(n)
 	if s := cache.Get[summary](l.cfg.Cache, key); s != nil {
 		for i, src := range s.Files {
-			n.addFile(n.sources[i], src, 0)
+			n.addDeclarations(n.sources[i], src)
 		}
 		return
 	}
 	var s summary
 	add := func(name string, src []byte) {
 		s.Files = append(s.Files, declarations(src))
-		n.addFile(name, s.Files[len(s.Files)-1], 0)
+		n.addDeclarations(name, s.Files[len(s.Files)-1])
 	}
 	if l.mayHaveBodies(n) {
 		l.parseCandidate(n, add)
@@ -39,6 +39,12 @@ func (l *loader) parseDependency(n *node) {
 	if !n.bodies && !failed && key == l.summaryKey(n) {
 		cache.Put(l.cfg.Cache, key, &s)
 	}
+}
+
+// addDeclarations parses a file of a summary.
+func (n *node) addDeclarations(name string, src []byte) {
+	n.addFile(name, src, 0)
+	n.files[len(n.files)-1].src = src
 }
 
 // parseCandidate parses n with its bodies if Config.Bodies asks for them. Otherwise, it passes each

@@ -37,7 +37,7 @@ func (l *loader) roots(ctx context.Context) ([]*packages.Package, error) {
 // match lists the packages that the patterns match under the overlay.
 func (l *loader) match(ctx context.Context, patterns []string) ([]*packages.Package, error) {
 	rewritten := slicex.Map(patterns, l.cfg.underOverlay)
-	roots, err := packages.Load(l.packagesConfig(ctx), rewritten...)
+	roots, err := l.listPackages(ctx, rewritten)
 	if !slices.Equal(rewritten, patterns) { // an import path also matches the dependencies below it
 		roots = slices.DeleteFunc(roots, func(p *packages.Package) bool { return p.Module != nil && !p.Module.Main })
 	}
