@@ -7,5 +7,5 @@ import (
 )
 
 func TestFieldsOfDocuments(t *testing.T) {
-	enginetest.Twins(t, "testdata/documents.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/documents.txtar", Name, Run)
 }

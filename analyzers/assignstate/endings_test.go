@@ -7,5 +7,5 @@ import (
 )
 
 func TestEndOfSubscription(t *testing.T) {
-	enginetest.Reasons(t, "testdata/endings.txtar", "", Name, Run)
+	enginetest.Cases(t, "testdata/endings.txtar", Name, Run)
 }

@@ -7,7 +7,7 @@ import (
 )
 
 func TestStateInMemory(t *testing.T) {
-	enginetest.Reasons(t, "testdata/memory.txtar", "", Name, Run)
+	enginetest.Cases(t, "testdata/memory.txtar", Name, Run)
 }
 
 // Without a broker in sight, a function counts if it looks like a handler in a module without a database.

@@ -12,12 +12,11 @@ import (
 )
 
 func TestSlowPartitions(t *testing.T) {
-	enginetest.Twins(t, "testdata/partitions.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/partitions.txtar", Name, Run)
 }
 
 func TestSlowConsumers(t *testing.T) {
-	const settings = "topics: {keyed: {ordered: true, reason: by parcel}, loose: {ordered: false, reason: any order will do}}"
-	enginetest.Reasons(t, "testdata/consumers.txtar", settings, Name, Run)
+	enginetest.Cases(t, "testdata/consumers.txtar", Name, Run)
 }
 
 // TestSlowBalancerOfOtherProgram checks that the producer's balancer decides, wherever in the module it is.

@@ -7,5 +7,5 @@ import (
 )
 
 func TestSlowWriteBack(t *testing.T) {
-	enginetest.Twins(t, "testdata/writeback.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/writeback.txtar", Name, Run)
 }

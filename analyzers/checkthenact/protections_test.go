@@ -7,17 +7,17 @@ import (
 )
 
 func TestSlowProtections(t *testing.T) {
-	enginetest.Twins(t, "testdata/protections.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/protections.txtar", Name, Run)
 }
 
 func TestSlowReloads(t *testing.T) {
-	enginetest.Twins(t, "testdata/reloads.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/reloads.txtar", Name, Run)
 }
 
 func TestSlowClaimReloads(t *testing.T) {
-	enginetest.Twins(t, "testdata/claimreloads.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/claimreloads.txtar", Name, Run)
 }
 
 func TestSlowRowErrors(t *testing.T) {
-	enginetest.Twins(t, "testdata/rowerrors.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/rowerrors.txtar", Name, Run)
 }

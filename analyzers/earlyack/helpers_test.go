@@ -7,5 +7,5 @@ import (
 )
 
 func TestDeliveriesThroughHelpers(t *testing.T) {
-	enginetest.Twins(t, "testdata/helpers.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/helpers.txtar", Name, Run)
 }

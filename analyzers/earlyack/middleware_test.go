@@ -7,5 +7,5 @@ import (
 )
 
 func TestSlowMiddleware(t *testing.T) {
-	enginetest.Twins(t, "testdata/middleware.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/middleware.txtar", Name, Run)
 }

@@ -7,10 +7,10 @@ import (
 )
 
 func TestSlowAdapters(t *testing.T) {
-	enginetest.Twins(t, "testdata/adapters.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/adapters.txtar", Name, Run)
 }
 
 // TestSlowProviders: an endpoint of several providers is a handler although one of them signs nothing.
 func TestSlowProviders(t *testing.T) {
-	enginetest.Twins(t, "testdata/providers.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/providers.txtar", Name, Run)
 }

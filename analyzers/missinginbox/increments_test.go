@@ -10,7 +10,7 @@ import (
 )
 
 func TestSlowIncrements(t *testing.T) {
-	enginetest.Reasons(t, "testdata/increments.txtar", "", missinginbox.Name, missinginbox.Run)
+	enginetest.Cases(t, "testdata/increments.txtar", missinginbox.Name, missinginbox.Run)
 }
 
 // TestErrorNeedsAmountOfMessage checks that the same write is only a warning if it adds another value.

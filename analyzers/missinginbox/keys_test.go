@@ -7,5 +7,5 @@ import (
 )
 
 func TestReachOfKeys(t *testing.T) {
-	enginetest.Twins(t, "testdata/keys.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/keys.txtar", Name, Run)
 }

@@ -7,5 +7,5 @@ import (
 )
 
 func TestSlowStoredOffsets(t *testing.T) {
-	enginetest.Twins(t, "testdata/offsets.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/offsets.txtar", Name, Run)
 }

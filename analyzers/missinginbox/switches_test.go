@@ -7,5 +7,5 @@ import (
 )
 
 func TestSlowSwitches(t *testing.T) {
-	enginetest.Twins(t, "testdata/switches.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/switches.txtar", Name, Run)
 }

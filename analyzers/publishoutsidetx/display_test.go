@@ -7,5 +7,5 @@ import (
 )
 
 func TestMessagesForDisplay(t *testing.T) {
-	enginetest.Reasons(t, "testdata/display.txtar", "", Name, Run)
+	enginetest.Cases(t, "testdata/display.txtar", Name, Run)
 }

@@ -8,6 +8,6 @@ import (
 
 func TestSlowTwins(t *testing.T) {
 	for _, name := range []string{"outbox", "jobs", "redelivery", "pollers"} {
-		t.Run(name, func(t *testing.T) { enginetest.Twins(t, "testdata/"+name+".txtar", Name, Run) })
+		t.Run(name, func(t *testing.T) { enginetest.Cases(t, "testdata/"+name+".txtar", Name, Run) })
 	}
 }

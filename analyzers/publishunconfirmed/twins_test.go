@@ -7,5 +7,5 @@ import (
 )
 
 func TestSlowTwins(t *testing.T) {
-	enginetest.Twins(t, "testdata/twins.txtar", Name, Run)
+	enginetest.Cases(t, "testdata/twins.txtar", Name, Run)
 }
