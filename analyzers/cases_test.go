@@ -11,9 +11,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
-// TestCases runs each rule on the archive that is named after it. CONTRIBUTING.md shows how to add a case.
-func TestCases(t *testing.T) {
-	const dir = "testdata/cases"
+// TestCases runs each rule on its archives. CONTRIBUTING.md shows how to add a case.
+func TestCases(t *testing.T) { runArchives(t, "testdata/cases") }
+
+// TestSlowCases is like TestCases, for the archives that the quick suite leaves out.
+func TestSlowCases(t *testing.T) { runArchives(t, "testdata/slowcases") }
+
+// runArchives runs the archives in dir. Each is named RULE.txtar or RULE_TOPIC.txtar.
+func runArchives(t *testing.T, dir string) {
 	archives, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -22,11 +27,12 @@ func TestCases(t *testing.T) {
 	for _, archive := range archives {
 		name := strings.TrimSuffix(archive.Name(), ".txtar")
 		t.Run(name, func(t *testing.T) {
-			i := slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == name })
+			rule, _, _ := strings.Cut(name, "_")
+			i := slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == rule })
 			if i < 0 {
 				t.Fatalf("%s is not named after a rule", archive.Name())
 			}
-			enginetest.Cases(t, filepath.Join(dir, archive.Name()), name, rules[i].Run)
+			enginetest.Cases(t, filepath.Join(dir, archive.Name()), rule, rules[i].Run)
 		})
 	}
 }

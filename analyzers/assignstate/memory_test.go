@@ -6,10 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
-func TestStateInMemory(t *testing.T) {
-	enginetest.Cases(t, "testdata/memory.txtar", Name, Run)
-}
-
 // Without a broker in sight, a function counts if it looks like a handler in a module without a database.
 func TestHandlersOfMemory(t *testing.T) {
 	const (

@@ -11,14 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
-func TestSlowPartitions(t *testing.T) {
-	enginetest.Cases(t, "testdata/partitions.txtar", Name, Run)
-}
-
-func TestSlowConsumers(t *testing.T) {
-	enginetest.Cases(t, "testdata/consumers.txtar", Name, Run)
-}
-
 // TestSlowBalancerOfOtherProgram checks that the producer's balancer decides, wherever in the module it is.
 func TestSlowBalancerOfOtherProgram(t *testing.T) {
 	const producer = `package main; import ("context"; "os"; "github.com/segmentio/kafka-go")

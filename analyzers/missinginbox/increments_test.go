@@ -9,10 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-func TestSlowIncrements(t *testing.T) {
-	enginetest.Cases(t, "testdata/increments.txtar", missinginbox.Name, missinginbox.Run)
-}
-
 // TestErrorNeedsAmountOfMessage checks that the same write is only a warning if it adds another value.
 func TestErrorNeedsAmountOfMessage(t *testing.T) {
 	for name, body := range map[string]string{

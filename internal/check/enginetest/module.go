@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -11,7 +12,7 @@ import (
 )
 
 // BuildModule analyzes packages of one file each, by directory, as a module that requires the real
-// libraries. A name with an extension is that of a file instead. The test must run in the directory of an analyzer.
+// libraries. A name with an extension is that of a file instead.
 func BuildModule(t *testing.T, settings string, programs map[string]string) *engine.Result {
 	must := func(err error) {
 		t.Helper()
@@ -19,9 +20,11 @@ func BuildModule(t *testing.T, settings string, programs map[string]string) *eng
 			t.Fatal(err)
 		}
 	}
+	libraries, err := findLibraries()
+	must(err)
 	dir := t.TempDir()
 	for _, name := range []string{"go.mod", "go.sum"} {
-		data, err := os.ReadFile("../../analysistest/testdata/" + name)
+		data, err := os.ReadFile(filepath.Join(libraries, name))
 		must(err)
 		must(os.WriteFile(filepath.Join(dir, name), data, 0o666))
 	}
@@ -45,4 +48,19 @@ func BuildModule(t *testing.T, settings string, programs map[string]string) *eng
 		t.Fatal(res.Errors, failures)
 	}
 	return prog
+}
+
+// findLibraries returns the directory of the module that requires the real libraries.
+func findLibraries() (string, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		libraries := filepath.Join(dir, "analysistest", "testdata")
+		if _, err := os.Stat(libraries); err == nil {
+			return libraries, nil
+		}
+	}
+	return "", errors.New("the test does not run in the repository")
 }
