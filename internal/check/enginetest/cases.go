@@ -63,7 +63,7 @@ func Cases(t *testing.T, file, rule string, run func(*check.Pass)) {
 			}
 			for n, program := range programNames(i) {
 				if got := weakestOf(sitesOf(t, program)); !got.meets(want[n]) {
-					t.Errorf("program %d: got %s %q, want %s", n+1, got.name, got.reasons, want[n])
+					t.Errorf("program %d: got %s, want %s", n+1, got, want[n])
 				}
 			}
 		})
@@ -141,6 +141,14 @@ func weakestOf(sites []verdict.Result) weakest {
 		}
 	}
 	return weakest{name, all.Reasons}
+}
+
+func (w weakest) String() string {
+	text := w.name
+	for _, r := range w.reasons {
+		text += fmt.Sprintf(" [%s] %q", r.Code, r.Detail)
+	}
+	return text
 }
 
 var expectedReason = regexp.MustCompile(`^\[(\S+)\] ?(.*)`)
