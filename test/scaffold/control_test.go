@@ -35,8 +35,7 @@ func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r
 	// A claim that covers only the first of several transactions is rightly not proven.
 	// Neither is a stored message if the original may return without its commit. A unit commits anyway.
 	for _, problem := range regexp.MustCompile(`.*the fix for publishoutsidetx\S* is (not proven|left out).*`).FindAllString(report, -1) {
-		// An earlier write that commits by itself is rightly in doubt, whatever the fix does with the later ones.
-		if f.name == "unit" && !strings.Contains(problem, "commits before the transaction of the event") {
+		if f.name == "unit" && !blamesEarlierWrite(t, dir, f, problem) {
 			t.Error(problem)
 		}
 	}
@@ -76,6 +75,21 @@ func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r
 		}
 	}
 	t.Logf("%d functions differ", len(differs))
+}
+
+var earlierCommit = regexp.MustCompile(`^(f\d+\.go):.* (\S+) commits before the transaction of the event`)
+
+// blamesEarlierWrite reports whether problem is about a write that the fixed function does make before it opens
+// the event's transaction. Such a write is rightly in doubt, whatever the fix does with the later ones.
+func blamesEarlierWrite(t *testing.T, dir string, f family, problem string) bool {
+	m := earlierCommit.FindStringSubmatch(problem)
+	if m == nil {
+		return false
+	}
+	text, call := read(t, filepath.Join(dir, m[1])), m[2]
+	opening := regexp.MustCompile(f.fixed).FindStringIndex(text)
+	isRead := strings.Contains(call, "Query")
+	return opening != nil && !isRead && strings.Contains(text[:opening[0]], call+"(")
 }
 
 // An inputOutcome is what a function has returned, stored and sent for one input.
