@@ -64,7 +64,8 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestThroughputOfCor
 QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/... ./internal/result/... \
 	./internal/ir/... ./internal/program/... ./internal/query/... ./internal/check/impact \
 	./internal/fix ./internal/fix/edit ./internal/fix/facts ./internal/fix/origin ./internal/fix/rewrite \
-	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/compare/match ./internal/run/settings ./internal/cli/report
+	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/compare/match ./internal/compare/repair \
+	./internal/run/settings ./internal/cli/report
 
 # The compiler and the analyses are faster with fewer collections.
 CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint
