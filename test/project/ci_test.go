@@ -138,7 +138,11 @@ func TestEachModuleHasASuite(t *testing.T) {
 	for _, pattern := range []string{"*/go.mod", "test/*/go.mod", "examples/*/go.mod"} {
 		files, _ := filepath.Glob(pattern) // the pattern is valid
 		for _, file := range files {
-			if dir := filepath.ToSlash(filepath.Dir(file)); !slices.Contains(linted, dir) {
+			dir := filepath.ToSlash(filepath.Dir(file))
+			if code, _ := filepath.Glob(dir + "/*.go"); dir == "test/corpus" && len(code) == 0 {
+				continue // it holds only data
+			}
+			if !slices.Contains(linted, dir) {
 				t.Errorf("no suite tests and lints %s", dir)
 			}
 		}
