@@ -3,14 +3,17 @@
 //
 // # Algorithm
 //
-// Each package exports a table with the IR of the functions that have an effect
-// or return a handle, and with what linking needs: method sets as hashes, the
-// types converted to interfaces, stored function values and annotations. A
-// [Summary] holds the tables of a package and of all its transitive imports.
+// Each package exports a table with the IR of the functions that have an effect,
+// return a handle or take a delivery to supplied code, and with what linking needs:
+// method sets as hashes, the types converted to interfaces, the immediate sources
+// of each location that holds functions, and annotations. A
+// [Fact] holds the tables of a package and of all its transitive imports.
 //
 // [Import] reads the tables. [Package.Link] decodes the functions that the
 // package can reach, and resolves interface calls by comparing method hashes,
-// because the imported functions have no SSA form. [Package.Export] then adds
+// because the imported functions have no SSA form. It resolves function values
+// by a search of the sources of all packages, so a handler that is passed to an
+// import is found wherever the import calls it. [Package.Export] then adds
 // the package's own table. The encoding is deterministic, so that unchanged
 // code does not invalidate the driver's cache.
 //

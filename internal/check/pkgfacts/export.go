@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/ir/code"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
@@ -32,12 +33,18 @@ type exporter struct {
 	// kept is the set of exported functions. Those in withBody keep their blocks; the
 	// others keep only their results.
 	kept, withBody map[string]bool
-	ifaces         map[string]bool
+	// dispatchers is the set of functions that lead from a delivery to a call of supplied code.
+	dispatchers map[string]bool
+	ifaces      map[string]bool
 }
 
 // Export adds the facts of the package to a summary, unless it has none.
-func (l *Package) Export(to *Fact, effects *summary.Table, kinds ir.Kinds) error {
-	x := &exporter{Package: l, summary: effects, kinds: kinds, kept: map[string]bool{}, withBody: map[string]bool{}, ifaces: map[string]bool{}}
+func (l *Package) Export(to *Fact, p *model.Program, kinds ir.Kinds) error {
+	x := &exporter{
+		Package: l, summary: p.Summary, kinds: kinds,
+		kept: map[string]bool{}, withBody: map[string]bool{}, dispatchers: map[string]bool{}, ifaces: map[string]bool{},
+	}
+	x.selectDispatchers(p.Handlers)
 	x.selectFuncs()
 	var funcs []*ir.Func
 	for _, s := range slices.Sorted(maps.Keys(x.kept)) {
@@ -46,8 +53,8 @@ func (l *Package) Export(to *Fact, effects *summary.Table, kinds ir.Kinds) error
 		}
 	}
 	h := x.header()
-	headerEntries := len(h.Types) + len(h.Funcs) + len(h.Live) + len(h.Channels) + len(h.Annotations)
-	if len(funcs) == 0 && headerEntries == 0 {
+	headerEntries := len(h.Types) + len(h.Live) + len(h.Channels) + len(h.Annotations)
+	if len(funcs) == 0 && headerEntries == 0 && !slices.ContainsFunc(h.Flows, storesFunc) {
 		return nil
 	}
 	t, err := pack(l.source.Types.Path(), h, funcs)
@@ -64,7 +71,7 @@ func (x *exporter) selectFuncs() {
 	matters := false
 	for s, f := range x.prog.Funcs {
 		switch {
-		case x.summary.Reach(s)&x.kinds != 0, x.kinds.Has(ir.CallsExternal) && (len(f.RetryOptions) > 0 || f.Any(buildsRequest)):
+		case x.withBody[s], x.summary.Reach(s)&x.kinds != 0, x.kinds.Has(ir.CallsExternal) && (len(f.RetryOptions) > 0 || f.Any(buildsRequest)):
 			x.kept[s], x.withBody[s] = true, true
 			matters = matters || x.built[s]
 		case slices.ContainsFunc(f.Returns, carriesHandle):
@@ -117,6 +124,8 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 		case n == nil:
 		case x.isRelevant(n), isAbstract && n.Iface != "", client && n.DataResult && n.ErrResult,
 			x.summary.Reach(symbol).Has(ir.Publishes) && derivesContext(&f, n):
+			nodes[i] = x.trimmedNode(n)
+		case x.dispatchers[symbol] && (x.callsSupplied(n) || n.DataResult): // a result may be the decoded message
 			nodes[i] = x.trimmedNode(n)
 		}
 	}
@@ -205,10 +214,13 @@ func (x *exporter) header() summaryHeader {
 			h.Ifaces = append(h.Ifaces, *set)
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(x.funcs)) {
-		symbols := slices.DeleteFunc(slices.Clone(x.funcs[key]), func(s string) bool { return !x.kept[s] })
-		if len(symbols) > 0 {
-			h.Funcs = append(h.Funcs, locationFuncs{key, symbols})
+	isOmitted := func(symbol string) bool { return !x.kept[symbol] && x.imports.origin(symbol) == "" }
+	for _, key := range slices.Sorted(maps.Keys(x.ownFlows)) {
+		in := x.ownFlows[key]
+		in.Assigned.Funcs = slices.DeleteFunc(slices.Clone(in.Assigned.Funcs), isOmitted)
+		in.Merged.Funcs = slices.DeleteFunc(slices.Clone(in.Merged.Funcs), isOmitted)
+		if !in.IsEmpty() {
+			h.Flows = append(h.Flows, locationFlow{key, in})
 		}
 	}
 	for _, c := range x.summary.PublishingChannels() {
@@ -217,6 +229,12 @@ func (x *exporter) header() summaryHeader {
 		}
 	}
 	return h
+}
+
+// storesFunc reports whether f puts a function into its location. A package that has no graphs and
+// only passes functions on exports nothing.
+func storesFunc(f locationFlow) bool {
+	return len(f.Inflow.Assigned.Funcs)+len(f.Inflow.Merged.Funcs) > 0
 }
 
 // types returns the types of this package that have an exported graph or a catalog

@@ -1,6 +1,7 @@
 package pkgfacts
 
 import (
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
@@ -16,7 +17,7 @@ type importIndex struct {
 	known       map[string]bool // the names of types
 	live        map[string]bool
 	ifaces      map[string]*ifaceSet
-	funcs       map[string][]string
+	flows       callgraph.Inflows
 	channels    []string
 	annotations map[string][]directive.Directive
 }
@@ -25,7 +26,7 @@ type importIndex struct {
 func newImportIndex(s *Fact) *importIndex {
 	out := &importIndex{
 		owner: map[string]*packageSummary{}, generic: map[string]string{}, known: map[string]bool{}, live: map[string]bool{},
-		ifaces: map[string]*ifaceSet{}, funcs: map[string][]string{}, annotations: map[string][]directive.Directive{},
+		ifaces: map[string]*ifaceSet{}, flows: callgraph.Inflows{}, annotations: map[string][]directive.Directive{},
 	}
 	for _, t := range s.packages {
 		h := t.open()
@@ -42,8 +43,8 @@ func newImportIndex(s *Fact) *importIndex {
 		for i := range h.Ifaces {
 			out.ifaces[h.Ifaces[i].Name] = &h.Ifaces[i]
 		}
-		for _, f := range h.Funcs {
-			out.funcs[f.Key] = append(out.funcs[f.Key], f.Symbols...)
+		for _, f := range h.Flows {
+			out.flows[f.Key] = append(out.flows[f.Key], f.Inflow)
 		}
 		out.channels = append(out.channels, h.Channels...)
 		for _, d := range h.Annotations {
@@ -64,25 +65,28 @@ func (t *importIndex) addGraphs(from *packageSummary, h *summaryHeader) {
 	}
 }
 
-// graph decodes a function, or returns nil. A missing instance falls back to its
-// generic function.
-func (t *importIndex) graph(symbol string, cat *catalog.Catalog) *ir.Func {
-	if from := t.owner[symbol]; from != nil {
-		return from.graph(symbol, cat)
-	}
+// origin returns the symbol of the graph that stands for a function, or "". A missing
+// instance falls back to its generic function.
+func (t *importIndex) origin(symbol string) string {
 	bare := ir.WithoutTypeArgs(symbol)
-	if bare == symbol {
+	switch {
+	case t.owner[symbol] != nil:
+		return symbol
+	case bare == symbol:
+		return ""
+	case t.owner[bare] != nil:
+		return bare
+	}
+	return t.generic[bare]
+}
+
+// graph decodes a function, or returns nil.
+func (t *importIndex) graph(symbol string, cat *catalog.Catalog) *ir.Func {
+	origin := t.origin(symbol)
+	if origin == "" {
 		return nil
 	}
-	origin := bare
-	if t.owner[origin] == nil {
-		origin = t.generic[bare]
-	}
-	from := t.owner[origin]
-	if from == nil {
-		return nil
-	}
-	f := from.graph(origin, cat)
+	f := t.owner[origin].graph(origin, cat)
 	if f != nil {
 		f.Symbol = symbol
 	}

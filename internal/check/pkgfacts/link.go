@@ -56,10 +56,13 @@ type Package struct {
 	sets    []*methodSet
 	ownSets []*methodSet
 	live    map[string]bool
-	// built is the set of functions lowered from this package. The funcs and converted
+	// built is the set of functions lowered from this package. The ownFlows and converted
 	// fields likewise exclude dependencies.
-	built     map[string]bool
-	funcs     map[string][]string
+	built    map[string]bool
+	ownFlows map[string]callgraph.Inflow
+	// flows joins ownFlows with those of the dependencies. read is the set of locations that the program reads.
+	flows     callgraph.Inflows
+	read      map[string]bool
 	linked    map[string]bool
 	worklist  []string
 	converted []string
@@ -73,7 +76,7 @@ func Import(source Source, linker *callgraph.Linker, imported *Fact, module stri
 	maps.Copy(source.Annotations, tables.annotations)
 	return &Package{
 		source: source, linker: linker, prog: source.IR, calls: linker.Graph(),
-		imports: tables, module: module,
+		imports: tables, module: module, flows: tables.flows, read: map[string]bool{},
 		live: map[string]bool{}, built: map[string]bool{}, linked: map[string]bool{},
 	}
 }
@@ -87,15 +90,21 @@ func (l *Package) Link() {
 	l.linker.Link()
 	l.collectMethodSets()
 	l.source.Drain()
-	l.funcs = maps.Collect(l.calls.AllFuncsIn())
+	l.ownFlows = l.linker.Inflows()
+	for key, in := range l.ownFlows {
+		l.flows[key] = append(l.flows[key], in)
+	}
 	for s := range l.prog.Funcs {
 		l.built[s] = true
 	}
 	l.sets = append(slices.Clone(l.ownSets), l.imports.types...)
 	maps.Copy(l.live, l.imports.live)
 	l.worklist = slices.Sorted(maps.Keys(l.prog.Funcs))
-	for ; len(l.worklist) > 0; l.worklist = l.worklist[1:] {
-		l.scanGraph(l.worklist[0])
+	for len(l.worklist) > 0 {
+		for ; len(l.worklist) > 0; l.worklist = l.worklist[1:] {
+			l.scanGraph(l.worklist[0])
+		}
+		l.linkLocations()
 	}
 }
 
@@ -183,7 +192,18 @@ func (l *Package) importFunc(symbol string) bool {
 	}
 	l.prog.Funcs[symbol] = f
 	l.worklist = append(l.worklist, symbol)
+	if origin := l.imports.origin(symbol); origin != symbol { // the flows in the body name the generic function
+		l.forwardArgs(symbol, origin, len(f.Params))
+	}
 	return true
+}
+
+// forwardArgs records that the functions in the first n parameters of from reach those of to.
+func (l *Package) forwardArgs(from, to string, n int) {
+	for i := range n {
+		key := ir.ParamKey(to, i)
+		l.flows[key] = append(l.flows[key], callgraph.Inflow{Merged: callgraph.Sources{Locations: []string{ir.ParamKey(from, i)}}})
+	}
 }
 
 // scanGraph imports the functions that a function calls or refers to.
@@ -204,6 +224,9 @@ func (l *Package) scanNode(f *ir.Func, n *ir.Node) {
 	if n.Iface != "" && n.Entry == nil {
 		l.linkCall(n)
 	}
+	if n.Entry != nil && n.Entry.Kind == catalog.Handler {
+		l.read[ir.RegisteredKey(f.Symbol, n.ID)] = true
+	}
 	l.scanValue(f, n.Dynamic)
 	for _, v := range slices.Concat(n.Args, n.Results) {
 		l.scanValue(f, v)
@@ -217,26 +240,24 @@ func (l *Package) scanValue(f *ir.Func, v *ir.Value) {
 	switch v.Kind {
 	case ir.ValueFunc, ir.ValueClosure:
 		l.importFunc(v.Name)
-	case ir.ValueGlobal, ir.ValueField, ir.ValueParam:
-		l.importFuncsAt(v.LocationKey(f.Symbol))
+	case ir.ValueGlobal, ir.ValueField, ir.ValueParam, ir.ValueFree:
+		l.read[v.LocationKey(f.Symbol)] = true
 	}
 	for _, x := range v.Of {
 		l.scanValue(f, x)
 	}
 }
 
-// importFuncsAt imports the functions that dependencies store at a location.
-func (l *Package) importFuncsAt(key string) {
-	if l.linked["func "+key] {
-		return
+// linkLocations resolves the functions in the locations that the program reads, and imports them.
+// An imported function may read further locations and add flows, so Link calls it until none is added.
+func (l *Package) linkLocations() {
+	isMissing := func(symbol string) bool { return !l.importFunc(symbol) }
+	for _, key := range slices.Sorted(maps.Keys(l.read)) {
+		direct, all := l.flows.Funcs(key)
+		if all = slices.DeleteFunc(all, isMissing); len(all) > 0 {
+			l.linker.SetFuncsIn(key, slices.DeleteFunc(direct, isMissing), all)
+		}
 	}
-	l.linked["func "+key] = true
-	found := slices.DeleteFunc(slices.Concat(l.calls.FuncsIn(key), l.imports.funcs[key]), func(s string) bool { return !l.importFunc(s) })
-	slices.Sort(found)
-	if found = slices.Compact(found); len(found) == 0 || len(found) > limit.Implementations.Max() {
-		found = nil
-	}
-	l.linker.SetFuncsIn(key, found)
 }
 
 // linkCall resolves an interface call to the implementing types that are converted
@@ -273,6 +294,9 @@ func (l *Package) linkCall(n *ir.Node) {
 	}
 	if len(targets) > 0 {
 		l.linker.SetImplementations(key, slices.Sorted(maps.Keys(targets)))
+	}
+	for target := range targets {
+		l.forwardArgs(key, target, len(n.Args))
 	}
 }
 

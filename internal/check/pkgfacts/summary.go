@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -36,8 +37,8 @@ type summaryHeader struct {
 	Live []string
 	// Ifaces are the interfaces that the graphs call through.
 	Ifaces []ifaceSet
-	// Funcs are the functions that fields and variables may hold.
-	Funcs []locationFuncs
+	// Flows holds the sources of the fields, variables and parameters that hold functions.
+	Flows []locationFlow
 	// Channels lists the channels whose receivers publish.
 	Channels []string
 	// Annotations lists the package's annotations.
@@ -49,14 +50,14 @@ type graphRef struct {
 	Size   int
 }
 
-type locationFuncs struct {
-	Key     string
-	Symbols []string
+type locationFlow struct {
+	Key    string
+	Inflow callgraph.Inflow
 }
 
 // formatVersion is the first byte of a packed summary. Summaries of other versions
 // are ignored.
-const formatVersion = 1
+const formatVersion = 2
 
 // pack encodes the summary of a package. The inputs must be sorted so that the
 // encoding is deterministic.

@@ -87,11 +87,15 @@ type flowSearch struct {
 	mode          flowMode
 	seen          map[ssa.Value]bool
 	seenLocations map[string]bool
+	// stopsAtLocations reports whether the search records a location without entering it.
+	stopsAtLocations bool
 
 	// resolving holds the calls whose callees this search and those around it are finding.
 	resolving []*ssa.CallCommon
 
 	funcs []*ssa.Function
+	// bodiless holds the functions that funcs leaves out because their source is not loaded.
+	bodiless []*ssa.Function
 	// types holds the concrete types of interface values.
 	types []types.Type
 	// open reports whether values may also arrive from code that is not visible.
@@ -108,6 +112,9 @@ func (s *flowSearch) location(key string) *flowSearch {
 		return s
 	}
 	s.seenLocations[key] = true
+	if s.stopsAtLocations {
+		return s
+	}
 	assigned, merged := s.graph.assigned[key], s.graph.merged[key]
 	s.open = s.open || len(assigned)+len(merged) == 0 || s.graph.escaped[key]
 	s.values(assigned...)
@@ -134,6 +141,8 @@ func (s *flowSearch) visit(v ssa.Value) {
 	case *ssa.Function:
 		if len(v.Blocks) > 0 {
 			s.funcs = append(s.funcs, v)
+		} else {
+			s.bodiless = append(s.bodiless, v)
 		}
 	case *ssa.MakeClosure:
 		s.values(v.Fn)

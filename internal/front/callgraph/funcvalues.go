@@ -26,21 +26,27 @@ func (l *Linker) linkFuncs() {
 		if l.flow.holdsReceiver(key) {
 			continue
 		}
-		all := l.lowerAll(l.flow.search(allEdges).location(key).funcs)
-		if len(all) == 0 {
-			continue
-		}
-		if !l.out.prog.Limits.Exceeds(limit.IndirectCallees, len(all), "") {
-			l.out.indirectFuncs[key] = all
-		}
-		switch direct := l.lowerAll(l.flow.search(assignedOnly).location(key).funcs); {
-		case len(direct) > limit.Implementations.Max():
-			l.out.omitted[key] = direct
-		case len(direct) > 0:
-			l.out.funcsIn[key] = direct
+		if all := l.lowerAll(l.flow.search(allEdges).location(key).funcs); len(all) > 0 {
+			l.SetFuncsIn(key, l.lowerAll(l.flow.search(assignedOnly).location(key).funcs), all)
 		}
 	}
 	l.lowerer.Drain()
+}
+
+// SetFuncsIn replaces the functions that a location may hold: by direct assignment, and in any way.
+// A list that exceeds its limit is left out.
+func (l *Linker) SetFuncsIn(location string, direct, all []string) {
+	delete(l.out.indirectFuncs, location)
+	delete(l.out.funcsIn, location)
+	if !l.out.prog.Limits.Exceeds(limit.IndirectCallees, len(all), "") {
+		l.out.indirectFuncs[location] = all
+	}
+	switch {
+	case len(direct) > limit.Implementations.Max():
+		l.out.omitted[location] = direct
+	case len(direct) > 0:
+		l.out.funcsIn[location] = direct
+	}
 }
 
 // bindSoleAdapters makes the call in the PublisherFunc of a generated outbox direct, if the whole
@@ -148,8 +154,7 @@ func (l *Linker) lowerAll(fns []*ssa.Function) []string {
 		l.lowerer.Enqueue(fn)
 		symbols[i] = ssax.FuncSymbol(fn)
 	}
-	slices.Sort(symbols)
-	return slices.Compact(symbols)
+	return sortedSet(symbols)
 }
 
 // PossibleFuncs is like [Graph.DirectFuncs] but also follows captures, shared

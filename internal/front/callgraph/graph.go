@@ -123,10 +123,6 @@ func (g *Graph) IsOpen(method string) bool { return g.open[method] }
 // FuncsIn returns the functions assigned directly to a field, variable or parameter.
 func (g *Graph) FuncsIn(location string) []string { return g.funcsIn[location] }
 
-// AllFuncsIn yields each location with the result of [Graph.FuncsIn], in no
-// particular order.
-func (g *Graph) AllFuncsIn() iter.Seq2[string, []string] { return maps.All(g.funcsIn) }
-
 // IndirectFuncsIn is like [Graph.FuncsIn] but also follows captured variables,
 // maps, interface calls and call results.
 func (g *Graph) IndirectFuncsIn(location string) []string { return g.indirectFuncs[location] }

@@ -149,6 +149,9 @@ func (l *Linker) scanAdapter(v ssa.Value) {
 		}
 		key := ir.ParamKey(l.lowerer.SymbolOf(fn), 0)
 		if pkg := set.At(i).Obj().Pkg(); len(fn.Blocks) == 0 && pkg != nil {
+			if !l.out.prog.Whole && pkg.Path() != "net/http" { // the facts of an import may have the body
+				l.flow.merge(key, v)
+			}
 			if key = AdapterKey(pkg.Path(), fn.Name()); pkg.Path() == "net/http" {
 				continue
 			}
