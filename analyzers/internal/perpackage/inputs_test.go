@@ -1,7 +1,12 @@
 package perpackage_test
 
 import (
+	"encoding/base64"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -140,8 +145,6 @@ func Consume(ch *amqp.Channel) {
 
 func TestNogoSettings(t *testing.T) {
 	res := loadLibrary(t)
-	set := func(text string) error { return nogo.Analyzer.Flags.Set("settings", text) }
-	defer func() { _ = set("") }() // the default cannot fail
 	for text, want := range map[string][]string{
 		"rules: {missinginbox: off, deliverylint: off}":                nil,
 		"rules:\n  publishoutsidetx/before-write: on\n":                {comment, fine, notice},
@@ -149,22 +152,99 @@ func TestNogoSettings(t *testing.T) {
 		"paths: {disable: {missinginbox: ['**/fines.go']}}":            {comment},
 		"functions: {example.org/testdata/desk.Ring: {kind: publish}}": {enrolment, comment, fine},
 	} {
-		if err := set(text); err != nil {
-			t.Fatal(err)
-		}
+		setFlag(t, "settings", text)
 		if got := places(lint(t, res, asNogo, nogo.Analyzer)); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
-	if err := set("rules:\n  missing: off\n"); err == nil || !strings.HasPrefix(err.Error(), "settings:2") {
-		t.Errorf("an unknown rule gives the error %v", err)
-	}
+}
 
-	if err := set("functions: {desk.Ring: {kind: publish}}"); err != nil {
+// setFlag sets a flag of the nogo analyzer for the rest of the test.
+func setFlag(t *testing.T, name, value string) {
+	t.Helper()
+	if err := nogo.Analyzer.Flags.Set(name, value); err != nil {
 		t.Fatal(err)
 	}
-	desk := slices.IndexFunc(res.Packages, func(p *load.Package) bool { return p.Types.Name() == "desk" })
-	if _, err := nogo.Analyzer.Run(&analysis.Pass{Pkg: res.Packages[desk].Types}); err == nil || !strings.Contains(err.Error(), "write example.org/testdata/desk.Ring") {
-		t.Errorf("a short name gives the error %v", err)
+	t.Cleanup(func() { _ = nogo.Analyzer.Flags.Set("settings", "") }) // the default cannot fail
+}
+
+// runOnFile runs the nogo analyzer on a package example.org/desk that consists of one file.
+func runOnFile(t *testing.T, name, source string) (diagnostics []string, err error) {
+	t.Helper()
+	d := &driver{t: t, fset: token.NewFileSet(), complete: asNogo}
+	file, err := parser.ParseFile(d.fset, name, "package desk\n"+source, parser.ParseComments)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &load.Package{Files: []*ast.File{file}, Info: &types.Info{
+		Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+		Scopes: map[ast.Node]*types.Scope{}, FileVersions: map[*ast.File]string{},
+	}}
+	if p.Types, err = new(types.Config).Check("example.org/desk", d.fset, p.Files, p.Info); err != nil {
+		t.Fatal(err)
+	}
+	effects, results := nogo.Analyzer.Requires[0], map[*analysis.Analyzer]any{}
+	d.run(effects, p, results)
+	_, err = nogo.Analyzer.Run(&analysis.Pass{Fset: d.fset, Files: p.Files, Pkg: p.Types, TypesInfo: p.Info, ResultOf: results, Report: d.report})
+	return d.diagnostics, err
+}
+
+const generated = "bazel-out/k8-fastbuild/bin/desk/desk.go"
+
+func TestNogoFiles(t *testing.T) {
+	for _, test := range []struct {
+		settings, file string
+		isReported     bool
+	}{
+		{"", "desk/desk.go", true},
+		{"", "desk/desk_test.go", false},
+		{"", generated, true},
+		{"paths: {exclude: [./desk/...]}", generated, false},
+		{"paths: {disable: {deliverylint: [desk]}}", generated, false},
+		{"paths: {exclude: [bazel-out]}", generated, false},
+		{"paths: {exclude: [fines]}", generated, true},
+	} {
+		setFlag(t, "settings", test.settings)
+		got, err := runOnFile(t, test.file, "//deliverylint:ignore missinginbox\nfunc Ring() {}")
+		if err != nil || len(got) > 0 != test.isReported {
+			t.Errorf("%+v: got %q, %v", test, got, err)
+		}
+	}
+}
+
+func TestNogoSettingsErrors(t *testing.T) {
+	const unknownRule, misspelled = "rules:\n  missing: off\n", "functions: {example.org/desk.Rong: {kind: publish}}"
+	for _, test := range []struct{ settings, file, want string }{
+		{unknownRule, "desk/desk.go", "settings:2: no rule missing"},
+		{unknownRule, "external/org_example/desk/desk.go", ""},
+		{"functions: {desk.Ring: {kind: publish}}", "desk/desk.go", "write example.org/desk.Ring"},
+		{misspelled, "desk/desk.go", "there is no example.org/desk.Rong"},
+		{misspelled, generated, ""}, // another target may have the rest of the package
+		{misspelled, "desk/desk_test.go", ""},
+		{"functions: {example.org/other.Rong: {kind: publish}}", "desk/desk.go", ""},
+	} {
+		setFlag(t, "settings", test.settings)
+		_, err := runOnFile(t, test.file, "func Ring() {}")
+		if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%+v: got the error %v", test, err)
+		}
+	}
+}
+
+// TestNogoReadsBytes checks that encoded settings are read as the command reads a file.
+func TestNogoReadsBytes(t *testing.T) {
+	const text = "rules:\n  deliverylint: off\n"
+	run := func(data string) ([]string, error) {
+		setFlag(t, "settings-base64", base64.StdEncoding.EncodeToString([]byte(data)))
+		return runOnFile(t, "desk/desk.go", "//deliverylint:ignore missinginbox\nfunc Ring() {}")
+	}
+	utf16 := "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00"
+	for _, data := range []string{text, utf16, "# \f\n" + text, strings.ReplaceAll(text, "\n", "\r")} {
+		if got, err := run(data); len(got) > 0 || err != nil {
+			t.Errorf("%q: got %q, %v", data, got, err)
+		}
+	}
+	if _, err := run(strings.ReplaceAll(text, "  ", "\t")); err == nil || !strings.HasPrefix(err.Error(), ".deliverylint.yml:2") {
+		t.Errorf("indentation by a tab gives the error %v", err)
 	}
 }

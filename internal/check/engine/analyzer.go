@@ -48,7 +48,7 @@ func New(cat func() (*catalog.Catalog, error), withholding func(*repo.Model, str
 		Doc:  "summarize what functions do to transactions, tables and brokers\n\nThe rules of deliverylint stand on it; it reports nothing itself.",
 		Run: func(pass *analysis.Pass) (any, error) {
 			r, err := run(pass, cat)
-			if err == nil && len(r.IR.Funcs) > 0 && isOwn(pass) {
+			if err == nil && len(r.IR.Funcs) > 0 && IsOwn(pass) {
 				dir, root := filepath.Dir(pass.Fset.Position(pass.Files[0].Package).Filename), "" // without a root, the size is 0
 				if !r.IR.Files.IsSealed {
 					root = textfile.ModuleRoot(dir)
@@ -101,7 +101,7 @@ func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
 	if len(cat.Declared()) > 0 {
 		return true
 	}
-	users, module := isOwn(pass), moduleOf(pass)
+	users, module := IsOwn(pass), moduleOf(pass)
 	known := map[*types.Package]bool{}
 	for _, obj := range pass.TypesInfo.Uses {
 		if v, ok := obj.(*types.Var); ok && users && v.Pkg() == pass.Pkg {

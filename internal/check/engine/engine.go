@@ -112,7 +112,7 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *pkgfacts.
 	pkg.Link()
 	r = newResult(model.Build(lowerer.Program(), linker, summary.Options{PublishingChannels: pkg.ImportedChannels()}))
 	if pass.Pkg.Name() != "main" && len(r.IR.Failures) == 0 {
-		if err := pkg.Export(imported, r.Program, pkgfacts.ExportedKinds(isOwn(pass))); err != nil {
+		if err := pkg.Export(imported, r.Program, pkgfacts.ExportedKinds(IsOwn(pass))); err != nil {
 			r.IR.Failures = append(r.IR.Failures, ir.Failure{Package: unit.Path, Message: err.Error()})
 		}
 	}

@@ -30,8 +30,8 @@ func moduleOf(pass *analysis.Pass) string {
 	return ""
 }
 
-// isOwn reports whether the package is in one of the user's modules.
-func isOwn(pass *analysis.Pass) bool {
+// IsOwn reports whether the package is in one of the user's modules.
+func IsOwn(pass *analysis.Pass) bool {
 	if pass.Module != nil {
 		return pass.Module.Version == ""
 	}
@@ -54,11 +54,18 @@ func bazelDir(pass *analysis.Pass) (string, bool) {
 		if !filepath.IsLocal(dir) {
 			continue
 		}
-		dir = filepath.ToSlash(dir)
-		if parts := strings.SplitN(dir, "/", 4); len(parts) == 4 && parts[0] == "bazel-out" {
-			dir = parts[3]
-		}
+		dir, _ = CutBazelOutput(dir)
 		return dir, true
 	}
 	return "", false
+}
+
+// CutBazelOutput returns a relative path with slashes. If the path is in Bazel's tree of generated
+// files, it returns the corresponding path in the repository, and true.
+func CutBazelOutput(path string) (_ string, isOutput bool) {
+	path = filepath.ToSlash(path)
+	if parts := strings.SplitN(path, "/", 4); len(parts) == 4 && parts[0] == "bazel-out" {
+		return parts[3], true
+	}
+	return path, false
 }

@@ -34,8 +34,8 @@ func TestModuleUnderNogo(t *testing.T) {
 			t.Fatal(err)
 		}
 		pass := &analysis.Pass{Fset: fset, Files: []*ast.File{file}, Pkg: types.NewPackage(test.path, "p")}
-		if moduleOf(pass) != test.module || isOwn(pass) != test.isOwn {
-			t.Errorf("%+v: module %q, own %v", test, moduleOf(pass), isOwn(pass))
+		if moduleOf(pass) != test.module || IsOwn(pass) != test.isOwn {
+			t.Errorf("%+v: module %q, own %v", test, moduleOf(pass), IsOwn(pass))
 		}
 	}
 }

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"flag"
+	"go/ast"
 	"path/filepath"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -58,11 +60,8 @@ func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 		defer crash.Recover(&err)
 		quiet := *pass
 		quiet.Report = func(d analysis.Diagnostic) {
-			file := pass.Fset.Position(d.Pos).Filename
-			if s.isSealed && !filepath.IsAbs(file) {
-				file = filepath.Join(s.root, file)
-			}
-			if s.Runs(d.Category) && !s.isOffIn(file, d.Category) && !s.Excludes(file, s.moduleOf(file)) {
+			isLeftOut := func(file string) bool { return s.isOffIn(file, d.Category) || s.Excludes(file, s.moduleOf(file)) }
+			if s.Runs(d.Category) && !slices.ContainsFunc(s.pathsOf(pass.Fset.Position(d.Pos).Filename), isLeftOut) {
 				pass.Report(d)
 			}
 		}
@@ -71,15 +70,33 @@ func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 	return &some
 }
 
+// pathsOf returns the paths by which the settings may refer to a file of a pass. A file that Bazel
+// generates has two: its own, and the one that it would have in the repository.
+func (s *Settings) pathsOf(file string) []string {
+	if !s.isSealed {
+		return []string{file}
+	}
+	if !filepath.IsAbs(file) {
+		file = filepath.Join(s.root, file)
+	}
+	if rel, err := filepath.Rel(s.root, file); err == nil {
+		if source, isOutput := engine.CutBazelOutput(rel); isOutput {
+			return []string{file, filepath.Join(s.root, source)}
+		}
+	}
+	return []string{file}
+}
+
 // directives reports the ignore comments that are malformed or give no reason.
-// Whether one silences nothing can't be told from one package.
+// Whether one silences nothing can't be told from one package. It skips test files, as the rules do.
 func (s *Settings) directives() *analysis.Analyzer {
 	return s.narrow(&analysis.Analyzer{
 		Name: finding.DirectiveRule,
 		Doc:  "report comments that are meant to silence a rule and don't hold",
 		Run: func(pass *analysis.Pass) (any, error) {
 			ignores := finding.NewIgnores(Names(s.all))
-			ignores.Read(pass.Fset, pass.Pkg.Path(), pass.Files)
+			isTest := func(f *ast.File) bool { return lower.IsTestFile(pass.Fset.PositionFor(f.FileStart, false).Filename) }
+			ignores.Read(pass.Fset, pass.Pkg.Path(), slices.DeleteFunc(slices.Clone(pass.Files), isTest))
 			finding.ReportAll(pass, ignores.Complaints(func(string, string) bool { return false }))
 			return nil, nil
 		},

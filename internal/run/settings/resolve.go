@@ -22,6 +22,15 @@ func (s *Settings) Resolve(own []*types.Package, loaded map[string]*types.Packag
 	if err := s.qualify(own, loaded); err != nil {
 		return err
 	}
+	return s.CheckDeclared(loaded)
+}
+
+// CheckDeclared checks that the loaded packages declare the functions and types that the user's
+// file names in them, and that each function fits its description.
+func (s *Settings) CheckDeclared(loaded map[string]*types.Package) error {
+	if s.Config == nil {
+		return nil
+	}
 	var missing []catalog.NamedSymbol
 	for _, n := range s.named() {
 		if pkg := loaded[n.Symbol.Package]; pkg != nil && lookup(pkg, n.Symbol) == nil {
