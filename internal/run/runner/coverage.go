@@ -46,7 +46,7 @@ type scope struct {
 func newScope(j job, res *load.Result, affected map[string]bool) scope {
 	c := scope{Packages: map[string]bool{}, Modules: map[string]bool{}, Roots: map[string]bool{}, Dirs: map[string]string{}, Files: map[string]bool{}}
 	for _, p := range res.Packages {
-		isCovered := p.Target && j.files == nil && (affected == nil || affected[p.Path])
+		isCovered := p.Target && j.reportsOnAll(p.Dir) && (affected == nil || affected[p.Path])
 		for _, f := range p.Files {
 			if name := res.Fset.PositionFor(f.FileStart, false).Filename; p.IsOwn() {
 				c.Files[name] = c.Files[name] || isCovered
@@ -60,7 +60,7 @@ func newScope(j job, res *load.Result, affected map[string]bool) scope {
 			c.Modules[p.Module] = true
 		}
 	}
-	c.IsPartial = j.files != nil || slices.ContainsFunc(res.Packages, func(p *load.Package) bool {
+	c.IsPartial = j.files != nil && !j.hasPackages || len(j.partialDirs) > 0 || slices.ContainsFunc(res.Packages, func(p *load.Package) bool {
 		return p.Main && p.ForTest == "" && c.Roots[p.ModuleDir] && !c.Packages[p.Path]
 	})
 	return c

@@ -3,28 +3,28 @@ package runner
 import (
 	"context"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 )
 
-// fileJobs returns a job for each module if all patterns are Go files inside
-// modules, and nil otherwise. A job loads the packages that contain its files.
-func fileJobs(cfg Config) []job {
-	if cfg.filesAsPackage {
-		return nil
-	}
-	var list []job
+// fileJobs returns a job for each module with Go files that the patterns name, and the other
+// patterns. A job loads the packages that contain its files.
+func fileJobs(cfg Config) (list []job, others []string) {
 	for _, name := range cfg.Patterns {
 		file := filepath.Clean(cfg.Abs(name))
 		dir := filepath.Dir(file)
 		module := textfile.ModuleRoot(dir)
 		if info, err := os.Stat(file); err != nil || info.IsDir() || filepath.Ext(file) != ".go" || module == "" {
-			return nil
+			others = append(others, name)
+			continue
 		}
 		i := slices.IndexFunc(list, func(j job) bool { return j.dir == module })
 		if i < 0 {
@@ -35,7 +35,43 @@ func fileJobs(cfg Config) []job {
 			list[i].patterns = append(list[i].patterns, dir)
 		}
 	}
+	return list, others
+}
+
+// withFileJobs adds the jobs of files to list, which has those of the packages that cfg names.
+// A module keeps a single job.
+func (cfg Config) withFileJobs(list, ofFiles []job) []job {
+	for _, files := range ofFiles {
+		i := slices.IndexFunc(list, func(j job) bool { return ModuleRoot(j.dir) == files.dir })
+		if i < 0 {
+			list = append(list, files)
+			continue
+		}
+		j := &list[i]
+		j.files, j.hasPackages, j.skipsTests = files.files, true, !cfg.Tests
+		j.patterns = slices.Concat(j.patterns, files.patterns)
+		j.partialDirs = slices.DeleteFunc(files.patterns, func(dir string) bool {
+			return slices.ContainsFunc(cfg.Patterns, func(pattern string) bool { return cfg.matchesDir(pattern, files.dir, dir) })
+		})
+	}
 	return list
+}
+
+// matchesDir reports whether a pattern of the user matches the package in dir, of the module at root.
+func (cfg Config) matchesDir(pattern, root, dir string) bool {
+	pattern = cfg.patternIn(root, []string{root}, pattern)
+	if file, isQuery := strings.CutPrefix(pattern, "file="); isQuery || pattern == "" {
+		return isQuery && filepath.Dir(file) == dir
+	}
+	pattern, dir = path.Join("/", pattern), path.Join("/", relpath.Paths{Dir: root}.Show(dir))
+	literal, _, hasWildcard := strings.Cut(pattern, "...")
+	if !hasWildcard {
+		return pattern == dir
+	}
+	// As for the go command, x/... matches x too, and no wildcard enters a directory such as testdata.
+	expr := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\.\.\.`, ".*") + "$")
+	below := strings.FieldsFunc(strings.TrimPrefix(dir, path.Dir(literal)), func(r rune) bool { return r == '/' })
+	return (expr.MatchString(dir) || literal == dir+"/" && pattern == literal+"...") && !slices.ContainsFunc(below, isSkippedName)
 }
 
 // hasFilePackage reports whether a baseline was written from file arguments that
@@ -46,14 +82,21 @@ func hasFilePackage(known *baseline.File) bool {
 
 // reportsOn reports whether j reports the results in file.
 func (j job) reportsOn(file string) bool {
-	return j.files == nil || slices.Contains(j.files, file)
+	return slices.Contains(j.files, file) || j.reportsOnAll(filepath.Dir(file)) && !(j.skipsTests && isTestFile(file))
 }
+
+// reportsOnAll reports whether the results of j in dir are not limited to the files that the arguments name.
+func (j job) reportsOnAll(dir string) bool {
+	return j.files == nil || j.hasPackages && !slices.Contains(j.partialDirs, dir)
+}
+
+func isTestFile(name string) bool { return strings.HasSuffix(name, "_test.go") }
 
 // loadFiles loads the packages of j's files. Files that build constraints exclude,
 // or that share a directory with other programs, form a package of their own, as
 // they do for go run.
 func (j job) loadFiles(ctx context.Context, cfg load.Config) (*load.Result, error) {
-	cfg.Tests = cfg.Tests || slices.ContainsFunc(j.files, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
+	cfg.Tests = cfg.Tests || slices.ContainsFunc(j.files, isTestFile)
 	res, err := load.Load(ctx, cfg)
 	severalMains := func(e load.Error) bool { return strings.HasPrefix(e.Message, "main redeclared") }
 	if len(j.patterns) == 1 && (err != nil || len(j.unloadedFiles(res)) == len(j.files) || slices.ContainsFunc(res.Errors, severalMains)) {

@@ -24,8 +24,12 @@ type job struct {
 	// changed are files of the module, or of those that it shares, that have changed: only what they concern is
 	// reported. nil for all.
 	changed []string
-	// files, if not nil, are the only files to report on.
+	// files, if not nil, are the files that the arguments name. Only they are reported on, unless hasPackages is set.
 	files []string
+	// hasPackages says that the arguments name packages beside files. All is then reported on, but for the other
+	// files of partialDirs, which no such argument covers, and the other test files if skipsTests is set.
+	hasPackages, skipsTests bool
+	partialDirs             []string
 	// settingsDir, if set, is the directory whose settings apply in place of those of dir.
 	settingsDir string
 }
@@ -91,13 +95,22 @@ func jobs(cfg Config) ([]job, []load.Error, error) {
 		list, err := changedJobs(cfg)
 		return list, nil, err
 	}
-	if list := fileJobs(cfg); list != nil {
-		return list, nil, nil
+	ofFiles, others := fileJobs(cfg)
+	if len(ofFiles) > 0 && len(others) == 0 {
+		if !cfg.filesAsPackage {
+			return ofFiles, nil, nil
+		}
+		ofFiles, others = nil, cfg.Patterns
 	}
+	cfg.Patterns = others
 	if err := cfg.checkPatterns(); err != nil {
 		return nil, nil, err
 	}
-	return packageJobs(cfg)
+	list, unread, err := packageJobs(cfg)
+	if err != nil {
+		return nil, nil, err
+	}
+	return cfg.withFileJobs(list, ofFiles), unread, nil
 }
 
 // packageJobs is [jobs] for patterns that name packages.
