@@ -55,8 +55,8 @@ func Decode(data []byte) (string, error) {
 		}
 		text = string(utf16.Decode(units))
 	}
-	if strings.Contains(text, "\x00") {
-		return "", errors.New("not UTF-8 or UTF-16 text")
+	if before, _, hasNUL := strings.Cut(text, "\x00"); hasNUL {
+		return "", fmt.Errorf("not UTF-8 or UTF-16 text: line %d has a NUL byte", 1+strings.Count(lineEndings.Replace(before), "\n"))
 	}
 	if strings.Contains(text, "\r") {
 		text = lineEndings.Replace(text)
@@ -66,14 +66,16 @@ func Decode(data []byte) (string, error) {
 }
 
 // utf16Order returns the byte order of UTF-16 data, or nil for other data.
-// Without a byte order mark, it relies on the first character being ASCII.
+// Without a byte order mark, the first character must be ASCII, and so must enough of the
+// others that a stray NUL at the start of UTF-8 text does not pass for one.
 func utf16Order(data []byte) binary.ByteOrder {
+	hasASCII := func() bool { return bytes.Count(data, []byte{0}) > max(1, len(data)/16) }
 	switch {
 	case len(data) < 2:
 		return nil
-	case bytes.HasPrefix(data, []byte{0xff, 0xfe}), data[0] != 0 && data[1] == 0:
+	case bytes.HasPrefix(data, []byte{0xff, 0xfe}), data[0] != 0 && data[1] == 0 && hasASCII():
 		return binary.LittleEndian
-	case bytes.HasPrefix(data, []byte{0xfe, 0xff}), data[0] == 0 && data[1] != 0:
+	case bytes.HasPrefix(data, []byte{0xfe, 0xff}), data[0] == 0 && data[1] != 0 && hasASCII():
 		return binary.BigEndian
 	}
 	return nil

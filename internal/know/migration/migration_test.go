@@ -158,7 +158,7 @@ func TestSkippedFilesMakeKeysUnknown(t *testing.T) {
 		t.Errorf("table = %+v, want nil", got)
 	}
 	want := []textfile.Skipped{
-		{Path: filepath.Join(root, "2.sql"), Reason: "not UTF-8 or UTF-16 text"},
+		{Path: filepath.Join(root, "2.sql"), Reason: "not UTF-8 or UTF-16 text: line 1 has a NUL byte"},
 		{Path: filepath.Join(root, "3.sql"), Reason: "file is larger than the limit of 32 MiB"},
 	}
 	if got := s.Skipped(); !reflect.DeepEqual(got, want) {
