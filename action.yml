@@ -44,6 +44,16 @@ runs:
         ACTION_PATH: ${{ github.action_path }}
         CACHE: ${{ inputs.cache }}
         DIR: ${{ inputs.working-directory }}
+        # These are as in the build, so that the key describes it.
+        CC: ""
+        GO386: ""
+        GOAMD64: ""
+        GOARM: ""
+        GOARM64: ""
+        GOEXPERIMENT: ""
+        GOFIPS140: ""
+        GOPPC64: ""
+        GORISCV64: ""
         GOFLAGS: ""
         # setup-go sets this to local, but the job's Go may be too old for the build.
         GOTOOLCHAIN: auto
@@ -68,7 +78,8 @@ runs:
         if [ -n "$newest" ]; then export GOTOOLCHAIN=$newest+auto; fi
         cd -- "$ACTION_PATH"
         export GOWORK=off
-        target=$(go env GOVERSION GOOS GOARCH | tr -cs '[:alnum:].' -)
+        # What go env -w has stored still applies.
+        target=$(go env GOVERSION GOOS GOARCH CGO_ENABLED GO386 GOAMD64 GOARM GOARM64 GOEXPERIMENT GOFIPS140 GOPPC64 GORISCV64 | tr -cs '[:alnum:].' -)
         # The source is identified by its content: the runner has no commit for an action, and a branch moves.
         if command -v sha256sum > /dev/null; then sum=(sha256sum); else sum=(shasum -a 256); fi
         source=$(find action.yml go.mod go.sum ./*.go analyzers cmd internal -type f -print0 | LC_ALL=C sort -z | xargs -0 "${sum[@]}" | "${sum[@]}")
@@ -92,6 +103,15 @@ runs:
         ACTION_PATH: ${{ github.action_path }}
         CC: "" # that of the job may be a cross-compiler
         FILE: ${{ steps.build.outputs.file }}
+        # The job's settings are meant for its own programs, which may run on another processor.
+        GO386: ""
+        GOAMD64: ""
+        GOARM: ""
+        GOARM64: ""
+        GOEXPERIMENT: ""
+        GOFIPS140: ""
+        GOPPC64: ""
+        GORISCV64: ""
         GOFLAGS: ""
         GOTOOLCHAIN: ${{ steps.build.outputs.toolchain }}
       run: |

@@ -113,7 +113,7 @@ func TestActionBuildsOnce(t *testing.T) {
 	}
 }
 
-// TestActionBinaryKey checks that the key changes with the source, the Go version and the platform, and with nothing else.
+// TestActionBinaryKey checks that the key changes with the source, the Go version, the platform and its options, and with nothing else.
 func TestActionBinaryKey(t *testing.T) {
 	a, tools := readAction(t), t.TempDir()
 	if err := os.WriteFile(filepath.Join(tools, "go"), []byte("#!/bin/sh\nshift\nfor name; do printenv FAKE_$name || echo; done\n"), 0o755); err != nil {
@@ -146,12 +146,27 @@ func TestActionBinaryKey(t *testing.T) {
 			t.Errorf("an edit of %s keeps the key", name)
 		}
 	}
-	for name, value := range map[string]string{"GOVERSION": "go1.27.3 X:a,b", "GOOS": "darwin", "GOARCH": "arm64"} {
+	for name, value := range map[string]string{
+		"GOVERSION": "go1.27.3 X:a,b", "GOOS": "darwin", "GOARCH": "arm64",
+		"GOAMD64": "v4", "GOARM64": "v9.0,crypto", "GOEXPERIMENT": "a,b", "GOFIPS140": "latest", "CGO_ENABLED": "0",
+	} {
 		t.Setenv("FAKE_"+name, value)
 		if key := keyAfter("README.md"); key == first || strings.ContainsAny(key, ", ") { // GitHub refuses a comma
 			t.Errorf("%s=%s gives the key %s", name, value, key)
 		}
 		t.Setenv("FAKE_"+name, "")
+	}
+}
+
+// TestActionResetsBuildSettings checks that the key is computed with the settings of the build, and not the job's.
+func TestActionResetsBuildSettings(t *testing.T) {
+	steps := readAction(t).Runs.Steps
+	for _, i := range []int{identifyStep, buildStep} {
+		for _, name := range strings.Fields("CC GO386 GOAMD64 GOARM GOARM64 GOEXPERIMENT GOFIPS140 GOFLAGS GOPPC64 GORISCV64") {
+			if value, ok := steps[i].Env[name]; !ok || value != "" {
+				t.Errorf("step %d does not clear %s", i, name)
+			}
+		}
 	}
 }
 
