@@ -3,6 +3,7 @@
 package mongooutbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -29,7 +30,7 @@ type Message struct {
 
 // An Outbox is a collection of unsent messages.
 type Outbox struct {
-	// Timeout limits each publish of Drain.
+	// Timeout limits each publish of Drain. Zero stands for 10 seconds.
 	Timeout time.Duration
 
 	messages *mongo.Collection
@@ -45,9 +46,9 @@ var (
 // Open returns the outbox of db, and creates its collection and index if necessary.
 func Open(ctx context.Context, db *mongo.Database) (*Outbox, error) {
 	// The relay must not see a message that a failover can still roll back, nor one that
-	// it has deleted. So none of these is left to the client's settings.
+	// it has deleted, and a nil payload must stay nil. So none of these is left to the client's settings.
 	messages := db.Collection("outbox", options.Collection().SetReadConcern(readconcern.Majority()).
-		SetReadPreference(readpref.Primary()).SetWriteConcern(majority))
+		SetReadPreference(readpref.Primary()).SetWriteConcern(majority).SetBSONOptions(&options.BSONOptions{}))
 	_, err := messages.Indexes().CreateOne(ctx, mongo.IndexModel{Keys: byKeyAndVersion, Options: options.Index().SetUnique(true)})
 	return &Outbox{Timeout: 10 * time.Second, messages: messages}, err
 }
@@ -109,7 +110,7 @@ func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Messag
 			if m.Key < firstKey || blocked[m.Key] {
 				continue
 			}
-			attempt, cancel := context.WithTimeout(ctx, o.Timeout)
+			attempt, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, 10*time.Second))
 			err := publish(attempt, m)
 			cancel()
 			if ctx.Err() != nil {
