@@ -96,6 +96,8 @@ type Details struct {
 	// UnlistedMethod is the qualified name of the callee if that belongs to the client of a broker, may
 	// send or settle a message, and is not described by the catalog.
 	UnlistedMethod string
+	// UnlistedKind is the likely kind of that method if the catalog lacks its whole type, or "".
+	UnlistedKind catalog.Kind
 	// MayNotStore reports whether the call can succeed although its write is never stored.
 	MayNotStore bool
 	// UnreadOutbox is an outbox table that the operands of the call name, although no effect adds a row to it.
@@ -214,6 +216,7 @@ func (n *Node) Route() *Route                      { return n.details().Route }
 func (n *Node) Subscription() *Subscription        { return n.details().Subscription }
 func (n *Node) CallsService() bool                 { return n.details().CallsService }
 func (n *Node) Unread() string                     { return n.details().Unread }
+func (n *Node) UnlistedKind() catalog.Kind         { return n.details().UnlistedKind }
 func (n *Node) UnlistedMethod() string             { return n.details().UnlistedMethod }
 func (n *Node) MayNotStore() bool                  { return n.details().MayNotStore }
 func (n *Node) UnreadOutbox() string               { return n.details().UnreadOutbox }

@@ -50,7 +50,8 @@ func (s *suite) checkMethods(c *catalog.Catalog) {
 
 func unlistedMethods(c *catalog.Catalog, obj *types.TypeName) (names []string) {
 	library, t := libraries.BrokerLibrary(c, ssax.ObjectSymbol(obj)), obj.Type()
-	if library == "" && !libraries.IsStoreType(c, ssax.ObjectSymbol(obj)) {
+	client := libraries.FindUnlistedClient(c, t)
+	if library == "" && client == nil && !libraries.IsStoreType(c, ssax.ObjectSymbol(obj)) {
 		return nil
 	}
 	if !types.IsInterface(t) {
@@ -61,6 +62,10 @@ func unlistedMethods(c *catalog.Catalog, obj *types.TypeName) (names []string) {
 		return ok && !c.IsLink(symbol)
 	}
 	needsEntry := func(m *types.Func) bool {
+		if client != nil {
+			_, ok := client.NeedsEntry(m)
+			return ok
+		}
 		if library != "" {
 			return libraries.NeedsEntry(library, m)
 		}

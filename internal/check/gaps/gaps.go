@@ -138,6 +138,7 @@ func Find(p *engine.Result, sites []verdict.Result, whole bool) []Gap {
 	if whole {
 		f.addWrappedClients()
 		f.addUnlistedSubscriptions()
+		f.addUnlistedClients()
 		f.addMissingHandlers()
 		f.addDeadHandlers()
 		f.addMemoryHandlers()

@@ -238,6 +238,36 @@ func (f *finder) passesUnknownHandler(fn *ir.Func, n *ir.Node) bool {
 	return false
 }
 
+// addUnlistedClients adds the calls that may send or receive through a type which the catalog lacks, although
+// it has the package. No rule has a site for them.
+func (f *finder) addUnlistedClients() {
+	for fn := range f.ownFuncs() {
+		for n := range fn.Calls() {
+			if n.UnlistedKind() == "" {
+				continue
+			}
+			callee := calleeOf(n)
+			var kind Kind
+			var verb string
+			var setting Setting
+			switch n.UnlistedKind() {
+			case catalog.Publish:
+				kind, verb, setting = Library, "publish", publishSetting(callee)
+			case catalog.Receive, catalog.Handler:
+				kind, verb, setting = Client, "receive", receiveSetting(callee, n)
+			default: // an acknowledgement makes the sites of its handler unknown
+				continue
+			}
+			c := f.cause(Gap{Kind: kind, Subject: callee.Package, Pos: n.Pos.Start()}, func(names, _ string) string {
+				return names + " of " + callee.Package + " may " + verb + " messages, but is not in the catalog"
+			})
+			c.hidesPublish = c.hidesPublish || kind == Library
+			c.cite(shortName(callee))
+			c.suggest(setting, n.Pos.Start())
+		}
+	}
+}
+
 // libraryReceivers returns the functions of other modules that receive from one of the wanted brokers,
 // themselves or through their callees.
 func (f *finder) libraryReceivers(wanted func(broker string) bool) map[*ir.Func]bool {

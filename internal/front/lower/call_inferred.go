@@ -52,7 +52,7 @@ func (b *funcBuilder) callsUnlistedStoreMethod(c *ssa.CallCommon) bool {
 	})
 }
 
-// markUnlistedMethod sets Details.UnlistedMethod.
+// markUnlistedMethod sets Details.UnlistedMethod and Details.UnlistedKind.
 func (b *funcBuilder) markUnlistedMethod(n *ir.Node, c *ssa.CallCommon) {
 	method := ssax.CalledFunc(c)
 	if !n.Recv || method == nil || method.Pkg() == nil || b.entries.analyzed[method.Pkg()] {
@@ -63,8 +63,15 @@ func (b *funcBuilder) markUnlistedMethod(n *ir.Node, c *ssa.CallCommon) {
 		isUnlisted = e.Kind == catalog.Ignore && !e.Declared && n.Mode().Doubt != ""
 	} else if len(n.Effects) == 0 && len(n.Annotations()) == 0 {
 		recv, _ := ssax.ReceiverAndArgs(c)
-		library := memo.Get(&b.entries.brokerTypes, ssax.TypeSymbol(recv.Type()), func(t catalog.Symbol) string { return libraries.BrokerLibrary(b.entries.cat, t) })
+		owner := ssax.TypeSymbol(recv.Type())
+		library := memo.Get(&b.entries.brokerTypes, owner, func(t catalog.Symbol) string { return libraries.BrokerLibrary(b.entries.cat, t) })
 		isUnlisted = library != "" && libraries.NeedsEntry(library, method)
+		find := func(catalog.Symbol) *libraries.UnlistedClient {
+			return libraries.FindUnlistedClient(b.entries.cat, recv.Type())
+		}
+		if client := memo.Get(&b.entries.unlistedClients, owner, find); client != nil {
+			n.Edit().UnlistedKind, isUnlisted = client.NeedsEntry(method)
+		}
 	}
 	if isUnlisted {
 		n.Edit().UnlistedMethod = method.Origin().FullName()

@@ -42,6 +42,8 @@ type entryResolver struct {
 	clients memo.Map[string, []*catalog.Client]
 	// brokerTypes caches [libraries.BrokerLibrary].
 	brokerTypes memo.Map[catalog.Symbol, string]
+	// unlistedClients caches [libraries.FindUnlistedClient].
+	unlistedClients memo.Map[catalog.Symbol, *libraries.UnlistedClient]
 	// storeTypes caches [libraries.IsStoreType].
 	storeTypes memo.Map[catalog.Symbol, bool]
 	// static caches the entries of static callees.

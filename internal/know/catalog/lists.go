@@ -96,6 +96,7 @@ const (
 	ResumeOptions   List = "resume-options"    // make a stream start at a stored position
 	LifetimeOptions List = "lifetime-options"  // show that the author has decided how long an AMQP message lasts
 	InertMethods    List = "inert-methods"     // neither send nor settle a message (bare or library)
+	InertTypes      List = "inert-types"       // have the names of a producer or consumer, or of its methods, but need no entries (qualified)
 	QueueCommands   List = "queue-commands"    // are the methods of Redis clients that may do so without an entry
 	ListTakers      List = "list-takers"       // are those that take an element from a list
 )

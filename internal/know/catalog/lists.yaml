@@ -44,6 +44,13 @@ inert-methods: [
   JetStream, KeyValue, ObjectStore, Stream, StreamName..., ConsumerNames, ReadBatch..., XGroupCreate..., ForceMetadataRefresh,
   # The contents of a message.
   "...Marshal...", Unmarshal..., Struct, Equal..., Copy..., As, ErrorAs, Arg..., AppendFormat, WriteTo, EachRecord, goka.Join, goka.Lookup]
+inert-types: [
+  # They make a consumer, hold messages, or read stored events.
+  "...sarama.Consumer", "...sarama.MessageBlock", "...azure-service-bus-go.MessageBatch", "...db.ReadStream",
+  # The library calls them.
+  "...rmq/v5.Consumer", "...rmq/v5.BatchConsumer", "...pulsar.NackBackoffPolicy", "...client.EventReceiver", "...eventhorizon.EventHandler...", "...river.JobInsertMiddleware...",
+  # They serve tests.
+  "....Mock...", "....Test...", "...worker.WorkflowReplayer", "...pubsubpb.Subscriber_StreamingPullServer"]
 list-takers: ["...LPop...", "...RPop...", "...LMPop", "...LMove..."]
 queue-commands: [X..., "...LMove...", AsyncAutoPipeline...]
 body-fields: [Body, Data, Payload, Value]

@@ -29,6 +29,20 @@ var ServiceClient = define("service-client", Rule{
 	examples: "net/http example.com/go-openai", counterexamples: "example.com/queue",
 })
 
+// The clients of a broker's library.
+var (
+	// SendingType recognizes a producer.
+	SendingType = define("sending-type", Rule{
+		match:    patterns{lastWord("producer publisher sender")},
+		examples: "SerializingProducer", counterexamples: "ProducerConfig",
+	})
+	// ReceivingType recognizes a consumer.
+	ReceivingType = define("receiving-type", Rule{
+		match:    patterns{lastWord("consumer subscriber receiver")},
+		examples: "ShareConsumer", counterexamples: "ConsumerGroupMetadata",
+	})
+)
+
 // The signs that a program means to publish.
 var (
 	// ProducerConstructor recognizes the creation of a producer.
