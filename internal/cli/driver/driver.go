@@ -91,25 +91,36 @@ func Main(ctx context.Context, env Env, args []string) int {
 
 // command is a subcommand: its name, its one-line help and what it does.
 type command struct {
+	group      commandGroup
 	name, help string
 	run        func(context.Context, Env, []string) (int, error)
 }
 
+// A commandGroup is a heading in the list of commands.
+type commandGroup string
+
+const (
+	everyday      commandGroup = "Everyday"
+	investigating commandGroup = "Investigate"
+	rare          commandGroup = "Rarely needed"
+)
+
+// commands returns the commands in the order of the help, which keeps each group together.
 func commands() []command {
 	return []command{
-		{"lint", "report findings; the default command", runLint},
-		{"explain", "show a rule's bug and the corrected code, or list the rules", runExplain},
-		{"scaffold", "generate an outbox or inbox package", runScaffold},
-		{"baseline", "record the current findings, so that -baseline hides them", runBaseline},
-		{"config", "create, validate or print the settings", runConfig},
-		{"review", "record whether each possible failure is a bug", runReview},
-		{"map", "show each flow of messages and what can go wrong on it", runMap},
-		{"handlers", "list the message handlers that were found", runHandlers},
-		{"effects", "show why a line is or is not reported", runEffects},
-		{"declare", "generate the comments that Bazel's nogo needs", runDeclare},
-		{"cache", "describe or empty the cache", runCache},
-		{"help", "print the help of a command or rule", runHelp},
-		{"version", "print the version", runVersion},
+		{everyday, "lint", "report findings; the default command", runLint},
+		{everyday, "explain", "show a rule's bug and the corrected code, or list the rules", runExplain},
+		{everyday, "scaffold", "generate an outbox or inbox package", runScaffold},
+		{everyday, "baseline", "record the current findings, so that -baseline hides them", runBaseline},
+		{everyday, "config", "create, validate or print the settings", runConfig},
+		{investigating, "review", "record whether each possible failure is a bug", runReview},
+		{investigating, "map", "show each flow of messages and what can go wrong on it", runMap},
+		{investigating, "handlers", "list the message handlers that were found", runHandlers},
+		{investigating, "effects", "show why a line is or is not reported", runEffects},
+		{rare, "declare", "generate the comments that Bazel's nogo needs", runDeclare},
+		{rare, "cache", "describe or empty the cache", runCache},
+		{rare, "help", "print the help of a command or rule", runHelp},
+		{rare, "version", "print the version", runVersion},
 	}
 }
 

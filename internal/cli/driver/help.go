@@ -35,8 +35,13 @@ Exit codes: 0 no findings, 1 findings, 2 invalid input or incomplete analysis.
 }
 
 func commandsUsage(w io.Writer) {
-	fmt.Fprint(w, "Usage: deliverylint COMMAND [flags] [arguments]\n\n")
+	fmt.Fprint(w, "Usage: deliverylint COMMAND [flags] [arguments]\n")
+	var heading commandGroup
 	for _, c := range commands() {
+		if c.group != heading {
+			heading = c.group
+			fmt.Fprintf(w, "\n%s:\n", heading)
+		}
 		fmt.Fprintf(w, "  %-10s %s\n", c.name, c.help)
 	}
 	fmt.Fprint(w, "\ndeliverylint help COMMAND describes a command and its flags.\n")
@@ -57,7 +62,6 @@ New findings only:
                     with -compare: exit with 1 unless these findings of the
                     revision are repaired; give fingerprints or FILE:LINE;
                     the report lists what is left for you to check
-  -new-from rev     report only findings on lines changed since a revision
   -baseline file    hide the findings listed in file
 
 Fixes:
@@ -69,46 +73,49 @@ Fixes:
 
 Packages:
   -C dir            change to dir first; printed paths are relative to it
-  -changed          treat the arguments as changed files, and report on their
-                    packages, and on the imports and importers of those, also
-                    in the other modules of the repository
   -tags list        comma-separated build tags
-  -test             also read test files, without linting them
-  -all              also analyze functions that reach no supported library
 
 Rules (deliverylint explain lists them):
-  -enable list      run only these rules or rule/category pairs; rule/* includes
-                    the categories that are off by default, and all every rule
-  -also list        run these in addition to those that are on
+  -also list        also run these rules or rule/category pairs
   -disable list     skip these rules or rule/category pairs
-  -tier tier        lowest severity to report: error or warning (the default)
-  -doubtful mode    show or withhold the findings that rest on a guess or a
-                    possible callee; auto, the default, withholds them in a
-                    module of over 40,000 lines
   -config file      settings file (default: the nearest .deliverylint.yml)
 
 Coverage (a site is a place that a rule checks):
   -unknown          list the code that was not checked, and what to do; its
                     count can rise when a finding in that code goes away
-  -sites            list every site with its verdict: safe, unsafe or unknown
   -strict           exit with 1 if a site is unknown, a repair is not proven,
                     or a changed file is not compared
 
 Running:
-  -cache on|off     reuse the results of earlier runs (default on)
   -timeout d        stop after a time such as 5m, report, and exit with 2
   -exit-zero        exit with 0 in place of 1; errors still give 2
 
 Output:
-  -f format         report format (default text), one of:
-      %s
   -o format=file    write a report to file, or - for standard output; repeatable
+  -f format         short for -o format=- (default text); the formats are
+      %s
   -full             print every finding in full, not one for each entry
   -c n              lines of source context; -1 prints one line per finding
   -q                print no summary, warnings or log of progress
-  -stats            print counts, timings and the limits reached
   -version          print the version
   -h                print help
+
+Rarely needed:
+  -new-from rev     report only findings on lines changed since a revision
+  -changed          treat the arguments as changed files, and report on their
+                    packages, and on the imports and importers of those, also
+                    in the other modules of the repository
+  -test             also read test files, without linting them
+  -all              also analyze functions that reach no supported library
+  -enable list      run only these rules or rule/category pairs; rule/* includes
+                    the categories that are off by default, and all every rule
+  -tier tier        lowest severity to report: error or warning (the default)
+  -doubtful mode    show or withhold the findings that rest on a guess or a
+                    possible callee; auto, the default, withholds them in a
+                    module of over 40,000 lines
+  -sites            list every site with its verdict: safe, unsafe or unknown
+  -stats            print counts, timings and the limits reached
+  -cache on|off     reuse the results of earlier runs (default on)
 
 Exit codes: 0 no findings, 1 findings, 2 invalid input or incomplete analysis.
 Set FORCE_COLOR=1 for color without a terminal, or NO_COLOR=1 for none.
