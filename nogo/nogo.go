@@ -21,7 +21,6 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/settings"
@@ -131,7 +130,7 @@ func isComplete(pass *analysis.Pass) bool {
 			name = strings.TrimPrefix(name, cwd+string(filepath.Separator))
 		}
 		_, isOutput := engine.CutBazelOutput(name)
-		return !isOutput && !lower.IsTestFile(name)
+		return !isOutput && !strings.HasSuffix(name, "_test.go")
 	})
 }
 

@@ -5,13 +5,13 @@ import (
 	"go/ast"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -95,7 +95,9 @@ func (s *Settings) directives() *analysis.Analyzer {
 		Doc:  "report comments that are meant to silence a rule and don't hold",
 		Run: func(pass *analysis.Pass) (any, error) {
 			ignores := finding.NewIgnores(Names(s.all))
-			isTest := func(f *ast.File) bool { return lower.IsTestFile(pass.Fset.PositionFor(f.FileStart, false).Filename) }
+			isTest := func(f *ast.File) bool {
+				return strings.HasSuffix(pass.Fset.PositionFor(f.FileStart, false).Filename, "_test.go")
+			}
 			ignores.Read(pass.Fset, pass.Pkg.Path(), slices.DeleteFunc(slices.Clone(pass.Files), isTest))
 			finding.ReportAll(pass, ignores.Complaints(func(string, string) bool { return false }))
 			return nil, nil
