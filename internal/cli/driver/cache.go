@@ -26,7 +26,8 @@ const cacheUsage = `Usage:
   deliverylint cache info     print the directory and size of the cache
   deliverylint cache clean    remove all entries
 
-The cache is in the user's cache directory. Set ` + cache.Variable + ` to an
+The cache holds results, lists of packages and the declarations of dependencies.
+It is in the user's cache directory. Set ` + cache.Variable + ` to an
 absolute path to move it, or to off to disable it.
 `
 

@@ -29,9 +29,12 @@ var toggles = []toggle{
 	{file: "migrations/2_key.sql", to: "CREATE UNIQUE INDEX k ON refunds (ref);"},
 	{file: ".deliverylint.yml", from: "warning", to: "error"},
 	{file: "go.mod", from: "go 1.24", to: "go 1.21"},
+	{file: "imports.go", to: "package m\n\nimport \"net/url\"\n\nvar _ = url.Undefined\n"},
+	{file: "syntax/syntax.go", to: "package syntax\n\nfunc f() {\n"},
 	{flag: "-tags=extra"},
 	{flag: "-disable=deliverylint/directive"},
 	{env: "GOARCH=s390x"},
+	{env: "CGO_ENABLED=0"},
 }
 
 // applyToggles writes the module in the given state, and returns its arguments and environment.

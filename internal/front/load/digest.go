@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
 // Digest returns a hash of the toolchain, the platform, the import graph and the current contents
@@ -40,14 +42,31 @@ func (g Graph) Digest() string {
 
 // hashSources writes a description of the files of n that changes when they do.
 func (l *loader) hashSources(w io.Writer, n *node) {
-	released := l.isReleased(n)
-	for _, name := range slices.Concat(n.sources, n.copies) {
-		if !released {
-			l.hashFile(w, name)
-		} else if info, err := os.Stat(name); err == nil {
-			fmt.Fprintln(w, name, info.Size())
+	if l.isReleased(n) {
+		for i, size := range n.releasedSizes() {
+			fmt.Fprintln(w, n.sources[i], size)
 		}
+		return
 	}
+	for _, name := range slices.Concat(n.sources, n.copies) {
+		l.hashFile(w, name)
+	}
+}
+
+// releasedSizes is [sizeOnDisk] for each source of a released package. Several keys need the sizes,
+// there are thousands of such files, and they do not change during a run.
+func (n *node) releasedSizes() []int {
+	n.sizesOnce.Do(func() { n.sizes = slicex.Map(n.sources, sizeOnDisk) })
+	return n.sizes
+}
+
+// sizeOnDisk returns the size of a file, or -1 if it is missing.
+func sizeOnDisk(name string) int {
+	info, err := os.Stat(name)
+	if err != nil {
+		return -1
+	}
+	return int(info.Size())
 }
 
 func (l *loader) hashFile(w io.Writer, name string) {

@@ -69,6 +69,9 @@ type node struct {
 	bodies  bool     // read with function bodies
 	isFixed bool     // it and all that it imports belong to releases
 
+	sizesOnce sync.Once
+	sizes     []int // see releasedSizes
+
 	base   int // where the positions of its files begin
 	limit  int // where those of the next package begin
 	demand demand

@@ -1,7 +1,10 @@
 // Package load reads Go packages from source: the packages of the main module
 // with function bodies, everything else as declarations only. Nothing is
-// compiled and no C toolchain runs, so a fresh machine and an edited tree cost
-// the same.
+// compiled and no C toolchain runs.
+//
+// With a cache, a load skips the steps whose inputs an edit has not changed: the
+// listing of packages (cache_listing.go), the removal of a dependency's bodies
+// (summary.go), and the selection of its declarations (cache_selection.go).
 package load
 
 import (
@@ -44,8 +47,8 @@ type Config struct {
 	// Shares reports whether a package of a module that a directory replaces is the project's
 	// own code, rather than a copy of a library; see [Package.Shared]. If nil, none is.
 	Shares func(module repo.Replacement, importPath string) bool
-	// Cache, if not nil, holds the summaries of dependencies. BodiesKey must differ
-	// between runs whose Bodies functions do.
+	// Cache, if not nil, holds listings of packages and the declarations of dependencies.
+	// BodiesKey must differ between runs whose Bodies or Candidate functions do.
 	Cache     *cache.Cache
 	BodiesKey string
 	// Progress, if not nil, is called after each package that was type-checked,

@@ -35,11 +35,15 @@ func (l *loader) reservePositions() {
 	base := 1
 	for _, n := range l.nodes {
 		n.base = base
-		for _, name := range n.sources {
-			if text, ok := l.cfg.Overlay[name]; ok {
+		isReleased := l.isReleased(n)
+		for i, name := range n.sources {
+			switch text, isOverlaid := l.cfg.Overlay[name]; {
+			case isOverlaid:
 				base += len(text) + 1
-			} else if info, err := os.Stat(name); err == nil {
-				base += int(info.Size()) + 1
+			case isReleased:
+				base += n.releasedSizes()[i] + 1
+			default:
+				base += sizeOnDisk(name) + 1
 			}
 		}
 		n.limit = base
