@@ -333,6 +333,22 @@ func TestCompareUsesCache(t *testing.T) {
 	}
 }
 
+func TestCompareSeeksNoFixForOldFinding(t *testing.T) {
+	var isSearched bool
+	cfg := deliverylint.Config{Dir: moduleWithLibraries(t), Compare: "HEAD", Progress: func(status string) {
+		isSearched = isSearched || strings.HasPrefix(status, "looking for fixes, ")
+	}}
+	writePackage(t, cfg.Dir, "p", "")
+	for i, isNew := range []bool{true, false} {
+		commitAll(t, cfg.Dir)
+		writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", insert)+strings.Repeat("\n// edited\n", i))
+		isSearched = false
+		if report := run(t, cfg); report.Packages != 1 || (len(report.Findings) > 0) != isNew || isSearched != isNew {
+			t.Errorf("run %d: %d packages, %d findings, and whether a fix was sought is %v", i+1, report.Packages, len(report.Findings), isSearched)
+		}
+	}
+}
+
 func run(t *testing.T, cfg deliverylint.Config) deliverylint.Report {
 	t.Helper()
 	report, err := deliverylint.Run(t.Context(), cfg)
