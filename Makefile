@@ -44,7 +44,7 @@ bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
+.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score replay demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
 
 all: build
 
@@ -202,6 +202,10 @@ bench-scale: build
 # JetStream, and what a round costs with a backlog and stale statistics.
 relay:
 	cd test/scaffold && $(GO) test -count=1 -v -run 'TestThroughput|TestBacklog' . -throughput
+
+# The figures of docs/accuracy.md whose inputs are in test/corpus/replay: make replay REPOS=path/to/checkouts
+replay:
+	$(call tool,replay) -build $(NEW) -repos "$(REPOS)" $(ARGS)
 
 # Tests the MongoDB and DynamoDB recipes. mongod and moto_server come from make services or PATH.
 recipes:
