@@ -45,7 +45,7 @@ func whatWasCompared(r *deliverylint.Report) string {
 	switch {
 	case len(clauses) > 0:
 		return ": the change " + strings.Join(clauses, "; it ")
-	case len(r.Gone)+len(r.Remaining)+len(r.Notes) > 0: // the report has said more of that code
+	case len(remarks(r)) > 0: // the report has said more of that code
 		return ""
 	}
 	return ", but nothing was compared in the code that changed: it has no protection that deliverylint knows"
