@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/deliverylint/deliverylint"
 )
@@ -346,6 +347,22 @@ func TestCompareSeeksNoFixForOldFinding(t *testing.T) {
 		if report := run(t, cfg); report.Packages != 1 || (len(report.Findings) > 0) != isNew || isSearched != isNew {
 			t.Errorf("run %d: %d packages, %d findings, and whether a fix was sought is %v", i+1, report.Packages, len(report.Findings), isSearched)
 		}
+	}
+}
+
+func TestCompareUnderDeadlineStartsWithWorkTree(t *testing.T) {
+	var statuses []string
+	cfg := deliverylint.Config{Dir: moduleWithLibraries(t), Compare: "HEAD", Timeout: time.Hour, Progress: func(status string) {
+		if status == "listing packages" || status == "looking for fixes" { // the base gets no fixes
+			statuses = append(statuses, status)
+		}
+	}}
+	writePackage(t, cfg.Dir, "p", "")
+	commitAll(t, cfg.Dir)
+	writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", insert))
+	run(t, cfg)
+	if got, want := strings.Join(statuses, ", "), "listing packages, looking for fixes, listing packages"; got != want {
+		t.Errorf("the run was %s; want %s", got, want)
 	}
 }
 

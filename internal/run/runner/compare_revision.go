@@ -202,12 +202,13 @@ func (r *revision) readCache(ctx context.Context, cfg Config, list []job, cat *c
 	}
 }
 
-// analyzeAhead analyzes r before the work tree, if that spares the search for the fixes of old findings.
+// analyzeAhead analyzes r before the work tree, so that no fix is sought if all findings are old.
 // The two are not analyzed at once, which would take the memory of both. It returns r if all its
 // findings are then known, and otherwise nil.
 func (r *revision) analyzeAhead(ctx context.Context, cfg Config, cat *catalog.Catalog) *revision {
-	switch {
-	case cfg.Repairs == NoRepairs, cfg.KeepSources: // no search can be spared
+	switch _, hasDeadline := ctx.Deadline(); {
+	case hasDeadline: // if there is time for only one revision, the user wants the findings of the work tree
+	case cfg.Repairs == NoRepairs, cfg.KeepSources: // no search can be skipped
 	case r.changesOnlySQL(cfg): // the outcome of the work tree may serve for r too
 	default:
 		r.runPending(ctx, cfg, cat)
