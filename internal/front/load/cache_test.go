@@ -111,6 +111,7 @@ func cacheChanges() []change {
 		{env: "GOOS=plan9"},
 		{env: "CGO_ENABLED=0"},
 		{env: "NEXT_RELEASE=1"},
+		{env: "GOCACHE=off", effect: uncacheable},
 		{pattern: "./testdata/fixture"},
 	}
 }

@@ -52,6 +52,8 @@ type goEnv struct {
 	GOFLAGS, GOEXPERIMENT, CGO_ENABLED, GOFIPS140, GOMOD, GOWORK string
 	// These set build tags, such as amd64.v3.
 	GO386, GOAMD64, GOARM, GOARM64, GOMIPS, GOMIPS64, GOPPC64, GORISCV64, GOWASM string
+	// The go command lists nothing without a usable build cache.
+	GOCACHE string
 }
 
 // node is a package in the graph of the go command.
