@@ -111,7 +111,7 @@ func commands() []command {
 		{everyday, "lint", "report findings; the default command", runLint},
 		{everyday, "explain", "show a rule's bug and the corrected code, or list the rules", runExplain},
 		{everyday, "scaffold", "generate an outbox or inbox package", runScaffold},
-		{everyday, "baseline", "record the current findings, so that -baseline hides them", runBaseline},
+		{everyday, "baseline", "record the current findings, for -baseline to suppress", runBaseline},
 		{everyday, "config", "create, validate or print the settings", runConfig},
 		{investigating, "review", "record whether each possible failure is a bug", runReview},
 		{investigating, "map", "show each flow of messages and what can go wrong on it", runMap},

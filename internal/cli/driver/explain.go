@@ -27,7 +27,7 @@ that a finding has in parentheses, such as missinginbox/no-dedupe.
 Without a name, it describes each rule, and lists its categories and severities.
 
 Given a reason code that -sites or -unknown prints, such as schema-unresolved,
-it shows the verdict, what the code means, and how to settle an unknown site.
+it shows the verdict, what the code means, and how to resolve an unknown site.
 
   -full   print the rule's whole page, with its fixes, settings and limits
 `

@@ -62,7 +62,7 @@ New findings only:
                     with -compare: exit with 1 unless these findings of the
                     revision are repaired; give fingerprints or FILE:LINE;
                     the report lists what is left for you to check
-  -baseline file    hide the findings listed in file
+  -baseline file    suppress the findings listed in file
 
 Fixes:
   -fix              apply the safe fixes and report the remaining findings

@@ -31,7 +31,7 @@ and in the settings; commit both files.
 
   fine     the failure cannot happen, or does no harm: it is not reported
   bug      it is reported until the code is repaired
-  accept   it can happen and you live with it: the finding is hidden
+  accept   it can happen and you live with it: the finding is suppressed
 
 On a terminal, review is a dialog. Otherwise, or with -f, it lists the questions.
 
