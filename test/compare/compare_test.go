@@ -342,7 +342,7 @@ func TestCompareSeeksNoFixForOldFinding(t *testing.T) {
 	writePackage(t, cfg.Dir, "p", "")
 	for i, isNew := range []bool{true, false} {
 		commitAll(t, cfg.Dir)
-		writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", insert)+strings.Repeat("\n// edited\n", i))
+		writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", credit)+strings.Repeat("\n// edited\n", i))
 		isSearched = false
 		if report := run(t, cfg); report.Packages != 1 || (len(report.Findings) > 0) != isNew || isSearched != isNew {
 			t.Errorf("run %d: %d packages, %d findings, and whether a fix was sought is %v", i+1, report.Packages, len(report.Findings), isSearched)
@@ -359,7 +359,7 @@ func TestCompareUnderDeadlineStartsWithWorkTree(t *testing.T) {
 	}}
 	writePackage(t, cfg.Dir, "p", "")
 	commitAll(t, cfg.Dir)
-	writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", insert))
+	writePackage(t, cfg.Dir, "p", handler+fn("OnOpened", credit))
 	run(t, cfg)
 	if got, want := strings.Join(statuses, ", "), "listing packages, looking for fixes, listing packages"; got != want {
 		t.Errorf("the run was %s; want %s", got, want)
