@@ -1,6 +1,7 @@
 package textfile
 
 import (
+	"encoding/binary"
 	"fmt"
 	"strings"
 	"testing"
@@ -15,5 +16,16 @@ func TestDecodeStrayNUL(t *testing.T) {
 				t.Errorf("%q with a NUL at %d: got %v, want %q", text, at, err, want)
 			}
 		}
+	}
+}
+
+func TestDecodeUTF16WithLittleASCII(t *testing.T) {
+	want := "#" + strings.Repeat("訂單", 50) + "\n"
+	var data []byte
+	for _, r := range want {
+		data = binary.LittleEndian.AppendUint16(data, uint16(r))
+	}
+	if got, err := Decode(data); got != want || err != nil {
+		t.Errorf("got %q and %v", got, err)
 	}
 }

@@ -66,10 +66,10 @@ func Decode(data []byte) (string, error) {
 }
 
 // utf16Order returns the byte order of UTF-16 data, or nil for other data.
-// Without a byte order mark, the first character must be ASCII, and so must enough of the
-// others that a stray NUL at the start of UTF-8 text does not pass for one.
+// Without a byte order mark, the first character must be ASCII, and so must another, such as
+// a line ending. A single NUL is a stray one in UTF-8 text.
 func utf16Order(data []byte) binary.ByteOrder {
-	hasASCII := func() bool { return bytes.Count(data, []byte{0}) > max(1, len(data)/16) }
+	hasASCII := func() bool { return bytes.Count(data, []byte{0}) > 1 }
 	switch {
 	case len(data) < 2:
 		return nil
