@@ -46,7 +46,7 @@ func (r replay) withClone(s source, use func(*clone) error) error {
 	// A partial clone may lack large files, and many services an entry of go.sum. The linter reports what matters of that.
 	_ = c.git("checkout-index", "--all", "--index")
 	_ = c.command("go", "list", "-e", "-deps", "./...").Run()
-	if err := c.git("commit", "--all", "--allow-empty", "--message", "Tidy"); err != nil {
+	if err := c.git("commit", "--quiet", "--all", "--allow-empty", "--message", "Tidy"); err != nil {
 		return err
 	}
 	return use(c)
