@@ -29,7 +29,7 @@ import (
 //  3. a record writes what it reads (recordOfOtherKey, unwrittenColumn),
 //  4. in a job, its store has no other use (storeWithOtherUse),
 //  5. if the record comes too late, a redelivery repeats the effect (harmlessForCaller, stoppedByMark,
-//     checkedEffect, guardedEffect, uniqueBehindCache), and
+//     checkedEffect, guardedEffect, uniqueBehindCache, unseenClaim), and
 //  6. if it comes too early, it is durable by then (uncommittedMark), and changes the answer (unchangedAnswer).
 //
 // A claim that fails an obligation needs no such facts, since its author has stated its purpose.
@@ -40,8 +40,11 @@ func (a *assessment) missingFact(s *paths.Candidate) verdict.Reason {
 	g := a.check
 	why := verdict.FirstCase(g, a.keyOfAttempt)
 	switch s.Category {
+	case checkOutside:
+		why = cmp.Or(why, verdict.FirstCase(g, a.unseenClaim))
 	case recordOutside:
 		why = cmp.Or(why, verdict.FirstCase(s, a.harmlessForCaller, a.stoppedByMark, a.checkedEffect, a.guardedEffect, a.uniqueBehindCache))
+		why = cmp.Or(why, verdict.FirstCase(g, a.unseenClaim))
 	case markBefore, stateBefore, soleGuard:
 		why = cmp.Or(why, verdict.FirstCase(s, a.uncommittedMark), verdict.FirstCase(g, a.unchangedAnswer))
 	}
@@ -49,6 +52,11 @@ func (a *assessment) missingFact(s *paths.Candidate) verdict.Reason {
 		return why
 	}
 	return verdict.FirstCase(storeTest{a.checker, ir.Call{Func: g.Func, Node: g.Node}}, storeWithOtherUse)
+}
+
+// unseenClaim recognizes a check behind an imported dispatcher, which may claim the message in code that was not seen.
+func (a *assessment) unseenClaim(g *guard.Check) verdict.Reason {
+	return a.guards.UnseenGuard([]ir.Call{{Func: g.Func, Node: g.Node}})
 }
 
 // A storeTest is a call whose result may skip an effect.

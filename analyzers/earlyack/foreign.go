@@ -24,6 +24,8 @@ func (c *checker) reportForeign(violations []paths.Candidate) {
 			case !ok, done[f]:
 			case c.isTrigger(f), c.declaredLoss(f).IsValid():
 			case s.Category == onFailure && !c.mayFail(work): // the loop never sees a failure of the work
+			case s.Category == onFailure && c.guards.UnseenRecovery(f).IsValid():
+				c.pass.Add(check.Site{Kind: verdict.Ack, At: work}, c.guards.UnseenRecovery(f))
 			default:
 				done[f], c.hasCandidate[f] = true, true
 				c.pass.Report(check.Site{Kind: verdict.Ack, At: work}, foreignFinding(&s, work))

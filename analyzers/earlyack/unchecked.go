@@ -2,7 +2,6 @@ package earlyack
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -156,7 +155,7 @@ func unfollowedCall(c call) verdict.Reason {
 	f, n := c.Func, c.Node
 	switch {
 	case n.Dynamic == nil, n.Static != "", n.CallsParameter(): // not a stored function
-	case mayBeRewrapped(n.Dynamic) && c.messages.DoesWork(c.Call):
+	case c.p.Calls.MayBeRewrapped(n.Dynamic, f.Symbol) && c.messages.DoesWork(c.Call):
 		return verdict.CalleeUnresolved.With(n.Text)
 	case paths.IsHandlerCallback(c.p.Program, f, n) && c.messages.PassesMessage(f, n): // the walk treats it as an effect
 	case c.p.Summary.Reach(f.Symbol)&settlement.DurableKinds != 0:
@@ -164,16 +163,6 @@ func unfollowedCall(c call) verdict.Reason {
 		return verdict.CalleeUnresolved.With(n.Text)
 	}
 	return verdict.Reason{}
-}
-
-// mayBeRewrapped reports whether the function v is one of several, of which some are made by a call. The
-// call graph then knows only the others, and misses middleware that may drop their error:
-//
-//	h := save; for _, wrap := range middleware { h = wrap(h) }
-func mayBeRewrapped(v *ir.Value) bool {
-	isMade := func(option *ir.Value) bool { return option.Kind == ir.ValueCall || mayBeRewrapped(option) }
-	v = v.Unwrap()
-	return v.Kind == ir.ValueChoice && slices.ContainsFunc(v.Of, isMade)
 }
 
 // claimsKey reports whether n claims a key outside the process. A handler that takes a

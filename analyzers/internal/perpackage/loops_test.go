@@ -153,3 +153,50 @@ func TestImportedLoops(t *testing.T) {
 		t.Error("a second run gives other facts")
 	}
 }
+
+// TestLoopPrograms checks the findings of nogo in testdata/programs.txtar. A package that is not listed has none.
+func TestLoopPrograms(t *testing.T) {
+	want := map[string][]string{
+		"bug_also_http/app":       {"dual-write"},
+		"bug_async/app":           {"dual-write", "on-failure"},
+		"bug_check/app":           {"record-outside-tx"},
+		"bug_injected_logger/app": {"no-dedupe"},
+		"bug_local_router/app":    {"dual-write"},
+		"bug_plain/app":           {"no-dedupe"},
+		"bug_shared_span/app":     {"dual-write"},
+		"bug_span_in_feed/app":    {"dual-write"},
+		"bug_state/app":           {"unguarded"},
+		"bug_swallow/app":         {"dual-write", "on-failure"},
+		"bug_swallow/feed":        {"on-failure"},
+
+		// Known misses: a handler is not checked as the ordinary code of an importer that also calls it.
+		"bug_also_http_elsewhere/app": nil,
+		"bug_http_elsewhere_sync/app": nil,
+		// A known miss: only main registers the handler.
+		"bug_wired_in_main/app": nil,
+		// A known false alarm: the loop does not see what keeps its failed messages.
+		"ok_injected_dlq/feed": {"on-failure"},
+	}
+	module, err := os.ReadFile("testdata/programs.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	res, facts := loadModule(t, string(module)), map[*types.Package][]byte{}
+	for _, p := range res.Packages {
+		d := &driver{t: t, fset: res.Fset, complete: asNogo, facts: facts}
+		d.run(nogo.Analyzer, p, map[*analysis.Analyzer]any{})
+		var got []string
+		for _, place := range places(d.diagnostics) {
+			_, category, _ := strings.Cut(place, "/")
+			got = append(got, category)
+		}
+		pkg := strings.TrimPrefix(p.Path, "example.org/testdata/")
+		if !slices.Equal(set(got), want[pkg]) {
+			t.Errorf("%s: nogo reports %q, want %q", pkg, d.diagnostics, want[pkg])
+		}
+		delete(want, pkg)
+	}
+	for pkg := range want {
+		t.Errorf("there is no package %s", pkg)
+	}
+}

@@ -66,6 +66,14 @@ func (x *exporter) callsSupplied(n *ir.Node) bool {
 	return n.CallsFuncValue() || n.Iface != "" && !x.calls.IsOpen(n.Iface+"."+n.Method)
 }
 
+// precedesDispatch reports whether n is an interface call that may decide whether f passes a delivery on.
+// The interface may be of any package.
+func (x *exporter) precedesDispatch(f *ir.Func, n *ir.Node) bool {
+	return n.Iface != "" && (n.BoolResult || n.ErrResult) && f.Any(func(later *ir.Node) bool {
+		return (x.callsSupplied(later) || x.dispatchers[later.Static]) && cfg.GraphOf(f).Before(n, later)
+	})
+}
+
 // used returns the functions that a function calls or passes on.
 func (x *exporter) used(symbol string) (funcs []string) {
 	f := x.prog.Funcs[symbol]

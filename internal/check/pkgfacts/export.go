@@ -125,7 +125,7 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 		case x.isRelevant(n), isAbstract && n.Iface != "", client && n.DataResult && n.ErrResult,
 			x.summary.Reach(symbol).Has(ir.Publishes) && derivesContext(&f, n):
 			nodes[i] = x.trimmedNode(n)
-		case x.dispatchers[symbol] && (x.callsSupplied(n) || n.DataResult): // a result may be the decoded message
+		case x.dispatchers[symbol] && (x.callsSupplied(n) || x.precedesDispatch(x.prog.Funcs[symbol], n) || n.DataResult): // a result may be the decoded message
 			nodes[i] = x.trimmedNode(n)
 		}
 	}

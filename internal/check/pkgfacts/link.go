@@ -256,6 +256,9 @@ func (l *Package) linkLocations() {
 		direct, all := l.flows.Funcs(key)
 		if all = slices.DeleteFunc(all, isMissing); len(all) > 0 {
 			l.linker.SetFuncsIn(key, slices.DeleteFunc(direct, isMissing), all)
+			if l.flows.IsRewrapped(key) {
+				l.linker.SetRewrapped(key)
+			}
 		}
 	}
 }

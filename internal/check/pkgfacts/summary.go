@@ -57,7 +57,7 @@ type locationFlow struct {
 
 // formatVersion is the first byte of a packed summary. Summaries of other versions
 // are ignored.
-const formatVersion = 2
+const formatVersion = 3
 
 // pack encodes the summary of a package. The inputs must be sorted so that the
 // encoding is deterministic.

@@ -96,6 +96,8 @@ type flowSearch struct {
 	funcs []*ssa.Function
 	// bodiless holds the functions that funcs leaves out because their source is not loaded.
 	bodiless []*ssa.Function
+	// wrapped holds the functions that are passed to a call whose result is visited, and whose callees may not be known.
+	wrapped []ssa.Value
 	// types holds the concrete types of interface values.
 	types []types.Type
 	// open reports whether values may also arrive from code that is not visible.
@@ -266,6 +268,11 @@ func (s *flowSearch) result(call *ssa.Call, index int) {
 	callees := []*ssa.Function{call.Call.StaticCallee()}
 	if callees[0] == nil || len(callees[0].Blocks) == 0 {
 		s.open, callees = true, nil
+		for _, arg := range call.Call.Args {
+			if s.stopsAtLocations && holdsMessageFunc(arg.Type()) {
+				s.wrapped = append(s.wrapped, arg)
+			}
+		}
 	}
 	if call.Call.StaticCallee() == nil && s.mode == allEdges && holdsMessageFunc(call.Call.Signature().Results().At(index).Type()) {
 		callees = s.callees(&call.Call) // a factory or middleware

@@ -26,6 +26,7 @@ type Graph struct {
 	// Keyed by location: a field, variable, parameter or captured variable.
 	funcsIn       map[string][]string
 	indirectFuncs map[string][]string
+	rewrapped     map[string]bool // only if packages are analyzed apart
 
 	// soleFuncs holds the callee of each called value that has one definition and no
 	// entry in funcsIn.
@@ -84,6 +85,7 @@ func newGraph(prog *ir.Program) *Graph {
 		unread:          map[string][]string{},
 		funcsIn:         map[string][]string{},
 		indirectFuncs:   map[string][]string{},
+		rewrapped:       map[string]bool{},
 		soleFuncs:       map[*ir.Value]string{},
 		products:        map[*ir.Value][]string{},
 		receiverMethods: map[*ir.Node][]string{},

@@ -29,6 +29,7 @@ type code struct {
 	tests              memo.Map[cfg.Decision, []Test]
 	releasedLocks      memo.Map[ir.Call, bool]
 	middleware         memo.Map[*ir.Func, middleware]
+	unseenGuards       memo.Map[*ir.Func, verdict.Reason]
 	stepIndexes        memo.Map[stepKind, *stepIndex]
 	work               int // see Work
 }

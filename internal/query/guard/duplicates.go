@@ -36,7 +36,7 @@ import (
 //     its call on the chain (duplicatebranches.go, duplicatechecks.go), then its other calls,
 //     which may be claims (duplicateclaims.go).
 //  4. A lookup under a lock.
-//  5. The middleware above the handler (middleware.go).
+//  5. The middleware above the handler (middleware.go), and any that was not seen (unseen.go).
 //
 // From step 2 on it uses the handler's footprint: what one delivery changes. A test of anything
 // else gives a duplicate the same answer. If the footprint is cut short by a limit, the search
@@ -81,6 +81,7 @@ func (q *duplicateQuery) guards() iter.Seq[Evidence] {
 				return
 			}
 		}
+		offer(yield, q, (*duplicateQuery).unseenMiddleware)
 	}
 }
 

@@ -334,7 +334,7 @@ func (q *orderingQuery) guardOnChain() verdict.Reason {
 			}
 		}
 	}
-	return q.finder.middlewareOf(q.chain.Path[0].Func).truncated
+	return cmp.Or(q.finder.middlewareOf(q.chain.Path[0].Func).truncated, q.finder.UnseenGuard(q.chain.Path))
 }
 
 // An orderedCall is a call that leads to the write, in a function that may guard it.

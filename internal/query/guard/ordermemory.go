@@ -39,7 +39,7 @@ func (fd *Finder) MemoryGuard(chain *paths.Chain, w *ir.MemoryWrite) verdict.Rea
 			}
 		}
 	}
-	return verdict.Reason{}
+	return fd.UnseenGuard(chain.Path)
 }
 
 // mayTestEntity reports whether t, in the last function of path, may depend on what w, at the end of
