@@ -111,14 +111,14 @@ func cacheChanges() []change {
 		{env: "GOOS=plan9"},
 		{env: "CGO_ENABLED=0"},
 		{env: "NEXT_RELEASE=1"},
-		{env: "GOCACHE=off", effect: uncacheable},
+		{env: "GOCACHE=/dev/null/unusable", effect: uncacheable},
 		{pattern: "./testdata/fixture"},
 	}
 }
 
 // goWrapper counts the listings of the go command. With NEXT_RELEASE, it acts as a later release.
 const goWrapper = `#!/bin/sh
-case " $* " in *" -deps=true "*) printf . >>"$LISTINGS" ;; esac
+case "$*" in "list -e -find "*) ;; list*) printf . >>"$LISTINGS" ;; esac
 [ -n "$NEXT_RELEASE" ] || exec "$REAL_GO" "$@"
 [ "$1" = env ] || GOFLAGS="$GOFLAGS -tags=go1.99" exec "$REAL_GO" "$@"
 "$REAL_GO" "$@" | sed 's/"GOVERSION": "[^"]*"/"GOVERSION": "go1.99.0"/'
