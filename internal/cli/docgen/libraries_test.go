@@ -170,28 +170,22 @@ func TestLibrariesPageIsFresh(t *testing.T) {
 const libraryLimits = `
 ## Limits
 
-**Callbacks.** deliverylint knows when these libraries run a function, and where its error goes: the standard library, x/sync, samber/lo, cenkalti/backoff,
-avast/retry-go, sethvargo/go-retry, gobreaker, pond, ants, conc, go-multierror, robfig/cron and gocron. For another library it guesses from the name of the call,
-and a handler is not checked if it cannot tell when a function that writes or publishes runs. An error that comes back in a list, as from lo.Map, is not followed.
-A scheduler counts as started if the module starts any scheduler of that library.
+Some uses of a supported library are not checked:
 
-**Redis.** A command counts as a database write if the program has no other database, or if its caller is named like a repository.
-Keys that expire or are named like a cache or lock are ignored, unless the command adds an amount. RPUSH, LPUSH and XADD are publishes.
-Reading a stream with XRANGE does not count as receiving, and neither does watching a NATS key-value bucket. Neither is listed as not checked, so declare their handlers.
+| Kind | Example | What to do |
+|---|---|---|
+| A read that is not taken for receiving a message | Redis's XRANGE, or a watch on a NATS key-value bucket | [Mark the handler](diagnosing.md#a-missed-handler), because the report does not list it |
+| SQL text that a builder returns | goqu's ToSQL | [Declare the function](advanced/requirements.md#functions) with its statement |
+| A transaction whose extent is unclear | Options for a transaction manager, or a publish in a hook of bun or GORM | Check yourself what commits together |
+| A callback that runs at an unknown time, or whose error comes back in a list | A worker pool that is not among the [known helpers](../internal/know/catalog/callbacks.yaml) | Make the callback fail, and expect a redelivery |
+| The keys and batches of DynamoDB | A conditional put with values that do not come from the message, or a retry of a batch's failed items | Deliver a message twice, and make one item fail |
 
-**DynamoDB.** The keys of a table are not known. So a put with attribute_not_exists proves its transaction safe only if the whole item
-comes from the message. If the code reads the failed items of a batch, that batch is not checked.
+The rules also assume these things:
 
-**Lambda.** A function whose caller waits for the answer, as API Gateway and Cognito do, is no handler unless it is a webhook. One that returns
-batchItemFailures is assumed to have ReportBatchItemFailures turned on.
-
-**Transactions.** A call is not checked if it passes options to a transaction manager, as DoWithSettings does, or if it publishes in a hook of bun or GORM.
-
-**goqu.** The text that ToSQL returns is not read.
-
-**Stripe.** A guard by an event's created time is not checked, since that has whole seconds. The time is not recognized once it has passed through a queue.
-
-**Asynq.** A handler is not reported if only unreachable code creates its task, or if the module enqueues other tasks for its requests but never this one.
+- **Redis is a database** if the program has no other, or if the calling code is named like a repository. RPUSH, LPUSH and XADD are publishes.
+  A key that expires, or is named like a cache or a lock, holds no state unless a command adds an amount to it.
+- **A Lambda function that returns batchItemFailures** has ReportBatchItemFailures turned on. Check that in your deployment.
+- **A Lambda function whose caller waits for the answer,** as API Gateway does, receives no messages unless it is a webhook.
 `
 
 const sendersIntro = `

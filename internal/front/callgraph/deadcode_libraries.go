@@ -70,6 +70,7 @@ func (l *liveness) markConditionalUses() {
 }
 
 // startsScheduler reports whether live code may start a scheduler of the library.
+// Instances are not told apart: if one is started, all count as started.
 func (l *liveness) startsScheduler(library *types.Package) bool {
 	for _, name := range library.Scope().Names() {
 		t, ok := library.Scope().Lookup(name).Type().(*types.Named)

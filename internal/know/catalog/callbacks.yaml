@@ -86,7 +86,7 @@ golang.org/x/sync/singleflight:
   - {runs: concurrently, skips: same-key, funcs: [Group.DoChan]}
 golang.org/x/time/rate: [{runs: once, skips: sometimes, funcs: [Sometimes.Do]}]
 
-# Helpers for collections.
+# Helpers for collections. An error that comes back in a list, as from lo.Map, is not followed.
 github.com/samber/lo:
   - {runs: once, funcs: [Duration]}
   - {runs: once, recovers: true, funcs: [Try, TryCatch, TryCatchWithErrorValue, TryOr, TryWithErrorValue, synchronize.Do]}

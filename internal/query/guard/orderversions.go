@@ -76,6 +76,7 @@ func (q *orderingQuery) doubtEventTime(column string) verdict.Reason {
 
 // doubtCoarseTime returns a reason if column holds the time of the event, and its sender gives that in whole
 // seconds. Of two events in one second, the guard then keeps whichever the order of arrival favors.
+// Only a webhook has a sender, so such a time is not recognized once it has passed through a queue.
 func (q *orderingQuery) doubtCoarseTime(column string) verdict.Reason {
 	sender := q.chain.Handler.Sender()
 	if !sender.HasCoarseTime {
