@@ -123,8 +123,8 @@ func main() {
 	return withImports(code) + "SCHEMA\n" + files["schema.sql"]
 }
 
-// TestStoreExamples checks the examples for a database.
-func TestStoreExamples(t *testing.T) {
+// TestSlowStoreExamples checks the examples for a database.
+func TestSlowStoreExamples(t *testing.T) {
 	operations := []string{
 		"payWithRow", "sendNext", "credit", "creditOnce", "addPayment",
 		"trackShipment", "trackHaul", "trackTicket", "trackDocket", "trackMeter", "trackThermostat",
@@ -149,8 +149,8 @@ func TestStoreExamples(t *testing.T) {
 	}
 }
 
-// TestAckExamples checks the examples for a broker around each kind of work.
-func TestAckExamples(t *testing.T) {
+// TestSlowAckExamples checks the examples for a broker around each kind of work.
+func TestSlowAckExamples(t *testing.T) {
 	excerpts, err := txtar.ParseFile(filepath.Join("..", "..", "internal", "result", "example", "excerpts.txtar"))
 	if err != nil {
 		t.Fatal(err)

@@ -108,8 +108,8 @@ func loopModule(t *testing.T) (module string, want map[string][]string) {
 
 func set(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 
-// TestImportedLoops checks that the client of an imported loop gets the same findings from nogo as from the command.
-func TestImportedLoops(t *testing.T) {
+// TestSlowImportedLoops checks that the client of an imported loop gets the same findings from nogo as from the command.
+func TestSlowImportedLoops(t *testing.T) {
 	module, want := loopModule(t)
 	res := loadModule(t, module)
 	report, err := deliverylint.Run(t.Context(), deliverylint.Config{})
