@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/hint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
 
@@ -25,7 +26,7 @@ func baselineFile(conf any, dir string, lint lintRun) (string, error) {
 	if !ok || name == "" {
 		return "", fmt.Errorf("%s: %s: want the name of a file", part, baselineKey)
 	}
-	file := inDir(cmp.Or(lint.configDir, dir), name)
+	file := relpath.Resolve(cmp.Or(lint.configDir, dir), name)
 	cfg := runner.Config{Dir: runner.ModuleRoot(dir), ShellDir: dir, Tags: strings.Join(lint.buildTags(), ",")}
 	_, err := runner.Config{Dir: dir}.ReadBaseline(file)
 	if !errors.Is(err, fs.ErrNotExist) {

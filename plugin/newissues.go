@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/cli/shares"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -25,7 +26,7 @@ func (r lintRun) changes(ctx context.Context, dir string) (*changes.Changes, err
 	rev := r.lastValue("new-from-rev", issues.NewFromRev)
 	switch {
 	case patch != "":
-		text, err := os.ReadFile(inDir(dir, patch))
+		text, err := os.ReadFile(relpath.Resolve(dir, patch))
 		if err != nil {
 			return nil, err
 		}

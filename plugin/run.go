@@ -67,7 +67,7 @@ func (r lintRun) pluginSettings() any { return r.config.Linters.Settings.Custom[
 // patterns returns the arguments that may name the packages or files of a run in dir.
 func (r lintRun) patterns(dir string) []string {
 	return slices.DeleteFunc(slices.Clone(r.args), func(arg string) bool {
-		info, err := os.Stat(inDir(dir, arg))
+		info, err := os.Stat(relpath.Resolve(dir, arg))
 		return !strings.HasSuffix(arg, ".go") && !strings.Contains(arg, "...") && (err != nil || !info.IsDir())
 	})
 }
@@ -87,7 +87,7 @@ func (r lintRun) shows(dir string) func(pkgDir string) bool {
 	return func(pkgDir string) bool {
 		return slices.ContainsFunc(patterns, func(pattern string) bool {
 			tree, _, hasWildcard := strings.Cut(pattern, "...")
-			tree = inDir(dir, tree)
+			tree = relpath.Resolve(dir, tree)
 			return pkgDir == tree || hasWildcard && relpath.Within(tree, pkgDir) || runner.CheckDir(tree) != nil
 		})
 	}
@@ -156,11 +156,11 @@ func configFiles(dir string, args []string) (files []string) {
 		if below, ok := strings.CutPrefix(filepath.ToSlash(file), "~/"); ok && errHome == nil {
 			file = filepath.Join(home, below)
 		}
-		return []string{inDir(dir, file)}
+		return []string{relpath.Resolve(dir, file)}
 	}
 	// If the argument is a file or ends in ..., the search just finds nothing below it.
 	dirs := []string{dir}
-	for up := inDir(dir, firstArgument(args)); ; up = filepath.Dir(up) {
+	for up := relpath.Resolve(dir, firstArgument(args)); ; up = filepath.Dir(up) {
 		if dirs = append(dirs, up); up == filepath.Dir(up) {
 			break
 		}
@@ -197,12 +197,4 @@ func firstArgument(args []string) string {
 		}
 	}
 	return ""
-}
-
-// inDir returns the absolute name of a path that may be relative to dir.
-func inDir(dir, path string) string {
-	if filepath.IsAbs(path) {
-		return filepath.Clean(path)
-	}
-	return filepath.Join(dir, path)
 }

@@ -35,6 +35,15 @@ func (p Paths) Show(name string) string {
 	return filepath.ToSlash(rel)
 }
 
+// Resolve returns the file that name denotes in the directory dir. An absolute name ignores dir.
+// The result is clean, and has the system's separators.
+func Resolve(dir, name string) string {
+	if filepath.IsAbs(name) {
+		return filepath.Clean(name)
+	}
+	return filepath.Join(dir, name)
+}
+
 // Compare orders file names in the same way on every system. A slash sorts before digits
 // and capitals, but a backslash after them.
 func Compare(a, b string) int {

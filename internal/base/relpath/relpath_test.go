@@ -18,3 +18,16 @@ func TestPaths(t *testing.T) {
 		}
 	}
 }
+
+func TestResolve(t *testing.T) {
+	for name, want := range map[string]string{
+		"":             "/repo/svc",
+		"./a/":         "/repo/svc/a",
+		"../lib":       "/repo/lib",
+		"/other/../b/": "/b",
+	} {
+		if got := Resolve("/repo/svc", name); got != want {
+			t.Errorf("Resolve(/repo/svc, %q) = %q, want %q", name, got, want)
+		}
+	}
+}

@@ -89,18 +89,10 @@ func readWorkspace(name string) Workspace {
 		return Workspace{File: w.File, Err: err}
 	}
 	for _, use := range file.Use {
-		w.Modules = append(w.Modules, join(filepath.Dir(w.File), use.Path))
+		w.Modules = append(w.Modules, relpath.Resolve(filepath.Dir(w.File), use.Path))
 	}
 	w.replace = file.Replace
 	return w
-}
-
-// join resolves a directory that a go.mod or go.work file in dir names.
-func join(dir, path string) string {
-	if path = filepath.FromSlash(path); filepath.IsAbs(path) {
-		return filepath.Clean(path)
-	}
-	return filepath.Join(dir, path)
 }
 
 // A Module is a module of the repository.
@@ -146,7 +138,7 @@ func replacements(dir string, directives []*modfile.Replace, required []*modfile
 		if !modfile.IsDirectoryPath(d.New.Path) {
 			continue
 		}
-		r := Replacement{Path: d.Old.Path, Dir: join(dir, d.New.Path), isRelative: !filepath.IsAbs(d.New.Path)}
+		r := Replacement{Path: d.Old.Path, Dir: relpath.Resolve(dir, d.New.Path), isRelative: !filepath.IsAbs(d.New.Path)}
 		if i := slices.IndexFunc(required, func(q *modfile.Require) bool { return q.Mod.Path == r.Path }); i >= 0 {
 			r.Version = required[i].Mod.Version
 		}

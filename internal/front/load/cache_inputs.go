@@ -137,7 +137,7 @@ func (in *listInputs) readModules() error {
 		return err
 	}
 	for _, use := range work.Use {
-		if err := in.readMainModule(absolute(root, use.Path)); err != nil {
+		if err := in.readMainModule(relpath.Resolve(root, use.Path)); err != nil {
 			return err
 		}
 	}
@@ -178,7 +178,7 @@ func (in *listInputs) readMainModule(dir string) error {
 // readReplacements adds the modules that the directives of a file in dir take from directories.
 func (in *listInputs) readReplacements(dir string, directives []*modfile.Replace) error {
 	for _, r := range directives {
-		m := localModule{r.Old.Path, absolute(dir, r.New.Path)}
+		m := localModule{r.Old.Path, relpath.Resolve(dir, r.New.Path)}
 		if r.New.Version != "" || slices.Contains(in.modules, m) {
 			continue
 		}
@@ -211,7 +211,7 @@ func (in *listInputs) addPattern(pattern string) error {
 	if isTree {
 		start, _ = filepath.Split(start) // ./a... also matches ./ab
 	}
-	root := absolute(in.loader.cfg.Dir, start)
+	root := relpath.Resolve(in.loader.cfg.Dir, start)
 	target, _ := filepath.EvalSymlinks(root) // the go command may find the module of root through it
 	fmt.Fprintf(in.hash, "pattern %q %q\n", root, target)
 	if in.add(root); !isTree {
@@ -369,12 +369,4 @@ func isSource(name string) bool {
 // isMissing reports whether err says that a path does not exist, or leads through a file.
 func isMissing(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
-}
-
-// absolute resolves a path against dir.
-func absolute(dir, path string) string {
-	if path = filepath.FromSlash(path); filepath.IsAbs(path) {
-		return filepath.Clean(path)
-	}
-	return filepath.Join(dir, path)
 }
