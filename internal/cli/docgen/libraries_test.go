@@ -174,8 +174,8 @@ Some uses of a supported library are not checked:
 
 | Kind | Example | What to do |
 |---|---|---|
-| A read that is not taken for receiving a message | Redis's XRANGE, or a watch on a NATS key-value bucket | [Mark the handler](diagnosing.md#a-missed-handler), because the report does not list it |
-| SQL text that a builder returns | goqu's ToSQL | [Declare the function](advanced/requirements.md#functions) with its statement |
+| A message that is received through an ordinary read | Redis's XRANGE, or a watch on a NATS key-value bucket | [Mark the handler](diagnosing.md#a-missed-handler), because the report does not list it |
+| SQL text that deliverylint cannot reconstruct | The result of goqu's ToSQL | [Declare the function](advanced/requirements.md#functions) with its statement |
 | A transaction whose extent is unclear | Options for a transaction manager, or a publish in a hook of bun or GORM | Check yourself what commits together |
 | A callback that runs at an unknown time, or whose error comes back in a list | A worker pool that is not among the [known helpers](../internal/know/catalog/callbacks.yaml) | Make the callback fail, and expect a redelivery |
 | The keys and batches of DynamoDB | A conditional put with values that do not come from the message, or a retry of a batch's failed items | Deliver a message twice, and make one item fail |
