@@ -42,7 +42,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
 	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
 	files := "testdata/v10"
-	for _, release := range []string{"v11", "v12", "v13", "v14", "v15"} { // each holds only what differs from the one before
+	for _, release := range []string{"v11", "v12", "v13", "v14", "v15", "v16"} { // each holds only what differs from the one before
 		files = overlay(t, files, "testdata/"+release)
 		t.Run(release, func(t *testing.T) { runScripts(t, "testdata/"+release, files, vars) })
 	}

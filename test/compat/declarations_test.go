@@ -25,7 +25,7 @@ func TestDeclarations(t *testing.T) {
 	for _, pkg := range pkgs {
 		got = append(got, declarations(pkg.Types)...)
 	}
-	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15"} {
+	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15", "v16"} {
 		list := "testdata/" + release + "/api.list"
 		want, err := os.ReadFile(list)
 		if err != nil {

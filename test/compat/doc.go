@@ -80,6 +80,9 @@
 // The fixtures in testdata/v15 belong to commit ac11085a, and hold what differs from v14. Its action has the inputs
 // of v14. broken holds two faulty files for the service called, and the baseline and answers that that commit wrote for each.
 //
+// The fixtures in testdata/v16 belong to commit 5604d7c7, and hold what differs from v15. change has a
+// repair of the service, and the report of -require-repaired on it.
+//
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once
 // that release has fixed it. A changed encoding needs a new type of row, and a new file.

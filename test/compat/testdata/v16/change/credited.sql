@@ -1,0 +1,1 @@
+CREATE TABLE credited (id text PRIMARY KEY);
