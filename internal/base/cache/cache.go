@@ -12,6 +12,8 @@ import (
 	"encoding/gob"
 	"fmt"
 	"os"
+	"path/filepath"
+	"sync"
 	"sync/atomic"
 
 	storage "github.com/rogpeppe/go-internal/cache"
@@ -24,6 +26,8 @@ type Cache struct {
 	tool  []byte
 	store *storage.Cache
 	grown atomic.Bool
+	// isPrivate makes the entries unreadable for other users, and reports whether they are.
+	isPrivate func() bool
 }
 
 // Open opens or creates the cache in dir. It returns nil if dir is "" or unusable.
@@ -39,7 +43,21 @@ func Open(dir string) *Cache {
 	if err != nil {
 		return nil
 	}
-	return &Cache{dir: dir, tool: tool, store: store}
+	return &Cache{dir: dir, tool: tool, store: store, isPrivate: sync.OnceValue(func() bool { return makePrivate(dir) })}
+}
+
+// makePrivate closes the folders of the entries to other users, since results quote source code.
+// It leaves the mode of dir, which the user may have made for other files too.
+func makePrivate(dir string) bool {
+	if info, err := os.Stat(dir); err == nil && info.Mode().Perm()&0o077 == 0 {
+		return true
+	}
+	for i := range 256 {
+		if os.Chmod(filepath.Join(dir, fmt.Sprintf("%02x", i)), 0o700) != nil {
+			return false
+		}
+	}
+	return true
 }
 
 func id[T any](c *Cache, key string) storage.ActionID {
@@ -62,7 +80,7 @@ func Get[T any](c *Cache, key string) *T {
 // Put stores the exported fields of value. The key must describe all its inputs.
 func Put[T any](c *Cache, key string, value *T) {
 	var data bytes.Buffer
-	if c != nil && gob.NewEncoder(&data).Encode(value) == nil && c.store.PutBytes(id[T](c, key), data.Bytes()) == nil {
+	if c != nil && c.isPrivate() && gob.NewEncoder(&data).Encode(value) == nil && c.store.PutBytes(id[T](c, key), data.Bytes()) == nil {
 		c.grown.Store(true)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -31,6 +32,24 @@ func TestKeyIncludesTool(t *testing.T) {
 	c.tool = []byte("another build")
 	if Get[string](c, "k") != nil {
 		t.Error("another build got the value")
+	}
+}
+
+func TestEntriesArePrivate(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("modes mean nothing")
+	}
+	dir := t.TempDir()
+	must(t, os.Chmod(dir, 0o755))
+	Put(Open(dir), "k", new("source"))
+	if len(paths(dir)) == 0 {
+		t.Error("nothing was stored")
+	}
+	for _, name := range paths(dir) {
+		info, err := os.Stat(filepath.Dir(name))
+		if must(t, err); info.Mode().Perm() != 0o700 {
+			t.Errorf("the folder of %s has the mode %v", name, info.Mode())
+		}
 	}
 }
 
