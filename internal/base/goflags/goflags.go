@@ -41,9 +41,26 @@ func Clean(environ []string) []string {
 }
 
 func interferes(word string) bool {
-	flag, isFlag := strings.CutPrefix(strings.Trim(word, `"'`), "-")
-	name, _, _ := strings.Cut(strings.TrimPrefix(flag, "-"), "=")
-	return isFlag && slices.Contains(interfering, name)
+	name, _ := parse(word)
+	return slices.Contains(interfering, name)
+}
+
+// Value returns the value that the text of GOFLAGS gives to a flag, or "". The last one counts.
+func Value(goflags, flag string) (value string) {
+	for _, w := range word.FindAllString(goflags, -1) {
+		if name, v := parse(w); name == flag {
+			value = v
+		}
+	}
+	return value
+}
+
+// parse splits a word such as -tags=a. The name is "" if it is no flag.
+func parse(word string) (name, value string) {
+	if flag, isFlag := strings.CutPrefix(strings.Trim(word, `"'`), "-"); isFlag {
+		name, value, _ = strings.Cut(strings.TrimPrefix(flag, "-"), "=")
+	}
+	return name, value
 }
 
 // stored returns the GOFLAGS that go env -w has written. It does not ask go env, which fails under

@@ -13,7 +13,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -21,6 +20,7 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/tools/go/packages"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/repo"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
@@ -37,7 +37,7 @@ import (
 // name do not: the go command looks for them only if it is asked to list them.
 //
 // All other packages must belong to a release, which the module files and the version of Go identify.
-// [listInputs.determine] checks that against the listing before it is stored.
+// [listInputs.determine] checks that, and that the listing agrees with the files, before it is stored.
 
 // listInputs describes the inputs of one run of go list.
 type listInputs struct {
@@ -48,6 +48,7 @@ type listInputs struct {
 	overlaid map[string][]string // the base names in the overlay, by directory
 	hash     hash.Hash
 	modules  []localModule
+	goFiles  goFiles
 	queue    []string        // the directories to describe
 	dirs     map[string]bool // those that have been in the queue
 	parents  map[string]bool // the directories that were searched for a go.mod file
@@ -58,24 +59,24 @@ type localModule struct{ path, dir string }
 
 // readListInputs returns the inputs for the patterns, or nil if their listing is not to be cached.
 func (l *loader) readListInputs(patterns []string) *listInputs {
-	if !l.mayCacheListing(patterns) {
+	if l.cfg.Cache == nil || l.env.GOMOD == "" { // modules are off
 		return nil
 	}
 	in := &listInputs{
 		loader: l, overlay: l.cfg.Overlay, overlaid: map[string][]string{},
-		hash: sha256.New(), dirs: map[string]bool{}, parents: map[string]bool{},
+		hash: sha256.New(), goFiles: goFiles{}, dirs: map[string]bool{}, parents: map[string]bool{},
 	}
 	for name := range l.cfg.Overlay {
 		in.overlaid[filepath.Dir(name)] = append(in.overlaid[filepath.Dir(name)], filepath.Base(name))
 	}
-	if in.read(patterns) != nil { // the go command says what is wrong, if anything
+	// The module files come first: the keys of results need them in the journal before any listing.
+	// After an error, the go command says what is wrong, if anything.
+	if in.readModules() != nil || !l.mayCacheListing(patterns) || in.read(patterns) != nil {
 		return nil
 	}
 	in.key = string(in.hash.Sum(nil))
 	return in
 }
-
-var setsOverlay = regexp.MustCompile(`(^|[\s'"])--?overlay=`)
 
 // mayCacheListing reports whether [listInputs] describes all that a listing of the patterns depends on.
 func (l *loader) mayCacheListing(patterns []string) bool {
@@ -83,17 +84,13 @@ func (l *loader) mayCacheListing(patterns []string) bool {
 		return isLocal(pattern) && !strings.HasSuffix(pattern, ".go") && !strings.Contains(pattern, "=")
 	}
 	switch {
-	case l.cfg.Cache == nil:
-		return false
 	case l.cfg.Tests: // the go command parses whole test files, to write their main package
 		return false
 	case l.cfg.modFile != "": // it is a temporary file
 		return false
 	case !l.env.isRelease(), version.Compare(l.env.GOVERSION, "go1.22") < 0: // an older one may look for embedded files
 		return false
-	case l.env.GOMOD == "", !filepath.IsAbs(l.cfg.Dir): // modules are off, or the key would not say where it ran
-		return false
-	case setsOverlay.MatchString(l.env.GOFLAGS):
+	case !filepath.IsAbs(l.cfg.Dir): // the key would not say where it ran
 		return false
 	}
 	for name := range l.cfg.Overlay {
@@ -107,9 +104,6 @@ func (l *loader) mayCacheListing(patterns []string) bool {
 func (in *listInputs) read(patterns []string) error {
 	cfg := in.loader.cfg
 	fmt.Fprintf(in.hash, "%q %q %q %q\n", in.loader.env, cfg.Dir, patterns, cfg.buildFlags())
-	if err := in.readModules(); err != nil {
-		return err
-	}
 	for _, pattern := range patterns {
 		if err := in.addPattern(pattern); err != nil {
 			return err
@@ -133,7 +127,7 @@ func (in *listInputs) readModules() error {
 	data, err := in.readModuleFile(env.GOWORK)
 	_, errSums := in.readModuleFile(env.GOWORK + ".sum")
 	work, errParse := modfile.ParseWork(env.GOWORK, data, nil)
-	if err := errors.Join(err, errSums, errParse, in.refuseVendor(root)); err != nil {
+	if err := errors.Join(err, errSums, errParse); err != nil {
 		return err
 	}
 	for _, use := range work.Use {
@@ -141,7 +135,7 @@ func (in *listInputs) readModules() error {
 			return err
 		}
 	}
-	return in.readReplacements(root, work.Replace)
+	return errors.Join(in.readReplacements(root, work.Replace), in.refuseVendor(root))
 }
 
 // refuseVendor fails if the go command may take dependencies from a vendor directory in root.
@@ -149,7 +143,8 @@ func (in *listInputs) readModules() error {
 func (in *listInputs) refuseVendor(root string) error {
 	vendor := filepath.Join(root, "vendor")
 	if _, err := os.Lstat(vendor); !errors.Is(err, fs.ErrNotExist) {
-		return errVendored
+		_, err := in.readModuleFile(filepath.Join(vendor, "modules.txt"))
+		return errors.Join(errVendored, err)
 	}
 	for dir := range in.overlaid {
 		if relpath.Within(vendor, dir) {
@@ -193,7 +188,9 @@ func (in *listInputs) readReplacements(dir string, directives []*modfile.Replace
 // readModuleFile describes a file that need not exist, and returns its text under the overlay.
 // The text on disk counts too, since the go command does not always heed the overlay for these files.
 func (in *listInputs) readModuleFile(name string) ([]byte, error) {
-	onDisk, err := os.ReadFile(name)
+	journal := in.loader.cfg.journal
+	journal.watch(filepath.Dir(name)) // the file may be moved away and back
+	onDisk, err := journal.read(name)
 	if err != nil && !isMissing(err) {
 		return nil, err
 	}
@@ -282,6 +279,7 @@ func (in *listInputs) readDir(dir string) error {
 		in.parents[d] = true
 		fmt.Fprintf(in.hash, "root %q %v %v\n", d, repo.IsModule(d), in.overlay.IsFile(filepath.Join(d, "go.mod")))
 	}
+	in.loader.cfg.journal.watch(dir)
 	entries, err := os.ReadDir(dir)
 	if err != nil && !isMissing(err) {
 		return err
@@ -308,17 +306,14 @@ func (in *listInputs) readSource(name string) error {
 		fmt.Fprintf(in.hash, "skipped %q %v\n", name, in.overlay.IsFile(name))
 		return nil
 	}
-	src, err := in.loader.contents(name)
-	if err != nil {
-		return err
+	h := in.loader.headerOf(name)
+	if h.err != nil {
+		return h.err
 	}
-	var imports []string
-	if relpath.IsGoFile(name) {
-		src, imports = header(src)
-	}
-	fmt.Fprintf(in.hash, "file %q %d\n%s", name, len(src), src)
+	in.goFiles.add(name)
+	fmt.Fprintf(in.hash, "file %q %d\n%s", name, len(h.text), h.text)
 	if !strings.HasSuffix(name, "_test.go") { // the imports of a test are not listed
-		for _, path := range imports {
+		for _, path := range h.imports {
 			for _, dir := range in.placesOf(path) {
 				in.add(dir)
 			}
@@ -327,10 +322,11 @@ func (in *listInputs) readSource(name string) error {
 	return nil
 }
 
-// determine reports whether the inputs leave only one result, given the roots that were listed for them.
-func (in *listInputs) determine(roots []*packages.Package) bool {
+// determine reports whether the inputs leave only one result, and the listed roots are that result.
+func (in *listInputs) determine(roots []*packages.Package, patterns []string) bool {
 	isUnread := func(dir string) bool { return !in.dirs[dir] }
-	for p := range packages.Postorder(roots) {
+	listed := slices.Collect(packages.Postorder(roots))
+	for _, p := range listed {
 		switch {
 		case len(p.Errors) > 0: // a download or the network may end it
 			return false
@@ -340,20 +336,33 @@ func (in *listInputs) determine(roots []*packages.Package) bool {
 			return false
 		}
 	}
-	return true
+	return in.loader.agrees(listed, patterns, in.goFiles)
 }
 
-// header returns the part of a Go file that the go command reads, and the paths that it imports.
-// If the file is malformed, that is all of it.
-func header(src []byte) (text []byte, imports []string) {
-	f, err := parser.ParseFile(token.NewFileSet(), "", src, parser.ImportsOnly|parser.SkipObjectResolution)
-	for _, spec := range f.Imports {
-		imports = append(imports, importPath(spec))
-	}
-	if err != nil || bytes.IndexByte(src, 0) >= 0 {
-		return src, imports
-	}
-	return src[:f.End()-f.FileStart], imports
+// A header is the part of a source file that the go command reads. Of a Go file that is well-formed,
+// that is the text up to its last import, and otherwise all of it.
+type header struct {
+	text    []byte
+	pkg     string
+	imports []string
+	err     error // of reading the file
+}
+
+func (l *loader) headerOf(name string) header {
+	return memo.Get(&l.headers, name, func(name string) (h header) {
+		if h.text, h.err = l.contents(name); h.err != nil || !relpath.IsGoFile(name) {
+			return h
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), "", h.text, parser.ImportsOnly|parser.SkipObjectResolution)
+		h.pkg = f.Name.Name
+		for _, spec := range f.Imports {
+			h.imports = append(h.imports, importPath(spec))
+		}
+		if err == nil && bytes.IndexByte(h.text, 0) < 0 {
+			h.text = bytes.Clone(h.text[:f.End()-f.FileStart]) // the rest is not kept in memory
+		}
+		return h
+	})
 }
 
 // isSource reports whether the go command takes a file with this name for a part of a package.

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/tools/go/packages"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 )
 
 // This file caches the packages that the go command lists. An edit below the imports of a file
@@ -26,6 +27,7 @@ type listedPackage struct {
 	GoFiles, IgnoredFiles  []string       // relative to Dir
 	Imports                map[string]int // indexes in listing.Packages
 	Module                 *packages.Module
+	ModuleSum              string
 }
 
 // listPackages returns the packages that the patterns match, with their dependencies.
@@ -34,25 +36,24 @@ func (l *loader) listPackages(ctx context.Context, patterns []string) ([]*packag
 	if inputs == nil {
 		return packages.Load(l.packagesConfig(ctx), patterns...)
 	}
-	if roots := cache.Get[listing](l.cfg.Cache, inputs.key).restore(); roots != nil {
+	if roots := l.restore(cache.Get[listing](l.cfg.Cache, inputs.key)); roots != nil {
 		return roots, nil
 	}
 	roots, err := packages.Load(l.packagesConfig(ctx), patterns...)
-	if err != nil || !inputs.determine(roots) {
+	if err != nil || !inputs.determine(roots, patterns) {
 		return roots, err
 	}
-	// The inputs differ if the user, or the go command under -mod=mod, has edited a file meanwhile.
-	if after := l.readListInputs(patterns); after != nil && after.key == inputs.key {
-		cache.Put(l.cfg.Cache, inputs.key, newListing(roots))
+	if saved := l.newListing(roots); l.cfg.journal.isUndisturbed() {
+		cache.Put(l.cfg.Cache, inputs.key, saved)
 	}
 	return roots, nil
 }
 
-func newListing(roots []*packages.Package) *listing {
+func (l *loader) newListing(roots []*packages.Package) *listing {
 	saved, index := new(listing), map[*packages.Package]int{}
 	for p := range packages.Postorder(roots) {
 		listed := listedPackage{
-			ID: p.ID, Name: p.Name, PkgPath: p.PkgPath, Dir: p.Dir, Module: p.Module,
+			ID: p.ID, Name: p.Name, PkgPath: p.PkgPath, Dir: p.Dir, Module: p.Module, ModuleSum: l.moduleSum(p.Module),
 			GoFiles: trimDir(p.Dir, p.GoFiles), IgnoredFiles: trimDir(p.Dir, p.IgnoredFiles), Imports: map[string]int{},
 		}
 		for path, dep := range p.Imports {
@@ -68,14 +69,15 @@ func newListing(roots []*packages.Package) *listing {
 }
 
 // restore returns the roots of the graph. It returns nil if saved is nil, or if the module cache
-// has lost a package, which the go command must then download.
-func (saved *listing) restore() (roots []*packages.Package) {
+// no longer has a package as it was listed, so that the go command must download or unpack it.
+func (l *loader) restore(saved *listing) (roots []*packages.Package) {
 	if saved == nil {
 		return nil
 	}
 	all := make([]*packages.Package, len(saved.Packages))
+	var sums memo.Map[string, string] // not those of l, since the go command may still mend a module
 	for i, p := range saved.Packages {
-		if _, err := os.Stat(p.Dir); err != nil {
+		if _, err := os.Stat(p.Dir); err != nil || p.Module != nil && memo.Get(&sums, p.Module.Dir, l.env.readModuleSum) != p.ModuleSum {
 			return nil
 		}
 		all[i] = &packages.Package{

@@ -69,7 +69,7 @@ func (l *loader) parseFixed(ctx context.Context) error {
 	if err := l.parseDemanded(ctx, fixed); err != nil {
 		return err
 	}
-	if s := newSelection(fixed); s != nil {
+	if s := newSelection(fixed); s != nil && l.cfg.journal.isConsistent() {
 		cache.Put(l.cfg.Cache, key, s)
 	}
 	return nil

@@ -107,7 +107,7 @@ func cacheChanges() []change {
 
 		// The go command.
 		{env: "GOFLAGS=-tags=extra"},
-		{env: "GOAMD64=v3"},
+		{env: "GOAMD64=v3", effect: uncacheable}, // the tags of the toolchain come from the environment of this process
 		{env: "GOOS=plan9"},
 		{env: "CGO_ENABLED=0"},
 		{env: "NEXT_RELEASE=1"},
@@ -117,8 +117,16 @@ func cacheChanges() []change {
 }
 
 // goWrapper counts the listings of the go command. With NEXT_RELEASE, it acts as a later release.
+// With SWAPPED, it lists the files of SWAPPED.other in their place, and then touches the file REWRITTEN.
 const goWrapper = `#!/bin/sh
 case "$*" in "list -e -find "*) ;; list*) printf . >>"$LISTINGS" ;; esac
+if [ -n "$SWAPPED" ] && [ "$1 $2" = "list -e" ]; then
+	swap() { mv "$SWAPPED" "$SWAPPED.tmp" && mv "$SWAPPED.other" "$SWAPPED" && mv "$SWAPPED.tmp" "$SWAPPED.other"; }
+	swap && cd "$PWD" && "$REAL_GO" "$@"
+	status=$?
+	swap && touch -c "${REWRITTEN:-none}"
+	exit $status
+fi
 [ -n "$NEXT_RELEASE" ] || exec "$REAL_GO" "$@"
 [ "$1" = env ] || GOFLAGS="$GOFLAGS -tags=go1.99" exec "$REAL_GO" "$@"
 "$REAL_GO" "$@" | sed 's/"GOVERSION": "[^"]*"/"GOVERSION": "go1.99.0"/'

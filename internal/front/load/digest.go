@@ -13,11 +13,12 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
-// Digest returns a hash of the toolchain, the platform, the import graph and the current contents
-// of its files. Build tags count through the files they select.
+// Digest returns a hash of the toolchain, the platform, the import graph and the contents of its files,
+// as they were first read. Build tags count through the files they select.
 func (g Graph) Digest() string {
 	l, h := g.loader, sha256.New()
 	fmt.Fprintf(h, "%q\n", l.env)
@@ -43,6 +44,7 @@ func (g Graph) Digest() string {
 // hashSources writes a description of the files of n that changes when they do.
 func (l *loader) hashSources(w io.Writer, n *node) {
 	if l.isReleased(n) {
+		fmt.Fprintln(w, l.moduleSum(n.meta.Module))
 		for i, size := range n.releasedSizes() {
 			fmt.Fprintln(w, n.sources[i], size)
 		}
@@ -54,7 +56,7 @@ func (l *loader) hashSources(w io.Writer, n *node) {
 }
 
 // releasedSizes is [sizeOnDisk] for each source of a released package. Several keys need the sizes,
-// there are thousands of such files, and they do not change during a run.
+// and there are thousands of such files. The parser notices if one changes during a run.
 func (n *node) releasedSizes() []int {
 	n.sizesOnce.Do(func() { n.sizes = slicex.Map(n.sources, sizeOnDisk) })
 	return n.sizes
@@ -69,16 +71,52 @@ func sizeOnDisk(name string) int {
 	return int(info.Size())
 }
 
+// moduleSum is [goEnv.readModuleSum] for a module that was listed, which may be nil.
+func (l *loader) moduleSum(m *packages.Module) string {
+	if m == nil {
+		return ""
+	}
+	sum := memo.Get(&l.moduleSums, m.Dir, l.env.readModuleSum)
+	if sum == notUnpacked { // it is being removed
+		l.cfg.journal.spoil()
+	}
+	return sum
+}
+
+const notUnpacked = "not unpacked"
+
+// readModuleSum returns the checksum of the download that is unpacked in dir, since a version can be
+// published again. It returns "" for a directory outside the module cache.
+func (env goEnv) readModuleSum(dir string) string {
+	below, isCached := strings.CutPrefix(dir, env.GOMODCACHE+string(filepath.Separator))
+	path, version, hasVersion := strings.Cut(below, "@")
+	if !isCached || !hasVersion {
+		return ""
+	}
+	download := filepath.Join(env.GOMODCACHE, "cache", "download", path, "@v", version)
+	sum, err := os.ReadFile(download + ".ziphash")
+	if _, errMark := os.Stat(download + ".partial"); err != nil || errMark == nil { // the go command's own test
+		return notUnpacked
+	}
+	return string(sum)
+}
+
 func (l *loader) hashFile(w io.Writer, name string) {
-	data, err := l.contents(name)
-	fmt.Fprintf(w, "%q %x %v\n", name, sha256.Sum256(data), err)
+	sum, isRead := l.cfg.journal.firstSum(name)
+	if text, isOverlaid := l.cfg.Overlay[name]; isOverlaid {
+		sum = sha256.Sum256(text)
+	} else if !isRead {
+		_, _ = l.cfg.journal.read(name) // after an error, the sum is zero
+		sum, _ = l.cfg.journal.firstSum(name)
+	}
+	fmt.Fprintf(w, "%q %x\n", name, sum)
 }
 
 func (l *loader) contents(name string) ([]byte, error) {
 	if data, ok := l.cfg.Overlay[name]; ok {
 		return data, nil
 	}
-	return os.ReadFile(name)
+	return l.cfg.journal.read(name)
 }
 
 // isReleased reports whether n is a dependency whose version determines its

@@ -3,8 +3,18 @@ package load
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
+
+func TestOverlayInGOFLAGSIsRefused(t *testing.T) {
+	for flags, isRefused := range map[string]bool{"-overlay=o.json": true, `-race "--overlay=a b.json"`: true, "-overlay=o.json -overlay=": false} {
+		err := CheckEnv(t.Context(), Config{Dir: write(t, "-- o.json --\n{}\n-- a b.json --\n{}\n"), Env: []string{"GOFLAGS=" + flags}})
+		if got := err != nil && strings.Contains(err.Error(), "-overlay"); got != isRefused {
+			t.Errorf("%s: got the error %v", flags, err)
+		}
+	}
+}
 
 func TestGOFLAGSOfOtherCommands(t *testing.T) {
 	const flags = `-json=Dir '-f={{.Dir}} x' --m -e -deps -test -find -u=patch -n -x -v -w -changed -compiled -export ` +

@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"go/build"
 	"go/types"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -43,6 +43,10 @@ type loader struct {
 	targets  map[string]bool // import paths that the patterns name, nil for all roots
 	outdated []string        // see Result.Outdated
 	cgoFiles memo.Map[*node, map[string]string]
+
+	buildContext build.Context
+	headers      memo.Map[string, header]
+	moduleSums   memo.Map[string, string] // by directory
 }
 
 // goEnv is the part of `go env` that a load depends on. Each field has the name of its variable.
@@ -102,6 +106,9 @@ type node struct {
 }
 
 func newLoader(cfg Config) *loader {
+	if cfg.journal == nil {
+		cfg.journal = &journal{seen: map[string]sighting{}}
+	}
 	l := &loader{cfg: cfg, byID: map[string]*node{}}
 	l.buffers.New = func() any { return new(bytes.Buffer) }
 	return l
@@ -117,7 +124,7 @@ func list(ctx context.Context, cfg Config) (*loader, error) {
 	if err := l.env.check(); err != nil {
 		return nil, err
 	}
-	l.sizes = types.SizesFor("gc", l.env.GOARCH)
+	l.sizes, l.buildContext = types.SizesFor("gc", l.env.GOARCH), l.env.buildContext(cfg.Tags)
 	model := repo.New(cfg.Dir, cfg.environ())
 	l.keepAbsentLocal(model)
 	roots, err := l.rootsThroughLinks(ctx, model)
@@ -180,6 +187,9 @@ func readGoEnv(ctx context.Context, cfg Config) (goEnv, error) {
 	}
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env = cfg.Dir, cfg.environ()
+	if filepath.IsAbs(cfg.Dir) { // behind a link, the paths are then spelled as in a listing
+		cmd.Env = append(cmd.Env, "PWD="+cfg.Dir)
+	}
 	out, err := cmd.Output()
 	if err != nil {
 		var exit *exec.ExitError
@@ -194,13 +204,13 @@ func readGoEnv(ctx context.Context, cfg Config) (goEnv, error) {
 	return env, nil
 }
 
-var setsModFile = regexp.MustCompile(`(^|[\s'"])--?modfile=`)
-
-// check returns an error if packages cannot be loaded in env. go/packages also runs the go command
-// outside any module, where that refuses -modfile.
+// check returns an error if packages cannot be loaded in env.
 func (env goEnv) check() error {
-	if setsModFile.MatchString(env.GOFLAGS) {
+	switch {
+	case goflags.Value(env.GOFLAGS, "modfile") != "": // go/packages also runs the go command outside any module, where that refuses it
 		return errors.New("-modfile is not supported: remove it from GOFLAGS, and put its replace directives into a go.work file")
+	case goflags.Value(env.GOFLAGS, "overlay") != "": // the go command would list other files than those that are read
+		return errors.New("-overlay is not supported, since the files on disk are analyzed: remove it from GOFLAGS for this run")
 	}
 	return nil
 }

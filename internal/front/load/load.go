@@ -4,7 +4,9 @@
 //
 // With a cache, a load skips the steps whose inputs an edit has not changed: the
 // listing of packages (cache_listing.go), the removal of a dependency's bodies
-// (summary.go), and the selection of its declarations (cache_selection.go).
+// (summary.go), and the selection of its declarations (cache_selection.go). A result is
+// stored only under the contents that were read (cache_journal.go), and only if the listing
+// agrees with them (cache_agreement.go).
 package load
 
 import (
@@ -61,6 +63,8 @@ type Config struct {
 	skipsVendor bool
 	// keepsCopies reads the shared modules from the vendor directory, if they are there.
 	keepsCopies bool
+	// journal is shared by the listings of one load.
+	journal *journal
 }
 
 // Package is a package that was read with function bodies.

@@ -2,8 +2,6 @@ package load
 
 import (
 	"bytes"
-	"go/build"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,7 +46,7 @@ func (l *loader) originalsOf(n *node, dir string) (originals []string, differ bo
 			if slices.Contains(n.sources, copied) {
 				originals = append(originals, name)
 			}
-		case l.builds(name, text):
+		case l.builds(name, func() []byte { return text }):
 			originals, differ = append(originals, name), true
 		}
 	}
@@ -70,14 +68,4 @@ func (l *loader) goFilesIn(dir string) (names []string) {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
 		return !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go")
 	})
-}
-
-// builds reports whether the build constraints of a file with the given text are met.
-func (l *loader) builds(name string, text []byte) bool {
-	ctx := build.Default
-	ctx.GOOS, ctx.GOARCH, ctx.CgoEnabled = l.env.GOOS, l.env.GOARCH, l.env.CGO_ENABLED == "1"
-	ctx.BuildTags = strings.Split(l.cfg.Tags, ",")
-	ctx.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(text)), nil }
-	ok, err := ctx.MatchFile(filepath.Split(name))
-	return ok || err != nil // parsing reports the error
 }

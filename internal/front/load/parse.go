@@ -65,8 +65,13 @@ func (l *loader) readSources(n *node, use func(name string, src []byte)) {
 	buf := l.buffers.Get().(*bytes.Buffer)
 	defer l.buffers.Put(buf)
 	room := n.limit - n.base // the positions that are left for its files
-	for _, name := range n.sources {
-		if err := l.readFile(buf, name, room-1); err != nil {
+	isReleased := l.isReleased(n)
+	for i, name := range n.sources {
+		err := l.readFile(buf, name, room-1)
+		if err != nil || isReleased && buf.Len() != n.releasedSizes()[i] {
+			l.cfg.journal.spoil()
+		}
+		if err != nil {
 			n.errors = append(n.errors, Error{Pos: token.Position{Filename: name}, Package: n.meta.PkgPath, Message: err.Error()})
 			continue
 		}
@@ -132,6 +137,7 @@ func (l *loader) readFile(buf *bytes.Buffer, name string, max int) error {
 	if buf.Len() > max {
 		return errors.New("the file changed while it was read")
 	}
+	l.cfg.journal.confirm(name, buf.Bytes())
 	return nil
 }
 

@@ -35,8 +35,7 @@ func (l *loader) parseDependency(n *node) {
 		l.readSources(n, add)
 	}
 	failed := len(n.errors) > 0 || slices.ContainsFunc(n.files, func(f *file) bool { return len(f.errors) > 0 })
-	// The key differs if a file was edited while it was read.
-	if !n.bodies && !failed && key == l.summaryKey(n) {
+	if !n.bodies && !failed && l.cfg.journal.isConsistent() {
 		cache.Put(l.cfg.Cache, key, &s)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/packages"
+
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 )
 
@@ -18,7 +20,10 @@ import (
 type Tree struct {
 	// Digest is a hash of the toolchain, its settings and the files.
 	Digest [sha256.Size]byte
+
+	env    goEnv
 	files  map[string]bool
+	onDisk map[string][sha256.Size]byte // the hashes of the files that are not in the overlay
 }
 
 // ReadTree reads the Go and module files at or below the roots, as they are under overlay.
@@ -28,7 +33,7 @@ func ReadTree(ctx context.Context, cfg Config, roots []string, overlay textfile.
 	if err != nil {
 		return Tree{}, err
 	}
-	t := Tree{files: map[string]bool{}}
+	t := Tree{env: env, files: map[string]bool{}, onDisk: map[string][sha256.Size]byte{}}
 	for _, root := range roots {
 		skips := func(dir string) bool { return dir != root && isOutsideModule(dir, overlay) }
 		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
@@ -60,7 +65,11 @@ func ReadTree(ctx context.Context, cfg Config, roots []string, overlay textfile.
 				return Tree{}, err
 			}
 		}
-		fmt.Fprintf(h, "%q %x\n", path, sha256.Sum256(data))
+		sum := sha256.Sum256(data)
+		if !ok {
+			t.onDisk[path] = sum
+		}
+		fmt.Fprintf(h, "%q %x\n", path, sum)
 	}
 	h.Sum(t.Digest[:0])
 	return t, nil
@@ -77,20 +86,35 @@ func (cfg Config) reads(name string) bool {
 	if strings.HasSuffix(name, "_test.go") {
 		return cfg.Tests
 	}
-	return filepath.Ext(name) == ".go" || slices.Contains([]string{"go.mod", "go.work", "modules.txt"}, name)
+	return filepath.Ext(name) == ".go" || slices.Contains([]string{"go.mod", "go.sum", "go.work", "go.work.sum", "modules.txt"}, name)
 }
 
-// Covers reports whether t determines g: it has every file that is not part of a release,
-// and no package is missing that a download could supply.
+// Covers reports whether t determines g: g is the listing of the files of t, and has read the same contents.
 func (t Tree) Covers(g Graph) bool {
-	for _, n := range g.loader.nodes {
-		if len(n.meta.Errors) > 0 && len(n.sources) == 0 && !n.main {
+	l, files := g.loader, goFiles{}
+	if l.cfg.Tests || t.env != l.env { // agrees does not look at tests
+		return false
+	}
+	for name := range t.files {
+		files.add(name)
+	}
+	var listed []*packages.Package
+	for _, n := range l.nodes {
+		switch {
+		case len(n.meta.Errors) > 0: // a download may end it, or a file was unreadable
+			return false
+		case n.linked: // t does not say where a link leads
+			return false
+		case n.copies != nil && !slices.Equal(n.sources, l.built(files[n.meta.Dir])): // the originals of a vendored package
 			return false
 		}
-		if n.linked { // t does not say where a link leads
-			return false
-		}
-		if !g.loader.isReleased(n) && slices.ContainsFunc(n.sources, func(name string) bool { return !t.files[name] }) {
+		listed = append(listed, n.meta)
+	}
+	if !l.agrees(listed, slices.Concat(l.cfg.patterns(), l.cfg.modulePatterns()), files) {
+		return false
+	}
+	for name, sum := range t.onDisk {
+		if first, isRead := l.cfg.journal.firstSum(name); isRead && first != sum {
 			return false
 		}
 	}

@@ -17,7 +17,7 @@ import (
 var seed = flag.Uint64("seed", 1, "selects the order of the edits and commits in TestCacheChangesNoReport")
 
 // A run on a change gives the same report with a warm, an empty and no cache. Most of the edits
-// change the verdict of code in another file.
+// change the verdict of code in another file. Before each step, a run is disturbed by another edit.
 func TestCacheChangesNoReport(t *testing.T) {
 	breaks := []edit{
 		{"jobs/defaults.go", `"working"`, `"failed"`},
@@ -56,8 +56,8 @@ func TestCacheChangesNoReport(t *testing.T) {
 			made = slices.Delete(made, at, at+1)
 			cfg = []runner.Config{cfg, {NewFrom: "HEAD"}, {Changed: true, Patterns: []string{step.file}}}[i%3]
 		}
-		tr.write(t, made...)
 		cfg.Dir = tr.dir
+		tr.disturb(t, cfg, random, made, breaks[random.IntN(len(breaks))])
 		want := filteredReport(t, cfg)
 		reports[string(want)] = true
 		for name, dir := range map[string]string{"warm": tr.cache, "empty": t.TempDir()} {
@@ -70,6 +70,29 @@ func TestCacheChangesNoReport(t *testing.T) {
 	if len(reports) < len(breaks) {
 		t.Errorf("the edits lead to only %d different reports", len(reports))
 	}
+}
+
+// disturb leaves the files with the edits in made. Before that, it runs cfg with the warm cache, and makes or
+// undoes one more edit from a random phase of that run to a later one.
+func (tr *tree) disturb(t *testing.T, cfg runner.Config, random *rand.Rand, made []edit, e edit) {
+	other := slices.DeleteFunc(slices.Clone(made), func(m edit) bool { return m == e })
+	if len(other) == len(made) {
+		other = append(other, e)
+	}
+	phases := []string{"listing packages", "reading packages", "building the call graph", "looking for fixes"}
+	from := random.IntN(len(phases) - 1)
+	to := from + 1 + random.IntN(len(phases)-from-1)
+	tr.write(t, made...)
+	cfg.CacheDir, cfg.Progress = tr.cache, func(phase string) {
+		switch phase {
+		case phases[from]:
+			tr.write(t, other...)
+		case phases[to]:
+			tr.write(t, made...)
+		}
+	}
+	_, _ = runner.Analyze(t.Context(), cfg) // it may fail
+	tr.write(t, made...)
 }
 
 // filteredReport returns what a user would see of a run.

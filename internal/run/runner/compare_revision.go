@@ -255,9 +255,9 @@ func treeKey(ctx context.Context, cfg Config, j job, set *settings.Settings) (st
 	}
 	roots := j.inputs(cfg)
 	if w := j.module(cfg).Workspace; w.File != "" { // all its modules have a say in the versions
-		roots = append(roots, w.File)
+		roots = append(roots, w.File, w.File+".sum")
 		for _, member := range w.Modules {
-			roots = append(roots, filepath.Join(member, "go.mod"))
+			roots = append(roots, filepath.Join(member, "go.mod"), filepath.Join(member, "go.sum"))
 		}
 	}
 	tree, err := load.ReadTree(ctx, loadConfig(cfg, j, set), roots, cfg.reverted)
