@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -24,13 +23,11 @@ const absentMessage = "the package is missing from its module; if it is generate
 // UnbuiltSource is the text of a Go file that no build includes.
 const UnbuiltSource = "//go:build ignore\n\npackage absent\n"
 
-var updatesModules = regexp.MustCompile(`(^|[\s'"])--?mod=mod\b`)
-
 // keepAbsentLocal keeps the go command from looking for absent packages in other modules. It adds a
 // file to each in the overlay, which settles where the package belongs.
 func (l *loader) keepAbsentLocal(model *repo.Model) {
 	root := textfile.ModuleRoot(l.cfg.Dir)
-	if root == "" || l.cfg.modFile == "" && !updatesModules.MatchString(l.env.GOFLAGS) {
+	if root == "" || l.cfg.modFile == "" && !l.env.updatesModules() {
 		return
 	}
 	var imports []string

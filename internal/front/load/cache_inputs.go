@@ -120,7 +120,7 @@ func (in *listInputs) read(patterns []string) error {
 // readModules finds the local modules. Only the workspace and the main modules can replace others.
 func (in *listInputs) readModules() error {
 	env := in.loader.env
-	if env.GOWORK == "" || env.GOWORK == "off" {
+	if !env.isWorkspace() {
 		return errors.Join(in.refuseVendor(filepath.Dir(env.GOMOD)), in.readMainModule(filepath.Dir(env.GOMOD)))
 	}
 	root := filepath.Dir(env.GOWORK)

@@ -34,12 +34,12 @@ type listedPackage struct {
 func (l *loader) listPackages(ctx context.Context, patterns []string) ([]*packages.Package, error) {
 	inputs := l.readListInputs(patterns)
 	if inputs == nil {
-		return packages.Load(l.packagesConfig(ctx), patterns...)
+		return l.runList(ctx, patterns)
 	}
 	if roots := l.restore(cache.Get[listing](l.cfg.Cache, inputs.key)); roots != nil {
 		return roots, nil
 	}
-	roots, err := packages.Load(l.packagesConfig(ctx), patterns...)
+	roots, err := l.runList(ctx, patterns)
 	if err != nil || !inputs.determine(roots, patterns) {
 		return roots, err
 	}

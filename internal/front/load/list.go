@@ -115,16 +115,9 @@ func newLoader(cfg Config) *loader {
 }
 
 // list asks the go command for the package graph.
-func list(ctx context.Context, cfg Config) (*loader, error) {
+func list(ctx context.Context, cfg Config, env goEnv) (*loader, error) {
 	l := newLoader(cfg)
-	var err error
-	if l.env, err = readGoEnv(ctx, cfg); err != nil {
-		return nil, err
-	}
-	if err := l.env.check(); err != nil {
-		return nil, err
-	}
-	l.sizes, l.buildContext = types.SizesFor("gc", l.env.GOARCH), l.env.buildContext(cfg.Tags)
+	l.env, l.sizes, l.buildContext = env, types.SizesFor("gc", env.GOARCH), env.buildContext(cfg.Tags)
 	model := repo.New(cfg.Dir, cfg.environ())
 	l.keepAbsentLocal(model)
 	roots, err := l.rootsThroughLinks(ctx, model)

@@ -187,7 +187,17 @@ type Graph struct{ loader *loader }
 
 // List runs the go command, which is the first step of [Load].
 func List(ctx context.Context, cfg Config) (Graph, error) {
-	l, err := list(ctx, cfg)
+	env, err := readGoEnv(ctx, cfg)
+	if err == nil {
+		err = env.check()
+	}
+	if err != nil {
+		return Graph{}, err
+	}
+	if env.updatesModules() && !env.isWorkspace() && cfg.modFile == "" {
+		return listUpdating(ctx, cfg, env)
+	}
+	l, err := list(ctx, cfg, env)
 	return Graph{l}, err
 }
 

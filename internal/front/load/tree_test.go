@@ -56,10 +56,11 @@ func TestTree(t *testing.T) {
 
 // dependencyErrors loads again and returns the hidden errors of dependencies.
 func dependencyErrors(t *testing.T, dir string) (errs []error) {
-	l, err := list(t.Context(), Config{Dir: dir, Patterns: []string{"./..."}})
+	g, err := List(t.Context(), Config{Dir: dir, Patterns: []string{"./..."}})
 	if err != nil {
 		t.Fatal(err)
 	}
+	l := g.loader
 	if err := errors.Join(l.parseAll(t.Context()), l.checkAll(t.Context())); err != nil {
 		t.Fatal(err)
 	}

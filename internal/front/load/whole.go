@@ -72,7 +72,7 @@ func (cfg Config) underOverlay(pattern string) string {
 
 // targetPaths returns the import paths that the patterns name.
 func (l *loader) targetPaths(ctx context.Context) map[string]bool {
-	if len(l.cfg.Overlay) == 0 { // this is faster, but reads only the disk
+	if len(l.cfg.Overlay) == 0 && !l.env.isWorkspace() { // this is faster, but reads only the disk, and may write go.work.sum
 		return l.cfg.listTargets(ctx)
 	}
 	roots, _ := l.match(ctx, l.cfg.patterns()) // without targets, roots lists again and reports the error
