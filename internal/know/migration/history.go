@@ -25,6 +25,13 @@ var (
 	// goose, sql-migrate and dbmate; tern and MyBatis mark only the down section.
 	upMarker   = regexp.MustCompile(`(?i)^--\s*(?:\+goose\s+|\+migrate\s+|migrate:)up\b`)
 	downMarker = regexp.MustCompile(`(?i)^--\s*(?:(?:\+goose\s+|\+migrate\s+|migrate:)down\b|-- create above / drop below|//\s*@undo)`)
+	// A file of Atlas with this directive is an archive, of whose sections only migration.sql changes the schema.
+	atlasArchive = regexp.MustCompile(`(?m)^--\s*atlas:txtar\b`)
+	atlasSection = regexp.MustCompile(`^-- \S+\.sql --$`)
+	// schema_v2.sql, dump_20240131.sql
+	snapshotSeries = regexp.MustCompile(`schema|dump|snapshot`)
+	// rollbacks/2_a.sql, revert_a.sql, m2_downgrade.sql
+	rollbackWord = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:rollback|revert|downgrade)s?(?:[^a-z]|$)`)
 )
 
 // A step is an up migration and its place in a history.
@@ -40,10 +47,14 @@ type step struct {
 // A history is an ordered list of up scripts.
 type history struct {
 	scripts []string
+	files   []string // of each script; nil for a string in Go code
 	// file is one of its files, and dir the directory of them all. Both are "" for a string in Go code.
 	file, dir   string
 	isVersioned bool
-	relation    repo.Relation
+	// hasSnapshots and mayBeSkipped are as in [sqltext.History].
+	hasSnapshots bool
+	mayBeSkipped map[int]bool
+	relation     repo.Relation
 }
 
 // histories groups files, given as text by path.
@@ -65,25 +76,35 @@ func histories(files map[string]string) []history {
 		}
 	}
 	var all []history
+	tools := findTools(files)
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		steps := groups[name]
 		// dbmate sorts by file name, so that 10 precedes 9.
 		if slices.ContainsFunc(steps, func(s step) bool { return !strings.Contains(s.script, "migrate:up") }) {
 			slices.SortStableFunc(steps, compareSteps)
 		}
-		var scripts []string
-		for _, s := range steps {
-			scripts = append(scripts, s.script)
-		}
 		first := steps[0]
 		isLone := first.history == first.file || first.series != "" && len(steps) == 1 // as is oauth2.sql
-		all = append(all, history{scripts: scripts, file: first.file, dir: first.dir, isVersioned: !isLone})
+		h := history{
+			file: first.file, dir: first.dir, isVersioned: !isLone,
+			hasSnapshots: snapshotSeries.MatchString(first.series), mayBeSkipped: map[int]bool{},
+		}
+		for i, s := range steps {
+			h.scripts, h.files, h.mayBeSkipped[i] = append(h.scripts, s.script), append(h.files, s.file), tools.maySkip(s.file)
+		}
+		all = append(all, h)
 	}
 	return all
 }
 
 // hasClearOrder reports whether the numbers in the names of a series, which follows no tool's convention, give its order.
+// The steps are sorted by name.
 func hasClearOrder(steps []step) bool {
+	// On a new database sql-migrate sorts such names as text, so that 10 precedes 9.
+	isForSQLMigrate := func(s step) bool { return strings.Contains(s.script, "+migrate ") }
+	if slices.ContainsFunc(steps, isForSQLMigrate) && !slices.IsSortedFunc(steps, compareSteps) {
+		return false
+	}
 	versions := map[string]bool{}
 	for _, s := range steps {
 		switch version := strings.Join(s.version, "."); {
@@ -158,6 +179,17 @@ func isDown(path string, files map[string]string) bool {
 	return files[base+separator+"up"+ext] != "" || files[base+ext] != ""
 }
 
+// isRollback reports whether the path of each file of h, below one of the roots, says that it undoes a migration.
+// Unlike a down file, it may yet be applied, so only its drops of the keys of other histories are left out.
+func (h history) isRollback(roots []string) bool {
+	return !slices.ContainsFunc(h.files, func(file string) bool {
+		return !slices.ContainsFunc(roots, func(root string) bool {
+			below, isBelow := strings.CutPrefix(file, root)
+			return isBelow && rollbackWord.MatchString(below)
+		})
+	})
+}
+
 // UpPart returns the text of one of the files, which are given by their paths, with empty lines in place of
 // its down sections. It is "" for a file that only reverts a migration.
 func UpPart(path string, files map[string]string) string {
@@ -170,9 +202,11 @@ func UpPart(path string, files map[string]string) string {
 // upSections returns a script with empty lines in place of its down sections.
 func upSections(script string) string {
 	var b strings.Builder
-	up := true
+	up, isArchive := true, strings.Contains(script, "atlas:txtar") && atlasArchive.MatchString(script)
 	for line := range strings.Lines(script) {
-		if comment := strings.TrimSpace(line); strings.HasPrefix(comment, "--") {
+		if comment := strings.TrimSpace(line); isArchive && atlasSection.MatchString(comment) {
+			up = comment == "-- migration.sql --"
+		} else if strings.HasPrefix(comment, "--") {
 			up = upMarker.MatchString(comment) || up && !downMarker.MatchString(comment)
 		}
 		if up {

@@ -20,6 +20,10 @@ const (
 	drop   = "DROP INDEX u;\n"
 	rename = "ALTER TABLE t RENAME COLUMN a TO c;\n"
 
+	gooseUp   = "-- +goose Up\n"
+	migrateUp = "-- +migrate Up\n"
+	atlas     = "-- atlas:txtar\n\n-- checks.sql --\nSELECT 1;\n-- migration.sql --\n%s-- down.sql --\n%s"
+
 	addIfFree = "CREATE UNIQUE INDEX IF NOT EXISTS u ON t (a);\n"
 	other     = "CREATE TABLE other (a int); CREATE UNIQUE INDEX IF NOT EXISTS u ON other (a);\n"
 )
@@ -79,6 +83,19 @@ var layouts = []struct {
 	{"releases", tree{"upgrade_1.9.sql": create + add, "upgrade_1.10.sql": drop}, "[]"},
 	{"series of reverts", tree{"migration_1.sql": create, "migration_2.sql": add, "revert_1.sql": "DROP TABLE t", "revert_2.sql": drop}, "[[a]]"},
 	{"down prefix", tree{"migration_1.sql": create, "migration_2.sql": add, "rollback_2.sql": drop}, "[[a]]"},
+	{"lone revert", tree{"m_1.sql": create, "m_2.sql": add, "revert_2.sql": drop}, "[[a]]"},
+	{"revert suffix", tree{"m1.sql": create, "m2.sql": add, "m2_revert.sql": drop}, "[[a]]"},
+	{"downgrade", tree{"upgrade_1.sql": create, "upgrade_2.sql": add, "downgrade_2.sql": drop}, "[[a]]"},
+	{"folder of rollbacks", tree{"db/1_a.sql": create + add, "rollbacks/1_a.sql": drop}, "[[a]]"},
+	{"migration that reverts", tree{"1_a.sql": create + add, "2_revert_a.sql": drop}, "[]"},
+	{"sql-migrate, padded", tree{"m_01.sql": migrateUp + create, "m_09.sql": migrateUp + add, "m_10.sql": migrateUp + drop}, "[]"},
+	{"Atlas adds", tree{"1_a.sql": create, "2_b.sql": fmt.Sprintf(atlas, add, drop)}, "[[a]]"},
+	{"Atlas drops", tree{"1_a.sql": create + add, "2_b.sql": fmt.Sprintf(atlas, drop, add)}, "[]"},
+	{"skipped file, applied again", tree{"1_a.up.sql": create, "2_b.sql": add, "3_b.up.sql": addIfFree}, "[[a]]"},
+	{"skipped dump", tree{"1_a.up.sql": create + add, "schema.sql": "DROP TABLE IF EXISTS t;" + create + add}, "[[a]]"},
+	{"skipped reindex", tree{"1_a.up.sql": create + add, "reindex.sql": drop + add}, "[[a]]"},
+	{"history in a subdirectory", tree{"1_z.sql": gooseUp + other, "x/1_a.sql": gooseUp + create, "x/2_b.sql": gooseUp + add}, "[[a]]"},
+	{"new column", tree{"schema.sql": create, "key.sql": "ALTER TABLE t ADD COLUMN IF NOT EXISTS c int UNIQUE"}, "[[c]]"},
 	{"unordered, adds the key again", tree{"schema.sql": create + add, "reindex.sql": drop + add}, "[[a]]"},
 	{"unordered, renames the key", tree{"schema.sql": create + add, "fix.sql": drop + "CREATE UNIQUE INDEX v ON t (a)"}, "[[a]]"},
 	{"unordered, drops another index", tree{"schema.sql": create + add, "fix.sql": "DROP INDEX v; DROP INDEX u ON other; ALTER TABLE t DROP b"}, "[[a]]"},
@@ -111,7 +128,7 @@ func TestUnknownOrderMakesKeysUnknown(t *testing.T) {
 		"index":            {"create.sql": create, "add.sql": add, "relax.sql": drop},
 		"beside numbers":   {"1_a.sql": create + add, "hotfix.sql": drop},
 		"two prefixes":     {"create_1.sql": create + add, "relax_2.sql": drop},
-		"one number twice": {"m1.sql": create, "m2.sql": add, "m2_revert.sql": drop},
+		"one number twice": {"m1.sql": create, "m2.sql": add, "m2_relax.sql": drop},
 		"two directories":  {"2023/1_a.sql": create + add, "2024/2_b.sql": drop},
 		"wider key":        {"schema.sql": create + add, "widen.sql": drop + "CREATE UNIQUE INDEX u ON t (a, b)"},
 		"constraint":       {"schema.sql": unique, "relax.sql": "ALTER TABLE t DROP CONSTRAINT t_a_key"},
@@ -121,10 +138,27 @@ func TestUnknownOrderMakesKeysUnknown(t *testing.T) {
 		"rebuilt table":    {"schema.sql": unique, "rebuild.sql": "CREATE TABLE n (a int); DROP TABLE t; ALTER TABLE n RENAME TO t"},
 		"a number twice":   {"m_1.sql": create, "m_2_a.sql": add, "m_2_b.sql": "CREATE TABLE z (a int)", "m_3.sql": drop},
 		"lone down file":   {"m_1.sql": create, "m_2_key.sql": add, "m_2_down.sql": drop},
-		"lone revert":      {"m_1.sql": create, "m_2.sql": add, "revert_2.sql": drop},
-		"downgrade":        {"upgrade_1_to_2.sql": create + add, "upgrade_2_to_3.sql": "ALTER TABLE t ADD z int", "downgrade_2_to_1.sql": drop},
+		"revert as a step": {"schema.sql": create + add, "db/1_revert_key.sql": drop, "db/2_z.sql": "ALTER TABLE t ADD z int"},
+		"sql-migrate":      {"m_1.sql": migrateUp + create, "m_9.sql": migrateUp + add, "m_10.sql": migrateUp + drop},
+		"included column":  {"schema.sql": create + "CREATE UNIQUE INDEX u ON t (a) INCLUDE (b)", "relax.sql": "ALTER TABLE t DROP b"},
+		"existing column":  {"schema.sql": create, "key.sql": "ALTER TABLE t ADD COLUMN IF NOT EXISTS a int UNIQUE"},
 		"date and time":    {"m_20240101.sql": create + add, "m_20240102093000.sql": drop, "m_20240301.sql": add},
 		"one index name":   {"t.sql": create + addIfFree, "other.sql": other},
+	} {
+		if got := New(nil, []string{files.write(t)}, nil, nil).Table("t"); got != nil {
+			t.Errorf("%s: the keys are %v, want unknown", name, got.Keys)
+		}
+	}
+}
+
+func TestFilesThatToolsSkipMakeKeysUnknown(t *testing.T) {
+	for name, files := range map[string]tree{
+		"without .up":     {"1_a.up.sql": create, "2_b.sql": add},
+		"with _up":        {"1_a.up.sql": create, "2_b_up.sql": add, "2_b_down.sql": drop},
+		"drop":            {"1_a.up.sql": create + add, "2_b.sql": drop},
+		"hyphen":          {"1_a.sql": gooseUp + create, "2-b.sql": gooseUp + add},
+		"no number":       {"1_a.sql": gooseUp + create, "key.sql": gooseUp + add},
+		"in subdirectory": {"1_a.sql": gooseUp + create, "pending/2_b.sql": gooseUp + add},
 	} {
 		if got := New(nil, []string{files.write(t)}, nil, nil).Table("t"); got != nil {
 			t.Errorf("%s: the keys are %v, want unknown", name, got.Keys)

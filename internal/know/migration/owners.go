@@ -58,7 +58,10 @@ func (h history) overrules(other history) bool {
 // tablesOf returns the tables that the histories define.
 func (s *Schema) tablesOf(all []history) map[string]*sqltext.Table {
 	histories := slicex.Map(all, func(h history) sqltext.History {
-		return sqltext.History{Scripts: h.scripts, Dir: h.dir, Naming: s.Naming}
+		return sqltext.History{
+			Scripts: h.scripts, Dir: h.dir, Naming: s.Naming,
+			MayBeSkipped: h.mayBeSkipped, HasSnapshots: h.hasSnapshots, IsRollback: h.isRollback(s.roots),
+		}
 	})
 	return sqltext.MergeSchemas(histories, func(creator, other int) bool { return all[creator].overrules(all[other]) })
 }

@@ -10,7 +10,8 @@
 // so the results are merged: a table has every key that any history leaves it
 // with. Keys are thus over-approximated, which can hide a duplicate insert but
 // does not report a guarded one. If a file drops a key that only another history
-// defines, the keys of that table are unknown. Among services, each one's own
+// defines, the keys of that table are unknown. So are those that a file changes which
+// the migration tool skips; see skipped.go. Among services, each one's own
 // migrations decide; see owners.go.
 package migration
 

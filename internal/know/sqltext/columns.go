@@ -54,6 +54,8 @@ type column struct {
 	fixed    bool // see Table.Fixed
 	filled   bool // see Table.Filled
 	computed bool // it is generated from other columns
+
+	defaultFunc string // the name with which its default starts
 }
 
 // A valueConstraint is a foreign key or a CHECK. The latter has a column only if it lists its values.
@@ -150,7 +152,8 @@ func (r *ddlReader) setDefault(c *column) {
 	first := r.peek(0)
 	c.filled = len(r.toks) > 0 && !r.at("NULL")
 	c.fixed = first.kind == isString || first.kind == isQuoted || first.kind == isNumber || r.at("TRUE", "FALSE")
-	c.IsSortableID = !c.fixed && isSortableIDFunc(r.leadingName())
+	c.defaultFunc = r.leadingName()
+	c.IsSortableID = !c.fixed && isSortableIDFunc(c.defaultFunc)
 	switch c.Literal = ""; {
 	case !c.filled:
 		c.Default = ""
@@ -169,13 +172,30 @@ func (r *ddlReader) setDefault(c *column) {
 func (r *ddlReader) leadingName() string {
 	expr := *r
 	expr.accept("(")
-	return strings.ToUpper(expr.objectName().name)
+	return expr.objectName().name
 }
 
 // isSortableIDFunc reports whether a function of PostgreSQL, its extensions or MariaDB returns IDs that grow with the time.
 // The results of gen_ulid are random within a millisecond.
-func isSortableIDFunc(up string) bool {
-	return oneOf(up, "UUIDV7", "UUID_GENERATE_V7", "UUID_V7", "GEN_MONOTONIC_ULID")
+func isSortableIDFunc(name string) bool {
+	return oneOf(name, "uuidv7", "uuid_generate_v7", "uuid_v7", "gen_monotonic_ulid")
+}
+
+// distrustOwnIDFuncs clears IsSortableID where a script defines the function. Such a copy often has only milliseconds.
+func distrustOwnIDFuncs(all []*database) {
+	isOwn := map[string]bool{}
+	for _, db := range all {
+		for name := range db.definitions {
+			isOwn[name] = true
+		}
+	}
+	for _, db := range all {
+		for _, t := range db.all {
+			for _, c := range t.columns {
+				c.IsSortableID = c.IsSortableID && !isOwn[c.defaultFunc]
+			}
+		}
+	}
 }
 
 // atLeftOperand reports whether the next token only starts an expression, as in '1h'::interval + now().

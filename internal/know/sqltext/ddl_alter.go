@@ -164,12 +164,17 @@ func (r *ddlReader) alterTable(t *tableDef) {
 	}
 	action := r.next().up
 	isColumn := r.accept("COLUMN")
+	keepsExisting := action == "ADD" && r.at("IF")
 	r.skipModifiers()
 	switch action {
 	case "ADD", "MODIFY":
 		r.accept("(")
 		for _, item := range r.list() {
-			item.definition(t)
+			if keepsExisting {
+				item.columnIfNew(t)
+			} else {
+				item.definition(t)
+			}
 		}
 	case "CHANGE": // MySQL: CHANGE old new type
 		from := r.word()
@@ -200,6 +205,16 @@ func (r *ddlReader) alterTable(t *tableDef) {
 			t.schema = schemaName(r.word())
 			r.db.move(t, t.objectName)
 		}
+	}
+}
+
+// columnIfNew applies what follows ADD COLUMN IF NOT EXISTS. If the column exists, its constraints are skipped too.
+func (r *ddlReader) columnIfNew(t *tableDef) {
+	defer r.db.skipIf(t.byName[strings.ToLower(r.peek(0).text)] != nil)()
+	old := len(t.keys)
+	r.definition(t)
+	for i := old; i < len(t.keys); i++ {
+		t.keys[i].needsNewColumn = true
 	}
 }
 

@@ -40,10 +40,12 @@ func (r *ddlReader) create() {
 //
 //	orders (id int PRIMARY KEY, total int) ENGINE = InnoDB
 func (r *ddlReader) createTable(storage Storage) {
+	keepsExisting := r.at("IF")
 	t := r.db.table(r.objectName())
 	if !t.created { // IF NOT EXISTS leaves a table as it is
-		t.storage = storage
+		t.storage, t.isOptional = storage, r.db.maySkip
 	}
+	defer r.db.skipIf(keepsExisting && t.created && !r.db.hasSnapshots)()
 	t.created = true
 	if !r.accept("(") {
 		t.open = true // AS SELECT, PARTITION OF, LIKE

@@ -123,6 +123,7 @@ func (r *ddlReader) key(kind keyKind) uniqueKey {
 	if len(k.columns) == 0 {
 		return k
 	}
+	k.extras = r.extraNames()
 	consumed := start[:len(start)-len(r.toks)]
 	for inner := (ddlReader{toks: consumed[1:]}); len(inner.toks) > 0; inner.next() {
 		if inner.at("(") && !inner.atPrefixLength() { // (id, lower(email))
@@ -130,6 +131,19 @@ func (r *ddlReader) key(kind keyKind) uniqueKey {
 		}
 	}
 	return k
+}
+
+// extraNames returns the names in the clauses INCLUDE and WHERE that follow the columns of a key. It consumes nothing.
+func (r *ddlReader) extraNames() (names []string) {
+	rest := *r
+	for rest.skipToClause("INCLUDE", "WHERE"); !rest.atIndexEnd(); {
+		if t := rest.next(); t.up == "::" { // a type follows
+			rest.next()
+		} else if t.name() {
+			names = append(names, strings.ToLower(t.text))
+		}
+	}
+	return names
 }
 
 // keyColumns consumes the next parenthesized list and returns the columns in it,

@@ -79,10 +79,14 @@ func MergeSchemas(histories []History, overrules func(creator, other int) bool) 
 	namesakes, doubted, creators := map[string][]*tableDef{}, map[string]bool{}, map[string][]int{}
 	for i, h := range histories {
 		db := newDatabase(h.Naming)
-		for _, script := range h.Scripts {
-			db.schema = ""
+		db.hasSnapshots = h.HasSnapshots
+		for n, script := range h.Scripts {
+			db.schema, db.maySkip = "", h.MayBeSkipped[n]
 			if !db.runScript(clean(script), 0) && MayHaveDDL(script) {
 				addWords(doubted, script)
+			}
+			for statement := range conditionalKeyChanges(script) {
+				addWords(doubted, statement)
 			}
 		}
 		for _, def := range db.all {
@@ -105,6 +109,7 @@ func MergeSchemas(histories []History, overrules func(creator, other int) bool) 
 		}
 	}
 	doubtUnordered(histories, all, overrules)
+	distrustOwnIDFuncs(all)
 	merged, enums := map[string]*Table{}, enumValues(all)
 	for name, defs := range namesakes {
 		t := &Table{Name: name, Storage: storageOf(defs), Types: map[string]string{}, Defs: map[string]ColumnDef{}}
@@ -227,6 +232,9 @@ type database struct {
 	schema  string   // set by USE or SET search_path
 	dropped []string // the names in DROP INDEX and DROP CONSTRAINT
 
+	maySkip      bool // the current statement may have no effect on the database
+	hasSnapshots bool // see History.HasSnapshots
+
 	droppedTables map[string]bool // by unqualified name
 	strayDrops    []strayDrop
 }
@@ -258,6 +266,7 @@ type tableDef struct {
 	db            *database
 	created, open bool
 	dropped       bool
+	isOptional    bool // it was created while database.maySkip was set
 	mysql         bool
 	partitioned   bool
 	noRollback    bool
@@ -287,8 +296,13 @@ type uniqueKey struct {
 	// where holds the comparisons of a partial index.
 	partial bool
 	where   []Column
-	// needsFreeName marks a key that was declared with IF NOT EXISTS, and isDoubted one that is in tableDef.doubted.
-	needsFreeName, isDoubted bool
+	// extras holds the names in INCLUDE and WHERE. The key is dropped along with such a column, which sets hasLostExtra.
+	extras       []string
+	hasLostExtra bool
+	// needsFreeName marks a key that was declared with IF NOT EXISTS, and needsNewColumn one whose column was.
+	needsFreeName, needsNewColumn bool
+	// isDoubted marks a key that is in tableDef.doubted.
+	isDoubted bool
 }
 
 // primaryName is the name that MySQL gives to every primary key.
@@ -420,8 +434,11 @@ func (t *tableDef) addKey(name string, k uniqueKey) {
 		k.names = append(k.names, primaryName)
 	}
 	if i := t.keyIndex(k.names[0]); i < 0 || !slices.Equal(t.keys[i].columns, k.columns) {
+		k.isDoubted = t.doubtIfSkipped(k)
 		t.keys = append(t.keys, k)
 		t.own(k.names...)
+	} else if !t.db.maySkip {
+		t.keys[i].isDoubted = false
 	}
 	if k.kind == uniqueIndex {
 		t.db.indexed = append(t.db.indexed, t)
@@ -453,6 +470,7 @@ func (db *database) dropAnyIndex() {
 func (t *tableDef) dropKey(name string) {
 	t.open = t.open || isComputedName(name) && len(t.keys) > 0
 	if i := t.keyIndex(name); i >= 0 {
+		t.doubtIfSkipped(t.keys[i])
 		t.keys = slices.Delete(t.keys, i, i+1)
 	} else if name != "" {
 		t.db.recordStray(strayDrop{table: t.name, key: name})
@@ -486,7 +504,18 @@ func (t *tableDef) dropColumn(name string) {
 			t.keys[i].columns = removeName(k.columns, name)
 		}
 	}
-	t.keys = slices.DeleteFunc(t.keys, func(k uniqueKey) bool { return len(k.columns) == 0 || slices.Contains(k.columns, name) })
+	t.keys = slices.DeleteFunc(t.keys, func(k uniqueKey) bool {
+		switch {
+		case len(k.columns) == 0 || slices.Contains(k.columns, name):
+			t.doubtIfSkipped(k)
+		case slices.Contains(k.extras, name): // PostgreSQL drops the index, and other databases refuse the statement
+			k.hasLostExtra = true
+			t.doubted = append(t.doubted, k)
+		default:
+			return false
+		}
+		return true
+	})
 }
 
 func (t *tableDef) renameColumn(r rename) {
@@ -503,6 +532,6 @@ func (t *tableDef) renameColumn(r rename) {
 		c.name, t.byName[r.to] = r.to, c
 	}
 	for i, k := range t.keys {
-		t.keys[i].columns = r.apply(k.columns)
+		t.keys[i].columns, t.keys[i].extras = r.apply(k.columns), r.apply(k.extras)
 	}
 }

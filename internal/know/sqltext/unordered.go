@@ -15,6 +15,12 @@ type History struct {
 	Dir string
 	// Naming applies unless the scripts show their database.
 	Naming Naming
+	// MayBeSkipped holds the indexes of the scripts that the migration tool may not apply.
+	MayBeSkipped map[int]bool
+	// HasSnapshots reports whether each script is a whole schema, which is meant for an empty database.
+	HasSnapshots bool
+	// IsRollback reports whether the scripts undo others, and so are run only by exception.
+	IsRollback bool
 }
 
 // A strayDrop is a DROP of something that its history does not define, and so is meant for another history.
@@ -27,12 +33,13 @@ func (db *database) recordStray(d strayDrop) {
 	db.strayDrops = append(db.strayDrops, d)
 }
 
-// doubtUnordered puts the keys in doubt that another history may drop, or whose name it may take first.
+// doubtUnordered puts the keys in doubt that another history may drop, or whose name or column it may take first.
 func doubtUnordered(histories []History, all []*database, overrules func(creator, other int) bool) {
 	droppers, holders, freed := map[strayDrop][]int{}, map[string][]int{}, map[string]bool{}
 	for i, db := range all {
 		for _, d := range db.strayDrops {
-			if histories[i].Dir != "" { // nothing tells the strings of a down migration in Go from the others
+			// Nothing tells the strings of a down migration in Go from the others.
+			if histories[i].Dir != "" && !histories[i].IsRollback {
 				droppers[d] = append(droppers[d], i)
 			}
 		}
@@ -51,7 +58,9 @@ func doubtUnordered(histories []History, all []*database, overrules func(creator
 				// A dump elsewhere drops each table before it creates it, and is often out of date.
 				replaces := func(j int) bool { return isBeside(j) && t.created && all[j].recreates(t) && drops(j) }
 				takesName := func(j int) bool { return isBeside(j) && all[j].takesName(t, k.names[0], t.naming()) }
+				hasColumn := func(other *database) bool { return other != db && other.hasColumn(t.name, k.columns[0]) }
 				switch {
+				case k.needsNewColumn && !t.created && slices.ContainsFunc(all, hasColumn):
 				case slices.ContainsFunc(t.dropsOf(k), func(d strayDrop) bool { return slices.ContainsFunc(droppers[d], drops) }):
 				case slices.ContainsFunc(droppers[strayDrop{table: t.name}], replaces):
 				case k.needsFreeName && !freed[k.names[0]] && slices.ContainsFunc(holders[clip(k.names[0], maxPostgresName)], takesName):
@@ -85,7 +94,7 @@ func (t *tableDef) dropsOf(k uniqueKey) []strayDrop {
 	for _, name := range k.names {
 		drops = append(drops, strayDrop{table: t.name, key: clip(name, maxPostgresName)})
 	}
-	for _, name := range k.columns {
+	for _, name := range slices.Concat(k.columns, k.extras) {
 		drops = append(drops, strayDrop{table: t.name, column: name})
 	}
 	return drops
@@ -112,11 +121,24 @@ func (db *database) recreates(t *tableDef) bool {
 	return false
 }
 
+// hasColumn reports whether db creates a table of the given name with a column.
+func (db *database) hasColumn(table, column string) bool {
+	for own := range db.namesakes[table] {
+		if own.created && own.byName[column] != nil {
+			return true
+		}
+	}
+	return false
+}
+
 // hasDoubtfulKey reports whether a key of t is in doubt, and no certain one does the same. namesakes holds the
 // tables of that name in all histories. Two that both create it may describe different databases.
 func (t *tableDef) hasDoubtfulKey(namesakes []*tableDef) bool {
 	return slices.ContainsFunc(t.doubted, func(k uniqueKey) bool {
-		isCertain := func(other uniqueKey) bool { return !other.isDoubted && other.sameDefinition(k) }
+		isCertain := func(other uniqueKey) bool {
+			isSuccessor := k.hasLostExtra && slices.Equal(other.columns, k.columns) // its condition had to change
+			return !other.isDoubted && (other.sameDefinition(k) || isSuccessor)
+		}
 		return !slices.ContainsFunc(namesakes, func(other *tableDef) bool {
 			return (other == t || !other.created || !t.created) && slices.ContainsFunc(other.keys, isCertain)
 		})
