@@ -3,7 +3,6 @@
 package catalog
 
 import (
-	"cmp"
 	"errors"
 	"go/types"
 	"slices"
@@ -50,15 +49,9 @@ func TestLibraries(t *testing.T) {
 		t.Error(err)
 	}
 	for _, e := range c.Entries() {
-		if s.isUnpinned(e.Symbol.Package, cmp.Or(e.Symbol.Type, e.Symbol.Name)) {
-			continue
-		}
 		s.check(e.Symbol.Package, e.Source, func(pkg *types.Package) error { return checkEntry(pkg, e) }, e.Symbol.String())
 	}
 	for _, ty := range c.Types() {
-		if s.isUnpinned(ty.Package, ty.Name) {
-			continue
-		}
 		s.check(ty.Package, ty.Source, func(pkg *types.Package) error { return checkType(pkg, ty.Name) }, ty.Package)
 	}
 	for _, h := range c.Handlers() {
@@ -83,7 +76,7 @@ func (s *suite) checkMessages(c *catalog.Catalog) {
 			continue
 		}
 		obj := pkg.Scope().Lookup(m.Name)
-		found[m.Source] = found[m.Source] || obj != nil || s.isUnpinned(m.Package, m.Name)
+		found[m.Source] = found[m.Source] || obj != nil
 		if obj == nil {
 			continue
 		}

@@ -22,11 +22,6 @@ func (s *suite) checkClients(c *catalog.Catalog) {
 			continue
 		}
 		declared[e.Client] = append(declared[e.Client], declaredNames(pkg)...)
-		for _, name := range e.Client.Create {
-			if s.isUnpinned(e.Symbol.Package, name) {
-				declared[e.Client] = append(declared[e.Client], name)
-			}
-		}
 		if fn, err := lookup(pkg, e.Symbol); err == nil {
 			s.checkPublish(fn.Signature(), e)
 		}

@@ -1,24 +1,5 @@
 package catalog
 
-// unpinned lists the types and functions that only versions after the pinned one have, because those need a
-// newer Go. Their entries rest on the source of the given version, and -newest checks them.
-func unpinned() map[string]string {
-	const confluent = "github.com/confluentinc/confluent-kafka-go/v2/kafka."
-	return map[string]string{
-		confluent + "DeserializedMessage":      "v2.16.1",
-		confluent + "DeserializingConsumer":    "v2.16.1",
-		confluent + "NewDeserializingConsumer": "v2.16.1",
-		confluent + "NewSerializingProducer":   "v2.16.1",
-		confluent + "SerializingProducer":      "v2.16.1",
-	}
-}
-
-// isUnpinned reports whether the loaded version of a package is expected to lack a type or function.
-func (s *suite) isUnpinned(path, name string) bool {
-	pkg := s.pkgs[path]
-	return unpinned()[path+"."+name] != "" && pkg != nil && pkg.Scope().Lookup(name) == nil
-}
-
 // unverified lists the packages that the module proxy doesn't serve here, with
 // what their entries rest on instead. It is the only such list.
 func unverified() map[string]string {

@@ -1,6 +1,7 @@
 package protection
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -8,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // This file finds the statements whose error need not be tested, because PostgreSQL fails their commit:
@@ -15,18 +17,41 @@ import (
 //	_, _ = tx.Exec(ctx, query)
 //	return tx.Commit(ctx)
 
-// setAbort sets [Outcomes.FailsCommit] and [Outcomes.AckNeedsCommit], once the sequels of o are set.
+// setAbort sets [Outcomes.FailsCommit], [Outcomes.AckNeedsCommit] and [Outcomes.SendsInVain], once the sequels of o are set.
 func (b *builder) setAbort(o *occurrence) {
 	if o.effect == nil || !o.Role.writes() || o.Place != paths.Inside || !b.messages.AbortsTx(last(o.path).Node, o.effect) {
 		return
 	}
-	if b.sharesError(o.path) {
+	switch {
+	case b.sharesError(o.path):
+		return
+	case hasOwnContext(o.path): // once that has ended, the driver fails without telling the server
 		return
 	}
+	o.SendsInVain = slices.ContainsFunc(b.steps, func(next *occurrence) bool {
+		awaitsCommit := func(end *occurrence) bool { return end.Role == commit && b.followsSuccess(end, next) }
+		return (next.Role == publish || next.Role == work) && b.fateOf(o, outcome.Fails, next) >= mayRun && !slices.ContainsFunc(b.ends, awaitsCommit)
+	})
 	reachesCommit := slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.Role > ack && q.OnFailure == runs })
 	o.FailsCommit = reachesCommit && b.dropsError(o.path)
 	o.AckNeedsCommit = o.ackOnFailure() >= mayRun && !slices.ContainsFunc(b.ends, func(end *occurrence) bool {
 		return end.Role == ack && b.fateOf(o, outcome.Fails, end) >= mayRun && b.mayAckAfterAbort(o, end)
+	})
+}
+
+// hasOwnContext reports whether the last call of path has a context that may end before that of its transaction.
+func hasOwnContext(path []ir.Call) bool {
+	begins := func(e *ir.Effect) bool { return e.Kind == catalog.Begin || e.Kind == catalog.RunInTx }
+	var ofTx []outcome.Maker
+	for level, at := range path {
+		for _, c := range at.Func.CallSites() {
+			if c.Node.HasEffect(begins) {
+				ofTx = append(ofTx, outcome.ContextMakers(append(slices.Clip(path[:level]), c))...)
+			}
+		}
+	}
+	return slices.ContainsFunc(outcome.ContextMakers(path), func(made outcome.Maker) bool {
+		return made.HasDeadline() && !slices.Contains(ofTx, made)
 	})
 }
 
@@ -107,4 +132,16 @@ func mayTolerateError(commit ir.Call) bool {
 	isItsError := func(k ir.Key) bool { return k == key || slices.Contains(cfg.Sources(f, k), commit.Node) }
 	isTested := slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.If != nil && isItsError(b.If.Key) })
 	return !isTested && !f.Any(func(n *ir.Node) bool { return isItsError(n.Err.Key) })
+}
+
+// onlyAborts returns the loss for a statement whose error is now left to the commit.
+// It is a note unless something that no rollback undoes happens first.
+func (s *Step) onlyAborts() Loss {
+	l := Loss{Rule: rulename.EarlyAck, Before: fmt.Sprintf("a failure of %s ended the work", s), After: "only the commit fails"}
+	if s.SendsInVain {
+		l.Harm = "undone work is announced"
+	} else {
+		l.Harm, l.IsNote = "a client-side error is missed", true
+	}
+	return l
 }

@@ -86,9 +86,7 @@ func (f *Flow) isShortcut(claim *Step) bool {
 // rejectsRepeat reports whether s is a write that the database refuses or skips for a duplicate.
 func (s *Step) rejectsRepeat() bool {
 	if s.Verb == verbInsert {
-		isRandom := func(in Input) bool { return in.From.Has(ir.FromNondeterministic) }
-		hasKey := len(s.Keys) > 0 || !s.KeysKnown && !slices.ContainsFunc(s.Inputs, isRandom)
-		return hasKey && (s.Conflict == sqltext.ConflictNothing || s.detectsDuplicate())
+		return len(s.Keys) > 0 && (s.Conflict == sqltext.ConflictNothing || s.detectsDuplicate())
 	}
 	return slices.ContainsFunc(s.Conditions, func(k Condition) bool {
 		advances := k.Op == "<" && slices.Contains(s.Advances, k.Column) && s.isStable(k.Column)

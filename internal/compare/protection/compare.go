@@ -80,8 +80,6 @@ const (
 // A comparison finds the losses of one flow.
 type comparison struct {
 	old, now *Flow
-	// flows holds all flows of the new revision.
-	flows []Flow
 	matching
 	losses []Loss
 	// withOthers pairs old with further new flows, by their index; see [comparison.compareOmitted].
@@ -103,7 +101,7 @@ func (ch *Change) Losses(ctx context.Context) []Loss {
 			losses = append(losses, compareWithCaller(&old[i], now)...)
 		case reflect.DeepEqual(&old[i], &now[j]): // most flows are as they were, and matching their steps is costly
 		case !now[j].isPartOf(&old[i]):
-			c := &comparison{old: &old[i], now: &now[j], flows: now, matching: matchSteps(&old[i], &now[j]), withOthers: map[int]*comparison{}}
+			c := &comparison{old: &old[i], now: &now[j], matching: matchSteps(&old[i], &now[j]), withOthers: map[int]*comparison{}}
 			for step := range c.old.Steps {
 				if was, is := &c.old.Steps[step], c.successor(step); is == nil && c.now.omits(c.old.callsOf(was)) {
 					c.compareOmitted(step, now)
@@ -141,7 +139,7 @@ func compareWithCaller(old *Flow, now []Flow) []Loss {
 	if nearest == nil {
 		return nil
 	}
-	c := &comparison{old: old, now: nearest, flows: now, matching: matchSteps(old, nearest)}
+	c := &comparison{old: old, now: nearest, matching: matchSteps(old, nearest)}
 	for step := range old.Steps {
 		was, is := &old.Steps[step], c.successor(step)
 		if is != nil && strings.HasSuffix(functions(c.now, is), functions(old, was)) {

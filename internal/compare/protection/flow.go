@@ -141,8 +141,6 @@ type Step struct {
 	Overlap overlap
 	// Commutes reports whether it is a change whose result is the same in any order of the messages.
 	Commutes bool
-	// Handlers names the functions among which a dispatcher chooses. It is empty if they are not known.
-	Handlers []Call
 	Copies   Copies
 	// Collides says which earlier row may keep that of an outbox from being stored.
 	Collides collision
@@ -172,7 +170,8 @@ type Outcomes struct {
 	Rejections []int
 	// FailsCommit reports whether its error is dropped, but makes the commit of its transaction fail, as in PostgreSQL.
 	// AckNeedsCommit reports whether only that failing commit keeps an acknowledgement from following.
-	FailsCommit, AckNeedsCommit bool
+	// SendsInVain reports whether a publish or a call of another service may run before that commit.
+	FailsCommit, AckNeedsCommit, SendsInVain bool
 	// IsRetried reports whether its failure always leads to a response or nack that asks for another
 	// delivery, or moves the message to a dead-letter queue.
 	IsRetried bool

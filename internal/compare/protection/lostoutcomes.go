@@ -103,9 +103,9 @@ func (c *comparison) ignoredFailure(s *Step, next Sequel) {
 	l := Loss{Before: fmt.Sprintf("a failure of %s prevented %s", s, next.Name), After: "it does not", Related: []Call{next.At}}
 	switch {
 	case next.Role == ack && s.AckNeedsCommit: // the message comes again
-		return
+		l = s.onlyAborts()
 	case (next.Role == commit || next.Role == success) && s.FailsCommit && len(s.Partners) > 0: // the rest is rolled back too
-		return
+		l = s.onlyAborts()
 	case s.Role == outbox && next.Role >= ack:
 		l.Rule, l.Harm = rulename.PublishOutsideTx, "the change lacks its event"
 	case next.Role == mark && !s.Role.writes():

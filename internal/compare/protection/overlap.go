@@ -219,60 +219,9 @@ func (s *Step) dependsOnOrder() bool {
 	return s.Verb != verbInsert || s.Conflict == sqltext.ConflictUpdate || s.Conflict == sqltext.ConflictReplace
 }
 
-// handlersAt computes [Step.Handlers] for the last call of path.
-func (x *extractor) handlersAt(path []ir.Call) (handlers []Call) {
-	c := last(path)
-	for _, symbol := range x.Calls.PossibleCallees(c.Func, c.Node) {
-		if x.IR.Funcs[symbol] == nil {
-			return nil
-		}
-		for _, f := range x.IR.Lookup(x.Handlers.UnwrapMethodValue(symbol)...) {
-			handlers = append(handlers, x.place(f, ir.Position{}))
-		}
-	}
-	return handlers
-}
-
-// handlersAreGuarded reports whether each handler that s dispatches to is shown to withstand a change of order:
-// it has a guard in the database, and no step that depends on the order. seen holds the handlers that were examined.
-func handlersAreGuarded(s *Step, flows []Flow, seen map[Call]bool) bool {
-	isExposed := func(handler Call) bool {
-		if seen[handler] {
-			return false
-		}
-		seen[handler] = true
-		hasGuard := false
-		for _, f := range flows {
-			for _, step := range f.Steps {
-				step.Handled = true // the rules may not know the dispatcher
-				switch {
-				case !slices.ContainsFunc(f.callsOf(&step), handler.sharesFunc):
-				case step.Verb == verbHandler: // as in middleware
-					if hasGuard = handlersAreGuarded(&step, flows, seen); !hasGuard {
-						return true
-					}
-				case step.Role == publish, step.Role == outbox, step.dependsOnOrder() && !step.Commutes:
-					return true
-				case step.isClaim(), step.rejectsRepeat(), step.Role == change && slices.ContainsFunc(step.Conditions, step.rejectsBy):
-					hasGuard = true
-				case step.Role == change && step.Verb == string(sqltext.VerbDelete): // it may overtake the insert of its row
-					return true
-				case step.Role == change && !step.Commutes && !step.Increments && (step.Verb != verbInsert || len(step.Guards) > 0):
-					return true // at most a test in Go guards it, and another goroutine can write in between
-				}
-			}
-		}
-		return !hasGuard
-	}
-	return len(s.Handlers) > 0 && !slices.ContainsFunc(s.Handlers, isExposed)
-}
-
 // compareOverlap reports a step that needs its messages in order, and now runs for several at once.
 func (c *comparison) compareOverlap(was, is *Step) {
 	if was.Overlap != inTurn || is.Overlap != atOnce || !was.dependsOnOrder() || is.Handled && !is.dependsOnOrder() {
-		return
-	}
-	if is.Verb == verbHandler && is.Handled && handlersAreGuarded(is, c.flows, map[Call]bool{}) {
 		return
 	}
 	l := Loss{

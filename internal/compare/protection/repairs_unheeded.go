@@ -45,8 +45,6 @@ const (
 	Regardless Relation = iota
 	// OnlyOnRefusal is never done once the write has changed a row.
 	OnlyOnRefusal
-	// Displaced is like OnlyOnRefusal, but the old revision did it for an accepted message. The test may be inverted.
-	Displaced
 	// Answer is an event that is published whether an insert adds its row or finds it. The first delivery
 	// may have ended between the two, so a duplicate has reason to publish it again.
 	Answer
@@ -62,7 +60,7 @@ func (ch *Change) UnheededWork(pos token.Position) (list []Unheeded) {
 			}
 			for _, i := range l.step.AfterRefusal {
 				if s := &l.flow.Steps[i]; l.flow.needsGuard(s) && !l.followsHeededGuard(s) {
-					list = append(list, l.unheeded(s, "may still run", ch.relation(j, l, i)))
+					list = append(list, l.unheeded(s, "may still run", l.relation(i)))
 				}
 			}
 			if i := l.earlierWork(); i >= 0 {
@@ -75,8 +73,8 @@ func (ch *Change) UnheededWork(pos token.Position) (list []Unheeded) {
 
 // unheeded describes the work s, which does what verb says when l changes no row.
 func (l located) unheeded(s *Step, verb string, relation Relation) Unheeded {
-	if relation == Displaced {
-		verb = "now runs only"
+	if relation == OnlyOnRefusal {
+		verb = "runs only"
 	}
 	path, shared := l.flow.callsOf(s), 0
 	for shared < min(len(s.Path)-1, len(l.step.Path)) && s.Path[shared] == l.step.Path[shared] {
@@ -89,28 +87,15 @@ func (l located) unheeded(s *Step, verb string, relation Relation) Unheeded {
 	}
 }
 
-// relation returns how step i of the new flow j depends on l, whose refusal it may follow.
-func (ch *Change) relation(j int, l located, i int) Relation {
+// relation returns how step i of its flow depends on l, whose refusal it may follow.
+func (l located) relation(i int) Relation {
 	switch {
-	case slices.Contains(l.step.Excluded, i) && ch.wasUsualWork(j, i):
-		return Displaced
 	case slices.Contains(l.step.Excluded, i):
 		return OnlyOnRefusal
 	case slices.Contains(l.step.Answers, i):
 		return Answer
 	}
 	return Regardless
-}
-
-// wasUsualWork reports whether the old revision may have run step i of the new flow j after its writes took effect.
-func (ch *Change) wasUsualWork(j, i int) bool {
-	before := ch.flows().backward[j]
-	if before < 0 { // nothing shows that the step is new
-		return true
-	}
-	old := &ch.old[before]
-	was := matchSteps(old, &ch.now[j]).backward[i]
-	return was >= 0 && !slices.ContainsFunc(old.Steps, func(s Step) bool { return slices.Contains(s.Excluded, was) })
 }
 
 // skipsOnRefusal reports whether next never runs if s changes no row.

@@ -88,7 +88,7 @@ func (c *comparison) compareOmitted(step int, flows []Flow) {
 	if j := slices.IndexFunc(flows, func(f Flow) bool { return slices.ContainsFunc(f.Calls, isLeaf) }); j >= 0 {
 		other := c.withOthers[j]
 		if other == nil {
-			other = &comparison{old: c.old, now: &flows[j], flows: flows, matching: matchSteps(c.old, &flows[j])}
+			other = &comparison{old: c.old, now: &flows[j], matching: matchSteps(c.old, &flows[j])}
 			c.withOthers[j] = other
 		}
 		if is := other.successor(step); is != nil && slices.ContainsFunc(other.now.callsOf(is), isLeaf) {

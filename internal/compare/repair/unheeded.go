@@ -65,6 +65,8 @@ func (r *repair) workToSkip(pos token.Position) (list []protection.Unheeded) {
 // after a crash, since the write then refuses the redelivery too.
 func howToSkip(work protection.Unheeded) string {
 	switch {
+	case work.Relation == protection.OnlyOnRefusal:
+		return "correct the test, or skip this call for a duplicate, which is refused too"
 	case work.IsWrite:
 		return "commit it with that write, and only if a row has changed"
 	case work.IsExternal:
@@ -77,8 +79,6 @@ func howToSkip(work protection.Unheeded) string {
 func (r *repair) mustSkip(work protection.Unheeded) bool {
 	old := r.old
 	switch {
-	case work.Relation == protection.OnlyOnRefusal && !work.IsExternal:
-		return false // it handles the refusal. But a duplicate is refused too, so a call such as a refund would be made for an accepted message
 	case old.Rule == rulename.AssignState: // a late message must not be treated as if it had been applied
 		return r.Code == verdict.ConditionalWrite
 	case work.IsWrite: // each write has its own verdict about duplicates

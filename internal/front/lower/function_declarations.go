@@ -229,15 +229,12 @@ func reachesLibraryWithout(v ssa.Value, field string) bool {
 }
 
 // isPassedTo reports whether v, which may be nil, is an argument of a function with one of the given names.
-// It may get there in a variable, or as the client that NewClient makes from it.
+// It may get there in a variable.
 func isPassedTo(v ssa.Value, names []string) bool {
 	return v != nil && slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
 		switch use := use.(type) {
 		case *ssa.Call:
-			name := calleeSymbol(&use.Call).Name
-			return slices.Contains(names, name) || name == "NewClient" && isPassedTo(use, names)
-		case *ssa.Extract:
-			return isPassedTo(use, names)
+			return slices.Contains(names, calleeSymbol(&use.Call).Name)
 		case *ssa.Store:
 			_, isMap := use.Val.(*ssa.MakeMap)
 			variable, isLocal := use.Addr.(*ssa.Alloc)

@@ -57,8 +57,7 @@ type RankedOption struct {
 	Is Strength
 	// IsDefault reports whether it applies only if no other option is given to the call or literal.
 	IsDefault bool
-	// PassedTo, if not empty, names the functions that heed a default. It is undecided unless its value,
-	// or a client that is made from it, is given to one.
+	// PassedTo, if not empty, names the functions that heed a default. It is undecided unless its value is given to one.
 	PassedTo []string
 	// UnlessArg is an argument that makes the library disregard the option if it is true, or [NoArg].
 	UnlessArg int

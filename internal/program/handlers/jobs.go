@@ -215,32 +215,6 @@ func (q *jobQueue) isRow(f *ir.Func, value *ir.Lineage) bool {
 	return slices.ContainsFunc(q.tracer.ReadsOf(f, value), func(r valueflow.Read) bool { return r.TableID().Key() == q.table })
 }
 
-// isFetched reports whether value, an argument of the call at, is the answer of another service. A row may
-// have said what to ask for, and may supply an ID, but the answer is as new as the call.
-func (q *jobQueue) isFetched(at ir.Call, value *ir.Lineage) bool {
-	isOfRow := func(from ir.Sources) bool {
-		return from&^(ir.FromConst|ir.FromNondeterministic) != 0 && !from.Has(ir.FromRemote)
-	}
-	keepsRowState := func(field valueflow.Assignment) bool {
-		return isOfRow(field.From) && !heuristic.IdentifierColumn.Matches(field.Name)
-	}
-	if !q.tracer.Of(at.Func, value).Has(ir.FromRemote) {
-		return false
-	}
-	fields, rest := q.tracer.FieldsAt([]ir.Call{at}, value)
-	return !isOfRow(rest) && !slices.ContainsFunc(fields, keepsRowState)
-}
-
-// onlyAssigns reports whether f may run twice without harm. Fresh data makes up for a late job, but not for a repeated one.
-func (q *jobQueue) onlyAssigns(f *ir.Func) bool {
-	for e := range q.effectsBelow(f) {
-		if e.Kind == catalog.SideEffect || q.writesBusinessData(e) && (e.Op == catalog.Insert || len(store.IncrementedColumns(e)) > 0) {
-			return false
-		}
-	}
-	return true
-}
-
 func (q *jobQueue) returnsRow(f *ir.Func) bool {
 	return !returnsOnlyStatus(f) && len(f.ResultLineage) > 0 && !strings.HasPrefix(f.Results[0], "int") && q.isRow(f, f.ResultLineage[0])
 }
@@ -324,7 +298,7 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 			continue
 		}
 		mayTakeRow := g.Params[i].Record || registered && g.Params[i].Type != "Context"
-		if mayTakeRow && q.isRow(f, arg) && !(q.isFetched(at, arg) && q.onlyAssigns(g)) {
+		if mayTakeRow && q.isRow(f, arg) {
 			rows = append(rows, i)
 		}
 	}

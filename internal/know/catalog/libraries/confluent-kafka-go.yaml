@@ -11,11 +11,8 @@ broker: kafka
 types:
   Producer: {class: producer}
   Message: {class: message}
-  SerializingProducer: {class: producer, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializedMessage: {class: message, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
 messages:
   Message: {id: [TopicPartition.Topic, TopicPartition.Partition, TopicPartition.Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
-  DeserializedMessage: {id: [TopicPartition.Topic, TopicPartition.Partition, TopicPartition.Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
 functions:
   NewConsumer: {kind: consumer}
   # The returned error is about the local queue; the delivery channel or
@@ -41,34 +38,17 @@ functions:
   Producer.SendOffsetsToTransaction: {kind: ignore}
   Producer.CommitTransaction: {kind: flush}
   Producer.AbortTransaction: {kind: ignore}
-  # The typed clients pass each call to a Consumer or Producer with the same configuration.
-  NewDeserializingConsumer: {kind: consumer, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.Poll: {kind: receive, ack: offset, on-error: skip, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.ReadMessage: {kind: receive, ack: offset, on-error: skip, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.Commit: {kind: ack, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.CommitMessage: {kind: ack, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.CommitOffsets: {kind: ack, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.StoreMessage: {kind: ack, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.StoreOffsets: {kind: ack, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  DeserializingConsumer.SeekPartitions: {kind: requeue, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  SerializingProducer.Produce: {kind: publish, confirm: async, payload: 0, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  SerializingProducer.Flush: {kind: flush, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  SerializingProducer.InitTransactions: {kind: ignore, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  SerializingProducer.BeginTransaction: {kind: ignore, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  SerializingProducer.SendOffsetsToTransaction: {kind: ignore, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  SerializingProducer.CommitTransaction: {kind: flush, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
-  SerializingProducer.AbortTransaction: {kind: ignore, only: [github.com/confluentinc/confluent-kafka-go/v2/kafka]}
 modes:
   Poll ReadMessage Events:
     - {ack: unknown, doubt: untraced}
-  NewConsumer NewDeserializingConsumer:
+  NewConsumer:
     - {when: [enable.auto.commit=false], ack: offset, awaits-commit: true}
     - {when: [enable.auto.offset.store=false], ack: offset}
     - {when: [enable.auto.commit=true], ack: auto, on-error: skip, early: true}
     - {when: ["!enable.auto.commit"], ack: auto, on-error: skip, early: true}
     - {doubt: unresolved}
   # Commit sends the stored offsets. By default, each is stored as its message is read.
-  Consumer.Commit DeserializingConsumer.Commit:
+  Consumer.Commit:
     - {when: [enable.auto.offset.store=false], covers: marked}
     - {when: ["enable.auto.offset.store=|true"], covers: polled}
   StoreMessage StoreOffsets:
@@ -78,7 +58,7 @@ modes:
 clients:
   # Close does not flush. A transaction fails to commit if one of its messages failed.
   - publishes: [Produce]
-    create: [NewProducer, NewSerializingProducer]
+    create: [NewProducer]
     callback: 1
     results: [Events, CommitTransaction]
     flush: [Flush, CommitTransaction]
