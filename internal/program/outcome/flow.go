@@ -325,7 +325,7 @@ func (s *state) bound(x *value, lo, hi int64) {
 // jump moves s along an edge.
 func (a *activation) jump(s *state, from, to int) {
 	b, repeats := &a.blocks[to], cfg.InLoop(a.Func, from, to)
-	if a.parent == nil && slices.Contains(a.run.avoidedBatches, from) && !cfg.InLoop(a.Func, to, from) {
+	if a.parent == nil && slices.ContainsFunc(a.run.avoidedBatches, func(head int) bool { return a.leavesBatch(head, from, to) }) {
 		return
 	}
 	if !s.struck && !a.mayLeadToSubject(to) || !a.crossLoops(s, from, to) {

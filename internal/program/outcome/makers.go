@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -14,6 +15,11 @@ import (
 type Maker struct {
 	ir.Call
 	Level int
+}
+
+// HasDeadline reports whether m gives its context a time limit.
+func (m Maker) HasDeadline() bool {
+	return strings.HasPrefix(m.Node.Static, "context.WithTimeout") || strings.HasPrefix(m.Node.Static, "context.WithDeadline")
 }
 
 // ContextMakers returns the calls on or beside path that return a context which its last call is given,
@@ -86,7 +92,7 @@ func (o pathValue) contexts() (list []pathValue) {
 	return list
 }
 
-// sources returns the values that o is a copy of. A variable stands for the values that its function stores in it.
+// sources returns the values that o is a copy of. A variable stands for the value that its function stores in it.
 func (o pathValue) sources() (list []pathValue) {
 	switch in := o.instr(); in.Op {
 	case code.Phi, code.Copy, code.Field, code.Load:
@@ -98,6 +104,9 @@ func (o pathValue) sources() (list []pathValue) {
 			if store.Op == code.Store && store.Args[0] == o.at {
 				list = append(list, pathValue{o.frameCode, store.Args[1]})
 			}
+		}
+		if len(list) > 1 { // it is reused, as for the time limit of a shutdown, and the order of the stores is not known
+			return nil
 		}
 	case code.Call:
 		if slices.Contains(in.Results, code.Context) && in.Name != "context.WithoutCancel" {

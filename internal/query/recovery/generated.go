@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"cmp"
+	"go/token"
 	"maps"
 	"path"
 	"slices"
@@ -21,7 +22,7 @@ import (
 //
 // The loops inside such a package prove nothing about its caller, so the search starts at the package's
 // entry points and climbs through the user's code. Each call path that it finds is a launch. A row is sent
-// if one launch has no flaw (lifetime.go), and works on the row's database (databases.go).
+// if one launch has no flaw (lifetime.go). The relay is taken to work on the row's database.
 // A wired outbox must also be started before the row is stored, and have a client for it (intercept.go).
 
 // An outboxAPI names the functions of a generated package, as "Func" or "Type.Method".
@@ -50,7 +51,7 @@ type generatedOutbox struct {
 	entries []ir.Call
 
 	launches memo.Map[ir.Call, launchList] // see launchesOf
-	relaying memo.Map[ir.Call, relaying]
+	unsent   memo.Map[ir.Call, verdict.Reason]
 }
 
 // symbol returns the symbol of a function that outboxAPI names.
@@ -122,8 +123,7 @@ func (ix *Index) Unsent(path []ir.Call) verdict.Reason {
 	}
 	var why verdict.Reason
 	if !g.isRelayedElsewhere() {
-		r := memo.Get(&g.relaying, store, g.findRelaying)
-		why = cmp.Or(r.doubt, g.otherDatabase(path[0], r.working))
+		why = memo.Get(&g.unsent, store, g.findUnsent)
 	}
 	if store.Node.Intercept != nil && !why.IsValid() {
 		why = g.bypassed(path[0])
@@ -139,32 +139,28 @@ func notRunning(flaw string, n *ir.Node) verdict.Reason {
 	return verdict.RelayNotRunning.With(flaw).At(n.Pos.Start())
 }
 
-// A relaying says what sends the rows that one call stores: the launches without a flaw, or a reason why nothing does.
-type relaying struct {
-	working []launch
-	doubt   verdict.Reason
-}
-
-func (g *generatedOutbox) findRelaying(store ir.Call) (r relaying) {
+// findUnsent returns a reason unless a launch without a flaw sends the rows that the call store adds.
+func (g *generatedOutbox) findUnsent(store ir.Call) (doubt verdict.Reason) {
+	var working []launch
 	for _, entry := range g.entriesFor(store) {
 		launches := g.launchesOf(entry)
 		if launches.isPartial {
-			r.doubt = cmp.Or(r.doubt, verdict.Reached(limit.RelayLaunches, entry.Func.Name))
+			doubt = cmp.Or(doubt, verdict.Reached(limit.RelayLaunches, entry.Func.Name))
 		}
 		for _, l := range launches.list {
 			flaw := l.flaw(store)
-			if r.doubt = cmp.Or(r.doubt, flaw); !flaw.IsValid() {
-				r.working = append(r.working, l)
+			if doubt = cmp.Or(doubt, flaw); !flaw.IsValid() {
+				working = append(working, l)
 			}
 		}
 	}
 	switch {
-	case len(r.working) > 0:
-		r.doubt = cmp.Or(g.lacksClient(store, r.working), g.lacksPrefix(store, r.working))
-	case !r.doubt.IsValid():
-		r.doubt = verdict.RelayNotRunning.With("nothing calls " + g.missingCall(store)).At(g.mainOf(store).Start())
+	case len(working) > 0:
+		return cmp.Or(g.lacksClient(store, working), g.lacksPrefix(store, working))
+	case !doubt.IsValid():
+		return verdict.RelayNotRunning.With("nothing calls " + g.missingCall(store)).At(g.mainOf(store).Start())
 	}
-	return r
+	return doubt
 }
 
 // routePrefix starts the type of each row of a fix.
@@ -337,12 +333,21 @@ func (ix *Index) UnstartedRelays(m Mailbox) (unstarted []UnstartedRelay) {
 		for _, ofRelay := range slicex.Group(stores, g.starterOf) {
 			u := UnstartedRelay{Kind: g.kind, Call: g.entryName(), Missing: g.missingCall(ofRelay[0]), Stores: ofRelay, Main: g.mainOf(ofRelay[0])}
 			if starter := g.starterOf(ofRelay[0]); starter != nil {
+				if g.isForImporters(starter) { // [Index.Unsent] has a doubt
+					continue
+				}
 				u.Call, u.Starter = starter.Name, starter.Pos
 			}
 			unstarted = append(unstarted, u)
 		}
 	}
 	return unstarted
+}
+
+// isForImporters reports whether f is exported from a package that only other modules can put into a program.
+func (ix *Index) isForImporters(f *ir.Func) bool {
+	name := f.Symbol[strings.LastIndexByte(f.Symbol, '.')+1:]
+	return token.IsExported(name) && !slices.Contains(strings.Split(f.Package, "/"), "internal") && !ix.IsLinked(f)
 }
 
 // mayBeSent reports whether something calls an entry point for the rows of store, or store adds none.

@@ -63,7 +63,6 @@ type Index struct {
 	storedInboxes func() []*StoredInbox
 	generated     func() []*generatedOutbox
 	activity      func() *activity
-	openings      func() map[string]map[*ir.Node]bool
 	wiring        func() Wiring
 	mailboxUses   func() map[ir.Call][]mailboxUse
 	expiries      func() *worker.Selection // see expiresRows
@@ -97,7 +96,6 @@ func Find(prog *model.Program) *Index {
 	p.storedInboxes = sync.OnceValue(p.findStoredInboxes)
 	p.generated = sync.OnceValue(p.findGeneratedOutboxes)
 	p.activity = sync.OnceValue(p.findActivity)
-	p.openings = sync.OnceValue(p.findOpenings)
 	p.wiring = sync.OnceValue(func() Wiring { return FindWiring(prog.IR, prog.Calls) })
 	p.mailboxUses = sync.OnceValue(p.findMailboxUses)
 	p.expiries = sync.OnceValue(func() *worker.Selection { return p.SelectStatements(p.expiresRows) })

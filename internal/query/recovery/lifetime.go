@@ -3,7 +3,6 @@ package recovery
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -155,11 +154,13 @@ func (l launch) lastingLevels() int {
 }
 
 // contexts returns the calls that make a context whose end stops the relay.
-func (l launch) contexts() (contexts []ir.Call) {
+func (l launch) contexts() (contexts []outcome.Maker) {
 	for _, made := range outcome.ContextMakers(l.path) {
-		isOfRound := l.kind == ir.MongoOutbox && (made.Level >= l.lastingLevels() || made.Node.InLoop)
-		if !isOfRound {
-			contexts = append(contexts, made.Call)
+		switch {
+		case made.Level >= l.lastingLevels(): // it belongs to one call of Drain
+		case made.Node.InLoop: // each round starts the relay anew, as for the term of a leader
+		default:
+			contexts = append(contexts, made)
 		}
 	}
 	// A goroutine may also keep the relay until a context of its creator ends:
@@ -173,7 +174,7 @@ func (l launch) contexts() (contexts []ir.Call) {
 		}
 		for _, made := range outcome.ContextMakers(append(slices.Clip(l.path[:level]), ir.Call{Func: l.path[level].Func, Node: done})) {
 			if made.Level <= spawn {
-				contexts = append(contexts, made.Call)
+				contexts = append(contexts, made)
 			}
 		}
 	}
@@ -187,8 +188,7 @@ func expires(l launch) verdict.Reason {
 		return verdict.Reason{}
 	}
 	for _, made := range l.contexts() {
-		hasDeadline := strings.HasPrefix(made.Node.Static, "context.WithTimeout") || strings.HasPrefix(made.Node.Static, "context.WithDeadline")
-		if hasDeadline && !l.waitsAt(0) {
+		if made.HasDeadline() && !l.waitsAt(0) {
 			return notRunning("the context of the relay has a deadline", made.Node)
 		}
 	}
@@ -198,7 +198,10 @@ func expires(l launch) verdict.Reason {
 // stopsAt returns the calls of the function at the given level that end the relay: Stop of a wired outbox,
 // the cancel function of its context, and a function that the start has returned.
 func (l launch) stopsAt(level int) (stops []*ir.Node) {
-	sources := slices.Concat(l.contexts(), l.path)
+	sources := slices.Clone(l.path)
+	for _, made := range l.contexts() {
+		sources = append(sources, made.Call)
+	}
 	isStopHelper := map[*ir.Func]bool{} // it is false while the helper is examined, which ends a recursion
 	var isStop func(path []ir.Call) bool
 	isStop = func(path []ir.Call) bool {
@@ -307,7 +310,8 @@ func endsWithMain(l launch) verdict.Reason {
 	for level, at := range l.path[:last+1] {
 		stops := l.stopsAt(level)
 		mayWait := func(n *ir.Node) bool { return active.mayWait[n] && !slices.Contains(stops, n) }
-		if neverReturns(at.Func) || l.after(level, mayWait) != nil {
+		waitsAtEnd := func(n *ir.Node) bool { return n.Kind == ir.NodeDefer && n.MayWait() } // defer wg.Wait()
+		if neverReturns(at.Func) || l.after(level, mayWait) != nil || at.Func.Any(waitsAtEnd) {
 			return verdict.Reason{}
 		}
 		servesEarlier := func(n *ir.Node) bool { return active.serves[n] && cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node) }
