@@ -157,17 +157,19 @@ func TestSlowImportedLoops(t *testing.T) {
 // TestLoopPrograms checks the findings of nogo in testdata/programs.txtar. A package that is not listed has none.
 func TestLoopPrograms(t *testing.T) {
 	want := map[string][]string{
-		"bug_also_http/app":       {"dual-write"},
-		"bug_async/app":           {"dual-write", "on-failure"},
-		"bug_check/app":           {"record-outside-tx"},
-		"bug_injected_logger/app": {"no-dedupe"},
-		"bug_local_router/app":    {"dual-write"},
-		"bug_plain/app":           {"no-dedupe"},
-		"bug_shared_span/app":     {"dual-write"},
-		"bug_span_in_feed/app":    {"dual-write"},
-		"bug_state/app":           {"unguarded"},
-		"bug_swallow/app":         {"dual-write", "on-failure"},
-		"bug_swallow/feed":        {"on-failure"},
+		"bug_also_http/app":        {"dual-write"},
+		"bug_async/app":            {"dual-write", "on-failure"},
+		"bug_check/app":            {"record-outside-tx"},
+		"bug_given_middleware/app": {"no-dedupe"},
+		"bug_injected_codec/app":   {"no-dedupe"},
+		"bug_injected_logger/app":  {"no-dedupe"},
+		"bug_local_router/app":     {"dual-write"},
+		"bug_plain/app":            {"no-dedupe"},
+		"bug_shared_span/app":      {"dual-write"},
+		"bug_span_in_feed/app":     {"dual-write"},
+		"bug_state/app":            {"unguarded"},
+		"bug_swallow/app":          {"dual-write", "on-failure"},
+		"bug_swallow/feed":         {"on-failure"},
 
 		// Known misses: a handler is not checked as the ordinary code of an importer that also calls it.
 		"bug_also_http_elsewhere/app": nil,

@@ -7,6 +7,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // This file finds the code that an imported dispatcher runs around a handler, and that the analysis of
@@ -69,8 +71,13 @@ func (cd *code) importedCallsAbove(f *ir.Func) []ir.Call {
 	return slices.DeleteFunc(calls, func(at ir.Call) bool { return cd.prog.IR.Own[at.Func.Package] })
 }
 
-// rewrappedHandler applies if the call may run a wrapper in place of the handler.
+// rewrappedHandler applies if the call may run a wrapper in place of a handler that was registered earlier.
+// A loop that is given its handler gets the wrappers from the same caller, and most of those only log.
 func (cd *code) rewrappedHandler(at ir.Call) verdict.Reason {
+	isParam := func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueParam }
+	if v := at.Node.Dynamic.Unwrap(); v != nil && v.Kind == ir.ValueChoice && slices.ContainsFunc(v.Of, isParam) {
+		return verdict.Reason{}
+	}
 	if !cd.prog.Calls.MayBeRewrapped(at.Node.Dynamic, at.Func.Symbol) {
 		return verdict.Reason{}
 	}
@@ -87,9 +94,9 @@ func (cd *code) unseenRunner(at ir.Call) verdict.Reason {
 	return atCall(verdict.CalleeUnresolved, at.Node)
 }
 
-// unseenTest applies if the call depends on an answer of unseen code, or of a helper that asks such code.
+// unseenTest applies if the call depends on an unseen claim, or on a helper that makes one.
 func (cd *code) unseenTest(at ir.Call) verdict.Reason {
-	asks := func(f *ir.Func) bool { return f.Any(func(n *ir.Node) bool { return cd.asksUnseenCode(f, n) }) }
+	asks := func(f *ir.Func) bool { return f.Any(func(n *ir.Node) bool { return cd.mayClaimUnseen(f, n) }) }
 	callees := func(f *ir.Func) (all []*ir.Func) {
 		for n := range f.Calls() {
 			all = append(all, cd.Callees(f, n)...)
@@ -108,12 +115,29 @@ func (cd *code) unseenTest(at ir.Call) verdict.Reason {
 			if n == nil || n == at.Node || !n.IsCall() { // facts omit the calls that do not matter
 				continue
 			}
-			if cd.asksUnseenCode(at.Func, n) || cfg.Reaches(asks, callees, cd.Callees(at.Func, n)...) {
+			if cd.mayClaimUnseen(at.Func, n) || cfg.Reaches(asks, callees, cd.Callees(at.Func, n)...) {
 				return atCall(verdict.CalleeUnresolved, n)
 			}
 		}
 	}
 	return verdict.Reason{}
+}
+
+// mayClaimUnseen reports whether n gives unseen code a transaction or an ID. A codec, a validator or a filter needs neither.
+func (cd *code) mayClaimUnseen(f *ir.Func, n *ir.Node) bool {
+	if !cd.asksUnseenCode(f, n) {
+		return false
+	}
+	isID := func(o valueflow.Origin) bool {
+		return heuristic.IdentifierColumn.Matches(heuristic.Unqualified(o.Path))
+	}
+	for i := ir.Btoi(n.Recv); i < len(n.Args); i++ {
+		origins := cd.tracer.OriginsAt([]ir.Call{{Func: f, Node: n}}, n.ArgumentLineage(ir.LineageRef{Index: i}))
+		if n.Args[i].AdmitsTx() || slices.ContainsFunc(origins.Fields, isID) {
+			return true
+		}
+	}
+	return false
 }
 
 // asksUnseenCode reports whether n is an unresolved call that may answer a question about a message.
