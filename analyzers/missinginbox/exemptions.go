@@ -295,12 +295,18 @@ func changesState(at ir.Call) bool {
 	})
 }
 
-// completesUpsert reports whether a call only updates columns that the insert s sets too, and only with values of the message.
+// completesUpsert reports whether a call only updates columns that the insert s sets too, and to the same values of the message.
 func (c *checker) completesUpsert(at ir.Call, s statement) bool {
 	inserted, _ := s.e.Columns()
 	isOther := func(column string) bool {
 		isInserted := slices.ContainsFunc(inserted, func(name string) bool { return store.SameColumn(name, column) })
 		return !isInserted && !heuristic.ModificationTime.Matches(column)
+	}
+	isInsertedValue := func(name string, updated valueflow.Origins) bool {
+		return s.e.Statement != nil && slices.ContainsFunc(s.e.Statement.Set, func(set sqltext.Column) bool {
+			inserted := s.chain.Tracer.OriginsAt(s.chain.Path, s.e.LineageOf(set))
+			return store.SameColumn(set.Name, name) && slices.Equal(inserted.Fields, updated.Fields) && slices.Equal(inserted.Consts, updated.Consts)
+		})
 	}
 	setsOtherValue := func(path []ir.Call, e *ir.Effect) bool {
 		if e.Statement == nil {
@@ -308,7 +314,13 @@ func (c *checker) completesUpsert(at ir.Call, s statement) bool {
 		}
 		return slices.ContainsFunc(e.Statement.Set, func(set sqltext.Column) bool {
 			from := s.chain.Tracer.At(path, e.LineageOf(set))
-			return !heuristic.ModificationTime.Matches(set.Name) && (!from.Has(ir.FromMessage) || from.Has(ir.FromNondeterministic))
+			switch {
+			case heuristic.ModificationTime.Matches(set.Name):
+				return false
+			case !from.Has(ir.FromMessage), from.Has(ir.FromNondeterministic):
+				return true
+			}
+			return !isInsertedValue(set.Name, s.chain.Tracer.OriginsAt(path, e.LineageOf(set)))
 		})
 	}
 	for q := range c.pass.Prog.Recovery.EffectsUnder(at.Func, at.Node) {

@@ -28,7 +28,7 @@ func (cs *Checks) IsEffectFreeCall(f *ir.Func, n *ir.Node) bool {
 func (cs *Checks) IsEffectFreeFunc(symbol string) bool {
 	f := cs.prog.IR.Funcs[symbol]
 	if f == nil {
-		return isInertStdlib(symbol)
+		return onlyComputesOrLogs(symbol)
 	}
 	if cs.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 {
 		return false
@@ -50,10 +50,15 @@ func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node) bool {
 	if callees := cs.prog.Calls.PossibleCallees(f, n); len(callees) > 0 {
 		return !slices.ContainsFunc(callees, func(s string) bool { return !cs.IsEffectFreeFunc(s) })
 	}
-	if n.Static != "" && isInertStdlib(n.Static) {
+	if n.Static != "" && onlyComputesOrLogs(n.Static) {
 		return true
 	}
-	return n.Iface == "error" || n.Iface != "" && isInertStdlib(n.Iface+".")
+	return n.Iface == "error" || n.Iface != "" && onlyComputesOrLogs(n.Iface+".")
+}
+
+// onlyComputesOrLogs reports whether symbol, a function without a body, has no durable effect.
+func onlyComputesOrLogs(symbol string) bool {
+	return isInertStdlib(symbol) || catalog.LogFuncs.Has(symbol)
 }
 
 // isInertStdlib reports whether symbol is in a standard library package that has no
