@@ -47,11 +47,11 @@ replicated-message:
     - {packages: [github.com/segmentio/kafka-go], fields: [Writer.RequiredAcks], strong: ["-1"], weak: ["1"]}
     - {packages: [github.com/segmentio/kafka-go], literals: [WriterConfig], is: strong, default: true}
     - {packages: [github.com/segmentio/kafka-go], fields: [WriterConfig.RequiredAcks], strong: ["-1", "0"], weak: ["1"]}
-    - {packages: [github.com/confluentinc/confluent-kafka-go/v2/kafka, github.com/confluentinc/confluent-kafka-go/kafka], literals: [ConfigMap], is: strong, default: true, passed-to: [NewProducer, NewSerializingProducer]}
+    - {packages: [github.com/confluentinc/confluent-kafka-go/v2/kafka, github.com/confluentinc/confluent-kafka-go/kafka], literals: [ConfigMap], is: strong, default: true, passed-to: [NewProducer]}
     - {packages: [github.com/confluentinc/confluent-kafka-go/v2/kafka, github.com/confluentinc/confluent-kafka-go/kafka], funcs: [ConfigMap.SetKey, ConfigMap.Set]} # may set any key
     - {packages: [github.com/confluentinc/confluent-kafka-go/v2/kafka, github.com/confluentinc/confluent-kafka-go/kafka], keys: [acks, request.required.acks], strong: [all, "-1"], weak: ["1"]} # in any map
     - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], funcs: [NewConfig], is: weak, default: true,
-      passed-to: [NewSyncProducer, NewAsyncProducer, NewSyncProducerFromClient, NewAsyncProducerFromClient]}
+      passed-to: [NewSyncProducer, NewAsyncProducer, NewClient]}
     - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], fields: [Config.Producer.RequiredAcks], strong: ["-1"], weak: ["1"]}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [NewClient], is: strong, default: true}
     - {packages: [github.com/twmb/franz-go/pkg/kgo], funcs: [AllISRAcks], is: strong}

@@ -12,3 +12,8 @@ functions:
   BulkService.Do: {kind: side-effect}
   UpdateByQueryService.Do: {kind: side-effect}
   DeleteByQueryService.Do: {kind: side-effect, action: idempotent}
+  BulkProcessor.Add: {kind: ignore}
+modes:
+  # It only queues the request. Workers send it later, in any order, and report a failure to a callback.
+  BulkProcessor.Add:
+    - {doubt: unresolved}
