@@ -263,6 +263,8 @@ func (b *funcBuilder) takesFromSortedSet(call ssa.CallInstruction) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return catalog.CommandNamed(name).SetRead == read })
 	}
 	switch {
+	case b.returnsOnlyNumber(call): // a script that expires members, or moves them to a list, hands the program no message
+		return false
 	case has(catalog.PopsMember): // a pop whose result is dropped only trims the set
 		return call.Value() != nil && slices.ContainsFunc(*call.Value().Referrers(), func(use ssa.Instruction) bool {
 			_, selectsError := use.(*ssa.FieldAddr) // Err is a method of an embedded struct
@@ -272,6 +274,22 @@ func (b *funcBuilder) takesFromSortedSet(call ssa.CallInstruction) bool {
 		return convertsTime(b.fn) && (slices.ContainsFunc(names, removesMember) || b.packageRemovesMembers())
 	}
 	return false
+}
+
+// returnsOnlyNumber reports whether call runs a script of whose result the program reads at most a number or an error.
+func (b *funcBuilder) returnsOnlyNumber(call ssa.CallInstruction) bool {
+	if b.scriptOf(call.Common()) == "" || call.Value() == nil {
+		return false
+	}
+	return !slices.ContainsFunc(*call.Value().Referrers(), func(use ssa.Instruction) bool {
+		switch use := use.(type) {
+		case *ssa.FieldAddr, *ssa.DebugRef: // Err is a method of an embedded struct
+			return false
+		case *ssa.Call:
+			return !slices.Contains([]string{"Int", "Int64", "Uint64", "Bool", "Err"}, methodName(use.Common()))
+		}
+		return true
+	})
 }
 
 // commandNames returns the command that c sends, and those of its script.
