@@ -30,14 +30,35 @@ type Comparison struct {
 	Coverage *Coverage
 }
 
-// A Coverage says what was compared in the edited code. A comparison proves nothing else about it.
+// A Coverage says what a comparison leaves to a reviewer. It does not show that any protection still works.
 type Coverage struct {
-	// Protections lists those with a step in an edited function, sorted by kind and name.
+	// Edited lists the edited functions with delivery code. The first is the one whose edit is most likely to matter.
+	Edited []EditedFunction
+	// Protections lists those with a step in an edited function, sorted by kind and name. It leaves out
+	// one that only a name suggests, or that an old finding contradicts.
 	Protections []Protection
+	// Missing lists those of them that are no longer found, unless a repair explains that.
+	Missing []MissingProtection
 	// NotChecked lists the edited functions that could hold a further bug, sorted by position.
 	NotChecked []UncheckedFunction
 	// Gaps lists the major gaps of their modules that the base has too. [Report.Gaps] has the new ones.
 	Gaps []Gap
+}
+
+// An EditedFunction is a function or variable that takes part in a write, a publish or a handler.
+type EditedFunction struct {
+	Function string
+	Pos      token.Position
+	// InBase reports whether Pos is in the base, because only that has delivery code there.
+	InBase bool
+}
+
+// A MissingProtection is one that the base shows by its behavior, and the present code does not.
+type MissingProtection struct {
+	// Name is that of the [Protection]. Message is a sentence that says where it is no longer found.
+	Name, Message string
+	// Pos is its position in the base.
+	Pos token.Position
 }
 
 // A Protection is code that keeps a message from being lost, applied twice or applied late.
@@ -51,9 +72,9 @@ type Protection struct {
 type ProtectionState string
 
 const (
-	ProtectionRemains   ProtectionState = "remains"    // both revisions have it, and it is not known to be weaker
-	ProtectionAdded     ProtectionState = "added"      // only the present code has it
-	ProtectionNotProven ProtectionState = "not-proven" // the base has it, and it is gone or in doubt
+	ProtectionRemains   ProtectionState = "remains"    // it is still found, which does not prove that it works
+	ProtectionAdded     ProtectionState = "added"      // only the present code shows it
+	ProtectionNotProven ProtectionState = "not-proven" // the base shows it, and it is gone or has a new fault
 )
 
 // An UncheckedFunction is an edited function on the path of some unknown sites.
@@ -84,6 +105,10 @@ func (c converter) coverage(a *runner.Account) *Coverage {
 		return nil
 	}
 	return &Coverage{
+		Edited: convert(a.Coverage.Edited, func(f compare.EditedFunction) EditedFunction {
+			return EditedFunction{f.Name, f.Pos, f.InBase}
+		}),
+		Missing: missingProtections(a.Coverage.Protections),
 		Protections: convert(a.Coverage.Protections, func(p protection.Touched) Protection {
 			return Protection{p.Name, ProtectionState(p.State.String())}
 		}),
@@ -92,6 +117,20 @@ func (c converter) coverage(a *runner.Account) *Coverage {
 		}),
 		Gaps: convert(a.OldGaps, c.gap),
 	}
+}
+
+func missingProtections(touched []protection.Touched) (list []MissingProtection) {
+	for _, p := range touched {
+		if p.Missing == nil {
+			continue
+		}
+		message := p.Name + " is no longer found"
+		if p.Missing.Runner != "" {
+			message += " in the code that " + p.Missing.Runner + " runs"
+		}
+		list = append(list, MissingProtection{p.Name, message, p.Missing.At.Pos.Start()})
+	}
+	return list
 }
 
 // A GoneFinding says what became of a finding that only the revision Config.Compare has.

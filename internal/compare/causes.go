@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"go/ast"
 	"go/token"
+	"path"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file picks the line of a change that has removed a protection. A real commit edits many lines
@@ -111,9 +115,12 @@ type declaration struct {
 	// name is "" for a function. uses holds the identifiers in one.
 	name string
 	uses map[string]bool
+	// brokerLines lists the lines that name the package of a broker's client.
+	brokerLines []int
 }
 
 func declarationsOf(fset *token.FileSet, file *ast.File) (list []declaration) {
+	brokers := brokersOf(file)
 	for n := range ast.Preorder(file) {
 		lines := changes.Place{From: fset.Position(n.Pos()).Line, To: fset.Position(n.End()).Line}
 		isNested := len(list) > 0 && lines.To <= list[len(list)-1].lines.To
@@ -128,9 +135,39 @@ func declarationsOf(fset *token.FileSet, file *ast.File) (list []declaration) {
 			if isNested {
 				list[len(list)-1].uses[n.Name] = true
 			}
+		case *ast.SelectorExpr:
+			if pkg, ok := n.X.(*ast.Ident); ok && isNested && slices.Contains(brokers, pkg.Name) {
+				list[len(list)-1].brokerLines = append(list[len(list)-1].brokerLines, lines.From)
+			}
 		}
 	}
 	return list
+}
+
+// brokerPackages holds the clients whose defaults decide whether a message outlives a failure.
+// That leaves out Redis, which mostly serves as a cache.
+var brokerPackages = sync.OnceValue(func() map[string]bool {
+	packages := map[string]bool{}
+	for _, o := range catalog.RankedOptions() {
+		for _, importPath := range o.Packages {
+			packages[importPath] = packages[importPath] || o.IsDefault
+		}
+	}
+	return packages
+})
+
+// brokersOf returns the names under which a file imports the clients of brokers.
+func brokersOf(file *ast.File) (names []string) {
+	for _, spec := range file.Imports {
+		switch importPath, _ := strconv.Unquote(spec.Path.Value); {
+		case !brokerPackages()[importPath]:
+		case spec.Name != nil:
+			names = append(names, spec.Name.Name)
+		default: // the package of kafka-go is kafka, and that of nats.go is nats
+			names = append(names, strings.TrimSuffix(strings.TrimSuffix(path.Base(importPath), "-go"), ".go"))
+		}
+	}
+	return names
 }
 
 // isUsedAt reports whether a line belongs to the function around the line user, or to a constant or variable that this uses.

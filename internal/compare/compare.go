@@ -1,5 +1,5 @@
 // Package compare judges a change. Given the results of two revisions, it says which findings are new,
-// which protections are removed, and which findings remain or are gone. For a pass, it says what was compared.
+// which protections are removed, and which findings remain or are gone. For a pass, it says what to review.
 //
 // Package match pairs the sites of the revisions, package protection compares their flows, and
 // package repair says what became of a finding that is gone.
@@ -102,6 +102,7 @@ func (c *Comparison) Judge() *Result {
 	shown, withheld := finding.Partition(added)
 	res.Findings = shown // a withheld finding must not stand for a removal
 	res.addRemovals(accepted)
+	res.addNewDoubts()
 	res.Findings = append(res.Findings, withheld...)
 	res.keepSuspendedComments()
 	res.moveToCalls(newCalls)

@@ -9,17 +9,32 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
-	"github.com/deliverylint/deliverylint/internal/compare/changes"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 )
 
 // This file finds the functions whose code a change edits. Comments, spaces and moves within a package are no edits.
 
-// editedCode holds the lines of the edited declarations of one revision, by file.
-type editedCode map[string][]changes.Place
+// An editedDeclaration is a function, constant or variable whose meaning the change may have altered.
+type editedDeclaration struct {
+	declaration
+	// isOnlyUser reports whether its own text is the same, and it only uses an edited constant or variable.
+	isOnlyUser bool
+}
+
+// editedCode holds the edited declarations of one revision, by file.
+type editedCode map[string][]editedDeclaration
+
+// around returns the declaration that contains pos.
+func (e editedCode) around(pos token.Position) (x editedDeclaration, ok bool) {
+	if i := slices.IndexFunc(e[pos.Filename], func(x editedDeclaration) bool { return x.lines.Has(pos.Line) }); i >= 0 {
+		return e[pos.Filename][i], true
+	}
+	return x, false
+}
 
 func (e editedCode) has(pos token.Position) bool {
-	return slices.ContainsFunc(e[pos.Filename], func(p changes.Place) bool { return p.Has(pos.Line) })
+	_, ok := e.around(pos)
+	return ok
 }
 
 func (e editedCode) hasCall(c protection.Call) bool { return e.has(c.Pos.Start()) }
@@ -52,12 +67,13 @@ func (d *diffReader) editsOf(changed, allFiles []string) (old, now editedCode) {
 		after = append(after, spell(file, lines, d.decls[file])...)
 	}
 	old, now = editedCode{}, editedCode{}
+	oldNames, values := map[string][]string{}, map[string][]string{} // of constants and variables, by directory
 	for _, x := range notIn(before, after) {
-		old[x.file] = append(old[x.file], x.lines)
+		old[x.file], oldNames[x.dir] = append(old[x.file], editedDeclaration{declaration: x.declaration}), append(oldNames[x.dir], x.name)
 	}
-	values := map[string][]string{} // the edited constants and variables, by directory
 	for _, x := range notIn(after, before) {
-		if now[x.file] = append(now[x.file], x.lines); x.isNamedValue() {
+		now[x.file] = append(now[x.file], editedDeclaration{declaration: x.declaration})
+		if x.isNamedValue() && slices.Contains(oldNames[x.dir], x.name) { // unchanged code cannot use a new one
 			values[x.dir] = append(values[x.dir], x.name)
 		}
 	}
@@ -77,7 +93,9 @@ func (d *diffReader) addUsers(code editedCode, files, names []string) {
 				if !user.uses[names[i]] {
 					continue
 				}
-				code[file] = slicex.AppendNew(code[file], user.lines)
+				if !code.has(token.Position{Filename: file, Line: user.lines.From}) {
+					code[file] = append(code[file], editedDeclaration{user, true})
+				}
 				if user.isNamedValue() {
 					names = slicex.AppendNew(names, user.name)
 				}

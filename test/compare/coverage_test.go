@@ -2,6 +2,7 @@ package compare
 
 import (
 	"bytes"
+	"go/token"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -46,13 +47,17 @@ func checkCoverage(t *testing.T, cases []txtar.File) {
 			}
 		}
 	}
-	coverage := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"}).Comparison.Coverage
-	got := map[string]bool{}
+	report := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"})
+	coverage, got := report.Comparison.Coverage, map[string]bool{}
+	checkReview(t, cases, report)
+	for _, p := range coverage.Missing {
+		got["missing: "+p.Message] = true
+	}
 	for _, p := range coverage.Protections {
 		got[string(p.State)+": "+p.Name] = true
 	}
 	for _, f := range coverage.NotChecked {
-		got["not checked: "+filepath.Base(filepath.Dir(f.Pos.Filename))+"."+f.Function] = true
+		got["not checked: "+packageAt(f.Pos)+"."+f.Function] = true
 	}
 	for _, line := range slices.Sorted(maps.Keys(want)) {
 		if !got[line] {
@@ -62,6 +67,28 @@ func checkCoverage(t *testing.T, cases []txtar.File) {
 	for _, line := range slices.Sorted(maps.Keys(got)) {
 		if !want[line] {
 			t.Errorf("unexpected %q", line)
+		}
+	}
+}
+
+func packageAt(pos token.Position) string { return filepath.Base(filepath.Dir(pos.Filename)) }
+
+// checkReview checks the edited functions and the notes of the cases that list them.
+func checkReview(t *testing.T, cases []txtar.File, report deliverylint.Report) {
+	edited, notes := map[string][]string{}, map[string][]string{}
+	for _, f := range report.Comparison.Coverage.Edited {
+		edited[packageAt(f.Pos)] = append(edited[packageAt(f.Pos)], f.Function)
+	}
+	for _, f := range report.Notes {
+		notes[packageAt(f.Pos)] = append(notes[packageAt(f.Pos)], f.Message)
+	}
+	for _, file := range cases {
+		for line := range strings.Lines(string(file.Data)) {
+			for prefix, got := range map[string][]string{"// review:": edited[file.Name], "// notes:": notes[file.Name]} {
+				if want, ok := strings.CutPrefix(line, prefix); ok && strings.Join(got, ", ") != strings.TrimSpace(want) {
+					t.Errorf("%s: got %q, want %s", file.Name, got, line)
+				}
+			}
 		}
 	}
 }

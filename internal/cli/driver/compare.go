@@ -31,17 +31,11 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 	}
 }
 
-// printComparisonSummary prints the result and, for a pass, what that covers. It reports whether it has advised -unknown.
+// printComparisonSummary prints the result and, for a pass, what to review. It reports whether it has advised -unknown.
 func printComparisonSummary(w io.Writer, opts options, out *deliverylint.Report) (advisesUnknown bool) {
-	findings, compared, counts := report.ComparisonSummary(out, opts.Paths())
-	switch {
-	case changes.InCommitHook(opts.Env): // it runs for each commit, so a pass stays short
-		opts.sayClauses(w, findings+counts)
+	opts.sayClauses(w, report.ComparisonSummary(out, opts.Paths()))
+	if changes.InCommitHook(opts.Env) { // it runs for each commit, so a pass stays short
 		return false
-	case compared == "":
-		opts.sayClauses(w, findings+counts)
-	default: // a log has this sentence on one line, so that a search finds it
-		opts.say(w, findings+compared+counts)
 	}
 	return report.WriteLimitsOfPass(w, out, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
 }
@@ -71,8 +65,6 @@ func stepAfterComparison(opts options, out *deliverylint.Report, advisesUnknown 
 		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.Flags().Line(hint.Lint.With("-plan").For(place)) + "` shows how")
 	case report.CountOpenPlaces(out).NotChecked() > 0 && !opts.unknown && !advisesUnknown:
 		return "add -unknown to see the new code that was not checked"
-	case report.DoubtsProtection(out) && !changes.InCommitHook(opts.Env):
-		return "check by hand that each protection that is gone or in doubt still works, or is no longer needed"
 	}
 	return ""
 }

@@ -2,19 +2,23 @@ package report
 
 import (
 	"fmt"
+	"go/token"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/phrase"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
-// This file says what a passing comparison rests on, and what it leaves to the user:
+// This file says what a passing comparison leaves to the user:
 //
-//	no new findings since 1a2b3c4: the change touches 1 protection, and it remains (an inbox on payments)
+//	review: the change edits delivery code in Place (orders.go:22); its keys, conditions and order are only partly compared
+//	review: a version guard on orders is no longer found (store.go:31 in 1a2b3c4)
 //	not checked: applyEvent (store.go:40) and 2 more changed functions; list them with -unknown
+
+// maxMissing bounds the missing protections that get a line.
+const maxMissing = 3
 
 // coverageOfPass returns the coverage of r if that is a comparison which passes, or else nil.
 // A failure needs no limits stated.
@@ -25,53 +29,33 @@ func coverageOfPass(r *deliverylint.Report) *deliverylint.Coverage {
 	return r.Comparison.Coverage
 }
 
-// whatWasCompared returns the words that follow "no new findings", with their punctuation, or "".
-func whatWasCompared(r *deliverylint.Report) string {
+// reviewsOfPass returns a sentence for each thing that a passing comparison asks the user to review.
+func reviewsOfPass(r *deliverylint.Report, opts Options) (lines []string) {
 	c := coverageOfPass(r)
 	if c == nil {
-		return ""
+		return nil
 	}
-	names := map[deliverylint.ProtectionState][]string{}
-	for _, p := range c.Protections {
-		names[p.State] = append(names[p.State], Printable(p.Name))
-	}
-	var clauses []string
-	if remaining, doubted := names[deliverylint.ProtectionRemains], names[deliverylint.ProtectionNotProven]; len(remaining)+len(doubted) > 0 {
-		clauses = append(clauses, describeTouched(remaining, doubted))
-	}
-	if added := names[deliverylint.ProtectionAdded]; len(added) > 0 {
-		clauses = append(clauses, "adds "+phrase.Count(len(added), "protection")+inParentheses(added))
-	}
-	switch {
-	case len(clauses) > 0:
-		return ": the change " + strings.Join(clauses, "; it ")
-	case len(remarks(r)) > 0: // the report has said more of that code
-		return ""
-	}
-	return ", but nothing was compared in the code that changed: it has no protection that deliverylint knows"
-}
-
-// describeTouched returns a predicate such as "touches 2 protections, and both remain (a, b)".
-func describeTouched(remaining, doubted []string) string {
-	verb := func(names []string, singular, plural string) string {
-		if len(names) == 1 {
-			return singular + inParentheses(names)
+	inBase := func(pos token.Position) string { return textWriter{opts}.line(pos) + " in " + baseOf(r) }
+	if n := len(c.Edited); n > 0 {
+		first := c.Edited[0]
+		verb, place := "edits delivery code in", textWriter{opts}.line(first.Pos)
+		if first.InBase {
+			verb, place = "edits or deletes delivery code in", inBase(first.Pos)
 		}
-		return plural + inParentheses(names)
+		text := fmt.Sprintf("the change %s %s (%s)", verb, first.Function, place)
+		if n > 1 {
+			text += " and " + phrase.Count(n-1, "more function")
+		}
+		lines = append(lines, text+"; its keys, conditions and order are only partly compared")
 	}
-	remain, areDoubted := verb(remaining, "remains", "remain"), verb(doubted, "is gone or in doubt", "are gone or in doubt")
-	n := len(remaining) + len(doubted)
-	touches, all := "touches "+phrase.Count(n, "protection"), [...]string{1: "it", 2: "both", 3: "all"}[min(n, 3)]
-	switch {
-	case len(doubted) == 0:
-		return fmt.Sprintf("%s, and %s %s", touches, all, remain)
-	case len(remaining) == 0:
-		return fmt.Sprintf("%s, and %s %s", touches, all, areDoubted)
+	for _, p := range c.Missing[:min(len(c.Missing), maxMissing)] {
+		lines = append(lines, fmt.Sprintf("%s (%s)", p.Message, inBase(p.Pos)))
 	}
-	return fmt.Sprintf("%s, of which %d %s and %d %s", touches, len(doubted), areDoubted, len(remaining), remain)
+	if more := len(c.Missing) - maxMissing; more > 0 {
+		lines = append(lines, "the JSON report lists "+phrase.Count(more, "more missing protection"))
+	}
+	return slicex.Map(lines, Printable)
 }
-
-func inParentheses(names []string) string { return " (" + phrase.Abbreviate(names) + ")" }
 
 // limitsOfPass returns a sentence for each thing that a passing comparison has not checked.
 // hint follows the one about functions.
@@ -85,8 +69,6 @@ func limitsOfPass(r *deliverylint.Report, opts Options, hint string) (lines []st
 		text := fmt.Sprintf("%s (%s)", first.Function, textWriter{opts}.line(first.Pos))
 		if n > 1 {
 			text += " and " + phrase.Count(n-1, "more changed function")
-		} else {
-			text += ", a changed function"
 		}
 		lines = append(lines, Printable(text)+hint)
 	}
@@ -99,7 +81,7 @@ func limitsOfPass(r *deliverylint.Report, opts Options, hint string) (lines []st
 	return lines
 }
 
-// WriteLimitsOfPass prints what a passing comparison has not checked of the edited code.
+// WriteLimitsOfPass prints what a passing comparison asks to review, and has not checked, of the edited code.
 // It reports whether that includes advice to use -unknown.
 func WriteLimitsOfPass(w io.Writer, r *deliverylint.Report, opts Options) (advisesUnknown bool) {
 	c, hint := coverageOfPass(r), ""
@@ -110,16 +92,13 @@ func WriteLimitsOfPass(w io.Writer, r *deliverylint.Report, opts Options) (advis
 	default:
 		hint = "; list them with -unknown"
 	}
+	for _, line := range reviewsOfPass(r, opts) {
+		fmt.Fprintln(w, opts.Fit("review: "+line, "  "))
+	}
 	for _, line := range limitsOfPass(r, opts, hint) {
 		fmt.Fprintln(w, opts.Fit("not checked: "+line, "  "))
 	}
 	return hint != ""
-}
-
-// DoubtsProtection reports whether r passes although a protection is gone or in doubt.
-func DoubtsProtection(r *deliverylint.Report) bool {
-	c := coverageOfPass(r)
-	return c != nil && slices.ContainsFunc(c.Protections, func(p deliverylint.Protection) bool { return p.State == deliverylint.ProtectionNotProven })
 }
 
 // OldGaps returns the gaps that a comparison repeats, although the base has them too.
@@ -146,9 +125,23 @@ func withUncheckedSites(r *deliverylint.Report) []deliverylint.Site {
 }
 
 type jsonCoverage struct {
+	Edited      []jsonEdited     `json:"edited"`
 	Protections []jsonProtection `json:"protections"`
+	Missing     []jsonMissing    `json:"missing"`
 	NotChecked  []jsonUnchecked  `json:"notChecked"`
 	Gaps        []jsonGap        `json:"gaps"`
+}
+
+type jsonEdited struct {
+	Function string `json:"function"`
+	jsonLine
+	InBase bool `json:"inBase,omitempty"`
+}
+
+type jsonMissing struct {
+	Name    string `json:"name"`
+	Message string `json:"message"`
+	jsonLine
 }
 
 type jsonProtection struct {
@@ -167,6 +160,12 @@ func (j jsonWriter) coverage(c *deliverylint.Coverage) *jsonCoverage {
 		return nil
 	}
 	return &jsonCoverage{
+		Edited: slicex.Map(c.Edited, func(f deliverylint.EditedFunction) jsonEdited {
+			return jsonEdited{f.Function, j.line(f.Pos), f.InBase}
+		}),
+		Missing: slicex.Map(c.Missing, func(p deliverylint.MissingProtection) jsonMissing {
+			return jsonMissing{p.Name, p.Message, j.line(p.Pos)}
+		}),
 		Protections: slicex.Map(c.Protections, func(p deliverylint.Protection) jsonProtection { return jsonProtection(p) }),
 		NotChecked: slicex.Map(c.NotChecked, func(f deliverylint.UncheckedFunction) jsonUnchecked {
 			return jsonUnchecked{f.Function, j.line(f.Pos), slicex.Map(f.Sites, j.site)}

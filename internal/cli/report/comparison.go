@@ -16,19 +16,22 @@ import (
 
 const notCompared = "not compared"
 
-// ComparisonSummary returns the result of a comparison in three parts of one sentence: its findings,
-// what a pass has compared, and further counts. The last two start with their punctuation, or are "".
-// r.Comparison must not be nil.
-func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) (findings, compared, counts string) {
-	return describeNewFindings(r), whatWasCompared(r), countLeftOut(r, paths)
+// ComparisonSummary returns the result of a comparison as one sentence. r.Comparison must not be nil.
+func ComparisonSummary(r *deliverylint.Report, paths relpath.Paths) string {
+	return describeNewFindings(r) + countLeftOut(r, paths)
+}
+
+// baseOf names the revision that r is compared with.
+func baseOf(r *deliverylint.Report) string {
+	const shortHash = 7
+	if hash := r.Comparison.Base; hash != "" {
+		return hash[:min(len(hash), shortHash)]
+	}
+	return "the empty repository"
 }
 
 func describeNewFindings(r *deliverylint.Report) string {
-	const shortHash = 7
-	base, omitted := "the empty repository", r.Comparison.NotCompared
-	if hash := r.Comparison.Base; hash != "" {
-		base = hash[:min(len(hash), shortHash)]
-	}
+	base, omitted := baseOf(r), r.Comparison.NotCompared
 	var text string
 	switch n := len(r.Findings); {
 	case n == 1:

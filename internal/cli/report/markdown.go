@@ -41,8 +41,7 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		summary += "; " + DescribeWithheld(r)
 	}
 	if r.Comparison != nil {
-		findings, compared, counts := ComparisonSummary(r, m.opts.Repo)
-		summary = "Result: " + findings + prose(compared) + counts
+		summary = "Result: " + ComparisonSummary(r, m.opts.Repo)
 		for _, g := range r.Gaps {
 			items = append(items, remark{pos: g.Pos, label: "not checked", message: g.Message})
 		}
@@ -57,6 +56,9 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	}
 	if more := len(items) - maxItems; more > 0 {
 		fmt.Fprintf(buf, "- and %d more\n", more)
+	}
+	for _, review := range reviewsOfPass(r, text.opts) {
+		fmt.Fprintf(buf, "- **review**: %s\n", prose(review))
 	}
 	for _, limit := range limitsOfPass(r, text.opts, "") {
 		fmt.Fprintf(buf, "- **not checked**: %s\n", prose(limit))

@@ -16,7 +16,7 @@
 // break ties. It returns a [Loss] for each fact that a remaining step has lost, unless the
 // step has gained a protection of the same purpose.
 //
-// [Change.Touched] lists the protections that were compared in the edited code, which is what a pass covers.
+// [Change.Touched] says which protections of the edited code are still found, and which are missing.
 //
 // # Repairs
 //

@@ -17,6 +17,8 @@ type Declaration struct {
 	Guarantee, Name string
 	Strength        catalog.Strength
 	At              Call
+	// IsDefault reports whether the code sets no option for it.
+	IsDefault bool
 }
 
 // declarations returns those of the program. They run while it starts, and so belong to no entry point.
@@ -42,7 +44,7 @@ func (x *extractor) declarations() (list []Declaration) {
 			if d.IsDefault && hasLoose[scope{d.Guarantee, d.Library}] || unless != "" && hasOption[unless] {
 				d.Strength = catalog.UnknownStrength
 			}
-			list = append(list, Declaration{d.Guarantee, d.Name, d.Strength, x.place(f, d.Pos)})
+			list = append(list, Declaration{d.Guarantee, d.Name, d.Strength, x.place(f, d.Pos), d.IsDefault})
 		}
 	}
 	return list

@@ -106,6 +106,8 @@ type Step struct {
 	Handled, Auxiliary bool
 	// Dead reports whether no program of the module reaches the step.
 	Dead bool
+	// IsSent reports, for an outbox row, whether more than the name of its table shows that it is sent.
+	IsSent bool
 	// Requeues reports whether the step is a call that asks for another delivery.
 	Requeues bool
 	// Marks says which rows the write of a relay completes.
@@ -149,6 +151,8 @@ type Step struct {
 	// Names lists the constants that may name the event of a publish or outbox write. Filters
 	// describes the branches that may leave out that event although its change is stored.
 	Names, Filters []string
+	// Makers holds the functions through which the data of that event passes.
+	Makers []Call
 
 	Outcomes
 	RepairFlaws

@@ -112,7 +112,7 @@ func (b *builder) identifyStatement(o *occurrence) {
 	case e.Op == classify.OutboxMark:
 		o.Role = mark
 	case b.Recovery.Forwarders().AsOutboxWrite(e).Kind == catalog.OutboxWrite && e.Op != catalog.Update && e.Op != catalog.Delete:
-		o.Role = outbox
+		o.Role, o.IsSent = outbox, b.isSent(o)
 	case inserts && b.isInbox(o.Target):
 		o.Role = inbox
 	case !inserts && (classify.TargetsOutbox(e) || b.isRelayed(o.path)):
@@ -121,6 +121,23 @@ func (b *builder) identifyStatement(o *occurrence) {
 	if o.Role == mark {
 		o.unit, o.Marks = b.unitOf(o.path), b.completionOf(o.path)
 	}
+}
+
+// isSent computes [Step.IsSent].
+func (x *extractor) isSent(o *occurrence) bool {
+	e, entry := o.effect, last(o.path).Node.Entry
+	switch {
+	case entry != nil && entry.Kind == catalog.OutboxWrite: // a library sends it
+		return true
+	case e.Outbox, e.Annotated: // the user says so
+		return true
+	case e.Kind != catalog.OutboxWrite: // only the code that forwards its rows makes it an outbox
+		return true
+	}
+	isOwn := func(s recovery.Statement) bool { return includes(o.path, s.Path) }
+	return slices.ContainsFunc(x.Recovery.Mailboxes(), func(m recovery.Mailbox) bool {
+		return len(m.Relays) > 0 && slices.ContainsFunc(m.Inserts, isOwn)
+	})
 }
 
 // unitOf returns the level of the outermost handler or relay on path, or else that of its first goroutine, or 0.

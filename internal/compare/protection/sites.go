@@ -6,8 +6,10 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // proofs holds the reason codes that rest on a protection, with the harm that each excludes.
@@ -50,9 +52,7 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 	if needsNoReport(is.Kind, proof, doubt) {
 		return Loss{}, false
 	}
-	at := func(pos token.Position) Call {
-		return Call{is.Package, ir.DeclaredName(is.Function), ir.Position{File: pos.Filename, Line: pos.Line, Col: pos.Column}, pos.IsValid()}
-	}
+	at := func(pos token.Position) Call { return callOf(is, pos) }
 	l := Loss{
 		Rule: is.Rule, IsGeneral: true, Before: is.Callee + " was safe",
 		Harm: proofs[proof.Code], Subject: is.Callee, Path: []Call{at(is.Site)}, Former: []Call{at(proof.Pos)},
@@ -86,6 +86,53 @@ func Unproven(was, is *verdict.Result, gainsWork bool) (Loss, bool) {
 		l.Table = work[0].Object
 	}
 	return l, true
+}
+
+// callOf returns pos as a place in the function of a site.
+func callOf(site *verdict.Result, pos token.Position) Call {
+	return Call{site.Package, ir.DeclaredName(site.Function), ir.Position{File: pos.Filename, Line: pos.Line, Col: pos.Column}, pos.IsValid()}
+}
+
+// NewDoubt returns a note for a site that was unknown already, and has gained a reason that shows a loss. was may be nil.
+func NewDoubt(was, is *verdict.Result) (Loss, bool) {
+	if was == nil || was.Verdict != verdict.Unknown || is.Verdict != verdict.Unknown || is.Suppressed {
+		return Loss{}, false
+	}
+	old := slicex.Map(was.Reasons, func(why verdict.Reason) string { return lossAt(was, why) })
+	for _, doubt := range is.Reasons {
+		if loss := lossAt(is, doubt); loss == "" || slices.Contains(old, loss) {
+			continue
+		}
+		l := Loss{
+			Rule: is.Rule, IsNote: true, Subject: is.Callee, Path: []Call{callOf(is, is.Site)},
+			Before: is.Callee + " was not checked", Harm: "the message may be lost", Remedy: "make sure that this loses no message",
+			InRelay: doubt.Code.DoubtsRelay(),
+		}
+		switch {
+		case doubt.Code == verdict.RelayUnresolved:
+			l.After = doubt.Detail
+		case doubt.Code == verdict.ErrorIgnored, doubt.IsObserved:
+			l.describeLostMessage(doubt)
+		default:
+			l.After = doubt.Code.Description()
+		}
+		return l, true
+	}
+	return Loss{}, false
+}
+
+// lossAt identifies the way to lose a message that a doubt about a site shows, or returns "".
+// Renaming the user's code does not change it.
+func lossAt(site *verdict.Result, doubt verdict.Reason) string {
+	switch {
+	case doubt.Code == verdict.RelayUnresolved && site.Kind == verdict.RelayStep:
+		return recovery.LossIn(doubt)
+	case doubt.Code == verdict.RelayUnresolved && !doubt.IsObserved: // each writer of the outbox repeats the doubt about its relay
+		return ""
+	case doubt.IsObserved, site.Kind == verdict.Ack && showsLoss(doubt):
+		return doubt.ID()
+	}
+	return ""
 }
 
 // needsNoReport reports whether a doubt that replaces a proof is harmless, or is reported elsewhere.
