@@ -33,10 +33,12 @@ func printComparison(w io.Writer, opts options, out *deliverylint.Report) {
 
 // printComparisonSummary prints the result and, for a pass, what to review. It reports whether it has advised -unknown.
 func printComparisonSummary(w io.Writer, opts options, out *deliverylint.Report) (advisesUnknown bool) {
-	opts.sayClauses(w, report.ComparisonSummary(out, opts.Paths()))
+	summary := report.ComparisonSummary(out, opts.Paths())
 	if changes.InCommitHook(opts.Env) { // it runs for each commit, so a pass stays short
+		opts.sayClauses(w, summary)
 		return false
 	}
+	opts.sayClauses(w, summary+report.CountReviews(out))
 	return report.WriteLimitsOfPass(w, out, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
 }
 

@@ -29,6 +29,15 @@ func coverageOfPass(r *deliverylint.Report) *deliverylint.Coverage {
 	return r.Comparison.Coverage
 }
 
+// CountReviews returns the clause that ends the summary of a pass which has edited delivery code, or "".
+// Whoever reads only that line must not take it for the result of a harmless change.
+func CountReviews(r *deliverylint.Report) string {
+	if c := coverageOfPass(r); c != nil && len(c.Edited) > 0 {
+		return "; " + phrase.Count(len(c.Edited), "function") + " to review"
+	}
+	return ""
+}
+
 // reviewsOfPass returns a sentence for each thing that a passing comparison asks the user to review.
 func reviewsOfPass(r *deliverylint.Report, opts Options) (lines []string) {
 	c := coverageOfPass(r)

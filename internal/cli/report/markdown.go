@@ -41,7 +41,7 @@ func (m markdownWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		summary += "; " + DescribeWithheld(r)
 	}
 	if r.Comparison != nil {
-		summary = "Result: " + ComparisonSummary(r, m.opts.Repo)
+		summary = "Result: " + ComparisonSummary(r, m.opts.Repo) + CountReviews(r)
 		for _, g := range r.Gaps {
 			items = append(items, remark{pos: g.Pos, label: "not checked", message: g.Message})
 		}
