@@ -23,7 +23,7 @@ const (
 	runsForMessage      // it has no effect, but a handler calls it
 	makesData           // it computes a key, or a part of an event
 	usesBroker          // it names a broker's client, and so may set an option that is not compared
-	hasEffect           // it leads to a write or a call that no message causes
+	hasWrite            // it leads to a write that no message causes
 	hasMessage          // it leads to the sending or the handling of a message
 )
 
@@ -55,7 +55,7 @@ func findDeliveryCode(t *analyzed.Tree, edited editedCode, hasGap func(file stri
 		add(hasMessage, call.Pos.Start(), call.Pos.End())
 	}
 	for _, call := range places.Others {
-		add(hasEffect, call.Pos.Start(), call.Pos.End())
+		add(hasWrite, call.Pos.Start(), call.Pos.End())
 	}
 	for _, f := range places.Makers {
 		add(makesData, f.Pos.Start(), f.Pos.Start())

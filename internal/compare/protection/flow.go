@@ -151,7 +151,7 @@ type Step struct {
 	// Names lists the constants that may name the event of a publish or outbox write. Filters
 	// describes the branches that may leave out that event although its change is stored.
 	Names, Filters []string
-	// Makers holds the functions through which the data of that event passes.
+	// Makers holds the functions beside its path that compute that event, or a key of the step.
 	Makers []Call
 
 	Outcomes

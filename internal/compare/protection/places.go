@@ -3,6 +3,7 @@ package protection
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -11,7 +12,7 @@ import (
 // Places holds the code that takes part in the effects, locks and polls of some flows.
 type Places struct {
 	// OfMessages and Others hold the guards of those steps, and the calls that lead to them from a handler, relay
-	// or other entry point. The former send or handle a message.
+	// or other entry point. The former send or handle a message, and the latter are the remaining writes.
 	OfMessages, Others []Call
 	// Makers holds the other functions that make their keys and events.
 	Makers []Call
@@ -21,18 +22,17 @@ type Places struct {
 func PlacesIn(flows []Flow) (p Places) {
 	for _, at := range find(flows, func(s *Step) bool { return s.Role.isEffect() || s.Locks || s.Poll != nil }) {
 		s, list := at.step, &p.Others
-		if s.Handled || s.isEvent() || s.Role == mark || s.Poll != nil {
+		switch {
+		case s.Handled, s.isEvent(), s.Role == mark, s.Poll != nil, s.relays():
 			list = &p.OfMessages
+		case s.Role == work: // a call of another service that no message causes
+			continue
 		}
 		*list = append(*list, at.flow.ownCalls(s)...)
 		for _, g := range s.Guards {
 			*list = append(*list, g.At)
 		}
-		for _, maker := range slices.Concat(s.Identity.Via, s.Partition.Via, s.Makers) {
-			if !slices.ContainsFunc(at.calls(), maker.sharesFunc) {
-				p.Makers = append(p.Makers, maker)
-			}
-		}
+		p.Makers = append(p.Makers, s.Makers...)
 	}
 	return p
 }
@@ -49,10 +49,22 @@ func (x *extractor) startersOf(path []ir.Call) int {
 	return min(level, len(path)-1)
 }
 
-// makersOf computes [Step.Makers].
-func (x *extractor) makersOf(o *occurrence) []Call {
-	if !o.isEvent() {
-		return nil
+// makersOf computes [Step.Makers], once the keys and starters of o are set. It leaves out the functions
+// that only run while the program starts, such as one that reads the name of a topic.
+func (x *extractor) makersOf(o *occurrence) (makers []Call) {
+	via := slices.Concat(o.Identity.Via, o.Partition.Via)
+	if o.isEvent() {
+		via = append(via, x.keyAt(o.path, last(o.path).Node.ArgLineage...).Via...)
 	}
-	return x.keyAt(o.path, last(o.path).Node.ArgLineage...).Via
+	callers := slicex.Map(o.path[o.Starters:], func(c ir.Call) *ir.Func { return c.Func })
+	for i := 0; i < len(callers) && len(via) > 0; i++ { // callers grows
+		for n := range callers[i].Calls() {
+			for _, f := range x.IR.Lookup(x.Calls.Resolve(n).Symbols...) {
+				if at := x.place(f, f.Pos); slices.Contains(via, at) && !slices.Contains(callers, f) {
+					callers, makers = append(callers, f), append(makers, at)
+				}
+			}
+		}
+	}
+	return makers
 }
