@@ -286,6 +286,10 @@ func (b *funcBuilder) returnsOnlyNumber(call ssa.CallInstruction) bool {
 		case *ssa.FieldAddr, *ssa.DebugRef: // Err is a method of an embedded struct
 			return false
 		case *ssa.Call:
+			usesValue := func(result *ssa.Extract) bool { return result.Index == 0 && len(*result.Referrers()) > 0 }
+			if methodName(use.Common()) == "Result" {
+				return ssax.HasUse(use, usesValue)
+			}
 			return !slices.Contains([]string{"Int", "Int64", "Uint64", "Bool", "Err"}, methodName(use.Common()))
 		}
 		return true
