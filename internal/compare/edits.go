@@ -12,7 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
 )
 
-// This file finds the functions whose code a change edits. Comments, spaces and moves within a package are no edits.
+// This file finds the functions whose code a change edits. Comments, spaces and moves are no edits.
 
 // An editedDeclaration is a function, constant or variable whose meaning the change may have altered.
 type editedDeclaration struct {
@@ -52,26 +52,27 @@ type spelled struct {
 // editsOf returns the declarations of some changed files that only the base has, and those that only the work tree has.
 // The latter include the functions of allFiles that use such a constant or variable of their package.
 func (d *diffReader) editsOf(changed, allFiles []string) (old, now editedCode) {
-	var before, after []spelled
+	var before, after, deleted []spelled
 	for _, file := range changed {
-		if !relpath.IsGoFile(file) {
-			continue
+		if relpath.IsGoFile(file) {
+			lines := d.read(file)
+			before, after = append(before, d.spellOld(file)...), append(after, spell(file, lines, d.decls[file])...)
 		}
-		fset := token.NewFileSet()
-		if text := string(d.Files[file]); text != "" {
-			if syntax, err := parser.ParseFile(fset, file, text, parser.SkipObjectResolution); err == nil {
-				before = append(before, spell(file, strings.Split(text, "\n"), declarationsOf(fset, syntax))...)
-			}
-		}
-		lines := d.read(file)
-		after = append(after, spell(file, lines, d.decls[file])...)
 	}
+	for file := range d.Files { // a deleted package is not compared, but its code may have moved
+		if relpath.IsGoFile(file) && !slices.Contains(changed, file) && d.read(file) == nil {
+			deleted = append(deleted, d.spellOld(file)...)
+		}
+	}
+	inPackage, anywhere := func(x spelled) spelling { return x.spelling }, func(x spelled) spelling { return spelling{tokens: x.tokens} }
+	before, after = notIn(before, after, inPackage), notIn(after, before, inPackage)
+	before, after = notIn(before, after, anywhere), notIn(after, slices.Concat(before, deleted), anywhere)
 	old, now = editedCode{}, editedCode{}
 	oldNames, values := map[string][]string{}, map[string][]string{} // of constants and variables, by directory
-	for _, x := range notIn(before, after) {
+	for _, x := range before {
 		old[x.file], oldNames[x.dir] = append(old[x.file], editedDeclaration{declaration: x.declaration}), append(oldNames[x.dir], x.name)
 	}
-	for _, x := range notIn(after, before) {
+	for _, x := range after {
 		now[x.file] = append(now[x.file], editedDeclaration{declaration: x.declaration})
 		if x.isNamedValue() && slices.Contains(oldNames[x.dir], x.name) { // unchanged code cannot use a new one
 			values[x.dir] = append(values[x.dir], x.name)
@@ -106,6 +107,16 @@ func (d *diffReader) addUsers(code editedCode, files, names []string) {
 
 func (x declaration) isNamedValue() bool { return x.name != "" && x.name != "_" }
 
+// spellOld returns the declarations that a changed file has in the base.
+func (d *diffReader) spellOld(file string) []spelled {
+	fset, text := token.NewFileSet(), string(d.Files[file])
+	syntax, err := parser.ParseFile(fset, file, text, parser.SkipObjectResolution)
+	if err != nil { // the base may lack the file
+		return nil
+	}
+	return spell(file, strings.Split(text, "\n"), declarationsOf(fset, syntax))
+}
+
 func spell(file string, lines []string, decls []declaration) (list []spelled) {
 	for _, x := range decls {
 		// A line directive may give a declaration lines that the file lacks.
@@ -115,11 +126,11 @@ func spell(file string, lines []string, decls []declaration) (list []spelled) {
 	return list
 }
 
-// notIn returns the declarations of list that others lacks.
-func notIn(list, others []spelled) []spelled {
+// notIn returns the declarations of list whose key others lacks.
+func notIn(list, others []spelled, key func(spelled) spelling) []spelled {
 	known := map[spelling]bool{}
 	for _, x := range others {
-		known[x.spelling] = true
+		known[key(x)] = true
 	}
-	return slices.DeleteFunc(slices.Clone(list), func(x spelled) bool { return known[x.spelling] })
+	return slices.DeleteFunc(slices.Clone(list), func(x spelled) bool { return known[key(x)] })
 }
