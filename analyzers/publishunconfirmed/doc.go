@@ -86,7 +86,8 @@
 // that stores its message in such an outbox is safe.
 //
 // For no-acks, the fix makes the producer wait for all in-sync replicas. It needs
-// -fix -unsafe-fixes, since a publish then takes longer and has new errors.
+// -fix -unsafe-fixes, since a publish then takes longer and has new errors. It declines for a
+// kafka-go writer with Async, whose callers would still get no error: turn that option off too.
 // For transient, a safe fix sets DeliveryMode, so the broker writes each message to disk.
 // The other categories need a decision about the failed message, so they have no fix.
 //

@@ -1,6 +1,8 @@
 package publishunconfirmed
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -52,4 +54,43 @@ func describeSetting(s producer.Setting) (name, message string) {
 		return category.NoConfirms, subject + " has no publisher confirms" + unnoticed
 	}
 	return category.UnreadResults, subject + " discards delivery results" + unnoticed
+}
+
+// noteHiddenAnswer adds to f, a finding of no-acks, the option that keeps the broker's answer from the callers of client.
+// To ask for acknowledgements would then end the finding, and leave the loss.
+func (c *checker) noteHiddenAnswer(f *finding.Finding, client *ir.Client) {
+	index := producer.Find(c.prog.Program)
+	hiding, _ := index.Settings(client, catalog.Asynchronous, catalog.DiscardsResults)
+	var change, obstacle string
+	switch _, isModeKnown := index.Settings(client, catalog.Asynchronous); {
+	case len(hiding) > 0:
+		s := hiding[0]
+		if change = "turn on " + s.Name; s.Value == "true" {
+			change = "turn off " + s.Name
+		}
+		obstacle = s.String() + " returns no error from the broker, even if it asks for acknowledgements"
+		f.Flow = slices.Insert(f.Flow, 1, finding.Step{Pos: s.Pos.Start(), Message: s.Name + " keeps the broker's answer from the caller"})
+	case !isModeKnown:
+		name := c.asyncOption(client)
+		change = "keep " + name + " off"
+		obstacle = name + " may be set, and " + client.Text + " then returns no error from the broker, even if it asks for acknowledgements"
+	default:
+		return
+	}
+	f.Remedy = category.Of(category.NoAcks).Advice + ", and " + change + ", so that the caller gets that answer"
+	if f.Option != nil {
+		f.Option.Obstacle = obstacle
+	}
+}
+
+// asyncOption returns the name of the option that makes client asynchronous, or "" if it has none.
+func (c *checker) asyncOption(client *ir.Client) string {
+	for _, spec := range c.prog.IR.Catalog.Clients(client.Constructor.Package) {
+		for _, rule := range spec.Traits {
+			if spec.Name == client.Name && rule.Trait == catalog.Asynchronous {
+				return rule.When[0].Option
+			}
+		}
+	}
+	return ""
 }

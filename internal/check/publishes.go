@@ -86,8 +86,12 @@ func (p *Pass) SettingSite(s producer.Setting) Site {
 // ReportSetting reports a setting once for all the publishes that it affects. Each
 // element of affected is a call path to one of them.
 func (p *Pass) ReportSetting(s producer.Setting, category, message string, affected [][]ir.Call) {
-	site := p.SettingSite(s)
-	f := NewFinding(site.At, p.rule, category, message)
+	p.ReportShared(p.SettingSite(s), p.SettingFinding(s, category, message, affected), affected)
+}
+
+// SettingFinding returns the finding that [Pass.ReportSetting] reports.
+func (p *Pass) SettingFinding(s producer.Setting, category, message string, affected [][]ir.Call) finding.Finding {
+	f := NewFinding(p.SettingSite(s).At, p.rule, category, message)
 	f.Flow = []finding.Step{{Pos: f.Pos, Message: "the producer is configured here"}}
 	for _, path := range affected {
 		at := path[len(path)-1]
@@ -99,7 +103,7 @@ func (p *Pass) ReportSetting(s producer.Setting, category, message string, affec
 	if s.Rule.Fix != "" {
 		f.Option = &finding.Option{Package: s.Client.Constructor.Package, Name: s.Name, Value: s.Rule.Fix, Default: s.Default}
 	}
-	p.ReportShared(site, f, affected)
+	return f
 }
 
 // ReportShared reports a violation that several call paths share. If its site is out of

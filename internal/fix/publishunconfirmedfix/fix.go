@@ -21,6 +21,8 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	switch edits, err := rewrite.SetOption(p, f, rewrite.Last); {
 	case err != nil:
 		return fix.Decline(err.Error())
+	case f.Option.Obstacle != "":
+		return fix.Decline(f.Option.Obstacle)
 	case f.Option.Default:
 		return edits.Unsafe(message, "the callers can wait for the replicas, and handle the errors that they now get")
 	default:

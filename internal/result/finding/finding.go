@@ -115,6 +115,8 @@ type Option struct {
 	Package, Name, Value string
 	// Default reports whether the code does not set the option.
 	Default bool
+	// Obstacle is a clause that says why the new value alone would not help, or "".
+	Obstacle string
 }
 
 // A Change is a write that an event follows and may describe.
@@ -229,6 +231,8 @@ type Finding struct {
 	UnlockedInTx bool
 	// PlanOnly reports whether the finding rests on an answer, and lacks the steps that a fix needs.
 	PlanOnly bool
+	// IsUncommitted reports whether a comparison has shown that HEAD lacks the finding.
+	IsUncommitted bool
 	// Undecodable reports whether the message is retried because it cannot be decoded.
 	Undecodable bool
 	// SameEditAs is, in a note, the position of the finding that the same edit has caused.
