@@ -13,20 +13,32 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/settlement"
 )
 
-// This file explains the doubt about a retry of work that starts with a lookup. It changes no verdict.
+// This file explains the doubt about a retry of work that starts with a lookup.
 //
 //	for handle(m) != nil { time.Sleep(delay) } // handle returns nil if exists(id), and otherwise inserts
 //
 // The evaluator does not know what the lookup answers in the next attempt, which may thus succeed without the
 // work. Such code is usually right, and no spelling of it is safe, so the user must not be told to change it.
 
+// retriedLookup applies if the failure of s only appears to be lost because of such a retry.
+func retriedLookup(s step) verdict.Reason {
+	if why := s.blameRetry(s.failure, verdict.ErrorUnfollowed.Reason()); why.NeedsReview {
+		return why
+	}
+	return verdict.Reason{}
+}
+
 // blameRetry returns why, a doubt about the failure of w, with such a retry as its detail if there is one.
 func (c *checker) blameRetry(w paths.Witness, why verdict.Reason) verdict.Reason {
-	retry := slices.IndexFunc(w.Path, c.isRetried)
+	retry := slices.IndexFunc(w.Path, func(at ir.Call) bool { return c.isRetried(at) || c.retriesArgument(at) })
 	if retry < 0 {
 		return why
 	}
-	outage := settlement.Scenario{Path: c.messages.FromSettler(w.Path[:retry+1]), Outcome: outcome.Fails, Error: outcome.ServerOutage}
+	failing := w.Path[:retry+1]
+	if c.retriesArgument(w.Path[retry]) && retry+1 < len(w.Path) { // a failure of the helper would not show whether it gives up
+		failing = w.Path[:retry+2]
+	}
+	outage := settlement.Scenario{Path: c.messages.FromSettler(failing), Outcome: outcome.Fails, Error: outcome.ServerOutage}
 	if c.messages.Evaluate(outage).Lost != outcome.Never { // the loop itself may give up
 		return why
 	}
@@ -54,11 +66,25 @@ func (c *checker) blameRetry(w paths.Witness, why verdict.Reason) verdict.Reason
 	return why
 }
 
+// retriesArgument reports whether the callee of at is a helper that retries a function which it is given.
+// A path leads from such a call straight into that function.
+func (c *checker) retriesArgument(at ir.Call) bool {
+	isRetriedParameter := func(inner ir.Call) bool { return inner.Node.CallsParameter() && c.isRetried(inner) }
+	helper := c.p.IR.Funcs[at.Node.Static]
+	return helper != nil && slices.ContainsFunc(helper.CallSites(), isRetriedParameter)
+}
+
 // isRetried reports whether a loop calls the callee of at until that succeeds. The first attempt may precede the loop.
 func (c *checker) isRetried(at ir.Call) bool {
 	f, callees := at.Func, c.pass.Callees(at.Node)
-	return len(callees) > 0 && slices.ContainsFunc(f.CallSites(), func(again ir.Call) bool {
-		if !again.Node.InLoop || !slices.Equal(c.pass.Callees(again.Node), callees) {
+	hasSameCallee := func(n *ir.Node) bool {
+		if at.Node.CallsParameter() {
+			return n.CallsParameter() && n.Text == at.Node.Text
+		}
+		return len(callees) > 0 && slices.Equal(c.pass.Callees(n), callees)
+	}
+	return slices.ContainsFunc(f.CallSites(), func(again ir.Call) bool {
+		if !again.Node.InLoop || !hasSameCallee(again.Node) {
 			return false
 		}
 		head := cfg.InnermostLoop(f, f.BlockOf(again.Node))

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/settle"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/query/settlement"
@@ -63,7 +64,33 @@ func (c *checker) unprovenSubject(f *ir.Func, w paths.Witness) verdict.Reason {
 		code = verdict.ErrorIgnored
 	}
 	dropped := w.Path[c.dropLevel(w)].Node
-	return c.blameRetry(w, code.With(dropped.Text).At(dropped.Pos.Start()))
+	why := code.With(dropped.Text).At(dropped.Pos.Start())
+	if isAckedOnlyInLaterRound(w, s.At) && c.dropLevel(w) == 0 {
+		why.Detail = "a failure of " + dropped.Text + " skips the ack, but it is not known whether the next round of the loop has another message"
+		why.NeedsReview = true
+		return why
+	}
+	return c.blameRetry(w, why)
+}
+
+// isAckedOnlyInLaterRound reports whether a failure of w ends its round of a loop before the call that ack leads to.
+// The evaluator takes the next round for the same delivery unless it sees a receive:
+//
+//	for job := range jobs { if save(job) != nil { continue }; queue.Ack(job) }
+func isAckedOnlyInLaterRound(w paths.Witness, ack []ir.Call) bool {
+	level, forks := ir.CommonPrefix(w.Path, ack)
+	if !forks || !w.Path[level].Node.InLoop || !ack[level].Node.InLoop || w.Path[level].Func.Any(settle.Receives) {
+		return false
+	}
+	failed := w.Path[level]
+	f, g := failed.Func, cfg.GraphOf(failed.Func)
+	block := g.BlockOf(failed.Node)
+	side := cfg.ErrorSide(f, block)
+	if side < 0 || !cfg.MayTestErrorOf(f.Blocks[block].If, failed) {
+		return false
+	}
+	staysInLoop := cfg.InLoop(f, f.Blocks[block].Succs[side], cfg.InnermostLoop(f, block))
+	return staysInLoop && !g.LeadsTo(block, side, g.BlockOf(ack[level].Node))
 }
 
 // onlyPreparesWork reports whether the last call of w changes nothing itself.

@@ -80,6 +80,8 @@ type Reason struct {
 	// NeedsReview reports whether a doubt is about a form of code that the analysis cannot prove, however it is spelled.
 	// Detail then says why, and no change is advised.
 	NeedsReview bool
+	// IsFinalState reports whether a [DeclaredOrder] rests on a final state, and not on the order of a topic.
+	IsFinalState bool
 	// InGeneratedOutbox reports whether a doubt is about a site in a generated outbox.
 	InGeneratedOutbox bool
 	// Pos is the position of the evidence, if it is not at the site.
@@ -130,8 +132,11 @@ func (r Reason) ID() string {
 
 // String returns the description of r's code, followed by the detail.
 func (r Reason) String() string {
-	if r.Detail == "" {
+	switch {
+	case r.Detail == "":
 		return r.Code.Description()
+	case r.NeedsReview: // the description would state a fault that the code may not have
+		return "this step needs a review: " + r.Detail
 	}
 	return r.Code.Description() + ": " + r.Detail
 }
@@ -167,6 +172,8 @@ type Result struct {
 	// Suppressed reports whether a comment, a setting or a generated-file
 	// marker hides an unsafe or unknown site. It does not change the verdict.
 	Suppressed bool
+	// ReportedAs is the RULE/CATEGORY of another finding that shows the fault of a suppressed site, or "".
+	ReportedAs string
 	// Footprint is set by the runner, to find the site in another revision.
 	Footprint Footprint
 }
