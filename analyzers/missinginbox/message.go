@@ -56,10 +56,7 @@ func describeRepeat(r *store.Repeat) string {
 	case store.RepeatKey:
 		return "inserts by " + to
 	}
-	if r.Subtracts {
-		return "subtracts from " + to
-	}
-	return "adds to " + to
+	return [...]string{store.UnknownSign: "adjusts ", store.Plus: "adds to ", store.Minus: "subtracts from "}[r.Sign] + to
 }
 
 func newFinding(s *candidate) finding.Finding {

@@ -49,11 +49,21 @@ type Repeat struct {
 	Counts bool
 	// FromMessage reports whether a value from the message is added.
 	FromMessage bool
-	// Subtracts reports whether it takes from the column instead.
-	Subtracts bool
+	// Sign says how a RepeatAdd changes the column.
+	Sign Sign
 	// Despite is what an insert does about duplicates, in vain because it lacks a unique key.
 	Despite Precaution
 }
+
+// A Sign says how a write computes a column from its old value.
+type Sign uint8
+
+// The signs.
+const (
+	UnknownSign Sign = iota // as for a product, or a value that the program computes
+	Plus
+	Minus
+)
 
 // A Precaution is a part of an insert that needs a unique key to stop a duplicate.
 type Precaution uint8
@@ -75,7 +85,13 @@ func addition(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 	if operand := addend(e, c); operand != nil {
 		counts = counts || a.Sources(operand) == ir.FromConst
 	}
-	return &Repeat{Kind: RepeatAdd, Column: c.Name, Counts: counts, Subtracts: c.Subtracts}
+	sign := Plus
+	if c.Subtracts {
+		sign = Minus
+	} else if c.Scales {
+		sign = UnknownSign
+	}
+	return &Repeat{Kind: RepeatAdd, Column: c.Name, Counts: counts, Sign: sign}
 }
 
 // addend returns the argument that e adds to column c, or nil if it is not known.
@@ -578,6 +594,9 @@ func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	}
 	if m := heuristic.CounterColumn.Find(ops...); m.OK() && !a.Sources(e.Data.Whole.Field("$inc")).Has(ir.FromMessage) {
 		return nil, m.Reason(verdict.AuxiliaryName)
+	}
+	if slices.Contains(ops, "$inc") {
+		return &Repeat{Kind: kind, Sign: Plus}, verdict.Reason{}
 	}
 	return &Repeat{Kind: kind}, verdict.Reason{}
 }

@@ -109,7 +109,7 @@ func addActionRepeat(e *ir.Effect, act action, values Resolver) (repeat *Repeat,
 	}
 	// A value that was not found may still be a set. It is treated as a count, which is the milder finding.
 	counts := added.Of == nil || values.Sources(added.Of) == ir.FromConst
-	return &Repeat{Kind: RepeatAdd, Column: act.attribute(), Counts: counts}, verdict.Reason{}
+	return &Repeat{Kind: RepeatAdd, Column: act.attribute(), Counts: counts, Sign: Plus}, verdict.Reason{}
 }
 
 // setPlaceholderRepeat classifies an action such as "SET total = :v". It is idempotent unless the program
@@ -133,18 +133,21 @@ func setPlaceholderRepeat(e *ir.Effect, act action, values Resolver) (repeat *Re
 func setFormulaRepeat(act action, aliases []ir.RequestAlias) (repeat *Repeat, doubt verdict.Reason) {
 	uses := func(word string) bool { return slices.Contains(act.value, word) }
 	var kind RepeatKind
+	var sign Sign
 	switch {
 	case uses("list_append"): // SET tags = list_append(tags, :t)
 		kind = RepeatAppend
-	case uses("+"), uses("-"): // SET stock = stock - :n
-		kind = RepeatAdd
+	case uses("+"):
+		kind, sign = RepeatAdd, Plus
+	case uses("-"): // SET stock = stock - :n
+		kind, sign = RepeatAdd, Minus
 	default: // SET created = if_not_exists(created, :now)
 		return nil, verdict.Reason{}
 	}
 	for _, operand := range act.readAttributes() {
 		switch operand = expandAliases(operand, aliases); {
 		case operand == act.target:
-			return &Repeat{Kind: kind, Column: act.attribute()}, verdict.Reason{}
+			return &Repeat{Kind: kind, Column: act.attribute(), Sign: sign}, verdict.Reason{}
 		case strings.Contains(operand, "#") != strings.Contains(act.target, "#"): // an unknown alias may stand for the other
 			doubt = verdict.ValueUnresolved.With(act.attribute())
 		}

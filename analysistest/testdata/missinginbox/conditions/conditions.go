@@ -89,7 +89,7 @@ func (s *Service) branchOnMessage(_ context.Context, e Event) error {
 	if e.N > 0 {
 		p.Total += e.N
 	}
-	return s.db.Save(&p).Error // want no-dedupe "adds"
+	return s.db.Save(&p).Error // want no-dedupe "adjusts"
 }
 
 func (s *Service) keyFromMigration(_ context.Context, e Event) error {

@@ -24,7 +24,7 @@ func key(t *asynq.Task) map[string]types.AttributeValue {
 }
 
 func (w *Worker) Reserve(ctx context.Context, t *asynq.Task) error {
-	_, err := w.db.UpdateItem(ctx, &dynamodb.UpdateItemInput{ // want no-dedupe "adds to stock"
+	_, err := w.db.UpdateItem(ctx, &dynamodb.UpdateItemInput{ // want no-dedupe "subtracts from stock"
 		Key:                 key(t),
 		UpdateExpression:    aws.String("SET seller = :s, stock = stock - :n"),
 		ConditionExpression: aws.String("stock >= :n AND attribute_exists(notice_id)"),
