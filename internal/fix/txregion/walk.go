@@ -517,6 +517,9 @@ func (f *frame) checkInProcess(call *ast.CallExpr) {
 		return
 	}
 	for _, t := range f.implementations(call) {
+		if !f.module.MayRunTogether(f.Types, t.Pkg()) { // such as a mock that only tests import
+			continue
+		}
 		impl, _, _ := types.LookupFieldOrMethod(t.Type(), true, method.Pkg(), method.Name())
 		if f.sends(f.Fset.Position(impl.Pos()), map[token.Position]bool{}) && facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
 			f.fail(call, "may use "+t.Name()+", which "+notifies)
