@@ -72,13 +72,13 @@ func (p *Plan) keepsOldDBTx() bool {
 	return len(declared) > 0 && !declared["Unit.End"] && !p.replacesDBTx(dir)
 }
 
-// trimDBTx keeps what the names need, what the package in dir has, and what most fixes
-// call. A fix can add the rest, which needs no other module.
+// trimDBTx keeps what the names need, what the package in dir has, what most fixes
+// call, and AfterCommit for those who extend fixed code. A fix can add the rest, which needs no other module.
 func (p *Plan) trimDBTx(dir string, files []File, names []string) ([]File, error) {
 	if p.complete {
 		return files, nil
 	}
-	names = slices.Concat(names, []string{"SQL", "Sqlx", "Gorm", "Pgx", "TxKey"})
+	names = slices.Concat(names, []string{"SQL", "Sqlx", "Gorm", "Pgx", "TxKey", "AfterCommit"})
 	declared, _ := declaredIn(dir) // none if the package is new
 	for name := range declared {
 		names = append(names, strings.TrimPrefix(name, "Unit."))
