@@ -11,6 +11,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -35,6 +36,8 @@ If a write or publish of the handler fails, the message is:
   drop, skip  acknowledged or passed over
 
 If that depends on the call that fails, the column has each answer.
+
+The column "sites" counts as -unknown does. JSON also counts the optional rules.
 
 The rules for consumers check only these handlers and the code that they call.
 If a handler is missing, put //deliverylint:handler above its function.
@@ -62,9 +65,9 @@ type handler struct {
 	Cumulative bool `json:"cumulative"`
 	// Does lists the effects of the handler and its callees.
 	Does string `json:"does"`
-	// Verdicts counts the sites whose call chains include the handler.
+	// Verdicts counts the sites whose call chains include the handler, also those of the optional rules.
 	Verdicts verdict.Totals `json:"verdicts"`
-	// sites is their text, which sets apart those that a comment or a setting hides.
+	// sites is the text for those that a lint run has. It sets apart the ones that a comment or a setting hides.
 	sites string
 }
 
@@ -113,6 +116,10 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 
 // handlers describes the handlers of the target packages.
 func (v *view) handlers() []handler {
+	running := v.Settings.Rules() // analyze adds the optional rules
+	isOff := func(r verdict.Result) bool {
+		return !slices.ContainsFunc(running, func(rule analyzers.Rule) bool { return rule.Name == r.Rule })
+	}
 	sites := map[string][]verdict.Result{}
 	for _, r := range v.analyze(nil).Sites {
 		for _, symbol := range r.Handlers {
@@ -134,7 +141,7 @@ func (v *view) handlers() []handler {
 			Function: explain.Title(v.Program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
 			Reactions: reactionNames(messages, f, h.Handler),
 			Found:     found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.Program.Program, f.Symbol)),
-			Verdicts: verdict.Count(sites[f.Symbol]), sites: describeSites(sites[f.Symbol]),
+			Verdicts: verdict.Count(sites[f.Symbol]), sites: describeSites(slices.DeleteFunc(slices.Clone(sites[f.Symbol]), isOff)),
 		})
 	}
 	return list
