@@ -181,7 +181,7 @@ type Checklist struct {
 	Repair string
 	// Fingerprints are those of the repaired findings.
 	Fingerprints []string
-	// Items are the clauses that the user must make sure of, and Test says how to show a mistake in them.
+	// Items are the clauses that the user must make sure of, and Test is an experiment that the old code fails.
 	Items []string
 	Test  string
 }
@@ -191,13 +191,13 @@ func newChecklists(gone []repair.Gone) (lists []Checklist) {
 	repaired := slices.DeleteFunc(slices.Clone(gone), func(g repair.Gone) bool { return g.Status != repair.Repaired })
 	slices.SortStableFunc(repaired, func(a, b repair.Gone) int { return cmp.Compare(a.Kind, b.Kind) })
 	for _, alike := range slicex.Group(repaired, func(g repair.Gone) obligation.Kind { return g.Kind }) {
-		var names obligation.Names
+		facts := alike[0].Facts
 		var fingerprints []string
 		for _, g := range alike {
-			names, fingerprints = names.Join(g.Names), append(fingerprints, g.Finding.Fingerprint)
+			facts, fingerprints = facts.Join(g.Facts), append(fingerprints, g.Finding.Fingerprint)
 		}
 		kind := alike[0].Kind
-		list := kind.Unchecked(names)
+		list := kind.Unchecked(facts)
 		lists = append(lists, Checklist{Repair: kind.String(), Fingerprints: fingerprints, Items: list.Items, Test: list.Test})
 	}
 	return lists

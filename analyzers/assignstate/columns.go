@@ -126,7 +126,7 @@ func (r *rule) declaredFinalState(c *column) verdict.Reason {
 	if !r.setsOnlyFinalState(c.candidate, c.set) {
 		return verdict.Reason{}
 	}
-	return verdict.DeclaredOrder.With(c.set.Consts[0] + " is final")
+	return verdict.Reason{Code: verdict.DeclaredOrder, Detail: c.set.Consts[0] + " is final", IsFinalState: true}
 }
 
 // keyOfUpsert recognizes a field of the primary key in an upsert of a whole entity. It is sound because

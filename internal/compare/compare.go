@@ -37,8 +37,6 @@ type Comparison struct {
 	BaseMayLack, NowMayLack func(file string) bool
 	// ApplySettings sets the tier of a removal, and reports whether the run is to report it.
 	ApplySettings func(*finding.Finding) bool
-	// Show returns a file's name as the user sees it.
-	Show func(file string) string
 }
 
 // A Result is the judgment of a change.

@@ -103,6 +103,8 @@ func whyUnchanged(out *deliverylint.Report) string {
 		return "the available fixes need -unsafe-fixes"
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return f.FixSetting != nil }):
 		return `a fix needs one setting first, which the report shows under "to enable a fix"`
+	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return f.FixHint != nil }):
+		return `a fix needs another step first, which the report shows under "to enable a fix"`
 	}
 	return "no finding has an automatic fix; -plan says what each one needs"
 }
@@ -122,7 +124,8 @@ func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) 
 	}
 	for _, alike := range slicex.Group(patch.Unproven, func(u deliverylint.UnprovenFix) obligation.Kind { return kindOfRepair(u.Finding) }) {
 		kind := kindOfRepair(alike[0].Finding)
-		fmt.Fprintf(w, "    to do: review the %s, and test it: %s\n", kind, kind.Unchecked(obligation.Names{}).Test)
+		facts := obligation.Facts{Categories: slicex.Map(alike, func(u deliverylint.UnprovenFix) string { return u.Finding.Category })}
+		fmt.Fprintf(w, "    to do: review the %s, and test it: %s\n", kind, kind.Unchecked(facts).Test)
 	}
 }
 

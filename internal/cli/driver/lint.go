@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/run/baseline"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
@@ -60,15 +61,43 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 func (o *options) lint(ctx context.Context) (deliverylint.Report, error) {
 	cfg := o.lintConfig()
 	out, err := deliverylint.Run(ctx, cfg)
-	hasFix := func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }
-	if err != nil || !o.plan || o.fix || !slices.ContainsFunc(out.Findings, hasFix) {
+	if err != nil || !o.plan || o.fix {
 		return out, err
 	}
-	cfg.Fix = deliverylint.FixUnsafe
-	if tried, err := deliverylint.Run(ctx, cfg); err == nil && tried.Patch != nil {
-		out.Findings = tried.Findings
+	if slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }) {
+		trial := cfg
+		trial.Fix = deliverylint.FixUnsafe
+		if tried, err := deliverylint.Run(ctx, trial); err == nil && tried.Patch != nil {
+			out.Findings = tried.Findings
+		}
+	}
+	if cfg.Compare != "HEAD" && len(out.Findings) > 0 {
+		o.adoptChecks(ctx, out.Findings)
 	}
 	return out, ctx.Err()
+}
+
+// adoptChecks ends the plan of each uncommitted finding with the check that a comparison with HEAD gives it.
+// That analyzes nothing if the work tree is clean. If it fails, as outside a repository, the plans stay as they are.
+func (o *options) adoptChecks(ctx context.Context, list []deliverylint.Finding) {
+	cfg := o.lintConfig()
+	cfg.Compare, cfg.NewFrom, cfg.RequireRepaired, cfg.Changed, cfg.Patterns = "HEAD", "", nil, false, nil
+	for _, f := range list { // the patterns of the checks, since a comparison takes no names of findings
+		for _, pattern := range o.PatternsAround(f.Package, f.Pos.Filename) {
+			cfg.Patterns = slicex.AppendNew(cfg.Patterns, pattern)
+		}
+	}
+	added, err := deliverylint.Run(ctx, cfg)
+	if err != nil {
+		return
+	}
+	for _, f := range list {
+		i := slices.IndexFunc(added.Findings, func(g deliverylint.Finding) bool { return g.Fingerprint == f.Fingerprint })
+		if i >= 0 && f.Plan != nil && added.Findings[i].Plan != nil {
+			steps := added.Findings[i].Plan.Steps
+			f.Plan.Steps[len(f.Plan.Steps)-1] = steps[len(steps)-1]
+		}
+	}
 }
 
 // showsPlans reports whether the output says why a finding has no fix, and how to repair it.

@@ -87,3 +87,48 @@ func GuardColumnsAt(flows []Flow, places []token.Position) (versions, states []s
 	}
 	return sorted(versions), sorted(states)
 }
+
+// KeepsSchema reports whether the statements of now name only tables, columns and unique keys that those of old show to exist.
+func KeepsSchema(old, now []Flow) bool {
+	known := map[schemaName]bool{}
+	for _, l := range find(old, (*Step).usesTable) {
+		for _, name := range l.step.schemaNames() {
+			known[name] = true
+		}
+	}
+	return !slices.ContainsFunc(find(now, (*Step).usesTable), func(l located) bool {
+		return l.step.Target == "" && l.step.Role != read || slices.ContainsFunc(l.step.schemaNames(), func(name schemaName) bool { return !known[name] })
+	})
+}
+
+// A schemaName is a table, or one of its columns or unique keys.
+type schemaName struct{ table, column, key string }
+
+func (s *Step) usesTable() bool { return s.Role.writes() || s.Role == read }
+
+// schemaNames returns what s needs of its table, and what the migrations declare about that.
+func (s *Step) schemaNames() []schemaName {
+	names := []schemaName{{table: s.Target}}
+	tested := slicex.Map(s.Guards, func(g Guard) string { return g.Field })
+	for _, text := range slices.Concat(s.Sets, s.Compared, s.Columns, tested) {
+		column, _, _ := strings.Cut(text, "=")
+		names = append(names, schemaName{table: s.Target, column: heuristic.NormalizeColumn(column)})
+	}
+	for _, key := range slices.Concat(s.Keys, s.Declared) {
+		names = append(names, schemaName{table: s.Target, key: strings.Join(sorted(slices.Clone(key)), ",")})
+	}
+	return names
+}
+
+// TakesNoLock reports whether the flows through the places are known, and none of their statements locks rows.
+func TakesNoLock(flows []Flow, places []token.Position) (isKnown bool) {
+	for _, pos := range places {
+		for _, l := range stepsAt(flows, pos) {
+			if slices.ContainsFunc(l.flow.Steps, func(s Step) bool { return s.Locks }) {
+				return false
+			}
+			isKnown = true
+		}
+	}
+	return isKnown
+}

@@ -53,32 +53,34 @@ func (r Retry) HasTemporaryQueue() bool {
 	return slices.ContainsFunc(r.settled, func(l located) bool { return l.step.HasTemporaryQueue })
 }
 
-// Harm describes what keeps r from being a repair, or returns "". isUnguarded reports whether
+// Harm describes what keeps r from being a repair and how to mend that, or returns "" twice. isUnguarded reports whether
 // no duplicate check protects the database write at the end of a path.
-func (r Retry) Harm(isUnguarded func(path []Call) bool) string {
+func (r Retry) Harm(isUnguarded func(path []Call) bool) (why, remedy string) {
 	for _, l := range r.steps {
 		if l.step.Poison != "" {
-			return fmt.Sprintf("the failure is now retried, but so is %s, which can hold the partition for ever",
-				l.step.Poison)
+			return fmt.Sprintf("a failure now keeps the message, but so does %s, which can hold the partition for ever",
+				l.step.Poison), "set a message aside after " + l.step.Poison + ", or limit the attempts"
 		}
 		for _, i := range l.step.Redone {
 			done := &l.flow.Steps[i]
 			// An external call is in Redone only if effectunkeyed has found it unprotected.
 			if done.Role == work || isUnguarded(l.flow.callsOf(done)) {
-				return fmt.Sprintf("a failure of %s is now retried, but the retry repeats %s, "+
-					"which is not shown to be safe to repeat", l.step, done)
+				return fmt.Sprintf("a failure of %s now keeps the message, but the next attempt repeats %s, "+
+					"which is not shown to be safe to repeat", l.step, done), "make " + done.String() + " safe to repeat"
 			}
 		}
 	}
 	for _, l := range r.settled {
 		switch {
 		case l.step.SkipsBatch:
-			return fmt.Sprintf("a failure of %s ends the loop over the batch, and the next commit covers the messages that were not handled", l.step)
+			return fmt.Sprintf("a failure of %s ends the loop over the batch, and the next commit covers the messages that were not handled", l.step),
+				"retry the failed message in place, or stop the consumer before its next commit"
 		case l.step.Spins == spins:
-			return fmt.Sprintf("a message for which %s always fails is now retried at once, and no limit was found", l.step)
+			return fmt.Sprintf("a message for which %s always fails is now retried at once, and no limit was found", l.step),
+				"delay each retry, or limit the attempts"
 		}
 	}
-	return ""
+	return "", ""
 }
 
 // Caveats returns the risks that do not keep r from being a repair. A delayed retry without a limit

@@ -1,11 +1,13 @@
 package repair
 
 import (
+	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/compare/protection"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
@@ -15,37 +17,33 @@ import (
 
 // A Rest is what the user has yet to do about a finding that is gone.
 type Rest struct {
-	// Kind selects the list of what is not checked. Names is set for a confirmed repair.
+	// Kind selects the list of what is not checked. Facts is complete only for a confirmed repair.
 	Kind  obligation.Kind
-	Names obligation.Names
+	Facts obligation.Facts
 	// Next is an instruction for a repair that is not proven.
 	Next string
 }
 
 // rest returns what is left to do once the fate of r is decided.
 func (r *repair) rest() Rest {
-	rest := Rest{Kind: obligation.KindOf(r.finding)}
+	rest := Rest{Kind: obligation.KindOf(r.finding), Facts: obligation.FactsOf(r.finding)}
 	switch r.Status {
 	case Repaired:
 		sendsAgain := []verdict.Code{verdict.Polled, verdict.Swept, verdict.Resent, verdict.Redelivered}
 		if rest.Kind == obligation.Outbox && slices.Contains(sendsAgain, r.Code) {
 			rest.Kind = obligation.Resend
 		}
-		rest.Names = r.names(rest.Kind)
+		rest.Facts = r.facts(rest.Kind)
 	case NotProven:
-		test := rest.Kind.Unchecked(obligation.Names{}).Test
-		if r.needsReview {
-			rest.Next = "review the code, keep it if it is right, and test it: " + test
-			break
-		}
-		rest.Next = r.remedy() + "; if that would make right code worse, keep the code and test it: " + test
+		rest.Next = r.nextStep(rest.Kind.Unchecked(rest.Facts).Test)
 	}
 	return rest
 }
 
-// names returns the parts of the code that the list for r speaks of.
-func (r *repair) names(kind obligation.Kind) (n obligation.Names) {
-	flows := r.Now.Flows
+// facts returns what the code shows about the confirmed repair r, for its list.
+func (r *repair) facts(kind obligation.Kind) obligation.Facts {
+	flows, n := r.Now.Flows, obligation.FactsOf(r.finding)
+	n.KeepsSchema = !r.editsMigration() && protection.KeepsSchema(r.Base.Flows, flows)
 	switch kind {
 	case obligation.Outbox:
 		n.Outboxes = protection.OutboxesAt(flows, r.Places)
@@ -54,6 +52,8 @@ func (r *repair) names(kind obligation.Kind) (n obligation.Names) {
 		if slices.Contains(sentDirectly, r.old.Category) && r.old.Callee != "" {
 			n.Publishes = []string{r.old.Callee}
 		}
+	case obligation.Relay:
+		n.TakesNoLock = protection.TakesNoLock(flows, r.Places)
 	case obligation.DuplicateCheck:
 		// A condition of a write decides on duplicates only where no key does.
 		if n.Keys = protection.KeysAt(flows, r.Places); len(n.Keys) == 0 {
@@ -65,26 +65,36 @@ func (r *repair) names(kind obligation.Kind) (n obligation.Names) {
 	return n
 }
 
-// remedy returns the change that may prove r: that of the reason which its evidence quotes, if that has one.
-func (r *repair) remedy() string {
-	for _, s := range r.Now.Sites {
-		for _, why := range s.Reasons {
-			isHere := r.Pos.IsValid() && (s.Site == r.Pos || why.Pos == r.Pos)
-			if isHere && strings.Contains(r.Evidence, "["+why.ID()+"]") && why.Change(s.Rule) != "" {
-				return why.Change(s.Rule)
-			}
+// editsMigration reports whether the change adds, edits or deletes a migration.
+func (c *Change) editsMigration() bool {
+	for file := range c.Base.Files {
+		if migration.IsFileName(filepath.Base(file)) {
+			return true
 		}
 	}
-	return "remove the cause of this doubt"
+	return false
 }
 
 // caveats returns the risks that the analysis has found in r, but that do not keep it from being a repair.
 func (r *repair) caveats() []string {
 	switch {
 	case r.old.Rule == rulename.EarlyAck:
-		return r.Flows.RetryOf(r.finding.Pos, r.Places).Caveats()
+		caveats := r.Flows.RetryOf(r.finding.Pos, r.Places).Caveats()
+		if r.reliesOnDeclaredOrder() {
+			caveats = append(caveats, "the handler relies on `ordered: true` in the settings, which no longer holds if later messages can overtake one that is retried")
+		}
+		return caveats
 	case r.Code == verdict.OutboxInTx && protection.LeavesRelayToImporter(r.Now.Flows, r.Pos):
 		return []string{"no main package of the module starts the relay, so the program that imports it must"}
 	}
 	return nil
+}
+
+// reliesOnDeclaredOrder reports whether a write for the messages of r is safe only because the settings call their topic ordered.
+func (r *repair) reliesOnDeclaredOrder() bool {
+	isOrder := func(why verdict.Reason) bool { return why.Code == verdict.DeclaredOrder && !why.IsFinalState }
+	return slices.ContainsFunc(r.Pairs.Now, func(write *match.Site) bool {
+		return write.Rule == rulename.AssignState && slices.ContainsFunc(write.Reasons, isOrder) &&
+			slices.ContainsFunc(r.Pairs.Now, func(ack *match.Site) bool { return slices.Contains(r.Places, ack.Site) && match.SameFlow(ack, write) })
+	})
 }

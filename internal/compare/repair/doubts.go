@@ -29,6 +29,17 @@ type doubt struct {
 	At  token.Position
 	// VoidsEvidence reports whether the verdicts that showed the repair mean nothing.
 	VoidsEvidence bool
+	// Remedy is the change that may remove it, and Blockers are the unsafe sites that cause it.
+	Remedy   string
+	Blockers []*verdict.Result
+}
+
+// doubtIf returns a doubt, unless why is "".
+func doubtIf(why, remedy string) doubt {
+	if why == "" {
+		return doubt{}
+	}
+	return doubt{Why: why, Remedy: remedy}
 }
 
 // A question looks for one doubt about the repairs of the findings whose old sites it applies to.
@@ -87,9 +98,10 @@ func (r *repair) weighDoubts() {
 	}
 	switch {
 	case d.VoidsEvidence:
-		r.Fate = Fate{Status: NotProven, Evidence: d.Why, Pos: d.At}
+		r.Fate = Fate{Status: NotProven, Evidence: d.Why, Pos: d.At, remedy: d.Remedy}
 	case d.Why != "":
 		r.Status, r.Evidence, r.doubtful = NotProven, d.Why, cmp.Or(d.At, r.doubtful)
+		r.remedy, r.blockers = d.Remedy, d.Blockers
 	case r.Status == Repaired:
 		r.Evidence = strings.Join(slices.Concat([]string{r.Evidence}, r.acceptedWork(), r.caveats()), "; ")
 	}
@@ -107,32 +119,39 @@ func (r *repair) firstDoubt() doubt {
 	return doubt{}
 }
 
+const settleOnce = "settle each message once on every path: acknowledge it after its work, and ask for it again after a failure"
+
 // flawedSettlement doubts that a message is acknowledged and rejected as it should be.
 func (r *repair) flawedSettlement() doubt {
 	if r.restsOnFlows { // its places are those of the handler's other steps
 		return doubt{}
 	}
-	return doubt{Why: protection.SettlementFlaw(r.Now.Flows, r.Places)}
+	return doubtIf(protection.SettlementFlaw(r.Now.Flows, r.Places), settleOnce)
 }
 
 // flawedState doubts a guard that names a state which no row can have.
 func (r *repair) flawedState() doubt {
-	return doubt{Why: cmp.Or(protection.MisspelledState(r.Base.Flows, r.Now.Flows, r.Pos), protection.UnreachedState(r.Now.Flows, r.Pos))}
+	return doubtIf(cmp.Or(protection.MisspelledState(r.Base.Flows, r.Now.Flows, r.Pos), protection.UnreachedState(r.Now.Flows, r.Pos)),
+		"compare with a state that the program stores, in the same spelling")
 }
 
 // otherEvent doubts that an outbox write replaces the old publish.
 func (r *repair) otherEvent() doubt {
 	if tables := writtenTables(r.old); len(tables) > 0 && protection.StoresEventWithout(r.Now.Flows, r.Pos, tables) {
-		return doubt{Why: "the event is stored in a transaction that lacks the write"}
+		return doubt{Why: "the event is stored in a transaction that lacks the write", Remedy: "make the write in the transaction of the event"}
 	}
-	return doubt{Why: protection.EventDifference(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Pos)}
+	return doubtIf(protection.EventDifference(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Pos),
+		"store an event whenever the old code published one, and have the relay send it with the same topic and body")
 }
 
 // writeLeftOut doubts an event that commits with some of the writes that the old publish followed, but not with all.
 func (r *repair) writeLeftOut() doubt {
 	for _, w := range r.writes {
 		if len(w.Events) == 0 {
-			return doubt{At: cmp.Or(w.At, r.Pos), Why: w.Name + " is not shown to commit with the event, so a crash after it may still lose the event"}
+			return doubt{
+				At: cmp.Or(w.At, r.Pos), Why: w.Name + " is not shown to commit with the event, so a crash after it may still lose the event",
+				Remedy: "run " + w.Name + " in the transaction of the event",
+			}
 		}
 	}
 	return doubt{}
@@ -140,50 +159,58 @@ func (r *repair) writeLeftOut() doubt {
 
 // separateMark doubts that the mark of a message now commits with the work.
 func (r *repair) separateMark() doubt {
+	const joinMark = "make the write that marks the message and the writes of its work through one transaction"
 	flows := r.Now.Flows
 	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(r.old)) }
 	switch {
 	case r.KeepsCheck && (!slices.ContainsFunc(r.Places, joinsWork) || protection.ClaimsWriteOutsideTx(flows, r.Pos)):
-		return doubt{Why: "nothing shows that the mark and the work share one transaction"}
+		return doubt{Why: "nothing shows that the mark and the work share one transaction", Remedy: joinMark}
 	case r.Code == verdict.AtomicCheck, r.Code == verdict.Claimed: // the duplicate check itself is safe
 		return doubt{}
 	}
 	// A safe write is harmless to repeat, which does not show that a redelivery gets to it.
-	return doubt{Why: protection.SkippedWork(flows, r.Places)}
+	return doubtIf(protection.SkippedWork(flows, r.Places), joinMark)
 }
 
 // flawedGuard doubts the condition or key of a write.
 func (r *repair) flawedGuard() doubt {
 	for _, pos := range r.Places {
 		if d := r.unheededGuard(pos); d.Why != "" {
+			d.Remedy = "skip that call for a refused message, or accept it with the comment"
 			return d
 		}
-		if why := r.flawOfGuardAt(pos); why != "" {
-			return doubt{Why: why}
+		if d := r.flawOfGuardAt(pos); d.Why != "" {
+			return d
 		}
 	}
 	return doubt{}
 }
 
-func (r *repair) flawOfGuardAt(pos token.Position) string {
+func (r *repair) flawOfGuardAt(pos token.Position) doubt {
 	old, reason, flows := r.old, r.Code, r.Now.Flows
 	if isAboutDuplicates(old) && reason != verdict.StoredStateCheck { // a check of the state relies on no key
 		if why := protection.KeyFlaw(flows, pos); why != "" {
-			return why
+			return doubt{Why: why, Remedy: "recognize a duplicate by a key that only it repeats, and acknowledge it without an error"}
 		}
 	}
 	if old.Rule == rulename.AssignState {
-		if why := cmp.Or(protection.UnversionedEnd(flows, pos), protection.RetriedRejection(flows, pos)); why != "" {
-			return why
+		if why := protection.UnversionedEnd(flows, pos); why != "" {
+			return doubt{Why: why, Remedy: "store the message's version or time in that update too"}
+		}
+		if why := protection.RetriedRejection(flows, pos); why != "" {
+			return doubt{Why: why, Remedy: "acknowledge a late message, and tell it from a missing row by a query"}
 		}
 	}
 	if why := protection.DroppedInsert(r.Base.Flows, flows, r.finding.Pos, pos); why != "" {
-		return why
+		return doubt{Why: why, Remedy: "keep the upsert, and put the condition on its update"}
 	}
 	if column := protection.RejectsExistingRows(r.Base.Flows, flows, r.finding.Pos, pos); column != "" {
-		return "the new column " + column + " has no default, and the condition rejects each row in which it is null"
+		return doubt{
+			Why:    "the new column " + column + " has no default, and the condition rejects each row in which it is null",
+			Remedy: "give " + column + " a default, or let the condition accept null",
+		}
 	}
-	return ""
+	return doubt{}
 }
 
 // hiddenCode doubts a change to a function that could not be read, which may hold the code or be its caller.
@@ -192,16 +219,24 @@ func (r *repair) hiddenCode() doubt {
 	if i < 0 {
 		return doubt{}
 	}
-	return doubt{At: r.unread[i], VoidsEvidence: true, Why: "it is no longer found, but a function that uses C or does not compile may hide it"}
+	return doubt{
+		At: r.unread[i], VoidsEvidence: true, Why: "it is no longer found, but a function that uses C or does not compile may hide it",
+		Remedy: "make that function compile, or move its use of C into a function of its own",
+	}
 }
 
 // harmfulRetry doubts a retry that repairs a lost message, but does harm of its own.
 func (r *repair) harmfulRetry() doubt {
 	retry := r.Flows.RetryOf(r.finding.Pos, r.Places)
 	if isAboutCrash := r.old.Category == category.AutoAck || r.old.Category == category.BeforeEffect; isAboutCrash && retry.HasTemporaryQueue() {
-		return doubt{Why: "the queue is auto-delete or exclusive, so a crash still deletes its messages"}
+		return doubt{Why: "the queue is auto-delete or exclusive, so a crash still deletes its messages", Remedy: "declare the queue as durable, and neither auto-delete nor exclusive"}
 	}
-	return doubt{Why: retry.Harm(r.lacksDuplicateGuard)}
+	var repeated []*verdict.Result
+	why, remedy := retry.Harm(func(path []protection.Call) bool {
+		repeated = r.unguardedWrites(path)
+		return len(repeated) > 0
+	})
+	return doubt{Why: why, Remedy: remedy, Blockers: repeated}
 }
 
 // writtenTables returns the names of the tables in the work of the site s.
@@ -217,17 +252,17 @@ func writtenTables(s *verdict.Result) (tables []string) {
 // isAboutDuplicates reports whether s is a site of missinginbox or checkthenact.
 func isAboutDuplicates(s *verdict.Result) bool { return match.SameHarm(s.Rule, rulename.MissingInbox) }
 
-// lacksDuplicateGuard reports whether missinginbox has found nothing that keeps a redelivery from the
+// unguardedWrites returns the sites at which missinginbox has found nothing that keeps a redelivery from the
 // write at the end of path. A write that the user has accepted does not count.
-func (r *repair) lacksDuplicateGuard(path []protection.Call) bool {
-	return slices.ContainsFunc(r.Now.Sites, func(s verdict.Result) bool {
+func (r *repair) unguardedWrites(path []protection.Call) (list []*verdict.Result) {
+	for i, s := range r.Now.Sites {
 		switch {
 		case s.Rule != rulename.MissingInbox, s.Suppressed:
-			return false
 		case !slices.ContainsFunc(path, func(c protection.Call) bool { return c.IsOnLine(s.Site) }):
-			return false
-		}
 		// An unknown schema counts too: a repeated insert either adds a row or fails, and both do harm.
-		return s.Verdict == verdict.Unsafe || s.Reasons[0].Code == verdict.SchemaUnresolved
-	})
+		case s.Verdict == verdict.Unsafe, s.Reasons[0].Code == verdict.SchemaUnresolved:
+			list = append(list, &r.Now.Sites[i])
+		}
+	}
+	return list
 }

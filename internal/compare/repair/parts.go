@@ -29,7 +29,10 @@ func (r *repair) relayInDoubt() doubt {
 			if why := send.Reasons[0]; why.Code == verdict.PublisherSkips && why.Pos.IsValid() { // the relay itself is generated
 				at = why.Pos
 			}
-			return doubt{At: at, Why: "the relay's send " + send.Callee + " is not shown to be safe: " + describe(send.Result)}
+			return doubt{
+				At: at, Why: "the relay's send " + send.Callee + " is not shown to be safe: " + describe(send.Result),
+				Remedy: remedyOf(send.Result), Blockers: []*verdict.Result{send.Result},
+			}
 		}
 	}
 	return doubt{}
@@ -51,7 +54,9 @@ func (r *repair) consumerInDoubt() doubt {
 			continue
 		}
 		if d := r.doubtAcksOf(name, is); d.Why != "" {
-			return doubt{At: d.At, Why: "the change also turns off automatic acknowledgement for " + is.Name + ", " + d.Why}
+			d.Why = "the change also turns off automatic acknowledgement for " + is.Name + ", " + d.Why
+			d.Remedy = "in " + is.Name + " too, " + settleOnce
+			return d
 		}
 	}
 	return doubt{}
@@ -76,7 +81,7 @@ func (r *repair) doubtAcksOf(name string, consumer analyzed.Function) doubt {
 		switch {
 		case slices.Contains(r.Places, ack.Site), ack.Suppressed: // the evidence or the user has judged it
 		case ack.Verdict != verdict.Safe, why != "":
-			return doubt{At: ack.Site, Why: "where " + cmp.Or(why, describe(ack.Result))}
+			return doubt{At: ack.Site, Why: "where " + cmp.Or(why, describe(ack.Result)), Blockers: []*verdict.Result{ack.Result}}
 		}
 	}
 	return doubt{}

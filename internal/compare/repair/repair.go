@@ -3,7 +3,7 @@
 //
 // The evidence comes first: the verdicts of the sites that have taken the finding's place (verdicts.go),
 // and what verdicts do not show, such as the settings and dead code. A repair must then withstand
-// each reason to doubt it (doubts.go).
+// each reason to doubt it (doubts.go). One that is not proven gets an instruction (remedies.go).
 //
 // # Known limits
 //
@@ -14,6 +14,7 @@
 //   - a duplicate check in a middleware;
 //   - a conditional update as a claim in MongoDB;
 //   - a retry in place of work that first looks something up;
+//   - a skipped acknowledgement in a declared handler that loops over its messages itself;
 //   - a guard that leaves a column outside.
 //
 // These mistakes can count as repaired, beside those that the printed list names (caveats.go):
@@ -27,6 +28,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/analyzed"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
@@ -68,6 +70,21 @@ type Fate struct {
 	doubtful token.Position
 	// needsReview reports whether it is not proven because the analysis does not know its form, and not for a flaw.
 	needsReview bool
+	// remedy is the change that may prove it, or "". blockers are the unsafe sites that keep it from being proven.
+	remedy   string
+	blockers []*verdict.Result
+}
+
+// toDo returns f with the change that may prove it.
+func (f Fate) toDo(remedy string) Fate {
+	f.remedy = remedy
+	return f
+}
+
+// blockedBy returns f with the sites that keep it from being proven. Only those with a finding are named to the user.
+func (f Fate) blockedBy(sites ...*match.Site) Fate {
+	f.blockers = slicex.Map(sites, func(s *match.Site) *verdict.Result { return s.Result })
+	return f
 }
 
 // switchedOff is the fate of a finding in code that has become dead.
@@ -90,6 +107,8 @@ type Change struct {
 	IsUnloaded func(file string) bool
 	// MayAffect reports whether the first file may be analyzed together with the second.
 	MayAffect func(file, other string) bool
+	// Show returns a file's name as the user sees it.
+	Show func(file string) string
 }
 
 // A Gone is a finding that only the compared revision has.
@@ -199,10 +218,10 @@ func (r *repair) completeEvidence() {
 	case r.TurnsOff(&moved):
 		r.Fate = Fate{Status: Suppressed, Evidence: "the settings turn off the rule or exclude the file"}
 	case r.Status == Removed && r.IsUnloaded(moved.Pos.Filename):
-		r.Fate = Fate{Status: NotProven, Evidence: "its file is no longer analyzed"}
+		r.Fate = Fate{Status: NotProven, Evidence: "its file is no longer analyzed", remedy: "make that file part of the build, or pass its -tags"}
 	case r.Code == verdict.Unreachable && homeIsLive && r.old.Kind == verdict.Publish:
 		// The publish has moved into dead code, such as a relay that nothing starts.
-		r.Fate = Fate{Status: NotProven, Evidence: "the write remains, but no program sends its event"}
+		r.Fate = Fate{Status: NotProven, Evidence: "the write remains, but no program sends its event", remedy: startRelay}
 	case r.Status == Repaired && (r.Code == verdict.OutboxInTx || r.Code == verdict.OutboxWakeUp):
 		r.findOwnEvent()
 	case r.Status != NotProven:

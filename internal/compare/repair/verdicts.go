@@ -31,18 +31,19 @@ func ByVerdicts(p match.Pairing, i int) (Fate, bool) {
 		if old.Category == category.NoAcks && fate.Status == NotProven && isConfirmed(now) {
 			fate = withEvidence(now, Repaired, "the publish waits for the broker, although its error is not returned")
 		}
-		switch ack, added := ackAfterFailure(p, old, now), tradedFor(p, old, now); {
+		switch acks, added := acksAfterFailure(p, old, now), tradedFor(p, old, now); {
 		case fate.Status != Repaired:
-		case ack != nil:
-			fate = withEvidence(ack, NotProven, "the mark no longer outlasts a failure, but the message may still be acknowledged when "+ack.Callee+" fails")
+		case len(acks) > 0:
+			fate = withEvidence(acks[0], NotProven, "the mark no longer outlasts a failure, but the message may still be acknowledged when "+acks[0].Callee+" fails").
+				blockedBy(acks...).toDo("have the message delivered again when " + acks[0].Callee + " fails")
 		case added != nil:
-			fate = withEvidence(added, NotProven, "the change adds a finding of "+added.Rule+"/"+added.Category+" to the same work")
+			fate = withEvidence(added, NotProven, "the change adds a finding of "+added.Rule+"/"+added.Category+" to the same work").blockedBy(added)
 		case now.IdleRelay != "":
-			fate = withEvidence(now, NotProven, "the event is stored in the outbox, but nothing in the module starts its relay")
+			fate = withEvidence(now, NotProven, "the event is stored in the outbox, but nothing in the module starts its relay").toDo(startRelay)
 		case p.Work.LoseWrites(old, now) && !movesToJob(p, old, now):
-			fate = withEvidence(now, NotProven, "the code is safe, but no longer makes the same write")
+			fate = withEvidence(now, NotProven, "the code is safe, but no longer makes the same write").toDo("make each write of the old code again, in the repaired code")
 		case p.IsOutnumbered(old, successors):
-			fate = withEvidence(now, NotProven, "the function has fewer events than it had, so this one may be gone")
+			fate = withEvidence(now, NotProven, "the function has fewer events than it had, so this one may be gone").toDo("store one event for each publish of the old code")
 		}
 		fates = append(fates, fate)
 	}
@@ -50,6 +51,9 @@ func ByVerdicts(p match.Pairing, i int) (Fate, bool) {
 		return fateWithoutSuccessor(p, old, remains), true
 	}
 	fate := slices.MinFunc(fates, func(a, b Fate) int { return cmp.Or(cmp.Compare(a.Status, b.Status), weakness(a.Code)-weakness(b.Code)) })
+	for _, other := range fates { // name them all at once, or else each run would uncover one more
+		fate.blockers = slices.Concat(fate.blockers, other.blockers)
+	}
 	fate.Places = slicex.Map(successors, func(s *match.Site) token.Position { return s.Site })
 	fate.KeepsCheck = old.Rule == rulename.CheckThenAct && old.Other != nil && old.Other.Verdict == verdict.Unknown
 	return fate, true
@@ -64,10 +68,10 @@ func isConfirmed(publish *match.Site) bool {
 	return publish.Kind == verdict.Publish && publish.Verdict == verdict.Unknown && !slices.ContainsFunc(publish.Reasons, isOther)
 }
 
-// ackAfterFailure returns a new site at which the message may be acknowledged although the code of now
-// has failed, or nil. That matters if old lost the message by marking it, since a mark that is rolled
+// acksAfterFailure returns the new sites at which the message may be acknowledged although the code of now
+// has failed. That matters if old lost the message by marking it, since a mark that is rolled
 // back helps only a redelivery. A site that the user has accepted does not count.
-func ackAfterFailure(p match.Pairing, old, now *match.Site) *match.Site {
+func acksAfterFailure(p match.Pairing, old, now *match.Site) (acks []*match.Site) {
 	if old.Category != category.MarkBeforeEffect {
 		return nil
 	}
@@ -80,10 +84,10 @@ func ackAfterFailure(p match.Pairing, old, now *match.Site) *match.Site {
 		}
 		followsFailure := ack.Category == category.OnFailure || ack.Category == category.GivenUp || slices.ContainsFunc(ack.Reasons, goesOn)
 		if followsFailure && (slices.Contains(ack.Calls, now.Site) || slices.Contains(now.Calls, ack.Site)) {
-			return ack
+			acks = append(acks, ack)
 		}
 	}
-	return nil
+	return acks
 }
 
 // tradedFor returns a new finding that defeats the repair of old at now, or nil.
@@ -122,21 +126,29 @@ func fateWithoutSuccessor(p match.Pairing, old *match.Site, remains bool) Fate {
 	})
 	// An acknowledgement that is part of a finding is no site of its own.
 	otherLosses := p.Near(old, rulename.EarlyAck, func(_, now *match.Site) bool { return now.Verdict == verdict.Unsafe })
+	// A producer has no site once its option is right, but may have one for another option.
+	producerDoubts := slices.DeleteFunc(slices.Clone(p.Now), func(now *match.Site) bool {
+		return now.Kind != verdict.Producer || now.Rule != old.Rule || now.Home != old.Home || now.Reasons[0].Code != verdict.CategoryOff
+	})
 	switch {
 	case old.Site.Line > 0 && accepted >= 0:
 		return fateAt(p.Now[accepted], true)
 	case remains && old.Kind == verdict.Ack && len(otherLosses) > 0:
-		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding, even an accepted one", Function: newWriter}
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding, even an accepted one", Function: newWriter}.
+			blockedBy(otherLosses...).toDo("repair the accepted finding at " + otherLosses[0].Callee + " too")
+	case old.Kind == verdict.Producer && len(producerDoubts) > 0:
+		return stillUnconfirmed(producerDoubts[0])
 	case remains && old.Other == nil && !p.HasSibling(old):
-		return Fate{Status: NotProven, Evidence: "the finding is gone and its work remains, but no rule shows that work to be safe, so it needs a review", Function: newWriter, needsReview: true}
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but no rule decides the new form of its code, so it needs a review: a wrong repair would get this answer too", Function: newWriter, needsReview: true}
 	case old.Rule == rulename.CheckThenAct && p.KeepsWrite(old): // a repair often deletes the check or its mark
 		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
 	case (remains || old.Kind == verdict.Publish) && old.IsUntouched(): // a sibling does the same work, or a declaration hides this call
-		return Fate{Status: NotProven, Evidence: old.Callee + " remains, but is no longer checked"}
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but no rule gives a verdict on the unchanged " + old.Callee, needsReview: true}
 	case old.Kind == verdict.Publish && writer != "" && !p.Work.GainWork(): // nothing is meant to replace it
 		return Fate{Status: Removed, Evidence: old.Callee + " is gone, so the write has no event any more"}
 	case old.Kind == verdict.Publish && writer != "":
-		return Fate{Status: NotProven, Evidence: old.Callee + " is gone and the write remains, but nothing shows that its event is sent", Function: cmp.Or(newWriter, writer)}
+		return Fate{Status: NotProven, Evidence: old.Callee + " is gone and the write remains, but nothing shows that its event is sent", Function: cmp.Or(newWriter, writer)}.
+			toDo("store the event in the transaction of the write, in a table whose rows a relay of this module selects, sends and marks")
 	case old.Kind == verdict.Write && moved >= 0:
 		return withEvidence(p.Now[moved], NotProven, "the write may have moved here, but nothing shows that this repairs it")
 	case newWriter != "":
@@ -153,13 +165,21 @@ func fateWithoutSuccessor(p match.Pairing, old *match.Site, remains bool) Fate {
 	return Fate{Status: Removed, Evidence: "the code is gone (" + strings.Join(slicex.Map(gone, verdict.Operation.String), ", ") + ")"}
 }
 
+// stillUnconfirmed returns the fate of a producer that the site s of another option keeps from reporting a failure.
+func stillUnconfirmed(s *match.Site) Fate {
+	return withEvidence(s, NotProven, "the producer still has a fault: "+s.Reasons[0].Detail).
+		toDo("remove that option, so that a publish returns the broker's answer")
+}
+
 // fateAt returns the fate of a finding by one of its successors.
 func fateAt(now *match.Site, remains bool) Fate {
 	switch {
+	case now.ReportedAs != "":
+		return withEvidence(now, NotProven, "the fault remains, and is now reported as "+now.ReportedAs).toDo("repair that finding, which settles this one too")
 	case now.Suppressed:
 		return withEvidence(now, Suppressed, "it is accepted, not repaired")
 	case now.Verdict == verdict.Unsafe:
-		return withEvidence(now, NotProven, "the code is now reported as "+now.Rule+"/"+now.Category)
+		return withEvidence(now, NotProven, "the code is now reported as "+now.Rule+"/"+now.Category).blockedBy(now).toDo(remedyOf(now.Result))
 	case now.Reasons[0].Code == verdict.Unreachable:
 		return switchedOff
 	}
@@ -175,7 +195,8 @@ func fateAt(now *match.Site, remains bool) Fate {
 			return withReason(now, Suppressed, why)
 		case fate.Status == Repaired && weakness(fate.Code) <= weakness(why.Code): // it has its evidence
 		case why.Code == verdict.NotRedelivered:
-			fate = withEvidence(now, NotProven, "the consumer no longer redelivers, so a failure loses the message instead")
+			fate = withEvidence(now, NotProven, "the consumer no longer redelivers, so a failure loses the message instead").
+				toDo("acknowledge after the work as before, and skip duplicates instead")
 		case !match.IsVacuous(why):
 			fate = withReason(now, Repaired, why)
 		case remains:
@@ -206,11 +227,10 @@ func withReason(s *match.Site, status Status, why verdict.Reason) Fate {
 	if status == NotProven && why.Detail == "" {
 		why.Detail = s.Callee
 	}
-	text := why.String()
-	if why.NeedsReview {
-		text = "this step needs a review: " + why.Detail
+	return Fate{
+		Status: status, Evidence: why.String() + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.Home,
+		doubtful: why.Pos, needsReview: why.NeedsReview, remedy: remedyFor(s.Rule, why),
 	}
-	return Fate{Status: status, Evidence: text + " [" + why.ID() + "]", Pos: s.Site, Code: why.Code, Function: s.Home, doubtful: why.Pos, needsReview: why.NeedsReview}
 }
 
 // movesToJob reports whether the handler at now leaves the work that old could lose to a job: it

@@ -47,7 +47,7 @@ func TestFateOfRemainingCode(t *testing.T) {
 		"row type and table":       {sites{siteIn(check, 0, "Account")}, sites{siteIn(check, 1, "accounts", safe)}, "accounts", Repaired, ""},
 		"another table":            {sites{siteIn(check, 0, "Account")}, sites{siteIn(check, 1, "orders", safe)}, "orders", NotProven, ""},
 		"untouched beside a sibling": {
-			sites{siteIn(write, 1, "accounts"), siteIn(write, 2, "accounts")}, sites{siteIn(write, 2, "accounts")}, "accounts", NotProven, "remains",
+			sites{siteIn(write, 1, "accounts"), siteIn(write, 2, "accounts")}, sites{siteIn(write, 2, "accounts")}, "accounts", NotProven, "no rule gives a verdict",
 		},
 		"deleted beside a sibling": {
 			sites{siteIn(write, 0, "accounts"), siteIn(write, 2, "accounts")}, sites{siteIn(write, 2, "accounts")}, "accounts", Removed, "still writes",

@@ -85,10 +85,7 @@ func Completed(f *finding.Finding, patterns []string) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
-	plan.Steps = slices.Concat(placesOf(f), routeOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f), unchecked(f)}, plan.Example, []finding.PlanStep{{
-		Text:    "Check it before you commit:",
-		Command: new(f.Lint("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint)).On(patterns...)),
-	}})
+	plan.Steps = slices.Concat(placesOf(f), routeOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f), unchecked(f)}, plan.Example, []finding.PlanStep{check(f, patterns)})
 	if len(f.ServiceCalls) > 0 || f.InHelper != nil && f.Cause.Line > 0 {
 		plan.Cautions = []string{"The fault is in shared code, so a change there affects each service or handler that uses it."}
 	}
@@ -103,6 +100,21 @@ func Completed(f *finding.Finding, patterns []string) *finding.Plan {
 	plan.Command = hint.Lint.With("-sites", "-enable", enable).On("./...")
 	plan.Expect = "If the repair is not proven, this command gives the reason for each site."
 	return &plan
+}
+
+// check returns the step that has a repair of f checked. Only a finding of HEAD can be shown to be repaired.
+// Any other fails the comparison as long as it is reported.
+func check(f *finding.Finding, patterns []string) finding.PlanStep {
+	if f.IsUncommitted {
+		return finding.PlanStep{
+			Text:    "Check it before you commit (HEAD lacks the finding, so a pass shows only that it is gone):",
+			Command: new(f.Lint("-compare", "HEAD").On(patterns...)),
+		}
+	}
+	return finding.PlanStep{
+		Text:    "Check it before you commit:",
+		Command: new(f.Lint("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint)).On(patterns...)),
+	}
 }
 
 // placesOf returns the steps of f that have a position, after its own place if that is none of them.
@@ -157,7 +169,7 @@ func requirements(f *finding.Finding) finding.PlanStep {
 
 // unchecked returns the step that lists what the check of a repair of f will not cover, and ends with a test.
 func unchecked(f *finding.Finding) finding.PlanStep {
-	list := obligation.KindOf(f).Unchecked(obligation.Names{})
+	list := obligation.KindOf(f).Unchecked(obligation.FactsOf(f))
 	return finding.PlanStep{Text: "The check below does not cover these points, so make sure yourself that:\n- " +
 		strings.Join(list.Items, "\n- ") + "\ntest: " + list.Test}
 }

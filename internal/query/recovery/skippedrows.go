@@ -1,11 +1,13 @@
 package recovery
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
 
 // This file looks for the rows that count as sent only because no failure was recorded for them.
@@ -196,12 +198,13 @@ func asksRow(sending ir.Call, n *ir.Node) bool {
 	})
 }
 
-// publisherMayDrop reports whether the function that sends one row may succeed although no client has accepted it.
-func (s *Steps) publisherMayDrop(send Query) bool {
+// silentDrop returns a doubt if the function that sends one row may succeed although no client has accepted it, or else "".
+func (s *Steps) silentDrop(send Query) string {
 	if ir.KindOf(send.Effect) != ir.Publishes { // package producer knows only the clients of brokers
-		return false
+		return ""
 	}
-	return slices.ContainsFunc(s.completions(send), func(mark Statement) bool {
+	why := dropsSilently
+	mayDrop := func(mark Statement) bool {
 		level, start := Fork(send, mark.Query), s.clientLevel(send)
 		for start > level && s.onlyPublishes(send.Path[start-1], send.Path[start]) {
 			start--
@@ -219,8 +222,19 @@ func (s *Steps) publisherMayDrop(send Query) bool {
 			return false
 		}
 		atShutdown := s.outcomes.Ask(outcome.Question{Path: send.Path[start+1:], Outcome: outcome.Fails, Error: outcome.Shutdown})
-		return atShutdown.Succeeds() >= outcome.Sometimes || s.index.producers().CheckAlwaysSends(send.Path[start]) != nil
-	})
+		if atShutdown.Succeeds() >= outcome.Sometimes {
+			return true
+		}
+		err := s.index.producers().CheckAlwaysSends(send.Path[start])
+		if drop, ok := errors.AsType[*producer.Drop](err); ok {
+			why += " (see " + drop.Culprit + ")"
+		}
+		return err != nil
+	}
+	if !slices.ContainsFunc(s.completions(send), mayDrop) {
+		return ""
+	}
+	return why
 }
 
 // clientLevel returns the level of the call on the path of send that must not succeed without sending. That is the call

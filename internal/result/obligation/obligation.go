@@ -62,6 +62,8 @@ func Unmet(rule, name string) string {
 		return ackFollowsWork
 	case category.OnFailure, category.GivenUp:
 		return failureIsRetried
+	case category.LockEndsEarly:
+		return "the locking query, the send and the mark use one open transaction, unless a lease claims the rows"
 	case category.UnstableKey:
 		return stableKey
 	case category.CheckOutsideTx, category.ClaimIgnored, category.NoDedupe:

@@ -25,7 +25,7 @@ var requiredByRule = map[string][]string{
 	},
 	rulename.EarlyAck: {
 		"the message is acknowledged only after its work is stored",
-		"after a failure that may pass, the message is tried again or kept",
+		"after a temporary failure, the message is tried again or kept",
 		repeatIsSafe,
 		retriesEnd,
 	},

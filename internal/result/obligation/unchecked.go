@@ -1,6 +1,7 @@
 package obligation
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -76,22 +77,39 @@ func KindOfCategory(rule, name string) Kind {
 	return Requirement
 }
 
-// Names holds the parts of the code that some repairs rest on. Where a field is empty, a list uses general words.
-type Names struct {
+// Facts holds what is known about some repairs of one kind. The zero value gives a list in general words, with all its items.
+type Facts struct {
+	// Categories are those of the findings, and Clients the import paths of their brokers' clients, with "" for an unknown one.
+	Categories, Clients []string
 	// Publishes holds the calls that an outbox replaces, and Outboxes the tables that store their events.
 	Publishes, Outboxes []string
 	// Keys holds a noun phrase for each key by which a duplicate is recognized.
 	Keys []string
 	// Versions holds the columns that are compared with a version or time, and States those that are compared with a state.
 	Versions, States []string
+	// KeepsSchema reports whether the repairs need no new table, column or key.
+	KeepsSchema bool
+	// TakesNoLock reports whether the repaired relays lock no rows.
+	TakesNoLock bool
 }
 
-// Join returns the names of both n and m, sorted and without repeats.
-func (n Names) Join(m Names) Names {
+// FactsOf returns what f alone says about its repair.
+func FactsOf(f *finding.Finding) Facts {
+	client := f.BrokerClient
+	if f.Option != nil { // the finding is at the options of the client, and not at one of its calls
+		client = cmp.Or(client, f.Option.Package)
+	}
+	return Facts{Categories: []string{f.Category}, Clients: []string{client}}
+}
+
+// Join returns the facts of the repairs of both n and m. Its lists are sorted and have no repeats.
+func (n Facts) Join(m Facts) Facts {
 	join := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
-	return Names{
+	return Facts{
+		Categories: join(n.Categories, m.Categories), Clients: join(n.Clients, m.Clients),
 		Publishes: join(n.Publishes, m.Publishes), Outboxes: join(n.Outboxes, m.Outboxes),
 		Keys: join(n.Keys, m.Keys), Versions: join(n.Versions, m.Versions), States: join(n.States, m.States),
+		KeepsSchema: n.KeepsSchema && m.KeepsSchema, TakesNoLock: n.TakesNoLock && m.TakesNoLock,
 	}
 }
 
@@ -99,93 +117,131 @@ func (n Names) Join(m Names) Names {
 type List struct {
 	// Items are lower-case clauses that the author must make sure of.
 	Items []string
-	// Test is the experiment that would show a mistake in them, as a lower-case instruction.
+	// Test is the experiment that the old code fails and a repair passes, as an instruction that starts in lower case.
 	Test string
 }
 
-const (
-	brokerKeeps  = "the broker keeps what is sent: a durable stream or bound queue exists for it, and the publish waits for the broker's confirmation"
-	migrates     = "a migration that really runs"
-	onDeployedDB = "on a copy of the deployed database, "
-)
-
 // Unchecked returns the list for the repairs of kind k.
-func (k Kind) Unchecked(n Names) List {
+func (k Kind) Unchecked(n Facts) List {
+	return List{Items: slices.DeleteFunc(k.items(n), func(item string) bool { return item == "" }), Test: k.test(n.Categories)}
+}
+
+// items returns the items of a list, with "" for each that does not apply.
+func (k Kind) items(n Facts) []string {
 	switch k {
 	case Outbox:
-		return List{[]string{
+		relay := "the relay runs in production, and gives up no row, however many attempts have failed"
+		if migration := n.migration("creates " + or(n.Outboxes, "the table ", "the outbox table") + " in each deployed database"); migration != "" {
+			relay = migration + "; " + relay
+		}
+		return []string{
 			"the stored event is the one that " + or(n.Publishes, "the call of ", "the old code") + " sent: the same topic or routing key, encoding and values, including an ID that the write generates",
 			"no event is skipped by an old condition or a conflict on a key, and the caller gets an error if the transaction fails",
-			migrates + " creates " + or(n.Outboxes, "the table ", "the outbox table") + " in each deployed database",
-			"the relay runs in production, and " + brokerKeeps,
-		}, onDeployedDB + "stop the broker, change one entity twice, and start the broker: the real consumer must handle both events as before"}
+			relay,
+			n.brokerKeeps(),
+		}
 	case Job:
-		return List{[]string{
+		return []string{
 			"the job has the same kind, queue and arguments as before, including an ID that the write generates",
 			"no job is skipped by an old condition or as a duplicate, and the caller gets an error if the transaction fails",
 			"the queue's tables are in the database of the transaction, and a worker serves that queue in production",
-		}, "stop the workers, change one entity twice, and start them: both jobs must run as before"}
+		}
 	case Resend:
-		return List{[]string{
+		return []string{
 			"the job or redelivery that sends a lost event happens in production, and covers every such row, however old",
 			"consumers get the same event as before, and tolerate one that comes late or twice",
-			brokerKeeps,
-		}, "stop the broker, make a change, restart the service, and start the broker: the real consumer must handle the event"}
+			n.brokerKeeps(),
+		}
 	case Relay:
-		return List{[]string{
-			brokerKeeps,
-			"the mark covers only the rows that were sent, and runs in the transaction that locks them, since it would wait for ever outside it",
+		mark := "the mark covers only the rows that were sent"
+		if !n.TakesNoLock {
+			mark += "; if a transaction locks them, the mark runs in it, since it would wait for ever outside"
+		}
+		return []string{
+			n.brokerKeeps(),
+			mark,
 			"a row is taken again whenever its send fails or its relay dies, and one that always fails does not block the rest unnoticed",
-			migrates + " adds each new column to the deployed databases, with a value for the waiting rows",
-		}, "run two relays, stop the broker, store some events, kill one relay, and start the broker: each event must arrive, and no row stay pending"}
+			n.migration("adds each new column to the deployed databases, with a value for the waiting rows"),
+		}
 	case Cleanup:
-		return List{[]string{
+		return []string{
 			"the cleanup runs in production, and deletes no row that is still to be sent",
 			"the record of a message outlasts each way in which it can come again, including a replay and a dead letter",
-		}, "stop the broker, store an event, run the cleanup, and deliver an old message again: the event must still be sent, and the message skipped"}
+		}
 	case Confirmation:
-		return List{[]string{
-			"a durable stream or bound queue exists for the message, since a broker may confirm one that it routes nowhere",
+		return []string{
+			n.brokerKeeps(),
 			"each caller retries or reports a failed publish, and the wait for the broker has a time limit",
 			"consumers tolerate the duplicate that a retry may send",
-		}, "stop the broker, publish, and start the broker: the message must arrive, or the caller must get an error"}
+		}
 	case OrderingKey:
-		return List{[]string{
+		return []string{
 			"the key is always set, and is the same for all messages of one entity, from every producer",
 			"consumers handle the messages of one key one at a time, also when they retry",
-		}, "publish several changes of one entity, and make the first fail once: the consumer must apply them in order"}
+		}
 	case Acknowledgement:
-		return List{[]string{
-			"the broker redelivers or keeps a failed message: its dead-letter queue exists, and a publish to that queue waits for the broker's confirmation",
-			"a message that can never succeed is set aside and blocks no others, and no passing failure, such as a timeout, is taken for one",
-			"the work that a retry repeats is safe to repeat, and nothing that the first attempt stored makes the retry skip it",
+		return []string{
+			"a failed message comes again or is kept: a consumer that stops is restarted or ends the process, and any dead-letter queue exists and confirms what is sent to it",
+			"a message that can never succeed is set aside and blocks no others, but one that fails temporarily, as by a timeout, is tried again",
+			"the work that a retry repeats is safe to repeat, even if later messages overtake it, and nothing that the first attempt stored makes the retry skip it",
 			"each consumer that shares the changed code acknowledges its messages, before the broker's deadline",
-		}, "make the work fail for one message, stop the broker during the retries, and restore both: the message must take effect once, or be in the dead-letter queue"}
+		}
 	case DuplicateCheck:
-		return List{[]string{
+		return []string{
 			n.tellsMessagesApart(),
-			"a duplicate, even a simultaneous one, counts neither as new nor as failed: it stores no second event, and causes no error or refusal",
-			migrates + " adds each new key or column to the deployed databases; note that IF NOT EXISTS silently skips a table or index whose name exists",
-			"work outside the transaction, such as a publish or a call, is not lost if the first delivery fails before it, and is safe to repeat",
-		}, onDeployedDB + "deliver a real message twice at once, and then a different one about the same entity: each must take effect once, without an error"}
+			"a duplicate ends quietly, even while the first delivery is still running: it stores no second event, returns no error, and is not reported as refused",
+			n.migration("adds each new key or column to the deployed databases; note that IF NOT EXISTS silently skips a table or index whose name exists"),
+			"any work outside the transaction, such as a publish or a call, is not lost if the first delivery fails before it, and is safe to repeat",
+		}
 	case IdempotencyKey:
-		return List{[]string{
+		return []string{
 			"the key is always set, is the same in each attempt, and differs between requests that must both take effect",
 			"the other service honors the key for as long as a retry may come, and its answer to a repeat counts as success",
-		}, "deliver one message twice, and then a different one about the same entity: the other service must act once for each"}
+		}
 	case OrderingGuard:
-		return List{append(n.ordersChanges(),
+		values := "the existing rows have a value that the guard accepts, and the other writers keep that value current"
+		return append(n.ordersChanges(),
 			"a late message overwrites no other copy of the state, such as a cache, and does not announce it; a duplicate is refused too, and must undo nothing",
-			migrates+" gives the existing rows a value that the guard accepts, and the other writers keep that value current",
-		), onDeployedDB + "make three changes within a second, and deliver the first and the second late: every reader must see the third"}
+			cmp.Or(n.migration("adds any new column; "+values), values),
+		)
 	}
-	return List{[]string{
-		"the settings state the requirement for each function and table that needs it",
-	}, "stop the broker, deliver a message twice, or deliver it late, whichever the requirement is about: the result must be that of a normal run"}
+	return []string{"the settings state the requirement for each function and table that needs it"}
+}
+
+// migration returns the item that a migration does something, or "" if the repairs need none.
+func (n Facts) migration(predicate string) string {
+	if n.KeepsSchema {
+		return ""
+	}
+	return "a migration that really runs " + predicate
+}
+
+// storage says what a broker needs in order to keep a message. A client is known by a part of its import path.
+var storage = []struct {
+	clients []string
+	needs   string
+}{
+	{[]string{"amqp", "rabbitmq"}, "each message is persistent, a durable queue is bound for it, and the publish waits for the confirmation of that very message"},
+	{[]string{"kafka", "sarama", "franz-go"}, "the topic exists and has replicas, and the publish waits for all that are in sync"},
+	{[]string{"nats"}, "a stream with file storage covers the subject, and the publish waits for its confirmation"},
+}
+
+// brokerKeeps returns the item about the broker, in its own terms if all the repairs have the same.
+func (n Facts) brokerKeeps() string {
+	const lead = "the broker keeps what is sent, even if it restarts: "
+	for _, broker := range storage {
+		isOther := func(client string) bool {
+			return !slices.ContainsFunc(broker.clients, func(part string) bool { return strings.Contains(client, part) })
+		}
+		if len(n.Clients) > 0 && !slices.ContainsFunc(n.Clients, isOther) {
+			return lead + broker.needs
+		}
+	}
+	return lead + "its destination exists and is persistent, and the publish waits for the confirmation of that very message"
 }
 
 // tellsMessagesApart returns the item about the keys or conditions by which a duplicate is recognized.
-func (n Names) tellsMessagesApart() string {
+func (n Facts) tellsMessagesApart() string {
 	var clauses []string
 	if len(n.Keys) > 0 || len(n.Versions)+len(n.States) == 0 {
 		subject := or(n.Keys, "", "the key")
@@ -204,14 +260,14 @@ func (n Names) tellsMessagesApart() string {
 }
 
 // ordersChanges returns the items about a guard by version and one by state. It leaves out one that the repairs are known not to have.
-func (n Names) ordersChanges() (items []string) {
+func (n Facts) ordersChanges() (items []string) {
 	if len(n.Versions) > 0 || len(n.States) == 0 {
 		items = append(items, "the sender always sets "+or(n.Versions, "the value that is compared with ", "any version or time that is compared")+
 			", and increases it with each change; a time in whole seconds, or the time of arrival, does not do that")
 	}
 	if len(n.States) > 0 || len(n.Versions) == 0 {
-		items = append(items, or(n.States, "the guard on ", "any guard on a status")+" accepts a state after every earlier one, not only the previous one, "+
-			"and after no later one, final or not; a row never returns to an earlier state")
+		items = append(items, or(n.States, "the guard on ", "any guard on a status")+" lets a row skip states, since a message may come early, "+
+			"and never lets it go back; no legal change, such as a reopening, needs to go back")
 	}
 	return items
 }

@@ -73,3 +73,17 @@ func (r *revision) requiredSoFar(cfg Config) []string {
 	}
 	return cfg.RequireRepaired
 }
+
+// markUncommitted notes which findings of list -require-repaired could not name, if r is HEAD.
+func (r *revision) markUncommitted(list []finding.Finding) {
+	if r.name != "HEAD" {
+		return
+	}
+	isCommitted := map[string]bool{}
+	for _, f := range r.Findings {
+		isCommitted[f.Fingerprint] = true
+	}
+	for i := range list {
+		list[i].IsUncommitted = !isCommitted[list[i].Fingerprint]
+	}
+}

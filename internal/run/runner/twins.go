@@ -31,11 +31,12 @@ func (a *Analysis) dropTwins(s *settings.Settings, reported, all []finding.Findi
 		// Stored baselines have no entry for such a mark, and have given its number to the next one.
 		f.IsNumberedLast = hasTwin(s, f, all)
 	}
+	shown := slices.Clone(reported)
 	return slices.DeleteFunc(reported, func(mark finding.Finding) bool {
 		isTwin := hasTwin(s, &mark, all) && mark.Check.OnlyPublishes
 		for i, site := range a.Sites {
 			if isTwin && site.Rule == mark.Rule && site.Site == mark.Pos {
-				a.Sites[i].Suppressed = true
+				a.Sites[i].Suppressed, a.Sites[i].ReportedAs = true, nameOfTwin(&mark, shown)
 			}
 		}
 		return isTwin
@@ -50,6 +51,16 @@ func hasTwin(s *settings.Settings, mark *finding.Finding, all []finding.Finding)
 		isLessSure := f.IsDoubtful() && !mark.IsDoubtful()
 		return losesEventAfter(&f, mark) && s.Reports(&f) && !isLessSevere && !isLessSure
 	})
+}
+
+// nameOfTwin returns the name of the finding of list that stands for mark, or "" if the user has accepted it.
+func nameOfTwin(mark *finding.Finding, list []finding.Finding) string {
+	for _, f := range list {
+		if losesEventAfter(&f, mark) {
+			return f.Name()
+		}
+	}
+	return ""
 }
 
 func isEarlyMark(f *finding.Finding) bool {
