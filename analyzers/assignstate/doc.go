@@ -56,7 +56,7 @@
 //
 // # Settings
 //
-// Declare the topics that are handled in order, and tell the fix what orders a table's changes:
+// Declare the topics that are handled in order, even when a message is retried, and tell the fix what orders a table's changes:
 //
 //	topics:
 //	  orders: {ordered: true, reason: partitioned by order ID}

@@ -151,7 +151,7 @@ func steps(s *candidate) []finding.Step {
 		add(s.fault.Pos, "the guard compares "+s.fault.Column)
 	}
 	if s.atField() {
-		add(s.set.At.Pos.Start(), target(s)+" is set in memory")
+		add(s.set.At.Pos.Start(), target(s)+" is assigned here, and stored below")
 		for _, at := range s.chain.Path[1:] {
 			if at.Func == s.set.Func { // otherwise nothing shows how the entity gets to the write
 				add(at.Node.Pos.Start(), check.CallName(at.Node)+" saves it")

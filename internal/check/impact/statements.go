@@ -383,7 +383,7 @@ func (s *stated) soleCallers(f *ir.Func) iter.Seq[*ir.Func] {
 // addLateMessage adds the topics of the handler, if their order would protect the write.
 func (s *stated) addLateMessage() {
 	if s.HeedsOrder {
-		s.addTopics(finding.OrderedTopic, s.prog.Handlers.Sources(s.Calls[0].Func.Symbol), "is handled after the earlier ones about the same row", true)
+		s.addTopics(finding.OrderedTopic, s.prog.Handlers.Sources(s.Calls[0].Func.Symbol), "is handled after the earlier ones about the same row, even when one of those is retried", true)
 	}
 }
 

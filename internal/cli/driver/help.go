@@ -66,8 +66,9 @@ New findings only:
 
 Fixes:
   -fix              apply the safe fixes and report the remaining findings
-  -unsafe-fixes     with -fix: also apply fixes that rest on assumptions, and
-                    generate the outbox, inbox and migrations that they need
+  -unsafe-fixes     with -fix: also apply fixes that rest on assumptions; they
+                    may add an outbox, an inbox and migrations, but some need
+                    the scaffold command first, which the report then shows
   -diff             with -fix: print a patch instead of changing files
   -plan             print how to repair each finding
 
@@ -81,8 +82,8 @@ Rules (deliverylint explain lists them):
   -config file      settings file (default: the nearest .deliverylint.yml)
 
 Coverage (a site is a place that a rule checks):
-  -unknown          list the code that was not checked, and what to do; its
-                    count can rise when a finding in that code goes away
+  -unknown          list the code that was not checked, and what to do; code
+                    that has a finding is not counted here until that is gone
   -strict           exit with 1 if a site is unknown, a repair is not proven,
                     or a changed file is not compared
 
@@ -108,7 +109,8 @@ Rarely needed:
   -test             also read test files, without linting them
   -all              also analyze functions that reach no supported library
   -enable list      run only these rules or rule/category pairs; rule/* includes
-                    the categories that are off by default, and all every rule
+                    the categories that are off by default; the word all stands
+                    for every rule
   -tier tier        lowest severity to report: error or warning (the default)
   -doubtful mode    show or withhold the findings that rest on a guess or a
                     possible callee; auto, the default, withholds them in a

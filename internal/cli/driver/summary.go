@@ -64,7 +64,7 @@ func summary(opts options, out *deliverylint.Report) string {
 	}
 	switch entries := len(out.Groups()); {
 	case entries > 0 && opts.omitsFindings():
-		text += ", listed only without -unknown"
+		text += ", which -unknown does not list"
 	case entries < len(out.Findings) && opts.context >= 0:
 		text += ", shown as " + report.CountEntries(entries)
 	}

@@ -29,7 +29,11 @@ func (e *entry) addPlan() {
 			e.lines = append(e.lines, Wrap(Printable(a), "    assumes that ", indent, e.opts.width())...)
 		}
 	} else if f.NoFix != nil {
-		e.add("no automatic fix", f.NoFix.Reason)
+		reason := f.NoFix.Reason
+		if f.Plan != nil && len(f.Plan.Automatic) > 0 {
+			reason += `; the steps under "to enable a fix" change that`
+		}
+		e.add("no automatic fix", reason)
 		if next := nextStep(f); next != "" {
 			e.add("next", next)
 		}

@@ -41,7 +41,7 @@ type loadedRow struct {
 	block, rest []ast.Stmt
 }
 
-var errNotLoaded = errors.New("the row is not loaded in the function that changes it")
+var errNotLoaded = errors.New("the guard would have to test the stored row in Go, but this function does not read it from the database")
 
 // loadedRow returns the row whose field w assigns, or whose key it passes to a call.
 func (w *write) loadedRow() (*loadedRow, error) {

@@ -225,7 +225,7 @@ func (c *closure) checkReturn(s ast.Stmt) {
 		c.fail(ret, "computes its results together with its error, which alone can leave the transaction")
 	}
 	if ok && c.describesFailure(ret) {
-		c.fail(ret, "returns a value beside its error, and the fix cannot tell what to return if the commit fails")
+		c.fail(ret, "returns another result together with its error, and the fix cannot tell what that result should be if the commit fails")
 	}
 }
 
