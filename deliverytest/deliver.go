@@ -1,0 +1,221 @@
+package deliverytest
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+)
+
+// This file plays the parts of the broker, and of the loop around a relay.
+
+const (
+	// maxDeliveries is the number of times that a message comes while no other succeeds.
+	maxDeliveries = 5
+	// maxRounds leaves a relay room for an outage, with a backoff after each attempt.
+	maxRounds = 10 * outageAttempts
+)
+
+// begin has p do w: it handles the message, or makes one round of the relay.
+func (r *run) begin(p *Process, w *work) *call {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	name, f := "the handler", func() error { return p.handle(p.ctx, w.message) }
+	if relay := p.relay; w.isRelay {
+		name, f = "the relay", func() error { return relay(p.ctx) }
+		r.story.event(p, "runs its relay", "")
+	} else {
+		r.story.event(p, fmt.Sprintf("gets %s: %s", r.nameOf(w.message), result.Short(r.messages[w.message])), "")
+	}
+	if p.phase != ended {
+		p.phase, p.work = working, w
+	}
+	r.giveTurn(p)
+	return r.launch(name, f, func(err error) error { return r.finish(p, w, name, err) })
+}
+
+// finish records that a call has ended with err, and returns the error that the broker or the client sees.
+func (r *run) finish(p *Process, w *work, name string, err error) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var panicErr *panicError
+	switch {
+	case p.phase == ended:
+		return errEnded
+	case errors.As(err, &panicErr) && r.fault.isInjected(): // as MustExec does; the process dies and is started again
+		r.story.event(p, "panics: "+panicErr.value, "")
+		p.end()
+		return errEnded
+	case errors.As(err, &panicErr):
+		return r.giveUpLocked(panicked, name+" ends in a "+err.Error())
+	case err != nil:
+		r.story.event(p, "returns the error: "+result.Short(err.Error()), "")
+	case w.isRelay:
+	case r.fault.hits(w, acknowledgement):
+		r.story.event(p, "returns nil", "the process CRASHES before its acknowledgement")
+		p.end()
+		return errEnded
+	default:
+		r.story.event(p, "returns nil", "")
+	}
+	p.phase = idle
+	return err
+}
+
+// perform does w in the current process. refusal is the error of the call, and err the problem of the run.
+func (r *run) perform(w *work) (refusal, err error) {
+	p, err := r.live()
+	if err != nil {
+		return nil, err
+	}
+	c := r.begin(p, w)
+	if err := r.await(c); err != nil {
+		return nil, err
+	}
+	return c.err, nil
+}
+
+// deliver delivers the messages until each is acknowledged. One that fails comes again after the others.
+// want is the right result afterwards, if it is known.
+func (r *run) deliver(want []result.Result, queue ...int) error {
+	isReplayed := map[int]bool{}
+	for fruitless := 0; len(queue) > 0; {
+		var again []int
+		var lastRefusal error
+		for _, i := range queue {
+			refusal, err := r.perform(newWork(i, false))
+			if err != nil {
+				return err
+			}
+			if refusal != nil {
+				again, lastRefusal = append(again, i), refusal
+				continue
+			}
+			fruitless = 0
+			if _, err := r.drain(i, want); err != nil {
+				return err
+			}
+			// A duplicate may rightly end as a dead letter each time, so one replay is enough.
+			if isParked, err := r.hasNewDeadLetter(); err != nil {
+				return err
+			} else if isParked && !isReplayed[i] {
+				again, isReplayed[i] = append(again, i), true
+			}
+		}
+		if queue = again; lastRefusal == nil {
+			continue
+		}
+		switch fruitless++; {
+		case fruitless == maxDeliveries:
+			return r.giveUp(unacknowledged, fmt.Sprintf("%s is never acknowledged: %v\n"+
+				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it", r.nameOf(queue[0]), lastRefusal))
+		case fruitless > 1: // it may wait for the lease of an earlier delivery to end
+			if err := r.age(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *run) hasNewDeadLetter() (bool, error) {
+	if len(r.deadLetters) == 0 {
+		return false, nil
+	}
+	now, err := r.snapshot()
+	before := r.parked
+	r.parked = now.Count(r.deadLetters)
+	return r.parked > before, err
+}
+
+// drain runs the relay after a message until a round does nothing, and returns its work.
+// Unless the result is then one of want, it lets time pass, and goes on if that has helped.
+func (r *run) drain(message int, want []result.Result) (*work, error) {
+	w := newWork(message, true)
+	if p, err := r.live(); err != nil || !p.hasRelay() {
+		return w, err
+	}
+	before, err := r.snapshot()
+	for round, hasAged := 0, false; err == nil; round++ {
+		if round == maxRounds {
+			return w, r.giveUp(timedOut, fmt.Sprintf("the relay still publishes or changes something after %d rounds", maxRounds))
+		}
+		w.hasTried = false
+		if _, err := r.perform(w); err != nil {
+			return w, err
+		}
+		var after result.Result
+		switch after, err = r.snapshot(); {
+		case err != nil:
+		case w.hasTried, len(r.masks.Diff(before.Without(r.ignored), after.Without(r.ignored))) > 0:
+			hasAged, w.rounds = false, append(w.rounds, len(w.steps))
+		case hasAged, want == nil, len(r.allowance().harms(r.masks, want, after)) == 0:
+			return w, nil
+		default:
+			hasAged, err = true, r.age()
+		}
+		before = after
+	}
+	return w, err
+}
+
+func (p *Process) hasRelay() bool {
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	return p.relay != nil
+}
+
+func (r *run) age() error {
+	r.mu.Lock()
+	r.story.event(nil, "an hour passes in the database", "")
+	r.mu.Unlock()
+	return r.db.Age(r.masks.GivenTimes())
+}
+
+// missed describes a fault whose step has not come.
+func (f *fault) missed() string {
+	return fmt.Sprintf("the step %q of the undisturbed run did not come this time, so this run shows nothing", f.step)
+}
+
+// An allowance says how the result of a run may differ from the right one.
+type allowance struct {
+	ignored []result.Filter
+	// relayCopies is set if a relay may not know that it has sent a message.
+	relayCopies bool
+	// unsent is set if a relay has kept a message as a dead letter.
+	unsent bool
+	// inboxRows is set if a message that is to change nothing may still be recorded.
+	inboxRows bool
+}
+
+func (r *run) allowance() allowance {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	a := allowance{ignored: []result.Filter{r.ignored, result.Patterns(r.deadLetters)}}
+	if r.fault.isInjected() {
+		a.ignored = append(a.ignored, result.Attempts)
+		a.relayCopies = r.fault.work.isRelay
+		a.unsent = r.fault.work.isRelay && r.parked > 0
+	}
+	return a
+}
+
+// harms returns what keeps got from being the nearest of the results in want.
+func (a allowance) harms(masks *result.Masks, want []result.Result, got result.Result) (fewest []result.Difference) {
+	for i, right := range want {
+		var harms []result.Difference
+		for _, d := range masks.Diff(right.Without(a.ignored...), got.Without(a.ignored...)) {
+			switch {
+			case a.relayCopies && d.Kind == result.Copy:
+			case a.unsent && d.Kind == result.Missing:
+			case a.inboxRows && d.Kind == result.Extra && result.IsInbox(d.Source):
+			default:
+				harms = append(harms, d)
+			}
+		}
+		if i == 0 || len(harms) < len(fewest) {
+			fewest = harms
+		}
+	}
+	return fewest
+}

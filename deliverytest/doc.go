@@ -1,0 +1,82 @@
+// Package deliverytest tests whether a message can be applied twice, be lost,
+// or overwrite newer state.
+//
+// It runs a handler on a real PostgreSQL database, first undisturbed, and then
+// with a duplicate, a race, a crash or an outage at each step. Each run must
+// end as the undisturbed one did, so a test needs no assertions.
+//
+// # Writing a test
+//
+// A [Service] says how to create the schema and how to build the handler. One
+// of its methods then takes the messages:
+//
+//	func TestCredit(t *testing.T) {
+//		deliverytest.Service[Credit]{
+//			Setup: func(db *sql.DB, url string) error {
+//				return migrate(url) // and insert the rows that the messages need
+//			},
+//			Start: func(p *deliverytest.Process) (deliverytest.Handler[Credit], error) {
+//				pool, err := pgxpool.New(context.Background(), p.URL())
+//				if err != nil {
+//					return nil, err
+//				}
+//				p.Cleanup(pool.Close)
+//				return NewWallets(pool).OnCredit, nil
+//			},
+//		}.Messages(t,
+//			Credit{ID: "c1", Wallet: "ann", Cents: 100},
+//			Credit{ID: "c2", Wallet: "ann", Cents: 30})
+//	}
+//
+// The method depends on the question:
+//
+//   - [Service.Messages]: does each message take effect exactly once?
+//   - [Service.Requests]: does a request have all of its effects or none?
+//   - [Service.AnyOrder]: does each order of the messages end alike?
+//   - [Service.Late]: does a message that was overtaken change nothing?
+//
+// Give two different messages about the same entity, with fixed IDs and times.
+// Insert the rows that they refer to in Setup, since the numbers that
+// sequences return during a run are not those of an empty database.
+//
+// # Steps and results
+//
+// A step is a statement that reaches the database through [Process.URL], a
+// call of [Process.Publish], or a call that the test wraps in [Process.Step].
+// Any driver works that speaks PostgreSQL's protocol without TLS.
+//
+// The result of a run is what it has changed in all tables, what it has
+// published, and each [State]. Generated IDs and recent times are masked, but
+// an event must still carry the ID of its row. The order of rows and of
+// publishes is not compared.
+//
+// # The recorded file
+//
+// The undisturbed result must equal a file in testdata/deliverytest. Write it
+// with
+//
+//	DELIVERYTEST_RECORD=1 go test
+//
+// Then check that it shows each effect that you expect, and commit it. Recorded
+// before a repair, it proves that the repair stores and sends what the old code
+// did. Tables and columns that were created since then do not count.
+//
+// # Failures
+//
+// Each disturbed run is a subtest. A failure states the harm, the steps that
+// led there, the -run pattern that repeats it, and the call of [Service.Accept]
+// that would tolerate it. A run that proves nothing fails too, such as one in
+// which a message has no effect.
+//
+// These are no failures: an error that leads to a successful redelivery, a
+// message in one of [Service.DeadLetters], and a copy that a relay sends after
+// a fault. After a fault, a table or column also does not count if its name has
+// one of the words attempt, try, retry, error or failure.
+//
+// # The database
+//
+// If DELIVERYTEST_POSTGRES holds a URL, the tests use that server. The role
+// needs only CREATEDB: each run has a database of its own, and no other is
+// written. Otherwise they start a temporary server from the installed
+// binaries, which ends with the test program. With -short, they are skipped.
+package deliverytest

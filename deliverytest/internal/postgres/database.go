@@ -1,0 +1,149 @@
+package postgres
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lib/pq"
+)
+
+// A Database is one that the test has created.
+type Database struct {
+	server *Server
+	name   string
+	db     *sql.DB
+}
+
+// Create makes a copy of template, or an empty database if that is nil.
+func (s *Server) Create(template *Database) (*Database, error) {
+	d := &Database{server: s, name: fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1))}
+	statement := "CREATE DATABASE " + d.name
+	if template != nil {
+		statement += " TEMPLATE " + template.name
+	}
+	_, err := s.admin.Exec(statement)
+	if denied := new(pq.Error); errors.As(err, &denied) && denied.Code == "42501" {
+		return nil, fmt.Errorf("%w; run ALTER ROLE %s CREATEDB", err, pq.QuoteIdentifier(s.url.User.Username()))
+	} else if err != nil {
+		return nil, err
+	}
+	if d.db, err = s.connect(d.name); err != nil {
+		return nil, errors.Join(err, s.drop(d.name))
+	}
+	return d, nil
+}
+
+// Disconnect ends the sessions of d itself. A template must have none.
+func (d *Database) Disconnect() { d.db.Close() }
+
+// Drop removes d in the background. [Server.Close] waits for that, and returns any error.
+func (d *Database) Drop() {
+	d.Disconnect()
+	s := d.server
+	s.drops.Add(1)
+	go func() {
+		defer s.drops.Done()
+		if err := s.drop(d.name); err != nil {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			s.dropErrors = append(s.dropErrors, fmt.Errorf("dropping %s: %w", d.name, err))
+		}
+	}()
+}
+
+// userTables selects the tables that hold the service's data. A partition is read through its parent.
+const userTables = `
+	SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+	WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|information_schema$)'
+		AND pg_has_role(c.relowner, 'USAGE')`
+
+// Rows returns the rows of each table as JSON objects. It has an entry for an empty table too.
+func (d *Database) Rows() (map[string][]string, error) {
+	names, err := column(d.db, "SELECT oid::regclass::text FROM ("+userTables+") t")
+	if err != nil || len(names) == 0 {
+		return nil, err
+	}
+	tables, queries := map[string][]string{}, make([]string, len(names))
+	for i, name := range names {
+		queries[i] = fmt.Sprintf("SELECT %d, to_jsonb(t.*)::text FROM %s t", i, name)
+		names[i] = strings.ReplaceAll(name, `"`, "")
+		tables[names[i]] = nil
+	}
+	// A transaction that the service has left open may hold an exclusive lock.
+	rows, err := d.db.Query("SET lock_timeout = '30s';" + strings.Join(queries, " UNION ALL "))
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var table int
+		var row string
+		if err := rows.Scan(&table, &row); err != nil {
+			return nil, err
+		}
+		tables[names[table]] = append(tables[names[table]], row)
+	}
+	return tables, rows.Err()
+}
+
+// sequences selects the ascending sequences of the service.
+const sequences = `
+	SELECT seqrelid, seqmax, coalesce(pg_sequence_last_value(seqrelid), seqstart) AS last
+	FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid
+	WHERE seqincrement > 0 AND c.relpersistence <> 't' AND pg_has_role(c.relowner, 'USAGE')`
+
+// SpreadSequences gives each sequence a range of its own, far from small numbers.
+// A generated number then tells which column it came from.
+func (d *Database) SpreadSequences() error {
+	_, err := d.db.Exec(`
+		SELECT setval(seqrelid, least(greatest(last, next), greatest(last, seqmax - 1000))) FROM (
+			SELECT *, (coalesce(max(last) FILTER (WHERE last < 1e6) OVER (), 0) / 1000 + row_number() OVER (ORDER BY seqrelid)) * 1000 AS next
+			FROM (` + sequences + `) s) s`)
+	return err
+}
+
+// ShiftSequences advances each sequence within its range, so that the numbers that it generates differ from those of other runs.
+func (d *Database) ShiftSequences() error {
+	_, err := d.db.Exec(`SELECT setval(seqrelid, last + 500) FROM (` + sequences + `) s WHERE last <= seqmax - 1000`)
+	return err
+}
+
+// Age moves the times of the last day and of the future back by an hour, unless their JSON is among fixed.
+// No trigger runs, and a column is left alone if a constraint forbids the change.
+func (d *Database) Age(fixed []string) error {
+	_, err := d.db.Exec(`SET lock_timeout = '30s'; DO ` + pq.QuoteLiteral(`
+		DECLARE col record;
+		BEGIN
+			FOR col IN SELECT attrelid::regclass AS tab, attname FROM pg_attribute
+				WHERE attrelid IN (`+userTables+`) AND atttypid IN ('timestamp'::regtype, 'timestamptz'::regtype) AND attgenerated = ''
+			LOOP BEGIN
+				EXECUTE format('ALTER TABLE %s DISABLE TRIGGER USER', col.tab);
+				EXECUTE format('UPDATE %s SET %2$I = %2$I - interval ''1 hour''
+					WHERE %2$I > now() - interval ''1 day'' AND to_jsonb(%2$I) #>> ''{}'' <> ALL (string_to_array($1, '',''))', col.tab, col.attname)
+					USING `+pq.QuoteLiteral(strings.Join(fixed, ","))+`;
+				EXECUTE format('ALTER TABLE %s ENABLE TRIGGER USER', col.tab);
+			EXCEPTION WHEN integrity_constraint_violation OR object_in_use THEN NULL;
+			END; END LOOP;
+		END`))
+	return err
+}
+
+// HasOtherSession reports whether a client is connected to d, other than through one of the proxies.
+func (d *Database) HasOtherSession(proxies []*Proxy) (found bool, err error) {
+	rows, err := d.db.Query(`SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.prefix)
+	if err != nil {
+		return false, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var pid PID
+		if err := rows.Scan(&pid); err != nil {
+			return false, err
+		}
+		found = found || !slices.ContainsFunc(proxies, func(x *Proxy) bool { return x.mayHaveOpened(pid) })
+	}
+	return found, rows.Err()
+}

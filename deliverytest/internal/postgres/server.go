@@ -1,0 +1,178 @@
+// Package postgres gives each run of a test its own PostgreSQL database, and a
+// proxy in front of it that can pause or fail each statement.
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/lib/pq"
+)
+
+// Variable names the environment variable that holds the URL of a server.
+const Variable = "DELIVERYTEST_POSTGRES"
+
+// howToStart ends the error for a machine without a server.
+const howToStart = `Install PostgreSQL, or start it with
+
+	docker run -d --rm -p 127.0.0.1:5433:5432 -e POSTGRES_PASSWORD=test postgres:17 -c fsync=off
+
+and set ` + Variable + `=postgres://postgres:test@127.0.0.1:5433/postgres`
+
+// A Server is one test's connection to PostgreSQL.
+//
+// The names of its databases start with a random prefix, which is also the
+// application name of its sessions. So a database whose prefix no session has
+// was left by a killed test.
+type Server struct {
+	url              *url.URL
+	network, address string
+	prefix           string
+	admin            *sql.DB
+	// presence keeps one session open.
+	presence *sql.Conn
+	count    atomic.Int64
+
+	drops      sync.WaitGroup
+	mu         sync.Mutex
+	dropErrors []error
+}
+
+// temporary is shared by the tests of a program.
+var temporary = sync.OnceValues(startTemporary)
+
+// Open connects to the server that [Variable] names, or else to a temporary one,
+// and drops the databases that killed tests have left there.
+func Open() (*Server, error) {
+	address := os.Getenv(Variable)
+	if address == "" {
+		var err error
+		if address, err = temporary(); err != nil {
+			return nil, err
+		}
+	}
+	s, err := parse(address)
+	if err != nil {
+		return nil, fmt.Errorf("%s %w", Variable, err)
+	}
+	random := make([]byte, 8)
+	if _, err := rand.Read(random); err != nil {
+		return nil, err
+	}
+	s.prefix = "deliverytest_" + hex.EncodeToString(random)
+	if s.admin, err = s.connect(strings.TrimPrefix(s.url.Path, "/")); err != nil {
+		return nil, err
+	}
+	s.admin.SetMaxOpenConns(8)
+	s.admin.SetMaxIdleConns(8)
+	if s.presence, err = s.admin.Conn(context.Background()); err != nil {
+		s.admin.Close()
+		return nil, fmt.Errorf("cannot connect to PostgreSQL at %s: %w", s.address, err)
+	}
+	if err := s.sweep(); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// parse reads a URL. Its errors do not quote it, since it may hold a password.
+func parse(address string) (*Server, error) {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
+		return nil, errors.New("must have the form postgres://USER:PASSWORD@HOST:PORT/DATABASE")
+	}
+	query := u.Query()
+	if mode := query.Get("sslmode"); mode == "require" || strings.HasPrefix(mode, "verify") {
+		return nil, errors.New("asks for TLS, which is not supported: the tests must read the statements")
+	}
+	host, port := cmp.Or(query.Get("host"), u.Hostname(), "localhost"), cmp.Or(query.Get("port"), u.Port(), "5432")
+	user := cmp.Or(query.Get("user"), u.User.Username(), os.Getenv("PGUSER"), os.Getenv("USER"), "postgres")
+	password, _ := u.User.Password()
+	s := &Server{network: "tcp", address: net.JoinHostPort(host, port)}
+	if strings.HasPrefix(host, "/") {
+		s.network, s.address = "unix", filepath.Join(host, ".s.PGSQL."+port)
+	}
+	s.url = &url.URL{
+		Scheme:   "postgres",
+		User:     url.UserPassword(user, cmp.Or(query.Get("password"), password, os.Getenv("PGPASSWORD"))),
+		Path:     cmp.Or(strings.TrimSuffix(u.Path, "/"), "/postgres"),
+		RawQuery: url.Values{"host": {host}, "port": {port}, "sslmode": {"disable"}, "connect_timeout": {"30"}}.Encode(),
+	}
+	return s, nil
+}
+
+// connect returns a pool that does not go through a proxy.
+func (s *Server) connect(database string) (*sql.DB, error) {
+	u := *s.url
+	u.Path, u.RawQuery = "/"+database, u.RawQuery+"&timezone=UTC&application_name="+s.prefix
+	return Connect(u.String())
+}
+
+// Connect returns a pool for a URL.
+func Connect(url string) (*sql.DB, error) {
+	connector, err := pq.NewConnector(url)
+	if err != nil {
+		return nil, err
+	}
+	return sql.OpenDB(connector), nil
+}
+
+func (s *Server) sweep() error {
+	names, err := column(s.admin, `
+		SELECT datname FROM pg_database d
+		WHERE datname ~ '^deliverytest_[0-9a-f]{16}_[0-9]+$' AND pg_get_userbyid(datdba) = current_user
+			AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = substring(d.datname FROM '(.*)_'))`)
+	for _, name := range names {
+		_ = s.drop(name) // another test may be sweeping too, and a later one will try again
+	}
+	return err
+}
+
+func (s *Server) drop(name string) error {
+	_, err := s.admin.Exec("DROP DATABASE IF EXISTS " + name + " WITH (FORCE)")
+	return err
+}
+
+// Close waits until the databases that were dropped are gone.
+func (s *Server) Close() error {
+	s.drops.Wait()
+	return errors.Join(append(s.dropErrors, s.presence.Close(), s.admin.Close())...)
+}
+
+// A PID identifies a session.
+type PID int32
+
+// IsBlocked reports whether a session waits for a lock.
+func (s *Server) IsBlocked(pid PID) (blocked bool, err error) {
+	err = s.admin.QueryRow(fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", pid)).Scan(&blocked)
+	return blocked, err
+}
+
+// column runs a query that has one column.
+func column(db *sql.DB, query string) (values []string, err error) {
+	rows, err := db.Query(query)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var v string
+		if err := rows.Scan(&v); err != nil {
+			return nil, err
+		}
+		values = append(values, v)
+	}
+	return values, rows.Err()
+}

@@ -1,0 +1,45 @@
+package postgres
+
+import (
+	"regexp"
+	"strings"
+)
+
+// A Statement is what a client has the server execute before it waits for the answer.
+type Statement struct {
+	// Text is its SQL on one line, and Name its verb and first table, such as "UPDATE orders".
+	Text, Name string
+}
+
+var (
+	comment = regexp.MustCompile(`--[^\n]*|(?s:/\*.*?\*/)`)
+	notCode = regexp.MustCompile(`'(?:[^']|'')*'|` + comment.String())
+	table   = regexp.MustCompile(`(?i)\b(?:FROM|INTO|UPDATE|COPY|TABLE)\s+(?:ONLY\s+)?([\pL_"][\pL\d_".]*)`)
+	// Drivers and pools send these at moments that differ between runs.
+	housekeeping = regexp.MustCompile(`(?i)^(?:SELECT 1|(?:SET|RESET|SHOW|DEALLOCATE|DISCARD|LISTEN|UNLISTEN)\b[^;]*)?[; ]*$`)
+	rollback     = regexp.MustCompile(`(?i)^(?:ROLLBACK|ABORT)\b[^;]*[; ]*$`)
+	commit       = regexp.MustCompile(`(?i)^(?:COMMIT|END)\b`)
+	otherData    = regexp.MustCompile(`(?i)(?:^|;) ?((?:CREATE|DROP|ALTER) DATABASE|ALTER SYSTEM)\b`)
+)
+
+func parseStatement(sql string) Statement {
+	s := Statement{Text: oneLine(comment.ReplaceAllString(sql, " "))}
+	code := codeOf(sql)
+	verb, _, _ := strings.Cut(strings.TrimLeft(code, "( "), " ")
+	s.Name = strings.ToUpper(strings.TrimRight(verb, ";"))
+	if m := table.FindStringSubmatch(code); m != nil {
+		s.Name += " " + strings.ReplaceAll(m[1], `"`, "")
+	}
+	return s
+}
+
+// codeOf returns sql without its comments and strings.
+func codeOf(sql string) string { return oneLine(notCode.ReplaceAllString(sql, " ")) }
+
+func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
+
+// IsRollback reports whether s only rolls back. Making that fail would show nothing.
+func (s Statement) IsRollback() bool { return rollback.MatchString(s.Text) }
+
+// IsBegin reports whether s starts a transaction.
+func (s Statement) IsBegin() bool { return s.Name == "BEGIN" || s.Name == "START" }

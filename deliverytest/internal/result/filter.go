@@ -1,0 +1,72 @@
+package result
+
+import (
+	"path"
+	"regexp"
+	"strings"
+)
+
+// A Filter selects fields, or with an empty field whole sources.
+type Filter func(source, field string) bool
+
+// Patterns selects what one of the patterns matches, and the fields below that.
+func Patterns(patterns []string) Filter {
+	return func(source, field string) bool {
+		name := source
+		for _, part := range append(strings.Split(field, "."), "") {
+			for _, pattern := range patterns {
+				if ok, _ := path.Match(pattern, name); ok {
+					return true
+				}
+			}
+			if part != "" {
+				name += "." + part
+			}
+		}
+		return false
+	}
+}
+
+var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?)(?:$|_)`)
+
+// Attempts selects the tables and columns that are named like a record of attempts.
+// It leaves the JSON in a column alone, which may be an event that announces an error.
+func Attempts(source, field string) bool {
+	column, _, _ := strings.Cut(field, ".")
+	return IsTable(source) && (attemptWord.MatchString(source) || attemptWord.MatchString(column))
+}
+
+var inboxWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|_)`)
+
+// IsInbox reports whether source is a table that is named like a record of the messages that were handled.
+func IsInbox(source string) bool { return IsTable(source) && inboxWord.MatchString(source) }
+
+// IsTable reports whether source is neither a topic nor a state.
+func IsTable(source string) bool {
+	return !strings.HasPrefix(source, Topic) && !strings.HasPrefix(source, State)
+}
+
+// Without returns r without what the filters select.
+func (r Result) Without(filters ...Filter) (rest Result) {
+	isSelected := func(source, field string) bool {
+		for _, selects := range filters {
+			if selects(source, field) {
+				return true
+			}
+		}
+		return false
+	}
+	for _, e := range r {
+		if isSelected(e.Source, "") {
+			continue
+		}
+		kept := Row{}
+		for field, value := range e.Row {
+			if !isSelected(e.Source, field) {
+				kept[field] = value
+			}
+		}
+		rest = append(rest, Entry{e.Source, kept, e.IsRemoved})
+	}
+	return rest
+}

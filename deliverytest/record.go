@@ -1,0 +1,99 @@
+package deliverytest
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+)
+
+// This file compares the undisturbed result with the recorded one.
+
+const recordVariable = "DELIVERYTEST_RECORD"
+
+// packageDir is read before a test can change the directory, as some do to find their migrations.
+var packageDir, _ = os.Getwd()
+
+var (
+	notInFileName = regexp.MustCompile(`[^\pL\pN/_-]`)
+	// filesInUse holds the names of the files of the running tests.
+	filesInUse sync.Map
+)
+
+// claimFile returns the name of the recorded file for a question of t, relative to its package.
+func claimFile(t *testing.T, q question) (string, error) {
+	name := filepath.Join("testdata", "deliverytest", notInFileName.ReplaceAllString(t.Name(), "_")+"."+string(q)+".json")
+	if _, isTaken := filesInUse.LoadOrStore(name, true); isTaken {
+		return "", fmt.Errorf("a second call of %s would have the same recorded file; put each into a subtest of its own", q)
+	}
+	t.Cleanup(func() { filesInUse.Delete(name) })
+	return name, nil
+}
+
+// compareWithFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
+func (u *suite) compareWithFile(t *testing.T, name string) error {
+	t.Helper()
+	path, final := filepath.Join(packageDir, name), u.results[len(u.messages)]
+	record := func(r result.Result) *result.File {
+		return u.masks.Record(r, u.template.seed, u.ignored, strings.Join(u.messages, "\n"))
+	}
+	if isAsked, _ := strconv.ParseBool(os.Getenv(recordVariable)); isAsked {
+		if err := errors.Join(u.learnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
+			return err
+		}
+		t.Logf("recording %s", name)
+		return os.WriteFile(path, record(final).Encode(), 0o666)
+	}
+	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, pattern(t))
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("the undisturbed result is not recorded yet. Check that it has each effect that you expect:\n%sThen write %s with: %s",
+			record(final).Encode(), name, command)
+	} else if err != nil {
+		return err
+	}
+	recorded, err := result.Decode(name, data)
+	if err != nil {
+		return err
+	}
+	known := final.Without(recorded.Unknown())
+	differences := recorded.Diff(record(known), u.ignored)
+	if len(differences) > 0 {
+		if err := u.learnSetup(); err != nil {
+			return err
+		}
+		differences = recorded.Diff(record(known), u.ignored)
+	}
+	if len(differences) == 0 {
+		if added := slices.DeleteFunc(final.Without(u.ignored).Sources(), func(s string) bool { return !recorded.Unknown()(s, "") }); len(added) > 0 {
+			t.Logf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
+		}
+		return nil
+	}
+	var texts []string
+	for _, d := range differences {
+		texts = append(texts, d.Text)
+	}
+	return fmt.Errorf("with nothing disturbed, the result is not that in %s: %s\nIf this is intended, record it again: %s",
+		name, strings.Join(texts, "\nand "), command)
+}
+
+// learnSetup runs Setup again, and masks the values that it generates. They are the same in all runs of a test, but not in the next test.
+func (u *suite) learnSetup() error {
+	other, err := u.newTemplate()
+	if err != nil {
+		return err
+	}
+	time.Sleep(time.Until(u.ended.Add(time.Second))) // so that a clock in any format differs too
+	return u.learn(other)
+}

@@ -1,0 +1,239 @@
+package deliverytest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+)
+
+// This file makes the undisturbed runs, and checks that they can be the measure of all others.
+
+// A template is the database that each run starts from.
+type template struct {
+	db   *postgres.Database
+	rows map[string][]string
+	seed result.Seed
+}
+
+func (u *suite) newTemplate() (*template, error) {
+	r, err := u.newRun(nil)
+	if err != nil {
+		return nil, err
+	}
+	u.kept = append(u.kept, r) // its ports tell whether a later run uses a connection of Setup
+	p, err := r.newProcess()
+	if err != nil {
+		return nil, err
+	}
+	db, err := postgres.Connect(p.URL())
+	if err != nil {
+		return nil, err
+	}
+	p.Cleanup(func() { db.Close() })
+	if u.setup != nil {
+		if err := r.prepare("Setup", func() error { return u.setup(db, p.URL()) }); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := r.spawn(); err != nil { // Start may create tables too
+		return nil, err
+	}
+	r.stopAll()
+	defer r.db.Disconnect()
+	rows, err := r.db.Rows()
+	return &template{r.db, rows, result.NewSeed(rows)}, cmp.Or(r.err(), err, r.db.SpreadSequences())
+}
+
+// A reference is what an undisturbed run has done.
+type reference struct {
+	// results holds the result at the start, and after each message.
+	results []result.Result
+	// These hold the steps for each message: those of the handler, of the relay, and of its first round.
+	handling, relaying, firstRounds [][]step
+	// first is the run itself. ended is its end, and learned the start of the latest run that it was compared with.
+	first          *run
+	ended, learned time.Time
+}
+
+// undisturbed delivers each message once.
+func (r *run) undisturbed() (ref reference, err error) {
+	if _, err := r.live(); err != nil {
+		return ref, err
+	}
+	now, err := r.snapshot()
+	ref.results = append(ref.results, now)
+	relayActs := false
+	for i := 0; i < len(r.messages) && err == nil; i++ {
+		w := newWork(i, false)
+		if refusal, err := r.perform(w); err != nil || refusal != nil {
+			return ref, cmp.Or(err, fmt.Errorf("%s fails: %w", r.nameOf(i), refusal))
+		}
+		handled, err := r.snapshot()
+		if err != nil {
+			return ref, err
+		}
+		relay, err := r.drain(i, nil)
+		if now, err = r.snapshotUnless(err); err != nil {
+			return ref, err
+		}
+		// A relay that only marks its rows has sent nothing, or not through Publish.
+		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
+		relayActs = relayActs || slices.ContainsFunc(relay.steps, func(s step) bool { return s.isPublish }) || slices.ContainsFunc(now.Sources(), isNew)
+		ref.results, ref.handling, ref.relaying = append(ref.results, now), append(ref.handling, w.steps), append(ref.relaying, relay.stepsOf(maxRounds))
+		ref.firstRounds = append(ref.firstRounds, relay.stepsOf(1))
+	}
+	switch {
+	case err != nil:
+	case now.Count(r.deadLetters) > 0:
+		err = errors.New("a message ends as a dead letter")
+	case r.current.hasRelay() && !relayActs:
+		err = errors.New("the relay sends nothing. It must call Process.Publish, or change another table than the handler does")
+	}
+	return ref, err
+}
+
+func (r *run) snapshotUnless(err error) (result.Result, error) {
+	if err != nil {
+		return nil, err
+	}
+	return r.snapshot()
+}
+
+// makeReference sets u.reference.
+func (u *suite) makeReference() error {
+	r, err := u.newRun(u.template)
+	if err != nil {
+		return err
+	}
+	u.kept = append(u.kept, r)
+	// A second process stands by. If steps come through that one, Start has set a global.
+	r.isShared = true
+	if _, err = r.live(); err == nil {
+		_, err = r.spawn()
+	}
+	if err == nil {
+		u.reference, err = r.undisturbed()
+	}
+	if err = cmp.Or(r.err(), err); err != nil {
+		return r.explain(cmp.Or(u.bypass(r, false), err))
+	}
+	r.mu.Lock()
+	u.first, u.isShared, u.ended = r, r.hasCrossed, time.Now()
+	r.mu.Unlock()
+	if err := u.learn(u.template); err != nil {
+		return err
+	}
+	for i := range u.messages {
+		if err := u.checkEffect(i); err != nil {
+			return r.explain(cmp.Or(r.err(), u.bypass(r, true), err))
+		}
+	}
+	if err := u.bypass(r, true); err != nil {
+		return r.explain(err)
+	}
+	return nil
+}
+
+// bypass returns an error if the service gets to a database by another way than the URL of its process.
+func (u *suite) bypass(r *run, hasSucceeded bool) error {
+	const advice = "Start must open the database anew on Process.URL, each time that it is called"
+	for _, p := range u.kept[0].processes {
+		if !hasSucceeded && p.proxy.WasReused() && r.current != nil && !r.current.hasUsedDatabase() {
+			return errors.New("the service uses a connection of Setup, or of an earlier call of Start. " + advice)
+		}
+	}
+	if !hasSucceeded {
+		return nil
+	}
+	var proxies []*postgres.Proxy
+	for _, p := range r.processes {
+		proxies = append(proxies, p.proxy)
+	}
+	isStatement := func(s step) bool { return s.server == database }
+	switch isDirect, err := r.db.HasOtherSession(proxies); {
+	case isDirect:
+		return errors.New("the service connects to the server itself, where no fault can reach it. " + advice)
+	case u.setup != nil && !slices.ContainsFunc(slices.Concat(u.handling...), isStatement):
+		return errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + advice)
+	default:
+		return err
+	}
+}
+
+func (p *Process) hasUsedDatabase() bool {
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	return p.work == nil || slices.ContainsFunc(p.work.steps, func(s step) bool { return s.server == database })
+}
+
+// checkEffect returns an error unless a message changes the result. All runs would otherwise agree.
+func (u *suite) checkEffect(i int) error {
+	changes := u.masks.Diff(u.results[i].Without(u.ignored), u.results[i+1].Without(u.ignored))
+	isWork := func(d result.Difference) bool { return !result.IsInbox(d.Source) }
+	missesRow := func(s step) bool {
+		verb, table, _ := strings.Cut(s.name, " ")
+		table, _, _ = strings.Cut(table, " ")
+		return s.server == database && slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, verb) && !result.IsInbox(table)
+	}
+	what := ""
+	switch {
+	case len(changes) == 0:
+		what = "changes nothing"
+	case !slices.ContainsFunc(changes, isWork) && slices.ContainsFunc(u.handling[i], missesRow):
+		what = "changes only " + changes[0].Source
+	default:
+		return nil
+	}
+	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, or lack a row that Setup should insert.\n"+
+		"Ignored fields, generated IDs and recent times do not count as changes", u.nameOf(i), what)
+}
+
+// learn makes another undisturbed run from a template, and masks the values that it generates differently.
+func (u *suite) learn(from *template) error {
+	u.learned = time.Now()
+	var again reference
+	r, err := u.withRun(from, func(r *run) (err error) {
+		if err = r.db.ShiftSequences(); err == nil {
+			again, err = r.undisturbed()
+		}
+		return err
+	})
+	const advice = "If the service keeps something in a package-level variable, reset that in Start"
+	switch {
+	case u.first.err() != nil:
+		return u.first.explain(u.first.err())
+	case r == nil:
+		return err
+	case err != nil:
+		return r.explain(fmt.Errorf("a second run does not go like the first: %w.\n%s", err, advice))
+	}
+	for i, want := range u.results {
+		u.masks.Learn(want, again.results[i])
+	}
+	if from != u.template { // its seed may have other UUIDs and times, which are not masked
+		return nil
+	}
+	for i, want := range u.results {
+		if harms := u.masks.Diff(want.Without(u.ignored), again.results[i].Without(u.ignored)); len(harms) > 0 {
+			return r.explain(fmt.Errorf("two runs end differently, so that nothing can be compared: in the second, %s.\n"+
+				"Make a random choice repeatable, or list it in Ignore. %s", harms[0].Text, advice))
+		}
+	}
+	return nil
+}
+
+// explain returns the report for an error of an undisturbed run.
+func (r *run) explain(err error) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.story.lines) == 0 {
+		return err
+	}
+	return fmt.Errorf("with nothing disturbed, %w.\nWhat happened:\n%s", err, r.story)
+}

@@ -1,0 +1,125 @@
+package deliverytest
+
+import (
+	"context"
+	"database/sql"
+	"slices"
+	"testing"
+	"time"
+)
+
+// A Handler handles one message or request. It returns nil if the service would
+// acknowledge the message, or answer the request with a success. After an error
+// or a panic, a message comes again.
+//
+// It must do what the service's consume loop does with an error: if that only
+// logs it and goes on, return nil. It must also have ended all its work when
+// it returns. In a crash, ctx is cancelled and each further step fails.
+type Handler[M any] func(ctx context.Context, message M) error
+
+// A Service says how to build the code under test, whose messages have the type M.
+type Service[M any] struct {
+	// Setup creates the schema, best with the service's own migrations, and the
+	// rows that each run starts from. db is open on url, and is closed afterwards.
+	// Setup runs once, and again when the result is recorded or differs from the file.
+	Setup func(db *sql.DB, url string) error
+
+	// Start builds the service on p.URL, as main would. It is called for each
+	// run, for each replica in a race, and after each crash. It must start no
+	// loop that polls the database; see [Process.Relay].
+	//
+	// Runs go in parallel, unless Start keeps its connection or publisher in a
+	// package-level variable. Tests of such a service must not call t.Parallel.
+	Start func(p *Process) (Handler[M], error)
+
+	// Ignore lists what is left out of each result, as patterns of [path.Match]:
+	//
+	//	audit_log                 a table
+	//	orders.version            a column
+	//	outbox.payload.trace_id   a field of the JSON in a column
+	//	publish:metrics.*         some topics
+	//	publish:orders.trace_id   a field of the messages to the topic orders
+	//	state:cache               a State
+	Ignore []string
+
+	// DeadLetters lists where the service keeps the messages that it gives up:
+	// a table, or "publish:" and a topic. Such a message is delivered again
+	// after the fault, as an operator would, and must then take effect.
+	DeadLetters []string
+
+	// Timeout limits each call of the code under test. The default is 30 seconds.
+	Timeout time.Duration
+
+	accepted []acceptance
+}
+
+// Messages checks that each message takes effect exactly once:
+//
+//   - if it comes again, right away or after the later ones;
+//   - if two replicas get it, or get it and the next one, with one of them paused before each step;
+//   - if the process crashes before each step, or before its acknowledgement;
+//   - if each step fails once, or its server is down for up to 12 attempts.
+//
+// Each message must change the result. A second publish for one message is a
+// failure, unless the test accepts "copies of TOPIC".
+func (s Service[M]) Messages(t *testing.T, messages ...M) {
+	t.Helper()
+	s.spec(messagesOnce, messages).test(t)
+}
+
+// Requests checks that a request which succeeds has all of its effects, and
+// that any other has all or none. That includes its outbox row and its
+// publishes. The faults are those of [Service.Messages], but nothing comes again.
+func (s Service[M]) Requests(t *testing.T, requests ...M) {
+	t.Helper()
+	s.spec(wholeRequests, requests).test(t)
+}
+
+// AnyOrder checks that two to four messages end alike in each order, and if
+// two of them race. Give them in the order in which they happened. A message
+// that fails comes again after the others.
+func (s Service[M]) AnyOrder(t *testing.T, messages ...M) {
+	t.Helper()
+	s.spec(anyOrder, messages).test(t)
+}
+
+// Late checks that a message changes and publishes nothing if a later one has
+// overtaken it, and that the later one wins if they race. Give at least two, in
+// the order in which they happened. A late message may add a row to a table
+// that is named like an inbox.
+func (s Service[M]) Late(t *testing.T, messages ...M) {
+	t.Helper()
+	s.spec(lateIsIgnored, messages).test(t)
+}
+
+// Accept returns a copy of s that tolerates one known failure, for the given
+// reason. The failure prints what to pass, which names a step, a difference or a topic:
+//
+//	s.Accept("crash at publish orders.placed", "a nightly job sends what is missing")
+//	s.Accept("race: stock.reserved", "the partition key keeps these messages apart")
+//	s.Accept("copies of orders.placed", "each consumer has an inbox")
+//
+// Everything else is still checked. The test fails if no run needs the acceptance.
+func (s Service[M]) Accept(what, reason string) Service[M] {
+	s.accepted = append(slices.Clip(s.accepted), acceptance{what: what, reason: reason, at: callerOfCaller()})
+	return s
+}
+
+// spec hides the type of the messages, which the rest of the package knows by their index.
+func (s Service[M]) spec(q question, messages []M) *spec {
+	sp := &spec{question: q, setup: s.Setup, ignore: s.Ignore, deadLetters: s.DeadLetters, timeout: s.Timeout, accepted: s.accepted}
+	for _, m := range messages {
+		sp.messages = append(sp.messages, describe(m))
+	}
+	if s.Start == nil {
+		return sp
+	}
+	sp.start = func(p *Process) (Handler[int], error) {
+		handle, err := s.Start(p)
+		if err != nil || handle == nil {
+			return nil, err
+		}
+		return func(ctx context.Context, i int) error { return handle(ctx, messages[i]) }, nil
+	}
+	return sp
+}

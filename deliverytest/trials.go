@@ -1,0 +1,371 @@
+package deliverytest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+)
+
+// This file lists the ways in which each question disturbs the service.
+
+// A trial is the plan for one disturbed run.
+type trial struct {
+	// check is its kind, such as "crash", and subject names its messages.
+	check, subject string
+	// when is a clause that describes it.
+	when  string
+	fault fault
+	// play makes the run, and returns the results that would be right.
+	play func(*run) ([]result.Result, error)
+	// alternative, if set, returns a further right result, or nil. It takes a run of its own.
+	alternative func() []result.Result
+	// shorter, if set, is the failure at the step of this outage.
+	shorter *trial
+
+	outcome func() *outcome
+}
+
+// label names the check and its step.
+func (tr *trial) label() string {
+	if tr.fault.kind == noFault {
+		return tr.check
+	}
+	return tr.check + " at " + tr.fault.step
+}
+
+func (tr *trial) name() string { return tr.subject + "/" + tr.label() }
+
+// An outcome is what has come of a trial.
+type outcome struct {
+	want      []result.Result
+	got       result.Result
+	allowance allowance
+	err       error
+	story     story
+	// hasSequel is that of the fault.
+	hasSequel bool
+	ended     time.Time
+}
+
+// play returns nil if the trial would only repeat another.
+func (u *suite) play(tr *trial) *outcome {
+	if tr.shorter != nil {
+		if once := tr.shorter.outcome(); once.err == nil && !once.hasSequel {
+			return nil
+		}
+	}
+	o := new(outcome)
+	r, err := u.withRun(u.template, func(r *run) (err error) {
+		r.fault = tr.fault
+		o.want, err = tr.play(r)
+		o.got, err = r.snapshotUnless(err)
+		o.allowance = r.allowance()
+		return err
+	})
+	if o.err, o.ended = err, time.Now(); r == nil {
+		return o
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	o.story, o.hasSequel, o.allowance.inboxRows = r.story, r.fault.hasSequel, tr.check == lateCheck
+	if err == nil && tr.fault.kind != noFault && !r.fault.isHit {
+		o.err = &problem{unreached, r.fault.missed()}
+	}
+	return o
+}
+
+func (u *suite) trials() []*trial {
+	switch u.question {
+	case messagesOnce:
+		return slices.Concat(u.duplicates(), u.races(), u.faults(), u.relayRaces())
+	case wholeRequests:
+		return slices.Concat(u.faults(), u.relayRaces())
+	case anyOrder:
+		return slices.Concat(u.orders(), u.races())
+	default:
+		return slices.Concat(u.latecomers(), u.races())
+	}
+}
+
+// after returns the right result after the messages up to i.
+func (u *suite) after(i int) []result.Result { return u.results[i+1 : i+2 : i+2] }
+
+// usual delivers the messages from one index up to another, and leaves their steps out of the story.
+func (r *run) usual(from, to int) error {
+	setBrief := func(isBrief bool) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.story.isBrief = isBrief
+	}
+	setBrief(true)
+	defer setBrief(false)
+	for i := from; i < to; i++ {
+		if err := r.deliver(nil, i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// chain calls each function until one fails.
+func chain(steps ...func() error) error {
+	for _, f := range steps {
+		if err := f(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// targets returns the steps that get a fault. Of those that a loop repeats, these are the first two and the last.
+func targets(steps []step) (chosen []step) {
+	total, seen := map[string]int{}, map[string]int{}
+	for _, s := range steps {
+		total[s.text]++
+	}
+	for _, s := range steps {
+		if seen[s.text]++; seen[s.text] <= 2 || seen[s.text] == total[s.text] {
+			chosen = append(chosen, s)
+		}
+	}
+	return chosen
+}
+
+// pauses returns the steps before which a race pauses. Until its first statement has run, a process might as well not have begun.
+func pauses(steps []step) []step {
+	first := slices.IndexFunc(steps, func(s step) bool { return !s.isBegin })
+	return targets(steps[first+1:])
+}
+
+func (u *suite) duplicates() (trials []*trial) {
+	last := len(u.messages) - 1
+	for i := range u.messages {
+		name := u.nameOf(i)
+		comesAgainAfter := func(j int) func(*run) ([]result.Result, error) {
+			return func(r *run) ([]result.Result, error) {
+				if err := r.usual(0, j+1); err != nil {
+					return nil, err
+				}
+				return u.after(j), r.deliver(u.after(j), i)
+			}
+		}
+		trials = append(trials, &trial{check: "duplicate", subject: name, when: name + " comes twice", play: comesAgainAfter(i)})
+		if i < last {
+			trials = append(trials, &trial{check: "late duplicate", subject: name, when: name + " comes again after " + u.nameOf(last), play: comesAgainAfter(last)})
+		}
+		for _, s := range pauses(u.handling[i]) {
+			trials = append(trials, &trial{
+				check: "duplicate race", subject: name, when: "two replicas get " + name + " at once",
+				fault: fault{kind: pause, message: i, step: s.name}, play: u.racing(i, i),
+			})
+		}
+	}
+	return trials
+}
+
+// races pairs each message with the next. They must end as if one had come after the other.
+func (u *suite) races() (trials []*trial) {
+	for j := 1; j < len(u.messages); j++ {
+		swapped := sync.OnceValue(func() []result.Result {
+			var got result.Result
+			_, err := u.withRun(u.template, func(r *run) (err error) {
+				if err = r.usual(0, j-1); err == nil {
+					err = r.deliver(nil, j, j-1)
+				}
+				got, err = r.snapshotUnless(err)
+				return err
+			})
+			if err != nil { // the service refuses that order
+				return nil
+			}
+			return []result.Result{got}
+		})
+		for _, pair := range [][2]int{{j - 1, j}, {j, j - 1}} {
+			for _, s := range pauses(u.handling[pair[0]]) {
+				trials = append(trials, &trial{
+					check: "race", subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
+					when:  fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1),
+					fault: fault{kind: pause, message: pair[0], step: s.name}, play: u.racing(pair[0], pair[1]), alternative: swapped,
+				})
+			}
+		}
+	}
+	return trials
+}
+
+// racing returns the play in which the delivery of a is paused, and another process gets b.
+func (u *suite) racing(a, b int) func(*run) ([]result.Result, error) {
+	return func(r *run) ([]result.Result, error) {
+		if err := r.usual(0, min(a, b)); err != nil {
+			return nil, err
+		}
+		// Ahead of its predecessor, a may take another path than in the reference. Then there is no such race.
+		calls, err := r.race(newWork(a, false), newWork(b, false), a > b)
+		if err != nil {
+			return nil, err
+		}
+		if _, err := r.drain(a, nil); err != nil {
+			return nil, err
+		}
+		isParked, err := r.hasNewDeadLetter()
+		if err != nil {
+			return nil, err
+		}
+		var again []int
+		for i, message := range []int{a, b} {
+			if calls[i].err != nil || isParked && a != b { // the loser of a race may fail; which one is the dead letter is not known
+				again = append(again, message)
+			}
+		}
+		return u.after(max(a, b)), r.deliver(nil, again...)
+	}
+}
+
+func (u *suite) faults() (trials []*trial) {
+	for i := range u.messages {
+		add := func(check, when string, kind faultKind, step string) *trial {
+			tr := &trial{check: check, subject: u.nameOf(i), when: when, fault: fault{kind: kind, message: i, step: step}, play: u.redelivering(i)}
+			if u.question == wholeRequests {
+				tr.play = u.requesting(i)
+			}
+			trials = append(trials, tr)
+			return tr
+		}
+		for _, s := range slices.Concat(targets(u.handling[i]), targets(u.relaying[i])) {
+			add("crash", "the process crashes before "+s.name, crash, s.name)
+			once := add("failure", s.name+" fails once", failure, s.name)
+			add("outage", s.server+" is down from "+s.name+" on", outage, s.name).shorter = once
+		}
+		if u.question == messagesOnce {
+			add("crash", "the process crashes before it acknowledges "+u.nameOf(i), crash, acknowledgement)
+		}
+	}
+	return trials
+}
+
+// redelivering returns the play in which message i meets the fault. The later ones must still work.
+func (u *suite) redelivering(i int) func(*run) ([]result.Result, error) {
+	n := len(u.messages)
+	return func(r *run) ([]result.Result, error) {
+		return u.after(n - 1), chain(
+			func() error { return r.usual(0, i) },
+			func() error { return r.deliver(u.after(i), i) },
+			func() error { return r.usual(i+1, n) })
+	}
+}
+
+// requesting returns the play in which request i meets the fault.
+func (u *suite) requesting(i int) func(*run) ([]result.Result, error) {
+	return func(r *run) ([]result.Result, error) {
+		if err := r.usual(0, i); err != nil {
+			return nil, err
+		}
+		want := u.after(i)
+		refusal, err := r.perform(newWork(i, false))
+		if err != nil {
+			return nil, err
+		}
+		if refusal != nil {
+			want = append(want, u.results[i])
+		}
+		if _, err = r.drain(i, want); err == nil {
+			_, err = r.hasNewDeadLetter()
+		}
+		return want, err
+	}
+}
+
+// relayRaces lets the relays of two replicas make a round at once, when the first message that gives them work has come.
+func (u *suite) relayRaces() (trials []*trial) {
+	i := slices.IndexFunc(u.firstRounds, func(steps []step) bool { return len(steps) > 0 })
+	if i < 0 {
+		return nil
+	}
+	for _, s := range pauses(u.firstRounds[i]) {
+		trials = append(trials, &trial{
+			check: "two relays", subject: u.nameOf(i), when: "the relays of two replicas run at once",
+			fault: fault{kind: pause, message: i, step: s.name},
+			play: func(r *run) ([]result.Result, error) {
+				return u.after(i), chain(
+					func() error { return r.usual(0, i) },
+					func() error { _, err := r.perform(newWork(i, false)); return err },
+					func() error { _, err := r.race(newWork(i, true), newWork(i, true), false); return err },
+					func() error { _, err := r.drain(i, u.after(i)); return err })
+			},
+		})
+	}
+	return trials
+}
+
+// orders permutes the first two messages, the first three and so on, since a final state would hide the earlier ones.
+func (u *suite) orders() (trials []*trial) {
+	orders := [][]int{{0}}
+	for newest := 1; newest < len(u.messages); newest++ {
+		var longer [][]int
+		for _, order := range orders {
+			for at := newest; at >= 0; at-- {
+				order := slices.Insert(slices.Clone(order), at, newest)
+				if longer = append(longer, order); at == newest { // the shorter order has its own trial
+					continue
+				}
+				var numbers []string
+				for _, i := range order {
+					numbers = append(numbers, fmt.Sprint(i+1))
+				}
+				trials = append(trials, &trial{
+					check: "order", subject: "messages " + strings.Join(numbers, " "), when: "the messages come in the order " + strings.Join(numbers, ", "),
+					play: func(r *run) ([]result.Result, error) { return u.after(newest), r.deliver(nil, order...) },
+				})
+			}
+		}
+		orders = longer
+	}
+	return trials
+}
+
+const lateCheck = "late"
+
+// latecomers holds back each message until after each later one.
+func (u *suite) latecomers() (trials []*trial) {
+	for newest := range u.messages {
+		for late := range newest {
+			trials = append(trials, &trial{
+				check: lateCheck, subject: fmt.Sprintf("message %d after %d", late+1, newest+1),
+				when: fmt.Sprintf("%s comes after %s, and should change nothing", u.nameOf(late), u.nameOf(newest)),
+				play: u.overtaking(late, newest),
+			})
+		}
+	}
+	return trials
+}
+
+func (u *suite) overtaking(late, newest int) func(*run) ([]result.Result, error) {
+	return func(r *run) ([]result.Result, error) {
+		if err := r.usual(0, late); err != nil {
+			return nil, err
+		}
+		var waiting []int
+		for i := late + 1; i <= newest; i++ {
+			refusal, err := r.perform(newWork(i, false))
+			if err != nil {
+				return nil, err
+			}
+			if refusal != nil {
+				waiting = append(waiting, i)
+			}
+		}
+		if len(waiting) > 0 { // the service makes them wait for their predecessor, which is then not late
+			return u.after(newest), r.deliver(nil, append([]int{late}, waiting...)...)
+		}
+		_, err := r.drain(newest, nil)
+		before, err := r.snapshotUnless(err)
+		if err != nil {
+			return nil, err
+		}
+		return []result.Result{before}, r.deliver(nil, late)
+	}
+}

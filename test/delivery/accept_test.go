@@ -1,0 +1,48 @@
+package delivery
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+// acceptCases use acceptances, and copies of a publish.
+func acceptCases() []testCase {
+	notify := func(body func(event) string) service {
+		return newService("", func(ctx context.Context, a *app, e event) error {
+			if err := setStatus(ctx, a, e); err != nil {
+				return err
+			}
+			return a.Publish("sms", body(e))
+		})
+	}
+	plain := notify(func(e event) string { return "now " + e.Status })
+	traced := notify(func(e event) string {
+		return fmt.Sprintf(`{"status": %q, "trace": "x%d"}`, e.Status, time.Now().UnixNano()%1e9+1e12)
+	})
+	untraced := traced
+	untraced.Ignore = []string{"publish:sms.trace"}
+	racy := newService("", readAndWrite(""))
+	careless := newService("", func(ctx context.Context, a *app, e event) error {
+		_ = a.Step("audit log", func() error { return nil })
+		_ = setStatus(ctx, a, e)
+		return nil
+	})
+	const why = "the test knows"
+	return []testCase{
+		{name: "copy", only: "message_1/duplicate$", fails: `sms gets a second copy of \{"body": "now open"\}`, test: messages(plain)},
+		{name: "copyAccepted", test: messages(plain.Accept("copies of sms", why))},
+		{name: "copyWithNewID", fails: "sms gets the extra message", test: messages(traced.Accept("copies of sms", why))},
+		{name: "copyWithIgnoredID", test: messages(untraced.Accept("copies of sms", why))},
+		{name: "differenceAccepted", test: messages(racy.Accept("race: accounts.cents", why), first, second)},
+		{name: "stepAccepted", test: messages(careless.Accept("failure at UPDATE accounts", why))},
+		{name: "otherStepStillChecked", fails: `crashes before UPDATE accounts`, test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
+				return err
+			}
+			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
+		}).Accept("failure at UPDATE accounts", why))},
+		{name: "unneededAcceptance", fails: `no run of Messages needs Accept\("copies of sms"\) at accept_test.go:\d+`, test: messages(newService("", setStatus).Accept("copies of sms", why))},
+		{name: "acceptanceWithoutReason", fails: "needs a reason", test: messages(plain.Accept("copies of sms", "REASON"))},
+	}
+}

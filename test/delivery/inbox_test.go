@@ -1,0 +1,208 @@
+package delivery
+
+import (
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/deliverytest"
+)
+
+// inboxCases are handlers that apply a message twice or lose it, each after its right twin.
+func inboxCases() []testCase {
+	const twice, lost = `accounts.cents is 200, but should be 100`, `accounts.cents is 0, but should be 100`
+	of := func(handle handler, events ...event) func(*testing.T) {
+		return messages(newService("", handle), events...)
+	}
+	return []testCase{
+		{name: "inbox", test: of(credit, first, second)},
+		{name: "noDedupe", only: "message_1/duplicate$", fails: "if message 1 comes twice, " + twice, test: of(func(ctx context.Context, a *app, e event) error {
+			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
+		})},
+		{name: "claimIgnored", only: "message_1/duplicate$", fails: twice, test: of(func(ctx context.Context, a *app, e event) error {
+			return a.inTx(ctx, func(tx *sql.Tx) error {
+				return errors.Join(run(ctx, tx, claimSQL, e.ID), run(ctx, tx, creditSQL, e.Account, e.Cents))
+			})
+		})},
+		{name: "keyOfEntity", fails: "message 2 succeeds, but changes nothing", test: of(func(ctx context.Context, a *app, e event) error {
+			e.ID = e.Account
+			return credit(ctx, a, e)
+		}, first, second)},
+		{name: "markBeforeEffect", only: "message_1/crash", fails: "crashes before UPDATE accounts, " + lost + ".*CRASHES", test: of(func(ctx context.Context, a *app, e event) error {
+			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
+				return err
+			}
+			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
+		})},
+		{name: "recordOutside", only: "message_1/crash", fails: "crashes before INSERT inbox, " + twice, test: of(func(ctx context.Context, a *app, e event) error {
+			if isSeen, err := changes(ctx, a.db, `SELECT FROM inbox WHERE id = $1`, e.ID); err != nil || isSeen {
+				return err
+			}
+			if err := run(ctx, a.db, creditSQL, e.Account, e.Cents); err != nil {
+				return err
+			}
+			return run(ctx, a.db, claimSQL, e.ID)
+		})},
+		{name: "checkOutside", only: "message_1/duplicate_race", fails: "two replicas get message 1 at once, " + twice + ".*PAUSED", test: of(func(ctx context.Context, a *app, e event) error {
+			if isSeen, err := changes(ctx, a.db, `SELECT FROM inbox WHERE id = $1`, e.ID); err != nil || isSeen {
+				return err
+			}
+			return a.inTx(ctx, func(tx *sql.Tx) error {
+				return errors.Join(run(ctx, tx, creditSQL, e.Account, e.Cents), run(ctx, tx, claimSQL, e.ID))
+			})
+		})},
+		{name: "volatileStore", only: "message_1/crash_at_ack", fails: twice, test: of(func(ctx context.Context, a *app, e event) error {
+			if a.memory[e.ID] {
+				return nil
+			}
+			err := run(ctx, a.db, creditSQL, e.Account, e.Cents)
+			a.memory[e.ID] = err == nil
+			return err
+		})},
+		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + ".*FAILS.*INSERT inbox fails once, ", test: of(func(ctx context.Context, a *app, e event) error {
+			_ = credit(ctx, a, e)
+			return nil
+		})},
+
+		{name: "loserOfRaceFails", test: messages(newService("", claimUnlessSeen))},
+		{name: "claimWithoutKey", only: "message_1/duplicate_race", fails: twice, test: messages(newService("ALTER TABLE inbox DROP CONSTRAINT inbox_pkey", claimUnlessSeen))},
+		{name: "duplicateFails", only: "message_1/duplicate$", fails: "message 1 is never acknowledged: .*duplicate key", test: of(func(ctx context.Context, a *app, e event) error {
+			return run(ctx, a.db, `INSERT INTO inbox VALUES ($1)`, e.ID)
+		})},
+
+		{name: "lockedBalance", test: of(readAndWrite(" FOR UPDATE"), first, second)},
+		{name: "lostUpdate", only: "messages_1_and_2", fails: "messages 1 and 2 at once, accounts.cents is 100, but should be 130", test: of(readAndWrite(""), first, second)},
+		{name: "deadlock", only: "(messages_1_and_2|recorded)", test: of(func(ctx context.Context, a *app, e event) error {
+			other := map[string]string{"ann": "bob", "bob": "ann"}[e.Account]
+			return a.once(ctx, e.ID, func(tx *sql.Tx) error {
+				return errors.Join(run(ctx, tx, creditSQL, e.Account, e.Cents), run(ctx, tx, creditSQL, other, -e.Cents))
+			})
+		}, first, event{ID: "e2", Account: "bob", Cents: 7})},
+		{name: "spinLock", only: "(message_1|recorded)/duplicate_race", test: of(func(ctx context.Context, a *app, e event) error {
+			return a.inTx(ctx, func(tx *sql.Tx) error {
+				for isMine := false; !isMine; {
+					if err := tx.QueryRow(`SELECT pg_try_advisory_xact_lock(1)`).Scan(&isMine); err != nil {
+						return err
+					}
+				}
+				return run(ctx, tx, guardSQL, e.Account, e.Status, e.Version)
+			})
+		})},
+
+		{name: "stableKey", test: messages(payments(func(e event) string { return e.ID }))},
+		{name: "unstableKey", only: "message_1/duplicate$", fails: `payments has the extra row .*<new payments.id>`, test: messages(payments(func(event) string { return rand.Text() }))},
+
+		{name: "retriesUntilDone", test: of(retrying(1000, nil))},
+		{name: "givesUp", only: "message_1/outage", fails: "the database is down from BEGIN on, " + lost, test: of(retrying(10, nil))},
+		{name: "deadLetter", test: messages(withDeadLetters("publish:credits.dead"))},
+		{name: "undeclaredDeadLetter", only: "message_1/outage_at_BEGIN", fails: "credits.dead gets the extra message.*DeadLetters", test: messages(withDeadLetters())},
+		{name: "recordOfAttempts", test: messages(newService("CREATE TABLE failed_attempts (id serial, error text)", func(ctx context.Context, a *app, e event) error {
+			err := credit(ctx, a, e)
+			if err != nil {
+				_ = run(ctx, a.db, `INSERT INTO failed_attempts (error) VALUES ($1)`, err.Error())
+			}
+			return err
+		}))},
+		{name: "panicsAtError", test: of(func(ctx context.Context, a *app, e event) error {
+			if err := credit(ctx, a, e); err != nil {
+				panic(err)
+			}
+			return nil
+		})},
+		{name: "leasedClaim", test: messages(leased())},
+
+		{name: "cacheFollowsDatabase", test: messages(cached(true))},
+		{name: "cacheErrorIgnored", only: "message_1/failure", fails: `cache SET fails once, state:cache lacks \{"key": "ann", "value": "open"\}`, test: messages(cached(false))},
+		{name: "longStory", only: "message_1/failure_at_UPDATE", fails: `cache read \(45 times\).*UPDATE accounts[^\n]*<-- FAILS`, test: of(func(ctx context.Context, a *app, e event) error {
+			for range 45 {
+				if err := a.Step("cache read", func() error { return nil }); err != nil {
+					return err
+				}
+			}
+			_ = setStatus(ctx, a, e)
+			return nil
+		})},
+	}
+}
+
+func claimUnlessSeen(ctx context.Context, a *app, e event) error {
+	return a.inTx(ctx, func(tx *sql.Tx) error {
+		isNew, err := changes(ctx, tx, `INSERT INTO inbox SELECT $1 WHERE NOT EXISTS (SELECT FROM inbox WHERE id = $1)`, e.ID)
+		if err != nil || !isNew {
+			return err
+		}
+		return run(ctx, tx, creditSQL, e.Account, e.Cents)
+	})
+}
+
+func readAndWrite(lock string) handler {
+	return func(ctx context.Context, a *app, e event) error {
+		return a.once(ctx, e.ID, func(tx *sql.Tx) error {
+			var cents int
+			if err := tx.QueryRow(`SELECT cents FROM accounts WHERE id = $1`+lock, e.Account).Scan(&cents); err != nil {
+				return err
+			}
+			return run(ctx, tx, `UPDATE accounts SET cents = $2 WHERE id = $1`, e.Account, cents+e.Cents)
+		})
+	}
+}
+
+func payments(key func(event) string) service {
+	return newService("CREATE TABLE payments (id text PRIMARY KEY, cents int)", func(ctx context.Context, a *app, e event) error {
+		return run(ctx, a.db, `INSERT INTO payments VALUES ($1, $2) ON CONFLICT DO NOTHING`, key(e), e.Cents)
+	})
+}
+
+// retrying returns a handler that tries to credit, and then acknowledges what park accepts.
+func retrying(attempts int, park func(*app, event) error) handler {
+	return func(ctx context.Context, a *app, e event) error {
+		for range attempts {
+			if err := credit(ctx, a, e); err == nil || ctx.Err() != nil {
+				return err
+			}
+		}
+		if park == nil {
+			return nil
+		}
+		return park(a, e)
+	}
+}
+
+func withDeadLetters(declared ...string) service {
+	s := newService("", retrying(2, func(a *app, e event) error { return a.Publish("credits.dead", e) }))
+	s.DeadLetters = declared
+	return s
+}
+
+// leased claims a message for five minutes, and refuses it while another delivery has the claim.
+func leased() service {
+	return newService("CREATE TABLE claims (id text PRIMARY KEY, until timestamptz, done bool DEFAULT false)", func(ctx context.Context, a *app, e event) error {
+		isMine, err := changes(ctx, a.db, `INSERT INTO claims VALUES ($1, now() + interval '5 minutes')
+			ON CONFLICT (id) DO UPDATE SET until = excluded.until WHERE claims.until < now() AND NOT claims.done`, e.ID)
+		if err != nil {
+			return err
+		}
+		if !isMine {
+			return a.db.QueryRow(`SELECT FROM claims WHERE id = $1 AND done`, e.ID).Scan()
+		}
+		return a.inTx(ctx, func(tx *sql.Tx) error {
+			return errors.Join(run(ctx, tx, creditSQL, e.Account, e.Cents), run(ctx, tx, `UPDATE claims SET done = true WHERE id = $1`, e.ID))
+		})
+	})
+}
+
+func cached(heedsError bool) service {
+	type cache = map[string]string
+	return newService("", func(ctx context.Context, a *app, e event) error {
+		if err := setStatus(ctx, a, e); err != nil {
+			return err
+		}
+		c := deliverytest.State(a.Process, "cache", func() cache { return cache{} }, func(c cache) cache { return c })
+		if err := a.Step("cache SET", func() error { c[e.Account] = e.Status; return nil }); heedsError {
+			return err
+		}
+		return nil
+	})
+}

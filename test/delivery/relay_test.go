@@ -1,0 +1,151 @@
+package delivery
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest"
+)
+
+const outbox = `
+	CREATE TABLE orders (id bigserial PRIMARY KEY, code uuid DEFAULT gen_random_uuid(), account text, placed_at timestamptz DEFAULT now());
+	CREATE TABLE outbox (id bigserial PRIMARY KEY, body text, sent_at timestamptz, tries int DEFAULT 0, due timestamptz DEFAULT now());
+`
+
+// relayCases are producers and relays that lose or invent an event, each after its right twin.
+func relayCases() []testCase {
+	const unsent, lock = `orders.placed never gets \{"code": "<new orders.code>", "order": <?"?<new orders.id>`, "FOR UPDATE SKIP LOCKED"
+	right := relay{lock: lock}
+	var rounds atomic.Int32
+	return []testCase{
+		{name: "outbox", test: requests(withRelay(storeEvent(false), right.round))},
+		{name: "outboxOfConsumer", test: messages(withRelay(storeEvent(false), right.round))},
+		{name: "outboxOutsideTx", only: "request_1/crash", fails: "orders lacks.*neither all of its effects nor none|gets the extra message", test: requests(withRelay(storeEvent(true), right.round))},
+		{name: "afterCommit", only: "request_1/crash", fails: "crashes before publish orders.placed, " + unsent, test: requests(newService(outbox, func(ctx context.Context, a *app, e event) error {
+			var body string
+			if err := a.inTx(ctx, func(tx *sql.Tx) (err error) { body, err = place(tx, e); return err }); err != nil {
+				return err
+			}
+			return a.Publish("orders.placed", body)
+		}))},
+		{name: "insideTx", only: "request_1/failure_at_COMMIT", fails: "orders.placed gets the extra message", test: requests(newService(outbox, func(ctx context.Context, a *app, e event) error {
+			return a.inTx(ctx, func(tx *sql.Tx) error {
+				body, err := place(tx, e)
+				if err != nil {
+					return err
+				}
+				return a.Publish("orders.placed", body)
+			})
+		}))},
+
+		{name: "relayIgnoresError", only: "request_1/failure_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), relay{lock: lock, isCareless: true}.round))},
+		{name: "relayWithoutLock", only: "request_1/two_relays", fails: `two replicas run at once, orders.placed gets a second copy.*Accept\("copies of orders.placed"`, test: requests(withRelay(storeEvent(false), relay{}.round))},
+		{name: "slowRelayWithoutLock", only: "request_1/two_relays_at_relay_UPDATE", fails: "gets a second copy", test: requests(withRelay(storeEvent(false), func(ctx context.Context, a *app) error {
+			time.Sleep(time.Second)
+			return relay{}.round(ctx, a)
+		}))},
+		{name: "relayPauses", test: requests(withRelay(storeEvent(false), func(ctx context.Context, a *app) error {
+			if rounds.Add(1)%7 == 0 {
+				time.Sleep(300 * time.Millisecond)
+			}
+			return right.round(ctx, a)
+		}))},
+		{name: "relayBacksOff", test: requests(withRelay(storeEvent(false), relay{lock: lock, backoff: "10 minutes"}.round))},
+		{name: "relayGivesUp", only: "request_1/outage_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), relay{lock: lock, backoff: "10 minutes", filter: "AND tries < 10"}.round))},
+		{name: "relayNeverSends", fails: "the relay sends nothing", test: requests(withRelay(storeEvent(false), relay{filter: "AND false"}.round))},
+		{name: "relayWithLease", test: requests(withRelay(storeEvent(false), leasing("due = now() + interval '5 minutes'")))},
+		{name: "relayMarksFirst", only: "request_1/crash_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), leasing("sent_at = now()")))},
+		{name: "storedInbox", test: messages(withRelay(storeMessage, handleStored))},
+	}
+}
+
+func withRelay(handle handler, round func(context.Context, *app) error) service {
+	s := newService(outbox+"ALTER TABLE inbox ADD cents int, ADD done bool DEFAULT false", handle)
+	s.Start = func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
+		a, err := newApp(p)
+		p.Relay(func(ctx context.Context) error { return round(ctx, a) })
+		return func(ctx context.Context, e event) error { return handle(ctx, a, e) }, err
+	}
+	return s
+}
+
+// place stores an order, and returns its event.
+func place(tx *sql.Tx, e event) (body string, err error) {
+	var id int
+	var code string
+	err = tx.QueryRow(`INSERT INTO orders (account) VALUES ($1) RETURNING id, code`, e.Account).Scan(&id, &code)
+	return fmt.Sprintf(`{"order": %d, "code": %q}`, id, code), err
+}
+
+func storeEvent(isOutsideTx bool) handler {
+	return func(ctx context.Context, a *app, e event) error {
+		return a.once(ctx, e.ID, func(tx *sql.Tx) error {
+			body, err := place(tx, e)
+			if err != nil {
+				return err
+			}
+			if isOutsideTx {
+				return run(ctx, a.db, `INSERT INTO outbox (body) VALUES ($1)`, body)
+			}
+			return run(ctx, tx, `INSERT INTO outbox (body) VALUES ($1)`, body)
+		})
+	}
+}
+
+// A relay sends one row in each round.
+type relay struct {
+	lock, filter, backoff string
+	isCareless            bool
+}
+
+func (r relay) round(ctx context.Context, a *app) error {
+	return a.inTx(ctx, func(tx *sql.Tx) error {
+		var id int
+		var body string
+		if err := tx.QueryRow(`SELECT id, body FROM outbox WHERE sent_at IS NULL AND due <= now() `+r.filter+` ORDER BY id LIMIT 1 `+r.lock).Scan(&id, &body); err != nil {
+			return err
+		}
+		switch err := a.Publish("orders.placed", body); {
+		case err == nil, r.isCareless:
+			return run(ctx, tx, `UPDATE outbox SET sent_at = now() WHERE id = $1`, id)
+		case r.backoff != "":
+			return run(ctx, tx, `UPDATE outbox SET tries = tries + 1, due = now() + $2::interval WHERE id = $1`, id, r.backoff)
+		default:
+			return err
+		}
+	})
+}
+
+// leasing returns a round that takes a row by an assignment, outside any transaction.
+func leasing(assignment string) func(context.Context, *app) error {
+	return func(ctx context.Context, a *app) error {
+		var id int
+		var body string
+		if err := a.db.QueryRow(`UPDATE outbox SET `+assignment+` WHERE sent_at IS NULL AND due <= now() RETURNING id, body`).Scan(&id, &body); err != nil {
+			return err
+		}
+		if err := a.Publish("orders.placed", body); err != nil {
+			return err
+		}
+		return run(ctx, a.db, `DELETE FROM outbox WHERE id = $1`, id)
+	}
+}
+
+func storeMessage(ctx context.Context, a *app, e event) error {
+	return run(ctx, a.db, `INSERT INTO inbox (id, cents) VALUES ($1, $2) ON CONFLICT DO NOTHING`, e.ID, e.Cents)
+}
+
+func handleStored(ctx context.Context, a *app) error {
+	return a.inTx(ctx, func(tx *sql.Tx) error {
+		var id string
+		var cents int
+		if err := tx.QueryRow(`SELECT id, cents FROM inbox WHERE NOT done LIMIT 1 FOR UPDATE`).Scan(&id, &cents); err != nil {
+			return err
+		}
+		return errors.Join(run(ctx, tx, creditSQL, "ann", cents), run(ctx, tx, `UPDATE inbox SET done = true WHERE id = $1`, id))
+	})
+}
