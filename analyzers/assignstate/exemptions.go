@@ -56,6 +56,15 @@ func unreadRest(e *ir.Effect, why verdict.Reason) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// fetchedJob recognizes the handler of a job that is given the answer of another service. That
+// is current however late the job is, unless the service only translates what the job says.
+func fetchedJob(w *statement) verdict.Reason {
+	if !w.chain.Handler.IsFetched {
+		return verdict.Reason{}
+	}
+	return verdict.ValueUnresolved.With("what was fetched for " + w.chain.Path[0].Func.Name)
+}
+
 // triggeredWrite recognizes a handler that does not use its message, such as one that
 // recomputes a total. The order of such messages is irrelevant, unless the choice of
 // handler carries information in the form of a constant.

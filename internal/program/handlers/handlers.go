@@ -91,6 +91,8 @@ type Handler struct {
 	// Messages holds the indices of the parameters that carry the delivery. Stored
 	// holds those that are read from a store.
 	Messages, Stored []int
+	// IsFetched reports whether the parameters of a job's handler are what another service has answered for the job.
+	IsFetched bool
 	// polled reports whether the program's own query supplies the parameters. They are
 	// current rows, which cannot arrive late as a message can.
 	polled bool

@@ -186,7 +186,7 @@ func (q *jobQueue) visitWorkers() {
 	for _, f := range workers { // it may do the work itself
 		usesRow := func(n *ir.Node) bool { return q.passesRow(f, n) }
 		if _, isWorker := q.visited[f]; isWorker && f.Any(usesRow) && q.doesJobs(f) && q.pollsInBackground(f) {
-			q.addJobHandler(f.Symbol, nil, false)
+			q.addJobHandler(f.Symbol, nil, false, false)
 		}
 	}
 }
@@ -213,6 +213,22 @@ func (q *jobQueue) isRow(f *ir.Func, value *ir.Lineage) bool {
 		return true
 	}
 	return slices.ContainsFunc(q.tracer.ReadsOf(f, value), func(r valueflow.Read) bool { return r.TableID().Key() == q.table })
+}
+
+// isFetched reports whether value, an argument of the call at, is the answer of another service. A row may
+// have said what to ask for, and may supply an ID, but the answer is as new as the call.
+func (q *jobQueue) isFetched(at ir.Call, value *ir.Lineage) bool {
+	isOfRow := func(from ir.Sources) bool {
+		return from&^(ir.FromConst|ir.FromNondeterministic) != 0 && !from.Has(ir.FromRemote)
+	}
+	keepsRowState := func(field valueflow.Assignment) bool {
+		return isOfRow(field.From) && !heuristic.IdentifierColumn.Matches(field.Name)
+	}
+	if !q.tracer.Of(at.Func, value).Has(ir.FromRemote) {
+		return false
+	}
+	fields, rest := q.tracer.FieldsAt([]ir.Call{at}, value)
+	return !isOfRow(rest) && !slices.ContainsFunc(fields, keepsRowState)
 }
 
 func (q *jobQueue) returnsRow(f *ir.Func) bool {
@@ -293,13 +309,14 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 		return false
 	}
 	var rows []int
+	takesOwnRow := false
 	for i, arg := range n.ArgLineage {
 		if i < ir.Btoi(n.Recv) || i >= len(g.Params) {
 			continue
 		}
 		mayTakeRow := g.Params[i].Record || registered && g.Params[i].Type != "Context"
 		if mayTakeRow && q.isRow(f, arg) {
-			rows = append(rows, i)
+			rows, takesOwnRow = append(rows, i), takesOwnRow || !q.isFetched(at, arg)
 		}
 	}
 	if len(rows) == 0 {
@@ -319,20 +336,20 @@ func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) 
 		}
 		repeated = repeated && !q.mayMarkInTx(g) // the work may commit together with the mark
 		retried := q.retries || q.hasAttempts
-		q.addJobHandler(g.Symbol, rows, repeated && (retried || !q.marksBeforeWork(g)))
+		q.addJobHandler(g.Symbol, rows, repeated && (retried || !q.marksBeforeWork(g)), !takesOwnRow)
 	case polled && !registered && !q.doesJobs(g):
 		return false
 	default:
 		for _, own := range q.UnwrapMethodValue(g.Symbol) {
-			q.addJobHandler(own, shiftForReceiver(rows, own != g.Symbol), repeated)
+			q.addJobHandler(own, shiftForReceiver(rows, own != g.Symbol), repeated, !takesOwnRow)
 		}
 	}
 	return true
 }
 
 // addJobHandler adds fn. Its mode is unknown unless a job is known to be repeated.
-func (q *jobQueue) addJobHandler(fn string, rows []int, repeated bool) {
-	h := Handler{Discovery: ByJobTable, Broker: summary.JobTableBroker, Queue: q.table, Messages: rows}
+func (q *jobQueue) addJobHandler(fn string, rows []int, repeated, isFetched bool) {
+	h := Handler{Discovery: ByJobTable, Broker: summary.JobTableBroker, Queue: q.table, Messages: rows, IsFetched: isFetched}
 	switch {
 	case !repeated:
 	case q.updates[fn] && !q.writesOtherTable(q.prog.Funcs[fn]):
