@@ -117,6 +117,10 @@ func (r rule) message(s *paths.Candidate) string {
 	return fmt.Sprintf("%s may fail, and %s: %s", name, ending, loss)
 }
 
+func commitsOffset(n *ir.Node) bool {
+	return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack })
+}
+
 // describeEnding says how a delivery ends after the failure of s, and what becomes of its message.
 func (r rule) describeEnding(s *paths.Candidate) (ending, loss string) {
 	const lost = "the message is lost"
@@ -139,6 +143,8 @@ func (r rule) describeEnding(s *paths.Candidate) (ending, loss string) {
 		return "the handler returns an error that discards the message", "it is lost"
 	case then.Node().Kind == ir.NodeReturn:
 		return "the handler returns no error", "the message is acked and lost"
+	case len(r.p.IR.Select(commitsOffset)) == 0: // as with a consumer of one partition
+		return "the next message is read", "this one does not come again, and is lost"
 	}
 	return "the next message is read", "a later commit skips this one, and it is lost"
 }
