@@ -123,8 +123,9 @@ test-race:
 		-skip '$(MANUAL)|^TestSlow|$(NOT_RACED)' $(CONCURRENT))
 
 # Runs the tests in DIR that match the pattern RUN and not SKIP, and with WITH_LINT=1 lints that module. The test
-# cache is off, because it does not see the files of the main module that the tests build.
-unexport NAME DIR RUN SKIP WITH_LINT
+# cache is off, because it does not see the files of the main module that the tests build. TAGS holds build tags.
+unexport NAME DIR RUN SKIP TAGS WITH_LINT
+test-module: GOFLAGS += $(if $(TAGS),-tags=$(TAGS))
 test-module: build $(if $(WITH_LINT),staticcheck)
 	@status=0; \
 	$(call summarize,$(NAME),$(GO) -C $(DIR) test $(TEST_FLAGS) -count=1 \

@@ -145,7 +145,7 @@ func (u *suite) report(t *testing.T, tr *trial, o *outcome, harms []harm) string
 	if tr.fault.kind != noFault && !strings.HasPrefix(key, "copies of ") && (len(names) > 1 || tr.fault.kind != pause) {
 		names = []string{tr.label()} // it hides no other step
 	} else if !isNew {
-		return b.String()
+		return strings.TrimSuffix(b.String(), "\n")
 	}
 	b.WriteString("If this is intended: ")
 	for _, name := range names {

@@ -13,7 +13,10 @@ require (
 	gorm.io/gorm v1.31.2
 )
 
+require github.com/lib/pq v1.10.9 // indirect
+
 require (
+	github.com/deliverylint/deliverylint/deliverytest v0.0.0
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
@@ -27,3 +30,5 @@ require (
 	golang.org/x/sys v0.50.0 // indirect
 	golang.org/x/text v0.43.0 // indirect
 )
+
+replace github.com/deliverylint/deliverylint/deliverytest => ../../deliverytest

@@ -1,0 +1,30 @@
+package postgres
+
+import "testing"
+
+func TestParseStatement(t *testing.T) {
+	for sql, name := range map[string]string{
+		"begin isolation level serializable":                     "BEGIN",
+		"-- name: Credit :exec\nUPDATE wallets SET cents = 1":    "UPDATE wallets",
+		`INSERT INTO "public"."orders" ("id") VALUES ('from x')`: "INSERT public.orders",
+		"/* traced */ select 'FROM here' from only t for update": "SELECT t",
+		"SELECT pg_advisory_lock(1)":                             "SELECT",
+	} {
+		if got := parseStatement(sql).Name; got != name {
+			t.Errorf("%q is named %q, want %q", sql, got, name)
+		}
+	}
+}
+
+func TestOtherData(t *testing.T) {
+	for sql, want := range map[string]bool{
+		"CREATE TABLE t (); drop\n database shop":         true,
+		"alter system set fsync = off":                    true,
+		"INSERT INTO notes VALUES ('; DROP DATABASE it')": false,
+		"-- CREATE DATABASE shop;\nCREATE TABLE t ()":     false,
+	} {
+		if got := otherData.MatchString(codeOf(sql)); got != want {
+			t.Errorf("%q is refused: %t", sql, got)
+		}
+	}
+}

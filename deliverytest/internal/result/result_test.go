@@ -1,0 +1,116 @@
+package result
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// of returns a result from lines of a source and the JSON of a row.
+func of(lines ...string) (r Result) {
+	for _, line := range lines {
+		source, row, _ := strings.Cut(line, " ")
+		r = append(r, Entry{Source: source, Row: flatten("value", []byte(row))})
+	}
+	return r
+}
+
+func names(list []Difference) (names []string) {
+	for _, d := range list {
+		names = append(names, d.Name)
+	}
+	return names
+}
+
+func TestMessage(t *testing.T) {
+	type record struct{ Key, Value []byte }
+	for _, test := range []struct {
+		body any
+		want string
+	}{
+		{"a < b", `{"body": "a < b"}`},
+		{[]byte(`{"a": [1, {"b": null}], "c": {}}`), `{"a.0": 1, "a.1.b": null, "c": {}}`},
+		{[]byte{0xff}, `{"body": "\\xff"}`},
+		{record{Value: []byte(`{"id": 12345678901234567890}`)}, `{"Key": null, "Value.id": 12345678901234567890}`},
+		{"{not JSON", `{"body": "{not JSON"}`},
+	} {
+		if row, err := Message(test.body); err != nil || row.String() != test.want {
+			t.Errorf("Message(%v) = %v, %v, want %s", test.body, row, err, test.want)
+		}
+	}
+}
+
+func TestDiff(t *testing.T) {
+	id := func(n int) string { return fmt.Sprintf(`"%08d-0000-4000-8000-000000000000"`, n) }
+	at := func(d time.Duration) string {
+		return `"` + time.Now().Truncate(time.Hour).Add(d).Format(time.RFC3339Nano) + `"`
+	}
+	row := func(source, field, value string) string {
+		return fmt.Sprintf(`%s {"k": 1, %q: %s}`, source, field, value)
+	}
+	one := func(value string) Result { return of(row("t", "v", value)) }
+	for _, test := range []struct {
+		name               string
+		first, second, got Result
+		want               []string
+	}{
+		{"serial", one("1001"), one("1501"), one("1002"), nil},
+		{"serial is missing", one("1001"), one("1501"), one("null"), []string{"t.v"}},
+		{"amount", one("1001"), one("1001"), one("1002"), []string{"t.v"}},
+		{"small number", one("1"), one("2"), one("3"), []string{"t.v"}},
+		{"word", one(`"paid"`), one(`"FAILED"`), one(`"open"`), []string{"t.v"}},
+		{"token", one(`"k3j2h"`), one(`"p0q9z"`), one(`"b7b7b"`), nil},
+		{"new UUID", one(id(1)), one(id(2)), one(id(3)), nil},
+		{"given UUID", one(id(1)), one(id(1)), one(id(3)), []string{"t.v"}},
+		{"clock in seconds", one(at(0)), one(at(0)), one(at(time.Second)), nil},
+		{"given time", one(at(time.Millisecond)), one(at(time.Millisecond)), one(at(2 * time.Millisecond)), []string{"t.v"}},
+		{"old time", one(`"2020-01-01"`), one(`"2020-01-01"`), one(`"2020-01-02"`), []string{"t.v"}},
+		{"large amount", one("1500000000"), one("1500000000"), one("1500000001"), []string{"t.v"}},
+		{
+			"event of no row",
+			of(row("t", "id", id(1)), row("publish:e", "id", id(1))), of(row("t", "id", id(2)), row("publish:e", "id", id(2))),
+			of(row("t", "id", id(3)), row("publish:e", "id", id(4))), []string{"publish:e.id"},
+		},
+		{
+			"copy", of(row("publish:e", "id", id(1))), of(row("publish:e", "id", id(2))),
+			of(row("publish:e", "id", id(3)), row("publish:e", "id", id(3)), row("publish:e", "id", id(4))), []string{"copies of e", "extra publish:e"},
+		},
+	} {
+		m := NewMasks(nil)
+		m.Learn(test.first, test.second)
+		if got := names(m.Diff(test.first, test.got)); !slices.Equal(got, test.want) {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+// TestFile checks that a file holds for a result with other given UUIDs and times, but not if they have changed places.
+func TestFile(t *testing.T) {
+	record := func(messages, from, to, at string) *File {
+		r := of(fmt.Sprintf(`moves {"from": %q, "to": %q, "at": %q, "note": "a \"b\"\n"}`, from, to, at))
+		m := NewMasks(nil)
+		m.Learn(r, r)
+		return m.Record(r, nil, Patterns(nil), messages)
+	}
+	const a, b, c = "aaaaaaaa-0000-4000-8000-000000000000", "bbbbbbbb-0000-4000-8000-000000000000", "cccccccc-0000-4000-8000-000000000000"
+	stored, err := Decode("file", record(a+b, a, b, "2020-01-01T10:00:00Z").Encode())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := stored.Diff(record(c+a, c, a, time.Now().Format(time.RFC3339Nano)), Patterns(nil)); len(got) > 0 {
+		t.Errorf("other UUIDs and times give %v", got)
+	}
+	if got := names(stored.Diff(record(a+b, b, a, "2020-01-01T10:00:00Z"), Patterns(nil))); !slices.Equal(got, []string{"moves.from", "moves.to"}) {
+		t.Errorf("swapped UUIDs give %q", got)
+	}
+}
+
+func TestPatterns(t *testing.T) {
+	r := of(`orders {"id": 1, "payload": {"trace": {"id": 2}, "n": 3}}`, `audit_log {"id": 4}`, `publish:orders.placed {"payload": 5}`)
+	if got, want := fmt.Sprint(r.Without(Patterns([]string{"audit*", "orders.payload.trace", "orders.placed"}))),
+		`[{orders {"id": 1, "payload.n": 3} false} {publish:orders.placed {"payload": 5} false}]`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
