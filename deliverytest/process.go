@@ -27,8 +27,8 @@ type Process struct {
 	phase    phase
 	// work is what it is doing, or has done last.
 	work *work
-	// sessions holds the database sessions that have a request outstanding.
-	sessions map[postgres.PID]bool
+	// sessions counts the outstanding requests of each database session that has any.
+	sessions map[postgres.PID]int
 }
 
 // A phase is a part of the life of a process.

@@ -104,12 +104,9 @@ func (r *run) rivalOf(p *Process) *Process {
 	return nil
 }
 
-// awaitTurn waits until p may make the step s. It returns false if p has ended meanwhile.
-func (r *run) awaitTurn(p *Process, s step) bool {
+// awaitTurn waits until p may make its step. It returns false if p has ended meanwhile.
+func (r *run) awaitTurn(p *Process) bool {
 	rival := r.rivalOf(p)
-	if rival != nil && rival.phase == working && r.turn == p && p.work.counts[s.name]%repetitions == 0 {
-		r.giveTurn(rival)
-	}
 	for {
 		for p.phase == working && r.turn != p {
 			r.changed.Wait()

@@ -102,7 +102,7 @@ func (r *run) newProcess() (*Process, error) {
 	if r.problem != nil {
 		return nil, r.problem
 	}
-	p := &Process{run: r, name: string(rune('A' + len(r.processes)%26)), sessions: map[postgres.PID]bool{}}
+	p := &Process{run: r, name: string(rune('A' + len(r.processes)%26)), sessions: map[postgres.PID]int{}}
 	var err error
 	if p.proxy, err = r.db.Listen(gate{p}); err != nil {
 		return nil, err

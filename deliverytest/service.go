@@ -56,7 +56,7 @@ type Service[M any] struct {
 // Messages checks that each message takes effect exactly once:
 //
 //   - if it comes again, right away or after the later ones;
-//   - if two replicas get it, or get it and the next one, with one of them paused before each step;
+//   - if two replicas get it, or get it and the next one, with one of them paused at each step;
 //   - if the process crashes before each step, or before its acknowledgement;
 //   - if each step fails once, or its server is down for up to 12 attempts.
 //

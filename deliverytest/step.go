@@ -15,6 +15,8 @@ type step struct {
 	// name is short and has no values, and text is what the story shows.
 	name, text                     string
 	isPublish, isRollback, isBegin bool
+	// commitsItself reports whether it is a write outside a transaction.
+	commitsItself bool
 }
 
 const database = "the database"
@@ -67,6 +69,7 @@ const (
 	failure           // the step fails
 	outage            // so do the later ones on its server
 	pause             // another process has its turn first
+	hold              // another process has its turn between the statement and its commit
 )
 
 // An outage ends when a step has failed this often, which is more than most bounded retries allow.
@@ -102,7 +105,9 @@ func (f *fault) hits(w *work, name string) bool {
 }
 
 // isInjected reports whether a step has failed, or a process has crashed.
-func (f *fault) isInjected() bool { return f.isHit && f.kind != pause }
+func (f *fault) isInjected() bool { return f.isHit && !f.isRace() }
+
+func (f *fault) isRace() bool { return f.kind == pause || f.kind == hold }
 
 // actor returns the process whose code has made a request through p. The caller holds r.mu.
 func (r *run) actor(p *Process) *Process {
@@ -145,6 +150,11 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 		case pause:
 			r.story.step(p, s.text, "PAUSED before this")
 			r.giveTurn(r.rivalOf(p))
+		case hold:
+			if !s.commitsItself {
+				r.giveUpLocked(unreached, f.missed())
+			}
+			verdict = postgres.Hold
 		default:
 			verdict, remark, f.refusals = postgres.Fail, "FAILS", map[string]int{s.name: 1}
 		}
@@ -154,7 +164,10 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 			verdict, remark, f.isOver = postgres.Fail, "FAILS", f.refusals[s.name] == outageAttempts
 		}
 	}
-	if !r.awaitTurn(p, s) {
+	if rival := r.rivalOf(p); rival != nil && rival.phase == working && r.turn == p && w.counts[s.name]%repetitions == 0 {
+		r.giveTurn(rival)
+	}
+	if !r.awaitTurn(p) {
 		return postgres.Cut
 	}
 	w.hasTried = w.hasTried || verdict == postgres.Fail
@@ -166,7 +179,24 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 type gate struct{ through *Process }
 
 func (g gate) Admit(s postgres.Statement) postgres.Verdict {
-	return g.through.run.admit(g.through, step{server: database, name: s.Name, text: s.Text, isRollback: s.IsRollback(), isBegin: s.IsBegin()})
+	return g.through.run.admit(g.through, step{server: database, name: s.Name, text: s.Text, isRollback: s.IsRollback(), isBegin: s.IsBegin(), commitsItself: s.CommitsItself})
+}
+
+func (g gate) AwaitCommit() postgres.Verdict {
+	r := g.through.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.actor(g.through)
+	if p.phase != working {
+		return postgres.Cut
+	}
+	r.story.waits(p, "PAUSED before this commits")
+	r.giveTurn(r.rivalOf(p))
+	if !r.awaitTurn(p) {
+		return postgres.Cut
+	}
+	r.story.step(p, "that statement commits", "")
+	return postgres.Pass
 }
 
 // Send keeps track of the requests that may wait for a lock. It holds back an answer that comes
@@ -176,11 +206,13 @@ func (g gate) Send(pid postgres.PID) (answered func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.actor(g.through)
-	p.sessions[pid] = true
+	p.sessions[pid]++
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		delete(p.sessions, pid)
+		if p.sessions[pid]--; p.sessions[pid] == 0 {
+			delete(p.sessions, pid)
+		}
 		for p.phase == working && r.turn != p {
 			r.changed.Wait()
 		}

@@ -31,8 +31,11 @@ type trial struct {
 
 // label names the check and its step.
 func (tr *trial) label() string {
-	if tr.fault.kind == noFault {
+	switch tr.fault.kind {
+	case noFault:
 		return tr.check
+	case hold:
+		return tr.check + " within " + tr.fault.step
 	}
 	return tr.check + " at " + tr.fault.step
 }
@@ -135,10 +138,21 @@ func targets(steps []step) (chosen []step) {
 	return chosen
 }
 
-// pauses returns the steps before which a race pauses. Until its first statement has run, a process might as well not have begun.
-func pauses(steps []step) []step {
-	first := slices.IndexFunc(steps, func(s step) bool { return !s.isBegin })
-	return targets(steps[first+1:])
+// pauses returns the faults at which a race can begin, given the steps for a message. Until its first
+// statement has run, a process might as well not have begun. A write outside a transaction is also
+// paused before its commit, since a condition such as WHERE NOT EXISTS does not see what is uncommitted.
+func pauses(message int, steps []step) (faults []fault) {
+	hasBegun := false
+	for _, s := range targets(steps) {
+		if hasBegun {
+			faults = append(faults, fault{kind: pause, message: message, step: s.name})
+		}
+		if s.commitsItself {
+			faults = append(faults, fault{kind: hold, message: message, step: s.name})
+		}
+		hasBegun = hasBegun || !s.isBegin
+	}
+	return faults
 }
 
 func (u *suite) duplicates() (trials []*trial) {
@@ -157,10 +171,10 @@ func (u *suite) duplicates() (trials []*trial) {
 		if i < last {
 			trials = append(trials, &trial{check: "late duplicate", subject: name, when: name + " comes again after " + u.nameOf(last), play: comesAgainAfter(last)})
 		}
-		for _, s := range pauses(u.handling[i]) {
+		for _, f := range pauses(i, u.handling[i]) {
 			trials = append(trials, &trial{
 				check: "duplicate race", subject: name, when: "two replicas get " + name + " at once",
-				fault: fault{kind: pause, message: i, step: s.name}, play: u.racing(i, i),
+				fault: f, play: u.racing(i, i),
 			})
 		}
 	}
@@ -185,11 +199,11 @@ func (u *suite) races() (trials []*trial) {
 			return []result.Result{got}
 		})
 		for _, pair := range [][2]int{{j - 1, j}, {j, j - 1}} {
-			for _, s := range pauses(u.handling[pair[0]]) {
+			for _, f := range pauses(pair[0], u.handling[pair[0]]) {
 				trials = append(trials, &trial{
 					check: "race", subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
 					when:  fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1),
-					fault: fault{kind: pause, message: pair[0], step: s.name}, play: u.racing(pair[0], pair[1]), alternative: swapped,
+					fault: f, play: u.racing(pair[0], pair[1]), alternative: swapped,
 				})
 			}
 		}
@@ -285,10 +299,10 @@ func (u *suite) relayRaces() (trials []*trial) {
 	if i < 0 {
 		return nil
 	}
-	for _, s := range pauses(u.firstRounds[i]) {
+	for _, f := range pauses(i, u.firstRounds[i]) {
 		trials = append(trials, &trial{
 			check: "two relays", subject: u.nameOf(i), when: "the relays of two replicas run at once",
-			fault: fault{kind: pause, message: i, step: s.name},
+			fault: f,
 			play: func(r *run) ([]result.Result, error) {
 				return u.after(i), chain(
 					func() error { return r.usual(0, i) },

@@ -142,7 +142,7 @@ func (u *suite) report(t *testing.T, tr *trial, o *outcome, harms []harm) string
 		fmt.Fprintf(&b, "What happened (each letter is a process):\n%s", o.story)
 	}
 	fmt.Fprintf(&b, "To repeat this run: go test -run '%s'\n", pattern(t))
-	if tr.fault.kind != noFault && !strings.HasPrefix(key, "copies of ") && (len(names) > 1 || tr.fault.kind != pause) {
+	if tr.fault.kind != noFault && !strings.HasPrefix(key, "copies of ") && (len(names) > 1 || !tr.fault.isRace()) {
 		names = []string{tr.label()} // it hides no other step
 	} else if !isNew {
 		return strings.TrimSuffix(b.String(), "\n")

@@ -39,7 +39,7 @@ func driverCases() (cases []testCase) {
 			return messages(s)
 		}
 		cases = append(cases, testCase{name: c.name, test: test(true)},
-			testCase{name: c.name + "Wrong", test: test(false), only: "message_1/duplicate_race", fails: "accounts.cents is 200, but should be 100.*waits for a lock"})
+			testCase{name: c.name + "Wrong", test: test(false), only: "message_1/duplicate_race_at_(COMMIT|UPDATE)", fails: "accounts.cents is 200, but should be 100.*waits for a lock"})
 	}
 	return cases
 }
@@ -52,6 +52,9 @@ func onPgx(options string) client {
 		}
 		p.Cleanup(pool.Close)
 		return func(ctx context.Context, e event) error {
+			if _, err := pool.Exec(ctx, guardSQL, "bob", e.Status, e.Version); err != nil {
+				return err
+			}
 			return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 				if tag, err := tx.Exec(ctx, claimSQL, e.ID); err != nil || isRight && tag.RowsAffected() == 0 {
 					return err
@@ -122,6 +125,9 @@ func onBun(p *deliverytest.Process, isRight bool) (deliverytest.Handler[event], 
 	db := bun.NewDB(sql.OpenDB(pgdriver.NewConnector(pgdriver.WithDSN(p.URL()))), pgdialect.New())
 	p.Cleanup(func() { db.Close() })
 	return func(ctx context.Context, e event) error {
+		if _, err := db.ExecContext(ctx, `UPDATE accounts SET status = ? WHERE id = 'bob'`, e.Status); err != nil {
+			return err
+		}
 		return db.RunInTx(ctx, nil, func(ctx context.Context, tx bun.Tx) error {
 			if isNew, err := changes(ctx, tx, `INSERT INTO inbox VALUES (?) ON CONFLICT DO NOTHING`, e.ID); err != nil || isRight && !isNew {
 				return err

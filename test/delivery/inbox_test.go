@@ -68,6 +68,8 @@ func inboxCases() []testCase {
 
 		{name: "loserOfRaceFails", test: messages(newService("", claimUnlessSeen))},
 		{name: "claimWithoutKey", only: "message_1/duplicate_race", fails: twice, test: messages(newService("ALTER TABLE inbox DROP CONSTRAINT inbox_pkey", claimUnlessSeen))},
+		{name: "singleInsertWithKey", test: messages(newService("CREATE TABLE payments (id text UNIQUE DEFERRABLE INITIALLY DEFERRED)", insertUnlessSeen))},
+		{name: "singleInsertWithoutKey", fails: `at once, payments has the extra row.*PAUSED before this commits`, test: messages(newService("CREATE TABLE payments (id text)", insertUnlessSeen))},
 		{name: "duplicateFails", only: "message_1/duplicate$", fails: "message 1 is never acknowledged: .*duplicate key", test: of(func(ctx context.Context, a *app, e event) error {
 			return run(ctx, a.db, `INSERT INTO inbox VALUES ($1)`, e.ID)
 		})},
@@ -135,6 +137,10 @@ func claimUnlessSeen(ctx context.Context, a *app, e event) error {
 		}
 		return run(ctx, tx, creditSQL, e.Account, e.Cents)
 	})
+}
+
+func insertUnlessSeen(ctx context.Context, a *app, e event) error {
+	return run(ctx, a.db, `INSERT INTO payments SELECT $1::text WHERE NOT EXISTS (SELECT FROM payments WHERE id = $1)`, e.ID)
 }
 
 func readAndWrite(lock string) handler {

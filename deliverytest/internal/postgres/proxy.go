@@ -17,12 +17,15 @@ const (
 	Pass Verdict = iota
 	Fail         // the client gets an error
 	Cut          // its connection is closed
+	Hold         // it runs, but [Gate.AwaitCommit] is called before it commits
 )
 
 // A Gate decides about the requests that pass a proxy. Its methods may block.
 type Gate interface {
 	// Admit is called before a statement is sent, unless it is a driver's housekeeping.
 	Admit(Statement) Verdict
+	// AwaitCommit is called after the verdict Hold. It returns Pass or Cut.
+	AwaitCommit() Verdict
 	// Send is called when any request goes to the server. The function that it
 	// returns is called once the server has answered, before the client is told.
 	Send(PID) (answered func())
@@ -75,7 +78,7 @@ func (x *Proxy) accept() {
 		if err != nil {
 			return
 		}
-		s := &session{proxy: x, client: client, ended: make(chan struct{})}
+		s := &session{proxy: x, client: client, answersEnded: make(chan struct{}), ended: make(chan struct{})}
 		if !x.add(s) {
 			client.Close()
 			continue

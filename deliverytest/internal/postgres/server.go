@@ -140,8 +140,13 @@ func (s *Server) sweep() error {
 	return err
 }
 
-func (s *Server) drop(name string) error {
-	_, err := s.admin.Exec("DROP DATABASE IF EXISTS " + name + " WITH (FORCE)")
+// drop forces sessions out only if it must, since the role may not do that to a worker of autovacuum.
+func (s *Server) drop(name string) (err error) {
+	for _, option := range []string{"", " WITH (FORCE)", ""} {
+		if _, err = s.admin.Exec("DROP DATABASE IF EXISTS " + name + option); err == nil {
+			break
+		}
+	}
 	return err
 }
 

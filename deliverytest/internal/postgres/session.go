@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -21,20 +22,32 @@ import (
 // A request that executes something is a statement, and the gate decides about it. One that
 // is to fail is replaced by a query that raises an error, so that the server itself aborts
 // the transaction. Closing the connection would not do, since database/sql then tries another.
+// One that is to be held before its commit is put into a transaction that the client does not see.
 
 // A session is the connection of one client.
 type session struct {
 	proxy          *Proxy
 	client, server net.Conn
 	hasSpoken      atomic.Bool
-	// ended is closed when the server has ended the session.
-	ended chan struct{}
+	// answersEnded is closed when the server has closed the connection, and ended when all is done.
+	answersEnded, ended chan struct{}
 	// pid is guarded by proxy.mu.
 	pid PID
 
 	mu sync.Mutex
-	// pending holds the results of [Gate.Send] for the requests without an answer, oldest first.
-	pending []func()
+	// pending holds the requests without an answer, oldest first.
+	pending []*exchange
+	// isInTx is what the last answer has said.
+	isInTx bool
+}
+
+// An exchange is a request that the server has been sent.
+type exchange struct {
+	// hidden lists the types of the messages in its answer that the client does not get.
+	hidden string
+	// answered is the result of [Gate.Send]. done is closed when it has returned.
+	answered func()
+	done     chan struct{}
 }
 
 // The codes that a client may send in place of the protocol's version.
@@ -57,9 +70,8 @@ func (s *session) serve() {
 		return
 	}
 	defer s.server.Close()
-	answersEnded := make(chan struct{})
 	go func() {
-		defer close(answersEnded)
+		defer close(s.answersEnded)
 		s.carryAnswers()
 		s.client.Close()
 	}()
@@ -69,7 +81,7 @@ func (s *session) serve() {
 	// The server closes its end after it has rolled back. One that is busy does not notice, so the wait has a limit.
 	s.server.(interface{ CloseWrite() error }).CloseWrite()
 	s.server.SetReadDeadline(time.Now().Add(10 * time.Second))
-	<-answersEnded
+	<-s.answersEnded
 	for s.nextAnswer() {
 	}
 }
@@ -176,24 +188,65 @@ func (s *session) send(request []byte, sql string) error {
 	if m := otherData.FindStringSubmatch(code); m != nil {
 		request = raise("", "deliverytest: "+strings.ToUpper(m[1])+" is not allowed, since a test may change only the database that it is given")
 	} else if !housekeeping.MatchString(code) {
-		switch verdict := s.proxy.gate.Admit(parseStatement(sql)); {
+		statement := parseStatement(sql)
+		s.mu.Lock()
+		statement.CommitsItself = !s.isInTx && len(s.pending) == 0 && write.MatchString(code)
+		s.mu.Unlock()
+		switch verdict := s.proxy.gate.Admit(statement); {
 		case verdict == Cut:
 			return net.ErrClosed
+		case verdict == Hold:
+			return s.hold(request)
 		case verdict == Fail && commit.MatchString(code): // a commit that fails ends its transaction
 			request = raise("ROLLBACK; ", InjectedFailure)
 		case verdict == Fail:
 			request = raise("", InjectedFailure)
 		}
 	}
+	_, err := s.write(request, "")
+	return err
+}
+
+// hold runs a request in a transaction, and commits that when the gate allows it. The client
+// gets one ReadyForQuery at the end, and before that any error of the commit.
+func (s *session) hold(request []byte) error {
+	if _, err := s.write(command("BEGIN"), "12C3Z"); err != nil {
+		return err
+	}
+	x, err := s.write(request, "Z")
+	if err != nil {
+		return err
+	}
+	select {
+	case <-x.done:
+	case <-s.answersEnded:
+	}
+	if s.proxy.gate.AwaitCommit() == Cut {
+		return net.ErrClosed
+	}
+	_, err = s.write(command("COMMIT"), "12C3")
+	return err
+}
+
+// command returns a request for sql. Unlike a Query, it leaves the client's unnamed prepared statement alone.
+// The types of the messages in its answer are 1, 2, C, 3 and Z.
+func command(sql string) []byte {
+	const name = "deliverytest\x00"
+	return slices.Concat(
+		message('P', name+sql+"\x00\x00\x00"), message('B', "\x00"+name+"\x00\x00\x00\x00\x00\x00"),
+		message('E', "\x00\x00\x00\x00\x00"), message('C', "S"+name), message('S', ""))
+}
+
+func (s *session) write(request []byte, hidden string) (*exchange, error) {
 	s.proxy.mu.Lock()
 	pid := s.pid
 	s.proxy.mu.Unlock()
-	answered := s.proxy.gate.Send(pid)
+	x := &exchange{hidden, s.proxy.gate.Send(pid), make(chan struct{})}
 	s.mu.Lock()
-	s.pending = append(s.pending, answered)
+	s.pending = append(s.pending, x)
 	s.mu.Unlock()
 	_, err := s.server.Write(request)
-	return err
+	return x, err
 }
 
 // carryAnswers reads until the server closes the connection, even if the client has gone.
@@ -205,6 +258,12 @@ func (s *session) carryAnswers() {
 			to.Flush()
 			return
 		}
+		s.mu.Lock()
+		isHidden := len(s.pending) > 0 && strings.IndexByte(s.pending[0].hidden, m[0]) >= 0
+		if m[0] == 'Z' {
+			s.isInTx = m[5] != 'I'
+		}
+		s.mu.Unlock()
 		switch m[0] {
 		case 'K': // BackendKeyData
 			s.proxy.mu.Lock()
@@ -220,7 +279,9 @@ func (s *session) carryAnswers() {
 			isReady = true
 			s.nextAnswer()
 		}
-		to.Write(m)
+		if !isHidden {
+			to.Write(m)
+		}
 		if from.Buffered() == 0 {
 			to.Flush()
 		}
@@ -234,10 +295,11 @@ func (s *session) nextAnswer() bool {
 		s.mu.Unlock()
 		return false
 	}
-	answered := s.pending[0]
+	x := s.pending[0]
 	s.pending = s.pending[1:]
 	s.mu.Unlock()
-	answered()
+	x.answered()
+	close(x.done)
 	return true
 }
 

@@ -9,6 +9,8 @@ import (
 type Statement struct {
 	// Text is its SQL on one line, and Name its verb and first table, such as "UPDATE orders".
 	Text, Name string
+	// CommitsItself reports whether it may write, and is in no transaction.
+	CommitsItself bool
 }
 
 var (
@@ -19,6 +21,7 @@ var (
 	housekeeping = regexp.MustCompile(`(?i)^(?:SELECT 1|(?:SET|RESET|SHOW|DEALLOCATE|DISCARD|LISTEN|UNLISTEN)\b[^;]*)?[; ]*$`)
 	rollback     = regexp.MustCompile(`(?i)^(?:ROLLBACK|ABORT)\b[^;]*[; ]*$`)
 	commit       = regexp.MustCompile(`(?i)^(?:COMMIT|END)\b`)
+	write        = regexp.MustCompile(`(?i)^(?:INSERT|UPDATE|DELETE|MERGE|WITH)\b[^;]*[; ]*$`)
 	otherData    = regexp.MustCompile(`(?i)(?:^|;) ?((?:CREATE|DROP|ALTER) DATABASE|ALTER SYSTEM)\b`)
 )
 
