@@ -22,15 +22,32 @@ import (
 
 // retriedLookup applies if the failure of s only appears to be lost because of such a retry.
 func retriedLookup(s step) verdict.Reason {
+	// A publish after the commit is really skipped, since the lookup then finds the work done.
+	publishes := func(w paths.Witness) bool { return hasKind(w, catalog.Publish) }
+	if _, attempt := s.attemptOf(s.failure); slices.ContainsFunc(attempt, publishes) {
+		return verdict.Reason{}
+	}
 	if why := s.blameRetry(s.failure, verdict.ErrorUnfollowed.Reason()); why.NeedsReview {
 		return why
 	}
 	return verdict.Reason{}
 }
 
+// attemptOf returns the level of the call in the path of w that is retried, or -1, and the steps below that call.
+func (c *checker) attemptOf(w paths.Witness) (retry int, attempt []paths.Witness) {
+	retry = slices.IndexFunc(w.Path, func(at ir.Call) bool { return c.isRetried(at) || c.retriesArgument(at) })
+	if retry < 0 {
+		return retry, nil
+	}
+	return retry, slices.DeleteFunc(slices.Clone(c.subjectsOf(w.Path[0].Func)), func(s paths.Witness) bool {
+		level, _ := ir.CommonPrefix(s.Path, w.Path)
+		return level <= retry
+	})
+}
+
 // blameRetry returns why, a doubt about the failure of w, with such a retry as its detail if there is one.
 func (c *checker) blameRetry(w paths.Witness, why verdict.Reason) verdict.Reason {
-	retry := slices.IndexFunc(w.Path, func(at ir.Call) bool { return c.isRetried(at) || c.retriesArgument(at) })
+	retry, attempt := c.attemptOf(w)
 	if retry < 0 {
 		return why
 	}
@@ -42,10 +59,6 @@ func (c *checker) blameRetry(w paths.Witness, why verdict.Reason) verdict.Reason
 	if c.messages.Evaluate(outage).Lost != outcome.Never { // the loop itself may give up
 		return why
 	}
-	attempt := slices.DeleteFunc(slices.Clone(c.subjectsOf(w.Path[0].Func)), func(s paths.Witness) bool {
-		level, _ := ir.CommonPrefix(s.Path, w.Path)
-		return level <= retry
-	})
 	if slices.ContainsFunc(attempt, func(s paths.Witness) bool { return c.dropLevel(s) > retry }) { // the retry never learns of that failure
 		return why
 	}

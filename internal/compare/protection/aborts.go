@@ -30,7 +30,11 @@ func (b *builder) setAbort(o *occurrence) {
 	}
 	o.SendsInVain = slices.ContainsFunc(b.steps, func(next *occurrence) bool {
 		awaitsCommit := func(end *occurrence) bool { return end.Role == commit && b.followsSuccess(end, next) }
-		return (next.Role == publish || next.Role == work) && b.fateOf(o, outcome.Fails, next) >= mayRun && !slices.ContainsFunc(b.ends, awaitsCommit)
+		stopsIt := func(other *occurrence) bool { // a later statement of the aborted transaction fails too
+			return other != o && other.Place == paths.Inside && b.fateOf(o, outcome.Fails, other) == runs && b.fateOf(other, outcome.Fails, next) == skipped
+		}
+		mayFollow := (next.Role == publish || next.Role == work) && b.fateOf(o, outcome.Fails, next) >= mayRun
+		return mayFollow && !slices.ContainsFunc(b.ends, awaitsCommit) && !slices.ContainsFunc(b.steps, stopsIt)
 	})
 	reachesCommit := slices.ContainsFunc(o.Sequels, func(q Sequel) bool { return q.Role > ack && q.OnFailure == runs })
 	o.FailsCommit = reachesCommit && b.dropsError(o.path)
@@ -39,18 +43,19 @@ func (b *builder) setAbort(o *occurrence) {
 	})
 }
 
-// hasOwnContext reports whether the last call of path has a context that may end before that of its transaction.
+// hasOwnContext reports whether the last call of path is shown to have a context that may end before that of its transaction.
 func hasOwnContext(path []ir.Call) bool {
 	begins := func(e *ir.Effect) bool { return e.Kind == catalog.Begin || e.Kind == catalog.RunInTx }
 	var ofTx []outcome.Maker
+	hasBegin := false
 	for level, at := range path {
 		for _, c := range at.Func.CallSites() {
 			if c.Node.HasEffect(begins) {
-				ofTx = append(ofTx, outcome.ContextMakers(append(slices.Clip(path[:level]), c))...)
+				ofTx, hasBegin = append(ofTx, outcome.ContextMakers(append(slices.Clip(path[:level]), c))...), true
 			}
 		}
 	}
-	return slices.ContainsFunc(outcome.ContextMakers(path), func(made outcome.Maker) bool {
+	return hasBegin && slices.ContainsFunc(outcome.ContextMakers(path), func(made outcome.Maker) bool {
 		return made.HasDeadline() && !slices.Contains(ofTx, made)
 	})
 }

@@ -54,8 +54,9 @@ func (p *Plan) requirePgx4Types() error {
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command("go", "list", "-m", "-f", "{{.Version}}", path)
-	cmd.Dir, cmd.Env = p.target.Root, goflags.Clean(os.Environ())
+	// In a workspace or under -mod=mod, the go command would add checksums to the user's files.
+	cmd := exec.Command("go", "list", "-mod=readonly", "-m", "-f", "{{.Version}}", path)
+	cmd.Dir, cmd.Env = p.target.Root, append(goflags.Clean(os.Environ()), "GOWORK=off")
 	version, err := cmd.Output()
 	if err != nil {
 		return fmt.Errorf("%s: add a requirement for %s, whose version go list cannot find: %w", name, path, err)

@@ -185,6 +185,9 @@ func (h history) isRollback(roots []string) bool {
 	return !slices.ContainsFunc(h.files, func(file string) bool {
 		return !slices.ContainsFunc(roots, func(root string) bool {
 			below, isBelow := strings.CutPrefix(file, root)
+			if dir, name := filepath.Split(below); versionPrefix.MatchString(name) { // a tool applies 7_revert_index.sql as any other
+				below = dir
+			}
 			return isBelow && rollbackWord.MatchString(below)
 		})
 	})

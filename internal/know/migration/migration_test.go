@@ -127,6 +127,7 @@ func TestUnknownOrderMakesKeysUnknown(t *testing.T) {
 	for name, files := range map[string]tree{
 		"index":            {"create.sql": create, "add.sql": add, "relax.sql": drop},
 		"beside numbers":   {"1_a.sql": create + add, "hotfix.sql": drop},
+		"numbered revert":  {"schema.sql": create + add, "migrations/2_revert_a.sql": drop},
 		"two prefixes":     {"create_1.sql": create + add, "relax_2.sql": drop},
 		"one number twice": {"m1.sql": create, "m2.sql": add, "m2_relax.sql": drop},
 		"two directories":  {"2023/1_a.sql": create + add, "2024/2_b.sql": drop},

@@ -59,7 +59,8 @@ func (fn *function) leavesBatch(head, from, to int) bool {
 	length, limit := &fn.instrs[isEmpty.Args[0]], &fn.instrs[isEmpty.Args[1]]
 	isZero := limit.Op == code.Zero || limit.Op == code.Number && limit.N == 0
 	isLength := func(in *code.Instr) bool { return in.Op == code.Call && in.Name == "len" }
-	return isZero && isLength(length) && fn.leavesLoopBy(head, func(at int) bool {
+	// A list that the function has made itself may be empty because it has dropped the messages.
+	return isZero && isLength(length) && fn.instrs[length.Args[1]].Op == code.Param && fn.leavesLoopBy(head, func(at int) bool {
 		return isLength(&fn.instrs[at]) && fn.instrs[at].Args[1] == length.Args[1]
 	})
 }

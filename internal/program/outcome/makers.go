@@ -92,22 +92,15 @@ func (o pathValue) contexts() (list []pathValue) {
 	return list
 }
 
-// sources returns the values that o is a copy of. A variable stands for the value that its function stores in it.
+// sources returns the values that o is a copy of.
 func (o pathValue) sources() (list []pathValue) {
 	switch in := o.instr(); in.Op {
-	case code.Phi, code.Copy, code.Field, code.Load:
+	case code.Phi, code.Copy, code.Field:
 		for i := range in.Args {
 			list = append(list, o.arg(i))
 		}
-	case code.Alloc:
-		for _, store := range o.instrs {
-			if store.Op == code.Store && store.Args[0] == o.at {
-				list = append(list, pathValue{o.frameCode, store.Args[1]})
-			}
-		}
-		if len(list) > 1 { // it is reused, as for the time limit of a shutdown, and the order of the stores is not known
-			return nil
-		}
+	case code.Load:
+		return o.arg(0).contents(o.at)
 	case code.Call:
 		if slices.Contains(in.Results, code.Context) && in.Name != "context.WithoutCancel" {
 			return o.contexts()
@@ -115,9 +108,60 @@ func (o pathValue) sources() (list []pathValue) {
 	case code.Param:
 		return o.argument()
 	case code.Free:
-		return o.binding()
+		if bound, _, ok := o.binding(); ok {
+			return []pathValue{bound}
+		}
 	}
 	return list
+}
+
+// contents returns the values that the variable at the address o may hold when instruction at runs. One that a closure
+// has captured is taken as it was when the closure was made, since it may later be reused, as for the deadline of a shutdown.
+func (o pathValue) contents(at int) (list []pathValue) {
+	if o.instr().Op == code.Free {
+		if variable, closure, ok := o.binding(); ok {
+			return variable.contents(closure)
+		}
+	}
+	if o.instr().Op != code.Alloc {
+		return []pathValue{o}
+	}
+	// The search goes backwards over the instructions, and stops at each store.
+	var starts []int
+	for i, in := range o.instrs {
+		if in.Op == code.Block {
+			starts = append(starts, i)
+		}
+	}
+	isStore := func(i int) bool { return o.instrs[i].Op == code.Store && o.instrs[i].Args[0] == o.at }
+	before := func(i int) (earlier []int) {
+		block, isStart := slices.BinarySearch(starts, i)
+		switch {
+		case isStore(i), i == o.at:
+		case !isStart:
+			return []int{i - 1}
+		default:
+			for _, pred := range o.Func.Blocks[block].Preds {
+				earlier = append(earlier, o.endOfBlock(starts[pred]))
+			}
+		}
+		return earlier
+	}
+	for i := range cfg.Reachable(before, at) {
+		if isStore(i) {
+			list = append(list, pathValue{o.frameCode, o.instrs[i].Args[1]})
+		}
+	}
+	return list
+}
+
+// endOfBlock returns the index of the last instruction of the block that starts at the given one.
+func (f *frameCode) endOfBlock(start int) int {
+	end := start
+	for end+1 < len(f.instrs) && f.instrs[end+1].Op != code.Block {
+		end++
+	}
+	return end
 }
 
 // argument returns what the caller passes for the parameter o, unless it only hands the function to other code.
@@ -135,15 +179,16 @@ func (o pathValue) argument() []pathValue {
 	return nil
 }
 
-// binding returns the variable that the closure of o has captured, if the function that makes it is on the path.
-func (o pathValue) binding() []pathValue {
+// binding returns the variable that the closure of o has captured, and the instruction
+// that makes the closure, if its function is on the path.
+func (o pathValue) binding() (variable pathValue, closure int, ok bool) {
 	free := o.at - slices.IndexFunc(o.instrs, func(in code.Instr) bool { return in.Op == code.Free })
 	for parent := o.caller; parent != nil; parent = parent.caller {
-		for _, in := range parent.instrs {
+		for i, in := range parent.instrs {
 			if in.Op == code.Closure && parent.instrs[in.Args[0]].Name == o.Func.Symbol {
-				return []pathValue{{parent, in.Args[1+free]}}
+				return pathValue{parent, in.Args[1+free]}, i, true
 			}
 		}
 	}
-	return nil
+	return variable, 0, false
 }

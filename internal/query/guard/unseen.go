@@ -7,8 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // This file finds the code that an imported dispatcher runs around a handler, and that the analysis of
@@ -123,21 +121,11 @@ func (cd *code) unseenTest(at ir.Call) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// mayClaimUnseen reports whether n gives unseen code a transaction or an ID. A codec, a validator or a filter needs neither.
+// mayClaimUnseen reports whether n gives unseen code what it needs to reach a store: a transaction or a context.
+// A codec, a validator or a filter seldom takes one.
 func (cd *code) mayClaimUnseen(f *ir.Func, n *ir.Node) bool {
-	if !cd.asksUnseenCode(f, n) {
-		return false
-	}
-	isID := func(o valueflow.Origin) bool {
-		return heuristic.IdentifierColumn.Matches(heuristic.Unqualified(o.Path))
-	}
-	for i := ir.Btoi(n.Recv); i < len(n.Args); i++ {
-		origins := cd.tracer.OriginsAt([]ir.Call{{Func: f, Node: n}}, n.ArgumentLineage(ir.LineageRef{Index: i}))
-		if n.Args[i].AdmitsTx() || slices.ContainsFunc(origins.Fields, isID) {
-			return true
-		}
-	}
-	return false
+	reachesStore := func(v *ir.Value) bool { return v.AdmitsTx() || v != nil && v.Type == "Context" }
+	return cd.asksUnseenCode(f, n) && slices.ContainsFunc(n.Args[ir.Btoi(n.Recv):], reachesStore)
 }
 
 // asksUnseenCode reports whether n is an unresolved call that may answer a question about a message.

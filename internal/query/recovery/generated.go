@@ -344,8 +344,13 @@ func (ix *Index) UnstartedRelays(m Mailbox) (unstarted []UnstartedRelay) {
 	return unstarted
 }
 
-// isForImporters reports whether f is exported from a package that only other modules can put into a program.
+// isForImporters reports whether f is exported for other modules by a library, whose own programs are only tools.
 func (ix *Index) isForImporters(f *ir.Func) bool {
+	for main := range ix.prog.IR.All() {
+		if isMain(main) && main.Any(func(n *ir.Node) bool { return ix.activity().serves[n] }) {
+			return false
+		}
+	}
 	name := f.Symbol[strings.LastIndexByte(f.Symbol, '.')+1:]
 	return token.IsExported(name) && !slices.Contains(strings.Split(f.Package, "/"), "internal") && !ix.IsLinked(f)
 }

@@ -158,7 +158,7 @@ func (l launch) contexts() (contexts []outcome.Maker) {
 	for _, made := range outcome.ContextMakers(l.path) {
 		switch {
 		case made.Level >= l.lastingLevels(): // it belongs to one call of Drain
-		case made.Node.InLoop: // each round starts the relay anew, as for the term of a leader
+		case made.Node.InLoop && (l.kind == ir.MongoOutbox || l.waitsAt(made.Level)): // each round runs the relay anew, as for the term of a leader
 		default:
 			contexts = append(contexts, made)
 		}
