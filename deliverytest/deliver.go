@@ -95,10 +95,12 @@ func (r *run) deliver(want []result.Result, queue ...int) error {
 			if _, err := r.drain(i, want); err != nil {
 				return err
 			}
-			// A duplicate may rightly end as a dead letter each time, so one replay is enough.
-			if isParked, err := r.hasNewDeadLetter(); err != nil {
+			switch isParked, err := r.hasNewDeadLetter(); {
+			case err != nil:
 				return err
-			} else if isParked && !isReplayed[i] {
+			case isParked && isReplayed[i]:
+				return r.giveUp(undeliverable, r.nameOf(i)+" ends as a dead letter each time, although no server fails")
+			case isParked:
 				again, isReplayed[i] = append(again, i), true
 			}
 		}

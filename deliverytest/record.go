@@ -41,50 +41,48 @@ func claimFile(t *testing.T, q question) (string, error) {
 }
 
 // compareWithFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
-func (u *suite) compareWithFile(t *testing.T, name string) error {
-	t.Helper()
+func (u *suite) compareWithFile(t *testing.T, name string) (note string, err error) {
 	path, final := filepath.Join(packageDir, name), u.results[len(u.messages)]
 	record := func(r result.Result) *result.File {
 		return u.masks.Record(r, u.template.seed, u.ignored, strings.Join(u.messages, "\n"))
 	}
 	if isAsked, _ := strconv.ParseBool(os.Getenv(recordVariable)); isAsked {
 		if err := errors.Join(u.learnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
-			return err
+			return "", err
 		}
-		t.Logf("recording %s", name)
-		return os.WriteFile(path, record(final).Encode(), 0o666)
+		return "recorded " + name, os.WriteFile(path, record(final).Encode(), 0o666)
 	}
 	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, pattern(t))
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("the undisturbed result is not recorded yet. Check that it has each effect that you expect:\n%sThen write %s with: %s",
+		return "", fmt.Errorf("the undisturbed result is not recorded yet. Check that it has each effect that you expect:\n%sThen write %s with: %s",
 			record(final).Encode(), name, command)
 	} else if err != nil {
-		return err
+		return "", err
 	}
 	recorded, err := result.Decode(name, data)
 	if err != nil {
-		return err
+		return "", err
 	}
 	known := final.Without(recorded.Unknown())
 	differences := recorded.Diff(record(known), u.ignored)
 	if len(differences) > 0 {
 		if err := u.learnSetup(); err != nil {
-			return err
+			return "", err
 		}
 		differences = recorded.Diff(record(known), u.ignored)
 	}
 	if len(differences) == 0 {
 		if added := slices.DeleteFunc(final.Without(u.ignored).Sources(), func(s string) bool { return !recorded.Unknown()(s, "") }); len(added) > 0 {
-			t.Logf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
+			note = fmt.Sprintf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
 		}
-		return nil
+		return note, nil
 	}
 	var texts []string
 	for _, d := range differences {
 		texts = append(texts, d.Text)
 	}
-	return fmt.Errorf("with nothing disturbed, the result is not that in %s: %s\nIf this is intended, record it again: %s",
+	return "", fmt.Errorf("with nothing disturbed, the result is not that in %s: %s\nIf this is intended, record it again: %s",
 		name, strings.Join(texts, "\nand "), command)
 }
 

@@ -190,7 +190,7 @@ func (u *suite) checkEffect(i int) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, or lack a row that Setup should insert.\n"+
+	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, or Setup may lack its row or give that the state which it sets.\n"+
 		"Ignored fields, generated IDs and recent times do not count as changes", u.nameOf(i), what)
 }
 

@@ -62,6 +62,7 @@ type problemKind string
 const (
 	misuse         problemKind = "" // the test or its machine is at fault, so nothing can be accepted
 	unacknowledged problemKind = "no acknowledgement"
+	undeliverable  problemKind = "dead letter"
 	panicked       problemKind = "panic"
 	timedOut       problemKind = "timeout"
 	unreached      problemKind = "unreached step"

@@ -44,7 +44,7 @@ type Service[M any] struct {
 
 	// DeadLetters lists where the service keeps the messages that it gives up:
 	// a table, or "publish:" and a topic. Such a message is delivered again
-	// after the fault, as an operator would, and must then take effect.
+	// after the fault, as an operator would, and must then be handled.
 	DeadLetters []string
 
 	// Timeout limits each call of the code under test. The default is 30 seconds.
@@ -95,10 +95,11 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 // Accept returns a copy of s that tolerates one known failure, for the given
 // reason. The failure prints what to pass, which names a step, a difference or a topic:
 //
-//	s.Accept("crash at publish orders.placed", "a nightly job sends what is missing")
+//	s.Accept("fault at publish orders.placed", "a nightly job sends what is missing")
 //	s.Accept("race: stock.reserved", "the partition key keeps these messages apart")
 //	s.Accept("copies of orders.placed", "each consumer has an inbox")
 //
+// In place of "fault", one may say "crash", "failure" or "outage".
 // Everything else is still checked. The test fails if no run needs the acceptance.
 func (s Service[M]) Accept(what, reason string) Service[M] {
 	s.accepted = append(slices.Clip(s.accepted), acceptance{what: what, reason: reason, at: callerOfCaller()})

@@ -16,7 +16,8 @@ type step struct {
 	name, text                     string
 	isPublish, isRollback, isBegin bool
 	// commitsItself reports whether it is a write outside a transaction.
-	commitsItself bool
+	// isBesideTx reports whether it is outside a transaction that its process has open.
+	commitsItself, isBesideTx bool
 }
 
 const database = "the database"
@@ -131,13 +132,16 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 	case p.phase == idle:
 		r.giveUpLocked(misuse, fmt.Sprintf("this step ran although no handler was running: %s\n"+
 			"Work that goes on after the acknowledgement is lost in a crash, so do it before the handler returns.\n"+
-			"If it belongs to a relay or a poller, do not start that in Start, but pass one round to Process.Relay", result.Short(s.text)))
+			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", result.Short(s.text)))
 		return postgres.Cut
 	case s.isRollback:
 		r.story.step(p, s.text, "")
 		return postgres.Pass
 	}
 
+	if s.isBesideTx && (!r.isShared || r.rivals == nil) { // otherwise that may be the transaction of the rival
+		s.text = "on another connection: " + s.text
+	}
 	w, f, verdict, remark := p.work, &r.fault, postgres.Pass, ""
 	switch name := w.add(s); {
 	case f.hits(w, name):
@@ -179,7 +183,19 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 type gate struct{ through *Process }
 
 func (g gate) Admit(s postgres.Statement) postgres.Verdict {
-	return g.through.run.admit(g.through, step{server: database, name: s.Name, text: s.Text, isRollback: s.IsRollback(), isBegin: s.IsBegin(), commitsItself: s.CommitsItself})
+	return g.through.run.admit(g.through, step{
+		server: database, name: s.Name, text: s.Text,
+		isRollback: s.IsRollback(), isBegin: s.IsBegin(), commitsItself: s.CommitsItself, isBesideTx: s.IsBesideTx,
+	})
+}
+
+func (g gate) Fails(text string) {
+	r := g.through.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if p := r.actor(g.through); p.phase == working {
+		r.story.step(p, "PostgreSQL answers: "+text, "")
+	}
 }
 
 func (g gate) AwaitCommit() postgres.Verdict {

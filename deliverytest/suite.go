@@ -135,12 +135,16 @@ func (s *spec) test(t *testing.T) {
 	if !u.playAll(t, u.trials()) {
 		return
 	}
+	var note string
 	t.Run("recorded", func(t *testing.T) {
 		t.Helper()
-		if err := u.compareWithFile(t, file); err != nil {
+		if note, err = u.compareWithFile(t, file); err != nil {
 			t.Error(err)
 		}
 	})
+	if note != "" { // so that it also shows if only other subtests fail
+		t.Log(note)
+	}
 	// The first run has had the whole test to show work that it does late.
 	if u.first.stopAll(); u.first.err() != nil {
 		t.Error(u.first.explain(u.first.err()))

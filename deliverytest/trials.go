@@ -231,7 +231,7 @@ func (u *suite) racing(a, b int) func(*run) ([]result.Result, error) {
 		}
 		var again []int
 		for i, message := range []int{a, b} {
-			if calls[i].err != nil || isParked && a != b { // the loser of a race may fail; which one is the dead letter is not known
+			if calls[i].err != nil || isParked { // the loser of a race may fail; which one is the dead letter is not known
 				again = append(again, message)
 			}
 		}
@@ -261,14 +261,22 @@ func (u *suite) faults() (trials []*trial) {
 	return trials
 }
 
-// redelivering returns the play in which message i meets the fault. The later ones must still work.
+// redelivering returns the play in which message i meets the fault. The later ones
+// must still work. They follow only if the result is right, since they may overwrite a loss.
 func (u *suite) redelivering(i int) func(*run) ([]result.Result, error) {
 	n := len(u.messages)
 	return func(r *run) ([]result.Result, error) {
-		return u.after(n - 1), chain(
-			func() error { return r.usual(0, i) },
-			func() error { return r.deliver(u.after(i), i) },
-			func() error { return r.usual(i+1, n) })
+		err := r.usual(0, i)
+		if err == nil {
+			err = r.deliver(u.after(i), i)
+		}
+		if i == n-1 {
+			return u.after(i), err
+		}
+		if got, err := r.snapshotUnless(err); err != nil || len(r.allowance().harms(r.masks, u.after(i), got)) > 0 {
+			return u.after(i), err
+		}
+		return u.after(n - 1), r.usual(i+1, n)
 	}
 }
 

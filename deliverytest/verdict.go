@@ -89,12 +89,17 @@ func (u *suite) harmsOf(tr *trial, o *outcome) (harms []harm, err error) {
 	return harms, nil
 }
 
+// anyFault returns a name with the word "fault" in place of a crash, a failure or an outage, which often show the same bug.
+func anyFault(name string) string { return faultCheck.ReplaceAllString(name, "fault") }
+
+var faultCheck = regexp.MustCompile(`^(?:crash|failure|outage)\b`)
+
 // accepts reports whether the test accepts what has the given name.
 func (u *suite) accepts(t *testing.T, name string) bool {
 	t.Helper()
-	i := slices.IndexFunc(u.accepted, func(a acceptance) bool { return a.what == name })
+	i := slices.IndexFunc(u.accepted, func(a acceptance) bool { return a.what == name || a.what == anyFault(name) })
 	if i >= 0 {
-		u.needed = append(u.needed, name)
+		u.needed = append(u.needed, u.accepted[i].what)
 		t.Logf("accepted %s: %s", name, u.accepted[i].reason)
 	}
 	return i >= 0
@@ -132,7 +137,10 @@ func (u *suite) report(t *testing.T, tr *trial, o *outcome, harms []harm) string
 			names = append(names, h.name)
 		}
 	}
-	key := strings.Join(names, "\n")
+	key := anyFault(names[0])
+	for _, name := range names[1:] {
+		key += "\n" + anyFault(name)
+	}
 	isNew := !slices.Contains(u.told, key)
 	if isNew {
 		u.told = append(u.told, key)
@@ -143,7 +151,7 @@ func (u *suite) report(t *testing.T, tr *trial, o *outcome, harms []harm) string
 	}
 	fmt.Fprintf(&b, "To repeat this run: go test -run '%s'\n", pattern(t))
 	if tr.fault.kind != noFault && !strings.HasPrefix(key, "copies of ") && (len(names) > 1 || !tr.fault.isRace()) {
-		names = []string{tr.label()} // it hides no other step
+		names = []string{anyFault(tr.label())} // it hides no other step
 	} else if !isNew {
 		return strings.TrimSuffix(b.String(), "\n")
 	}

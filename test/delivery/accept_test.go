@@ -2,8 +2,8 @@ package delivery
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
-	"time"
 )
 
 // acceptCases use acceptances, and copies of a publish.
@@ -18,7 +18,7 @@ func acceptCases() []testCase {
 	}
 	plain := notify(func(e event) string { return "now " + e.Status })
 	traced := notify(func(e event) string {
-		return fmt.Sprintf(`{"status": %q, "trace": "x%d"}`, e.Status, time.Now().UnixNano()%1e9+1e12)
+		return fmt.Sprintf(`{"status": %q, "trace": %q}`, e.Status, rand.Text())
 	})
 	untraced := traced
 	untraced.Ignore = []string{"publish:sms.trace"}
@@ -36,6 +36,7 @@ func acceptCases() []testCase {
 		{name: "copyWithIgnoredID", test: messages(untraced.Accept("copies of sms", why))},
 		{name: "differenceAccepted", test: messages(racy.Accept("race: accounts.cents", why), first, second)},
 		{name: "stepAccepted", test: messages(careless.Accept("failure at UPDATE accounts", why))},
+		{name: "anyFaultAccepted", test: requests(plain.Accept("fault at publish sms", why))},
 		{name: "otherStepStillChecked", fails: `crashes before UPDATE accounts`, test: messages(newService("", func(ctx context.Context, a *app, e event) error {
 			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
 				return err

@@ -66,6 +66,21 @@ func inboxCases() []testCase {
 			return nil
 		})},
 
+		{name: "lossIsOverwritten", only: "message_1/failure", fails: `accounts.status is "new", but should be "open"`, test: of(func(ctx context.Context, a *app, e event) error {
+			if err := setStatus(ctx, a, e); e.Status != "open" {
+				return err
+			}
+			return nil
+		}, first, second)},
+		{name: "claimOnPool", only: "message_1/crash", fails: lost + ".*on another connection: INSERT INTO inbox", test: of(func(ctx context.Context, a *app, e event) error {
+			return a.inTx(ctx, func(tx *sql.Tx) error {
+				if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
+					return err
+				}
+				return run(ctx, tx, creditSQL, e.Account, e.Cents)
+			})
+		})},
+
 		{name: "loserOfRaceFails", test: messages(newService("", claimUnlessSeen))},
 		{name: "claimWithoutKey", only: "message_1/duplicate_race", fails: twice, test: messages(newService("ALTER TABLE inbox DROP CONSTRAINT inbox_pkey", claimUnlessSeen))},
 		{name: "singleInsertWithKey", test: messages(newService("CREATE TABLE payments (id text UNIQUE DEFERRABLE INITIALLY DEFERRED)", insertUnlessSeen))},
@@ -99,6 +114,16 @@ func inboxCases() []testCase {
 		{name: "retriesUntilDone", test: of(retrying(1000, nil))},
 		{name: "givesUp", only: "message_1/outage", fails: "the database is down from BEGIN on, " + lost, test: of(retrying(10, nil))},
 		{name: "deadLetter", test: messages(withDeadLetters("publish:credits.dead"))},
+		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*PostgreSQL answers: duplicate key", test: func(t *testing.T) {
+			s := newService("", func(ctx context.Context, a *app, e event) error {
+				if run(ctx, a.db, `INSERT INTO inbox VALUES ($1)`, e.ID) != nil {
+					return a.Publish("credits.dead", e)
+				}
+				return nil
+			})
+			s.DeadLetters = []string{"publish:credits.dead"}
+			s.Messages(t, first)
+		}},
 		{name: "undeclaredDeadLetter", only: "message_1/outage_at_BEGIN", fails: "credits.dead gets the extra message.*DeadLetters", test: messages(withDeadLetters())},
 		{name: "recordOfAttempts", test: messages(newService("CREATE TABLE failed_attempts (id serial, error text)", func(ctx context.Context, a *app, e event) error {
 			err := credit(ctx, a, e)

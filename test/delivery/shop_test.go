@@ -13,7 +13,7 @@ func TestShop(t *testing.T) {
 	cmd.Env = append(cmd.Environ(), variable)
 	output, _ := cmd.CombinedOutput()
 	for name, harm := range map[string]string{
-		"TestLost":       "if the process crashes before publish order.placed, order.placed never gets",
+		"TestLost":       "if the process crashes before publish order.placed, the topic order.placed never gets",
 		"TestTwice":      "if message 1 comes twice, products.stock is 6, but should be 8",
 		"TestOutOfOrder": `orders.shipping is "packed", but should be "sent"`,
 	} {

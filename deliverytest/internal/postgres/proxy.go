@@ -29,6 +29,8 @@ type Gate interface {
 	// Send is called when any request goes to the server. The function that it
 	// returns is called once the server has answered, before the client is told.
 	Send(PID) (answered func())
+	// Fails is told of an error of the server, unless the proxy has caused it.
+	Fails(text string)
 	// Refuse is told of a client that the proxy cannot serve.
 	Refuse(why string)
 }
@@ -144,6 +146,18 @@ func (x *Proxy) HasSilentClient() bool {
 	defer x.mu.Unlock()
 	for s := range x.sessions {
 		if !s.hasSpoken.Load() {
+			return true
+		}
+	}
+	return false
+}
+
+// hasTxBeside reports whether another session than s is in a transaction.
+func (x *Proxy) hasTxBeside(s *session) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for other := range x.sessions {
+		if other != s && other.isInTx.Load() {
 			return true
 		}
 	}

@@ -28,7 +28,8 @@ import (
 type session struct {
 	proxy          *Proxy
 	client, server net.Conn
-	hasSpoken      atomic.Bool
+	// isInTx is what the last answer has said.
+	hasSpoken, isInTx atomic.Bool
 	// answersEnded is closed when the server has closed the connection, and ended when all is done.
 	answersEnded, ended chan struct{}
 	// pid is guarded by proxy.mu.
@@ -37,8 +38,6 @@ type session struct {
 	mu sync.Mutex
 	// pending holds the requests without an answer, oldest first.
 	pending []*exchange
-	// isInTx is what the last answer has said.
-	isInTx bool
 }
 
 // An exchange is a request that the server has been sent.
@@ -190,8 +189,9 @@ func (s *session) send(request []byte, sql string) error {
 	} else if !housekeeping.MatchString(code) {
 		statement := parseStatement(sql)
 		s.mu.Lock()
-		statement.CommitsItself = !s.isInTx && len(s.pending) == 0 && write.MatchString(code)
+		isAlone := len(s.pending) == 0 && !s.isInTx.Load()
 		s.mu.Unlock()
+		statement.CommitsItself, statement.IsBesideTx = isAlone && write.MatchString(code), isAlone && s.proxy.hasTxBeside(s)
 		switch verdict := s.proxy.gate.Admit(statement); {
 		case verdict == Cut:
 			return net.ErrClosed
@@ -260,9 +260,6 @@ func (s *session) carryAnswers() {
 		}
 		s.mu.Lock()
 		isHidden := len(s.pending) > 0 && strings.IndexByte(s.pending[0].hidden, m[0]) >= 0
-		if m[0] == 'Z' {
-			s.isInTx = m[5] != 'I'
-		}
 		s.mu.Unlock()
 		switch m[0] {
 		case 'K': // BackendKeyData
@@ -271,12 +268,16 @@ func (s *session) carryAnswers() {
 			s.proxy.pids[s.pid] = true
 			s.proxy.mu.Unlock()
 		case 'E': // ErrorResponse
-			if _, text, _ := strings.Cut(string(m), "\x00M"); !isReady { // the service would take this for a fault of the test
-				text, _, _ = strings.Cut(text, "\x00")
+			_, text, _ := strings.Cut(string(m), "\x00M")
+			switch text, _, _ = strings.Cut(text, "\x00"); {
+			case !isReady: // the service would take this for a fault of the test
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
+			case text != InjectedFailure:
+				s.proxy.gate.Fails(text)
 			}
 		case 'Z': // ReadyForQuery
 			isReady = true
+			s.isInTx.Store(m[5] != 'I')
 			s.nextAnswer()
 		}
 		if !isHidden {

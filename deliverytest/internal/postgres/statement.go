@@ -11,6 +11,8 @@ type Statement struct {
 	Text, Name string
 	// CommitsItself reports whether it may write, and is in no transaction.
 	CommitsItself bool
+	// IsBesideTx reports whether it is in no transaction, while another client of its proxy is in one.
+	IsBesideTx bool
 }
 
 var (

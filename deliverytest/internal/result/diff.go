@@ -27,7 +27,7 @@ type Difference struct {
 	Text string
 }
 
-// Diff returns what keeps got from being want, sorted by source.
+// Diff returns what keeps got from being want, sorted by source: topics come first, and inboxes last.
 func (m *Masks) Diff(want, got Result) []Difference {
 	// Copies are found before their IDs are masked: a message with a new ID is no copy.
 	masked, copies, seen := m.apply(got), map[key]int{}, map[key]bool{}
@@ -92,7 +92,7 @@ func diff(want, got Result, copies map[key]int) (list []Difference) {
 		if k := e.key(); copies[k] > 0 {
 			copies[k]--
 			topic := strings.TrimPrefix(e.Source, Topic)
-			list = append(list, Difference{Copy, e.Source, "copies of " + topic, fmt.Sprintf("%s gets a second copy of %s", topic, Short(k.row))})
+			list = append(list, Difference{Copy, e.Source, "copies of " + topic, fmt.Sprintf("the topic %s gets a second copy of %s", topic, Short(k.row))})
 		} else {
 			extra = append(extra, e)
 		}
@@ -113,14 +113,17 @@ func diff(want, got Result, copies map[key]int) (list []Difference) {
 	for _, e := range extra {
 		list = append(list, Difference{Extra, e.Source, "extra " + e.Source, describe(e, "has the extra row", "gets the extra message")})
 	}
-	slices.SortStableFunc(list, func(a, b Difference) int { return cmp.Compare(a.Source, b.Source) })
+	rank := func(d Difference) string {
+		return fmt.Sprint(!strings.HasPrefix(d.Source, Topic), IsInbox(d.Source), d.Source)
+	}
+	slices.SortStableFunc(list, func(a, b Difference) int { return cmp.Compare(rank(a), rank(b)) })
 	return list
 }
 
 // describe returns a clause about e, with the verb for a table or that for a topic.
 func describe(e Entry, ofTable, ofTopic string) string {
 	if topic, ok := strings.CutPrefix(e.Source, Topic); ok {
-		return fmt.Sprintf("%s %s %s", topic, ofTopic, Short(e.Row.String()))
+		return fmt.Sprintf("the topic %s %s %s", topic, ofTopic, Short(e.Row.String()))
 	}
 	return fmt.Sprintf("%s %s %s", e.Source, ofTable, Short(e.Row.String()))
 }

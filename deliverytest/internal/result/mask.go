@@ -19,6 +19,7 @@ import (
 //
 // Any other generated value, such as a serial number or a token, is learned: its field
 // differs between two undisturbed runs. Those values of such a field that both have are kept.
+// If texts differ only in their numbers, as "order 1001" and "order 1501" do, only those are masked.
 //
 // An ID is masked by the name of a column that holds it, such as <new orders.id>.
 // So an event that has the ID of no row differs from one that has.
@@ -33,9 +34,11 @@ const (
 )
 
 var (
-	tokens      = regexp.MustCompile(uuidForm + "|" + dateForm + "|" + unixForm + "|" + compactForm)
-	compactOnly = regexp.MustCompile("^" + compactForm + "$")
-	uuids       = regexp.MustCompile(uuidForm)
+	tokens          = regexp.MustCompile(uuidForm + "|" + dateForm + "|" + unixForm + "|" + compactForm)
+	compactOnly     = regexp.MustCompile("^" + compactForm + "$")
+	digits          = regexp.MustCompile(`\d+`)
+	tokensAndDigits = regexp.MustCompile(tokens.String() + `|\\u....|\d+`)
+	uuids           = regexp.MustCompile(uuidForm)
 	// A word or a small number that differs between runs is a decision, and not an ID.
 	plainValue = regexp.MustCompile(`^(?:-?\d{1,3}(?:\.\d\d?)?|true|false|null|"[A-Z]?[a-z_ ]{0,15}"|"[A-Z_]{1,15}")$`)
 	consonants = regexp.MustCompile(`(?i)[b-df-hj-np-tv-xz]{4}`)
@@ -88,17 +91,20 @@ func outline(literal string) string {
 // A cell is the outline of a value in a field, whose name includes its source.
 type cell struct{ field, outline string }
 
+func (c cell) withoutNumbers() cell { return cell{c.field, digits.ReplaceAllString(c.outline, "#")} }
+
 // Masks knows which values are generated. It is safe for concurrent use.
 type Masks struct {
-	mu        sync.RWMutex
-	given     map[token]bool
-	generated map[string]bool
-	stable    map[cell]bool
+	mu    sync.RWMutex
+	given map[token]bool
+	// generated holds the fields whose values are masked whole, and numbered those in which only numbers are.
+	generated, numbered map[string]bool
+	stable              map[cell]bool
 }
 
 // NewMasks returns masks that keep the values of the seed.
 func NewMasks(seed map[string][]string) *Masks {
-	m := &Masks{generated: map[string]bool{}}
+	m := &Masks{generated: map[string]bool{}, numbered: map[string]bool{}}
 	m.stable, m.given = valuesOf(Seed{}.Changes(seed))
 	return m
 }
@@ -130,9 +136,22 @@ func (m *Masks) Learn(a, b Result) {
 		}
 	}
 	learn := func(cells, other map[cell]bool) {
+		parts := map[cell]bool{} // the numbers in the other's texts, and those texts without them
+		for c := range other {
+			parts[c.withoutNumbers()] = true
+			for _, number := range digits.FindAllString(c.outline, -1) {
+				parts[cell{c.field, "#" + number}] = true
+			}
+		}
 		for c := range cells {
-			m.stable[c] = other[c]
-			if isPlain := plainValue.MatchString(c.outline) && !consonants.MatchString(c.outline); !other[c] && !isPlain {
+			switch m.stable[c] = other[c]; {
+			case other[c], plainValue.MatchString(c.outline) && !consonants.MatchString(c.outline):
+			case parts[c.withoutNumbers()] && strings.Trim(c.outline, `"-.0123456789`) != "":
+				m.numbered[c.field] = true
+				for _, number := range digits.FindAllString(c.outline, -1) {
+					m.stable[cell{c.field, "#" + number}] = parts[cell{c.field, "#" + number}]
+				}
+			default:
 				m.generated[c.field] = true
 			}
 		}
@@ -173,21 +192,29 @@ func (m *Masks) apply(r Result) (masked Result) {
 			}
 		}
 	}
-	maskOf := func(value string) string {
-		return strings.Trim(quote("<new "+cmp.Or(homes[value], "UUID")+">"), `"`)
+	maskOf := func(value, homeless string) string {
+		return strings.Trim(quote("<new "+cmp.Or(homes[value], homeless)+">"), `"`)
 	}
 	for _, e := range r {
 		row := Row{}
 		for name, literal := range e.Row {
 			if isGenerated(e.Source+"."+name, literal) {
-				row[name] = `"` + maskOf(strings.Trim(literal, `"`)) + `"`
+				row[name] = `"` + maskOf(strings.Trim(literal, `"`), "value") + `"`
 				continue
+			}
+			if field := e.Source + "." + name; m.numbered[field] && literal[0] == '"' && !m.stable[cell{field, outline(literal)}] {
+				literal = tokensAndDigits.ReplaceAllStringFunc(literal, func(part string) string {
+					if digits.FindString(part) != part || m.stable[cell{field, "#" + part}] || tokens.MatchString(part) && token(part).isRecent() {
+						return part
+					}
+					return maskOf(strings.TrimLeft(part, "0"), "number")
+				})
 			}
 			row[name] = replace(literal, func(t token) string {
 				switch {
 				case m.given[t]:
 				case t.isUUID():
-					return maskOf(string(t))
+					return maskOf(string(t), "UUID")
 				case t.isRecent():
 					return maskedTime
 				}
