@@ -56,6 +56,7 @@ func (r *run) finish(p *Process, w *work, name string, err error) error {
 		p.end()
 		return errEnded
 	default:
+		r.fault.isSwallowed = r.fault.isSwallowed || r.fault.isInjected() && r.fault.work == w
 		r.story.event(p, "returns nil", "")
 	}
 	p.phase = idle

@@ -71,7 +71,7 @@
 // These are no failures: an error that leads to a successful redelivery, a
 // message in one of [Service.DeadLetters], and a copy that a relay sends after
 // a fault. After a fault, a table or column also does not count if its name has
-// one of the words attempt, try, retry, error or failure.
+// one of the words attempt, try, retry, error, failure or refusal.
 //
 // # The database
 //

@@ -91,9 +91,9 @@ func (r *run) undisturbed() (ref reference, err error) {
 	switch {
 	case err != nil:
 	case now.Count(r.deadLetters) > 0:
-		err = errors.New("a message ends as a dead letter")
+		err = errors.New("a message ends as a dead letter. If it should, give it a test of its own without DeadLetters, in which that is its effect")
 	case r.current.hasRelay() && !relayActs:
-		err = errors.New("the relay sends nothing. It must call Process.Publish, or change another table than the handler does")
+		err = errors.New("the relay sends nothing. The handler may not have stored a row that it selects, or it may not send through Process.Publish")
 	}
 	return ref, err
 }
@@ -160,7 +160,7 @@ func (u *suite) bypass(r *run, hasSucceeded bool) error {
 	case isDirect:
 		return errors.New("the service connects to the server itself, where no fault can reach it. " + advice)
 	case u.setup != nil && !slices.ContainsFunc(slices.Concat(u.handling...), isStatement):
-		return errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + advice)
+		return errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + advice + ". If it needs none, leave out Setup")
 	default:
 		return err
 	}
@@ -175,6 +175,11 @@ func (p *Process) hasUsedDatabase() bool {
 // checkEffect returns an error unless a message changes the result. All runs would otherwise agree.
 func (u *suite) checkEffect(i int) error {
 	changes := u.masks.Diff(u.results[i].Without(u.ignored), u.results[i+1].Without(u.ignored))
+	if len(changes) == 0 && u.question == lateIsIgnored && i > 0 { // an earlier one may have led to a final state
+		for _, alone := range u.resultOf(0, i) {
+			changes = u.masks.Diff(u.results[0].Without(u.ignored), alone.Without(u.ignored))
+		}
+	}
 	isWork := func(d result.Difference) bool { return !result.IsInbox(d.Source) }
 	missesRow := func(s step) bool {
 		verb, table, _ := strings.Cut(s.name, " ")
@@ -192,6 +197,22 @@ func (u *suite) checkEffect(i int) error {
 	}
 	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, or Setup may lack its row or give that the state which it sets.\n"+
 		"Ignored fields, generated IDs and recent times do not count as changes", u.nameOf(i), what)
+}
+
+// resultOf delivers the first messages as usual, and then the others. It returns that result, or none if the service refuses that order.
+func (u *suite) resultOf(first int, others ...int) []result.Result {
+	var got result.Result
+	_, err := u.withRun(u.template, func(r *run) (err error) {
+		if err = r.usual(0, first); err == nil {
+			err = r.deliver(nil, others...)
+		}
+		got, err = r.snapshotUnless(err)
+		return err
+	})
+	if err != nil {
+		return nil
+	}
+	return []result.Result{got}
 }
 
 // learn makes another undisturbed run from a template, and masks the values that it generates differently.

@@ -92,8 +92,10 @@ type fault struct {
 	server string
 	// hasSequel reports whether that work went on to use that server, so that an outage differs from a failure.
 	hasSequel bool
-	refusals  map[string]int
-	isOver    bool
+	// isSwallowed reports whether the handler then returned nil.
+	isSwallowed bool
+	refusals    map[string]int
+	isOver      bool
 }
 
 // hits reports whether the named step of w is the one for f, and records that.

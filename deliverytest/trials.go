@@ -49,9 +49,9 @@ type outcome struct {
 	allowance allowance
 	err       error
 	story     story
-	// hasSequel is that of the fault.
-	hasSequel bool
-	ended     time.Time
+	// These are those of the fault.
+	hasSequel, isSwallowed bool
+	ended                  time.Time
 }
 
 // play returns nil if the trial would only repeat another.
@@ -74,7 +74,8 @@ func (u *suite) play(tr *trial) *outcome {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o.story, o.hasSequel, o.allowance.inboxRows = r.story, r.fault.hasSequel, tr.check == lateCheck
+	o.story, o.hasSequel, o.isSwallowed = r.story, r.fault.hasSequel, r.fault.isSwallowed
+	o.allowance.inboxRows = tr.check == lateCheck
 	if err == nil && tr.fault.kind != noFault && !r.fault.isHit {
 		o.err = &problem{unreached, r.fault.missed()}
 	}
@@ -184,20 +185,7 @@ func (u *suite) duplicates() (trials []*trial) {
 // races pairs each message with the next. They must end as if one had come after the other.
 func (u *suite) races() (trials []*trial) {
 	for j := 1; j < len(u.messages); j++ {
-		swapped := sync.OnceValue(func() []result.Result {
-			var got result.Result
-			_, err := u.withRun(u.template, func(r *run) (err error) {
-				if err = r.usual(0, j-1); err == nil {
-					err = r.deliver(nil, j, j-1)
-				}
-				got, err = r.snapshotUnless(err)
-				return err
-			})
-			if err != nil { // the service refuses that order
-				return nil
-			}
-			return []result.Result{got}
-		})
+		swapped := sync.OnceValue(func() []result.Result { return u.resultOf(j-1, j, j-1) })
 		for _, pair := range [][2]int{{j - 1, j}, {j, j - 1}} {
 			for _, f := range pauses(pair[0], u.handling[pair[0]]) {
 				trials = append(trials, &trial{

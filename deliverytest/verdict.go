@@ -22,6 +22,9 @@ type acceptance struct {
 	at string
 }
 
+// ignoredErrors names one bug that shows at each step: the handler, or its loop, acknowledges after an error.
+const ignoredErrors = "ignored errors"
+
 // placeholder stands for the reason in a suggested acceptance.
 const placeholder = "REASON"
 
@@ -34,6 +37,8 @@ func callerOfCaller() string {
 type verdicts struct {
 	// needed holds the acceptances that a trial has used, and told the failures whose story was printed.
 	needed, told []string
+	// swallowed holds the steps whose error has been ignored, with harm.
+	swallowed []string
 	// isMisused reports whether the test itself is at fault, so that further trials would fail alike.
 	isMisused bool
 }
@@ -54,10 +59,13 @@ func (u *suite) judge(t *testing.T, tr *trial) {
 		return
 	}
 	harms = slices.DeleteFunc(harms, func(h harm) bool { return u.accepts(t, h.name) })
-	if len(harms) == 0 || tr.fault.kind != noFault && u.accepts(t, tr.label()) {
-		return
+	switch {
+	case len(harms) == 0:
+	case tr.fault.kind != noFault && u.accepts(t, tr.label()):
+	case o.isSwallowed && u.accepts(t, ignoredErrors):
+	default:
+		t.Error(u.report(t, tr, o, harms))
 	}
-	t.Error(u.report(t, tr, o, harms))
 }
 
 // harmsOf returns an error if the outcome says nothing about the service.
@@ -158,6 +166,11 @@ func (u *suite) report(t *testing.T, tr *trial, o *outcome, harms []harm) string
 	b.WriteString("If this is intended: ")
 	for _, name := range names {
 		fmt.Fprintf(&b, ".Accept(%q, %q)", name, placeholder)
+	}
+	if o.isSwallowed && !slices.Contains(u.swallowed, tr.fault.step) {
+		if u.swallowed = append(u.swallowed, tr.fault.step); len(u.swallowed) == 2 {
+			fmt.Fprintf(&b, "\nThe handler also returns nil after an error of %s. If it does so for each: .Accept(%q, %q)", u.swallowed[0], ignoredErrors, placeholder)
+		}
 	}
 	if isNew && tr.fault.kind != noFault && slices.ContainsFunc(harms, func(h harm) bool { return strings.Contains(h.name, ": extra ") }) {
 		b.WriteString("\nIf what is extra is a dead letter or a log, list it in DeadLetters or Ignore.")

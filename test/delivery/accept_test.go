@@ -37,6 +37,10 @@ func acceptCases() []testCase {
 		{name: "differenceAccepted", test: messages(racy.Accept("race: accounts.cents", why), first, second)},
 		{name: "stepAccepted", test: messages(careless.Accept("failure at UPDATE accounts", why))},
 		{name: "anyFaultAccepted", test: requests(plain.Accept("fault at publish sms", why))},
+		{name: "ignoredErrorsAccepted", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+			_ = credit(ctx, a, e)
+			return nil
+		}).Accept("ignored errors", why))},
 		{name: "otherStepStillChecked", fails: `crashes before UPDATE accounts`, test: messages(newService("", func(ctx context.Context, a *app, e event) error {
 			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
 				return err

@@ -61,7 +61,7 @@ func inboxCases() []testCase {
 			a.memory[e.ID] = err == nil
 			return err
 		})},
-		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + ".*FAILS.*INSERT inbox fails once, ", test: of(func(ctx context.Context, a *app, e event) error {
+		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + `.*FAILS.*INSERT inbox fails once, .*Accept\("ignored errors"`, test: of(func(ctx context.Context, a *app, e event) error {
 			_ = credit(ctx, a, e)
 			return nil
 		})},

@@ -39,6 +39,17 @@ func orderCases() []testCase {
 		{name: "lateIsOnlyRecorded", test: late(announcing(true))},
 		{name: "lateIsAnnounced", fails: `account.changed gets the extra message \{"body": "open"\}`, test: late(announcing(false))},
 
+		{name: "finalState", test: func(t *testing.T) {
+			newService("", func(ctx context.Context, a *app, e event) error {
+				return run(ctx, a.db, `UPDATE accounts SET status = $2 WHERE id = $1 AND status = 'new'`, e.Account, e.Status)
+			}).Late(t, first, second)
+		}},
+		{name: "onlyOneStateIsFinal", fails: stale, test: func(t *testing.T) {
+			newService("", func(ctx context.Context, a *app, e event) error {
+				return run(ctx, a.db, `UPDATE accounts SET status = $2 WHERE id = $1 AND status <> 'open'`, e.Account, e.Status)
+			}).Late(t, first, second)
+		}},
+
 		{name: "earlyComesAgain", test: anyOrder("", inSequence(errors.New("too early")))},
 		{name: "earlyComesAgainLate", test: late(inSequence(errors.New("too early")))},
 		{name: "earlyIsDropped", fails: stale, test: anyOrder("", inSequence(nil))},

@@ -15,7 +15,8 @@ const fileVersion = 1
 // A File is the recorded form of a result.
 //
 // It must hold in each later run of the test, whose messages may have new UUIDs and times.
-// So it masks all times, and numbers the given UUIDs in the order in which the messages have them.
+// So it masks each time that can ever have been recent, and each UUID that a generator
+// can have made. Those of the messages are numbered, in the order in which they occur.
 type File struct {
 	// entries has the new version of a row that was updated, but not the old one.
 	entries Result
@@ -36,12 +37,12 @@ func (m *Masks) Record(r Result, seed Seed, ignored Filter, messages string) *Fi
 		for name, literal := range e.Row {
 			e.Row[name] = replace(literal, func(t token) string {
 				switch i := slices.Index(given, strings.ToLower(string(t))); {
+				case t.isConstant():
+					return string(t)
 				case i >= 0:
 					return fmt.Sprintf("<UUID %d>", i+1)
 				case t.isUUID():
 					return "<UUID>"
-				case t.isCompact() && !t.isRecent(): // it is likely to be a plain number
-					return string(t)
 				}
 				return maskedTime
 			})
@@ -59,6 +60,20 @@ func (m *Masks) Record(r Result, seed Seed, ignored Filter, messages string) *Fi
 	changed := f.entries.Sources()
 	f.unchanged = slices.DeleteFunc(sortedKeys(seed), func(table string) bool { return slices.Contains(changed, table) || ignored(table, "") })
 	return f
+}
+
+// isConstant reports whether t is the same in each run of a test.
+func (t token) isConstant() bool {
+	const firstYear, firstSecond = "2026", "1767225600" // no file was recorded earlier
+	switch {
+	case t.isUUID():
+		return !strings.ContainsRune("89abAB", rune(t[19])) // the variant that each generator sets
+	case t.isCompact():
+		return !t.isRecent() // it is likely to be a plain number
+	case t[4] == '-':
+		return t < firstYear
+	}
+	return t < firstSecond
 }
 
 // Unknown selects the tables and columns that did not exist when f was recorded.

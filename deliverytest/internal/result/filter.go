@@ -27,7 +27,7 @@ func Patterns(patterns []string) Filter {
 	}
 }
 
-var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?)(?:$|_)`)
+var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|_)`)
 
 // Attempts selects the tables and columns that are named like a record of attempts.
 // It leaves the JSON in a column alone, which may be an event that announces an error.

@@ -19,7 +19,7 @@ import (
 //
 // Any other generated value, such as a serial number or a token, is learned: its field
 // differs between two undisturbed runs. Those values of such a field that both have are kept.
-// If texts differ only in their numbers, as "order 1001" and "order 1501" do, only those are masked.
+// If texts differ only in the serial number of a row, as "order 1001" and "order 1501" do, only that is masked.
 //
 // An ID is masked by the name of a column that holds it, such as <new orders.id>.
 // So an event that has the ID of no row differs from one that has.
@@ -37,7 +37,8 @@ var (
 	tokens          = regexp.MustCompile(uuidForm + "|" + dateForm + "|" + unixForm + "|" + compactForm)
 	compactOnly     = regexp.MustCompile("^" + compactForm + "$")
 	digits          = regexp.MustCompile(`\d+`)
-	tokensAndDigits = regexp.MustCompile(tokens.String() + `|\\u....|\d+`)
+	serial          = regexp.MustCompile(`^"?\d{4,}"?$`)
+	tokensAndDigits = regexp.MustCompile(tokens.String() + `|\d+`)
 	uuids           = regexp.MustCompile(uuidForm)
 	// A word or a small number that differs between runs is a decision, and not an ID.
 	plainValue = regexp.MustCompile(`^(?:-?\d{1,3}(?:\.\d\d?)?|true|false|null|"[A-Z]?[a-z_ ]{0,15}"|"[A-Z_]{1,15}")$`)
@@ -91,13 +92,11 @@ func outline(literal string) string {
 // A cell is the outline of a value in a field, whose name includes its source.
 type cell struct{ field, outline string }
 
-func (c cell) withoutNumbers() cell { return cell{c.field, digits.ReplaceAllString(c.outline, "#")} }
-
 // Masks knows which values are generated. It is safe for concurrent use.
 type Masks struct {
 	mu    sync.RWMutex
 	given map[token]bool
-	// generated holds the fields whose values are masked whole, and numbered those in which only numbers are.
+	// generated holds the fields whose values are masked whole, and numbered those in which only serial numbers are.
 	generated, numbered map[string]bool
 	stable              map[cell]bool
 }
@@ -135,29 +134,41 @@ func (m *Masks) Learn(a, b Result) {
 			m.given[t] = true
 		}
 	}
-	learn := func(cells, other map[cell]bool) {
-		parts := map[cell]bool{} // the numbers in the other's texts, and those texts without them
-		for c := range other {
-			parts[c.withoutNumbers()] = true
-			for _, number := range digits.FindAllString(c.outline, -1) {
-				parts[cell{c.field, "#" + number}] = true
-			}
+	plainA, plainB := withoutSerials(cellsA, cellsB), withoutSerials(cellsB, cellsA)
+	learn := func(cells, other map[cell]bool, plain, otherPlain map[cell]cell) {
+		texts := map[cell]bool{}
+		for _, c := range otherPlain {
+			texts[c] = true
 		}
 		for c := range cells {
 			switch m.stable[c] = other[c]; {
 			case other[c], plainValue.MatchString(c.outline) && !consonants.MatchString(c.outline):
-			case parts[c.withoutNumbers()] && strings.Trim(c.outline, `"-.0123456789`) != "":
+			case texts[plain[c]] && !serial.MatchString(c.outline):
 				m.numbered[c.field] = true
-				for _, number := range digits.FindAllString(c.outline, -1) {
-					m.stable[cell{c.field, "#" + number}] = parts[cell{c.field, "#" + number}]
-				}
 			default:
 				m.generated[c.field] = true
 			}
 		}
 	}
-	learn(cellsA, cellsB)
-	learn(cellsB, cellsA)
+	learn(cellsA, cellsB, plainA, plainB)
+	learn(cellsB, cellsA, plainB, plainA)
+}
+
+// withoutSerials maps each cell to one without the numbers that some field holds by themselves, but not in the other result.
+func withoutSerials(cells, other map[cell]bool) map[cell]cell {
+	isSerial, plain := map[string]bool{}, map[cell]cell{}
+	for c := range cells {
+		isSerial[strings.Trim(c.outline, `"`)] = isSerial[strings.Trim(c.outline, `"`)] || serial.MatchString(c.outline) && !other[c]
+	}
+	for c := range cells {
+		plain[c] = cell{c.field, digits.ReplaceAllStringFunc(c.outline, func(number string) string {
+			if isSerial[strings.TrimLeft(number, "0")] {
+				return "#"
+			}
+			return number
+		})}
+	}
+	return plain
 }
 
 // GivenTimes returns the recent times that come from the seed or a message.
@@ -192,29 +203,29 @@ func (m *Masks) apply(r Result) (masked Result) {
 			}
 		}
 	}
-	maskOf := func(value, homeless string) string {
-		return strings.Trim(quote("<new "+cmp.Or(homes[value], homeless)+">"), `"`)
+	maskOf := func(value string) string {
+		return strings.Trim(quote("<new "+cmp.Or(homes[value], "UUID")+">"), `"`)
 	}
 	for _, e := range r {
 		row := Row{}
 		for name, literal := range e.Row {
 			if isGenerated(e.Source+"."+name, literal) {
-				row[name] = `"` + maskOf(strings.Trim(literal, `"`), "value") + `"`
+				row[name] = `"` + maskOf(strings.Trim(literal, `"`)) + `"`
 				continue
 			}
-			if field := e.Source + "." + name; m.numbered[field] && literal[0] == '"' && !m.stable[cell{field, outline(literal)}] {
+			if m.numbered[e.Source+"."+name] && literal[0] == '"' {
 				literal = tokensAndDigits.ReplaceAllStringFunc(literal, func(part string) string {
-					if digits.FindString(part) != part || m.stable[cell{field, "#" + part}] || tokens.MatchString(part) && token(part).isRecent() {
-						return part
+					if number := strings.TrimLeft(part, "0"); serial.MatchString(number) && homes[number] != "" {
+						return maskOf(number)
 					}
-					return maskOf(strings.TrimLeft(part, "0"), "number")
+					return part
 				})
 			}
 			row[name] = replace(literal, func(t token) string {
 				switch {
 				case m.given[t]:
 				case t.isUUID():
-					return maskOf(string(t), "UUID")
+					return maskOf(string(t))
 				case t.isRecent():
 					return maskedTime
 				}

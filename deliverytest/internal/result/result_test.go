@@ -51,6 +51,7 @@ func TestDiff(t *testing.T) {
 		return fmt.Sprintf(`%s {"k": 1, %q: %s}`, source, field, value)
 	}
 	one := func(value string) Result { return of(row("t", "v", value)) }
+	text := func(id int, v string) Result { return of(fmt.Sprintf(`t {"id": %d, "v": %q}`, id, v)) }
 	for _, test := range []struct {
 		name               string
 		first, second, got Result
@@ -62,9 +63,10 @@ func TestDiff(t *testing.T) {
 		{"small number", one("1"), one("2"), one("3"), []string{"t.v"}},
 		{"word", one(`"paid"`), one(`"FAILED"`), one(`"open"`), []string{"t.v"}},
 		{"token", one(`"k3j2h"`), one(`"p0q9z"`), one(`"b7b7b"`), nil},
-		{"number in a text", one(`"order 1001 of 2"`), one(`"order 1501 of 2"`), one(`"order 1002 of 2"`), nil},
-		{"other text", one(`"order 1001 of 2"`), one(`"order 1501 of 2"`), one(`"refund 1002 of 2"`), []string{"t.v"}},
-		{"other number in a text", one(`"order 1001 of 2"`), one(`"order 1501 of 2"`), one(`"order 1002 of 3"`), []string{"t.v"}},
+		{"serial in a text", text(1001, "order 001001 of 2"), text(1501, "order 001501 of 2"), text(1002, "order 001002 of 2"), nil},
+		{"other text", text(1001, "order 1001"), text(1501, "order 1501"), text(1002, "refund 1002"), []string{"t.v"}},
+		{"serial of no row", text(1001, "order 1001"), text(1501, "order 1501"), text(1002, "order 1001"), []string{"t.v"}},
+		{"clock in a text", one(`"at 15:16:05"`), one(`"at 15:16:06"`), one(`"at 15:17:00"`), nil},
 		{"new UUID", one(id(1)), one(id(2)), one(id(3)), nil},
 		{"given UUID", one(id(1)), one(id(1)), one(id(3)), []string{"t.v"}},
 		{"clock in seconds", one(at(0)), one(at(0)), one(at(time.Second)), nil},
@@ -98,15 +100,19 @@ func TestFile(t *testing.T) {
 		return m.Record(r, nil, Patterns(nil), messages)
 	}
 	const a, b, c = "aaaaaaaa-0000-4000-8000-000000000000", "bbbbbbbb-0000-4000-8000-000000000000", "cccccccc-0000-4000-8000-000000000000"
-	stored, err := Decode("file", record(a+b, a, b, "2020-01-01T10:00:00Z").Encode())
+	stored, err := Decode("file", record(a+b, a, b, "2026-06-01T10:00:00Z").Encode())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if got := stored.Diff(record(c+a, c, a, time.Now().Format(time.RFC3339Nano)), Patterns(nil)); len(got) > 0 {
 		t.Errorf("other UUIDs and times give %v", got)
 	}
-	if got := names(stored.Diff(record(a+b, b, a, "2020-01-01T10:00:00Z"), Patterns(nil))); !slices.Equal(got, []string{"moves.from", "moves.to"}) {
+	if got := names(stored.Diff(record(a+b, b, a, "2026-06-01T10:00:00Z"), Patterns(nil))); !slices.Equal(got, []string{"moves.from", "moves.to"}) {
 		t.Errorf("swapped UUIDs give %q", got)
+	}
+	const zero = "00000000-0000-0000-0000-000000000000"
+	if got := names(stored.Diff(record(a+b, a, zero, time.Time{}.Format(time.RFC3339)), Patterns(nil))); !slices.Equal(got, []string{"moves.at", "moves.to"}) {
+		t.Errorf("zero values give %q", got)
 	}
 }
 
