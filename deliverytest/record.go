@@ -44,7 +44,7 @@ func claimFile(t *testing.T, q question) (string, error) {
 func (u *suite) compareWithFile(t *testing.T, name string) (note string, err error) {
 	path, final := filepath.Join(packageDir, name), u.results[len(u.messages)]
 	record := func(r result.Result) *result.File {
-		return u.masks.Record(r, u.template.seed, u.ignored, strings.Join(u.messages, "\n"))
+		return u.masks.Record(r, u.template.rows, u.ignored, strings.Join(u.messages, "\n"))
 	}
 	if isAsked, _ := strconv.ParseBool(os.Getenv(recordVariable)); isAsked {
 		if err := errors.Join(u.learnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {

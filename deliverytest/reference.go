@@ -195,7 +195,7 @@ func (u *suite) checkEffect(i int) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, or Setup may lack its row or give that the state which it sets.\n"+
+	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, its row may be missing, or it may set what is stored already.\n"+
 		"Ignored fields, generated IDs and recent times do not count as changes", u.nameOf(i), what)
 }
 

@@ -310,7 +310,7 @@ func (r *run) whyStuck() string {
 	case r.isBlocked(p):
 		return ". It waits for a lock, which a transaction that was left open may hold"
 	case f.kind == outage && f.isHit && !f.isOver:
-		return fmt.Sprintf(". An outage lasts for %d attempts, so give the service a shorter backoff", outageAttempts)
+		return fmt.Sprintf(". An outage lasts for %d attempts, so shorten the backoff or raise Timeout", outageAttempts)
 	case isRace:
 		return ". It may wait for the other replica through a lock in memory, which real replicas do not share"
 	case isRelay:

@@ -95,12 +95,13 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 // Accept returns a copy of s that tolerates one known failure, for the given
 // reason. The failure prints what to pass, which names a step, a difference, a topic or a cause:
 //
-//	s.Accept("fault at publish orders.placed", "a nightly job sends what is missing")
-//	s.Accept("race: stock.reserved", "the partition key keeps these messages apart")
+//	s.Accept("crash at publish orders.placed", "a nightly job sends what is missing")
+//	s.Accept("duplicate: stats.views", "the count may be a little high")
 //	s.Accept("copies of orders.placed", "each consumer has an inbox")
+//	s.Accept("race", "the partition key keeps these messages apart")
 //	s.Accept("ignored errors", "the loop only logs them, and these messages are hints")
 //
-// In place of "fault", one may say "crash", "failure" or "outage".
+// The word "fault" stands for "crash", "failure" and "outage" together.
 // Everything else is still checked. The test fails if no run needs the acceptance.
 func (s Service[M]) Accept(what, reason string) Service[M] {
 	s.accepted = append(slices.Clip(s.accepted), acceptance{what: what, reason: reason, at: callerOfCaller()})

@@ -29,6 +29,12 @@ type trial struct {
 	outcome func() *outcome
 }
 
+// The checks that the verdict treats in a way of their own.
+const (
+	raceCheck = "race"
+	lateCheck = "late"
+)
+
 // label names the check and its step.
 func (tr *trial) label() string {
 	switch tr.fault.kind {
@@ -189,7 +195,7 @@ func (u *suite) races() (trials []*trial) {
 		for _, pair := range [][2]int{{j - 1, j}, {j, j - 1}} {
 			for _, f := range pauses(pair[0], u.handling[pair[0]]) {
 				trials = append(trials, &trial{
-					check: "race", subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
+					check: raceCheck, subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
 					when:  fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1),
 					fault: f, play: u.racing(pair[0], pair[1]), alternative: swapped,
 				})
@@ -240,7 +246,7 @@ func (u *suite) faults() (trials []*trial) {
 		for _, s := range slices.Concat(targets(u.handling[i]), targets(u.relaying[i])) {
 			add("crash", "the process crashes before "+s.name, crash, s.name)
 			once := add("failure", s.name+" fails once", failure, s.name)
-			add("outage", s.server+" is down from "+s.name+" on", outage, s.name).shorter = once
+			add("outage", s.server+" goes down at "+s.name, outage, s.name).shorter = once
 		}
 		if u.question == messagesOnce {
 			add("crash", "the process crashes before it acknowledges "+u.nameOf(i), crash, acknowledgement)
@@ -336,8 +342,6 @@ func (u *suite) orders() (trials []*trial) {
 	}
 	return trials
 }
-
-const lateCheck = "late"
 
 // latecomers holds back each message until after each later one.
 func (u *suite) latecomers() (trials []*trial) {

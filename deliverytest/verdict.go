@@ -37,8 +37,8 @@ func callerOfCaller() string {
 type verdicts struct {
 	// needed holds the acceptances that a trial has used, and told the failures whose story was printed.
 	needed, told []string
-	// swallowed holds the steps whose error has been ignored, with harm.
-	swallowed []string
+	// failed holds the trials that were reported.
+	failed []*trial
 	// isMisused reports whether the test itself is at fault, so that further trials would fail alike.
 	isMisused bool
 }
@@ -58,13 +58,19 @@ func (u *suite) judge(t *testing.T, tr *trial) {
 		t.Error(err)
 		return
 	}
-	harms = slices.DeleteFunc(harms, func(h harm) bool { return u.accepts(t, h.name) })
+	var left []harm
+	for _, h := range harms {
+		if !u.accepts(t, h.name) {
+			left = append(left, h)
+		}
+	}
 	switch {
-	case len(harms) == 0:
+	case len(left) == 0:
 	case tr.fault.kind != noFault && u.accepts(t, tr.label()):
 	case o.isSwallowed && u.accepts(t, ignoredErrors):
+	case tr.check == raceCheck && u.accepts(t, raceCheck):
 	default:
-		t.Error(u.report(t, tr, o, harms))
+		t.Error(u.report(t, tr, o, left))
 	}
 }
 
@@ -125,57 +131,68 @@ func (u *suite) reportUnneeded(t *testing.T) {
 // report returns the text of a failure. Only the first with the same harms gets a story.
 func (u *suite) report(t *testing.T, tr *trial, o *outcome, harms []harm) string {
 	const maxHarms = 10
-	var b strings.Builder
-	var names []string
-	if p := new(problem); errors.As(o.err, &p) && (p.kind == timedOut || p.kind == unreached) {
-		fmt.Fprintf(&b, "cannot tell what happens if %s: ", tr.when)
-	} else {
-		fmt.Fprintf(&b, "if %s, ", tr.when)
-	}
+	var lines, names, general []string
 	for i, h := range harms {
 		switch {
-		case i == 0:
-			b.WriteString(h.text + "\n")
-		case i < maxHarms:
-			b.WriteString("and " + h.text + "\n")
+		case i > maxHarms:
 		case i == maxHarms:
-			fmt.Fprintf(&b, "and %d more differences\n", len(harms)-maxHarms)
+			lines = append(lines, fmt.Sprintf("and %d more differences", len(harms)-maxHarms))
+		case i > 0:
+			lines = append(lines, "and "+h.text)
+		case o.isInconclusive():
+			lines = append(lines, "cannot tell what happens if "+tr.when+": "+h.text)
+		default:
+			lines = append(lines, "if "+tr.when+", "+h.text)
 		}
 		if !slices.Contains(names, h.name) {
-			names = append(names, h.name)
+			names, general = append(names, h.name), append(general, anyFault(h.name))
 		}
 	}
-	key := anyFault(names[0])
-	for _, name := range names[1:] {
-		key += "\n" + anyFault(name)
-	}
+	key := strings.Join(general, "\n")
 	isNew := !slices.Contains(u.told, key)
 	if isNew {
 		u.told = append(u.told, key)
 		if len(o.want) > 1 && u.question == wholeRequests {
-			b.WriteString("The request has neither all of its effects nor none.\n")
+			lines = append(lines, "The request has neither all of its effects nor none.")
 		}
-		fmt.Fprintf(&b, "What happened (each letter is a process):\n%s", o.story)
+		lines = append(lines, "What happened (each letter is a process):", strings.TrimSuffix(o.story.String(), "\n"))
 	}
-	fmt.Fprintf(&b, "To repeat this run: go test -run '%s'\n", pattern(t))
-	if tr.fault.kind != noFault && !strings.HasPrefix(key, "copies of ") && (len(names) > 1 || !tr.fault.isRace()) {
-		names = []string{anyFault(tr.label())} // it hides no other step
-	} else if !isNew {
-		return strings.TrimSuffix(b.String(), "\n")
+	lines = append(lines, fmt.Sprintf("To repeat this run: go test -run '%s'", pattern(t)))
+	calls := ""
+	for _, name := range u.suggest(tr, o, names) {
+		calls += fmt.Sprintf(".Accept(%q, %q)", name, placeholder)
 	}
-	b.WriteString("If this is intended: ")
-	for _, name := range names {
-		fmt.Fprintf(&b, ".Accept(%q, %q)", name, placeholder)
+	lines, u.failed = append(lines, "If this is intended: "+calls), append(u.failed, tr)
+	if isNew && tr.fault.kind != noFault && strings.Contains(key, ": extra ") {
+		lines = append(lines, "If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.")
 	}
-	if o.isSwallowed && !slices.Contains(u.swallowed, tr.fault.step) {
-		if u.swallowed = append(u.swallowed, tr.fault.step); len(u.swallowed) == 2 {
-			fmt.Fprintf(&b, "\nThe handler also returns nil after an error of %s. If it does so for each: .Accept(%q, %q)", u.swallowed[0], ignoredErrors, placeholder)
-		}
+	return strings.Join(lines, "\n")
+}
+
+func (o *outcome) isInconclusive() bool {
+	p := new(problem)
+	return errors.As(o.err, &p) && (p.kind == timedOut || p.kind == unreached)
+}
+
+// suggest returns what to accept for a failure whose harms have the given names. An acceptance also
+// hides later bugs, so it is the narrowest one, until earlier failures show that a wider one is needed.
+func (u *suite) suggest(tr *trial, o *outcome, names []string) []string {
+	hasFailed := func(isLike func(*trial) bool) bool { return slices.ContainsFunc(u.failed, isLike) }
+	isCopy := func(name string) bool { return strings.HasPrefix(name, "copies of ") }
+	atOtherStep := func(other *trial) bool { return other.fault.step != tr.fault.step }
+	switch {
+	case tr.fault.kind == noFault, o.isInconclusive(), len(names) == 1 && (isCopy(names[0]) || tr.fault.isRace()):
+		return names
+	case tr.check == raceCheck && hasFailed(func(other *trial) bool { return other.check == raceCheck && atOtherStep(other) }):
+		return []string{raceCheck}
+	case o.isSwallowed && hasFailed(func(other *trial) bool { return other.outcome().isSwallowed && atOtherStep(other) }):
+		return []string{ignoredErrors}
+	case hasFailed(func(other *trial) bool {
+		return other.check != tr.check && anyFault(other.label()) == anyFault(tr.label())
+	}):
+		return []string{anyFault(tr.label())}
 	}
-	if isNew && tr.fault.kind != noFault && slices.ContainsFunc(harms, func(h harm) bool { return strings.Contains(h.name, ": extra ") }) {
-		b.WriteString("\nIf what is extra is a dead letter or a log, list it in DeadLetters or Ignore.")
-	}
-	return b.String()
+	return []string{tr.label()}
 }
 
 // pattern returns the value of -run that selects t, for use between single quotes.

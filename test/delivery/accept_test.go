@@ -35,6 +35,7 @@ func acceptCases() []testCase {
 		{name: "copyWithNewID", fails: "sms gets the extra message", test: messages(traced.Accept("copies of sms", why))},
 		{name: "copyWithIgnoredID", test: messages(untraced.Accept("copies of sms", why))},
 		{name: "differenceAccepted", test: messages(racy.Accept("race: accounts.cents", why), first, second)},
+		{name: "raceAccepted", test: messages(racy.Accept("race", why), first, second)},
 		{name: "stepAccepted", test: messages(careless.Accept("failure at UPDATE accounts", why))},
 		{name: "anyFaultAccepted", test: requests(plain.Accept("fault at publish sms", why))},
 		{name: "ignoredErrorsAccepted", test: messages(newService("", func(ctx context.Context, a *app, e event) error {

@@ -112,7 +112,7 @@ func inboxCases() []testCase {
 		{name: "unstableKey", only: "message_1/duplicate$", fails: `payments has the extra row .*<new payments.id>`, test: messages(payments(func(event) string { return rand.Text() }))},
 
 		{name: "retriesUntilDone", test: of(retrying(1000, nil))},
-		{name: "givesUp", only: "message_1/outage", fails: "the database is down from BEGIN on, " + lost, test: of(retrying(10, nil))},
+		{name: "givesUp", only: "message_1/outage", fails: "the database goes down at BEGIN, " + lost, test: of(retrying(10, nil))},
 		{name: "deadLetter", test: messages(withDeadLetters("publish:credits.dead"))},
 		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*PostgreSQL answers: duplicate key", test: func(t *testing.T) {
 			s := newService("", func(ctx context.Context, a *app, e event) error {

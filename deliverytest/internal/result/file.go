@@ -16,7 +16,8 @@ const fileVersion = 1
 //
 // It must hold in each later run of the test, whose messages may have new UUIDs and times.
 // So it masks each time that can ever have been recent, and each UUID that a generator
-// can have made. Those of the messages are numbered, in the order in which they occur.
+// can have made. Those of the messages are numbered, in the order in which they occur,
+// and those of the seed are named after their place in it.
 type File struct {
 	// entries has the new version of a row that was updated, but not the old one.
 	entries Result
@@ -25,22 +26,17 @@ type File struct {
 }
 
 // Record returns the file for r, without what ignored selects. messages is the text of the test's messages.
-func (m *Masks) Record(r Result, seed Seed, ignored Filter, messages string) *File {
-	var given []string
-	for _, id := range uuids.FindAllString(strings.ToLower(messages), -1) {
-		if !slices.Contains(given, id) {
-			given = append(given, id)
-		}
-	}
+func (m *Masks) Record(r Result, seed map[string][]string, ignored Filter, messages string) *File {
+	given := givenUUIDs(messages, seed)
 	masked := m.apply(r.Without(ignored))
 	for _, e := range masked {
 		for name, literal := range e.Row {
 			e.Row[name] = replace(literal, func(t token) string {
-				switch i := slices.Index(given, strings.ToLower(string(t))); {
+				switch name := given[strings.ToLower(string(t))]; {
 				case t.isConstant():
 					return string(t)
-				case i >= 0:
-					return fmt.Sprintf("<UUID %d>", i+1)
+				case t.isUUID() && name != "":
+					return name
 				case t.isUUID():
 					return "<UUID>"
 				}
@@ -60,6 +56,27 @@ func (m *Masks) Record(r Result, seed Seed, ignored Filter, messages string) *Fi
 	changed := f.entries.Sources()
 	f.unchanged = slices.DeleteFunc(sortedKeys(seed), func(table string) bool { return slices.Contains(changed, table) || ignored(table, "") })
 	return f
+}
+
+// givenUUIDs returns the masks for the UUIDs of the messages, and for the IDs of the seed's rows.
+func givenUUIDs(messages string, seed map[string][]string) map[string]string {
+	masks := map[string]string{}
+	for _, id := range uuids.FindAllString(strings.ToLower(messages), -1) {
+		if masks[id] == "" {
+			masks[id] = fmt.Sprintf("<UUID %d>", len(masks)+1)
+		}
+	}
+	for _, table := range sortedKeys(seed) {
+		for i, row := range seed[table] { // they are in the order of their insertion
+			if !uuids.MatchString(row) {
+				continue
+			}
+			if id := strings.ToLower(strings.Trim(flatten("value", []byte(row))["id"], `"`)); masks[id] == "" {
+				masks[id] = strings.Trim(quote(fmt.Sprintf("<ID of row %d of %s>", i+1, table)), `"`)
+			}
+		}
+	}
+	return masks
 }
 
 // isConstant reports whether t is the same in each run of a test.

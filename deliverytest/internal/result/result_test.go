@@ -116,6 +116,15 @@ func TestFile(t *testing.T) {
 	}
 }
 
+func TestFileNamesRowsOfSeed(t *testing.T) {
+	const a, b = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
+	seed := map[string][]string{"wallets": {`{"id": "` + a + `"}`, `{"id": "` + b + `"}`}}
+	file := NewMasks(seed).Record(of(`moves {"from": "`+b+`"}`), seed, Patterns(nil), "")
+	if got := string(file.Encode()); !strings.Contains(got, `{"from": "<ID of row 2 of wallets>"}`) {
+		t.Errorf("the file does not name the row:\n%s", got)
+	}
+}
+
 func TestPatterns(t *testing.T) {
 	r := of(`orders {"id": 1, "payload": {"trace": {"id": 2}, "n": 3}}`, `audit_log {"id": 4}`, `publish:orders.placed {"payload": 5}`)
 	if got, want := fmt.Sprint(r.Without(Patterns([]string{"audit*", "orders.payload.trace", "orders.placed"}))),
