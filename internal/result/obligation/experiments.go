@@ -18,7 +18,7 @@ const (
 	// The first message opens that connection, and shows whether a confirmed one outlasts the broker.
 	freeze       = "with the consumer stopped, send one message, freeze the broker, "
 	failedInsert = "make the insert of the event fail, and then the write of the change: neither may be stored without the other"
-	failedCommit = "make the write or its commit fail: no event may arrive; then " + outage
+	failedCommit = "make the write or its commit fail: no event may arrive; then stop the broker, make two changes, kill the service, and start both: each stored change's event must arrive"
 	crashInWork  = "kill the service during the work for a message, and start it: that message must take effect once"
 	twoRelays    = "run two relays with a slow broker, and store some events: each must arrive once, and no row stay pending"
 	keyOrder     = "publish several changes of one entity, and make the first fail once: the consumer must apply them in order"
