@@ -150,7 +150,7 @@ func (r *run) drain(message int, want []result.Result) (*work, error) {
 		var after result.Result
 		switch after, err = r.snapshot(); {
 		case err != nil:
-		case w.hasTried, len(r.masks.Diff(before.Without(r.ignored), after.Without(r.ignored))) > 0:
+		case w.hasTried, len(r.diff(r.masks, before, after)) > 0:
 			hasAged, w.rounds = false, append(w.rounds, len(w.steps))
 		case hasAged, want == nil, len(r.allowance().harms(r.masks, want, after)) == 0:
 			return w, nil

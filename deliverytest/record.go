@@ -64,7 +64,8 @@ func (u *suite) compareWithFile(t *testing.T, name string) (note string, err err
 	if err != nil {
 		return "", err
 	}
-	known := final.Without(recorded.Unknown())
+	isUnknown := recorded.Unknown()
+	known := final.Without(isUnknown)
 	differences := recorded.Diff(record(known), u.ignored)
 	if len(differences) > 0 {
 		if err := u.learnSetup(); err != nil {
@@ -73,7 +74,7 @@ func (u *suite) compareWithFile(t *testing.T, name string) (note string, err err
 		differences = recorded.Diff(record(known), u.ignored)
 	}
 	if len(differences) == 0 {
-		if added := slices.DeleteFunc(final.Without(u.ignored).Sources(), func(s string) bool { return !recorded.Unknown()(s, "") }); len(added) > 0 {
+		if added := slices.DeleteFunc(final.Without(u.ignored).Sources(), func(s string) bool { return !isUnknown(s, "") }); len(added) > 0 {
 			note = fmt.Sprintf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
 		}
 		return note, nil

@@ -121,7 +121,7 @@ func (u *suite) makeReference() error {
 		u.reference, err = r.undisturbed()
 	}
 	if err = cmp.Or(r.err(), err); err != nil {
-		return r.explain(cmp.Or(u.bypass(r, false), err))
+		return r.explain(cmp.Or(u.staleConnection(r), err))
 	}
 	r.mu.Lock()
 	u.first, u.isShared, u.ended = r, r.hasCrossed, time.Now()
@@ -131,36 +131,37 @@ func (u *suite) makeReference() error {
 	}
 	for i := range u.messages {
 		if err := u.checkEffect(i); err != nil {
-			return r.explain(cmp.Or(r.err(), u.bypass(r, true), err))
+			return r.explain(cmp.Or(r.err(), u.bypass(r), err))
 		}
 	}
-	if err := u.bypass(r, true); err != nil {
+	if err := u.bypass(r); err != nil {
 		return r.explain(err)
 	}
 	return nil
 }
 
-// bypass returns an error if the service gets to a database by another way than the URL of its process.
-func (u *suite) bypass(r *run, hasSucceeded bool) error {
-	const advice = "Start must open the database anew on Process.URL, each time that it is called"
-	for _, p := range u.kept[0].processes {
-		if !hasSucceeded && p.proxy.WasReused() && r.current != nil && !r.current.hasUsedDatabase() {
-			return errors.New("the service uses a connection of Setup, or of an earlier call of Start. " + advice)
-		}
+const openAnew = "Start must open the database anew on Process.URL, each time that it is called"
+
+// staleConnection returns an error if the run r has failed because the service has kept a connection to the template.
+func (u *suite) staleConnection(r *run) error {
+	wasReused := func(p *Process) bool { return p.proxy.WasReused() }
+	if slices.ContainsFunc(u.kept[0].processes, wasReused) && r.current != nil && !r.current.hasUsedDatabase() {
+		return errors.New("the service uses a connection of Setup, or of an earlier call of Start. " + openAnew)
 	}
-	if !hasSucceeded {
-		return nil
-	}
+	return nil
+}
+
+// bypass returns an error if the run r has succeeded, but has reached a database by another way than the URL of its process.
+func (u *suite) bypass(r *run) error {
 	var proxies []*postgres.Proxy
 	for _, p := range r.processes {
 		proxies = append(proxies, p.proxy)
 	}
-	isStatement := func(s step) bool { return s.server == database }
 	switch isDirect, err := r.db.HasOtherSession(proxies); {
 	case isDirect:
-		return errors.New("the service connects to the server itself, where no fault can reach it. " + advice)
-	case u.setup != nil && !slices.ContainsFunc(slices.Concat(u.handling...), isStatement):
-		return errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + advice + ". If it needs none, leave out Setup")
+		return errors.New("the service connects to the server itself, where no fault can reach it. " + openAnew)
+	case u.setup != nil && !slices.ContainsFunc(slices.Concat(u.handling...), step.isStatement):
+		return errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + openAnew + ". If it needs none, leave out Setup")
 	default:
 		return err
 	}
@@ -169,28 +170,28 @@ func (u *suite) bypass(r *run, hasSucceeded bool) error {
 func (p *Process) hasUsedDatabase() bool {
 	p.run.mu.Lock()
 	defer p.run.mu.Unlock()
-	return p.work == nil || slices.ContainsFunc(p.work.steps, func(s step) bool { return s.server == database })
+	return p.work == nil || slices.ContainsFunc(p.work.steps, step.isStatement)
 }
 
 // checkEffect returns an error unless a message changes the result. All runs would otherwise agree.
 func (u *suite) checkEffect(i int) error {
-	changes := u.masks.Diff(u.results[i].Without(u.ignored), u.results[i+1].Without(u.ignored))
+	changes := u.diff(u.masks, u.results[i], u.results[i+1])
 	if len(changes) == 0 && u.question == lateIsIgnored && i > 0 { // an earlier one may have led to a final state
 		for _, alone := range u.resultOf(0, i) {
-			changes = u.masks.Diff(u.results[0].Without(u.ignored), alone.Without(u.ignored))
+			changes = u.diff(u.masks, u.results[0], alone)
 		}
 	}
 	isWork := func(d result.Difference) bool { return !result.IsInbox(d.Source) }
-	missesRow := func(s step) bool {
+	writesBesideInbox := func(s step) bool {
 		verb, table, _ := strings.Cut(s.name, " ")
 		table, _, _ = strings.Cut(table, " ")
-		return s.server == database && slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, verb) && !result.IsInbox(table)
+		return s.isStatement() && slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, verb) && !result.IsInbox(table)
 	}
 	what := ""
 	switch {
 	case len(changes) == 0:
 		what = "changes nothing"
-	case !slices.ContainsFunc(changes, isWork) && slices.ContainsFunc(u.handling[i], missesRow):
+	case !slices.ContainsFunc(changes, isWork) && slices.ContainsFunc(u.handling[i], writesBesideInbox):
 		what = "changes only " + changes[0].Source
 	default:
 		return nil
@@ -241,7 +242,7 @@ func (u *suite) learn(from *template) error {
 		return nil
 	}
 	for i, want := range u.results {
-		if harms := u.masks.Diff(want.Without(u.ignored), again.results[i].Without(u.ignored)); len(harms) > 0 {
+		if harms := u.diff(u.masks, want, again.results[i]); len(harms) > 0 {
 			return r.explain(fmt.Errorf("two runs end differently, so that nothing can be compared: in the second, %s.\n"+
 				"Make a random choice repeatable, or list it in Ignore. %s", harms[0].Text, advice))
 		}

@@ -22,6 +22,8 @@ type step struct {
 
 const database = "the database"
 
+func (s step) isStatement() bool { return s.server == database }
+
 // A work is one delivery of a message, or the rounds of the relay that follow one.
 type work struct {
 	message int

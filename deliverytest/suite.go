@@ -62,6 +62,11 @@ func (s *spec) nameOf(message int) string {
 
 func (s *spec) ignored(source, field string) bool { return result.Patterns(s.ignore)(source, field) }
 
+// diff returns what keeps got from being want, apart from what the test ignores.
+func (s *spec) diff(masks *result.Masks, want, got result.Result) []result.Difference {
+	return masks.Diff(want.Without(s.ignored), got.Without(s.ignored))
+}
+
 func (s *spec) validate() error {
 	for _, pattern := range slices.Concat(s.ignore, s.deadLetters) {
 		if _, err := path.Match(pattern, ""); err != nil {

@@ -121,16 +121,6 @@ func (r *run) usual(from, to int) error {
 	return nil
 }
 
-// chain calls each function until one fails.
-func chain(steps ...func() error) error {
-	for _, f := range steps {
-		if err := f(); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // targets returns the steps that get a fault. Of those that a loop repeats, these are the first two and the last.
 func targets(steps []step) (chosen []step) {
 	total, seen := map[string]int{}, map[string]int{}
@@ -304,17 +294,27 @@ func (u *suite) relayRaces() (trials []*trial) {
 	for _, f := range pauses(i, u.firstRounds[i]) {
 		trials = append(trials, &trial{
 			check: "two relays", subject: u.nameOf(i), when: "the relays of two replicas run at once",
-			fault: f,
-			play: func(r *run) ([]result.Result, error) {
-				return u.after(i), chain(
-					func() error { return r.usual(0, i) },
-					func() error { _, err := r.perform(newWork(i, false)); return err },
-					func() error { _, err := r.race(newWork(i, true), newWork(i, true), false); return err },
-					func() error { _, err := r.drain(i, u.after(i)); return err })
-			},
+			fault: f, play: u.racingRelays(i),
 		})
 	}
 	return trials
+}
+
+// racingRelays returns the play in which two relays start on the rows of message i.
+func (u *suite) racingRelays(i int) func(*run) ([]result.Result, error) {
+	return func(r *run) ([]result.Result, error) {
+		if err := r.usual(0, i); err != nil {
+			return nil, err
+		}
+		if _, err := r.perform(newWork(i, false)); err != nil {
+			return nil, err
+		}
+		if _, err := r.race(newWork(i, true), newWork(i, true), false); err != nil {
+			return nil, err
+		}
+		_, err := r.drain(i, u.after(i))
+		return u.after(i), err
+	}
 }
 
 // orders permutes the first two messages, the first three and so on, since a final state would hide the earlier ones.

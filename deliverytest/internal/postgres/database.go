@@ -62,7 +62,7 @@ const userTables = `
 
 // Rows returns the rows of each table as JSON objects. It has an entry for an empty table too.
 func (d *Database) Rows() (map[string][]string, error) {
-	names, err := column(d.db, "SELECT oid::regclass::text FROM ("+userTables+") t")
+	names, err := column[string](d.db, "SELECT oid::regclass::text FROM ("+userTables+") t")
 	if err != nil || len(names) == 0 {
 		return nil, err
 	}
@@ -132,18 +132,10 @@ func (d *Database) Age(fixed []string) error {
 }
 
 // HasOtherSession reports whether a client is connected to d, other than through one of the proxies.
-func (d *Database) HasOtherSession(proxies []*Proxy) (found bool, err error) {
-	rows, err := d.db.Query(`SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.prefix)
-	if err != nil {
-		return false, err
+func (d *Database) HasOtherSession(proxies []*Proxy) (bool, error) {
+	pids, err := column[PID](d.db, `SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.prefix)
+	isDirect := func(pid PID) bool {
+		return !slices.ContainsFunc(proxies, func(x *Proxy) bool { return x.mayHaveOpened(pid) })
 	}
-	defer rows.Close()
-	for rows.Next() {
-		var pid PID
-		if err := rows.Scan(&pid); err != nil {
-			return false, err
-		}
-		found = found || !slices.ContainsFunc(proxies, func(x *Proxy) bool { return x.mayHaveOpened(pid) })
-	}
-	return found, rows.Err()
+	return slices.ContainsFunc(pids, isDirect), err
 }

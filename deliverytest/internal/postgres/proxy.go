@@ -47,8 +47,8 @@ type Proxy struct {
 	// pids holds the sessions that the server has started for the proxy.
 	pids  map[PID]bool
 	isCut bool
-	// knocks counts the clients that have come after Cut.
-	knocks int
+	// wasReused reports whether a client has come after Cut.
+	wasReused bool
 }
 
 // Listen starts a proxy for d.
@@ -100,7 +100,7 @@ func (x *Proxy) add(s *session) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.isCut {
-		x.knocks++
+		x.wasReused = true
 		return false
 	}
 	x.sessions[s] = true
@@ -137,7 +137,7 @@ func (x *Proxy) Close() {
 func (x *Proxy) WasReused() bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.knocks > 0
+	return x.wasReused
 }
 
 // HasSilentClient reports whether a client waits for the server to speak first, as those of MySQL do.

@@ -130,7 +130,7 @@ func Connect(url string) (*sql.DB, error) {
 }
 
 func (s *Server) sweep() error {
-	names, err := column(s.admin, `
+	names, err := column[string](s.admin, `
 		SELECT datname FROM pg_database d
 		WHERE datname ~ '^deliverytest_[0-9a-f]{16}_[0-9]+$' AND pg_get_userbyid(datdba) = current_user
 			AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = substring(d.datname FROM '(.*)_'))`)
@@ -166,14 +166,14 @@ func (s *Server) IsBlocked(pid PID) (blocked bool, err error) {
 }
 
 // column runs a query that has one column.
-func column(db *sql.DB, query string) (values []string, err error) {
-	rows, err := db.Query(query)
+func column[T any](db *sql.DB, query string, args ...any) (values []T, err error) {
+	rows, err := db.Query(query, args...)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
 	for rows.Next() {
-		var v string
+		var v T
 		if err := rows.Scan(&v); err != nil {
 			return nil, err
 		}

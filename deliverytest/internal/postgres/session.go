@@ -28,7 +28,7 @@ import (
 type session struct {
 	proxy          *Proxy
 	client, server net.Conn
-	// isInTx is what the last answer has said.
+	// hasSpoken reports whether the client has sent anything, and isInTx whether the last answer has left a transaction open.
 	hasSpoken, isInTx atomic.Bool
 	// answersEnded is closed when the server has closed the connection, and ended when all is done.
 	answersEnded, ended chan struct{}
@@ -187,7 +187,7 @@ func (s *session) send(request []byte, sql string) error {
 	if m := otherData.FindStringSubmatch(code); m != nil {
 		request = raise("", "deliverytest: "+strings.ToUpper(m[1])+" is not allowed, since a test may change only the database that it is given")
 	} else if !housekeeping.MatchString(code) {
-		statement := parseStatement(sql)
+		statement := parseStatement(sql, code)
 		s.mu.Lock()
 		isAlone := len(s.pending) == 0 && !s.isInTx.Load()
 		s.mu.Unlock()

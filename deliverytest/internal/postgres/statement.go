@@ -27,9 +27,9 @@ var (
 	otherData    = regexp.MustCompile(`(?i)(?:^|;) ?((?:CREATE|DROP|ALTER) DATABASE|ALTER SYSTEM)\b`)
 )
 
-func parseStatement(sql string) Statement {
+// parseStatement describes sql, for which [codeOf] has returned code.
+func parseStatement(sql, code string) Statement {
 	s := Statement{Text: oneLine(comment.ReplaceAllString(sql, " "))}
-	code := codeOf(sql)
 	verb, _, _ := strings.Cut(strings.TrimLeft(code, "( "), " ")
 	s.Name = strings.ToUpper(strings.TrimRight(verb, ";"))
 	if m := table.FindStringSubmatch(code); m != nil {

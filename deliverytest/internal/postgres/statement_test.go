@@ -10,7 +10,7 @@ func TestParseStatement(t *testing.T) {
 		"/* traced */ select 'FROM here' from only t for update": "SELECT t",
 		"SELECT pg_advisory_lock(1)":                             "SELECT",
 	} {
-		if got := parseStatement(sql).Name; got != name {
+		if got := parseStatement(sql, codeOf(sql)).Name; got != name {
 			t.Errorf("%q is named %q, want %q", sql, got, name)
 		}
 	}

@@ -75,7 +75,8 @@ func Message(body any) (Row, error) {
 	return flatten("body", encoded), err
 }
 
-// Parts returns the entries for the JSON of a state: one for each key or element. A key may be generated, and so is a value.
+// Parts returns the entries for the JSON of a state: one for each key or element.
+// A key is stored as a value, so that a generated one can be masked.
 func Parts(source string, encoded []byte) (parts Result) {
 	var byKey map[string]json.RawMessage
 	var list []json.RawMessage
