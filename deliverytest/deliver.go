@@ -67,25 +67,27 @@ func (r *run) finish(p *Process, w *work, name string, err error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var panicErr *panicError
+	isPanic := errors.As(err, &panicErr)
 	switch {
-	case p.phase == ended && (w.hasReturned || r.isProgram()): // the crash has come after the answer, or the handler has seen it
+	case p.phase == ended && w.hasReturned: // the crash has come after the answer
 		return err
-	case p.phase == ended:
+	case p.phase == ended && r.isProgram(): // the handler is its client, and has seen the crash
+		return err
+	case p.phase == ended: // a dead process returns nothing
 		return errEnded
-	case r.isProgram() && !errors.As(err, &panicErr):
-		if p.isStandby { // its relay would go on
-			p.end()
-			return err
-		}
-	case errors.As(err, &panicErr) && r.fault.isInjected(): // as MustExec does; the process dies and is started again
+	case isPanic && r.fault.isInjected(): // as MustExec does; the process dies and is started again
 		r.story.event(p, "panics: "+panicErr.value, "")
 		p.end()
 		return errEnded
-	case errors.As(err, &panicErr):
+	case isPanic:
 		return r.giveUpLocked(panicked, name+" ends in a "+err.Error())
+	case r.isProgram() && p.isStandby: // its relay would go on after the race
+		p.end()
+		return err
+	case r.isProgram(): // its answer or acknowledgement was a step
 	case err != nil:
 		r.story.event(p, "returns the error: "+result.Short(err.Error()), "")
-	case w.isRelay:
+	case w.isRelay: // a round has no acknowledgement
 	case r.fault.hits(w, acknowledgement):
 		r.story.event(p, "returns nil", "the process CRASHES before its acknowledgement")
 		p.end()
@@ -247,22 +249,37 @@ type allowance struct {
 func (r *run) allowance() allowance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	a := allowance{ignored: []result.Filter{r.ignored, result.Patterns(r.deadLetters)}}
-	if r.fault.isInjected() {
-		a.ignored = append(a.ignored, result.Attempts)
-		a.relayCopies = r.fault.isInRelay
-		a.unsent = r.fault.isInRelay && r.parked > 0
+	f := &r.fault
+	a := allowance{
+		ignored:     []result.Filter{r.ignored, result.Patterns(r.deadLetters)},
+		relayCopies: r.mayRelayTwice(),
+		unsent:      f.isInjected() && f.isInRelay && r.parked > 0,
 	}
-	if f := r.fault; r.isProgram() && f.isHit {
-		a.ignored, a.relayed = append(a.ignored, result.Attempts), r.habits.relayed // a step that is paused may time out
-		switch {
-		case !f.isRace(), !f.isInRelay: // its relay may be at any point when the handler meets a fault or is paused
-			a.relayCopies = a.relayCopies || r.habits.mayRelay()
-		case f.hasLapsed, !f.hasRivalPublished: // the paused relay has given up waiting, and may not know what it has sent
-			a.relayCopies = true
-		}
+	switch {
+	case f.isHit && r.isProgram(): // also in a race, since a step that is paused may time out
+		a.ignored, a.relayed = append(a.ignored, result.Attempts), r.habits.relayed
+	case f.isInjected():
+		a.ignored = append(a.ignored, result.Attempts)
 	}
 	return a
+}
+
+// mayRelayTwice reports whether the fault can leave a right relay in doubt about what it has sent. The caller holds r.mu.
+func (r *run) mayRelayTwice() bool {
+	switch f := &r.fault; {
+	case !f.isHit:
+		return false
+	case f.isInjected() && f.isInRelay: // the fault may have come between a publish and its mark
+		return true
+	case !r.isProgram(): // the test runs the relay of a function only between the calls of its handler
+		return false
+	case !f.isInRelay: // the relay of a program may be at any point when the handler meets a fault or is paused
+		return r.habits.mayRelay()
+	case f.hasLapsed: // the paused relay has given up its claim, so that its rival may take the row
+		return true
+	default: // if the rival has sent nothing, the paused relay has given up waiting and sent the copy itself
+		return !f.hasRivalPublished
+	}
 }
 
 // harms returns what keeps got from being the nearest of the results in want.

@@ -136,7 +136,7 @@ func (r *run) snapshotUnless(err error) (result.Result, error) {
 
 // makeReference sets u.reference.
 func (u *suite) makeReference() error {
-	if u.habits != nil {
+	if u.isProgram() {
 		return u.makeProgramReference()
 	}
 	r, err := u.newRun(u.template)
@@ -200,7 +200,7 @@ func (u *suite) bypass(r *run) error {
 	switch isDirect, err := r.db.HasOtherSession(proxies); {
 	case isDirect:
 		return errors.New("the service connects to the server itself, where no fault can reach it. " + openAnew)
-	case u.habits == nil && u.setup != nil && !slices.ContainsFunc(slices.Concat(u.handling...), step.isStatement):
+	case !u.isProgram() && u.setup != nil && !slices.ContainsFunc(slices.Concat(u.handling...), step.isStatement):
 		return errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + openAnew + ". If it needs none, leave out Setup")
 	default:
 		return err

@@ -57,16 +57,7 @@ func (r *run) patience() time.Duration {
 }
 
 // sleep reports whether p is still alive after the given time.
-func (p *Process) sleep(d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-p.ctx.Done():
-		return false
-	}
-}
+func (p *Process) sleep(d time.Duration) bool { return !closesWithin(p.ctx.Done(), d) }
 
 // waitFor calls missing until that names nothing which p has yet to do. [run.await] limits the time.
 func (p *Process) waitFor(missing func() (string, error)) error {
@@ -193,13 +184,19 @@ func (p *Process) unfinished() (string, error) {
 // quiet returns how long a process must have been silent to be at rest. The caller holds r.mu.
 func (r *run) quiet(w *work) time.Duration {
 	switch {
-	case r.isProgram() && r.fault.awaits(w): // the run would show nothing
+	case !r.isProgram() && r.isUnacknowledged: // a client that waits for no answer may still hold a message
+		return reaction
+	case !r.isProgram():
+		return 0
+	case r.fault.awaits(w): // a run that ends before its fault shows nothing
 		return r.patience()
-	case r.isProgram() && r.isUnacknowledged && !r.isUsual: // silence is all that there is
+	case r.isUnacknowledged && !r.isUsual: // silence is the only sign that it is done
 		return r.timeLimit()/10 + 2*r.habits.lag
-	case r.isProgram() && r.habits.lag > 0:
+	case r.habits.lag > 0: // it is known to work on from memory
 		return 2*r.habits.lag + reaction
-	case r.isProgram() && r.isUndisturbed, r.isUnacknowledged:
+	case r.isUndisturbed: // it may turn out to work on
+		return reaction
+	case r.isUnacknowledged: // the run goes on to wait for the usual result
 		return reaction
 	}
 	return 0
@@ -223,7 +220,7 @@ func (r *run) awaitedPoll(p *Process, isBlocked bool) string {
 		_, hasPolled := p.rounds[shape]
 		switch {
 		case p.isThrough(shape):
-		case isFollower && !hasPolled && time.Since(p.stirred) > r.patience():
+		case isFollower && !hasPolled && time.Since(p.stirred) > r.patience(): // only the leader makes this poll
 		default:
 			return "repeat its poll " + u.name
 		}
@@ -265,35 +262,55 @@ func (r *run) hurry(p *Process, l *broker.Link) error {
 // an early acknowledgement, a periodic commit, or the mark of a relay that has not waited for its publish.
 // The caller holds r.mu.
 func (r *run) linger(p *Process, s step) {
-	nap := func(d time.Duration) bool {
-		r.mu.Unlock()
-		defer r.mu.Lock()
-		return p.sleep(d)
-	}
-	// A request may wait for the step that hangs, so a delay has a limit.
-	for deadline := time.Now().Add(r.patience()); r.fault.isOvertaken && (r.fault.kind != delay || time.Now().Before(deadline)) && nap(pollInterval); {
-	}
-	var d time.Duration
-	switch {
-	case r.fault.kind == delay:
-		d = reaction
-	case s.isAck, !r.isProgram() && (len(p.links) == 0 || !s.isPublish):
+	deadline := time.Now().Add(r.patience())
+	r.napWhile(p, func() bool {
+		isOverdue := r.fault.kind == delay && !time.Now().Before(deadline) // the next request may wait for the step that hangs
+		return r.fault.isOvertaken && !isOverdue
+	})
+	d := r.hangTime(p, s)
+	if d == 0 {
 		return
-	case !r.isProgram():
-		d = reaction
-	case s.isPublish: // it may also give up waiting, and take that for a success
-		d = max(r.timeLimit()/4, r.habits.ackDelay*3/2)
-	default:
-		d = r.habits.ackDelay*3/2 + reaction
 	}
 	r.progress = time.Now().Add(d + r.patience())
-	// An acknowledgement that is known to come early is waited for, however slow the machine is.
-	isDue := r.isProgram() && r.isUnacknowledged
-	for deadline := time.Now().Add(r.patience()); isDue && p.work.counts[acknowledgement] == 0 && time.Now().Before(deadline); {
-		isDue = nap(pollInterval)
+	if r.isProgram() && r.isUnacknowledged { // an acknowledgement that is known to come early is waited for, however slow the machine is
+		deadline := time.Now().Add(r.patience())
+		r.napWhile(p, func() bool { return p.work.counts[acknowledgement] == 0 && time.Now().Before(deadline) })
 	}
-	nap(d)
+	r.nap(p, d)
 	r.progress = time.Now()
+}
+
+// The callers of the next three methods hold r.mu.
+
+// hangTime returns how long [run.linger] holds back s.
+func (r *run) hangTime(p *Process, s step) time.Duration {
+	switch {
+	case r.fault.kind == delay: // the message that overtakes it must be stored
+		return reaction
+	case s.isAck: // nothing is left that could come too early
+		return 0
+	case !r.isProgram() && s.isPublish && len(p.links) > 0: // a real client may let the function go on without an answer
+		return reaction
+	case !r.isProgram(): // a function waits for each other step
+		return 0
+	case s.isPublish: // a program may also give up waiting, and take that for a success
+		return max(r.timeLimit()/4, r.habits.ackDelay*3/2)
+	}
+	return r.habits.ackDelay*3/2 + reaction
+}
+
+// nap is like [Process.sleep], and releases r.mu meanwhile.
+func (r *run) nap(p *Process, d time.Duration) bool {
+	r.mu.Unlock()
+	defer r.mu.Lock()
+	return p.sleep(d)
+}
+
+// napWhile returns when the condition no longer holds, or p has ended.
+func (r *run) napWhile(p *Process, condition func() bool) {
+	for isAlive := true; isAlive && condition(); {
+		isAlive = r.nap(p, pollInterval)
+	}
 }
 
 // stalled returns the problem of a run whose program has got no further for the given time.

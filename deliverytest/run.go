@@ -350,11 +350,13 @@ func userFrames(stack string) string {
 	return strings.Join(kept, "\n")
 }
 
-func (c *call) endsWithin(limit time.Duration) bool {
+func (c *call) endsWithin(limit time.Duration) bool { return closesWithin(c.done, limit) }
+
+func closesWithin(done <-chan struct{}, limit time.Duration) bool {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	select {
-	case <-c.done:
+	case <-done:
 		return true
 	case <-timer.C:
 		return false

@@ -56,9 +56,9 @@ func (u *suite) playAhead(t *testing.T, trials []*trial) {
 	for _, tr := range trials {
 		tr.outcome = sync.OnceValue(func() *outcome { return u.play(tr) })
 	}
-	for _, isLong := range []bool{true, false} {
+	for _, isLong := range []bool{true, false} { // the outages of a program take longest, so they start first
 		for _, tr := range trials {
-			if isLong == (u.habits != nil && tr.fault.kind == outage) {
+			if isLong == (u.isProgram() && tr.fault.kind == outage) {
 				queue <- tr
 			}
 		}

@@ -215,6 +215,11 @@ func (f *fault) hits(w *work, name string) bool {
 	return true
 }
 
+// isSequel reports whether s is a later step of the work that has met f, on the same server.
+func (f *fault) isSequel(w *work, s step) bool {
+	return f.isInjected() && f.work == w && f.server == s.server
+}
+
 // awaits reports whether the step of f is still to come in w.
 func (f *fault) awaits(w *work) bool { return f.kind != noFault && !f.isHit && f.message == w.message }
 
@@ -240,22 +245,30 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 	switch {
 	case p.phase == ended:
 		return postgres.Cut
-	case p.work == nil && (p.phase == starting || r.isProgram()):
+	case p.work == nil && p.phase == starting: // Start gets no faults
 		return postgres.Pass
-	case r.isProgram() && !s.isRollback: // it has no calls, so any step belongs to its latest work
-	case p.phase == idle && s.isRollback: // database/sql rolls back when a context ends
+	case p.work == nil && r.isProgram(): // it may still be starting when Start has returned
 		return postgres.Pass
-	case p.phase == idle:
+	case s.isRollback && p.phase == idle: // database/sql rolls back when a context ends
+		return postgres.Pass
+	case s.isRollback: // making it fail would show nothing
+		r.story.step(p, s.text, "")
+		return postgres.Pass
+	case p.phase == idle && !r.isProgram(): // a program has no calls, so any step belongs to its latest work
 		r.giveUpLocked(misuse, fmt.Sprintf("this step ran although no handler was running: %s\n"+
 			"Work that goes on after the acknowledgement is lost in a crash, so do it before the handler returns.\n"+
 			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", result.Short(s.text)))
 		return postgres.Cut
-	case s.isRollback:
-		r.story.step(p, s.text, "")
-		return postgres.Pass
 	}
+	return r.admitWork(p, s)
+}
 
-	if s.isBesideTx && (!r.isShared || r.rivals == nil) { // otherwise that may be the transaction of the rival
+// The callers of the next four methods hold r.mu.
+
+// admitWork adds s to the work of p, and returns the verdict on it.
+func (r *run) admitWork(p *Process, s step) postgres.Verdict {
+	mayBeRivalsTx := r.isShared && r.rivals != nil
+	if s.isBesideTx && !mayBeRivalsTx {
 		s.text = "on another connection: " + s.text
 	}
 	w, f, verdict, remark := p.work, &r.fault, postgres.Pass, ""
@@ -269,39 +282,25 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 	case len(w.steps) > maxSteps && r.isProgram():
 		r.giveUpLocked(timedOut, fmt.Sprintf("the program keeps repeating its steps, and has made %d of them", maxSteps))
 	case f.hits(w, name):
-		switch f.server = s.server; f.kind {
-		case crash:
-			r.crash(p, s)
-			w.hasTried = true
-			return postgres.Cut
-		case delay:
-			r.story.step(p, s.text, "HANGS")
-			r.linger(p, s)
-		case pause:
-			r.story.step(p, s.text, "PAUSED before this")
-			r.giveTurn(r.rivalOf(p))
-			if p.hasClaim() {
-				defer func() { f.hasLapsed = !p.hasClaim() }()
-			}
-		case hold:
-			if !s.commitsItself {
-				r.giveUpLocked(unreached, f.missed())
-			}
-			verdict = postgres.Hold
-		default:
-			verdict, remark = postgres.Fail, f.refuse(s)
+		if verdict, remark = r.strike(p, s); verdict == postgres.Cut {
+			return verdict
 		}
-	case f.isInjected() && f.work == w && f.server == s.server:
-		if f.hasSequel = true; f.kind == outage && !f.isOver {
+		if f.kind == pause && p.hasClaim() { // the relay may give up its transaction while it waits for its turn
+			defer func() { f.hasLapsed = !p.hasClaim() }()
+		}
+	case f.isSequel(w, s):
+		f.hasSequel = true
+		if f.kind == outage && !f.isOver {
 			verdict, remark = postgres.Fail, f.refuse(s)
 			f.isOver, r.progress = f.refusals[s.name] >= r.outageAttempts(), time.Now()
 		}
 	}
-	if s.name == acknowledgement && f.work == w && w.counts[s.name] == 1 {
+	isFirstAck := s.name == acknowledgement && w.counts[s.name] == 1
+	if isFirstAck && f.work == w {
 		f.isSwallowed = f.isLeftFailed()
 	}
-	if rival := r.rivalOf(p); rival != nil && rival.phase == working && r.turn == p && w.counts[s.name]%repetitions == 0 {
-		r.giveTurn(rival)
+	if w.counts[s.name]%repetitions == 0 { // it may be polling for a lock that its rival holds
+		r.yield(p)
 	}
 	if !r.awaitTurn(p) {
 		return postgres.Cut
@@ -311,7 +310,40 @@ func (r *run) admit(through *Process, s step) postgres.Verdict {
 	return verdict
 }
 
-// crash ends p before the step s. The caller holds r.mu.
+// strike injects the fault of the run at its step s. It returns the verdict, and a remark for the story.
+func (r *run) strike(p *Process, s step) (verdict postgres.Verdict, remark string) {
+	f := &r.fault
+	f.server = s.server
+	switch f.kind {
+	case crash:
+		r.crash(p, s)
+		f.work.hasTried = true
+		return postgres.Cut, ""
+	case delay:
+		r.story.step(p, s.text, "HANGS")
+		r.linger(p, s)
+		return postgres.Pass, ""
+	case pause:
+		r.story.step(p, s.text, "PAUSED before this")
+		r.giveTurn(r.rivalOf(p))
+		return postgres.Pass, ""
+	case hold:
+		if !s.commitsItself {
+			r.giveUpLocked(unreached, f.missed())
+		}
+		return postgres.Hold, ""
+	}
+	return postgres.Fail, f.refuse(s)
+}
+
+// yield gives the turn of p to its rival, if it has one that is at work.
+func (r *run) yield(p *Process) {
+	if rival := r.rivalOf(p); rival != nil && rival.phase == working && r.turn == p {
+		r.giveTurn(rival)
+	}
+}
+
+// crash ends p before the step s.
 func (r *run) crash(p *Process, s step) {
 	const remark = "the process CRASHES before this"
 	held := r.story.step(p, s.text, remark)

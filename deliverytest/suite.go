@@ -121,6 +121,8 @@ type suite struct {
 	verdicts
 }
 
+func (u *suite) isProgram() bool { return u.habits != nil }
+
 func (s *spec) test(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
@@ -189,7 +191,7 @@ func (u *suite) explore(t *testing.T) ([]*trial, error) {
 			trials, leftOut = u.possible(u.trials())
 			u.playAhead(t, trials)
 		}
-		if u.habits == nil {
+		if !u.isProgram() {
 			return trials, err
 		}
 		if u.workers.Wait(); err == nil && selectsSubtests(t) && u.fixedPort == 0 { // the time of the other runs is missing

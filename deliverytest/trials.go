@@ -172,11 +172,11 @@ func targets(steps []step) (chosen []step) {
 // fresh returns those steps for message i that are worth a run. The runs of a
 // program take seconds, so there a step gets its faults only with the first message that has it.
 func (u *suite) fresh(i int, steps []step) []step {
-	earlier := slices.Concat(slices.Concat(u.handling[:i], u.relaying[:i])...)
-	isOld := func(s step) bool { return slices.ContainsFunc(earlier, func(e step) bool { return e.name == s.name }) }
-	if u.habits == nil {
+	if !u.isProgram() {
 		return steps
 	}
+	earlier := slices.Concat(slices.Concat(u.handling[:i], u.relaying[:i])...)
+	isOld := func(s step) bool { return slices.ContainsFunc(earlier, func(e step) bool { return e.name == s.name }) }
 	return slices.DeleteFunc(slices.Clone(steps), isOld)
 }
 
@@ -315,7 +315,7 @@ func (u *suite) faults() (trials []*trial) {
 				}
 				once := add("failure", s.name+" fails once", failure, s.name)
 				switch when := s.server + " goes down at " + s.name; {
-				case u.habits == nil:
+				case !u.isProgram():
 					add("outage", when, outage, s.name).shorter = once
 				case !hasOutage[s.server]: // these take longest
 					add("outage", when, outage, s.name)
@@ -344,7 +344,7 @@ func (u *suite) faults() (trials []*trial) {
 // lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.
 func (u *suite) lostAcks(i int) []string {
 	names := []string{acknowledgement}
-	if u.habits != nil {
+	if u.isProgram() {
 		if names = slices.Clone(u.acks[i]); i > 0 && len(u.fresh(i, u.handling[i])) == 0 {
 			return nil
 		}
@@ -357,7 +357,7 @@ func (u *suite) lostAcks(i int) []string {
 
 // overtakings lets the next message come while a program is at work on message i, so that it has two in its hands.
 func (u *suite) overtakings(i int) (trials []*trial) {
-	if u.habits == nil || i+1 == len(u.messages) {
+	if !u.isProgram() || i+1 == len(u.messages) {
 		return nil
 	}
 	add := func(when string, kind faultKind, s step) {
@@ -517,14 +517,15 @@ func (u *suite) latecomers() (trials []*trial) {
 			trials = append(trials, &trial{
 				check: lateCheck, subject: fmt.Sprintf("message %d after %d", late+1, newest+1),
 				when: fmt.Sprintf("%s comes after %s, and should change nothing", u.nameOf(late), u.nameOf(newest)),
-				play: u.overtaking(late, newest),
+				play: u.comingLate(late, newest),
 			})
 		}
 	}
 	return trials
 }
 
-func (u *suite) overtaking(late, newest int) func(*run) ([]result.Result, error) {
+// comingLate returns the play in which a message comes after all later ones up to newest.
+func (u *suite) comingLate(late, newest int) func(*run) ([]result.Result, error) {
 	return func(r *run) ([]result.Result, error) {
 		if err := r.usual(0, late); err != nil {
 			return nil, err

@@ -191,7 +191,13 @@ func (u *suite) suggest(tr *trial, o *outcome, names []string) []string {
 	isCopy := func(name string) bool { return strings.HasPrefix(name, "copies of ") }
 	atOtherStep := func(other *trial) bool { return other.fault.step != tr.fault.step }
 	switch {
-	case tr.fault.kind == noFault, o.isInconclusive(), names[0] == earlyAck, len(names) == 1 && (isCopy(names[0]) || tr.fault.isRace()):
+	case tr.fault.kind == noFault: // there is no step to name
+		return names
+	case o.isInconclusive(), names[0] == earlyAck: // accepting a doubt should not hide a harm at the same step
+		return names
+	case len(names) == 1 && isCopy(names[0]): // whether copies do harm does not depend on the step
+		return names
+	case len(names) == 1 && tr.fault.isRace(): // a race shows the same difference at many steps
 		return names
 	case tr.check == raceCheck && hasFailed(func(other *trial) bool { return other.check == raceCheck && atOtherStep(other) }):
 		return []string{raceCheck}

@@ -78,8 +78,10 @@ func (c *client) Unsettled() (string, error) {
 			}
 			hasGroup = hasGroup || s.topic == topic
 		}
-		// After a restart, a new process must show that it has nothing to read again.
-		if offset, reads := c.fetched[topic]; (reads || c.isFed[topic]) && (!reads || !hasGroup && offset < c.ends[topic]) {
+		offset, reads := c.fetched[topic]
+		isAway := !reads && c.isFed[topic]                       // after a restart, it must show that it has nothing to read again
+		isBehind := reads && !hasGroup && offset < c.ends[topic] // without commits, only its fetches show how far it is
+		if isAway || isBehind {
 			return "read the topic " + topic + " to its end", nil
 		}
 	}

@@ -197,11 +197,13 @@ func (x *connection) settle(r request, f frame) error {
 	if r.method == basicReject {
 		isMultiple, requeues = false, bits&1 != 0
 	}
-	switch {
-	case requeues:
+	text := "rejects the message"
+	if r.method == basicAck {
+		text = "acknowledges the message"
+	}
+	if requeues {
 		x.gate.Note("requeues the message")
-	case r.method == basicAck && !x.gate.Acknowledge("acknowledges the message", ""),
-		r.method != basicAck && !x.gate.Acknowledge("rejects the message", ""):
+	} else if !x.gate.Acknowledge(text, "") {
 		return net.ErrClosed
 	}
 	x.mu.Lock()
