@@ -57,7 +57,9 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	return answer, err
 }
 
-// idHeader matches the usual names of a header with the ID of a message.
+// idHeader matches the usual names of a header with the ID of a message. Kafka has no field for that, and
+// comparing all headers would fail each service that sends a trace. An ID under another name is not compared,
+// so a relay that gives its copy a new one passes.
 var idHeader = regexp.MustCompile(`(?i)^(?:x-)?(?:(?:message|event|outbox|ce)[-_.]?)?id$`)
 
 func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err error) {

@@ -30,8 +30,6 @@ var (
 	commit       = regexp.MustCompile(`(?i)^(?:COMMIT|END)\b`)
 	write        = regexp.MustCompile(`(?i)^(?:INSERT|UPDATE|DELETE|MERGE|WITH)\b[^;]*[; ]*$`)
 	values       = regexp.MustCompile(`\$?\b\d[\d.]*(?: ?, ?\$?\d[\d.]*)*`)
-	schemaWork   = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP|COMMENT|DO)\b|information_schema|pg_catalog|^SELECT current_(?:database|schema)`)
-	history      = regexp.MustCompile(`(?i)migration|(?:db|schema)_version$`)
 	otherData    = regexp.MustCompile(`(?i)(?:^|;) ?((?:CREATE|DROP|ALTER) DATABASE|ALTER SYSTEM)\b`)
 )
 
@@ -62,6 +60,14 @@ func (s Statement) IsCommit() bool { return commit.MatchString(s.Text) }
 
 // IsWrite reports whether s may change rows.
 func (s Statement) IsWrite() bool { return write.MatchString(s.Shape) }
+
+// A migration repeats statements, as a poll does, and nothing else tells the two apart while a program starts.
+// These match what tools for migrations send, and the tables in which they keep their history. If they miss a slow
+// migration, a program without a port can count as started too early, or one can run out of its Timeout.
+var (
+	schemaWork = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP|COMMENT|DO)\b|information_schema|pg_catalog|^SELECT current_(?:database|schema)`)
+	history    = regexp.MustCompile(`(?i)migration|(?:db|schema)_version$`)
+)
 
 // IsSchemaWork reports whether s may be a part of a migration.
 func (s Statement) IsSchemaWork() bool {

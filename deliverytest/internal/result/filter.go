@@ -27,6 +27,8 @@ func Patterns(patterns []string) Filter {
 	}
 }
 
+// attemptWord exists because a right service may count its failures, which the undisturbed run cannot show.
+// With another name, such a count fails the test until it is listed in Ignore.
 var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|_)`)
 
 // Attempts selects the tables and columns that are named like a record of attempts.
@@ -36,11 +38,16 @@ func Attempts(source, field string) bool {
 	return IsTable(source) && (attemptWord.MatchString(source) || attemptWord.MatchString(column))
 }
 
+// inboxWord exists because the record of a message is a row like any other, but is not its effect. With another name,
+// the record of a late message fails the test, and a message that only leaves its record counts as having an effect.
 var inboxWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|_)`)
 
 // IsInbox reports whether source is a table that is named like a record of the messages that were handled.
 func IsInbox(source string) bool { return IsTable(source) && inboxWord.MatchString(source) }
 
+// outboxWord covers the relays that never start, poll rarely, or find work only after a fault. Others are known by
+// the answers to their polls. With another name, the test may not wait for such a relay: it then fails for a message
+// that is missing or comes twice, or records a result that has the row and no publish.
 var outboxWord = regexp.MustCompile(`(?i)(?:^|[_. ])outbox(?:es)?(?:$|_)`)
 
 // IsOutbox reports whether source is a table that is named like an outbox.
