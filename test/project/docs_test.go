@@ -121,7 +121,7 @@ func runCommand(t *testing.T, args ...string) (string, bool) {
 }
 
 func TestDocumentedCommands(t *testing.T) {
-	command := regexp.MustCompile("(?m)(?:^ {4,}(?:- |sh ')?|^\\$ |`|```sh\n)deliverylint ([^ `#|\n][^`#|\n]*)")
+	command := regexp.MustCompile("(?m)(?:^ {4,}(?:- |sh ')?|^\\$ |`|```sh\n)deliverylint ([^ `#|\n][^`#|>\n]*)")
 	names := commandNames(t)
 	checked := 0
 	for name, text := range pages(t) {
@@ -131,8 +131,9 @@ func TestDocumentedCommands(t *testing.T) {
 			if !strings.ContainsAny(args[0], "-.") && !slices.Contains(names, args[0]) {
 				t.Errorf("%s: unknown command %s", name, args[0])
 			}
-			if args[0] == "explain" && len(args) == 2 {
-				if out, ok := runCommand(t, args...); !ok && args[1] != "RULE" && args[1] != "CODE" {
+			if args[0] == "explain" && len(args) == 2 || args[0] == "help" {
+				isPlaceholder := slices.Contains([]string{"RULE", "CODE", "COMMAND", "NAME"}, args[len(args)-1])
+				if out, ok := runCommand(t, args...); !ok && !isPlaceholder {
 					t.Errorf("%s: %s", name, out)
 				}
 			} else if out, ok := commandHelp(t, args...); !ok {

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -14,9 +15,11 @@ func TestReadmeExamples(t *testing.T) {
 	dir := commitCopy(t, "test/project/testdata/readme")
 	const bugs = 4
 	quotes, code := samples(t, "README.md", "text"), samples(t, "README.md", "go")
-	if len(quotes) != 1+bugs || len(code) != 2*bugs {
-		t.Fatalf("got %d quotes and %d Go samples, want an entry, and a finding, wrong code and a repair for %d bugs", len(quotes), len(code), bugs)
+	if len(quotes) != 2+bugs || len(code) != 1+2*bugs {
+		t.Fatalf("got %d quotes and %d Go samples, want a test and its failure, an entry, and a finding, wrong code and a repair for %d bugs", len(quotes), len(code), bugs)
 	}
+	// The test and its failure need a server, so TestReadme in test/scaffold checks them.
+	quotes, code = slices.Delete(quotes, 1, 2), slices.Delete(code, 1, 2)
 	out, _ := runCommand(t, "-C", dir, "-cache=off", "./...")
 	out = strings.ReplaceAll(out, " -C "+dir, "") // the README runs the command in the module
 	for _, want := range quotes {

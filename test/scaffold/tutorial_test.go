@@ -15,32 +15,27 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
-
-	"github.com/deliverylint/deliverylint/test/servers"
 )
 
-// TestTutorial runs the console blocks of docs/tutorial.md
+// TestTutorial runs the console blocks of docs/tutorial.md, with the test that it shows,
 // and checks that the event reaches the broker unchanged.
 func TestTutorial(t *testing.T) {
 	t.Parallel()
-	dsn := servers.Postgres(t)
-	if dsn == "" {
-		t.Skip("PostgreSQL is not installed")
-	}
-	clone, err := filepath.Abs("../..")
-	must(t, err)
+	sh := newUser(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	defer listener.Close()
 	broker := jetStream(t)
-	sh := &shell{t: t, dir: t.TempDir(), reserved: listener, env: []string{
-		"PATH=" + filepath.Dir(build(t)) + string(os.PathListSeparator) + os.Getenv("PATH"),
-		"CLONE=" + clone, "DATABASE_URL=" + emptyDatabase(t, dsn), "NATS_URL=" + broker,
-		"ADDR=" + listener.Addr().String(), "no_proxy=127.0.0.1," + os.Getenv("no_proxy"),
-	}}
-	blocks := regexp.MustCompile("(?s)```console(\n.*?)\n```")
-	for _, block := range blocks.FindAllStringSubmatch(read(t, "../../docs/tutorial.md"), -1) {
-		sh.console(block[1])
+	sh.reserved = listener
+	sh.env = append(sh.env, "PATH="+filepath.Dir(build(t))+string(os.PathListSeparator)+os.Getenv("PATH"),
+		"DATABASE_URL="+emptyDatabase(t, sh.database), "NATS_URL="+broker, "ADDR="+listener.Addr().String())
+	for _, block := range fenced.FindAllStringSubmatch(read(t, "../../docs/tutorial.md"), -1) {
+		switch language, text := block[1], block[2]; language {
+		case "console":
+			sh.console("\n" + strings.TrimSuffix(text, "\n"))
+		case "go":
+			write(t, filepath.Join(sh.dir, "orders_test.go"), text)
+		}
 	}
 
 	conn, err := nats.Connect(broker)
@@ -68,11 +63,12 @@ func emptyDatabase(t *testing.T, dsn string) string {
 	return u.String()
 }
 
-// A shell runs the commands of the tutorial in one directory.
+// A shell runs the commands of a page in one directory.
 type shell struct {
 	t        *testing.T
 	dir      string
 	env      []string
+	database string       // the URL of a PostgreSQL server
 	reserved net.Listener // holds the service's port until the service starts
 }
 
@@ -89,14 +85,13 @@ func (sh *shell) console(transcript string) {
 			sh.expect(line, output, code)
 		case strings.HasSuffix(line, " &"):
 			sh.start(strings.TrimSuffix(line, " &"))
+		case strings.HasPrefix(line, "export "):
+			sh.env = append(sh.env, strings.TrimPrefix(line, "export "))
 		default:
 			sh.expect(line, output, 0)
 		}
 		if path, ok := strings.CutPrefix(line, "go mod init "); ok {
-			// Pin the dependencies to the versions that the other tests use.
-			pinned := module(sh.t)
-			run(sh.t, pinned, nil, "go", "mod", "edit", "-module", path)
-			run(sh.t, pinned, nil, "cp", "go.mod", "go.sum", sh.dir)
+			sh.initModule(path)
 		}
 	}
 }
@@ -116,15 +111,15 @@ func (sh *shell) start(line string) {
 	sh.t.Cleanup(func() { kill(sh.t, cmd) })
 }
 
-// expect runs a command and checks its exit code and output. In want, "..." matches
-// any text, as does an empty want. A query is repeated until the relay has caught up.
-func (sh *shell) expect(line, want string, code int) {
+// expect runs a command, checks its exit code and output, and returns the output. In want, "..." at the end
+// of a line matches any text, as does an empty want. A query is repeated until the relay has caught up.
+func (sh *shell) expect(line, want string, code int) string {
 	pattern := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(want+"\n"), "\\.\\.\\.\n", ".*") + "$")
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		cmd := sh.command(line)
 		out, err := cmd.CombinedOutput()
 		if cmd.ProcessState.ExitCode() == code && (want == "" || pattern.Match(out)) {
-			return
+			return string(out)
 		}
 		if !strings.Contains(line, "SELECT") || time.Now().After(deadline) {
 			sh.t.Fatalf("$ %s\n%s(error: %v)\nwant exit code %d and:\n%s", line, out, err, code, want)
