@@ -74,9 +74,13 @@ func TestReleaseUsesLatestGo(t *testing.T) {
 }
 
 // The stand-ins for the tools of a release. This go command builds a script that prints $BUILT as its
-// version, and this gh prints its arguments and the notes.
+// version, and fails for the module and platform in $BROKEN. This gh prints its arguments and the notes.
 const (
 	fakeGo = `#!/bin/sh
+if [ "$1" = -C ]; then
+	[ "$2 $GOOS/$GOARCH" != "$BROKEN" ]
+	exit
+fi
 while [ "$1" != -o ]; do shift; done
 printf '#!/bin/sh\necho deliverylint %s go1.27.3\n' "$BUILT" > "$2"
 chmod +x "$2"
@@ -105,7 +109,7 @@ cat "$2"
 )
 
 // release runs the scripts of the workflow for a tag, until one fails.
-func release(t *testing.T, tag, built string) (string, error) {
+func release(t *testing.T, tag, built string, env ...string) (string, error) {
 	script, err := os.ReadFile(".ci/release")
 	if err != nil {
 		t.Fatal(err)
@@ -128,6 +132,7 @@ func release(t *testing.T, tag, built string) (string, error) {
 			"PATH=" + filepath.Join(dir, "tools") + string(os.PathListSeparator) + os.Getenv("PATH"), "TAG=" + tag, "BUILT=" + built,
 			"RUNNER_TEMP=" + dir, "GITHUB_SERVER_URL=https://example.org", "GITHUB_REPOSITORY=team/lint",
 		}
+		cmd.Env = append(cmd.Env, env...)
 		if err := cmd.Run(); err != nil {
 			return out.String(), err
 		}
@@ -159,6 +164,17 @@ func TestFaultyReleaseIsNotPublished(t *testing.T) {
 	} {
 		if out, err := release(t, c.tag, c.built); err == nil || !strings.Contains(out, c.want) || strings.Contains(out, "gh release") {
 			t.Errorf("%s: %v\n%s", c.tag, err, out)
+		}
+	}
+}
+
+// TestReleaseBuildsLibrary checks that no release is published if a module of deliverytest does not compile.
+func TestReleaseBuildsLibrary(t *testing.T) {
+	brokers, _ := filepath.Glob("deliverytest/*/go.mod") // the pattern is valid
+	for _, file := range append(brokers, "deliverytest/go.mod") {
+		dir := filepath.ToSlash(filepath.Dir(file))
+		if out, err := release(t, "v0.20.0", "v0.20.0", "BROKEN="+dir+" windows/arm64"); err == nil || strings.Contains(out, "gh release") {
+			t.Errorf("%s: %v\n%s", dir, err, out)
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 
 const root = "../../.."
 
-var all = flag.Bool("all", false, "build for all platforms, with a build cache for each build, not only for this one")
+var all = flag.Bool("all", false, "build for all platforms, with the test library and a build cache for each build")
 
 // TestRelease: two builds of one commit, in clones at different places, have the same
 // bytes, and the version of its tag.
@@ -71,7 +71,7 @@ func static(t *testing.T, program string) {
 func tagged(t *testing.T, tag string) string {
 	t.Helper()
 	dir := t.TempDir()
-	list, err := exec.Command("git", "-C", root, "ls-files", "-co", "--exclude-standard", ":(glob)*.go", "cmd", "internal", "analyzers", "go.mod", "go.sum", ".gitignore", ".ci").Output()
+	list, err := exec.Command("git", "-C", root, "ls-files", "-co", "--exclude-standard", ":(glob)*.go", "cmd", "internal", "analyzers", "deliverytest", "go.mod", "go.sum", ".gitignore", ".ci").Output()
 	if err != nil {
 		t.Skipf("this is no work tree of git: %v", err)
 	}
@@ -108,7 +108,7 @@ func release(t *testing.T, origin, place string) string {
 	if *all {
 		cmd.Env = append(cmd.Env, "GOCACHE="+t.TempDir())
 	} else {
-		cmd.Env = append(cmd.Env, "PLATFORMS="+runtime.GOOS+"/"+runtime.GOARCH)
+		cmd.Env = append(cmd.Env, "PLATFORMS="+runtime.GOOS+"/"+runtime.GOARCH, "LIBRARIES=")
 	}
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %v\n%s", cmd.Args, err, out)
