@@ -40,10 +40,14 @@
 // Insert the rows that they refer to in Setup, since the numbers that
 // sequences return during a run are not those of an empty database.
 //
+// Give the service a fake of its publisher that calls [Process.Publish]. If it has
+// an outbox, pass one round of its relay to [Process.Relay].
+//
 // # Testing a program
 //
-// To cover main, the consume loop and the relay, let Start call [Process.Run].
-// The packages kafkatest, rabbitmqtest and natstest supply the broker:
+// To cover main, the consume loop and the relay, let Start call [Process.Run]. The
+// broker comes from a module below this one: kafkatest, rabbitmqtest or natstest.
+// For a consumer, the Handler is the Sender of that broker:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[kafkatest.Message], error) {
 //		return kafkatest.Sender(p), p.Run(deliverytest.Program{
@@ -51,6 +55,21 @@
 //			Env:  []string{"DATABASE_URL=" + p.URL(), "BROKERS=" + kafkatest.Addr(p)},
 //		})
 //	},
+//
+// For a server, it makes a request with its context, and returns an error unless that succeeds:
+//
+//	Start: func(p *deliverytest.Process) (deliverytest.Handler[Order], error) {
+//		port := p.FreePort()
+//		place := func(ctx context.Context, o Order) error { return post(ctx, port, o) }
+//		return place, p.Run(deliverytest.Program{
+//			Path: "./cmd/orders",
+//			Port: port,
+//			Env:  []string{"DATABASE_URL=" + p.URL(), "NATS_URL=" + natstest.URL(p), fmt.Sprint("PORT=", port)},
+//		})
+//	},
+//
+// The test finds the poll of a relay by itself. It waits out the program's ticker
+// and backoffs, so make them short.
 //
 // The program inherits no environment, but it can still read a file such as
 // .env, and call any host. The test misses work that it does from memory long

@@ -20,7 +20,9 @@ import (
 // A Program is a command for [Process.Run].
 type Program struct {
 	// Path names the directory of a main package, which is built once, or a binary.
+	// It is absolute, or relative to the directory of the test.
 	Path string
+	// Args holds its arguments, without the name of the command.
 	Args []string
 	// Env is its whole environment, in the form NAME=VALUE. It inherits nothing.
 	Env []string
@@ -68,6 +70,7 @@ func (p *Process) Run(program Program) error {
 }
 
 // FreePort returns a TCP port for the program of p to listen on. Each call returns another.
+// Pass it to the program, and name the one on which that takes requests in [Program.Port].
 func (p *Process) FreePort() int {
 	port, err := command.ReserveFree()
 	if err != nil {

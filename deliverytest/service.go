@@ -24,11 +24,13 @@ type Service[M any] struct {
 	// Setup creates the schema, best with the service's own migrations, and the
 	// rows that each run starts from. db is open on url, and is closed afterwards.
 	// Setup runs once, and again when the result is recorded or differs from the file.
+	// It may be nil if the service has no database, or creates all that it needs.
 	Setup func(db *sql.DB, url string) error
 
 	// Start builds the service on p.URL, as main would, or runs its program with
 	// [Process.Run]. It is called for each run, for each replica in a race, and after
-	// each crash. It must start no loop that polls the database; see [Process.Relay].
+	// each crash. Only a program may have a loop that polls the database; for a
+	// function, see [Process.Relay].
 	//
 	// Runs go in parallel, unless Start keeps its connection or publisher in a
 	// package-level variable. Tests of such a service must not call t.Parallel.
@@ -67,7 +69,9 @@ type Service[M any] struct {
 //   - if two replicas get it, or get it and the next one, with one of them paused at each step;
 //   - if the process crashes before each step, or before its acknowledgement;
 //   - if each step fails once, or its server is down for several attempts;
-//   - if a broker loses a publish that is unconfirmed or transient, or that none of the service's queues takes.
+//   - if a broker loses a publish that is unconfirmed or transient, or that none of the service's queues takes;
+//   - if the relays of two replicas run at once;
+//   - for a program, if the next message comes while a step hangs.
 //
 // Each message must change the result. A second publish for one message is a
 // failure, unless the test accepts "copies of TOPIC".
@@ -109,6 +113,7 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 //	s.Accept("copies of orders.placed", "each consumer has an inbox")
 //	s.Accept("race", "the partition key keeps these messages apart")
 //	s.Accept("ignored errors", "the loop only logs them, and these messages are hints")
+//	s.Accept("early acknowledgement", "the program may lose these messages")
 //
 // The word "fault" stands for "crash", "failure" and "outage" together.
 // Everything else is still checked. The test fails if no run needs the acceptance.

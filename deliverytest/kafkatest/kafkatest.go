@@ -1,7 +1,18 @@
 // Package kafkatest gives the tests of [deliverytest] a Kafka broker.
 //
+// In Start, pass [Addr] to the code under test. If that is a program which consumes, return [Sender]:
+//
+//	Start: func(p *deliverytest.Process) (deliverytest.Handler[kafkatest.Message], error) {
+//		return kafkatest.Sender(p), p.Run(deliverytest.Program{
+//			Path: "./cmd/wallets",
+//			Env:  []string{"DATABASE_URL=" + p.URL(), "KAFKA_BROKERS=" + kafkatest.Addr(p, "receipts")},
+//		})
+//	},
+//
 // Each run has an empty broker of its own, which is kfake, in the process of the test.
 // Each topic has one partition, and each group starts at its first message.
+//
+// In results, a message has its topic, key and body, and an ID if a header is named like id, message-id or event_id.
 // TLS, SASL, transactions and the consumer protocol of KIP-848 are not supported.
 package kafkatest
 
@@ -14,7 +25,7 @@ import (
 
 var kind = &broker.Kind{Name: "Kafka", Open: open}
 
-// Addr returns the host and port of the broker for p. Call it in Start.
+// Addr returns the address of the broker for p, in the form 127.0.0.1:PORT. Call it in Start.
 //
 // It creates the given topics. Others are created when a client asks for them,
 // but the Writer of kafka-go does not ask, so list those that it writes to.
@@ -29,7 +40,8 @@ func Addr(p *deliverytest.Process, topics ...string) string {
 	return addr
 }
 
-// A Message is a record that the test sends. Body may hold any bytes.
+// A Message is one that the test sends. Body may hold any bytes. Two with the same Topic
+// and Key, unless that is empty, reach one consumer in order, so Messages does not let them race.
 type Message struct {
 	Topic   string
 	Key     string            `json:",omitempty"`

@@ -1,7 +1,19 @@
 // Package natstest gives the tests of [deliverytest] a NATS server with JetStream.
 //
+// In Start, pass [URL] to the code under test. If that is a program which consumes, return [Sender]:
+//
+//	Start: func(p *deliverytest.Process) (deliverytest.Handler[natstest.Message], error) {
+//		return natstest.Sender(p), p.Run(deliverytest.Program{
+//			Path: "./cmd/wallets",
+//			Env:  []string{"DATABASE_URL=" + p.URL(), "NATS_URL=" + natstest.URL(p)},
+//		})
+//	},
+//
 // Each run has an empty server of its own, in the process of the test. It accepts any
 // credentials. If another service owns a stream, create that in Start, with a client of [URL].
+//
+// In results, a message has its subject as the topic, its body, and the header Nats-Msg-Id as its ID.
+// TLS is not supported.
 package natstest
 
 import (

@@ -4,12 +4,22 @@
 //
 //	amqp://USER:PASSWORD@HOST:PORT/VHOST
 //
-// Each run has queues and exchanges of its own there. Their names start with "deliverytest_",
+// In Start, pass [URL] to the code under test. If that is a program which consumes, return [Sender]:
+//
+//	Start: func(p *deliverytest.Process) (deliverytest.Handler[rabbitmqtest.Message], error) {
+//		return rabbitmqtest.Sender(p), p.Run(deliverytest.Program{
+//			Path: "./cmd/wallets",
+//			Env:  []string{"DATABASE_URL=" + p.URL(), "AMQP_URL=" + rabbitmqtest.URL(p)},
+//		})
+//	},
+//
+// Each run has queues and exchanges of its own. Their names start with "deliverytest_",
 // which the service does not see, and the user needs no permission for others. They are
 // deleted after the run, or expire a minute after a test was killed.
 //
 // If another service owns an exchange or a queue, declare that in Start, with a client of [URL].
-// In results, a message has the topic EXCHANGE:KEY, or KEY if it goes to the default exchange.
+//
+// In results, a message has its body, its message-id, and the topic EXCHANGE:KEY, or KEY if it goes to the default exchange.
 // TLS, transactions, stream queues, basic.get and direct reply-to are not supported.
 package rabbitmqtest
 
@@ -30,10 +40,12 @@ func URL(p *deliverytest.Process) string {
 }
 
 // A Message is one that the test sends. Body may hold any bytes.
+// It is persistent, and has the content type application/json if Body is valid JSON.
 // To send it straight to a queue, leave out Exchange, and give the name of the queue as Key.
 type Message struct {
 	Exchange string `json:",omitempty"`
-	Key      string
+	// Key is the routing key.
+	Key string
 	// ID is the property message-id.
 	ID      string            `json:",omitempty"`
 	Headers map[string]string `json:",omitempty"`
