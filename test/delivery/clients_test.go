@@ -59,7 +59,7 @@ func connectRabbit(p *deliverytest.Process, isCareful bool) (func(context.Contex
 }
 
 func connectNATS(p *deliverytest.Process, isCareful bool) (func(context.Context, string) error, error) {
-	conn, err := nats.Connect(natstest.URL(p))
+	conn, err := nats.Connect(natstest.URL(p), nats.Timeout(time.Minute))
 	if err != nil {
 		return nil, err
 	}

@@ -9,8 +9,9 @@ import (
 )
 
 func connectNATS() (*nats.Conn, jetstream.JetStream) {
-	conn := must(nats.Connect(address))
-	js := must(jetstream.New(conn))
+	const patience = time.Minute // the defaults of a few seconds run out on a busy machine
+	conn := must(nats.Connect(address, nats.Timeout(patience)))
+	js := must(jetstream.New(conn, jetstream.WithDefaultTimeout(patience)))
 	config := jetstream.StreamConfig{Name: "STATION", Subjects: []string{"booking.*", "locker.*"}, Replicas: 3}
 	if flaw == "transient" {
 		config.Storage = jetstream.MemoryStorage
