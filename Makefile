@@ -84,8 +84,9 @@ test:
 	$(GO) test -vet=off -timeout 60m -short -skip '$(MANUAL)' $(ARGS) $(QUICK)
 	@echo "make test-all also runs the other tests: those of the front end, the command and its fixes, and those with servers."
 
+# Without the variable, test/delivery and test/proof make only a sample of their runs.
 test-all:
-	.ci/run -all
+	DELIVERYLINT_LONG_TESTS=1 .ci/run -all
 
 .NOTPARALLEL:
 

@@ -2,6 +2,8 @@
 //
 // A test that must fail cannot run in this process. So each case runs as
 // TestChild in a copy of this program, and its output is checked.
+//
+// Only a sample of the cases for programs runs, unless DELIVERYLINT_LONG_TESTS is set, as by make test-all.
 package delivery
 
 import (
@@ -21,6 +23,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/test/servers"
 )
+
+// isLong selects all cases, and the checks that repeat a run or wait for a minute.
+var isLong = os.Getenv("DELIVERYLINT_LONG_TESTS") != ""
 
 // A testCase is a test that uses the library.
 type testCase struct {
@@ -149,11 +154,12 @@ var rounds = flag.Int("rounds", 1, "run each case this many times")
 
 func TestCases(t *testing.T) {
 	_, variable := server(t)
-	runCases(t, allCases(), variable)
+	runCases(t, allCases(), true, variable)
 }
 
 // runCases runs each case as a subtest, with the given variables.
-func runCases(t *testing.T, cases []testCase, env ...string) {
+// If rereads is set, a case that passes runs again, to be compared with the file that it has recorded.
+func runCases(t *testing.T, cases []testCase, rereads bool, env ...string) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -161,7 +167,7 @@ func runCases(t *testing.T, cases []testCase, env ...string) {
 			first := failedTests(run.expect(t, c.fails))
 			if c.fails == "" && c.only == "" { // the next execution has other times and IDs
 				run.env = env
-				if *rounds == 1 {
+				if *rounds == 1 && rereads {
 					run.only = "recorded"
 					run.expect(t, "")
 				}
@@ -173,6 +179,19 @@ func runCases(t *testing.T, cases []testCase, env ...string) {
 			}
 		})
 	}
+}
+
+// named returns the cases with the given names, in that order.
+func named(t *testing.T, cases []testCase, names ...string) (chosen []testCase) {
+	t.Helper()
+	for _, name := range names {
+		i := slices.IndexFunc(cases, func(c testCase) bool { return c.name == name })
+		if i < 0 {
+			t.Fatalf("there is no case %s", name)
+		}
+		chosen = append(chosen, cases[i])
+	}
+	return chosen
 }
 
 func failedTests(output string) []string {

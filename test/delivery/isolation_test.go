@@ -46,25 +46,14 @@ func TestIsolation(t *testing.T) {
 		return child{name: name, dir: t.TempDir(), env: []string{postgres, lockers, broker, record}}
 	}
 
-	killed := tap(t, owner.address)
-	cmd := run("amqp consumer dead-letter", "tester", killed).command()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
+	names := []string{"amqp consumer purges"}
+	if isLong {
+		names = append(names, "amqp consumer rejects", "amqp consumer dead-letter", "amqp relay not-mandatory")
+		killed := tap(t, owner.address)
+		checkExpiry := owner.killTest(t, run("amqp consumer dead-letter", "tester", killed), killed)
+		defer checkExpiry()
 	}
-	for deadline := time.Now().Add(3 * time.Minute); len(killed.prefixes()) < 6 && time.Now().Before(deadline); {
-		time.Sleep(10 * time.Millisecond)
-	}
-	cmd.Process.Kill()
-	cmd.Wait()
-	if len(owner.leftovers(t, killed)) == 0 {
-		t.Error("the killed test has no queues")
-	}
-	expired := time.After(75 * time.Second) // looking at a queue renews it
-
-	for _, c := range programCases() {
-		if !slices.Contains([]string{"amqp consumer purges", "amqp consumer rejects", "amqp consumer dead-letter", "amqp relay not-mandatory"}, c.name) {
-			continue
-		}
+	for _, c := range named(t, programCases(), names...) {
 		for _, user := range []string{"guest", "tester"} {
 			w := tap(t, owner.address)
 			child := run(c.name, user, w)
@@ -78,12 +67,31 @@ func TestIsolation(t *testing.T) {
 			owner.checkQueues(t)
 		}
 	}
+}
 
-	<-expired
-	if left := owner.leftovers(t, killed); len(left) > 0 {
-		t.Errorf("the killed test has left %q", left)
+// killTest starts a test that reaches the broker through w, and kills it when it has queues.
+// The function that it returns waits until those should have expired, and checks that.
+func (o owner) killTest(t *testing.T, test child, w *wiretap) (checkExpiry func()) {
+	cmd := test.command()
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
 	}
-	owner.checkQueues(t)
+	for deadline := time.Now().Add(3 * time.Minute); len(w.prefixes()) < 6 && time.Now().Before(deadline); {
+		time.Sleep(10 * time.Millisecond)
+	}
+	cmd.Process.Kill()
+	cmd.Wait()
+	if len(o.leftovers(t, w)) == 0 {
+		t.Error("the killed test has no queues")
+	}
+	expired := time.After(75 * time.Second) // looking at a queue renews it
+	return func() {
+		<-expired
+		if left := o.leftovers(t, w); len(left) > 0 {
+			t.Errorf("the killed test has left %q", left)
+		}
+		o.checkQueues(t)
+	}
 }
 
 // An owner is a connection to the virtual host "team".

@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -108,12 +109,12 @@ func rabbitCases() []testCase {
 
 func natsCases() []testCase {
 	foreign := lockers{client: "nats", role: "relay", flaw: "no-stream", before: func(url string) error {
-		conn, err := nats.Connect(url)
+		conn, err := nats.Connect(url, nats.Timeout(time.Minute))
 		if err != nil {
 			return err
 		}
 		defer conn.Close()
-		js, _ := conn.JetStream()
+		js, _ := conn.JetStream(nats.MaxWait(time.Minute))
 		_, err = js.AddStream(&nats.StreamConfig{Name: "OTHER", Subjects: []string{"locker.*"}})
 		return err
 	}}
@@ -149,6 +150,22 @@ func programCases() []testCase {
 	return slices.Concat(slowCases(), kafkaCases(), rabbitCases(), natsCases(), commandCases(), clientCases())
 }
 
+// sample names the cases that run without isLong. It has each client and each kind of fault, and for each
+// broker a right consumer and a right publisher, which meet all faults. The slowest come first.
+var sample = []string{
+	"kafka-go consumer", "franz-go server none TICK=1s", "amqp consumer dead-letter", "amqp relay own-queue", "nats forwarder",
+
+	"confluent consumer early", "confluent relay careless", "franz-go consumer skips", "franz-go relay marks-all",
+	"franz-go server after-commit", "kafka-go consumer checks-first", "kafka-go consumer pool",
+	"sarama consumer twice", "sarama relay gives-up", "sarama relay leader-only", "sarama relay no-lock",
+	"amqp consumer auto-ack", "amqp consumer rejects", "amqp relay careless", "amqp relay not-mandatory", "amqp relay transient",
+	"nats consumer early", "nats relay careless", "nats relay transient",
+
+	"kafka-go in a careless function", "amqp in a function", "nats in a function",
+	"a fixed port", "a fixed port that something else has", "no inherited variable", "another database", "no RabbitMQ",
+	"a Sender without a program", "no path", "a missing path", "no main package", "a variable without a value", "a main package",
+}
+
 // rabbit returns the variable for an empty virtual host.
 func rabbit(t *testing.T) string {
 	t.Helper()
@@ -163,5 +180,9 @@ func TestPrograms(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
 	source, _ := os.Getwd()
-	runCases(t, programCases(), postgres, rabbit(t), buildLockers(t), sourceVariable+"="+source, "SECRET=1")
+	cases := programCases()
+	if !isLong {
+		cases = named(t, cases, sample...)
+	}
+	runCases(t, cases, isLong, postgres, rabbit(t), buildLockers(t), sourceVariable+"="+source, "SECRET=1")
 }

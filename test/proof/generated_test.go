@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestGenerated has the library test the three generated outboxes and the inbox, with its default settings.
+// TestGenerated has the library test the three generated outboxes and the inbox. With isLong, it has its default settings.
 func TestGenerated(t *testing.T) {
 	t.Parallel() // it mostly waits out the backoff of the relays
 	newLab(t)
@@ -13,13 +13,17 @@ func TestGenerated(t *testing.T) {
 	ask := func(t *testing.T, dir string, broker source, question string) {
 		program := filepath.Join(t.TempDir(), "service")
 		succeed(t, dir, "go", "build", "-o", program)
-		subject{
+		s := subject{
 			Commands:  [][2]string{{program, ""}},
 			Schema:    append(readFiles(t, dir, "*/*.up.sql"), tables...),
 			Broker:    broker,
 			Questions: []string{question},
 			Messages:  []string{entity(0), entity(1)},
-		}.ask(t)
+		}
+		if !isLong {
+			s.Attempts = shortOutage
+		}
+		s.ask(t)
 	}
 	t.Run("fix", func(t *testing.T) {
 		t.Parallel()
@@ -27,13 +31,15 @@ func TestGenerated(t *testing.T) {
 		succeed(t, dir, tool(t), "-fix", "-unsafe-fixes", "./...")
 		ask(t, dir, kafka, "Requests")
 	})
-	t.Run("wired", func(t *testing.T) {
-		t.Parallel()
-		dir := copyAsModule(t, "testdata/generated/aftercommit", "services/consume")
-		succeed(t, dir, tool(t), "scaffold", "outbox", "-wire")
-		succeed(t, dir, tool(t), "-fix", "-unsafe-fixes", "./...")
-		ask(t, dir, kafka, "Requests")
-	})
+	if isLong { // TestProof also runs this outbox
+		t.Run("wired", func(t *testing.T) {
+			t.Parallel()
+			dir := copyAsModule(t, "testdata/generated/aftercommit", "services/consume")
+			succeed(t, dir, tool(t), "scaffold", "outbox", "-wire")
+			succeed(t, dir, tool(t), "-fix", "-unsafe-fixes", "./...")
+			ask(t, dir, kafka, "Requests")
+		})
+	}
 	t.Run("called", func(t *testing.T) {
 		t.Parallel()
 		dir := copyAsModule(t, "testdata/generated/called")

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// This file runs the wrong forms. The library fails its test for them, so they run in a child process.
+// This file runs the library in a child process, since it fails its test for a wrong form, and only a flag selects among its runs.
 
 // A harm is how the library fails a wrong form.
 type harm struct {
@@ -21,7 +21,7 @@ type harm struct {
 
 const subjectVariable = "PROOF_SUBJECT"
 
-// TestChild is the test that [subject.showHarm] expects to fail.
+// TestChild is the test that [subject.askChild] runs.
 func TestChild(t *testing.T) {
 	text := os.Getenv(subjectVariable)
 	if text == "" {
@@ -40,7 +40,38 @@ var runResult = regexp.MustCompile(`--- (PASS|FAIL): TestChild/(?:message|reques
 // of disturbed runs and of those that have failed. Without -count-wrong, it makes only the run of h.
 func (s subject) showHarm(t *testing.T, h harm) (runs, failures int) {
 	t.Helper()
-	s.Questions, s.Accepted = s.Questions[:1], nil
+	only := h.run
+	if *countAll {
+		only = ""
+	}
+	s.Accepted = nil
+	out, err := s.askChild(t, only)
+	if err == nil || !regexp.MustCompile(h.text).MatchString(out) {
+		t.Errorf("want a failure with %q, got %v", h.text, err)
+	}
+	for _, m := range runResult.FindAllStringSubmatch(out, -1) {
+		if runs++; m[1] == "FAIL" {
+			failures++
+		}
+	}
+	return runs, failures
+}
+
+// showRepair checks that s passes the run in which its wrong form has the harm h. With isLong, it must pass all runs.
+func (s subject) showRepair(t *testing.T, h harm) {
+	t.Helper()
+	if isLong {
+		s.ask(t)
+	} else if out, err := s.askChild(t, h.run); err != nil || !runResult.MatchString(out) {
+		t.Errorf("want a pass of the run %s, got %v", h.run, err)
+	}
+}
+
+// askChild asks the first question about s in a child process, and logs and returns its output.
+// only selects runs, as the part of -run after the name of the test. If it is empty, all are made.
+func (s subject) askChild(t *testing.T, only string) (string, error) {
+	t.Helper()
+	s.Questions = s.Questions[:1]
 	text, err := json.Marshal(s)
 	if err != nil {
 		t.Fatal(err)
@@ -49,25 +80,11 @@ func (s subject) showHarm(t *testing.T, h harm) (runs, failures int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	selected := "^TestChild$"
-	if !*countAll {
-		selected += "/" + h.run
-	}
-	cmd := exec.Command(program, "-test.v", "-test.timeout=10m", "-test.run="+selected)
+	cmd := exec.Command(program, "-test.v", "-test.timeout=10m", "-test.run="+strings.TrimSuffix("^TestChild$/"+only, "/"))
 	cmd.Dir = t.TempDir() // for its recorded file, which nothing reads
 	cmd.Env = append(os.Environ(), subjectVariable+"="+string(text), "DELIVERYTEST_RECORD=1")
 	out, err := cmd.CombinedOutput()
 	// With the prefix, go test -json does not take the lines of the child for results of its own.
-	quoted := "| " + strings.ReplaceAll(string(out), "\n", "\n| ")
-	if err == nil || !regexp.MustCompile(h.text).Match(out) {
-		t.Errorf("want a failure with %q, got %v:\n%s", h.text, err, quoted)
-	} else {
-		t.Log(quoted)
-	}
-	for _, m := range runResult.FindAllSubmatch(out, -1) {
-		if runs++; string(m[1]) == "FAIL" {
-			failures++
-		}
-	}
-	return runs, failures
+	t.Log("| " + strings.ReplaceAll(string(out), "\n", "\n| "))
+	return string(out), err
 }

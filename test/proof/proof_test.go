@@ -26,6 +26,9 @@ var (
 	seed      = flag.Uint64("seed", 1, "the first random schedule")
 )
 
+// isLong has the library make all runs for each right form. make test-all sets the variable.
+var isLong = os.Getenv("DELIVERYLINT_LONG_TESTS") != ""
+
 // workers returns how many worlds share the schedules of a service. Most of their time they
 // wait, but each needs a schema and a broker.
 func workers() int { return min(1+*schedules/100, 4) }

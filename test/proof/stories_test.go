@@ -114,6 +114,9 @@ func overwritten(difference string) harm {
 	return harm{"message_1_after_2/^late$", `(?s)message 1 comes after message 2.*` + difference}
 }
 
+// shortOutage is a number of attempts. In the default outage, a generated relay backs off for half a minute.
+const shortOutage = 3
+
 // subject returns st as the library runs it, with two messages.
 func (st story) subject(schema []string, program string) subject {
 	s := subject{Commands: [][2]string{{program, st.name}}, Schema: schema, Jobs: st.jobs, Broker: st.takes, Questions: []string{"Messages"}}
@@ -123,7 +126,7 @@ func (st story) subject(schema []string, program string) subject {
 		s.Questions, message = []string{"Requests"}, entity
 	case st.takes == requests:
 		s.Questions, message, s.Broker = []string{"Requests"}, entity, jetStream
-		s.Attempts = 3 // a generated relay backs off for half a minute in the default outage, which TestGenerated has
+		s.Attempts = shortOutage
 	case st.newest != "":
 		s.Questions = []string{"Late", "Messages"}
 	}

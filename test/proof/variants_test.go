@@ -264,7 +264,7 @@ func (l *lab) runVariant(t *testing.T, v exampletest.Variant, st story, form exa
 			s.showHarm(t, st.harm)
 			return
 		}
-		if s.ask(t); st.takes == requests {
+		if s.showRepair(t, st.harm); st.takes == requests {
 			return
 		}
 	}

@@ -27,7 +27,7 @@ func TestWiredVariants(t *testing.T) {
 			})
 			t.Run("right", func(t *testing.T) {
 				t.Parallel()
-				variantSubject(v, st, schema, filepath.Join(programs, "right")).ask(t)
+				variantSubject(v, st, schema, filepath.Join(programs, "right")).showRepair(t, eventLost)
 			})
 		})
 	}
