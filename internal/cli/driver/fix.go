@@ -102,9 +102,9 @@ func whyUnchanged(out *deliverylint.Report) string {
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }):
 		return "the available fixes need -unsafe-fixes"
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return f.FixSetting != nil }):
-		return `a fix needs one setting first, which the report shows under "to enable a fix"`
+		return `a fix needs one setting first, which a run without -fix shows under "to enable a fix"`
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return f.FixHint != nil }):
-		return `a fix needs another step first, which the report shows under "to enable a fix"`
+		return `a fix needs another step first, which a run without -fix shows under "to enable a fix"`
 	}
 	return "no finding has an automatic fix; -plan says what each one needs"
 }

@@ -26,6 +26,8 @@ To accept one place, put this comment above it:
 
 More help:
   deliverylint explain RULE            the bug, and the corrected code
+  deliverylint help test               how to show a bug and its repair by a test
+  deliverylint help agents             the instructions for a coding agent
   deliverylint help lint               all flags
   deliverylint help commands           all commands
   deliverylint help COMMAND            the flags of one command
@@ -44,7 +46,8 @@ func commandsUsage(w io.Writer) {
 		}
 		fmt.Fprintf(w, "  %-10s %s\n", c.name, c.help)
 	}
-	fmt.Fprint(w, "\ndeliverylint help COMMAND describes a command and its flags.\n")
+	fmt.Fprint(w, "\ndeliverylint help COMMAND describes a command and its flags.\n"+
+		"deliverylint help test is about tests, and deliverylint help agents about coding agents.\n")
 }
 
 func lintUsage(w io.Writer) {
@@ -56,8 +59,7 @@ To report, plan or fix only some findings, name each by FILE:LINE or fingerprint
 
 New findings only:
   -compare rev      also analyze a git revision, and report what changed since;
-                    the word merge-base means the commit where the branch began.
-                    A pass names the protections that it has compared
+                    the word merge-base means the commit where the branch began
   -require-repaired list
                     with -compare: exit with 1 unless these findings of the
                     revision are repaired; give fingerprints or FILE:LINE;
@@ -140,6 +142,11 @@ func runHelp(ctx context.Context, env Env, args []string) (int, error) {
 	case args[0] == "commands", isHelpFlag(args[0]):
 		commandsUsage(env.Stdout)
 		return exitClean, nil
+	case args[0] == "agents":
+		fmt.Fprint(env.Stdout, agentsHelp)
+		return exitClean, nil
+	case args[0] == "test":
+		return exitClean, printTestHelp(env.Stdout, args[1:])
 	}
 	if c, ok := findCommand(args[0]); ok {
 		return c.run(ctx, env, []string{"-h"})

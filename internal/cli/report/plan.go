@@ -11,7 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// This file lays out a plan: its places, requirements, example and check, and then the way to a fix.
+// This file lays out a plan: its test, places, requirements, example and check, and then the way to a fix.
 
 // addPlan adds the repair of the entry's finding with its plan, and its fix or why it has none.
 func (e *entry) addPlan() {
@@ -54,8 +54,13 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed *printedAdvice) [
 	if !t.opts.Plans || f.Plan == nil {
 		return nil
 	}
-	lines := []string{"    In this code:"}
-	for _, step := range t.withoutRepeats(f, printed) {
+	var lines []string
+	steps := f.Plan.Steps
+	if len(steps) > 1 && !steps[0].Pos.IsValid() && steps[1].Pos.IsValid() { // the test precedes the places
+		lines, steps = t.partLines(steps[0]), steps[1:]
+	}
+	lines = append(lines, "    In this code:")
+	for _, step := range t.withoutRepeats(f, steps, printed) {
 		lines = append(lines, t.partLines(step)...)
 	}
 	for _, caution := range f.Plan.Cautions {
@@ -108,10 +113,9 @@ func (p *printedAdvice) earlier(f *deliverylint.Finding, places, steps []deliver
 	return nil
 }
 
-// withoutRepeats returns the steps of the plan of f. Requirements and an example that a related
+// withoutRepeats returns the steps of the plan of f, from its places on. Requirements and an example that a related
 // finding has shown are replaced by a reference, so that its places and its check remain.
-func (t textWriter) withoutRepeats(f *deliverylint.Finding, printed *printedAdvice) []deliverylint.PlanStep {
-	steps := f.Plan.Steps
+func (t textWriter) withoutRepeats(f *deliverylint.Finding, steps []deliverylint.PlanStep, printed *printedAdvice) []deliverylint.PlanStep {
 	first, last := slices.IndexFunc(steps, func(s deliverylint.PlanStep) bool { return !s.Pos.IsValid() }), len(steps)-1
 	if printed == nil || first < 0 || first == last {
 		return steps

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/crash"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -28,18 +29,7 @@ func exampleOf(pkg *edit.Package, f *finding.Finding) []finding.PlanStep {
 	if pkg == nil {
 		return nil
 	}
-	write := example.WriteOf(f)
-	writer := cmp.Or(pkg.Module.PackageOf(write.Pos.Filename), pkg)
-	service := example.Service{
-		WritesWithSqlx: importsOf([]*types.Package{writer.Types})("github.com/jmoiron/sqlx"),
-		Imports:        pkg.Module.Imports,
-		Databases:      databasesOf(pkg, writer, write),
-		IsOlder: func(client, version string) bool {
-			_, dir := pkg.GeneratedDir(finding.Outbox)
-			target, err := scaffold.Locate(dir)
-			return err == nil && !target.Client("", client).AtLeast(version)
-		},
-	}
+	service := serviceOf(pkg, f)
 	if f.Rule == rulename.PublishOutsideTx {
 		service.Outbox, service.OutboxDriver = outboxOf(pkg)
 	}
@@ -50,6 +40,30 @@ func exampleOf(pkg *edit.Package, f *finding.Finding) []finding.PlanStep {
 		}
 		return step
 	})
+}
+
+// ChooseTest sets f.Test. A comparison needs that too, so it does not wait for a plan. pkg is as for [Add].
+// A panic leaves f without an example; Add meets it too, and reports it.
+func ChooseTest(pkg *edit.Package, f *finding.Finding) {
+	if pkg != nil {
+		_ = crash.Try(func() { f.Test = example.TestFor(f, serviceOf(pkg, f)) })
+	}
+}
+
+// serviceOf describes the code around f, apart from its outbox.
+func serviceOf(pkg *edit.Package, f *finding.Finding) example.Service {
+	write := example.WriteOf(f)
+	writer := cmp.Or(pkg.Module.PackageOf(write.Pos.Filename), pkg)
+	return example.Service{
+		WritesWithSqlx: importsOf([]*types.Package{writer.Types})("github.com/jmoiron/sqlx"),
+		Imports:        pkg.Module.Imports,
+		Databases:      databasesOf(pkg, writer, write),
+		IsOlder: func(client, version string) bool {
+			_, dir := pkg.GeneratedDir(finding.Outbox)
+			target, err := scaffold.Locate(dir)
+			return err == nil && !target.Client("", client).AtLeast(version)
+		},
+	}
 }
 
 // outboxOf returns the kind of outbox that the service of pkg has, and the driver of a generated one for SQL.

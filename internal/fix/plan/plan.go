@@ -1,6 +1,6 @@
 // Package plan tells a developer how to repair a finding by hand, and finds by dry runs what a fix still needs.
 //
-// The reader knows the service better than the analysis does. So a plan gives only the places that the
+// The reader knows the service better than the analysis does. So a plan gives only a test, the places that the
 // analysis has seen, what any repair must achieve, an example that the tests execute, and the command that
 // checks the result. It writes no code for the service, invents no names, and leaves the choice among the
 // possible repairs to the reader.
@@ -85,7 +85,9 @@ func Completed(f *finding.Finding, patterns []string) *finding.Plan {
 		return nil
 	}
 	plan := *f.Plan
-	plan.Steps = slices.Concat(placesOf(f), routeOf(f), changesOf(f), plan.Steps, []finding.PlanStep{requirements(f), unchecked(f)}, plan.Example, []finding.PlanStep{check(f, patterns)})
+	list := obligation.KindOf(f).Unchecked(obligation.FactsOf(f))
+	plan.Steps = slices.Concat([]finding.PlanStep{test(f, list)}, placesOf(f), routeOf(f), changesOf(f), plan.Steps,
+		[]finding.PlanStep{requirements(f), unchecked(list)}, plan.Example, []finding.PlanStep{check(f, patterns)})
 	if len(f.ServiceCalls) > 0 || f.InHelper != nil && f.Cause.Line > 0 {
 		plan.Cautions = []string{"The fault is in shared code, so a change there affects each service or handler that uses it."}
 	}
@@ -167,9 +169,15 @@ func requirements(f *finding.Finding) finding.PlanStep {
 	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(clauses, "\n- ")}
 }
 
-// unchecked returns the step that lists what the check of a repair of f will not cover, and ends with a test.
-func unchecked(f *finding.Finding) finding.PlanStep {
-	list := obligation.KindOf(f).Unchecked(obligation.FactsOf(f))
-	return finding.PlanStep{Text: "The check below does not cover these points, so make sure yourself that:\n- " +
-		strings.Join(list.Items, "\n- ") + "\ntest: " + list.Test}
+// test returns the first step. Its command stands apart, so that it can be copied.
+func test(f *finding.Finding, list obligation.List) finding.PlanStep {
+	if f.Test == "" {
+		return finding.PlanStep{Text: "test: " + list.Test}
+	}
+	return finding.PlanStep{Text: "test: " + obligation.UseLibrary + ":", Code: f.Test.Command()}
+}
+
+// unchecked returns the step that lists what the check of a repair will not cover.
+func unchecked(list obligation.List) finding.PlanStep {
+	return finding.PlanStep{Text: "The check below does not cover these points, so make sure yourself that:\n- " + strings.Join(list.Items, "\n- ")}
 }

@@ -26,6 +26,8 @@ var (
 	sarama  = broker{"sarama", "sarama", []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"}, ""}
 	// watermill includes the modules of its backends.
 	watermill = broker{"watermill", "Watermill", []string{"github.com/ThreeDotsLabs/watermill"}, ""}
+	// confluent has no programs.
+	confluent = broker{modules: []string{"github.com/confluentinc/confluent-kafka-go", "gopkg.in/confluentinc"}}
 	// custom stands for any other client.
 	custom = broker{name: "custom"}
 
@@ -135,7 +137,6 @@ func ackFor(f *finding.Finding, s Service) []Part {
 // kafkaConsumerOf returns the client that receives the message of f, if that has a program. A handler
 // that a client calls has no call that tells, so the service must then have only one client.
 func kafkaConsumerOf(f *finding.Finding, s Service) (broker, bool) {
-	confluent := broker{modules: []string{"github.com/confluentinc/confluent-kafka-go", "gopkg.in/confluentinc"}}
 	clients := slices.DeleteFunc([]broker{franzGo, kafkaGo, sarama, confluent}, func(b broker) bool {
 		if f.BrokerClient != "" {
 			return !b.has(f.BrokerClient)

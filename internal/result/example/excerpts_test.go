@@ -73,6 +73,9 @@ func TestExcerptsAreFresh(t *testing.T) {
 		}
 		archive.Files = append(archive.Files, txtar.File{Name: name, Data: []byte(code)})
 	}
+	for _, test := range Tests() {
+		archive.Files = append(archive.Files, txtar.File{Name: test.excerpt(), Data: []byte(strings.TrimSpace(take(test.excerpt())) + "\n")})
+	}
 	compare(t, "excerpts.txtar", string(txtar.Format(archive)))
 
 	pages, err := filepath.Glob(root + "/analyzers/*/doc.go")

@@ -208,6 +208,8 @@ type Finding struct {
 	NoFix *NoFix
 	// Plan is the repair by hand.
 	Plan *Plan
+	// Test is the example of a test that shows the fault, or "".
+	Test TestName
 	// FixRoute is set if a dry run has shown how to get a fix.
 	FixRoute *FixRoute
 	// FixSetting is set if a dry run has shown that one setting gives the finding a fix.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file words the test of a repair. A test that the old code passes proves nothing, so each one causes
@@ -74,8 +75,24 @@ var testsByCategory = map[string]string{
 	category.BeforeCommit:       "make the commit fail: the other service must not be left with the effect",
 }
 
-// test returns the instruction for testing repairs of kind k, for findings of the given categories.
-func (k Kind) test(categories []string) string {
+// UseLibrary takes the place of an experiment that the library deliverytest makes. The command that prints an example follows it.
+const UseLibrary = "write a test, record it on the old code, and see it fail before the repair. For an example, run"
+
+// test returns the instruction for testing repairs of kind k.
+func (k Kind) test(n Facts) string {
+	examples := slices.DeleteFunc(slices.Clone(n.Tests), func(name finding.TestName) bool { return name == "" })
+	commands := strings.Join(slicex.Map(examples, finding.TestName.Command), ", and ")
+	switch len(examples) {
+	case 0:
+		return k.experiment(n.Categories)
+	case len(n.Tests):
+		return UseLibrary + " " + commands
+	}
+	return k.experiment(n.Categories) + ". Where the service allows it, " + UseLibrary + " " + commands
+}
+
+// experiment returns the instruction for testing them by hand, for findings of the given categories.
+func (k Kind) experiment(categories []string) string {
 	var tests []string
 	for _, name := range categories {
 		if test, ok := testsByCategory[name]; ok && k != Job { // a job needs no broker, whatever its category

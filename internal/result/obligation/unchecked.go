@@ -81,6 +81,8 @@ func KindOfCategory(rule, name string) Kind {
 type Facts struct {
 	// Categories are those of the findings, and Clients the import paths of their brokers' clients, with "" for an unknown one.
 	Categories, Clients []string
+	// Tests holds their examples of a test, with "" for a finding that has none.
+	Tests []finding.TestName
 	// Publishes holds the calls that an outbox replaces, and Outboxes the tables that store their events.
 	Publishes, Outboxes []string
 	// Keys holds a noun phrase for each key by which a duplicate is recognized.
@@ -99,18 +101,21 @@ func FactsOf(f *finding.Finding) Facts {
 	if f.Option != nil { // the finding is at the options of the client, and not at one of its calls
 		client = cmp.Or(client, f.Option.Package)
 	}
-	return Facts{Categories: []string{f.Category}, Clients: []string{client}}
+	return Facts{Categories: []string{f.Category}, Clients: []string{client}, Tests: []finding.TestName{f.Test}}
 }
 
 // Join returns the facts of the repairs of both n and m. Its lists are sorted and have no repeats.
 func (n Facts) Join(m Facts) Facts {
-	join := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
 	return Facts{
-		Categories: join(n.Categories, m.Categories), Clients: join(n.Clients, m.Clients),
+		Categories: join(n.Categories, m.Categories), Clients: join(n.Clients, m.Clients), Tests: join(n.Tests, m.Tests),
 		Publishes: join(n.Publishes, m.Publishes), Outboxes: join(n.Outboxes, m.Outboxes),
 		Keys: join(n.Keys, m.Keys), Versions: join(n.Versions, m.Versions), States: join(n.States, m.States),
 		KeepsSchema: n.KeepsSchema && m.KeepsSchema, TakesNoLock: n.TakesNoLock && m.TakesNoLock,
 	}
+}
+
+func join[T cmp.Ordered](a, b []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 // A List says what the check of a repair does not cover.
@@ -123,7 +128,7 @@ type List struct {
 
 // Unchecked returns the list for the repairs of kind k.
 func (k Kind) Unchecked(n Facts) List {
-	return List{Items: slices.DeleteFunc(k.items(n), func(item string) bool { return item == "" }), Test: k.test(n.Categories)}
+	return List{Items: slices.DeleteFunc(k.items(n), func(item string) bool { return item == "" }), Test: k.test(n)}
 }
 
 // items returns the items of a list, with "" for each that does not apply.

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 func TestListsAreShort(t *testing.T) {
@@ -74,6 +75,24 @@ func TestTestsCauseTheirFault(t *testing.T) {
 	} {
 		if got := test.kind.Unchecked(Facts{Categories: test.categories}).Test; strings.Count(got, test.want) != 1 {
 			t.Errorf("%s for %v: got %q, want %q once", test.kind, test.categories, got, test.want)
+		}
+	}
+}
+
+func TestTestsPointToExamples(t *testing.T) {
+	const pointer = "deliverylint help test outbox"
+	with, without := FactsOf(&finding.Finding{Test: finding.OutboxTest}), FactsOf(&finding.Finding{})
+	for _, test := range []struct {
+		facts                     Facts
+		hasExperiment, hasPointer bool
+	}{
+		{with.Join(with), false, true},
+		{without, true, false},
+		{with.Join(without), true, true},
+	} {
+		got := Outbox.Unchecked(test.facts).Test
+		if strings.Contains(got, outage) != test.hasExperiment || strings.HasSuffix(got, "run "+pointer) != test.hasPointer {
+			t.Errorf("for %q: got %q", test.facts.Tests, got)
 		}
 	}
 }

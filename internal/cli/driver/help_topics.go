@@ -1,0 +1,79 @@
+package driver
+
+import (
+	_ "embed"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/result/example"
+)
+
+// This file holds the help that is about no command: that for coding agents, and that for tests.
+
+// agentsHelp is Markdown, so that it can be appended to a file of instructions.
+//
+//go:embed help_agents.md
+var agentsHelp string
+
+// printTestHelp prints how to write a test, or else the example that args names.
+func printTestHelp(w io.Writer, args []string) error {
+	if len(args) == 0 || isHelpFlag(args[0]) {
+		testUsage(w)
+		return nil
+	}
+	tests := example.Tests()
+	i := slices.IndexFunc(tests, func(t example.Test) bool { return string(t.Name) == args[0] })
+	if i < 0 || len(args) > 1 {
+		names := slicex.Map(tests, func(t example.Test) string { return string(t.Name) })
+		return fmt.Errorf("help test: there is no example %q; name one of %s", strings.Join(args, " "), strings.Join(names, ", "))
+	}
+	fmt.Fprint(w, tests[i].Source())
+	return nil
+}
+
+func testUsage(w io.Writer) {
+	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL and
+Kafka, RabbitMQ or NATS: first undisturbed, and then with a crash, a failure, a
+duplicate or a race at each step. Each run must end as the first one did.
+
+Each of these prints a complete test to adapt:
+`)
+	for _, t := range example.Tests() {
+		fmt.Fprintf(w, "  %-39s %s\n", t.Name.Command(), t.Subject)
+	}
+	fmt.Fprint(w, `
+Install it from your copy of deliverylint's repository, such as file:///a/clone:
+  git config --global url."URL".insteadOf https://github.com/deliverylint/deliverylint
+  export GOPRIVATE=github.com/deliverylint
+  lib=github.com/deliverylint/deliverylint/deliverytest
+  go mod edit -exclude $lib@v0.0.0
+  go get $lib@main $lib/kafkatest@main    # or rabbitmqtest, natstest, or no broker
+
+PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES.
+Kafka and NATS run inside the test. For RabbitMQ, set DELIVERYTEST_RABBITMQ to
+the URL of a virtual host for tests. Give the service only the test's addresses:
+  p.URL()                        postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?...
+  kafkatest.Addr(p, topics...)   127.0.0.1:PORT
+  rabbitmqtest.URL(p)            amqp://guest:guest@127.0.0.1:PORT/
+  natstest.URL(p)                nats://127.0.0.1:PORT
+A program inherits no environment, but it can read a file such as .env and call
+any host in it. If it needs such a file, write one into a new directory in
+Start, and pass that as Program.Dir. Give it p.FreePort() for each port.
+
+Then:
+  1. Before the repair, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes
+     the undisturbed result to testdata/deliverytest. Read it, and commit it.
+  2. See the test fail for the fault of the finding. Each failure prints its
+     steps, and the command that repeats it alone.
+  3. Repair the code, and see the test pass without recording. New tables and
+     columns do not count. Record again only for a difference that you intend.
+
+A failure also prints the call of Accept that tolerates it, for a reason that you
+give. List what does not matter, such as a trace ID, in Ignore. A pass covers
+only the messages that you send, with one fault in each run.
+For the rest, run: go doc -all github.com/deliverylint/deliverylint/deliverytest
+`)
+}

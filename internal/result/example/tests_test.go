@@ -1,0 +1,66 @@
+package example
+
+import (
+	"go/parser"
+	"go/token"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
+)
+
+func TestTestsAreWholeFiles(t *testing.T) {
+	for _, test := range Tests() {
+		if _, err := parser.ParseFile(token.NewFileSet(), string(test.Name), test.Source(), 0); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestTestSuitsService(t *testing.T) {
+	const (
+		kafka, sqs, stan = "github.com/segmentio/kafka-go", "github.com/aws/aws-sdk-go-v2/service/sqs", "github.com/nats-io/stan.go"
+		message          = "github.com/ThreeDotsLabs/watermill/message"
+	)
+	sql, mongo, redis := writes("database/sql", ""), writes("mongo-driver", "go.mongodb.org/mongo-driver/mongo"), writes("go-redis", "")
+	lost := func(client string, chains [][]finding.Call) finding.Finding {
+		return finding.Finding{Category: category.DualWrite, BrokerClient: client, Chains: chains}
+	}
+	ack := func(style finding.AckStyle) finding.Finding {
+		return finding.Finding{Category: category.OnFailure, AckStyle: style}
+	}
+	job, ownPublisher := lost("", sql), lost("", sql)
+	job.IsDatabaseJob, ownPublisher.Route = true, &finding.Route{}
+	withKafka := service(kafka, "postgres")
+	for name, test := range map[string]struct {
+		f    finding.Finding
+		s    Service
+		want finding.TestName
+	}{
+		"outbox":                 {lost(kafka, sql), withKafka, finding.OutboxTest},
+		"MySQL":                  {lost(kafka, sql), service(kafka, "mysql"), ""},
+		"PostgreSQL or SQLite":   {lost(kafka, sql), service(kafka, "postgres", "sqlite"), finding.OutboxTest},
+		"MongoDB beside it":      {lost(kafka, mongo), withKafka, ""},
+		"Redis beside it":        {lost(kafka, redis), withKafka, ""},
+		"SQS beside Kafka":       {lost(sqs, sql), withKafka, ""},
+		"NATS Streaming":         {lost(stan, sql), service("github.com/nats-io/nats.go", "postgres"), ""},
+		"own publisher":          {ownPublisher, withKafka, ""},
+		"Watermill on Kafka":     {lost(message, sql), service("github.com/ThreeDotsLabs/watermill-kafka/v3/pkg/kafka", "postgres"), finding.OutboxTest},
+		"Watermill on Redis":     {lost(message, sql), service("github.com/ThreeDotsLabs/watermill-redisstream", "postgres"), ""},
+		"row of an outbox":       {finding.Finding{Category: category.OutboxOutsideTx, Chains: sql}, withKafka, finding.OutboxTest},
+		"row for SQS":            {finding.Finding{Category: category.OutboxOutsideTx, Chains: sql}, service(sqs, "postgres"), ""},
+		"job":                    {job, service("", "postgres"), finding.JobTest},
+		"option":                 {finding.Finding{Category: category.NoAcks, Option: &finding.Option{Package: kafka}}, withKafka, finding.ConfirmationTest},
+		"handler of a client":    {ack(finding.AckByOffset), withKafka, finding.AcknowledgementTest},
+		"no database":            {ack(finding.AckByOffset), service(kafka), ""},
+		"webhook beside Kafka":   {ack(finding.AckByResponse), withKafka, ""},
+		"function on any broker": {finding.Finding{Category: category.NoDedupe, Chains: sql}, service(sqs, "postgres"), finding.DuplicateTest},
+		"mail":                   {finding.Finding{Category: category.MarkBeforeEffect, Chains: sql, Check: &finding.DuplicateCheck{}}, withKafka, ""},
+		"state in memory":        {finding.Finding{Category: category.Unguarded, LateWrite: finding.LateWrite{InMemory: true}}, withKafka, ""},
+		"optional category":      {finding.Finding{Category: category.CursorGap, BrokerClient: kafka, Chains: sql}, withKafka, ""},
+	} {
+		if got := TestFor(&test.f, test.s); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
