@@ -49,8 +49,11 @@ Install it from your copy of deliverylint's repository, such as file:///a/clone:
   git config --global url."URL".insteadOf https://github.com/deliverylint/deliverylint
   export GOPRIVATE=github.com/deliverylint
   lib=github.com/deliverylint/deliverylint/deliverytest
-  go mod edit -exclude $lib@v0.0.0
+  go mod edit -exclude $lib@v0.0.0        # a placeholder in the brokers' modules
   go get $lib@main $lib/kafkatest@main    # or rabbitmqtest, natstest, or no broker
+That raises your go line to 1.22, or with Kafka or NATS to 1.26, and may upgrade
+your client. To avoid it, put the tests into a module of their own, run them
+with go test -count=1, and add its directory to paths.exclude in the settings.
 
 PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES.
 Kafka and NATS run inside the test. For RabbitMQ, set DELIVERYTEST_RABBITMQ to
@@ -73,7 +76,8 @@ Then:
 
 A failure also prints the call of Accept that tolerates it, for a reason that you
 give. List what does not matter, such as a trace ID, in Ignore. A pass covers
-only the messages that you send, with one fault in each run.
+only the messages that you send, with one fault in each run. It compares the
+body, key and ID of a published message, but no other header.
 For the rest, run: go doc -all github.com/deliverylint/deliverylint/deliverytest
 `)
 }

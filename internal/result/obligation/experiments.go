@@ -76,7 +76,7 @@ var testsByCategory = map[string]string{
 }
 
 // UseLibrary takes the place of an experiment that the library deliverytest makes. The command that prints an example follows it.
-const UseLibrary = "write a test, record it on the old code, and see it fail before the repair. For an example, run"
+const UseLibrary = "record a test and see it fail before the repair, and see it pass afterwards. For an example test, run"
 
 // test returns the instruction for testing repairs of kind k.
 func (k Kind) test(n Facts) string {

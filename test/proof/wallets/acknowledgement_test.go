@@ -15,6 +15,7 @@ import (
 // TestCards runs the real consumer, with a crash, a failure and an outage at each
 // step. Each message must take effect once, or become a dead letter. If the
 // consumer gives up after six attempts or more, set Attempts above that number.
+// If it publishes or stores its dead letters itself, say where in DeadLetters.
 //
 // With Kafka, send kafkatest.Message{Topic, Key, Body} to kafkatest.Addr(p).
 // With NATS, send natstest.Message{Subject, Body} to natstest.URL(p).
