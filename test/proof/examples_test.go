@@ -106,9 +106,9 @@ func TestExamples(t *testing.T) {
 	t.Run("executed", func(t *testing.T) { executeExamples(t, dir) })
 }
 
-// checkListed checks that each file with an excerpt is part of a repair.
+// checkListed checks that each file with an excerpt is part of a repair. Those of the wallets are tests, which TestPrintedTests runs.
 func checkListed(t *testing.T) {
-	for file := range strings.FieldsSeq(output(t, ".", "grep", "-rl", "--include=*.go", "^\t*//example:begin", ".")) {
+	for file := range strings.FieldsSeq(output(t, ".", "grep", "-rl", "--include=*.go", "--exclude-dir=wallets", "^\t*//example:begin", ".")) {
 		file := path.Clean(file)
 		if !slices.ContainsFunc(repairs(), func(r repair) bool { return r.wrong == file || r.right == file }) {
 			t.Errorf("%s is in no repair", file)

@@ -106,7 +106,7 @@ func printableExcerpts(t *testing.T) map[string]string {
 
 var excerptMark = regexp.MustCompile(`//example:begin (.*)`)
 
-// TestEachExcerptIsExecuted checks that a plan can print only code that TestVariants, TestWiredVariants or TestExamples runs.
+// TestEachExcerptIsExecuted checks that a plan can print only code that TestVariants, TestWiredVariants, TestExamples or TestPrintedTests runs.
 func TestEachExcerptIsExecuted(t *testing.T) {
 	var executed []string
 	for _, v := range exampletest.Variants() {
@@ -114,6 +114,9 @@ func TestEachExcerptIsExecuted(t *testing.T) {
 	}
 	for _, v := range exampletest.WiredVariants() {
 		executed = append(executed, wiredExcerpt(v))
+	}
+	for name := range walletTests {
+		executed = append(executed, "test/"+name)
 	}
 	for _, r := range repairs() {
 		isItsStory := func(st story) bool { return st.name == path.Base(path.Dir(r.wrong)) }
