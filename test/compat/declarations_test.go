@@ -16,25 +16,44 @@ const module = "github.com/deliverylint/deliverylint"
 // TestDeclarations checks that the public packages still have each declaration
 // in the api.list of a release, with the same type.
 func TestDeclarations(t *testing.T) {
-	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},
-		module, module+"/analyzers/...", module+"/analysistest", module+"/plugin", module+"/nogo")
+	got := loadDeclarations(t, packages.Config{}, module, module+"/analyzers/...", module+"/analysistest", module+"/plugin", module+"/nogo")
+	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15", "v16"} {
+		checkDeclared(t, "testdata/"+release+"/api.list", got)
+	}
+}
+
+// TestLibraryDeclarations does the same for the modules of the test library. They are not in go.work,
+// since their requirements would raise those with which the other tests build.
+func TestLibraryDeclarations(t *testing.T) {
+	var got []string
+	for _, dir := range []string{"", "/kafkatest", "/natstest", "/rabbitmqtest"} {
+		config := packages.Config{Dir: "../../deliverytest" + dir, Env: append(os.Environ(), "GOWORK=off")}
+		got = append(got, loadDeclarations(t, config, ".")...)
+	}
+	checkDeclared(t, "testdata/v17/library.list", got)
+}
+
+func loadDeclarations(t *testing.T, config packages.Config, patterns ...string) (lines []string) {
+	config.Mode = packages.NeedName | packages.NeedTypes
+	pkgs, err := packages.Load(&config, patterns...)
 	if err != nil || packages.PrintErrors(pkgs) > 0 {
 		t.Fatalf("loading the public packages: %v", err)
 	}
-	var got []string
 	for _, pkg := range pkgs {
-		got = append(got, declarations(pkg.Types)...)
+		lines = append(lines, declarations(pkg.Types)...)
 	}
-	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15", "v16"} {
-		list := "testdata/" + release + "/api.list"
-		want, err := os.ReadFile(list)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for line := range strings.Lines(string(want)) {
-			if line = strings.TrimSuffix(line, "\n"); !slices.Contains(got, line) {
-				t.Errorf("%s: missing or changed: %s", list, line)
-			}
+	return lines
+}
+
+// checkDeclared checks that got has each line of the file list.
+func checkDeclared(t *testing.T, list string, got []string) {
+	want, err := os.ReadFile(list)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(want)) {
+		if line = strings.TrimSuffix(line, "\n"); !slices.Contains(got, line) {
+			t.Errorf("%s: missing or changed: %s", list, line)
 		}
 	}
 }
