@@ -137,6 +137,26 @@ func natsCases() []testCase {
 	}
 }
 
+// besideCases have batches, or something that runs beside the consumer or the relay.
+func besideCases() []testCase {
+	const alertTwice = "the topic alerts gets a second copy"
+	return []testCase{
+		program("franz-go consumer batch-first", firstMessage+"^overtaking", `bookings lacks \{"id": "b2"\}`),
+		program("franz-go consumer batch", "", ""),
+		program("nats relay batch", "", ""),
+		program("amqp relay backlog TICK=2s", "", ""),
+		program("amqp relay backlog-no-lock TICK=2s", firstRequest+"^two_relays_at_publish", receiptTwice),
+		program("nats relay totals", "", ""),
+		program("nats relay retention", "", ""),
+		program("nats server one-connection", firstRequest+"^overtaking", ""),
+		program("amqp consumer prefetch", firstMessage+"^overtaking", ""),
+		program("franz-go server eager", "", ""),
+		program("kafka-go forwarder reads-own", "", ""),
+		program("kafka-go forwarder backlog-alerts-in-tx", firstMessage+"^failure_at_COMMIT", alertTwice),
+		program("kafka-go forwarder also-alerts", duplicate, alertTwice),
+	}
+}
+
 // slowCases have a relay that polls every ten seconds. They come first, since they mostly wait.
 func slowCases() []testCase {
 	return []testCase{
@@ -147,7 +167,7 @@ func slowCases() []testCase {
 }
 
 func programCases() []testCase {
-	return slices.Concat(slowCases(), kafkaCases(), rabbitCases(), natsCases(), commandCases(), clientCases())
+	return slices.Concat(slowCases(), kafkaCases(), rabbitCases(), natsCases(), besideCases(), commandCases(), clientCases())
 }
 
 // sample names the cases that run without isLong. It has each client and each kind of fault, and for each

@@ -54,6 +54,9 @@ func consumeAMQP() {
 		must(ch.QueuePurge(queue, false))
 		check(ch.QueueBind(queue, "#", "amq.topic", false, nil))
 	}
+	if flaw == "prefetch" {
+		check(ch.Qos(1, 0, false))
+	}
 	for d := range must(ch.Consume(queue, "", strings.HasPrefix(flaw, "auto-ack"), false, false, false, nil)) {
 		if checkNames(d); strings.HasPrefix(flaw, "pool") {
 			go handleAMQP(d)

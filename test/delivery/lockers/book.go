@@ -89,6 +89,14 @@ func handle(id string) {
 		book(id)
 	case flaw == "gauge": // a redelivery publishes again, and the loop of the gauge is no relay
 		retry(func() error { return book(id, func(*sql.Tx) error { return announce()(id) }) })
+	case flaw == "also-alerts": // a redelivery publishes again, beside the relay
+		retry(func() error { return book(id) })
+		time.Sleep(500 * time.Millisecond) // as for a call of another service
+		retry(func() error { return alert(id) })
+	case flaw == "backlog-alerts-in-tx":
+		retry(func() error { return book(id, func(*sql.Tx) error { return alert(id) }) })
+	case flaw == "jobs-alerts-in-tx": // the loop that does the jobs publishes nothing
+		retry(func() error { return book(id, addJob(id), func(*sql.Tx) error { return alert(id) }) })
 	case flaw == "exits":
 		check(book(id))
 	default:
@@ -98,6 +106,7 @@ func handle(id string) {
 }
 
 func serve(publish publisher) {
+	publish = withAlerts(publish)
 	if flaw != "after-commit" && flaw != "inside-tx" && flaw != "no-relay" {
 		go relay(publish)
 	}
@@ -110,6 +119,10 @@ func serve(publish publisher) {
 			}
 		case "answers-first":
 			go retry(func() error { return book(id, enqueue(id)) })
+		case "eager":
+			err = bookEagerly(id, id, publish)
+		case "eager-alert": // only the alert is urgent
+			err = bookEagerly(id, alertPrefix+id, publish, enqueue(id))
 		case "inside-tx":
 			err = book(id, func(*sql.Tx) error { return publish(id) })
 		default:

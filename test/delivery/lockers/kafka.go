@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"log"
+	"strings"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -115,6 +116,9 @@ func publisherKafkaGo() publisher {
 }
 
 func consumeFranz() {
+	if strings.HasPrefix(flaw, "batch") {
+		consumeBatches()
+	}
 	// Every five seconds it commits what the poll before the last has returned.
 	c := must(kgo.NewClient(kgo.SeedBrokers(address), kgo.ConsumerGroup(group), kgo.ConsumeTopics(bookings)))
 	for {

@@ -46,6 +46,7 @@ func main() {
 	if flaw == "gauge" {
 		go repeat(time.Second, "SELECT id FROM bookings")
 	}
+	startBeside()
 	c := clients[os.Getenv("CLIENT")]
 	switch role {
 	case "consumer":

@@ -26,6 +26,10 @@ func relay(publish publisher) {
 				continue
 			}
 		}
+		if strings.HasPrefix(flaw, "batch") {
+			relayBatch(publish)
+			continue
+		}
 		err := relayOne(publish)
 		for err == nil && flaw != "idle" {
 			err = relayOne(publish)
@@ -85,7 +89,7 @@ func relayOne(publish publisher) error {
 	}
 	if err != nil {
 		switch failures++; {
-		case flaw == "backs-off":
+		case flaw == "backs-off", flaw == "retention":
 			_, err = q.Exec("UPDATE outbox SET due = now() + interval '10 minutes' WHERE id = $1", id)
 			return cmp.Or(err, tx.Commit())
 		case flaw != "skips" && (flaw != "gives-up" || failures < 3):
