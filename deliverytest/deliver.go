@@ -273,8 +273,8 @@ func (r *run) mayRelayTwice() bool {
 		return true
 	case !r.isProgram(): // the test runs the relay of a function only between the calls of its handler
 		return false
-	case !f.isInRelay: // the relay of a program may be at any point when the handler meets a fault or is paused
-		return r.habits.mayRelay()
+	case !f.isInRelay: // a relay may be at any point when the handler meets a fault or is paused; a loop that sends nothing is none
+		return r.habits.relayed != nil || r.habits.has(usage.readsOutbox)
 	case f.hasLapsed: // the paused relay has given up its claim, so that its rival may take the row
 		return true
 	default: // if the rival has sent nothing, the paused relay has given up waiting and sent the copy itself

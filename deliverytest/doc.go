@@ -85,7 +85,7 @@
 // The result of a run is what it has changed in all tables, what it has
 // published, and each [State]. Generated IDs and recent times are masked, but
 // an event must still carry the ID of its row. The order of rows and of
-// publishes is not compared.
+// publishes is not compared, nor is any header other than a message's ID.
 //
 // # The recorded file
 //

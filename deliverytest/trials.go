@@ -83,7 +83,8 @@ func (u *suite) play(tr *trial) *outcome {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o.story, o.hasSequel, o.isSwallowed, o.isStranded = r.story, r.fault.hasSequel, r.fault.isSwallowed, r.fault.isStranded
+	o.story, o.hasSequel, o.isStranded = r.story, r.fault.hasSequel, r.fault.isStranded
+	o.isSwallowed = r.fault.isSwallowed && (r.fault.kind == failure || r.fault.kind == outage) // a silent loss gives no error to ignore
 	o.allowance.inboxRows = tr.check == lateCheck
 	if err == nil && tr.fault.kind != noFault && !r.fault.isHit {
 		o.err = &problem{unreached, r.fault.missed()}
@@ -186,7 +187,7 @@ func (u *suite) fresh(i int, steps []step) []step {
 func pauses(message int, steps []step) (faults []fault) {
 	hasBegun := false
 	for _, s := range targets(steps) {
-		if hasBegun {
+		if hasBegun && !s.isPoll() { // a poll meets only a failure
 			faults = append(faults, fault{kind: pause, message: message, step: s.name})
 		}
 		if s.commitsItself {

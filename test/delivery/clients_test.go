@@ -106,5 +106,14 @@ func clientCases() (cases []testCase) {
 			testCase{name: c.name + " in a function", test: test(true)},
 			testCase{name: c.name + " in a careless function", test: test(false), fails: `if publish events does not reach \w+, the topic events never gets`})
 	}
-	return cases
+	twice := func(p *deliverytest.Process, isCareful bool) (func(context.Context, string) error, error) {
+		publish, err := connectNATS(p, isCareful)
+		return func(ctx context.Context, id string) error {
+			return errors.Join(publish(ctx, id), publish(ctx, id+" again"))
+		}, err
+	}
+	return append(cases, testCase{
+		name: "lost publishes are no ignored errors", only: firstMessage + "^no_confirmation", test: messages(publishing(twice, false)),
+		fails: `Accept\("no confirmation at .*Accept\("no confirmation at `,
+	})
 }

@@ -154,6 +154,14 @@ func besideCases() []testCase {
 		program("kafka-go forwarder reads-own", "", ""),
 		program("kafka-go forwarder backlog-alerts-in-tx", firstMessage+"^failure_at_COMMIT", alertTwice),
 		program("kafka-go forwarder also-alerts", duplicate, alertTwice),
+		program("amqp relay cleanup", "", ""),
+		program("kafka-go consumer jobs-alerts-in-tx", firstMessage+"^failure_at_COMMIT", alertTwice),
+
+		// The manual names these limits. The first program is right, and the others are wrong.
+		program("franz-go server eager-alert TICK=1s", firstRequest+"^crash_at_UPDATE_outbox", alertTwice+`.*Accept\("copies of alerts"`),
+		program("franz-go server reads-own-alerts", firstRequest+"^crash_at_acknowledgement", ""),
+		program("franz-go consumer batch-last-error", firstMessage+"^(failure|overtaking)", ""),
+		program("amqp relay batch-first", firstRequest+"^overtaking", ""),
 	}
 }
 

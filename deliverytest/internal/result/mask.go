@@ -28,7 +28,7 @@ const (
 	uuidForm    = `(?i:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})`
 	dateForm    = `\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z| ?[+-]\d\d(?::?\d\d)?)?)?`
 	unixForm    = `\b(?:1[5-9]|2[01])\d{8}(?:\d{3}){0,3}(?:\.\d+)?\b`
-	compactForm = `\b20\d{6}(?:T?\d{6})?\b` // as in the number of an invoice
+	compactForm = `20\d{6}(?:T?\d{6})?` // also inside a word, as in the number of an invoice
 
 	maskedTime = "<time>"
 )

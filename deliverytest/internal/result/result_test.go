@@ -116,6 +116,25 @@ func TestFile(t *testing.T) {
 	}
 }
 
+// TestFileHoldsTomorrow checks that a file has no date of today in the number of an order.
+func TestFileHoldsTomorrow(t *testing.T) {
+	record := func(format string, day time.Time) string {
+		r := of(fmt.Sprintf(`orders {"number": "`+format+`"}`, day.Format("20060102")))
+		m := NewMasks(nil)
+		m.Learn(r, r)
+		return string(m.Record(r, nil, Patterns(nil), "").Encode())
+	}
+	today, longAgo := time.Now(), time.Date(2020, 1, 2, 0, 0, 0, 0, time.UTC)
+	for _, format := range []string{"ORD-%s-001", "ORD_%s_001", "ORD%s001"} {
+		if got := record(format, today); got != record(format, today.AddDate(0, 0, 1)) || !strings.Contains(got, "001") {
+			t.Errorf("today gives %s", got)
+		}
+		if got := record(format, longAgo); !strings.Contains(got, "20200102") {
+			t.Errorf("an old date gives %s", got)
+		}
+	}
+}
+
 func TestFileNamesRowsOfSeed(t *testing.T) {
 	const a, b = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 	seed := map[string][]string{"wallets": {`{"id": "` + a + `"}`, `{"id": "` + b + `"}`}}
