@@ -72,7 +72,8 @@ Then:
   2. See the test fail for the fault of the finding. Each failure prints its
      steps, and the command that repeats it alone.
   3. Repair the code, and see the test pass without recording. New tables and
-     columns do not count. Record again only for a difference that you intend.
+     columns do not count. Record again only for a difference that you intend,
+     such as rows in an outbox that the old code had already.
 
 A failure also prints the call of Accept that tolerates it, for a reason that you
 give. List what does not matter, such as a trace ID, in Ignore. A pass covers

@@ -54,7 +54,12 @@ func ChooseTest(pkg *edit.Package, f *finding.Finding) {
 func serviceOf(pkg *edit.Package, f *finding.Finding) example.Service {
 	write := example.WriteOf(f)
 	writer := cmp.Or(pkg.Module.PackageOf(write.Pos.Filename), pkg)
+	programImports := pkg.Module.Imports // a library is in no program
+	if code := projectCodeOf(pkg); len(code) > 0 {
+		programImports = importsOf(code)
+	}
 	return example.Service{
+		ProgramImports: programImports,
 		WritesWithSqlx: importsOf([]*types.Package{writer.Types})("github.com/jmoiron/sqlx"),
 		Imports:        pkg.Module.Imports,
 		Databases:      databasesOf(pkg, writer, write),

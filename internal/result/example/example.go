@@ -35,6 +35,8 @@ type Part struct {
 type Service struct {
 	// Imports reports whether it imports a package whose path has the given prefix.
 	Imports func(prefix string) bool
+	// ProgramImports is like Imports, but leaves out the commands that do not contain the finding.
+	ProgramImports func(prefix string) bool
 	// IsOlder reports whether it requires a package at a version before the given one.
 	IsOlder func(pkg, version string) bool
 	// Databases holds those that the finding's write may go to, such as "postgres". It is empty if none is known.

@@ -14,10 +14,12 @@ const none = "No example fits"
 
 // service describes one that imports a package, and has the given databases.
 func service(path string, databases ...string) Service {
+	imports := func(prefix string) bool { return strings.HasPrefix(path, prefix) }
 	return Service{
-		Imports:   func(prefix string) bool { return strings.HasPrefix(path, prefix) },
-		IsOlder:   func(string, string) bool { return false },
-		Databases: databases,
+		Imports:        imports,
+		ProgramImports: imports,
+		IsOlder:        func(string, string) bool { return false },
+		Databases:      databases,
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -40,6 +41,8 @@ func (t Test) excerpt() string { return "test/" + string(t.Name) }
 func TestFor(f *finding.Finding, s Service) finding.TestName {
 	name := testOfCategory(f)
 	switch {
+	case name == finding.ConfirmationTest && len(s.Databases) == 0 && hasTestBroker(f, s):
+		return name // it needs no database
 	case !hasPostgres(f, s):
 		return ""
 	case name == finding.JobTest, name == finding.DuplicateTest, name == finding.OrderTest:
@@ -83,10 +86,13 @@ func testOfCategory(f *finding.Finding) finding.TestName {
 
 // hasPostgres reports whether the write of f may go to PostgreSQL or, if f has none, whether the service uses it.
 func hasPostgres(f *finding.Finding, s Service) bool {
-	if write := WriteOf(f); write.Store != "" {
-		return slices.Contains(storeOf(write, s).databases, "postgres")
+	switch store := WriteOf(f).Store; {
+	case catalog.TraitsOf(store).Driver == "pgx":
+		return true
+	case store == "", catalog.TraitsOf(store).IsSQL:
+		return slices.Contains(s.Databases, "postgres")
 	}
-	return slices.Contains(s.Databases, "postgres")
+	return false
 }
 
 // testClients holds the prefixes of the clients that work with a broker of the library.
@@ -97,7 +103,7 @@ var testClients = slices.Concat(franzGo.modules, kafkaGo.modules, sarama.modules
 
 // hasTestBroker reports whether the message of f passes through a broker that the library has.
 func hasTestBroker(f *finding.Finding, s Service) bool {
-	importsOne := slices.ContainsFunc(testClients, s.Imports)
+	importsOne := slices.ContainsFunc(testClients, s.ProgramImports)
 	switch {
 	case watermill.has(f.BrokerClient): // its interfaces do not tell the backend
 		return importsOne

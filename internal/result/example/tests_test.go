@@ -32,32 +32,39 @@ func TestTestSuitsService(t *testing.T) {
 	job, ownPublisher := lost("", sql), lost("", sql)
 	job.IsDatabaseJob, ownPublisher.Route = true, &finding.Route{}
 	withKafka := service(kafka, "postgres")
+	besideKafka := withKafka
+	besideKafka.ProgramImports = service(sqs).Imports
+	noAcks := finding.Finding{Category: category.NoAcks, Option: &finding.Option{Package: kafka}}
 	for name, test := range map[string]struct {
 		f    finding.Finding
 		s    Service
 		want finding.TestName
 	}{
-		"outbox":                 {lost(kafka, sql), withKafka, finding.OutboxTest},
-		"MySQL":                  {lost(kafka, sql), service(kafka, "mysql"), ""},
-		"PostgreSQL or SQLite":   {lost(kafka, sql), service(kafka, "postgres", "sqlite"), finding.OutboxTest},
-		"MongoDB beside it":      {lost(kafka, mongo), withKafka, ""},
-		"Redis beside it":        {lost(kafka, redis), withKafka, ""},
-		"SQS beside Kafka":       {lost(sqs, sql), withKafka, ""},
-		"NATS Streaming":         {lost(stan, sql), service("github.com/nats-io/nats.go", "postgres"), ""},
-		"own publisher":          {ownPublisher, withKafka, ""},
-		"Watermill on Kafka":     {lost(message, sql), service("github.com/ThreeDotsLabs/watermill-kafka/v3/pkg/kafka", "postgres"), finding.OutboxTest},
-		"Watermill on Redis":     {lost(message, sql), service("github.com/ThreeDotsLabs/watermill-redisstream", "postgres"), ""},
-		"row of an outbox":       {finding.Finding{Category: category.OutboxOutsideTx, Chains: sql}, withKafka, finding.OutboxTest},
-		"row for SQS":            {finding.Finding{Category: category.OutboxOutsideTx, Chains: sql}, service(sqs, "postgres"), ""},
-		"job":                    {job, service("", "postgres"), finding.JobTest},
-		"option":                 {finding.Finding{Category: category.NoAcks, Option: &finding.Option{Package: kafka}}, withKafka, finding.ConfirmationTest},
-		"handler of a client":    {ack(finding.AckByOffset), withKafka, finding.AcknowledgementTest},
-		"no database":            {ack(finding.AckByOffset), service(kafka), ""},
-		"webhook beside Kafka":   {ack(finding.AckByResponse), withKafka, ""},
-		"function on any broker": {finding.Finding{Category: category.NoDedupe, Chains: sql}, service(sqs, "postgres"), finding.DuplicateTest},
-		"mail":                   {finding.Finding{Category: category.MarkBeforeEffect, Chains: sql, Check: &finding.DuplicateCheck{}}, withKafka, ""},
-		"state in memory":        {finding.Finding{Category: category.Unguarded, LateWrite: finding.LateWrite{InMemory: true}}, withKafka, ""},
-		"optional category":      {finding.Finding{Category: category.CursorGap, BrokerClient: kafka, Chains: sql}, withKafka, ""},
+		"outbox":                    {lost(kafka, sql), withKafka, finding.OutboxTest},
+		"MySQL":                     {lost(kafka, sql), service(kafka, "mysql"), ""},
+		"PostgreSQL or SQLite":      {lost(kafka, sql), service(kafka, "postgres", "sqlite"), finding.OutboxTest},
+		"MongoDB beside it":         {lost(kafka, mongo), withKafka, ""},
+		"Redis beside it":           {lost(kafka, redis), withKafka, ""},
+		"SQS beside Kafka":          {lost(sqs, sql), withKafka, ""},
+		"NATS Streaming":            {lost(stan, sql), service("github.com/nats-io/nats.go", "postgres"), ""},
+		"own publisher":             {ownPublisher, withKafka, ""},
+		"Watermill on Kafka":        {lost(message, sql), service("github.com/ThreeDotsLabs/watermill-kafka/v3/pkg/kafka", "postgres"), finding.OutboxTest},
+		"Watermill on Redis":        {lost(message, sql), service("github.com/ThreeDotsLabs/watermill-redisstream", "postgres"), ""},
+		"row of an outbox":          {finding.Finding{Category: category.OutboxOutsideTx, Chains: sql}, withKafka, finding.OutboxTest},
+		"row for SQS":               {finding.Finding{Category: category.OutboxOutsideTx, Chains: sql}, service(sqs, "postgres"), ""},
+		"job":                       {job, service("", "postgres"), finding.JobTest},
+		"option":                    {noAcks, withKafka, finding.ConfirmationTest},
+		"option without a database": {noAcks, service(kafka), finding.ConfirmationTest},
+		"option with MySQL":         {noAcks, service(kafka, "mysql"), ""},
+		"Kafka in another command":  {lost(message, sql), besideKafka, ""},
+		"GORM 1":                    {lost(kafka, writes("gorm", "github.com/jinzhu/gorm")), withKafka, finding.OutboxTest},
+		"handler of a client":       {ack(finding.AckByOffset), withKafka, finding.AcknowledgementTest},
+		"no database":               {ack(finding.AckByOffset), service(kafka), ""},
+		"webhook beside Kafka":      {ack(finding.AckByResponse), withKafka, ""},
+		"function on any broker":    {finding.Finding{Category: category.NoDedupe, Chains: sql}, service(sqs, "postgres"), finding.DuplicateTest},
+		"mail":                      {finding.Finding{Category: category.MarkBeforeEffect, Chains: sql, Check: &finding.DuplicateCheck{}}, withKafka, ""},
+		"state in memory":           {finding.Finding{Category: category.Unguarded, LateWrite: finding.LateWrite{InMemory: true}}, withKafka, ""},
+		"optional category":         {finding.Finding{Category: category.CursorGap, BrokerClient: kafka, Chains: sql}, withKafka, ""},
 	} {
 		if got := TestFor(&test.f, test.s); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)

@@ -141,7 +141,7 @@ func (k Kind) items(n Facts) []string {
 		}
 		return []string{
 			"the stored event is the one that " + or(n.Publishes, "the call of ", "the old code") + " sent: the same topic or routing key, encoding and values, including an ID that the write generates",
-			"no event is skipped by an old condition or a conflict on a key, and the caller gets an error if the transaction fails",
+			"no event is skipped by an old condition or a conflict on a key, and the caller gets an error if the transaction fails, or if the event is too large for the broker",
 			relay,
 			n.brokerKeeps(),
 		}
