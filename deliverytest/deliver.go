@@ -70,6 +70,9 @@ func (r *run) finish(p *Process, w *work, name string, err error) error {
 	isPanic := errors.As(err, &panicErr)
 	switch {
 	case p.phase == ended && w.hasReturned: // the crash has come after the answer
+		if err == nil {
+			r.story.event(p, "had returned nil by then, without waiting for that", "")
+		}
 		return err
 	case p.phase == ended && r.isProgram(): // the handler is its client, and has seen the crash
 		return err

@@ -64,7 +64,7 @@ const (
 )
 
 // noneFits is for a finding whose cause no program shows.
-func noneFits() []Part { return []Part{{Text: "No example fits this finding."}} }
+func noneFits() []Part { return []Part{{Text: "No example fits the repair of this finding."}} }
 
 // For returns the example for f. If none fits, it says so, and names what else may help.
 func For(f *finding.Finding, s Service) []Part {
