@@ -42,7 +42,7 @@ func TestCommand(t *testing.T) {
 	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
 	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
 	files := "testdata/v10"
-	for _, release := range []string{"v11", "v12", "v13", "v14", "v15", "v16"} { // each holds only what differs from the one before
+	for _, release := range []string{"v11", "v12", "v13", "v14", "v15", "v16", "v17"} { // each holds only what differs from the one before
 		files = overlay(t, files, "testdata/"+release)
 		t.Run(release, func(t *testing.T) { runScripts(t, "testdata/"+release, files, vars) })
 	}
@@ -131,6 +131,7 @@ func TestActionAndHooks(t *testing.T) {
 		"v10/action.yml": "action.yml", "v10/hooks.yml": ".pre-commit-hooks.yaml",
 		"v13/action.yml": "action.yml", "v13/hooks.yml": ".pre-commit-hooks.yaml",
 		"v14/action.yml": "action.yml",
+		"v17/action.yml": "action.yml", "v17/hooks.yml": ".pre-commit-hooks.yaml",
 	} {
 		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))

@@ -17,7 +17,7 @@ const module = "github.com/deliverylint/deliverylint"
 // in the api.list of a release, with the same type.
 func TestDeclarations(t *testing.T) {
 	got := loadDeclarations(t, packages.Config{}, module, module+"/analyzers/...", module+"/analysistest", module+"/plugin", module+"/nogo")
-	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15", "v16"} {
+	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15", "v16", "v17"} {
 		checkDeclared(t, "testdata/"+release+"/api.list", got)
 	}
 }

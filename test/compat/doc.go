@@ -83,6 +83,8 @@
 // The fixtures in testdata/v16 belong to commit 5604d7c7, and hold what differs from v15. change has a
 // repair of the service, and the report of -require-repaired on it.
 //
+// The fixtures in testdata/v17 belong to commit 654814207. twins has several findings in each function.
+//
 // testdata/calls/service has a publish for each kind of argument, and messages.txt is what it sends for
 // "1000" and "order-2". v8.sql, v9/called/rows.sql and v10.sql are the rows that it stores instead, once
 // that release has fixed it. A changed encoding needs a new type of row, and a new file.
