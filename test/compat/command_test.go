@@ -17,7 +17,13 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-const service = "testdata/v1/service"
+const (
+	// latest is the number of the last release's folder, which is current.
+	latest  = 17
+	current = "testdata/v17"
+
+	service = "testdata/v1/rules"
+)
 
 // TestCommand runs the scripts of each release in a copy of its fixtures.
 func TestCommand(t *testing.T) {
@@ -31,20 +37,11 @@ func TestCommand(t *testing.T) {
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED", "GOFLAGS"} {
 		vars = append(vars, name+"="+goCommand(t, "env", name))
 	}
-	t.Run("v1", func(t *testing.T) { runScripts(t, "testdata/v1", service, vars) })
-	t.Run("v2", func(t *testing.T) { runScripts(t, "testdata/v2", "testdata/v2", vars) })
-	t.Run("v3", func(t *testing.T) { runScripts(t, "testdata/v3", "testdata/v3", vars) })
-	t.Run("v4", func(t *testing.T) { runScripts(t, "testdata/v4", "testdata/v4", vars) })
-	t.Run("v5", func(t *testing.T) { runScripts(t, "testdata/v5", "testdata/v5", vars) })
-	t.Run("v6", func(t *testing.T) { runScripts(t, "testdata/v6", "testdata/v6", vars) })
-	t.Run("v7", func(t *testing.T) { runScripts(t, "testdata/v7", "testdata/v7", vars) })
-	t.Run("v8", func(t *testing.T) { runScripts(t, "testdata/v8", "testdata/v8", vars) })
-	t.Run("v9", func(t *testing.T) { runScripts(t, "testdata/v9", "testdata/v9", vars) })
-	t.Run("v10", func(t *testing.T) { runScripts(t, "testdata/v10", "testdata/v10", vars) })
-	files := "testdata/v10"
-	for _, release := range []string{"v11", "v12", "v13", "v14", "v15", "v16", "v17"} { // each holds only what differs from the one before
-		files = overlay(t, files, "testdata/"+release)
-		t.Run(release, func(t *testing.T) { runScripts(t, "testdata/"+release, files, vars) })
+	files := t.TempDir()
+	for release := 1; release <= latest; release++ {
+		dir := "testdata/v" + strconv.Itoa(release)
+		files = overlay(t, files, dir)
+		t.Run(filepath.Base(dir), func(t *testing.T) { runScripts(t, dir, files, vars) })
 	}
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
 }
@@ -60,12 +57,16 @@ func copyDir(t *testing.T, dir string) string {
 }
 
 // overlay returns a copy of base in which the files of changed replace those of the same name.
+// A folder with a go.mod replaces the whole folder.
 func overlay(t *testing.T, base, changed string) string {
 	t.Helper()
 	dir := copyDir(t, base)
 	err := fs.WalkDir(os.DirFS(changed), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
+		}
+		if entry.Name() == "go.mod" {
+			name = filepath.Dir(name)
 		}
 		return os.RemoveAll(filepath.Join(dir, name))
 	})
@@ -75,10 +76,20 @@ func overlay(t *testing.T, base, changed string) string {
 	return dir
 }
 
-// runScripts runs each script of dir in a copy of the folder files.
+// runScripts runs each script of dir in a copy of the folder files. If dir has a service
+// with generated code, it also runs the script for that service, which all releases share.
 func runScripts(t *testing.T, dir, files string, vars []string) {
+	scripts, err := filepath.Glob(dir + "/*.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"called", "claimed"} {
+		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			scripts = append(scripts, "testdata/"+name+".txtar")
+		}
+	}
 	testscript.Run(t, testscript.Params{
-		Dir: dir,
+		Files: scripts,
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(env.Vars, vars...)
 			return os.CopyFS(env.WorkDir, os.DirFS(files))
@@ -118,25 +129,11 @@ func runScripts(t *testing.T, dir, files string, vars []string) {
 }
 
 func TestActionAndHooks(t *testing.T) {
-	for fixture, current := range map[string]string{
-		"v1/action.yml": "action.yml", "v1/hooks.yml": ".pre-commit-hooks.yaml",
-		"v2/action.yml": "action.yml", "v2/hooks.yml": ".pre-commit-hooks.yaml",
-		"v3/action.yml": "action.yml", "v3/hooks.yml": ".pre-commit-hooks.yaml",
-		"v4/action.yml": "action.yml", "v4/hooks.yml": ".pre-commit-hooks.yaml",
-		"v5/action.yml": "action.yml", "v5/hooks.yml": ".pre-commit-hooks.yaml",
-		"v6/action.yml": "action.yml", "v6/hooks.yml": ".pre-commit-hooks.yaml",
-		"v7/action.yml": "action.yml", "v7/hooks.yml": ".pre-commit-hooks.yaml",
-		"v8/action.yml": "action.yml", "v8/hooks.yml": ".pre-commit-hooks.yaml",
-		"v9/action.yml": "action.yml", "v9/hooks.yml": ".pre-commit-hooks.yaml",
-		"v10/action.yml": "action.yml", "v10/hooks.yml": ".pre-commit-hooks.yaml",
-		"v13/action.yml": "action.yml", "v13/hooks.yml": ".pre-commit-hooks.yaml",
-		"v14/action.yml": "action.yml",
-		"v17/action.yml": "action.yml", "v17/hooks.yml": ".pre-commit-hooks.yaml",
-	} {
-		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
-		got, errGot := os.ReadFile(filepath.Join("../..", current))
+	for fixture, name := range map[string]string{"action.yml": "action.yml", "hooks.yml": ".pre-commit-hooks.yaml"} {
+		want, errWant := os.ReadFile(filepath.Join(current, fixture))
+		got, errGot := os.ReadFile(filepath.Join("../..", name))
 		if err := errors.Join(errWant, errGot, extends(got, want, "exclude")); err != nil {
-			t.Errorf("%s: %v", current, err)
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

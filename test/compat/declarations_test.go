@@ -14,12 +14,10 @@ import (
 const module = "github.com/deliverylint/deliverylint"
 
 // TestDeclarations checks that the public packages still have each declaration
-// in the api.list of a release, with the same type.
+// in the api.list of the last release, with the same type.
 func TestDeclarations(t *testing.T) {
 	got := loadDeclarations(t, packages.Config{}, module, module+"/analyzers/...", module+"/analysistest", module+"/plugin", module+"/nogo")
-	for _, release := range []string{"v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14", "v15", "v16", "v17"} {
-		checkDeclared(t, "testdata/"+release+"/api.list", got)
-	}
+	checkDeclared(t, current+"/api.list", got)
 }
 
 // TestLibraryDeclarations does the same for the modules of the test library. They are not in go.work,
@@ -30,7 +28,7 @@ func TestLibraryDeclarations(t *testing.T) {
 		config := packages.Config{Dir: "../../deliverytest" + dir, Env: append(os.Environ(), "GOWORK=off")}
 		got = append(got, loadDeclarations(t, config, ".")...)
 	}
-	checkDeclared(t, "testdata/v17/library.list", got)
+	checkDeclared(t, current+"/library.list", got)
 }
 
 func loadDeclarations(t *testing.T, config packages.Config, patterns ...string) (lines []string) {

@@ -1,4 +1,4 @@
-# from /tmp/team/scratch/compare/req.yml
+# from req.yml
 rules:
   publishoutsidetx/after-commit: warning
   publishoutsidetx/before-write: "off"

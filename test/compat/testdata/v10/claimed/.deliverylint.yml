@@ -1,2 +1,0 @@
-messages:
-  example.org/claimed.Credited: {id: EventID}

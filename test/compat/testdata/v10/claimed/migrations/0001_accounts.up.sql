@@ -1,1 +1,0 @@
-CREATE TABLE accounts (id text PRIMARY KEY, balance bigint NOT NULL, opened_at timestamptz);

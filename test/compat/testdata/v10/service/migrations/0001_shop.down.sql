@@ -1,1 +1,0 @@
-DROP TABLE orders, accounts, page_views, parcels;

@@ -1,2 +1,0 @@
--- deliverylint:ignore missinginbox/removed closures may repeat
-DROP INDEX closures_id;

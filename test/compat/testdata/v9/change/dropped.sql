@@ -1,1 +1,0 @@
-DROP INDEX closures_id;

@@ -1,3 +1,0 @@
-module example.org/claimed
-
-go 1.24
