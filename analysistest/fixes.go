@@ -95,7 +95,7 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*edit.Package {
 	for _, p := range pkgs {
 		byPath[p.Types.Path()] = p
 	}
-	dry := plan.NewDryRunner(c.program, list)
+	dry := plan.NewDryRunner(c.program)
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
 			if err := fix.Suggest(p, dry.Explain(c.rule.Fix), &list[i]); err != nil {

@@ -77,8 +77,7 @@
 // is marking the row when the publish fails, because that code does not run after a crash.
 //
 // The fix stores the event through the transaction of the change. It uses your own outbox or
-// job queue, and otherwise generates an outbox and starts its relay. If a repository commits
-// the write by itself, "deliverylint scaffold outbox -wire" may help.
+// job queue, and otherwise generates an outbox and starts its relay.
 //
 // # Settings
 //

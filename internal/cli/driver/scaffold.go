@@ -36,8 +36,6 @@ Flags that are detected from the module if omitted:
   -migrations-dir dir  directory to add the migration to
 
 Other flags:
-  -wire                put the outbox behind your publisher and start its relay
-  -ignore-relays       wire although the module seems to have an outbox already
   -tags list           build tags for reading the module
   -config file         settings for reading the module; the next steps repeat it
   -dir dir             package directory (default ./outbox or ./inbox, or in
@@ -50,24 +48,8 @@ Other flags:
   -C dir               change to dir first
 
 pgx requires postgres; bun requires postgres or sqlite. The code for mysql is
-tested on MariaDB. For mongodb there is only an outbox that you call, without a
-publisher or tests.
-
--wire wraps these client methods:
-  sarama     SendMessage, SendMessages     JetStream  Publish, PublishMsg
-  kafka-go   Writer.WriteMessages          SQS, SNS   SendMessage, Publish (SDK v2)
-  franz-go   ProduceSync, Produce          Pub/Sub    Publish
-  Confluent  Produce                       Watermill  Publisher.Publish
-  AMQP       Publish, PublishWithContext   asynq      Enqueue, EnqueueContext
-  core NATS  Publish, PublishMsg           go-redis   XAdd
-
-For any other client it wraps the nearest method, such as your own publisher's,
-that returns only an error and takes only data: strings, bytes, numbers, and
-types of yours whose fields are exported.
-
-It does not wire a publisher that may succeed without calling its client.
-It writes nothing and exits with 2 if it can wire no call, or if the module
-already has another outbox. Run it again to upgrade the generated files.
+tested on MariaDB. For mongodb there is only an outbox, without a publisher or
+tests.
 `, words(append(scaffold.DBs(), scaffold.MongoDB)), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
 }
 
@@ -77,8 +59,7 @@ type scaffoldOptions struct {
 	base, tags string
 	// settingsFile is the value of -config, which place makes absolute.
 	settingsFile string
-	dryRun, wire bool
-	ignoreRelays bool
+	dryRun       bool
 	// defaultDir is set if -dir was not given, and the package is not placed in internal.
 	defaultDir bool
 	// flags are those of the suggested commands.
@@ -96,13 +77,10 @@ func runScaffold(ctx context.Context, env Env, args []string) (int, error) {
 	return exitClean, nil
 }
 
-func (o *scaffoldOptions) plan(ctx context.Context, env Env) (*scaffold.Plan, error) {
+func (o *scaffoldOptions) plan(ctx context.Context) (*scaffold.Plan, error) {
 	o.Now = time.Now()
-	if plan, err := scaffold.NewMongoPlan(o.Options, o.wire); plan != nil || err != nil {
+	if plan, err := scaffold.NewMongoPlan(o.Options); plan != nil || err != nil {
 		return plan, err
-	}
-	if target, err := scaffold.Locate(o.Dir); o.wire || err == nil && o.Kind == "outbox" && target.IsWired() {
-		return o.planWired(ctx, env)
 	}
 	plan, err := scaffold.NewPlan(o.Options)
 	if err != nil || o.Kind != "inbox" {
@@ -110,14 +88,13 @@ func (o *scaffoldOptions) plan(ctx context.Context, env Env) (*scaffold.Plan, er
 	}
 	plan.Rules = []string{rulename.MissingInbox, rulename.CheckThenAct}
 	if plan.HasCode() {
-		// The inbox does not depend on the module, so it is written even if that does not load.
-		_, _ = o.preview(ctx, plan)
+		o.preview(ctx, plan)
 	}
 	return plan, nil
 }
 
 func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
-	plan, err := o.plan(ctx, env)
+	plan, err := o.plan(ctx)
 	if err != nil {
 		return err
 	}
@@ -141,11 +118,6 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	}
 	if err := scaffold.Write(plan.Files, o.Force, plan.Edits...); err != nil {
 		return err
-	}
-	for _, name := range plan.Obsolete {
-		if err := os.Remove(name); err != nil {
-			return err
-		}
 	}
 	o.print(env.Stdout, plan, nil)
 	for _, f := range plan.Edits {
@@ -184,8 +156,8 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	set.StringVar(&o.Dir, "dir", "", "")
 	set.StringVar((*string)(&o.Migrations), "migrations", "", "")
 	set.StringVar(&o.MigrationsDir, "migrations-dir", "", "")
-	set.BoolVar(&o.wire, "wire", false, "")
-	set.BoolVar(&o.ignoreRelays, "ignore-relays", false, "")
+	wire := set.Bool("wire", false, "")
+	ignoreRelays := set.Bool("ignore-relays", false, "") // it went with -wire
 	set.StringVar(&o.tags, "tags", "", "")
 	set.StringVar(&o.settingsFile, "config", "", "")
 	set.BoolVar(&o.Tests, "tests", false, "")
@@ -195,6 +167,9 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	kinds, err := parseFlags(env, set, args, scaffoldUsage)
 	if err != nil {
 		return o, fmt.Errorf("%w (deliverylint scaffold -h lists the flags)", err)
+	}
+	if *wire || *ignoreRelays {
+		return o, errors.New("scaffold no longer has -wire. An outbox that is already wired keeps working: see " + scaffold.LeavingWired)
 	}
 	if len(kinds) != 1 {
 		return o, errors.New("scaffold takes one of outbox, inbox (deliverylint scaffold -h tells more)")
@@ -216,7 +191,7 @@ func (o *scaffoldOptions) place(env Env) error {
 		o.settingsFile = resolve(o.base, o.settingsFile)
 	}
 	if o.Dir == "" {
-		dir, err := scaffold.DefaultDir(o.base, o.Kind, o.wire, o.Force)
+		dir, err := scaffold.DefaultDir(o.base, o.Kind, o.Force)
 		if err != nil {
 			return err
 		}
@@ -229,7 +204,7 @@ func (o *scaffoldOptions) place(env Env) error {
 	return nil
 }
 
-// print lists the files that plan writes, which of them are there already, and those that it deletes.
+// print lists the files that plan writes, and which of them are there already.
 func (o *scaffoldOptions) print(w io.Writer, plan *scaffold.Plan, there []string) {
 	for _, f := range plan.Files {
 		name := filepath.ToSlash(o.rel(f.Name))
@@ -237,9 +212,6 @@ func (o *scaffoldOptions) print(w io.Writer, plan *scaffold.Plan, there []string
 			name += " (there already)"
 		}
 		fmt.Fprintln(w, name)
-	}
-	for _, name := range plan.Obsolete {
-		fmt.Fprintln(w, filepath.ToSlash(o.rel(name)), "(deleted)")
 	}
 }
 

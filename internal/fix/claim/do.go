@@ -32,17 +32,10 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, error) {
 		return nil, errors.New("a caller's transaction is already open here")
 	}
 	region, err := r.Callback(id.message)
-	if err == nil {
-		return &doClaim{region, s, inbox, id, r}, nil
+	if err != nil {
+		return nil, err
 	}
-	r.StoresMessages = true
-	if region, obstacle := r.Callback(id.message); obstacle == nil {
-		c := &doClaim{region, s, inbox, id, r}
-		if _, obstacle := c.edit(s.Change()); obstacle == nil {
-			return c, nil
-		}
-	}
-	return nil, err
+	return &doClaim{region, s, inbox, id, r}, nil
 }
 
 func (c *doClaim) edit(change *edit.Change) ([]string, error) {

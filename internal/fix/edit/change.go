@@ -59,9 +59,6 @@ func (c *Change) LeavesUnstarted(start string) {
 // Unsafe returns the change as a fix that is correct under the assumptions. It declines
 // if the result does not type-check.
 func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
-	if len(c.files) > 0 && c.files[0].file.Module != nil && c.files[0].file.Module.Wiring != nil {
-		return []finding.Fix{{Message: message}} // the edits are incomplete without those of wiring
-	}
 	edits, err := c.validate()
 	if err != nil { // its text is about code that the user cannot see
 		return []finding.Fix{{Declined: &finding.NoFix{Reason: "the rewritten code would not compile"}}}

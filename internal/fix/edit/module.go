@@ -55,9 +55,6 @@ type Module struct {
 	Complete bool
 	// IsSealed reports whether a fix must depend on no file but those of Packages.
 	IsSealed bool
-	// Wiring is set in a dry run that supposes a wired outbox. It maps the end of each call
-	// that wiring has examined to the reason why it cannot be wrapped, or to nil.
-	Wiring map[token.Position]error
 	// HasEffects reports whether code may reach a store, a broker or another service. Package facts sets it.
 	HasEffects func(*Package, ast.Node) bool
 	// CopiedHeaders caches, by name, whether the code passes a received header on to other messages.

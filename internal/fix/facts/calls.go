@@ -36,10 +36,6 @@ type Call struct {
 	WritesBody bool
 	// Broker is that of the catalog entry.
 	Broker string
-	// Outbox is the import path of the outbox that intercepts the call, or "". If it is set,
-	// Relayed reports whether the programs that contain a package relay what the call stores.
-	Outbox  string
-	Relayed func(caller string) (some, all bool)
 	// Statements holds what the call itself runs on a database, or passes to a helper as text.
 	Statements []Statement
 }

@@ -53,15 +53,6 @@ func (p *Program) describe(end token.Position) Call {
 		out.Responds = n.Response != ir.NoResponse
 		out.Refuses = n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown
 		out.WritesBody = n.WritesBody()
-		if n.Intercept != nil {
-			out.Outbox = n.Intercept.Package
-			out.Relayed = func(caller string) (some, all bool) {
-				if p.supposesStartup {
-					return true, true
-				}
-				return p.wiring().Relays(c, caller)
-			}
-		}
 		p.addCallees(&out, c, map[string]bool{})
 	}
 	return out

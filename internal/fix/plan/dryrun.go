@@ -1,22 +1,21 @@
 package plan
 
 import (
-	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file runs a fixer as if the module had what the fixer lacks.
 //
-// A fixer that lacks an inbox, an outbox or a setting declines with a [finding.Prerequisite]. The
+// A fixer that lacks an inbox or a setting declines with a [finding.Prerequisite]. The
 // fixer then runs again as if that were met, until it offers a fix or meets an
 // obstacle in the code.
 //
@@ -26,22 +25,12 @@ import (
 // A DryRunner makes the dry runs for one program.
 type DryRunner struct {
 	program *engine.Result
-	// publishes are the positions of the findings that wiring starts from.
-	publishes []token.Position
-	// supposed holds the results of the scaffold commands by their directory.
-	supposed map[string]supposition
+	// inboxes holds the modules that have a generated inbox, by its directory.
+	inboxes memo.Map[string, *edit.Module]
 }
 
 // NewDryRunner returns a runner for the findings of a program.
-func NewDryRunner(program *engine.Result, findings []finding.Finding) *DryRunner {
-	r := &DryRunner{program: program, supposed: map[string]supposition{}}
-	for _, f := range findings {
-		if wire.StartsFrom(f) {
-			r.publishes = append(r.publishes, f.Pos)
-		}
-	}
-	return r
-}
+func NewDryRunner(program *engine.Result) *DryRunner { return &DryRunner{program: program} }
 
 // IsCheap reports whether the program is so small that every report can afford [DryRunner.Explain].
 func (r *DryRunner) IsCheap() bool { return len(r.program.IR.Funcs) <= limit.HintedFunctions.Max() }
@@ -93,17 +82,17 @@ func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (find
 		}
 		need := *r.Requires
 		if need.Scaffold != "" {
-			need.Command = new(scaffoldCommand(s.pkg, need.Scaffold))
+			need.Command = new(scaffoldWith(s.pkg, need.Scaffold))
 		}
 		rest, route := s.try(append(slices.Clip(met), need))
 		if route != nil {
-			next := s.askFor(need)
+			next := askFor(need)
 			if rest.Next != nil {
 				next = append(next.Say("; then "), rest.Next...)
 			}
 			return finding.NoFix{Reason: results[0].Declined.Reason, Next: next}, route
 		}
-		if need.Scaffold != "" { // a missing startup presumes the scaffold, which the plan may not need
+		if need.Scaffold != "" { // the advice presumes the scaffold, which the plan may not need
 			rest = finding.NoFix{Reason: rest.Reason}
 		}
 		deadEnd = firstObstacle(deadEnd, rest)
@@ -120,11 +109,11 @@ func firstObstacle(a, b finding.NoFix) finding.NoFix {
 }
 
 // askFor returns the clause that asks the user to meet a prerequisite.
-func (s *search) askFor(need finding.Prerequisite) hint.Text {
+func askFor(need finding.Prerequisite) hint.Text {
 	if need.Scaffold == "" {
 		return hint.Say(need.Fact.Next())
 	}
-	return hint.Say("run ").Quote(*need.Command).Say(when(s.suppose(need.Scaffold).needsLines, " and the startup lines that it prints"))
+	return hint.Say("run ").Quote(*need.Command)
 }
 
 // try runs the fixer as if the prerequisites were met, and follows its results.
@@ -132,11 +121,11 @@ func (s *search) try(met []finding.Prerequisite) (finding.NoFix, *finding.FixRou
 	pkg, cat := s.pkg, facts.Of(s.pkg).Catalog()
 	for _, need := range met {
 		if need.Scaffold != "" {
-			supposed := s.suppose(need.Scaffold)
-			if supposed.module == nil { // the reason for needing it stands
+			module := s.withInbox()
+			if module == nil { // the reason for needing it stands
 				return finding.NoFix{}, nil
 			}
-			pkg = supposed.module.PackageOf(s.finding.Pos.Filename)
+			pkg = module.PackageOf(s.finding.Pos.Filename)
 			continue
 		}
 		var err error

@@ -66,7 +66,7 @@ func serviceOf(pkg *edit.Package, f *finding.Finding) example.Service {
 		IsOlder: func(client, version string) bool {
 			_, dir := pkg.GeneratedDir(finding.Outbox)
 			target, err := scaffold.Locate(dir)
-			return err == nil && !target.Client("", client).AtLeast(version)
+			return err == nil && !target.Client(client).AtLeast(version)
 		},
 	}
 }
@@ -83,8 +83,8 @@ func outboxOf(pkg *edit.Package) (kind example.Outbox, driver string) {
 		}
 		publishers, _ := filepath.Glob(filepath.Join(dir, "publisher_*.go")) // the outbox of a fix has none
 		switch driver := target.ExistingDriver(); {
-		case driver != "" && target.IsWired():
-			return example.WiredOutbox, driver
+		case target.IsWired():
+			return example.WiredOutbox, ""
 		case driver != "" && len(publishers) > 0:
 			return example.GeneratedOutbox, driver
 		case driver != "":

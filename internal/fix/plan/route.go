@@ -7,11 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-const (
-	applyFix    = "Apply the fix, and check the assumptions that it prints:"
-	startOutbox = "Add the lines that scaffold printed to the program's startup. It must call outbox.Start with its pool, defer outbox.Stop, " +
-		"and pass its client and the route of the wrapped call to the outbox's Use function for that client."
-)
+const applyFix = "Apply the fix, and check the assumptions that it prints:"
 
 // routeSteps returns the steps after which -fix makes the edit, if f has a fix or lacks only scaffolds and settings for one.
 func routeSteps(f *finding.Finding) []finding.PlanStep {
@@ -26,33 +22,21 @@ func routeSteps(f *finding.Finding) []finding.PlanStep {
 	if hint == nil {
 		return nil
 	}
-	if hint.MovesFinding { // no command that is printed now could name it alone
-		apply = finding.PlanStep{Text: "Lint again, and run the -fix command of this finding's new entry."}
-	}
 	return append(hint.Steps, apply)
 }
 
 // Hint returns the steps that give f a fix, or nil if no dry run has found any.
 func Hint(f *finding.Finding) *finding.FixHint {
-	switch {
-	case f.NoFix != nil && f.NoFix.LacksStartup:
-		return &finding.FixHint{Steps: []finding.PlanStep{{Text: startOutbox}}}
-	case f.FixRoute == nil:
+	if f.FixRoute == nil {
 		return nil
 	}
 	var hint finding.FixHint
 	for _, need := range f.FixRoute.Needs {
-		step := finding.PlanStep{Command: need.Command}
-		switch need.Scaffold {
-		case finding.Outbox:
-			step.Text = "Generate a larger outbox that wraps the module's publishers, and follow the steps that this prints:"
-			hint.MovesFinding = true
-		case finding.Inbox:
-			step.Text = "Generate an inbox package, and follow the steps that this prints:"
-		default:
-			step = settingStep(need)
+		if need.Scaffold == "" {
+			hint.Steps = append(hint.Steps, settingStep(need))
+		} else {
+			hint.Steps = append(hint.Steps, finding.PlanStep{Text: "Generate an inbox package, and follow the steps that this prints:", Command: need.Command})
 		}
-		hint.Steps = append(hint.Steps, step)
 	}
 	return &hint
 }

@@ -49,9 +49,6 @@ import (
 // or the encoder does. No caller may have a fallback for that failure or take it for a success
 // (checkCallersOnFailure), none may answer it in an unclear way (errorBranch), and nothing may wait for an
 // answer before the commit (awaitsNoAnswer).
-//
-// A wired outbox stores the finished message in the client's call, so the publisher runs as before.
-// Package wire says which calls it accepts.
 
 // checkPublisher fails unless the publish job has an accepted form.
 func checkPublisher(job *edit.Site) error {

@@ -6,13 +6,14 @@ import (
 	"errors"
 	"go/ast"
 	"go/token"
+	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
-	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -23,7 +24,7 @@ import (
 func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 	results, st := fixAlone(p, f)
 	if len(fix.Offered(results)) == 0 {
-		return withTriedStartup(p, f, results)
+		return results
 	}
 	job := p.Site(f.Pos)
 	err := checkToleratedFailure(job, f)
@@ -37,19 +38,6 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return fix.Declined(err)
 	}
 	return results
-}
-
-// withTriedStartup returns the declines of f. If they ask for the startup of the wired outbox, it runs the
-// whole fix as if a program had that, and returns instead any obstacle that would remain.
-func withTriedStartup(p *edit.Package, f *finding.Finding, declined []finding.Fix) []finding.Fix {
-	if !slices.ContainsFunc(declined, func(r finding.Fix) bool { return r.Declined.LacksStartup }) {
-		return declined
-	}
-	defer facts.Of(p).SupposeStartup()()
-	if results := Fix(p, f); len(fix.Offered(results)) == 0 {
-		return results
-	}
-	return declined
 }
 
 // checkNewErrors fails unless the function of the publish job may return the errors of storing its message.
@@ -116,9 +104,8 @@ func returnsValueWithError(s *edit.Site, ret *ast.ReturnStmt) bool {
 
 // fixAlone is like Fix, without regard to other publishes.
 //
-// With an outbox that intercepts the client, see fixWired. Otherwise it first finds the calls
-// that can replace the publish (see row): those of the module's own outbox or job queue, or
-// else of a generated outbox (see generatedRow). It then finds a place for the
+// It first finds the calls that can replace the publish (see row): those of the module's own outbox
+// or job queue, or else of a generated outbox (see generatedRow). It then finds a place for the
 // call: where the publish stands, above the commit, at the end of the transaction's
 // function literal, or in a new transaction. Both steps add what they cannot prove to a
 // review, which decides whether the fix is safe, unsafe or declined.
@@ -140,16 +127,14 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	case job == nil:
 	case f.Category == category.OutboxOutsideTx:
 		rows = selfRows(job)
+	case hasWiredOutbox(p.Module):
+		return fix.Decline("the module has a wired outbox, which the fix neither uses nor adds another to"), storage{}
 	default:
 		rows = rowsOf(job)
 		if store := catalog.TraitsOf(f.Store).Recipe; store != "" && len(rows) == 0 {
 			return fix.Decline("the fix has no outbox for " + store), storage{}
 		}
-		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
-			if results, code := fixWired(job, f, withTx); len(rows) == 0 || len(fix.Offered(results)) > 0 {
-				return byEvidence(f, results), storage{wiredOutbox, code}
-			}
-		} else if generated = fixGenerated(job, half, f); len(fix.Offered(generated)) > 0 {
+		if generated = fixGenerated(job, half, f); len(fix.Offered(generated)) > 0 {
 			return byEvidence(f, generated), storage{generatedOutbox, []ast.Node{job.Call}}
 		}
 		if twinRow(job) == nil {
@@ -172,31 +157,28 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 		results = byEvidence(f, results)
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
 		results = fix.Decline("the fix cannot pass one transaction to both the write and the outbox insert")
-	case len(generated) > 0 && generated[0].Declined.Reason == onlyMail: // wiring would add even more
+	case len(generated) > 0:
 		results = generated
 	default:
-		results = append(generated, declineUnstored(p, job)...) // the obstacle of the first is nearer to the code
+		results = declineUnstored(p, job)
 	}
 	return results, own
 }
 
-// declineUnstored declines a publish that no outbox function can replace. Package plan keeps
-// the advice to wire only if a fix follows.
+// hasWiredOutbox reports whether m has a generated outbox that wraps its clients.
+func hasWiredOutbox(m *edit.Module) bool {
+	return slices.ContainsFunc(m.Lookup("WithTx"), func(obj types.Object) bool { return ssax.IsWiredOutbox(obj.Pkg()) })
+}
+
+// declineUnstored declines a publish that no outbox function can replace.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
-	const (
-		noTx    = "the fix found no transaction of the write that it could use at this publish"
-		noMatch = "the fix found no outbox function that takes the arguments of this publish"
-	)
-	writers, wired := facts.Of(p).Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
 	switch {
-	case slices.ContainsFunc(writers, func(w facts.OutboxWriter) bool { return len(w.Relays) > 0 }):
-		return fix.Decline(noMatch) // wiring would add a second outbox
 	case publish == nil:
 		return fix.Decline("the publish is in code that cannot be edited")
-	case len(writers) > 0, len(facts.Of(p).Relays()) > 0:
-		return fix.Require(noMatch, wired)
+	case len(facts.Of(p).Outbox().Writers) > 0, len(facts.Of(p).Relays()) > 0:
+		return fix.Decline("the fix found no outbox function that takes the arguments of this publish")
 	}
-	return fix.Require(noTx, wired)
+	return fix.Decline("the fix found no transaction of the write that it could use at this publish")
 }
 
 // byEvidence adds an assumption to the fixes of a finding that rests on names.

@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -35,7 +34,6 @@ const (
 	noOutbox outboxKind = iota
 	ownOutbox
 	generatedOutbox
-	wiredOutbox
 )
 
 // checkOrder fails if a message could overtake those that the fix of f stores. Otherwise it ties
@@ -100,11 +98,11 @@ func (o *orderCheck) siteAt(pos token.Position) *edit.Site {
 
 // isStored reports whether the messages of the call at pos come from an outbox or go into one, once all fixes are applied.
 func (o *orderCheck) isStored(pos token.Position) bool {
-	if p := o.job.Module.PackageOf(pos.Filename); p != nil && (isCalledOutbox(p.Types) || ssax.IsWiredOutbox(p.Types)) {
+	if p := o.job.Module.PackageOf(pos.Filename); p != nil && isCalledOutbox(p.Types) {
 		return true
 	}
 	s := o.siteAt(pos)
-	return s != nil && s.Function() != nil && (o.own.holds(s) || isRelayed(s) || isInUnit(s) || o.storingFinding(s) != nil)
+	return s != nil && s.Function() != nil && (o.own.holds(s) || isRelayed(s) || o.storingFinding(s) != nil)
 }
 
 func (st storage) holds(s *edit.Site) bool {
@@ -156,8 +154,7 @@ func (o *orderCheck) storagesOf(s *edit.Site) iter.Seq2[reportedPublish, storage
 			if job == nil || job.TopLevel() != s.TopLevel() {
 				continue
 			}
-			key := storageKey{other, facts.Of(s.Package).SupposesStartup()}
-			st := memo.Get(edit.Shared[memo.Map[storageKey, storage]](s.Module), key, func(storageKey) storage {
+			st := memo.Get(edit.Shared[memo.Map[*finding.Finding, storage]](s.Module), other, func(*finding.Finding) storage {
 				if results, st := fixAlone(s.Package, other); len(fix.Offered(results)) > 0 {
 					return st
 				}
@@ -168,12 +165,6 @@ func (o *orderCheck) storagesOf(s *edit.Site) iter.Seq2[reportedPublish, storage
 			}
 		}
 	}
-}
-
-// A storageKey keeps the storage of a finding in a dry run apart from its real one.
-type storageKey struct {
-	finding         *finding.Finding
-	supposesStartup bool
 }
 
 // nearby returns the senders that follow the publish in its function, or have its one topic in its package.
@@ -213,26 +204,5 @@ func isRelayed(s *edit.Site) bool {
 	recv := s.Signature().Recv()
 	return recv != nil && slices.ContainsFunc(s.Module.Lookup("Publisher"), func(obj types.Object) bool {
 		return isCalledOutbox(obj.Pkg()) && types.AssignableTo(recv.Type(), obj.Type())
-	})
-}
-
-// isInUnit reports whether a wired outbox stores the messages of s already:
-//
-//	outbox.Do(ctx, func(ctx context.Context) error { ... s ... })
-//	events.Publish(outbox.WithTx(ctx, tx), e)
-//	ctx = outbox.WithTx(ctx, tx); ... s
-func isInUnit(s *edit.Site) bool {
-	return edit.Contains(s.TopLevel(), func(call *ast.CallExpr) bool {
-		fn := typeutil.StaticCallee(s.Info, call)
-		switch {
-		case fn == nil:
-			return false
-		case ssax.RunsUnit(fn):
-			return edit.Encloses(call, s.Around[0])
-		case !ssax.BeginsUnit(fn) && (fn.Name() != "WithTx" || !ssax.IsWiredOutbox(fn.Pkg())):
-			return false
-		}
-		isKept := edit.Is[*ast.AssignStmt](s.Enclosing(call).Around[1]) && call.End() < s.Around[0].Pos()
-		return isKept || edit.Encloses(s.Around[0], call)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 
@@ -72,4 +73,19 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	e.InsertBefore(list[first], begin+"\n")
 	e.InsertAfter(list[last], r.Apart(list[last], list[last+1])+text+commit)
 	return r.offered(e, at)
+}
+
+// commonBlock returns the innermost statement list around a site that contains two
+// positions, and their indices. The list is nil if the site's function has none.
+func commonBlock(s *edit.Site, from, to token.Pos) (list []ast.Stmt, first, last int) {
+	for up := range slices.Index(s.Around, ast.Node(s.Body())) {
+		list, _ = (&edit.Site{File: s.File, Around: s.Around[up:]}).Block()
+		index := func(pos token.Pos) int {
+			return slices.IndexFunc(list, func(s ast.Stmt) bool { return s.Pos() <= pos && pos < s.End() })
+		}
+		if first, last = index(from), index(to); first >= 0 && last >= 0 {
+			return list, first, last
+		}
+	}
+	return nil, 0, 0
 }

@@ -54,7 +54,7 @@ var sinceRelease013 = strings.NewReplacer("Too Large` + // sarama, kafka-go\n", 
 
 // growCore lets p replace the files of a core without -force, unless the user has edited them.
 func (p *Plan) growCore() error {
-	if !p.replacesCore() || p.wired || p.spec.Core {
+	if !p.replacesCore() || p.spec.Core {
 		return nil
 	}
 	s := p.spec

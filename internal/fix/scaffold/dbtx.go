@@ -17,7 +17,7 @@ func renderDBTx(s Spec) ([]File, error) {
 	return render(s, "dbtx.go", "dbtx_sql.go")
 }
 
-// addDBTx adds package dbtx beside the generated package. The outbox and the inbox share it, so
+// addDBTx adds package dbtx beside the generated package. Other packages may share it, so
 // a copy that cannot be replaced is only extended by the declarations that the names need.
 func (p *Plan) addDBTx(names []string) error {
 	dir := filepath.Join(filepath.Dir(p.target.Dir), "dbtx")
@@ -49,9 +49,6 @@ func (p *Plan) addDBTx(names []string) error {
 	return nil
 }
 
-// OldDBTx reports whether the module keeps a package dbtx that is too old for Do.
-func (s Spec) OldDBTx() bool { return s.oldDBTx }
-
 // replacesDBTx reports whether the package dbtx in dir can be generated anew.
 func (p *Plan) replacesDBTx(dir string) bool {
 	main, driver := filepath.Join(dir, "dbtx.go"), filepath.Join(dir, "dbtx_sql.go")
@@ -63,13 +60,6 @@ func (p *Plan) replacesDBTx(dir string) bool {
 		return false
 	}
 	return spec[1] == p.spec.DB && (spec[2] == p.spec.Driver || spec[2] == "sql") // or else functions would be lost
-}
-
-// keepsOldDBTx reports whether the module has a package dbtx that stays, and cannot end a unit for Do.
-func (p *Plan) keepsOldDBTx() bool {
-	dir := filepath.Join(filepath.Dir(p.target.Dir), "dbtx")
-	declared, _ := declaredIn(dir) // none if the package is new
-	return len(declared) > 0 && !declared["Unit.End"] && !p.replacesDBTx(dir)
 }
 
 // trimDBTx keeps what the names need, what the package in dir has, what most fixes

@@ -36,8 +36,8 @@ var (
 	}
 	brokerSignature = signature{
 		"kafka":     {"github.com/twmb/franz-go/..."},
-		"kafka-go":  {KafkaGoPath},
-		"sarama":    SaramaPaths(),
+		"kafka-go":  {kafkaGoPath},
+		"sarama":    saramaPaths(),
 		"nats":      {"github.com/nats-io/nats.go/..."},
 		"amqp":      {"github.com/rabbitmq/amqp091-go"},
 		"watermill": {"github.com/ThreeDotsLabs/watermill/..."},
@@ -54,7 +54,7 @@ var (
 
 // oldestClient has the oldest client version that each publisher is known to work with.
 // amqp091-go 1.7 compiles but can miss a confirmation.
-var oldestClient = map[string]string{"kafka": "v1.15.0", "kafka-go": OldestKafkaGo, "nats": "v1.31.0", "amqp": "v1.8.1"}
+var oldestClient = map[string]string{"kafka": "v1.15.0", "kafka-go": "v0.4.17", "nats": "v1.31.0", "amqp": "v1.8.1"}
 
 // evidence maps flag values to a package of the module that indicates them.
 type evidence map[string]string
@@ -121,14 +121,9 @@ func (p *Plan) detect(guess bool) error {
 	}
 	p.choose(&s.Driver, "-driver", drivers, "sql")
 	s.pgx4 = s.Driver == "pgx" && p.usesPgx4()
-	s.oldGorm = s.Driver == "gorm" && !p.target.Client("", "gorm.io/gorm").AtLeast("v1.25.0")
-	s.severalDBs = s.Driver != "pgx" && len(dbSignature.match(slices.Sorted(maps.Keys(m.imports)))) > 1
+	s.oldGorm = s.Driver == "gorm" && !p.target.Client("gorm.io/gorm").AtLeast("v1.25.0")
 	s.testDriver = m.sqlDriver(*s)
-	switch {
-	case s.Kind == "inbox":
-		return nil
-	case p.wired:
-		s.Broker = "custom" // it has no publisher of its own
+	if s.Kind == "inbox" {
 		return nil
 	}
 	return p.detectBroker()
@@ -141,15 +136,13 @@ func (p *Plan) keepPrevious() {
 		return
 	}
 	db, driver := "sqlite", "sql"
-	switch queries := p.previous + readText(filepath.Join(p.target.Dir, "store.go")) + readText(filepath.Join(p.target.Dir, "rows.go")); {
+	switch queries := p.previous + readText(filepath.Join(p.target.Dir, "store.go")); {
 	case strings.Contains(queries, "UTC_TIMESTAMP"):
 		db = "mysql"
 	case strings.Contains(queries, "now() - $1"):
 		db = "postgres"
 	}
-	// The main file of a wired package may import no driver.
-	source := cmp.Or(readText(filepath.Join(p.target.Dir, "start.go")), p.previous)
-	imported := driverSignature.match(importsOf(strings.ReplaceAll(source, pgx4, pgx5)))
+	imported := driverSignature.match(importsOf(strings.ReplaceAll(p.previous, pgx4, pgx5)))
 	for _, d := range Drivers() {
 		if d != "sql" && imported[d] != "" {
 			driver = d
@@ -215,13 +208,13 @@ func (p *Plan) keepCustom(clients evidence) {
 func (p *Plan) publisherClient() Client {
 	switch p.spec.Broker {
 	case "kafka-go":
-		return p.target.Client(KafkaGo, KafkaGoPath)
+		return p.target.Client(kafkaGoPath)
 	case "sarama":
 		// The existing publisher comes first, because the module passes it types of that path.
 		name, _ := publisherFiles("sarama")
-		paths := signature{"sarama": SaramaPaths()}
+		paths := signature{"sarama": saramaPaths()}
 		existing := paths.match(importsOf(readText(filepath.Join(p.target.Dir, name))))
-		return p.target.Client(Sarama, cmp.Or(existing["sarama"], p.module.find(paths)["sarama"], SaramaPaths()[0]))
+		return p.target.Client(cmp.Or(existing["sarama"], p.module.find(paths)["sarama"], saramaPaths()[0]))
 	}
 	return Client{}
 }

@@ -34,8 +34,8 @@ func (t Target) HasMongoOutbox() bool {
 }
 
 // NewMongoPlan is like [NewPlan] if the flags or the module call for MongoDB. Otherwise it returns
-// nil and no error. wire reports whether the outbox should be wired.
-func NewMongoPlan(o Options, wire bool) (*Plan, error) {
+// nil and no error.
+func NewMongoPlan(o Options) (*Plan, error) {
 	if err := o.checkValues(); err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func NewMongoPlan(o Options, wire bool) (*Plan, error) {
 	} else if !isNamed && !p.module.hasOnlyMongo() {
 		return nil, nil
 	}
-	if err := o.checkForMongo(wire); err != nil {
+	if err := o.checkForMongo(); err != nil {
 		if !isNamed {
 			err = fmt.Errorf("%w; if the module also has an SQL database, name it with -db", err)
 		}
@@ -76,7 +76,7 @@ func NewMongoPlan(o Options, wire bool) (*Plan, error) {
 	}
 	p.spec.DB, p.spec.Package = MongoDB, target.Package
 	p.choose(&p.spec.Driver, "-driver", drivers, "mongo2")
-	p.spec.client = target.Client("", map[string]string{"mongo": mongo1, "mongo2": mongo2}[p.spec.Driver])
+	p.spec.client = target.Client(map[string]string{"mongo": mongo1, "mongo2": mongo2}[p.spec.Driver])
 	p.chooseCollection()
 	if p.Files, err = render(p.spec, "mongo.go"); err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (m *module) hasOnlyMongo() bool {
 }
 
 // checkForMongo returns an error if o asks for something that is written only for SQL.
-func (o Options) checkForMongo(wire bool) error {
+func (o Options) checkForMongo() error {
 	switch {
 	case o.DB != "" && o.DB != MongoDB:
 		return fmt.Errorf("-driver %s is written for %s only, not for %s", o.Driver, MongoDB, o.DB)
@@ -103,8 +103,6 @@ func (o Options) checkForMongo(wire bool) error {
 		return fmt.Errorf("-db %s takes -driver %s, not %s", MongoDB, list(MongoDrivers()), o.Driver)
 	case o.Kind == "inbox":
 		return errors.New("MongoDB has no generated inbox: in the handler's transaction, insert a document whose _id is the message's ID")
-	case wire:
-		return errors.New("the outbox for MongoDB cannot be wired: leave out -wire, and call Commit")
 	case o.Broker != "" && o.Broker != "custom":
 		return errors.New("the outbox for MongoDB has no generated publisher: leave out -broker, and pass your own function to Drain")
 	case o.Tests:

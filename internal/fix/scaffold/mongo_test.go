@@ -16,7 +16,7 @@ func TestRecipe(t *testing.T) {
 	const recipe = "../../../recipes/mongooutbox/outbox.go"
 	o := tree{}.options(t, Options{Spec: Spec{Driver: "mongo2"}})
 	o.Dir = filepath.Join(filepath.Dir(o.Dir), "mongooutbox")
-	p, err := NewMongoPlan(o, false)
+	p, err := NewMongoPlan(o)
 	if err == nil && *update {
 		err = os.WriteFile(recipe, p.Files[0].Data, 0o666)
 	}
@@ -42,7 +42,6 @@ func TestMongoPlan(t *testing.T) {
 	for name, c := range map[string]struct {
 		files tree
 		flags Options
-		wire  bool
 		want  string // part of the error, or of the file
 	}{
 		"version 1":       {files: tree{"go.mod": needsV1, "a.go": importing(v1)}, want: "mongo.SessionContext"},
@@ -56,7 +55,6 @@ func TestMongoPlan(t *testing.T) {
 		"earlier":         {files: tree{"go.mod": needsV1, "a.go": importing(v2, pq), "outbox/outbox.go": earlier}, want: `Collection("outbox2"`},
 		"name taken":      {files: tree{"go.mod": needsV1, "a.go": importing(v1) + `const name = "outbox"`}, want: `Collection("outbox2"`},
 		"folder taken":    {files: tree{"outbox/outbox.go": sqlOutbox}, flags: Options{Spec: Spec{DB: MongoDB}}, want: "holds an outbox for SQL"},
-		"wire":            {files: tree{"go.mod": needsV1}, wire: true, want: "cannot be wired"},
 		"inbox":           {files: tree{"go.mod": needsV1}, flags: Options{Spec: Spec{Kind: "inbox"}}, want: "name it with -db"},
 		"broker":          {files: tree{"go.mod": needsV1}, flags: Options{Spec: Spec{Broker: "nats"}}, want: "no generated publisher"},
 		"tests":           {files: tree{"go.mod": needsV1}, flags: Options{Tests: true}, want: "no generated tests"},
@@ -65,7 +63,7 @@ func TestMongoPlan(t *testing.T) {
 		"other driver":    {files: tree{}, flags: Options{Spec: Spec{DB: MongoDB, Driver: "gorm"}}, want: "not gorm"},
 	} {
 		got := forSQL
-		if p, err := NewMongoPlan(c.files.options(t, c.flags), c.wire); err != nil {
+		if p, err := NewMongoPlan(c.files.options(t, c.flags)); err != nil {
 			got = fmt.Sprint(err)
 		} else if p != nil {
 			got = string(p.Files[0].Data)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"go/version"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,8 +20,6 @@ type Options struct {
 	Dir           string
 	Migrations    MigrationTool
 	MigrationsDir string
-	// Clients are the broker clients that an outbox wraps.
-	Clients []Client
 	// Uses names the generated functions that the module is about to call.
 	Uses []string
 	// Complete keeps the declarations that the module does not use.
@@ -45,8 +42,6 @@ type Plan struct {
 	Files []File
 	// Edits are the changes to the module's own files.
 	Edits []atomicfile.File
-	// Obsolete names the generated files to delete.
-	Obsolete []string
 	// Notes explain the choices that were made.
 	Notes []string
 	// FixesNothing is set if there are findings for the package to repair, and none will have a fix.
@@ -63,9 +58,6 @@ type Plan struct {
 	previous string
 	// guessedDB is set if neither a flag nor the module determined the database.
 	guessedDB bool
-	// wired is set if the package wraps clients of the module, and clients lists them.
-	wired   bool
-	clients []Client
 	// tests is set if the package has tests, and complete if no declaration is left out.
 	tests, complete bool
 	// uses holds the names that the module may take from the generated packages.
@@ -86,34 +78,26 @@ func NewPlan(o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{spec: o.Spec, wired: len(o.Clients) > 0, clients: o.Clients, complete: o.Complete}
+	p := &Plan{spec: o.Spec, complete: o.Complete}
 	if p.target, err = Locate(o.Dir); err != nil {
+		return nil, err
+	}
+	if err := p.target.checkNotWired(); err != nil {
 		return nil, err
 	}
 	if p.module, err = inspect(p.target); err != nil {
 		return nil, err
 	}
 	p.spec.Package, p.previous = p.target.Package, generatedSource(o.Dir, o.Kind)
-	if p.wired {
-		p.spec.Async = p.spec.Async || readText(filepath.Join(o.Dir, "async.go")) != ""
-		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
-		p.spec.settings = p.target.settings()
-	}
 	if err := p.detect(o.Guess); err != nil {
 		return nil, err
 	}
 	p.chooseTable()
 	p.tests = o.Tests || readText(filepath.Join(o.Dir, "db_test.go")) != ""
 	p.uses = slices.Concat(o.Uses, p.module.selected)
-	if p.wired {
-		p.spec.oldDBTx = p.keepsOldDBTx()
-		p.Files, err = renderWired(p.spec, o.Clients)
-	} else {
-		p.spec.Core = o.Core || o.Force && p.mayStayCore()
-		p.spec.isOrdered = p.needsOrdered()
-		p.Files, err = Render(p.spec)
-	}
-	if err != nil {
+	p.spec.Core = o.Core || o.Force && p.mayStayCore()
+	p.spec.isOrdered = p.needsOrdered()
+	if p.Files, err = Render(p.spec); err != nil {
 		return nil, err
 	}
 	for i, f := range p.Files {
@@ -125,18 +109,6 @@ func NewPlan(o Options) (*Plan, error) {
 	if err := p.addMigration(o); err != nil {
 		return nil, err
 	}
-	if p.wired {
-		if err := p.trimWired(); err != nil {
-			return nil, err
-		}
-		if err := p.addNewSettings(); err != nil {
-			return nil, err
-		}
-		if err := p.addDBTx(p.usesOfDBTx()); err != nil {
-			return nil, err
-		}
-		p.findObsolete()
-	}
 	p.Files = slices.DeleteFunc(p.Files, p.isUnneeded)
 	p.noteUpgrade()
 	p.constrainVersion()
@@ -147,8 +119,6 @@ func NewPlan(o Options) (*Plan, error) {
 // isUnneeded reports whether the module has no use for f.
 func (p *Plan) isUnneeded(f File) bool {
 	switch name := filepath.Base(f.Name); {
-	case name == settingsFile:
-		return readText(f.Name) != ""
 	case readText(f.Name) != "": // it would go stale
 		return false
 	case strings.HasSuffix(name, "_test.go"):
@@ -156,7 +126,7 @@ func (p *Plan) isUnneeded(f File) bool {
 	case name == p.spec.Kind+".upgrade.sql":
 		return !p.isUpgrade()
 	case name == "outbox.up.sql" || name == "outbox.down.sql": // the migration has the same text
-		return (p.wired || p.spec.Core) && p.migration != "" && !p.tests
+		return p.spec.Core && p.migration != "" && !p.tests
 	}
 	return false
 }
@@ -260,13 +230,6 @@ func (p *Plan) usage(flags hint.Flags) []string {
 	if p.FixesNothing {
 		command = "follow the steps of " + flags.Line(hint.Lint.With("-plan").On("./..."))
 	}
-	if p.wired {
-		return slices.Concat([]string{
-			"Move the publishes into their transactions: " + command,
-			"Alert on the Age and Parked of BacklogByRoute, because callers no longer see the broker's errors.",
-			"Keep the table private: it holds each message, with any password or token, for a day; see keep in settings.go.",
-		}, p.clientSteps())
-	}
 	s := p.spec
 	if s.Kind == "inbox" {
 		return []string{"Make each handler claim its message, with Once or Do: " + command, "Start PruneEvery in main, with a window longer than the broker's retention."}
@@ -284,23 +247,6 @@ func (p *Plan) usage(flags hint.Flags) []string {
 	}
 	if s.Broker == "custom" || s.Broker == "watermill" {
 		steps = append(steps, "Make sure that your publisher waits for the broker's confirmation: see publisher_"+s.Broker+".go.")
-	}
-	return steps
-}
-
-// clientSteps returns the steps that apply to the wrapped clients.
-func (p *Plan) clientSteps() (steps []string) {
-	var lines []string
-	addsID := false
-	for _, c := range p.clients {
-		if line := c.Name.orderedMessages(); !slices.Contains(lines, line) {
-			lines = append(lines, line)
-		}
-		addsID = addsID || c.Name != Own && c.Name != Asynq && c.Name != Watermill
-	}
-	steps = []string{"Check your rates: " + strings.Join(lines, " and ") + " go one at a time, so at most 200 a second to a broker 5 ms away."}
-	if addsID {
-		steps = append(steps, "Stay 200 bytes below the broker's size limit: the relay adds an ID, and parks a message that is then too large.")
 	}
 	return steps
 }

@@ -34,7 +34,7 @@ func Render(s Spec) ([]File, error) {
 		return renderCore(s)
 	}
 	if s.Broker == "sarama" {
-		s.client.Path = cmp.Or(s.client.Path, SaramaPaths()[0])
+		s.client.Path = cmp.Or(s.client.Path, saramaPaths()[0])
 	}
 	return render(s, slices.Sorted(slices.Values(fileNames(s)))...)
 }

@@ -19,7 +19,6 @@ type Spec struct {
 	Package string
 	// DBTX is the import path of package dbtx, if the code uses it.
 	DBTX string
-	Parts
 	// Core limits an outbox to what a fix needs.
 	Core bool
 
@@ -27,32 +26,16 @@ type Spec struct {
 	testDriver sqlDriver
 	// table is the name of the table, or "" for the default.
 	table string
-	// oldDBTx is set if the module keeps a package dbtx that lacks what Do of a wired outbox needs.
-	oldDBTx bool
 	// isOrdered adds the relay of the core to a whole outbox.
 	isOrdered bool
 	// pgx4 selects version 4 of the driver pgx.
 	pgx4 bool
 	// oldGorm is set if the driver is a version of gorm without ErrDuplicatedKey.
 	oldGorm bool
-	// severalDBs is set if the module may be deployed on a database other than DB.
-	severalDBs bool
-	// settings holds the initial values of a wired outbox's settings.
-	settings settings
 	// wasCustom is set if the module may rely on what an outbox for its own publisher accepts.
 	wasCustom bool
-	// client is that of the publisher, or the wrapped one whose file is being rendered.
+	// client is that of the publisher, or the driver of MongoDB.
 	client Client
-}
-
-// Parts are the optional parts of a wired outbox.
-type Parts struct {
-	// Enqueue stores a message without a client call.
-	Enqueue bool
-	// Async holds the functions with which a fix changes when code runs.
-	Async bool
-	// Programs gives each program its own copy of a route.
-	Programs bool
 }
 
 // Kinds are the things that can be written.

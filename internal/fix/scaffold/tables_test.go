@@ -68,12 +68,6 @@ func TestTableIsRenamedEverywhere(t *testing.T) {
 		}
 		s.table = "other_" + s.Kind
 		files, err := Render(s)
-		if s.Kind == "outbox" && err == nil {
-			var wired []File
-			s.DBTX, s.Parts = "example.com/dbtx", Parts{true, true, true}
-			wired, err = renderWired(s, nil)
-			files = append(files, wired...)
-		}
 		if err != nil {
 			t.Fatal(err)
 		}

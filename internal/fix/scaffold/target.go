@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"go/parser"
 	"go/token"
-	"go/version"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -63,15 +62,14 @@ var copiesInternal = regexp.MustCompile(`(?m)^(COPY|ADD)\s+(\S+ +)*?(\./)?intern
 // DefaultDir returns the directory for a package of the kind, relative to base. That is the directory of
 // the package that an earlier run or a fix has generated, if there is one. With force, which asks to
 // replace that package, it fails rather than leave another one out of date.
-func DefaultDir(base, kind string, wire, force bool) (string, error) {
+func DefaultDir(base, kind string, force bool) (string, error) {
 	if kind == "inbox" && !force { // a module may want one for each driver, whereas two relays would share a table
 		return newDir(base, kind), nil
 	}
 	existing := generatedDirs(base, kind)
-	if wire { // a wired outbox lacks the API of the other kind, so it replaces none that was not named
-		existing = slices.DeleteFunc(existing, func(dir string) bool {
-			return dir != kind && !Target{Dir: filepath.Join(base, dir)}.IsWired()
-		})
+	// While a module leaves a wired outbox, the one beside it is meant.
+	if called := slices.DeleteFunc(slices.Clone(existing), func(dir string) bool { return isWired(filepath.Join(base, dir)) }); len(called) > 0 {
+		existing = called
 	}
 	switch {
 	case len(existing) == 1 && filepath.IsLocal(existing[0]):
@@ -147,12 +145,6 @@ var (
 // CopiesFoldersByName reports whether a Dockerfile near base compiles Go code without copying all of it.
 func CopiesFoldersByName(base string) bool {
 	return slices.ContainsFunc(dockerfiles(base), func(text string) bool { return compiles.MatchString(text) && !copiesAll.MatchString(text) })
-}
-
-// InfersFromMethods reports whether the module's language version infers type arguments from
-// the methods of an argument.
-func (t Target) InfersFromMethods() bool {
-	return version.Compare("go"+t.modFile.Go.Version, "go1.21") >= 0
 }
 
 // ModuleRoot is the folder at or above dir that has a go.mod.

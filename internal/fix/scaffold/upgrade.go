@@ -49,6 +49,13 @@ func generatedSource(dir, kind string) string {
 	return ""
 }
 
+// ExistingDriver returns the driver of the generated outbox in t, or "" if there is none.
+func (t Target) ExistingDriver() string {
+	p := &Plan{target: t, previous: generatedSource(t.Dir, "outbox")}
+	p.keepPrevious()
+	return p.spec.Driver
+}
+
 // isUpgrade reports whether p replaces a version 1 package whose table has changed.
 func (p *Plan) isUpgrade() bool {
 	return strings.Contains(p.previous, "(id, aggregatetype, aggregateid, type, payload) VALUES") ||

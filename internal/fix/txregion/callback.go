@@ -23,8 +23,6 @@ type Work struct {
 	Include, Exclude []ast.Node
 	// Releases are the statements that delete the record. A rollback may replace them.
 	Releases []token.Position
-	// StoresMessages allows publishes in the transaction, if a wired outbox stores them.
-	StoresMessages bool
 }
 
 // A Callback is an expression or consecutive statements that become a callback:
@@ -300,7 +298,7 @@ func (r Work) checkEffects(n ast.Node) error {
 	switch effects := facts.EffectsOf(r.Write.Package, n); {
 	case effects.Any(facts.Settles):
 		return errors.New("the message would be settled before the commit")
-	case effects.Any(facts.Publishes) && !r.StoresMessages:
+	case effects.Any(facts.Publishes):
 		return errors.New("the statements that the fix would wrap include a publish, which would run before the commit")
 	}
 	return nil

@@ -2,6 +2,7 @@ package txregion
 
 import (
 	"cmp"
+	"errors"
 	"go/ast"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -30,16 +31,12 @@ type Joined struct {
 	Handovers []Handover
 }
 
-// Join makes the SQL statements of a region and of its callees run in its unit. A wired outbox
-// stores the region's messages there too. The caller judges requests to other services.
+// Join makes the SQL statements of a region and of its callees run in its unit.
+// The caller judges requests to other services.
 func Join(c *edit.Change, r Region) (Joined, error) {
 	w := newWalker(c, r.Write.File, joinStatements, nil)
 	if facts.EffectsOf(r.Write.Package, edit.SpanOf(r.Nodes)).Any(facts.Publishes) {
-		withTx := WiredOutbox(r.Write.File)
-		if withTx == nil {
-			return Joined{}, errNoMessage
-		}
-		w.goal, w.outbox = joinStatements|storeMessages, withTx.Pkg()
+		return Joined{}, errors.New("the statements that the fix would wrap include a publish, which would run before the commit")
 	}
 	if w.dbtx == nil {
 		return Joined{}, errNoRuntime

@@ -15,7 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
-	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -412,14 +411,10 @@ func (f *frame) call(call *ast.CallExpr) {
 	}
 	info, entry := facts.Describe(f.Package, call), f.state
 	statements, writes, messages := f.statementsRun, f.writes, f.messages
-	refusal, supposed := f.module.Wiring[f.endOf(call)]
 	switch {
 	case isOurs:
 		f.plumbing(call, fn)
-	case supposed:
-		f.supposePublish(call, refusal)
-	case info.Outbox != "", info.Effects.Any(facts.Publishes) && (info.Kind != "" || len(info.Callees) == 0):
-		f.publish(call, info)
+	case info.Effects.Any(facts.Publishes) && (info.Kind != "" || len(info.Callees) == 0): // the caller judges it
 	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
 	case len(info.Callees) > 0:
 		f.checkInProcess(call)
@@ -451,60 +446,6 @@ func (f *frame) call(call *ast.CallExpr) {
 	if ranStatements || readsRow {
 		f.late.noRows = f.late.noRows || entry.pending && f.writes == writes && len(info.Callees) == 0
 		f.checkFailure(call, entry, f.writes-writes)
-	}
-}
-
-// endOf returns the key of call in [edit.Module.Wiring].
-func (f *frame) endOf(call *ast.CallExpr) token.Position {
-	if f.module.Wiring == nil {
-		return token.Position{}
-	}
-	return f.Fset.Position(call.End())
-}
-
-// supposePublish is like publish for a call that wiring would wrap, or else refuse.
-func (f *frame) supposePublish(call *ast.CallExpr, refusal error) {
-	if f.goal&storeMessages == 0 {
-		return
-	}
-	if f.messages++; refusal != nil {
-		f.fail(call, "cannot be sent through a generated outbox: "+refusal.Error())
-		return
-	}
-	f.context(call)
-	f.edits(call)
-}
-
-func (f *frame) publish(call *ast.CallExpr, info facts.Call) {
-	if f.goal&storeMessages == 0 {
-		return
-	}
-	wrapper, wrapped := edit.ReceiverOf(call).(*ast.CallExpr)
-	switch {
-	case info.Outbox == "" || !wrapped:
-		f.fail(call, "does not go through the outbox")
-	case f.outbox.Path() != info.Outbox:
-		f.fail(call, "goes through a second outbox")
-	default:
-		if some, all := info.Relayed(f.home); !some && !facts.Of(f.Package).Catalog().OutboxTable("outbox") {
-			f.fail(call, lacksRelay)
-		} else if !all {
-			f.assume("every program that runs this code starts the outbox; others keep publishing directly")
-		}
-		if err := facts.CheckAlwaysSends(f.Enclosing(call)); err != nil { // an earlier release has wired it, or the publisher has changed since
-			f.fail(call, "cannot be left to the relay: "+err.Error())
-		}
-		f.assume("the outbox migration is applied to the database of the change before this code is deployed")
-		f.assume("the messages of other publishers may overtake this one")
-		if fn := typeutil.StaticCallee(f.Info, wrapper); fn != nil && wire.Caveat(fn.Name()) != "" {
-			f.assume(wire.Caveat(fn.Name()))
-		}
-		f.messages++
-		if ctx := wrapper.Args[0]; types.ExprString(ctx) == "context.TODO()" { // a placeholder from wiring
-			f.edits(ctx).Replace(ctx, f.context(ctx))
-		} else {
-			f.pass(ctx)
-		}
 	}
 }
 

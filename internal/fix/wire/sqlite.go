@@ -4,12 +4,10 @@ import (
 	"go/ast"
 	"go/constant"
 	"go/types"
-	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
 // A relay is a second writer, and by default SQLite fails a write that meets another. The function DSN
@@ -59,22 +57,4 @@ func opensSQLite(m *edit.Module, p *edit.Package, call *ast.CallExpr) bool {
 		return name == "sqlite" || name == "sqliteshim" || name == "sqlite3" && m.Imports("github.com/mattn/go-sqlite3")
 	}
 	return false
-}
-
-// waitForSQLite passes the names of the databases through DSN, if the module has no other kind.
-func (p *planner) waitForSQLite(packages []*edit.Package) {
-	m := &edit.Module{Packages: packages}
-	if !slices.Equal(scaffold.Databases(m.Imports), []string{"sqlite"}) {
-		return
-	}
-	for _, pkg := range packages {
-		for _, name := range SQLiteNames(m, pkg) {
-			isMoved := slices.ContainsFunc(p.hoisted, func(x ast.Expr) bool { return edit.Encloses(x, name) })
-			if !isMoved && p.file(name) != nil && pkg.Types.Path() != p.outbox.ImportPath {
-				p.insert(name, name.Pos(), p.outboxName(name)+".DSN(")
-				p.insert(name, name.End(), ")")
-				p.plan.Uses = append(p.plan.Uses, "DSN")
-			}
-		}
-	}
 }

@@ -79,7 +79,7 @@ func For(f *finding.Finding, s Service) []Part {
 	}
 	r, write := repairFor(f, s.Outbox), WriteOf(f)
 	if r == wiredOutbox {
-		return withWiredOutbox(storeOf(write, s), s.OutboxDriver)
+		return []Part{{Text: inWiredOutbox}}
 	}
 	if r == noRepair || write.Store == "" {
 		return noneFits()
@@ -135,20 +135,10 @@ func withNewOutbox(st store, b choice) []Part {
 	return append(parts, b.publisher(), start)
 }
 
-// withWiredOutbox returns the example that gives a wrapped client the transaction of the change.
-// Its code is the same for each database. Without one, it still names the functions that a repair needs.
-func withWiredOutbox(st store, outboxDriver string) []Part {
-	const do = "outbox.Do, which runs a function in one transaction with the statements that go through package dbtx."
-	code := excerpts()[string(wiredOutbox)+"/"+st.driver]
-	if code == "" || !st.hasTransactionOfExamples() || !st.suitsOutboxFor(outboxDriver) {
-		return []Part{{Text: "No example fits this write. A wrapped client stores its message only if the context that is passed to outbox.Wrap... " +
-			"carries the transaction of the change. That context comes from outbox.WithTx(ctx, tx), or from " + do}}
-	}
-	return []Part{
-		{Text: "For example, with " + driverTitles[st.driver] + ", publish before the commit, with a context that carries the transaction:", Code: code},
-		{Text: "If the transaction is hard to pass to each write, take that context from " + do},
-	}
-}
+// inWiredOutbox names the functions that a repair needs in a service with a wired outbox.
+const inWiredOutbox = "No example fits a wired outbox. A wrapped client stores its message only if the context that is passed to outbox.Wrap... " +
+	"carries the transaction of the change. That context comes from outbox.WithTx(ctx, tx), or from outbox.Do, " +
+	"which runs a function in one transaction with the statements that go through package dbtx."
 
 // withoutExample says that st has no program for r, and names the command or recipe that helps.
 func withoutExample(r repair, st store, b choice, outbox Outbox) []Part {

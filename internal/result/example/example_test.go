@@ -160,31 +160,6 @@ func TestExistingOutbox(t *testing.T) {
 	}
 }
 
-// TestWiredOutbox checks that the code has the transaction of the write, and that each plan names both ways to repair it.
-func TestWiredOutbox(t *testing.T) {
-	for _, test := range []struct{ library, outboxDriver, want string }{
-		{"database/sql", "sql", "s.db.BeginTx(ctx, nil)"},
-		{"sqlx", "sqlx", "s.db.BeginTx(ctx, nil)"},
-		{"pgx", "pgx", "tx.Commit(ctx)"},
-		{"gorm", "gorm", "func(tx *gorm.DB)"},
-		{"pgx", "gorm", none},
-		{"bun", "bun", none},
-		{"ent", "sql", none},
-		{"", "sql", none},
-	} {
-		s := service("", "mysql", "postgres")
-		s.Outbox, s.OutboxDriver = WiredOutbox, test.outboxDriver
-		for _, c := range []string{category.DualWrite, category.OutboxOutsideTx} {
-			got := shown(finding.Finding{Category: c, Announcement: finding.Announcement{Store: test.library}}, s)
-			for _, want := range []string{test.want, "outbox.WithTx", "outbox.Do"} {
-				if !strings.Contains(got, want) {
-					t.Errorf("%+v: no %q in\n%s", test, want, got)
-				}
-			}
-		}
-	}
-}
-
 func TestOutboxFitsTransaction(t *testing.T) {
 	f, s := finding.Finding{Category: category.AfterCommit, Announcement: finding.Announcement{Store: "database/sql"}}, service("", "mysql")
 	s.WritesWithSqlx = true

@@ -48,13 +48,6 @@ func TestExcerptsAreFresh(t *testing.T) {
 		}
 		maps.Copy(unused, own)
 	}
-	for _, v := range exampletest.WiredVariants() {
-		files, err := v.RenderWired(root+"/test/proof/variants", exampletest.Right)
-		if err != nil {
-			t.Fatal(err)
-		}
-		addExcerpts(t, unused, "store.go", files["store.go"])
-	}
 	take := func(name string) string {
 		code := unused[name]
 		if code == "" {
@@ -106,9 +99,6 @@ func printable() []string {
 		} {
 			names = append(names, store{driver: v.Driver}.name(r, v.DB))
 		}
-	}
-	for _, v := range exampletest.WiredVariants() {
-		names = append(names, string(wiredOutbox)+"/"+v.Driver)
 	}
 	return slices.Sorted(slices.Values(names))
 }

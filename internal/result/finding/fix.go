@@ -107,7 +107,7 @@ type NewFile struct{ Name, Text string }
 // A Scaffold is a package that the scaffold command generates.
 type Scaffold string
 
-// The scaffolds. As a prerequisite, the outbox is a wired one.
+// The scaffolds. Only the inbox can be a prerequisite of a fix.
 const (
 	Inbox  Scaffold = "inbox"
 	Outbox Scaffold = "outbox"
@@ -178,8 +178,6 @@ type NoFix struct {
 	Reason string
 	// Next is what the user should do, in the imperative. It is a step towards a fix only if that is known to follow.
 	Next hint.Text
-	// LacksStartup reports whether the only obstacle is that no program starts the wired outbox.
-	LacksStartup bool
 }
 
 // FixesOf returns the fixes of f that have the given applicability.

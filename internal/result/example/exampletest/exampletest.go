@@ -36,11 +36,6 @@ func Variants() []Variant {
 	}
 }
 
-// WiredVariants returns a service for each driver that has an example beside a wired outbox.
-func WiredVariants() []Variant {
-	return []Variant{{"sql", "postgres", "nats"}, {"pgx", "postgres", "nats"}, {"gorm", "postgres", "nats"}}
-}
-
 // Store is the part of an excerpt's name that follows the repair.
 func (v Variant) Store() string { return v.Driver + "-" + v.DB }
 
@@ -95,12 +90,6 @@ func (v Variant) Render(dir string, form Form) (map[string]string, error) {
 		store = v.family() + "_right.go"
 	}
 	return v.render(dir, form, map[string]string{"main.go": "main.go", "broker.go": "broker.go", "store.go": store, "schema.sql": "schema.sql"})
-}
-
-// RenderWired is like Render, for a service with one operation. Its main.go is for scaffold to wire,
-// and only store.go differs between its forms.
-func (v Variant) RenderWired(dir string, form Form) (map[string]string, error) {
-	return v.render(dir, form, map[string]string{"main.go": "wired_main.go", "store.go": "wired_store.go", "schema.sql": "schema.sql"})
 }
 
 // render returns the files that sources maps to the names of their templates.

@@ -1,64 +1,24 @@
 package wire
 
 import (
-	"errors"
-	"fmt"
 	"go/ast"
 	"go/types"
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
-	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// checkReplay fails if the message of call would fare differently when it is sent late, twice, or
-// with the relay's ID.
-func (m *module) checkReplay(c *client, call *ast.CallExpr) error {
-	switch {
-	case c.template == scaffold.Redis:
-		return m.checkEntry(call.Args[len(call.Args)-1])
-	case !c.isNATS():
-		return nil
-	case m.mentions([]string{natsPath, natsPath + "/jetstream"}, natsConditions...):
-		return errors.New("the module makes messages depend on the last one of their stream, which may have changed when the relay sends")
-	}
-	for _, to := range memo.Get(&m.copies, "Nats-Msg-Id", m.headerCopies) {
-		if edit.TypeName(m.typeOf(to)) == natsPath+".Msg" {
-			return fmt.Errorf("the headers of a received message may be passed on at %s, and a stream would drop all but one message with the relay's ID; delete Nats-Msg-Id there", m.place(to))
-		}
-	}
-	return nil
-}
+// This file finds the code that passes the headers of a received message on to another.
 
-// checkEntry fails if Redis may refuse an XAddArgs because of the state of its stream.
-func (m *module) checkEntry(entry ast.Expr) error {
-	t := m.traceLiterals(entry)
-	for _, name := range []string{"ID", "NoMkStream"} {
-		member, _, _ := types.LookupFieldOrMethod(m.typeOf(entry), true, nil, name)
-		field, _ := member.(*types.Var)
-		for _, v := range m.assigned[field] {
-			lit := enclosing[*ast.CompositeLit](m.cursor(v.Expr))
-			isOtherEntry := lit != nil && t.isComplete() && !t.constructors[lit]
-			isDefault := m.pkg(v.Expr).Info.Types[v.Expr].Value != nil && slices.Contains([]string{"", "*", "false"}, m.constant(v.Expr))
-			if !isOtherEntry && !isDefault {
-				return fmt.Errorf("the entry sets %s (%s), so Redis may refuse it when it is sent late or again", name, m.place(v.Expr))
-			}
-		}
-	}
-	return nil
-}
-
-// traceLiterals returns the places where the module builds the message x.
-func (m *module) traceLiterals(x ast.Expr) *trace {
-	t := m.newTrace(func(y ast.Expr) bool {
-		_, isLiteral := y.(*ast.CompositeLit)
-		return isLiteral || m.isNATSCall(y, "NewMsg")
-	}, underived)
-	t.expr(x)
-	return t
+// clientPaths holds the prefixes of the import paths of the clients whose headers are followed.
+var clientPaths = []string{
+	"github.com/IBM/sarama", "github.com/Shopify/sarama", "github.com/segmentio/kafka-go", "github.com/twmb/franz-go/pkg/kgo",
+	"github.com/confluentinc/confluent-kafka-go/", "github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp",
+	"github.com/nats-io/nats.go", "github.com/redis/go-redis/v9", "github.com/go-redis/redis/v8",
+	"github.com/aws/aws-sdk-go-v2/service/sqs", "github.com/aws/aws-sdk-go-v2/service/sns", "cloud.google.com/go/pubsub",
+	"github.com/ThreeDotsLabs/watermill/message", "github.com/hibiken/asynq",
 }
 
 // CopiesHeader reports whether packages may pass a header of a received message on to another
@@ -66,7 +26,7 @@ func (m *module) traceLiterals(x ast.Expr) *trace {
 func CopiesHeader(packages []*edit.Package, header string) bool {
 	// The relay of a wired outbox replaces the header.
 	packages = slices.DeleteFunc(slices.Clone(packages), func(p *edit.Package) bool { return p.Types.Scope().Lookup("envelopeHeader") != nil })
-	return len(newModule(packages, scaffold.Target{}).headerCopies(header)) > 0
+	return len(newModule(packages).headerCopies(header)) > 0
 }
 
 // headerCopies returns the messages that get the headers of a received one, in a function that
@@ -113,9 +73,7 @@ func (m *module) filledBy(call *ast.CallExpr) ast.Expr {
 // isOfClient reports whether x names a field or method of a broker's library.
 func (m *module) isOfClient(x ast.Expr) bool {
 	obj := m.object(x)
-	return obj != nil && obj.Pkg() != nil && slices.ContainsFunc(clients, func(c *client) bool {
-		return slices.ContainsFunc(c.paths, func(path string) bool { return strings.HasPrefix(obj.Pkg().Path(), path) })
-	})
+	return obj != nil && obj.Pkg() != nil && slices.ContainsFunc(clientPaths, func(path string) bool { return strings.HasPrefix(obj.Pkg().Path(), path) })
 }
 
 // isHeaders reports whether x names the field or getter for the headers of a message.
@@ -143,7 +101,7 @@ func (m *module) redirects(field *ast.SelectorExpr) bool {
 
 // isReceived reports whether x is a message that the module may not have built.
 func (m *module) isReceived(x ast.Expr) bool {
-	return catalog.ReceivedTypes.Has(edit.TypeName(m.typeOf(x))) && !m.traceLiterals(x).isComplete()
+	return catalog.ReceivedTypes.Has(edit.TypeName(m.typeOf(x))) && !m.isBuilt(x)
 }
 
 // holdsReceivedHeaders reports whether x may be computed from all headers of a received message
