@@ -60,14 +60,14 @@ func TestIRIsTheBoundary(t *testing.T) {
 
 // fixLayers lists the packages below internal/fix in order. Each may import only earlier ones, and
 // the fixers of the rules come after all of them. "." is package fix itself.
-var fixLayers = []string{"scaffold", "edit", ".", "origin", "facts", "fixtest", "rewrite", "wire", "txregion", "claim", "plan"}
+var fixLayers = []string{"scaffold", "edit", ".", "origin", "facts", "fixtest", "rewrite", "txregion", "claim", "plan"}
 
 func TestLayersOfFixes(t *testing.T) {
 	layerOf := func(pkg string) int {
 		return slices.IndexFunc(fixLayers, func(name string) bool { return pkg == path.Join("internal/fix", name) })
 	}
-	// wire and plan pass the analyzed program on to the survey of a module's clients.
-	seesAnalysis := []string{"facts", "fixtest", "wire", "plan"}
+	// plan asks for the size of the analyzed program.
+	seesAnalysis := []string{"facts", "fixtest", "plan"}
 	for pkg, imports := range ownPackages(t) {
 		if !within(pkg, "internal/fix") {
 			continue

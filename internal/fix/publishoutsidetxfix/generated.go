@@ -18,7 +18,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
-	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
@@ -315,7 +314,7 @@ func (o *calledOutbox) waitForSQLite(change *edit.Change, job *edit.Site) (isEdi
 		if p != job.Package && !slices.ContainsFunc(programs, func(main *edit.Package) bool { return p.IsPartOf(main.Types) }) {
 			continue
 		}
-		for _, name := range wire.SQLiteNames(job.Module, p) {
+		for _, name := range sqliteNames(job.Module, p) {
 			if file := p.File(p.Fset.Position(name.Pos()).Filename); file != nil {
 				e := change.In(file)
 				e.Before(name, e.Import(o.Path())+".DSN(")

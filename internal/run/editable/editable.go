@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
-	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
 
@@ -28,7 +27,7 @@ func Packages(res *load.Result, program *engine.Result, inbox []*types.Func, ove
 		return res.Types[path]
 	}
 	var out []*edit.Package
-	module := &edit.Module{Complete: true, Siblings: wire.Siblings(res)}
+	module := &edit.Module{Complete: true, Siblings: siblings(res)}
 	facts.Attach(module, program)
 	for _, p := range res.Packages {
 		if !p.Main || p.ForTest != "" {
@@ -49,4 +48,14 @@ func Packages(res *load.Result, program *engine.Result, inbox []*types.Func, ove
 		p.Beside = beside
 	}
 	return out
+}
+
+// siblings returns the analyzed packages that belong to other modules of the project.
+func siblings(res *load.Result) (packages []*edit.Package) {
+	for _, p := range res.Packages {
+		if p.Info != nil && p.Sibling && p.ForTest == "" {
+			packages = append(packages, &edit.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: os.ReadFile})
+		}
+	}
+	return packages
 }

@@ -1,4 +1,4 @@
-package wire
+package claim
 
 import (
 	"go/ast"
@@ -16,8 +16,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 )
 
-// A module indexes the syntax of the user's packages, for the search for copied headers.
-type module struct {
+// A syntaxIndex indexes the syntax of the user's packages, for the search for copied headers.
+type syntaxIndex struct {
 	fset     *token.FileSet
 	packages map[*token.File]*edit.Package
 	syntax   []*ast.File
@@ -38,8 +38,8 @@ type module struct {
 	idents map[string][]*ast.Ident
 }
 
-func newModule(packages []*edit.Package) *module {
-	m := &module{packages: map[*token.File]*edit.Package{}, funcs: map[string][]*types.Func{}, trees: map[*token.File]*ast.File{}}
+func newSyntaxIndex(packages []*edit.Package) *syntaxIndex {
+	m := &syntaxIndex{packages: map[*token.File]*edit.Package{}, funcs: map[string][]*types.Func{}, trees: map[*token.File]*ast.File{}}
 	for _, pkg := range packages {
 		m.fset, m.syntax = pkg.Fset, append(m.syntax, pkg.Files...)
 		for _, f := range pkg.Files {
@@ -58,7 +58,7 @@ func newModule(packages []*edit.Package) *module {
 }
 
 // indexProviders fills in m.provided. It needs m.assigned.
-func (m *module) indexProviders() {
+func (m *syntaxIndex) indexProviders() {
 	seen := map[*types.Func]bool{}
 	for call := range every[*ast.CallExpr](m) {
 		for _, arg := range call.Args {
@@ -76,7 +76,7 @@ func (m *module) indexProviders() {
 }
 
 // every yields the nodes of type N in m.
-func every[N ast.Node](m *module) iter.Seq[N] {
+func every[N ast.Node](m *syntaxIndex) iter.Seq[N] {
 	return func(yield func(N) bool) {
 		for _, file := range m.syntax {
 			for n := range edit.All[N](file) {
@@ -109,7 +109,7 @@ func enclosing[N ast.Node](c inspector.Cursor) (none N) {
 }
 
 // fileCursor returns the cursor of the file that contains pos, or the zero Cursor if m has none.
-func (m *module) fileCursor(pos token.Pos) inspector.Cursor {
+func (m *syntaxIndex) fileCursor(pos token.Pos) inspector.Cursor {
 	file := m.trees[m.fset.File(pos)]
 	if file == nil {
 		return inspector.Cursor{}
@@ -121,21 +121,23 @@ func (m *module) fileCursor(pos token.Pos) inspector.Cursor {
 }
 
 // cursor returns the cursor of n, or the zero Cursor if it is not in m.
-func (m *module) cursor(n ast.Node) (c inspector.Cursor) {
+func (m *syntaxIndex) cursor(n ast.Node) (c inspector.Cursor) {
 	if file := m.fileCursor(n.Pos()); file != c {
 		c, _ = file.FindNode(n)
 	}
 	return c
 }
 
-func (m *module) parent(n ast.Node) ast.Node { return m.cursor(n).Parent().Node() }
+func (m *syntaxIndex) parent(n ast.Node) ast.Node { return m.cursor(n).Parent().Node() }
 
-func (m *module) pkg(n ast.Node) *edit.Package { return m.packages[m.fset.File(n.Pos())] }
+func (m *syntaxIndex) pkg(n ast.Node) *edit.Package { return m.packages[m.fset.File(n.Pos())] }
 
-func (m *module) declares(obj types.Object) bool { return m.packages[m.fset.File(obj.Pos())] != nil }
+func (m *syntaxIndex) declares(obj types.Object) bool {
+	return m.packages[m.fset.File(obj.Pos())] != nil
+}
 
 // typeOf returns the type of x, or of its first result. It is never nil.
-func (m *module) typeOf(x ast.Expr) types.Type {
+func (m *syntaxIndex) typeOf(x ast.Expr) types.Type {
 	if t := m.pkg(x).Info.TypeOf(x); t != nil {
 		return edit.FirstType(t)
 	}
@@ -143,7 +145,7 @@ func (m *module) typeOf(x ast.Expr) types.Type {
 }
 
 // callee returns the function or interface method that x calls, or nil.
-func (m *module) callee(x ast.Expr) *types.Func {
+func (m *syntaxIndex) callee(x ast.Expr) *types.Func {
 	if call, ok := x.(*ast.CallExpr); ok {
 		if fn, ok := typeutil.Callee(m.pkg(x).Info, call).(*types.Func); ok && fn.Pkg() != nil {
 			return fn.Origin()
@@ -153,7 +155,7 @@ func (m *module) callee(x ast.Expr) *types.Func {
 }
 
 // callees returns the functions of the module that call may run. The caller must not modify them.
-func (m *module) callees(call *ast.CallExpr) []*types.Func {
+func (m *syntaxIndex) callees(call *ast.CallExpr) []*types.Func {
 	fn := m.callee(call)
 	if fn == nil || !m.declares(fn) {
 		return nil
@@ -180,7 +182,7 @@ func receiverImplements(fn *types.Func, iface types.Type) bool {
 }
 
 // usesOf returns the references to a function or variable.
-func (m *module) usesOf(obj types.Object) (uses []*ast.Ident) {
+func (m *syntaxIndex) usesOf(obj types.Object) (uses []*ast.Ident) {
 	if obj == nil {
 		return nil
 	}
@@ -200,7 +202,7 @@ func (m *module) usesOf(obj types.Object) (uses []*ast.Ident) {
 }
 
 // identsNamed returns the identifiers with a name, in source order.
-func (m *module) identsNamed(name string) []*ast.Ident {
+func (m *syntaxIndex) identsNamed(name string) []*ast.Ident {
 	if m.idents == nil {
 		m.idents = map[string][]*ast.Ident{}
 		for id := range every[*ast.Ident](m) {
@@ -211,7 +213,7 @@ func (m *module) identsNamed(name string) []*ast.Ident {
 }
 
 // constant returns the value of x without quotes, or "" if x is not constant.
-func (m *module) constant(x ast.Expr) string {
+func (m *syntaxIndex) constant(x ast.Expr) string {
 	switch v := m.pkg(x).Info.Types[x].Value; {
 	case v == nil:
 		return ""
@@ -223,14 +225,14 @@ func (m *module) constant(x ast.Expr) string {
 }
 
 // object returns the object that x names, or nil. x may be nil.
-func (m *module) object(x ast.Expr) types.Object {
+func (m *syntaxIndex) object(x ast.Expr) types.Object {
 	if x == nil {
 		return nil
 	}
 	return origin.ObjectOf(m.pkg(x), x)
 }
 
-func (m *module) variable(x ast.Expr) *types.Var {
+func (m *syntaxIndex) variable(x ast.Expr) *types.Var {
 	if x == nil {
 		return nil
 	}
@@ -238,15 +240,15 @@ func (m *module) variable(x ast.Expr) *types.Var {
 }
 
 // isBuilt reports whether the module builds each message that x may hold.
-func (m *module) isBuilt(x ast.Expr) bool {
-	t := &trace{module: m, seen: map[origin.Origin]bool{}}
+func (m *syntaxIndex) isBuilt(x ast.Expr) bool {
+	t := &trace{syntaxIndex: m, seen: map[origin.Origin]bool{}}
 	t.expr(x)
 	return t.isFound && !t.isLost
 }
 
 // A trace follows messages backwards to the expressions that build them.
 type trace struct {
-	*module
+	*syntaxIndex
 	// isFound is set once it has reached such an expression, and isLost once it has ended elsewhere.
 	isFound, isLost bool
 	seen            map[origin.Origin]bool
@@ -326,7 +328,7 @@ func (t *trace) receiver(method *ast.SelectorExpr) {
 }
 
 // embeddedFields returns the fields through which a method is promoted.
-func (m *module) embeddedFields(method *ast.SelectorExpr) []*types.Var {
+func (m *syntaxIndex) embeddedFields(method *ast.SelectorExpr) []*types.Var {
 	selection := m.pkg(method).Info.Selections[method]
 	if selection == nil {
 		return nil

@@ -1,4 +1,4 @@
-package wire
+package claim
 
 import (
 	"go/ast"
@@ -21,17 +21,17 @@ var clientPaths = []string{
 	"github.com/ThreeDotsLabs/watermill/message", "github.com/hibiken/asynq",
 }
 
-// CopiesHeader reports whether packages may pass a header of a received message on to another
+// copiesHeader reports whether packages may pass a header of a received message on to another
 // message, so that several messages have the same value.
-func CopiesHeader(packages []*edit.Package, header string) bool {
+func copiesHeader(packages []*edit.Package, header string) bool {
 	// The relay of a wired outbox replaces the header.
 	packages = slices.DeleteFunc(slices.Clone(packages), func(p *edit.Package) bool { return p.Types.Scope().Lookup("envelopeHeader") != nil })
-	return len(newModule(packages).headerCopies(header)) > 0
+	return len(newSyntaxIndex(packages).headerCopies(header)) > 0
 }
 
 // headerCopies returns the messages that get the headers of a received one, in a function that
 // does not delete the named header.
-func (m *module) headerCopies(header string) (messages []ast.Expr) {
+func (m *syntaxIndex) headerCopies(header string) (messages []ast.Expr) {
 	add := func(message ast.Expr, values ...ast.Expr) {
 		copies := func(x ast.Expr) bool { return m.holdsReceivedHeaders(x, message, map[*types.Var]bool{}) }
 		if message != nil && slices.ContainsFunc(values, copies) {
@@ -59,7 +59,7 @@ func (m *module) headerCopies(header string) (messages []ast.Expr) {
 }
 
 // filledBy returns the map to which call adds entries whose keys vary, or nil.
-func (m *module) filledBy(call *ast.CallExpr) ast.Expr {
+func (m *syntaxIndex) filledBy(call *ast.CallExpr) ast.Expr {
 	switch method, ok := call.Fun.(*ast.SelectorExpr); {
 	case !ok, len(call.Args) != 2, m.constant(call.Args[0]) != "":
 	case method.Sel.Name == "Copy":
@@ -71,19 +71,19 @@ func (m *module) filledBy(call *ast.CallExpr) ast.Expr {
 }
 
 // isOfClient reports whether x names a field or method of a broker's library.
-func (m *module) isOfClient(x ast.Expr) bool {
+func (m *syntaxIndex) isOfClient(x ast.Expr) bool {
 	obj := m.object(x)
 	return obj != nil && obj.Pkg() != nil && slices.ContainsFunc(clientPaths, func(path string) bool { return strings.HasPrefix(obj.Pkg().Path(), path) })
 }
 
 // isHeaders reports whether x names the field or getter for the headers of a message.
-func (m *module) isHeaders(x ast.Expr) bool {
+func (m *syntaxIndex) isHeaders(x ast.Expr) bool {
 	_, isType := m.object(x).(*types.TypeName)
 	return !isType && m.isOfClient(x) && catalog.HeaderFields.Has(m.object(x).Name())
 }
 
 // ownerOfHeaders returns the message whose headers x is, or is an element of, or nil.
-func (m *module) ownerOfHeaders(x ast.Expr) ast.Expr {
+func (m *syntaxIndex) ownerOfHeaders(x ast.Expr) ast.Expr {
 	if element, ok := x.(*ast.IndexExpr); ok {
 		x = element.X
 	}
@@ -94,19 +94,19 @@ func (m *module) ownerOfHeaders(x ast.Expr) ast.Expr {
 }
 
 // redirects reports whether an assignment to field gives a received message a new destination.
-func (m *module) redirects(field *ast.SelectorExpr) bool {
+func (m *syntaxIndex) redirects(field *ast.SelectorExpr) bool {
 	isDestination := field.Sel.Name == "Subject" || field.Sel.Name == "Topic"
 	return isDestination && m.isOfClient(field) && m.isReceived(field.X)
 }
 
 // isReceived reports whether x is a message that the module may not have built.
-func (m *module) isReceived(x ast.Expr) bool {
+func (m *syntaxIndex) isReceived(x ast.Expr) bool {
 	return catalog.ReceivedTypes.Has(edit.TypeName(m.typeOf(x))) && !m.isBuilt(x)
 }
 
 // holdsReceivedHeaders reports whether x may be computed from all headers of a received message
 // other than target.
-func (m *module) holdsReceivedHeaders(x, target ast.Expr, seen map[*types.Var]bool) (holds bool) {
+func (m *syntaxIndex) holdsReceivedHeaders(x, target ast.Expr, seen map[*types.Var]bool) (holds bool) {
 	ast.Inspect(x, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.IndexExpr: // one header, by its name
@@ -134,7 +134,7 @@ func (m *module) holdsReceivedHeaders(x, target ast.Expr, seen map[*types.Var]bo
 }
 
 // mayHoldHeaders is like holdsReceivedHeaders for a variable, which may be nil.
-func (m *module) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.Var]bool) bool {
+func (m *syntaxIndex) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.Var]bool) bool {
 	if v == nil || seen[v] || !m.declares(v) || edit.IsContext(v.Type()) { // a context takes only the trace from them
 		return false
 	}
@@ -156,7 +156,7 @@ func (m *module) mayHoldHeaders(v *types.Var, target ast.Expr, seen map[*types.V
 }
 
 // deletes reports whether a function deletes the named header.
-func (m *module) deletes(function *ast.FuncDecl, header string) bool {
+func (m *syntaxIndex) deletes(function *ast.FuncDecl, header string) bool {
 	return function != nil && edit.Contains(function, func(call *ast.CallExpr) bool {
 		obj := m.object(call.Fun)
 		isDelete := obj != nil && (obj.Name() == "Del" || obj.Name() == "delete")

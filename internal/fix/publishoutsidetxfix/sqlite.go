@@ -1,4 +1,4 @@
-package wire
+package publishoutsidetxfix
 
 import (
 	"go/ast"
@@ -15,9 +15,9 @@ import (
 //
 //	sql.Open("sqlite", name)  =>  sql.Open("sqlite", outbox.DSN(name))
 
-// SQLiteNames returns the operands with which the package p of m opens a SQLite database, for the drivers that know
+// sqliteNames returns the operands with which the package p of m opens a SQLite database, for the drivers that know
 // the options of DSN. It leaves out those that have passed through DSN.
-func SQLiteNames(m *edit.Module, p *edit.Package) (names []ast.Expr) {
+func sqliteNames(m *edit.Module, p *edit.Package) (names []ast.Expr) {
 	for _, file := range p.Files {
 		for call := range edit.All[*ast.CallExpr](file) {
 			if !opensSQLite(m, p, call) {
