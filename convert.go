@@ -89,7 +89,7 @@ func (c converter) fixHint(h *finding.FixHint) *FixHint {
 	if h == nil {
 		return nil
 	}
-	return &FixHint{Steps: convert(h.Steps, c.step), SettingsFile: h.SettingsFile, MovesFinding: h.MovesFinding}
+	return &FixHint{Steps: convert(h.Steps, c.step), SettingsFile: h.SettingsFile}
 }
 
 func (c converter) plan(f *finding.Finding) *Plan {

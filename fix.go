@@ -67,7 +67,7 @@ type FixHint struct {
 	Steps []PlanStep
 	// SettingsFile is the file that the steps call .deliverylint.yml. It need not exist yet.
 	SettingsFile string
-	// MovesFinding reports whether the steps may change the finding's line and fingerprint.
+	// MovesFinding is always false, since no step changes the finding's line or fingerprint.
 	MovesFinding bool
 }
 

@@ -136,10 +136,6 @@ func (e *entry) addFixHint(group []deliverylint.Finding) {
 		}
 		e.lines = append(e.lines, e.codeLines(step.Code, indent)...)
 	}
-	if hint.MovesFinding {
-		e.addContinuation("then lint again for the -fix command")
-		return
-	}
 	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
 		return f.FixHint == nil || f.FixHint.SettingsFile != hint.SettingsFile || !slices.Equal(f.FixHint.Steps, hint.Steps)
 	})

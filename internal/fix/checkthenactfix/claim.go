@@ -194,7 +194,7 @@ func checkShared(claim *edit.Site, stmts, rest []ast.Stmt) error {
 			all.To = stmt.End()
 		}
 	}
-	return facts.MayShareTx(claim, all, nil)
+	return facts.MayShareTx(claim, all)
 }
 
 // A wrapper is [rewrite.WrapClaimInTx] or [rewrite.PassDown].

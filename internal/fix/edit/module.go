@@ -126,14 +126,6 @@ func (m *Module) CommandsWith(path string) []*Package {
 	return m.commands[path]
 }
 
-// MayRunTogether reports whether a program may contain both packages. It is false only if the module
-// is known in full, has programs with the first, and none of those has the second.
-func (m *Module) MayRunTogether(a, b *types.Package) bool {
-	programs := m.CommandsWith(a.Path())
-	hasBoth := func(main *Package) bool { return slices.Contains(m.CommandsWith(b.Path()), main) }
-	return !m.Complete || len(programs) == 0 || slices.ContainsFunc(programs, hasBoth)
-}
-
 // byPath returns the package with an import path, or nil.
 func (m *Module) byPath(path string) *Package {
 	if m.paths == nil {

@@ -108,7 +108,7 @@ func MayJoin(s *edit.Site, code ast.Node) error {
 	if delays != nil && IsFailureDropped(s) {
 		return errors.New("a failed message is not shown to come again, so a rollback could lose the earlier writes")
 	}
-	return MayShareTx(s, code, nil)
+	return MayShareTx(s, code)
 }
 
 // MayPrecedeCommit returns an error unless the helper that s calls may return before its writes are
@@ -211,9 +211,8 @@ func errTooEarly(subject string) error {
 }
 
 // MayShareTx returns an error unless the statements of some code around s have one of the accepted forms,
-// and no cache changes between them. The caller moves the nodes in postponed below the commit, and
-// judges the calls that leave the process.
-func MayShareTx(s *edit.Site, code ast.Node, postponed []ast.Node) error {
+// and no cache changes between them. The caller judges the calls that leave the process.
+func MayShareTx(s *edit.Site, code ast.Node) error {
 	if err := MayCommitLater(s, code); err != nil {
 		return err
 	}
@@ -229,14 +228,7 @@ func MayShareTx(s *edit.Site, code ast.Node, postponed []ast.Node) error {
 			return errMisses(write, "its own table")
 		}
 	}
-	var moved []ir.Call
-	for _, n := range postponed {
-		moved = append(moved, callsOfNode(s, n)...)
-	}
 	for _, d := range delays {
-		if passesThrough(d.later.path, moved) {
-			continue
-		}
 		if err := q.checkDelay(s, d, writes); err != nil {
 			return err
 		}

@@ -264,23 +264,6 @@ func hasPointerReceiver(method *types.Func) bool {
 	return ok
 }
 
-// MayBeNil reports whether tx is the only result of a function of the module that may return nil.
-func MayBeNil(s *edit.Site, tx *types.Var) bool {
-	o := origin.OriginOfVar(s.Module, tx)
-	call, _ := o.Call()
-	if call == nil {
-		return false
-	}
-	for _, callee := range Callees(o.Pkg, call) {
-		for ret := range edit.All[*ast.ReturnStmt](callee.Node) {
-			if len(ret.Results) == 1 && callee.Info.Types[ret.Results[0]].IsNil() && callee.Enclosing(ret).Function() == callee.Node {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // SetsAny reports whether root, or code that it runs, assigns to one of the variables.
 func SetsAny(f *edit.File, root ast.Node, vars map[*types.Var]bool) bool {
 	return slices.ContainsFunc(Below(f, root), func(fn *edit.Func) bool {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
-	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
@@ -151,24 +150,6 @@ func CheckAlwaysSends(s *edit.Site) error {
 	for _, c := range q.instancesOf(s) {
 		if err := producer.Find(q.prog.Program).CheckAlwaysSends(c); err != nil {
 			return err
-		}
-	}
-	return nil
-}
-
-// CheckAlwaysStores fails if the call of s may report success without getting to a client that an outbox can wrap.
-func CheckAlwaysStores(s *edit.Site) error { return firstDrop(s, (*producer.Index).CheckAlwaysStores) }
-
-// CheckStoresInOutage fails if the call of s gets to such a client only while the broker answers.
-func CheckStoresInOutage(s *edit.Site) error {
-	return firstDrop(s, (*producer.Index).CheckStoresInOutage)
-}
-
-func firstDrop(s *edit.Site, check func(*producer.Index, ir.Call) *producer.Drop) error {
-	q := Of(s.Package)
-	for _, c := range q.instancesOf(s) {
-		if drop := check(producer.Find(q.prog.Program), c); drop != nil {
-			return drop
 		}
 	}
 	return nil

@@ -30,7 +30,7 @@ func throughTx(s, other *edit.Site) []finding.Fix {
 	if open == nil || !edit.Declares(s.Function(), open.Var) || !sameCall(s, open.Var.Type(), sel) {
 		return nil
 	}
-	if err := facts.MayShareTx(s, extentOf(s, open), nil); err != nil {
+	if err := facts.MayShareTx(s, extentOf(s, open)); err != nil {
 		return fix.Decline(err.Error())
 	}
 	e := s.Edits()

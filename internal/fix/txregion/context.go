@@ -97,22 +97,14 @@ func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
 // the frame's context.
 func (f *frame) isRelayedParam(v *types.Var, assumed []*types.Var) bool {
 	runner, _ := origin.PassedTo(f.module, origin.Origin{Param: v}).Call()
-	if runner == nil {
-		return false
-	}
-	return f.carries(runner, assumed) || slices.Contains(f.passed, f.contextArg(runner)) && !f.detaches(runner)
+	return runner != nil && f.carries(runner, assumed)
 }
 
 // pass makes the context argument x carry the transaction. It keeps the deadline and the
 // values of x.
 func (f *frame) pass(x ast.Expr) {
 	f.needsCtx = true
-	switch {
-	case f.carries(x, nil):
-	case types.ExprString(x) == f.base && isVisible(f.File, x, f.extent.Pos(), ""):
-		f.edits(x).Replace(x, f.context(x))
-		f.passed = append(f.passed, x)
-	default:
+	if !f.carries(x, nil) {
 		e := f.edits(x)
 		e.Before(x, f.use(e, "Carry")+"("+f.context(x)+", ")
 		e.Behind(x, ")")

@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A transaction has one connection, which is busy while a result is being read.
@@ -27,15 +26,10 @@ func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
 	values := origin.Assignments(f.module, v)
 	return len(values) == 0 || slices.ContainsFunc(values, func(o origin.Origin) bool {
 		call, _ := o.Call()
-		switch {
-		case call == nil || edit.ReceiverOf(call) == nil:
+		if call == nil || edit.ReceiverOf(call) == nil {
 			return true
-		case call.End() > n.Pos(): // it is assigned here or later
-			return false
-		case f.goal&joinStatements != 0:
-			return edit.Encloses(f.extent, call)
 		}
-		return facts.Of(f.Package).Class(f.Info.TypeOf(edit.ReceiverOf(call))) != catalog.Pool
+		return call.End() <= n.Pos() && edit.Encloses(f.extent, call) // the region assigns it before n
 	})
 }
 
@@ -54,14 +48,4 @@ func (f *frame) readsRow(call *ast.CallExpr) bool {
 	}
 	isSingleRow := facts.IsCursor(v.Type()) && edit.NameOf(v.Type()).Name() == "Row"
 	return isSingleRow && f.mayFail(call)
-}
-
-// isScan reports whether fn has the name and the type of the method that copies a row, as in
-// an interface for both Row and Rows.
-func isScan(fn *types.Func) bool {
-	if fn == nil || fn.Name() != "Scan" {
-		return false
-	}
-	sig := fn.Signature()
-	return sig.Recv() != nil && sig.Variadic() && sig.Params().Len() == 1
 }

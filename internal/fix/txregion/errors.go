@@ -9,17 +9,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-// A failed statement fails a plain unit, so this file finds out whether its error ends the
+// A failed statement fails a unit, so this file finds out whether its error ends the
 // region. The absence of a row is no failure, and may be handled in any way.
 
-// checkFailure notes call if its error may not end the region. The call has moved the given
+// checkFailure fails at call if its error may not end the region. The call has moved the given
 // number of writes into the unit.
 func (f *frame) checkFailure(call *ast.CallExpr, entry state, writes int) {
 	switch {
 	case f.releasing:
 	case f.obstacles.isLasting(): // there will be no edit, and the evaluation is costly
 	case !f.endsRegion(f.Enclosing(call), entry):
-		f.tolerate(call, goesOn, writes == 0 && !f.isCallback(call.Fun))
+		f.fail(call, "may fail without ending the transaction, and a transaction cannot go on after a failed statement")
 	case f.isRegion && writes > 0 && f.laterWrite != "":
 		f.laterCalls = append(f.laterCalls, call)
 	}
@@ -38,19 +38,8 @@ func (f *frame) endsRegion(s *edit.Site, entry state) bool {
 	if !entry.inTx && facts.RunsTransaction(f.Package, s.Call) {
 		ask = facts.AfterError // any error rolls back a transaction of its own
 	}
-	h := f.handlerAt(s.Call)
-	if h == nil {
-		after := ask(s)
-		return after.ReturnsError() && !f.usesUnit(after)
-	}
-	if entry.pending && !ask(s).IsReported() {
-		return false // the earlier writes would vanish without an error
-	}
-	if check := facts.PlainCheck(f.Enclosing(whole.Call)); check != nil && slices.Contains(h.moved, check.If) {
-		return true // the branch may be a bare jump, which the evaluator does not report
-	}
-	after := ask(s, f.closure.handledCode()...)
-	return after.IsHandled() && !f.usesUnit(after)
+	after := ask(s)
+	return after.ReturnsError() && !f.usesUnit(after)
 }
 
 // chainAround returns the site of the whole chain of methods that the call of s is part of, as in db.QueryRow(q).Scan(&x).
@@ -65,29 +54,11 @@ func chainAround(s *edit.Site) *edit.Site {
 	return s
 }
 
-// handledCode returns the code in which the callback of Do is going to return an error.
-func (c *closure) handledCode() (nodes []ast.Node) {
-	for _, check := range c.handler.moved {
-		nodes = append(nodes, check.Body)
-	}
-	for _, exit := range c.handler.reported {
-		// A jump is not reported by the evaluator, so the statements that lead straight to it stand for it.
-		list, i := c.Enclosing(exit).Block()
-		for i > 0 && edit.IsSimpleStmt(list[i-1]) && !facts.EffectsOf(c.Package, list[i-1]).Any(unitEffects) {
-			i--
-		}
-		nodes = append(nodes, edit.SpanOf(list[i:]))
-	}
-	return nodes
-}
-
-// usesUnit reports whether the code after a failure may use the unit, or get to the end of the callback of Do.
+// usesUnit reports whether the code after a failure may use the unit.
 func (f *frame) usesUnit(after *facts.Failure) bool {
 	return after.Repeats || slices.ContainsFunc(after.Steps, func(step facts.Step) bool {
 		switch {
-		case step.Pos >= f.extent.End():
-			return f.closure != nil
-		case step.Pos < f.extent.Pos(): // a deferred call, which runs after the unit
+		case step.Pos >= f.extent.End(), step.Pos < f.extent.Pos(): // it runs after the unit, perhaps as a deferred call
 			return false
 		case step.Effects.Any(facts.ReadsStore | facts.WritesStore | facts.Publishes):
 			around := f.PathTo(step.Pos)
@@ -121,14 +92,6 @@ func (f *frame) maySucceed(root ast.Node) bool {
 	return false
 }
 
-// handlerAt returns the handler of the region if n is directly in its callback, and nil otherwise.
-func (f *frame) handlerAt(n ast.Node) *handler {
-	if f.closure == nil || f.Enclosing(n).Function() != f.closure.site.Function() {
-		return nil
-	}
-	return f.closure.handler
-}
-
 // commits reports whether root commits a transaction, also in a function that it hands one to.
 func (f *frame) commits(root ast.Node) bool {
 	return edit.Contains(root, func(call *ast.CallExpr) bool {
@@ -141,19 +104,15 @@ func callsCommit(fn *edit.Func) bool {
 		edit.Contains(fn.Node, func(call *ast.CallExpr) bool { return facts.Describe(fn.Package, call).Kind == catalog.Commit })
 }
 
-// checkAbandoned notes that the function's own transaction may be rolled back at exit although
+// checkAbandoned fails if the function's own transaction may be rolled back at ret although
 // nothing has failed, as when there is nothing to change.
-func (f *frame) checkAbandoned(exit ast.Stmt) {
-	if !f.inTx || f.enteredInTx || f.commitsOnReturn || len(f.literals) > 0 {
-		return
-	}
-	ret, returns := exit.(*ast.ReturnStmt)
-	switch h := f.handlerAt(exit); {
-	case h != nil && slices.Contains(h.reported, exit):
-	case returns && facts.ReturnsFailure(f.File, ret):
-	case returns && slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return f.isHandle(f.Info.TypeOf(x)) }):
-	case returns && len(ret.Results) > 0 && f.commits(edit.Final(ret.Results)): // a helper ends it
+func (f *frame) checkAbandoned(ret *ast.ReturnStmt) {
+	switch {
+	case !f.inTx, f.enteredInTx, f.commitsOnReturn, len(f.literals) > 0:
+	case facts.ReturnsFailure(f.File, ret):
+	case slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return f.isHandle(f.Info.TypeOf(x)) }):
+	case len(ret.Results) > 0 && f.commits(edit.Final(ret.Results)): // a helper ends it
 	default:
-		f.tolerate(exit, "leaves its transaction without a commit or an error that the fix recognizes, which could roll back all statements", false)
+		f.fail(ret, "leaves its transaction without a commit or an error that the fix recognizes, which could roll back all statements")
 	}
 }

@@ -42,7 +42,7 @@ func CheckHelper(r Region, helper *edit.Func, holder *types.Var) (assumptions []
 		return nil, errors.New("the helper does not run its callback once, with a transaction in the context")
 	}
 	change := r.Write.Change()
-	w := newWalker(change, r.Write.File, joinStatements, nil)
+	w := newWalker(change, r.Write.File)
 	empty := types.NewPackage("", "") // without dbtx, no pool can join
 	w.dbtx, w.slot = &edit.Runtime{Types: empty, Whole: empty}, slot
 	w.walkJoined(r)

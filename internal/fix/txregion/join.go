@@ -2,7 +2,6 @@ package txregion
 
 import (
 	"cmp"
-	"errors"
 	"go/ast"
 
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
@@ -32,12 +31,9 @@ type Joined struct {
 }
 
 // Join makes the SQL statements of a region and of its callees run in its unit.
-// The caller judges requests to other services.
+// The region must not publish, and the caller judges its requests to other services.
 func Join(c *edit.Change, r Region) (Joined, error) {
-	w := newWalker(c, r.Write.File, joinStatements, nil)
-	if facts.EffectsOf(r.Write.Package, edit.SpanOf(r.Nodes)).Any(facts.Publishes) {
-		return Joined{}, errors.New("the statements that the fix would wrap include a publish, which would run before the commit")
-	}
+	w := newWalker(c, r.Write.File)
 	if w.dbtx == nil {
 		return Joined{}, errNoRuntime
 	}
@@ -54,7 +50,7 @@ func Join(c *edit.Change, r Region) (Joined, error) {
 
 // walkJoined walks a region whose transaction the caller has begun, and returns its frame.
 func (w *walker) walkJoined(r Region) *frame {
-	w.region, w.begun, w.release = edit.SpanOf(r.Nodes), true, r.IsRelease
+	w.region, w.release = edit.SpanOf(r.Nodes), r.IsRelease
 	f := w.regionFrame(r.Write.File, w.region, r.Context)
 	f.carrier = r.Write.Object(r.Context, w.region.Pos())
 	for _, n := range r.Nodes {

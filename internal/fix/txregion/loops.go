@@ -11,19 +11,13 @@ import (
 
 // loop walks the parts of a loop twice, since they also follow their own writes.
 func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
-	statements, writes, messages, inTx, known := f.statementsRun, f.writes, f.messages, f.inTx, len(f.obstacles)
-	tolerated := len(f.tolerance.obstacles)
+	statements, known := f.statementsRun, len(f.obstacles)
 	for _, n := range slices.Concat(parts, parts) {
 		f.walk(n)
 	}
-	f.tolerance.writesInLoop = f.tolerance.writesInLoop || f.writes > writes
-	switch {
-	case f.statementsRun > statements && !f.visitsEachElement(loop):
-		// The other obstacles of a retry follow from this one.
-		f.obstacles, f.tolerance.obstacles = f.obstacles[:known], f.tolerance.obstacles[:tolerated]
+	if f.statementsRun > statements && !f.visitsEachElement(loop) {
+		f.obstacles = f.obstacles[:known] // the other obstacles of a retry follow from this one
 		f.fail(loop, "may retry or poll, so the fix cannot show that it works the same in a transaction")
-	case f.writes > writes && f.messages > messages && !inTx:
-		f.fail(loop, "writes and publishes in each iteration, and they would all commit together")
 	}
 }
 

@@ -19,8 +19,6 @@ type Obstacle struct {
 // Obstacles is the error for a region that cannot be rewritten. It lists them in execution order.
 type Obstacles []Obstacle
 
-const lacksRelay = "has no relay: no program starts the outbox and registers this client"
-
 // enoughObstacles is the number of obstacles after which a walk stops, if they rule out an edit.
 const enoughObstacles = 4
 
@@ -30,13 +28,8 @@ func (list Obstacles) isHopeless() bool {
 
 func (list Obstacles) isLasting() bool { return slices.ContainsFunc(list, Obstacle.isLasting) }
 
-// isLasting reports whether neither a relay nor moving some code would clear o.
-func (o Obstacle) isLasting() bool { return !o.NeedsCommit && o.Problem != lacksRelay }
-
-// OnlyLackRelay reports whether the region could be rewritten if its messages had a relay.
-func (list Obstacles) OnlyLackRelay() bool {
-	return !slices.ContainsFunc(list, func(o Obstacle) bool { return o.Problem != lacksRelay })
-}
+// isLasting reports whether moving some code would not clear o.
+func (o Obstacle) isLasting() bool { return !o.NeedsCommit }
 
 // Error names one obstacle: the first that would last, if there is one.
 func (list Obstacles) Error() string {
@@ -47,8 +40,6 @@ func (list Obstacles) Error() string {
 const (
 	early    = "would run before the change is committed"
 	notifies = "would notify another goroutine before the commit"
-
-	announcesFailure = "announces a failure, and the message would be rolled back"
 )
 
 // fail records that the node prevents the rewrite. The problem completes a sentence. Only the

@@ -62,7 +62,7 @@ func (f *frame) checkForgiven(call *edit.Site, inner ast.Node, seen map[ast.Node
 // checkRejection fails if ret returns an error after a write although nothing has failed, as when
 // the code counts a wrong password. In the transaction of a claim, that error would undo the write.
 func (f *frame) checkRejection(ret *ast.ReturnStmt) {
-	mayUndoWrite := !f.ownsUnit && !f.inTx && f.lastWrite != nil
+	mayUndoWrite := !f.inTx && f.lastWrite != nil
 	if !mayUndoWrite || f.failing || len(ret.Results) == 0 {
 		return
 	}
@@ -106,4 +106,9 @@ func (f *frame) dependsOn(x ast.Expr, call *ast.CallExpr, seen map[*types.Var]bo
 		}
 	}
 	return false
+}
+
+// meansNoRows reports whether v is a library's error for a missing row.
+func meansNoRows(v *types.Var) bool {
+	return v.Name() == "ErrNoRows" || v.Name() == "ErrRecordNotFound"
 }

@@ -2,6 +2,7 @@ package txregion
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 
@@ -168,4 +169,9 @@ func (f *frame) handoverAt(at origin.Origin, pool ast.Expr) (Handover, bool) {
 		return Handover{}, false
 	}
 	return Handover{File: file, Stmt: list[i], Pool: types.ExprString(pool) + embedded}, true
+}
+
+// assigns reports whether root changes v or a part of it at or after from.
+func (f *frame) assigns(root ast.Node, from token.Pos, v *types.Var) bool {
+	return edit.Assigns(root, func(x ast.Expr) bool { return f.UsedBehind(x, v, from) })
 }

@@ -27,18 +27,9 @@ func runtimeFor(file *edit.File) *edit.Runtime {
 	return nil
 }
 
-// isPlumbing reports whether fn belongs to dbtx or to the generated outbox.
-func isPlumbing(fn *types.Func, dbtx *edit.Runtime) bool {
-	if fn.Pkg() == nil || fn.Signature().Recv() != nil {
-		return false
-	}
-	begin, _ := fn.Pkg().Scope().Lookup("Begin").(*types.Func)
-	return fn.Pkg() == dbtx.Types || ssax.BeginsUnit(begin) && fn.Name() != "Enqueue"
-}
-
-// plumbing handles a call that an earlier fix has written.
+// plumbing handles a call of a function of dbtx.
 func (f *frame) plumbing(call *ast.CallExpr, fn *types.Func) {
-	if ctx := f.contextArg(call); ctx != nil && (fn.Pkg() == f.dbtx.Types || ssax.BeginsUnit(fn)) {
+	if ctx := f.contextArg(call); ctx != nil {
 		f.pass(ctx)
 		f.derived[call] = !edit.IsContext(f.Info.TypeOf(call))
 		pool := call.Args[len(call.Args)-1]
@@ -110,7 +101,7 @@ func (f *frame) isHandle(t types.Type) bool { return facts.IsHandle(f.Package, t
 func (f *frame) define(values []ast.Expr) {
 	for _, x := range values {
 		f.walk(x)
-		if f.goal&joinStatements != 0 && f.isEager(f.Info.TypeOf(x)) {
+		if f.isEager(f.Info.TypeOf(x)) {
 			f.join(x)
 		}
 	}
@@ -185,18 +176,13 @@ func (f *frame) apply(call *ast.CallExpr, info facts.Call) {
 	f.checkStatements(call, info.Statements)
 	if info.Effects.Any(facts.ReadsStore | facts.WritesStore) {
 		f.statementsRun++
-		f.tolerance.reads = f.tolerance.reads || !info.Effects.Any(facts.WritesStore) || facts.IsCursor(edit.FirstType(f.Info.TypeOf(call)))
-		f.tolerance.hasDeadline = f.tolerance.hasDeadline || f.ownsContext
 	}
-	if info.Effects.Any(facts.WritesStore) && f.failing && !f.releasing && !f.ownsUnit {
+	if info.Effects.Any(facts.WritesStore) && f.failing && !f.releasing {
 		f.fail(call, "writes after an error, and that write would be rolled back")
 	}
 	switch {
 	case info.Kind == catalog.Begin, info.Kind == catalog.RunInTx:
 		f.checkOptions(call)
-		if f.ownsUnit && f.pending {
-			f.tolerate(call, rollsBack, false) // the earlier writes must outlast its rollback
-		}
 		f.inTx = f.inTx || info.Kind == catalog.Begin
 	case info.Kind == catalog.Commit:
 		f.commit()
@@ -209,20 +195,15 @@ func (f *frame) apply(call *ast.CallExpr, info facts.Call) {
 		f.writes++
 		f.txWrote, f.pending = f.inTx, f.pending || !f.inTx
 	}
-	f.begun = f.begun || info.Effects.Any(storeEffects)
 }
 
-// checkOptions fails if a transaction has options that the unit cannot adopt.
+// checkOptions fails if a transaction has options, which the unit cannot adopt once the message is claimed.
 func (f *frame) checkOptions(begin *ast.CallExpr) {
 	for _, arg := range begin.Args {
 		name := edit.NameOf(f.Info.TypeOf(arg))
-		if name == nil || name.Name() != "TxOptions" || f.Info.Types[arg].IsNil() || strings.HasSuffix(types.ExprString(arg), "{}") {
-			continue
-		}
-		if f.begun || edit.Mentions(arg, "ReadOnly") {
+		if name != nil && name.Name() == "TxOptions" && !f.Info.Types[arg].IsNil() && !strings.HasSuffix(types.ExprString(arg), "{}") {
 			f.fail(begin, "has options that cannot apply to part of a transaction")
 		}
-		f.assume("nothing relies on retrying the transaction when its commit fails")
 	}
 }
 
@@ -324,7 +305,7 @@ func (f *frame) join(x ast.Expr) bool {
 // checkCallersTx fails if the handle x is looked up by a call, which may find a transaction that
 // was open before the region. dbtx leaves such a handle as it is.
 func (f *frame) checkCallersTx(x ast.Expr) {
-	if f.goal&joinStatements == 0 || !edit.Is[*ast.CallExpr](x) || !f.isEager(f.Info.TypeOf(x)) {
+	if !edit.Is[*ast.CallExpr](x) || !f.isEager(f.Info.TypeOf(x)) {
 		return
 	}
 	if facts.Of(f.Package).MayBeGivenTx(f.Fset.Position(f.region.Pos()), f.Fset.Position(f.region.End())) {

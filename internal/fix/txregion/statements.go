@@ -98,17 +98,6 @@ func callsParameter(file *edit.File, call *ast.CallExpr) bool {
 	return v != nil && v.Kind() == types.ParamVar
 }
 
-// checkSettings fails if the function of a publish may have changed a setting of its
-// transaction, such as the role or the search path, which the outbox's insert would inherit.
-func (f *frame) checkSettings(publish *edit.Site) {
-	before := publish.Call.Pos()
-	statementsIn(f.File, publish.TopLevel(), map[token.Position]bool{}, func(file *edit.File, call *ast.CallExpr, s facts.Statement) {
-		if s.Form == facts.StatefulStatement && (file != f.File || call.Pos() < before || !edit.Encloses(publish.Body(), call)) {
-			f.regionFrame(file, call, "").fail(call, notOrdinary)
-		}
-	})
-}
-
 // routedMethods are the methods of the DBTX of sqlc that dbtx.Route redirects.
 var routedMethods = strings.Fields("Exec Query QueryRow CopyFrom ExecContext QueryContext QueryRowContext")
 

@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -30,18 +29,8 @@ var (
 	errNoWrite   = errors.New("the change is not written through database/sql, sqlx, pgx or gorm")
 )
 
-// A goal selects the operations that a walk moves into the transaction.
-type goal uint8
-
-const (
-	joinStatements goal = 1 << iota
-	storeMessages
-)
-
 // A state describes a point on a path through the region.
 type state struct {
-	// begun is set once a statement has run.
-	begun bool
 	// pending is set once a write is uncommitted that was durable in the original code.
 	pending bool
 	// inTx is set in a transaction that the code begins itself, and txWrote after its
@@ -56,7 +45,6 @@ type state struct {
 
 func (s state) union(t state) state {
 	return state{
-		begun:    s.begun || t.begun,
 		pending:  s.pending || t.pending,
 		inTx:     s.inTx || t.inTx,
 		txWrote:  s.txWrote || t.txWrote,
@@ -71,22 +59,15 @@ func (s state) hasWriteToKeep() bool { return s.pending && !s.failing }
 
 type walker struct {
 	state
-	goal   goal
 	change *edit.Change
 	module *edit.Module
-	home   string // the import path of the region
 	dbtx   *edit.Runtime
 	// region is the code around which the unit begins.
 	region ast.Node
-	// ownsUnit is set if the unit is a call of outbox.Do around the region. That keeps the writes when
-	// the region returns an error of its own, while the transaction of a claim rolls them back.
-	ownsUnit bool
 	// slot is set if the module's own helper takes the place of the unit.
 	slot *slot
 	// holder is the field whose method the walk has entered last, as in s.orders.Save, or nil.
 	holder *types.Var
-	// passed holds the context arguments that an edit makes carry the transaction.
-	passed []ast.Expr
 	// needs holds the names in dbtx that the edits use.
 	needs []string
 	// routed holds the pools that generated queries are built from.
@@ -97,9 +78,9 @@ type walker struct {
 	pools   []poolUse
 	// derived holds the calls whose results are made from joined handles.
 	derived map[ast.Expr]bool
-	// statementsRun, writes and messages count the operations moved into the transaction so far.
-	statementsRun, writes, messages int
-	tables                          []ir.TableID
+	// statementsRun and writes count the operations moved into the transaction so far.
+	statementsRun, writes int
+	tables                []ir.TableID
 	// laterWrite labels the first write whose failure would undo one that the original code keeps, or is "".
 	laterWrite string
 	// laterCalls holds the calls of the region that make this write or one after it.
@@ -108,56 +89,41 @@ type walker struct {
 	// satisfies release, which may be nil.
 	adapting, releasing bool
 	release             func(*edit.File, ast.Stmt) bool
-	// outbox stores the messages. It is nil unless that is a goal.
-	outbox *types.Package
-	// spawner is the package of the go statement whose goroutine is being inlined, or nil.
-	spawner *types.Package
 	// ownsContext is set in and below code that may cancel a context before the commit, and cacheLags
-	// once the update of a cache has been postponed.
+	// once the update of a cache waits for the commit.
 	ownsContext, cacheLags bool
-	// postponed holds the code that runs after the commit.
-	postponed   []ast.Node
-	tolerance   tolerance
-	late        lateErrors
-	assumptions []string
-	obstacles   Obstacles
+	late                   lateErrors
+	assumptions            []string
+	obstacles              Obstacles
 }
 
 // result returns the error of a finished walk.
 func (w *walker) result() error {
-	if !w.savepointsSuffice() {
-		for _, o := range w.tolerance.obstacles {
-			w.obstacles = w.obstacles.with(o.Subject, o.Problem)
-		}
-	}
 	switch {
 	case len(w.obstacles) > 0:
 		return w.obstacles
-	case w.goal&joinStatements != 0 && w.writes == 0:
+	case w.writes == 0:
 		return errNoWrite
-	case w.goal&storeMessages != 0 && w.messages == 0:
-		return errNoMessage
 	}
 	return w.dbtx.Provide(w.change, w.needs)
 }
 
 type visit struct {
-	fn      ast.Node
-	entry   state
-	spawner *types.Package
+	fn    ast.Node
+	entry state
 	// These are the fields of the walker.
 	ownsContext, cacheLags bool
 }
 
 // A summary is the result of walking a callee.
 type summary struct {
-	done, needsCtx                  bool
-	statementsRun, writes, messages int
-	exit                            state
+	done, needsCtx        bool
+	statementsRun, writes int
+	exit                  state
 }
 
-func newWalker(c *edit.Change, file *edit.File, g goal, outbox *types.Package) *walker {
-	return &walker{goal: g, outbox: outbox, change: c, module: file.Module, home: file.Types.Path(), dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
+func newWalker(c *edit.Change, file *edit.File) *walker {
+	return &walker{change: c, module: file.Module, dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
 }
 
 func (w *walker) assume(text string) {
@@ -174,10 +140,10 @@ type frame struct {
 	extent   ast.Node
 	isRegion bool
 	// ctx is the expression that carries the transaction, and carrier its variable if the
-	// original code has one. In a region, ctx extends the expression base.
-	ctx, base string
-	carrier   types.Object
-	needsCtx  bool
+	// original code has one.
+	ctx      string
+	carrier  types.Object
+	needsCtx bool
 	// returned joins the states at the returns so far.
 	returned state
 	// lastWrite is the latest call in the frame that left a write pending.
@@ -187,8 +153,6 @@ type frame struct {
 	// enteredInTx is set if a caller's transaction is open, and commitsOnReturn after a
 	// deferred commit.
 	enteredInTx, commitsOnReturn bool
-	// closure is set if the frame is a region whose statements become the callback of outbox.Do.
-	closure *closure
 }
 
 func (w *walker) regionFrame(file *edit.File, extent ast.Node, ctx string) *frame {
@@ -215,19 +179,11 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 	if f.obstacles.isHopeless() {
 		return false
 	}
-	if f.spawner != nil {
-		f.checkBlocking(n)
-	}
-	if s, ok := n.(ast.Stmt); ok && f.postpone(s) {
-		return false
-	}
 	switch n := n.(type) {
 	case *ast.CallExpr:
 		f.call(n)
 	case *ast.Ident:
-		if v := f.Var(n); v != nil && v.Pkg() != nil && v.Pkg().Path() == "context" { // DeadlineExceeded or Canceled
-			f.tolerance.hasDeadline = true
-		} else if v != nil {
+		if v := f.Var(n); v != nil {
 			f.noteSentinel(v)
 		}
 	case *ast.FuncLit: // walked where it is called or passed
@@ -240,30 +196,14 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		f.loop(n, n.Cond, n.Body, n.Post)
 	case *ast.RangeStmt:
 		f.walk(n.X)
-		if f.messages > 0 && f.mayBeReply(f.Info.TypeOf(n.X)) {
-			f.fail(n.X, awaitsReply)
-		}
 		f.loop(n, n.Body)
 	case *ast.DeferStmt:
 		f.deferStmt(n)
 	case *ast.GoStmt:
 		f.goStmt(n)
-	case *ast.TypeAssertExpr:
-		if !f.isRegion && f.goal&storeMessages != 0 && f.carries(n.X, nil) && edit.IsContext(f.Info.TypeOf(n.X)) {
-			f.fail(n, "depends on the type of the context, which the transaction would wrap")
-		}
-		return true
-	case *ast.UnaryExpr:
-		if n.Op == token.ARROW && f.messages > 0 && f.mayBeReply(f.Info.TypeOf(n.X)) {
-			f.fail(n, awaitsReply)
-		}
-		return true
 	case *ast.BranchStmt:
-		if n.Tok == token.GOTO && f.goal&joinStatements != 0 && facts.EffectsOf(f.Package, f.extent).Any(storeEffects) {
+		if n.Tok == token.GOTO && facts.EffectsOf(f.Package, f.extent).Any(storeEffects) {
 			f.fail(n, "is a goto, which may repeat a statement")
-		}
-		if f.closure != nil && slices.Contains(f.closure.exits, ast.Stmt(n)) {
-			f.checkAbandoned(n)
 		}
 	case *ast.SendStmt:
 		if f.pending {
@@ -278,10 +218,8 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		for _, x := range n.Results {
 			f.walk(x)
 		}
-		if f.goal&joinStatements != 0 {
-			f.checkAbandoned(n)
-			f.checkRejection(n)
-		}
+		f.checkAbandoned(n)
+		f.checkRejection(n)
 		if !f.failing {
 			f.returned = f.returned.union(f.state)
 		}
@@ -289,19 +227,6 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		return true
 	}
 	return false
-}
-
-const awaitsReply = "could not be ruled out as a wait for a reply, and the message is sent only after the commit"
-
-// mayBeReply reports whether t is a channel of data, rather than of signals, times or a
-// client's confirmations.
-func (f *frame) mayBeReply(t types.Type) bool {
-	ch, ok := t.Underlying().(*types.Chan)
-	if !ok || types.Identical(ch.Elem(), types.NewStruct(nil, nil)) {
-		return false
-	}
-	name := edit.NameOf(ch.Elem())
-	return name == nil || f.module.Declares(name) || facts.Of(f.Package).Class(ch.Elem()) == catalog.Message
 }
 
 func (f *frame) mentionsContext(root ast.Node) bool {
@@ -328,12 +253,6 @@ func (f *frame) block(b *ast.BlockStmt) {
 }
 
 func (f *frame) statements(list []ast.Stmt) {
-	if f.closure != nil && len(list) > 0 {
-		if f.closure.handler.moves(list[0]) {
-			return // it runs after the unit
-		}
-		f.failing = f.failing || f.closure.followsFailedChange(list)
-	}
 	for _, s := range list {
 		releasing := f.releasing
 		f.releasing = releasing || f.failing && f.isRelease(s)
@@ -368,38 +287,35 @@ func (f *frame) ifStmt(s *ast.IfStmt) {
 	f.state = then.union(f.branch(f.state, otherwise, false))
 }
 
+func (f *frame) goStmt(s *ast.GoStmt) {
+	onlyReportsFailure := f.failing && !f.mentionsContext(s)
+	if !onlyReportsFailure && (f.pending || facts.EffectsOf(f.Package, s).Any(unitEffects)) {
+		f.fail(s, "starts a goroutine, which cannot share the transaction")
+	}
+}
+
 func (f *frame) deferStmt(s *ast.DeferStmt) {
-	saved, writes, messages := f.state, f.writes, f.messages
+	saved := f.state
 	f.txWrote = f.inTx // by the time the call runs
-	// A deferred call of the region runs when the callback returns, which is before the commit.
-	endsCallback := f.closure != nil && len(f.literals) == 0
-	f.pending = endsCallback
+	f.pending = false
 	f.call(s.Call)
 	isCommit := func(call *ast.CallExpr) bool { return facts.Describe(f.Package, call).Kind == catalog.Commit }
 	commits := saved.inTx && !f.inTx || edit.Contains(s, isCommit)
-	if endsCallback && (commits || f.writes > writes || f.messages > messages) {
-		f.fail(s, "defers a write, commit or publish, whose place in the transaction is not known")
-	}
 	f.commitsOnReturn = f.commitsOnReturn || commits
 	f.state = saved
 }
 
 func (f *frame) call(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
-	isOurs := fn != nil && isPlumbing(fn, f.dbtx)
+	isOurs := fn != nil && fn.Pkg() == f.dbtx.Types && fn.Signature().Recv() == nil
 	switch {
-	case isOurs && fn.Name() == goFunc:
-		f.rescheduled(call)
-		return
 	case ssax.RunsUnit(fn):
 		f.fail(call, "has a transaction of its own")
 		return
-	case f.hasWriteToKeep() && f.goal&joinStatements != 0 && facts.NeverReturns(f.Package, call) && !f.panics(call):
+	case f.hasWriteToKeep() && facts.NeverReturns(f.Package, call) && !f.panics(call):
 		f.fail(call, early)
-	case f.hasWriteToKeep() && f.isRegion && f.ownsUnit && f.panics(call):
-		f.fail(call, "would undo a write that the code has kept")
 	case isOurs && fn.Name() == afterCommitFunc:
-		f.alreadyPostponed(call)
+		f.afterCommit(call)
 		return
 	}
 	f.walk(call.Fun)
@@ -410,18 +326,13 @@ func (f *frame) call(call *ast.CallExpr) {
 		return
 	}
 	info, entry := facts.Describe(f.Package, call), f.state
-	statements, writes, messages := f.statementsRun, f.writes, f.messages
+	statements, writes := f.statementsRun, f.writes
 	switch {
 	case isOurs:
 		f.plumbing(call, fn)
-	case info.Effects.Any(facts.Publishes) && (info.Kind != "" || len(info.Callees) == 0): // the caller judges it
-	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
+	case f.statement(call, fn, info):
 	case len(info.Callees) > 0:
-		f.checkInProcess(call)
-		f.checkPublisherSet(call)
-		if f.goal&joinStatements != 0 {
-			f.checkStatements(call, info.Statements)
-		}
+		f.checkStatements(call, info.Statements)
 		f.enter(call, fn, info.Callees)
 	default:
 		f.external(call, fn, info)
@@ -430,53 +341,18 @@ func (f *frame) call(call *ast.CallExpr) {
 	if f.writes > writes && f.pending {
 		f.lastWrite = call
 	}
-	if f.goal&joinStatements != 0 && f.isCallback(call.Fun) && f.mayFail(call) && facts.EffectsOf(f.Package, f.extent).Any(facts.Transacts) {
+	if f.isCallback(call.Fun) && f.mayFail(call) && facts.EffectsOf(f.Package, f.extent).Any(facts.Transacts) {
 		f.statementsRun++ // those of the callback, which is walked where it is passed
 	}
-	sendsOnFailure := entry.failing && f.messages > messages
-	if sendsOnFailure && f.isRegion && (f.ownsUnit || len(f.literals) > 0) {
-		f.fail(call, announcesFailure)
-	}
 	ranStatements := f.statementsRun > statements
-	if ranStatements || f.messages > messages {
+	if ranStatements {
 		f.checkCursor(call)
 	}
 	// Reading a single row reports the error of its query.
-	readsRow := f.goal&joinStatements != 0 && f.readsRow(call)
+	readsRow := f.readsRow(call)
 	if ranStatements || readsRow {
 		f.late.noRows = f.late.noRows || entry.pending && f.writes == writes && len(info.Callees) == 0
 		f.checkFailure(call, entry, f.writes-writes)
-	}
-}
-
-// checkInProcess fails if an interface call may hand its message to another goroutine. The
-// analysis prefers the implementations that reach a broker, but a program may be configured
-// with an in-memory queue, whose worker would not find the uncommitted rows.
-func (f *frame) checkInProcess(call *ast.CallExpr) {
-	method, _ := f.Method(call)
-	if !f.pending || f.goal&storeMessages == 0 || method == nil {
-		return
-	}
-	for _, t := range f.implementations(call) {
-		if !f.module.MayRunTogether(f.Types, t.Pkg()) { // such as a mock that only tests import
-			continue
-		}
-		impl, _, _ := types.LookupFieldOrMethod(t.Type(), true, method.Pkg(), method.Name())
-		if f.sends(f.Fset.Position(impl.Pos()), map[token.Position]bool{}) && facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
-			f.fail(call, "may use "+t.Name()+", which "+notifies)
-		}
-	}
-}
-
-// checkPublisherSet fails if call publishes through an interface in a field that the module
-// leaves nil. The call panics, and in a unit that would roll back the write before it.
-func (f *frame) checkPublisherSet(call *ast.CallExpr) {
-	holder, ok := edit.ReceiverOf(call).(*ast.SelectorExpr)
-	if !ok || f.goal&storeMessages == 0 || !f.pending || !facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
-		return
-	}
-	if field := f.Var(holder.Sel); field != nil && types.IsInterface(field.Type()) && origin.IsNeverSet(f.module, field) {
-		f.fail(holder, "is never set, so the publish panics, which would now roll back the write")
 	}
 }
 
@@ -490,41 +366,11 @@ func (f *frame) implementations(call *ast.CallExpr) []*types.TypeName {
 	return nil
 }
 
-// sends reports whether the function at pos or one of its callees sends on a channel.
-func (f *frame) sends(pos token.Position, seen map[token.Position]bool) bool {
-	fn := f.module.FuncAt(pos)
-	if fn == nil || seen[pos] {
-		return false
-	}
-	seen[pos] = true
-	for n := range ast.Preorder(fn.Node) {
-		switch n := n.(type) {
-		case *ast.SendStmt:
-			return true
-		case *ast.CallExpr:
-			if callee := typeutil.StaticCallee(fn.Info, n); callee != nil && !isPlumbing(callee, f.dbtx) && f.sends(f.Fset.Position(callee.Pos()), seen) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // external checks a call that neither has a body in the module nor can join the unit.
 func (f *frame) external(call *ast.CallExpr, fn *types.Func, info facts.Call) {
 	switch {
-	case info.Kind == catalog.Receive && f.messages > 0:
-		f.fail(call, awaitsReply)
-	case f.goal&storeMessages != 0 && (f.spawner != nil || f.hasWriteToKeep()) && f.delays(call, fn):
-		f.fail(call, "would keep the transaction open while it sleeps")
-	case f.spawner != nil && !f.failing && info.Effects.Any(facts.CallsOut):
-		f.fail(call, early)
 	case info.KeyValue && f.cacheLags && !f.failing:
 		f.fail(call, "would use the cache before its update, which waits for the commit")
-	case f.goal&joinStatements == 0:
-		if info.Kind == catalog.Commit {
-			f.fail(call, "may end the transaction before the message is stored")
-		}
 	case fn != nil && fn.Name() == "Unlock" && (fn.FullName() == "(*sync.Mutex).Unlock" || fn.FullName() == "(*sync.RWMutex).Unlock"):
 		if f.unlock = call; f.isRegion && f.pending {
 			f.fail(call, early)
@@ -536,74 +382,15 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info facts.Call) {
 		if f.pending || info.Effects.Any(facts.WritesStore|facts.Transacts) {
 			f.fail(call, "uses a store, driver or handle that the fix cannot put into the transaction")
 		}
-	case f.failing:
-	case f.goal&storeMessages == 0:
+	case f.pending && !f.failing && info.KeyValue && info.Effects.Any(facts.WritesStore):
 		// A cache would show an uncommitted state, and its outage would roll back a write that the original code keeps.
-		if f.pending && info.KeyValue && info.Effects.Any(facts.WritesStore) {
-			f.fail(call, early)
-		}
-	case !f.pending:
-		if f.begun && !f.inTx && info.Effects.Any(facts.CallsOut) {
-			f.assume("the transaction may hold its connection during " + f.label(call))
-		}
-	case connects(f.Package, fn):
-		f.fail(call, "would connect inside the transaction if it is reached, so an outage of the broker could still fail the change")
-	case info.Responds || info.Effects.Any(facts.WritesStore|facts.CallsOut|facts.Settles):
 		f.fail(call, early)
-	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun) || isScan(fn):
-	case f.mayFail(call) && f.mayHaveEffects(call, fn):
-		f.fail(call, "has unknown effects and "+early)
 	}
-}
-
-// mayHaveEffects reports whether a call that the catalog does not describe may reach outside the process.
-func (f *frame) mayHaveEffects(call *ast.CallExpr, fn *types.Func) bool {
-	if fn == nil || f.module.Declares(fn) { // a function value or an interface of the module can do anything
-		return true
-	}
-	return f.contextArg(call) != nil || f.isClientMethod(call, fn)
 }
 
 // panics reports whether call, which may be nil, calls panic.
 func (f *frame) panics(call *ast.CallExpr) bool {
 	return call != nil && typeutil.Callee(f.Info, call) == types.Universe.Lookup("panic")
-}
-
-var connectors = regexp.MustCompile(`^(Dial.*|Connect|New(Sync|Async)Producer)$`)
-
-// connects reports whether fn opens a connection with a known library.
-func connects(p *edit.Package, fn *types.Func) bool {
-	if fn == nil || fn.Pkg() == nil || !connectors.MatchString(fn.Name()) {
-		return false
-	}
-	return fn.Pkg().Path() == "net" || facts.Of(p).Catalog().HasPackage(fn.Pkg().Path())
-}
-
-// delays reports whether call sleeps, other than between the attempts of a loop that ends
-// on success.
-func (f *frame) delays(call *ast.CallExpr, fn *types.Func) bool {
-	if fn == nil || fn.FullName() != "time.Sleep" {
-		return false
-	}
-	loop, ok := f.Enclosing(call).Innermost().(ast.Stmt)
-	if !ok || edit.LoopBody(loop) == nil || !edit.Encloses(f.extent, loop) {
-		return true
-	}
-	return !f.failing && !slices.ContainsFunc(edit.LoopBody(loop).List, func(s ast.Stmt) bool {
-		check, ok := s.(*ast.IfStmt)
-		return ok && f.MentionsError(check.Cond) && testedError(f.File, check.Cond) == nil
-	})
-}
-
-// isClientMethod reports whether fn is a method of an unknown library's object that a field
-// refers to, as is usual for the client of a service.
-func (f *frame) isClientMethod(call *ast.CallExpr, fn *types.Func) bool {
-	holder, ok := edit.ReceiverOf(call).(*ast.SelectorExpr)
-	if !ok || f.Info.Selections[holder] == nil || catalog.IsInertStdlib(fn.Pkg().Path()) || facts.Of(f.Package).Catalog().HasPackage(fn.Pkg().Path()) {
-		return false
-	}
-	_, isPointer := f.Info.TypeOf(holder).Underlying().(*types.Pointer)
-	return isPointer || types.IsInterface(f.Info.TypeOf(holder))
 }
 
 func (f *frame) mayFail(call *ast.CallExpr) bool { return edit.EndsInError(f.ResultsOf(call)) }
@@ -634,9 +421,9 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			}
 		case f.isUnknownLibraryFunc(fn, info) && !f.mayFail(call) && facts.EffectsOf(f.Package, lit).Any(unitEffects):
 			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
-		case f.goal&joinStatements != 0 && facts.EffectsOf(f.Package, lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
+		case facts.EffectsOf(f.Package, lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
 			f.fail(call, "was not shown to call its argument once and return its error, and the transaction cannot go on after a failed statement")
-		case beginsTx && !(f.isRegion && f.ownsUnit) && f.ignoresTx(lit):
+		case beginsTx && f.ignoresTx(lit):
 			f.assume("the statements in the callback of " + f.label(call) + " are meant to roll back with its transaction, which they do not use")
 			f.literal(lit)
 		case beginsTx:
@@ -702,13 +489,10 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 		f.state = entry
 		callee := f.module.FuncAt(pos)
 		if callee == nil {
-			if f.goal&storeMessages != 0 && facts.EffectsOf(f.Package, call).Any(facts.Publishes) {
-				f.fail(call, "publishes in code that cannot be edited")
-			}
 			f.external(call, fn, facts.Call{Effects: facts.EffectsOf(f.Package, call)})
 		} else if lit, ok := callee.Node.(*ast.FuncLit); ok && edit.Encloses(f.extent, lit) {
 			f.literal(lit)
-		} else if query := generatedMethod(callee); query != nil && f.goal&joinStatements != 0 && f.generatedQuery(call, query) {
+		} else if query := generatedMethod(callee); query != nil && f.generatedQuery(call, query) {
 			// The call reaches it through an interface.
 		} else if f.function(call, existingVariant(callee)) {
 			needy = append(needy, callee)
@@ -723,7 +507,7 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 
 // function walks a callee and reports whether it needs the context.
 func (f *frame) function(call *ast.CallExpr, callee *edit.Func) bool {
-	key := visit{callee.Node, f.state, f.spawner, f.ownsContext, f.cacheLags}
+	key := visit{callee.Node, f.state, f.ownsContext, f.cacheLags}
 	sum := f.visits[key]
 	if sum != nil {
 		if !sum.done && facts.EffectsOf(callee.Package, callee.Node).Any(unitEffects) {
@@ -732,7 +516,7 @@ func (f *frame) function(call *ast.CallExpr, callee *edit.Func) bool {
 			}
 			return true // the walk in progress covers its body
 		}
-		f.state, f.writes, f.messages = sum.exit, f.writes+sum.writes, f.messages+sum.messages
+		f.state, f.writes = sum.exit, f.writes+sum.writes
 		f.statementsRun += sum.statementsRun
 		return sum.needsCtx
 	}
@@ -741,7 +525,7 @@ func (f *frame) function(call *ast.CallExpr, callee *edit.Func) bool {
 	}
 	sum = &summary{exit: f.state}
 	f.visits[key] = sum
-	statements, writes, messages := f.statementsRun, f.writes, f.messages
+	statements, writes := f.statementsRun, f.writes
 	g := f.calleeFrame(callee)
 	g.enteredInTx = f.inTx
 	f.ownsContext = key.ownsContext || cancelsContext(callee.File, callee.Node)
@@ -753,12 +537,10 @@ func (f *frame) function(call *ast.CallExpr, callee *edit.Func) bool {
 	if f.inTx && !key.entry.inTx && !f.yieldsHandle(call) {
 		f.commit() // by a deferred call
 	}
-	*sum = summary{true, g.needsCtx, f.statementsRun - statements, f.writes - writes, f.messages - messages, f.state}
+	*sum = summary{true, g.needsCtx, f.statementsRun - statements, f.writes - writes, f.state}
 	switch {
 	case sum.writes > 0 && g.unlock != nil:
 		g.fail(g.unlock, "would release the mutex before the change is committed")
-	case sum.writes > 0 && sum.messages > 0:
-		f.fail(call, "leads to both writes and publishes, so the fix cannot wrap it from here")
 	case g.needsCtx:
 		g.nameContext()
 	}

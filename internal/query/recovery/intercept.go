@@ -50,15 +50,6 @@ func FindWiring(prog *ir.Program, calls *callgraph.Graph) Wiring {
 	return w
 }
 
-// Relays reports whether some, and whether all, of the programs that contain the
-// intercepted call c and the package caller start its outbox and register its route.
-func (w Wiring) Relays(c ir.Call, caller string) (some, all bool) {
-	in := c.Node.Intercept
-	users := w.calls.BinariesOf(c.Func.Package).And(w.calls.BinariesOf(caller))
-	relaying := users.And(w.programs[wiringKey{directive.RoleRelay, in.Package, ""}]).And(w.programs[wiringKey{directive.RoleRoute, in.Package, in.Route}])
-	return !relaying.IsEmpty(), !relaying.IsEmpty() && relaying == users
-}
-
 // registrations returns the calls that may give the relay a client for the route of in.
 // A route that is not constant may be any.
 func (w Wiring) registrations(in *ir.Intercept) (calls []ir.Call) {

@@ -23,8 +23,6 @@ type FixHint struct {
 	Steps []PlanStep
 	// SettingsFile is the file that the steps call .deliverylint.yml. It need not exist yet.
 	SettingsFile string
-	// MovesFinding reports whether the steps may change the finding's line and fingerprint.
-	MovesFinding bool
 }
 
 // A Fact is something that a fix needs to know and only the user can declare.
