@@ -13,19 +13,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-// This file names the encodings of stored calls. Rows outlive the code that wrote them, and replicas of
-// two releases share a table during a deployment. So a changed encoding needs a new name, which an old
-// relay refuses as an unknown type. test/compat holds the rows of each release.
+// This file names the encodings of stored calls. Rows outlive the code that wrote them, and old and
+// new replicas share a table during a deployment. So a changed encoding needs a new name, which an old
+// relay refuses as an unknown type. test/compat holds rows in each encoding.
 
 // An encoding says how a JSON object of several values holds its strings. It ends the type of a row.
 type encoding string
 
 const (
-	// unnamed is for a call that stores no such string. Releases 0.8 and 0.9 also used it for those that do.
+	// unnamed is for a call that stores no such string. A waiting row that does store one may be unnamed too.
 	unnamed encoding = ""
-	// asText is what release 0.8 stored. JSON changes a string that is not valid UTF-8.
+	// asText holds them as JSON strings, which changes one that is not valid UTF-8. It is only read.
 	asText encoding = "/text"
-	// asBase64 is what is stored since release 0.9.
+	// asBase64 holds them as bytes.
 	asBase64 encoding = "/base64"
 )
 
@@ -46,8 +46,8 @@ func (enc encoding) typeOf(v *value) types.Type {
 	return v.typ
 }
 
-// sendCases returns the cases of the relay function for the rows of c. Those include the rows of earlier
-// releases if the module has had an outbox, since this fix may replace one that was undone.
+// sendCases returns the cases of the relay function for the rows of c. Those include the rows in other
+// encodings if the module has had an outbox, since this fix may replace one that was undone.
 //
 // A text such as "plan" is also valid base64. A row that does not name its encoding therefore fails,
 // and stays, until the user has completed its type.
@@ -62,7 +62,7 @@ func (rt *route) sendCases(e *edit.Edits, name string, c *storedCall) string {
 	return strings.Join([]string{
 		current,
 		"case " + rt.messageType(name, unnamed) + ":" +
-			" // delete this case and the next if no row is from deliverylint 0.8 or 0.9",
+			" // delete this case and the next if no waiting row has either type",
 		fmt.Sprintf("return fmt.Errorf(%q, m.Type)", advice),
 		rt.sendCase(e, name, c, asText),
 	}, "\n")

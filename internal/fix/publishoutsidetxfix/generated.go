@@ -3,7 +3,6 @@ package publishoutsidetxfix
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -11,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
@@ -47,11 +45,6 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 	if out == nil && err == nil {
 		return nil
 	}
-	if errors.Is(err, errOutdated) {
-		results := fix.Declined(err)
-		results[0].Declined.Next = hint.Say("run ").Quote(regenerate(job))
-		return results
-	}
 	if out != nil && out.generated != nil && sendsMail(commandOf(job)) {
 		return fix.Decline(onlyMail)
 	}
@@ -63,14 +56,6 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 		return fix.Decline(err.Error())
 	}
 	return r.offer(f.Category, half)
-}
-
-var errOutdated = errors.New("is from an earlier release, and must be regenerated")
-
-// regenerate returns the command that upgrades the outbox in the module of job.
-func regenerate(job *edit.Site) hint.Command {
-	root, _ := job.GeneratedDir(finding.Outbox)
-	return hint.Scaffold.With("outbox", "-force").In(root)
 }
 
 // sendsMail reports whether the callee of s, its topic or the type of its message is named for a mail.
@@ -145,8 +130,8 @@ func outboxFor(job *edit.Site, driver *rewrite.Driver) (*calledOutbox, error) {
 			continue
 		case rewrite.DriverOfTx(out.txType()) != driver:
 			return nil, errors.New("package " + out.Name() + " is for the transactions of another driver")
-		case !out.runsInOrder() && out.Scope().Lookup("callPrefix") == nil:
-			return nil, fmt.Errorf("package %s %w", out.Name(), errOutdated)
+		case !out.isCurrent():
+			return nil, errors.New("package " + out.Name() + " lacks what the fix needs: regenerate it first, with scaffold outbox -force")
 		}
 		return out, nil
 	}
@@ -255,10 +240,6 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 		}
 		if !out.runsInOrder() {
 			err = cmp.Or(err, out.addOrdered(change, job))
-			change.Leaves("Deploy this only after any relay from before deliverylint 0.6 has stopped. It would send the stored arguments as a message.")
-		} else if out.Scope().Lookup("selectWindow") == nil {
-			change.LeavesHint(hint.Say("Run ").Run(regenerate(job)).
-				Say(", with the -dir of package " + out.Name() + ". Its relay is from an earlier release, and can stall or reorder messages."))
 		}
 		if err != nil {
 			return fix.Decline(err.Error())
@@ -339,6 +320,14 @@ func (o *calledOutbox) addOrdered(change *edit.Change, job *edit.Site) error {
 	}
 	change.In(file)
 	return nil
+}
+
+// isCurrent reports whether o has the relay that the fix starts, or what that needs in order to be added.
+func (o *calledOutbox) isCurrent() bool {
+	if o.runsInOrder() {
+		return o.Scope().Lookup("selectWindow") != nil
+	}
+	return o.Scope().Lookup("callPrefix") != nil
 }
 
 func (o *calledOutbox) runsInOrder() bool {

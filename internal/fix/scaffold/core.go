@@ -49,9 +49,6 @@ func (p *Plan) needsOrdered() bool {
 	return p.replacesCore() || readText(filepath.Join(p.target.Dir, orderedFile)) != "" || slices.Contains(p.uses, "RunInOrder")
 }
 
-// sinceRelease013 makes the changes to the text of a core since that release, whose cores count as unedited too.
-var sinceRelease013 = strings.NewReplacer("Too Large` + // sarama, kafka-go\n", "Too Large|MESSAGE_TOO_LARGE` + // sarama, kafka-go, franz-go\n")
-
 // growCore lets p replace the files of a core without -force, unless the user has edited them.
 func (p *Plan) growCore() error {
 	if !p.replacesCore() || p.spec.Core {
@@ -64,7 +61,6 @@ func (p *Plan) growCore() error {
 		name := filepath.Join(p.target.Dir, original.Name)
 		old := readText(name)
 		text := strings.TrimPrefix(strings.ReplaceAll(old, "\r\n", "\n"), versionConstraint)
-		text = sinceRelease013.Replace(text)
 		if i := slices.IndexFunc(p.Files, func(f File) bool { return f.Name == name }); i >= 0 && withoutAnnotations(text) == withoutAnnotations(string(original.Data)) {
 			if text != string(original.Data) {
 				p.note("The new " + name + " lacks the annotations that declare -w has added. Run that command again.")

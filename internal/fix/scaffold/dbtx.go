@@ -32,7 +32,7 @@ func (p *Plan) addDBTx(names []string) error {
 	case len(entries) == 0:
 	case err != nil:
 		return fmt.Errorf("%s holds another package, or one for another driver: choose another parent directory with -dir", dir)
-	case spec == nil: // an earlier release wrote the whole package, with other internals
+	case spec == nil: // such a package is whole, and has other internals
 		return nil
 	case p.complete, !p.replacesDBTx(dir):
 		return p.extend(dir, files, names)

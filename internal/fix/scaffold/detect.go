@@ -172,8 +172,8 @@ func (p *Plan) detectBroker() error {
 	} else if b := p.spec.Broker; b != "" && b != "custom" && len(clients) > 0 && clients[b] == "" {
 		p.note(fmt.Sprintf("-broker %s needs a client that the module does not use; consider -broker %s.", b, clients))
 	}
-	if len(generated) == 0 {
-		p.keepCustom(clients)
+	if len(generated) == 0 && p.previous != "" && onlyKafkaOrCustom(clients) { // the user has replaced the package's publisher
+		p.spec.Broker = cmp.Or(p.spec.Broker, "custom")
 	}
 	if p.spec.Broker == "" && len(clients) > 1 {
 		return fmt.Errorf("scaffold: the module suggests %s: choose one with -broker", clients)
@@ -188,20 +188,9 @@ func (p *Plan) detectBroker() error {
 	return nil
 }
 
-// keepCustom chooses custom where a publisher for kafka-go or sarama is in doubt, provided that custom
-// is the only other candidate. Earlier releases chose it for these clients, and their commands must keep working.
-func (p *Plan) keepCustom(clients evidence) {
-	for broker := range clients {
-		if broker != "kafka-go" && broker != "sarama" && broker != "custom" {
-			return
-		}
-	}
-	switch {
-	case len(clients) > 1:
-		p.choose(&p.spec.Broker, "-broker", clients, "custom")
-	case len(clients) == 1 && p.previous != "": // the user has replaced the package's publisher
-		p.spec.Broker = cmp.Or(p.spec.Broker, "custom")
-	}
+// onlyKafkaOrCustom reports whether the only client is one for which a package may have had a publisher of the user's.
+func onlyKafkaOrCustom(clients evidence) bool {
+	return len(clients) == 1 && cmp.Or(clients["kafka-go"], clients["sarama"], clients["custom"]) != ""
 }
 
 // publisherClient returns the client of the publisher, if its code depends on the client's path or version.

@@ -107,7 +107,7 @@ func isOwnPackage(dir, kind string) bool {
 	return generatedInsert[kind] != nil && generatedInsert[kind].MatchString(generatedSource(dir, kind))
 }
 
-// generatedInsert matches the statement with which each release stores a row.
+// generatedInsert matches the statement with which any generated package stores a row.
 var generatedInsert = map[string]*regexp.Regexp{
 	"outbox": regexp.MustCompile(`const insertMessage = .\s*INSERT INTO \S+ \(id, [^)]*aggregatetype, aggregateid`),
 	"inbox":  regexp.MustCompile(`const insertRecord = .\s*INSERT [^(]*\(consumer, message_id`),
