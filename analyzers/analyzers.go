@@ -18,7 +18,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
@@ -43,8 +42,6 @@ type Rule struct {
 	Check func(p *engine.Result, limited func(symbol string)) []finding.Finding
 	// Fix suggests fixes for a finding of the rule. It may be nil.
 	Fix fix.Fixer
-	// Trace calls Run with tracing enabled.
-	Trace func(p *engine.Result, t *paths.Trace)
 }
 
 // All returns the rules in display order.
@@ -53,57 +50,57 @@ func All() []Rule {
 		{
 			Name: publishoutsidetx.Name, Doc: publishoutsidetx.Doc,
 			Analyzer: publishoutsidetx.Analyzer, New: publishoutsidetx.New,
-			Run: publishoutsidetx.Run, Check: publishoutsidetx.Check, Trace: publishoutsidetx.Trace, Fix: publishoutsidetx.Fix,
+			Run: publishoutsidetx.Run, Check: publishoutsidetx.Check, Fix: publishoutsidetx.Fix,
 		},
 		{
 			Name: publishunconfirmed.Name, Doc: publishunconfirmed.Doc,
 			Analyzer: publishunconfirmed.Analyzer, New: publishunconfirmed.New,
-			Run: publishunconfirmed.Run, Check: publishunconfirmed.Check, Trace: publishunconfirmed.Trace, Fix: publishunconfirmed.Fix,
+			Run: publishunconfirmed.Run, Check: publishunconfirmed.Check, Fix: publishunconfirmed.Fix,
 		},
 		{
 			Name: publishunkeyed.Name, Doc: publishunkeyed.Doc,
 			Analyzer: publishunkeyed.Analyzer, New: publishunkeyed.New,
-			Run: publishunkeyed.Run, Check: publishunkeyed.Check, Trace: publishunkeyed.Trace, Fix: publishunkeyed.Fix,
+			Run: publishunkeyed.Run, Check: publishunkeyed.Check, Fix: publishunkeyed.Fix,
 		},
 		{
 			Name: checkthenact.Name, Doc: checkthenact.Doc,
 			Analyzer: checkthenact.Analyzer, New: checkthenact.New,
-			Run: checkthenact.Run, Check: checkthenact.Check, Trace: checkthenact.Trace, Fix: checkthenact.Fix,
+			Run: checkthenact.Run, Check: checkthenact.Check, Fix: checkthenact.Fix,
 		},
 		{
 			Name: missinginbox.Name, Doc: missinginbox.Doc,
 			Analyzer: missinginbox.Analyzer, New: missinginbox.New,
-			Run: missinginbox.Run, Check: missinginbox.Check, Trace: missinginbox.Trace, Fix: missinginbox.Fix,
+			Run: missinginbox.Run, Check: missinginbox.Check, Fix: missinginbox.Fix,
 		},
 		{
 			Name: assignstate.Name, Doc: assignstate.Doc,
 			Analyzer: assignstate.Analyzer, New: assignstate.New,
-			Run: assignstate.Run, Check: assignstate.Check, Trace: assignstate.Trace, Fix: assignstate.Fix,
+			Run: assignstate.Run, Check: assignstate.Check, Fix: assignstate.Fix,
 		},
 		{
 			Name: earlyack.Name, Doc: earlyack.Doc,
 			Analyzer: earlyack.Analyzer, New: earlyack.New,
-			Run: earlyack.Run, Check: earlyack.Check, Trace: earlyack.Trace, Fix: earlyack.Fix,
+			Run: earlyack.Run, Check: earlyack.Check, Fix: earlyack.Fix,
 		},
 		{
 			Name: outboxrelay.Name, Doc: outboxrelay.Doc,
 			Analyzer: outboxrelay.Analyzer, New: outboxrelay.New,
-			Run: outboxrelay.Run, Check: outboxrelay.Check, Trace: outboxrelay.Trace, Fix: outboxrelay.Fix,
+			Run: outboxrelay.Run, Check: outboxrelay.Check, Fix: outboxrelay.Fix,
 		},
 		{
 			Name: effectunkeyed.Name, Doc: effectunkeyed.Doc,
 			Analyzer: effectunkeyed.Analyzer, New: effectunkeyed.New,
-			Run: effectunkeyed.Run, Check: effectunkeyed.Check, Trace: effectunkeyed.Trace, Fix: effectunkeyed.Fix,
+			Run: effectunkeyed.Run, Check: effectunkeyed.Check, Fix: effectunkeyed.Fix,
 		},
 		{
 			Name: poisonretry.Name, Doc: poisonretry.Doc,
 			Analyzer: poisonretry.Analyzer, New: poisonretry.New,
-			Run: poisonretry.Run, Check: poisonretry.Check, Trace: poisonretry.Trace, Fix: poisonretry.Fix,
+			Run: poisonretry.Run, Check: poisonretry.Check, Fix: poisonretry.Fix,
 		},
 		{
 			Name: requirements.Name, Doc: requirements.Doc,
 			Analyzer: requirements.Analyzer, New: requirements.New,
-			Run: requirements.Run, Check: requirements.Check, Trace: requirements.Trace,
+			Run: requirements.Run, Check: requirements.Check,
 		},
 	}
 	for i := range rules {

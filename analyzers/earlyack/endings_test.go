@@ -128,31 +128,23 @@ func TestEndings(t *testing.T) {
 	acks, publishes := worstVerdicts(prog, earlyack.Name, earlyack.Run), worstVerdicts(prog, publishoutsidetx.Name, publishoutsidetx.Run)
 
 	fates, messages := map[string]settlement.Fate{}, settlement.NewEvaluator(prog.Program, prog.Recovery)
-	exported, afterFailure := map[string]earlyack.Fate{}, earlyack.AfterFailure(prog)
 	for f, n := range prog.IR.Calls() {
 		if strings.HasSuffix(n.Text, "ExecContext") {
-			name, path := filepath.Base(f.Package), []ir.Call{{Func: f, Node: n}}
-			fates[name], exported[name] = messages.AfterFailure(path), afterFailure(path)
+			fates[filepath.Base(f.Package)] = messages.AfterFailure([]ir.Call{{Func: f, Node: n}})
 		}
 	}
 
 	// To give a message up may be the intent of its handler, but still loses the event of a write.
-	verdicts := map[settlement.Fate]struct {
-		ack, publish verdict.Verdict
-		exported     earlyack.Fate
-	}{
-		settlement.Redelivered:  {verdict.Safe, verdict.Safe, earlyack.Kept},
-		settlement.Unknown:      {verdict.Unknown, verdict.Unknown, earlyack.Undecided},
-		settlement.Discarded:    {verdict.Unknown, verdict.Unsafe, earlyack.Discarded},
-		settlement.Acknowledged: {verdict.Unsafe, verdict.Unsafe, earlyack.Undecided},
+	verdicts := map[settlement.Fate]struct{ ack, publish verdict.Verdict }{
+		settlement.Redelivered:  {verdict.Safe, verdict.Safe},
+		settlement.Unknown:      {verdict.Unknown, verdict.Unknown},
+		settlement.Discarded:    {verdict.Unknown, verdict.Unsafe},
+		settlement.Acknowledged: {verdict.Unsafe, verdict.Unsafe},
 	}
 	for i, e := range endings {
 		write, publish, want := fmt.Sprint("write", i), fmt.Sprint("publish", i), verdicts[e.fate]
 		if fates[write] != e.fate {
 			t.Errorf("%s, %s: got the fate %d, want %d", e.client, e.code, fates[write], e.fate)
-		}
-		if exported[write] != want.exported {
-			t.Errorf("%s, %s: earlyack.AfterFailure gives %d, want %d", e.client, e.code, exported[write], want.exported)
 		}
 		if got, ok := acks[write]; !ok || got != want.ack {
 			t.Errorf("%s, %s: earlyack says %v, want %v", e.client, e.code, got, want.ack)

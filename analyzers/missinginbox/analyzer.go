@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/missinginboxfix"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -32,9 +31,6 @@ func New(effects *analysis.Analyzer) *analysis.Analyzer {
 func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
 	return check.Findings(Name, Run, p, limited)
 }
-
-// Trace calls [Run] with tracing enabled.
-func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }
 
 // Fix suggests fixes for a finding of the rule.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix { return missinginboxfix.Fix(p, f) }

@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers/internal/perpackage"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
@@ -30,6 +29,3 @@ func New(effects *analysis.Analyzer) *analysis.Analyzer {
 func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
 	return check.Findings(Name, Run, p, limited)
 }
-
-// Trace calls [Run] with tracing enabled.
-func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }

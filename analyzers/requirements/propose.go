@@ -21,9 +21,6 @@ type Proposal struct {
 	Routes       []StatusRoute
 }
 
-// Propose returns the requirements of [ProposalFor].
-func Propose(prog *engine.Result) []Use { return ProposalFor(prog).Requirements }
-
 // ProposalFor returns the proposal for a program. Names help to find candidates, since the user confirms them.
 func ProposalFor(prog *engine.Result) Proposal {
 	c := newChecker(prog)
