@@ -10,6 +10,7 @@ require (
 	golang.org/x/mod v0.43.0
 	golang.org/x/sys v0.50.0
 	golang.org/x/term v0.48.0
+	golang.org/x/text v0.41.0
 	golang.org/x/tools v0.52.0
 	honnef.co/go/tools v0.8.2
 )

@@ -3,15 +3,14 @@
 package textfile
 
 import (
-	"bytes"
-	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"strings"
-	"unicode/utf16"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // MiB is the unit of size limits.
@@ -41,42 +40,17 @@ func tooLarge(path string, limit int64) error {
 
 var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
-// Decode converts UTF-8 or UTF-16 data to UTF-8 with LF line endings and no byte
-// order mark. Bytes of other ASCII-compatible encodings are kept as they are.
+// Decode converts UTF-8, or UTF-16 with a byte order mark, to UTF-8 with LF line endings and no
+// such mark. Bytes of other ASCII-compatible encodings are kept as they are.
 func Decode(data []byte) (string, error) {
-	text := string(data)
-	if order := utf16Order(data); order != nil {
-		if len(data)%2 != 0 {
-			return "", errors.New("truncated UTF-16 text")
-		}
-		units := make([]uint16, len(data)/2)
-		for i := range units {
-			units[i] = order.Uint16(data[2*i:])
-		}
-		text = string(utf16.Decode(units))
+	data, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	if err != nil {
+		return "", err
 	}
+	text := lineEndings.Replace(string(data)) // the YAML library miscounts other lines
 	if before, _, hasNUL := strings.Cut(text, "\x00"); hasNUL {
-		return "", fmt.Errorf("not UTF-8 or UTF-16 text: line %d has a NUL byte", 1+strings.Count(lineEndings.Replace(before), "\n"))
-	}
-	if strings.Contains(text, "\r") {
-		text = lineEndings.Replace(text)
+		return "", fmt.Errorf("line %d has a NUL byte: save the file as UTF-8 text", 1+strings.Count(before, "\n"))
 	}
 	// Concatenated files have byte order marks at the start of later lines too.
 	return strings.ReplaceAll(strings.TrimLeft(text, "\ufeff"), "\n\ufeff", "\n"), nil
-}
-
-// utf16Order returns the byte order of UTF-16 data, or nil for other data.
-// Without a byte order mark, the first character must be ASCII, and so must another, such as
-// a line ending. A single NUL is a stray one in UTF-8 text.
-func utf16Order(data []byte) binary.ByteOrder {
-	hasASCII := func() bool { return bytes.Count(data, []byte{0}) > 1 }
-	switch {
-	case len(data) < 2:
-		return nil
-	case bytes.HasPrefix(data, []byte{0xff, 0xfe}), data[0] != 0 && data[1] == 0 && hasASCII():
-		return binary.LittleEndian
-	case bytes.HasPrefix(data, []byte{0xfe, 0xff}), data[0] == 0 && data[1] != 0 && hasASCII():
-		return binary.BigEndian
-	}
-	return nil
 }

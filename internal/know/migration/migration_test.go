@@ -106,7 +106,6 @@ var layouts = []struct {
 	{"rename in another history", tree{"schema.sql": create + add, "db/1_a.sql": rename}, "[[a] [c]]"},
 	{"UTF-8 BOM", tree{"1_a.sql": "\ufeff" + create, "2_b.sql": "\ufeff" + add}, "[[a]]"},
 	{"UTF-16", tree{"1_a.sql": toUTF16(binary.LittleEndian, "\ufeff"+create), "2_b.sql": toUTF16(binary.BigEndian, "\ufeff"+add)}, "[[a]]"},
-	{"UTF-16 without BOM", tree{"1_a.sql": toUTF16(binary.LittleEndian, create), "2_b.sql": toUTF16(binary.BigEndian, add)}, "[[a]]"},
 	{"CR and Latin-1", tree{"1_a.sql": "-- caf\xe9\r" + create + add}, "[[a]]"},
 	{"no-break spaces", tree{"1_a.sql": create + strings.ReplaceAll(add, " ", "\u00a0")}, "[[a]]"},
 	{"AppleDouble file", tree{"1_a.sql": create, "._1_a.sql": "\x00\x05\x16\x07\x00\x00"}, "[]"},
@@ -193,7 +192,7 @@ func TestSkippedFilesMakeKeysUnknown(t *testing.T) {
 		t.Errorf("table = %+v, want nil", got)
 	}
 	want := []textfile.Skipped{
-		{Path: filepath.Join(root, "2.sql"), Reason: "not UTF-8 or UTF-16 text: line 1 has a NUL byte"},
+		{Path: filepath.Join(root, "2.sql"), Reason: "line 1 has a NUL byte: save the file as UTF-8 text"},
 		{Path: filepath.Join(root, "3.sql"), Reason: "file is larger than the limit of 32 MiB"},
 	}
 	if got := s.Skipped(); !reflect.DeepEqual(got, want) {
