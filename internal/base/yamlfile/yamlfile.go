@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -77,10 +78,8 @@ func Parse(data []byte, options ...parser.Option) (bodies []ast.Node, err error)
 		return nil, &Error{Line: strings.Count(before, "\n") + 1, Message: "unresolved merge conflict"}
 	}
 	file, err := parse(text, options...)
-	if _, isClear := errors.AsType[*Error](err); isClear {
+	if err != nil {
 		return nil, err
-	} else if err != nil {
-		return nil, clarify(err, text)
 	}
 	for _, doc := range file.Docs {
 		if doc.Body != nil && doc.Body.Type() != ast.DirectiveType {
@@ -104,10 +103,22 @@ func parse(text string, options ...parser.Option) (file *ast.File, err error) {
 		return nil, exceeded(1, maxIndicators, "punctuation characters")
 	}
 	tokens := lexer.Tokenize(text)
-	if err := cmp.Or(checkLimits(tokens), checkPatterns(tokens, text)); err != nil {
+	if err := cmp.Or(checkLimits(tokens), checkAliases(tokens)); err != nil {
 		return nil, err
 	}
 	return parser.Parse(tokens, 0, options...)
+}
+
+// checkAliases returns an error for an alias in a file without anchors, which is how YAML reads
+// a pattern such as *.go without quotes.
+func checkAliases(tokens token.Tokens) error {
+	first := func(kind token.Type) int {
+		return slices.IndexFunc(tokens, func(t *token.Token) bool { return t.Type == kind })
+	}
+	if alias := first(token.AliasType); alias >= 0 && first(token.AnchorType) < 0 {
+		return &Error{tokens[alias].Position.Line, "put a value that starts with * in quotes"}
+	}
+	return nil
 }
 
 // A Comment is a comment of a file.

@@ -51,14 +51,3 @@ func TestEncodings(t *testing.T) {
 		}
 	}
 }
-
-func TestPastedText(t *testing.T) {
-	for text, want := range map[string]string{
-		"topics:\n\torders: {}\n":   "line 2: the line is indented with a tab",
-		"```yaml\nrules: {}\n```\n": "line 1: the line is a Markdown code fence",
-	} {
-		if _, err := Parse([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("Parse(%q) = %v, want %s", text, err, want)
-		}
-	}
-}
