@@ -135,7 +135,7 @@ func TestMongoDB(t *testing.T) {
 	sendsStoredDocuments(t, client.Database("upgraded"))
 }
 
-// sendsStoredDocuments drains the documents that the outbox of release 0.14 has stored.
+// sendsStoredDocuments drains the documents that test/compat keeps of a generated outbox.
 func sendsStoredDocuments(t *testing.T, db *mongo.Database) {
 	data, err := os.ReadFile("../test/compat/testdata/v14/mongo-outbox.json")
 	must(t, err)

@@ -47,7 +47,7 @@ func (c *checker) reportUnstarted(m recovery.Mailbox) bool {
 }
 
 // standFor lets a comment, baseline entry or answer for the call at, in generated code, accept f.
-// Those that releases up to 0.15 have written are there.
+// Stored ones may name that call, and not the user's code.
 func standFor(f *finding.Finding, at ir.Call) {
 	if at.Node.Pos.Start() != f.Pos {
 		f.InHelper = new(check.NewFinding(at, f.Rule, f.Category, ""))

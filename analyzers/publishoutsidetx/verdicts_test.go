@@ -162,7 +162,7 @@ func TestAsyncHelperAndBaseline(t *testing.T) {
 		}
 		return list
 	}
-	// An earlier release wrote this entry for the call in the goroutine.
+	// This stored entry is for the call in the goroutine.
 	stored := &baseline.File{Entries: []baseline.Entry{{Fingerprint: "31affe9ce82877a998a4893f18bafe24", State: baseline.Accepted, Reason: "r"}}}
 	if left, met := stored.Split(findings("A", "B")); len(left) != 0 || len(met) != 1 {
 		t.Errorf("the stored entry leaves %+v", left)

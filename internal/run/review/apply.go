@@ -158,8 +158,8 @@ func (r *Run) subjectsOf(key answers.Key) []*subject {
 }
 
 // number gives an index to each of the sites of one key that have the same effects, in source order.
-// Release 0.13 did not count some of them. If the answers fit more of the other sites in that way, they
-// are of that release, and those sites come last.
+// Stored indexes may leave out the sites that [Run.hadOtherEffects] selects. If more answers fit the
+// other sites that way, those sites come last.
 func (r *Run) number(key answers.Key, list []*subject) {
 	hadOtherEffects := map[*subject]bool{}
 	for _, s := range list {
@@ -180,8 +180,8 @@ func (r *Run) number(key answers.Key, list []*subject) {
 	}
 }
 
-// hadOtherEffects reports whether release 0.13 described s otherwise. The site of a withheld guess
-// was unknown there, and its effects included that of the guess.
+// hadOtherEffects reports whether a stored answer may describe s otherwise. Some take the site of a
+// withheld guess for an unknown one, whose effects include that of the guess.
 func (r *Run) hadOtherEffects(s *subject) bool {
 	if s.finding == nil || !s.finding.IsWithheldGuess() {
 		return false

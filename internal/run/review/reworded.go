@@ -8,7 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/run/answers"
 )
 
-// This file recognizes an unchanged site that another release has described in other words.
+// This file recognizes an unchanged site that a stored answer describes in other words.
 //
 // The stored effects depend on the analysis as well as on the code. They include the guard that
 // the rule suspected, and they lack what it could not read. An answer therefore holds if it lists

@@ -76,8 +76,8 @@ func losesEventAfter(f, mark *finding.Finding) bool {
 	return false
 }
 
-// isTwin reports whether e lists a finding that another now stands for. Earlier releases
-// reported both, and their entries must not fail a run.
+// isTwin reports whether e lists a finding that another now stands for. A stored baseline
+// may list both, which must not fail a run.
 func (res *Result) isTwin(e baseline.Entry, matcher *baseline.Matcher) bool {
 	return slices.ContainsFunc(res.Sites, func(s verdict.Result) bool {
 		f := finding.Finding{Rule: s.Rule, Category: s.Category, Package: s.Package, Function: s.Function, Callee: s.Callee}

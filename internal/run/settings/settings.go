@@ -177,7 +177,7 @@ func (s *Settings) choose(chosen map[string]bool, names []string) error {
 }
 
 // turnOn turns on a rule or category. An optional category must be named, unless all
-// is set or its rule has no other kind. Released settings select all of outboxrelay by its name.
+// is set or its rule has no other kind. Stored settings select all of outboxrelay by its name.
 func (s *Settings) turnOn(name string, all bool) {
 	s.wanted[name] = true
 	delete(s.off, name)
