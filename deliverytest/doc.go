@@ -2,7 +2,7 @@
 // or overwrite newer state.
 //
 // It runs a handler on a real PostgreSQL database, first undisturbed, and then
-// with a duplicate, a race, a crash or an outage at each step. Each run must
+// once for each fault: a duplicate, a race, a crash or an outage. Each run must
 // end as the undisturbed one did, so a test needs no assertions. The code under
 // test is a function, or a whole program on a real broker.
 //

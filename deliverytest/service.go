@@ -73,6 +73,9 @@ type Service[M any] struct {
 //   - if the relays of two replicas run at once;
 //   - for a program, if the next message comes while a step hangs.
 //
+// Of the steps that a loop repeats, only the first two and the last get faults.
+// The handler and the relay of a program each get one outage of each server.
+//
 // Each message must change the result. A second publish for one message is a
 // failure, unless the test accepts "copies of TOPIC".
 func (s Service[M]) Messages(t *testing.T, messages ...M) {

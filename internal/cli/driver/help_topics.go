@@ -37,7 +37,7 @@ func printTestHelp(w io.Writer, args []string) error {
 func testUsage(w io.Writer) {
 	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL and
 Kafka, RabbitMQ or NATS: first undisturbed, and then with a crash, a failure, a
-duplicate or a race at each step. Each run must end as the first one did.
+duplicate or a race in each run. Each must end as the first one did.
 
 Each of these prints a complete test to adapt:
 `)
