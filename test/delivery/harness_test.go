@@ -38,7 +38,7 @@ type testCase struct {
 }
 
 func allCases() []testCase {
-	return slices.Concat(inboxCases(), orderCases(), relayCases(), resultCases(), acceptCases(), driverCases(), misuseCases())
+	return slices.Concat(inboxCases(), orderCases(), relayCases(), resultCases(), acceptCases(), storedCases(), driverCases(), misuseCases())
 }
 
 // TestMain has more cases run at once than there are processors, since those of programs mostly wait.
@@ -61,7 +61,7 @@ const caseVariable = "DELIVERY_CASE"
 
 func TestChild(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), timedCases(), []testCase{orphans}) {
+	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), timedCases(), []testCase{orphans, masked}) {
 		if c.name == name {
 			t.Cleanup(func() { checkGoroutines(t) })
 			c.test(t)
