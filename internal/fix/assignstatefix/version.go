@@ -14,16 +14,21 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file guards a write by a version or an event time:
 //
-//	UPDATE products SET price = $2, version = $3 WHERE id = $1 AND version <= $3
+//	UPDATE products SET price = $2, version = CASE WHEN version > $3 THEN version ELSE $3 END
+//	WHERE id = $1 AND (version <= $3 OR $3 <= 0)
 //
-// An equal value is written, because two events may have the same time. So is the zero time of a
-// message that has none, which would otherwise be skipped for good. The number 0 is not, since it may
-// as well be the first version.
+// An equal value is written, because two events may have the same time. A message that lacks its version
+// or time is applied as before the fix, since it would otherwise be skipped for good. It leaves the stored
+// value alone, so that the guard still stops a late message afterwards.
+//
+// A missing value is zero, or what a conversion makes of zero: time.Unix(0, 0) is the start of 1970,
+// and the Unix time of Go's zero time is negative.
 
 const versionMessage = "skip the write if the message is older than the row"
 
@@ -52,15 +57,14 @@ func (w *write) guardVersion() []finding.Fix {
 }
 
 // assumeVersionIsSet returns the assumption that no message lacks its value for a column. None is
-// needed for a time field of the message, whose zero value passes the guard. A converted number,
-// as in time.Unix(e.At, 0), has no such value.
+// needed for a time field of the message, whose zero value cannot be that of a first version.
 func (w *write) assumeVersionIsSet(column string) []string {
 	stored := w.stored(column).Text
 	isStoredTime := func(v facts.Version) bool { return v.InScope && v.Text == stored && edit.IsTime(v.Type) }
 	if slices.ContainsFunc(w.Versions(), isStoredTime) {
 		return nil
 	}
-	return []string{"every message has a value for " + column + ", since one without it would be skipped", noOtherWriter(column)}
+	return []string{"every message has a value for " + column + ", since one without it is applied even if it is late", noOtherWriter(column)}
 }
 
 // isAboutRow reports whether v, if it orders its messages, orders the changes of the row. A declared
@@ -292,15 +296,24 @@ func (w *write) provideColumn(u rewrite.Update, column string, added *facts.Vers
 
 // skipNewer adds the guard for a value of type t.
 func (w *write) skipNewer(u rewrite.Update, column string, t types.Type) error {
-	value, err := u.NewValue(column)
-	var orMissing []string
-	if err == nil && edit.IsTime(t) {
-		value, err = u.NewValue(column) // each "?" needs an argument of its own
-		orMissing = []string{value + " < DATE '0002-01-01'"}
+	if _, err := u.NewValue(column); err != nil { // each "?" needs an argument of its own
+		return err
 	}
+	value, err := u.NewValue(column)
 	return cmp.Or(err, u.AndWhere(column, func(stored string) string {
-		return w.condition(column, stored, slices.Insert(orMissing, 0, stored+" <= "+value)...)
-	}))
+		return w.condition(column, stored, stored+" <= "+value, isMissing(value, t))
+	}), u.KeepGreater(column))
+}
+
+// isMissing returns the SQL condition that a message lacks its value of type t.
+func isMissing(value string, t types.Type) string {
+	switch hasColumnType := strings.HasPrefix(value, "$") || strings.HasPrefix(value, "EXCLUDED."); {
+	case edit.IsTime(t):
+		return value + " < DATE '" + sqltext.FirstEventDay + "'"
+	case hasColumnType:
+		return value + " <= 0"
+	}
+	return value + " <= 0.0" // beside 0, PostgreSQL would give a parameter of its own only 32 bits
 }
 
 // keepGreater makes a statement keep a stored value that is greater than the new one.
