@@ -121,8 +121,7 @@ func (id *messageID) assumptions() []string {
 	list := []string{"no two messages have the same " + id.String()}
 	switch {
 	case id.header != nil:
-		list = []string{"only the relay of a generated outbox sets the header " + id.header.name + ", and no service copies it to other messages",
-			"an event without that header is never published again; if it is, declare an ID in its payload under `messages`"}
+		list = []string{"only the relay of a generated outbox publishes an event again; if other code does, declare an ID in its payload under `messages`"}
 	case id.evidence == facts.ByProvider:
 		list = append(list, "every message has that ID, and an event that is published again keeps it; if not, declare an ID in its payload under `messages`")
 	}
@@ -158,7 +157,7 @@ func (id *messageID) load(e *edit.Edits, s *edit.Site, stmt ast.Stmt) *messageID
 		text = "var " + name + " string\nif " + strings.Join(conditions, " && ") + " " + edit.Braced(name+" = "+id.expr(e, nil))
 	}
 	if id.header != nil {
-		text += "\n" + fmt.Sprintf(id.header.assign, name)
+		text += "\n" + id.header.assign(e, name)
 	}
 	insertBefore(e, s, stmt, text)
 	return &messageID{parts: []facts.Operand{{Text: name, Type: types.Typ[types.String]}}}

@@ -18,7 +18,7 @@ types:
   RabbitMQEvent: {class: message, only: [github.com/aws/aws-lambda-go/events]}
   CloudWatchEvent: {class: message, only: [github.com/aws/aws-lambda-go/events]}
 messages:
-  SQSMessage: {id: MessageId, id-header: MessageAttributes.outbox-id}
+  SQSMessage: {id: MessageId}
 functions:
   # Whoever invoked the function gets the error; queues and streams deliver
   # again.

@@ -8,7 +8,7 @@ types:
   Client: {class: producer, only: [github.com/aws/aws-sdk-go-v2/service/sqs]}
   Message: {class: message, only: [github.com/aws/aws-sdk-go-v2/service/sqs/types]}
 messages:
-  Message: {id: MessageId, id-header: MessageAttributes.outbox-id}
+  Message: {id: MessageId}
 functions:
   # A nil error of a batch call does not say that every entry got through.
   Client.SendMessage: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go-v2/service/sqs]}

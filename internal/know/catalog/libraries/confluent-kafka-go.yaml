@@ -12,7 +12,7 @@ types:
   Producer: {class: producer}
   Message: {class: message}
 messages:
-  Message: {id: [TopicPartition.Topic, TopicPartition.Partition, TopicPartition.Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
+  Message: {id: [TopicPartition.Topic, TopicPartition.Partition, TopicPartition.Offset, Timestamp.UnixNano]}
 functions:
   NewConsumer: {kind: consumer}
   # The returned error is about the local queue; the delivery channel or

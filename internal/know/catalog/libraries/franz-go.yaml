@@ -8,7 +8,7 @@ types:
   Record: {class: message}
   FetchTopicPartition: {class: message}
 messages:
-  Record: {id: [Topic, Partition, Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
+  Record: {id: [Topic, Partition, Offset, Timestamp.UnixNano]}
 functions:
   NewClient: {kind: consumer}
   NewGroupTransactSession: {kind: consumer}

@@ -12,7 +12,7 @@ types:
   # package since v1.10; before, Message and PublishResult were declared in pubsub.
   Message: {class: message, except: [cloud.google.com/go/pubsub/v2]}
 messages:
-  Message: {id: ID, id-header: Attributes.outbox-id}
+  Message: {id: ID}
 functions:
   # Publish puts the message into a batch; PublishResult.Get tells of the
   # broker.

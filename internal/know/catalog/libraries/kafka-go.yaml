@@ -6,7 +6,7 @@ types:
   Writer: {class: producer}
   Message: {class: message}
 messages:
-  Message: {id: [Topic, Partition, Offset, Time.UnixNano], id-header: Headers.outbox-id}
+  Message: {id: [Topic, Partition, Offset, Time.UnixNano]}
 functions:
   # Its configuration has a GroupID or not.
   NewReader: {kind: consumer}

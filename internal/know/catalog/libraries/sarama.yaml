@@ -8,7 +8,7 @@ types:
   AsyncProducer: {class: producer}
   ConsumerMessage: {class: message}
 messages:
-  ConsumerMessage: {id: [Topic, Partition, Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
+  ConsumerMessage: {id: [Topic, Partition, Offset, Timestamp.UnixNano]}
 functions:
   NewConsumerGroup: {kind: consumer}
   NewConsumerGroupFromClient: {kind: consumer}
