@@ -74,7 +74,7 @@ func NewMongoPlan(o Options) (*Plan, error) {
 	if !isNamed {
 		p.note("Detected -db " + MongoDB + ".")
 	}
-	p.spec.DB, p.spec.Package = MongoDB, target.Package
+	p.spec.DB, p.spec.Package, p.spec.Owner = MongoDB, target.Package, target.owner()
 	p.choose(&p.spec.Driver, "-driver", drivers, "mongo2")
 	p.spec.client = target.Client(map[string]string{"mongo": mongo1, "mongo2": mongo2}[p.spec.Driver])
 	p.chooseCollection()

@@ -93,6 +93,7 @@ func NewPlan(o Options) (*Plan, error) {
 		return nil, err
 	}
 	p.chooseTable()
+	p.spec.Owner = p.target.owner()
 	p.tests = o.Tests || readText(filepath.Join(o.Dir, "db_test.go")) != ""
 	p.uses = slices.Concat(o.Uses, p.module.selected)
 	p.spec.Core = o.Core || o.Force && p.mayStayCore()

@@ -19,6 +19,8 @@ type Spec struct {
 	Package string
 	// DBTX is the import path of package dbtx, if the code uses it.
 	DBTX string
+	// Owner marks the rows of an outbox, so that the relays of other services skip them.
+	Owner string
 	// Core limits an outbox to what a fix needs.
 	Core bool
 

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/mod/modfile"
@@ -206,4 +207,18 @@ func (t Target) checkNeighbours() error {
 		}
 	}
 	return nil
+}
+
+// generatedOwner matches the declaration in which an outbox names the owner of its rows.
+var generatedOwner = regexp.MustCompile(`(?m)^var Owner = ("(?:[^"\\]|\\.)*")`)
+
+// owner returns the owner of the rows of an outbox in t. An existing package keeps its own, also after
+// it has moved, or its waiting rows would lose their relay.
+func (t Target) owner() string {
+	if declared := generatedOwner.FindStringSubmatch(readText(filepath.Join(t.Dir, "outbox.go"))); declared != nil {
+		if name, err := strconv.Unquote(declared[1]); err == nil {
+			return name
+		}
+	}
+	return t.ImportPath
 }
