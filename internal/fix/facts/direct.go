@@ -24,8 +24,6 @@ type Sender struct {
 	Pos token.Position
 	// Callee is the call as written.
 	Callee string
-	// Topics are the constant topics of its messages.
-	Topics []string
 	// IsStored reports whether the call stores its messages.
 	IsStored bool
 }
@@ -148,7 +146,7 @@ func (w *senderWalk) visit(path []ir.Call) bool {
 	case w.prog.OrderIntent(path, model.Topics(w.from, path)).Unordered:
 		return false
 	}
-	sender := Sender{Pos: c.Node.Pos.Start(), Callee: c.Node.Text, Topics: w.constantTopics(path)}
+	sender := Sender{Pos: c.Node.Pos.Start(), Callee: c.Node.Text}
 	sender.IsStored = !c.Func.Synthetic && w.isStored(sender.Pos)
 	isDirect := !sender.IsStored && w.mayRunDirectly(path)
 	if !c.Func.Synthetic && (isDirect || sender.IsStored) {

@@ -155,6 +155,12 @@ func CheckAlwaysSends(s *edit.Site) error {
 	return nil
 }
 
+// IsNeverStored reports whether the client call of s sends only to those who listen at the time, as in core NATS.
+func IsNeverStored(s *edit.Site) bool {
+	p := publishAt(s)
+	return p != nil && p.Confirmation() == producer.Unsupported
+}
+
 // Unconfirmed says how the client call of s can return nil for a message that is lost, or returns "".
 func Unconfirmed(s *edit.Site) string {
 	p := publishAt(s)

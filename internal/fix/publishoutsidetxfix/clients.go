@@ -11,9 +11,11 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A client is a library whose publish a relay cannot simply repeat. The template of a route adapts it.
@@ -25,8 +27,6 @@ const (
 	amqpChannel client = "amqp"
 	// A writer of kafka-go waits a second for more messages, and by default not for the broker.
 	kafkaWriter client = "kafka"
-	// Core NATS only buffers a message, even while it is disconnected.
-	natsConn client = "nats"
 )
 
 const (
@@ -43,8 +43,6 @@ func clientOf(job *edit.Site) client {
 		return amqpChannel
 	case job.Is(job.Call, "github.com/segmentio/kafka-go", "Writer", "WriteMessages"):
 		return kafkaWriter
-	case job.Is(job.Call, natsPath, "Conn", "Publish", "PublishMsg"):
-		return natsConn
 	}
 	return otherClient
 }
@@ -214,20 +212,50 @@ func conditional(what string) error {
 	return errors.New(what + " may make the broker refuse the message, which the caller would no longer learn")
 }
 
-// checkChannel fails if the module expects the answer to an AMQP publish on its own channel.
+// checkChannel fails unless a relay can make an AMQP publish on a channel of its own, and keep the row until a queue has the message.
 func (rt *route) checkChannel() error {
-	if rt.client != amqpChannel {
+	switch {
+	case rt.client != amqpChannel:
 		return nil
-	}
-	if edit.Mentions(rt.Body(), "ReplyTo") {
+	case edit.Mentions(rt.Body(), "ReplyTo"):
 		return errors.New("the message has a ReplyTo, which may be valid only on the channel of its sender")
+	case rt.mayBeTransient():
+		return errors.New("the message may be transient, so a restart of the broker would delete it after a relay has marked it as sent")
+	case rt.exists && !readsReturns(rt.Types.Scope().Lookup(senderType+rt.number)):
+		return errors.New(senderType + rt.number + " marks a message as sent that the broker has returned; see the upgrade steps")
+	}
+	ofRelays := 0 // each calls NotifyReturn once
+	for _, p := range rt.Module.Packages {
+		scope := p.Types.Scope()
+		ofRelays += slicex.Count(scope.Names(), func(name string) bool { return strings.HasPrefix(name, senderType) && readsReturns(scope.Lookup(name)) })
 	}
 	for _, name := range []string{"NotifyPublish", "NotifyConfirm", "NotifyReturn", "Tx"} {
-		if method, _, _ := types.LookupFieldOrMethod(rt.Info.TypeOf(rt.publisher), true, nil, name); origin.Uses(rt.Module, method) > 0 {
+		method, _, _ := types.LookupFieldOrMethod(rt.Info.TypeOf(rt.publisher), true, nil, name)
+		if uses := origin.Uses(rt.Module, method); uses > 0 && (name != "NotifyReturn" || uses > ofRelays) {
 			return errors.New("the module calls " + name + " on an AMQP channel, which would not cover the channel of a relay")
 		}
 	}
 	return nil
+}
+
+// readsReturns reports whether sender, which may be nil, is the type of a route that fails for a returned message.
+func readsReturns(sender types.Object) bool {
+	return sender != nil && slices.ContainsFunc(edit.FieldsOf(sender.Type()), func(field *types.Var) bool { return field.Name() == "returned" })
+}
+
+// mayBeTransient reports whether the function of an AMQP publish chooses a delivery mode other than Persistent.
+// The relay makes a message persistent that has none.
+func (rt *route) mayBeTransient() bool {
+	for id, v := range rt.VarsIn(rt.Body()) {
+		if !v.IsField() || v.Name() != catalog.DeliveryModeField {
+			continue
+		}
+		pair, ok := rt.Enclosing(id).Around[1].(*ast.KeyValueExpr)
+		if !ok || rt.Info.Types[pair.Value].Value == nil || rt.Info.Types[pair.Value].Value.String() != "2" {
+			return true
+		}
+	}
+	return false
 }
 
 // dialer returns a function literal that opens a connection like that of the AMQP channel.
@@ -254,17 +282,11 @@ func (rt *route) dialer(e *edit.Edits, m meeting) (string, error) {
 	return "func() (*" + e.Import(amqpPath) + ".Connection, error) { return " + m.Source(dial) + " }", nil
 }
 
-// withID adds the ID of the row to the arguments of the relay's call, so that a second copy can be recognized.
-func (rt *route) withID(e *edit.Edits, args string) string {
-	fn, _ := rt.Method(rt.Call)
-	switch {
-	case rt.client == amqpChannel && !strings.Contains(args, "MessageId:"):
-		return strings.Replace(args, ".Publishing{", ".Publishing{MessageId: m.ID, ", 1)
-	case fn == nil, fn.Name() != "Publish", len(rt.Call.Args) >= fn.Signature().Params().Len(): // it may set an ID itself
-	case fn.Pkg().Path() == natsPath+"/jetstream":
-		return args + ", " + e.Import(fn.Pkg().Path()) + ".WithMsgID(m.ID)"
-	case fn.Pkg().Path() == natsPath:
-		return args + ", " + e.Import(natsPath) + ".MsgId(m.ID)"
+// withID adds the ID of the row to an AMQP message, so that a second copy can be recognized. JetStream
+// gets none: for a Nats-Msg-Id, it would drop the messages of a consumer that passes its headers on.
+func (rt *route) withID(args string) string {
+	if rt.client != amqpChannel || strings.Contains(args, "MessageId:") {
+		return args
 	}
-	return args
+	return strings.Replace(args, ".Publishing{", ".Publishing{MessageId: m.ID, ", 1)
 }

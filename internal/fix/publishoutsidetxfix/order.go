@@ -43,12 +43,8 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 		job = commandOf(job)
 	}
 	o := &orderCheck{job: job, f: f, own: own, code: facts.PublisherCode(job)}
-	senders := facts.SendersBeside(job, o.isStored)
-	if own.outbox == ownOutbox {
-		senders = o.nearby(senders)
-	}
 	var direct []facts.Sender
-	for _, sender := range senders {
+	for _, sender := range facts.SendersBeside(job, o.isStored) {
 		if !sender.IsStored {
 			direct = append(direct, sender)
 		} else if other := o.storingFinding(o.siteAt(sender.Pos)); other != nil {
@@ -165,25 +161,6 @@ func (o *orderCheck) storagesOf(s *edit.Site) iter.Seq2[reportedPublish, storage
 			}
 		}
 	}
-}
-
-// nearby returns the senders that follow the publish in its function, or have its one topic in its package.
-// A service with its own outbox sends in both ways already, so the others are left to its authors.
-func (o *orderCheck) nearby(senders []facts.Sender) []facts.Sender {
-	var topics []string
-	for _, sender := range senders {
-		if s := o.siteAt(sender.Pos); s != nil && o.own.holds(s) && len(sender.Topics) == 1 {
-			topics = append(topics, sender.Topics...)
-		}
-	}
-	return slices.DeleteFunc(senders, func(sender facts.Sender) bool {
-		s := o.siteAt(sender.Pos)
-		if s == nil || s.Types != o.job.Types || o.isInPublisher(s) {
-			return true
-		}
-		sharesTopic := len(sender.Topics) == 1 && slices.Contains(topics, sender.Topics[0])
-		return !sharesTopic && edit.IndexOf(o.job.Behind(), s.Around[0]) < 0
-	})
 }
 
 // sharesRoute reports whether two publishes get the same [route].

@@ -31,8 +31,12 @@ import (
 // Each route sends only the rows with its prefix, so that routes and programs can share one table.
 // routefile.go writes the file of a route, and routecalls.go the code for each publish.
 
-// routeConst is the name of the generated constant that holds a route's prefix, without the route's number.
-const routeConst = "outboxRoute"
+// The generated names of a route, without its number.
+const (
+	routeConst = "outboxRoute"   // holds the prefix
+	senderType = "outboxSender"  // has the relay function
+	startedVar = "outboxStarted" // see route.started
+)
 
 // A route describes the generated code for the publisher of the call at Site.
 type route struct {
@@ -46,6 +50,9 @@ type route struct {
 	client   client
 	// programVar names the variable that tells apart the programs which contain the route, or is "".
 	programVar string
+	// started names the variable that the start function sets and the store functions test, or is "".
+	// A route has one if a program that the fix cannot edit may contain it.
+	started string
 	// prefix starts the Type of the route's rows.
 	prefix string
 	// number ends the generated names, as in outboxRoute2. It is "" for the first route of a package.
@@ -73,7 +80,18 @@ func routeOf(publish *edit.Site, out *calledOutbox) (*route, error) {
 	if needsVar || rt.Types.Scope().Lookup(programVar) != nil {
 		rt.programVar = programVar
 	}
+	if started := startedVar + rt.number; !rt.exists && mayBeImported(publish) || rt.Types.Scope().Lookup(started) != nil {
+		rt.started = started
+	}
 	return rt, cmp.Or(rt.checkChannel(), rt.checkState(publish.File, publish.Body().List), rt.checkSetters())
+}
+
+// mayBeImported reports whether the code of s has no program in its module, or can be part of one in another.
+func mayBeImported(s *edit.Site) bool {
+	isPublic := func(p *edit.Package) bool {
+		return p.Types.Name() != "main" && !slices.Contains(strings.Split(p.Types.Path(), "/"), "internal") && s.IsPartOf(p.Types)
+	}
+	return len(programsOf(s)) == 0 || slices.ContainsFunc(s.Module.Packages, isPublic)
 }
 
 // findPublisher sets rt.publisher and rt.isGlobal.

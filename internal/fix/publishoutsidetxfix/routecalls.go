@@ -53,7 +53,11 @@ func (rt *route) messageType(name string, enc encoding) string {
 func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.TxSource) string {
 	outbox := e.Import(rt.outbox.Path())
 	params, txType := []string{"ctx context.Context"}, e.Type(rt.outbox.txType())
-	var findTx string
+	var checkStarted, findTx string
+	if rt.started != "" {
+		failure := strconv.Quote(rt.Types.Name() + "." + rt.startFunc() + " has not run, so nothing would send the message")
+		checkStarted = "if !" + rt.started + ".Load() " + edit.Braced("return "+e.Import("errors")+".New("+failure+")")
+	}
 	if way == facts.ByParam {
 		params = append(params, "tx "+txType)
 	} else {
@@ -74,7 +78,7 @@ func (rt *route) storeFunc(e *edit.Edits, name string, c *storedCall, way facts.
 	}
 	enqueue := fmt.Sprintf("return %s.Enqueue(ctx, tx, %[1]s.Message{%s})", outbox, strings.Join(fields, ", "))
 	signature := fmt.Sprintf("func %s(%s) error", name, strings.Join(params, ", "))
-	return rt.storeDoc(name, c) + signature + " " + edit.Braced(findTx, encode, enqueue)
+	return rt.storeDoc(name, c) + signature + " " + edit.Braced(checkStarted, findTx, encode, enqueue)
 }
 
 // storeDoc returns the doc comment of the store function for c.
@@ -146,7 +150,7 @@ func (c *storedCall) decodeStmts(e *edit.Edits, enc encoding) []string {
 
 // publishStmts returns the statements that make the call c and return its error. setRestored must have run.
 func (rt *route) publishStmts(e *edit.Edits, c *storedCall) []string {
-	args := rt.withID(e, strings.Join(slicex.Map(c.frame, func(p part) string { return p(e) }), ", "))
+	args := rt.withID(strings.Join(slicex.Map(c.frame, func(p part) string { return p(e) }), ", "))
 	var callee string
 	if method, _ := rt.Method(rt.Call); method == nil {
 		callee = c.qualified(rt.Call.Fun, nil)(e)
@@ -157,8 +161,6 @@ func (rt *route) publishStmts(e *edit.Edits, c *storedCall) []string {
 	switch otherResults := rt.ResultsOf(rt.Call).Len() - 1; {
 	case rt.client == amqpChannel: // the template's send waits for the broker's confirmation
 		return []string{"return sender.send(ctx, " + strings.TrimPrefix(args, "ctx, ") + ")"}
-	case rt.client == natsConn: // the client only buffers the message
-		return []string{returnIfFails(call), "return sender.publisher.FlushWithContext(ctx)"}
 	case errorMethodOf(rt.Site) != "":
 		return []string{"return " + call + "." + errorMethodOf(rt.Site) + "()"}
 	case otherResults > 0:

@@ -100,7 +100,7 @@ func (rt *route) addCall(change *edit.Change, name string, c *storedCall, way fa
 			return nil
 		}
 	}
-	return errors.New("outboxSender" + rt.number + " no longer switches on the type of a message")
+	return errors.New(senderType + rt.number + " no longer switches on the type of a message")
 }
 
 // ensureFile creates rt.relayFile if the route is new.
@@ -159,6 +159,7 @@ type routeData struct {
 	N        string // route.number
 	Prefix   string // route.prefix
 	Program  string // route.programVar
+	Started  string // route.started
 	Start    string // the name of the start function
 	Outbox   string // the name of the outbox package
 	Driver   string // the name of the database library
@@ -201,6 +202,7 @@ func (rt *route) templateData() routeData {
 		N:        rt.number,
 		Prefix:   rt.prefix,
 		Program:  rt.programVar,
+		Started:  rt.started,
 		Start:    rt.startFunc(),
 		Outbox:   qualify(rt.outbox.Package),
 		Driver:   rt.outbox.driver.Name,
@@ -208,6 +210,9 @@ func (rt *route) templateData() routeData {
 		Param:    rt.param(qualify),
 		Client:   rt.client,
 		HasError: rt.outbox.signature("NewRelay").Results().Len() == 2,
+	}
+	if rt.started != "" {
+		std = append(std, `"sync/atomic"`)
 	}
 	if rt.client != otherClient {
 		data.Library = qualify(edit.NameOf(rt.Info.TypeOf(rt.publisher)).Pkg())

@@ -52,7 +52,7 @@ func (rt *route) start(change *edit.Change, db origin.Origin) (assumptions []str
 		return nil, nil
 	case len(programs) == 0:
 		change.LeavesUnstarted(rt.Types.Name() + "." + rt.startFunc())
-		return []string{"you call " + rt.startFunc() + ", since the module has no program that could"}, nil
+		return []string{"you call " + rt.startFunc() + ", since the module has no program that could; until then, the change fails with an error"}, nil
 	}
 	var meetings []meeting
 	if rt.isGlobal {
