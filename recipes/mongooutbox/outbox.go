@@ -18,6 +18,11 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 )
 
+// Owner is stored with each message, and Drain skips those of other owners. So services can share
+// the collection. A program may set it before it uses this package, or to "" if it sends for all services.
+// Waiting messages keep their owner, so let them drain before you change it.
+var Owner = "example.com/shop/mongooutbox"
+
 // A Message is an event about one entity. Key and Version identify it.
 type Message struct {
 	// Key names the entity, and Version increases with each of its messages.
@@ -81,7 +86,10 @@ func (o *Outbox) Commit(ctx context.Context, change func(context.Context) (Messa
 
 // Add stores a further message of a change. ctx must be that of its transaction.
 func (o *Outbox) Add(ctx context.Context, m Message) error {
-	_, err := o.messages.InsertOne(ctx, m)
+	_, err := o.messages.InsertOne(ctx, struct {
+		Message `bson:",inline"`
+		Owner   string `bson:"owner"`
+	}{m, Owner})
 	return err
 }
 
@@ -102,12 +110,14 @@ func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Messag
 			var m Message
 			var stored struct {
 				ID           bson.RawValue `bson:"_id"`
+				Owner        string        `bson:"owner"` // a message that names none is anyone's
 				Key, Version any           // nil where the client has omitted an empty field
 			}
 			if err := errors.Join(cursor.Decode(&m), cursor.Decode(&stored)); err != nil {
 				return err
 			}
-			if m.Key < firstKey || blocked[m.Key] {
+			isForeign := stored.Owner != Owner && stored.Owner != "" && Owner != ""
+			if isForeign || m.Key < firstKey || blocked[m.Key] {
 				continue
 			}
 			attempt, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, 10*time.Second))
