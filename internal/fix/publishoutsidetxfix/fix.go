@@ -173,10 +173,10 @@ func hasWiredOutbox(m *edit.Module) bool {
 // declineUnstored declines a publish that no outbox function can replace.
 func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
 	switch {
-	case publish == nil:
-		return fix.Decline("the publish is in code that cannot be edited")
 	case len(facts.Of(p).Outbox().Writers) > 0, len(facts.Of(p).Relays()) > 0:
 		return fix.Decline("the fix found no outbox function that takes the arguments of this publish")
+	case publish == nil:
+		return fix.Decline("the publish is no call that the fix can edit")
 	}
 	return fix.Decline("the fix found no transaction of the write that it could use at this publish")
 }

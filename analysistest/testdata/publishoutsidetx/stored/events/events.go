@@ -5,7 +5,7 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 )
 
 type Event struct {
@@ -22,8 +22,11 @@ type Publisher interface {
 	Publish(ctx context.Context, e Event) error
 }
 
-type Bus struct{ nc *nats.Conn }
+type Bus struct{ js jetstream.JetStream }
 
-func NewBus(nc *nats.Conn) *Bus { return &Bus{nc} }
+func NewBus(js jetstream.JetStream) *Bus { return &Bus{js} }
 
-func (b *Bus) Publish(_ context.Context, e Event) error { return b.nc.Publish(e.Type, e.Data) }
+func (b *Bus) Publish(ctx context.Context, e Event) error {
+	_, err := b.js.Publish(ctx, e.Type, e.Data)
+	return err
+}
