@@ -133,11 +133,7 @@ func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
 		return exitFailed, err
 	}
 	if opts.outputs.standard() != "json" {
-		gaps := out.Gaps
-		if opts.unknown { // the summary only names these
-			gaps = slices.Concat(gaps, report.OldGaps(out))
-		}
-		report.WriteGaps(env.Stderr, gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
+		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: opts.columns, Unknown: opts.unknown})
 		printWarnings(env.Stderr, out.Warnings)
 	}
 	if opts.stats {

@@ -81,12 +81,6 @@ func limitsOfPass(r *deliverylint.Report, opts Options, hint string) (lines []st
 		}
 		lines = append(lines, Printable(text)+hint)
 	}
-	if opts.Unknown { // WriteGaps has printed them in full
-		return lines
-	}
-	for _, g := range c.Gaps[:min(len(c.Gaps), maxBriefGaps)] {
-		lines = append(lines, Printable(describeGap(g, opts)))
-	}
 	return lines
 }
 
@@ -108,14 +102,6 @@ func WriteLimitsOfPass(w io.Writer, r *deliverylint.Report, opts Options) (advis
 		fmt.Fprintln(w, opts.Fit("not checked: "+line, "  "))
 	}
 	return hint != ""
-}
-
-// OldGaps returns the gaps that a comparison repeats, although the base has them too.
-func OldGaps(r *deliverylint.Report) []deliverylint.Gap {
-	if c := coverageOfPass(r); c != nil {
-		return c.Gaps
-	}
-	return nil
 }
 
 // withUncheckedSites returns the sites of r. Those of the changed functions are not suppressed, even if the base has them.

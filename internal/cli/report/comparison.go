@@ -71,7 +71,6 @@ func countLeftOut(r *deliverylint.Report, paths relpath.Paths) (text string) {
 	add(len(r.Notes), "note", "notes")
 	places := CountOpenPlaces(r) // the unknown sites of the earlier revision are suppressed
 	add(places.NotChecked(), "new place not checked", "new places not checked")
-	add(places[AssumedHarmless], "new place assumed harmless", "new places assumed harmless")
 	text += Withheld(r, paths)
 	add(len(MergeErrors(r.Errors)), "problem that kept code from being checked", "problems that kept code from being checked")
 	return text

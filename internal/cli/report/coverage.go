@@ -48,9 +48,14 @@ func CountOpenPlaces(r *deliverylint.Report) (counts OpenPlaces) {
 	}
 	shown := shownPlaces(r)
 	for _, s := range r.Sites {
-		if s.Verdict == deliverylint.VerdictUnknown && !s.Suppressed {
-			add(s.Pos, openKindOf(s, shown, r.Unreached))
+		if s.Verdict != deliverylint.VerdictUnknown || s.Suppressed {
+			continue
 		}
+		kind := openKindOf(s, shown, r.Unreached)
+		if kind == AssumedHarmless && r.Comparison != nil { // the change may have broken what made it so
+			kind = NotUnderstood
+		}
+		add(s.Pos, kind)
 	}
 	for _, s := range r.Sites {
 		if isWithheld(s) { // as for a finding that is shown, the doubts of other rules add nothing

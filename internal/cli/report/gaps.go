@@ -30,11 +30,7 @@ func WriteGaps(w io.Writer, list []deliverylint.Gap, opts Options) {
 }
 
 func gapHeading(g deliverylint.Gap, opts Options) string {
-	return "not checked: " + describeGap(g, opts)
-}
-
-func describeGap(g deliverylint.Gap, opts Options) string {
-	return fmt.Sprintf("%s (%s)", g.Message, textWriter{opts}.line(g.Pos))
+	return fmt.Sprintf("not checked: %s (%s)", g.Message, textWriter{opts}.line(g.Pos))
 }
 
 func briefAdvice(g deliverylint.Gap) string {

@@ -22,7 +22,7 @@ func (t textWriter) render(r *deliverylint.Report) string {
 	buf := new(strings.Builder)
 	rest := *r
 	if t.opts.Unknown {
-		t.writeUnknown(buf, withUncheckedSites(r))
+		t.writeUnknown(buf, r)
 	}
 	switch {
 	case t.opts.OmitFindings:

@@ -43,9 +43,6 @@ func unknownByCause(sites []deliverylint.Site) []cause {
 	return causes
 }
 
-// triageLabels marks the sites that the summary does not count as not checked.
-var triageLabels = map[deliverylint.Triage]string{deliverylint.TriageAssumed: "; assumed harmless"}
-
 // writeSites prints one line for each reason of each site.
 func (t textWriter) writeSites(w io.Writer, sites []deliverylint.Site) {
 	for i := range sites {
@@ -56,14 +53,21 @@ func (t textWriter) writeSites(w io.Writer, sites []deliverylint.Site) {
 	}
 }
 
-// writeUnknown prints the unknown sites by cause, with the advice that resolves them.
-func (t textWriter) writeUnknown(w io.Writer, sites []deliverylint.Site) {
+// writeUnknown prints the unknown sites of r by cause, with the advice that resolves them.
+func (t textWriter) writeUnknown(w io.Writer, r *deliverylint.Report) {
 	advice := func(s deliverylint.Site) string { return s.Reasons[0].Advice }
-	for _, c := range unknownByCause(sites) {
+	// The label marks the sites that the summary does not count as not checked. A comparison counts them all.
+	label := func(s deliverylint.Site) string {
+		if s.Triage == deliverylint.TriageAssumed && r.Comparison == nil {
+			return "; assumed harmless"
+		}
+		return ""
+	}
+	for _, c := range unknownByCause(withUncheckedSites(r)) {
 		fmt.Fprintf(w, "unknown [%s]: %s\n", c.id, c.description)
 		slices.SortStableFunc(c.sites, func(a, b deliverylint.Site) int { return cmp.Compare(advice(a), advice(b)) })
 		for i, s := range c.sites {
-			fmt.Fprintf(w, "  %s%s\n", t.site(&s, withNoun(s.Reasons[0])), triageLabels[s.Triage])
+			fmt.Fprintf(w, "  %s%s\n", t.site(&s, withNoun(s.Reasons[0])), label(s))
 			if i+1 == len(c.sites) || advice(c.sites[i+1]) != advice(s) {
 				fmt.Fprintf(w, "    to resolve: %s\n", Printable(advice(s)))
 			}
