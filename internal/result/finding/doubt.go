@@ -34,8 +34,8 @@ func (f *Finding) IsDoubtful() bool { return f.Doubt.Reason.IsValid() }
 // IsWithheld reports whether the report leaves f out.
 func IsWithheld(f Finding) bool { return f.Doubt.Withheld != NotWithheld }
 
-// IsWithheldGuess reports whether f is withheld because of a guess. Release 0.13 had no such
-// finding, and did not count it when it numbered the others.
+// IsWithheldGuess reports whether f is withheld because of a guess. Some answers files
+// do not count such a finding when they number the others.
 func (f *Finding) IsWithheldGuess() bool { return IsWithheld(*f) && len(f.Doubt.Guesses) > 0 }
 
 // Partition divides a list into the findings that are shown and those that are withheld.

@@ -3,7 +3,9 @@
 package baseline
 
 import (
+	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,7 +28,7 @@ const (
 	Accepted State = "accepted"
 )
 
-// WithheldReason is the reason of an entry that was added while its finding was withheld. Release 0.13 added none.
+// WithheldReason is the reason of an entry that was added while its finding was withheld.
 const WithheldReason = "withheld as doubtful"
 
 // Entry is a known finding.
@@ -35,6 +37,7 @@ type Entry struct {
 	Package     string `yaml:"package"`
 	Function    string `yaml:"function,omitempty"`
 	Fingerprint string `yaml:"fingerprint"`
+	Subject     `yaml:",inline"`
 	// Config is the file that -config named when the finding was last recorded, relative to the baseline.
 	Config string `yaml:"config,omitempty"`
 	State  State  `yaml:"state"`
@@ -44,6 +47,39 @@ type Entry struct {
 
 	// comments is nil if the entry has none.
 	comments *comments
+}
+
+// A Subject tells a finding from others of its rule in the same function, whose fingerprints differ only by their order.
+// Each part may be missing, in the file too.
+type Subject struct {
+	// Topic and Table list, with commas, what the code of the finding publishes to and writes.
+	Topic string `yaml:"topic,omitempty"`
+	Table string `yaml:"table,omitempty"`
+	// Call is a hash of the source of its call.
+	Call string `yaml:"call,omitempty"`
+}
+
+// NewSubject returns the subject of a finding whose call has the given source, which may be nil.
+func NewSubject(topics, tables []string, source []byte) Subject {
+	list := func(names []string) string {
+		return strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), listSeparator)
+	}
+	s := Subject{Topic: list(topics), Table: list(tables)}
+	if len(source) > 0 {
+		s.Call = fmt.Sprintf("%.4x", sha256.Sum256(bytes.Join(bytes.Fields(source), nil)))
+	}
+	return s
+}
+
+const listSeparator = ", "
+
+// Excludes reports whether s and other have no topic in common, or no table, although both name some.
+func (s Subject) Excludes(other Subject) bool {
+	areDisjoint := func(a, b string) bool {
+		isInB := func(name string) bool { return slices.Contains(strings.Split(b, listSeparator), name) }
+		return a != "" && b != "" && !slices.ContainsFunc(strings.Split(a, listSeparator), isInB)
+	}
+	return areDisjoint(s.Topic, other.Topic) || areDisjoint(s.Table, other.Table)
 }
 
 // File is a baseline.

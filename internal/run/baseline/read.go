@@ -111,7 +111,7 @@ func (r *reader) entry(item ast.Node) {
 	if err := yaml.NodeToValue(item, &e, yaml.Strict()); err != nil {
 		err = r.wrap(err, e.Line)
 		if strings.Contains(err.Error(), "unknown field") {
-			err = fmt.Errorf("%w (known: rule, package, function, fingerprint, config, state, reason)", err)
+			err = fmt.Errorf("%w (known: rule, package, function, fingerprint, topic, table, call, config, state, reason)", err)
 		}
 		r.errs = append(r.errs, err)
 		return

@@ -126,3 +126,18 @@ func sortedSet(list []verdict.Operation) []verdict.Operation {
 	})
 	return slices.Compact(list)
 }
+
+// ObjectsOf returns the known topics that the site with the footprint p publishes to, and the known tables that it writes.
+func ObjectsOf(p verdict.Footprint) (topics, tables []string) {
+	for _, o := range p.Operations {
+		if o.Object != "" && o == verbPublish.on(o.Object) {
+			topics = append(topics, o.Object)
+		}
+	}
+	for _, o := range p.Work {
+		if o.Object != "" && o == verbWrite.on(o.Object) {
+			tables = append(tables, o.Object)
+		}
+	}
+	return topics, tables
+}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/match"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -17,8 +16,9 @@ import (
 // Unless onlyPrune is set, it also records the present findings.
 func (res *Result) UpdateBaseline(cfg Config, file string, old *baseline.File, onlyPrune bool) (_ *baseline.File, gone int) {
 	config, found := res.baselineConfig(cfg, file), res.ForBaseline()
-	old, warnings := res.followMoves(old, func(e baseline.Entry) bool { return res.reportsOn(e, config) })
-	res.warn(warnings...)
+	subjects := res.subjects()
+	old = res.followMoves(old, subjects, func(e baseline.Entry) bool { return res.reportsOn(e, config) })
+	res.warn(res.ambiguousEntries(old, subjects)...)
 	_, met := old.Split(found)
 	stale := old.Stale(met, func(e baseline.Entry) bool { return res.covers(e, config) })
 	next := old.Without(stale)
@@ -27,9 +27,13 @@ func (res *Result) UpdateBaseline(cfg Config, file string, old *baseline.File, o
 	}
 	next = next.With(found)
 	_, met = next.Split(found)
+	byFingerprint := indexByFingerprint(found)
 	for i, e := range next.Entries {
 		if met[e.Fingerprint] {
 			next.Entries[i].Config = config
+		}
+		if at, ok := byFingerprint[e.Fingerprint]; ok {
+			next.Entries[i].Subject = subjects.of(found[at])
 		}
 	}
 	return next, len(stale)
@@ -50,7 +54,7 @@ func (res *Result) KeptForMissingConfig(cfg Config, file string, known *baseline
 
 // followMoves returns a copy of a baseline in which the entries of refactored code have their
 // present categories, functions and fingerprints. It changes only those for which isSeen holds.
-func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry) bool) (_ *baseline.File, warnings []string) {
+func (res *Result) followMoves(known *baseline.File, subjects *subjectIndex, isSeen func(baseline.Entry) bool) *baseline.File {
 	matcher := baseline.NewMatcher(known)
 	// An entry does not say what its code does, but its fingerprint shows the call.
 	hasSameCall := func(e baseline.Entry, f finding.Finding) bool {
@@ -60,46 +64,58 @@ func (res *Result) followMoves(known *baseline.File, isSeen func(baseline.Entry)
 	isMoved := func(e baseline.Entry, f finding.Finding) bool { return e.Function == f.Function && hasSameCall(e, f) }
 	isRenamed := func(e baseline.Entry, f finding.Finding) bool { return e.Package == f.Package && hasSameCall(e, f) }
 
-	file := known.Clone()
-	warnings = res.renumber(file, isSeen)
+	file := res.followOrder(known, subjects, isSeen)
 	for _, fits := range []refactoring{isInSameFunction, res.isExtracted, isMoved, isRenamed} {
-		res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool { return f.Name() == e.Rule && fits(e, f) })
-	}
-	// Another release may give the finding of a call another category.
-	res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool {
-		_, f.Category, _ = strings.Cut(e.Rule, "/")
-		return e.Function == f.Function && matcher.Matches(e, &f)
-	})
-	return file, warnings
-}
-
-// renumber migrates the entries that release 0.13 wrote for a large module. Findings with one identity are
-// numbered in source order, and that release did not count the withheld guesses among them. Its entries
-// have only the first numbers, and leave a later finding that it reported without one.
-//
-// Only [baseline.WithheldReason] shows that a later release wrote an entry. If the user replaces that reason,
-// the entry may move to an equal call in the same function, with a warning. A YAML comment is the safe place for a reason.
-func (res *Result) renumber(file *baseline.File, isSeen func(baseline.Entry) bool) (warnings []string) {
-	entryOf := func(f finding.Finding) int {
-		return slices.IndexFunc(file.Entries, func(e baseline.Entry) bool {
-			return e.Fingerprint == f.Fingerprint && isSeen(e) && e.Reason != baseline.WithheldReason
+		res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool {
+			return f.Name() == e.Rule && fits(e, f) && subjects.allow(e, f)
 		})
 	}
-	hasEntry := func(f finding.Finding) bool { return entryOf(f) >= 0 }
-	for _, all := range slicex.Group(res.Findings, func(f finding.Finding) finding.Identity { return f.Identity() }) {
-		counted := slices.DeleteFunc(slices.Clone(all), func(f finding.Finding) bool { return f.IsWithheldGuess() })
-		first, rest := all[:len(counted)], all[len(counted):]
-		if len(rest) == 0 || slices.ContainsFunc(rest, hasEntry) || slicex.Count(first, hasEntry) <= slicex.Count(counted, hasEntry) {
-			continue
+	// An entry may name another category than the finding of its call has now.
+	res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool {
+		_, f.Category, _ = strings.Cut(e.Rule, "/")
+		return e.Function == f.Function && matcher.Matches(e, &f) && subjects.allow(e, f)
+	})
+	return file
+}
+
+// followOrder returns a copy of a baseline in which no entry has the fingerprint of another finding than its own.
+// Equal calls in a function are numbered in source order, so one that is added, moved or deleted changes the numbers of others.
+func (res *Result) followOrder(known *baseline.File, subjects *subjectIndex, isSeen func(baseline.Entry) bool) *baseline.File {
+	file, found := known.Clone(), res.ForBaseline()
+	byFingerprint := indexByFingerprint(found)
+	for i, e := range file.Entries {
+		if at, ok := byFingerprint[e.Fingerprint]; ok && isSeen(e) && !subjects.allow(e, found[at]) {
+			file.Entries[i].Fingerprint = found[at].Identity().Fingerprint(-1 - i) // no finding has this one
 		}
-		for i, entry := range slicex.Map(first, entryOf) {
-			if entry < 0 || file.Entries[entry].Fingerprint == counted[i].Fingerprint {
-				continue
-			}
-			file.Entries[entry].Fingerprint = counted[i].Fingerprint
-			// A later release may have written it for the guess instead, if the user has replaced its reason.
-			warnings = append(warnings, fmt.Sprintf("%s:%d: this entry is taken for one of release 0.13, and now stands for the finding on line %d of %s",
-				file.Name, file.Entries[entry].Line, counted[i].Pos.Line, counted[i].Function))
+	}
+	res.follow(file, isSeen, func(e baseline.Entry, f finding.Finding) bool {
+		return f.Name() == e.Rule && isInSameFunction(e, f) && e.Call != "" && e.Call == subjects.of(f).Call && subjects.allow(e, f)
+	})
+	return file
+}
+
+func indexByFingerprint(list []finding.Finding) map[string]int {
+	index := map[string]int{}
+	for i, f := range list {
+		index[f.Fingerprint] = i
+	}
+	return index
+}
+
+// ambiguousEntries returns a warning for each finding that has no entry, but may be the one that the entry of an equal call was written for.
+func (res *Result) ambiguousEntries(known *baseline.File, subjects *subjectIndex) (warnings []string) {
+	found := res.ForBaseline()
+	byFingerprint := indexByFingerprint(found)
+	left, _ := known.Split(found)
+	for _, f := range slices.DeleteFunc(left, finding.IsWithheld) {
+		i := slices.IndexFunc(known.Entries, func(e baseline.Entry) bool {
+			at, ok := byFingerprint[e.Fingerprint]
+			return ok && found[at].Identity() == f.Identity() && found[at].InHelper == nil && subjects.allow(e, f)
+		})
+		if i >= 0 {
+			e := known.Entries[i]
+			warnings = append(warnings, fmt.Sprintf("%s:%d: this entry does not tell the calls on lines %d and %d of %s apart, so either may be the new one",
+				known.Name, e.Line, found[byFingerprint[e.Fingerprint]].Pos.Line, f.Pos.Line, f.Function))
 		}
 	}
 	return warnings
@@ -144,7 +160,7 @@ func (res *Result) follow(file *baseline.File, isSeen func(baseline.Entry) bool,
 }
 
 // isSideStep reports whether the call of e still drops its error, but is a question rather than a finding.
-// Earlier releases reported such calls, and their entries must not fail a run.
+// A baseline may list such a call, and its entry must not fail a run.
 func (res *Result) isSideStep(e baseline.Entry, matcher *baseline.Matcher) bool {
 	_, category, _ := strings.Cut(e.Rule, "/")
 	return slices.ContainsFunc(res.Sites, func(s verdict.Result) bool {

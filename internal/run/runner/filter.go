@@ -78,8 +78,9 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	var stale []finding.Finding
 	if res.baseline != nil {
 		// Nothing is written here, so an entry follows its code whichever -config has recorded it.
-		known, warnings := res.followMoves(res.baseline, func(e baseline.Entry) bool { return res.reportsOn(e, e.Config) })
-		filtered.Warnings = slices.Concat(filtered.Warnings, warnings)
+		subjects, isSeen := res.subjects(), func(e baseline.Entry) bool { return res.reportsOn(e, e.Config) }
+		known := res.followMoves(res.baseline, subjects, isSeen)
+		filtered.Warnings = slices.Concat(filtered.Warnings, res.ambiguousEntries(known, subjects))
 		if res.reportsStale() && cfg.named == nil {
 			_, met := known.Split(res.ForBaseline())
 			config := res.baselineConfig(cfg, cfg.Baseline)
@@ -92,7 +93,7 @@ func (res *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 			stale = res.stale(cfg, slices.DeleteFunc(known.Stale(met, isCovered), isExcused))
 		}
 		if res.comparison != nil {
-			known = res.baseline // the comparison has better evidence of what has moved
+			known = res.followOrder(res.baseline, subjects, isSeen) // the comparison has better evidence of what has moved
 		}
 		left, _ := known.Split(filtered.Findings)
 		filtered.Baselined = len(filtered.Findings) - len(left)
