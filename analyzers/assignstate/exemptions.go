@@ -204,7 +204,7 @@ func (r *rule) overrule(found *overwrites, s *candidate, o *store.Overwrite, why
 	case ordering.Limit == limit.OrderingValues: // a faulty guard would have overruled the exemption
 		return ordering.Reason
 	case ordering.IsSafe() && !why.IsSafe(): // a sound guard ends the doubt
-		return ordering.Reason
+		return ordering.Verdict()
 	case ordering == guard.Ordering{} && yieldsToEvidence(why):
 		return r.weighEvidence(found, s, o, why)
 	case ordering.Fault == nil: // nothing speaks against the exemption

@@ -8,6 +8,8 @@ type Payload struct {
 	Versions []string
 	// Time is the field that appears to say when it changed, or "".
 	Time string
+	// Fields names its exported fields, and Undecoded the paths of those fields that a decoder does not set.
+	Fields, Undecoded []string
 }
 
 // PayloadNamed returns the payload of f with the given short type name, or nil.

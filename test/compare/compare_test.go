@@ -174,7 +174,7 @@ func TestCompare(t *testing.T) {
 				fn("slow", "println(1)\n", insert, "println(2)\n", publish, "println(3)\n"), "fast"},
 		{"unlike", dualWrite, other(fn("Fine", insert, publish)), "Fine removed"},
 		{"swap", repeated + handler + fn("OnGift", guarded), handler + fn("OnPaid", guarded) + handler + fn("OnGift", credit), "OnGift repaired"},
-		{"trade", dualWrite, fn("Open", outbox) + enqueue + fn("Renew", insert, publish), "Renew repaired"},
+		{"trade", dualWrite, fn("Open", outbox) + enqueue + fn("Renew", insert, publish), "Renew not-proven"}, // Renew may overtake the stored event
 
 		{"stored", dualWrite, fn("Open", outbox) + enqueue, "repaired"},
 		{"onebranch", dualWrite, storing(ifLong(store)), "not-proven"},

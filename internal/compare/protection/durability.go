@@ -2,7 +2,9 @@ package protection
 
 import (
 	"fmt"
+	"go/token"
 	"path/filepath"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -61,6 +63,27 @@ func declarationsIn(flows []Flow) (list []Declaration) {
 		}
 	}
 	return list
+}
+
+// persistentMessage is the guarantee that the broker writes a message to its disk.
+const persistentMessage = "persistent-message"
+
+// TransientSend returns the place at which a relay makes a message that its broker keeps only in memory.
+// The relay is that of the rows which are stored at the places, or it sends there itself. ok is false if there is none.
+func TransientSend(flows []Flow, places []token.Position) (at token.Position, ok bool) {
+	declarations := declarationsIn(flows)
+	for _, send := range find(flows, func(s *Step) bool { return len(s.RelayedTables) > 0 && !s.Dead }) {
+		for _, d := range declarations {
+			if d.Guarantee != persistentMessage || d.Strength != catalog.Weak {
+				continue
+			}
+			isOfSend := slices.ContainsFunc(slices.Concat(send.flow.callsOf(send.step), send.step.Makers), d.At.sharesFunc)
+			if isOfSend && (slices.ContainsFunc(places, send.isAt) || !RelaysOtherTable(flows, send.innermost().Pos.Start(), places)) {
+				return d.At.Pos.Start(), true
+			}
+		}
+	}
+	return at, false
 }
 
 // weakenedDeclarations returns a loss for each declaration that was strong, and is now weak.

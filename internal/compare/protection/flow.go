@@ -15,6 +15,8 @@ import (
 type Flow struct {
 	// Entry is the symbol of the declared function in which the flow starts.
 	Entry string
+	// Programs lists the main packages whose programs have that function.
+	Programs []string
 	// Calls holds the calls that the paths of the steps refer to.
 	Calls []Call
 	// Steps are in execution order.

@@ -44,6 +44,8 @@ type ColumnKey struct {
 type KeyFacts struct {
 	// Identity is the key by which an insert or claim recognizes a duplicate.
 	Identity Key
+	// Emptiness says why that key may be empty, or is "".
+	Emptiness string
 	// Handler is the innermost handler that runs such a step. Topics lists its topics, if all are known.
 	Handler string
 	Topics  []string
@@ -65,11 +67,13 @@ func (b *builder) setKeys(o *occurrence) {
 	case o.Role == inbox && o.effect == nil:
 		o.Identity = b.keyAt(o.path, n.KeyAccess.Key)
 		o.Identity.Consts = sorted(append(o.Identity.Consts, strings.Fields(n.KeyAccess.Text)...))
+		o.Emptiness = b.emptinessOf(o.path, n.KeyAccess.Key)
 	case o.Role == read && o.Handled:
 		b.setRecord(o)
 	case o.Verb != verbInsert, o.Auxiliary && !o.isClaim():
 	case o.isClaim(), o.Handled && (o.detectsDuplicate() || o.Conflict == sqltext.ConflictNothing):
-		o.Identity = b.keyOfColumns(o, b.identifyingColumns(o))
+		values := b.valuesOf(o, b.identifyingColumns(o))
+		o.Identity, o.Emptiness = b.keyAt(o.data, values...), b.emptinessOf(o.data, values...)
 	}
 	if o.Handled && len(o.Identity.Fields) > 0 {
 		for _, c := range o.path {
@@ -143,11 +147,11 @@ func operandOf(c sqltext.Column, value *ir.Lineage) *ir.Lineage {
 
 // keyOfColumns returns the key that the insert o stores in the columns.
 func (x *extractor) keyOfColumns(o *occurrence, columns []string) Key {
-	var values []*ir.Lineage
-	for _, column := range sorted(columns) {
-		values = append(values, x.valueOf(o, column))
-	}
-	return x.keyAt(o.data, values...)
+	return x.keyAt(o.data, x.valuesOf(o, columns)...)
+}
+
+func (x *extractor) valuesOf(o *occurrence, columns []string) []*ir.Lineage {
+	return slicex.Map(sorted(columns), func(column string) *ir.Lineage { return x.valueOf(o, column) })
 }
 
 // valueOf returns the value that the insert o stores in a column, or nil if that is not known.

@@ -6,8 +6,8 @@ import (
 )
 
 // This file defines the flaws of a step. Each kind is found, and later looked up, in a file of its
-// own: repairflaws_keys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go,
-// repairflaws_states.go and repairflaws_outbox.go.
+// own: repairflaws_keys.go, repairflaws_emptykeys.go, repairflaws_settlement.go, repairflaws_gates.go, repairflaws_bodies.go,
+// repairflaws_states.go, repairflaws_outbox.go and repairflaws_order.go.
 
 // RepairFlaws are mistakes that keep a change from being a repair, although its rule finds the site safe.
 // For example, a unique key on the user stops duplicates, but also rejects that user's next payment.
@@ -27,6 +27,8 @@ type RepairFlaws struct {
 	CommitsWith []int
 	// RelayedTables lists, for the publish of a relay, the tables whose rows it sends.
 	RelayedTables []string
+	// Direct is set for a publish that may overtake a stored event.
+	Direct *DirectSend
 
 	// These list the values of state columns, from which a misspelled or unreachable state is found.
 	// Each may hold unknownState.
@@ -44,6 +46,7 @@ func (b *builder) setFlaws(o *occurrence) {
 	}
 	if o.Role == publish {
 		o.HasFixedBody, o.RelayedTables = hasFixedBody(o.path), b.tablesRelayedBy(o)
+		o.Direct = b.directSendOf(o)
 	}
 	if isWired := o.Role == publish && slices.ContainsFunc(o.path, isWrapped); isWired || o.Role == outbox {
 		o.CommitsWith = b.writesCommittedWith(o)

@@ -55,6 +55,9 @@ var questions = []question{
 	{always, (*repair).writeLeftOut},
 	{isAboutEvent, (*repair).otherEvent},
 	{ofRule(rulename.PublishOutsideTx), (*repair).relayInDoubt},
+	{ofRule(rulename.PublishOutsideTx), (*repair).transientRelay},
+	{ofCategory(category.MarkBeforeConfirm), (*repair).transientRelay},
+	{isAboutEvent, (*repair).overtakenEvent},
 	{ofCategory(category.AutoAck), (*repair).consumerInDoubt},
 	{isAboutEarlyMark, (*repair).separateMark},
 	{isAboutGuard, (*repair).flawedGuard},
@@ -144,6 +147,21 @@ func (r *repair) otherEvent() doubt {
 		"store an event whenever the old code published one, and have the relay send it with the same topic and body")
 }
 
+// overtakenEvent doubts an event that now waits for a relay, while its client still sends other messages at once.
+func (r *repair) overtakenEvent() doubt {
+	if r.Code != verdict.OutboxInTx {
+		return doubt{}
+	}
+	name, at := protection.Overtaker(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Places)
+	if name == "" {
+		return doubt{}
+	}
+	return doubt{
+		At: at, Why: name + " is still made at once, so its message may overtake the stored event",
+		Remedy: "store that message in the same outbox, or declare its topic with `ordered: false` in the settings if no consumer relies on the order",
+	}
+}
+
 // writeLeftOut doubts an event that commits with some of the writes that the old publish followed, but not with all.
 func (r *repair) writeLeftOut() doubt {
 	for _, w := range r.writes {
@@ -191,6 +209,9 @@ func (r *repair) flawOfGuardAt(pos token.Position) doubt {
 	if isAboutDuplicates(old) && reason != verdict.StoredStateCheck { // a check of the state relies on no key
 		if why := protection.KeyFlaw(flows, pos); why != "" {
 			return doubt{Why: why, Remedy: "recognize a duplicate by a key that only it repeats, and acknowledge it without an error"}
+		}
+		if why := protection.EmptyKey(flows, pos); why != "" {
+			return doubt{Why: why, Remedy: "take the key from a part of the message that is decoded, and return an error if it is empty"}
 		}
 	}
 	if old.Rule == rulename.AssignState {

@@ -38,6 +38,18 @@ func (r *repair) relayInDoubt() doubt {
 	return doubt{}
 }
 
+// transientRelay doubts a relay that marks a row as sent while only the broker's memory has its message.
+func (r *repair) transientRelay() doubt {
+	at, ok := protection.TransientSend(r.Now.Flows, r.Places)
+	if !ok {
+		return doubt{}
+	}
+	return doubt{
+		At: at, Why: "the relay sends a transient message, so a restart of the broker deletes it although its row is marked",
+		Remedy: "set DeliveryMode to Persistent in that message",
+	}
+}
+
 // edits reports whether the change edits a function on the way to the site s.
 func (c *Change) edits(s *verdict.Result) bool {
 	return slices.ContainsFunc(append([]token.Position{s.Site}, s.Calls...), func(pos token.Position) bool {

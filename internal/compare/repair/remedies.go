@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
@@ -9,6 +10,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/compare/changes"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
@@ -82,7 +85,7 @@ func remedyOf(s *verdict.Result) string {
 
 // remedyFor returns the change that may remove a doubt of a rule, or "".
 func remedyFor(rule string, why verdict.Reason) string {
-	if remedy, ok := remedies[why.Code]; ok {
+	if remedy := cmp.Or(recovery.RemedyFor(why), guard.RemedyFor(why), remedies[why.Code]); remedy != "" {
 		return remedy
 	}
 	if why.Code == verdict.RelayUnresolved && why.Detail != "" {

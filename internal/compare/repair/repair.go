@@ -15,7 +15,9 @@
 //   - a conditional update as a claim in MongoDB;
 //   - a retry in place of work that first looks something up;
 //   - a skipped acknowledgement in a declared handler that loops over its messages itself;
-//   - a guard that leaves a column outside.
+//   - a guard that leaves a column outside, or that excludes only the final states;
+//   - a relay that a library's callback starts;
+//   - an outbox beside a direct publish whose order does not matter.
 //
 // These mistakes can count as repaired, beside those that the printed list names (caveats.go):
 //   - deleting an event whose table a poller reads;

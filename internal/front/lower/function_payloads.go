@@ -50,11 +50,12 @@ func (ti *typeInfo) findPayload(t *types.Named) *ir.Payload {
 	if s == nil || ti.Of(t) != "" || !ti.isData(t) {
 		return nil
 	}
-	p, isEncodable := &ir.Payload{Type: t.Obj().Name(), Versions: versionFields(s)}, false
+	p, isEncodable := &ir.Payload{Type: t.Obj().Name(), Versions: versionFields(s), Undecoded: undecodedFields(s)}, false
 	for field := range s.Fields() {
 		if !field.Exported() {
 			continue
 		}
+		p.Fields = append(p.Fields, field.Name())
 		_, isBasic := field.Type().Underlying().(*types.Basic)
 		isEncodable = isEncodable || isBasic || t.NumMethods() == 0
 		if heuristic.EventTimeField.Matches(field.Name()) {
@@ -63,6 +64,12 @@ func (ti *typeInfo) findPayload(t *types.Named) *ir.Payload {
 		if header := ssax.StructOf(field.Type()); header != nil {
 			// The plain version of a header is usually that of its format.
 			p.Versions = append(p.Versions, slices.DeleteFunc(versionFields(header), heuristic.FormatVersionField.Matches)...)
+			for _, name := range undecodedFields(header) {
+				if !field.Embedded() {
+					name = field.Name() + "." + name
+				}
+				p.Undecoded = append(p.Undecoded, name)
+			}
 		}
 	}
 	if !isEncodable {
@@ -83,6 +90,16 @@ func versionFields(s *types.Struct) (names []string) {
 		key := taggedName(s, i, "json")
 		if m := heuristic.VersionColumn.Find(field.Name(), key); m.OK() && !heuristic.EventTimeField.Matches(m.Name) {
 			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// undecodedFields returns the fields of s that are not exported, or that a tag hides from JSON.
+func undecodedFields(s *types.Struct) (names []string) {
+	for i := range s.NumFields() {
+		if field := s.Field(i); !field.Embedded() && (!field.Exported() || taggedName(s, i, "json") == "-") {
+			names = append(names, field.Name())
 		}
 	}
 	return names

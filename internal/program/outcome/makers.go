@@ -22,6 +22,12 @@ func (m Maker) HasDeadline() bool {
 	return strings.HasPrefix(m.Node.Static, "context.WithTimeout") || strings.HasPrefix(m.Node.Static, "context.WithDeadline")
 }
 
+// IsStandard reports whether it is known when the context of m ends.
+func (m Maker) IsStandard() bool {
+	name := m.Node.Static
+	return strings.HasPrefix(name, "context.") || name == "os/signal.NotifyContext" || name == "golang.org/x/sync/errgroup.WithContext"
+}
+
 // ContextMakers returns the calls on or beside path that return a context which its last call is given,
 // or one that such a context is derived from and ends with.
 func ContextMakers(path []ir.Call) []Maker {
@@ -33,9 +39,27 @@ func CalleeMakers(path []ir.Call) []Maker {
 	return makers(path, func(o pathValue) []pathValue { return []pathValue{o.arg(0)} })
 }
 
-// makers follows some operands of the last call of path back through variables, parameters and closures.
-// Unlike package valueflow, it tells a derived context from its parent. It does not follow fields.
+// IsContextTraced reports whether each context that the last call of path is given comes from [ContextMakers]
+// alone, and not from a field, a variable of a package, or a parameter that a library supplies.
+func IsContextTraced(path []ir.Call) bool {
+	return !slices.ContainsFunc(trace(path, pathValue.contexts), func(o pathValue) bool {
+		return o.instr().Op != code.Call && len(o.sources()) == 0
+	})
+}
+
+// makers returns the calls among the values that trace finds.
 func makers(path []ir.Call, operandsOf func(call pathValue) []pathValue) (list []Maker) {
+	for _, o := range trace(path, operandsOf) {
+		if in := o.instr(); in.Op == code.Call && o.Func.Node(in.Node) != nil {
+			list = append(list, Maker{ir.Call{Func: o.Func, Node: o.Func.Node(in.Node)}, o.level})
+		}
+	}
+	return list
+}
+
+// trace follows some operands of the last call of path back through variables, parameters and closures.
+// Unlike package valueflow, it tells a derived context from its parent. It does not follow fields.
+func trace(path []ir.Call, operandsOf func(call pathValue) []pathValue) []pathValue {
 	frames := make([]frameCode, len(path))
 	for level, at := range path {
 		if frames[level] = (frameCode{Call: at, level: level}); at.Func.Code.Packed != "" {
@@ -49,12 +73,7 @@ func makers(path []ir.Call, operandsOf func(call pathValue) []pathValue) (list [
 	if !ok {
 		return nil
 	}
-	for o := range cfg.Reachable(pathValue.sources, operandsOf(call)...) {
-		if in := o.instr(); in.Op == code.Call && o.Func.Node(in.Node) != nil {
-			list = append(list, Maker{ir.Call{Func: o.Func, Node: o.Func.Node(in.Node)}, o.level})
-		}
-	}
-	return list
+	return slices.Collect(cfg.Reachable(pathValue.sources, operandsOf(call)...))
 }
 
 // A frameCode is a call of a path, with the code of its function.

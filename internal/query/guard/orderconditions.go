@@ -294,6 +294,9 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 		if found.IsSafe() {
 			found.Reason = cmp.Or(q.doubtStates(set, tests), q.doubtCycle(set, tests), q.doubtUnstored(set, tests), found.Reason)
 		}
+		if found.IsSafe() {
+			found.Gap = q.unorderedStates(set, tests)
+		}
 		return found
 	}
 	protected := declared.Final
@@ -310,7 +313,59 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 			return Ordering{Fault: &OrderFault{Kind: AdmitsLaterState, Column: set.Name, State: state}}
 		}
 	}
-	return provenComparison(set.Name)
+	found := provenComparison(set.Name)
+	found.Gap = q.unorderedStates(set, tests)
+	return found
+}
+
+// unorderedStates returns a reason if a guard only excludes some states, and messages may store several of the others:
+//
+//	SET status = $2 WHERE status <> 'canceled' -- a late "paid" replaces "shipped"
+func (q *orderingQuery) unorderedStates(set *valueflow.Assignment, tests stateTests) verdict.Reason {
+	if len(tests.admitted) > 0 || len(tests.excluded) == 0 || tests.unread {
+		return verdict.Reason{}
+	}
+	declared := q.declared.Column(set.Name)
+	isConstant := func(a *valueflow.Assignment) bool { return len(a.Consts) > 0 && !a.From.Has(ir.FromMessage) }
+	var isUnordered bool
+	switch open := slicex.Count(set.Consts, tests.admits); {
+	case len(declared.Transitions) > 0:
+		values := declared.States()
+		if isConstant(set) {
+			values = set.Consts
+		}
+		isUnordered = slices.ContainsFunc(values, func(value string) bool { return slices.ContainsFunc(declared.Protected(value), tests.admits) })
+	case !isConstant(set), open > 1:
+		isUnordered = true
+	case open == 1 && declared.HasStates(): // without a declaration, doubtStates asks the names of the rivals
+		isUnordered = slices.ContainsFunc(q.rivals(set), func(w ColumnWrite) bool {
+			isOther := func(state string) bool { return tests.admits(state) && !slices.Contains(set.Consts, state) }
+			return w.Chain != nil && !w.Set.Unchanged && (!isConstant(&w.Set) || slices.ContainsFunc(w.Set.Consts, isOther))
+		})
+	}
+	if !isUnordered {
+		return verdict.Reason{}
+	}
+	return verdict.PossibleGuard.With(onlyFinalStates + strings.Join(tests.excluded, ", ") + ", and a late message may replace any other state")
+}
+
+// These begin the details of the gaps of an [Ordering].
+const (
+	onlyFinalStates = "it protects only "
+	admitsUnset     = "a message may pass without "
+)
+
+// RemedyFor returns the change that closes the gap of an [Ordering], or "" if why is no such gap.
+func RemedyFor(why verdict.Reason) string {
+	switch {
+	case why.Code != verdict.PossibleGuard:
+		return ""
+	case strings.HasPrefix(why.Detail, onlyFinalStates):
+		return "admit only the states that may precede the new one, as the fix does once the settings have the column's `transitions`, or compare a version"
+	case strings.HasPrefix(why.Detail, admitsUnset):
+		return "return an error for a message without its version or time, and compare all others"
+	}
+	return ""
 }
 
 // admitsOwnResult reports whether the states of a guard leave two messages that make the same write unordered.

@@ -50,7 +50,12 @@ import (
 type Ordering struct {
 	verdict.Reason
 	Fault *OrderFault
+	// Gap names the late messages that a sound guard still lets in, if there are any.
+	Gap verdict.Reason
 }
+
+// Verdict returns the reason for the guarded write. A guard with a gap is a guard, but does not make its write safe.
+func (o Ordering) Verdict() verdict.Reason { return cmp.Or(o.Gap, o.Reason) }
 
 // An OrderFault is an obligation that an ordering guard fails.
 type OrderFault struct {
@@ -134,6 +139,7 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table ir
 func decisive(all []Ordering) Ordering {
 	for _, settles := range []func(Ordering) bool{
 		func(x Ordering) bool { return x.Fault != nil && x.Fault.Kind == RejectsNewer }, // no other guard lets the newer message in
+		func(x Ordering) bool { return x.Verdict().IsSafe() },
 		Ordering.IsSafe,
 		func(x Ordering) bool { return x.Fault != nil && x.Fault.Kind == ComparesArrival }, // it also stores the wrong time
 		Ordering.IsValid, // an unread guard may make up for a faulty one

@@ -22,7 +22,7 @@ import (
 //
 // The loops inside such a package prove nothing about its caller, so the search starts at the package's
 // entry points and climbs through the user's code. Each call path that it finds is a launch. A row is sent
-// if one launch has no flaw (lifetime.go). The relay is taken to work on the row's database.
+// if one launch has no flaw (lifetime.go), and its program does not give the relay another pool (pools.go).
 // A wired outbox must also be started before the row is stored, and have a client for it (intercept.go).
 
 // An outboxAPI names the functions of a generated package, as "Func" or "Type.Method".
@@ -115,23 +115,58 @@ func (ix *Index) generatedOutboxOf(path []ir.Call) (*generatedOutbox, ir.Call) {
 }
 
 // Unsent returns a reason if path stores a row in a generated outbox, and no program is shown to keep sending
-// such rows. A library leaves that to its importers, and gets none.
+// such rows.
 func (ix *Index) Unsent(path []ir.Call) verdict.Reason {
 	g, store := ix.generatedOutboxOf(path)
-	if g == nil || len(g.stores) == 0 || !ix.IsLinked(store.Func) {
-		return verdict.Reason{}
-	}
 	var why verdict.Reason
-	if !g.isRelayedElsewhere() {
-		why = memo.Get(&g.unsent, store, g.findUnsent)
-	}
-	if store.Node.Intercept != nil && !why.IsValid() {
-		why = g.bypassed(path[0])
+	switch {
+	case g == nil:
+	case !ix.IsLinked(store.Func):
+		why = g.leftToImporter(store)
+	case len(g.stores) > 0:
+		if !g.isRelayedElsewhere() {
+			why = memo.Get(&g.unsent, store, g.findUnsent)
+		}
+		if store.Node.Intercept != nil && !why.IsValid() {
+			why = g.bypassed(path[0])
+		}
 	}
 	if why.Code == verdict.RelayNotRunning {
 		why.Symbol = g.box.Table.Name
 	}
 	return why
+}
+
+// leftToImporter returns the reason for a call that stores a row, and that no program of the module contains.
+// A wired outbox gets none, since it publishes directly until it is started.
+func (g *generatedOutbox) leftToImporter(store ir.Call) verdict.Reason {
+	if g.kind == ir.WiredOutbox || store.Func.Package == g.pkg || declaredRole(g.mailbox).IsValid() {
+		return verdict.Reason{}
+	}
+	return notRunning(inLibrary, store.Node)
+}
+
+// These are the details of the doubts about a relay that may well be running.
+const (
+	inLibrary      = "no program of this module has the code, so the one that imports it must start the relay"
+	inCallback     = "a library calls the function that starts the relay, which may end before the program does"
+	foreignContext = "the context of the relay comes from code that may end it early"
+	otherPool      = "the program opens several database pools, and the relay may not have that of the transaction"
+)
+
+var remedies = map[string]string{
+	inLibrary:      "start the relay in each program that imports this package, and check the repair there",
+	inCallback:     "start the relay in main, or in the function that then serves",
+	foreignContext: "give the relay a context that its caller gets from context.Background, signal.NotifyContext or errgroup.WithContext",
+	otherPool:      "give the relay the very pool on which the transaction begins, and open each pool with a call of its own",
+}
+
+// RemedyFor returns the change that removes a doubt of [Index.Unsent], or "" if the advice of its code does.
+func RemedyFor(why verdict.Reason) string {
+	if why.Code != verdict.RelayNotRunning {
+		return ""
+	}
+	return remedies[why.Detail]
 }
 
 // notRunning returns the reason for a relay that has the given flaw at n.

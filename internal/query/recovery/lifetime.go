@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -24,7 +25,16 @@ func (l launch) entry() ir.Call { return l.path[len(l.path)-1] }
 // flaw returns a reason unless l keeps sending the rows that the call store adds.
 func (l launch) flaw(store ir.Call) verdict.Reason {
 	return cmp.Or(verdict.FirstCase(l, hasNoPool, startsLate, startsOnDemand), l.drainsOnce(store),
-		verdict.FirstCase(l, endsAtFailure, holdsUpServer, expires, isStoppedEarly, endsWithMain))
+		verdict.FirstCase(l, endsAtFailure, holdsUpServer, expires, isStoppedEarly, endsWithMain), l.doubt(store))
+}
+
+// doubt returns a reason if l has no flaw that the code shows, but also nothing shows that it lasts and finds the rows of store.
+// A wired outbox starts with no context, and publishes directly while it has no relay.
+func (l launch) doubt(store ir.Call) verdict.Reason {
+	if l.kind == ir.WiredOutbox {
+		return verdict.Reason{}
+	}
+	return cmp.Or(verdict.FirstCase(l, startsInCallback, hasForeignContext), l.mayUseOtherPool(store))
 }
 
 // waitsAt reports whether the call at the given level returns only when the relay has ended.
@@ -193,6 +203,56 @@ func expires(l launch) verdict.Reason {
 		}
 	}
 	return verdict.Reason{}
+}
+
+// startsInCallback applies if a library runs the function that starts the relay, at a time that is not known:
+//
+//	lc.Append(fx.Hook{OnStart: func(ctx context.Context) error { go relay.Run(ctx); return nil }})
+//
+// A callback that goes on to serve stands for main.
+func startsInCallback(l launch) verdict.Reason {
+	lasting := l.path[:l.lastingLevels()]
+	for level, at := range slices.Backward(lasting) {
+		switch {
+		case l.after(level, func(n *ir.Node) bool { return l.activity().blocks[n] }) != nil && l.runsWithMain(level):
+			return verdict.Reason{}
+		case l.isCallback(level):
+			return notRunning(inCallback, at.Node)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// isCallback reports whether a library calls the function at the given level, and the catalog does not say when.
+func (l launch) isCallback(level int) bool {
+	f := l.path[level].Func
+	if level == 0 {
+		return !isMain(f) && f.Symbol != f.Package+".init" && !strings.HasPrefix(f.Symbol, f.Package+".init#")
+	}
+	call := l.path[level-1]
+	helper, known := l.prog.IR.Funcs[call.Node.Static], call.Node.Callback()
+	switch {
+	case call.Node.Static == f.Symbol, l.prog.Calls.MayCall(call.Func, call.Node, f.Symbol):
+		return false
+	case helper != nil:
+		return !helper.Any((*ir.Node).CallsParameter)
+	}
+	return known.ByName || !known.InPlace() && !known.Recurs() && !call.Node.StartsGoroutine()
+}
+
+// runsWithMain reports whether no goroutine begins above the given level, so that the program waits for the function there.
+func (l launch) runsWithMain(level int) bool {
+	return !slices.ContainsFunc(l.path[:level], func(at ir.Call) bool { return at.Node.StartsGoroutine() })
+}
+
+// hasForeignContext applies if the relay runs in the background with a context whose end is not known.
+func hasForeignContext(l launch) verdict.Reason {
+	isScheduled := slices.ContainsFunc(l.path, func(at ir.Call) bool { return at.Node.Callback().Recurs() })
+	isForeign := func(made outcome.Maker) bool { return !made.IsStandard() }
+	if isScheduled || l.waitsAt(0) || outcome.IsContextTraced(l.path) && !slices.ContainsFunc(l.contexts(), isForeign) {
+		return verdict.Reason{}
+	}
+	return notRunning(foreignContext, l.entry().Node)
 }
 
 // stopsAt returns the calls of the function at the given level that end the relay: Stop of a wired outbox,

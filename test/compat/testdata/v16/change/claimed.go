@@ -38,5 +38,8 @@ func credit(ctx context.Context, db *sql.DB, d amqp.Delivery) error {
 	if _, err := tx.ExecContext(ctx, "UPDATE accounts SET balance = balance + 1 WHERE id = $1", string(d.Body)); err != nil {
 		return err
 	}
+	if d.MessageId == "" {
+		return &amqp.Error{Reason: "the message has no ID"}
+	}
 	return tx.Commit()
 }
