@@ -22,7 +22,7 @@ func TestUpgradeFromV1(t *testing.T) {
 		if dsn == "" {
 			t.Skip("no PostgreSQL")
 		}
-		u := newUpgrade(t, "postgres", "pgx", dsn, "DRIVER", "github.com/jackc/pgx/v5/stdlib")
+		u := newUpgrade(t, "v1", "postgres", "pgx", dsn, "DRIVER", "github.com/jackc/pgx/v5/stdlib")
 		u.expect("", "old", "exec", "CREATE SCHEMA upgrade_test")
 		defer u.expect("", "old", "exec", "DROP SCHEMA upgrade_test CASCADE")
 		u.dsn += "&search_path=upgrade_test"
@@ -33,7 +33,7 @@ func TestUpgradeFromV1(t *testing.T) {
 		if dsn == "" {
 			t.Skip("no MariaDB")
 		}
-		u := newUpgrade(t, "mysql", "mysql", dsn, "DRIVER", "github.com/go-sql-driver/mysql")
+		u := newUpgrade(t, "v1", "mysql", "mysql", dsn, "DRIVER", "github.com/go-sql-driver/mysql")
 		u.expect("", "old", "exec", "CREATE DATABASE upgrade_test")
 		defer u.expect("", "old", "exec", "DROP DATABASE upgrade_test")
 		config, err := mysql.ParseDSN(dsn)
@@ -49,22 +49,55 @@ func TestUpgradeFromV1(t *testing.T) {
 	})
 	t.Run("sqlite", func(t *testing.T) {
 		dsn := filepath.Join(t.TempDir(), "db") + "?_pragma=busy_timeout(10000)"
-		newUpgrade(t, "sqlite", "sqlite", dsn, "DRIVER", "modernc.org/sqlite", "r := outbox.NewRelay", "r, _ := outbox.NewRelay").check(tool)
+		newUpgrade(t, "v1", "sqlite", "sqlite", dsn, "DRIVER", "modernc.org/sqlite", "r := outbox.NewRelay", "r, _ := outbox.NewRelay").check(tool)
 	})
+}
+
+// TestUpgradeToOwners starts from the packages in testdata/v17, whose rows name no owner. Commit 654814207
+// generated them; do not edit them.
+func TestUpgradeToOwners(t *testing.T) {
+	t.Parallel()
+	_, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	u := newUpgrade(t, "v17", "postgres", "pgx", dsn, "DRIVER", "github.com/jackc/pgx/v5/stdlib")
+	u.apply("outbox/outbox.up.sql")
+	u.apply("inbox/inbox.up.sql")
+	u.expect("true true true", "old", "handle", "a1", "b1", "b2")
+	u.expect("a1", "old", "relay", "b")
+	regenerate := func() {
+		for _, kind := range []string{"outbox", "inbox"} {
+			run(t, u.dir, nil, build(t), "scaffold", kind, "-broker", "nats", "-force")
+		}
+		run(t, u.dir, nil, "go", "build", "-o", "new")
+	}
+	regenerate()
+
+	// Both versions run during a deployment, and after a rollback.
+	u.expect("false false true", "new", "handle", "a1", "b2", "b3")
+	u.expect("true", "old", "handle", "b4")
+	u.expect("b1 b2 b3 b4", "new", "relay", "")
+	u.expect("true", "new", "handle", "c1")
+	u.expect("c1", "old", "relay", "")
+
+	// A package keeps its waiting rows if its module gets another name.
+	u.expect("true", "new", "handle", "d1")
+	run(t, u.dir, nil, "go", "mod", "edit", "-module", "example.com/renamed")
+	install(t, u.dir, "v1user.go", "DRIVER", "github.com/jackc/pgx/v5/stdlib", "example.com/written", "example.com/renamed")
+	regenerate()
+	u.expect("d1", "new", "relay", "")
 }
 
 // longID has the most characters, and almost the most bytes, that version 1 accepts.
 var longID = "a" + strings.Repeat("\U0001F4E6", 254)
 
-// An upgrade is a module with version 1 packages and a program, "old", that uses them.
+// An upgrade is a module with the packages of an earlier release and a program, "old", that uses them.
 type upgrade struct {
 	t                    *testing.T
 	dir, db, driver, dsn string
 }
 
-func newUpgrade(t *testing.T, db, driver, dsn string, replacements ...string) *upgrade {
+func newUpgrade(t *testing.T, version, db, driver, dsn string, replacements ...string) *upgrade {
 	dir := module(t)
-	must(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "v1", db))))
+	must(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", version, db))))
 	install(t, dir, "v1user.go", replacements...)
 	run(t, dir, nil, "go", "build", "-o", "old")
 	return &upgrade{t, dir, db, driver, dsn}

@@ -93,6 +93,7 @@ func TestFix(t *testing.T) {
 	run("value with the failure", "no: may say that the change is stored", "cause error) error {", "cause error) (*Order, error) {", "\t\treturn err\n", "\t\treturn nil, err\n",
 		tail, "if err := publish(\"placed\", []byte(id)); err != nil {\n\t\treturn o, err\n\t}\n\treturn o, nil")
 	run("second publish", "no: overtake", "// between", `publish("placed", nil)`)
+	run("direct publish of another topic", "no: overtake", "func main() {", `func cancel() { publish("canceled", nil) }`+"\nfunc main() { cancel();")
 
 	const write, callback = "save(ctx, id);", "inTx(ctx, func(ctx context.Context) error {\n\t\treturn save(ctx, id)\n\t});"
 	run("callback", "AddToOutbox(ctx", write, callback, "// between", `id += "!"`)
