@@ -47,8 +47,8 @@
 // in whole seconds, such as Stripe's "created".
 //
 // The fix adds the comparison, and a migration if the table lacks the column. If two messages
-// have the same version, the later delivery wins. The fix skips a message that lacks a version
-// number, but applies one that lacks a time.
+// have the same version, the later delivery wins. A message that lacks its version or time is
+// applied, and the row keeps the greater one.
 //
 // The fix compares with an existing column only if every write of that column is known to store
 // the version of a message. A counter there could make new messages look outdated. Otherwise the

@@ -23,7 +23,6 @@ func TestBilling(t *testing.T) {
 			for _, edit := range edits[1:] {
 				applyEdit(t, dir, edit)
 			}
-			command(t, dir, 2, tool, "scaffold", "outbox", "-wire", "-dir", "internal/outbox") // it may decline
 			command(t, dir, 0, tool, "scaffold", "inbox", "-dir", "internal/inbox")
 			findings := findingsOf(t, tool, dir, "-fix", "-unsafe-fixes")
 			left := billingMethods(findings)

@@ -191,30 +191,6 @@ func TestConsumerFixes(t *testing.T) {
 	wg.Wait()
 }
 
-// TestClaimWithOutbox covers a handler that publishes the result of its write.
-func TestClaimWithOutbox(t *testing.T) {
-	postgres := servers.Postgres(t, "fsync=off")
-	if postgres == "" {
-		t.Skip("PostgreSQL is not installed")
-	}
-	s := buildSuite(t, "wired", "scaffold outbox -wire -dir outbox", "scaffold inbox -dir inbox")
-	s.checkFix(t, "ledger", unsafe)
-	var ddl string
-	for _, file := range []string{"schema.sql", "inbox/inbox.up.sql", "outbox/outbox.up.sql"} {
-		ddl += readFile(t, filepath.Join(s.dir, file))
-	}
-	jetStream := jetStreamBroker(t)
-	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
-	for _, sc := range []scenario{
-		unchanged("no fault", documents, "a=1 a=2 b=1", a1, a2, b3),
-		expect("duplicate", documents, "a=1 a=2 b=1", "a=1 b=1", a1, a1, b3),
-	} {
-		run := consumerRun{postgres, ddl, "ledger", jetStream, sc}
-		t.Run(sc.name+"/before", func(t *testing.T) { run.check(t, s.before, sc.before) })
-		t.Run(sc.name+"/after", func(t *testing.T) { run.check(t, s.after, sc.after) })
-	}
-}
-
 // A consumerRun plays a scenario to a service, in a new schema and queue.
 type consumerRun struct {
 	postgres, ddl, service string

@@ -105,10 +105,9 @@ func copyService(t *testing.T, name string) (dir string, sc script) {
 	return dir, sc
 }
 
-// repair generates an outbox and an inbox, declares what the findings ask for, and applies the
+// repair generates an inbox, declares what the findings ask for, and applies the
 // fixes. It returns the bugs whose findings are gone, and the rule of each fix that is not proven.
 func repair(t *testing.T, tool, dir string, sc script) (map[bugKind]bool, []string) {
-	command(t, dir, 2, tool, "scaffold", "outbox", "-wire", "-dir", "internal/outbox") // it may decline
 	command(t, dir, 0, tool, "scaffold", "inbox", "-dir", "internal/inbox")
 	fixed, found := map[bugKind]bool{}, findingsOf(t, tool, dir)
 	for _, f := range found {

@@ -116,7 +116,7 @@ func OmitsOutboxKey(writer *edit.Func) bool {
 	})
 }
 
-// hasConcurrentRelay reports whether pkg is a scaffolded outbox that sends messages without a key side by side.
+// hasConcurrentRelay reports whether pkg is a scaffolded outbox that keeps the order only within a key.
 func hasConcurrentRelay(pkg *types.Package) bool {
 	relay := pkg.Scope().Lookup("Relay")
 	return relay != nil && ssax.HasMember(relay.Type(), "Workers") && pkg.Scope().Lookup("Enqueue") != nil && !ssax.IsWiredOutbox(pkg)

@@ -242,7 +242,6 @@ func (p *Plan) usage(flags hint.Flags) []string {
 		}
 	}
 	steps := []string{"Call Enqueue in the transaction of each change.", "Run a Relay and monitor its Stats."}
-	steps = append(steps, "Do not share the table with another service: a Relay sends every row from Enqueue.")
 	if s.Broker == "amqp" {
 		steps = append(steps, "Set the properties that your messages have today, such as ContentType, Timestamp and Priority, in the publisher's Prepare.")
 	}

@@ -1,2 +1,0 @@
-messages:
-  example.com/services/ledger.credit: {id: EventID}
