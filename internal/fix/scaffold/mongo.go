@@ -48,6 +48,9 @@ func NewMongoPlan(o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := target.checkReplaceable(); err != nil {
+		return nil, err
+	}
 	if !isNamed && (&module{file: target.modFile}).requirement(mongo2) == nil { // it also finds version 1
 		return nil, nil
 	}

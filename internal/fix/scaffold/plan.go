@@ -82,7 +82,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if p.target, err = Locate(o.Dir); err != nil {
 		return nil, err
 	}
-	if err := p.target.checkNotWired(); err != nil {
+	if err := p.target.checkReplaceable(); err != nil {
 		return nil, err
 	}
 	if p.module, err = inspect(p.target); err != nil {

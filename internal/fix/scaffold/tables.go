@@ -72,13 +72,18 @@ func (p *Plan) chooseTable() {
 		s.table = p.target.Table(s.Kind)
 		return
 	}
-	user := p.module.userOf(*s)
+	var wired map[string]string // their indexes differ, and each relay prunes the whole table
+	if s.Kind == "outbox" {
+		wired = p.target.wiredTables()
+	}
+	userOfTable := func() string { return cmp.Or(wired[s.Table()], p.module.userOf(*s)) }
+	user := userOfTable()
 	if user == "" {
 		return
 	}
 	prefix := map[string]string{"inbox": "consumer", "outbox": "message"}[s.Kind]
 	s.table = prefix + "_" + s.Kind
-	for n := 2; p.module.userOf(*s) != ""; n++ {
+	for n := 2; userOfTable() != ""; n++ {
 		s.table = fmt.Sprintf("%s%d_%s", prefix, n, s.Kind)
 	}
 	p.note(fmt.Sprintf("The table is named %s, because %s may use the name %s.", s.table, user, s.Kind))

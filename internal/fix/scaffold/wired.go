@@ -29,10 +29,24 @@ func isWired(dir string) bool {
 	return declares("\nfunc recorderOf(") && declares("insertMessage")
 }
 
-// checkNotWired returns an error if t holds a wired outbox.
-func (t Target) checkNotWired() error {
-	if !t.IsWired() {
-		return nil
+// checkReplaceable returns an error if t holds a wired outbox, or the package dbtx that one needs.
+func (t Target) checkReplaceable() error {
+	switch {
+	case t.IsWired():
+		return fmt.Errorf("%s holds a wired outbox, which not even -force replaces, since only its relay can send its waiting rows: keep it, or see %s", t.Dir, LeavingWired)
+	case strings.Contains(readText(filepath.Join(t.Dir, "dbtx.go")), "\ntype Unit struct"):
+		return fmt.Errorf("%s holds the generated package dbtx: name another folder with -dir", t.Dir)
 	}
-	return fmt.Errorf("%s holds a wired outbox, which not even -force replaces, since only its relay can send its waiting rows: keep it, or see %s", t.Dir, LeavingWired)
+	return nil
+}
+
+// wiredTables returns the directory of each wired outbox in the module of t, by its table.
+func (t Target) wiredTables() map[string]string {
+	dirs := map[string]string{}
+	for _, dir := range generatedDirs(t.Root, "outbox") {
+		if other := (Target{Dir: filepath.Join(t.Root, dir)}); other.IsWired() {
+			dirs[other.Table("outbox")] = other.Dir
+		}
+	}
+	return dirs
 }
