@@ -30,7 +30,8 @@ func TestCommand(t *testing.T) {
 	bin := t.TempDir()
 	goCommand(t, "build", "-buildvcs=false", "-o", bin, "github.com/deliverylint/deliverylint/cmd/deliverylint")
 	goCommand(t, "list", "-C", copyService(t, "service"), "./...") // downloads the requirements
-	goCommand(t, "list", "-C", copyDir(t, "testdata/v3/wired"), "-deps", "./...")
+	goCommand(t, "list", "-C", copyDir(t, "testdata/v17/wired"), "-deps", "./...")
+	goCommand(t, "list", "-C", copyDir(t, "testdata/v7/wired"), "-deps", "./...")
 	goCommand(t, "list", "-C", copyDir(t, "testdata/answers/shop"), "-deps", "./...")
 	vars := []string{"GOPROXY=off", "BIN=" + bin, "PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
 	vars = append(vars, "GOGC="+os.Getenv("GOGC"))

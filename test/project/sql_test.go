@@ -17,7 +17,7 @@ var (
 
 // TestDocumentedSQL checks that the SQL samples read, update or index columns of the outbox, version 2.
 func TestDocumentedSQL(t *testing.T) {
-	schema, err := os.ReadFile("test/compat/testdata/v2/wired/outbox/outbox.up.sql")
+	schema, err := os.ReadFile("test/compat/testdata/v2/wired/migrations/0002_create_outbox.up.sql")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,2 +1,0 @@
-functions:
-  (example.org/platform.Client).Send: {kind: publish}
