@@ -17,3 +17,26 @@ func libraries(ts *testscript.TestScript, _ bool, _ []string) {
 	}
 	ts.Setenv("GOPROXY", os.Getenv("GOPROXY"))
 }
+
+// wired gives that module the wired outbox of test/compat and its package dbtx, with one client:
+// wired jetstream|kafkago|buspublish
+func wired(ts *testscript.TestScript, _ bool, args []string) {
+	filesOf := map[string][]string{
+		"jetstream":  {"client_jetstream.go", "nats_message.go", "nats_stream.go"},
+		"kafkago":    {"client_kafkago.go", "kafka_failure.go"},
+		"buspublish": {"client_buspublish.go", "methods.go"},
+	}
+	if len(args) != 1 || filesOf[args[0]] == nil {
+		ts.Fatalf("usage: wired CLIENT")
+	}
+	for _, pkg := range []string{"outbox", "dbtx"} {
+		ts.Check(os.CopyFS(ts.MkAbs(pkg), os.DirFS(filepath.Join("..", "..", "test", "compat", "testdata", "v17", "wired", pkg))))
+	}
+	delete(filesOf, args[0])
+	for _, names := range filesOf {
+		for _, name := range names {
+			ts.Check(os.Remove(ts.MkAbs(filepath.Join("outbox", name))))
+		}
+	}
+	replace(ts, false, []string{"outbox/context.go", "example.org/wired", "example.org/testdata"})
+}

@@ -85,6 +85,7 @@ func runScripts(t *testing.T, dir string, withVet bool) {
 			"replace":   replace,
 			"repeat":    repeat,
 			"libraries": libraries,
+			"wired":     wired,
 		},
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestGenerated has the library test the three generated outboxes and the inbox. With isLong, it has its default settings.
+// TestGenerated has the library test both generated outboxes and the inbox. With isLong, it has its default settings.
 func TestGenerated(t *testing.T) {
 	t.Parallel() // it mostly waits out the backoff of the relays
 	newLab(t)
@@ -31,15 +31,6 @@ func TestGenerated(t *testing.T) {
 		succeed(t, dir, tool(t), "-fix", "-unsafe-fixes", "./...")
 		ask(t, dir, kafka, "Requests")
 	})
-	if isLong { // TestProof also runs this outbox
-		t.Run("wired", func(t *testing.T) {
-			t.Parallel()
-			dir := copyAsModule(t, "testdata/generated/aftercommit", "services/consume")
-			succeed(t, dir, tool(t), "scaffold", "outbox", "-wire")
-			succeed(t, dir, tool(t), "-fix", "-unsafe-fixes", "./...")
-			ask(t, dir, kafka, "Requests")
-		})
-	}
 	t.Run("called", func(t *testing.T) {
 		t.Parallel()
 		dir := copyAsModule(t, "testdata/generated/called")

@@ -31,7 +31,6 @@ func TestProofPair(t *testing.T) {
 	}
 	postgres += "&search_path=pair"
 	tool, dir, program := tool(t), copyAsModule(t, "testdata/pair"), filepath.Join(t.TempDir(), "fixed")
-	succeed(t, dir, tool, "scaffold", "outbox", "-wire")
 	succeed(t, dir, tool, "scaffold", "inbox")
 	succeed(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
 	succeed(t, dir, tool, "-strict", "./...")

@@ -106,14 +106,11 @@ func printableExcerpts(t *testing.T) map[string]string {
 
 var excerptMark = regexp.MustCompile(`//example:begin (.*)`)
 
-// TestEachExcerptIsExecuted checks that a plan can print only code that TestVariants, TestWiredVariants, TestExamples or TestPrintedTests runs.
+// TestEachExcerptIsExecuted checks that a plan can print only code that TestVariants, TestExamples or TestPrintedTests runs.
 func TestEachExcerptIsExecuted(t *testing.T) {
 	var executed []string
 	for _, v := range exampletest.Variants() {
 		executed = append(executed, executedBy(v)...)
-	}
-	for _, v := range exampletest.WiredVariants() {
-		executed = append(executed, wiredExcerpt(v))
 	}
 	for name := range walletTests {
 		executed = append(executed, "test/"+name)

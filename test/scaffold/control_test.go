@@ -32,14 +32,6 @@ func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r
 	for _, problem := range regexp.MustCompile(`.*\n.*would not (compile|build).*`).FindAllString(report, -1) {
 		t.Errorf("a fix is faulty: %s", problem)
 	}
-	// A claim that covers only the first of several transactions is rightly not proven.
-	// Neither is a stored message if the original may return without its commit. A unit commits anyway.
-	for _, problem := range regexp.MustCompile(`.*the fix for publishoutsidetx\S* is (not proven|left out).*`).FindAllString(report, -1) {
-		if f.name == "unit" && !blamesEarlierWrite(t, dir, f, problem) {
-			t.Error(problem)
-		}
-	}
-
 	var names []string
 	fixed, texts := 0, map[string]string{}
 	for _, flow := range flows {
@@ -77,21 +69,6 @@ func testControlFlow(t *testing.T, tool, postgres string, f family, d dialect, r
 	t.Logf("%d functions differ", len(differs))
 }
 
-var earlierCommit = regexp.MustCompile(`^(f\d+\.go):.* (\S+) commits before the transaction of the event`)
-
-// blamesEarlierWrite reports whether problem is about a write that the fixed function does make before it opens
-// the event's transaction. Such a write is rightly in doubt, whatever the fix does with the later ones.
-func blamesEarlierWrite(t *testing.T, dir string, f family, problem string) bool {
-	m := earlierCommit.FindStringSubmatch(problem)
-	if m == nil {
-		return false
-	}
-	text, call := read(t, filepath.Join(dir, m[1])), m[2]
-	opening := regexp.MustCompile(f.fixed).FindStringIndex(text)
-	isRead := strings.Contains(call, "Query")
-	return opening != nil && !isRead && strings.Contains(text[:opening[0]], call+"(")
-}
-
 // An inputOutcome is what a function has returned, stored and sent for one input.
 type inputOutcome struct{ result, rows, messages string }
 
@@ -124,7 +101,7 @@ func controlModule(t *testing.T, d dialect, flows []flow) string {
 	}
 	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered+"messages: {example.com/written.Event: {id: ID}}\n")
 	install(t, dir, "differential/control.go")
-	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")
+	install(t, filepath.Join(dir, "bus"), "differential/bus.go")
 	install(t, filepath.Join(dir, "bus"), "differential/subjects.go")
 	const service = "\n\ntype Service struct {\ndb POOL\nevents *bus.Bus\nmu sync.Mutex\n}\n"
 	header := "import \"sync\"\nimport \"example.com/written/bus\"\n" + d.header

@@ -122,23 +122,16 @@ func TestFixedCommands(t *testing.T) {
 // TestFixedSQLite checks that the writes of a service, whose DSN has no options, do not fail beside its relay.
 func TestFixedSQLite(t *testing.T) {
 	t.Parallel()
-	for name, prepare := range map[string][]string{"fix": nil, "wired": {"scaffold", "outbox", "-wire"}} {
-		t.Run(name, func(t *testing.T) {
-			dir, s := module(t), newEventStream(t)
-			install(t, dir, "core/sqlite.go")
-			if prepare != nil {
-				run(t, dir, nil, build(t), prepare...)
-			}
-			run(t, dir, nil, build(t), "-fix", "-unsafe-fixes", "./...")
-			env := []string{"DB=" + filepath.Join(dir, "shop.db"), "NATS_URL=" + s.url, "NOTE=\xe9"} // JSON would change it
-			run(t, dir, env, "go", "run", ".", read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
-			var want []string
-			for i := range 300 {
-				want = append(want, fmt.Sprintf("events.placed=%d\xe9", i))
-			}
-			s.expect(t, strings.Join(want, " "))
-		})
+	dir, s := module(t), newEventStream(t)
+	install(t, dir, "core/sqlite.go")
+	run(t, dir, nil, build(t), "-fix", "-unsafe-fixes", "./...")
+	env := []string{"DB=" + filepath.Join(dir, "shop.db"), "NATS_URL=" + s.url, "NOTE=\xe9"} // JSON would change it
+	run(t, dir, env, "go", "run", ".", read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+	var want []string
+	for i := range 300 {
+		want = append(want, fmt.Sprintf("events.placed=%d\xe9", i))
 	}
+	s.expect(t, strings.Join(want, " "))
 }
 
 // TestLargestFix counts the lines that the longest combination adds: SQLite, gorm, AMQP with stored
@@ -188,4 +181,16 @@ func TestFixedClients(t *testing.T) {
 	expect("3 1", "amqp", rabbit, "deleted=4", "amq.direct=5", "amq.direct=6")
 	expectValue(t, db, "UPDATE outbox SET parked_at = now() WHERE last_error LIKE '%NOT_FOUND%' RETURNING attempts > 1", "true")
 	expect("5 2", "amqp", rabbit)
+}
+
+// TestOldGoLine fixes a module whose go.mod omits indirect requirements,
+// and whose version of pgx has no Pool.Ping.
+func TestOldGoLine(t *testing.T) {
+	t.Parallel()
+	tool, dir := build(t), t.TempDir()
+	must(t, os.CopyFS(dir, os.DirFS("testdata/oldgoline")))
+	write(t, filepath.Join(dir, "go.mod"), "module example.com/photos\n\ngo 1.16\n\nrequire (\n\tgithub.com/jackc/pgx/v4 v4.1.2\n\tgithub.com/rabbitmq/amqp091-go v1.16.0\n)\n")
+	run(t, dir, nil, "go", "mod", "tidy")
+	wantAll(t, run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./..."), "1 finding fixed")
+	run(t, dir, nil, "go", "list", "-deps", "./...")
 }

@@ -23,9 +23,9 @@ import (
 
 var seed = flag.Uint64("seed", 1, "the seed of the programs that TestDifferential generates")
 
-// TestDifferential generates producers and handlers for each driver. One with a hazard must
-// be declined for that reason, and every other one fixed. Under concurrent and repeated
-// requests, the fixed program must then store, send and return what the original did, even if
+// TestDifferential generates handlers for each driver. One with a hazard must
+// be declined for that reason, and every other one fixed. Under concurrent
+// messages, the fixed program must then store and return what the original did, even if
 // it gets each message twice. Each of the families then varies the control flow instead.
 func TestDifferential(t *testing.T) {
 	t.Parallel()
@@ -45,7 +45,6 @@ func TestDifferential(t *testing.T) {
 			flows := generateFlows(rand.New(rand.NewPCG(*seed, uint64(i))), d)
 			dir := flowModule(t, d, flows)
 			run(t, dir, nil, "go", "build", "-o", "before", ".")
-			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", d.db, "-driver", d.driver, "-dir", "outbox")
 			run(t, dir, nil, tool, "scaffold", "inbox", "-db", d.db, "-driver", d.driver, "-dir", "inbox")
 			_ = exec.Command(tool, "-C", dir, "-fix", "-unsafe-fixes", "./...").Run() // findings set the exit code
 			run(t, dir, nil, "go", "build", "-o", "after", ".")
@@ -55,11 +54,11 @@ func TestDifferential(t *testing.T) {
 			for _, f := range flows {
 				file := f.name + ".go"
 				text, reason := read(t, filepath.Join(dir, file)), reasons[file]
-				isFixed := strings.Contains(text, "outbox.Do") || strings.Contains(text, "inbox.")
+				isFixed := strings.Contains(text, "inbox.")
 				if isFixed != (f.reason == "") || isFixed && reason != "" || !strings.Contains(reason, f.reason) {
 					t.Errorf("%s: the reason is %q, want %q:\n%s", f.name, reason, f.reason, text)
 				}
-				if names = append(names, f.name); isFixed && f.isHandler() {
+				if names = append(names, f.name); isFixed {
 					duplicates = append(duplicates, f.name)
 				}
 				if isFixed && strings.Contains(text, "StoreContext") {
@@ -67,13 +66,13 @@ func TestDifferential(t *testing.T) {
 				}
 			}
 
-			for _, file := range []string{"schema.sql", "outbox/outbox.up.sql", "inbox/inbox.up.sql"} {
+			for _, file := range []string{"schema.sql", "inbox/inbox.up.sql"} {
 				_, err := db.Exec(strings.ReplaceAll(read(t, filepath.Join(dir, file)), "CREATE TABLE orders", "CREATE TABLE IF NOT EXISTS orders"))
 				must(t, err)
 			}
 			before := runFlows(t, filepath.Join(dir, "before"), db, dsn, names, nil)
-			if len(before.messages) == 0 || !strings.Contains(before.errors, "uplicate") {
-				t.Errorf("the original sent nothing, or accepted repeated requests: %+v", before)
+			if !slices.ContainsFunc(before.rows, func(row string) bool { return strings.HasPrefix(row, "entry:") }) {
+				t.Errorf("the original stored no entry: %+v", before)
 			}
 			after := runFlows(t, filepath.Join(dir, "after"), db, dsn, names, duplicates)
 			if before.errors != after.errors {
@@ -82,21 +81,13 @@ func TestDifferential(t *testing.T) {
 			if !slices.Equal(before.rows, after.rows) {
 				t.Errorf("the rows differ:\nbefore %s\nafter  %s", before.rows, after.rows)
 			}
-			if !slices.Equal(before.messages, after.messages) {
-				t.Errorf("the messages differ:\nbefore %s\nafter  %s", before.messages, after.messages)
-			}
-			if d.db == "postgres" { // a subtransaction would give its rows another xmin
-				if split := column(t, db, "SELECT o.id FROM orders o JOIN entries e ON e.id = o.id WHERE o.xmin <> e.xmin AND split_part(o.id, '-', 1) IN ('p0', 'p2', 'p4', 'p6', 'p8', 'p10')"); len(split) > 0 {
-					t.Errorf("the rows of %s have several transaction IDs", split)
-				}
-			}
 		})
 	}
 }
 
 // declined returns the reasons why the findings in each file of dir have no fix.
 func declined(t *testing.T, tool, dir string) map[string]string {
-	out, _ := exec.Command(tool, "-C", dir, "-f", "json", "-enable", "publishoutsidetx,missinginbox", "./...").Output()
+	out, _ := exec.Command(tool, "-C", dir, "-f", "json", "-enable", "missinginbox", "./...").Output()
 	var report struct {
 		Findings []struct {
 			File, Rule string
@@ -114,9 +105,8 @@ func declined(t *testing.T, tool, dir string) map[string]string {
 // flowModule writes a program with one file for each flow.
 func flowModule(t *testing.T, d dialect, flows []flow) string {
 	dir := module(t)
-	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered+"messages: {example.com/written.Event: {id: ID}}\n")
+	write(t, filepath.Join(dir, ".deliverylint.yml"), "messages: {example.com/written.Event: {id: ID}}\n")
 	install(t, dir, "differential/main.go")
-	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")
 	files := map[string]string{"service.go": serviceFile(d, flows)}
 	for _, f := range flows {
 		files[f.name+".go"] = flowFile(driverImport(f.code), f.code)

@@ -33,11 +33,6 @@ type family struct {
 
 var families = []family{
 	{
-		name: "unit", drivers: []string{"pgx", "sql"}, scaffolds: []string{"outbox -wire -dir outbox"},
-		rules: grammar{"finish": {"<publish>"}},
-		fixed: `outbox\.(Do|Begin)\(`,
-	},
-	{
 		name: "claim", drivers: []string{"sql"}, scaffolds: []string{"inbox -dir inbox"},
 		rules: grammar{"finish": {"<append>"}, "body": {"<work>"}, "insert": {`"INSERT INTO entries (id) VALUES (?)", id`}, "store": {"s.add"}},
 		fixed: `inbox\.(Do|Once)\(`, handles: true,

@@ -75,8 +75,6 @@ func (d dialect) spell(text, handle string) string {
 func checked(query string) string { return "if EXEC(" + query + "); err != nil {\nreturn err\n}\n" }
 
 var (
-	// A repeated request fails here.
-	placeOrder = checked(`"INSERT INTO orders (id) VALUES (?)", e.ID`)
 	// A duplicate repeats this.
 	credit      = checked(`"UPDATE accounts SET n = n + 1 WHERE id = ?", e.Flow`)
 	record      = checked(`"INSERT INTO entries (id) VALUES (?)", e.ID`)
@@ -119,8 +117,6 @@ type hazard struct {
 	reason, code string
 	// inTx is set if the step belongs in the code's own transaction, and postgres if it needs that database.
 	inTx, postgres bool
-	// savepoints is set if a producer is fixed nevertheless, with savepoints.
-	savepoints bool
 }
 
 const ignoredConflict = `if EXEC("INSERT INTO orders (id) VALUES ('taken')"); err != nil {
@@ -129,11 +125,11 @@ const ignoredConflict = `if EXEC("INSERT INTO orders (id) VALUES ('taken')"); er
 `
 
 var hazards = []hazard{
-	{reason: "may fail without ending", savepoints: true, code: ignoredConflict},
-	{reason: "may fail without ending", savepoints: true, code: `_ = ROW("SELECT absent").Scan(new(int))` + "\n"},
-	{reason: "may fail without ending", savepoints: true, code: "_ = s.recordAndConflict(ctx, e)\n"},
+	{reason: "may fail without ending", code: ignoredConflict},
+	{reason: "may fail without ending", code: `_ = ROW("SELECT absent").Scan(new(int))` + "\n"},
+	{reason: "may fail without ending", code: "_ = s.recordAndConflict(ctx, e)\n"},
 	{reason: "may fail without ending", code: ignoredConflict + recordLines},
-	{reason: "may fail without ending", savepoints: true, code: `if EXEC("INSERT INTO orders (id) VALUES ('taken')"); err != nil {
+	{reason: "may fail without ending", code: `if EXEC("INSERT INTO orders (id) VALUES ('taken')"); err != nil {
 		return nil
 	}
 	`},
@@ -171,8 +167,7 @@ var hazards = []hazard{
 	{reason: "not an ordinary read or write", inTx: true, postgres: true, code: checked(`"SELECT set_config('search_path', 'pg_catalog', true)"`)},
 }
 
-// A shape puts the steps of a flow, STEPS, into the function NAME or its helper. The function
-// goes on with FINISH.
+// A shape puts the steps of a flow, STEPS, into the function NAME or its helper.
 type shape struct {
 	code string
 	// inTx is set if the steps run in a transaction of the code.
@@ -182,13 +177,13 @@ type shape struct {
 const (
 	flowHeader   = "func (s *Service) NAME(ctx context.Context, e Event) error {\n"
 	helperHeader = "func (s *Service) NAMEStore(ctx context.Context, e Event) error {\n"
-	callHelper   = flowHeader + "if err := s.NAMEStore(ctx, e); err != nil {\nreturn err\n}\nFINISH\n}\n\n"
+	callHelper   = flowHeader + "if err := s.NAMEStore(ctx, e); err != nil {\nreturn err\n}\nreturn nil\n}\n\n"
 	begin        = "BEGIN\n" + returnErr + "defer ROLLBACK\n"
 )
 
 var shapes = []shape{
 	{code: callHelper + helperHeader + "STEPS return nil\n}\n"},
-	{code: flowHeader + "if err := s.NAMEStore(e); err != nil {\nreturn err\n}\nFINISH\n}\n\n" +
+	{code: flowHeader + "if err := s.NAMEStore(e); err != nil {\nreturn err\n}\nreturn nil\n}\n\n" +
 		"func (s *Service) NAMEStore(e Event) error {\nctx := context.Background()\nSTEPS return nil\n}\n"},
 	{inTx: true, code: callHelper + helperHeader + begin + "STEPS return COMMIT\n}\n"},
 	{inTx: true, code: callHelper + helperHeader + "return s.inTx(ctx, func(tx TX) error {\nSTEPS return nil\n})\n}\n"},
@@ -196,49 +191,36 @@ var shapes = []shape{
 
 // These shapes have no place for a hazard that returns.
 var inlineShapes = []shape{
-	{code: flowHeader + "STEPS FINISH\n}\n"},
-	{inTx: true, code: flowHeader + begin + "STEPS if err := COMMIT; err != nil {\nreturn err\n}\nFINISH\n}\n"},
+	{code: flowHeader + "STEPS return nil\n}\n"},
+	{inTx: true, code: flowHeader + begin + "STEPS if err := COMMIT; err != nil {\nreturn err\n}\nreturn nil\n}\n"},
 }
 
-// A flow is a generated producer or handler.
+// A flow is a generated function.
 type flow struct {
 	name, code string
 	// reason is that of the flow's hazard, or "".
 	reason string
 }
 
-func (f flow) isHandler() bool { return f.name[0] == 'h' }
-
-// generateFlows returns a producer and a handler for each shape and for each hazard.
+// generateFlows returns a handler for each shape and for each hazard.
 func generateFlows(r *rand.Rand, d dialect) (flows []flow) {
 	add := func(s shape, h hazard) {
-		for _, kind := range []string{"p", "h"} {
-			name, steps, finish, doc := fmt.Sprint(kind, len(flows)), placeOrder+credit, "return s.events.Publish(ctx, e.ID)", ""
-			if kind == "h" {
-				steps, finish, doc = credit, "return nil", "//deliverylint:handler broker=amqp ack=return on-error=redeliver message=1\n"
-			}
-			for range r.IntN(3) {
-				if step := ordinarySteps[r.IntN(len(ordinarySteps))]; !h.savepoints { // a loop would rule them out
-					steps += step
-				}
-			}
-			handle, reason := "s.db", h.reason
-			steps += h.code
-			switch {
-			case s.inTx && kind == "h": // the claim is added to the transaction as it is
-				handle, reason = "tx", ""
-			case s.inTx:
-				handle = "tx"
-			case reason != "", // a claim must cover the hazard
-				kind == "h" && slices.Contains(inlineShapes, s) && strings.HasSuffix(steps, readAccount): // and a read of the changed row
-				steps += checked(`"INSERT INTO entries (id) VALUES (?)", e.ID + "last"`)
-			}
-			if h.savepoints && kind == "p" {
-				reason = ""
-			}
-			code := strings.NewReplacer("NAME", name, "STEPS", steps, "FINISH", finish).Replace(s.code)
-			flows = append(flows, flow{name, doc + d.spell(code, handle), reason})
+		name, steps := fmt.Sprint("h", len(flows)), credit
+		for range r.IntN(3) {
+			steps += ordinarySteps[r.IntN(len(ordinarySteps))]
 		}
+		handle, reason := "s.db", h.reason
+		steps += h.code
+		switch {
+		case s.inTx: // the claim is added to the transaction as it is
+			handle, reason = "tx", ""
+		case reason != "", // a claim must cover the hazard
+			slices.Contains(inlineShapes, s) && strings.HasSuffix(steps, readAccount): // and a read of the changed row
+			steps += checked(`"INSERT INTO entries (id) VALUES (?)", e.ID + "last"`)
+		}
+		const doc = "//deliverylint:handler broker=amqp ack=return on-error=redeliver message=1\n"
+		code := strings.NewReplacer("NAME", name, "STEPS", steps).Replace(s.code)
+		flows = append(flows, flow{name, doc + d.spell(code, handle), reason})
 	}
 	for _, s := range slices.Concat(shapes, inlineShapes) {
 		add(s, hazard{})
@@ -272,7 +254,6 @@ func flowFile(imports, code string) string {
 func serviceFile(d dialect, flows []flow) string {
 	code := `type Service struct {
 	db     POOL
-	events *bus.Bus
 }
 
 func (s *Service) inTx(ctx context.Context, f func(TX) error) error {
@@ -293,5 +274,5 @@ switch e.Flow {
 	for _, f := range flows {
 		code += fmt.Sprintf("case %q:\nreturn s.%[1]s(ctx, e)\n", f.name)
 	}
-	return d.spell(flowFile("import \"example.com/written/bus\"\n"+d.header, code+"}\nreturn nil\n}\n"), "")
+	return d.spell(flowFile(d.header, code+"}\nreturn nil\n}\n"), "")
 }

@@ -4,19 +4,17 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
-// regionModule copies a program of testdata/regions, and generates its outbox and inbox.
+// regionModule copies a program of testdata/regions, and generates its inbox.
 func regionModule(t *testing.T, tool, name, driver string) string {
 	dir := module(t)
 	write(t, filepath.Join(dir, ".deliverylint.yml"), "")
 	must(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "regions", name))))
-	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", "postgres", "-driver", driver, "-dir", "outbox")
 	run(t, dir, nil, tool, "scaffold", "inbox", "-db", "postgres", "-driver", driver, "-dir", "inbox")
 	return dir
 }
@@ -38,40 +36,19 @@ func wantAll(t *testing.T, text string, parts ...string) {
 	}
 }
 
-// countWireAdvice counts the findings whose next step is to wire an outbox. It skips the steps
-// of plans, since a repair by hand needs the outbox too.
-func countWireAdvice(report string) int {
-	return len(regexp.MustCompile(`(?m)^\s*(deliverylint (-C \S+ )?scaffold|to do:) .*-wire`).FindAllString(report, -1))
-}
-
 // TestSqlcStore covers a store that embeds the generated queries.
 func TestSqlcStore(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
 	dir := regionModule(t, tool, "sqlc", "pgx")
-	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered)
 	out := lint(tool, dir, "-plan", "-fix", "-unsafe-fixes", "./...")
-	if strings.Count(out, "no automatic fix: ") != 2 || strings.Count(out, "uses SendBatch, which would bypass the transaction") != 2 {
-		t.Errorf("want only the two batches declined:\n%s", out)
+	if strings.Count(out, "no automatic fix: ") != 1 || !strings.Contains(out, "uses SendBatch, which would bypass the transaction") {
+		t.Errorf("want only the batch declined:\n%s", out)
 	}
-	wantAll(t, read(t, filepath.Join(dir, "db", "store.go")), "New(dbtx.Route[DBTX](pool))", "AfterCreate func(ctx context.Context, id string) error")
+	wantAll(t, read(t, filepath.Join(dir, "db", "store.go")), "New(dbtx.Route[DBTX](pool))")
 	wantAll(t, read(t, filepath.Join(dir, "main.go")), `inbox.Do(inbox.OnDefault(ctx), "example.com/written.ship/AddShipment"`,
-		"inbox.SetDefault(pool)", "store.AddShipment(ctx, id)", "announce(dbtx.Carry(callerCtx, ctx), id)")
+		"inbox.SetDefault(pool)", "store.AddShipment(ctx, id)")
 	run(t, dir, nil, "go", "vet", "./...")
-}
-
-// TestCallbackInTests checks that a callback keeps its type if a test uses it, and that the
-// finding says so before anything is generated.
-func TestCallbackInTests(t *testing.T) {
-	t.Parallel()
-	dir := module(t)
-	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/sqlc")))
-	write(t, filepath.Join(dir, ".deliverylint.yml"), unordered)
-	write(t, filepath.Join(dir, "db", "store_test.go"), "package db\n\nvar _ = CreateOrderTxParams{}.AfterCreate\n")
-	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
-	if wantAll(t, out, "would break the tests that use it", "uses SendBatch"); countWireAdvice(out) != 1 {
-		t.Errorf("want -wire advised only for the finding that it repairs:\n%s", out)
-	}
 }
 
 // TestHiddenPool checks that a duplicate skips the work of a handler that cannot name its pool.
@@ -98,21 +75,20 @@ func TestHiddenPool(t *testing.T) {
 	}
 }
 
-// TestKafkaFixes checks that the producer's fix states which order the relay keeps, and that
-// the consumer's ID survives a second publish, and a topic that is created again.
-func TestKafkaFixes(t *testing.T) {
+// TestKafkaFix checks that a consumer's ID survives a second publish, and a topic that is created again.
+func TestKafkaFix(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
 	wantAll(t, lint(tool, regionModule(t, tool, "kafka", "sql"), "-fix", "-unsafe-fixes", "-diff", "./..."),
-		"others may change places, even within a partition or a transaction", "r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()", `string(h.Key) == "outbox-id"`)
+		"r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()", `string(h.Key) == "outbox-id"`)
 }
 
 func TestGormPlugin(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
-	out := lint(tool, regionModule(t, tool, "plugin", "gorm"), "-fix", "-unsafe-fixes", "-diff", "./...")
-	if strings.Count(out, "installs a gorm plugin") != 2 || strings.Contains(out, "+++") {
-		t.Errorf("want the producer and the handler declined:\n%s", out)
+	out := lint(tool, regionModule(t, tool, "plugin", "gorm"), "-plan", "-fix", "-unsafe-fixes", "-diff", "./...")
+	if !strings.Contains(out, "installs a gorm plugin") || strings.Contains(out, "+++") {
+		t.Errorf("want the handler declined:\n%s", out)
 	}
 }
 
@@ -146,26 +122,4 @@ func TestSQLiteUnit(t *testing.T) {
 	run(t, dir, nil, build(t), "scaffold", "inbox", "-db", "sqlite", "-driver", "sql", "-dir", "inbox")
 	install(t, filepath.Join(dir, "dbtx"), "regions/sqlite_test.go")
 	run(t, dir, nil, "go", "test", "-vet=off", "./dbtx", "./inbox")
-}
-
-// TestReplacedDBTx checks that code which the previous release fixed builds with the current dbtx.
-func TestReplacedDBTx(t *testing.T) {
-	t.Parallel()
-	tool, dir := build(t), t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS("../compat/testdata/v2/wired")))
-	must(t, os.RemoveAll(filepath.Join(dir, "dbtx")))
-	run(t, dir, nil, tool, "scaffold", "inbox", "-force", "-db", "postgres", "-driver", "sql", "-dir", "inbox")
-	run(t, dir, nil, "go", "build", "./orders", "./credits", "./outbox")
-}
-
-// TestDeclinedUnits covers producers that a unit would break, or leave dependent on the broker.
-func TestDeclinedUnits(t *testing.T) {
-	t.Parallel()
-	dir := module(t)
-	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
-	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
-	wantAll(t, out, "goes on after Scan has failed", "does not run if line 70 leaves the block first")
-	if strings.Count(out, "no automatic fix: ") != 3 || countWireAdvice(out) != 0 {
-		t.Errorf("want three findings that wiring would not repair:\n%s", out)
-	}
 }

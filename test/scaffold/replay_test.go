@@ -8,41 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
-// TestWaitingEvent leaves a typed event in the outbox. Another program with the same publisher must not
-// send it. Its own program must, with its time zone, even after the event has lost a field.
-func TestWaitingEvent(t *testing.T) {
-	t.Parallel()
-	tool, dir, socket := build(t), module(t), redis(t)
-	if socket == "" {
-		t.Skip("Redis is not installed")
-	}
-	install(t, filepath.Join(dir, "bus"), "replay/bus.go")
-	for name, zone := range map[string]string{"rooms": `zone, _ := time.LoadLocation("Europe/Berlin")`, "cars": `zone := time.FixedZone("CET", 3600)`} {
-		write(t, filepath.Join(dir, name, "main.go"), "package main\nimport \"time\"\nimport \"example.com/written/bus\"\nfunc main() {\n"+zone+"\nbus.Run(\""+name+"\", zone)\n}\n")
-	}
-	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
-	wantAll(t, lint(tool, dir, "-fix", "-unsafe-fixes", "./..."), "1 finding fixed")
-	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire"), "Nothing to change.")
-	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
-	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
-	must(t, err)
-	start := func(program, socket string) {
-		run(t, dir, []string{"DSN=" + dsn, "REDIS_SOCKET=" + socket}, "go", "run", "./"+program)
-		_, err := db.Exec("UPDATE outbox SET retry_at = NULL")
-		must(t, err)
-	}
-	start("rooms", socket+".down")
-	start("cars", socket)
-	source := filepath.Join(dir, "bus", "bus.go")
-	write(t, source, strings.NewReplacer("Added string", "", `, Added: "x"`, "").Replace(read(t, source)))
-	start("rooms", socket) // its order exists, so it only relays
-	for queue, want := range map[string]string{"rooms": "Europe/Berlin 7\n", "cars": "CET 8\n"} {
-		if got := run(t, dir, nil, "redis-cli", "-s", socket, "lrange", queue, "0", "-1"); got != want {
-			t.Errorf("%s has %q, want %q", queue, got, want)
-		}
-	}
-}
-
 // TestClaimedHeader checks that the inbox claims only the relay's header, and only if no code copies it.
 func TestClaimedHeader(t *testing.T) {
 	t.Parallel()

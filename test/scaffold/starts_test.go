@@ -23,7 +23,8 @@ var (
 
 // An outboxForm is one way to get an outbox. Its name is that of its file of macros.
 type outboxForm struct {
-	name     string
+	name string
+	// commands generate it. A form without any is copied from a fixture.
 	commands []string
 	// entry matches the call that starts its relay.
 	entry *regexp.Regexp
@@ -34,7 +35,7 @@ const fixCommand = "-fix -unsafe-fixes ./..."
 var (
 	fixForm      = outboxForm{"fix", []string{fixCommand}, regexp.MustCompile(`StartOutbox`)}
 	scaffoldForm = outboxForm{"scaffold", []string{"scaffold outbox -db postgres -driver sql -broker custom"}, regexp.MustCompile(`NewRelay|\.Run\b`)}
-	wiredForm    = outboxForm{"wired", []string{"scaffold outbox -wire -db postgres -driver sql", fixCommand}, regexp.MustCompile(`outbox\.Start\b`)}
+	wiredForm    = outboxForm{"wired", nil, regexp.MustCompile(`outbox\.Start\b`)}
 	mongoForm    = outboxForm{"mongo", []string{"scaffold outbox -db mongodb"}, regexp.MustCompile(`Drain|\bRelay\b`)}
 
 	outboxForms = []outboxForm{fixForm, wiredForm, scaffoldForm, mongoForm}
@@ -105,19 +106,15 @@ type repairedService struct {
 	tool, dir string
 }
 
-// unrepaired returns the service with only its first commit. That includes the given edits, without their relay.
-func (f outboxForm) unrepaired(t *testing.T, edits string) repairedService {
+func (f outboxForm) repaired(t *testing.T) repairedService {
 	s := repairedService{f, readMacros(t, "service", f.name), build(t), moduleWithDefaults(t)}
 	s.apply(t, s.dir, "$BEFORE")
-	readMacros(t, "service").apply(t, s.dir, strings.NewReplacer("$START<$STORE, bus>", "", "defer $STOP()", "").Replace(edits))
 	commit(t, s.dir)
-	return s
-}
-
-func (f outboxForm) repaired(t *testing.T) repairedService {
-	s := f.unrepaired(t, "")
 	for _, command := range f.commands {
 		run(t, s.dir, nil, s.tool, strings.Fields(command)...)
+	}
+	if f.commands == nil {
+		copyWiredOutbox(t, s.dir)
 	}
 	s.apply(t, s.dir, "$BY_HAND")
 	run(t, s.dir, nil, "git", "add", "-A")
@@ -280,8 +277,7 @@ func checkLeadsTo(t *testing.T, r comparisonReport, file string) {
 	}
 }
 
-// TestSkippingPublisher checks that -wire does not hide a publisher that may return nil without its message,
-// whether the service has that publisher before it is wired, or gets it later.
+// TestSkippingPublisher checks that a wired outbox does not hide a publisher that is changed to return nil without its message.
 func TestSkippingPublisher(t *testing.T) {
 	t.Parallel()
 	wired := wiredForm.repaired(t)
@@ -293,26 +289,11 @@ func TestSkippingPublisher(t *testing.T) {
 		if c.verdict != skippedSend || !c.isSampled && !*allStarts {
 			continue
 		}
-		t.Run(c.name+"/after", func(t *testing.T) {
+		t.Run(c.name, func(t *testing.T) {
 			wired.switchTo(t, c)
 			defer wired.keepIfFailed(t)
 			if wired.compare(t, "-strict").exitCode == 0 {
 				t.Error("-compare -strict passes the change")
-			}
-		})
-		t.Run(c.name+"/before", func(t *testing.T) {
-			s := wiredForm.unrepaired(t, c.edits)
-			defer s.keepIfFailed(t)
-			report := lint(s.tool, s.dir, "./...")
-			wantAll(t, report, "publishoutsidetx")
-			if strings.Contains(report, "scaffold outbox -wire") {
-				t.Errorf("-wire is offered:\n%s", report)
-			}
-			for _, command := range s.commands {
-				lint(s.tool, s.dir, strings.Fields(command)...) // each may decline
-			}
-			if strings.Contains(read(t, filepath.Join(s.dir, "shop", "shop.go")), "outbox.") {
-				t.Error("the fix does not decline")
 			}
 		})
 	}

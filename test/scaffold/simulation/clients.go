@@ -1,6 +1,6 @@
 package simulation
 
-// A Client models a wrapped client: how it forms sequences, and what its errors tell the relay.
+// A Client models a client: how it forms sequences, and what its errors tell the relay.
 type Client struct {
 	Name string
 

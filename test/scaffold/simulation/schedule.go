@@ -179,30 +179,12 @@ func StraddlingCommit() Schedule {
 	return s
 }
 
-// Stalls returns, by name, schedules in which failures must not keep good messages waiting for long.
-// Their deadlines are for the default settings.
-func Stalls() map[string]Schedule {
-	all := map[string]Schedule{"frequent failures": FrequentFailures(), "burst": burst(), "silent partition": silentPartition()}
-	for _, c := range Clients() {
-		if !c.hasKeys {
-			all[c.Name+": error"] = onlyTraffic(c, poisonous, 5*time.Second)
-		}
-		if c.pings {
-			all[c.Name+": silence"] = onlyTraffic(c, unanswered, 30*time.Second)
-		} else if c.mayIgnore { // it looks like an outage
-			all[c.Name+": silence"] = onlyTraffic(c, unanswered, 3*time.Minute)
-		}
+// Incidents returns, by name, the schedules that a concurrent relay must stand with its default settings.
+func Incidents() map[string]Schedule {
+	return map[string]Schedule{
+		"long outage": LongOutage(), "full stream": FullStream(), "straddling commit": StraddlingCommit(),
+		"dead topic": DeadTopic(), "silent partition": silentPartition(),
 	}
-	return all
-}
-
-// onlyTraffic has one sequence, in which good messages follow a bad one.
-func onlyTraffic(c Client, bad nature, within time.Duration) Schedule {
-	s := Schedule{client: c, processes: make([][]stop, 1), messages: []message{{topic: "t", nature: bad}}}
-	for i := range 5 {
-		s.messages = append(s.messages, message{topic: "t", committed: time.Duration(i) * time.Minute, within: within})
-	}
-	return s
 }
 
 // FrequentFailures has two relays and a message each second. Every tenth fails, with a topic of its own.
@@ -216,12 +198,6 @@ func FrequentFailures() Schedule {
 		s.messages = append(s.messages, m)
 	}
 	return s
-}
-
-// burst has one sequence, in which more than a page of failing messages precede a good one.
-func burst() Schedule {
-	messages := slices.Repeat([]message{{topic: "full", nature: poisonous, latency: time.Millisecond}}, 1500)
-	return Schedule{client: jetStream, processes: make([][]stop, 1), messages: append(messages, message{topic: "good", within: 10 * time.Second})}
 }
 
 // FullStream has one sequence, all of whose messages the broker turns down for seven minutes.

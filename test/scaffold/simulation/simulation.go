@@ -25,7 +25,7 @@ type Relay struct {
 	Rejected, BrokerUp, Outage error
 	// StrictOrder is set if no message may pass one that is still retried.
 	StrictOrder bool
-	// Called is set for an outbox that is not wired. Its sequences also wait for parked messages.
+	// Called is set for Relay.Run, whose sequences also wait for parked messages.
 	Called bool
 	// InOrder is set for RunInOrder, which sends one message at a time.
 	InOrder bool
