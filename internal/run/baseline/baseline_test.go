@@ -33,8 +33,8 @@ func mustRead(t *testing.T, text string) *File {
 func TestRead(t *testing.T) {
 	above := &comments{before: []string{"# a comment"}, above: map[string][]string{}, beside: map[string][]string{}}
 	want := &File{Name: "b.yml", Entries: []Entry{
-		{"r/a", "p", "(*T).M", "aa", "", Accepted, "it: is so", 4, above},
-		{"r/b", "p", "", "bb", "", Todo, "", 10, nil},
+		{"r/a", "p", "(*T).M", "aa", Subject{}, "", Accepted, "it: is so", 4, above},
+		{"r/b", "p", "", "bb", Subject{}, "", Todo, "", 10, nil},
 	}}
 	if got := mustRead(t, two); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)
@@ -75,9 +75,9 @@ func TestReadRejects(t *testing.T) {
 // matter.
 func TestWrite(t *testing.T) {
 	f := &File{Name: "b.yml", Entries: []Entry{
-		{"r/b", "q", "", "03", "", Todo, "", 0, nil},
-		{"r/b", "p", "(*T[K, V]).M$1", "02", "", Accepted, "because: \"x\"\nand # y", 0, nil},
-		{"r/a", "p", "- odd: [name", "01", "", Todo, "", 0, nil},
+		{"r/b", "q", "", "03", Subject{}, "", Todo, "", 0, nil},
+		{"r/b", "p", "(*T[K, V]).M$1", "02", Subject{}, "", Accepted, "because: \"x\"\nand # y", 0, nil},
+		{"r/a", "p", "- odd: [name", "01", Subject{}, "", Todo, "", 0, nil},
 	}}
 	text, err := f.Bytes()
 	if err != nil {
@@ -120,7 +120,7 @@ func TestUpdate(t *testing.T) {
 		t.Errorf("stale though the run wasn't sure: %+v", got)
 	}
 	next := f.Without(stale).With(list)
-	if len(next.Entries) != 2 || next.Entries[0].Reason != "it: is so" || next.Entries[1] != (Entry{"r/c", "p", "F", "cc", "", Todo, "", 0, nil}) {
+	if len(next.Entries) != 2 || next.Entries[0].Reason != "it: is so" || next.Entries[1] != (Entry{"r/c", "p", "F", "cc", Subject{}, "", Todo, "", 0, nil}) {
 		t.Errorf("updated: %+v", next.Entries)
 	}
 }
