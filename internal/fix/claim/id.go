@@ -121,7 +121,7 @@ func (id *messageID) assumptions() []string {
 	list := []string{"no two messages have the same " + id.String()}
 	switch {
 	case id.header != nil:
-		list = []string{"only the relay of a generated outbox publishes an event again; if other code does, declare an ID in its payload under `messages`"}
+		list = []string{"only the relay of `scaffold outbox` publishes an event again; if other code does, as the relay of a fix can, declare an ID in its payload under `messages`"}
 	case id.evidence == facts.ByProvider:
 		list = append(list, "every message has that ID, and an event that is published again keeps it; if not, declare an ID in its payload under `messages`")
 	}
