@@ -97,7 +97,7 @@ func (r *run) published() (map[string]int, error) {
 	if r.variant != nil && r.variant.Broker != "nats" {
 		return r.publishedAtLeastOnce()
 	}
-	counts := map[string]int{}
+	counts, seen := map[string]int{}, map[string]bool{}
 	ctx := context.Background()
 	stream, err := r.js.Stream(ctx, "EVENTS")
 	if err != nil {
@@ -111,9 +111,21 @@ func (r *run) published() (map[string]int, error) {
 		if err != nil {
 			return nil, err
 		}
-		counts[string(msg.Data)]++
+		// A relay that is stopped before its mark sends the row again.
+		if id := msg.Header.Get("outbox-id"); id == "" || !seen[id] {
+			seen[id] = true
+			counts[string(msg.Data)]++
+		}
 	}
-	return counts, nil
+	if r.story.alone == "" || len(r.plan.relay) == 0 {
+		return counts, nil
+	}
+	// The relay of a fix sends no ID, so after its faults only a second row counts as a second message.
+	rows, err := r.counts("SELECT convert_from(payload, 'UTF8'), count(*) FROM outbox GROUP BY 1")
+	for order, n := range counts {
+		counts[order] = min(n, max(1, rows[order]))
+	}
+	return counts, err
 }
 
 func (r *run) counts(query string) (map[string]int, error) {

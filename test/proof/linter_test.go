@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -53,19 +54,24 @@ func output(t *testing.T, dir, tool string, args ...string) string {
 	return string(out)
 }
 
-// scaffolded returns a copy of the services with their outbox and inbox. Do not change it.
+// scaffolded returns a copy of the services with a called outbox, its relay, and an inbox. Do not change it.
 func scaffolded(t *testing.T, tool string) string {
 	t.Helper()
 	dir := filepath.Join(shared.dir, "scaffolded")
 	shared.scaffolded.Do(func() {
 		succeed(t, ".", "cp", "-R", copyServices(t), dir)
-		succeed(t, dir, tool, "scaffold", "outbox", "-wire")
+		succeed(t, dir, tool, "scaffold", "outbox", "-driver", "sql", "-broker", "nats")
+		const main = "services/cmd/service/main.go"
+		writeFiles(t, dir, map[string]string{main: strings.NewReplacer(
+			"select {}", "return outbox.NewRelay(db, outbox.NewNATS(js)).Run(ctx)",
+			`	"`+proofModule+`/services/ackbefore"`, `	"`+proofModule+"/outbox\"\n\t\""+proofModule+`/services/ackbefore"`,
+		).Replace(readFiles(t, dir, main)[0])})
 		succeed(t, dir, tool, "scaffold", "inbox")
 	})
 	return dir
 }
 
-// fixed returns a copy of the services after the three commands. Do not change it.
+// fixed returns the scaffolded services after their fixes. Do not change it.
 func fixed(t *testing.T, tool string) string {
 	t.Helper()
 	dir := filepath.Join(shared.dir, "fixed")
@@ -74,6 +80,33 @@ func fixed(t *testing.T, tool string) string {
 		output(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
 	})
 	return dir
+}
+
+// module returns a module that has only the service of st, and a program for it.
+func (st story) module(t *testing.T) string {
+	t.Helper()
+	packages := []string{"services/consume", "services/env", "services/" + st.name}
+	main := strings.NewReplacer("dualwrite.New(db, events.New(js))", st.alone, "dualwrite", st.name).Replace(readFiles(t, ".", "testdata/orders/main.go")[0])
+	if strings.Contains(st.alone, "events.") {
+		packages = append(packages, "services/events")
+	} else {
+		main = strings.Replace(main, "\t\""+proofModule+"/services/events\"\n", "", 1)
+	}
+	dir := t.TempDir()
+	copyRequirements(t, dir, packages...)
+	writeFiles(t, dir, map[string]string{"main.go": main})
+	succeed(t, dir, "gofmt", "-w", "main.go")
+	return dir
+}
+
+// buildFixed fixes the module of st, which must leave no finding, and returns its program.
+func (st story) buildFixed(t *testing.T) string {
+	t.Helper()
+	dir, program := st.module(t), filepath.Join(t.TempDir(), st.name)
+	succeed(t, dir, tool(t), "-fix", "-unsafe-fixes", "./...")
+	succeed(t, dir, tool(t), "-strict", "./...")
+	succeed(t, dir, "go", "build", "-o", program)
+	return program
 }
 
 // findings are the categories that are reported, by the name of the service.
@@ -102,11 +135,11 @@ func findings(t *testing.T, tool, dir string) map[string][]string {
 func TestReported(t *testing.T) {
 	t.Parallel()
 	tool := tool(t)
-	before, wired, after := findings(t, tool, copyServices(t)), findings(t, tool, scaffolded(t, tool)), findings(t, tool, fixed(t, tool))
+	before, relayed, after := findings(t, tool, copyServices(t)), findings(t, tool, scaffolded(t, tool)), findings(t, tool, fixed(t, tool))
 	for _, st := range stories() {
 		want := append([]string{st.rule}, st.also...)
-		if st.needsRelay && !slices.Equal(wired[st.name], []string{st.rule}) {
-			t.Errorf("%s: with a relay, reported as %v, want %s", st.name, wired[st.name], st.rule)
+		if st.needsRelay && !slices.Equal(relayed[st.name], []string{st.rule}) {
+			t.Errorf("%s: with a relay, reported as %v, want %s", st.name, relayed[st.name], st.rule)
 		}
 		slices.Sort(want)
 		got := slices.Sorted(slices.Values(before[st.name]))
@@ -117,7 +150,7 @@ func TestReported(t *testing.T) {
 		switch {
 		case st.fix == "" && len(after[st.name]) < len(want):
 			t.Errorf("%s has a fix now: say so in the table of stories", st.name)
-		case st.fix != "" && len(after[st.name]) > 0:
+		case st.fix != "" && st.alone == "" && len(after[st.name]) > 0:
 			t.Errorf("%s: after the fix %v is reported", st.name, after[st.name])
 		}
 	}
@@ -126,12 +159,20 @@ func TestReported(t *testing.T) {
 	}
 }
 
+// generatedOutbox matches the part of a diff that creates a file of package outbox.
+var generatedOutbox = regexp.MustCompile(`(?m)^--- /dev/null\n\+\+\+ b/outbox/.*\n@@.*\n(\+.*\n)+`)
+
 // TestFixes compares the changes that -fix makes with those that were read.
 func TestFixes(t *testing.T) {
 	t.Parallel()
 	tool := tool(t)
-	compare(t, "testdata/wiring.diff", output(t, copyServices(t), tool, "scaffold", "outbox", "-wire", "-dry-run"))
-	compare(t, "testdata/fixes.diff", output(t, scaffolded(t, tool), tool, "-fix", "-unsafe-fixes", "-diff", "./..."))
+	diff := output(t, scaffolded(t, tool), tool, "-fix", "-unsafe-fixes", "-diff", "./...")
+	for _, st := range stories() {
+		if st.alone != "" {
+			diff += generatedOutbox.ReplaceAllString(output(t, st.module(t), tool, "-fix", "-unsafe-fixes", "-diff", "./..."), "")
+		}
+	}
+	compare(t, "testdata/fixes.diff", diff)
 }
 
 func compare(t *testing.T, file, now string) {

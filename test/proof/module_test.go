@@ -6,6 +6,8 @@ import (
 	"testing"
 )
 
+const proofModule = "github.com/deliverylint/deliverylint/test/proof"
+
 // ownModules holds the directories of the modules of this repository that go.mod requires.
 var ownModules = []string{"", "/deliverytest", "/deliverytest/kafkatest", "/deliverytest/natstest", "/deliverytest/rabbitmqtest"}
 

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -21,8 +20,8 @@ CREATE TABLE accounts AS SELECT 'ann' AS id, 0 AS balance;
 CREATE FUNCTION stall() RETURNS trigger AS 'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NEW; END' LANGUAGE plpgsql;
 CREATE TRIGGER stall BEFORE UPDATE ON outbox FOR EACH ROW EXECUTE FUNCTION stall();`
 
-// TestProofPair runs the generated outbox with the generated inbox. The relay is killed after
-// each publish and before its mark, and sends again after the stream has forgotten the message.
+// TestProofPair runs the called outbox with the inbox of a fix. The relay is killed after
+// each publish and before its mark, so the stream gets each message again.
 func TestProofPair(t *testing.T) {
 	t.Parallel()
 	postgres := servers.Postgres(t)
@@ -31,16 +30,13 @@ func TestProofPair(t *testing.T) {
 	}
 	postgres += "&search_path=pair"
 	tool, dir, program := tool(t), copyAsModule(t, "testdata/pair"), filepath.Join(t.TempDir(), "fixed")
-	succeed(t, dir, tool, "scaffold", "inbox")
+	succeed(t, dir, tool, "scaffold", "outbox", "-db", "postgres", "-driver", "sql", "-broker", "nats")
 	succeed(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
 	succeed(t, dir, tool, "-strict", "./...")
 	succeed(t, dir, "go", "build", "-o", program)
 
 	w := newRetryWorld(t)
-	config := w.stream.CachedInfo().Config
-	config.Duplicates = 100 * time.Millisecond
-	_, err := w.js.UpdateStream(t.Context(), config)
-	w.check(err)
+	var err error
 	w.db, err = sql.Open("pgx", postgres)
 	w.check(err)
 	defer w.db.Close()
@@ -56,7 +52,6 @@ func TestProofPair(t *testing.T) {
 	payments := min(*schedules, 5)
 	for range payments {
 		w.payAndKillRelay(program, postgres)
-		w.outliveDuplicateWindow()
 		before := w.stored()
 		w.check(<-w.spawn(t.Context(), program, "relay", postgres))
 		if w.stored() == before {
@@ -104,16 +99,4 @@ func (w *retryWorld) payAndKillRelay(program, postgres string) {
 	w.await("the publish", func() bool { return w.stored() > before })
 	kill()
 	<-done
-}
-
-// outliveDuplicateWindow returns once the stream has forgotten the IDs that it has seen so far.
-func (w *retryWorld) outliveDuplicateWindow() {
-	id, accepted := jetstream.WithMsgID(fmt.Sprint("clock", w.stored())), 0
-	w.await("the end of the duplicate window", func() bool {
-		ack, err := w.js.Publish(w.t.Context(), "orders.clock", nil, id)
-		if w.check(err); !ack.Duplicate {
-			accepted++
-		}
-		return accepted == 2
-	})
 }

@@ -52,7 +52,7 @@ func (l *logged) String() string {
 func (w *world) start(program, name string, at int) (*process, error) {
 	p := &process{gate: wire.NewGate(), answers: make(chan string, 16), exited: make(chan struct{}), log: &logged{}}
 	if !strings.HasSuffix(name, idle) {
-		// The relay of a wired service polls, which would make the numbers of requests differ
+		// The relay of a fixed service polls, which would make the numbers of requests differ
 		// between runs. It is held up for good, and the relay of a later process takes over.
 		p.gate.Swallow = "FROM outbox"
 	}

@@ -78,14 +78,22 @@ func TestProof(t *testing.T) {
 		if st.fix == "" {
 			continue
 		}
+		program := mended
+		if st.alone != "" {
+			program = st.buildFixed(t)
+		}
 		t.Run("fixed_"+st.name, func(t *testing.T) {
 			t.Parallel()
-			st.subject(schema, mended).ask(t)
+			s := st.subject(schema, program)
+			if st.needsRelay {
+				s.Commands = append(s.Commands, [2]string{program, idle})
+			}
+			s.ask(t)
 		})
 		for i := range workers() {
 			t.Run(fmt.Sprintf("random_%s_%d", st.name, i), func(t *testing.T) {
 				t.Parallel()
-				l.world(t, st.name+strconv.Itoa(i), &st, source).runSchedules(t, to, mended, i)
+				l.world(t, st.name+strconv.Itoa(i), &st, source).runSchedules(t, to, program, i)
 			})
 		}
 	}

@@ -310,7 +310,7 @@ func (r *run) answered() func() (bool, error) {
 	return func() (bool, error) { return len(r.p.answers) > 0 || time.Now().After(end), nil }
 }
 
-// idle is the service that gets no requests. Once wired, it runs only the relay.
+// idle is the service that gets no requests. Once repaired, it runs only the relay.
 const idle = "idle"
 
 // relay publishes what is in the outbox.

@@ -15,6 +15,9 @@ type story struct {
 	harm harm
 	// fix says what deliverylint writes to mend it; empty if it has nothing yet.
 	fix string
+	// alone is the expression that constructs it, if it is fixed in a module of its own. The fix
+	// generates no outbox beside another one, and moves no publish that another could overtake.
+	alone string
 	// jobs is set if what it publishes are jobs in the database.
 	jobs bool
 	// tables are those that it uses, if it is a story of a variant. shows names its store halves, without the store.
@@ -48,10 +51,10 @@ const (
 
 func stories() []story {
 	return []story{
-		{name: "aftercommit", rule: "publishoutsidetx/after-commit", harm: eventLost, fix: enqueue},
+		{name: "aftercommit", rule: "publishoutsidetx/after-commit", harm: eventLost, fix: enqueue, alone: "aftercommit.New(db, js)"},
 		{name: "aftercommitjob", jobs: true, rule: "publishoutsidetx/after-commit", harm: jobLost, fix: "-fix: `InsertTx`"},
-		{name: "dualwrite", rule: "publishoutsidetx/dual-write", harm: eventLost, fix: enqueue},
-		{name: "insidetx", rule: "publishoutsidetx/inside-tx", harm: eventUntrue, fix: enqueue},
+		{name: "dualwrite", rule: "publishoutsidetx/dual-write", harm: eventLost, fix: enqueue, alone: "dualwrite.New(db, events.New(js))"},
+		{name: "insidetx", rule: "publishoutsidetx/inside-tx", harm: eventUntrue, fix: enqueue, alone: "insidetx.New(db, events.New(js))"},
 		{name: "insidetxjob", jobs: true, rule: "publishoutsidetx/inside-tx", harm: eventUntrue, fix: "-fix: `InsertTx`"},
 		{name: "beforewrite", rule: "publishoutsidetx/before-write", harm: harm{"request_1/^failure_at_UPDATE", untrue}},
 		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", harm: harm{"request_1/^crash_at_INSERT_outbox$", `crashes before INSERT outbox, orders.state is "paid", but should be "new"`}, also: []string{"outboxrelay/no-relay"}, needsRelay: true, fix: rebound},
@@ -67,7 +70,7 @@ func stories() []story {
 		{name: "unstablekey", rule: "missinginbox/unstable-key", harm: doubledPayment, takes: jetStream, message: credit,
 			applied: "SELECT account, count(*) FROM payments GROUP BY account", fix: claimed},
 
-		{name: "unguarded", rule: "assignstate/unguarded", harm: overwritten(`shipments.status is "s0", but should be "s1"`), takes: jetStream, message: status, newest: "SELECT version FROM shipments", fix: "-fix: skip an older version"},
+		{name: "unguarded", rule: "assignstate/unguarded", harm: overwritten(`shipments.status is "s0", but should be "s1"`), takes: jetStream, message: status, newest: "SELECT version - 1 FROM shipments", fix: "-fix: skip an older version"},
 		{name: "unversioned", rule: "assignstate/unguarded", harm: overwritten(`bookings.status is "s0", but should be "s1"`), takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM bookings", fix: "-fix: a version column and its migration"},
 		{name: "transitions", rule: "assignstate/unguarded", harm: overwritten(`tickets.status is "s0", but should be "s1"`), takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM tickets", fix: "-fix: the declared transitions"},
 		{name: "arrivaltime", rule: "assignstate/arrival-time", harm: overwritten(`meters.reading is 0, but should be 1`), takes: jetStream, message: reading, newest: "SELECT reading FROM meters"},
@@ -82,7 +85,7 @@ func stories() []story {
 
 const (
 	rebound  = "-fix: the row in the transaction"
-	enqueue  = "-wire and -fix: the publish stored in the transaction"
+	enqueue  = "-fix: a generated outbox"
 	claimed  = "scaffold and -fix: `inbox.Do`"
 	credited = "SELECT id, cents FROM accounts"
 	kept     = "SELECT id, 1 FROM parcels"
@@ -146,9 +149,9 @@ func credit(i int) string {
 
 func parcel(i int) string { return entity(i) }
 
-// status and reading tell of one thing, each time later.
+// status and reading tell of one thing, each time later. Versions start at 1, since the guard of a fix takes 0 for a missing one.
 func status(i int) string {
-	return fmt.Sprintf(`{"order": "e0", "status": "s%d", "version": %d}`, i, i)
+	return fmt.Sprintf(`{"order": "e0", "status": "s%d", "version": %d}`, i, i+1)
 }
 
 func reading(i int) string {

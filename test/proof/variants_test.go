@@ -65,10 +65,10 @@ func variantStories() []story {
 		once("claim", doubledCredit, credited, "accounts", "handled_messages"),
 		once("condition", lostCredit, credited, "accounts", "credits"),
 		once("key", doubledPayment, "SELECT account, count(*) FROM payments GROUP BY account", "payments"),
-		guard("version", status, "version", "shipments"),
+		guard("version", status, "version - 1", "shipments"),
 		guard("states", state, stage, "tickets"),
 		guard("time", timed, stage, "meters"),
-		guard("version-upsert", status, "version", "hauls"),
+		guard("version-upsert", status, "version - 1", "hauls"),
 		guard("states-upsert", state, stage, "dockets"),
 		guard("time-upsert", timed, stage, "thermostats"),
 	}

@@ -10,6 +10,7 @@ rules:
 topics:
   parcels: {ordered: false, reason: each parcel has one message}
   prices: {ordered: true, reason: handlers keep the last price}
+  parcels.dead-letter: {ordered: false, reason: no dead letter is about an order}
 outbox:
   tables: [outgoing_events]
 require:

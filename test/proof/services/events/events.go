@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -17,7 +16,7 @@ func New(js jetstream.JetStream) *Publisher { return &Publisher{js} }
 
 // OrderPaid announces that an order was paid.
 func (p *Publisher) OrderPaid(ctx context.Context, id string) error {
-	if _, err := p.js.Publish(ctx, "orders.paid", []byte(id), jetstream.WithMsgID(uuid.NewString())); err != nil {
+	if _, err := p.js.Publish(ctx, "orders.paid", []byte(id)); err != nil {
 		return fmt.Errorf("announcing order %s: %w", id, err)
 	}
 	return nil

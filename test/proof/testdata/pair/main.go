@@ -1,10 +1,11 @@
-// This program takes a payment and announces it, or credits the announced payments. Neither
-// side knows of a message ID.
+// This program takes a payment and announces it through a called outbox, or credits the announced
+// payments. Neither side knows of a message ID.
 package main
 
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"log"
 	"os"
 	"time"
@@ -12,6 +13,8 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/deliverylint/deliverylint/test/proof/outbox"
 )
 
 type service struct {
@@ -20,11 +23,18 @@ type service struct {
 }
 
 func (s *service) pay(ctx context.Context, account string) error {
-	if _, err := s.db.ExecContext(ctx, `INSERT INTO payments (account) VALUES ($1)`, account); err != nil {
+	tx, err := s.db.BeginTx(ctx, nil)
+	if err != nil {
 		return err
 	}
-	_, err := s.js.Publish(ctx, "orders.paid", []byte(account))
-	return err
+	defer tx.Rollback()
+	if _, err := tx.ExecContext(ctx, `INSERT INTO payments (account) VALUES ($1)`, account); err != nil {
+		return err
+	}
+	if err := outbox.Enqueue(ctx, tx, outbox.Message{Topic: "orders.paid", Payload: []byte(account)}); err != nil {
+		return err
+	}
+	return tx.Commit()
 }
 
 func (s *service) credit(m jetstream.Msg) {
@@ -60,6 +70,9 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	relayCtx, stop := context.WithCancel(context.Background())
+	done := make(chan error)
+	go func() { done <- outbox.NewRelay(db, outbox.NewNATS(js)).Run(relayCtx) }()
 	s := &service{db, js}
 	switch os.Args[1] {
 	case "pay":
@@ -67,7 +80,8 @@ func main() {
 	case "consume":
 		err = s.consume(context.Background())
 	}
-	if err != nil {
+	stop()
+	if err := errors.Join(err, <-done); err != nil {
 		log.Fatal(err)
 	}
 }
