@@ -2,7 +2,6 @@ package scaffold_test
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -165,22 +164,16 @@ func TestFixedClients(t *testing.T) {
 		expectValue(t, db, "SELECT count(published_at) || ' ' || count(parked_at) FROM outbox", sentAndParked)
 	}
 
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer silent.Close()
-	expect("0 0", "nats", silent.Addr().String(), "a=1")
-	expect("1 0", "nats", jetStream(t))
-
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "a"))
 	must(t, err)
 	defer cluster.Close()
-	expect("3 1", "kafka", cluster.ListenAddrs()[0], "a=2", "a=oversized", "a=3")
+	expect("2 1", "kafka", cluster.ListenAddrs()[0], "a=2", "a=oversized", "a=3")
 
 	// A message for a missing exchange closes the channel at each attempt, and holds back the others until it is parked.
 	rabbit := servers.RabbitMQ(t)
-	expect("3 1", "amqp", rabbit, "deleted=4", "amq.direct=5", "amq.direct=6")
+	expect("2 1", "amqp", rabbit, "deleted=4", "amq.direct=5", "amq.direct=6")
 	expectValue(t, db, "UPDATE outbox SET parked_at = now() WHERE last_error LIKE '%NOT_FOUND%' RETURNING attempts > 1", "true")
-	expect("5 2", "amqp", rabbit)
+	expect("4 2", "amqp", rabbit)
 }
 
 // TestOldGoLine fixes a module whose go.mod omits indirect requirements,

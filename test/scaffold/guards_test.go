@@ -45,7 +45,7 @@ return orm.Save(&p).Error`
 		{name: "numbered", db: "postgres", write: numbered, field: version},
 		{name: "numbered time", db: "postgres", write: numbered, field: time},
 		{name: "marks", db: "postgres", write: marked, field: version},
-		{name: "named", db: "postgres", write: named, field: version, column: "version bigint"},
+		{name: "named", db: "postgres", write: named, field: version, column: "version bigint", settings: "tables: {products: {version: version}}"},
 		{name: "upsert", db: "postgres", write: upsert, field: version},
 		{name: "upsert time", db: "postgres", write: upsert, field: time},
 		{name: "number as time", db: "postgres", write: fromUnix, field: version, column: "changed_at timestamptz", settings: "tables: {products: {version: changed_at}}"},

@@ -47,7 +47,7 @@ func TestSqlcStore(t *testing.T) {
 	}
 	wantAll(t, read(t, filepath.Join(dir, "db", "store.go")), "New(dbtx.Route[DBTX](pool))")
 	wantAll(t, read(t, filepath.Join(dir, "main.go")), `inbox.Do(inbox.OnDefault(ctx), "example.com/written.ship/AddShipment"`,
-		"inbox.SetDefault(pool)", "store.AddShipment(ctx, id)")
+		"inbox.SetDefault(pool)", "store.AddShipment(ctx, string(msg.Data()))")
 	run(t, dir, nil, "go", "vet", "./...")
 }
 
@@ -75,19 +75,19 @@ func TestHiddenPool(t *testing.T) {
 	}
 }
 
-// TestKafkaFix checks that a consumer's ID survives a second publish, and a topic that is created again.
+// TestKafkaFix checks that a consumer's ID survives a topic that is created again.
 func TestKafkaFix(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
 	wantAll(t, lint(tool, regionModule(t, tool, "kafka", "sql"), "-fix", "-unsafe-fixes", "-diff", "./..."),
-		"r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()", `string(h.Key) == "outbox-id"`)
+		"r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()")
 }
 
 func TestGormPlugin(t *testing.T) {
 	t.Parallel()
 	tool := build(t)
-	out := lint(tool, regionModule(t, tool, "plugin", "gorm"), "-plan", "-fix", "-unsafe-fixes", "-diff", "./...")
-	if !strings.Contains(out, "installs a gorm plugin") || strings.Contains(out, "+++") {
+	out := lint(tool, regionModule(t, tool, "plugin", "gorm"), "-plan", "-fix", "-unsafe-fixes", "./...")
+	if !strings.Contains(out, "installs a gorm plugin") || strings.Contains(out, "fixed in") {
 		t.Errorf("want the handler declined:\n%s", out)
 	}
 }
@@ -99,13 +99,13 @@ func TestUnsetMessageID(t *testing.T) {
 	dir := regionModule(t, tool, "unsetid", "sql")
 	name := filepath.Join(dir, "main.go")
 	replace := func(old, new string) { write(t, name, strings.Replace(read(t, name), old, new, 1)) }
-	wantAll(t, lint(tool, dir, "-plan", "-fix", "-unsafe-fixes", "./..."), "never sets MessageId")
+	wantAll(t, lint(tool, dir, "-enable", "missinginbox", "-plan", "-fix", "-unsafe-fixes", "./..."), "never sets MessageId")
 	if strings.Contains(read(t, name), "inbox.") {
 		t.Fatalf("an empty ID is claimed:\n%s", read(t, name))
 	}
 
 	replace("Publishing{", "Publishing{MessageId: id, ")
-	lint(tool, dir, "-fix", "-unsafe-fixes", "./...")
+	lint(tool, dir, "-enable", "missinginbox", "-fix", "-unsafe-fixes", "./...")
 	wantAll(t, read(t, name), "inbox.Do(inbox.On(ctx, s.db), ", "inbox.Once(")
 
 	replace("MessageId: id, ", "")

@@ -5,7 +5,6 @@ type Client struct {
 	Name string
 
 	mayIgnore   bool // a working broker may leave a message unanswered
-	hasKeys     bool
 	oneSequence bool // all messages of a route, or of its only exchange, keep their order
 	rejects     bool // it recognizes a forbidden topic
 	answers     bool // it recognizes an error as the broker's
@@ -15,7 +14,7 @@ type Client struct {
 
 var (
 	jetStream = Client{Name: "JetStream", mayIgnore: true, oneSequence: true, rejects: true, answers: true, seesOutage: true, pings: true}
-	keyed     = Client{Name: "Kafka, SQS", hasKeys: true, answers: true, seesOutage: true}
+	keyed     = Client{Name: "Kafka, SQS", answers: true, seesOutage: true}
 )
 
 // Clients returns a model of each kind of client.

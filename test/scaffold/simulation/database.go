@@ -13,9 +13,6 @@ import (
 
 // This file is a database/sql driver that knows the relay's statements by a part of their text.
 
-// headers holds an envelope with the text {}.
-const headers = `[{"key":"outbox-envelope","value":"e30="}]`
-
 func (p *process) Connect(context.Context) (driver.Conn, error) { return &conn{process: p}, nil }
 func (p *process) Driver() driver.Driver                        { return nil }
 
@@ -91,19 +88,12 @@ func (c *conn) ExecContext(ctx context.Context, query string, args []driver.Name
 			})
 		}
 	case has("last_error = $1"):
-		r, refusals := c.rows[number(args[len(args)-1])-1], number(args[2])
-		attempts := r.attempts + 1
-		if has("attempts = $5") {
-			attempts = number(args[4])
-		}
-		if has("refusals + $3") {
-			refusals += r.refusals
-		}
+		r := c.rows[number(args[6])-1]
 		c.updates = append(c.updates, func() {
-			if has("attempts <= $6") && (r.attempts > number(args[5]) || r.parked && has("$7 AND")) {
+			if r.attempts > number(args[5]) || r.parked {
 				return
 			}
-			r.attempts, r.refusals, r.lastError, r.parked = attempts, refusals, args[0].Value.(string), r.parked || args[3].Value.(bool)
+			r.attempts, r.refusals, r.lastError, r.parked = number(args[4]), number(args[2]), args[0].Value.(string), args[3].Value.(bool)
 			r.retryAt = c.now() + time.Duration(number(args[1]))*time.Millisecond
 			c.checkColumns(r)
 		})
@@ -125,28 +115,13 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 	case c.relay.InOrder:
 		out = c.selectInOrder(query, args)
 	case has("max(position)"):
-		out = c.page(number(args[len(args)-2]), number(args[len(args)-1]), has)
+		out = c.page(number(args[0]), number(args[1]))
 	case has("earlier_bytes"):
-		out = messages(c.listed(args[2]), has("num_nulls(parked_at)"))
+		out = messages(c.listed(args[2]))
 	case has("FOR UPDATE SKIP LOCKED"):
 		if c.lock == nil {
 			c.lock, out = c, result{{"relay"}}
 		}
-	case has("position BETWEEN"): // up to release 0.6
-		for _, r := range c.listed(args[2]) {
-			if r.published || r.parked && has("num_nulls(parked_at)") {
-				continue
-			}
-			values := []driver.Value{r.position, r.attempts, r.refusals, r.position, r.sequence, "", "", "", false, r.topic, nil, headers}
-			if has("created_at") {
-				values = append(values, (c.now() - r.committed).Milliseconds())
-			}
-			out = append(out, values)
-		}
-	case has("SELECT EXISTS"):
-		out = result{{len(c.waitingInV4(args[2].Value.(bool), number(args[3]), 1)) > 0}}
-	case has("NOT EXISTS"):
-		out = c.waitingInV4(args[2].Value.(bool), number(args[3]), number(args[4]))
 	default:
 		panic("unknown query: " + query)
 	}
@@ -154,70 +129,36 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 }
 
 // messages returns the result of selectMessages.
-func messages(rows []*row, skipParked bool) (out result) {
+func messages(rows []*row) (out result) {
 	slices.SortStableFunc(rows, func(a, b *row) int { return int(min(a.attempts, 1) - min(b.attempts, 1)) })
 	room := 2
 	for _, r := range rows {
-		if r.published || r.parked && skipParked || room == 0 {
+		if r.published || room == 0 {
 			continue
 		}
 		if r.isLarge {
 			room--
 		}
-		out = append(out, []driver.Value{r.position, r.attempts, r.position, r.sequence, "", "", "", false, r.topic, nil, headers})
+		out = append(out, []driver.Value{r.position, r.attempts, r.position, r.sequence, "", "", "", false, r.topic, nil, "null"})
 	}
 	return out
 }
 
-// page returns the result of selectPage. has tells its versions apart.
-func (w *world) page(after, limit int64, has func(text string) bool) (out result) {
-	skipParked, isReleased, withRejected, key := has("num_nulls(parked_at)"), !has("message_key"), has("last_error"), ""
-	if w.hasKeys() {
-		key = "key"
-	}
+// page returns the result of selectPage. Each row has a key, and no owner.
+func (w *world) page(after, limit int64) (out result) {
 	now, end := w.now(), int64(len(w.rows))
 	for end > 0 && w.rows[end-1].committed > now {
 		end--
 	}
 	for _, r := range w.rows[after:] {
-		if r.published || r.parked && skipParked || r.committed > now || len(out) == int(limit) {
+		if r.published || r.committed > now || len(out) == int(limit) {
 			continue
 		}
 		var overdue int64
 		if r.retryAt != 0 {
 			overdue = (now - r.retryAt - time.Millisecond + 1).Milliseconds() // never rounded up
 		}
-		values := []driver.Value{r.position, r.sequence, key, "a topic", r.attempts, r.refusals, r.parked, overdue, end}
-		if isReleased {
-			values = []driver.Value{r.position, r.sequence, "", r.topic, r.attempts, r.parked, r.retryAt != 0, overdue, end}
-		}
-		if withRejected {
-			values = append(values, strings.HasPrefix(r.lastError, "topic rejected:"))
-		}
-		if values = append(values, true); has(`envelope"', type`) {
-			values = append(values, "a type")
-		}
-		out = append(out, values)
-	}
-	return out
-}
-
-// waitingInV4 returns the result of selectWaiting in release 0.4.
-func (w *world) waitingInV4(skipRetries bool, patience, limit int64) (out result) {
-	now := w.now()
-	var delayed []*row
-	for _, o := range w.rows {
-		if o.published || o.parked || o.committed > now || len(out) == int(limit) {
-			continue
-		}
-		if o.retryAt != 0 && (o.retryAt > now || skipRetries) {
-			delayed = append(delayed, o)
-		}
-		if !slices.ContainsFunc(delayed, func(r *row) bool {
-			return r.sequence == o.sequence && (r.refusals == 0 && r.attempts < patience || r.topic == o.topic)
-		}) {
-			out = append(out, []driver.Value{o.position, o.position, o.sequence, "", "", false, o.topic, nil, headers, o.attempts, o.refusals})
-		}
+		out = append(out, []driver.Value{r.position, r.sequence, "key", "a topic", r.attempts, r.refusals, r.parked, overdue, end, "", "a type"})
 	}
 	return out
 }

@@ -1,8 +1,6 @@
 package simulation
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -30,24 +28,6 @@ func (w *world) report(v Violation, r *row) {
 	}
 }
 
-// hasKeys reports whether the messages have keys.
-func (w *world) hasKeys() bool { return w.client.hasKeys || w.relay.Called || w.relay.InOrder }
-
-// mayStepAside reports whether a failing message may leave its sequence.
-func (w *world) mayStepAside() bool { return !w.hasKeys() && !w.relay.StrictOrder }
-
-// noteFailure records whether the result of an attempt allows the relay to try later messages.
-func (w *world) noteFailure(r *row, err error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	switch {
-	case err == nil, errors.Is(err, w.relay.Outage), r.attempts == 0:
-	case r.attempts < 8 && (errors.Is(err, errConnection) || errors.Is(err, context.DeadlineExceeded)):
-	default:
-		w.doubted[r.sequence] = true
-	}
-}
-
 // checkOrder reports v unless r may pass each earlier message of its sequence that has not arrived.
 func (w *world) checkOrder(r *row, v Violation) {
 	for e := r.previous; e != nil; e = e.previous {
@@ -57,7 +37,6 @@ func (w *world) checkOrder(r *row, v Violation) {
 			w.report(v, r)
 		case e.parked: // checkColumns has judged that
 		case e.nature == oversized && e.turnedDown:
-		case w.mayStepAside() && w.doubted[r.sequence] && e.calls > 0 && (v == Probed || !w.keepsOrder):
 		case e.nature == good, !w.mayPark(e):
 			w.report(v, r)
 		}
@@ -96,11 +75,11 @@ func (w *world) blocker(r *row) (first *row) {
 
 // holdsForGood reports whether r may keep its sequence waiting until an operator acts.
 func (w *world) holdsForGood(r *row) bool {
-	return r.parked || r.nature > oversized && !w.relay.Parks && !w.mayStepAside()
+	return r.parked || r.nature > oversized && !w.relay.Parks
 }
 
 // deadline returns when bad messages must have stopped holding back good ones. It is generous, because
-// they compete for the time of retries. The schedules of Stalls have tight deadlines.
+// they compete for the time of retries. The incidents have tight deadlines.
 func (w *world) deadline() time.Duration {
 	end := w.calm() + 20*w.relay.Timeout
 	for _, m := range w.messages {

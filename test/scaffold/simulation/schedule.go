@@ -64,7 +64,6 @@ type Schedule struct {
 	outages      []outage
 	databaseDown period
 	processes    [][]stop
-	keepsOrder   bool // no probe may be confirmed
 }
 
 // Random returns the schedule of a seed. Its times are in proportion to the settings of r.
@@ -202,7 +201,7 @@ func FrequentFailures() Schedule {
 
 // FullStream has one sequence, all of whose messages the broker turns down for seven minutes.
 func FullStream() Schedule {
-	s := Schedule{client: jetStream, processes: make([][]stop, 1), outages: []outage{{period{0, 7 * time.Minute}, backPressure}}, keepsOrder: true}
+	s := Schedule{client: jetStream, processes: make([][]stop, 1), outages: []outage{{period{0, 7 * time.Minute}, backPressure}}}
 	for i := range 420 {
 		s.messages = append(s.messages, message{topic: fmt.Sprint("t", i%3), committed: time.Duration(i) * time.Second, latency: time.Millisecond})
 	}

@@ -23,8 +23,6 @@ type Relay struct {
 	Run func(ctx context.Context, db *sql.DB, send func(ctx context.Context, id string) error)
 	// These are the errors of a client that recognizes a forbidden topic, an answer, and an outage.
 	Rejected, BrokerUp, Outage error
-	// StrictOrder is set if no message may pass one that is still retried.
-	StrictOrder bool
 	// Called is set for Relay.Run, whose sequences also wait for parked messages.
 	Called bool
 	// InOrder is set for RunInOrder, which sends one message at a time.
@@ -59,8 +57,6 @@ type world struct {
 	rows  []*row
 	lock  *conn
 	found map[Violation]string
-	// doubted holds the sequences in which a failure has given the relay a reason to probe.
-	doubted map[string]bool
 	// served is when an untried message last had no reason to complain.
 	served time.Duration
 }
@@ -85,7 +81,7 @@ type row struct {
 // Run runs a schedule, and returns an example of each violation.
 func Run(t *testing.T, r Relay, s Schedule) map[Violation]string {
 	slog.SetDefault(slog.New(slog.DiscardHandler))
-	w := &world{Schedule: s, relay: r, found: map[Violation]string{}, doubted: map[string]bool{}}
+	w := &world{Schedule: s, relay: r, found: map[Violation]string{}}
 	last := map[string]*row{}
 	for i, m := range s.messages {
 		last[m.sequence] = &row{message: m, position: int64(i + 1), previous: last[m.sequence]}
@@ -154,9 +150,7 @@ var (
 // send is the client's call.
 func (p *process) send(ctx context.Context, id string) error {
 	r, fate := p.attempt(id)
-	err := p.transmit(ctx, r, fate)
-	p.noteFailure(r, err)
-	return err
+	return p.transmit(ctx, r, fate)
 }
 
 func (p *process) transmit(ctx context.Context, r *row, fate mishap) error {
