@@ -126,7 +126,7 @@ func (all macros) apply(t *testing.T, dir, list string) {
 }
 
 var importable = []string{
-	"context", "database/sql", "errors", "flag", "fmt", "log", "net", "net/http", "os", "os/signal", "time",
+	"context", "database/sql", "errors", "flag", "fmt", "log", "net", "net/http", "os", "os/signal", "sync/atomic", "time",
 	"example.com/written/dbtx", "example.com/written/outbox", "example.com/written/shop",
 	"github.com/nats-io/nats.go", "github.com/nats-io/nats.go/jetstream", "golang.org/x/sync/errgroup",
 	"go.mongodb.org/mongo-driver/v2/bson", "go.mongodb.org/mongo-driver/v2/mongo", "go.mongodb.org/mongo-driver/v2/mongo/options",
