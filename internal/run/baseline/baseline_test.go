@@ -57,7 +57,7 @@ func TestReadRejects(t *testing.T) {
 		entry:                             "b.yml:3: state \"\" is neither todo nor accepted",
 		entry + "  state: done\n":         "b.yml:6: state \"done\" is neither todo nor accepted",
 		entry + "  state: accepted\n":     "b.yml:3: accepted without a reason: add reason, or make the state todo",
-		entry + "  state: todo\n  l: 1\n": "b.yml:7: unknown field \"l\" (known: rule, package, function, fingerprint, config, state, reason)",
+		entry + "  state: todo\n  l: 1\n": "b.yml:7: unknown field \"l\" (known: rule, package, function, fingerprint, topic, table, call, config, state, reason)",
 		entry + "  state: todo\n" + "- {rule: r/b, package: p, fingerprint: aa, state: todo}\n": "b.yml:7: aa stands twice, first in line 3",
 		"version: 1\nfindings:\n- {package: p, fingerprint: aa, state: todo}\n":                 "b.yml:3: rule is missing",
 		"version: 1\nfindings:\n- {rule: r/a, fingerprint: aa, state: todo}\n":                  "b.yml:3: package is missing",
