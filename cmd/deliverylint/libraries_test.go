@@ -18,7 +18,7 @@ func libraries(ts *testscript.TestScript, _ bool, _ []string) {
 	ts.Setenv("GOPROXY", os.Getenv("GOPROXY"))
 }
 
-// wired gives that module the wired outbox of test/compat and its package dbtx, with one client:
+// wired gives that module the wired outbox of test/compat, its schema and its package dbtx, with one client:
 // wired jetstream|kafkago|buspublish
 func wired(ts *testscript.TestScript, _ bool, args []string) {
 	filesOf := map[string][]string{
@@ -29,9 +29,13 @@ func wired(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) != 1 || filesOf[args[0]] == nil {
 		ts.Fatalf("usage: wired CLIENT")
 	}
+	fixture := filepath.Join("..", "..", "test", "compat", "testdata", "v17", "wired")
 	for _, pkg := range []string{"outbox", "dbtx"} {
-		ts.Check(os.CopyFS(ts.MkAbs(pkg), os.DirFS(filepath.Join("..", "..", "test", "compat", "testdata", "v17", "wired", pkg))))
+		ts.Check(os.CopyFS(ts.MkAbs(pkg), os.DirFS(filepath.Join(fixture, pkg))))
 	}
+	schema, err := os.ReadFile(filepath.Join(fixture, "migrations", "0002_create_outbox.up.sql"))
+	ts.Check(err)
+	ts.Check(os.WriteFile(ts.MkAbs("outbox/outbox.up.sql"), schema, 0o666))
 	delete(filesOf, args[0])
 	for _, names := range filesOf {
 		for _, name := range names {
