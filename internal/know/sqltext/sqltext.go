@@ -108,6 +108,8 @@ type Column struct {
 	Bypass Bypass
 	// OrNull reports whether a test for null is within an OR, as in v < $1 OR v IS NULL.
 	OrNull bool
+	// OrUnset reports whether an alternative admits a missing value, as in v <= $1 OR $1 <= 0.
+	OrUnset bool
 }
 
 // Conflict is what an insert does when the row is already there.

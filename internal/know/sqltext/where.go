@@ -117,9 +117,12 @@ func (c *conditions) terms(s span, not bool, depth int) {
 	}
 	operands := [][]Column{nil}
 	add := func(term span) {
-		if last := len(operands) - 1; last > 0 && operands[last] == nil && term.hi == s.hi && !not && c.admitsZeroTime(term) {
-			operands = operands[:last]
-			return
+		if last := len(operands) - 1; last > 0 && operands[last] == nil && term.hi == s.hi && !not {
+			c.markUnset(operands[:last], term)
+			if c.admitsZeroTime(term) {
+				operands = operands[:last]
+				return
+			}
 		}
 		inner := conditions{reader: c.reader}
 		inner.term(term, not, depth)
@@ -159,6 +162,25 @@ const FirstEventDay = "1970-01-02"
 // the last operand of an OR, it lets no message that has a time pass a guard.
 func (c *conditions) admitsZeroTime(s span) bool {
 	return s.hi-s.lo > 3 && c.at(s.hi-3).up == "<" && c.at(s.hi-2).up == "DATE" && oneOf(c.at(s.hi-1).text, "0002-01-01", FirstEventDay)
+}
+
+// markUnset sets OrUnset in the operands of an OR whose last one is s.
+func (c *conditions) markUnset(operands [][]Column, s span) {
+	at, op := c.operator(s)
+	admitsZero := oneOf(op, "=", "<=") && at == s.hi-2 && oneOf(c.at(at+1).text, "0", "0.0")
+	if !admitsZero && !c.admitsZeroTime(s) {
+		return
+	}
+	value := c.value(span{s.lo, at}, "")
+	if value.From != FromParam && value.From != FromExcluded {
+		return
+	}
+	for _, operand := range operands {
+		for i, x := range operand {
+			isSame := x.Param == value.Param && x.ParamName == value.ParamName && x.Ref == value.Ref
+			operand[i].OrUnset = x.From == value.From && (isSame || c.at(s.lo).up == "?") // each "?" has a number of its own
+		}
+	}
 }
 
 // term reads one comparison, or several in parentheses.

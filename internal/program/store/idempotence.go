@@ -448,7 +448,7 @@ func assignmentRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, 
 	for _, c := range s.Set {
 		switch counter := heuristic.CounterColumn.Find(c.Name); {
 		case counter.OK():
-			if isComputed(c) {
+			if isComputed(c) && !choosesInput(e, s, c, a) {
 				why = counter.Reason(verdict.AuxiliaryName)
 			}
 		case c.From == sqltext.FromDelta:

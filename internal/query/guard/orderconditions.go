@@ -46,6 +46,9 @@ func (q *orderingQuery) checkConditions() (out []Ordering) {
 		default:
 			found = unreadComparison(c.Name)
 		}
+		if c.OrUnset && (found.IsSafe() || found == unreadComparison(c.Name)) {
+			found.Gap = admitsUnsetGap(c.Name)
+		}
 		out = append(out, found)
 	}
 	return out
@@ -354,6 +357,13 @@ const (
 	onlyFinalStates = "it protects only "
 	admitsUnset     = "a message may pass without "
 )
+
+func admitsUnsetGap(column string) verdict.Reason {
+	return verdict.PossibleGuard.With(admitsUnset + "a comparison of " + column)
+}
+
+// IsGap reports whether why is the gap of an [Ordering].
+func IsGap(why verdict.Reason) bool { return RemedyFor(why) != "" }
 
 // RemedyFor returns the change that closes the gap of an [Ordering], or "" if why is no such gap.
 func RemedyFor(why verdict.Reason) string {

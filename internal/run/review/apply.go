@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 	"github.com/deliverylint/deliverylint/internal/run/answers"
@@ -134,9 +135,17 @@ func (r *Run) indexAnswers() {
 	r.Answers = kept
 }
 
-// isSettled reports whether s is safe, and no answer says otherwise.
+// isSettled reports whether s is safe or has got its guard, and no answer says otherwise.
 func (s *subject) isSettled() bool {
-	return s.Verdict == verdict.Safe && (s.stored == nil || s.stored.Overrides != answers.SafeSite)
+	return (s.Verdict == verdict.Safe || s.hasGainedGuard()) && (s.stored == nil || s.stored.Overrides != answers.SafeSite)
+}
+
+// hasGainedGuard reports whether the answer is about a violation, and a guard now stops all late
+// messages but those of its gap. The gap is a question of its own.
+func (s *subject) hasGainedGuard() bool {
+	isOtherDoubt := func(why verdict.Reason) bool { return !why.IsSafe() && !guard.IsGap(why) }
+	wasViolation := s.stored != nil && s.stored.Rule != s.Rule
+	return wasViolation && s.Verdict == verdict.Unknown && slices.ContainsFunc(s.Reasons, guard.IsGap) && !slices.ContainsFunc(s.Reasons, isOtherDoubt)
 }
 
 // subjectsOf describes the sites with the given key and finds their answers.
