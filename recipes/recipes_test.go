@@ -133,6 +133,36 @@ func TestMongoDB(t *testing.T) {
 		drain: outbox.Drain,
 	}.test(t)
 	sendsStoredDocuments(t, client.Database("upgraded"))
+	sendsOnlyOwnDocuments(t, client.Database("shared"))
+}
+
+// sendsOnlyOwnDocuments drains a collection that several services share.
+func sendsOnlyOwnDocuments(t *testing.T, db *mongo.Database) {
+	defer func(owner string) { mongooutbox.Owner = owner }(mongooutbox.Owner)
+	outbox, err := mongooutbox.Open(t.Context(), db)
+	must(t, err)
+	for _, owner := range []string{"billing", "orders", "stock"} {
+		mongooutbox.Owner = owner
+		must(t, outbox.Commit(t.Context(), func(context.Context) (message, error) { return message{Key: owner, Version: 1}, nil }))
+	}
+	for _, relay := range []struct {
+		owner string
+		want  []string
+	}{
+		{"orders", []string{"orders"}},
+		{"orders", nil},
+		{"", []string{"billing", "stock"}}, // it sends for all services
+	} {
+		mongooutbox.Owner = relay.owner
+		var sent []string
+		must(t, outbox.Drain(t.Context(), func(_ context.Context, m message) error {
+			sent = append(sent, m.Key)
+			return nil
+		}))
+		if !reflect.DeepEqual(sent, relay.want) {
+			t.Errorf("the relay of %q sent %v, want %v", relay.owner, sent, relay.want)
+		}
+	}
 }
 
 // sendsStoredDocuments drains the documents that test/compat keeps of a generated outbox.
