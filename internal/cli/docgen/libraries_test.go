@@ -22,7 +22,7 @@ const librariesIntro = "<!-- Generated from internal/know/catalog/libraries by `
 deliverylint recognizes calls into these libraries, directly or through wrappers and generated code such as sqlc's.
 A major version newer than those listed is assumed to behave like its predecessor, and a fork like its original. Other libraries are
 [judged by their API](limits.md#libraries-outside-the-catalog); to describe one, see
-[Adding a library](advanced/adding-a-library.md). The [generated outbox](advanced/wiring.md#clients) supports a shorter list.
+[Adding a library](advanced/adding-a-library.md). The [generated outbox](scaffold.md#an-outbox-that-you-call) supports a shorter list.
 [The catalog](../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
 A call is not checked if its method may send, acknowledge or write, and the catalog has no entry for it.
 
