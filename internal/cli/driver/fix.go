@@ -78,7 +78,7 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 	}
 	if len(patch.Unstarted) > 0 {
 		opts.isUnfinished = true
-		defer fmt.Fprintf(env.Stderr, "not finished: nothing calls %s, so the events are stored and never sent\n", strings.Join(patch.Unstarted, " or "))
+		defer fmt.Fprintf(env.Stderr, "not finished: nothing calls %s, so each change that has an event fails with an error\n", strings.Join(patch.Unstarted, " or "))
 	}
 	opts.hasLeftOutFix = len(patch.Dropped) > 0
 	opts.hasStepsToFinish = len(patch.Steps) > 0

@@ -22,6 +22,7 @@ var requiredByRule = map[string][]string{
 		"the change and a record of its message commit together, or not at all",
 		"running code sends each such message after the commit, and tries again until the broker has confirmed it",
 		"consumers get the same messages as today, in the order that they need, and tolerate a duplicate",
+		"the other publishes to that topic move to the outbox too, since a direct one overtakes a stored message",
 	},
 	rulename.EarlyAck: {
 		"the message is acknowledged only after its work is stored",
