@@ -373,7 +373,7 @@ func RemedyFor(why verdict.Reason) string {
 	case strings.HasPrefix(why.Detail, onlyFinalStates):
 		return "admit only the states that may precede the new one, as the fix does once the settings have the column's `transitions`, or compare a version"
 	case strings.HasPrefix(why.Detail, admitsUnset):
-		return "return an error for a message without its version or time, and compare all others"
+		return "return an error for a message without its version or time, and delete the part of the guard that admits it, such as `OR $3 <= 0`"
 	}
 	return ""
 }
