@@ -130,12 +130,15 @@ func (c *Evaluator) Of(w paths.Witness, o outcome.Outcome) Settlement {
 // only if no shortcut applies.
 func (c *Evaluator) settleError(w paths.Witness) Settlement {
 	// A library that runs the steps of a job fails it with the error of a step, whatever the handler returns.
-	if c.failingCallback(w.Path, runsStep) >= 0 {
+	if c.failsCallback(w.Path, slices.IndexFunc(w.Path, runsStep)) {
 		return Settlement{Acked: outcome.Never, Lost: outcome.Never, Requeued: true}
 	}
 	// The generated inbox returns the error of its callback, unless the message is a duplicate.
-	if i := c.failingCallback(w.Path, c.callsInbox); i >= 0 {
-		return c.Of(paths.Witness{Path: w.Path[:i+1]}, outcome.Fails)
+	// Of nested calls, the innermost passes it on first.
+	for i, at := range slices.Backward(w.Path) {
+		if c.callsInbox(at) && c.failsCallback(w.Path, i) {
+			return c.Of(paths.Witness{Path: w.Path[:i+1]}, outcome.Fails)
+		}
 	}
 	if last := len(w.Path) - 1; last > 0 {
 		if ofCaller := c.Of(paths.Witness{Path: w.Path[:last]}, outcome.Fails); c.holdsFor(ofCaller, w) {
@@ -167,15 +170,11 @@ func (c *Evaluator) settleError(w paths.Witness) Settlement {
 	return s
 }
 
-// failingCallback returns the index of the first call of path that satisfies runsCallback, provided that
-// its callback fails whenever the last call of path does. Otherwise it returns -1.
-func (c *Evaluator) failingCallback(path []ir.Call, runsCallback func(ir.Call) bool) int {
-	i := slices.IndexFunc(path, runsCallback)
+// failsCallback reports whether the callback of the call at index i of path fails whenever the last call of path does.
+// i may be -1.
+func (c *Evaluator) failsCallback(path []ir.Call, i int) bool {
 	entersCallback := i >= 0 && i+1 < len(path)
-	if entersCallback && c.p.Outcomes.After(path[i+1:], outcome.Fails).Succeeds() == outcome.Never {
-		return i
-	}
-	return -1
+	return entersCallback && c.p.Outcomes.After(path[i+1:], outcome.Fails).Succeeds() == outcome.Never
 }
 
 // PathKey returns a map key that identifies path. It is a digest, since the symbols of a deep path take kilobytes.
