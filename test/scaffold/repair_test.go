@@ -1,6 +1,7 @@
 package scaffold_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -130,6 +131,49 @@ func moduleWithDefaults(t *testing.T) string {
 	dir := module(t)
 	must(t, os.Remove(filepath.Join(dir, ".deliverylint.yml")))
 	return dir
+}
+
+// TestRepairWithDo repairs a consumer by hand with Do of the generated inbox.
+func TestRepairWithDo(t *testing.T) {
+	t.Parallel()
+	const (
+		repaired     = "repaired: missinginbox"
+		credit, add  = "return credit(ctx, db, e)", "return add(ctx, db, e)"
+		withPool     = "inbox.On(ctx, db)"
+		readHeader   = "id := m.Headers().Get(\"Event-Id\")\n"
+		refuseAbsent = "if id == \"\" {\nreturn m.Term()\n}\n"
+	)
+	do := func(ctx, id, body string) string {
+		return fmt.Sprintf("return inbox.Do(%s, %q, %[2]s, func(ctx context.Context) error {\n%s\n})", ctx, id, body)
+	}
+	for _, db := range []string{"postgres", "mysql"} {
+		t.Run(db, func(t *testing.T) {
+			t.Parallel()
+			tool, dir := build(t), moduleWithDefaults(t)
+			var dialect []string
+			if db == "mysql" {
+				dialect = []string{"$1", "?", "$2", "?"}
+			}
+			install(t, dir, "repairs/deposits.go", dialect...)
+			commit(t, dir)
+			run(t, dir, nil, tool, "scaffold", "inbox", "-db", db, "-driver", "sql")
+			for _, c := range []struct{ name, outer, inner, want, unwanted string }{
+				{"nested", do(withPool, "e.Statement", credit), do(withPool, "e.ID", add), repaired, "m.Ack"},
+				{"nested without a pool", do("ctx", "e.Statement", credit), do("ctx", "e.ID", add), repaired, "m.Ack"},
+				{"dropped error", do("ctx", "e.Statement", "_ = credit(ctx, db, e)\nreturn nil"), do("ctx", "e.ID", add), "earlyack/on-failure", repaired},
+				{"optional header", readHeader + do("ctx", "id", credit), add, "a header that a message may lack", repaired},
+				{"required header", readHeader + refuseAbsent + do("ctx", "id", credit), add, repaired, "proven"},
+			} {
+				install(t, dir, "repairs/deposits.go", append(dialect,
+					"// IMPORT", `"example.com/written/dbtx"`+"\n"+`"example.com/written/inbox"`,
+					"db.Exec", "dbtx.SQL(ctx, db).Exec", credit, c.outer, add, c.inner)...)
+				run(t, dir, nil, "git", "add", "-A")
+				if out := lint(tool, dir, "-compare", "HEAD", "-unknown", "./..."); !strings.Contains(out, c.want) || strings.Contains(out, c.unwanted) {
+					t.Errorf("%s: want %q and no %q in:\n%s", c.name, c.want, c.unwanted, out)
+				}
+			}
+		})
+	}
 }
 
 // commit makes dir a repository whose only commit holds its files.

@@ -44,8 +44,8 @@ type ColumnKey struct {
 type KeyFacts struct {
 	// Identity is the key by which an insert or claim recognizes a duplicate.
 	Identity Key
-	// Emptiness says why that key may be empty, or is "".
-	Emptiness string
+	// Emptiness says why that key may be empty, or is "". EmptinessOfDo says so of the ID under which a generated inbox runs the step.
+	Emptiness, EmptinessOfDo string
 	// Handler is the innermost handler that runs such a step. Topics lists its topics, if all are known.
 	Handler string
 	Topics  []string
@@ -74,6 +74,9 @@ func (b *builder) setKeys(o *occurrence) {
 	case o.isClaim(), o.Handled && (o.detectsDuplicate() || o.Conflict == sqltext.ConflictNothing):
 		values := b.valuesOf(o, b.identifyingColumns(o))
 		o.Identity, o.Emptiness = b.keyAt(o.data, values...), b.emptinessOf(o.data, values...)
+	}
+	if o.Handled && o.Role.isEffect() {
+		o.EmptinessOfDo = b.emptinessOfDo(o.path)
 	}
 	if o.Handled && len(o.Identity.Fields) > 0 {
 		for _, c := range o.path {

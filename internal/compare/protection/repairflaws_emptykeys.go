@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
 // This file finds the keys of a duplicate check that may be empty. All such messages then count as
@@ -22,6 +23,22 @@ func EmptyKey(flows []Flow, pos token.Position) string {
 			return fmt.Sprintf("the key of %s comes from %s", s, s.Emptiness)
 		}
 	}
+	for _, write := range stepsAt(flows, pos) {
+		if why := write.step.EmptinessOfDo; why != "" {
+			return "the ID of the inbox comes from " + why
+		}
+	}
+	return ""
+}
+
+// emptinessOfDo is like emptinessOf for the ID of the innermost call on path of a generated inbox's Do, which is no step itself.
+func (x *extractor) emptinessOfDo(path []ir.Call) string {
+	const messageID = 2 // Do(ctx, consumer, messageID, apply)
+	for i, c := range slices.Backward(path) {
+		if guard.IsInboxDo(x.IR.Funcs[c.Node.Static]) && len(c.Node.ArgLineage) > messageID {
+			return x.emptinessOf(path[:i+1], c.Node.ArgLineage[messageID])
+		}
+	}
 	return ""
 }
 
@@ -31,15 +48,18 @@ func (x *extractor) emptinessOf(path []ir.Call, values ...*ir.Lineage) string {
 	var funcs []*ir.Func
 	for _, value := range values {
 		origins := x.values.OriginsAt(path, value)
-		fields, funcs = append(fields, origins.Fields...), append(funcs, origins.Funcs...)
+		fields, funcs = append(fields, partsOf(origins)...), append(funcs, origins.Funcs...)
 	}
 	for _, field := range fields {
 		if !field.IsStored && slices.ContainsFunc(funcs, func(f *ir.Func) bool { return skipsInDecoding(f, field) }) {
 			return "the field " + nameOf(field) + ", which the decoder does not set"
 		}
 	}
-	isHeader := func(field valueflow.Origin) bool { return isOptional(field, funcs) }
-	tellsApart := func(field valueflow.Origin) bool { return !isHeader(field) && !catalog.SourceFields.Has(nameOf(field)) }
+	isHeader := func(field valueflow.Origin) bool { return x.isOptional(field, path, funcs) }
+	// A field beside the header helps only if it identifies the message itself, unlike a topic or an account.
+	tellsApart := func(field valueflow.Origin) bool {
+		return !isHeader(field) && (mayIdentifyMessage(field) || isIdentity(field) || catalog.BodyFields.Has(nameOf(field)))
+	}
 	if !slices.ContainsFunc(fields, isHeader) || slices.ContainsFunc(fields, tellsApart) {
 		return ""
 	}
@@ -52,6 +72,17 @@ func (x *extractor) emptinessOf(path []ir.Call, values ...*ir.Lineage) string {
 	return "a header that a message may lack, and an empty key is no error"
 }
 
+// partsOf returns the fields of a value, and the headers and body that it gets from methods, as from those of jetstream.Msg.
+func partsOf(origins valueflow.Origins) []valueflow.Origin {
+	parts := origins.Fields
+	for _, name := range origins.Getters {
+		if catalog.HeaderFields.Has(name) || catalog.BodyFields.Has(name) {
+			parts = append(parts, valueflow.Origin{Path: name})
+		}
+	}
+	return parts
+}
+
 // skipsInDecoding reports whether field belongs to a struct that f uses, and a decoder leaves it alone.
 func skipsInDecoding(f *ir.Func, field valueflow.Origin) bool {
 	return slices.ContainsFunc(f.Payloads, func(p *ir.Payload) bool {
@@ -59,8 +90,8 @@ func skipsInDecoding(f *ir.Func, field valueflow.Origin) bool {
 	})
 }
 
-// isOptional reports whether field is a part of the envelope that only the sender sets. funcs are those that pass it on.
-func isOptional(field valueflow.Origin, funcs []*ir.Func) bool {
+// isOptional reports whether field is a part of the envelope that only the sender sets. funcs are those that pass it to the end of path.
+func (x *extractor) isOptional(field valueflow.Origin, path []ir.Call, funcs []*ir.Func) bool {
 	if field.IsStored {
 		return false
 	}
@@ -71,8 +102,14 @@ func isOptional(field valueflow.Origin, funcs []*ir.Func) bool {
 		}
 		return !slices.ContainsFunc(funcs, isOfBody)
 	}
-	takesDelivery := func(f *ir.Func) bool { return f.MessageBroker == "amqp" }
-	return !field.InBody && (field.Path == "MessageId" || field.Path == "CorrelationId") && slices.ContainsFunc(funcs, takesDelivery)
+	if field.InBody || field.Path != "MessageId" && field.Path != "CorrelationId" {
+		return false
+	}
+	getsDelivery := func(f *ir.Func) bool {
+		h, _ := x.Handlers.HandlerFor(f.Symbol)
+		return f.MessageBroker == catalog.AMQPBroker || h.Broker == catalog.AMQPBroker
+	}
+	return slices.ContainsFunc(funcs, getsDelivery) || slices.ContainsFunc(path, func(c ir.Call) bool { return getsDelivery(c.Func) })
 }
 
 // failsWithout reports whether f tests a value that comes from a header, and then fails or refuses the message.
@@ -91,7 +128,7 @@ func (x *extractor) failsWithout(path []ir.Call, f *ir.Func, isHeader func(value
 		if test == nil || test.TestsError() || !isEmptyConst(test.Consts) {
 			return false
 		}
-		tested := x.values.OriginsAt(upToF, test.From).Fields
+		tested := partsOf(x.values.OriginsAt(upToF, test.From))
 		return slices.ContainsFunc(tested, isHeader) && !slices.ContainsFunc(tested, func(o valueflow.Origin) bool { return o.IsStored }) &&
 			slices.ContainsFunc(b.Succs, func(next int) bool { return cfg.HasNode(f, next, refuses) })
 	})

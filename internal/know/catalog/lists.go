@@ -186,6 +186,7 @@ const (
 	SessionScopes         List = "session-scopes"         // run a callback in a new session (library)
 	TableSetters          List = "table-setters"          // replace the table of the model (library)
 	RowReturners          List = "row-returners"          // are the writes that return the stored document (library)
+	PoolOpeners           List = "pool-openers"           // open a pool of an SQL database (func)
 	PoolBorrowers         List = "pool-borrowers"         // run a callback outside any transaction (library)
 	SessionStarters       List = "session-starters"       // return a new session (library)
 	AtomicPipelines       List = "atomic-pipelines"       // wrap Redis commands in MULTI/EXEC

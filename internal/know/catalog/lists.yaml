@@ -243,6 +243,8 @@ if-absent-calls: ["...NX"]
 session-scopes: [mongo-driver.UseSession...]
 table-setters: [gorm.Table, bun.ModelTableExpr]
 row-returners: [mongo-driver.FindOneAnd...]
+pool-openers: [database/sql.Open, database/sql.OpenDB, "...pgxpool.New", "...pgxpool.NewWithConfig", "...pgxpool.Connect", "...pgxpool.ConnectConfig",
+  "...sqlx.Open", "...sqlx.MustOpen", "...sqlx.Connect", "...sqlx.ConnectContext", "...sqlx.MustConnect", gorm.io/gorm.Open]
 pool-borrowers: [gorm.Connection]
 session-starters: [mongo-driver.StartSession]
 atomic-pipelines: [TxPipeline, TxPipelined]

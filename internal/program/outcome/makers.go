@@ -25,8 +25,11 @@ func (m Maker) HasDeadline() bool {
 // IsStandard reports whether it is known when the context of m ends.
 func (m Maker) IsStandard() bool {
 	name := m.Node.Static
-	return strings.HasPrefix(name, "context.") || name == "os/signal.NotifyContext" || name == "golang.org/x/sync/errgroup.WithContext"
+	return strings.HasPrefix(name, "context.") || name == "os/signal.NotifyContext" || m.IsGroup()
 }
+
+// IsGroup reports whether m makes an errgroup, whose context ends when its Wait returns.
+func (m Maker) IsGroup() bool { return m.Node.Static == "golang.org/x/sync/errgroup.WithContext" }
 
 // ContextMakers returns the calls on or beside path that return a context which its last call is given,
 // or one that such a context is derived from and ends with.

@@ -17,6 +17,8 @@ type Origins struct {
 	// Fields is sorted.
 	Fields []Origin
 	Consts []string
+	// Getters lists the methods of interfaces that supply a part and take no argument, such as Headers of a message.
+	Getters []string
 	// IsGenerated reports whether a part is random, is the time, or was assigned to a new row by the database.
 	IsGenerated bool
 	// Locality says to what else the parts are specific.
@@ -135,6 +137,8 @@ func (w *originWalk) follow(c *frame, r ir.LineageRef, sel selection) {
 	case r.Kind == ir.RefDelta && r.Index < len(c.f.Deltas): // a concatenation
 		w.visit(c, c.f.Deltas[r.Index].All, sel)
 		return
+	case r.Kind == ir.RefCall && r.Field == "" && n != nil && n.Iface != "" && len(n.Args) == 1:
+		w.Getters = append(w.Getters, n.Method)
 	}
 	targets := w.resolveRef(c, r)
 	for _, x := range targets {

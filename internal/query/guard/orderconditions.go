@@ -232,12 +232,14 @@ func (q *orderingQuery) checkStateCondition(c store.Condition) Ordering {
 	case c.Op == "=" && c.Operand != ir.FromConst && !q.isState(c.Name) && len(q.o.Compared) == 0: // the key of a document
 		return Ordering{}
 	}
-	if m := q.listedMoves(c); len(m) > 0 {
+	m := q.listedMoves(c)
+	if len(m) > 0 {
 		if found := q.checkMoves(set, m); !found.IsSafe() {
 			return found
 		}
 	}
 	states := statesOf(q.conditions, c.Name)
+	states.varies = len(m) > 0 || c.Operand.Has(ir.FromMessage)
 	if namesNone := len(states.admitted)+len(states.excluded) == 0; namesNone && excludes(c) {
 		return unreadComparison(c.Name) // the list may be that of the previous states
 	}
@@ -259,6 +261,8 @@ type stateTests struct {
 	admitted, excluded []string
 	// unread reports whether it also compares the column with a variable.
 	unread bool
+	// varies reports whether the message selects among the admitted values.
+	varies bool
 }
 
 func (s *stateTests) add(values []string, excluded bool) {
@@ -321,11 +325,13 @@ func (q *orderingQuery) checkStates(set *valueflow.Assignment, tests stateTests)
 	return found
 }
 
-// unorderedStates returns a reason if a guard only excludes some states, and messages may store several of the others:
+// unorderedStates returns a reason if a guard admits several states whatever the new one is, and messages may store several of them:
 //
 //	SET status = $2 WHERE status <> 'canceled' -- a late "paid" replaces "shipped"
+//	SET status = $2 WHERE status IN ('placed', 'paid', 'shipped')
 func (q *orderingQuery) unorderedStates(set *valueflow.Assignment, tests stateTests) verdict.Reason {
-	if len(tests.admitted) > 0 || len(tests.excluded) == 0 || tests.unread {
+	admitted := slices.Compact(slices.Sorted(slices.Values(tests.admitted)))
+	if len(admitted) == 1 || len(admitted)+len(tests.excluded) == 0 || tests.unread || tests.varies {
 		return verdict.Reason{}
 	}
 	declared := q.declared.Column(set.Name)
@@ -340,14 +346,19 @@ func (q *orderingQuery) unorderedStates(set *valueflow.Assignment, tests stateTe
 		isUnordered = slices.ContainsFunc(values, func(value string) bool { return slices.ContainsFunc(declared.Protected(value), tests.admits) })
 	case !isConstant(set), open > 1:
 		isUnordered = true
+	case len(admitted) > 0:
+		isUnordered = q.doubtCycle(set, tests).IsValid()
 	case open == 1 && declared.HasStates(): // without a declaration, doubtStates asks the names of the rivals
 		isUnordered = slices.ContainsFunc(q.rivals(set), func(w ColumnWrite) bool {
 			isOther := func(state string) bool { return tests.admits(state) && !slices.Contains(set.Consts, state) }
 			return w.Chain != nil && !w.Set.Unchanged && (!isConstant(&w.Set) || slices.ContainsFunc(w.Set.Consts, isOther))
 		})
 	}
-	if !isUnordered {
+	switch {
+	case !isUnordered:
 		return verdict.Reason{}
+	case len(admitted) > 0:
+		return verdict.PossibleGuard.With(onlyFinalStates + "the states outside its list, and a late message may replace any of " + strings.Join(admitted, ", "))
 	}
 	return verdict.PossibleGuard.With(onlyFinalStates + strings.Join(tests.excluded, ", ") + ", and a late message may replace any other state")
 }

@@ -151,6 +151,7 @@ const (
 	inLibrary      = "no program of this module has the code, so the one that imports it must start the relay"
 	inCallback     = "a library calls the function that starts the relay, which may end before the program does"
 	foreignContext = "the context of the relay comes from code that may end it early"
+	endedGroup     = "the context of the relay ends when Wait of its errgroup returns, and the program goes on"
 	otherPool      = "the program opens several database pools, and the relay may not have that of the transaction"
 )
 
@@ -158,6 +159,7 @@ var remedies = map[string]string{
 	inLibrary:      "start the relay in each program that imports this package, and check the repair there",
 	inCallback:     "start the relay in main, or in the function that then serves",
 	foreignContext: "give the relay a context that its caller gets from context.Background, signal.NotifyContext or errgroup.WithContext",
+	endedGroup:     "give the relay the context from which that of the errgroup is derived",
 	otherPool:      "give the relay the very pool on which the transaction begins, and open each pool with a call of its own",
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // This file finds the flaws of one launch of a generated relay: it starts too late, or ends while its
@@ -34,7 +35,7 @@ func (l launch) doubt(store ir.Call) verdict.Reason {
 	if l.kind == ir.WiredOutbox {
 		return verdict.Reason{}
 	}
-	return cmp.Or(verdict.FirstCase(l, startsInCallback, hasForeignContext), l.mayUseOtherPool(store))
+	return cmp.Or(verdict.FirstCase(l, startsInCallback, hasForeignContext, outlivesGroup), l.mayUseOtherPool(store))
 }
 
 // waitsAt reports whether the call at the given level returns only when the relay has ended.
@@ -253,6 +254,39 @@ func hasForeignContext(l launch) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return notRunning(foreignContext, l.entry().Node)
+}
+
+// outlivesGroup applies if the relay has the context of an errgroup, and is still needed after Wait has canceled that:
+//
+//	group, ctx := errgroup.WithContext(ctx); group.Go(migrate); group.Wait(); go relay.Run(ctx)
+func outlivesGroup(l launch) verdict.Reason {
+	for _, made := range l.contexts() {
+		if !made.IsGroup() {
+			continue
+		}
+		for n := range made.Func.Calls() {
+			start := l.path[made.Level].Node
+			if n == start || !l.waitsFor(made.Call, n) {
+				continue
+			}
+			if n.Kind == ir.NodeCall && cfg.GraphOf(made.Func).Before(n, start) || l.worksAfter(made.Level, n, true) {
+				return notRunning(endedGroup, n)
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// waitsFor reports whether n waits for the errgroup that an earlier call in its function has made, itself or through a helper.
+func (ix *Index) waitsFor(group ir.Call, n *ir.Node) bool {
+	isWait := func(n *ir.Node) bool { return n.Static == "(*golang.org/x/sync/errgroup.Group).Wait" }
+	isGroup := func(arg *ir.Value) bool {
+		return slices.ContainsFunc(ix.prog.Values.DefinitionsIn(group.Func, arg, valueflow.Search{}), func(d valueflow.Definition) bool {
+			return d.Call() == group && d.Result == 0
+		})
+	}
+	helper := ix.prog.IR.Funcs[n.Static]
+	return (isWait(n) || helper != nil && helper.Any(isWait)) && slices.ContainsFunc(n.Args, isGroup)
 }
 
 // stopsAt returns the calls of the function at the given level that end the relay: Stop of a wired outbox,

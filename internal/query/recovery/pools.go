@@ -37,7 +37,7 @@ func (l launch) mayUseOtherPool(store ir.Call) verdict.Reason {
 		relay, tx := slices.DeleteFunc(slices.Clone(ofRelay), isElsewhere), slices.DeleteFunc(slices.Clone(ofTx), isElsewhere)
 		used := slicex.Map(slices.Concat(relay, tx), valueflow.Definition.Call)
 		isOneValue := len(relay) > 0 && len(tx) > 0 && used[0].Node != nil && len(slices.Compact(slices.Clone(used))) == 1 && !l.mayRunTwice(main, used[0])
-		if !isOneValue && l.opensSeveral(main, used) {
+		if !isOneValue && (l.opensSeveral(main, used) || l.hidesSeveral(main, used)) {
 			return notRunning(otherPool, l.entry().Node)
 		}
 	}
@@ -73,23 +73,48 @@ func (ix *Index) poolsBehind(f *ir.Func, handle *ir.Value) []valueflow.Definitio
 }
 
 // opensSeveral reports whether the program of main calls the functions that have returned the used pools more than once in all.
-func (ix *Index) opensSeveral(main *ir.Func, used []ir.Call) bool {
+func (l launch) opensSeveral(main *ir.Func, used []ir.Call) bool {
 	isOpen := func(n *ir.Node) bool {
 		return n.Static != "" && slices.ContainsFunc(used, func(c ir.Call) bool { return c.Node != nil && c.Node.Static == n.Static })
 	}
-	opens := slices.DeleteFunc(ix.prog.IR.Select(isOpen), func(c ir.Call) bool { return !ix.isMadeBy(main, c) })
-	return len(opens) > 1 || len(opens) == 1 && ix.mayRunTwice(main, opens[0])
+	opens := slices.DeleteFunc(l.prog.IR.Select(isOpen), func(c ir.Call) bool { return !l.isMadeBy(main, c) })
+	return len(opens) > 1 || len(opens) == 1 && l.mayRunTwice(main, opens[0])
 }
 
-// mayRunTwice reports whether several calls in the program of main lead to c. A loop is taken to wait for the database.
-func (ix *Index) mayRunTwice(main *ir.Func, c ir.Call) bool {
-	callsOf := func(f *ir.Func) []ir.Call {
-		return slices.DeleteFunc(slices.Clone(ix.Graph().Callers[ix.prog.IR.Outermost(f)]), func(c ir.Call) bool { return !ix.isMadeBy(main, c) })
+// hidesSeveral reports whether a used pool has an unknown origin, such as a shared map,
+// while the program of main opens several pools of one kind.
+func (l launch) hidesSeveral(main *ir.Func, used []ir.Call) bool {
+	isOpen := func(n *ir.Node) bool { return n != nil && catalog.PoolOpeners.Has(n.Static) }
+	return slices.ContainsFunc(used, func(c ir.Call) bool { return !isOpen(c.Node) }) &&
+		slices.ContainsFunc(l.prog.IR.Select(isOpen), func(c ir.Call) bool { return l.opensSeveral(main, []ir.Call{c}) })
+}
+
+// mayRunTwice reports whether several calls in the program of main lead to c, or a loop does.
+// A loop does not count if the relay is started in each round of one, as for each tenant.
+func (l launch) mayRunTwice(main *ir.Func, c ir.Call) bool {
+	callsOf := func(c ir.Call) []ir.Call {
+		return slices.DeleteFunc(slices.Clone(l.Graph().Callers[l.prog.IR.Outermost(c.Func)]), func(c ir.Call) bool { return !l.isMadeBy(main, c) })
 	}
-	callers := func(f *ir.Func) []*ir.Func {
-		return slicex.Map(callsOf(f), func(c ir.Call) *ir.Func { return c.Func })
+	hasManyRelays := slices.ContainsFunc(l.path, runsEachRound)
+	return cfg.Reaches(func(c ir.Call) bool { return len(callsOf(c)) > 1 || isRepeated(c) && !hasManyRelays }, callsOf, c)
+}
+
+// isRepeated reports whether c is in a loop that does more than wait for the database.
+func isRepeated(c ir.Call) bool {
+	f := c.Func
+	goesOn := func(head int) bool {
+		return !f.Any(func(n *ir.Node) bool {
+			return n.InLoop && cfg.InnermostLoop(f, f.BlockOf(n)) == head && (n.WaitsOnTimer || len(cfg.RetryBlocks(f, n)) > 0)
+		})
 	}
-	return cfg.Reaches(func(f *ir.Func) bool { return len(callsOf(f)) > 1 }, callers, c.Func)
+	return f.LoopBody && !f.Any(func(n *ir.Node) bool { return n.WaitsOnTimer }) || c.Node.InLoop && slices.ContainsFunc(f.Blocks[f.BlockOf(c.Node)].Loops, goesOn)
+}
+
+// runsEachRound reports whether c is in a loop that has no round without it, and that does more than try it again.
+func runsEachRound(c ir.Call) bool {
+	own := c.Func.BlockOf(c.Node)
+	avoidsCall := func(block, _ int) bool { return block != own }
+	return isRepeated(c) && (!c.Node.InLoop || !cfg.Repeats(c.Func, cfg.InnermostLoop(c.Func, own), avoidsCall))
 }
 
 // isMadeBy reports whether the program of main may make the call c.
