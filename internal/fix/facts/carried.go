@@ -19,7 +19,7 @@ import (
 func JoinsCarriedTx(s *edit.Site) bool {
 	const statements = ReadsStore | WritesStore
 	code := Below(s.File, s.Call)[1:]
-	if len(code) == 0 || !IsQuiet(s.File, s.Call, s.Call) || EffectsOf(s.Package, s.Call).Any(Transacts|Publishes|CallsOut|Settles) {
+	if len(code) == 0 || MayIgnoreCarriedTx(s) || !IsQuiet(s.File, s.Call, s.Call) || EffectsOf(s.Package, s.Call).Any(Transacts|Publishes|CallsOut|Settles) {
 		return false
 	}
 	for _, fn := range code {
@@ -167,6 +167,22 @@ func skipsTx(s *edit.Site) bool {
 	isReplaced := func(o origin.Origin) bool { return o.Expr != nil && o.Expr.Pos() < s.Call.Pos() }
 	test, _ := s.Around[branch+1].(*ast.IfStmt)
 	return test != nil && !slices.ContainsFunc(origin.Assignments(s.Module, ctx), isReplaced) && !slices.Contains(Ingredients(s.Package, test.Cond), ctx)
+}
+
+// MayIgnoreCarriedTx reports whether code below the call of s takes the transaction of its context only under a further condition:
+//
+//	if tx, ok := ctx.Value(txKey{}).(pgx.Tx); ok && s.joins {
+func MayIgnoreCarriedTx(s *edit.Site) bool {
+	return slices.ContainsFunc(Below(s.File, s.Call), func(fn *edit.Func) bool {
+		isLookup := func(x *ast.TypeAssertExpr) bool {
+			call, ok := x.X.(*ast.CallExpr)
+			return ok && x.Type != nil && fn.Is(call, "context", "Context", "Value") && Of(fn.Package).Class(fn.Info.TypeOf(x.Type)) == catalog.Tx
+		}
+		return edit.Contains(fn.Node, func(test *ast.IfStmt) bool {
+			isOther := func(id *ast.Ident) bool { return fn.Var(id) != nil && !edit.Declares(test.Init, fn.Var(id)) }
+			return test.Init != nil && edit.Contains(test.Init, isLookup) && edit.Contains(test.Cond, isOther)
+		})
+	})
 }
 
 // HelperWrites reports whether the transaction helper that run calls may itself modify some of the memory.

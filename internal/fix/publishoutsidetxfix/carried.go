@@ -48,7 +48,7 @@ func usesOutboxKey(p *edit.Package, call *ast.CallExpr) bool {
 // carriersOf is like carriersIn, if the helper that run calls is among their functions.
 func carriersOf(run *edit.Site) (*rewrite.Driver, []*edit.Site) {
 	driver, carriers := carriersIn(run)
-	if slices.ContainsFunc(carriers, func(s *edit.Site) bool { return facts.LeadsTo(run, s) }) && !facts.MaySkipTx(run) {
+	if slices.ContainsFunc(carriers, func(s *edit.Site) bool { return facts.LeadsTo(run, s) }) && !facts.MaySkipTx(run) && !facts.MayIgnoreCarriedTx(run) {
 		return driver, carriers
 	}
 	return nil, nil
