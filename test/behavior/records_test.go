@@ -153,6 +153,9 @@ func TestShop(t *testing.T) {
 	tool, dir := linter(t), t.TempDir()
 	check(t, os.CopyFS(dir, os.DirFS("../../examples/shop")))
 	check(t, os.CopyFS(filepath.Join(dir, "testdata"), os.DirFS("testdata/shop"))) // where it is not analyzed
+	// Some publishes have no fix, and would overtake the stored events.
+	settings := filepath.Join(dir, ".deliverylint.yml")
+	check(t, os.WriteFile(settings, []byte(readFile(t, settings)+`topics: {"*": {ordered: false, reason: the test sends one event}}`), 0o666))
 	provoke := func(want string) {
 		t.Helper()
 		_, url := newSchema(t, postgres, migrationsIn(t, dir))
@@ -167,9 +170,12 @@ func TestShop(t *testing.T) {
 
 	command(t, dir, 1, tool, "-fix", "-unsafe-fixes", "./...")
 	report, notes := outputs(t, dir, 0, tool, "-compare", "HEAD", "./...")
-	for _, rule := range []string{"publishoutsidetx/after-commit", "missinginbox/no-dedupe", "checkthenact/record-outside-tx", "assignstate/unguarded"} {
-		if !strings.Contains("\n"+report+notes, "\nrepaired: "+rule) {
-			t.Errorf("%s is not repaired:\n%s%s", rule, report, notes)
+	for _, want := range []string{
+		"repaired: publishoutsidetx/after-commit", "repaired: missinginbox/no-dedupe", "repaired: checkthenact/record-outside-tx",
+		"not proven: assignstate/unguarded", // the settings name only a final state
+	} {
+		if !strings.Contains("\n"+report+notes, "\n"+want) {
+			t.Errorf("no line starts with %q:\n%s%s", want, report, notes)
 		}
 	}
 	provoke("events=1 stock=8 shipments=2 shipping=packed,handed over")

@@ -4,3 +4,4 @@ rules:
   outboxrelay/*: warning
   effectunkeyed/*: warning
   poisonretry/*: warning
+topics: {"*": {ordered: false, reason: "each run uses only one service"}}
