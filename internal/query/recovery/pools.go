@@ -52,6 +52,9 @@ func (ix *Index) poolsBegunBy(f *ir.Func) (pools []valueflow.Definition) {
 	}
 	for _, g := range funcs {
 		for n := range g.Calls() {
+			if n.Entry != nil && n.Entry.Library == ir.UnitLibrary { // a unit begins on a context, and opens no pool
+				continue
+			}
 			for _, e := range n.Effects {
 				if (e.Kind == catalog.Begin || e.Kind == catalog.RunInTx) && !ix.prog.IsInGeneratedOutbox(g) {
 					pools = append(pools, ix.poolsBehind(g, e.Handle)...)
