@@ -28,15 +28,16 @@ var bugKinds = []bugKind{dualWrite, duplicate, checkThenAct, lateMessage}
 
 // unfixed lists the bugs that get no fix, by service.
 var unfixed = map[string][]bugKind{
-	"airmiles":  {duplicate},   // the ID is in a header
-	"clinic":    {lateMessage}, // there is no finding
-	"crowdfund": {lateMessage}, // gorm builds the statement
-	"fleet":     {lateMessage}, // the entity has no version
-	"hotel":     {lateMessage}, // gorm's Update sets a single column
-	"library":   {duplicate},   // the only ID is one that the module's own producer does not set
-	"metering":  {lateMessage}, // sqlc generates the statement
-	"payroll":   {lateMessage}, // as in metering
-	"warehouse": {duplicate},   // as in library
+	"airmiles":  {duplicate},              // the ID is in a header
+	"campus":    {dualWrite},              // the transaction is out of reach
+	"clinic":    {lateMessage},            // there is no finding
+	"crowdfund": {dualWrite, lateMessage}, // a relay has no place to stop, and gorm builds the statement
+	"fleet":     {dualWrite, lateMessage}, // as in campus, and the entity has no version
+	"hotel":     {dualWrite, lateMessage}, // the publisher opens a channel, and gorm's Update sets a single column
+	"library":   {dualWrite, duplicate},   // as in hotel, and the only ID is one that the module's own producer does not set
+	"metering":  {lateMessage},            // sqlc generates the statement
+	"payroll":   {dualWrite, lateMessage}, // as in campus and metering
+	"warehouse": {dualWrite, duplicate},   // as in library
 }
 
 // A script is the file scenario.json of a service. See testdata/services/README.md.
@@ -106,7 +107,7 @@ func copyService(t *testing.T, name string) (dir string, sc script) {
 }
 
 // repair generates an inbox, declares what the findings ask for, and applies the
-// fixes. It returns the bugs whose findings are gone, and the rule of each fix that is not proven.
+// fixes. It returns the bugs whose findings are gone, and the rule of each fix that has an unexpected doubt.
 func repair(t *testing.T, tool, dir string, sc script) (map[bugKind]bool, []string) {
 	command(t, dir, 0, tool, "scaffold", "inbox", "-dir", "internal/inbox")
 	fixed, found := map[bugKind]bool{}, findingsOf(t, tool, dir)
@@ -118,7 +119,9 @@ func repair(t *testing.T, tool, dir string, sc script) (map[bugKind]bool, []stri
 	report, notes := outputs(t, dir, 1, tool, "-fix", "-unsafe-fixes", "-f", "json", "./...")
 	var doubts []string
 	for _, m := range notProven.FindAllStringSubmatch(notes, -1) {
-		doubts = append(doubts, m[1])
+		if !strings.Contains(m[0], "a message may pass without a comparison") { // each new guard admits one without a version
+			doubts = append(doubts, m[1])
+		}
 		t.Log(m[0])
 	}
 	for _, f := range findingsIn(t, report) {
